@@ -281,6 +281,14 @@ describe('a database wakes', () => {
     })
   })
 
+  // Its rqlited may have outlived the node, as the leader or without protection, and only a start takes it over.
+  test.each(NODES)('and a replica that was awake when %s went down starts at once when it comes back', (peerId) => {
+    const node = cluster.restart(peerId, { hibernationTimeoutMs: TIMEOUT_MS })
+    cluster.pass(500)
+    expect(node.all('startReplica')).toHaveLength(1)
+    expect(node.all('startReplica')[0]).not.toHaveProperty('isSpare')
+  })
+
   test('and what slept when a node went down sleeps on when it comes back', () => {
     sleep()
     const node = cluster.restart('NodeB', { hibernationTimeoutMs: TIMEOUT_MS })

@@ -42,6 +42,11 @@ export interface Replica {
   readonly failures: number
   /** Since when it comes up again; undefined once it serves, and at its first start. */
   readonly comesSinceMs?: number | undefined
+  /**
+   * It slept, and has not been started since. Only such a replica may wait for the others: the rqlited of one that was awake may have
+   * outlived its node, and only a start takes it over.
+   */
+  readonly hasSlept: boolean
   /** The others may not know its address: it joins them again if they serve. */
   readonly hasMoved: boolean
   /** The recovery that its rqlited was started for, unless that failed. */
@@ -105,6 +110,7 @@ export const newReplica = (saved: LocalReplica): Replica => ({
   processSinceMs: 0,
   actAtMs: 0,
   failures: 0,
+  hasSlept: false,
   hasMoved: false,
   takesName: false,
   isOpen: true,

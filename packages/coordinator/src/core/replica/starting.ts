@@ -51,7 +51,7 @@ export const start = (turn: Turn): boolean => {
     ...(recovery === 0 ? {} : { recovery }),
     ...(bootstraps && !established ? { gather: decree.replicationFactor } : {}),
     ...(rank === undefined ? {} : { rank }),
-    ...(rank !== undefined && turn.isServedWithout ? { isSpare: true } : {}),
+    ...(rank !== undefined && replica.hasSlept && turn.isServedWithout ? { isSpare: true } : {}),
   })
   // Who wanted a database made from a file here has gone with this node's last run.
   const isForsaken = bootstraps && saved.spawned && decree.seed !== undefined
@@ -60,6 +60,7 @@ export const start = (turn: Turn): boolean => {
     process: 'starting',
     processSinceMs: nowMs,
     actAtMs: NEVER,
+    hasSlept: false,
     hasMoved: replica.hasMoved && how.kind !== 'rejoin',
     abandonAtMs: nowMs + (isForsaken ? successorAfterMs : abandonMs * (1 + 0.2 * context.turn)),
   })
@@ -71,7 +72,7 @@ export const start = (turn: Turn): boolean => {
 /** Whether its database can do without it for now: the others are a majority, and about to serve. */
 const letsOthersFirst = (turn: Turn, rank: number): boolean => {
   const { replica, others, majority, context } = turn
-  if (rank < majority || turn.isServedWithout || replica.takesName) return false
+  if (rank < majority || !replica.hasSlept || turn.isServedWithout || replica.takesName) return false
   const coming = others.filter(({ peerId }) => context.isLive(peerId) && turn.stateOf(peerId)?.status !== 'lost')
   return coming.length >= majority && !turn.isDue((replica.comesSinceMs ?? Number.NEGATIVE_INFINITY) + SPARE_WAITS_MS)
 }

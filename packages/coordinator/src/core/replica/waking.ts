@@ -9,9 +9,9 @@ const FIRST_LOOK_MS = 2_000
 
 /** It is to come up, with the state and at the address that it has. A majority that comes up is enough, and the rest follows. */
 export const comeUp = (turn: Turn): void => {
-  const { nowMs } = turn
+  const { nowMs, replica } = turn
   turn.become({ phase: 'up', process: 'down', actAtMs: 0, failures: 0, comesSinceMs: nowMs, isOpen: false })
-  turn.become({ callAtMs: nowMs + CALL_AGAIN_MS })
+  turn.become({ hasSlept: replica.phase === 'asleep', callAtMs: nowMs + CALL_AGAIN_MS })
   turn.tell({ status: 'starting' })
 }
 
