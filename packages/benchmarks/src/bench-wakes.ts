@@ -1,8 +1,9 @@
 import {
   type BareCluster,
   bareBinary,
-  barePorts,
   eventually,
+  findPortRanges,
+  type PortRange,
   startBareCluster,
   startTestCluster,
   type TestCluster,
@@ -15,6 +16,8 @@ import { Samples, timed } from './samples.js'
 import { hibernate, inLanes, make, STATEMENTS } from './sleepers.js'
 
 const DATABASES = 20
+/** Three hand-started rqlited have two each. */
+const BARE_PORTS = 6
 const LIMIT_MS = 60_000
 /** A read alone does not wake a database. */
 const TOUCH = 'UPDATE rows SET n = n RETURNING n'
@@ -31,7 +34,8 @@ export const benchWakes = async (runs: number): Promise<string> => {
   const used = { nodes: 0, rqlited: 0, told: 0 }
   const bares: BareCluster[] = []
   try {
-    for (const _ of names) bares.push(await startAsleep())
+    // All at once, since the ports of a cluster that was stopped look free.
+    for (const range of await findPortRanges(DATABASES, BARE_PORTS)) bares.push(await startAsleep(range))
     await inLanes(names, (name) => make(cluster, name))
     for (let run = 0; run < runs; run += 1) {
       await inLanes(names, (name) => hibernate(cluster, name))
@@ -72,8 +76,9 @@ export const benchWakes = async (runs: number): Promise<string> => {
 }
 
 /** Three hand-started rqlited with a database, which were stopped. */
-const startAsleep = async (): Promise<BareCluster> => {
-  const bare = await startBareCluster(await bareBinary(), await barePorts())
+const startAsleep = async ({ start }: PortRange): Promise<BareCluster> => {
+  const ports = Array.from({ length: BARE_PORTS }, (_, at) => start + at)
+  const bare = await startBareCluster(await bareBinary(), ports)
   await bare.client.execute(STATEMENTS.map((sql) => ({ sql })))
   await stopBare(bare)
   return bare
