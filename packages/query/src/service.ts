@@ -35,7 +35,7 @@ import { Transfers } from './transfers/transfers.js'
 /** Requests that a node works on at once; further ones are refused with `OVERLOADED`. */
 const MAX_IN_FLIGHT = 2_000
 
-/** A message from a peer, and the wish to stop that comes with it. */
+/** A message from a peer, and the signal that cancels it. */
 export interface IncomingRequest {
   readonly from: string
   readonly payload: Uint8Array

@@ -107,6 +107,11 @@ describe('values come as SQLite holds them', () => {
     expect(await execute(sql, ['c', ...ODD])).toEqual({ rowsAffected: 1, lastInsertId: 3, columns, rows: [values] })
   })
 
+  test('from RETURNING with an alias that looks like the end of an expression', async () => {
+    const sql = 'UPDATE t SET flag = 1 WHERE id = 2 RETURNING id end'
+    expect(await execute(sql)).toMatchObject({ rowsAffected: 1, columns: ['end'], rows: [[2]] })
+  })
+
   test('from RETURNING with parameters in it', async () => {
     const sql = 'UPDATE t SET name = ? WHERE id = 2 RETURNING id, ? AS given'
     expect((await execute(sql, ['b', 'x'])).rows).toEqual([[2, 'x']])
@@ -403,5 +408,19 @@ describe('reads', () => {
     await execute('ALTER TABLE renamed RENAME old TO new')
     await execute('ALTER TABLE renamed ADD COLUMN more TEXT')
     expect(await world.result(read)).toEqual({ columns: ['new', 'more'], rows: [[1, null]] })
+  })
+})
+
+describe('RAISE(FAIL) keeps what a write did before it, so the write is applied once', () => {
+  test.each([
+    ['with RETURNING', 'refused', 'VALUES (1) RETURNING v'],
+    ['without RETURNING', 'refused', 'VALUES (1)'],
+    ['with a text like that of a changed schema', 'we have no such table tonight', 'VALUES (random())'],
+  ])('%s', async (_, text, rest) => {
+    await execute('DROP TABLE IF EXISTS guarded')
+    await execute('CREATE TABLE guarded (v)')
+    await execute(`CREATE TRIGGER guard AFTER INSERT ON guarded BEGIN SELECT RAISE(FAIL, '${text}'); END`)
+    await expect(execute(`INSERT INTO guarded (v) ${rest}`)).rejects.toMatchObject({ message: text })
+    expect(await rows('SELECT count(*) FROM guarded')).toEqual([[1]])
   })
 })

@@ -16,6 +16,7 @@ import {
 import type { GivenStatement } from '../check-statements.js'
 import { atStatement, explainMarker, readFailure } from '../failures.js'
 import type { Run } from '../run.js'
+import { isForOtherSchema } from './did-not-compile.js'
 import type { UnitOutcome } from './write-units.js'
 
 const NOTHING_KNOWN: KnownSchema = new Map()
@@ -23,16 +24,13 @@ const NOTHING_KNOWN: KnownSchema = new Map()
 /** What a statement may grow to when values are written into it: an `INSERT` of many rows gets one for each. */
 const REWRITTEN_LIMITS = { sqlMaxBytes: 4 * LIMITS.sqlBytes }
 
-/** SQLite's words for a statement that was written for a schema which is no more. */
-const OTHER_SCHEMA = /no such (?:table|column)|has no column named|values for \d+ columns/
-
 /** Rows of an `INSERT … SELECT` that have random values ready at first: few, since these travel with the statement. */
 const RANDOM_ROWS = 100
 
 /** How statements are carried out. */
 export interface WriteManner {
   readonly transaction: boolean
-  /** Whether nothing at all was done when a statement failed, so that it can be tried in another form. */
+  /** Whether all of them may be sent again in another form: they are a transaction, or there is only one. */
   readonly repeatable: boolean
 }
 
@@ -91,8 +89,8 @@ const schemaFor = async (run: Run, given: readonly GivenStatement[]): Promise<Kn
 }
 
 const isStale = (outcome: UnitOutcome): boolean =>
-  'error' in outcome &&
-  (['default', 'rows'].includes(markerIn(outcome.error.message) ?? '') || OTHER_SCHEMA.test(outcome.error.message))
+  isForOtherSchema(outcome) ||
+  ('error' in outcome && ['default', 'rows'].includes(markerIn(outcome.error.message) ?? ''))
 
 const explained = (outcome: UnitOutcome): UnitOutcome =>
   'error' in outcome ? { error: explainMarker(outcome.error) } : outcome

@@ -16,7 +16,7 @@ const RETURN_LIMIT_MS = 10
 /** After so many misses in a row, every 64th group waits. */
 const MISSES_MAX = 6
 
-/** One write by itself, for whoever waits for it. */
+/** One write, and the caller that waits for it. */
 interface Waiting {
   readonly planned: PlannedStatement
   readonly deadline: Deadline
@@ -145,7 +145,7 @@ const charsOfParam = (param: RqliteParameter): number => {
 const charsOf = ({ bound: { sql, params = [] } }: PlannedStatement): number =>
   params.reduce<number>((sum, param) => sum + charsOfParam(param), sql.length)
 
-/** No single caller's wish to stop ends the request: it lasts as long as the most patient of them. */
+/** One caller that cancels does not end the request. It lasts until the latest deadline of its callers. */
 const send = async (client: RqliteClient, group: readonly Waiting[]): Promise<void> => {
   const timeoutMs = Math.max(1, ...group.map(({ deadline }) => Math.ceil(deadline.leftMs())))
   for (const one of group) one.sent = true

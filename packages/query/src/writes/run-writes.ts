@@ -14,6 +14,7 @@ import { readForNode } from '../reads/read-file.js'
 import { checkResultSize } from '../reads/result-size.js'
 import { execute, type Run } from '../run.js'
 import { deterministically, type WriteManner } from './deterministic-writes.js'
+import { didNotCompile } from './did-not-compile.js'
 import { checkWithoutForeignKeys, runWithoutForeignKeys } from './without-foreign-keys.js'
 import { type PlannedStatement, type UnitOutcome, writeUnits } from './write-units.js'
 
@@ -97,11 +98,14 @@ const carryOutExactly = async (
 ): Promise<readonly UnitOutcome[]> => {
   const exact = await withExactRows(given, (statement) => readForNode(run, statement))
   const outcomes = await send(run, exact, manner)
-  const failed = outcomes.some((outcome) => 'error' in outcome && outcome.error.code === 'SQL_ERROR')
+  const mayKeepChanges = !manner.transaction && !given.every(({ plan }) => isRead(plan))
+  const failed = outcomes.some(mayKeepChanges ? didNotCompile : isSqlError)
   const altered = exact.some(({ rows }) => rows !== undefined)
   // The schema changed since it was looked at, or in the same transaction; or the statement is wrong in either form.
   return failed && altered && manner.repeatable ? send(run, plainly(given), manner) : outcomes
 }
+
+const isSqlError = (outcome: UnitOutcome): boolean => 'error' in outcome && outcome.error.code === 'SQL_ERROR'
 
 const send = async (
   run: Run,
