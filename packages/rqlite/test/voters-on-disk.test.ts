@@ -1,3 +1,4 @@
+import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
 import { votersOnDisk } from '../src/process/voters-on-disk.js'
@@ -15,7 +16,7 @@ afterEach(() => bench.dispose())
 
 const directoryOf = ({ dataDir }: TestHost): string => join(dataDir, NAME)
 
-/** A look at Raft is what has the host see to it. */
+/** The host takes that snapshot after a look at Raft. */
 const untilKept = async (): Promise<void> => {
   for (const one of all)
     await eventually('its newest snapshot names all voters', async () => {
@@ -35,7 +36,7 @@ const query = async (sql: string): Promise<unknown> => {
   return undefined
 }
 
-test('a replica that is left alone has what a cascade deleted no more', async () => {
+test('a recovery does not bring back rows that a cascade deleted', async () => {
   await eventually('tables', async () => (await query('CREATE TABLE parents (id INTEGER PRIMARY KEY)')) !== undefined)
   await query('CREATE TABLE children (id INTEGER PRIMARY KEY, parent REFERENCES parents ON DELETE CASCADE)')
   await untilKept()
@@ -74,7 +75,18 @@ test('after one has joined again at the same address, all come back at other add
   await Promise.all(all.map((each) => each.bring({ kind: 'restart', voters })))
 })
 
-test('a port that another program has is told as taken', async () => {
+test('a replica whose snapshot has an unknown format does not start, and the error names the file', async () => {
+  await untilKept()
+  await Promise.all(all.map(({ host }) => host.halt(NAME)))
+  const snapshots = join(directoryOf(all[0]), 'rqlite', 'rsnapshots', '9-99-1')
+  await mkdir(snapshots, { recursive: true })
+  await writeFile(join(snapshots, 'meta.json'), JSON.stringify({ Index: 99, Term: 9, Members: [] }))
+  const voters = all.map((each) => ({ id: each.assignment.raftId, address: addressOf(each) }))
+  await all[0].bring({ kind: 'restart', voters }, 'failed')
+  expect(all[0].told.at(-1)?.detail).toMatch(/9-99-1.meta\.json has a format that dbcluster does not know/)
+})
+
+test('a start reports a port that another program has', async () => {
   await Promise.all(all.map(({ host }) => host.halt(NAME)))
   const { createServer } = await import('node:net')
   const other = createServer()

@@ -31,8 +31,9 @@ export const votersOnDisk = async (directory: string): Promise<readonly RaftPeer
 
 /**
  * Corrects the addresses of voters in the newest snapshot of a stopped replica: rqlited begins from there, and looks for them
- * where they are now. Who is a voter stays as it is.
+ * where they are now. The set of voters does not change.
  * @returns whether rqlited will go by it: its log may name voters once more after that snapshot
+ * @throws DbClusterError `RQLITED_REFUSED` when a snapshot has an unknown format
  */
 export const moveVoters = async (directory: string, known: readonly RaftPeer[]): Promise<boolean> => {
   const snapshot = await newestSnapshot(directory)
@@ -56,7 +57,7 @@ export const keepVoter = async (directory: string, { id, address }: RaftPeer): P
   const own = snapshot?.meta.Configuration.Servers.find(({ ID }) => ID === id)
   if (snapshot === undefined || own === undefined || (await hasConfigurationAfter(directory, snapshot.meta.Index)))
     throw new DbClusterError('RQLITED_REFUSED', `the replicas of this database changed right before it stopped`, {
-      hint: `nobody but they can make it serve again; ${replicaFiles(directory).database} holds its rows: import that file into a new database`,
+      hint: `only a majority of its replicas can make it serve again; ${replicaFiles(directory).database} holds its rows: import that file into a new database`,
       details: { directory },
     })
   await writeServers(snapshot, [{ ...own, Address: address }])
@@ -65,7 +66,10 @@ export const keepVoter = async (directory: string, { id, address }: RaftPeer): P
 const writeServers = ({ path, meta }: Snapshot, Servers: SnapshotMeta['Configuration']['Servers']): Promise<void> =>
   writeJsonFile(path, { ...meta, Configuration: { ...meta.Configuration, Servers } })
 
-/** By term and index, as rqlited itself takes them. */
+/**
+ * By term and index, as rqlited itself orders them.
+ * @throws DbClusterError `RQLITED_REFUSED` when a snapshot has an unknown format
+ */
 const newestSnapshot = async (directory: string): Promise<Snapshot | undefined> => {
   const { data } = replicaFiles(directory)
   const found = await Promise.all(SNAPSHOT_DIRECTORIES.map((kind) => snapshotsIn(join(data, kind))))
@@ -79,10 +83,18 @@ const snapshotsIn = async (path: string): Promise<readonly Snapshot[]> => {
   const found = names.map(async (name): Promise<readonly Snapshot[]> => {
     const file = join(path, name, 'meta.json')
     const meta = name.endsWith('.tmp') ? undefined : await readJsonFile(file)
-    return isMeta(meta) ? [{ path: file, meta }] : []
+    if (meta === undefined) return []
+    if (!isMeta(meta)) throw unknownFormat(file)
+    return [{ path: file, meta }]
   })
   return (await Promise.all(found)).flat()
 }
+
+const unknownFormat = (file: string): DbClusterError =>
+  new DbClusterError('RQLITED_REFUSED', `the snapshot ${file} has a format that dbcluster does not know`, {
+    hint: 'dbcluster corrects the addresses of replicas in that file: update dbcluster, or use the rqlited that wrote the earlier snapshots (rqlite.path)',
+    details: { file },
+  })
 
 const isMeta = (value: unknown): value is SnapshotMeta => {
   const { Index, Term, Configuration } = (value ?? {}) as Partial<SnapshotMeta>
