@@ -1,6 +1,8 @@
-import { mkdir, utimes } from 'node:fs/promises'
+import { existsSync, writeFileSync } from 'node:fs'
+import { mkdir, statfs, utimes } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeEach, describe, expect, test } from '@jest/globals'
+import { setAside } from '../src/host/quarantine.js'
 import { snapshotSince } from '../src/host/snapshot-since.js'
 import { eventually } from './support/eventually.js'
 import { createHostBench, type HostBench, NAME, type TestHost } from './support/host-bench.js'
@@ -8,6 +10,8 @@ import { binaryUnderTest } from './support/rqlited.js'
 import { mountSmallDisk, type SmallDisk } from './support/small-disk.js'
 
 const DISK_BYTES = 24 * 1024 * 1024
+/** Room for a snapshot, and too little to go on. */
+const TOO_LITTLE_BYTES = 900 * 1024
 
 const disk: SmallDisk | undefined = await mountSmallDisk(DISK_BYTES)
 /** Where the machine allows no mounts they are reported as skipped. */
@@ -66,11 +70,23 @@ describe('a replica whose disk fills up', () => {
     expect(heard(two, 'lost')).toEqual([])
   })
 
+  onDisk('gets the room of a copy in quarantine that its cluster has replaced, and runs on', async () => {
+    const [one, two, three] = await bench.cluster()
+    await mkdir(join(two.dataDir, 'app_old'))
+    const replaced = (await setAside(two.dataDir, 'app_old', { replaced: true })) ?? ''
+    const { bavail, bsize } = await statfs(replaced)
+    // In one step, so that the host does not look at the disk in between.
+    writeFileSync(join(replaced, 'db.sqlite'), Buffer.alloc(bavail * bsize - TOO_LITTLE_BYTES))
+    await eventually('the copy is gone', () => !existsSync(replaced))
+    await write([one, two, three], 1)
+    await eventually('it has applied all', async () => JSON.stringify(await rows(two)) === '[1]')
+    expect(heard(two, 'failed')).toEqual([])
+  })
+
   onDisk('leaves no snapshot, and no stop record, when it is put to sleep then', async () => {
     const [one, two, three] = await bench.cluster()
     await write([one, two, three], 1)
-    // Room for a snapshot, and too little to go on.
-    await disk?.fill(900 * 1024)
+    await disk?.fill(TOO_LITTLE_BYTES)
     expect(await two.host.sleep(NAME, { run: 1 })).toBeUndefined()
     expect(await snapshotSince(join(two.dataDir, NAME), 0)).toBe(false)
   })

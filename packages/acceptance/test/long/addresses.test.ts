@@ -20,15 +20,15 @@ interface NodeConfig {
   readonly discovery: { bootstrap_peers: readonly string[] }
 }
 
-/** Every node gets an address that no node had before, and all but the first are told where that is now. */
-const readdress = (network: number): void => {
-  const move = (multiaddr: string, index: number): string =>
-    multiaddr.replace(/^\/ip4\/[^/]+/, `/ip4/127.0.${network}.${index + 1}`)
+/** Moves every node to 127.0.NETWORK.x. @param first how the others name the first node in `bootstrap_peers` */
+const readdress = (network: number, first = `/ip4/127.0.${network}.1`): void => {
+  const move = (multiaddr: string, host: string): string => multiaddr.replace(/^\/ip4\/[^/]+/, host)
   for (const { index } of cluster.nodes) {
     const file = join(cluster.directory, `node-${index}.yaml`)
     const config = JSON.parse(readFileSync(file, 'utf8')) as NodeConfig
-    config.node.listen_addresses = config.node.listen_addresses.map((multiaddr) => move(multiaddr, index))
-    config.discovery.bootstrap_peers = config.discovery.bootstrap_peers.map((multiaddr) => move(multiaddr, 0))
+    const own = `/ip4/127.0.${network}.${index + 1}`
+    config.node.listen_addresses = config.node.listen_addresses.map((multiaddr) => move(multiaddr, own))
+    config.discovery.bootstrap_peers = config.discovery.bootstrap_peers.map((multiaddr) => move(multiaddr, first))
     writeFileSync(file, JSON.stringify(config))
   }
 }
@@ -62,12 +62,14 @@ const rows = async (database: string): Promise<readonly number[]> => {
   }
 }
 
+const hostsIn = (network: number): readonly string[] =>
+  cluster.nodes.map(({ index }) => `127.0.${network}.${index + 1}`)
+
 const stopAll = (): Promise<unknown> => Promise.all(cluster.nodes.map((node) => node.kill('SIGTERM')))
 
 /** @param network where the nodes are: their replicas look for each other there since seconds */
 const killAll = async (network: number): Promise<void> => {
-  const hosts = cluster.nodes.map(({ index }) => `127.0.${network}.${index + 1}`)
-  await eventually('most replicas have their voters on disk', () => areOnDisk(hosts))
+  await eventually('most replicas have their voters on disk', () => areOnDisk(hostsIn(network)))
   for (const node of cluster.nodes) node.signal('SIGKILL')
   for (const rqlited of cluster.rqliteds()) signalProcess(rqlited, 'SIGKILL')
   await Promise.all(cluster.nodes.map((node) => node.kill('SIGKILL')))
@@ -100,4 +102,17 @@ test.each([
     expect((load[at]?.acknowledged ?? []).filter((n) => !found.includes(n))).toEqual([])
   }
   process.stdout.write(`\n${how}: all databases back within ${Math.round(performance.now() - startedMs)} ms\n`)
+})
+
+test('nodes at other addresses find each other by a DNS name, and their databases come back', async () => {
+  await eventually('most replicas have their voters on disk', () => areOnDisk(hostsIn(12)))
+  const before = await Promise.all(DATABASES.map((database) => eventually(`${database} serves`, () => rows(database))))
+  await stopAll()
+  // The first node is at 127.0.0.1 then, the one address that has a name on every machine.
+  readdress(0, '/dns4/localhost')
+  await Promise.all(cluster.nodes.map((node) => node.start()))
+  for (const [at, database] of DATABASES.entries())
+    expect(await eventually(`${database} serves`, () => rows(database), { limitMs: BACK_WITHIN_MS })).toEqual(
+      before[at],
+    )
 })
