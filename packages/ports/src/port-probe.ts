@@ -4,8 +4,8 @@ import { createServer } from 'node:net'
 export type PortProbe = (port: number) => Promise<boolean>
 
 /**
- * Probes by binding, exclusively, and letting go at once. An answer is true of the moment it was given only: whoever
- * starts a process on the port must still expect to find it taken.
+ * Probes by binding, exclusively, and letting go at once. An answer is true of the moment it was given only. A process
+ * that starts later may still find the port taken.
  */
 export const createNetPortProbe =
   (host: string): PortProbe =>

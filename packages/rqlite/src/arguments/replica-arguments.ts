@@ -43,7 +43,7 @@ export const hostAndPort = (host: string, port: number): string =>
 
 /** Nothing listens there: what joins through it stays up, is a member of nothing, and does not bootstrap. */
 const NOBODY = '127.0.0.1:1'
-/** A newcomer is told to join, or to end, long before. */
+/** The leader's node lets a newcomer join, or ends it, long before that. */
 const WARM_ATTEMPTS = 1_000_000
 const WARM_INTERVAL_MS = 1_000
 

@@ -54,7 +54,7 @@ export interface ReplicaSpec {
   readonly shutdownStepdown?: boolean
   /**
    * Protects the HTTP port with a credential and the Raft port with mutual TLS. All replicas of a database have the
-   * same. @default none: both ports are open to whoever reaches them
+   * same. @default none: both ports accept every connection
    */
   readonly security?: ReplicaSecurity
   /** How long the replica's certificate is good for, in milliseconds. @default 365 days */

@@ -18,7 +18,7 @@ export interface HistoryRequest {
  * Makes a directory ready for a start. A newcomer's becomes one of the history it comes into. A member's is of the one it
  * has been of, unless this start makes a new one: then the order is noted first, and counts as carried out once the replica's
  * disk names no other voter. So a node that dies in between leaves the old history or the new one.
- * @returns the recovery that its rqlited is to be of
+ * @returns the number of the recovery under which its rqlited starts
  */
 export const prepareHistory = async (directory: string, request: HistoryRequest): Promise<number> => {
   const { start, recovery, self, stopStrays } = request

@@ -52,7 +52,7 @@ export class LaunchMarks {
     await replaceFile(this.#outside(name), `${JSON.stringify(mark)}\n`)
   }
 
-  /** The member is no more. */
+  /** Removes the mark of a member that was removed. */
   async forget(name: string): Promise<void> {
     await removeFile(this.#outside(name))
   }

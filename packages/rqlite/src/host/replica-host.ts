@@ -46,7 +46,7 @@ export interface ReplicaHostComponents {
   readonly processes?: ProcessHost
 }
 
-/** A replica that is to be up. */
+/** A replica that the host should start. */
 export interface HostedReplicaRequest {
   readonly name: string
   readonly decree: Decree

@@ -9,7 +9,7 @@ export const snapshotSince = async (directory: string, sinceMs: number): Promise
     const path = join(data, kind)
     const names = await readdir(path, { recursive: true }).catch((): string[] => [])
     for (const name of names) {
-      if (name === basename(fullNeeded)) continue // a wish for one
+      if (name === basename(fullNeeded)) continue // only a request for a snapshot
       const found = await stat(join(path, name)).catch(() => undefined)
       if (found !== undefined && found.mtimeMs > sinceMs) return true
     }

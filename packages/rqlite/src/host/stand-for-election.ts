@@ -86,7 +86,7 @@ const sendTimeoutNow = async (spec: ReplicaSpec): Promise<void> => {
     socket.write(TIMEOUT_NOW)
     await once(socket, 'data', { signal: AbortSignal.timeout(SEND_LIMIT_MS) })
   } catch {
-    // That is the case.
+    // The followers elect a leader by themselves.
   } finally {
     socket.destroy()
   }

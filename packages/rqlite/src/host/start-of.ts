@@ -29,7 +29,7 @@ export const startOf = async (
   return { kind: 'join', addresses: membersOf(start, assignment.raftId, first) }
 }
 
-/** Whom one joins through whose first start was cut short: the first replica that the database had, or those that it has now. */
+/** The join addresses of a replica whose first start was cut short: the first replica of the database, or else its present ones. */
 const membersOf = (start: ReplicaStart, own: string, first: ReplicaAssignment): readonly string[] => {
   const voters = (start.kind === 'restart' ? start.voters : undefined) ?? []
   const present = voters.find(({ id }) => id === first.raftId)

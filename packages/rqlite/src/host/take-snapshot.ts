@@ -3,12 +3,12 @@ import type { RqliteCapabilities } from '../binary/capabilities.js'
 import type { RqliteClient } from '../client/rqlite-client.js'
 import { replicaFiles } from '../process/replica-files.js'
 
-/** A snapshot of a small database takes milliseconds; whoever asks is not held up for longer than this. */
+/** A snapshot of a small database takes milliseconds. The caller waits no longer than this. */
 const SNAPSHOT_LIMIT_MS = 10_000
 
 /**
- * Entries that stay behind a snapshot, for members that were away for a moment: rqlited's own default. One that is told to
- * take no snapshots by itself keeps all there ever were, since it derives this from the number that says so.
+ * Entries that stay behind a snapshot, for members that were away for a moment: rqlited's own default. With its automatic
+ * snapshots switched off, rqlited would keep the whole log, because it derives this number from their threshold.
  */
 const TRAILING_ENTRIES = 10_240
 
@@ -23,7 +23,7 @@ export interface SnapshotOf {
 
 /**
  * Takes a snapshot. After one that was not seen to succeed the next one holds the whole database, where one with only the
- * changes would have a hole. That it may is on disk before rqlited is asked, for whoever finds the process running later.
+ * changes would have a hole. The host writes a mark before it asks rqlited, so a node that adopts the process knows that, too.
  * @throws Error when rqlited took none, or nobody could make sure that it would be sound
  */
 export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {

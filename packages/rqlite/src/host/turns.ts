@@ -10,7 +10,7 @@ export class Turns {
 
   /**
    * Does something after all that was begun with this name before.
-   * @param work is told by its signal when something else waits for its end
+   * @param work its signal aborts when other work waits for its end
    */
   take<T>(name: string, work: (superseded: AbortSignal) => Promise<T>): Promise<T> {
     this.#last.get(name)?.supersede()

@@ -46,7 +46,9 @@ export const launch = async (context: LaunchContext): Promise<Launched> => {
   await checkStart(spec, record?.startKind)
   const { start, database } = spec
   if (start.kind === 'restart' && start.voters !== undefined && !(await moveVoters(spec.directory, start.voters)))
-    logger.debug('The addresses of other replicas are as this one knows them', { database })
+    logger.debug('A replica starts with the addresses in its Raft log: no snapshot names its present voters', {
+      database,
+    })
   const args = replicaArguments(binary, spec, files.data)
   await writeSecurityFiles(spec, Date.now())
   await rotateLog(files)
@@ -55,7 +57,7 @@ export const launch = async (context: LaunchContext): Promise<Launched> => {
   try {
     await writeProcessRecord(files, processRecord(spec, args, process))
   } catch (error) {
-    // Unrecorded it could never be adopted nor told from a stranger.
+    // Without the record, the next run of this node could not recognize the process.
     process.signal('SIGKILL')
     throw error
   }

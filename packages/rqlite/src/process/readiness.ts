@@ -12,7 +12,7 @@ export interface ReadyInit {
   readonly onAnswer?: () => void
   /**
    * It joins, and asks again this often. An attempt can fail at the asker and be committed all the same: it serves then, and
-   * still asks once more. So it has to be ready for longer than that. Whoever removed it before would have it back.
+   * still asks once more. So it has to be ready for longer than that. If a leader removed it earlier, that request would add it again.
    */
   readonly joinIntervalMs?: number
 }

@@ -37,7 +37,7 @@ export interface RaftHistory {
  * The name that a replica's certificate bears and its peers ask for (`-node-verify-server-name`): that of its database,
  * not its address. A replica of another database, met on a port that changed hands, is refused by it. So is the database's
  * own, once it was recovered from one replica: the others may come back as a majority before they hear of that, and
- * Raft follows whoever brings a higher term, and drops what it had, without a look at who is a member.
+ * a Raft server follows any leader with a higher term, member or not, and drops its own entries.
  */
 export const raftServerName = ({ clusterId, recovery = 0 }: RaftHistory): string =>
   `${recovery === 0 ? '' : `r${recovery}.`}${clusterId}.dbcluster.internal`

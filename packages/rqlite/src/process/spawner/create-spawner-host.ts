@@ -84,10 +84,10 @@ class Started {
   #exit: (exit: ProcessExit) => void = () => undefined
   #identity: ProcessIdentity | undefined
   #over = false
-  /** After the spawner's end the process is watched as a stranger. */
+  /** After the spawner has ended, the node watches the process like an adopted one. */
   #adopted: RunningProcess | undefined
   #isOrphan = false
-  /** What an orphan is to be sent once it is found. */
+  /** The signal that the node sends to an orphan once it has found it. */
   #pending: 'SIGTERM' | 'SIGKILL' | undefined
 
   constructor({ args }: SpawnCommand, components: StartedComponents) {
