@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, test } from '@jest/globals'
 import { INFO, LocalCluster, type LocalNode } from './support/local-cluster.js'
+import { start, votersOf } from './support/repaired.js'
 
 const NODES = ['NodeA', 'NodeB', 'NodeC']
 const NAME = 'app_users'
@@ -136,4 +137,20 @@ test('a new database goes to nodes with the same SQLite, if there are enough of 
   cluster.ensure('NodeA', NAME)
   const { replicas = [] } = node('NodeA').core.table.database(NAME)?.decree ?? {}
   expect(replicas.map(({ peerId }) => peerId)).toEqual(['NodeA', 'NodeC', 'NodeD'])
+})
+
+test.each([
+  { other: ['NodeD'], newcomer: 'NodeE' },
+  { other: ['NodeE'], newcomer: 'NodeD' },
+  { other: ['NodeD', 'NodeE'], newcomer: 'NodeD' },
+])('a replacement prefers a node with the same SQLite: with another version on $other it goes to $newcomer', (row) => {
+  cluster = start([...NODES, 'NodeD', 'NodeE'])
+  for (const [peerId, member] of cluster.nodes) {
+    const sqliteVersion = row.other.includes(peerId) ? '3.45.1' : '3.46.0'
+    member.dispatch({ type: 'selfChanged', info: { ...INFO, sqliteVersion } })
+  }
+  cluster.pass(60_000)
+  cluster.drop('NodeC')
+  cluster.pass(15_000)
+  expect(votersOf(cluster)).toEqual(['NodeA', 'NodeB', row.newcomer])
 })
