@@ -14,7 +14,8 @@ export const tooFewNodes = (context: CoreContext, creation: Creation): DbCluster
   if (wanted?.seed !== undefined && failure?.peerId === own) return gaveUp(context, creation)
   if (wanted?.seed !== undefined && declined.has(own)) {
     const hint = 'its first replica is on the node with the file: import that through another node'
-    const message = `this node cannot hold a replica of ${name}: ${declined.get(own)}`
+    const reason = round.busy.includes(own) ? 'it is still removing an earlier one' : declined.get(own)
+    const message = `this node cannot hold a replica of ${name}: ${reason}`
     return new DbClusterError('INSUFFICIENT_NODES', message, { hint })
   }
   const members = context.members.map(({ peerId }) => peerId)
@@ -25,13 +26,18 @@ export const tooFewNodes = (context: CoreContext, creation: Creation): DbCluster
   const label = (peerId: string): string => context.labelOf(peerId)
   const reasons = [
     ...round.tally.reasons(members, label),
+    ...round.busy.map((peerId) => `${label(peerId)} is still removing an earlier replica of ${name}`),
     members.length < replicationFactor && `the network has ${members.length} node${members.length === 1 ? '' : 's'}`,
     failure !== undefined && `a replica failed: ${failure.error} (on ${label(failure.peerId)})`,
   ].filter((reason) => reason !== false)
   const why = reasons.length === 0 ? '' : ` (${reasons.join('; ')})`
   const message = `insufficient nodes responded: got ${got}, need ${need}${why}`
+  const forRoom =
+    round.busy.length > 0
+      ? 'send the request again when the removal has ended; if it does not end, see the log of that node'
+      : `start more nodes or bring back those that are down, raise database.max_databases or the port ranges on full ones, or set database.replication_factor to at most ${Math.max(1, got)}`
   const hint = round.isGranted
-    ? `start more nodes or bring back those that are down, raise database.max_databases or the port ranges on full ones, or set database.replication_factor to at most ${Math.max(1, got)}`
+    ? forRoom
     : `bring back the nodes that are down: a new database needs a majority of the ${members.length} nodes, whatever database.replication_factor is`
   const offered = round.tally.offers.map(({ peerId }) => peerId)
   const details = { got, need, offered, declined: Object.fromEntries(declined) }

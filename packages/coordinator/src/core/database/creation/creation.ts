@@ -2,10 +2,14 @@ import type { DatabaseRecord, DbClusterError, Decree, NodeMessageOf } from '@dbc
 import type { CallerResult } from '../../caller-requests.js'
 import type { CoreContext } from '../../context.js'
 import { isVoid } from '../../network/consensus/proposal.js'
+import { pauseAfter } from '../../pauses.js'
 import { chooseReplicas, decide } from './creation-decision.js'
 import { beingSeeded, gaveUp, tooFewNodes, tooLateToSeed, undecided } from './creation-errors.js'
 import { failedReplica, hasGathered, nextGeneration, otherSeeder } from './generations.js'
 import { Round } from './round.js'
+
+/** Pauses before a proposer asks again for room on a node that still removes an earlier replica. Most removals end within the first. */
+const BUSY_PAUSES_MS = { first: 100, longest: 1_000 } as const
 
 /** One that waits for a database. */
 export interface Caller {
@@ -146,7 +150,17 @@ export class Creation {
     else if (decision !== 'tooFewNodes') this.#ask(decision.phase, decision.decree)
     // A node that is connected and silent may be busy, or a message got lost: it is asked again while there is time.
     else if (isSomebodySilent && nowMs < this.#untilMs) this.#retry()
+    else if (round.busy.length > 0) this.#awaitRemovals()
     else this.#fail(tooFewNodes(this.#context, this))
+  }
+
+  /** Asks again after a pause. The last round ends before the time of the callers does, so that their error names the busy nodes. */
+  #awaitRemovals(): void {
+    const { nowMs, config } = this.#context
+    const againMs = nowMs + pauseAfter(this.attempt, BUSY_PAUSES_MS)
+    if (againMs + config.collectMs >= this.#untilMs) return this.#fail(tooFewNodes(this.#context, this))
+    this.round.phase = 'waiting'
+    this.#waitUntil(againMs)
   }
 
   /**

@@ -98,6 +98,11 @@ export class Round {
     return this.#context.liveMembers().filter((peerId) => !promises.has(peerId) && !refused.has(peerId))
   }
 
+  /** Members that offer no room because they still remove an earlier replica of this name. */
+  get busy(): readonly string[] {
+    return [...this.tally.declined].flatMap(([peerId, reason]) => (reason === 'busy' ? peerId : []))
+  }
+
   /** Tells the others that this proposer gives up, and why: some may have callers that wait for it. */
   abort({ code, message, hint }: DbClusterError): void {
     const error = { code, message, ...(hint === undefined ? {} : { hint }) }

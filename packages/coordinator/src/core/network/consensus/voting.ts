@@ -64,13 +64,16 @@ export class Voting extends Part {
     this.context.send(from, { ...reply, done: true })
   }
 
-  /** Why no replica of this database is taken in here now. */
-  declines({ name, rqliteMajor }: Pick<CreateRequest, 'name' | 'rqliteMajor'>): DeclineReason | undefined {
+  /** Why this node takes no replica of this database now. */
+  declines(request: Pick<CreateRequest, 'name' | 'rqliteMajor' | 'after'>): DeclineReason | undefined {
+    const { name, rqliteMajor, after } = request
     if (rqliteMajor !== this.context.config.rqliteMajor) return 'rqlite_major'
     if (this.context.info?.stopping) return 'stopping'
     if (this.context.isDraining) return 'draining'
-    // A replica of this very name makes room for the one that takes its place.
     const { replicas, leases } = this.context.parts
+    // The new replica could not start before the old one with its name is gone, and a removal may hang.
+    if (replicas.get(after === undefined ? name : successorName(name))?.phase === 'removing') return 'busy'
+    // A replica of this very name makes room for the one that takes its place.
     const taken = new Set([
       ...replicas.all().map(({ saved }) => saved.name),
       ...leases.all().map((offer) => offer.name),
