@@ -97,6 +97,15 @@ export const PLANTS: readonly Plant[] = [
     }),
   },
   {
+    name: 'the order to recover a database never reaches the survivor',
+    breaks: 'liveness recovery',
+    scenario: 'recovery',
+    seed: 1,
+    sabotage: instead((effect) =>
+      effect.type === 'send' && effect.message.type === 'DATABASE_RECOVER_DO' ? [] : undefined,
+    ),
+  },
+  {
     name: 'a replica that starts again forgets whether anybody still counts it in',
     breaks: 'I5 disowned',
     scenario: 'queries',
