@@ -14,7 +14,7 @@ const slotOf = (round: number, proposer = 'NodeA', generation = 1) => ({
   ballot: ballotOf(round, proposer),
 })
 
-/** One move of a schedule: what a proposer says, and whom it reaches (bit by bit). */
+/** One move of a schedule: what a proposer says, and which acceptors receive it (one bit each). */
 interface Move {
   readonly kind: 'restart' | 'prepare' | 'reserve' | 'establish'
   readonly proposer: number

@@ -89,7 +89,7 @@ test('closing performs what is queued, and nothing that comes later', async () =
   expect(done).toEqual(['written', 'before'])
 })
 
-test('a removal that fails is told of', async () => {
+test('a removal that fails comes back as an event with the error', async () => {
   const replicas = { remove: async () => Promise.reject(new Error('no room')) }
   const { performer, events } = makePerformer(() => undefined, { replicas } as never)
   const question = { type: 'removeReplica', name: 'app_users', clusterId: 'c', reason: 'deleted' } as const

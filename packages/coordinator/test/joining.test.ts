@@ -36,7 +36,7 @@ describe('a newcomer that was told to join, and gets nowhere', () => {
     cluster.run()
   }
 
-  test('stays until its try is over for certain, whoever says that it is no member (I5)', () => {
+  test('stays until its try is over for certain, even if a leader says that it is no member (I5)', () => {
     cancel()
     giveUp()
     cancel()
@@ -70,7 +70,7 @@ describe('a newcomer that was told to join, and gets nowhere', () => {
     expect(removedAt(newcomer)).toContain(WORD)
   })
 
-  test('tries again by itself, through the same members, until it is told that it is none', () => {
+  test('tries again by itself, through the same members, until the leader says that it is no member', () => {
     giveUp()
     cluster.pass(3_000)
     expect(joins()).toBe(2)
@@ -110,7 +110,7 @@ describe('a newcomer that was told to join, and gets nowhere', () => {
 })
 
 describe('a newcomer', () => {
-  test('is never where a replica of its database was before: whoever was away would take it for that one (I4)', () => {
+  test('never gets the address of an earlier replica: a member that was away would confuse the two (I4)', () => {
     const cluster = start()
     const newcomer = cluster.node('NodeD')
     const [former] = recordAt(cluster, 'NodeA').decree.replicas

@@ -186,7 +186,7 @@ describe('a roster', () => {
     ).toBe(true)
   })
 
-  test('is taught to whoever speaks of an older one', () => {
+  test('is sent to a node that shows an older one', () => {
     const cluster = LocalCluster.of(['NodeA', 'NodeB'])
     const taught: unknown[] = []
     cluster.hold = isA('NODE_ROSTER', 'NodeB')

@@ -65,7 +65,7 @@ describe('a replica whose ports another program has', () => {
     expect(lastStart('NodeC')).toMatchObject({ start: { kind: 'restart' }, assignment: moved })
   })
 
-  test('is told to those who come up too: each starts again with the addresses that hold now', () => {
+  test('sends its new address to replicas that start too: each restarts with the current addresses', () => {
     for (const peerId of NODES) node(peerId).taken.add(homeOf(peerId))
     wake()
     for (const one of cluster.nodes.values()) one.rqlited = 'hangs'

@@ -148,7 +148,7 @@ describe('a newcomer', () => {
     expect(raftOf(cluster).history).toEqual(['warm NodeD'])
   })
 
-  test('that lost the word to join is told again', () => {
+  test('that missed the order to join gets it again', () => {
     const cluster = start()
     cluster.drop('NodeC')
     let lost = 0

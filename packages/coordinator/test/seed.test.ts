@@ -162,7 +162,7 @@ describe('a file for a database that lives', () => {
     })
   })
 
-  test('is told to have taken its place, or not, once that is certain', () => {
+  test('is reported as imported only once that is certain, else as an unknown outcome', () => {
     const cluster = LocalCluster.of(NAMES.slice(0, 3))
     cluster.ensure('NodeA', 'app_users')
     // Nobody hears that the new one was chosen, under the first five ballots of its coordinator.

@@ -136,7 +136,7 @@ describe('a database falls asleep', () => {
 })
 
 describe('a query during the shutdown', () => {
-  /** The leader has said that the run is over; who is held back has not heard. */
+  /** The leader has announced the end of the run. Nodes whose messages are held back have not received that. */
   const untilOver = (hold: typeof cluster.hold): void => {
     idle()
     cluster.hold = hold
@@ -161,7 +161,7 @@ describe('a query during the shutdown', () => {
     expect(nodes.flatMap((node) => node.all('sleepReplica'))).toEqual([])
   })
 
-  test('at a node that hears last: whoever stopped starts again, whoever runs goes on', () => {
+  test('at a node that hears last: stopped replicas start again, and running ones continue', () => {
     untilOver((letter) => letter.to === 'NodeC')
     cluster.node('NodeC').gate.inFlight = 1
     release()

@@ -1,7 +1,7 @@
 import type { ContentHash, DbClusterError, ReplicaAssignment, StopRecord } from '@dbcluster/protocol'
 import type { RaftPeer, RemovalReason, ReplicaDirectory } from '@dbcluster/rqlite'
 
-/** What a local rqlited says of its cluster: how far its log has got, and whom its configuration counts. */
+/** What a local rqlited says of its cluster: where its log ends, and which voters its configuration lists. */
 export interface RaftSeen {
   readonly raftId: string
   readonly isLeader: boolean

@@ -88,7 +88,7 @@ export interface CoordinatorComponents {
   readonly incarnation: string
   /** What this node tells others of itself. */
   describeSelf(): NodeInfo
-  /** The store refused a write: this coordinator does nothing more. Started anew it goes on from what is on disk. @default nobody is told */
+  /** Called when the store refused a write. The coordinator then stops working; a new one continues from what is on disk. @default does nothing */
   readonly onStoreFailed?: (error: DbClusterError) => void
   /** Called when this machine runs on an older copy of its disk: the node must start again with an empty store. @default nobody */
   readonly onDiskIsOld?: () => void

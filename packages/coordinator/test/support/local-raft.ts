@@ -60,7 +60,7 @@ export class LocalRaft {
     this.voters = [...this.voters, { id: raftId, address: `${host}:${raftPort}` }]
   }
 
-  /** Whoever starts so goes on alone. */
+  /** A replica that starts for a recovery becomes the only voter. */
   recover(raftId: string): void {
     this.history.push(`recovered from ${raftId.split('.')[0]}`)
     this.voters = this.voters.filter(({ id }) => id === raftId)

@@ -4,8 +4,8 @@ import { newReplica, type Replica, vacant } from './replica.js'
 import { report } from './report.js'
 
 /**
- * A record speaks of a name that has no replica here. Where a decree stands that places one here, it starts, but only with the ports that
- * were offered for it: so one offer starts one process at most, whatever was lost between.
+ * Handles the record of a name that has no replica here. If its decree places a replica here, this node starts it, but only with the ports
+ * that it offered for it. So one offer starts one process at most, even after a restart or lost messages.
  */
 export const adopt = (context: CoreContext, record: DatabaseRecord): void => {
   const { replicas, leases } = context.parts

@@ -13,7 +13,7 @@ export type RunEnd = Pick<StopRecord, 'lastIndex' | 'lastTerm'>
 
 export type Removal = Pick<Extract<CoordinatorEffect, { type: 'removeReplica' }>, 'reason' | 'ended' | 'replaced'>
 
-/** What the other nodes are told of a replica, beside its run and where it is. */
+/** What this node reports about a replica to the other nodes, besides its run and its address. */
 export type Told = Omit<ReplicaState, 'clusterId' | 'run' | 'address' | 'recovery'>
 
 /** Everything that this node knows of a replica of its own. */
@@ -145,7 +145,7 @@ export const vacant = ({ name, decree }: DatabaseRecord, assignment: ReplicaAssi
 /** Whether an operator has it go on alone, and it has not come up since. */
 export const isRecovering = ({ recovering = 0, saved }: Replica): boolean => recovering > (saved.recovery ?? 0)
 
-/** The run that a state speaks of. */
+/** The run that a reported state belongs to. */
 export const runOf = (state: Pick<ReplicaState, 'run'>): number => state.run ?? 1
 
 /** What names one run in a message or an effect. */

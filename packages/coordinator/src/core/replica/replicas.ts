@@ -16,7 +16,7 @@ type ReplicaKey = Pick<LocalReplica, 'name' | 'clusterId'>
  */
 export class Replicas extends Part {
   readonly #replicas = new Map<string, Replica>()
-  /** When each is to be looked at again. */
+  /** When this node reconciles each replica next. */
   readonly #nextMs = new Map<string, number>()
 
   constructor(context: CoreContext, memory: readonly LocalReplica[]) {
@@ -99,7 +99,7 @@ export class Replicas extends Part {
     this.#nextMs.delete(name)
   }
 
-  #settle(before: Replica, { replica, deeds, nextMs, told, placement }: Turn): void {
+  #settle(before: Replica, { replica, effects, nextMs, told, placement }: Turn): void {
     const { saved, recovering } = replica
     const { name, clusterId, run, assignment } = saved
     this.#replicas.set(name, replica)
@@ -110,7 +110,7 @@ export class Replicas extends Part {
     if (placement !== undefined) this.#place(replica, placement)
     // Others acted on that news within this step: it may have taken the place, and the name, of its database.
     if (!this.#replicas.has(name)) return
-    for (const deed of deeds) this.context.emit(deed)
+    for (const effect of effects) this.context.emit(effect)
     // The name of a successor is no longer taken: another one may be placed here.
     if (before.takesName && !replica.takesName) this.onRecord(saved)
   }

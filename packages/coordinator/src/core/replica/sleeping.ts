@@ -15,9 +15,9 @@ const CHECK_AT_LEAST_MS = 50
 const LEADER_WAIT_MS = 1_500
 
 /*
- * How a database falls asleep: its replicas say that they are idle; the node of the leader closes its gate, and if nothing is under way it
- * says that the run is over; everybody stops. Whoever has a query by then, or knows a later leader, begins the next run instead, and the
- * highest run wins.
+ * How a database falls asleep. Its replicas report that they are idle. The leader's node closes its gate. If no query is in progress, it
+ * announces the end of the run, and all replicas stop. A node that has a query by then, or knows a later leader, begins the next run instead.
+ * The highest run wins.
  */
 
 /** Others sleep in our run, and nobody said where the log ended. */
@@ -57,7 +57,7 @@ export const onIdle = (turn: Turn, from: string, message: NodeMessageOf<'DATABAS
   if (mayClose(turn)) close(turn, 0, from)
 }
 
-/** Everybody who is not dead said so lately, and they are a majority: the node of the leader finds out whether the run may end. */
+/** The leader's node checks whether the run may end. All nodes that are not dead must have reported idle recently, and be a majority. */
 export const closeWhenIdle = (turn: Turn): boolean => {
   const { replica, nowMs } = turn
   if (!mayClose(turn) || replica.idleSaidMs.size === 0) return false
@@ -73,7 +73,7 @@ export const closeWhenIdle = (turn: Turn): boolean => {
 /** The gate is closed, and whatever was under way behind it is done; or it still is. */
 export const onQueriesHeld = (turn: Turn, { question, answer }: HostAnswer<'holdQueries'>): void => {
   const { closing, end, phase } = turn.replica
-  // Meanwhile a query came, or a later run: the gate was opened again by whoever moved on.
+  // A query or a later run came meanwhile, and its handler has opened the gate again.
   if (phase !== 'up' || closing?.attempt !== question.attempt) return
   const raft = answer === 'busy' ? undefined : answer
   if (end !== undefined) {

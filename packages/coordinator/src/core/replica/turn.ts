@@ -39,12 +39,12 @@ export class Turn {
   readonly others: readonly ReplicaAssignment[]
 
   /** Effects that the node carries out after it has written the changes to disk. */
-  readonly deeds: CoordinatorEffect[] = []
+  readonly effects: CoordinatorEffect[] = []
   /** What this node tells the others about the replica. */
   told: Told | undefined
   /** The members of its cluster, where the others do not know them yet. */
   placement: Placement | undefined
-  /** When it is to be looked at again, if nothing happens before. */
+  /** When this node reconciles the replica next, unless an event comes first. */
   nextMs = NEVER
 
   constructor(context: CoreContext, replica: Replica) {
@@ -167,6 +167,6 @@ export class Turn {
   }
 
   do(effect: CoordinatorEffect): void {
-    this.deeds.push(effect)
+    this.effects.push(effect)
   }
 }

@@ -63,7 +63,7 @@ export const onWakeRequest = (turn: Turn, from: string, { run }: NodeMessageOf<'
   const { replica, saved, record, context } = turn
   const isAsleep = replica.phase === 'asleep'
   if (isAsleep && run > saved.run) turn.log('info', 'Received wakeup request')
-  // It speaks of a run that is over: what we know brings it up to date.
+  // The sender asks for a run that is over. Our record brings it up to date.
   if (isAsleep && run < saved.run && record !== undefined) context.sendRecords(from, [record])
   wakeFor(turn, run)
 }
@@ -88,7 +88,7 @@ export const onReady = (turn: Turn, recovery?: number): void => {
   turn.do({ type: 'openGate', name: saved.name, woke: true })
 }
 
-/** Whoever is awake, or comes up, in a later run takes this replica along. */
+/** This replica follows another one that is awake, or starts, in a later run. */
 export const followAwake = (turn: Turn): boolean => {
   const awake = turn.states.filter(({ status }) => status === 'active' || status === 'starting')
   if (!turn.isAhead || turn.replica.phase !== 'asleep') return wakeFor(turn, Math.max(0, ...awake.map(runOf)))

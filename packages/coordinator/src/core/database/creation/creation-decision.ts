@@ -43,7 +43,7 @@ export const decide = (context: CoreContext, creation: Creation): Decision => {
   return { phase: 'reserving', decree: fresh }
 }
 
-/** Whether a reserved cluster can still gather: then it is completed, whoever proposed it. */
+/** Whether a reserved cluster can still gather. If so, this proposer completes it, even if another node proposed it. */
 const mayGather = (context: CoreContext, { abandoned, record }: Creation, decree: Decree): boolean => {
   if (isVoid(decree) || abandoned.has(decree.clusterId)) return false
   if (failedReplica(record, decree) !== undefined) return false

@@ -34,7 +34,7 @@ export class Tally {
     return new Map([...this.promises].flatMap(([from, { declined }]) => (declined ? [[from, declined]] : [])))
   }
 
-  /** Why there are no more offers: `declined: full on db1 (12D3Koo…abcd), no_ports on …`, `no answer from …` */
+  /** Why the other nodes made no offer: `declined: full on db1 (12D3Koo…abcd), no_ports on …`, `no answer from …` */
   reasons(asked: readonly string[], labelOf: (peerId: string) => string): readonly string[] {
     const { declined, refused, promises } = this
     const declining = asked.flatMap((peerId) =>

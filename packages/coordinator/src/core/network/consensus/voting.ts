@@ -58,7 +58,7 @@ export class Voting extends Part {
     const reply = { type: 'DATABASE_DELETE_RESPONSE', name, generation, epoch } as const
     const refusal = this.#outOfEpoch(epoch)
     if (refusal !== undefined) return this.context.send(from, { ...reply, done: false, ...refusal })
-    // Whoever remembers the end also knows what ended: no acceptor refuses a name that it can't explain.
+    // The acceptor stores the record together with the end. So it can send that record when it refuses a later request.
     this.context.merge([message.record])
     this.context.rememberAcceptor(end(this.context.acceptors.get(name), message))
     this.context.send(from, { ...reply, done: true })
