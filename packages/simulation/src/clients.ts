@@ -3,8 +3,8 @@ import type { Write } from './model/raft/entry.js'
 import type { SimNode } from './sim-node.js'
 import type { World } from './world.js'
 
-/** One wish of an application, through as many asks as it takes. */
-export interface Wish {
+/** One request of an application. The application may have to ask several times. */
+export interface ClientRequest {
   readonly kind: 'ensure' | 'delete' | 'seed'
   readonly name: string
   /** What the file holds that the database is to begin from, made anew for each ask. */
@@ -18,16 +18,16 @@ export interface Wish {
 }
 
 interface OpenAsk {
-  readonly wish: Wish
+  readonly request: ClientRequest
   readonly node: SimNode
   readonly askedMs: number
 }
 
 /** Applications: they ask some node, and ask again elsewhere after an error or when the node died. */
 export class Clients {
-  /** While set, failed wishes are tried again. */
+  /** While set, the applications retry failed requests. */
   patient = true
-  readonly wishes: Wish[] = []
+  readonly requests: ClientRequest[] = []
   readonly #world: World
   readonly #open = new Map<string, OpenAsk>()
   #count = 0
@@ -38,50 +38,50 @@ export class Clients {
     world.monitor.onCrash = (node) => this.#nodeDied(node)
   }
 
-  ensure(name: string, via?: SimNode): Wish {
-    return this.#wish({ kind: 'ensure', name }, via)
+  ensure(name: string, via?: SimNode): ClientRequest {
+    return this.#request({ kind: 'ensure', name }, via)
   }
 
-  delete(name: string, via?: SimNode): Wish {
+  delete(name: string, via?: SimNode): ClientRequest {
     this.#world.monitor.outcomes.deleteAsked(name)
-    return this.#wish({ kind: 'delete', name }, via)
+    return this.#request({ kind: 'delete', name }, via)
   }
 
   /** Makes the database from a file that some node has. */
-  seed(name: string, content: () => readonly Write[]): Wish {
-    return this.#wish({ kind: 'seed', name, content })
+  seed(name: string, content: () => readonly Write[]): ClientRequest {
+    return this.#request({ kind: 'seed', name, content })
   }
 
   get allDone(): boolean {
-    return this.wishes.every((wish) => wish.done)
+    return this.requests.every((request) => request.done)
   }
 
   /** Asks that a node which works has not answered, by age. */
-  openAsks(): { readonly wish: Wish; readonly node: SimNode; readonly ageMs: number }[] {
+  openAsks(): { readonly request: ClientRequest; readonly node: SimNode; readonly ageMs: number }[] {
     const { nowMs } = this.#world
-    return [...this.#open.values()].map(({ wish, node, askedMs }) => ({ wish, node, ageMs: nowMs - askedMs }))
+    return [...this.#open.values()].map(({ request, node, askedMs }) => ({ request, node, ageMs: nowMs - askedMs }))
   }
 
-  #wish(about: Pick<Wish, 'kind' | 'name' | 'content'>, via?: SimNode): Wish {
-    const wish: Wish = { ...about, done: false, asks: 0, result: undefined, doneMs: undefined }
-    if (!this.#world.plan.admits('wish')) return { ...wish, done: true }
-    this.wishes.push(wish)
-    this.#ask(wish, via)
-    return wish
+  #request(about: Pick<ClientRequest, 'kind' | 'name' | 'content'>, via?: SimNode): ClientRequest {
+    const request: ClientRequest = { ...about, done: false, asks: 0, result: undefined, doneMs: undefined }
+    if (!this.#world.plan.admits('request')) return { ...request, done: true }
+    this.requests.push(request)
+    this.#ask(request, via)
+    return request
   }
 
-  #ask(wish: Wish, via?: SimNode): void {
+  #ask(request: ClientRequest, via?: SimNode): void {
     const candidates = this.#world.nodes.filter((node) => node.alive)
     const node = via?.alive ? via : candidates.length > 0 ? this.#world.random.pick(candidates) : undefined
-    if (node === undefined) return this.#again(wish)
+    if (node === undefined) return this.#again(request)
     this.#count += 1
-    wish.asks += 1
-    const askId = `${wish.kind}-${this.#count}`
-    this.#open.set(askId, { wish, node, askedMs: this.#world.nowMs })
-    node.dispatch(this.#eventFor(wish, askId, node))
+    request.asks += 1
+    const askId = `${request.kind}-${this.#count}`
+    this.#open.set(askId, { request, node, askedMs: this.#world.nowMs })
+    node.dispatch(this.#eventFor(request, askId, node))
   }
 
-  #eventFor({ kind, name, content }: Wish, askId: string, { machine }: SimNode): CoordinatorEvent {
+  #eventFor({ kind, name, content }: ClientRequest, askId: string, { machine }: SimNode): CoordinatorEvent {
     if (kind === 'ensure') return { type: 'asked', askId, request: { kind: 'ensure', name } }
     if (kind === 'delete') return { type: 'asked', askId, request: { kind: 'delete', name } }
     const seed = this.#world.random.hex(16)
@@ -99,31 +99,31 @@ export class Clients {
     const open = this.#open.get(askId)
     if (open === undefined) return this.#world.monitor.fail('one answer', `${askId} was answered twice`)
     this.#open.delete(askId)
-    const { wish } = open
-    wish.result = result
-    const over = result.ok || (wish.kind === 'delete' && result.error.code === 'DATABASE_NOT_FOUND')
-    if (over) this.#finish(wish)
-    else this.#again(wish)
+    const { request } = open
+    request.result = result
+    const over = result.ok || (request.kind === 'delete' && result.error.code === 'DATABASE_NOT_FOUND')
+    if (over) this.#finish(request)
+    else this.#again(request)
   }
 
   #nodeDied(node: SimNode): void {
     for (const [askId, open] of [...this.#open]) {
       if (open.node !== node) continue
       this.#open.delete(askId)
-      this.#again(open.wish)
+      this.#again(open.request)
     }
   }
 
-  #again(wish: Wish): void {
-    if (!this.patient) return this.#finish(wish)
+  #again(request: ClientRequest): void {
+    if (!this.patient) return this.#finish(request)
     this.#world.schedule.after(this.#world.random.between(100, 1_500), () => {
-      if (this.patient) this.#ask(wish)
-      else this.#finish(wish)
+      if (this.patient) this.#ask(request)
+      else this.#finish(request)
     })
   }
 
-  #finish(wish: Wish): void {
-    wish.done = true
-    wish.doneMs = this.#world.nowMs
+  #finish(request: ClientRequest): void {
+    request.done = true
+    request.doneMs = this.#world.nowMs
   }
 }

@@ -23,9 +23,9 @@ export interface FaultMix {
   readonly freezeReplica?: number
   /** No room on a machine's disk, for its rqlited processes. */
   readonly fullDisk?: number
-  /** Strangers take ports on a machine. */
+  /** Other programs take ports on a machine. */
   readonly stealPorts?: number
-  /** Strikes whoever next says a certain thing, right after it is said. */
+  /** Strikes the next node that sends a certain type of message, right after it has sent it. */
   readonly trap?: number
 }
 

@@ -28,11 +28,11 @@ type AnswerEffect = Extract<CoordinatorEffect, { type: 'answer' }>
 
 /** Checks the invariants as things happen: each effect, each write to a disk, each process started. */
 export class Monitor implements Observer {
-  /** Whoever waits for an answer. */
+  /** Gives a node's answer to the clients. */
   onAnswer: (node: SimNode, effect: AnswerEffect) => void = () => {}
-  /** Whoever wants to read what sleeps. */
+  /** Gives a read the proof that its database sleeps, or undefined if there is none. */
   onSleepProof: (askId: string, proof: StopRecord | undefined) => void = () => {}
-  /** Whoever wants to strike at a certain moment. */
+  /** Called for each message that a node sends, so that a fault can strike at that moment. */
   onSent: (node: SimNode, message: NodeMessage) => void = () => {}
   onCrash: (node: SimNode) => void = () => {}
   /** A replica went on alone, by an operator's word, with this log. */

@@ -21,7 +21,7 @@ export const partition = (world: World): void => {
   })
 }
 
-/** Some ways to or from a node are cut, in one direction each; nobody is told. */
+/** Cuts some links to or from a node, in one direction each. The nodes get no disconnect event. */
 export const cutOneWay = (world: World, node: SimNode): void => {
   const { random, network, schedule } = world
   const others = world.nodes.filter((other) => other !== node && random.chance(0.6))

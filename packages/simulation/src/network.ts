@@ -68,7 +68,7 @@ export class Network {
     return a === b || (!this.#blocked.has(way(a, b)) && !this.#blocked.has(way(b, a)))
   }
 
-  /** Nothing passes in this direction any more; nobody is told. */
+  /** Drops all messages in this direction. The nodes get no disconnect event. */
   block(from: string, to: string): void {
     this.#blocked.add(way(from, to))
     this.onChanged()
@@ -88,7 +88,7 @@ export class Network {
     this.connectAll()
   }
 
-  /** Connects, soon, whoever is not connected and could be. */
+  /** Connects, after a short delay, all nodes that can reach each other. */
   connectAll(): void {
     const peers = [...this.#endpoints.keys()]
     for (const [index, a] of peers.entries()) for (const b of peers.slice(index + 1)) this.#connectSoon(a, b)
@@ -122,7 +122,7 @@ export class Network {
     for (let copy = 0; copy < copies; copy += 1) this.#deliver({ from, to, message, link, inOrder: true })
   }
 
-  /** Gossip: at most once, to whoever is connected somehow, in no order. */
+  /** Gossip: reaches each directly or indirectly connected node at most once, in any order. */
   publish(from: string, message: NodeMessage): void {
     for (const to of this.#mesh(from)) this.#deliver({ from, to, message, link: undefined, inOrder: false })
   }

@@ -1,16 +1,16 @@
 /** What a run is made of and can do without, one by one. */
-export const PLAN_PARTS = ['fault', 'wish', 'query'] as const
+export const PLAN_PARTS = ['fault', 'request', 'query'] as const
 export type PlanPart = (typeof PLAN_PARTS)[number]
 
 /** Parts that are left out, by their place in the run. */
 export type Cuts = Readonly<Record<PlanPart, ReadonlySet<number>>>
 
-export const NO_CUTS: Cuts = { fault: new Set(), wish: new Set(), query: new Set() }
+export const NO_CUTS: Cuts = { fault: new Set(), request: new Set(), query: new Set() }
 
 /** Counts the parts of a run as they come, and leaves some out: what remains of a finding shows what it takes. */
 export class Plan {
   readonly #cuts: Cuts
-  readonly #counts: Record<PlanPart, number> = { fault: 0, wish: 0, query: 0 }
+  readonly #counts: Record<PlanPart, number> = { fault: 0, request: 0, query: 0 }
 
   constructor(cuts: Cuts = NO_CUTS) {
     this.#cuts = cuts
@@ -37,7 +37,7 @@ export const formatCuts = (cuts: Cuts): string =>
 
 /** @throws RangeError for a text that {@link formatCuts} does not make */
 export const parseCuts = (text: string): Cuts => {
-  const cuts = { fault: new Set<number>(), wish: new Set<number>(), query: new Set<number>() }
+  const cuts = { fault: new Set<number>(), request: new Set<number>(), query: new Set<number>() }
   for (const group of text.split(' ').filter((word) => word !== '')) {
     const [part, list] = group.split(':')
     const known = PLAN_PARTS.find((name) => name === part)

@@ -64,7 +64,7 @@ export const PLANTS: readonly Plant[] = [
     },
   },
   {
-    name: 'a directory that is older than it should be is not told from another',
+    name: 'a directory that is older than it should be passes for the current one',
     breaks: 'I3 old copy',
     scenario: 'lost-directories',
     seed: 1,
@@ -130,14 +130,14 @@ export const PLANTS: readonly Plant[] = [
     },
   },
   {
-    name: 'waiting queries are never told of',
+    name: 'the gate never reports waiting queries',
     breaks: 'queries',
     scenario: 'sleep-cycles',
     seed: 1,
     sabotage: { events: (_node, event) => (event.type === 'queryHeld' ? [] : [event]) },
   },
   {
-    name: 'whoever fell asleep thinks that a query waits',
+    name: 'a replica that fell asleep thinks that a query waits',
     breaks: 'I7 sleeps',
     scenario: 'sleep-cycles',
     seed: 1,

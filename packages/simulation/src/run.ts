@@ -66,7 +66,7 @@ export interface RunReport {
   readonly seed: number
   readonly virtualMs: number
   readonly messages: number
-  readonly wishes: number
+  readonly requests: number
   readonly nodes: number
   /** Parts that the run is made of, those left out included. */
   readonly counts: Plan['counts']
@@ -118,7 +118,7 @@ const play = (
     seed,
     virtualMs: world.nowMs,
     messages: world.network.messages,
-    wishes: stage.clients.wishes.length,
+    requests: stage.clients.requests.length,
     nodes: world.nodes.length,
     counts: world.plan.counts,
     ...(violation === undefined ? {} : { violation }),

@@ -21,6 +21,6 @@ export interface Scenario {
   readonly world: (pick: (low: number, high: number) => number) => Omit<WorldInit, 'seed'>
   /** Plays; what must hold at the end of every run is checked afterwards. */
   readonly play: (stage: Stage) => void
-  /** Whether every wish must succeed once nothing goes wrong any more. @default true */
+  /** Whether every request must succeed once nothing goes wrong any more. @default true */
   readonly allSucceed?: boolean
 }

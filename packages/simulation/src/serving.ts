@@ -24,7 +24,7 @@ export type Reply =
 export const historyOf = ({ clusterId, recovery }: { readonly clusterId: string; readonly recovery: number }): string =>
   `${clusterId}/${recovery}`
 
-/** Whoever hears of no leader looks again after this. */
+/** A node that knows no leader retries a query after this time. */
 const LOOK_AGAIN_MS = 60
 /** How long another replica is tried before all is looked at again. */
 const ELSEWHERE_MS = 1_500
@@ -93,7 +93,7 @@ export class Serving {
     node.dispatch({ type: 'asked', askId, request: { kind: 'proveAsleep', name } })
   }
 
-  /** Behind the gate. Whoever looks again, or asks another node, leaves it first. */
+  /** Runs behind the gate. A query leaves the gate before it is retried or forwarded. */
   #perform(task: Task, leave: () => void): void {
     const { node, query, hops } = task
     const end = (why: string): void => {
@@ -101,7 +101,7 @@ export class Serving {
       task.done({ ok: false, sure: true, why })
     }
     if (!node.alive) return end(`${node.peerId} died`)
-    // Whoever waited at the gate for too long asks for nothing any more.
+    // A query whose deadline passed at the gate is not sent to rqlited.
     if (this.#world.nowMs >= query.deadlineMs) return end('it came too late')
     if (node.paused) {
       this.#world.schedule.after(LOOK_AGAIN_MS, () => this.#perform(task, leave))

@@ -37,12 +37,12 @@ export const settle = (
   monitor.trace(() => '*** mended')
   if (!expectations.allSucceed) clients.patient = false
   if (!world.runUntil(() => clients.allDone, ANSWER_WITHIN_MS)) {
-    const open = clients.wishes.filter((wish) => !wish.done)
+    const open = clients.requests.filter((request) => !request.done)
     const last = open[0]?.result
     const why = last?.ok === false ? `${last.error.code}: ${last.error.message}` : 'no answer'
     monitor.fail(
       'liveness',
-      `${open.length} wishes are open ${ANSWER_WITHIN_MS} ms after everything works again, such as ${open[0]?.kind} ${open[0]?.name} after ${open[0]?.asks} asks (${why})`,
+      `${open.length} requests are open ${ANSWER_WITHIN_MS} ms after everything works again, such as ${open[0]?.kind} ${open[0]?.name} after ${open[0]?.asks} asks (${why})`,
     )
   }
   if (expectations.allSucceed) ensureAgain(world, clients)
@@ -59,14 +59,16 @@ export const settle = (
 
 /** Every name that should exist can be opened through every node. */
 const ensureAgain = (world: World, clients: Clients): void => {
-  const names = [...new Set(clients.wishes.map((wish) => wish.name))]
-  const deleted = new Set(clients.wishes.filter((wish) => wish.kind === 'delete').map((wish) => wish.name))
+  const names = [...new Set(clients.requests.map((request) => request.name))]
+  const deleted = new Set(
+    clients.requests.filter((request) => request.kind === 'delete').map((request) => request.name),
+  )
   for (const name of names) {
     if (deleted.has(name)) clients.ensure(name)
     else for (const node of world.working()) clients.ensure(name, node)
   }
   if (!world.runUntil(() => clients.allDone, ANSWER_WITHIN_MS)) {
-    const open = clients.wishes.find((wish) => !wish.done)
+    const open = clients.requests.find((request) => !request.done)
     const why = open?.result?.ok === false ? open.result.error.message : 'no answer'
     world.monitor.fail('liveness', `${open?.name} cannot be opened though everything works: ${why}`)
   }

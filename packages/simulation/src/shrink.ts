@@ -19,7 +19,7 @@ const kindOf = ({ violation }: RunReport): string | undefined =>
   violation?.split('\n')[0]?.replaceAll(/\b(Node[A-Z]|app_\w+|[0-9a-f]{32}|[qr]\d+|\d+(\.\d+)?)\b/g, '·')
 
 /**
- * Makes a finding smaller: leaves out ever smaller pieces of its faults, wishes and queries, then nodes, and keeps what
+ * Makes a finding smaller: leaves out ever smaller pieces of its faults, requests and queries, then nodes, and keeps what
  * still breaks the same promise (delta debugging; Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing
  * Input"). What is left out changes chance for the rest, so the result is small, not the smallest there is.
  */

@@ -71,8 +71,8 @@ export const notWhole = (world: World, record: DatabaseRecord): string | undefin
 
 /**
  * Too few disks still hold what their members acknowledged, or those that do cannot elect one of themselves: nothing may
- * be changed by itself (I3). Raft refuses its vote to whom its own configuration does not hold (hashicorp/raft does), so
- * a member that missed the last join is no help to the one that came by it.
+ * be changed by itself (I3). In hashicorp/raft, a voter refuses a candidate that is missing in its own configuration. So
+ * a member that missed the last join does not vote for the replica that joined then.
  */
 export const hasLostMajority = (world: World, { name, decree }: DatabaseRecord): boolean => {
   const record = world.fabric.record(decree.clusterId)

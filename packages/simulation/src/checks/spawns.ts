@@ -28,7 +28,7 @@ export const checkSpawn = (
     fail('I6 recovery', `${name}: ${assignment.raftId} goes on alone on ${peerId}, under the name that the others know`)
 }
 
-/** I5: a member's directory is set aside only where its cluster ended, was never chosen, or counts it in no more. */
+/** I5: a member's directory is set aside only if its cluster ended, was never chosen, or has removed that member. */
 export const checkSetAside = (world: World, node: SimNode, name: string, directory: Directory, fail: Fail): void => {
   const { clusterId, raftId } = directory
   const record = world.fabric.record(clusterId)

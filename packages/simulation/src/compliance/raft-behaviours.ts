@@ -64,7 +64,7 @@ export const RAFT_BEHAVIOURS: readonly RaftBehaviour[] = [
     },
   },
   {
-    name: 'a leader that is paused is replaced; when it goes on it leads no more, and what it took up alone is gone',
+    name: 'a paused leader is replaced; when it resumes it steps down, and loses the entries that only it had',
     play: async (lab) => {
       await three(lab)
       await writeSomewhere(lab, ['a', 'b', 'c'], 'x', 1)
@@ -229,7 +229,7 @@ export const RAFT_BEHAVIOURS: readonly RaftBehaviour[] = [
     },
   },
   {
-    name: 'one that went on alone leads no more once the others are back: it follows them, whatever it took up alone',
+    name: 'a recovered replica steps down when the others are back: it follows them, whatever it has written alone',
     isHazard: true,
     play: async (lab) => {
       await three(lab)

@@ -31,7 +31,7 @@ export const expectNoLeader = async (lab: RaftLab, members: readonly string[]): 
     const views = await Promise.all(members.map((member) => lab.view(member)))
     return views.some((view) => view?.isLeader)
   }
-  ok(await lab.within(SOON_MS, async () => !(await leads())), 'whoever led steps down')
+  ok(await lab.within(SOON_MS, async () => !(await leads())), 'the leader steps down')
   ok(!(await lab.within(4_000, leads)), `none of ${members.join(', ')} ever leads`)
 }
 
@@ -46,7 +46,7 @@ export const expectVoters = async (lab: RaftLab, member: string, voters: readonl
   if (!(await lab.within(SOON_MS, same))) deepEqual(seen, [...voters].sort())
 }
 
-/** Writes at whoever of these leads, until it is acknowledged. */
+/** Sends a write to the leader among these members, and retries until it is acknowledged. */
 export const writeSomewhere = async (
   lab: RaftLab,
   members: readonly string[],

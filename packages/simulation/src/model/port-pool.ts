@@ -12,7 +12,7 @@ export class PortPool {
   readonly #host: string
   readonly #size: number
   readonly #random: Random
-  /** Ports that some process of this machine is bound to, whoever remembers it. */
+  /** Whether a process of this machine is bound to a port, even if the node does not know that process. */
   readonly #isBound: (httpPort: number) => boolean
   readonly #leases = new Map<string, PortOffer>()
 

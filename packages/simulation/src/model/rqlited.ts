@@ -198,7 +198,7 @@ export class Rqlited {
     schedule.after(JOIN_EVERY_MS, () => this.#join(server, addresses, waitedMs + JOIN_EVERY_MS))
   }
 
-  /** Looks until it serves, and counts voters for whoever waits for them. */
+  /** Polls until it serves, and reports the number of voters if the node waits for them. */
   #watch(told = 0): void {
     if (this.#isWatched) return
     this.#isWatched = true

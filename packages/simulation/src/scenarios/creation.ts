@@ -8,11 +8,11 @@ export const plain: Scenario = {
   world: (pick) => ({ nodes: pick(1, 5), config: { replicationFactor: 1 } }),
   play: ({ world, clients }) => {
     world.boot(world.nodes.length)
-    const wishes = ['app_one', 'app_two', 'app_three'].map((name) => clients.ensure(name))
+    const requests = ['app_one', 'app_two', 'app_three'].map((name) => clients.ensure(name))
     if (!world.runUntil(() => clients.allDone, 1_000)) world.monitor.fail('liveness', 'a plain creation took over 1 s')
-    for (const wish of wishes)
-      if (wish.asks !== 1 || wish.result?.ok !== true)
-        world.monitor.fail('liveness', `${wish.name} took ${wish.asks} asks`)
+    for (const request of requests)
+      if (request.asks !== 1 || request.result?.ok !== true)
+        world.monitor.fail('liveness', `${request.name} took ${request.asks} asks`)
     world.run(200)
     checkPorts(world)
   },
@@ -30,7 +30,7 @@ export const thirty: Scenario = {
       world.schedule.after(world.random.between(0, 60), () => clients.ensure('app_users'))
     }
     world.run(4_000)
-    const answers = clients.wishes.flatMap(({ result }) => (result?.ok && 'record' in result ? [result.record] : []))
+    const answers = clients.requests.flatMap(({ result }) => (result?.ok && 'record' in result ? [result.record] : []))
     const ids = new Set(answers.map(({ decree }) => decree.clusterId))
     if (ids.size > 1) world.monitor.fail('I1 one cluster', `30 callers were given ${ids.size} clusters`)
   },

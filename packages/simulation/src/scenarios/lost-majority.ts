@@ -57,7 +57,7 @@ export const lostMajority: Scenario = {
       else node.crash(1)
     }
     faults.keepAbsent(lost)
-    // Before the others have noticed, an operator is told that the network has its majority.
+    // Until the survivors notice the loss, they refuse a recovery: they believe that the network has its majority.
     world.run(random.between(1_000, 6_000))
     recoverNetwork(stage, survivors)
     clients.ensure('app_new')

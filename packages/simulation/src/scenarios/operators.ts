@@ -10,7 +10,7 @@ const names = ['app_one', 'app_two'] as const
 
 /** An operator sits down at one node; nobody waits for the answer, what must come of it is checked in the end. */
 export const askOperator = ({ world }: Stage, node: SimNode, request: OperatorRequest): boolean => {
-  if (!node.working || !world.plan.admits('wish')) return false
+  if (!node.working || !world.plan.admits('request')) return false
   world.monitor.trace(() => `${node.peerId} operator ${JSON.stringify(request)}`)
   node.dispatch({ type: 'asked', askId: `operator-${world.nowMs}-${node.peerId}`, request })
   return true

@@ -22,7 +22,7 @@ export const replacement: Scenario = {
     victim.crash(1)
     faults.keepAbsent([victim])
     schedule.after(random.between(15_000, 35_000), () => faults.bringIn(victim))
-    // Whoever comes in hangs or dies at some step of it.
+    // The newcomer hangs or dies at some step of the replacement.
     if (random.chance(0.7))
       faults.rage(30_000, random.between(1_500, 5_000), {
         pause: 1,
@@ -87,7 +87,7 @@ export const lostDirectories: Scenario = {
       const name = random.pick(names)
       const copy = node.machine.snapshot()
       world.run(random.between(500, 3_000))
-      // A launch after the copy was taken: the copy is told by it.
+      // The replica starts once more after the copy was taken. The count of launches then shows that the copy is old.
       node.crash(1)
       world.run(200)
       node.start()

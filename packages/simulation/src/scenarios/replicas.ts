@@ -103,14 +103,14 @@ export const tooFew: Scenario = {
     for (const node of random.shuffle(world.nodes).slice(0, down)) node.crash(1)
     world.run(100)
     for (let index = 0; index < 5; index += 1) {
-      const wish = clients.ensure(`app_db${index}`, random.pick(world.working()))
-      world.runUntil(() => wish.done, 10_000)
-      const { result } = wish
+      const request = clients.ensure(`app_db${index}`, random.pick(world.working()))
+      world.runUntil(() => request.done, 10_000)
+      const { result } = request
       if (result?.ok !== false) continue
       if (!/^insufficient nodes responded: got [0-2], need 3 \(.+\)$/.test(result.error.message))
         monitor.fail('refusal', `the refusal says: ${result.error.message}`)
-      if ((wish.doneMs ?? 0) > world.nowMs || result.error.code !== 'INSUFFICIENT_NODES')
-        monitor.fail('refusal', `${result.error.code} at ${wish.doneMs}`)
+      if ((request.doneMs ?? 0) > world.nowMs || result.error.code !== 'INSUFFICIENT_NODES')
+        monitor.fail('refusal', `${result.error.code} at ${request.doneMs}`)
       world.run(200)
       checkPorts(world)
     }

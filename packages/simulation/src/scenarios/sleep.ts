@@ -129,7 +129,7 @@ export const wakeStorm: Scenario = {
 /** What stole the ports decides how a database comes back. */
 export const stolenHomes: Scenario = {
   name: 'stolen-homes',
-  about: 'while a database sleeps strangers take the ports of one, two or all of its replicas; it wakes all the same',
+  about: 'other programs take the ports of one, two or all replicas of a sleeping database; it still wakes',
   world: (pick) => ({ nodes: pick(3, 4), config: { replicationFactor: 3, hibernationTimeoutMs: pick(300, 800) } }),
   play: (stage) => {
     const { world, registers } = stage

@@ -15,8 +15,8 @@ describe('a finding', () => {
     while (simulate(scenario, seed).violation === undefined) seed += 1
     const found = simulate(scenario, seed)
     const { report, cuts, nodes } = shrink(simulate, scenario, found)
-    const cutCount = cuts.fault.size + cuts.wish.size + cuts.query.size
-    expect(cutCount).toBeGreaterThan(found.counts.wish / 2)
+    const cutCount = cuts.fault.size + cuts.request.size + cuts.query.size
+    expect(cutCount).toBeGreaterThan(found.counts.request / 2)
     expect(report.violation?.split(':')[0]).toBe(found.violation?.split(':')[0])
     const again = { cuts: parseCuts(formatCuts(cuts)), ...(nodes === undefined ? {} : { nodes }) }
     expect(simulate(scenario, seed, again).violation).toBe(report.violation)

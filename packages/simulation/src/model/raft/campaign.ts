@@ -2,9 +2,9 @@ import type { RaftGroup } from './raft-group.js'
 import type { RaftServer } from './raft-server.js'
 
 /**
- * Asks every voter of its own configuration, with a vote before the vote, so that who cannot win disturbs nobody.
- * A voter refuses whom its configuration doesn't know, whose log is behind, and, unless the leader itself hands over,
- * anybody while it takes somebody for the leader (https://github.com/hashicorp/raft, `requestVote`). Elections are
+ * Asks every voter of its own configuration, with a pre-vote, so that a candidate that cannot win disturbs no leader.
+ * A voter refuses a candidate that is missing in its configuration, or whose log is behind. While it knows a leader, it refuses
+ * all candidates, unless that leader hands over (https://github.com/hashicorp/raft, `requestVote`). Elections are
  * played in one go: their term is above that of everybody who was reached, so nobody voted in it before.
  * @returns whether it was elected
  */

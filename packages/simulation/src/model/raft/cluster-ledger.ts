@@ -105,7 +105,7 @@ export class ClusterRecord {
   }
 
   /**
-   * I3: one voter comes or goes at a time. Where it is to be found is not what majorities are counted by: a member that
+   * I3: one voter comes or goes at a time. Majorities are counted by ids, not by addresses: a member that
    * came up as it was, while the others recovered, leads with the addresses that it knows.
    */
   #changed(voters: readonly Voter[]): void {

@@ -14,7 +14,7 @@ export type Command =
 
 /** A register gets a value. */
 export interface Write {
-  /** Names this attempt, whoever repeats it. */
+  /** Identifies this write. It stays the same when a node retries the write. */
   readonly id: string
   readonly key: string
   readonly value: number

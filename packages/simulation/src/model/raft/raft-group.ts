@@ -27,8 +27,8 @@ export interface RaftGroupInit {
 }
 
 /**
- * The members of one cluster that run. Raft as it is seen from outside: whoever hears of no leader asks for votes; a
- * leader that a majority doesn't answer steps down; what a majority holds is committed. Messages between members are
+ * The members of one cluster that run. This models Raft as seen from outside. A member that hears no leader asks for votes. A
+ * leader steps down when no majority answers. An entry is committed when a majority holds it. Messages between members are
  * not played one by one: a beat is a round of them. Nothing beats while nothing changes.
  */
 export class RaftGroup {
@@ -195,7 +195,7 @@ export class RaftGroup {
     })
   }
 
-  /** Whoever was in touch has been until now. */
+  /** No beats were played while nothing changed. So this counts all servers as in contact until now. */
   #rested(): void {
     const { nowMs } = this.#init.schedule
     for (const server of this.servers) {

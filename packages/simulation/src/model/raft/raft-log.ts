@@ -58,7 +58,7 @@ export class RaftLog {
     return common
   }
 
-  /** Voters are elsewhere than this log has them: its newest snapshot is told so. */
+  /** Writes the new addresses of voters into the newest snapshot. */
   moveVoters(known: readonly Voter[]): void {
     const moved = this.voters.map((voter) => known.find(({ id }) => id === voter.id) ?? voter)
     if (moved.some(({ address }, index) => address !== this.voters[index]?.address)) this.recover(moved)

@@ -38,7 +38,7 @@ export class RaftServer {
   readonly address: string
   readonly log: RaftLog
   role: 'follower' | 'leader' = 'follower'
-  /** Whom it takes for the leader. */
+  /** The leader, as far as this server knows. */
   leader: RaftServer | undefined
   heardMs = 0
   electionDueMs = Number.POSITIVE_INFINITY
@@ -76,7 +76,7 @@ export class RaftServer {
     return this.log.append(this.log.term, command)
   }
 
-  /** It leads no more; what was not committed is open. */
+  /** Gives up the leadership. The outcome of uncommitted entries is unknown. */
   stepDown(electionDueMs: number): void {
     this.role = 'follower'
     this.leader = undefined
