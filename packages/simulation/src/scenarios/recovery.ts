@@ -74,7 +74,9 @@ const recoverWithoutFaults = (stage: Stage): void => {
   const state = isAsleep() ? 'asleep' : 'awake'
   const victims = killMajority(stage, name)
   world.run(random.between(0, 8_000))
-  if (recover(stage, name, victims)) {
+  // A run that is made smaller may lack the database, or have too few nodes to leave a survivor.
+  const hasSurvivor = world.working().some(({ machine }) => machine.directory(name) !== undefined)
+  if (hasSurvivor && recover(stage, name, victims)) {
     const isKnown = (node: SimNode): boolean => node.core?.table.database(name)?.placement?.recovery === 1
     if (!world.runUntil(() => world.working().every(isKnown), KNOWN_MS))
       monitor.fail('liveness recovery', `${name} was ${state}, and is not recovered although its survivors are up`)
