@@ -22,5 +22,5 @@ test('a replica that takes the name of its database while a node starts runs und
   const scenario = SCENARIOS.get('seed-storm')
   if (scenario === undefined) throw new Error('there is no seed-storm')
   // In this run, a node learns of the choice while it looks at that replica.
-  expect(createSimulator()(scenario, 20_030).violation).toBeUndefined()
+  expect(createSimulator()(scenario, 20_134).violation).toBeUndefined()
 })
