@@ -38,7 +38,7 @@ export const BOUNDS = {
   notedPeers: 2_048,
   /** Peers whose addresses and health are remembered; unwanted ones go first. */
   knownPeers: 512,
-  /** One dial, all of the peer's addresses together. */
+  /** One dial, all of the peer's addresses together. Every second dial to a wanted peer gives this time to each address. */
   dialTimeoutMs: 5_000,
   /** Opening a stream on an open connection. */
   openStreamTimeoutMs: 5_000,

@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { afterEach, describe, expect, test } from '@jest/globals'
 import { createNetwork, generateIdentity } from '../src/index.js'
@@ -73,6 +74,28 @@ describe('connections', () => {
     a.unwant(back.peerId)
     expect(a.knownAddresses(back.peerId)).toContain(listenAddresses[0])
   })
+
+  test('a bootstrap peer is found although its older addresses swallow the time of a whole dial', async () => {
+    const silent = [0, 1].map(() => createServer((socket) => socket.on('error', () => undefined).resume()))
+    await Promise.all(silent.map((server) => once(server.listen(0, '127.0.0.1'), 'listening')))
+    const [port, otherPort] = silent.map((server) => (server.address() as { port: number }).port)
+    const identity = await generateIdentity()
+    const late = await hosts.start({ privateKey: identity })
+    const listenAddresses = [tcpOf(late)]
+    const bootstrapPeers = late.multiaddrs()
+    await late.stop()
+    const a = await hosts.start({ bootstrapPeers })
+    try {
+      // A node that comes back has the old addresses of the others in its records.
+      // Two that never answer take as long as one that drops packets.
+      a.want(late.peerId, [`/ip4/127.0.0.1/tcp/${port}`, `/ip4/127.0.0.1/tcp/${otherPort}`])
+      await Promise.race(silent.map((server) => once(server, 'connection')))
+      await hosts.start({ privateKey: identity, listenAddresses })
+      await until(() => a.connectedPeers().includes(late.peerId), 30_000)
+    } finally {
+      for (const server of silent) server.close()
+    }
+  }, 60_000)
 
   test('a peer that is no longer wanted is not dialled again', async () => {
     const [a, b] = [await hosts.start({ mode: 'client' }), await hosts.start()]

@@ -5,6 +5,8 @@ import { BOUNDS } from '../bounds.js'
 import type { Parts } from '../parts.js'
 import { bareAddress } from './address-book.js'
 
+type Patience = 'shared' | 'each'
+
 /** The connections of the running host, by peer. Of a node, a peer counts as connected once both sides have proven that they are members. */
 export class Connections {
   /** Undefined while the host is stopped. */
@@ -34,12 +36,15 @@ export class Connections {
     return this.of(peerId).some((connection) => this.#isUsable(connection))
   }
 
-  /** @throws when the peer can't be reached at any known address within the time of one dial */
-  async connect(peerId: string): Promise<Connection> {
+  /**
+   * @param patience whether all known addresses share the time of one dial, or each of them gets that time
+   * @throws when the peer can't be reached at any known address within that time
+   */
+  async connect(peerId: string, patience: Patience = 'shared'): Promise<Connection> {
     const open = this.of(peerId).filter(({ status }) => status === 'open')
     // The newest one: after a peer's restart the older one may only look open.
     const existing = open.findLast((connection) => this.#isUsable(connection)) ?? open.at(-1)
-    const connection = existing ?? (await this.#dial(peerId))
+    const connection = existing ?? (await this.#dial(peerId, patience))
     await this.#parts.admission.ready(connection)
     return connection
   }
@@ -78,13 +83,14 @@ export class Connections {
     return connection.status === 'open' && this.#parts.admission.isReady(connection)
   }
 
-  async #dial(peerId: string): Promise<Connection> {
+  async #dial(peerId: string, patience: Patience): Promise<Connection> {
     const { limit, addresses } = this.#parts
     if (this.libp2p === undefined) throw new Error('this host is stopped')
     const refusal = limit.refusal(peerId)
     if (refusal !== undefined) throw new Error(refusal)
     const targets = addresses.of(peerId).map((address) => multiaddr(`${address}/p2p/${peerId}`))
     if (targets.length === 0) throw new Error('no address of it is known')
-    return await this.libp2p.dial(targets, { signal: AbortSignal.timeout(BOUNDS.dialTimeoutMs) })
+    const timeoutMs = BOUNDS.dialTimeoutMs * (patience === 'each' ? targets.length : 1)
+    return await this.libp2p.dial(targets, { signal: AbortSignal.timeout(timeoutMs) })
   }
 }

@@ -81,8 +81,10 @@ export class Redialer {
     if (wanted === undefined || !this.#running || wanted.dialling || connections.isConnected(peerId)) return
     clearTimeout(wanted.timer)
     wanted.dialling = true
+    // libp2p tries one address after the other, so an old address that drops packets can take all the time of a dial.
+    // Every second dial waits for each address. The others stay short, to find a peer soon that returns to its first address.
     connections
-      .connect(peerId)
+      .connect(peerId, wanted.failures % 2 === 1 ? 'each' : 'shared')
       .catch((error: unknown) => this.#failed(peerId, wanted, error))
       .finally(() => {
         wanted.dialling = false
