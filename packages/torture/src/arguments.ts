@@ -1,8 +1,11 @@
 import { parseArgs } from 'node:util'
+import type { Fault } from './nemesis/fault.js'
+import { FAULTS } from './nemesis/faults/all.js'
 
 export const USAGE = `Tortures real nodes and gateways, and judges what their clients saw.
 
   pnpm torture [--minutes M] [--seed S] [--out DIRECTORY]   a run (default: 3 minutes, a new seed)
+  pnpm torture --faults NAME,NAME                           a run with these kinds of fault only
   pnpm torture check FILE                                   judges the history of an earlier run again
 `
 
@@ -14,6 +17,8 @@ export type Arguments =
       readonly command: 'run'
       readonly minutes: number
       readonly seed: number
+      /** The kinds of fault that the caller chose; undefined for all. */
+      readonly faults: readonly Fault[] | undefined
       /** Where history, report and the logs of a failed run go. */
       readonly out: string | undefined
       /** Pid of the process that started this one within namespaces of its own. */
@@ -29,6 +34,7 @@ export const readArguments = (argv: readonly string[], newSeed: () => number): A
     options: {
       minutes: { type: 'string', default: '3' },
       seed: { type: 'string' },
+      faults: { type: 'string' },
       out: { type: 'string' },
       inside: { type: 'string' },
       help: { type: 'boolean', short: 'h', default: false },
@@ -43,5 +49,12 @@ export const readArguments = (argv: readonly string[], newSeed: () => number): A
   if (!(minutes > 0)) throw new Error(`--minutes ${values.minutes}: a positive number is expected`)
   if (!Number.isInteger(seed) || seed < 0) throw new Error(`--seed ${values.seed}: a whole number is expected`)
   const inside = values.inside === undefined ? undefined : Number(values.inside)
-  return { command: 'run', minutes, seed, out: values.out, inside }
+  const faults = values.faults?.split(',').map(faultNamed)
+  return { command: 'run', minutes, seed, faults, out: values.out, inside }
+}
+
+const faultNamed = (name: string): Fault => {
+  const found = FAULTS.find((fault) => fault.name === name)
+  if (found !== undefined) return found
+  throw new Error(`--faults ${name}: one of ${FAULTS.map((fault) => fault.name).join(', ')} is expected`)
 }

@@ -8,6 +8,7 @@ import { findWayIn, runInside } from './cluster/enter-namespaces.js'
 import { createLoopback } from './cluster/loopback.js'
 import { createNamespaces } from './cluster/namespaces.js'
 import { readHistory } from './history/read-history.js'
+import { FAULTS } from './nemesis/faults/all.js'
 import { summarize } from './report/summary.js'
 import { summaryLines } from './report/summary-lines.js'
 import { tallyLine, verdictLines } from './report/verdict-lines.js'
@@ -28,20 +29,22 @@ const check = (file: string): number => tell(file, judge(readHistory(file)))
 
 /** A run on this machine, in namespaces of our own where that can be. @returns the exit code */
 const torture = async (wanted: Extract<Arguments, { command: 'run' }>, directory: string): Promise<number> => {
-  const { seed, minutes, inside } = wanted
+  const { seed, minutes, faults = FAULTS, inside } = wanted
+  const chosen = wanted.faults === undefined ? [] : ['--faults', faults.map(({ name }) => name).join(',')]
+  const same = ['--minutes', `${minutes}`, '--seed', `${seed}`, ...chosen]
   const out =
     wanted.out === undefined ? mkdtempSync(join(tmpdir(), 'dbcluster-torture-')) : resolve(directory, wanted.out)
   const wayIn = inside === undefined ? findWayIn() : undefined
   if (wayIn !== undefined) {
-    const again = ['--minutes', `${minutes}`, '--seed', `${seed}`, '--out', out, '--inside', `${process.pid}`]
+    const again = [...same, '--out', out, '--inside', `${process.pid}`]
     return runInside(wayIn, [fileURLToPath(import.meta.url), ...again])
   }
   const ending = endingSignal(inside)
   const machine = inside === undefined ? createLoopback() : await createNamespaces()
   print(`torture: ${minutes} min, seed ${seed}, history in ${out}`)
-  const { verdicts, historyFile } = await run({ machine, seed, minutes, out, print, signal: ending })
+  const { verdicts, historyFile } = await run({ machine, seed, minutes, faults, out, print, signal: ending })
   return tell(historyFile, verdicts, [
-    `again: pnpm torture --minutes ${minutes} --seed ${seed}`,
+    `again: pnpm torture ${same.join(' ')}`,
     `judge again: pnpm torture check ${historyFile}`,
   ])
 }

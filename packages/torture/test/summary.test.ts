@@ -3,6 +3,11 @@ import { summarize } from '../src/report/summary.js'
 import { summaryLines } from '../src/report/summary-lines.js'
 import { Script } from './helpers/script.js'
 
+test('a kind of fault that never struck is shown with 0', () => {
+  const script = new Script(['move-all', 'kill-node']).fault('kill-node', 'begin').fault('kill-node', 'end')
+  expect(summaryLines(summarize(script.events))).toContain('faults: kill-node 1, move-all 0')
+})
+
 test('operations, errors, faults and the time without a leader are counted', () => {
   const append = (value: number) => ({ f: 'list.append', key: 'd/list', value }) as const
   const script = new Script()

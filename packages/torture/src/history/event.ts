@@ -51,6 +51,8 @@ export interface RunHeader {
   readonly databases: readonly string[]
   /** Where its nodes live: `namespaces` of the network, or one `loopback`. */
   readonly hosts: string
+  /** The kinds of fault that the run draws from. Older histories do not name them. */
+  readonly faults?: readonly string[]
 }
 
 interface Stamp {

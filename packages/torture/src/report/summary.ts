@@ -8,6 +8,7 @@ export interface Summary {
   readonly outcomes: Readonly<Record<'ok' | 'fail' | 'open', number>>
   /** How often each error came. */
   readonly errors: ReadonlyMap<string, number>
+  /** How often each kind of fault struck; 0 for a kind that the run had no time or no occasion for. */
   readonly faults: ReadonlyMap<string, number>
   readonly skipped: ReadonlyMap<string, string>
   /** By what happened to the leader: milliseconds until a write was acknowledged that was called after that. */
@@ -26,6 +27,7 @@ export const summarize = (events: readonly HistoryEvent[]): Summary => {
     if (error !== undefined) errors.set(error, (errors.get(error) ?? 0) + 1)
   }
   for (const event of events) {
+    if (event.type === 'run') for (const fault of event.run.faults ?? []) faults.set(fault, 0)
     if (event.type !== 'fault') continue
     if (event.phase === 'begin') faults.set(event.fault, (faults.get(event.fault) ?? 0) + 1)
     if (event.phase === 'skip') skipped.set(event.fault, event.what)

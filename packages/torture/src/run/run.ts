@@ -6,7 +6,7 @@ import type { Verdict } from '../check/verdict.js'
 import type { Machine } from '../cluster/machine.js'
 import { startTortureCluster, type TortureCluster } from '../cluster/torture-cluster.js'
 import { createHistoryWriter } from '../history/history-writer.js'
-import { FAULTS } from '../nemesis/faults/all.js'
+import type { Fault } from '../nemesis/fault.js'
 import { Field } from '../nemesis/field.js'
 import { torment } from '../nemesis/nemesis.js'
 import { Random } from '../random.js'
@@ -38,6 +38,7 @@ export interface RunInit {
   readonly machine: Machine
   readonly seed: number
   readonly minutes: number
+  readonly faults: readonly Fault[]
   /** Where `history.jsonl` goes, and the logs of processes when something is wrong. */
   readonly out: string
   readonly print: (line: string) => void
@@ -90,6 +91,7 @@ const onCluster = async (init: RunInit, cluster: TortureCluster): Promise<RunRes
     balance: BALANCE,
     databases: DATABASES,
     hosts: cluster.machine.kind,
+    faults: init.faults.map(({ name }) => name),
   }
   history.add({ type: 'run', run: header })
   const startedMs = performance.now()
@@ -102,7 +104,7 @@ const onCluster = async (init: RunInit, cluster: TortureCluster): Promise<RunRes
   const field = new Field({ cluster, history, random, load, databases: DATABASES, onFault })
 
   const ending = new AbortController()
-  const nemesis = torment(field, FAULTS, ending.signal)
+  const nemesis = torment(field, init.faults, ending.signal)
   await pause(minutes * 60_000, undefined, { signal: init.signal }).catch(() => undefined)
   ending.abort()
   await nemesis

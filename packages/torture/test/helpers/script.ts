@@ -7,15 +7,15 @@ const SECOND = 1_000_000
 
 /** A history, step by step. Each operation takes a second, and the next one begins after it. */
 export class Script {
-  readonly events: HistoryEvent[] = [
-    {
-      type: 'run',
-      at: 0,
-      run: { seed: 1, minutes: 1, accounts: 2, balance: 10, databases: ['d'], hosts: 'loopback' },
-    },
-  ]
+  readonly events: HistoryEvent[]
   #at = 0
   #process = 0
+
+  /** @param faults the kinds of fault that the run draws from */
+  constructor(faults: readonly string[] = []) {
+    const run = { seed: 1, minutes: 1, accounts: 2, balance: 10, databases: ['d'], hosts: 'loopback', faults }
+    this.events = [{ type: 'run', at: 0, run }]
+  }
 
   /** One operation of a new process, from its call to its end. */
   does(invocation: Invocation, end: End): this {

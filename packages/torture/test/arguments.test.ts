@@ -1,0 +1,13 @@
+import { expect, test } from '@jest/globals'
+import { readArguments } from '../src/arguments.js'
+
+const read = (...argv: readonly string[]): unknown => readArguments(argv, () => 1)
+
+test('--faults chooses kinds of fault by their names', () => {
+  expect(read()).toMatchObject({ faults: undefined })
+  expect(read('--faults', 'move-all,lull')).toMatchObject({ faults: [{ name: 'move-all' }, { name: 'lull' }] })
+})
+
+test('a name that no fault has is refused, with the names that exist', () => {
+  expect(() => read('--faults', 'move-all,flood')).toThrow(/flood.*recover-database/)
+})
