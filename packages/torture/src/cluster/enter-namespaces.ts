@@ -8,7 +8,8 @@ const WAYS = [
 
 /** What has to work in there: interfaces, namespaces of their own for hosts, mounts. */
 const TRIAL = `
-  mount -t tmpfs none /run && ip link set lo up && ip link add br0 type bridge &&
+  mount -t tmpfs none /run && touch /run/hosts && mount --bind /run/hosts /etc/hosts &&
+  ip link set lo up && ip link add br0 type bridge &&
   ip netns add trial && ip link add v0 type veth peer name eth0 netns trial && nsenter --net=/run/netns/trial true
 `
 

@@ -1,5 +1,13 @@
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { isAlive, processesBelow, type RqlitedRef, signalProcess, type TestNode } from '@dbcluster/testkit'
 import type { Host } from './machine.js'
+
+/** The part of a node's configuration file that names addresses. */
+interface Addresses {
+  readonly node: { listen_addresses: readonly string[] }
+  readonly discovery: { bootstrap_peers: readonly string[] }
+}
 
 /** One node of the run, with all that is its own: process, replicas' processes, host, disk. */
 export class Member {
@@ -10,17 +18,41 @@ export class Member {
   readonly peerId: string
   /** Of its HTTP API. */
   readonly url: string
+  /** Of libp2p. */
+  readonly port: number
+  readonly configFile: string
 
-  constructor(init: Pick<Member, 'node' | 'host' | 'isSmall' | 'url'>) {
+  constructor(init: Pick<Member, 'node' | 'host' | 'isSmall' | 'url' | 'port' | 'configFile'>) {
     this.node = init.node
     this.host = init.host
     this.isSmall = init.isSmall
     this.peerId = init.node.peerId
     this.url = init.url
+    this.port = init.port
+    this.configFile = init.configFile
   }
 
   get name(): string {
     return this.host.name
+  }
+
+  /** How clients and gateways know it: this stays valid when its host moves. */
+  get namedMultiaddr(): string {
+    return `/dns4/${this.host.dnsName}/tcp/${this.port}/p2p/${this.peerId}`
+  }
+
+  /** Writes the current address of its host, and those of its bootstrap peers, into its configuration. */
+  readdress(peers: readonly Member[]): void {
+    const at = ({ host, port }: Member): string => `/ip4/${host.address}/tcp/${port}`
+    const config = JSON.parse(readFileSync(this.configFile, 'utf8')) as Addresses
+    config.node.listen_addresses = [at(this)]
+    config.discovery.bootstrap_peers = peers.map((peer) => `${at(peer)}/p2p/${peer.peerId}`)
+    writeFileSync(this.configFile, JSON.stringify(config))
+  }
+
+  /** Where its replica of a database lies. */
+  replicaDirectory(app: string, database: string): string {
+    return join(this.node.dataDir, `${app}_${database}`)
   }
 
   /** The process of a database's replica here, if it runs. */

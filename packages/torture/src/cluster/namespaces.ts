@@ -1,7 +1,9 @@
 import { execFile } from 'node:child_process'
+import { writeFileSync } from 'node:fs'
 import { mkdir } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import type { Host, Machine } from './machine.js'
+import { nextFree } from './next-free.js'
 
 const run = promisify(execFile)
 const ip = (...args: readonly string[]): Promise<unknown> => run('ip', [...args])
@@ -9,7 +11,9 @@ const ip = (...args: readonly string[]): Promise<unknown> => run('ip', [...args]
 /** An address of no network that anybody uses here; it exists in our namespaces only. */
 const NETWORK = '10.77.0'
 const CLIENTS_NUMBER = 1
-const FIRST_HOST_NUMBER = 10
+const HOST_NUMBERS = { first: 10, last: 254 }
+/** Takes the place of the system's list of host names, in our mount namespace only. */
+const HOSTS_FILE = '/run/hosts'
 /** Nobody's: frames to it reach no host. */
 const NOWHERE = '02:00:0a:4d:ff:ff'
 
@@ -25,17 +29,30 @@ const macOf = (address: string): string =>
 export const createNamespaces = async (): Promise<Machine> => {
   await run('mount', ['-t', 'tmpfs', 'none', '/run'])
   await ip('link', 'set', 'lo', 'up')
-  const clients: Host = { name: 'clients', address: addressOf(CLIENTS_NUMBER), launcher: [] }
+  const clients: Host = { name: 'clients', address: addressOf(CLIENTS_NUMBER), dnsName: 'clients.test', launcher: [] }
   await ip('link', 'add', 'br0', 'address', macOf(clients.address), 'type', 'bridge')
   await ip('address', 'add', `${clients.address}/24`, 'dev', 'br0')
   await ip('link', 'set', 'br0', 'up')
-  let next = FIRST_HOST_NUMBER
+  const numbers = new Map<string, number>()
+  let latest = HOST_NUMBERS.last
+  // Not asynchronous, because several hosts are added or moved at once.
+  const writeNames = (): void => {
+    const lines = [...numbers].map(([name, number]) => `${addressOf(number)} ${name}.test\n`)
+    writeFileSync(HOSTS_FILE, `127.0.0.1 localhost\n${lines.join('')}`)
+  }
+  const newAddress = (name: string): string => {
+    latest = nextFree(HOST_NUMBERS, latest, [...numbers.values()])
+    numbers.set(name, latest)
+    writeNames()
+    return addressOf(latest)
+  }
+  writeNames()
+  await run('mount', ['--bind', HOSTS_FILE, '/etc/hosts'])
   return {
     kind: 'namespaces',
     clients,
     addHost: async (name) => {
-      const address = addressOf(next)
-      next += 1
+      const address = newAddress(name)
       await ip('netns', 'add', name)
       const peer = ['peer', 'name', 'eth0', 'address', macOf(address), 'netns', name]
       await ip('link', 'add', `v-${name}`, 'type', 'veth', ...peer)
@@ -43,7 +60,21 @@ export const createNamespaces = async (): Promise<Machine> => {
       await ip('-n', name, 'link', 'set', 'lo', 'up')
       await ip('-n', name, 'address', 'add', `${address}/24`, 'dev', 'eth0')
       await ip('-n', name, 'link', 'set', 'eth0', 'up')
-      return { name, address, launcher: ['nsenter', `--net=/run/netns/${name}`, '--'] }
+      return {
+        name,
+        get address() {
+          return addressOf(numbers.get(name) ?? 0)
+        },
+        dnsName: `${name}.test`,
+        launcher: ['nsenter', `--net=/run/netns/${name}`, '--'],
+      }
+    },
+    move: async ({ name, address: old }) => {
+      const address = newAddress(name)
+      await ip('-n', name, 'address', 'delete', `${old}/24`, 'dev', 'eth0')
+      // `setWay` derives the MAC address from the IP address.
+      await ip('-n', name, 'link', 'set', 'eth0', 'address', macOf(address))
+      await ip('-n', name, 'address', 'add', `${address}/24`, 'dev', 'eth0')
     },
     setWay: async (from, to, way) => {
       const mac = way === 'cut' ? NOWHERE : macOf(to.address)

@@ -104,7 +104,7 @@ const build = async (
   const { machine } = init
   const own = createApiKey({ app: APP, scope: 'admin' })
   const members: Member[] = []
-  const peers = (): readonly string[] => members.flatMap(({ node }) => node.multiaddrs)
+  const peers = (): readonly string[] => members.map(({ namedMultiaddr }) => namedMultiaddr)
   let next = 0
   const addMember = async (): Promise<Member> => {
     const index = next
@@ -124,7 +124,7 @@ const build = async (
       listenPort: control.start,
       http,
       raft,
-      bootstrapPeers: peers(),
+      bootstrapPeers: members.flatMap(({ node }) => node.multiaddrs),
       apiKeys: [own.record],
       jwtSecret: undefined,
       jwt: [],
@@ -133,11 +133,11 @@ const build = async (
     writeFileSync(configFile, text)
     const { launcher } = host
     const startLimitMs = START_LIMIT_MS
-    const listen = `${host.address}:${control.start + 1}`
+    const listen = `${host.dnsName}:${control.start + 1}`
     const sets = [...init.sets, `http.listen=${listen}`]
     const node = new TestNode({ index, directory, dataDir, configFile, sets, launcher, startLimitMs })
     await node.start()
-    const member = new Member({ node, host, isSmall, url: `http://${listen}` })
+    const member = new Member({ node, host, isSmall, url: `http://${listen}`, port: control.start, configFile })
     members.push(member)
     members.sort((one, other) => one.node.index - other.node.index)
     return member
@@ -169,7 +169,7 @@ const build = async (
     line,
     addMember: async () => {
       const member = await addMember()
-      line.meet(member.peerId, member.node.multiaddrs)
+      line.meet(member.peerId, [member.namedMultiaddr])
       return member
     },
     clients: (libp2p) => [
