@@ -1459,6 +1459,9 @@ importers:
       '@dbcluster/network':
         specifier: workspace:*
         version: link:../network
+      '@dbcluster/rqlite':
+        specifier: workspace:*
+        version: link:../rqlite
       '@dbcluster/testkit':
         specifier: workspace:*
         version: link:../testkit

@@ -11,3 +11,9 @@ export interface Fault {
 
 /** A fault that any machine and any build can have. */
 export const always = (): Promise<undefined> => Promise.resolve(undefined)
+
+/** A fault that needs a network namespace for each node. */
+export const withNamespaces = (field: Field): Promise<string | undefined> =>
+  Promise.resolve(
+    field.cluster.machine.kind === 'namespaces' ? undefined : 'this machine allows no network namespaces of our own',
+  )

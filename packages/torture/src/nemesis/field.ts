@@ -72,6 +72,12 @@ export class Field {
     return this.members.find(({ peerId }) => peerId === leader)
   }
 
+  /** The nodes that hold the replicas of a database. */
+  async holdersOf(database: string): Promise<readonly Member[]> {
+    const replicas = (await this.status(database))?.replicas ?? []
+    return this.members.filter(({ peerId }) => replicas.some((replica) => replica.peer_id === peerId))
+  }
+
   /** Writes down that the clusters led by this node lose their leader now. */
   async deposing(member: Member, how: string): Promise<void> {
     const led = await Promise.all(

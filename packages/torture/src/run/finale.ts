@@ -69,8 +69,7 @@ type Record = (invocation: Invocation, via: string, work: () => Promise<unknown>
 /** Followers may be some entries behind: until all dumps are the same, or the time is over. */
 const dumpAll = async (field: Field, database: string, record: Record): Promise<void> => {
   const same = async (): Promise<boolean> => {
-    const replicas = (await field.status(database))?.replicas ?? []
-    const members = field.members.filter(({ peerId }) => replicas.some((replica) => replica.peer_id === peerId))
+    const members = await field.holdersOf(database)
     const hashes = new Set<string>()
     let dumped = 0
     for (const member of members) {

@@ -31,6 +31,8 @@ export interface Load {
   /** Lets a database rest for a while. */
   rest(database: string): void
   resume(database: string): void
+  /** Whether no operation on a database is under way. */
+  isIdle(database: string): boolean
   /** Stops, and resolves when every operation has ended. */
   stop(): Promise<void>
 }
@@ -56,6 +58,8 @@ export const startLoad = (init: LoadInit, handles: Handles): Load => {
   const { choices, history, clients } = init
   const stopping = new AbortController()
   const resting = new Set<string>()
+  /** The database of each process that waits for an answer. */
+  const underWay = new Map<number, string>()
   let nextProcess = 0
   const newProcess = (): number => {
     nextProcess += 1
@@ -73,7 +77,10 @@ export const startLoad = (init: LoadInit, handles: Handles): Load => {
       const timeoutMs = random.chance(IMPATIENT_SHARE) ? IMPATIENT_TIMEOUT_MS : TIMEOUT_MS
       if (db === undefined || resting.has(database)) continue
       history.add({ type: 'invoke', process, via, ...invocation })
-      if ((await carryOut(db, invocation, { process, timeoutMs })) === 'info') process = newProcess()
+      underWay.set(process, database)
+      const outcome = await carryOut(db, invocation, { process, timeoutMs })
+      underWay.delete(process)
+      if (outcome === 'info') process = newProcess()
     }
   }
 
@@ -102,6 +109,7 @@ export const startLoad = (init: LoadInit, handles: Handles): Load => {
   return {
     rest: (database) => void resting.add(database),
     resume: (database) => void resting.delete(database),
+    isIdle: (database) => ![...underWay.values()].includes(database),
     stop: async () => {
       stopping.abort()
       await Promise.all(working)

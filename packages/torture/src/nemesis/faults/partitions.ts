@@ -1,14 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Host } from '../../cluster/machine.js'
-import type { Fault } from '../fault.js'
+import { type Fault, withNamespaces } from '../fault.js'
 import type { Field } from '../field.js'
 
 type Way = readonly [from: Host, to: Host]
-
-const refusal = (field: Field): Promise<string | undefined> =>
-  Promise.resolve(
-    field.cluster.machine.kind === 'namespaces' ? undefined : 'this machine allows no network namespaces of our own',
-  )
 
 /** Cuts these ways, waits, and opens them again. */
 const cutFor = async (field: Field, ways: readonly Way[], minMs: number): Promise<void> => {
@@ -37,7 +32,7 @@ const between = (some: readonly Host[], others: readonly Host[]): readonly Way[]
 /** The node that leads a database's cluster loses all other nodes, and keeps its clients. */
 export const cutLeaderOff: Fault = {
   name: 'cut-leader-off',
-  refusal,
+  refusal: withNamespaces,
   strike: async (field, begin) => {
     const leader = (await field.leaderOf(field.random.pick(field.databases))) ?? field.random.pick(field.members)
     await field.deposing(leader, 'host cut off')
@@ -50,7 +45,7 @@ export const cutLeaderOff: Fault = {
 /** Two groups of nodes that don't see each other; clients see both. */
 export const cutInTwo: Fault = {
   name: 'cut-in-two',
-  refusal,
+  refusal: withNamespaces,
   strike: async (field, begin) => {
     const hosts = field.random.shuffle(field.members.map(({ host }) => host))
     const middle = field.random.integer(1, hosts.length - 1)
@@ -63,7 +58,7 @@ export const cutInTwo: Fault = {
 /** A node hears the others, and none of them hears it; or the other way round. */
 export const cutOneWay: Fault = {
   name: 'cut-one-way',
-  refusal,
+  refusal: withNamespaces,
   strike: async (field, begin) => {
     const leader = (await field.leaderOf(field.random.pick(field.databases))) ?? field.random.pick(field.members)
     const others = field.members.filter((member) => member !== leader).map(({ host }) => host)
@@ -77,7 +72,7 @@ export const cutOneWay: Fault = {
 /** Each of two nodes reaches all others, but not the other one. */
 export const cutOnePair: Fault = {
   name: 'cut-one-pair',
-  refusal,
+  refusal: withNamespaces,
   strike: async (field, begin) => {
     const [one, other] = field.random.shuffle(field.members)
     if (one === undefined || other === undefined) return
@@ -89,7 +84,7 @@ export const cutOnePair: Fault = {
 /** Nobody reaches one node, not even clients. */
 export const unplug: Fault = {
   name: 'unplug',
-  refusal,
+  refusal: withNamespaces,
   strike: async (field, begin) => {
     const member = field.random.pick(field.members)
     await field.deposing(member, 'host unplugged')
