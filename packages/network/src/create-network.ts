@@ -17,14 +17,13 @@ export const createNetwork =
     const { addresses, connections, health, protocols, redialer, requests, gossip } = parts
     const want = (peerId: string, multiaddrs: readonly string[]): void => {
       if (peerId === parts.self) return
-      addresses.want(peerId, usableAddresses(peerId, multiaddrs, logger))
+      // The configured addresses come first: when all nodes have moved, the others are old and may drop packets.
+      const configured = config.bootstrapPeers.flatMap((peer) => (peer.peerId === peerId ? peer.address : []))
+      addresses.want(peerId, [...new Set([...configured, ...usableAddresses(peerId, multiaddrs, logger)])])
       redialer.want(peerId)
       health.track(peerId)
     }
-    for (const { peerId, address } of config.bootstrapPeers) {
-      addresses.learn(peerId, [address])
-      want(peerId, addresses.of(peerId))
-    }
+    for (const { peerId } of config.bootstrapPeers) want(peerId, [])
     // Starts and stops follow each other, however they are called.
     let transition = Promise.resolve()
     const after = (change: () => Promise<void>): Promise<void> => {

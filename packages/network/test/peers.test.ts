@@ -1,6 +1,6 @@
 import { once } from 'node:events'
-import { createServer } from 'node:net'
-import { afterEach, describe, expect, test } from '@jest/globals'
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
 import { createNetwork, generateIdentity } from '../src/index.js'
 import {
   createTestLogger,
@@ -75,27 +75,40 @@ describe('connections', () => {
     expect(a.knownAddresses(back.peerId)).toContain(listenAddresses[0])
   })
 
-  test('a bootstrap peer is found although its older addresses swallow the time of a whole dial', async () => {
-    const silent = [0, 1].map(() => createServer((socket) => socket.on('error', () => undefined).resume()))
-    await Promise.all(silent.map((server) => once(server.listen(0, '127.0.0.1'), 'listening')))
-    const [port, otherPort] = silent.map((server) => (server.address() as { port: number }).port)
-    const identity = await generateIdentity()
-    const late = await hosts.start({ privateKey: identity })
-    const listenAddresses = [tcpOf(late)]
-    const bootstrapPeers = late.multiaddrs()
-    await late.stop()
-    const a = await hosts.start({ bootstrapPeers })
-    try {
-      // A node that comes back has the old addresses of the others in its records.
-      // Two that never answer take as long as one that drops packets.
-      a.want(late.peerId, [`/ip4/127.0.0.1/tcp/${port}`, `/ip4/127.0.0.1/tcp/${otherPort}`])
-      await Promise.race(silent.map((server) => once(server, 'connection')))
-      await hosts.start({ privateKey: identity, listenAddresses })
-      await until(() => a.connectedPeers().includes(late.peerId), 30_000)
-    } finally {
+  describe('with old addresses that never answer', () => {
+    let silent: readonly Server[]
+    let old: readonly string[]
+    let dials: number
+    beforeEach(async () => {
+      dials = 0
+      const swallow = (socket: Socket): void => {
+        dials += 1
+        socket.on('error', () => undefined).resume()
+      }
+      // Two that never answer take as long as one that drops packets: the time of a whole dial.
+      silent = [createServer(swallow), createServer(swallow)]
+      await Promise.all(silent.map((server) => once(server.listen(0, '127.0.0.1'), 'listening')))
+      old = silent.map((server) => `/ip4/127.0.0.1/tcp/${(server.address() as AddressInfo).port}`)
+    })
+    afterEach(() => {
       for (const server of silent) server.close()
-    }
-  }, 60_000)
+    })
+
+    test('a peer is found at the address behind them', async () => {
+      const [a, b] = [await hosts.start(), await hosts.start()]
+      a.want(b.peerId, [...old, tcpOf(b)])
+      await until(() => a.connectedPeers().includes(b.peerId), 30_000)
+      expect(dials).toBeGreaterThan(0)
+    }, 60_000)
+
+    test('the address of a bootstrap peer is tried before them', async () => {
+      const b = await hosts.start()
+      const a = await hosts.start({ bootstrapPeers: b.multiaddrs() })
+      // A node that comes back has the old addresses of the others in its records.
+      a.want(b.peerId, old)
+      expect(a.knownAddresses(b.peerId)).toEqual([tcpOf(b), ...old])
+    })
+  })
 
   test('a peer that is no longer wanted is not dialled again', async () => {
     const [a, b] = [await hosts.start({ mode: 'client' }), await hosts.start()]
