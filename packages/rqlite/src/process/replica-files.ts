@@ -1,4 +1,5 @@
-import { chmod, mkdir, open, readFile, rename, rm, stat, truncate, unlink, writeFile } from 'node:fs/promises'
+import { readFileSync } from 'node:fs'
+import { chmod, mkdir, open, rename, rm, stat, truncate, unlink, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 
 /** Where rqlited keeps snapshots, in 8 and since. */
@@ -102,10 +103,13 @@ const syncDirectory = async (path: string): Promise<void> => {
   }
 }
 
-/** The content of a JSON file; undefined when it is missing or not JSON. */
+/**
+ * The content of a small JSON file; undefined when it is missing or not JSON. A start reads a dozen of them. Through the thread pool,
+ * each read would wait four times for a processor, which many starts at once keep busy.
+ */
 export const readJsonFile = async (path: string): Promise<unknown> => {
   try {
-    return JSON.parse(await readFile(path, 'utf8'))
+    return JSON.parse(readFileSync(path, 'utf8'))
   } catch {
     return undefined
   }
