@@ -222,6 +222,21 @@ describe('a database that lost its majority', () => {
     expect(node.core.table.database(NAME)?.placement).toMatchObject({ recovery: 1 })
   })
 
+  test('is recovered while it sleeps, and does not follow the lost replicas back to sleep', () => {
+    const { cluster, raft } = start()
+    const voters = raft.voters.map(({ id }) => id)
+    for (const one of cluster.nodes.values()) one.raft = { ...one.raft, voters, isLeader: one.peerId === 'NodeA' }
+    cluster.node('NodeA').dispatch({ type: 'asked', askId: 'sleep', request: { kind: 'hibernate', name: NAME } })
+    cluster.pass(5_000)
+    expect(written(cluster, 'NodeB')).toMatchObject({ asleep: true })
+    lose(cluster, raft)
+    const node = cluster.node('NodeB')
+    const stops = node.all('sleepReplica').length
+    expect(recover(cluster, true)).toMatchObject({ ok: true, details: { chosen: 'NodeB', recovered: true } })
+    expect(node.all('sleepReplica')).toHaveLength(stops)
+    expect(node.gate.closed).toBe(false)
+  })
+
   test('serves nobody before its node has the new history on disk', () => {
     const { cluster, raft } = start()
     lose(cluster, raft)

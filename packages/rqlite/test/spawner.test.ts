@@ -75,12 +75,13 @@ describe('a spawner', () => {
   })
 
   test('that has lost its node stops its processes, unless another node comes in time; then it ends', async () => {
-    const running = await shell('sleep 60')
+    // Longer than this test waits: the process must not end by itself.
+    const running = await shell('sleep 180')
     const pid = spawnerPid()
     await writeFile(nextNode(), '')
     host.close()
     await pause(1_500)
-    expect(await host.find(running, 'sleep 60')).toMatchObject({ pid: running.pid })
+    expect(await host.find(running, 'sleep 180')).toMatchObject({ pid: running.pid })
     await rm(nextNode())
     await eventually('both are gone', () => !isAlive(running.pid) && !isAlive(pid))
   })
