@@ -85,8 +85,8 @@ describe('connections', () => {
         dials += 1
         socket.on('error', () => undefined).resume()
       }
-      // Two that never answer take as long as one that drops packets: the time of a whole dial.
-      silent = [createServer(swallow), createServer(swallow)]
+      // Each holds a dial for 3 s. The first dial to a peer can last 12 s, so it would get past fewer of them.
+      silent = Array.from({ length: 5 }, () => createServer(swallow))
       await Promise.all(silent.map((server) => once(server.listen(0, '127.0.0.1'), 'listening')))
       old = silent.map((server) => `/ip4/127.0.0.1/tcp/${(server.address() as AddressInfo).port}`)
     })
@@ -97,9 +97,9 @@ describe('connections', () => {
     test('a peer is found at the address behind them', async () => {
       const [a, b] = [await hosts.start(), await hosts.start()]
       a.want(b.peerId, [...old, tcpOf(b)])
-      await until(() => a.connectedPeers().includes(b.peerId), 30_000)
-      expect(dials).toBeGreaterThan(0)
-    }, 60_000)
+      await until(() => a.connectedPeers().includes(b.peerId), 90_000)
+      expect(dials).toBeGreaterThanOrEqual(old.length)
+    }, 120_000)
 
     test('the address of a bootstrap peer is tried before them', async () => {
       const b = await hosts.start()
