@@ -67,8 +67,8 @@ catalogs:
       specifier: 2.11.1
       version: 2.11.1
     '@photostructure/sqlite':
-      specifier: 1.2.1
-      version: 1.2.1
+      specifier: 2.6.0
+      version: 2.6.0
     '@sinclair/typebox':
       specifier: 0.34.52
       version: 0.34.52
@@ -488,7 +488,7 @@ importers:
         version: 0.18.0
       '@photostructure/sqlite':
         specifier: 'catalog:'
-        version: 1.2.1
+        version: 2.6.0
       '@swc/core':
         specifier: 'catalog:'
         version: 1.16.22
@@ -767,7 +767,7 @@ importers:
         version: link:../sql
       '@photostructure/sqlite':
         specifier: 'catalog:'
-        version: 1.2.1
+        version: 2.6.0
     devDependencies:
       '@jest/globals':
         specifier: 'catalog:'
@@ -875,7 +875,7 @@ importers:
         version: 30.5.2
       '@photostructure/sqlite':
         specifier: 'catalog:'
-        version: 1.2.1
+        version: 2.6.0
       '@swc/core':
         specifier: 'catalog:'
         version: 1.16.22
@@ -1138,7 +1138,7 @@ importers:
         version: link:../protocol
       '@photostructure/sqlite':
         specifier: 'catalog:'
-        version: 1.2.1
+        version: 2.6.0
     devDependencies:
       '@jest/globals':
         specifier: 'catalog:'
@@ -1188,7 +1188,7 @@ importers:
         version: 30.5.2
       '@photostructure/sqlite':
         specifier: 'catalog:'
-        version: 1.2.1
+        version: 2.6.0
       '@swc/core':
         specifier: 'catalog:'
         version: 1.16.22
@@ -1281,7 +1281,7 @@ importers:
         version: 30.5.2
       '@photostructure/sqlite':
         specifier: 'catalog:'
-        version: 1.2.1
+        version: 2.6.0
       '@swc/core':
         specifier: 'catalog:'
         version: 1.16.22
@@ -2930,9 +2930,9 @@ packages:
   '@peculiar/utils@2.0.3':
     resolution: {integrity: sha512-+oL3HPFRIZ1St2K50lWCXiioIgSoxzz7R1J3uF6neO2yl1sgmpgY6XXJH4BdpoDkMWznQTeYF6oWNDZLCdQ4eQ==}
 
-  '@photostructure/sqlite@1.2.1':
-    resolution: {integrity: sha512-DfWwnfp9t4kCorSWsL0/d9pNvAC6n7kYWs239r325WeRllRg9FlTtVgdzz/P8HG1RM5VwCwn6FPp1a42q2gAMQ==}
-    engines: {node: '>=20.0.0'}
+  '@photostructure/sqlite@2.6.0':
+    resolution: {integrity: sha512-epnf3BkJCfp/RKkTLxTK7KX/d8lwVaq+/J9rlm84OcwxS86pD4xj9XZVZU4xWIjA8jalgPO0hc9Q33xurC4tHA==}
+    engines: {node: '>=22'}
     cpu: [x64, arm64]
     os: [darwin, linux, win32]
 
@@ -7427,7 +7427,7 @@ snapshots:
     dependencies:
       tslib: 2.9.1
 
-  '@photostructure/sqlite@1.2.1':
+  '@photostructure/sqlite@2.6.0':
     dependencies:
       node-addon-api: 8.9.2
       node-gyp-build: 4.8.4

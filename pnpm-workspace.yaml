@@ -24,7 +24,7 @@ catalog:
   "@multiformats/multiaddr": 13.0.3
   "@peculiar/asn1-schema": 2.11.1
   "@peculiar/asn1-x509": 2.11.1
-  "@photostructure/sqlite": 1.2.1
+  "@photostructure/sqlite": 2.6.0
   "@sinclair/typebox": 0.34.52
   "@sqlite.org/sqlite-wasm": 3.50.4-build1
   "@swc/core": 1.16.22

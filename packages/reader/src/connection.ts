@@ -29,6 +29,7 @@ export class Connection {
   readonly file: DatabaseFile
   readonly #database: DatabaseSyncInstance
   readonly #inode: number
+  readonly #valueMaxBytes: number
   readonly #version: StatementSyncInstance
   readonly #begin: StatementSyncInstance
   readonly #end: StatementSyncInstance
@@ -46,6 +47,7 @@ export class Connection {
   constructor(file: DatabaseFile, valueMaxBytes: number) {
     this.file = file
     this.#inode = inodeOf(file.path)
+    this.#valueMaxBytes = valueMaxBytes
     this.#database = open(file.path, valueMaxBytes)
     this.#statements = new ExactStatements(this.#database)
     try {
@@ -104,19 +106,18 @@ export class Connection {
   /** @throws ReadFailure `sqlite`, `rows`, `bytes`, `unsupported`, `moved` */
   read(statement: ReadStatement, limits: ResultLimits): JsonRows {
     const bound = boundArguments(statement)
+    const own = { rowsMax: limits.rowsMax, bytesMax: Math.min(limits.bytesMax, this.#valueMaxBytes) }
     for (let tries = 1; ; tries += 1) {
       let failure: unknown
       let result: JsonRows | undefined
       try {
         const prepared = this.#prepare(statement, limits)
-        result = this.#statements.run(prepared, bound, limits)
+        result = this.#statements.run(prepared, bound, own)
         if (statement.withTypes === true) result = { ...result, types: prepared.types }
         // No change of the schema gives these columns other names.
         if (prepared.cheapness && !statement.sql.includes('*')) return result
       } catch (error) {
         failure = error
-        // The binding would report the same error once more at the statement's next run.
-        this.#prepared.delete(keyOf(statement))
       }
       // Column names are those of the schema that the statement was prepared for, and PRAGMAs answer from the schema that
       // the connection remembers. Both hold if the schema is still the same after the read.
@@ -128,12 +129,8 @@ export class Connection {
     }
   }
 
-  /**
-   * Closes the file as far as SQLite is asked for anything. The binding keeps it open until its statements are collected as
-   * garbage: an idle connection, which no snapshot of rqlited waits for. An open transaction would keep its lock until then.
-   */
+  /** Closes the file, and ends an open transaction. */
   close(): void {
-    this.end()
     this.#prepared.clear()
     this.#database.close()
   }

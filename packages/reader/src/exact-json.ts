@@ -1,25 +1,63 @@
 import { writeJson } from '@dbcluster/protocol'
+import { ReadFailure } from './read-failure.js'
 
 const PLACE = /\{"\$blob":(\d+)\}/g
 
+/** A character of a JavaScript string takes at most so many bytes in UTF-8. */
+const CHAR_MAX_BYTES = 3
+
 /**
- * Writes the values that SQLite's JSON functions would change: it rounds reals to 15 digits and leaves blobs out. Blobs do not
- * pass through those functions, which take long for large texts: a number keeps their place until the text is complete.
+ * Writes the values of one result, and counts its size while it grows. SQLite's JSON functions round reals and leave blobs out, so
+ * these values pass through {@link ExactJson.write}. A number keeps the place of each blob until the text is complete, because those
+ * functions take long for large texts.
  */
 export class ExactJson {
-  #blobs: Uint8Array[] = []
+  readonly #bytesMax: number
+  readonly #forms: number
+  readonly #blobs: Uint8Array[] = []
+  #blobBytes = 0
+  #textChars = 0
+  #rowChars = 0
 
-  /** What a statement calls. */
-  readonly write = (value: unknown): string =>
-    value instanceof Uint8Array ? `{"$blob":${this.#blobs.push(value) - 1}}` : writeJson(value)
+  /** @param forms how often each value is written: twice if the rows come as arrays and as objects */
+  constructor(bytesMax: number, forms = 1) {
+    this.#bytesMax = bytesMax
+    this.#forms = forms
+  }
 
-  /** Runs a statement. @returns what it gave, and its blobs */
-  run<T>(statement: () => T): { readonly result: T; readonly blobs: readonly Uint8Array[] } {
-    this.#blobs = []
-    return { result: statement(), blobs: this.#blobs }
+  /** A value as JSON, or the place of a blob. @throws ReadFailure `bytes` */
+  write(value: unknown): string {
+    if (!(value instanceof Uint8Array)) return writeJson(value)
+    this.#blobBytes += value.length / this.#forms
+    this.#check(0)
+    return `{"$blob":${this.#blobs.push(value) - 1}}`
+  }
+
+  /** Counts a text before it is copied into its row: one row can be much larger than the limit. @throws ReadFailure `bytes` */
+  chargeText(bytes: number): void {
+    this.#textChars += bytes / CHAR_MAX_BYTES / this.#forms
+    this.#check(this.#textChars)
+  }
+
+  /** Counts the characters of a row as JSON. @throws ReadFailure `bytes` */
+  chargeRow(chars: number): void {
+    this.#rowChars += chars
+    this.#check(this.#rowChars)
+  }
+
+  /** The complete rows as arrays, with their blobs. @throws ReadFailure `bytes` */
+  finish(rows: string): string {
+    this.#check(rows.length)
+    return this.withBlobs(rows)
+  }
+
+  /** Puts blobs into their places. A backslash stands before each quote in a text of the tenant, so no text looks like a place. */
+  withBlobs(json: string): string {
+    if (this.#blobs.length === 0) return json
+    return json.replace(PLACE, (_, number: string) => writeJson(this.#blobs[Number(number)]))
+  }
+
+  #check(chars: number): void {
+    if (chars + this.#blobBytes > this.#bytesMax) throw new ReadFailure('bytes', `more than ${this.#bytesMax} bytes`)
   }
 }
-
-/** Puts blobs into their places. A backslash stands before each quote in a text of the tenant, so none looks like a place. */
-export const withBlobs = (json: string, blobs: readonly Uint8Array[]): string =>
-  blobs.length === 0 ? json : json.replace(PLACE, (_, number: string) => writeJson(blobs[Number(number)]))

@@ -1,63 +1,118 @@
-import { type JsonRows, writeJson } from '@dbcluster/protocol'
+import type { JsonRows } from '@dbcluster/protocol'
 import type { DatabaseSyncInstance, StatementSyncInstance } from '@photostructure/sqlite'
-import { ExactJson, withBlobs } from './exact-json.js'
-import { isQuery, queryAsJson } from './query-as-json.js'
+import { ExactJson } from './exact-json.js'
+import { FUNCTIONS, fieldsOf, mayBeRoundedInteger, queryAsJson } from './query-as-json.js'
 import { ReadFailure } from './read-failure.js'
 import type { ReadStatement, ResultLimits } from './types.js'
 
-/** The function that statements call for values that SQLite's JSON would change. */
-const EXACTLY = '_dbcluster_json'
-
 /** A statement that is ready to run. */
 export interface ExactStatement {
-  readonly statement: StatementSyncInstance
-  /** Whether SQLite writes its rows as JSON. */
-  readonly isJson: boolean
+  /** The statement as it was given. The binding gives its values, row by row. */
+  readonly plain: StatementSyncInstance
+  /** The same, such that SQLite writes its rows as JSON. */
+  readonly asJson: StatementSyncInstance | undefined
+  readonly withObjects: boolean
   readonly columns: readonly string[]
   /** Declared types of the columns. */
   readonly types: readonly (string | null)[]
 }
 
-/** Runs the statements of one connection such that their rows come as SQLite holds them. */
+/** The number of rows, and their arrays and objects as JSON, without the outer brackets. */
+type Collected = readonly [count: number, arrays: string | null, objects?: string | null]
+
+/** Runs the statements of one connection such that their rows come as SQLite holds them. A result ends soon after it exceeds a limit. */
 export class ExactStatements {
   readonly #database: DatabaseSyncInstance
-  readonly #exactJson = new ExactJson()
+  /** Of the statement that runs. */
+  #json: ExactJson | undefined
+  #mayHaveRounded = false
 
   constructor(database: DatabaseSyncInstance) {
     this.#database = database
-    database.function(EXACTLY, { deterministic: true, directOnly: true }, this.#exactJson.write)
+    const options = { directOnly: true }
+    database.function(FUNCTIONS.write, options, (value: unknown) => {
+      this.#mayHaveRounded ||= mayBeRoundedInteger(value)
+      return this.#json?.write(value)
+    })
+    database.function(FUNCTIONS.chargeText, options, (bytes: unknown) => {
+      this.#json?.chargeText(sizeOf(bytes))
+      return ''
+    })
+    database.function(FUNCTIONS.chargeRow, options, (chars: unknown) => {
+      this.#json?.chargeRow(sizeOf(chars))
+      return ''
+    })
   }
 
-  /** @throws ReadFailure `unsupported`, and what SQLite says */
+  /** @throws what SQLite says */
   prepare({ sql, withObjects = false }: ReadStatement, rowsMax: number): ExactStatement {
     const plain = this.#database.prepare(sql)
     const described = plain.columns()
     const columns = described.map((column) => String(column.name))
-    const isJson = isQuery(sql)
-    const asJson = isJson ? queryAsJson(sql, { columns, rowsMax, withObjects }, EXACTLY) : sql
-    if (asJson === undefined) throw new ReadFailure('unsupported', `it has ${columns.length} columns`)
-    const statement = isJson ? this.#database.prepare(asJson) : plain
-    if (!isJson) statement.setReadBigInts(true)
-    return { statement, isJson, columns, types: described.map(({ type }) => type ?? null) }
+    const types = described.map(({ type }) => type ?? null)
+    plain.setReadBigInts(true)
+    const wrapped = queryAsJson(sql, { columns, rowsMax, withObjects })
+    const asJson = wrapped === undefined ? undefined : this.#database.prepare(wrapped)
+    return { plain, asJson, withObjects, columns, types }
   }
 
   /** @throws ReadFailure `rows`, `bytes`, and what SQLite says */
-  run(
-    { statement, isJson, columns }: ExactStatement,
-    bound: readonly unknown[],
-    { rowsMax, bytesMax }: ResultLimits,
-  ): JsonRows {
-    if (!isJson) {
-      const values = statement.all(...bound) as unknown as readonly unknown[]
-      return { columns, count: values.length, rows: writeJson(values) }
+  run(prepared: ExactStatement, bound: readonly unknown[], { rowsMax, bytesMax }: ResultLimits): JsonRows {
+    const { asJson, withObjects, columns } = prepared
+    const resultOf = ([count, arrays, objects]: Collected, json: ExactJson): JsonRows => {
+      if (count > rowsMax) throw new ReadFailure('rows', `more than ${rowsMax} rows`)
+      const rows = json.finish(`[${arrays ?? ''}]`)
+      if (!withObjects) return { columns, count, rows }
+      return { columns, count, rows, objects: json.withBlobs(`[${objects ?? ''}]`) }
     }
-    const { result, blobs } = this.#exactJson.run(() => statement.get(...bound))
-    const [count, rows, objects] = result as unknown as readonly [number, string, string?]
-    // With objects each blob comes twice.
-    const blobBytes = blobs.reduce((sum, blob) => sum + blob.length, 0) / (objects === undefined ? 1 : 2)
-    if (count > rowsMax) throw new ReadFailure('rows', `more than ${rowsMax} rows`)
-    if (rows.length + blobBytes > bytesMax) throw new ReadFailure('bytes', `more than ${bytesMax} bytes`)
-    const asObjects = objects === undefined ? {} : { objects: withBlobs(objects, blobs) }
-    return { columns, count, rows: withBlobs(rows, blobs), ...asObjects }
+    if (asJson !== undefined) {
+      const json = new ExactJson(bytesMax, withObjects ? 2 : 1)
+      const collected = this.#runAsJson(asJson, bound, json)
+      if (collected !== undefined) return resultOf(collected, json)
+    }
+    const json = new ExactJson(bytesMax)
+    return resultOf(collect(prepared, bound, { json, rowsMax }), json)
   }
+
+  /** @returns undefined if the rows may differ from those of the plain statement */
+  #runAsJson(statement: StatementSyncInstance, bound: readonly unknown[], json: ExactJson): Collected | undefined {
+    this.#json = json
+    this.#mayHaveRounded = false
+    try {
+      const collected = statement.get(...bound) as unknown as Collected
+      return this.#mayHaveRounded ? undefined : collected
+    } finally {
+      this.#json = undefined
+    }
+  }
+}
+
+/** A tenant can call these functions too, and must not get a larger limit that way. */
+const sizeOf = (value: unknown): number => (typeof value === 'number' && value > 0 ? value : 0)
+
+/** The names in objects do not count for the limit of a result, but they must not grow without end. */
+const NAMES_MAX_CHARS = 48 * 1024 * 1024
+
+/** Reads rows one at a time, up to the first one beyond the limit. */
+const collect = (
+  { plain, columns, withObjects }: ExactStatement,
+  bound: readonly unknown[],
+  { json, rowsMax }: { readonly json: ExactJson; readonly rowsMax: number },
+): Collected => {
+  const fields = withObjects ? fieldsOf(columns).map(([name, at]) => [`${JSON.stringify(name)}:`, at] as const) : []
+  const nameChars = fields.reduce((sum, [name]) => sum + name.length, 0)
+  const arrays: string[] = []
+  const objects: string[] = []
+  for (const row of plain.iterate(...bound) as Iterable<readonly unknown[]>) {
+    if (arrays.length === rowsMax) return [rowsMax + 1, null]
+    const values = row.map((value) => {
+      const written = json.write(value)
+      json.chargeRow(written.length + 1)
+      return written
+    })
+    arrays.push(`[${values.join(',')}]`)
+    if (nameChars * arrays.length > NAMES_MAX_CHARS) throw new ReadFailure('bytes', 'the column names are too long')
+    if (withObjects) objects.push(`{${fields.map(([name, at]) => name + values[at]).join(',')}}`)
+  }
+  return [arrays.length, arrays.join(','), objects.join(',')]
 }

@@ -5,9 +5,6 @@ import type { ReadStatement } from './types.js'
 /** What SQLite's binding takes as a parameter. */
 type BoundValue = null | number | bigint | string | Uint8Array
 
-/** Numbers nearer to 0 are subnormal; the binding takes them for 0. */
-const MIN_NORMAL = 2 ** -1022
-
 /**
  * A value as the binding must be given it. It binds every number as a REAL, so whole numbers go as bigints: `5 / 2` is 2.
  * Whole numbers beyond 2^53 are bigints in our API, so such a number is a REAL; and so is -0.
@@ -17,7 +14,6 @@ const toBound = (value: SqlValue): BoundValue => {
     throw new ReadFailure('unsupported', 'an argument holds the character U+0000')
   }
   if (typeof value !== 'number') return value
-  if (Math.abs(value) < MIN_NORMAL && value !== 0) throw new ReadFailure('unsupported', 'an argument is subnormal')
   return Number.isSafeInteger(value) && !Object.is(value, -0) ? BigInt(value) : value
 }
 

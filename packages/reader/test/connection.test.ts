@@ -6,6 +6,9 @@ import { WrittenFile } from './support/written-file.js'
 
 const LIMITS = { rowsMax: 1_000, bytesMax: 1_000_000 }
 
+/** SQLite writes rows as JSON only for a statement that begins with its keyword. */
+const ROW_BY_ROW = '/**/'
+
 let written: WrittenFile
 let connection: Connection
 
@@ -167,6 +170,98 @@ describe('a connection to the file of a running rqlited', () => {
     connection.close()
     expect(written.checkpoint()).toEqual({ busy: 0 })
     connection = new Connection(written.file, 100_000)
+  })
+})
+
+describe('a result beyond its limit', () => {
+  const MB = 1_000_000
+  /** Fails with an error of SQLite if the read gets as far as this row. */
+  const until = (last: number, value: string): string =>
+    `SELECT iif(rowid > ${last}, json('too far'), ${value}) FROM numbers`
+
+  beforeEach(() => {
+    written.write(`CREATE TABLE numbers AS
+      WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 6000) SELECT i FROM n`)
+    connection.close()
+    connection = new Connection(written.file, 64 * MB)
+  })
+
+  describe.each([
+    ['as JSON', '', false],
+    ['as JSON with objects', '', true],
+    ['row by row', ROW_BY_ROW, true],
+  ])('that is read %s', (_, start, withObjects) => {
+    it.each([
+      ['blobs of 1 MB', until(5, `zeroblob(${MB})`), 4 * MB],
+      ['texts of 1 MB', until(5, `hex(zeroblob(${MB / 2}))`), 4 * MB],
+      ['short texts', until(600, 'hex(zeroblob(100))'), 100_000],
+      ['texts that grow as JSON', until(600, 'CAST(zeroblob(33) AS TEXT)'), 100_000],
+    ])('ends soon after the limit: %s', (_, sql, bytesMax) => {
+      const limits = { rowsMax: 10_000, bytesMax }
+      expect(reasonOf(() => connection.read({ sql: start + sql, params: [], withObjects }, limits))).toBe('bytes')
+      expect(written.checkpoint()).toEqual({ busy: 0 })
+    })
+  })
+
+  it('ends soon after the limit in rows of numbers', () => {
+    const sql = until(600, 'i / 7.0').replace(' FROM', `${', 1 / 3.0, 9007199254740993'.repeat(5)} FROM`)
+    expect(reasonOf(() => connection.read({ sql, params: [] }, { rowsMax: 10_000, bytesMax: 100_000 }))).toBe('bytes')
+  })
+
+  it.each(['PRAGMA table_list', 'EXPLAIN SELECT * FROM numbers'])('is refused for %s', (sql) => {
+    expect(reasonOf(() => connection.read({ sql, params: [] }, { rowsMax: 2, bytesMax: MB }))).toBe('rows')
+    expect(reasonOf(() => connection.read({ sql, params: [] }, { rowsMax: 100, bytesMax: 50 }))).toBe('bytes')
+  })
+
+  it('does not affect the next run of the same statement', () => {
+    const statement = { sql: 'SELECT zeroblob(?) FROM numbers LIMIT 3', params: [MB] }
+    expect(reasonOf(() => connection.read(statement, LIMITS))).toBe('bytes')
+    expect(connection.read({ ...statement, params: [MB / 4] }, LIMITS).count).toBe(3)
+    expect(() => read(`SELECT json('{')`)).toThrow('malformed JSON')
+  })
+})
+
+describe('the rows of a read', () => {
+  it('are the right page of a filter with EXISTS, also through a view', () => {
+    const page = 'SELECT id FROM users u WHERE EXISTS (SELECT 1 FROM posts WHERE user_id = u.id) ORDER BY id'
+    written.write(`
+      CREATE TABLE users (id INTEGER PRIMARY KEY); INSERT INTO users VALUES (1), (2), (3);
+      CREATE TABLE posts (user_id); INSERT INTO posts VALUES (1), (1), (1), (2), (2), (3);
+      CREATE VIEW authors AS ${page}`)
+    expect(read(`${page} LIMIT 2 OFFSET 2`).rows).toEqual([[3]])
+    expect(read('SELECT * FROM authors LIMIT 2 OFFSET 2').rows).toEqual([[3]])
+  })
+
+  it('are complete with one EXISTS within another', () => {
+    written.write(`CREATE TABLE a (k); CREATE TABLE b (x); CREATE TABLE c (p, q);
+      INSERT INTO a VALUES (1); INSERT INTO b VALUES (7), (8); INSERT INTO c VALUES (8, 1)`)
+    const sql = 'SELECT k FROM a WHERE EXISTS (SELECT 1 FROM b WHERE EXISTS (SELECT 1 FROM c WHERE p = x AND q = k))'
+    expect(read(sql).rows).toEqual([[1]])
+  })
+
+  it.each([
+    'SELECT x FROM prices UNION ALL SELECT x FROM counts',
+    'VALUES ((SELECT x FROM prices)), (9007199254740993)',
+    'SELECT x FROM prices FULL JOIN counts USING (x) LIMIT 2',
+    'SELECT x FROM both LIMIT 2',
+    'SELECT (SELECT x FROM counts UNION ALL SELECT x FROM prices) AS x',
+  ])('keep an integer that shares its column with reals: %s', (sql) => {
+    written.write(`CREATE TABLE prices (x REAL); INSERT INTO prices VALUES (1.5);
+      CREATE TABLE counts (x INTEGER); INSERT INTO counts VALUES (9007199254740993);
+      CREATE VIEW both AS SELECT x FROM prices FULL JOIN counts USING (x)`)
+    expect(read(sql).rows.at(-1)).toEqual([9007199254740993n])
+  })
+
+  it('are the same JSON whether SQLite writes them or they are read one by one', () => {
+    const sql = `SELECT 0.1 AS a, 5.0 AS b, x'00ff' AS c, 'a' || char(0, 65279) AS "it's", '{"$blob":0}' AS e, 1 AS a`
+    const [json, oneByOne] = [sql, ROW_BY_ROW + sql].map((text) =>
+      connection.read({ sql: text, params: [], withObjects: true }, LIMITS),
+    )
+    expect(oneByOne).toEqual(json)
+  })
+
+  it('have tiny reals as they were given', () => {
+    expect(read('SELECT ?, ?', 1e-20, 5e-324).rows).toEqual([[1e-20, 5e-324]])
   })
 })
 
