@@ -98,12 +98,11 @@ test('a replica on which a write fails as on a bad disk is rebuilt, until that i
   await one.bring({ kind: 'bootstrap' })
   await write([one], 1)
   const insert = async (): Promise<unknown> => {
-    const results = await one.host.get(NAME)?.client.execute([{ sql: 'INSERT INTO t VALUES (2)' }])
+    const results = await one.host.get(NAME)?.client.execute([{ sql: 'INSERT INTO t VALUES (zeroblob(100000))' }])
     return results?.[0]?.error?.code
   }
-  // Whatever a trigger says, its text is all that rqlite passes on.
-  const trigger = "CREATE TRIGGER r BEFORE INSERT ON t BEGIN SELECT RAISE(ABORT, 'database or disk is full'); END"
-  await one.host.get(NAME)?.client.execute([{ sql: trigger }])
+  // The file cannot grow from here on, also after a restart, which replays this entry.
+  await one.host.get(NAME)?.client.execute([{ sql: 'PRAGMA max_page_count=1' }])
   for (let rebuilt = 0; rebuilt < 3; rebuilt += 1) {
     expect(await insert()).toBe('SQLITE_FULL')
     await eventually('it has stopped', () => heard(one, 'failed').length === rebuilt + 1)

@@ -1,5 +1,5 @@
 import { DbClusterError, type RowsResult, type WriteResult } from '@dbcluster/protocol'
-import { isReplicaFault, type RqliteResult, type RqliteStatement } from '@dbcluster/rqlite'
+import { outcomeOf as certaintyOf, isReplicaFault, type RqliteResult, type RqliteStatement } from '@dbcluster/rqlite'
 import { isRead, setClock } from '@dbcluster/sql'
 import type { GivenStatement } from '../check-statements.js'
 import { raiseVersion } from './data-version.js'
@@ -125,7 +125,8 @@ const untilFailed = (units: readonly Unit[], results: readonly RqliteResult[]): 
       },
     )
   }
-  const index = units.findIndex(({ end }) => failed < end)
+  // The statement that raises the version belongs to no unit. Its failure counts for the last one.
+  const index = units.findIndex(({ end }, at) => failed < end || at === units.length - 1)
   return units.slice(0, index + 1).map((unit, at) => (at < index ? outcomeOf(unit, results) : failure(results[failed])))
 }
 
@@ -158,7 +159,7 @@ const countsOf = (
 const failure = (result: RqliteResult | undefined): UnitOutcome => {
   const error =
     result?.error ?? new DbClusterError('INTERNAL', 'rqlited left out a result', { details: { outcome: 'unknown' } })
-  return { error: isReplicaFault(error.code) ? onOneReplica(error) : error }
+  return { error: isReplicaFault(error.code) && certaintyOf(error) === 'unknown' ? onOneReplica(error) : error }
 }
 
 /** The statement is in the Raft log: where disk and memory suffice, the other replicas have carried it out. */

@@ -4,9 +4,9 @@ import { basicAuthorization, type ReplicaCredential } from '../security/replica-
 import { decodeReply } from './decode-results.js'
 import { encodeStatements } from './encode-statements.js'
 import { createHttpChannel, type HttpRequest } from './http-channel.js'
+import { separateFaults } from './ordinary-errors.js'
 import { nodesOf, raftViewOf } from './raft-view.js'
 import { requestError, unknownOutcome } from './request-error.js'
-import { isReplicaFault } from './statement-error.js'
 import type {
   CallOptions,
   ExecuteOptions,
@@ -31,7 +31,12 @@ export interface RqliteClientInit {
   readonly responseMaxBytes?: number
   /** Time limit of a call that names none. @default 30_000 */
   readonly timeoutMs?: number
-  /** Told of writes that failed on this replica, maybe on it alone ({@link isReplicaFault}). @default nobody */
+  /**
+   * Where the replica keeps its files. An error with the text of a bad disk counts as an ordinary one only while there is free space.
+   * @default none: each such error is a fault
+   */
+  readonly directory?: string
+  /** Called for writes that failed on this replica, and may have succeeded on the others. @default nobody */
   readonly onFault?: (error: DbClusterError) => void
 }
 
@@ -101,16 +106,28 @@ export const createRqliteClient = (init: RqliteClientInit): RqliteClient => {
   const askJson = async (path: string, options?: CallOptions): Promise<unknown> =>
     JSON.parse(await ask({ what: `GET ${path}`, writes: false, method: 'GET', path }, options))
 
+  const query: RqliteClient['query'] = async (statements, options = {}) => {
+    if (statements.length === 0) return { results: [], consistency: options.level ?? 'weak' }
+    const consistency = levelFor(capabilities, options.level ?? 'weak')
+    const freshness = options.freshnessMs === undefined ? '' : `&freshness=${options.freshnessMs}ms&freshness_strict`
+    const path = `/db/query?level=${consistency}&${AS_WRITTEN}${redirectUnless(options.forward)}&retries=0${freshness}`
+    const body = encodeStatements(statements)
+    const results = await askResults({ what: 'query', writes: false, method: 'POST', path, body }, options)
+    return { results: complete(results, statements.length), consistency }
+  }
+
+  /** Reads from the replica that has just run a write with these options. */
+  const readAfter =
+    ({ forward = false }: CallOptions) =>
+    async (sql: string): Promise<RqliteResult['rows']> => {
+      const options = { forward, level: forward ? 'weak' : 'none', timeoutMs: READ_AFTER_LIMIT_MS } as const
+      const [result] = (await query([{ sql }], options)).results
+      if (result?.error !== undefined) throw result.error
+      return result?.rows ?? []
+    }
+
   return {
-    async query(statements, options = {}) {
-      if (statements.length === 0) return { results: [], consistency: options.level ?? 'weak' }
-      const consistency = levelFor(capabilities, options.level ?? 'weak')
-      const freshness = options.freshnessMs === undefined ? '' : `&freshness=${options.freshnessMs}ms&freshness_strict`
-      const path = `/db/query?level=${consistency}&${AS_WRITTEN}${redirectUnless(options.forward)}&retries=0${freshness}`
-      const body = encodeStatements(statements)
-      const results = await askResults({ what: 'query', writes: false, method: 'POST', path, body }, options)
-      return { results: complete(results, statements.length), consistency }
-    },
+    query,
     async execute(statements, options = {}) {
       if (statements.length === 0) return []
       const endpoint = options.returnsRows === true ? '/db/request' : '/db/execute'
@@ -119,8 +136,9 @@ export const createRqliteClient = (init: RqliteClientInit): RqliteClient => {
       const added = isTransaction ? [TAKE_WRITE_LOCK] : []
       const request = { what: 'execute', writes: true, method: 'POST', path } as const
       const body = encodeStatements([...added, ...statements])
-      const all = await askResults({ ...request, body }, options, added.length)
-      const fault = all.find(({ error }) => error !== undefined && isReplicaFault(error.code))?.error
+      const reported = await askResults({ ...request, body }, options, added.length)
+      const evidence = { statements, read: readAfter(options), directory: init.directory }
+      const { results: all, fault } = await separateFaults(reported, evidence)
       if (fault !== undefined) init.onFault?.(fault)
       const results = all.slice(added.length)
       // The other replicas may have had the lock.
@@ -184,6 +202,9 @@ const AS_WRITTEN = 'blob_array&norwrandom&norwtime'
  * with a write waits for that. One that begins with a read fails at once, on this replica alone, which then lacks the entry for ever.
  */
 const TAKE_WRITE_LOCK: RqliteStatement = { sql: 'PRAGMA incremental_vacuum(1)' }
+
+/** For each read that looks for the cause of an error. */
+const READ_AFTER_LIMIT_MS = 5_000
 
 const redirectUnless = (forward: boolean | undefined): string => (forward === true ? '' : '&redirect')
 

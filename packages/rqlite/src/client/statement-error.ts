@@ -56,7 +56,8 @@ export const statementError = (text: string, statementIndex: number): DbClusterE
 const REPLICA_FAULTS = new Set(['SQLITE_FULL', 'SQLITE_IOERR', 'SQLITE_CORRUPT', 'SQLITE_NOMEM', 'SQLITE_BUSY'])
 
 /**
- * Whether a write failed because of this replica's disk or memory, or because another process had its file locked: its copy
- * may now differ from the others', so it is stopped and rebuilt from snapshot and log before it serves again.
+ * Whether a write with this code may have failed because of this replica's disk or memory, or because another process had its file
+ * locked. Its copy may then differ from the others, so the host rebuilds it from snapshot and log. The exception is an error whose
+ * `outcomeOf` is `notApplied`: the client has found its cause in the data.
  */
 export const isReplicaFault = (code: string): boolean => REPLICA_FAULTS.has(code)

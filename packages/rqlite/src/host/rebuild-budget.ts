@@ -3,8 +3,8 @@ const REBUILDS_MAX = 3
 const WINDOW_MS = 600_000
 
 /**
- * Bounds how often replicas are rebuilt because a write failed on them. What fails again and again fails on every replica
- * alike: a full-text index that the application damaged says "malformed" too, and a trigger may raise any text.
+ * Bounds how often replicas are rebuilt because a write failed on them. An error that returns after each rebuild has a cause
+ * that a rebuild does not remove, for example an error of the application that the client did not recognize.
  */
 export class RebuildBudget {
   readonly #nowMs: () => number

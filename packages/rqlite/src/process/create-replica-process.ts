@@ -87,6 +87,7 @@ class SupervisedReplica implements ReplicaProcess {
     this.client = createRqliteClient({
       httpPort,
       capabilities: init.binary.capabilities,
+      directory: init.spec.directory,
       ...(init.onFault === undefined ? {} : { onFault: init.onFault }),
       ...(security === undefined ? {} : { credential: security.credentials(clusterId)[0] }),
     })
