@@ -12,6 +12,7 @@ export { describeFrom, describeRqlited, type RqliteBinary, SUPPORTED_MAJORS } fr
 export { type FindRqlitedInit, type FoundRqlited, findRqlited, type RqlitedSource } from './binary/find-rqlited.js'
 export { type Outcome, outcomeOf } from './client/request-error.js'
 export { createRqliteClient, type RqliteClient, type RqliteClientInit } from './client/rqlite-client.js'
+export { SEAL_GUARD, SEAL_STATEMENTS } from './client/seal.js'
 export { ASSERTION_MARKER, assertionSql, isReplicaFault, statementError } from './client/statement-error.js'
 export type {
   CallOptions,

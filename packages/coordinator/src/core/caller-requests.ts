@@ -28,10 +28,16 @@ export interface CallerRequests {
    * that moment; its replicas are set aside. After an error nothing has changed. `INSUFFICIENT_NODES`, `CREATION_FAILED` with what
    * rqlited has against the file, `CONFLICT` when another database of this name was created meanwhile.
    * @param about.seed 32 hex characters
+   * @param about.replacesUpTo the last generation that it may replace, 0 for none; a later one gives `CONFLICT`. Absent: any
    */
-  seed(about: Named & { readonly seed: string; readonly bytes: number }): EnsuredDatabase
-  /** Ends a database for good. `DATABASE_NOT_FOUND`, `TIMEOUT` when no majority answered */
-  delete(about: Named): { readonly record: DatabaseRecord }
+  seed(
+    about: Named & { readonly seed: string; readonly bytes: number; readonly replacesUpTo?: number },
+  ): EnsuredDatabase
+  /**
+   * Ends a database for good. `DATABASE_NOT_FOUND`, `TIMEOUT` when no majority answered
+   * @param about.generation ends only this one. Absent: the one that lives
+   */
+  delete(about: Named & { readonly generation?: number }): { readonly record: DatabaseRecord }
   /**
    * Sends a database of which this node holds a replica to sleep; answered when all its replicas are stopped. `CONFLICT` while queries
    * are under way, `DATABASE_NOT_FOUND`, `TIMEOUT`

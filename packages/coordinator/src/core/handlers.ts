@@ -156,7 +156,7 @@ const inSteps =
 const REQUESTS: { readonly [K in CallerRequest['kind']]: RequestHandler<K> } = {
   ensure: ({ parts }, askId, { name }) => parts.creations.ensure(askId, name),
   seed: ({ parts }, askId, request) => parts.creations.seed(askId, request),
-  delete: ({ parts }, askId, { name }) => parts.deletions.ask(askId, name),
+  delete: ({ parts }, askId, request) => parts.deletions.ask(askId, request),
   hibernate: inSteps(hibernating),
   proveAsleep: onProofAsked,
   putKey,
@@ -201,6 +201,7 @@ const EVENTS: { readonly [T in CoordinatorEvent['type']]: EventHandler<T> } = {
     parts.replicas.turn(event, (turn) => turn.tell({ status: 'active', voters: event.voters })),
   replicaFailed: ({ parts }, event) => parts.replicas.turn(event, (turn) => onFailed(turn, event)),
   replicaLost: ({ parts }, event) => parts.replicas.turn(event, (turn) => lose(turn, event.reason)),
+  replicaSealed: ({ parts }, { name, clusterId }) => parts.deletions.onSealed(name, clusterId),
   queryHeld: (context, { name }) => {
     const { replicas } = context.parts
     // Where no replica is, the query finds out for itself.

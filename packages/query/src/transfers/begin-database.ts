@@ -3,19 +3,16 @@ import { mkdirSync } from 'node:fs'
 import { mkdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { authorize } from '@dbcluster/auth'
-import type { CallerRequest } from '@dbcluster/coordinator'
 import {
-  DbClusterError,
+  type DatabaseRecord,
   internalName,
-  LIMITS,
   OPERATIONS,
-  type OperationResults,
   type TransferStatus,
   toDbClusterError,
 } from '@dbcluster/protocol'
 import { checkMayCreate, checkQuota } from '../admission/creation-checks.js'
 import type { Ask, QueryNode } from '../components.js'
-import { Deadline } from '../deadline.js'
+import { checkEmpty, seedIfEmpty } from './empty-target.js'
 import { checkImportSize, checkRoom } from './room.js'
 import type { Stage, TransferWork } from './transfer.js'
 import { STATUS_WAIT_MS } from './transfers.js'
@@ -43,7 +40,9 @@ const FIRST_ANSWER_MS = { import: 0, restore: STATUS_WAIT_MS } as const
  */
 export const beginDatabase = async (node: QueryNode, ask: Ask, wanted: SeededDatabase): Promise<TransferStatus> => {
   const { op, database } = wanted
-  await checkTarget(node, ask, wanted)
+  const record = checkAccess(node, ask, wanted)
+  // Saves the upload. The check that counts comes when the file is ready.
+  if (record !== undefined && wanted.replace !== true) await checkEmpty(node, ask, { database, record })
   const begin = async (work: TransferWork): Promise<Stage> => {
     try {
       const done = await makeDatabase(node, ask, { ...wanted, work })
@@ -70,7 +69,7 @@ const makeDatabase = async (
   mkdirSync(seedsDirectory, { recursive: true, mode: 0o700 })
   try {
     const found = await wanted.bring(file, work)
-    const target = await checkTarget(node, ask, wanted)
+    const isReplaced = checkAccess(node, ask, wanted) !== undefined && wanted.replace === true
     work.signal.throwIfAborted()
     const { bytes } = found
     work.tell(() => {
@@ -78,8 +77,8 @@ const makeDatabase = async (
       return { phase: 'replicating', bytes, ...(progress === undefined ? {} : { progress }) }
     })
     const request = { kind: 'seed', name, seed, bytes: await replicas.seeds.bytes(seed) } as const
-    if (target === 'empty') await fillEmpty(coordinator, request)
-    else await coordinator.ask(request)
+    if (isReplaced) await coordinator.ask(request)
+    else await seedIfEmpty(node, ask, { database: wanted.database, request })
     return { phase: 'done', ...found }
   } finally {
     await rm(file, { force: true })
@@ -87,67 +86,18 @@ const makeDatabase = async (
 }
 
 /**
- * Makes a database of a file in the place of one without tables. That one goes first: what is written to the name from then on waits
- * for the new database. If it served meanwhile, it would take tables that disappear with it.
+ * Checks that the caller may make a database of this name. Replacing one needs the scope that deleting it needs.
+ * @returns the database that has the name, if there is one
+ * @throws DbClusterError `FORBIDDEN`, `QUOTA_EXCEEDED`
  */
-const fillEmpty = async (coordinator: QueryNode['coordinator'], request: CallerRequest<'seed'>): Promise<void> => {
-  const { name } = request
-  await coordinator.ask({ kind: 'delete', name })
-  try {
-    await coordinator.ask(request)
-  } catch (error) {
-    await coordinator.ask({ kind: 'ensure', name }).catch(() => undefined) // the next access makes it
-    throw error
-  }
-}
-
-/**
- * What has the name that a file is imported to:
- * - `nothing`
- * - `empty`: a database without tables. Programs make one when they open a database, so nobody misses it
- * - `replaced`: a database that the file takes the place of, because the caller says so
- */
-type ImportTarget = 'nothing' | 'empty' | 'replaced'
-
-/**
- * Whether a file may become this database. To replace one takes what deleting it takes.
- * @throws DbClusterError `CONFLICT` when it has tables and is not to be replaced, `FORBIDDEN`, `QUOTA_EXCEEDED`
- */
-const checkTarget = async (
-  node: QueryNode,
-  ask: Ask,
-  { database, replace = false }: SeededDatabase,
-): Promise<ImportTarget> => {
+const checkAccess = (node: QueryNode, ask: Ask, { database, replace }: SeededDatabase): DatabaseRecord | undefined => {
   const { app } = ask.principal
   const record = node.coordinator.database(internalName(app, database))
   if (record === undefined) {
     checkMayCreate(ask, database)
     checkQuota(node, app)
-    return 'nothing'
-  }
-  if (replace) {
-    authorize(ask.principal, OPERATIONS.delete.scope, database)
-    return 'replaced'
-  }
-  // The request that began the transfer may be over.
-  const deadline = new Deadline(LIMITS.queryTimeoutMs)
-  try {
-    const request = { ...ask.request, operation: { op: 'schema', database } } as const
-    const { result } = await node.router.route(record, {
-      ...ask,
-      request,
-      deadline,
-      hops: 0,
-      given: [],
-      readOnly: true,
-    })
-    if ((result as OperationResults['schema']).tables.length === 0) return 'empty'
-  } finally {
-    deadline.end()
-  }
-  throw new DbClusterError('CONFLICT', `there is a database ${JSON.stringify(database)} already, and it is not empty`, {
-    hint: 'choose a new name, or say that this database is replaced: replace=true, --replace',
-  })
+  } else if (replace === true) authorize(ask.principal, OPERATIONS.delete.scope, database)
+  return record
 }
 
 /**

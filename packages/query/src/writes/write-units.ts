@@ -1,5 +1,11 @@
 import { DbClusterError, type RowsResult, type WriteResult } from '@dbcluster/protocol'
-import { outcomeOf as certaintyOf, isReplicaFault, type RqliteResult, type RqliteStatement } from '@dbcluster/rqlite'
+import {
+  outcomeOf as certaintyOf,
+  isReplicaFault,
+  type RqliteResult,
+  type RqliteStatement,
+  SEAL_GUARD,
+} from '@dbcluster/rqlite'
 import { isRead, setClock } from '@dbcluster/sql'
 import type { GivenStatement } from '../check-statements.js'
 import { raiseVersion } from './data-version.js'
@@ -71,7 +77,7 @@ export const writeUnits = (
 ): WriteUnits => {
   const returnsRows =
     wantsRows || planned.some(({ plan, assert }) => plan.returning || (isRead(plan) && assert !== true))
-  const needsTable = returnsRows || planned.some((one) => mayKeepOldId(one) || one.check !== undefined)
+  const needsTable = returnsRows || planned.some((one) => mayKeepOldId(one) || checkOf(one) !== undefined)
   // It is also what keeps rqlite from taking the request for a read.
   const statements: RqliteStatement[] = needsTable ? [TEMPORARY] : []
   const push = (statement: RqliteStatement): number => statements.push(statement) - 1
@@ -86,15 +92,16 @@ export const writeUnits = (
   }
   const units = planned.map((one): Unit => {
     const { plan, bound, exactly } = one
+    const check = checkOf(one)
     const asQuery = returnsRows && (transaction || plan.returning)
     const as = (statement: RqliteStatement): RqliteStatement =>
       asQuery ? { ...statement, sql: `${AS_QUERY}${statement.sql}` } : statement
     tellTime(one)
     if (mayKeepOldId(one)) push(FORGET_ID)
-    if (one.check !== undefined && transaction) push(as({ sql: one.check }))
+    if (check !== undefined && transaction) push(as({ sql: check }))
     // Outside of a transaction, only statements of the same text stop with one that fails.
-    const isOneText = one.check !== undefined && !transaction
-    const at = push(isOneText ? { ...bound, sql: `${CHECK} ${one.check};${bound.sql}` } : as(bound))
+    const isOneText = check !== undefined && !transaction
+    const at = push(isOneText ? { ...bound, sql: `${CHECK} ${check};${bound.sql}` } : as(bound))
     const exactAt = exactly === undefined ? undefined : push(as(exactly))
     const countsAt =
       asQuery && plan.kind === 'write'
@@ -109,6 +116,10 @@ export const writeUnits = (
     collect: (results) => (transaction ? untilFailed(units, results) : units.map((unit) => outcomeOf(unit, results))),
   }
 }
+
+/** The query that comes before a statement, and fails if the statement must not run. */
+const checkOf = ({ plan, check }: PlannedStatement): string | undefined =>
+  check ?? (plan.kind === 'ddl' && plan.verb.startsWith('CREATE') ? SEAL_GUARD : undefined)
 
 const mayKeepOldId = ({ plan, setsRowid }: PlannedStatement): boolean =>
   plan.isInsert && setsRowid !== true && !PAST.test(plan.sql)

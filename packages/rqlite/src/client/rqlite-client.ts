@@ -7,6 +7,7 @@ import { createHttpChannel, type HttpRequest } from './http-channel.js'
 import { separateFaults } from './ordinary-errors.js'
 import { nodesOf, raftViewOf } from './raft-view.js'
 import { requestError, unknownOutcome } from './request-error.js'
+import { refuseIfSealed } from './seal.js'
 import type {
   CallOptions,
   ExecuteOptions,
@@ -38,6 +39,8 @@ export interface RqliteClientInit {
   readonly directory?: string
   /** Called for writes that failed on this replica, and may have succeeded on the others. @default nobody */
   readonly onFault?: (error: DbClusterError) => void
+  /** Called when a write fails because an import has sealed the database. @default nobody */
+  readonly onSealed?: () => void
 }
 
 /**
@@ -140,6 +143,7 @@ export const createRqliteClient = (init: RqliteClientInit): RqliteClient => {
       const evidence = { statements, read: readAfter(options), directory: init.directory }
       const { results: all, fault } = await separateFaults(reported, evidence)
       if (fault !== undefined) init.onFault?.(fault)
+      await refuseIfSealed(all, evidence.read, init.onSealed)
       const results = all.slice(added.length)
       // The other replicas may have had the lock.
       if (results.length === 0 && fault !== undefined) throw unknownOutcome(request, fault.message)

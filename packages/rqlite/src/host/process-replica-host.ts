@@ -233,8 +233,8 @@ export class ProcessReplicaHost implements ReplicaHost {
     const { database: name, raftId, clusterId } = spec
     const { logger } = this.#components
     const onFault = (error: DbClusterError): void => this.#rebuilds.onFault(name, process, error)
-    const components = { logger, host: this.#processes }
-    const process: ReplicaProcess = createReplicaProcess({ spec, binary: this.#init.binary, onFault })(components)
+    const init = { spec, binary: this.#init.binary, onFault, onSealed: () => listener({ type: 'replicaSealed' }) }
+    const process: ReplicaProcess = createReplicaProcess(init)({ logger, host: this.#processes })
     const end = new AbortController()
     this.#launches += 1
     const about = { file: this.file(name), raftId, clusterId, ordinal: this.#launches }

@@ -2,7 +2,7 @@ import { DbClusterError, isDbClusterError, type Logger } from '@dbcluster/protoc
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import { timingOf } from '../arguments/timing.js'
 import type { RqliteBinary } from '../binary/describe-rqlited.js'
-import { createRqliteClient, type RqliteClient } from '../client/rqlite-client.js'
+import { createRqliteClient, type RqliteClient, type RqliteClientInit } from '../client/rqlite-client.js'
 import { watchRenewal } from '../security/watch-renewal.js'
 import { type Clock, createSystemClock } from './clock.js'
 import { launch } from './launch.js'
@@ -22,15 +22,13 @@ import {
   stepSupervisor,
 } from './supervisor-machine.js'
 
-export interface ReplicaProcessInit {
+export interface ReplicaProcessInit extends Pick<RqliteClientInit, 'onFault' | 'onSealed'> {
   readonly spec: ReplicaSpec
   readonly binary: RqliteBinary
   /** @default DEFAULT_RESTART_POLICY */
   readonly restart?: Partial<RestartPolicy>
   /** Bound of rqlited's log; an outgrown one is emptied. The log of the run before is kept too. @default 4 MiB */
   readonly logMaxBytes?: number
-  /** Told of writes that failed on this replica, maybe on it alone ({@link isReplicaFault}). @default nobody */
-  readonly onFault?: (error: DbClusterError) => void
 }
 
 export interface ReplicaProcessComponents {
@@ -89,6 +87,7 @@ class SupervisedReplica implements ReplicaProcess {
       capabilities: init.binary.capabilities,
       directory: init.spec.directory,
       ...(init.onFault === undefined ? {} : { onFault: init.onFault }),
+      ...(init.onSealed === undefined ? {} : { onSealed: init.onSealed }),
       ...(security === undefined ? {} : { credential: security.credentials(clusterId)[0] }),
     })
   }

@@ -2,7 +2,7 @@ import { DbClusterError, finalName, type NodeMessageOf } from '@dbcluster/protoc
 import type { CallerRequest, CallerResult } from '../../caller-requests.js'
 import { Part } from '../../context.js'
 import { type Caller, Creation } from './creation.js'
-import { beingSeeded } from './creation-errors.js'
+import { beingSeeded, tooLateToSeed } from './creation-errors.js'
 import { nextGeneration, otherSeeder } from './generations.js'
 
 /** Databases that may be created through this node at once. */
@@ -42,7 +42,10 @@ export class Creations extends Part {
   }
 
   /** Makes the database from a SQLite file on this node. */
-  seed(askId: string, { name, seed, bytes }: CallerRequest<'seed'>): void {
+  seed(askId: string, { name, seed, bytes, replacesUpTo = Number.POSITIVE_INFINITY }: CallerRequest<'seed'>): void {
+    // A generation that this node does not know yet is found by the vote, with the same error.
+    if ((this.context.usable(name)?.decree.generation ?? 0) > replacesUpTo)
+      return this.#answer(askId, { ok: false, error: tooLateToSeed(name) })
     const running = this.#running.get(name)
     const isBusy = running?.wanted?.seed !== undefined || otherSeeder(this.context, name) !== undefined
     const error = isBusy ? beingSeeded(this.context, name) : this.#refusal(name)

@@ -1,5 +1,5 @@
 import { DbClusterError, type NodeMessageOf } from '@dbcluster/protocol'
-import type { CallerResult } from '../../caller-requests.js'
+import type { CallerRequest, CallerResult } from '../../caller-requests.js'
 import { Part } from '../../context.js'
 
 /** The end of one generation of a name. */
@@ -18,13 +18,20 @@ export class Deletions extends Part {
   readonly #open = new Map<string, Deletion>()
   #nextCheckMs = 0
 
-  ask(askId: string, name: string): void {
-    const record = this.context.usable(name)
-    if (record !== undefined) return void this.#begin(name, record.decree.generation).askIds.push(askId)
+  ask(askId: string, { name, generation: wanted }: CallerRequest<'delete'>): void {
+    const generation = this.context.usable(name)?.decree.generation
+    if (generation !== undefined && generation === (wanted ?? generation))
+      return void this.#begin(name, generation).askIds.push(askId)
     const error = new DbClusterError('DATABASE_NOT_FOUND', `there is no database ${name} to delete`, {
       hint: 'GET /v1/database/list shows the databases of this app',
     })
     this.context.emit({ type: 'answer', askId, result: { ok: false, error } })
+  }
+
+  /** An import has sealed this cluster. Its node deletes the database next, but that node may have died. */
+  onSealed(name: string, clusterId: string): void {
+    const decree = this.context.usable(name)?.decree
+    if (decree?.clusterId === clusterId) this.#begin(name, decree.generation)
   }
 
   onResponse(from: string, { name, generation, epoch, done }: NodeMessageOf<'DATABASE_DELETE_RESPONSE'>): void {
