@@ -44,6 +44,16 @@ describe('SQL from arguments and pipes', () => {
     expect(failed).toMatchObject({ code: 1, stderr: expect.stringContaining('NOT NULL constraint failed') })
     const dropped = await shell([], `BEGIN; ${insert};`)
     expect(dropped).toMatchObject({ code: 1, stderr: expect.stringContaining('not committed') })
+    for (const refused of ['UPDTE users SET name = 1', 'SAVEPOINT a', "ATTACH 'x' AS x"]) {
+      const blind = await shell(['--no-bail'], `BEGIN; ${insert}; ${refused}; COMMIT; ${count}`)
+      expect(blind).toMatchObject({
+        code: 1,
+        stdout: '2\n',
+        stderr: expect.stringContaining('nothing of the transaction'),
+      })
+    }
+    const imported = await shell(['BEGIN', '.import people.csv users'])
+    expect(imported).toMatchObject({ code: 1, stderr: expect.stringContaining('ROLLBACK would not undo .import') })
     const done = await shell([], `${count}; BEGIN; ${insert}; ${count}; DELETE FROM users WHERE name = 'Bo'; COMMIT;`)
     expect(done).toEqual({ code: 0, stdout: '2\n3\n', stderr: '' })
   })

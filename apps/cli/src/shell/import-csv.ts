@@ -11,7 +11,12 @@ import { findImportTarget, type ImportTarget } from './import-target.js'
  */
 export const importCsv = async ({ shell, signal }: CommandContext, args: readonly string[]): Promise<void> => {
   const { file, table, skip } = readArguments(args)
-  const { database, notes } = shell
+  const { database, notes, waiting } = shell
+  if (waiting !== undefined) {
+    throw new DbClusterError('CONFLICT', 'a transaction is open, and ROLLBACK would not undo .import', {
+      hint: 'COMMIT or ROLLBACK first',
+    })
+  }
   let target: ImportTarget | undefined
   /** Rows of the file that were added or passed over. */
   let done = 0

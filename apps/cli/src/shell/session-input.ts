@@ -92,6 +92,8 @@ export class SessionInput {
       const failed = waiting?.[toDbClusterError(thrown).statementIndex ?? -1]
       const where = this.#file === undefined ? undefined : `${this.#file}, line ${line}`
       notes.write(`${describeFailure({ thrown, sql: failed ?? sql, where })}\n`)
+      // A person who types sees the error before COMMIT. A script goes on blindly.
+      if (this.#file !== undefined || !this.#shell.interactive) this.#shell.spoilTransaction()
       if (failed !== undefined) notes.write('Nothing of the transaction was applied.\n')
       return false
     }

@@ -1,9 +1,10 @@
 import type { Client, Database, TableSchema } from '@dbcluster/client'
 import { DbClusterError } from '@dbcluster/protocol'
+import { transactionControl } from '@dbcluster/sql'
 import { formatMs } from '../commands/units.js'
 import { type Outcome, perform, performTogether } from './perform.js'
 import type { Results, Screen } from './results.js'
-import { type TransactionControl, transactionControl, WaitingTransaction } from './transaction.js'
+import { WaitingTransaction } from './transaction.js'
 
 /** What a shell works with. */
 export interface ShellInit {
@@ -52,6 +53,11 @@ export class Shell {
     return this.#transaction?.statements
   }
 
+  /** Keeps the open transaction, if there is one, from being committed. */
+  spoilTransaction(): void {
+    if (this.#transaction !== undefined) this.#transaction.isIncomplete = true
+  }
+
   /** Goes on with another database. @throws DbClusterError `CONFLICT` within a transaction */
   use(database: Database): void {
     if (this.#transaction !== undefined) {
@@ -70,14 +76,14 @@ export class Shell {
   /** Runs one statement, or lets it wait for COMMIT. @throws DbClusterError */
   async run(sql: string, signal: AbortSignal): Promise<void> {
     const control = transactionControl(sql)
-    if (control !== undefined) return this.#control(control, signal)
+    if (control !== undefined && !('name' in control)) return this.#control(control.kind, signal)
     if (this.#transaction === undefined) return this.#show(async () => [await perform(this.#database, sql, signal)])
     this.#transaction.add(sql)
     const count = this.#transaction.statements.length
     this.#answer(`${count} ${count === 1 ? 'statement waits' : 'statements wait'} for COMMIT`)
   }
 
-  async #control(control: TransactionControl, signal: AbortSignal): Promise<void> {
+  async #control(control: 'begin' | 'commit' | 'rollback', signal: AbortSignal): Promise<void> {
     const transaction = this.#transaction
     if (control === 'begin') {
       if (transaction !== undefined) throw new DbClusterError('CONFLICT', 'a transaction is open already')
@@ -90,6 +96,11 @@ export class Shell {
     this.#transaction = undefined
     const { statements } = transaction
     if (control === 'rollback') return this.#answer('None of the statements was run.')
+    if (transaction.isIncomplete) {
+      throw new DbClusterError('CONFLICT', 'nothing of the transaction was applied, because a part of it has failed', {
+        hint: 'correct that part, and run the transaction again',
+      })
+    }
     if (statements.length > 0) await this.#show(() => performTogether(this.#database, statements, signal))
   }
 

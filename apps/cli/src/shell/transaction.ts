@@ -1,20 +1,5 @@
 import { DbClusterError, LIMITS } from '@dbcluster/protocol'
-import { planStatement, significantTokens } from '@dbcluster/sql'
-
-/** What a statement does with the transaction. */
-export type TransactionControl = 'begin' | 'commit' | 'rollback'
-
-const CONTROLS: readonly (readonly [RegExp, TransactionControl])[] = [
-  [/^BEGIN( DEFERRED| IMMEDIATE| EXCLUSIVE)?( TRANSACTION)?$/, 'begin'],
-  [/^(COMMIT|END)( TRANSACTION)?$/, 'commit'],
-  [/^ROLLBACK( TRANSACTION)?$/, 'rollback'],
-]
-
-/** Tells BEGIN, COMMIT and ROLLBACK from other statements. */
-export const transactionControl = (sql: string): TransactionControl | undefined => {
-  const words = significantTokens(sql.slice(0, 100)).map(({ start, end }) => sql.slice(start, end).toUpperCase())
-  return CONTROLS.find(([pattern]) => pattern.test(words.join(' ')))?.[1]
-}
+import { planStatement } from '@dbcluster/sql'
 
 /**
  * The statements between BEGIN and COMMIT. dbcluster runs a transaction as one request, so none stays open while a
@@ -22,6 +7,8 @@ export const transactionControl = (sql: string): TransactionControl | undefined 
  */
 export class WaitingTransaction {
   readonly #statements: string[] = []
+  /** Whether a script has lost one of its statements. COMMIT applies none of the others then. */
+  isIncomplete = false
 
   get statements(): readonly string[] {
     return this.#statements
