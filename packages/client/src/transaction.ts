@@ -1,4 +1,4 @@
-import { DbClusterError, fromErrorBody } from '@dbcluster/protocol/client'
+import { DbClusterError, fromErrorBody, isDbClusterError, isStatementRefusal } from '@dbcluster/protocol/client'
 import type { Caller, CallOptions } from './caller.js'
 import { type Row, type StatementOutcome, toOutcome } from './results.js'
 import type { SqlFragment } from './sql.js'
@@ -10,7 +10,8 @@ type End = NonNullable<OperationOf<'interact'>['end']>
 
 /**
  * A transaction that stays open between calls. It sees its own writes; others see them after {@link Transaction.commit}. A statement
- * that fails changes nothing, and the transaction goes on. Its calls are sent one after the other.
+ * that fails or is refused changes nothing, and the transaction goes on. Any other error ends it, and all later calls fail. Its calls
+ * are sent one after the other.
  */
 export class Transaction {
   readonly #caller: Caller
@@ -87,7 +88,10 @@ export class Transaction {
       statements,
       ...(end && { end }),
     } as const
-    const { result } = await this.#caller.call<'interact'>(operation, options)
+    const { result } = await this.#caller.call<'interact'>(operation, options).catch((error: unknown) => {
+      this.#isOver = !(isDbClusterError(error) && isStatementRefusal(error))
+      throw error
+    })
     this.#name = result.transaction
     this.#isOver = result.transaction === undefined
     if (result.failure !== undefined) throw fromErrorBody(result.failure)

@@ -1,32 +1,47 @@
-import type { Executor, Outcome, Statement } from './executor.js'
+import { DbClusterError, fromErrorBody, isStatementRefusal, toDbClusterError } from '@dbcluster/protocol'
+import type { StreamState } from './baton.js'
+import { type Executor, hasFailed, type Outcome, type Statement } from './executor.js'
 
-/** A transaction that the client has begun. The nodes know of it, by its name, from its first statement on. */
-interface OpenTransaction {
+/** What a connection keeps between two requests. */
+type ConnectionState = Omit<StreamState, 'stored'>
+
+/** A transaction that the client has begun. The nodes know it by a name, from its first statement on. */
+interface Open {
+  readonly kind: 'open'
   readonly name: string | undefined
   readonly immediate: boolean
 }
 
-/** What a client takes for a connection to SQLite: statements run by themselves, or in the transaction that is open. */
+/** `ended`: the server has ended the transaction, but the client has not. The next statement fails with `error`. */
+type State = { readonly kind: 'autocommit' } | Open | { readonly kind: 'ended'; readonly error: DbClusterError }
+
+const AUTOCOMMIT: State = { kind: 'autocommit' }
+
+/**
+ * What a client takes for a connection to SQLite: statements run by themselves, or in the transaction that is open. Only the client's
+ * COMMIT or ROLLBACK leads back to autocommit. So the rest of a transaction that the server has ended is never committed by itself.
+ */
 export class Connection {
   readonly executor: Executor
   /** Whether foreign keys count in what begins from now on. */
   foreignKeys: boolean
-  #open: OpenTransaction | undefined
+  #state = AUTOCOMMIT
 
-  /** @param transaction name of one that an earlier request left open */
-  constructor(executor: Executor, transaction?: string, foreignKeys = true) {
+  /** @param state at the end of an earlier request */
+  constructor(executor: Executor, { transaction, ended, foreignKeys = true }: ConnectionState = {}) {
     this.executor = executor
     this.foreignKeys = foreignKeys
-    this.#open = transaction === undefined ? undefined : { name: transaction, immediate: false }
+    if (ended !== undefined) this.#state = { kind: 'ended', error: fromErrorBody(ended) }
+    else if (transaction !== undefined) this.#state = { kind: 'open', name: transaction, immediate: false }
   }
 
-  /** Whether no transaction is open. */
+  /** Whether the client is outside of a transaction. */
   get autocommit(): boolean {
-    return this.#open === undefined
+    return this.#state.kind === 'autocommit'
   }
 
   begin(immediate: boolean): void {
-    this.#open = { name: undefined, immediate }
+    this.#state = { kind: 'open', name: undefined, immediate }
   }
 
   /** Runs one statement, in the open transaction if there is one. */
@@ -35,32 +50,93 @@ export class Connection {
   }
 
   /**
-   * Runs statements in the open transaction, up to the first that fails. A failure that ends the transaction leaves the connection
-   * without one.
+   * Runs statements in the transaction, up to the first that fails.
+   * @throws DbClusterError where no statement is at fault; the transaction has ended then
    */
-  async run(statements: readonly Statement[], end?: 'commit' | 'rollback'): Promise<readonly Outcome[]> {
-    const { name, immediate } = this.#open ?? { name: undefined, immediate: false }
-    this.#open = undefined
-    // One that has done nothing is not known to the nodes.
-    if (name === undefined && end !== undefined && statements.length === 0) return []
-    const { transaction, outcomes } = await this.executor.interact({
-      transaction: name,
-      immediate: immediate && name === undefined,
-      statements,
-      ...(end && { end }),
-    })
-    this.#open = transaction === undefined ? undefined : { name: transaction, immediate }
+  async run(statements: readonly Statement[], end?: 'commit'): Promise<readonly Outcome[]> {
+    const state = this.#state
+    if (state.kind === 'autocommit') throw new DbClusterError('INTERNAL', 'no transaction is open')
+    if (state.kind === 'ended') {
+      await this.abort(state.error)
+      return [{ error: state.error }]
+    }
+    try {
+      return await this.#interact(state, statements, end)
+    } catch (thrown) {
+      const error = toDbClusterError(thrown)
+      if (isStatementRefusal(error) && statements.length > 0) return this.#upToRefusal(statements, error)
+      await this.abort(error)
+      if (error.status !== 400) throw error
+      return [{ error }]
+    }
+  }
+
+  /** What a later request needs to go on. */
+  async suspend(): Promise<ConnectionState> {
+    if (this.#state.kind === 'open' && this.#state.name === undefined) {
+      // No statement can report this error, so the next one does.
+      const [outcome] = await this.run([])
+      if (outcome !== undefined && hasFailed(outcome)) this.#state = { kind: 'ended', error: outcome.error }
+    }
+    const state = this.#state
+    const { foreignKeys } = this
+    if (state.kind === 'ended') return { foreignKeys, ended: { code: state.error.code, message: state.error.message } }
+    return { foreignKeys, transaction: state.kind === 'open' ? state.name : undefined }
+  }
+
+  /** Ends the transaction for the client. @throws DbClusterError `TRANSACTION_NOT_FOUND` if it was committed already */
+  rollback(): Promise<void> {
+    return this.#leave(AUTOCOMMIT)
+  }
+
+  /** Ends the transaction against the client's will: all statements fail until it rolls back. */
+  async abort(cause: DbClusterError): Promise<void> {
+    await this.#leave({ kind: 'ended', error: closedBy(cause) }).catch(() => undefined)
+  }
+
+  async #interact(open: Open, statements: readonly Statement[], end?: 'commit'): Promise<readonly Outcome[]> {
+    const { name, immediate } = open
+    const isUnused = name === undefined && statements.length === 0
+    const { transaction, outcomes } =
+      isUnused && end === 'commit'
+        ? { transaction: undefined, outcomes: [] }
+        : await this.executor.interact({
+            transaction: name,
+            immediate: immediate && name === undefined,
+            statements,
+            ...(end && { end }),
+          })
+    const failure = outcomes.find(hasFailed)?.error
+    if (transaction !== undefined) this.#state = { kind: 'open', name: transaction, immediate }
+    else if (end === 'commit' && failure === undefined) this.#state = AUTOCOMMIT
+    else this.#state = { kind: 'ended', error: closedBy(failure) }
     return outcomes
   }
 
-  /** The name by which a later request goes on with the transaction; undefined if none is open. */
-  async suspend(): Promise<string | undefined> {
-    if (this.#open !== undefined && this.#open.name === undefined) await this.run([])
-    return this.#open?.name
+  /** A node checks all statements before it runs the first one. SQLite would have run those before the refused one. */
+  async #upToRefusal(statements: readonly Statement[], error: DbClusterError): Promise<readonly Outcome[]> {
+    const count = Math.min(error.statementIndex ?? 0, statements.length - 1)
+    const before = count === 0 ? [] : await this.run(statements.slice(0, count))
+    return before.some(hasFailed) ? before : [...before, { error }]
   }
 
-  /** Rolls back what is open. */
-  async close(): Promise<void> {
-    if (!this.autocommit) await this.run([], 'rollback')
+  async #leave(next: State): Promise<void> {
+    const state = this.#state
+    this.#state = next
+    if (state.kind !== 'open' || state.name === undefined) return
+    try {
+      await this.executor.interact({ transaction: state.name, immediate: false, statements: [], end: 'rollback' })
+    } catch (error) {
+      // Only a commit applies anything, and a node that this request did not reach lets the transaction expire.
+      if (toDbClusterError(error).details?.fate === 'committed') throw error
+    }
   }
+}
+
+/** The error of each later statement. */
+const closedBy = (cause: DbClusterError | undefined): DbClusterError => {
+  if (cause?.code === 'TRANSACTION_CLOSED') return cause
+  // What went wrong inside is for the log.
+  const reason = cause === undefined || cause.code === 'INTERNAL' ? 'an earlier error' : cause.message.slice(0, 300)
+  return new DbClusterError('TRANSACTION_CLOSED', `the transaction has ended, send ROLLBACK first. Cause: ${reason}`)
 }

@@ -15,6 +15,7 @@ const CODES: Readonly<Record<string, string>> = {
   SQL_FORBIDDEN: 'BLOCKED',
   NONDETERMINISTIC_SQL: 'BLOCKED',
   FORBIDDEN: 'BLOCKED',
+  TRANSACTION_NOT_FOUND: 'STREAM_EXPIRED',
 }
 
 const SYNTAX = /syntax error|unrecognized token|incomplete input|^there is no statement/

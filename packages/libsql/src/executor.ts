@@ -45,6 +45,9 @@ export interface Executor {
    * @param foreignKeys whether they count
    */
   together(statements: readonly Statement[], foreignKeys: boolean): Promise<readonly Outcome[]>
-  /** Runs statements up to the first that fails, in a transaction that stays open. */
+  /**
+   * Runs statements up to the first that fails, in a transaction that stays open. If it rejects with the refusal of a statement
+   * (`isStatementRefusal`), none of them ran and the transaction keeps its name.
+   */
   interact(interaction: Interaction): Promise<Interacted>
 }

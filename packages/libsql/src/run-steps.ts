@@ -1,4 +1,4 @@
-import { DbClusterError, isDbClusterError } from '@dbcluster/protocol'
+import { DbClusterError, isDbClusterError, toDbClusterError } from '@dbcluster/protocol'
 import { refersTo } from './conditions.js'
 import type { Connection } from './connection.js'
 import { type Executor, hasFailed, type Outcome, type Statement } from './executor.js'
@@ -12,20 +12,32 @@ import type { Step } from './steps.js'
  */
 export const runSteps = async (connection: Connection, steps: readonly Step[]): Promise<readonly StepOutcome[]> => {
   const progress = new Progress(steps, connection.autocommit)
-  for (let step = progress.next; step !== undefined; step = progress.next) {
-    if (!progress.runs(step)) progress.push(undefined)
-    else if (step.kind === 'fault') progress.push({ error: step.error })
-    else if (step.kind === 'foreignKeys') {
-      // SQLite, too, ignores it within a transaction.
-      if (progress.autocommit) connection.foreignKeys = step.on
-      progress.push(DONE)
-    } else if (step.kind === 'begin' && progress.autocommit) await begin(connection, progress, step.immediate)
-    else if (step.kind === 'statement' && progress.autocommit) await runStatements(connection, progress)
-    else if (step.kind === 'begin' || progress.autocommit) progress.push({ error: outOfPlace(step) })
-    else await goOn(connection, progress, step)
+  try {
+    for (let step = progress.next; step !== undefined; step = progress.next) await runStep(connection, progress, step)
+    return progress.outcomes
+  } catch (error) {
+    // The error does not say how far the batch got, and the client may have sent the rest of its transaction already.
+    if (leavesOpen(steps.slice(progress.states.length))) await connection.abort(toDbClusterError(error))
+    throw error
   }
-  return progress.outcomes
 }
+
+const runStep = async (connection: Connection, progress: Progress, step: Step): Promise<void> => {
+  if (!progress.runs(step)) progress.push(undefined)
+  else if (step.kind === 'fault') progress.push({ error: step.error })
+  else if (step.kind === 'foreignKeys') {
+    // SQLite, too, ignores it within a transaction.
+    if (progress.autocommit) connection.foreignKeys = step.on
+    progress.push(DONE)
+  } else if (step.kind === 'begin' && progress.autocommit) await begin(connection, progress, step.immediate)
+  else if (step.kind === 'statement' && progress.autocommit) await runStatements(connection, progress)
+  else if (step.kind === 'begin' || progress.autocommit) progress.push({ error: outOfPlace(step) })
+  else await goOn(connection, progress, step)
+}
+
+/** Whether steps begin a transaction that they do not commit. */
+const leavesOpen = (steps: readonly Step[]): boolean =>
+  steps.findLast(({ kind }) => kind === 'begin' || kind === 'commit')?.kind === 'begin'
 
 /** Runs the next statement, and with it those that follow if it succeeds. */
 const runStatements = async ({ executor, foreignKeys }: Connection, progress: Progress): Promise<void> => {
@@ -47,8 +59,9 @@ const untilFailure = async (executor: Executor, statements: readonly Statement[]
   const outcomes = await executor.together(statements, true)
   const last = outcomes.at(-1)
   if (last === undefined || !hasFailed(last) || outcomes.length === 1) return outcomes
-  // The failure has undone those before it. They run once more, without it.
-  return [...(await executor.together(statements.slice(0, outcomes.length - 1), true)), last]
+  // The failure has undone those before it. They run once more without it, and others may have written meanwhile.
+  const before = await untilFailure(executor, statements.slice(0, outcomes.length - 1))
+  return before.some(hasFailed) ? before : [...before, last]
 }
 
 /** Begins a transaction. If it ends in the same batch, it need not stay open. */
@@ -100,7 +113,7 @@ const outcomesOf = async (
 /** Goes on in the open transaction: with statements, its end, or both. */
 const goOn = async (connection: Connection, progress: Progress, step: Step): Promise<void> => {
   if (step.kind === 'rollback') {
-    await connection.close()
+    await connection.rollback()
     progress.push(DONE)
   } else {
     const ahead = progress.ahead()

@@ -127,6 +127,10 @@ export class SocketSession {
   }
 
   #openStream(id: number): undefined {
+    // A new stream in its place would run the rest of its transaction in autocommit.
+    if (this.#streams.has(id)) {
+      throw new DbClusterError('INVALID_VALUE', `stream ${id} is open already`, { hint: 'choose another stream_id' })
+    }
     if (this.#streams.size >= STREAMS_MAX) {
       throw new DbClusterError('OVERLOADED', `${STREAMS_MAX} streams are open on this socket, which is the limit`, {
         hint: 'close streams that you no longer need',

@@ -27,10 +27,10 @@ export class SqlStream {
   readonly #texts: StoredTexts
 
   /** @param state of the stream at the end of an earlier request */
-  constructor({ executor, planner }: StreamComponents, { transaction, stored, foreignKeys }: StreamState = {}) {
+  constructor({ executor, planner }: StreamComponents, state: StreamState = {}) {
     this.#planner = planner
-    this.#connection = new Connection(executor, transaction, foreignKeys)
-    this.#texts = new StoredTexts(stored)
+    this.#connection = new Connection(executor, state)
+    this.#texts = new StoredTexts(state.stored)
   }
 
   /** Answers a request. @throws DbClusterError why its statement failed, or why it could not be run */
@@ -49,15 +49,14 @@ export class SqlStream {
 
   /** What a later request needs to go on. */
   async suspend(): Promise<StreamState> {
-    const { foreignKeys } = this.#connection
-    return { transaction: await this.#connection.suspend(), stored: this.#texts.all, foreignKeys }
+    return { stored: this.#texts.all, ...(await this.#connection.suspend()) }
   }
 
   /** Rolls back what is open. */
   async close(): Promise<void> {
     this.#texts.clear()
     this.#connection.foreignKeys = true
-    await this.#connection.close()
+    await this.#connection.rollback()
   }
 
   async #perform(request: WireRequest): Promise<Response | undefined> {

@@ -80,7 +80,7 @@ test('a batch gives what SQLite gives step by step, however few requests it take
     // What stays open holds the same rows.
     const all: Statement = { sql: 'SELECT a FROM t ORDER BY a', args: [], isRead: true }
     expect(told(await connection.ask(all))).toEqual(told(alone.run(all)))
-    await connection.close()
+    await connection.rollback()
   })
   await fc.assert(property, { numRuns: 500 })
 })

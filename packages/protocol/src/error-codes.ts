@@ -22,6 +22,7 @@ export const ERROR_CODES = {
   SQL_MULTIPLE_STATEMENTS: traits(400),
   SQL_TOO_LARGE: traits(413),
   NONDETERMINISTIC_SQL: traits(400),
+  TRANSACTION_CLOSED: traits(400),
   FILE_INVALID: traits(400),
   IMPORT_REFUSED: traits(400),
   UNAUTHENTICATED: traits(401),

@@ -77,9 +77,8 @@ const statementsOf = ({ planner, limits }: Checks, operation: DataOperation): re
     case 'interact': {
       checkStatementCount(operation.statements.length, limits.statementsMax)
       const statements = operation.statements as readonly Statement[]
-      return planStatements(
-        planner,
-        statements.filter(({ sql }) => !transactionControl(sql)),
+      return statements.flatMap((statement, index) =>
+        transactionControl(statement.sql) === undefined ? [plannedAt(planner, statement, index)] : [],
       )
     }
     case 'createTable':
@@ -105,14 +104,15 @@ const checkExport = ({ format, table }: Extract<DataOperation, { readonly op: 'e
 
 /** The statements of a batch or transaction. @throws DbClusterError with `statementIndex` */
 export const planStatements = (planner: SqlPlanner, statements: readonly Statement[]): readonly GivenStatement[] =>
-  statements.map((statement, index) =>
-    atStatement(index, () => {
-      const given = planned(planner, statement)
-      if (statement.assert !== true) return given
-      requireRead(given.plan)
-      return { ...given, assert: true }
-    }),
-  )
+  statements.map((statement, index) => plannedAt(planner, statement, index))
+
+const plannedAt = (planner: SqlPlanner, statement: Statement, index: number): GivenStatement =>
+  atStatement(index, () => {
+    const given = planned(planner, statement)
+    if (statement.assert !== true) return given
+    requireRead(given.plan)
+    return { ...given, assert: true }
+  })
 
 const planned = (planner: SqlPlanner, { sql, args, types }: Statement): GivenStatement => {
   const plan = planner.plan(sql)

@@ -61,7 +61,7 @@ export class LocalOperations {
       const failure = await rehearse(this.#node, here(), operation)
       if (failure !== undefined) return failure
     }
-    if (operation.op === 'interact') return this.#transactions.answer(here(), operation)
+    if (operation.op === 'interact') return this.#transactions.answer(here(), operation, ask.principal)
     // A write that waits for a transaction must not take the turn that this one needs to end.
     const perform = (): Promise<unknown> => this.#inTurn(ask, () => runOperation(here(), operation))
     return readOnly ? perform() : this.#writeGates.during(name, deadline, perform)

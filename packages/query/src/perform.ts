@@ -12,6 +12,7 @@ import {
   splitInternalName,
   toDbClusterError,
 } from '@dbcluster/protocol'
+import { isRead, transactionControl } from '@dbcluster/sql'
 import { backUpNow, checkBackups, listBackups, restoreNetwork } from './administration/backups.js'
 import { manageKeys } from './administration/keys.js'
 import { networkStatus } from './administration/network-status.js'
@@ -21,6 +22,7 @@ import { changeLife, databaseStatus, inventory } from './administration/status.j
 import { checkMayCreate, checkQuota, notFound } from './admission/creation-checks.js'
 import { checkStatements } from './check-statements.js'
 import type { Ask, DataAsk, QueryNode } from './components.js'
+import { atStatement } from './failures.js'
 import { locate } from './routing/locate.js'
 import { beginDatabase, bringUpload } from './transfers/begin-database.js'
 import { exportFollowing } from './transfers/begin-export.js'
@@ -145,7 +147,7 @@ const onReplica = async (node: QueryNode, ask: Ask, about: About<DataOperation>)
   const { operation } = about
   // Before anything is created on its behalf.
   const { given, onlyReads, readOnly } = checkStatements(node, operation)
-  if (!onlyReads) authorize(ask.principal, OPERATIONS[operation.op].scope)
+  if (!onlyReads) authorizeWrites(node, ask, operation)
   const record = await usable(node, ask, about)
   if (operation.op === 'export') {
     const result = await exportFollowing(node, ask, { record, operation })
@@ -155,6 +157,14 @@ const onReplica = async (node: QueryNode, ask: Ask, about: About<DataOperation>)
   const consistency = (operation.op === 'query' && operation.consistency) || 'weak'
   const meta = readOnly ? { servedBy, attempts, consistency } : { servedBy, attempts }
   return { result, meta: wokeMs === 0 ? meta : { ...meta, wokeMs } }
+}
+
+/** In an open transaction only the write is refused, so the error says which statement that is. */
+const authorizeWrites = ({ planner }: QueryNode, { principal }: Ask, operation: DataOperation): void => {
+  const check = (): void => authorize(principal, OPERATIONS[operation.op].scope)
+  if (operation.op !== 'interact') return check()
+  const isWrite = ({ sql }: { readonly sql: string }): boolean => !transactionControl(sql) && !isRead(planner.plan(sql))
+  atStatement(operation.statements.findIndex(isWrite), check)
 }
 
 const usable = async (node: QueryNode, ask: Ask, about: About<DataOperation>): Promise<DatabaseRecord> => {

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { InteractResult, Operation, RowsResult, SqlValue } from '@dbcluster/protocol'
 import type { Trial } from '@dbcluster/reader'
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
+import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals'
 import { startReplica, type TestReplica } from './support/rqlited.js'
 import { createWorld, recordOf, testReader, type World } from './support/world.js'
 
@@ -114,6 +114,36 @@ describe.each([
     expect(await one.rows(AMOUNTS)).toEqual([[70], [0]])
     await one.commit(RECEIVE)
     expect(await read(AMOUNTS)).toEqual([[70], [30]])
+  })
+
+  test('so does a statement that is refused, and those before it have run', async () => {
+    const one = open()
+    const answer = await one.send([PAY, 'SAVEPOINT a', 'UPDATE accounts SET amount = random()'])
+    expect(answer.failure).toMatchObject({ code: 'NONDETERMINISTIC_SQL', statement_index: 2 })
+    await one.commit(RECEIVE)
+    expect(await read(AMOUNTS)).toEqual([[70], [30]])
+  })
+
+  test.each([
+    ['ON CONFLICT ROLLBACK', 'INSERT INTO strict_ones VALUES (1, 2), (1, 3)', true],
+    ['RAISE(ROLLBACK)', 'INSERT INTO strict_ones VALUES (13, 1)', true],
+    [
+      'OR ROLLBACK behind a common table',
+      "WITH c AS (SELECT 'ann') INSERT OR ROLLBACK INTO accounts SELECT *, 1 FROM c",
+      true,
+    ],
+    ['another constraint of the same table', 'INSERT INTO strict_ones VALUES (1, 2), (2, 2)', false],
+    ['OR ROLLBACK that does not compile', 'INSERT OR ROLLBACK INTO missing VALUES (1)', false],
+  ])('it ends exactly where SQLite ends it: %s', async (_, sql, ends) => {
+    await execute('CREATE TABLE IF NOT EXISTS strict_ones (a UNIQUE ON CONFLICT ROLLBACK, b UNIQUE)')
+    await execute(
+      "CREATE TRIGGER IF NOT EXISTS unlucky BEFORE INSERT ON strict_ones WHEN new.a = 13 BEGIN SELECT RAISE(ROLLBACK, 'no'); END",
+    )
+    const one = open()
+    const { transaction, failure } = await one.send([PAY, sql])
+    expect([failure?.statement_index, transaction === undefined]).toEqual([1, ends])
+    if (!ends) await one.commit(RECEIVE)
+    expect(await read(AMOUNTS)).toEqual(ends ? [[100], [0]] : [[70], [30]])
   })
 
   test('savepoints divide it', async () => {
@@ -231,4 +261,65 @@ test('a write that has no end is ended at its time limit, also in an open transa
   const endless: Operation = { op: 'interact', database, statements: [{ sql }] }
   expect(await world.ask(endless, { timeoutMs: 3_000 })).toMatchObject({ ok: false, error: { code: 'TIMEOUT' } })
   expect(await execute("INSERT INTO notes (text) VALUES ('the next one')")).toMatchObject({ rowsAffected: 1 })
+})
+
+describe('no transaction takes what others need', () => {
+  const interact = (more: Partial<Interact>): Interact => ({ op: 'interact', database, statements: [], ...more })
+  const SELECT = [{ sql: 'SELECT 1' }]
+
+  test('a credential that cannot write does not keep writers waiting', async () => {
+    const asReader = { hops: 1, principal: { scope: 'read' } } as const
+    const begun = await world.result<InteractResult>(interact({ immediate: true, statements: SELECT }), asReader)
+    await execute(PAY)
+    // If it held the gate, the write would have waited until the node ended it.
+    const goesOn = await world.ask(interact({ transaction: begun.transaction ?? '' }), asReader)
+    expect(goesOn).toMatchObject({ ok: true })
+  })
+
+  test('one that is never idle ends after 60 s', async () => {
+    jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate', 'queueMicrotask', 'hrtime', 'Date'] })
+    try {
+      const timed = createWorld({ replicas: { app_users: rqlited.replica }, records: [recordOf('app_users')] })
+      let answer = await timed.ask(interact({ immediate: true }))
+      let seconds = 0
+      for (; answer.ok && seconds < 70; seconds += 1) {
+        jest.advanceTimersByTime(1_000)
+        answer = await timed.ask(interact({ transaction: (answer.result as InteractResult).transaction ?? '' }))
+      }
+      expect([seconds, answer]).toMatchObject([60, { error: { code: 'TRANSACTION_NOT_FOUND' } }])
+    } finally {
+      jest.useRealTimers()
+    }
+  })
+
+  test('its writes have a limit together, and it can still commit those within the limit', async () => {
+    const limited = createWorld({
+      replicas: { app_users: rqlited.replica },
+      records: [recordOf('app_users')],
+      limits: { statementsMax: 2 },
+    })
+    const first = await limited.result<InteractResult>(interact({ statements: [{ sql: PAY }, { sql: RECEIVE }] }))
+    const second = await limited.result<InteractResult>(
+      interact({ transaction: first.transaction ?? '', statements: [{ sql: PAY }] }),
+    )
+    expect(second.failure).toMatchObject({ code: 'REQUEST_TOO_LARGE', message: expect.stringContaining('3 writes') })
+    await limited.result(interact({ transaction: second.transaction ?? '', end: 'commit' }))
+    expect(await read(AMOUNTS)).toEqual([[70], [30]])
+    const large = { sql: 'INSERT INTO notes (text) VALUES (?)', args: ['x'.repeat(21 * 1024 * 1024)] }
+    const third = await limited.result<InteractResult>(interact({ statements: [large] }))
+    expect(third.failure).toMatchObject({ code: 'REQUEST_TOO_LARGE', message: expect.stringContaining('bytes') })
+    await limited.service.drain()
+  })
+
+  test('an app with as many open ones as it may have leaves room for another app', async () => {
+    const shared = createWorld({
+      replicas: { app_users: rqlited.replica, other_users: rqlited.replica },
+      records: [recordOf('app_users'), recordOf('other_users')],
+    })
+    const begin = (app: string) => shared.ask(interact({}), { hops: 1, principal: { app } })
+    let opened = 0
+    while ((await begin('app')).ok) opened += 1
+    expect([opened, (await begin('other')).ok]).toEqual([1_000, true])
+    await shared.service.drain()
+  })
 })

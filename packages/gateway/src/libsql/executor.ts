@@ -51,14 +51,9 @@ export class NodeExecutor implements Executor {
       ...(transaction === undefined ? { immediate } : { transaction }),
       ...(end && { end }),
     } as const
-    try {
-      const { transaction: next, results, failure } = await this.#ask(asked)
-      const outcomes = failure === undefined ? results : [...results, { error: fromErrorBody(failure) }]
-      return { transaction: next, outcomes }
-    } catch (thrown) {
-      // Such as SQLITE_BUSY: it ends the transaction, and the client has to know by its statement.
-      return { transaction: undefined, outcomes: [{ error: asStatementError(thrown) }] }
-    }
+    const { transaction: next, results, failure } = await this.#ask(asked)
+    const outcomes = failure === undefined ? results : [...results, { error: fromErrorBody(failure) }]
+    return { transaction: next, outcomes }
   }
 
   get #where(): { readonly database: string } {

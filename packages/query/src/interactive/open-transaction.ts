@@ -1,9 +1,15 @@
 import { randomBytes } from 'node:crypto'
-import { DbClusterError, type Statement, toDbClusterError, type WriteResult } from '@dbcluster/protocol'
+import {
+  DbClusterError,
+  isStatementRefusal,
+  type Statement,
+  toDbClusterError,
+  type WriteResult,
+} from '@dbcluster/protocol'
 import type { DatabaseFile, Trial } from '@dbcluster/reader'
 import { isRead, type TransactionControl, transactionControl } from '@dbcluster/sql'
 import { type GivenStatement, planStatements } from '../check-statements.js'
-import { atIndex } from '../failures.js'
+import { atIndex, atStatement } from '../failures.js'
 import type { QueryGates } from '../gates.js'
 import { plainly, withExactRows } from '../reads/exact-rows.js'
 import { readForNode } from '../reads/read-file.js'
@@ -12,6 +18,8 @@ import type { Run } from '../run.js'
 import { deterministically } from '../writes/deterministic-writes.js'
 import { DIFFERS_MARKER, type UnitOutcome } from '../writes/write-units.js'
 import { type FencedOutcome, onCopy, onLeader, runFenced } from './fenced.js'
+import { Journal } from './journal.js'
+import { rollsBack } from './rolls-back.js'
 import type { WriteGates } from './write-gates.js'
 
 /** What statements gave, up to the one that failed. */
@@ -28,6 +36,8 @@ export interface OpenTransactionComponents {
   readonly writeGates: WriteGates
   /** Databases of which no copies are taken any more: rqlited did something else than a copy. */
   readonly distrusted: Set<string>
+  /** Takes memory from the share of the app. @throws DbClusterError `OVERLOADED` */
+  readonly hold: (bytes: number) => () => void
 }
 
 /**
@@ -39,21 +49,20 @@ export class OpenTransaction {
   readonly #components: OpenTransactionComponents
   readonly name: string
   readonly clusterId: string
-  readonly beganAtMs = performance.now()
   /** Lets the database sleep. */
   readonly #leave: () => void
   /** Lets others write. */
   #leaveWriteGate: (() => void) | undefined
   /** `none` after the copy gave no answer: rqlited is asked from then on. The first write tries a new copy. */
   #copy: Trial | 'none' | undefined
-  /** What has been written so far, as it was given. */
-  #writes: readonly GivenStatement[] = []
-  #savepoints: readonly { readonly name: string; readonly writes: readonly GivenStatement[] }[] = []
+  readonly #journal: Journal
   /** Of the data that it began with. */
   #version: number | undefined
+  #hasEnded = false
 
-  constructor(components: OpenTransactionComponents, { name, clusterId }: Run) {
+  constructor(components: OpenTransactionComponents, { name, clusterId, limits }: Run) {
     this.#components = components
+    this.#journal = new Journal({ statementsMax: limits.statementsMax, hold: components.hold })
     this.name = name
     this.clusterId = clusterId
     this.#leave = components.gates.enterAsleep(name, 'interact')
@@ -67,12 +76,16 @@ export class OpenTransaction {
   /** Keeps others from writing from now on. @throws DbClusterError `SQLITE_BUSY`, `TIMEOUT`, `CANCELLED` */
   async takeWriteGate({ name, deadline }: Run): Promise<void> {
     this.#leaveWriteGate ??= await this.#components.writeGates.pass(name, true, deadline)
+    if (this.#hasEnded) this.end()
   }
 
-  /** Gives up what it holds. */
+  /** Gives up what it holds. Idempotent. */
   end(): void {
+    this.#hasEnded = true
+    this.#journal.close()
     this.#dropCopy()
     this.#leaveWriteGate?.()
+    this.#leaveWriteGate = undefined
     this.#leave()
   }
 
@@ -100,24 +113,29 @@ export class OpenTransaction {
       return await this.#runTogether(run, statements, commits)
     } catch (thrown) {
       const error = toDbClusterError(thrown)
-      // A deferred constraint fails the commit and no statement. All the same they have given something.
-      if (!commits || error.code !== 'SQLITE_CONSTRAINT_FOREIGNKEY') throw error
-      const { results } = await this.#runTogether(run, statements, false)
-      return { results, failure: error }
+      if (!isStatementRefusal(error)) throw error
+      // A deferred constraint fails the commit and no statement: all of them have results then.
+      const isOfCommit = commits && error.code === 'SQLITE_CONSTRAINT_FOREIGNKEY' && error.statementIndex === undefined
+      const count = isOfCommit ? statements.length : (error.statementIndex ?? 0)
+      const before = count === 0 ? { results: [] } : await this.#runPart(run, statements.slice(0, count), false)
+      return { failure: error, ...before }
     }
   }
 
+  /** @throws DbClusterError a refusal has the index of its statement among these */
   async #runTogether(run: Run, statements: readonly Statement[], commits: boolean): Promise<Progress> {
     const added = planStatements(run.planner, statements).map((given) => ({ ...given, moment: fixedMoment() }))
-    const before = this.#writes
+    const before = this.#journal.writes
     if (added.length === 0 && before.length === 0) return { results: [] }
-    for (const { plan } of added) refusePartialFailure(plan.sql)
-    if (added.some(({ plan }) => !isRead(plan))) {
+    for (const [index, { plan }] of added.entries()) atStatement(index, () => refusePartialFailure(plan.sql))
+    const writes = added.filter(({ plan }) => !isRead(plan))
+    if (writes.length > 0) {
+      this.#journal.reserve(writes)
       // Others may have written since the copy was taken. On a new copy, the version check notices that.
       if (before.length === 0) this.#dropCopy()
       await this.takeWriteGate(run)
     }
-    const all = await this.#try(run, [...before, ...added], commits)
+    const { outcomes: all, sent } = await this.#try(run, [...before, ...added], commits)
     // The commit is in the Raft log, though the replica here could not carry it out.
     const unknown = errorsOf(all).find(({ code }) => code === 'OUTCOME_UNKNOWN')
     if (commits && unknown !== undefined) throw unknown
@@ -125,21 +143,23 @@ export class OpenTransaction {
     if (undone !== undefined) throw this.#differs(run, undone)
     const outcomes = all.slice(before.length)
     const results = outcomes.flatMap((outcome) => ('error' in outcome ? [] : [outcome.result]))
-    checkResultSize(results, run.limits, commits)
+    checkResultSize(results, run.limits, commits && results.length === added.length)
     const isTried = typeof this.#copy === 'object'
     const done = added.slice(0, results.length).map((given, at) => ({
       ...given,
       changed: isTried && given.plan.kind === 'write' ? results[at]?.rowsAffected : undefined,
     }))
-    this.#writes = [...before, ...done.filter(({ plan }) => !isRead(plan))]
-    const failed = outcomes[results.length]
-    if (failed === undefined || !('error' in failed)) return { results }
-    return { results, failure: failed.error, isOver: ROLLS_BACK.test(added[results.length]?.plan.sql ?? '') }
+    const [failure] = errorsOf(outcomes)
+    const isOver = failure !== undefined && (await rollsBack(run, sent.slice(0, all.length), failure))
+    this.#journal.add(done.filter(({ plan }) => !isRead(plan)))
+    return failure === undefined ? { results } : { results, failure, isOver }
   }
 
-  async #try(run: Run, given: readonly GivenStatement[], keeps: boolean): Promise<readonly UnitOutcome[]> {
-    const earlier = this.#writes.length
-    return deterministically(run, given, { transaction: true, repeatable: true }, async (rewritten) => {
+  async #try(run: Run, given: readonly GivenStatement[], keeps: boolean): Promise<Tried> {
+    const earlier = this.#journal.writes.length
+    let sent = given
+    const attempt = async (rewritten: readonly GivenStatement[]): Promise<readonly UnitOutcome[]> => {
+      sent = rewritten
       let done = keeps ? undefined : await this.#tryOnCopy(run, rewritten)
       if (done === undefined) {
         const exact = await withExactRows(rewritten.slice(earlier), (statement) => readForNode(run, statement))
@@ -149,13 +169,21 @@ export class OpenTransaction {
       if (done === undefined) throw new DbClusterError('INTERNAL', 'rqlited left out all results')
       this.#version = done.version
       return done.outcomes
-    })
+    }
+    try {
+      return { outcomes: await deterministically(run, given, { transaction: true, repeatable: true }, attempt), sent }
+    } catch (thrown) {
+      const error = toDbClusterError(thrown)
+      const { statementIndex: index } = error
+      if (index === undefined || !isStatementRefusal(error)) throw error
+      throw index < earlier ? this.#differs(run, error) : atIndex(error, index - earlier)
+    }
   }
 
   /** Reads need a copy with all acknowledged writes. Writes do not: the commit checks the version. */
   async #tryOnCopy(run: Run, rewritten: readonly GivenStatement[]): Promise<FencedOutcome | undefined> {
     // The copy cuts off texts at the character U+0000, other than in a SELECT.
-    if (this.#copy === 'none' || rewritten.slice(this.#writes.length).some(({ plan }) => plan.returning))
+    if (this.#copy === 'none' || rewritten.slice(this.#journal.writes.length).some(({ plan }) => plan.returning))
       return undefined
     const onlyReads = rewritten.every(({ plan }) => isRead(plan))
     this.#copy ??= await this.#takeCopy(run, onlyReads)
@@ -193,26 +221,27 @@ export class OpenTransaction {
   }
 
   #control(control: TransactionControl): Progress {
-    if (!('name' in control)) return failed(`cannot ${control.kind} within this request`)
-    const { kind, name } = control
-    const done = { results: [{ rowsAffected: 0, lastInsertId: 0 }] }
-    if (kind === 'savepoint') {
-      this.#savepoints = [...this.#savepoints, { name, writes: this.#writes }]
-      return done
+    try {
+      if (!('name' in control)) throw new DbClusterError('SQL_ERROR', `cannot ${control.kind} within this request`)
+      if (control.kind === 'savepoint') this.#journal.savepoint(control.name)
+      else this.#journal.leave(control.name, control.kind)
+      return { results: [{ rowsAffected: 0, lastInsertId: 0 }] }
+    } catch (thrown) {
+      const failure = toDbClusterError(thrown)
+      if (isStatementRefusal(failure)) return { results: [], failure }
+      throw failure
     }
-    const at = this.#savepoints.findLastIndex((savepoint) => savepoint.name === name)
-    const savepoint = this.#savepoints[at]
-    if (savepoint === undefined) return failed(`no such savepoint: ${name}`)
-    if (kind === 'rollbackTo') this.#writes = savepoint.writes
-    this.#savepoints = this.#savepoints.slice(0, kind === 'rollbackTo' ? at + 1 : at)
-    return done
   }
+}
+
+/** What statements gave, and the form in which they ran. */
+interface Tried {
+  readonly outcomes: readonly UnitOutcome[]
+  readonly sent: readonly GivenStatement[]
 }
 
 const errorsOf = (outcomes: readonly UnitOutcome[]): readonly DbClusterError[] =>
   outcomes.flatMap((outcome) => ('error' in outcome ? [outcome.error] : []))
-
-const failed = (message: string): Progress => ({ results: [], failure: new DbClusterError('SQL_ERROR', message) })
 
 /**
  * Divides statements into parts that travel together: each SAVEPOINT and the like is one by itself. If they are to be committed, the last
@@ -247,8 +276,6 @@ const fixedMoment = (): NonNullable<GivenStatement['moment']> => {
     }
   }
 }
-
-const ROLLS_BACK = /^(?:insert|update)\s+or\s+rollback\b/i
 
 /** SQLite keeps the rows before the one that failed; here they would be undone. @throws DbClusterError `SQL_FORBIDDEN` */
 const refusePartialFailure = (sql: string): void => {

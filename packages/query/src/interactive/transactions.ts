@@ -4,15 +4,19 @@ import {
   DbClusterError,
   type InteractResult,
   type Operation,
+  type Principal,
   type Statement,
   toDbClusterError,
   toErrorBody,
 } from '@dbcluster/protocol'
+import { Shares } from '../admission/shares.js'
+import { mayRetry } from '../routing/retry-policy.js'
 import type { Run } from '../run.js'
 import { OpenTransaction, type OpenTransactionComponents } from './open-transaction.js'
 
-/** Transactions that are open on one node; further ones are refused with `OVERLOADED`. */
-const OPEN_MAX = 1_000
+/** Transactions that are open on one node, and the bytes of their writes. One app gets half at most ({@link Shares}). */
+const OPEN_MAX = 2_000
+const BYTES_MAX = 256 * 1024 * 1024
 /** A transaction of which nobody hears for so long is rolled back. */
 const IDLE_MS = 10_000
 /** The same while others wait for it. */
@@ -34,7 +38,7 @@ const MESSAGES: Readonly<Record<Fate | 'unknown', readonly [message: string, hin
   committed: ['the transaction was committed already: its changes are there', 'begin another one for more'],
   rolledBack: [
     'the transaction has ended, and nothing of it was applied',
-    'it was idle for 10 s, or for 2 s while others waited, or a statement ended it: begin it again',
+    'it was idle for 10 s, or for 2 s while others waited, or was open for 60 s, or an error ended it: begin it again',
   ],
   unknown: [
     'the node of the leader knows no transaction of this name',
@@ -44,10 +48,15 @@ const MESSAGES: Readonly<Record<Fate | 'unknown', readonly [message: string, hin
 
 type InteractOperation = Extract<Operation, { readonly op: 'interact' }>
 
-/** A transaction between two requests. */
-interface Idle {
+/** An open transaction, and what it holds on this node. */
+interface Held {
   readonly open: OpenTransaction
-  readonly timer: NodeJS.Timeout
+  /** Whether its time is over. It holds nothing then. */
+  isExpired: boolean
+  /** Its name and its timer between two requests. */
+  idle: { readonly name: string; timer: NodeJS.Timeout } | undefined
+  /** Gives up what it holds. Idempotent. */
+  end(): void
 }
 
 /**
@@ -55,12 +64,14 @@ interface Idle {
  * one is void: a request that comes twice is carried out once.
  */
 export class Transactions {
-  readonly #components: OpenTransactionComponents
+  readonly #components: Omit<OpenTransactionComponents, 'hold'>
   /** Under names that transactions had here: an answer may get lost, and its request come again. */
   readonly #fates = new LruMap<Fate>(NAMES_MAX)
-  readonly #idle = new Map<string, Idle>()
+  readonly #idle = new Map<string, Held>()
+  readonly #places = new Shares(OPEN_MAX)
+  readonly #bytes = new Shares(BYTES_MAX)
 
-  constructor(components: Omit<OpenTransactionComponents, 'distrusted'>) {
+  constructor(components: Pick<OpenTransactionComponents, 'gates' | 'writeGates'>) {
     this.#components = { ...components, distrusted: new Set() }
   }
 
@@ -68,37 +79,44 @@ export class Transactions {
    * Begins a transaction or goes on with one.
    * @throws DbClusterError `TRANSACTION_NOT_FOUND`, `OVERLOADED`, and what ended the transaction
    */
-  async answer(run: Run, { transaction, immediate, statements, end }: InteractOperation): Promise<InteractResult> {
+  async answer(run: Run, operation: InteractOperation, { app, scope }: Principal): Promise<InteractResult> {
+    const { transaction, immediate, statements, end } = operation
     if (run.throughFollower) {
       throw new DbClusterError('NO_LEADER', `the node of the leader of ${run.name} can't be reached`, {
         hint: 'send it again when another leader is elected',
       })
     }
-    const open = transaction === undefined ? this.#begin(run) : this.#take(run, transaction)
-    if (open === undefined) return this.#answerFormer(transaction ?? '', statements.length === 0 ? end : undefined)
+    const held = transaction === undefined ? this.#begin(run, app) : this.#take(run, transaction)
+    if (held === undefined) return this.#answerFormer(transaction ?? '', statements.length === 0 ? end : undefined)
     const note = (fate: Fate): void => this.#fates.set(transaction ?? '', fate)
     note('renamed')
-    let isKept = false
     try {
-      if (immediate === true) await open.takeWriteGate(run)
-      if (end === 'rollback' && statements.length === 0) {
-        note('rolledBack')
-        return { results: [] }
-      }
-      const given = statements as readonly Statement[]
-      const { results, failure, isOver } = await open.run(run, given, end === 'commit')
+      // A credential that cannot write has no reason to keep writers waiting.
+      if (immediate === true && scope !== 'read') await held.open.takeWriteGate(run)
+      const { results, failure, isOver } = await held.open.run(run, statements as Statement[], end === 'commit')
       const answer = { results, ...(failure && { failure: toErrorBody(failure) }) }
       const isDone = end !== undefined && failure === undefined
-      isKept = !isDone && isOver !== true
-      if (isKept) return { transaction: this.#keep(open), ...answer }
-      note(isDone && end === 'commit' ? 'committed' : 'rolledBack')
-      return answer
-    } catch (error) {
-      if (toDbClusterError(error).code !== 'OUTCOME_UNKNOWN') note('rolledBack')
-      throw error
+      if (isDone || isOver === true) {
+        note(isDone && end === 'commit' ? 'committed' : 'rolledBack')
+        return answer
+      }
+      if (held.isExpired) throw notFound('rolledBack')
+      return { transaction: this.#keep(held), ...answer }
+    } catch (thrown) {
+      const error = toDbClusterError(thrown)
+      const isCommit = end === 'commit'
+      if (!isCommit || error.code !== 'OUTCOME_UNKNOWN')
+        note(isCommit && error.details?.applied === true ? 'committed' : 'rolledBack')
+      // Another attempt would only find that the transaction has ended, and hide why.
+      throw transaction !== undefined && mayRetry(error, !isCommit) ? endedBy(error) : error
     } finally {
-      if (!isKept) open.end()
+      if (held.idle === undefined) held.end()
     }
+  }
+
+  /** Rolls all of them back. */
+  close(): void {
+    for (const held of [...this.#idle.values()]) this.#expire(held)
   }
 
   /**
@@ -109,49 +127,80 @@ export class Transactions {
     const fate = this.#fates.get(name)
     const isDone = (fate === 'committed' && end === 'commit') || (fate === 'rolledBack' && end === 'rollback')
     if (isDone) return { results: [] }
-    const [message, hint] = MESSAGES[fate ?? 'unknown']
-    throw new DbClusterError('TRANSACTION_NOT_FOUND', message, { hint })
+    throw notFound(fate ?? 'unknown')
   }
 
-  /** Rolls all of them back. */
-  close(): void {
-    for (const name of [...this.#idle.keys()]) this.#remove(name)?.end()
+  #begin(run: Run, app: string): Held {
+    const leave = this.#places.take(app)
+    if (leave === undefined) throw overloaded(`${this.#places.of(app)} open transactions`)
+    const hold = (bytes: number): (() => void) => {
+      const free = this.#bytes.take(app, bytes)
+      if (free === undefined) throw overloaded(`${this.#bytes.of(app)} bytes in open transactions`)
+      return free
+    }
+    const open = new OpenTransaction({ hold, ...this.#components }, run)
+    // It also fires in the middle of a request, so that no request can keep writers waiting for longer.
+    const life = setTimeout(() => this.#expire(held), LIFE_MS)
+    const end = (): void => {
+      clearTimeout(life)
+      open.end()
+      leave()
+    }
+    const held: Held = { open, isExpired: false, idle: undefined, end }
+    return held
   }
 
-  #begin(run: Run): OpenTransaction {
-    if (this.#idle.size < OPEN_MAX) return new OpenTransaction(this.#components, run)
-    throw new DbClusterError('OVERLOADED', `${OPEN_MAX} transactions are open on this node, which is its limit`, {
-      hint: 'commit or roll back what you have begun, and send it again in a moment',
-    })
-  }
-
-  #take({ name, clusterId }: Run, transaction: string): OpenTransaction | undefined {
-    const open = this.#idle.get(transaction)?.open
-    return open?.name === name && open.clusterId === clusterId ? this.#remove(transaction) : undefined
+  #take({ name, clusterId }: Run, transaction: string): Held | undefined {
+    const held = this.#idle.get(transaction)
+    if (held?.open.name !== name || held.open.clusterId !== clusterId) return undefined
+    this.#forgetName(held)
+    return held
   }
 
   /** Keeps a transaction for its next request. @returns its new name */
-  #keep(open: OpenTransaction): string {
+  #keep(held: Held): string {
+    const { open } = held
     const name = randomBytes(16).toString('hex')
     const idleSinceMs = performance.now()
-    const look = (): void => {
-      const nowMs = performance.now()
+    const check = (): void => {
       const isWanted = open.hasWriteGate && this.#components.writeGates.isWanted(open.name)
-      if (isWanted || nowMs - idleSinceMs >= IDLE_MS || nowMs - open.beganAtMs >= LIFE_MS) {
-        this.#fates.set(name, 'rolledBack')
-        this.#remove(name)?.end()
-        return
-      }
-      this.#idle.set(name, { open, timer: setTimeout(look, IDLE_WANTED_MS / 4) })
+      if (isWanted || performance.now() - idleSinceMs >= IDLE_MS) this.#expire(held)
+      else idle.timer = setTimeout(check, IDLE_WANTED_MS / 4)
     }
-    this.#idle.set(name, { open, timer: setTimeout(look, IDLE_WANTED_MS) })
+    const idle = { name, timer: setTimeout(check, IDLE_WANTED_MS) }
+    held.idle = idle
+    this.#idle.set(name, held)
     return name
   }
 
-  #remove(name: string): OpenTransaction | undefined {
-    const idle = this.#idle.get(name)
-    clearTimeout(idle?.timer)
-    this.#idle.delete(name)
-    return idle?.open
+  #expire(held: Held): void {
+    if (held.idle !== undefined) this.#fates.set(held.idle.name, 'rolledBack')
+    this.#forgetName(held)
+    held.isExpired = true
+    held.end()
+  }
+
+  #forgetName(held: Held): void {
+    if (held.idle === undefined) return
+    clearTimeout(held.idle.timer)
+    this.#idle.delete(held.idle.name)
+    held.idle = undefined
   }
 }
+
+const notFound = (fate: Fate | 'unknown'): DbClusterError => {
+  const [message, hint] = MESSAGES[fate]
+  return new DbClusterError('TRANSACTION_NOT_FOUND', message, { hint, details: { fate } })
+}
+
+const endedBy = (cause: DbClusterError): DbClusterError =>
+  new DbClusterError('TRANSACTION_NOT_FOUND', `${MESSAGES.rolledBack[0]}: ${cause.message}`, {
+    hint: 'begin it again',
+    details: { fate: 'rolledBack' satisfies Fate },
+    cause,
+  })
+
+const overloaded = (what: string): DbClusterError =>
+  new DbClusterError('OVERLOADED', `this app has ${what} on this node, which is its share`, {
+    hint: 'commit or roll back what you have begun, and send it again in a moment',
+  })
