@@ -1,7 +1,8 @@
 import { startTestCluster, type TestCluster } from '@dbcluster/testkit'
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
 import { type Client, createClient } from '@libsql/client/http'
 import { createClient as createWebSocketClient } from '@libsql/client/ws'
+import { testTransactionModel } from './suites/transaction-model.js'
 
 let cluster: TestCluster
 
@@ -246,3 +247,73 @@ describe('transactions stay open between requests', () => {
     expect(await amount()).toBe(55)
   })
 })
+
+describe.each([
+  ['HTTP', () => shop()],
+  [
+    'a WebSocket',
+    () => createWebSocketClient({ url: nodeUrl().replace('http:', 'ws:'), authToken: cluster.keys.shop ?? '' }),
+  ],
+])('a transfer over %s is whole or absent', (_, open) => {
+  const DEBIT = 'UPDATE purses SET amount = amount - 10 WHERE id = 1'
+  const CREDIT = 'UPDATE purses SET amount = amount + 10 WHERE id = 2'
+  const OTHER_WRITE = 'INSERT INTO purses (amount) VALUES (NULL)'
+  const amounts = async (): Promise<readonly unknown[]> =>
+    (await shop().execute('SELECT amount FROM purses WHERE id < 3')).rows.map(({ amount }) => amount)
+  let db: Client
+  beforeEach(async () => {
+    db = open()
+    await db.batch([
+      'CREATE TABLE IF NOT EXISTS purses (id INTEGER PRIMARY KEY ON CONFLICT ROLLBACK, amount INTEGER)',
+      'DELETE FROM purses',
+      'INSERT INTO purses VALUES (1, 100), (2, 100)',
+    ])
+  })
+  afterEach(() => db.close())
+
+  test('when another client has written since it began to read', async () => {
+    const transaction = await db.transaction('deferred')
+    await transaction.execute('SELECT * FROM purses')
+    await shop().execute(OTHER_WRITE)
+    const sent = await Promise.allSettled([transaction.execute(DEBIT), transaction.execute(CREDIT)])
+    await transaction.rollback()
+    expect(await amounts()).toEqual([100, 100])
+    expect(sent).toMatchObject([{ reason: { code: 'SQLITE_BUSY' } }, { reason: { code: 'TRANSACTION_CLOSED' } }])
+  })
+
+  test.each([
+    ['UPDATE purses SET amount = random()', 'BLOCKED'],
+    ['UPDATE purses SET amount = ?', 'SQL_INPUT_ERROR'],
+    ['UPDATE OR FAIL purses SET amount = 1', 'BLOCKED'],
+  ])('when the application goes on after %s', async (refused, code) => {
+    const transaction = await db.transaction('write')
+    await expect(transaction.batch([DEBIT, refused])).rejects.toMatchObject({ code, statementIndex: 1 })
+    await transaction.execute(CREDIT)
+    expect(await amounts()).toEqual([100, 100])
+    await transaction.commit()
+    expect(await amounts()).toEqual([90, 110])
+  })
+
+  test('when it was idle while others waited', async () => {
+    const transaction = await db.transaction('write')
+    await transaction.execute(DEBIT)
+    await shop().execute(OTHER_WRITE)
+    await expect(transaction.execute(CREDIT)).rejects.toMatchObject({ code: 'STREAM_EXPIRED' })
+    await expect(transaction.execute(CREDIT)).rejects.toMatchObject({ code: 'TRANSACTION_CLOSED' })
+    await transaction.rollback()
+    expect(await amounts()).toEqual([100, 100])
+  })
+
+  test("when a table's definition makes SQLite roll it back", async () => {
+    const transaction = await db.transaction('write')
+    await transaction.execute(DEBIT)
+    await expect(transaction.execute('INSERT INTO purses VALUES (1, 0)')).rejects.toMatchObject({
+      code: 'SQLITE_CONSTRAINT',
+    })
+    await expect(transaction.execute(CREDIT)).rejects.toMatchObject({ code: 'TRANSACTION_CLOSED' })
+    await expect(transaction.commit()).rejects.toMatchObject({ code: 'TRANSACTION_CLOSED' })
+    expect(await amounts()).toEqual([100, 100])
+  })
+})
+
+testTransactionModel(() => cluster, { seeds: 8, databases: 2 })

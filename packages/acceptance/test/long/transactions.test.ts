@@ -1,0 +1,12 @@
+import { startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { afterAll, beforeAll } from '@jest/globals'
+import { testTransactionModel } from '../suites/transaction-model.js'
+import { REPEAT } from '../support/repeat.js'
+
+let cluster: TestCluster
+beforeAll(async () => {
+  cluster = await startTestCluster({ sets: ['http.listen=127.0.0.1:0', 'http.processes=1'] })
+})
+afterAll(() => cluster?.stop())
+
+testTransactionModel(() => cluster, { seeds: 100 * REPEAT, databases: 6 })
