@@ -1,15 +1,37 @@
 import type { Static, TSchema } from '@sinclair/typebox'
 import { Ajv2020, type ErrorObject, type ValidateFunction } from 'ajv/dist/2020.js'
-import { decode, encode } from 'cborg'
+import { decode, encode, Token, Tokenizer, Type } from 'cborg'
 import { DbClusterError } from './errors.js'
 
 /** Encodes a message as CBOR (RFC 8949): bytes and 64-bit integers have forms of their own there. */
 export const encodeMessage = (message: unknown): Uint8Array => encode(message, { ignoreUndefinedProperties: true })
 
+/** The defaults of cborg, which it does not pass to a tokenizer of ours. */
+const TOKENIZER_OPTIONS = { allowIndefinite: true, allowUndefined: true, allowBigInt: true }
+
+const UTF8 = new TextDecoder('utf-8', { ignoreBOM: true })
+
+/** Keeps U+FEFF at the beginning of a text or key. cborg takes it for a byte order mark, and drops it. */
+class WholeTexts extends Tokenizer {
+  override next(): Token {
+    const head = this.pos()
+    const token = super.next()
+    if (token.type !== Type.string) return token
+    const { data } = this
+    // Lengths from 24 on follow the first byte, in 1, 2, 4 or 8 bytes (RFC 8949, section 3).
+    const minor = (data[head] ?? 0) & 31
+    const start = head + 1 + (minor < 24 ? 0 : 2 ** (minor - 24))
+    if (data[start] !== 0xef || data[start + 1] !== 0xbb || data[start + 2] !== 0xbf) return token
+    return new Token(Type.string, UTF8.decode(data.subarray(start, this.pos())), token.encodedLength)
+  }
+}
+
 /** Decodes CBOR without checking its shape; bounded by the frame that brought it. @throws DbClusterError `INVALID_REQUEST` */
 export const decodeMessage = (bytes: Uint8Array): unknown => {
   try {
-    return decode(bytes)
+    // Blobs are slices of this array, and a slice of a Buffer would be no copy.
+    const data = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length)
+    return decode(data, { tokenizer: new WholeTexts(data, TOKENIZER_OPTIONS) })
   } catch (cause) {
     throw new DbClusterError('INVALID_REQUEST', `a message of ${bytes.length} bytes is not CBOR`, { cause })
   }
