@@ -1,4 +1,5 @@
 import {
+  checkSqlValue,
   DbClusterError,
   fromBase64,
   normalizeInteger,
@@ -10,7 +11,7 @@ import type { WireStatement, WireValue } from './wire.js'
 
 /**
  * The arguments of a statement.
- * @throws DbClusterError `INVALID_VALUE` for positional and named ones together, and for what is no base64
+ * @throws DbClusterError `INVALID_VALUE` for positional and named ones together, for invalid Unicode, and for what is no base64
  */
 export const readArguments = ({ args, named_args: named }: WireStatement): SqlArgs => {
   const positional = (args ?? []).map(readValue)
@@ -30,8 +31,10 @@ const readValue = (value: WireValue): SqlValue => {
     case 'integer':
       return normalizeInteger(BigInt(value.value))
     case 'float':
-    case 'text':
       return value.value
+    case 'text':
+      // On the way to a node, half of a surrogate pair would become U+FFFD.
+      return checkSqlValue(value.value, 'an argument')
     case 'blob':
       return readBlob(value.base64)
   }

@@ -50,7 +50,8 @@ export const checkSqlValue = (value: unknown, where: string): SqlValue => {
     case 'boolean':
       return value ? 1 : 0
     case 'number':
-      if (Number.isFinite(value)) return value
+      // A number without a fraction is an integer, and integers have no -0.
+      if (Number.isFinite(value)) return value === 0 ? 0 : value
       return refuse(String(value), 'SQLite stores neither NaN nor infinities; pass null or a text')
     case 'bigint':
       if (isInt64(value)) return normalizeInteger(value)
