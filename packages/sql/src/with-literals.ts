@@ -22,12 +22,25 @@ export const withLiterals = (plan: StatementPlan, args: SqlArgs | undefined): st
 const literalOf = (value: SqlValue): string => {
   if (value === null) return 'NULL'
   if (value instanceof Uint8Array) return `x'${toHex(value)}'`
-  // SQLite's parser ends at this character.
-  if (typeof value === 'string' && value.includes('\0')) {
-    return `CAST(x'${toHex(new TextEncoder().encode(value))}' AS TEXT)`
-  }
+  // SQLite's parser ends at this character. Unlike CAST, `||` brings no affinity along.
+  if (typeof value === 'string' && value.includes('\0')) return `(x'${toHex(new TextEncoder().encode(value))}'||'')`
   if (typeof value === 'string') return quoteString(value)
-  const isInteger = typeof value === 'bigint' || (Number.isSafeInteger(value) && !Object.is(value, -0))
   // Two minus signs would begin a comment.
-  return `(${isInteger ? value : value.toExponential()})`
+  return `(${typeof value === 'bigint' || Number.isSafeInteger(value) ? value : exactReal(value)})`
+}
+
+/** The largest power of two that is an integer of SQLite. */
+const POWER_MAX = 62
+
+/** A real as an integer times powers of two, which SQLite computes exactly. Its parser can miss the last bit of a decimal number. */
+const exactReal = (value: number): string => {
+  let whole = value
+  let exponent = 0
+  for (; !Number.isInteger(whole); exponent -= 1) whole *= 2
+  for (; !Number.isSafeInteger(whole); exponent += 1) whole /= 2
+  let sql = `${whole}*1.0`
+  for (let rest = Math.abs(exponent); rest > 0; rest -= POWER_MAX) {
+    sql += `${exponent < 0 ? '/' : '*'}${2n ** BigInt(Math.min(rest, POWER_MAX))}`
+  }
+  return sql
 }

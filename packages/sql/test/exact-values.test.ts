@@ -1,6 +1,6 @@
 import type { SqlArgs, SqlValue } from '@dbcluster/protocol'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { bind, planStatement, wrapForExactValues } from '../src/index.js'
+import { bind, planStatement, withLiterals, wrapForExactValues } from '../src/index.js'
 import { type Rqlited, startRqlited } from './support/rqlited.js'
 import { asSent, type Judge, openJudge } from './support/sqlite.js'
 
@@ -14,6 +14,10 @@ const SCHEMA = [
   'CREATE TABLE _DBC(flag BOOLEAN)',
   'INSERT INTO _DBC VALUES (1)',
   'INSERT INTO o VALUES (1, 0), (1, 1), (3, 1), (9, NULL)',
+  'CREATE TABLE prices(x REAL)',
+  'INSERT INTO prices VALUES (1.5)',
+  'CREATE TABLE counts(x INTEGER)',
+  'INSERT INTO counts VALUES (9007199254740993)',
   'CREATE VIRTUAL TABLE f USING fts5(a, b)',
   "INSERT INTO f VALUES ('one two', 'three'), ('two two', 'four')",
 ]
@@ -47,6 +51,8 @@ const columnCount = (sql: string, args: SqlArgs): number => judge.rows(sql, args
 /** Integers beyond 2^53 come from the judge as bigints already; its own rows are the truth. */
 const trueRows = (sql: string, args: SqlArgs = []): unknown[][] => judge.rows(sql, args as SqlValue[])
 
+const BYTES = Uint8Array.of(0, 255)
+
 const READS: readonly (readonly [sql: string, args?: SqlArgs])[] = [
   ['SELECT * FROM e'],
   ['SELECT * FROM e ORDER BY t, id DESC'],
@@ -78,6 +84,14 @@ const READS: readonly (readonly [sql: string, args?: SqlArgs])[] = [
   ['SELECT name, "notnull", pk FROM pragma_table_info(\'e\') ORDER BY cid DESC'],
   ['SELECT b FROM e WHERE 0'],
   ['SELECT * FROM _Dbc'],
+  ['SELECT x FROM prices UNION ALL SELECT x FROM counts'],
+  ['SELECT x AS y FROM prices UNION SELECT x FROM counts EXCEPT SELECT 2 ORDER BY y DESC LIMIT 5'],
+  ['WITH c AS (SELECT ?, x FROM counts) SELECT ?, x FROM prices UNION ALL SELECT * FROM c', [BYTES, BYTES]],
+  ['VALUES (?, (SELECT x FROM prices)), (CAST(? AS BLOB), 9007199254740993)', [BYTES, BYTES]],
+  ['SELECT (SELECT x FROM counts UNION ALL SELECT x FROM prices)'],
+  ['SELECT id AS k FROM e UNION SELECT 9 ORDER BY k COLLATE BINARY DESC'],
+  ['SELECT t FROM e WHERE id IN (SELECT 1 UNION SELECT 3) ORDER BY id DESC'],
+  ["SELECT value FROM json_each('[1.5, 9007199254740993]')"],
 ]
 
 describe('a wrapped read gives what SQLite holds', () => {
@@ -111,6 +125,26 @@ describe('a wrapped read gives what SQLite holds', () => {
     const exact = wrapForExactValues(planStatement('SELECT 1, 2'), 3)
     const [result] = await rqlited.query(exact?.plan.sql)
     expect(result?.error).toMatch(/has 2 values for 3 columns/)
+  })
+})
+
+describe('an argument that is written into the text', () => {
+  test('is the same real', async () => {
+    const bits = new DataView(new ArrayBuffer(8))
+    const spread = Array.from({ length: 200 }, (_, at) => {
+      bits.setBigUint64(0, (BigInt(at) * 0x9e3779b97f4a7c15n) % 0x7ff0000000000000n)
+      return bits.getFloat64(0) * (at % 2 === 0 ? 1 : -1)
+    })
+    // SQLite 3.45 misses the last bit of these when it reads them as decimal numbers.
+    const misread = [85.4182525100126, -1.422118770364204e134, 2.497657969720165e-51]
+    const reals = [...spread.slice(1), ...misread, 0.1, -1.5, 1 / 3, 1e21, 2 ** 53, Number.MAX_VALUE, Number.MIN_VALUE]
+    const sql = withLiterals(planStatement(`VALUES ${reals.map(() => '(?)')}`), reals)
+    expect((await exactRows(sql)).flat()).toEqual(reals)
+  })
+
+  test('has no affinity, as a parameter has none', async () => {
+    const sql = withLiterals(planStatement('SELECT ? > 9, ? = ?, ? < ?'), ['1\0', 0.5, '0.5', 1e300, '1'])
+    expect(await exactRows(sql)).toEqual([[1, 0, 1]])
   })
 })
 

@@ -64,16 +64,8 @@ const plannedExactly = (statement: GivenStatement, answer: RowsResult | undefine
   if (exact === undefined) return planned
   const rows = (own: RqliteResult, wrapped: RqliteResult | undefined): RowsResult => ({
     columns: own.columns,
-    rows: own.types.every((type) => FAITHFUL.test(type))
-      ? own.rows
-      : (wrapped?.rows ?? []).map((row) => exact.decodeRow(row)),
+    // A declared type says nothing of the values: a column can hold any, and a compound has the types of its first SELECT.
+    rows: (wrapped?.rows ?? []).map((row) => exact.decodeRow(row)),
   })
   return { ...planned, exactly: bind(exact.plan, args), rows }
 }
-
-/**
- * Types of columns whose values rqlite passes on as they are, blobs among them too. In the others they may change:
- * booleans and times by declaration, and blobs in text columns, in columns without a type and in expressions come as
- * text (measured: DESIGN.md of @dbcluster/rqlite).
- */
-const FAITHFUL = /^(?:integer|int|bigint|smallint|tinyint|mediumint|real|double|float|numeric|decimal|blob)\b/i

@@ -1,5 +1,6 @@
 import { asciiLower, quoteIdentifier } from '../identifier.js'
 import type { TokenRange } from '../split.js'
+import { withoutAffinity } from '../without-affinity.js'
 import type { Edit } from './edits.js'
 import { type InsertShape, insertShapeOf } from './insert-shape.js'
 import type { KnownSchema, VolatileDefault } from './known-schema.js'
@@ -57,6 +58,7 @@ const completed = (source: Source, shape: InsertShape, missing: readonly Volatil
       break
     case 'select': {
       before(rows.range.from, `SELECT *, ${values} FROM (`)
+      for (const edit of withoutAffinity(source, rows.range, shape.columns?.names.length ?? 0)) edits.push(edit)
       const end = source.tokens[rows.range.end - 1]?.end ?? source.sql.length
       // Without WHERE, an ON CONFLICT behind it would be taken for a join's condition.
       edits.push({ start: end, end, text: ') WHERE true' })

@@ -1,4 +1,5 @@
 import { nameOf } from '../identifier.js'
+import { withoutEmptySelect } from '../without-affinity.js'
 import { markerSql } from './marker.js'
 import { meansNowSql } from './now.js'
 import { type Source, sourceOf } from './source.js'
@@ -94,7 +95,8 @@ const guardedSelectAt = (source: Source, at: number): Guarded | undefined => {
   const names = within(source, at + 2).split(',')
   const isRowid = names.map((name) => results.includes(look(name)))
   const whole = guardedSelect(original, isRowid, source.text(at + 1))
-  return isRowid.includes(true) && sql.startsWith(whole, start) ? { original, length: whole.length } : undefined
+  if (!isRowid.includes(true) || !sql.startsWith(whole, start)) return undefined
+  return { original: withoutEmptySelect(original), length: whole.length }
 }
 
 /** What is between a parenthesis and the one that closes it. */

@@ -2,6 +2,7 @@ import type { SqlArgs, SqlValue } from '@dbcluster/protocol'
 import { asciiLower, nameOf, unusedName } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
 import type { TokenRange } from '../split.js'
+import { withoutAffinity } from '../without-affinity.js'
 import { applyEdits, type Edit } from './edits.js'
 import { guardedRowid, guardedSelect } from './guards.js'
 import type { KnownSchema, KnownTable } from './known-schema.js'
@@ -105,7 +106,8 @@ const guardedRows = (
   if (!isRowid.includes(true)) return []
   const start = source.tokens[range.from]?.start ?? 0
   const end = source.tokens[range.end - 1]?.end ?? source.sql.length
-  return [{ start, end, text: guardedSelect(source.sql.slice(start, end), isRowid, unusedName(source.sql)) }]
+  const select = applyEdits(source.sql.slice(0, end), withoutAffinity(source, range, given.length)).slice(start)
+  return [{ start, end, text: guardedSelect(select, isRowid, unusedName(source.sql)) }]
 }
 
 const HINT = 'take another number, or declare the key INTEGER PRIMARY KEY AUTOINCREMENT'

@@ -48,7 +48,7 @@ export const startRqlited = async (): Promise<Rqlited> => {
     if (!text.startsWith('{')) throw new Error(text)
     // Integers beyond 2^53 must not lose digits on their way through JSON.parse.
     const exact = text.replace(
-      /("(?:[^"\\]|\\.)*")|(-?\d{16,})(?![\d.eE])/g,
+      /("(?:[^"\\]|\\.)*")|(?<![\d.])(-?\d{16,})(?![\d.eE])/g,
       (_, quoted, long) => quoted ?? `{"$int":"${long}"}`,
     )
     const body = JSON.parse(exact, (_, value) => (typeof value?.$int === 'string' ? BigInt(value.$int) : value))
