@@ -149,3 +149,26 @@ describe('the hash of what a database holds', () => {
     )
   })
 })
+
+describe('tables that are named like those of other systems', () => {
+  const MIGRATIONS =
+    "CREATE TABLE libsql_migrations (id TEXT PRIMARY KEY); INSERT INTO libsql_migrations VALUES ('0001');"
+  const tablesOf = (path: string): unknown =>
+    bench.rows(path, `SELECT name FROM sqlite_schema WHERE type = 'table' ORDER BY name`).flat()
+
+  test('are exported in every format', () => {
+    const copy = bench.database(`${MIGRATIONS} CREATE TABLE _cf_KV (a); CREATE TABLE _dbcluster_x (a)`)
+    for (const path of [bench.write(copy, 'sqlite'), loadedBySqlite(written(copy, 'sql'))]) {
+      expect(tablesOf(path)).toEqual(['_cf_KV', 'libsql_migrations'])
+      expect(bench.rows(path, 'SELECT id FROM libsql_migrations')).toEqual([['0001']])
+    }
+    expect(written(copy, 'csv', 'libsql_migrations')).toBe('"id"\r\n"0001"\r\n')
+  })
+
+  test.each(['database', 'file'] as const)('are imported from a %s, unless the whole name is a known one', (make) => {
+    const others = ['_cf_KV', '_cf_mine', '_litestream_seq', '_rqlite_x'].map((name) => `CREATE TABLE ${name} (a);`)
+    const { path } = bench.load(bench[make](`${MIGRATIONS} ${others.join('')}`))
+    expect(tablesOf(path)).toEqual(['_cf_mine', 'libsql_migrations'])
+    expect(bench.rows(path, 'SELECT id FROM libsql_migrations')).toEqual([['0001']])
+  })
+})

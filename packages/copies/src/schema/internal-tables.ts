@@ -2,16 +2,37 @@ import { quoteIdentifier } from '@dbcluster/sql'
 import type { Database } from '../open-database.js'
 import { schemaObjects } from './schema-objects.js'
 
+/** No application can make a table with such a name. Few builds of SQLite read the samples of sqlite_stat4. */
+const OWN = /^(?:_dbcluster|_rqlite|sqlite_stat[234]$)/i
+
 /**
- * Tables in which systems keep notes of their own: dbcluster, rqlite, Cloudflare D1, libSQL, Turso, Litestream. They mean
- * nothing in another place. The samples of sqlite_stat4 are read by few builds of SQLite.
+ * Tables in which Cloudflare D1, Litestream, libSQL and Turso keep their own state, in lower case. Only whole names count: a migration
+ * tool keeps the state of an application in `libsql_migrations`.
  */
-const INTERNAL = /^(?:_dbcluster|_rqlite|_cf_|libsql_|__turso_internal|_litestream_|sqlite_stat[234]$)/i
+const OF_OTHER_SYSTEMS: ReadonlySet<string> = new Set([
+  '_cf_kv',
+  '_cf_metadata',
+  '_litestream_lock',
+  '_litestream_seq',
+  'libsql_wasm_func_table',
+  '__turso_internal_mvcc_meta',
+])
 
-export const isInternalTable = (name: string): boolean => INTERNAL.test(name)
+/** Whether a table belongs to dbcluster or rqlite. Exports leave out these tables, and no others. */
+export const isOwnTable = (name: string): boolean => OWN.test(name)
 
-export const dropInternalTables = (database: Database): void => {
-  for (const { type, name } of schemaObjects(database)) {
-    if (type === 'table' && isInternalTable(name)) database.exec(`DROP TABLE ${quoteIdentifier(name)}`)
-  }
+/** Drops the tables that an export leaves out. */
+export const dropOwnTables = (database: Database): void => void dropTables(database, isOwnTable)
+
+/** Drops the tables that an import leaves out. @returns their names, without SQLite's statistics */
+export const dropInternalTables = (database: Database): readonly string[] =>
+  dropTables(database, (name) => isOwnTable(name) || OF_OTHER_SYSTEMS.has(name.toLowerCase())).filter(
+    (name) => !/^sqlite_/i.test(name),
+  )
+
+const dropTables = (database: Database, isDropped: (name: string) => boolean): readonly string[] => {
+  const tables = schemaObjects(database).filter(({ type, name }) => type === 'table' && isDropped(name))
+  // The tables behind a virtual table go with it.
+  for (const { name } of tables) database.exec(`DROP TABLE IF EXISTS ${quoteIdentifier(name)}`)
+  return tables.map(({ name }) => name)
 }

@@ -1,7 +1,7 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import { quoteIdentifier } from '@dbcluster/sql'
 import type { Database } from '../open-database.js'
-import { isInternalTable } from '../schema/internal-tables.js'
+import { isOwnTable } from '../schema/internal-tables.js'
 import type { Output } from './output.js'
 import { rowTexts } from './row-texts.js'
 import { tableShape } from './table-shape.js'
@@ -14,7 +14,7 @@ export const writeCsv = (database: Database, table: string | undefined, output: 
   if (table === undefined) {
     throw new DbClusterError('INVALID_VALUE', 'CSV holds one table, and none is named', { hint: 'name a table' })
   }
-  const shape = isInternalTable(table) ? undefined : tableShape(database, table)
+  const shape = isOwnTable(table) ? undefined : tableShape(database, table)
   if (shape === undefined) {
     throw new DbClusterError('TABLE_NOT_FOUND', `there is no table ${JSON.stringify(table)}`, {
       hint: 'SELECT name FROM sqlite_schema lists the tables',

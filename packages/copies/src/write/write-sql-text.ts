@@ -1,6 +1,6 @@
 import { originalDefinition, quoteIdentifier } from '@dbcluster/sql'
 import { type Database, firstValue, rowsOf } from '../open-database.js'
-import { isInternalTable } from '../schema/internal-tables.js'
+import { isOwnTable } from '../schema/internal-tables.js'
 import { type SchemaObject, schemaObjects } from '../schema/schema-objects.js'
 import type { Output } from './output.js'
 import { rowTexts } from './row-texts.js'
@@ -9,7 +9,7 @@ import { type TableShape, tableShape } from './table-shape.js'
 /** Writes a database as `sqlite3 FILE .dump` does, and besides the version that applications keep in a PRAGMA. */
 export const writeSqlText = (database: Database, output: Pick<Output, 'write'>): void => {
   const objects = schemaObjects(database)
-    .filter(({ table }) => !isInternalTable(table))
+    .filter(({ table }) => !isOwnTable(table))
     .map((object) => ({ ...object, sql: originalDefinition(object.sql) }))
   const tables = objects.filter(({ type }) => type === 'table')
   const isOwn = ({ name }: SchemaObject): boolean => name.startsWith('sqlite_')

@@ -1,6 +1,6 @@
 import { originalDefinition } from '@dbcluster/sql'
 import { openDatabase } from '../open-database.js'
-import { dropInternalTables } from '../schema/internal-tables.js'
+import { dropOwnTables } from '../schema/internal-tables.js'
 import { replaceTexts, schemaObjects } from '../schema/schema-objects.js'
 
 /** Writes a copy as a SQLite file that any SQLite opens, as small as its rows allow. */
@@ -9,7 +9,7 @@ export const writeSqliteFile = (copy: string, to: string): void => {
   from.prepare('VACUUM INTO ?').run(to)
   from.close()
   const written = openDatabase(to)
-  dropInternalTables(written)
+  dropOwnTables(written)
   // It tells which writes the database has seen.
   written.exec('PRAGMA application_id=0')
   const objects = schemaObjects(written)
