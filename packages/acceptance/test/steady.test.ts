@@ -5,11 +5,13 @@ import { describeCreation } from './suites/creation.js'
 import { describeCredentials, JWT_SECRET } from './suites/credentials.js'
 import { describeDocuments } from './suites/documents.js'
 import { describeEndpoints } from './suites/endpoints.js'
+import { describeValuesModel } from './suites/values-model.js'
 
 /** Three nodes and a gateway that nothing happens to. */
 let cluster: TestCluster
 beforeAll(async () => {
   cluster = await startTestCluster({
+    sets: ['http.listen=127.0.0.1:0', 'http.processes=1'],
     jwtSecret: JWT_SECRET,
     keys: {
       other: { app: 'other', scope: 'admin' },
@@ -28,5 +30,6 @@ describeEndpoints(the)
 describeCreation(the)
 describeCredentials(the)
 describeDocuments(the, 'documents')
+describeValuesModel(the, { rounds: 1, seedsPerRound: 8 })
 describeConformance('the SDK over libp2p', async () => cluster.client())
 describeConformance('the SDK over HTTP', async () => cluster.httpClient())

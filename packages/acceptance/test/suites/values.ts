@@ -1,5 +1,6 @@
 import type { TestCluster } from '@dbcluster/testkit'
 import { beforeAll, describe, expect, test } from '@jest/globals'
+import { createClient } from '@libsql/client/http'
 
 const DATABASE = 'values'
 const TABLE = `CREATE TABLE v (
@@ -34,6 +35,31 @@ const VALUES: readonly (readonly [name: string, column: string, sent: string, re
   ['a timestamp', 'stamp', '"2024-01-01T00:00:00.123Z"'],
 ]
 
+const RELATIONS = [
+  'CREATE TABLE users (id INTEGER PRIMARY KEY)',
+  'INSERT INTO users VALUES (1), (2), (3)',
+  'CREATE TABLE posts (user_id)',
+  'INSERT INTO posts VALUES (1), (1), (1), (2), (2), (3)',
+  'CREATE TABLE a AS SELECT 1 AS k',
+  'CREATE TABLE b AS SELECT 7 AS x UNION ALL SELECT 8',
+  'CREATE TABLE c AS SELECT 8 AS p, 1 AS q',
+  'CREATE TABLE prices (x REAL)',
+  'INSERT INTO prices VALUES (1.5)',
+  'CREATE TABLE counts (x INTEGER)',
+  'INSERT INTO counts VALUES (9007199254740993)',
+  'CREATE TABLE seen (v TEXT, at DEFAULT CURRENT_TIMESTAMP)',
+]
+const PAGE =
+  'SELECT id FROM users u WHERE EXISTS (SELECT 1 FROM posts WHERE user_id = u.id) ORDER BY id LIMIT 2 OFFSET 2'
+const NESTED = 'SELECT k FROM a WHERE EXISTS (SELECT 1 FROM b WHERE EXISTS (SELECT 1 FROM c WHERE p = x AND q = k))'
+
+/** Reads of those tables, and the rows that plain SQLite gives. */
+const READS: readonly (readonly [sql: string, rows: unknown])[] = [
+  [PAGE, [[3]]],
+  [NESTED, [[1]]],
+  ['SELECT x FROM prices UNION ALL SELECT x FROM counts', [[1.5], [9007199254740993n]]],
+]
+
 /** Values survive the round trip. */
 export const describeValues = (of: () => TestCluster): void =>
   describe('values', () => {
@@ -43,8 +69,10 @@ export const describeValues = (of: () => TestCluster): void =>
       if (answer.status !== 200) throw new Error(answer.text)
       return answer.text
     }
+    const open = () => of().httpClient().database(DATABASE)
     beforeAll(async () => {
       await of().http.post('create-table', { database: DATABASE, schema: TABLE })
+      await (await open()).transaction(RELATIONS)
     })
 
     test.each(VALUES)('%s survives', async (name, column, sent, received = sent) => {
@@ -68,6 +96,40 @@ export const describeValues = (of: () => TestCluster): void =>
         ([, column, sent, received = sent]) => `[${columns.map((name) => (name === column ? received : 'null'))}]`,
       )
       expect(answer).toContain(`"rows":[${expected}]}`)
+    })
+
+    test.each(READS)('one answer, alone, beside a write and in an open transaction: %s', async (sql, rows) => {
+      const db = await open()
+      const write = 'DELETE FROM seen'
+      expect((await db.query(sql)).values).toEqual(rows)
+      expect((await db.transaction([write, sql])).results[1]?.values).toEqual(rows)
+      expect((await db.transaction((transaction) => transaction.batch([write, sql])))[1]?.values).toEqual(rows)
+    })
+
+    test('a trigger finds the same rows in an open transaction', async () => {
+      const db = await open()
+      await db.execute(`CREATE TRIGGER found AFTER UPDATE ON a BEGIN INSERT INTO seen (v) ${NESTED}; END`)
+      const results = await db.transaction((transaction) =>
+        transaction.batch(['DELETE FROM seen', 'UPDATE a SET k = k', 'SELECT v FROM seen']),
+      )
+      expect(results[2]?.values).toEqual([['1']])
+    })
+
+    test('an integer that is inserted behind a real stays an integer', async () => {
+      const db = await open()
+      await db.transaction(['DELETE FROM seen', 'INSERT INTO seen (v) SELECT x FROM prices UNION ALL SELECT 5'])
+      expect((await db.query('SELECT v FROM seen ORDER BY rowid')).values).toEqual([['1.5'], ['5']])
+    })
+
+    test('U+FEFF stays at the beginning of a text, of a column name and of the name of an argument', async () => {
+      const db = await open()
+      await db.transaction(['DELETE FROM seen', { sql: 'INSERT INTO seen (v) VALUES (?)', args: ['\ufeffid,name'] }])
+      expect((await db.query('SELECT hex(v) FROM seen')).values).toEqual([['EFBBBF69642C6E616D65']])
+      const named = await db.execute('\ufeffSELECT :\ufeffa AS "\ufeffb"', { '\ufeffa': 1 })
+      expect(named.rows).toEqual([{ '\ufeffb': 1 }])
+      const libsql = createClient({ url: `${of().gateway.url}/db/${DATABASE}/`, authToken: of().key })
+      expect((await libsql.batch(["SELECT char(65279) || 'k'"], 'write'))[0]?.rows[0]?.[0]).toBe('\ufeffk')
+      libsql.close()
     })
 
     test('expressions have the values of expressions', async () => {
