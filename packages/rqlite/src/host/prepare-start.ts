@@ -5,6 +5,7 @@ import type { HostedReplicaRequest } from './replica-host.js'
 import type { Launch } from './replica-spec-of.js'
 import { isOfMember, startOf } from './start-of.js'
 import { removeStopRecord } from './stop-record.js'
+import { checkSnapshotSynced } from './unsynced-snapshot.js'
 
 /** What a directory is made ready with. */
 export interface Preparation {
@@ -19,6 +20,7 @@ export interface Preparation {
 /**
  * Makes a replica's directory ready for a start.
  * @returns how it is to start; or why the replica is lost, and then nothing has changed
+ * @throws DbClusterError `RQLITED_REFUSED` when a power cut may have damaged its snapshot
  */
 export const prepareStart = async (
   request: HostedReplicaRequest,
@@ -30,6 +32,7 @@ export const prepareStart = async (
   if (start === undefined) return { lost: `its Raft state is gone (${directory})` }
   const mismatch = isOfMember(start) ? await marks.mismatch(name, member) : undefined
   if (mismatch !== undefined) return { lost: `${mismatch} (${directory})` }
+  await checkSnapshotSynced(directory)
   reservePorts()
   // First void, then running: two of these would be two truths about one log. The count puts both on disk.
   await removeStopRecord(directory)

@@ -98,7 +98,9 @@ export class ProcessReplicaHost implements ReplicaHost {
       await untilApplied(hosted.process.client, lastIndex)
       const view = await this.#lastView(name, hosted)
       await this.#end(name)
-      return leaveStopRecord(this.#directory(name), { clusterId: hosted.clusterId, run }, view)
+      const record = await leaveStopRecord(this.#directory(name), { clusterId: hosted.clusterId, run }, view)
+      if (record !== undefined) await this.#snapshots.freeLog(name, this.#directory(name))
+      return record
     })
   }
 

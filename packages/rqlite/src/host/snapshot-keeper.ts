@@ -2,8 +2,11 @@ import { stat } from 'node:fs/promises'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { RqliteClient } from '../client/rqlite-client.js'
 import { replicaFiles } from '../process/replica-files.js'
+import { logBudget } from './log-budget.js'
+import { snapshotSince } from './snapshot-since.js'
+import { syncSnapshots } from './sync-to-disk.js'
 
-/** When a replica that runs is due for a snapshot; rqlited's own defaults. */
+/** When a replica that runs is due for a snapshot. */
 export interface SnapshotPolicy {
   /** How often that is looked at. @default 10_000 */
   readonly lookMs: number
@@ -11,16 +14,26 @@ export interface SnapshotPolicy {
   readonly walBytes: number
   /** The log has grown by so many entries since the last one, whether or not they changed anything. @default 8_192 */
   readonly entries: number
+  /**
+   * Bytes of the log that stay behind a snapshot, or the size of the database if that is larger. A snapshot is due at twice as much.
+   * @default 8 MiB
+   */
+  readonly logBytes?: number
 }
 
-export const DEFAULT_SNAPSHOT_POLICY: SnapshotPolicy = { lookMs: 10_000, walBytes: 4 * 1024 * 1024, entries: 8_192 }
+export const DEFAULT_SNAPSHOT_POLICY: Required<SnapshotPolicy> = {
+  lookMs: 10_000,
+  walBytes: 4 * 1024 * 1024,
+  entries: 8_192,
+  logBytes: 8 * 1024 * 1024,
+}
 
 /** A status costs rqlited more than a file's size costs us. */
 const LOOKS_PER_STATUS = 6
 /** What hinders one snapshot, such as a long read, may hinder the next: the pause doubles, up to this many looks. */
 const MOST_LOOKS_SKIPPED = 32
 
-export interface SnapshotKeeperInit extends SnapshotPolicy {
+export interface SnapshotKeeperInit extends Required<SnapshotPolicy> {
   readonly directory: string
   readonly client: RqliteClient
   /** Takes one. @returns whether that succeeded */
@@ -33,6 +46,7 @@ export const keepSnapshots = async (init: SnapshotKeeperInit): Promise<void> => 
   const { lookMs, signal, take } = init
   let skip = 0
   let failures = 0
+  let syncedAtMs = 0
   for (let look = 1; ; look += 1) {
     try {
       // Not all replicas of a node at the same moment.
@@ -40,6 +54,7 @@ export const keepSnapshots = async (init: SnapshotKeeperInit): Promise<void> => 
     } catch {
       return
     }
+    syncedAtMs = await syncReceived(init.directory, syncedAtMs)
     skip -= 1
     if (skip > 0 || !(await isDue(init, look % LOOKS_PER_STATUS === 0))) continue
     failures = (await take()) ? 0 : failures + 1
@@ -47,15 +62,29 @@ export const keepSnapshots = async (init: SnapshotKeeperInit): Promise<void> => 
   }
 }
 
+/** File times come from a coarser clock than `Date.now`. */
+const FILE_CLOCK_MS = 100
+
+/** rqlited also writes a snapshot that the leader sends, and the host does not hear of that. @returns up to when all is synced */
+const syncReceived = async (directory: string, syncedAtMs: number): Promise<number> => {
+  const nowMs = Date.now()
+  try {
+    if (await snapshotSince(directory, syncedAtMs - FILE_CLOCK_MS)) await syncSnapshots(directory)
+    return nowMs
+  } catch {
+    return syncedAtMs
+  }
+}
+
 const isDue = async (
-  { directory, client, walBytes, entries }: SnapshotKeeperInit,
+  { directory, client, walBytes, entries, logBytes }: SnapshotKeeperInit,
   askIt: boolean,
 ): Promise<boolean> => {
   const held = await stat(replicaFiles(directory).wal).then(
     ({ size }) => size,
     () => 0,
   )
-  if (held >= walBytes) return true
+  if (held >= walBytes || (await logBudget(directory, logBytes)).isExceeded) return true
   if (!askIt) return false
   try {
     const { lastLogIndex, snapshotIndex } = await client.status()

@@ -2,8 +2,9 @@ import type { Logger } from '@dbcluster/protocol'
 import type { RqliteCapabilities } from '../binary/capabilities.js'
 import type { RqliteClient } from '../client/rqlite-client.js'
 import type { RaftView } from '../client/types.js'
+import { freeLog, logBudget } from './log-budget.js'
 import { DEFAULT_SNAPSHOT_POLICY, keepSnapshots, type SnapshotPolicy } from './snapshot-keeper.js'
-import { type SnapshotOf, takeSnapshot } from './take-snapshot.js'
+import { takeSnapshot } from './take-snapshot.js'
 
 export interface SnapshotsInit {
   readonly capabilities: RqliteCapabilities
@@ -17,8 +18,6 @@ export interface SnapshotSubject {
   readonly directory: string
   readonly client: RqliteClient
 }
-
-type TrailingEntries = Pick<SnapshotOf, 'trailingEntries'>
 
 /** Entries that stay where a newcomer is about to join, and those from which on a log is worth shortening for it. */
 const NEWCOMER = { trailingEntries: 128, worthFrom: 1_024 } as const
@@ -34,18 +33,25 @@ export const isChangeOfMembersLast = ({ fsmIndex, commitIndex }: RaftView): bool
 /** The snapshots of a host's replicas. */
 export class Snapshots {
   readonly #init: SnapshotsInit
+  readonly #policy: Required<SnapshotPolicy>
 
   constructor(init: SnapshotsInit) {
     this.#init = init
+    this.#policy = { ...DEFAULT_SNAPSHOT_POLICY, ...init.policy }
   }
 
-  /** Takes one now. @returns whether everything applied is in a snapshot then */
-  async take({ name, directory, client }: SnapshotSubject, trailing: TrailingEntries = {}): Promise<boolean> {
+  /**
+   * Takes one now.
+   * @param entriesMax keeps no more of the log than this, even if the budget allows more
+   * @returns whether everything applied is in a snapshot then
+   */
+  async take({ name, directory, client }: SnapshotSubject, entriesMax = Number.POSITIVE_INFINITY): Promise<boolean> {
     const { capabilities, logger } = this.#init
     try {
       const view = await client.status({ timeoutMs: STATUS_LIMIT_MS })
       if (isChangeOfMembersLast(view)) return false
-      await takeSnapshot({ directory, client, capabilities, ...trailing })
+      const { trailingEntries } = await logBudget(directory, this.#policy.logBytes)
+      await takeSnapshot({ directory, client, capabilities, trailingEntries: Math.min(trailingEntries, entriesMax) })
       return true
     } catch (error) {
       logger.warn('No snapshot was taken: the next start replays the log', { database: name, error: String(error) })
@@ -59,7 +65,17 @@ export class Snapshots {
    */
   async takeForNewcomer(subject: SnapshotSubject): Promise<void> {
     const { lastLogIndex } = await subject.client.status()
-    if (lastLogIndex >= NEWCOMER.worthFrom) await this.take(subject, NEWCOMER)
+    if (lastLogIndex >= NEWCOMER.worthFrom) await this.take(subject, NEWCOMER.trailingEntries)
+  }
+
+  /** Frees the log of a replica that has stopped, and whose snapshot is synced. */
+  async freeLog(name: string, directory: string): Promise<void> {
+    await freeLog(directory).catch((error: unknown) =>
+      this.#init.logger.warn('The Raft log of a sleeping replica keeps its size', {
+        database: name,
+        error: String(error),
+      }),
+    )
   }
 
   /**
@@ -71,9 +87,8 @@ export class Snapshots {
     signal: AbortSignal,
     inTurn: (work: () => Promise<boolean>) => Promise<boolean>,
   ): void {
-    const { capabilities, policy } = this.#init
-    if (!capabilities.failedSnapshotLeavesHole) return
+    if (!this.#init.capabilities.failedSnapshotLeavesHole) return
     const take = (): Promise<boolean> => inTurn(async () => signal.aborted || (await this.take(subject)))
-    void keepSnapshots({ ...DEFAULT_SNAPSHOT_POLICY, ...policy, ...subject, take, signal })
+    void keepSnapshots({ ...this.#policy, ...subject, take, signal })
   }
 }

@@ -8,11 +8,21 @@ import { replicaFiles, SNAPSHOT_DIRECTORIES } from '../process/replica-files.js'
  * itself, and so must the snapshots that it wakes from. Only what the system still holds in memory is written.
  */
 export const syncToDisk = async (directory: string): Promise<void> => {
-  const { database, data } = replicaFiles(directory)
-  const snapshots = await Promise.all(SNAPSHOT_DIRECTORIES.map((kind) => filesIn(join(data, kind))))
-  const files = [database, ...snapshots.flat()]
-  await Promise.all([...files, ...new Set(files.map(dirname))].map(syncFile))
+  await Promise.all([syncFile(replicaFiles(directory).database), syncSnapshots(directory)])
 }
+
+/** Brings the snapshots of a replica to the disk. It may run. */
+export const syncSnapshots = async (directory: string): Promise<void> => {
+  const { data } = replicaFiles(directory)
+  const files = (await Promise.all(SNAPSHOT_DIRECTORIES.map((kind) => filesIn(join(data, kind))))).flat()
+  await Promise.all([...files, ...new Set([data, ...files.map(dirname)])].map(syncUnlessGone))
+}
+
+/** rqlited removes the files of a snapshot when it installs the next one. */
+const syncUnlessGone = (path: string): Promise<void> =>
+  syncFile(path).catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== 'ENOENT') throw error
+  })
 
 const filesIn = async (path: string): Promise<readonly string[]> => {
   const entries = await readdir(path, { recursive: true, withFileTypes: true }).catch(() => [])

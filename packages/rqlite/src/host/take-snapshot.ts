@@ -2,15 +2,11 @@ import { rm, stat, writeFile } from 'node:fs/promises'
 import type { RqliteCapabilities } from '../binary/capabilities.js'
 import type { RqliteClient } from '../client/rqlite-client.js'
 import { replicaFiles } from '../process/replica-files.js'
+import { TRAILING_ENTRIES } from './log-budget.js'
+import { withSync } from './unsynced-snapshot.js'
 
 /** A snapshot of a small database takes milliseconds. The caller waits no longer than this. */
 const SNAPSHOT_LIMIT_MS = 10_000
-
-/**
- * Entries that stay behind a snapshot, for members that were away for a moment: rqlited's own default. With its automatic
- * snapshots switched off, rqlited would keep the whole log, because it derives this number from their threshold.
- */
-const TRAILING_ENTRIES = 10_240
 
 /** A running replica as far as a snapshot of it needs it. */
 export interface SnapshotOf {
@@ -22,7 +18,7 @@ export interface SnapshotOf {
 }
 
 /**
- * Takes a snapshot. After one that was not seen to succeed the next one holds the whole database, where one with only the
+ * Takes a snapshot, and syncs it. After one that was not seen to succeed the next one holds the whole database, where one with only the
  * changes would have a hole. The host writes a mark before it asks rqlited, so a node that adopts the process knows that, too.
  * @throws Error when rqlited took none, or nobody could make sure that it would be sound
  */
@@ -32,7 +28,7 @@ export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
   const guards = capabilities.failedSnapshotLeavesHole
   if (guards && (await exists(snapshotOpen))) await writeFile(fullNeeded, '', { mode: 0o600 })
   else if (guards) await writeFile(snapshotOpen, '', { mode: 0o600 })
-  await client.snapshot({ timeoutMs: SNAPSHOT_LIMIT_MS, trailingEntries })
+  await withSync(directory, () => client.snapshot({ timeoutMs: SNAPSHOT_LIMIT_MS, trailingEntries }))
   if (guards) await rm(snapshotOpen, { force: true })
 }
 

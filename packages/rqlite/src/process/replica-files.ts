@@ -25,6 +25,8 @@ export interface ReplicaFiles {
   readonly recover: string
   /** There while a snapshot is under way, and after one that was not seen to succeed. */
   readonly snapshotOpen: string
+  /** There from before a snapshot until that is synced. It names the boot of the machine. */
+  readonly snapshotUnsynced: string
   /** rqlited's own: its next snapshot holds the whole database, not what changed since the last one. */
   readonly fullNeeded: string
   /** The SQLite file. rqlited makes it anew when it starts, and when it installs a snapshot. */
@@ -45,6 +47,7 @@ export const replicaFiles = (directory: string): ReplicaFiles => ({
   history: join(directory, 'history.json'),
   recover: join(directory, 'recover.json'),
   snapshotOpen: join(directory, 'snapshot.open'),
+  snapshotUnsynced: join(directory, 'snapshot.unsynced'),
   fullNeeded: join(directory, 'rqlite', 'rsnapshots', 'FULL_NEEDED'),
   database: join(directory, 'rqlite', 'db.sqlite'),
   wal: join(directory, 'rqlite', 'db.sqlite-wal'),
@@ -59,11 +62,15 @@ export const makeReplicaDirectories = async (files: ReplicaFiles): Promise<void>
 }
 
 /** Replaces a JSON file so that a crash leaves the old one or the new one. */
-export const writeJsonFile = async (path: string, value: unknown): Promise<void> => {
+export const writeJsonFile = (path: string, value: unknown): Promise<void> =>
+  writeDurably(path, `${JSON.stringify(value)}\n`)
+
+/** Replaces any file in the same way. */
+export const writeDurably = async (path: string, content: string | Uint8Array): Promise<void> => {
   const draft = `${path}.new`
   const file = await open(draft, 'w', 0o600)
   try {
-    await file.writeFile(`${JSON.stringify(value)}\n`)
+    await file.writeFile(content)
     await file.sync()
   } finally {
     await file.close()

@@ -29,6 +29,10 @@ export const votersOnDisk = async (directory: string): Promise<readonly RaftPeer
   return snapshot.meta.Configuration.Servers.map(({ ID, Address }) => ({ id: ID, address: Address }))
 }
 
+/** The last log index that the newest snapshot of a replica holds; undefined if it has none. */
+export const snapshotIndexOnDisk = async (directory: string): Promise<number | undefined> =>
+  (await newestSnapshot(directory))?.meta.Index
+
 /**
  * Corrects the addresses of voters in the newest snapshot of a stopped replica: rqlited begins from there, and looks for them
  * where they are now. The set of voters does not change.

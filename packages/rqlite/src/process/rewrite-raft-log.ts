@@ -1,0 +1,92 @@
+import { BOLT, type BoltEntry, BoltFile } from './bolt-file.js'
+import { keyOf, LOG_BUCKET, raftLogFile } from './raft-log.js'
+import { writeDurably } from './replica-files.js'
+
+/** BoltDB takes the size of pages from the file. */
+const PAGE_BYTES = 4_096
+/** Each bucket becomes one leaf. A replica that sleeps has only a few entries behind its snapshot. */
+const ENTRIES_MAX = 1_000
+/** The pages before it are the two meta pages and the free list. */
+const FIRST_LEAF = 3
+
+type Pair = Pick<BoltEntry, 'key' | 'value'>
+
+/**
+ * Replaces the log file of a stopped replica with a small one. It keeps the term, the vote, and the entries from an index on.
+ * A crash leaves the old file or the new one.
+ * @throws Error when the file cannot be read or written, or too many entries would stay
+ */
+export const rewriteRaftLog = async (directory: string, fromIndex: number): Promise<void> => {
+  const path = raftLogFile(directory)
+  const buckets = await BoltFile.read(path, async (file) => {
+    const kept = new Map<string, readonly Pair[]>()
+    for (const [name, root] of await file.buckets()) {
+      const pairs: Pair[] = []
+      for await (const pair of file.entries(root, name === LOG_BUCKET ? keyOf(fromIndex) : undefined))
+        if (pairs.push(pair) > ENTRIES_MAX) throw new Error(`more than ${ENTRIES_MAX} entries follow ${fromIndex}`)
+      kept.set(name, pairs)
+    }
+    return kept
+  })
+  await writeDurably(path, boltFileOf(buckets))
+}
+
+const boltFileOf = (buckets: ReadonlyMap<string, readonly Pair[]>): Buffer => {
+  const leaves: Buffer[] = []
+  let next = FIRST_LEAF
+  const add = (pairs: readonly Pair[], holdsBuckets: boolean): number => {
+    const id = next
+    const leaf = leafOf(id, pairs, holdsBuckets)
+    leaves.push(leaf)
+    next += leaf.length / PAGE_BYTES
+    return id
+  }
+  const named = [...buckets].map(([name, pairs]): Pair => {
+    const value = Buffer.alloc(BOLT.bucket)
+    value.writeBigUInt64LE(BigInt(add(pairs, false)))
+    return { key: Buffer.from(name, 'latin1'), value }
+  })
+  const root = add(named, true)
+  return Buffer.concat([metaOf(0, root, next), metaOf(1, root, next), pageOf(2, BOLT.freelist), ...leaves])
+}
+
+/** A page with its head. One that needs more bytes than a page has goes on in the next pages. */
+const pageOf = (id: number, kind: number, bytes = PAGE_BYTES): Buffer => {
+  const length = Math.ceil(bytes / PAGE_BYTES)
+  const page = Buffer.alloc(length * PAGE_BYTES)
+  page.writeBigUInt64LE(BigInt(id), 0)
+  page.writeUInt16LE(kind, 8)
+  page.writeUInt32LE(length - 1, 12)
+  return page
+}
+
+const leafOf = (id: number, pairs: readonly Pair[], holdsBuckets: boolean): Buffer => {
+  let end = BOLT.head + pairs.length * BOLT.entry
+  const bytes = pairs.reduce((sum, { key, value }) => sum + key.length + value.length, end)
+  const page = pageOf(id, BOLT.leaf, bytes)
+  page.writeUInt16LE(pairs.length, 10)
+  for (const [index, { key, value }] of pairs.entries()) {
+    const at = BOLT.head + index * BOLT.entry
+    for (const [field, number] of [holdsBuckets ? 1 : 0, end - at, key.length, value.length].entries())
+      page.writeUInt32LE(number, at + 4 * field)
+    end += key.copy(page, end)
+    end += value.copy(page, end)
+  }
+  return page
+}
+
+/** The id of a meta page is also the number of its transaction. */
+const metaOf = (id: number, root: number, pages: number): Buffer => {
+  const page = pageOf(id, BOLT.meta)
+  const version = 2
+  for (const [field, number] of [BOLT.magic, version, PAGE_BYTES].entries())
+    page.writeUInt32LE(number, BOLT.head + 4 * field)
+  // The root and its sequence number, the free list, the number of pages, the transaction.
+  for (const [field, number] of [root, 0, 2, pages, id].entries()) page.writeBigUInt64LE(BigInt(number), 32 + 8 * field)
+  page.writeBigUInt64LE(fnv1a(page.subarray(BOLT.head, 72)), 72)
+  return page
+}
+
+/** The checksum of a meta page: FNV-1a with 64 bits. */
+const fnv1a = (bytes: Uint8Array): bigint =>
+  bytes.reduce((hash, byte) => BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100000001b3n), 0xcbf29ce484222325n)
