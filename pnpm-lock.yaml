@@ -273,6 +273,9 @@ importers:
       '@dbcluster/config':
         specifier: workspace:*
         version: link:../../packages/config
+      '@dbcluster/copies':
+        specifier: workspace:*
+        version: link:../../packages/copies
       '@dbcluster/network':
         specifier: workspace:*
         version: link:../../packages/network

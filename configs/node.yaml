@@ -99,6 +99,7 @@ discovery:
 #   # s3_access_key_id: "AKIA..."
 #   # The file holds the secret. Or set DBCLUSTER_BACKUP__S3_SECRET_ACCESS_KEY in the environment.
 #   # s3_secret_access_key_file: "/etc/dbcluster/s3-secret"
+#   # A temporary access key also needs DBCLUSTER_BACKUP__S3_SESSION_TOKEN in the environment.
 #   # How often an awake database is copied. Each is also copied when it falls asleep.
 #   interval: 1h
 #   # Days for which backups are kept. The last one of an existing database always stays.

@@ -51,7 +51,7 @@ export const createNodeBackups = async (
         const about = aboutOf(record)
         if (endedCluster !== undefined) return copyEnded(components, { about, endedCluster }, { file, signal })
         const state = await components.copyWhole(database, { to: file, signal })
-        return state && { about: { ...about, ...asleep(state) } }
+        return state && { about: { ...about, ...asleep(state) }, position: state.position }
       },
       checkCopy: (file, signal) => copies.checkCopy(file, { signal }),
       checkRoom,
@@ -97,10 +97,10 @@ const copyEnded = async (
 ): Promise<CopiedDatabase | undefined> => {
   const replica = (await removedReplicas.list()).find(({ clusterId }) => clusterId === endedCluster)
   if (replica === undefined) return undefined
-  const { clusterId: cluster_id, generation, removedAtMs, bytes } = replica
+  const { clusterId: cluster_id, generation, removedAtMs, position, bytes } = replica
   await checkRoom(dirname(file), bytes)
   await copies.copyDatabase(replica.file, file, { signal })
-  return { about: { ...about, cluster_id, generation }, endedAtMs: removedAtMs }
+  return { about: { ...about, cluster_id, generation }, endedAtMs: removedAtMs, position }
 }
 
 const openBackupStore = async (store: BackupConfig['store'], logger: Logger): Promise<BackupStore> => {

@@ -1,15 +1,20 @@
 import { randomBytes } from 'node:crypto'
 import { mkdir, rm } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { DbClusterError, type Logger } from '@dbcluster/protocol'
-import { type Backup, BackupCatalog, type Copy, type SavedBackup } from './catalog/backup-catalog.js'
+import { type CopyPosition, DbClusterError, type Logger, toDbClusterError } from '@dbcluster/protocol'
+import { BackupCatalog, type Copy, type SavedBackup } from './catalog/backup-catalog.js'
 import type { AboutCopy, BackupRecord } from './catalog/backup-record.js'
-import { expiredBackups, type LifeState } from './catalog/retention.js'
+import { cleanCatalog } from './catalog/clean-catalog.js'
+import { backupsInOrder, inOrder, standingOf } from './catalog/copy-order.js'
+import type { Backup } from './catalog/listing.js'
+import type { LifeState } from './catalog/retention.js'
 import { checkBackups, type Damage } from './check-backups.js'
+import { findBackups } from './find-backups.js'
 import { NetworkBackups, type OwnNetwork } from './network/network-backups.js'
 import { BackupKeeper, type KeeperStatus } from './schedule/backup-keeper.js'
 import type { LastBackup, Subject } from './schedule/backup-plan.js'
 import type { BackupStore } from './store/backup-store.js'
+import { probeStore } from './store/probe-store.js'
 
 /** Settings of {@link Backups}. */
 export interface BackupsInit {
@@ -40,6 +45,7 @@ export interface CopiedDatabase {
   readonly about: AboutCopy
   /** When the database was deleted or replaced. Absent: it exists. */
   readonly endedAtMs?: number | undefined
+  readonly position?: CopyPosition | undefined
 }
 
 /** What backups need of their node. */
@@ -73,6 +79,7 @@ export class Backups {
   /** The records of networks, beside the databases. */
   readonly networks: NetworkBackups
   readonly #ending = new AbortController()
+  #catalog: BackupCatalog | undefined
   #cleaner: NodeJS.Timeout | undefined
 
   constructor(init: BackupsInit, components: BackupsComponents) {
@@ -102,14 +109,30 @@ export class Backups {
     return this.#keeper.stop()
   }
 
-  /** Deletes the backups of this network that are too old. Several nodes may do it at once. */
+  /** Copies the databases that are due. After `start`, a timer does that. */
+  backUpDue(): Promise<void> {
+    return this.#keeper.look()
+  }
+
+  /** Deletes the backups of this network that are too old, and finds last backups that have gone. Several nodes may do it at once. */
   async deleteExpired(signal: AbortSignal): Promise<void> {
     const { nowMs, stateOf } = this.#components
-    const retention = { nowMs: nowMs(), keepMs: this.#init.keepMs, keepLastMs: KEEP_LAST_MS, stateOf }
-    for (const backup of expiredBackups(await this.catalog().list(undefined, signal), retention)) {
-      await this.catalog().remove(backup, signal)
+    const catalog = this.catalog()
+    await this.#keeper.recheck((backup) => catalog.isPresent(backup, signal))
+    const { keepMs } = this.#init
+    await cleanCatalog(catalog, { nowMs: nowMs(), keepMs, keepEndedMs: this.#keepEndedMs(), stateOf, signal })
+  }
+
+  /** The databases that this node should back up and cannot: it cannot write to the store now, or its last attempt failed. */
+  async failing(signal: AbortSignal): Promise<readonly { readonly database: string; readonly reason: string }[]> {
+    try {
+      await probeStore(this.#init.store, signal)
+    } catch (error) {
+      const reason = toDbClusterError(error).message
+      return (await this.#components.subjects()).map(({ database }) => ({ database, reason }))
     }
-    await this.catalog().removeHalves(nowMs() - DAY_MS, signal)
+    this.#keeper.retryNow()
+    return this.#keeper.failing()
   }
 
   status(): KeeperStatus {
@@ -126,31 +149,23 @@ export class Backups {
     how: { readonly signal: AbortSignal; readonly onStored?: (bytes: number) => void },
   ): Promise<SavedBackup> {
     const copied = await this.#copy({ database }, how)
-    if (copied !== undefined) return copied.saved
+    if (copied !== undefined) {
+      this.#keeper.onBackedUp(copied.about.cluster_id)
+      return copied.saved
+    }
     throw new DbClusterError('NOT_REPLICA', `the replica of ${database} on this node may lack the last writes`, {
       hint: 'try again: another node copies it',
     })
   }
 
-  /**
-   * Complete backups of one database or of all, the oldest first. A database that this network has no backup of may have some
-   * of another network in the same store: of the one that this network replaces.
-   * @throws DbClusterError `BACKUP_STORE_FAILED`
-   */
+  /** Complete backups, as {@link findBackups} gives them. @throws DbClusterError `BACKUP_STORE_FAILED` */
   async list(database: string | undefined, signal: AbortSignal): Promise<readonly Backup[]> {
-    const catalog = this.catalog()
-    const own = await catalog.list(database, signal)
-    if (database !== undefined && own.length > 0) return own
-    const known = new Set(own.map((backup) => backup.database))
-    const others = (await catalog.listAll(signal)).filter(
-      (backup) => !known.has(backup.database) && (database === undefined || backup.database === database),
-    )
-    return [...own, ...others].sort((a, b) => a.takenAtMs - b.takenAtMs)
+    return findBackups(this.catalog(), database, signal)
   }
 
-  /** Complete backups that another network has made of a database, the oldest first. */
-  listOf(network: string, database: string, signal: AbortSignal): Promise<readonly Backup[]> {
-    return new BackupCatalog(this.#init.store, network).list(database, signal)
+  /** Complete backups that another network has made of a database, the oldest state first. */
+  async listOf(network: string, database: string, signal: AbortSignal): Promise<readonly Backup[]> {
+    return backupsInOrder(await new BackupCatalog(this.#init.store, network).list(database, signal))
   }
 
   /**
@@ -189,7 +204,11 @@ export class Backups {
   /** @throws DbClusterError `NOT_ADMITTED` while this node is a member of no network */
   catalog(): BackupCatalog {
     const network = this.#components.network()
-    if (network !== undefined) return new BackupCatalog(this.#init.store, network.id)
+    if (network !== undefined) {
+      // A new catalog compiles the schema of records.
+      if (this.#catalog?.network !== network.id) this.#catalog = new BackupCatalog(this.#init.store, network.id)
+      return this.#catalog
+    }
     throw new DbClusterError('NOT_ADMITTED', 'this node is not a member of a network yet, so it has no backups', {
       hint: '`dbcluster node list` says what it waits for',
     })
@@ -203,17 +222,42 @@ export class Backups {
   async #backUp(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined> {
     const { database, clusterId, rest } = subject
     if (clusterId === this.catalog().network) return this.networks.backUp(signal)
-    const found = await this.catalog().latest(subject, signal)
-    // Another node may have copied it, or this one before it was started anew.
-    if (found?.record.cluster_id === clusterId) {
-      const currentAtMs = found.backup.takenAtMs
-      const isRecent = rest === undefined && this.#components.nowMs() - currentAtMs < this.#init.intervalMs
-      const foundRest = found.backup.isFinal ? 'ended' : found.record.asleep_since_run
-      if (isRecent || (rest !== undefined && foundRest === rest)) return { rest, currentAtMs }
-    }
+    const found = await (rest === 'ended' ? this.#findEnded(subject, signal) : this.#findCurrent(subject, signal))
+    if (found !== undefined) return found
     const copied = await this.#copy({ database, endedCluster: rest === 'ended' ? clusterId : undefined }, { signal })
     if (copied?.about.cluster_id !== clusterId) return undefined
-    return { rest: copied.isFinal ? 'ended' : copied.about.asleep_since_run, currentAtMs: copied.takenAtMs }
+    const { isFinal, about, takenAtMs, saved } = copied
+    return { rest: isFinal ? 'ended' : about.asleep_since_run, currentAtMs: takenAtMs, backup: saved.backup }
+  }
+
+  /** A backup that makes another one needless: another node may have made it, or this one before its restart. */
+  async #findCurrent(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined> {
+    const { clusterId, rest } = subject
+    const found = await this.catalog().latest(subject, signal)
+    if (found?.record.cluster_id !== clusterId) return undefined
+    const { backup, record } = found
+    const ageMs = this.#components.nowMs() - backup.takenAtMs
+    const isCurrent =
+      rest === undefined ? ageMs >= 0 && ageMs < this.#init.intervalMs : record.asleep_since_run === rest
+    return isCurrent ? { rest, currentAtMs: backup.takenAtMs, backup } : undefined
+  }
+
+  /** The same for a replica that was set aside: an intact backup with at least its state. */
+  async #findEnded(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined> {
+    const nowMs = this.#components.nowMs()
+    const { database, generation, position, rank, removedAtMs: takenAtMs = nowMs } = subject
+    const last = { rest: 'ended', currentAtMs: takenAtMs }
+    if (nowMs - takenAtMs > this.#keepEndedMs()) return last
+    const stored = (await this.catalog().list(database, signal)).filter((one) => one.generation === generation)
+    const own = { generation, position, rank, takenAtMs, isFinal: true, backup: undefined }
+    const ordered = inOrder([own, ...stored.map((backup) => ({ ...standingOf(backup), backup }))])
+    for (const { backup } of ordered.slice(ordered.indexOf(own)).reverse())
+      if (backup !== undefined && (await this.catalog().isIntact(backup, signal))) return { ...last, backup }
+    return undefined
+  }
+
+  #keepEndedMs(): number {
+    return Math.max(this.#init.keepMs, KEEP_LAST_MS)
   }
 
   async #copy(
@@ -225,8 +269,8 @@ export class Backups {
     try {
       const copied = await this.#components.copy(wanted, file, signal)
       if (copied === undefined) return undefined
-      const { about, endedAtMs } = copied
-      const copy = { about, takenAtMs: endedAtMs ?? nowMs, isFinal: endedAtMs !== undefined, onStored }
+      const { about, endedAtMs, position } = copied
+      const copy = { about, position, nowMs, takenAtMs: endedAtMs ?? nowMs, isFinal: endedAtMs !== undefined, onStored }
       return { ...copy, saved: await this.catalog().save({ ...copy, file }, signal) }
     } finally {
       await rm(file, { force: true })

@@ -1,5 +1,6 @@
 import { type ErrorCode, toDbClusterError } from '@dbcluster/protocol'
-import type { Backup, BackupCatalog } from './catalog/backup-catalog.js'
+import type { BackupCatalog } from './catalog/backup-catalog.js'
+import type { Backup } from './catalog/listing.js'
 
 /** A backup that cannot be restored, and why. */
 export interface Damage {

@@ -108,9 +108,9 @@ test('what a backup has left that failed is deleted later, and no backup with it
     .sort()
   await rm(join(storeFolder, record))
   await catalog.removeHalves(1_000, signal)
-  expect(await catalog.store.list('', signal)).toHaveLength(3)
+  expect(await catalog.store.list('', signal)).toHaveLength(5)
   await catalog.removeHalves(9_000, signal)
-  expect(await catalog.store.list('', signal)).toHaveLength(2)
+  expect(await catalog.store.list('', signal)).toHaveLength(3)
   expect(await catalog.list(undefined, signal)).toHaveLength(1)
 })
 

@@ -1,10 +1,12 @@
-import { mkdtemp, rm } from 'node:fs/promises'
+import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
+import { BackupCatalog } from '../src/catalog/backup-catalog.js'
 import { NetworkBackups, type OwnNetwork } from '../src/network/network-backups.js'
 import type { NetworkContent } from '../src/network/network-record.js'
 import { DirectoryStore } from '../src/store/directory-store.js'
+import { aboutOf, writeContent } from './support/backup-node.js'
 
 const signal = new AbortController().signal
 const key = { id: 'k1', revoked: false }
@@ -65,5 +67,34 @@ test('old records are deleted', async () => {
     await networkOf('a', { keys: [{ ...key, id: `k${at}` }] }).backUp(signal)
   }
   expect(await entries()).toHaveLength(100)
-  expect((await networkOf('b').find(undefined, signal)).content.keys).toEqual([{ ...key, id: 'k102' }])
+  expect((await networkOf('b').find(undefined, signal)).content.keys.at(-1)).toEqual({ ...key, id: 'k102' })
+})
+
+test('a node that was cut off brings no revoked key back, and drops no database', async () => {
+  const file = join(store.place, 'copy')
+  writeContent(file, 1)
+  await new BackupCatalog(store, 'a'.repeat(32)).save({ file, takenAtMs: nowMs, about: aboutOf(1) }, signal)
+  await networkOf('a', { keys: [{ ...key, revoked: true }] }).backUp(signal)
+  nowMs += 1_000
+  await networkOf('a', { databases: [] }).backUp(signal)
+  const { content } = await networkOf('b').find(undefined, signal)
+  expect(content).toMatchObject({ databases: [users], keys: [{ revoked: true }] })
+})
+
+test('a record is the last one also if the clock of its node is slow', async () => {
+  await networkOf('a').backUp(signal)
+  nowMs -= 60_000
+  const databases = [{ ...users, replication_factor: 5 }]
+  await networkOf('a', { databases }).backUp(signal)
+  expect((await networkOf('b').find(undefined, signal)).content.databases).toEqual(databases)
+})
+
+test('a damaged last record is passed over, and written again', async () => {
+  await networkOf('a', { keys: [] }).backUp(signal)
+  nowMs += 1_000
+  await networkOf('a').backUp(signal)
+  await writeFile(join(store.place, (await entries()).at(-1) ?? ''), '{"format"')
+  expect((await networkOf('b').find(undefined, signal)).content).toMatchObject({ databases: [users], keys: [] })
+  await networkOf('a').backUp(signal)
+  expect((await networkOf('b').find(undefined, signal)).content.keys).toEqual([key])
 })

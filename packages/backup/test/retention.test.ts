@@ -1,45 +1,35 @@
 import { describe, expect, test } from '@jest/globals'
-import type { BackupName } from '../src/catalog/backup-name.js'
-import { expiredBackups, type LifeState } from '../src/catalog/retention.js'
+import { expiredBackups } from '../src/catalog/retention.js'
 
 const DAY_MS = 86_400_000
 const NOW_MS = 1_000 * DAY_MS
 
-/** `g1 20`: of the first generation, 20 days old. */
-const parse = (text: string): BackupName & { readonly text: string } => {
-  const [, generation, days] = /^g(\d+) (\d+)$/.exec(text) ?? []
-  const takenAtMs = NOW_MS - Number(days) * DAY_MS
-  return {
-    network: 'n',
-    database: 'myapp_users',
-    generation: Number(generation),
-    takenAtMs,
-    isFinal: false,
-    id: text,
-    text,
-  }
-}
-
-describe('with 14 days for all backups, and 7 for the last one of a database that is gone,', () => {
-  test.each<[title: string, states: readonly LifeState[], backups: readonly string[], expired: readonly string[]]>([
-    ['old backups go', ['living'], ['g1 30', 'g1 15', 'g1 14', 'g1 0'], ['g1 30', 'g1 15']],
-    ['the last one stays however old it is', ['living'], ['g1 900', 'g1 800'], ['g1 900']],
-    ['the last one of a deleted database stays as long as the others', ['ended'], ['g1 20', 'g1 14'], ['g1 20']],
-    ['then it goes', ['ended'], ['g1 15'], ['g1 15']],
-    ['a replaced database keeps its last one beside the new one', ['ended', 'living'], ['g1 9', 'g2 8'], []],
-    ['it goes too', ['ended', 'living'], ['g1 20', 'g2 19'], ['g1 20']],
-    ['of a database that this node does not know the last one stays', ['unknown'], ['g1 90', 'g1 80'], ['g1 90']],
-    ['without backups there is nothing to do', ['living'], [], []],
-  ])('%s', (_, states, backups, expired) => {
-    const stateOf = (_database: string, generation: number): LifeState => states[generation - 1] ?? 'unknown'
-    const retention = { nowMs: NOW_MS, keepMs: 14 * DAY_MS, keepLastMs: 7 * DAY_MS, stateOf }
-    expect(expiredBackups(backups.map(parse), retention).map(({ text }) => text)).toEqual(expired)
-  })
+/** `20`: 20 days old. `20 damaged`, `20 final`. */
+const parse = (text: string) => ({
+  text,
+  takenAtMs: NOW_MS - Number.parseInt(text, 10) * DAY_MS,
+  isFinal: text.endsWith('final'),
 })
 
-test('with a day for all backups the last one of a deleted database still stays a week', () => {
-  const retention = { nowMs: NOW_MS, keepMs: DAY_MS, keepLastMs: 7 * DAY_MS, stateOf: (): LifeState => 'ended' }
-  const expired = (...backups: string[]) => expiredBackups(backups.map(parse), retention).map(({ text }) => text)
-  expect(expired('g1 8', 'g1 7')).toEqual(['g1 8'])
-  expect(expired('g1 8')).toEqual(['g1 8'])
+describe('with a retention of 14 days, and 21 days after the end of a generation,', () => {
+  test.each<[title: string, backups: readonly string[], endedDays: number | undefined, expired: readonly string[]]>([
+    ['the backup that was the newest 14 days ago stays', ['30', '15', '14', '0'], undefined, ['30']],
+    ['an old backup stays while its successor is young', ['900', '1'], undefined, []],
+    ['the last one stays however old it is', ['900', '800'], undefined, ['900']],
+    ['a damaged backup is no successor', ['40', '30', '20 damaged'], undefined, ['40']],
+    ['the copy of a replica that was set aside is no successor', ['40', '20 final'], 20, []],
+    ['a backup that a fast clock has dated stays as long as its time says', ['1', '30'], undefined, []],
+    ['the last one of a deleted database counts from the deletion', ['900', '800'], 21, ['900']],
+    ['after that everything goes', ['900', '22 final'], 22, ['900', '22 final']],
+    ['without backups there is nothing to do', [], undefined, []],
+  ])('%s', async (_, backups, endedDays, expired) => {
+    const found = await expiredBackups(backups.map(parse), {
+      nowMs: NOW_MS,
+      keepMs: 14 * DAY_MS,
+      keepEndedMs: 21 * DAY_MS,
+      endedAtMs: endedDays === undefined ? undefined : NOW_MS - endedDays * DAY_MS,
+      isIntact: async ({ text }) => !text.endsWith('damaged'),
+    })
+    expect(found.map(({ text }) => text)).toEqual(expired)
+  })
 })

@@ -1,6 +1,7 @@
 import { checkDatabaseName, type NodeStatus } from '@dbcluster/protocol/client'
 import { Caller, type CallOptions } from './caller.js'
 import { Database } from './database.js'
+import { type ClientBackups, createBackups } from './transfers/backups.js'
 import type { FileSource } from './transfers/parts-of.js'
 import { type ImportResult, type SendImportOptions, sendImport } from './transfers/send-import.js'
 import type { Transport } from './transport.js'
@@ -31,6 +32,7 @@ export interface Client extends AsyncDisposable {
     /** Deletes a database with all its rows, on every node. @throws DbClusterError `DATABASE_NOT_FOUND` */
     delete(name: string, options?: CallOptions): Promise<void>
   }
+  readonly backups: ClientBackups
   readonly network: {
     /** The nodes, as seen by the node that answers. */
     status(options?: CallOptions): Promise<{ readonly nodes: readonly NodeStatus[] }>
@@ -61,6 +63,7 @@ export const createClientOver = (transport: Transport, credential?: string): Cli
         await caller.call<'delete'>({ op: 'delete', database: checkDatabaseName(name) }, options)
       },
     },
+    backups: createBackups(caller),
     network: {
       status: async (options) => (await caller.call<'networkStatus'>({ op: 'networkStatus' }, options)).result,
     },

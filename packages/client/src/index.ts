@@ -1,4 +1,6 @@
 export {
+  type BackupInfo,
+  type BackupSummary,
   type Consistency,
   type DatabaseStatus,
   type DatabaseStatusResult,
@@ -34,6 +36,7 @@ export type { SqlInput, SqlInputArgs } from './sql-values.js'
 export type { StatementInput } from './statements.js'
 export type { Transaction } from './transaction.js'
 export type { AskNodes } from './transfers/ask-nodes.js'
+export type { BackupOptions, ClientBackups, RestoreOptions } from './transfers/backups.js'
 export { type ExportedFile, openExport } from './transfers/open-export.js'
 export type { FileSource } from './transfers/parts-of.js'
 export { type ImportResult, sendImport } from './transfers/send-import.js'

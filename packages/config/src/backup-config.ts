@@ -14,6 +14,7 @@ export interface S3BackupConfig {
   readonly accessKeyId: string
   readonly secretAccessKey: string | undefined
   readonly secretAccessKeyFile: string | undefined
+  readonly sessionToken?: string | undefined
 }
 
 /** Where backups go, how often they are made, and how long they are kept. */
@@ -50,6 +51,7 @@ const toStore = (file: BackupFile, directory: string): BackupConfig['store'] | u
       accessKeyId: file.s3_access_key_id ?? '',
       secretAccessKey: file.s3_secret_access_key,
       secretAccessKeyFile: secretFile === undefined ? undefined : resolve(directory, secretFile),
+      sessionToken: file.s3_session_token,
     },
   }
 }
@@ -59,7 +61,12 @@ export const checkBackup = (file: BackupFile, reporter: Reporter): void => {
   const fault = (code: 'CONFLICT' | 'MISSING_KEY', key: keyof BackupFile, message: string): void =>
     reporter.fault(code, [['backup', key]], message)
   if (file.s3_bucket === undefined) {
-    for (const key of ['s3_access_key_id', 's3_secret_access_key', 's3_secret_access_key_file'] as const)
+    for (const key of [
+      's3_access_key_id',
+      's3_secret_access_key',
+      's3_secret_access_key_file',
+      's3_session_token',
+    ] as const)
       if (file[key] !== undefined) fault('MISSING_KEY', key, `found ${key} without s3_bucket`)
     return
   }

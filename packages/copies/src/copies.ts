@@ -50,9 +50,10 @@ export interface Copies {
   /**
    * Copies a database as it is at one moment, while its rqlited goes on writing, or has stopped.
    * @param from path of `db.sqlite`
+   * @param options `betweenRequests`: while a batch is applied, the copy waits up to 3 s for its end
    * @throws DbClusterError `DISK_FULL`; the signal's reason
    */
-  copyDatabase(from: string, to: string, options: Cancellable): Promise<void>
+  copyDatabase(from: string, to: string, options: Cancellable & { readonly betweenRequests?: boolean }): Promise<void>
   /**
    * Writes what a copy holds, with the schema as its owner wrote it.
    * @throws DbClusterError `DISK_FULL`, `TABLE_NOT_FOUND`; the signal's reason
@@ -75,6 +76,11 @@ export interface Copies {
    */
   checkCopy(file: string, options: Cancellable): Promise<void>
   /**
+   * Counts the tables and rows of a copy that nobody writes.
+   * @throws DbClusterError `FILE_INVALID` when it is damaged; the signal's reason
+   */
+  countCopy(file: string, options: Cancellable): Promise<LoadedCopy>
+  /**
    * What a database holds, while nobody writes it.
    * @param workplace a folder for temporary files; it is made, and disappears
    */
@@ -90,7 +96,8 @@ export interface Copies {
 }
 
 export const createCopies = ({ program, version }: CopiesInit): Copies => ({
-  copyDatabase: (from, to, { signal }) => runJob({ type: 'copyDatabase', from }, { program, to, signal }),
+  copyDatabase: (from, to, { signal, betweenRequests = false }) =>
+    runJob({ type: 'copyDatabase', from, betweenRequests }, { program, to, signal }),
   writeOut: ({ copy, to, format, table }, { signal }) =>
     runJob({ type: 'writeOut', copy, format, table }, { program, to, signal }),
   loadCopy: ({ from, to }, { signal, onProgress }) =>
@@ -101,5 +108,6 @@ export const createCopies = ({ program, version }: CopiesInit): Copies => ({
     const { hash, madeBy } = await runJob({ type: 'hashContent', file }, { program, to: workplace, signal })
     return { hash, madeBy: `dbcluster ${version}, ${madeBy}` }
   },
+  countCopy: (file, { signal }) => runJob({ type: 'countCopy', file }, { program, to: file, signal }),
   checkCopy: (file, { signal }) => runJob({ type: 'checkCopy', file }, { program, to: file, signal }),
 })

@@ -1,9 +1,10 @@
 import { once } from 'node:events'
-import { writeFileSync } from 'node:fs'
+import { utimesSync, writeFileSync } from 'node:fs'
+import { setTimeout as pause } from 'node:timers/promises'
 import { Worker } from 'node:worker_threads'
-import { afterEach, beforeAll, beforeEach, expect, it } from '@jest/globals'
+import { afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals'
 import { copyLog } from '../src/copy/copy-log.js'
-import { openDatabase } from '../src/open-database.js'
+import { type Database, openDatabase } from '../src/open-database.js'
 import { copiesWhileWritten } from './suites/copies-while-written.js'
 import { contentOf } from './support/content-of.js'
 import { copiesProgram } from './support/copies-program.js'
@@ -49,4 +50,50 @@ it('notices when the log is begun anew while it is copied', async () => {
   await worker.terminate()
   expect(isWhole).toBe(false)
   expect(copyLog(log, workshop.path('quiet'))).toBe(true)
+})
+
+describe('a copy between requests', () => {
+  const begin = (): Database => {
+    const writer = openDatabase(workshop.path('live.sqlite'))
+    writer.exec(
+      'PRAGMA journal_mode = wal; PRAGMA wal_autocheckpoint = 0; CREATE TABLE t (a); PRAGMA application_id = 1',
+    )
+    return writer
+  }
+  const copiedRows = async (name: string): Promise<number> => {
+    const options = { signal: workshop.signal, betweenRequests: true }
+    await workshop.copies.copyDatabase(workshop.path('live.sqlite'), workshop.path(name), options)
+    return Number(workshop.rows(name, 'SELECT count(*) FROM t')[0]?.[0])
+  }
+
+  it('has whole batches, although SQLite commits each of their statements', async () => {
+    const writer = begin()
+    let rows = 0
+    for (const name of ['first', 'second']) {
+      const before = rows
+      let isDone = false
+      const copied = copiedRows(name).finally(() => {
+        isDone = true
+      })
+      // Each batch has 10 rows, and the next one has begun whenever the writer pauses.
+      while (!isDone) {
+        do {
+          writer.exec('INSERT INTO t VALUES (1)')
+          if (++rows % 10 === 0) writer.exec(`PRAGMA application_id = ${rows}`)
+        } while (rows % 10 !== 5)
+        await pause(10)
+      }
+      expect((await copied) % 10).toBe(0)
+      expect(await copied).toBeGreaterThanOrEqual(before)
+    }
+    writer.close()
+  })
+
+  it('has every commit of a request that never ends', async () => {
+    const writer = begin()
+    writer.exec('INSERT INTO t VALUES (1)')
+    utimesSync(workshop.path('live.sqlite-wal'), 0, 0)
+    expect(await copiedRows('copy')).toBe(1)
+    writer.close()
+  })
 })

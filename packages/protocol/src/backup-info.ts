@@ -30,7 +30,11 @@ export type BackupOperation =
 export interface BackupResults {
   readonly backup: TransferStatus
   readonly restore: TransferStatus
-  readonly backups: { readonly databases: readonly BackupSummary[] }
+  readonly backups: {
+    readonly databases: readonly BackupSummary[]
+    /** Only between nodes, in place of the databases: why the answering node cannot back up some of them. */
+    readonly failing?: readonly { readonly database: string; readonly reason: string }[]
+  }
   readonly backupsOf: { readonly backups: readonly BackupInfo[] }
   readonly checkBackups: TransferStatus
   readonly restoreNetwork: RestoredNetwork
@@ -53,6 +57,19 @@ export interface RestoredNetwork {
   }[]
 }
 
+/**
+ * How much of a generation's history a copy holds. All replicas apply the same entry at the same index, so these two numbers order
+ * the copies of one generation without Raft's term and without a clock.
+ */
+export interface CopyPosition {
+  /** How often an operator had recovered the database from a single replica. Each recovery begins a new history. */
+  readonly recovery: number
+  /** The replica had applied the Raft log up to this index. */
+  readonly index: number
+  /** The replica had crashed, so `index` is the end of its log. It may have applied less. */
+  readonly estimated?: true
+}
+
 /** One backup. */
 export interface BackupInfo {
   /** RFC 3339, by the clock of the node that made it. */
@@ -61,6 +78,10 @@ export interface BackupInfo {
   readonly stored_bytes: number
   /** Rises when the database is deleted or replaced. */
   readonly generation: number
+  /** Absent: a node of version 0.1.0 made the copy. */
+  readonly position?: CopyPosition
+  /** The generation had never had a table when it was copied. */
+  readonly empty?: true
   /** Absent: it is in the store. Else a node still has the replica of the database that was deleted or replaced then. */
   readonly quarantine?: {
     readonly peer_id: string
@@ -77,6 +98,15 @@ export interface DamagedBackup {
   readonly reason: string
 }
 
+/** Why a node cannot back a database up. */
+export interface BackupFailure {
+  readonly peer_id: string
+  /** The name of the node, or its peer id if it has none. */
+  readonly node: string
+  /** For people. */
+  readonly reason: string
+}
+
 /** The backups of one database together. */
 export interface BackupSummary {
   /** The full name: `myapp_users`. */
@@ -87,4 +117,22 @@ export interface BackupSummary {
   readonly stored_bytes: number
   /** Null: there is none. */
   readonly last: BackupInfo | null
+}
+
+/**
+ * The backup that a restore takes. A time that is exactly that of a backup selects this backup. Any other time selects the newest
+ * state among the backups made until then. Generations that never had a table count only if there is nothing else: any request
+ * creates such a generation after a deletion.
+ * @param backups of one database, the oldest state first
+ * @param atMs milliseconds since 1970; `Infinity` for the last backup
+ */
+export const chooseBackup = (backups: readonly BackupInfo[], atMs: number): BackupInfo | undefined => {
+  const until = backups.filter(({ taken_at }) => Date.parse(taken_at) <= atMs)
+  // A later copy of the generation may have its first table. The numbers begin again in each network, so only neighbours count.
+  const hadTable = (backup: BackupInfo): boolean => {
+    const later = backups.slice(backups.indexOf(backup))
+    const next = later.findIndex(({ generation }) => generation !== backup.generation)
+    return (next < 0 ? later : later.slice(0, next)).some(({ empty }) => empty !== true)
+  }
+  return until.findLast(({ taken_at }) => Date.parse(taken_at) === atMs) ?? until.findLast(hadTable) ?? until.at(-1)
 }

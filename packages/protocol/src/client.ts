@@ -1,4 +1,5 @@
 // The part that the SDK holds in its bundle: nothing here leads to a dependency.
+export type { BackupInfo, BackupSummary } from './backup-info.js'
 export { Cancellation, type CancelSignal } from './cancellation.js'
 export {
   CLIENT_PROTOCOL,

@@ -1,5 +1,13 @@
 export type { AuditAction, AuditEntry, AuditLog } from './audit.js'
-export type { BackupInfo, BackupSummary, DamagedBackup, RestoredNetwork } from './backup-info.js'
+export {
+  type BackupFailure,
+  type BackupInfo,
+  type BackupSummary,
+  type CopyPosition,
+  chooseBackup,
+  type DamagedBackup,
+  type RestoredNetwork,
+} from './backup-info.js'
 export { type Ballot, BallotSchema, compareBallots, compareText, PeerIdSchema, ZERO_BALLOT } from './ballot.js'
 export { fromBase64, toBase64 } from './base64.js'
 export { Cancellation, type CancelSignal } from './cancellation.js'

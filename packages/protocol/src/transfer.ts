@@ -1,4 +1,4 @@
-import type { BackupInfo, DamagedBackup } from './backup-info.js'
+import type { BackupFailure, BackupInfo, DamagedBackup } from './backup-info.js'
 
 /** How a database is written into a file: as a SQLite database, as SQL text, or one table as CSV. */
 export type ExportFormat = 'sqlite' | 'sql' | 'csv'
@@ -12,7 +12,7 @@ export interface TransferStatus {
   readonly bytes: number | null
   /** How much of this phase is done, from 0 to 1; absent where nobody can tell. */
   readonly progress?: number
-  /** What an import has brought, once it is `done`. */
+  /** What an import or a restore has brought, once it is `done`. */
   readonly tables?: number
   readonly rows?: number
   /** The backup that was made or restored, or the last one that was checked, once that is `done`. */
@@ -22,6 +22,8 @@ export interface TransferStatus {
   /** What a check of backups has found, once it is `done`. */
   readonly checked?: number
   readonly damaged?: readonly DamagedBackup[]
+  /** Nodes with a replica that cannot back the database up: its last backup may lack any number of changes. */
+  readonly failures?: readonly BackupFailure[]
 }
 
 /**

@@ -1,4 +1,5 @@
-import { readdirSync, rmSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
 import { LIMITS, type Operation, type TransferStatus, transferId } from '@dbcluster/protocol'
 import type { HostedReplica } from '@dbcluster/rqlite'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
@@ -165,4 +166,25 @@ describe('an export that was asked of the node of a follower', () => {
   test('is made by the node of the leader when that knows of another database of this name', async () => {
     expect(await exported(10, 'd'.repeat(32))).toEqual(['locate', 'export'])
   })
+})
+
+test('a backup by a leader that still replays its log waits for the acknowledged rows', async () => {
+  await execute('CREATE TABLE replayed (a)')
+  const { replica } = rqlited
+  // The row is in the log, and reaches the file only before a read through Raft is answered.
+  const readThroughRaft = async (): Promise<void> => {
+    await replica.client.execute([
+      { sql: "INSERT INTO replayed VALUES ('acknowledged')" },
+      { sql: 'PRAGMA application_id=7' },
+    ])
+  }
+  const client = new Proxy(replica.client, {
+    get: (real, name) => (name === 'readThroughRaft' ? readThroughRaft : Reflect.get(real, name, real)),
+  })
+  const { service, components } = worldOf({ replicas: { app_users: { ...replica, client } } })
+  mkdirSync(components.transfersDirectory, { recursive: true })
+  const to = join(components.transfersDirectory, 'backup.sqlite')
+  const state = await service.copyWhole('app_users', { to, signal: new AbortController().signal })
+  expect(readFileSync(to).includes('acknowledged')).toBe(true)
+  expect(state).toEqual({ position: { recovery: 0, index: (await replica.client.status()).fsmIndex } })
 })

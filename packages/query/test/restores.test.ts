@@ -12,7 +12,7 @@ const removed = { name: 'app_users', clusterId: 'c1', generation: 1, removedAtMs
 const worlds: World[] = []
 
 beforeAll(async () => {
-  writeFileSync(join(folder, 'dump.sql'), 'CREATE TABLE t (a);')
+  writeFileSync(join(folder, 'dump.sql'), 'CREATE TABLE t (a); INSERT INTO t VALUES (1), (2);')
   const { copies } = createWorld().components
   await copies.loadCopy({ from: join(folder, 'dump.sql'), to: file }, { signal: new AbortController().signal })
 })
@@ -38,9 +38,23 @@ const restore = async ({ result }: World, atMs?: number): Promise<TransferStatus
 describe('without a store for backups', () => {
   test('a deleted database comes back from the quarantine of this node', async () => {
     const world = worldWith()
-    expect(await restore(world)).toMatchObject({ backup: { taken_at: '2026-12-17T00:00:00.000Z', generation: 1 } })
+    expect(await restore(world)).toMatchObject({
+      backup: { taken_at: '2026-12-17T00:00:00.000Z', generation: 1 },
+      tables: 1,
+      rows: 2,
+    })
     expect(world.records.has('app_users')).toBe(true)
     expect(world.audited.map(({ action, outcome }) => [action, outcome])).toEqual([['restoreDatabase', 'done']])
+  })
+
+  test('a generation without tables, which any request creates after a deletion, is passed over', async () => {
+    const empty = join(folder, 'empty.sqlite')
+    writeFileSync(empty, Buffer.alloc(4_096))
+    const later = { ...removed, generation: 2, removedAtMs: END_MS + 1_000, file: empty }
+    expect(await restore(worldWith({ removed: [removed, later] }))).toMatchObject({
+      backup: { generation: 1 },
+      rows: 2,
+    })
   })
 
   test('of what it held earlier there is nothing, and the answer says what is missing', async () => {
@@ -52,15 +66,22 @@ describe('without a store for backups', () => {
   })
 })
 
-test('the node of the former leader restores the database: its replica had everything', async () => {
+const at = (index: number) => ({ position: { recovery: 0, index } })
+
+test.each([
+  ['of the former leader, if no positions are known', {}, { rank: 0 }],
+  ['that applied the most, whatever its rank and time', at(4), { rank: 2, ...at(13) }],
+])('a deleted database is restored by the node %s', async (_, own, { rank, ...position }) => {
   const theirs: BackupInfo = {
     taken_at: '2026-12-16T23:59:59.000Z',
     stored_bytes: 8_192,
     generation: 1,
-    quarantine: { peer_id: 'nodeB', rank: 0 },
+    ...position,
+    quarantine: { peer_id: 'nodeB', rank },
   }
   const passedOn: unknown[] = []
   const world = worldWith({
+    removed: [{ ...removed, ...own }],
     records: [recordOf('app_other', [HERE, 'nodeB'])],
     answer: (peerId, message) => {
       const { operation } = (message as ForwardRequest).request

@@ -22,3 +22,19 @@ test('a transfer that fails before its caller knows it is over: any number of th
     rmSync(directory, { recursive: true })
   }
 })
+
+test('transfers that are done do not count as in progress, and their results can still be read', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'dbcluster-transfers-'))
+  const transfers = new Transfers({ directory, peerId: 'node', quietMs: () => 0 })
+  const begin = () =>
+    transfers.begin({ app: 'app', database: 'users' }, async () => ({ phase: 'done', bytes: 1 }), FOREVER)
+  try {
+    const { transfer } = await begin()
+    for (let count = 0; count < 20; count += 1) await begin()
+    const first = transfers.get(transfer, { app: 'app', scope: 'admin', subject: 'test' })
+    expect(await first.status(0)).toMatchObject({ phase: 'done' })
+  } finally {
+    await transfers.close()
+    rmSync(directory, { recursive: true })
+  }
+})

@@ -1,4 +1,4 @@
-import type { BackupSummary, DamagedBackup } from '@dbcluster/protocol'
+import type { BackupFailure, BackupSummary, DamagedBackup } from '@dbcluster/protocol'
 import type { BackupLine } from './backup-line.js'
 import { followTransfer } from './follow-transfer.js'
 import { ProgressLine } from './progress-line.js'
@@ -21,9 +21,11 @@ interface Checked {
   /** RFC 3339; null: there is no backup. */
   readonly last_backup: string | null
   readonly damaged: readonly DamagedBackup[]
+  /** Nodes that cannot back it up. */
+  readonly failures: readonly BackupFailure[]
 }
 
-/** Checks the backups of databases, and prints what it found. @returns whether every database has a backup and none is damaged */
+/** Checks the backups of databases, and prints what it found. @returns whether the result of each is `ok` */
 export const checkBackups = async (line: BackupLine, { databases, names, json }: CheckRequest): Promise<boolean> => {
   const wanted = names.length > 0 ? names : databases.map(({ database }) => line.nameOf(database))
   const progress = new ProgressLine(process.stderr)
@@ -34,7 +36,7 @@ export const checkBackups = async (line: BackupLine, { databases, names, json }:
     progress.clear()
   }
   process.stdout.write(`${json ? JSON.stringify(found, undefined, 2) : describe(found)}\n`)
-  return found.every(({ last_backup, damaged }) => last_backup !== null && damaged.length === 0)
+  return found.every((one) => resultOf(one) === 'ok')
 }
 
 const checkOne = async ({ ask, findName }: BackupLine, name: string, progress: ProgressLine): Promise<Checked> => {
@@ -45,19 +47,29 @@ const checkOne = async ({ ask, findName }: BackupLine, name: string, progress: P
     app,
     onProgress: ({ bytes }) => progress.show(`${name}: checking, ${formatBytes(bytes ?? 0)} read`),
   })
-  const { checked = 0, damaged = [], backup } = status
-  return { database: name, backups: checked, last_backup: backup?.taken_at ?? null, damaged }
+  const { checked = 0, damaged = [], failures = [], backup } = status
+  return { database: name, backups: checked, last_backup: backup?.taken_at ?? null, damaged, failures }
+}
+
+const resultOf = ({ last_backup, damaged, failures }: Checked): string => {
+  const faults = [
+    ...(last_backup === null ? ['NO BACKUP'] : []),
+    ...(damaged.length > 0 ? [`${damaged.length} DAMAGED`] : []),
+    ...(failures.length > 0 ? ['FAILING'] : []),
+  ]
+  return faults.length === 0 ? 'ok' : faults.join(', ')
 }
 
 const describe = (found: readonly Checked[]): string => {
-  const rows = found.map(({ database, backups, last_backup, damaged }) => [
-    database,
-    String(backups),
-    last_backup === null ? 'none' : formatAge(Date.now() - Date.parse(last_backup)),
-    last_backup === null ? 'NO BACKUP' : damaged.length === 0 ? 'ok' : `${damaged.length} DAMAGED`,
+  const rows = found.map((one) => [
+    one.database,
+    String(one.backups),
+    one.last_backup === null ? 'none' : formatAge(Date.now() - Date.parse(one.last_backup)),
+    resultOf(one),
   ])
-  const damages = found.flatMap(({ database, damaged }) =>
-    damaged.map(({ taken_at, reason }) => `${database} at ${taken_at}: ${reason}`),
-  )
-  return [table([['DATABASE', 'BACKUPS', 'LAST BACKUP', 'RESULT'], ...rows]), ...damages].join('\n')
+  const reasons = found.flatMap(({ database, damaged, failures }) => [
+    ...damaged.map(({ taken_at, reason }) => `${database} at ${taken_at}: ${reason}`),
+    ...failures.map(({ node, reason }) => `${database}: node ${node} cannot back it up: ${reason}`),
+  ])
+  return [table([['DATABASE', 'BACKUPS', 'LAST BACKUP', 'RESULT'], ...rows]), ...reasons].join('\n')
 }

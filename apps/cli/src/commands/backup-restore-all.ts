@@ -1,12 +1,13 @@
 import { type RestoredNetwork, splitInternalName, toDbClusterError } from '@dbcluster/protocol'
+import { describeRestored } from './describe-restored.js'
 import { followTransfer } from './follow-transfer.js'
 import type { OperatorLine } from './operator-line.js'
 import { ProgressLine } from './progress-line.js'
 import { formatBytes } from './units.js'
 
 /**
- * Brings back the API keys and all databases of a network that is gone. Databases that exist are left as they are, so the command can
- * be repeated.
+ * Brings back the API keys and all databases of a network that is gone. Databases that have tables are left as they are, so the command
+ * can be repeated. A database without tables is restored: any request of an application creates one.
  * @param network its id, where the store has several
  * @returns whether all databases are there
  */
@@ -21,11 +22,16 @@ export const restoreAll = async (line: OperatorLine, network: string | undefined
   for (const one of found.databases) {
     const { database: name } = one
     try {
-      const what = existing.has(name) ? 'exists, and stays as it is' : await restoreOne(line, one, found.network)
-      process.stdout.write(`${name}: ${what}\n`)
+      process.stdout.write(`${name}: ${await restoreOne(line, one, found.network)}\n`)
     } catch (thrown) {
+      const { code, message } = toDbClusterError(thrown)
+      if (code === 'CANCELLED') throw thrown
+      if (existing.has(name) && (code === 'CONFLICT' || code === 'BACKUP_NOT_FOUND')) {
+        process.stdout.write(`${name}: exists, and stays as it is\n`)
+        continue
+      }
       failures += 1
-      process.stderr.write(`${name}: ${toDbClusterError(thrown).message}\n`)
+      process.stderr.write(`${name}: ${message}\n`)
     }
   }
   if (failures > 0) process.stderr.write(`\n${failures} databases are missing. Run the command again to retry them.\n`)
@@ -42,13 +48,13 @@ const restoreOne = async (
   const progress = new ProgressLine(process.stderr)
   try {
     const begun = ask<'restore'>({ op: 'restore', database, as: database, network }, app)
-    const { backup } = await followTransfer(begun, {
+    const restored = await followTransfer(begun, {
       ask,
       app,
       onProgress: ({ phase, bytes }) =>
         progress.show(`${name}: ${phase}${bytes === null ? '' : ` ${formatBytes(bytes)}`}`),
     })
-    const done = `holds what it held at ${backup?.taken_at}`
+    const done = `holds what it held ${describeRestored(restored)}`
     const status = await ask<'status'>({ op: 'status', database }, app)
     if (status.replication_factor === replication_factor) return done
     return await ask({ op: 'setReplication', database, replicationFactor: replication_factor }, app).then(

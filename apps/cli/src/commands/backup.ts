@@ -1,8 +1,9 @@
-import type { BackupInfo, BackupSummary, OperationResults } from '@dbcluster/protocol'
+import { type BackupInfo, type BackupSummary, type OperationResults, toDbClusterError } from '@dbcluster/protocol'
 import type { Command } from 'commander'
 import { checkBackups } from './backup-check.js'
 import { type BackupLine, withBackups } from './backup-line.js'
 import { restoreAll } from './backup-restore-all.js'
+import { unpackBackup } from './backup-unpack.js'
 import { followTransfer } from './follow-transfer.js'
 import type { ConnectionOptions, ProcessInit } from './key-connection.js'
 import { withOperatorLine } from './operator-line.js'
@@ -39,7 +40,7 @@ export const addBackupCommand = (program: Command, init: ProcessInit): void => {
       withBackups({ ...init, ...options }, async (line) => {
         const all = async () => (await askForAll(line, options)).databases.filter(({ exists }) => exists)
         const given = names.length > 0 ? names : (await all()).map(({ database }) => line.nameOf(database))
-        for (const name of given) await backUp(line, name)
+        if (!(await backUpAll(line, given))) process.exitCode = 1
       }),
     )
 
@@ -54,6 +55,13 @@ export const addBackupCommand = (program: Command, init: ProcessInit): void => {
         if (!isFine) process.exitCode = 1
       }),
     )
+
+  backup
+    .command('unpack')
+    .description('write a plain SQLite file with the content of a backup; needs no running node')
+    .argument('<backup>', 'a file of the backup store that ends in .sqlite.gz')
+    .argument('<file>', 'the new SQLite file')
+    .action(unpackBackup)
 
   backup
     .command('restore-all')
@@ -98,13 +106,30 @@ const describeBackups = (backups: readonly BackupInfo[]): string =>
     ['TIME', 'SIZE', 'GENERATION', 'IN'],
     ...backups
       .toReversed()
-      .map(({ taken_at, stored_bytes, generation, quarantine }) => [
+      .map(({ taken_at, stored_bytes, generation, empty, quarantine }) => [
         taken_at,
         formatBytes(stored_bytes),
-        String(generation),
+        empty === true ? `${generation} (no tables)` : String(generation),
         quarantine === undefined ? 'store' : 'quarantine',
       ]),
   ])
+
+/** One database that fails does not keep the others from being backed up. @returns whether all were */
+const backUpAll = async (line: BackupLine, names: readonly string[]): Promise<boolean> => {
+  const failed: string[] = []
+  for (const name of names) {
+    try {
+      await backUp(line, name)
+    } catch (thrown) {
+      const { code, message, hint } = toDbClusterError(thrown)
+      if (code === 'CANCELLED' || names.length === 1) throw thrown
+      failed.push(name)
+      process.stderr.write(`${name}: ${message}\n${hint === undefined ? '' : `What to do: ${hint}\n`}`)
+    }
+  }
+  if (failed.length > 0) process.stderr.write(`\nNot backed up: ${failed.join(', ')}\n`)
+  return failed.length === 0
+}
 
 const backUp = async (line: BackupLine, name: string): Promise<void> => {
   const { app, database } = await line.findName(name)

@@ -59,7 +59,10 @@ export const addFileCommands = (db: Command, init: ProcessInit): void => {
   databaseOptions(db.command('import'))
     .description('make a database from a file; all of it arrives, or nothing')
     .argument('<name>', 'name of the database, such as users')
-    .argument('<file>', `a SQLite file, or SQL text such as a dump; "${STANDARD}" is standard input`)
+    .argument(
+      '<file>',
+      `a SQLite file, a backup, or SQL text such as a dump, also compressed with gzip; "${STANDARD}" is standard input`,
+    )
     .option(
       '--replace',
       'the file takes the place of the database of this name, if there is one; what others write to that during the import is lost',

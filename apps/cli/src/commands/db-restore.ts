@@ -1,8 +1,9 @@
-import { DbClusterError } from '@dbcluster/protocol'
+import { chooseBackup, DbClusterError } from '@dbcluster/protocol'
 import { type Command, InvalidArgumentError } from 'commander'
 import { askUser } from './ask-user.js'
 import { type BackupLine, withBackups } from './backup-line.js'
 import type { DatabaseName } from './database-name.js'
+import { describeRestored } from './describe-restored.js'
 import { followTransfer } from './follow-transfer.js'
 import type { ConnectionOptions, ProcessInit } from './key-connection.js'
 import { databaseOptions } from './options.js'
@@ -38,40 +39,45 @@ export const addRestoreCommand = (db: Command, init: ProcessInit): void => {
 const restore = async (line: BackupLine, name: string, options: RestoreOptions): Promise<void> => {
   const { as = name, at, replace = false } = options
   const from = await line.findName(name)
-  const to = await line.findName(as)
+  // A full name has an underscore. A name without one belongs to the app of the backup.
+  const to = as.includes('_') ? await line.findName(as) : { app: from.app, database: as }
   if (to.app !== from.app) throw otherApp(as, from.app)
-  if (replace && options.yes !== true) await confirm(line, { name: as, from, at })
+  const atMs = replace && options.yes !== true ? await confirm(line, { name: as, from, at }) : at
   const progress = new ProgressLine(process.stderr)
-  const time = at === undefined ? {} : { atMs: at }
+  const time = atMs === undefined ? {} : { atMs }
   const begun = line.ask<'restore'>(
     { op: 'restore', database: from.database, as: to.database, replace, ...time },
     from.app,
   )
   try {
-    const { backup } = await followTransfer(begun, {
+    const done = await followTransfer(begun, {
       ask: line.ask,
       app: from.app,
       onProgress: ({ phase, bytes }) =>
         progress.show(`${as}: ${phase}${bytes === null ? '' : ` ${formatBytes(bytes)}`}`),
     })
     progress.clear()
-    process.stdout.write(`${as} holds what ${name} held at ${backup?.taken_at}\n`)
+    process.stdout.write(`${as} holds what ${name} held ${describeRestored(done)}\n`)
   } finally {
     progress.clear()
   }
 }
 
-/** Asks for the name of the database that goes. @throws DbClusterError `CANCELLED`, `BACKUP_NOT_FOUND` */
+/**
+ * Asks for the name of the database that goes.
+ * @returns the time of the backup that the user has agreed to: a newer one may appear while the question waits
+ * @throws DbClusterError `CANCELLED`
+ */
 const confirm = async (
   line: BackupLine,
   { name, from, at }: { readonly name: string; readonly from: DatabaseName; readonly at: number | undefined },
-): Promise<void> => {
+): Promise<number | undefined> => {
   const { backups } = await line.ask<'backupsOf'>({ op: 'backupsOf', database: from.database }, from.app)
-  const backup = backups.findLast(({ taken_at }) => Date.parse(taken_at) <= (at ?? Number.POSITIVE_INFINITY))
+  const backup = chooseBackup(backups, at ?? Number.POSITIVE_INFINITY)
   // The node says why there is none.
-  if (backup === undefined) return
+  if (backup === undefined) return at
   const typed = await askUser(
-    `${name} will hold what the backup of ${backup.taken_at} has, and nothing that was written later.\n` +
+    `${name} will hold what the backup of ${backup.taken_at} (generation ${backup.generation}) has, and nothing that was written later.\n` +
       'The nodes keep what it holds now for 7 days (database.quarantine_retention).\n' +
       `Type the name of the database to go on (${name}): `,
   )
@@ -80,6 +86,7 @@ const confirm = async (
       hint: 'in a script, --yes answers the question',
     })
   }
+  return Date.parse(backup.taken_at)
 }
 
 const otherApp = (name: string, app: string): DbClusterError =>

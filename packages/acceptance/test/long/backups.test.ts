@@ -1,4 +1,4 @@
-import { mkdtemp, readdir, rm } from 'node:fs/promises'
+import { mkdtemp, readdir, rm, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
@@ -54,7 +54,13 @@ test('a node is killed while it stores a database: no half backup counts, and an
   const variables = { DBCLUSTER_API_KEY: cluster.key }
   const command = ['backup', 'now', 'large', '--url', cluster.gateway.url]
   const ended = runCommand({ directory: folder, variables }, command)
-  await eventually('the store gets it', async () => (await storedFiles(/^\.incoming\/./)).length > 0, { everyMs: 1 })
+  const isLarge = (path: string) =>
+    stat(join(store, path)).then(
+      ({ size }) => size > 1_000,
+      () => false,
+    )
+  const isWritten = async () => (await Promise.all((await storedFiles(/^\.incoming\/./)).map(isLarge))).includes(true)
+  await eventually('the store gets it', isWritten, { everyMs: 1 })
   process.kill(node.pid, 'SIGSTOP')
   expect(await storedFiles(/^\.incoming\/./)).toHaveLength(1)
   await killAll(node)

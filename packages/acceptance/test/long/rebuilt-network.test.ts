@@ -62,6 +62,8 @@ test('three nodes are destroyed, and a new network has every key and every row, 
   await cluster.stop()
 
   cluster = await startTestCluster({ sets })
+  // An application that is back before the restore creates its database, without tables.
+  await eventually('it is created', () => cluster?.ask(0, { op: 'open', database: 'users-1' }))
   const commands = documentedCommands('backups.md', 'After the loss of all nodes', {
     '/var/lib/dbcluster': cluster.nodes[1]?.dataDir ?? '',
   })

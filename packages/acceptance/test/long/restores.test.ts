@@ -5,7 +5,9 @@ import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testk
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { backsUpSleepers } from '../suites/back-up-sleepers.js'
 import { CommandTerminal, runCommand } from '../support/command.js'
-import { makeRows, rowsAt } from '../support/rows.js'
+import { documentedCommands } from '../support/documented-commands.js'
+import { killAll, leaderOf, nodeAt } from '../support/placement.js'
+import { makeRows, rowsAt, writeSoon } from '../support/rows.js'
 
 /** Three nodes that share a directory for backups. */
 let cluster: TestCluster
@@ -37,7 +39,7 @@ test('a DELETE without WHERE is mended by a restore beside the live database', a
   expect(await dbcluster('backup', 'list')).toMatch(/^demo_users +\d+ +\d+ B +\d+ s ago$/m)
   await cluster.ask(0, { op: 'execute', database: 'users', statement: { sql: 'DELETE FROM rows' } })
 
-  await dbcluster('db', 'restore', 'demo_users', '--as', 'demo_users-before')
+  await dbcluster('db', 'restore', 'demo_users', '--as', 'users-before')
   expect(await rowsAt(cluster, 2, 'users-before')).toEqual([1, 2, 3])
   expect(await rowsAt(cluster, 2, 'users')).toEqual([])
 })
@@ -97,8 +99,89 @@ test('a check of the backups finds a damaged one', async () => {
   expect(stdout).toContain('it cannot be decompressed')
   expect(stdout).toMatch(/^demo_users .* ok$/m)
   expect(code).toBe(1)
+
+  expect(await dbcluster('backup', 'now', 'demo_notes')).toMatch(/ stored\n$/)
+  expect(await dbcluster('backup', 'check', 'demo_notes')).toMatch(/ ok$/m)
+})
+
+test('a backup is imported as it is, and unpacked into a plain file without a node', async () => {
+  const schema = 'CREATE TABLE rows (n INTEGER PRIMARY KEY, since TEXT DEFAULT CURRENT_TIMESTAMP)'
+  await cluster.ask(0, { op: 'createTable', database: 'dated', schema })
+  await cluster.ask(0, { op: 'execute', database: 'dated', statement: { sql: 'INSERT INTO rows (n) VALUES (1)' } })
+  await dbcluster('backup', 'now', 'demo_dated')
+  const files = (await readdir(store, { recursive: true })).filter((path) => /demo_dated\/.*\.gz$/.test(path))
+  const file = join(store, files.sort().at(-1) ?? '')
+  await dbcluster('db', 'import', 'demo_dated-again', file)
+  expect(await rowsAt(cluster, 0, 'dated-again')).toEqual([1])
+
+  const [unpack = []] = documentedCommands('backups.md', 'What a backup is', { 'BACKUP.sqlite.gz': file })
+  expect(await runCommand(cluster, unpack)).toMatchObject({
+    code: 0,
+    stdout: 'users.sqlite was written: 1 row in 1 table\n',
+  })
+  expect((await readFile(join(cluster.directory, 'users.sqlite'))).includes(schema)).toBe(true)
+  expect(await runCommand(cluster, unpack)).toMatchObject({ code: 1, stderr: expect.stringContaining('exists') })
+})
+
+test('while the store cannot be written, a check fails, and a backup names each database and its node', async () => {
+  for (const database of ['first', 'second']) await makeRows(cluster, database, [1])
+  await dbcluster('backup', 'now', 'demo_first')
+  for (const database of ['first', 'second']) await writeSoon(cluster, 0, database, 2)
+  // A file in the place of this folder stops all writes, also those of root.
+  const incoming = join(store, '.incoming')
+  await eventually('the store is blocked', async () => {
+    await rm(incoming, { recursive: true, force: true })
+    await writeFile(incoming, '')
+    return true
+  })
+  try {
+    const check = await run('backup', 'check', 'demo_first')
+    expect(check).toMatchObject({ code: 1, stdout: expect.stringMatching(/^demo_first .* FAILING$/m) })
+    expect(check.stdout.match(/^demo_first: node \S+ cannot back it up: the backup store /gm)).toHaveLength(3)
+    const now = await run('backup', 'now', 'demo_first', 'demo_second')
+    expect(now.stderr).toMatch(
+      /^demo_second: node \S+: the backup store .*\n.*\n\nNot backed up: demo_first, demo_second$/m,
+    )
+    expect(now.code).toBe(1)
+  } finally {
+    await rm(incoming)
+  }
+  await dbcluster('backup', 'now', 'demo_first', 'demo_second')
+  await eventually('the check passes', () => dbcluster('backup', 'check', 'demo_first'))
 })
 
 test('sleeping databases are copied without one process started', async () => {
   await backsUpSleepers(cluster, 3)
+})
+
+test('neither the replica of a node that was down nor an empty database of the same name passes for a deleted one', async () => {
+  const database = 'ledger'
+  const ten = Array.from({ length: 10 }, (_, at) => at + 1)
+  await makeRows(cluster, database, [1])
+  const absent = nodeAt(cluster, await leaderOf(cluster, 0, database))
+  const other = (absent.index + 1) % 3
+  await killAll(absent)
+  for (const n of ten) await writeSoon(cluster, other, database, n)
+  await eventually('it sleeps, and is backed up', async () => {
+    await cluster.ask(other, { op: 'hibernate', database })
+    return cluster.client(other).backups.create(database)
+  })
+  await cluster.ask(other, { op: 'delete', database })
+  await absent.start()
+  await cluster.settled()
+  await eventually('the node has set its replica aside', async () =>
+    (await readdir(join(absent.dataDir, 'quarantine'))).some((name) => name.startsWith('demo_ledger.')),
+  )
+  const { backups } = cluster.client(absent.index)
+  const done = await backups.restore(database, { as: 'ledger-again' })
+  expect(done).toMatchObject({ backup: { generation: 1 }, tables: 1, rows: 10 })
+
+  await cluster.ask(0, { op: 'query', database, statement: { sql: 'SELECT 1' } })
+  await eventually('the empty database is backed up', () => backups.create(database))
+  expect((await backups.of(database)).at(-1)).toMatchObject({ generation: 2, empty: true })
+  expect(await backups.list()).toContainEqual(expect.objectContaining({ database: 'demo_ledger', exists: true }))
+  expect(await backups.check(database)).toMatchObject({ damaged: [], failures: [] })
+  await expect(backups.restore(database, { at: 'yesterday' })).rejects.toMatchObject({ code: 'INVALID_REQUEST' })
+  expect(await dbcluster('db', 'restore', 'demo_ledger')).toMatch(/held at .*Z \(generation 1\): 10 rows in 1 table\n$/)
+  expect(await rowsAt(cluster, absent.index, database)).toEqual(ten)
 })

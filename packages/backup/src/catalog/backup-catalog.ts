@@ -3,28 +3,19 @@ import { rm } from 'node:fs/promises'
 import { Writable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { constants, createGunzip, createGzip } from 'node:zlib'
-import { createChecker, DbClusterError } from '@dbcluster/protocol'
+import { type CopyPosition, createChecker, DbClusterError } from '@dbcluster/protocol'
 import type { BackupStore } from '../store/backup-store.js'
 import { readJson, writeJson } from '../store/small-entries.js'
-import {
-  type BackupName,
-  contentKeyOf,
-  DATABASES,
-  folderOf,
-  newBackupName,
-  parseContentKey,
-  parseRecordKey,
-  recordKeyOf,
-} from './backup-name.js'
+import { unlessDamaged } from '../store/store-errors.js'
+import { type BackupName, contentKeyOf, DATABASES, folderOf, newBackupName, recordKeyOf } from './backup-name.js'
 import { type AboutCopy, BACKUP_FORMAT, type BackupRecord, BackupRecordSchema } from './backup-record.js'
+import { backupsInOrder, comparePositions } from './copy-order.js'
 import { Digest, digestOf } from './digest.js'
+import { type Backup, type EndMark, endKeyOf, type Listing, type Note, noteKeyOf, readListing } from './listing.js'
 import { schemaVersionOf } from './sqlite-header.js'
 
-/** A backup that is complete. */
-export interface Backup extends BackupName {
-  /** What it takes in the store. */
-  readonly storedBytes: number
-}
+/** Version 0.1.0 writes no note, and may write the last copy of a deleted database for as long as it has the replica. */
+const UNNOTED_FINAL_MS = 30 * 86_400_000
 
 /** A copy of a database, ready for the store. */
 export interface Copy {
@@ -34,7 +25,11 @@ export interface Copy {
   readonly about: AboutCopy
   /** Whether the database was deleted or replaced then. @default false */
   readonly isFinal?: boolean
-  /** Told how many bytes the store has got. */
+  /** What the copy holds. Without it, its time orders it among the other backups. */
+  readonly position?: CopyPosition | undefined
+  /** The present time. @default `takenAtMs` */
+  readonly nowMs?: number
+  /** Called with the number of bytes that the store has received. */
   readonly onStored?: ((bytes: number) => void) | undefined
 }
 
@@ -56,17 +51,48 @@ export class BackupCatalog {
     this.network = network
   }
 
-  /** Stores a copy, unless the last backup of the database holds the very same. */
-  async save({ file, takenAtMs, about, isFinal = false, onStored }: Copy, signal: AbortSignal): Promise<SavedBackup> {
-    const { database, generation } = about
+  /**
+   * Stores a copy, unless the last backup of the generation is intact and holds the same. A damaged last backup of the same state is
+   * replaced. The last copy of a generation is always stored: it is the record of the generation's end.
+   */
+  async save(copy: Copy, signal: AbortSignal): Promise<SavedBackup> {
+    const { file, about, position, isFinal = false, nowMs = copy.takenAtMs } = copy
     const [digest, schema_version, last] = await Promise.all([
       digestOf(file),
       schemaVersionOf(file),
-      this.latest(about, signal),
+      this.#last(about, signal),
     ])
-    if (last !== undefined && last.record.cluster_id === about.cluster_id && last.record.sha256 === digest.sha256)
-      return { backup: last.backup, isNew: false }
+    const note: Note = { beganAtMs: nowMs, position, isEmpty: schema_version === 0 }
+    const same = last?.backup.isFinal === isFinal && holdsSame(last, copy, digest.sha256) ? last.backup : undefined
+    if (same !== undefined && (await this.isIntact(same, signal))) {
+      if (same.note === undefined) await this.#writeNote(same, note, signal)
+      return { backup: { ...same, note: same.note ?? note }, isNew: false }
+    }
+    // The replacement gets the time of the damaged backup, so that the moments since then can be restored again.
+    const takenAtMs = same?.takenAtMs ?? copy.takenAtMs
+    const { database, generation } = about
     const name = newBackupName({ network: this.network, database, generation, takenAtMs, isFinal })
+    await this.#writeNote(name, note, signal)
+    const storedBytes = await this.#writeContent(name, copy, signal)
+    const taken_at = new Date(takenAtMs).toISOString()
+    const facts = { schema_version, ...digest, stored_bytes: storedBytes }
+    const value: BackupRecord = { format: BACKUP_FORMAT, taken_at, ...about, ...facts }
+    await writeJson(this.store, { key: recordKeyOf(name), value }, signal)
+    const backup = { ...name, storedBytes, note }
+    if (!(await this.isPresent(backup, signal))) {
+      await this.remove(backup, signal)
+      throw notKept(this.store, name)
+    }
+    if (same !== undefined) await this.remove(same, signal)
+    return { backup, isNew: true }
+  }
+
+  #writeNote(name: BackupName, note: Note, signal: AbortSignal): Promise<void> {
+    return writeJson(this.store, { key: noteKeyOf(name, note), value: {} }, signal)
+  }
+
+  /** @returns the size of the compressed file */
+  async #writeContent(name: BackupName, { file, onStored }: Copy, signal: AbortSignal): Promise<number> {
     let storedBytes = 0
     const compressed = createGzip({ level: constants.Z_BEST_SPEED })
     const counted = async function* (): AsyncGenerator<Uint8Array> {
@@ -78,39 +104,58 @@ export class BackupCatalog {
     }
     // If the file cannot be read, the store fails with the reason; if the store fails, nothing more is read.
     pipeline(createReadStream(file), compressed, { signal }).catch(() => undefined)
-    await this.store.put(contentKeyOf(name), counted(), signal)
-    const taken_at = new Date(takenAtMs).toISOString()
-    const value: BackupRecord = { format: BACKUP_FORMAT, taken_at, ...about, schema_version, ...digest }
-    await writeJson(this.store, { key: recordKeyOf(name), value }, signal)
-    return { backup: { ...name, storedBytes }, isNew: true }
+    await this.store.put(contentKeyOf(name), counted(), signal).finally(() => compressed.destroy())
+    return storedBytes
   }
 
-  /** All complete backups, of one database or of all, the oldest first. */
+  /** Records that a generation had ended by a time. */
+  markEnd(mark: EndMark, signal: AbortSignal): Promise<void> {
+    return writeJson(this.store, { key: endKeyOf(mark), value: {} }, signal)
+  }
+
+  /** Everything that the store has of one database, or of all. */
+  async listing(database: string | undefined, signal: AbortSignal): Promise<Listing> {
+    const folder = folderOf({ network: this.network, ...(database && { database }) })
+    return readListing(await this.store.list(folder, signal))
+  }
+
+  /** All complete backups, of one database or of all, by their times. */
   async list(database: string | undefined, signal: AbortSignal): Promise<readonly Backup[]> {
-    return this.#listIn(folderOf({ network: this.network, ...(database && { database }) }), signal)
+    return (await this.listing(database, signal)).backups
   }
 
-  /** The same of every network that uses the store: one that was made anew begins with the backups of the old one. */
-  listAll(signal: AbortSignal): Promise<readonly Backup[]> {
-    return this.#listIn(DATABASES, signal)
+  /** The same of every network that uses the store: a rebuilt network begins with the backups of the old one. */
+  async listAll(signal: AbortSignal): Promise<readonly Backup[]> {
+    return readListing(await this.store.list(DATABASES, signal)).backups
   }
 
-  async #listIn(folder: string, signal: AbortSignal): Promise<readonly Backup[]> {
-    const entries = await this.store.list(folder, signal)
-    const sizes = new Map(entries.map(({ key, bytes }) => [key, bytes]))
-    return entries
-      .flatMap(({ key }) => parseRecordKey(key) ?? [])
-      .flatMap((name) => ({ ...name, storedBytes: sizes.get(contentKeyOf(name)) ?? 0 }))
-      .sort((a, b) => a.takenAtMs - b.takenAtMs)
-  }
-
-  /** The newest backup of one life of a database, with its record. */
+  /** The backup with the newest state of a generation. Undefined if there is none, or if its record or the size of its file is wrong. */
   async latest(
-    { database, generation }: Pick<BackupName, 'database' | 'generation'>,
+    generation: Pick<BackupName, 'database' | 'generation'>,
     signal: AbortSignal,
   ): Promise<{ readonly backup: Backup; readonly record: BackupRecord } | undefined> {
-    const backup = (await this.list(database, signal)).findLast((one) => one.generation === generation)
-    return backup && { backup, record: await this.read(backup, signal) }
+    const { backup, record } = (await this.#last(generation, signal)) ?? {}
+    return backup && record && hasItsSize(backup, record) ? { backup, record } : undefined
+  }
+
+  async #last(
+    { database, generation }: Pick<BackupName, 'database' | 'generation'>,
+    signal: AbortSignal,
+  ): Promise<Last | undefined> {
+    const backup = backupsInOrder(await this.list(database, signal)).findLast((one) => one.generation === generation)
+    return backup && { backup, record: await unlessDamaged(this.read(backup, signal)) }
+  }
+
+  /** Whether a backup has a valid record, and a file of the right size. It does not read the file. */
+  async isPresent(name: BackupName, signal: AbortSignal): Promise<boolean> {
+    const backup = (await this.list(name.database, signal)).find((one) => recordKeyOf(one) === recordKeyOf(name))
+    const record = backup && (await unlessDamaged(this.read(backup, signal)))
+    return backup !== undefined && record !== undefined && hasItsSize(backup, record)
+  }
+
+  /** Whether a backup matches its checksum. It reads the whole file. */
+  async isIntact(name: BackupName, signal: AbortSignal): Promise<boolean> {
+    return (await unlessDamaged(this.verify(name, signal))) !== undefined
   }
 
   /** @throws DbClusterError `BACKUP_NOT_FOUND`, `BACKUP_DAMAGED` when it is no record, or one of a newer version */
@@ -158,28 +203,56 @@ export class BackupCatalog {
     return entries.some(({ key }) => key === recordKeyOf(name))
   }
 
-  /** Deletes what backups have left that failed or were broken off before this time. */
+  /** Deletes the files and notes of backups that were begun before this time, and have no record. */
   async removeHalves(beforeMs: number, signal: AbortSignal): Promise<void> {
-    const keys = (await this.store.list(folderOf(this), signal)).map(({ key }) => key)
-    const complete = new Set(keys.flatMap((key) => parseRecordKey(key) ?? []).map(contentKeyOf))
-    for (const key of keys) {
-      const name = parseContentKey(key)
-      if (name !== undefined && name.takenAtMs < beforeMs && !complete.has(key)) await this.store.delete(key, signal)
+    for (const { key, name, note } of (await this.listing(undefined, signal)).halves) {
+      const beganAtMs = note?.beganAtMs ?? name.takenAtMs + (name.isFinal ? UNNOTED_FINAL_MS : 0)
+      if (beganAtMs < beforeMs) await this.store.delete(key, signal)
     }
   }
 
   /** Deletes a backup. Its record goes first, so that no half of it is ever listed. */
-  async remove(name: BackupName, signal: AbortSignal): Promise<void> {
+  async remove(name: BackupName & Pick<Backup, 'note'>, signal: AbortSignal): Promise<void> {
     await this.store.delete(recordKeyOf(name), signal)
     await this.store.delete(contentKeyOf(name), signal)
+    if (name.note !== undefined) await this.store.delete(noteKeyOf(name, name.note), signal)
   }
 }
+
+/** The last backup of a generation. */
+interface Last {
+  readonly backup: Backup
+  /** Undefined if it is damaged. */
+  readonly record: BackupRecord | undefined
+}
+
+/** After a recovery the same bytes are stored again: their position must be above all of the abandoned history. */
+const holdsSame = ({ backup, record }: Last, { about, position }: Copy, sha256: string): boolean => {
+  const stored = backup.note?.position
+  const isSameFile = record?.cluster_id === about.cluster_id && record.sha256 === sha256
+  if (stored === undefined || position === undefined) return isSameFile
+  if (record === undefined) return comparePositions(stored, position) === 0
+  return isSameFile && stored.recovery === position.recovery
+}
+
+const hasItsSize = ({ storedBytes }: Backup, { stored_bytes = storedBytes }: BackupRecord): boolean =>
+  storedBytes > 0 && storedBytes === stored_bytes
+
+const notKept = ({ place }: BackupStore, name: BackupName): DbClusterError =>
+  new DbClusterError(
+    'BACKUP_STORE_FAILED',
+    `the backup store ${place} accepted ${contentKeyOf(name)}, but has not kept it`,
+    {
+      hint: 'check that no other program deletes or changes files in the store',
+      details: { place },
+    },
+  )
 
 const isZlibError = (error: unknown): boolean =>
   String((error as NodeJS.ErrnoException | undefined)?.code).startsWith('Z_')
 
 const damaged = (name: BackupName, reason: string): DbClusterError =>
   new DbClusterError('BACKUP_DAMAGED', `the backup ${recordKeyOf(name)} cannot be used: ${reason}`, {
-    hint: 'use an earlier one: `dbcluster backup list` shows them',
+    hint: 'restore an earlier one with --at: `dbcluster backup list` shows the times. `dbcluster backup now` makes a new one',
     details: { database: name.database },
   })

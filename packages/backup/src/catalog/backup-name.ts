@@ -54,5 +54,6 @@ export const parseRecordKey = (key: string): BackupName | undefined => {
 export const parseContentKey = (key: string): BackupName | undefined =>
   key.endsWith(CONTENT) ? parseRecordKey(`${key.slice(0, -CONTENT.length)}.json`) : undefined
 
-const stemOf = (name: BackupName): string =>
+/** What the keys of all entries of a backup begin with. */
+export const stemOf = (name: BackupName): string =>
   `${folderOf(name)}/${formatStamp(name.takenAtMs)}-g${name.generation}${name.isFinal ? '-final' : ''}-${name.id}`

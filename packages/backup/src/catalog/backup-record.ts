@@ -23,8 +23,13 @@ export const BackupRecordSchema = Type.Object({
   /** Of the SQLite file, before compression. */
   bytes: Type.Integer({ minimum: 0 }),
   sha256: Type.String({ pattern: '^[0-9a-f]{64}$' }),
+  /** Of the compressed file. Absent: version 0.1.0 wrote the record. */
+  stored_bytes: Type.Optional(Type.Integer({ minimum: 1 })),
 })
 export type BackupRecord = Static<typeof BackupRecordSchema>
 
 /** What the maker of a backup says about the database; the rest follows from the file. */
-export type AboutCopy = Omit<BackupRecord, 'format' | 'taken_at' | 'schema_version' | 'bytes' | 'sha256'>
+export type AboutCopy = Omit<
+  BackupRecord,
+  'format' | 'taken_at' | 'schema_version' | 'bytes' | 'sha256' | 'stored_bytes'
+>

@@ -1,36 +1,34 @@
 import type { BackupName } from './backup-name.js'
 
-/** What became of one life of a database's name. `unknown`: this node has no record of it. */
+/** What became of one generation of a database. `unknown`: this node has no record of it. */
 export type LifeState = 'living' | 'ended' | 'unknown'
 
-/** Which backups are kept. */
-export interface Retention {
+/** Which backups of a generation are kept. */
+export interface Retention<B> {
   readonly nowMs: number
-  /** How long every backup is kept. */
+  /** For each moment that is at most this long ago, the backup that was the newest then is kept. */
   readonly keepMs: number
-  /** How long the last backup of a database that was deleted or replaced is kept at least. */
-  readonly keepLastMs: number
-  stateOf(database: string, generation: number): LifeState
+  /** How long the last backup of a generation is kept after its end. At least `keepMs`. */
+  readonly keepEndedMs: number
+  /** The end of the generation, as the store has it on record. Absent: it exists, or nothing says when it ended. */
+  readonly endedAtMs?: number | undefined
+  /** Reads a backup, and compares it with its checksum. */
+  isIntact(backup: B): Promise<boolean>
 }
 
 /**
- * The backups that may be deleted: those older than `keepMs`, except the last one of a database that still exists, or of
- * which this node knows nothing. The last one of a database that was deleted or replaced has a time of its own.
+ * The backups of one generation that may be deleted. A backup is needed until its successor is older than the retention, because it
+ * holds the database for all the time between the two. A damaged backup is no successor. Neither is the copy of a replica that was set
+ * aside: that replica may have been behind.
+ * @param backups the oldest state first
  */
-export const expiredBackups = <B extends BackupName>(backups: readonly B[], retention: Retention): readonly B[] => {
-  const { nowMs, keepMs, keepLastMs, stateOf } = retention
-  const last = new Map<string, B>()
-  for (const backup of backups) {
-    const key = lifeOf(backup)
-    const known = last.get(key)
-    if (known === undefined || backup.takenAtMs >= known.takenAtMs) last.set(key, backup)
-  }
-  return backups.filter((backup) => {
-    const { database, generation, takenAtMs } = backup
-    const ageMs = nowMs - takenAtMs
-    if (last.get(lifeOf(backup)) !== backup) return ageMs > keepMs
-    return stateOf(database, generation) === 'ended' && ageMs > Math.max(keepMs, keepLastMs)
-  })
+export const expiredBackups = async <B extends Pick<BackupName, 'takenAtMs' | 'isFinal'>>(
+  backups: readonly B[],
+  { nowMs, keepMs, keepEndedMs, endedAtMs, isIntact }: Retention<B>,
+): Promise<readonly B[]> => {
+  if (endedAtMs !== undefined && nowMs - endedAtMs > keepEndedMs) return backups
+  const old = backups.filter(({ takenAtMs, isFinal }) => !isFinal && nowMs - takenAtMs > keepMs)
+  for (const [at, successor] of [...old.entries()].slice(1).reverse())
+    if (await isIntact(successor)) return old.slice(0, at)
+  return []
 }
-
-const lifeOf = ({ database, generation }: BackupName): string => `${database} ${generation}`

@@ -1,17 +1,42 @@
-import { open } from 'node:fs/promises'
+import { type FileHandle, open } from 'node:fs/promises'
 
-/** Bytes of the header at the beginning of every SQLite file (https://sqlite.org/fileformat2.html#the_database_header). */
-const HEADER_BYTES = 100
+/** Offsets and sizes in a SQLite file and its write-ahead log (https://sqlite.org/fileformat2.html). */
 const SCHEMA_COOKIE_AT = 40
+const LOG_HEADER_BYTES = 32
+const LOG_PAGE_SIZE_AT = 8
+const FRAME_HEADER_BYTES = 24
+/** A log with more frames is not searched to its end. It counts as one with a table. */
+const FRAMES_MAX = 10_000
 
-/** The schema cookie of a SQLite file, which `PRAGMA schema_version` shows. */
+/** The schema cookie of a SQLite file, which `PRAGMA schema_version` shows. It is 0 until the first table is created. */
 export const schemaVersionOf = async (file: string): Promise<number> => {
   const handle = await open(file)
   try {
-    const header = Buffer.alloc(HEADER_BYTES)
-    await handle.read({ buffer: header })
-    return header.readUInt32BE(SCHEMA_COOKIE_AT)
+    return await numberAt(handle, SCHEMA_COOKIE_AT)
   } finally {
     await handle.close()
   }
 }
+
+/** Whether a database that nobody writes has ever had a table, in its file or in the write-ahead log beside it. */
+export const hasHadTable = async (file: string): Promise<boolean> => {
+  if ((await schemaVersionOf(file)) > 0) return true
+  const log = await open(`${file}-wal`).catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== 'ENOENT') throw error
+  })
+  if (log === undefined) return false
+  try {
+    const frameBytes = FRAME_HEADER_BYTES + (await numberAt(log, LOG_PAGE_SIZE_AT))
+    for (let frame = 0; frame < FRAMES_MAX; frame += 1) {
+      // A database without tables has only page 1. Beyond the end of the log the number is 0.
+      const page = await numberAt(log, LOG_HEADER_BYTES + frame * frameBytes)
+      if (page !== 1) return page > 1
+    }
+    return true
+  } finally {
+    await log.close()
+  }
+}
+
+const numberAt = async (handle: FileHandle, at: number): Promise<number> =>
+  (await handle.read(Buffer.alloc(4), 0, 4, at)).buffer.readUInt32BE()

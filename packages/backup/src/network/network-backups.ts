@@ -1,6 +1,9 @@
 import { DbClusterError } from '@dbcluster/protocol'
+import { BackupCatalog } from '../catalog/backup-catalog.js'
+import { groupsOf } from '../catalog/copy-order.js'
 import type { LastBackup, Subject } from '../schedule/backup-plan.js'
 import type { BackupStore } from '../store/backup-store.js'
+import { unlessDamaged } from '../store/store-errors.js'
 import { NetworkCatalog, type SavedNetwork } from './network-catalog.js'
 import { digestOfContent, type NetworkContent } from './network-record.js'
 
@@ -19,10 +22,12 @@ export interface FoundNetwork extends SavedNetwork {
 
 /** Keeps a record of the network in the store, and finds those of networks that are gone. */
 export class NetworkBackups {
+  readonly #store: BackupStore
   readonly #catalog: NetworkCatalog
   readonly #components: { own(): OwnNetwork | undefined; nowMs(): number }
 
   constructor(store: BackupStore, components: { own(): OwnNetwork | undefined; nowMs(): number }) {
+    this.#store = store
     this.#catalog = new NetworkCatalog(store)
     this.#components = components
   }
@@ -42,15 +47,17 @@ export class NetworkBackups {
     const { id } = own
     const content = own.content()
     const rest = digestOfContent(content)
-    const found = (await this.#catalog.latest(signal)).find(({ network }) => network === id)
-    if (found?.digest === rest) return { rest, currentAtMs: found.takenAtMs }
-    const takenAtMs = this.#components.nowMs()
+    const found = (await this.#catalog.list(id, signal)).at(-1)
+    if (found?.digest === rest && (await unlessDamaged(this.#catalog.read(found, signal))) !== undefined)
+      return { rest, currentAtMs: found.takenAtMs }
+    // The new record must sort last, also if the node that wrote the one before has a fast clock.
+    const takenAtMs = Math.max(this.#components.nowMs(), (found?.takenAtMs ?? 0) + 1)
     await this.#catalog.save(id, content, { takenAtMs, signal })
     return { rest, currentAtMs: takenAtMs }
   }
 
   /**
-   * The last record of another network in the store.
+   * What the store has on record of another network.
    * @param wanted its id; needed when there are several
    * @throws DbClusterError `BACKUP_NOT_FOUND`, `CONFLICT` when it is not certain which one is meant
    */
@@ -69,7 +76,43 @@ export class NetworkBackups {
       )
     }
     if (matches.length > 1) throw severalNetworks(matches)
-    return { ...found, content: await this.#catalog.read(found, signal) }
+    return this.#merge(found, signal)
+  }
+
+  /**
+   * A node that was cut off from the others may have written the last record, and that record may be damaged. So all records count:
+   * a key that any of them revokes is revoked, and a database that only earlier ones name is kept unless the store shows its end.
+   */
+  async #merge(last: SavedNetwork, signal: AbortSignal): Promise<FoundNetwork> {
+    const records: FoundNetwork[] = []
+    for (const saved of await this.#catalog.list(last.network, signal)) {
+      const content = await unlessDamaged(this.#catalog.read(saved, signal))
+      if (content !== undefined) records.push({ ...saved, content })
+    }
+    const newest = records.at(-1) ?? { ...last, content: await this.#catalog.read(last, signal) }
+    const all = records.map(({ content }) => content)
+    const keys = groupsOf(
+      all.flatMap((content) => content.keys),
+      ({ id }) => id,
+    )
+    const named = new Map(all.flatMap((content) => content.databases).map((one) => [one.name, one]))
+    const existing = await this.#withoutEnd(last.network, signal)
+    for (const { name } of newest.content.databases) existing.add(name)
+    const content = {
+      nodes: newest.content.nodes,
+      databases: [...named.values()].filter(({ name }) => existing.has(name)),
+      keys: keys.map((versions) => versions.findLast(({ revoked }) => revoked) ?? versions[0]),
+    }
+    return { ...newest, content }
+  }
+
+  /** The databases of a network whose last generation in the store has no recorded end. */
+  async #withoutEnd(network: string, signal: AbortSignal): Promise<Set<string>> {
+    const { backups, ends } = await new BackupCatalog(this.#store, network).listing(undefined, signal)
+    const ended = new Map<string, number>()
+    for (const { database, generation } of [...ends, ...backups.filter(({ isFinal }) => isFinal)])
+      ended.set(database, Math.max(generation, ended.get(database) ?? 0))
+    return new Set(backups.filter((one) => one.generation > (ended.get(one.database) ?? 0)).map((one) => one.database))
   }
 }
 

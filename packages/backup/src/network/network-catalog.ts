@@ -16,7 +16,7 @@ export interface SavedNetwork {
 const FOLDER = 'networks'
 /** `networks/NETWORK/20261217T163837123Z-0123456789abcdef.json` */
 const KEY = /^networks\/([^/]+)\/([^/-]+)-([0-9a-f]{16})\.json$/
-/** Earlier records of a network that are kept: the last one counts, the others tell what an operator may miss. */
+/** Earlier records of a network that are kept: a restore takes from them what the last one lacks. */
 const RECORDS_MAX = 100
 
 /** What networks have beside the content of their databases. All methods throw `BACKUP_STORE_FAILED` when the store does. */
@@ -37,7 +37,7 @@ export class NetworkCatalog {
     const { takenAtMs, signal } = about
     const key = `${FOLDER}/${network}/${formatStamp(takenAtMs)}-${digestOfContent(content)}.json`
     await writeJson(this.#store, { key, value: { format: NETWORK_FORMAT, ...content } }, signal)
-    const all = await this.#listIn(`${FOLDER}/${network}`, signal)
+    const all = await this.list(network, signal)
     for (const old of all.slice(0, -RECORDS_MAX)) await this.#store.delete(old.key, signal)
   }
 
@@ -47,15 +47,23 @@ export class NetworkCatalog {
     return [...last.values()]
   }
 
+  /** The records of one network, the oldest first. */
+  list(network: string, signal: AbortSignal): Promise<readonly SavedNetwork[]> {
+    return this.#listIn(`${FOLDER}/${network}`, signal)
+  }
+
   /** @throws DbClusterError `BACKUP_DAMAGED` */
-  async read({ key }: SavedNetwork, signal: AbortSignal): Promise<NetworkContent> {
+  async read({ key, digest }: SavedNetwork, signal: AbortSignal): Promise<NetworkContent> {
     const record = await readJson(this.#store, key, signal)
-    if (this.#checker.is(record) && record.format <= NETWORK_FORMAT) return record
+    if (this.#checker.is(record) && record.format <= NETWORK_FORMAT) {
+      const { format: _, ...content } = record
+      if (digestOfContent(content) === digest) return content
+    }
     throw new DbClusterError(
       'BACKUP_DAMAGED',
       `${key} cannot be used: it is damaged, or a newer version has written it`,
       {
-        hint: 'move it away: the record before it is used then',
+        hint: 'restore with the version that wrote it, or from a copy of the store',
       },
     )
   }

@@ -1,14 +1,16 @@
+import { createHash } from 'node:crypto'
+import { setTimeout as pause } from 'node:timers/promises'
 import { AwsClient } from 'aws4fetch'
 import { withinLimit } from '../store/within-limit.js'
 import { bucketUrl, type S3Config } from './s3-config.js'
 
-/** Attempts after an answer such as "slow down"; the backup as a whole is tried again later. */
+/** Attempts after a dropped connection, or an answer such as "slow down"; the backup as a whole is tried again later. */
 const RETRIES = 3
 const FIRST_RETRY_MS = 200
 
 /** One request to a bucket. */
 export interface S3Request {
-  readonly method: 'GET' | 'PUT' | 'POST' | 'DELETE'
+  readonly method: 'GET' | 'HEAD' | 'PUT' | 'POST' | 'DELETE'
   /** Within the bucket; empty for the bucket itself. */
   readonly path?: string
   readonly query?: Readonly<Record<string, string>>
@@ -18,6 +20,7 @@ export interface S3Request {
 
 /** A whole answer; none is larger than a part of an upload. */
 export interface S3Answer {
+  readonly status: number
   readonly headers: Headers
   readonly bytes: Uint8Array
 }
@@ -29,25 +32,69 @@ export class S3Client {
 
   constructor(config: S3Config) {
     this.#url = bucketUrl(config)
-    const { accessKeyId, secretAccessKey, region } = config
-    const retry = { retries: RETRIES, initRetryMs: FIRST_RETRY_MS }
-    this.#client = new AwsClient({ accessKeyId, secretAccessKey, region, service: 's3', ...retry })
+    const { accessKeyId, secretAccessKey, sessionToken, region } = config
+    const token = sessionToken === undefined ? {} : { sessionToken }
+    this.#client = new AwsClient({ accessKeyId, secretAccessKey, region, service: 's3', ...token })
   }
 
-  /** @throws S3Refusal for an answer that is an error, and what `fetch` throws when there is none in time */
+  /**
+   * Sends a request, and repeats it after a failure that may pass. A request that timed out is not repeated.
+   * @throws S3Refusal for an answer that is an error, and what `fetch` throws when there is none in time
+   */
   async send(request: S3Request, signal: AbortSignal): Promise<S3Answer> {
+    for (let retries = 0; ; retries += 1) {
+      try {
+        return await withinLimit(signal, (ending) => this.#sendOnce(request, ending))
+      } catch (error) {
+        if (retries === RETRIES || signal.aborted || !mayPass(error)) throw error
+      }
+      await pause(Math.random() * FIRST_RETRY_MS * 2 ** retries, undefined, { signal })
+    }
+  }
+
+  async #sendOnce(request: S3Request, signal: AbortSignal): Promise<S3Answer> {
     const { method, path = '', query = {}, headers = {}, body } = request
     const url = new URL(`${this.#url}${path}`)
     for (const [name, value] of Object.entries(query)) url.searchParams.set(name, value)
-    const init = { method, headers, ...(body === undefined ? {} : { body }) }
-    return withinLimit(signal, async (ending) => {
-      const response = await this.#client.fetch(url.href, { ...init, signal: ending })
-      const bytes = new Uint8Array(await response.arrayBuffer())
-      if (response.ok) return { headers: response.headers, bytes }
-      const text = textOf(bytes)
-      throw new S3Refusal(response.status, tagOf(text, 'Code') ?? `HTTP ${response.status}`, tagOf(text, 'Message'))
+    // The store compares the checksum with what arrives. Buckets with Object Lock refuse an upload without it.
+    const content = body === undefined ? { headers } : { body, headers: { ...headers, 'content-md5': md5Of(body) } }
+    // A redirect would lead to an answer of something else than the bucket, such as a login page.
+    const response = await fetch(await this.#client.sign(url.href, { method, ...content }), {
+      signal,
+      redirect: 'manual',
     })
+    const { status } = response
+    const bytes = new Uint8Array(await response.arrayBuffer())
+    if (!response.ok) throw refusalOf(status, textOf(bytes))
+    const isObject = method === 'GET' && path !== ''
+    // S3 sends its status before it has finished some requests, and then the error in the body.
+    if (!isObject && textOf(bytes).includes('<Error>')) throw refusalOf(500, textOf(bytes))
+    return { status, headers: response.headers, bytes }
   }
+}
+
+const md5Of = (body: Uint8Array | string): string => createHash('md5').update(body).digest('base64')
+
+const refusalOf = (status: number, text: string): S3Refusal =>
+  new S3Refusal(status, tagOf(text, 'Code') ?? `HTTP ${status}`, tagOf(text, 'Message'))
+
+/** `fetch` fails with a TypeError when the connection does, also in the middle of an answer. */
+const mayPass = (error: unknown): boolean =>
+  error instanceof S3Refusal
+    ? error.status >= 500 || error.status === 429 || ['RequestTimeout', 'BadDigest'].includes(error.code)
+    : (error as Error).name === 'TypeError'
+
+/** An answer with a status of success that S3 would not give: a proxy or another web server has answered. */
+export const notFromS3 = ({ status, headers }: S3Answer, fault: string): Error =>
+  new Error(
+    `the answer (HTTP ${status}, ${headers.get('content-type') ?? 'no type'}) ${fault}; check that the endpoint is that of an S3 store`,
+  )
+
+/** The tag that the store gives an object or a part. @throws Error when the answer has none, or is a page */
+export const etagOf = (answer: S3Answer): string => {
+  const etag = answer.headers.get('etag')
+  if (etag === null || answer.bytes.length > 0) throw notFromS3(answer, 'does not confirm the upload')
+  return etag
 }
 
 /** An answer that is an error. */
@@ -65,6 +112,10 @@ export class S3Refusal extends Error {
 /** An answer that is XML. */
 export const textOf = (bytes: Uint8Array): string => Buffer.from(bytes.buffer).toString('utf8')
 
-/** The text of the first element with this name. Answers of S3 are flat, and what we read of them needs no unescaping. */
+const ENTITIES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'" }
+
+/** The text of the first element with this name. Answers of S3 are flat. */
 export const tagOf = (xml: string, name: string): string | undefined =>
-  new RegExp(`<${name}>([^<]*)</${name}>`).exec(xml)?.[1]
+  new RegExp(`<${name}>([^<]*)</${name}>`)
+    .exec(xml)?.[1]
+    ?.replaceAll(/&(\w+);/g, (all, entity) => ENTITIES[entity] ?? all)

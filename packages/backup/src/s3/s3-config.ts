@@ -10,6 +10,8 @@ export interface S3Config {
   readonly pathStyle: boolean
   readonly accessKeyId: string
   readonly secretAccessKey: string
+  /** Of a temporary access key. */
+  readonly sessionToken?: string | undefined
 }
 
 /** URL of the bucket, ending in `/`. */

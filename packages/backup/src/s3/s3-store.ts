@@ -2,7 +2,7 @@ import type { BackupStore, StoredEntry } from '../store/backup-store.js'
 import { entryNotFound, storeFailed } from '../store/store-errors.js'
 import { parseListing } from './parse-listing.js'
 import { partsOf } from './parts-of.js'
-import { S3Client, S3Refusal, textOf } from './s3-client.js'
+import { etagOf, notFromS3, S3Client, S3Refusal } from './s3-client.js'
 import type { S3Config } from './s3-config.js'
 import { uploadParts } from './upload-parts.js'
 
@@ -26,7 +26,7 @@ export class S3Store implements BackupStore {
       const path = this.#prefix + key
       const parts = partsOf(content, PART_BYTES)
       const { value: first = new Uint8Array() } = await parts.next()
-      if (first.length < PART_BYTES) await this.#client.send({ method: 'PUT', path, body: first }, signal)
+      if (first.length < PART_BYTES) etagOf(await this.#client.send({ method: 'PUT', path, body: first }, signal))
       else await uploadParts(this.#client, { path, first, rest: parts }, signal)
     })
   }
@@ -47,7 +47,9 @@ export class S3Store implements BackupStore {
       const entries: StoredEntry[] = []
       for (let from: Record<string, string> | undefined = {}; from !== undefined; ) {
         const query = { 'list-type': '2', prefix, ...from }
-        const page = parseListing(textOf((await this.#client.send({ method: 'GET', query }, signal)).bytes))
+        const page = parseListing(await this.#client.send({ method: 'GET', query }, signal))
+        if (page.next !== undefined && page.next === from['continuation-token'])
+          throw new Error('the listing repeats a page without end')
         for (const { key, bytes } of page.entries) entries.push({ key: key.slice(this.#prefix.length), bytes })
         from = page.next === undefined ? undefined : { 'continuation-token': page.next }
       }
@@ -57,7 +59,13 @@ export class S3Store implements BackupStore {
 
   async delete(key: string, signal: AbortSignal): Promise<void> {
     const path = this.#prefix + key
-    await this.#trying(`delete ${key}`, signal, () => this.#client.send({ method: 'DELETE', path }, signal))
+    await this.#trying(`delete ${key}`, signal, async () => {
+      const answer = await this.#client.send({ method: 'DELETE', path }, signal).catch((error: unknown) => {
+        // Amazon answers 204 for a missing key, Google 404.
+        if (!isMissingKey(error)) throw error
+      })
+      if (answer !== undefined && answer.bytes.length > 0) throw notFromS3(answer, 'does not confirm the deletion')
+    })
   }
 
   async #read(key: string, from: number, signal: AbortSignal): Promise<{ bytes: Uint8Array; size: number }> {
@@ -65,11 +73,16 @@ export class S3Store implements BackupStore {
     try {
       const answer = await this.#client.send({ method: 'GET', path: this.#prefix + key, headers }, signal)
       const { bytes } = answer
-      // `bytes 0-99/1234`; absent from a store that sends everything at once.
-      const size = Number(/\/(\d+)$/.exec(answer.headers.get('content-range') ?? '')?.[1] ?? bytes.length)
-      return { bytes, size }
+      const [, first, size] = /^bytes (\d+)-\d+\/(\d+)$/.exec(answer.headers.get('content-range') ?? '') ?? []
+      if (Number(first) === from && bytes.length > 0) return { bytes, size: Number(size) }
+      // A store may send everything at once. A page in its place would make a good backup look damaged.
+      const isObject = answer.headers.has('etag') && answer.headers.get('content-type')?.includes('html') !== true
+      if (from === 0 && answer.status === 200 && isObject) return { bytes, size: bytes.length }
+      throw notFromS3(answer, `is not the object from byte ${from}`)
     } catch (error) {
-      throw error instanceof S3Refusal && error.status === 404 ? entryNotFound(key, this.place) : error
+      // An object without bytes has no range.
+      if (from === 0 && error instanceof S3Refusal && error.status === 416) return { bytes: new Uint8Array(), size: 0 }
+      throw isMissingKey(error) ? entryNotFound(key, this.place) : error
     }
   }
 
@@ -82,3 +95,6 @@ export class S3Store implements BackupStore {
     }
   }
 }
+
+const isMissingKey = (error: unknown): boolean =>
+  error instanceof S3Refusal && error.status === 404 && error.code !== 'NoSuchBucket'

@@ -1,4 +1,4 @@
-import { type S3Client, tagOf, textOf } from './s3-client.js'
+import { etagOf, notFromS3, type S3Client, S3Refusal, tagOf, textOf } from './s3-client.js'
 
 /** An object that comes in parts. */
 export interface PartedObject {
@@ -17,21 +17,28 @@ export const uploadParts = async (
   signal: AbortSignal,
 ): Promise<void> => {
   const started = await client.send({ method: 'POST', path, query: { uploads: '' } }, signal)
-  const uploadId = tagOf(textOf(started.bytes), 'UploadId') ?? ''
+  const uploadId = tagOf(textOf(started.bytes), 'UploadId')
+  if (uploadId === undefined) throw notFromS3(started, 'has no id for the upload')
   try {
     const tags: string[] = []
     const upload = async (body: Uint8Array<ArrayBuffer>): Promise<void> => {
       const query = { partNumber: String(tags.length + 1), uploadId }
-      const { headers } = await client.send({ method: 'PUT', path, query, body }, signal)
-      tags.push(headers.get('etag') ?? '')
+      tags.push(etagOf(await client.send({ method: 'PUT', path, query, body }, signal)))
     }
     await upload(first)
     for await (const part of rest) if (part.length > 0) await upload(part)
     const list = tags.map((tag, at) => `<Part><PartNumber>${at + 1}</PartNumber><ETag>${tag}</ETag></Part>`).join('')
     const body = `<CompleteMultipartUpload>${list}</CompleteMultipartUpload>`
-    const done = textOf((await client.send({ method: 'POST', path, query: { uploadId }, body }, signal)).bytes)
-    // This one request can fail with the status 200.
-    if (done.includes('<Error>')) throw new Error(tagOf(done, 'Message') ?? 'the parts could not be joined')
+    const done = await client
+      .send({ method: 'POST', path, query: { uploadId }, body }, signal)
+      .catch(async (error: unknown) => {
+        // The first attempt may have joined the parts, and lost only its answer. Then the object has a tag of so many parts.
+        if (!(error instanceof S3Refusal) || error.code !== 'NoSuchUpload') throw error
+        const found = await client.send({ method: 'HEAD', path }, signal).catch(() => undefined)
+        if (found?.headers.get('etag')?.endsWith(`-${tags.length}"`) !== true) throw error
+      })
+    if (done !== undefined && !textOf(done.bytes).includes('</CompleteMultipartUploadResult>'))
+      throw notFromS3(done, 'does not confirm that the parts were joined')
   } catch (error) {
     await client
       .send({ method: 'DELETE', path, query: { uploadId } }, AbortSignal.timeout(ABORT_MS))

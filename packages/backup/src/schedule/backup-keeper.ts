@@ -1,4 +1,5 @@
 import { type Logger, toDbClusterError } from '@dbcluster/protocol'
+import type { BackupName } from '../catalog/backup-name.js'
 import {
   backupDueMs,
   type LastBackup,
@@ -39,6 +40,8 @@ export interface KeeperStatus {
 /** A database, and what is known of it. */
 interface Known extends Remembered {
   readonly subject: Subject
+  /** Why the last attempt failed. */
+  readonly reason?: string
 }
 
 /** Copies the databases of a node when they are due, one at a time. A failed one is tried again, after longer and longer pauses. */
@@ -87,6 +90,35 @@ export class BackupKeeper {
     }
   }
 
+  /** The databases whose last attempt failed, and why. */
+  failing(): readonly { readonly database: string; readonly reason: string }[] {
+    return [...this.#known.values()].flatMap(({ subject: { database }, failures, reason }) =>
+      failures > 0 && reason !== undefined ? { database, reason } : [],
+    )
+  }
+
+  /** Ends the pauses after failures, because the store works again. */
+  retryNow(): void {
+    for (const [clusterId, known] of this.#known)
+      if (known.failures > 0) this.#known.set(clusterId, { ...known, triedAtMs: Number.NEGATIVE_INFINITY })
+  }
+
+  /** Forgets the failures of a database that was just backed up on request. */
+  onBackedUp(clusterId: string): void {
+    const known = this.#known.get(clusterId)
+    if (known !== undefined) this.#known.set(clusterId, { ...known, failures: 0 })
+  }
+
+  /** Makes databases due again whose backup has left the store. A database that sleeps would otherwise never get another one. */
+  async recheck(isPresent: (backup: BackupName) => Promise<boolean>): Promise<void> {
+    for (const [clusterId, { last }] of [...this.#known]) {
+      if (last?.backup !== undefined && (await isPresent(last.backup))) continue
+      const known = this.#known.get(clusterId)
+      if (last === undefined || known?.last !== last) continue
+      this.#known.set(clusterId, { ...known, last: undefined, sinceMs: this.#components.nowMs() })
+    }
+  }
+
   /** Copies everything that is due, that which has waited longest first. */
   async look(): Promise<void> {
     const { nowMs, subjects } = this.#components
@@ -114,7 +146,7 @@ export class BackupKeeper {
       const { code, message } = toDbClusterError(thrown)
       const failures = known.failures + 1
       this.#failures += 1
-      this.#known.set(clusterId, { ...known, failures, triedAtMs })
+      this.#known.set(clusterId, { ...known, failures, triedAtMs, reason: message })
       logger.warn('A backup failed; it is tried again', { database, code, error: message, attempts: failures })
     }
   }

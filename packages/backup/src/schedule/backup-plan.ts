@@ -1,3 +1,6 @@
+import type { CopyPosition } from '@dbcluster/protocol'
+import type { BackupName } from '../catalog/backup-name.js'
+
 /**
  * The state of what does not change at present: a database sleeps since the end of this awake period, or has `ended`, because it was
  * deleted or replaced. A copy is due for each state.
@@ -16,6 +19,9 @@ export interface Subject {
    * An awake one is copied by its leader's node.
    */
   readonly rank: number
+  /** Of a replica whose database has ended: when this node set it aside, and what it holds. */
+  readonly removedAtMs?: number
+  readonly position?: CopyPosition | undefined
 }
 
 /** What this node knows of the last backup of a database, made here or found in the store. */
@@ -24,6 +30,8 @@ export interface LastBackup {
   readonly rest?: Rest | undefined
   /** When it was known to hold what the database holds. */
   readonly currentAtMs: number
+  /** The backup that holds it. Absent: none is needed, or the subject is the record of the network. */
+  readonly backup?: BackupName
 }
 
 /** What a node remembers of one database. */

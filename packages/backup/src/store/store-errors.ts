@@ -26,6 +26,14 @@ export const entryNotFound = (key: string, place: string): DbClusterError =>
     hint: '`dbcluster backup list` shows what there is',
   })
 
+/** Undefined if an entry of the store is damaged or missing. @throws every other error */
+export const unlessDamaged = <T>(reading: Promise<T>): Promise<T | undefined> =>
+  reading.catch((error: unknown) => {
+    if (isDbClusterError(error) && (error.code === 'BACKUP_DAMAGED' || error.code === 'BACKUP_NOT_FOUND'))
+      return undefined
+    throw error
+  })
+
 /** The innermost reason: `fetch` hides it behind "fetch failed". */
 const reasonOf = (thrown: unknown): string => {
   const { name, message, cause } = thrown as Partial<Error>

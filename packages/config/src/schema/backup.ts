@@ -32,6 +32,10 @@ export const BackupSection = section(
     s3_secret_access_key_file: optionalText({
       description: 'File that holds the secret. Only the user of the node may read it.',
     }),
+    s3_session_token: optionalText({
+      writeOnly: true,
+      description: 'Session token of a temporary access key. The node reads it at its start. Better: the environment.',
+    }),
     interval: duration(60_000, {
       default: '1h',
       description:
@@ -40,7 +44,7 @@ export const BackupSection = section(
     retention_days: integer(1, 36_500, {
       default: 30,
       description:
-        'Days for which backups are kept. The last one of an existing database stays. The last one of a deleted or replaced database stays for 7 days at least.',
+        'Days that a restore can go back. The last backup of an existing database always stays. That of a deleted or replaced one stays for 7 days at least.',
     }),
   },
 )

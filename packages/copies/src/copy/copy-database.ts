@@ -3,6 +3,7 @@ import { DbClusterError } from '@dbcluster/protocol'
 import { firstValue, openDatabase } from '../open-database.js'
 import type { Jobs, Workplace } from '../process/jobs.js'
 import { copyLog } from './copy-log.js'
+import { endOfRequest } from './end-of-request.js'
 import { makeSame } from './make-same.js'
 
 /** Copies that are begun, while rqlited replaces its file or empties its log in the middle of each. */
@@ -21,8 +22,8 @@ const TIME_STEP_MS = 1_000
  * before the transaction begins, which holds only while the log is copied. That is right because SQLite writes the file at
  * checkpoints only. If there was one meanwhile, what it has changed is copied again.
  */
-export const copyDatabase = ({ from }: Jobs['copyDatabase'], { result }: Workplace): undefined => {
-  for (let tries = 1; !copyOnce(from, result); tries++) {
+export const copyDatabase = (job: Jobs['copyDatabase'], { result }: Workplace): undefined => {
+  for (let tries = 1; !copyOnce(job, result); tries++) {
     if (tries === TRIES_MAX) {
       throw new DbClusterError('DATABASE_UNAVAILABLE', `the database changed too fast to be copied, ${tries} times`, {
         hint: 'try again later',
@@ -36,7 +37,7 @@ export const copyDatabase = ({ from }: Jobs['copyDatabase'], { result }: Workpla
 }
 
 /** @returns false when rqlited replaced the file or emptied its log during the copy: the two copies do not match then */
-const copyOnce = (from: string, result: string): boolean => {
+const copyOnce = ({ from, betweenRequests }: Jobs['copyDatabase'], result: string): boolean => {
   const { ino, size } = statSync(from)
   const passesMax = size > LARGE_BYTES ? PASSES_MAX : 0
   let seen = look(from)
@@ -55,7 +56,8 @@ const copyOnce = (from: string, result: string): boolean => {
     firstValue(database, 'SELECT count(*) FROM sqlite_schema')
     if (hasChanged(from, seen)) makeSame(original, result)
     rmSync(`${result}-wal`, { force: true })
-    const isWhole = !existsSync(`${from}-wal`) || copyLog(`${from}-wal`, `${result}-wal`)
+    const lengthOf = betweenRequests === true ? (log: number) => endOfRequest(log, original) : undefined
+    const isWhole = !existsSync(`${from}-wal`) || copyLog(`${from}-wal`, `${result}-wal`, lengthOf)
     // The binding may keep the connection for a while after it was closed.
     database.exec('COMMIT')
     return isWhole && statSync(from).ino === ino

@@ -1,10 +1,10 @@
-import { quoteIdentifier } from '@dbcluster/sql'
-import { type Database, firstValue, openDatabase, rowsOf } from '../open-database.js'
+import { openDatabase } from '../open-database.js'
 import type { JobResults, Jobs, Workplace } from '../process/jobs.js'
 import { dropInternalTables } from '../schema/internal-tables.js'
 import { replaceTexts, schemaObjects } from '../schema/schema-objects.js'
 import { storedSchema } from '../schema/stored-schema.js'
 import { refuseDamage, refuseFindings } from './check-content.js'
+import { countRows } from './count-rows.js'
 import { refuseForeignFile } from './foreign-file.js'
 import { loadSqlText } from './load-sql-text.js'
 import { isSqliteFile, loadSqliteFile } from './load-sqlite-file.js'
@@ -29,13 +29,4 @@ export const loadCopy = ({ from }: Jobs['loadCopy'], place: Workplace): JobResul
   replaceTexts(database, objects, texts)
   database.close()
   return found
-}
-
-const countRows = (database: Database): JobResults['loadCopy'] => {
-  const tables = rowsOf<[string]>(
-    database,
-    `SELECT name FROM pragma_table_list WHERE schema = 'main' AND type IN ('table', 'virtual') AND name NOT LIKE 'sqlite~_%' ESCAPE '~'`,
-  )
-  const counts = tables.map(([name]) => Number(firstValue(database, `SELECT count(*) FROM ${quoteIdentifier(name)}`)))
-  return { tables: tables.length, rows: counts.reduce((sum, count) => sum + count, 0) }
 }

@@ -3,10 +3,11 @@ import type { CopyFormat, LoadedCopy, LoadProgress, Rehearsal } from '../copies.
 
 /** What each kind of job is given. */
 export interface Jobs {
-  readonly copyDatabase: { readonly from: string }
+  readonly copyDatabase: { readonly from: string; readonly betweenRequests?: boolean }
   readonly writeOut: { readonly copy: string; readonly format: CopyFormat; readonly table: string | undefined }
   readonly loadCopy: { readonly from: string }
   readonly checkCopy: { readonly file: string }
+  readonly countCopy: { readonly file: string }
   readonly hashContent: { readonly file: string }
   readonly rehearse: { readonly copy: string; readonly statements: readonly string[] }
 }
@@ -17,6 +18,7 @@ export interface JobResults {
   readonly writeOut: { readonly bytes: number }
   readonly loadCopy: LoadedCopy
   readonly checkCopy: undefined
+  readonly countCopy: LoadedCopy
   readonly hashContent: ContentHash
   readonly rehearse: Rehearsal
 }
@@ -24,7 +26,8 @@ export interface JobResults {
 export type JobType = keyof Jobs
 
 /** Whether a kind of job ends with a file; the others only look. */
-export const makesFile = (type: JobType): boolean => !['checkCopy', 'hashContent', 'rehearse'].includes(type)
+export const makesFile = (type: JobType): boolean =>
+  !['checkCopy', 'countCopy', 'hashContent', 'rehearse'].includes(type)
 
 export type Job = { [Type in JobType]: { readonly type: Type } & Jobs[Type] }[JobType]
 

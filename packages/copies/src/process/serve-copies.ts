@@ -5,6 +5,7 @@ import { endWithParent, MessageStream } from '@dbcluster/reader'
 import { copyDatabase } from '../copy/copy-database.js'
 import { failureOf } from '../failure-of.js'
 import { checkCopy } from '../load/check-copy.js'
+import { countCopy } from '../load/count-rows.js'
 import { loadCopy } from '../load/load-copy.js'
 import { rehearse } from '../load/rehearse.js'
 import { hashContent } from '../write/hash-content.js'
@@ -39,6 +40,8 @@ const perform = (job: Job, place: Workplace): JobResults[JobType] => {
       return loadCopy(job, place)
     case 'checkCopy':
       return checkCopy(job)
+    case 'countCopy':
+      return countCopy(job)
     case 'hashContent':
       return hashContent(job)
     case 'rehearse':

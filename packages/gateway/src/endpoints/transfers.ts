@@ -7,6 +7,13 @@ const Backup = Type.Object({
   taken_at: Type.String({ description: 'RFC 3339' }),
   stored_bytes: Type.Integer({ description: 'what it takes in the store, compressed' }),
   generation: Type.Integer({ description: 'rises when the database is deleted or replaced' }),
+  position: Type.Optional(
+    Type.Object(
+      { recovery: Type.Integer(), index: Type.Integer(), estimated: Type.Optional(Type.Literal(true)) },
+      { description: 'orders the backups of a generation: the number of recoveries, then the index in the Raft log' },
+    ),
+  ),
+  empty: Type.Optional(Type.Literal(true, { description: 'the generation had never had a table' })),
   quarantine: Type.Optional(
     Type.Object(
       { peer_id: Type.String(), rank: Type.Integer() },
@@ -27,12 +34,17 @@ const TransferOutput = Type.Object({
   progress: Type.Optional(
     Type.Number({ description: 'how much of the phase is done, from 0 to 1, where that is known' }),
   ),
-  tables: Type.Optional(Type.Integer({ description: 'of an import that is done' })),
+  tables: Type.Optional(Type.Integer({ description: 'of an import or a restore that is done' })),
   rows: Type.Optional(Type.Integer()),
   backup: Type.Optional(Backup),
   is_new: Type.Optional(Type.Boolean({ description: 'false when the last backup held the very same already' })),
   checked: Type.Optional(Type.Integer({ description: 'backups that were read' })),
   damaged: Type.Optional(Type.Array(Type.Object({ taken_at: Type.String(), reason: Type.String() }))),
+  failures: Type.Optional(
+    Type.Array(Type.Object({ peer_id: Type.String(), node: Type.String(), reason: Type.String() }), {
+      description: 'nodes with a replica that cannot back the database up',
+    }),
+  ),
 })
 
 /** An answer that is a file, or a part of one. */
@@ -118,7 +130,7 @@ export const transferEndpoints: readonly Endpoint[] = [
     }),
   }),
   defineEndpoint('backupsOf', {
-    summary: 'All backups of a database, also of one that was deleted; the oldest first',
+    summary: 'All backups of a database, also of one that was deleted; the oldest state first',
     input: { database: DatabaseField },
     output: Type.Object({ backups: Type.Array(Backup) }),
   }),

@@ -1,6 +1,5 @@
-import type { Backup } from '@dbcluster/backup'
+import { type Backup, describeBackup } from '@dbcluster/backup'
 import {
-  type BackupInfo,
   type BackupSummary,
   type DatabaseRecord,
   DbClusterError,
@@ -9,9 +8,11 @@ import {
   type Principal,
   splitInternalName,
   type TransferStatus,
+  toDbClusterError,
 } from '@dbcluster/protocol'
 import type { Ask, QueryNode } from '../components.js'
 import { atOneHolder } from '../routing/forwarder.js'
+import { failingHere, failuresOf, nameOfNode } from './backup-failures.js'
 
 /** @throws DbClusterError `BACKUPS_OFF` */
 const backupsOf = ({ backups }: QueryNode): NonNullable<QueryNode['backups']> => {
@@ -21,24 +22,20 @@ const backupsOf = ({ backups }: QueryNode): NonNullable<QueryNode['backups']> =>
   })
 }
 
-/** A backup as callers see it. */
-export const describeBackup = ({ takenAtMs, storedBytes, generation }: Backup): BackupInfo => ({
-  taken_at: new Date(takenAtMs).toISOString(),
-  stored_bytes: storedBytes,
-  generation,
-})
-
 /**
- * One line for each database that exists or has a backup in the store, sorted by name.
+ * One line for each database that exists or has a backup in the store, sorted by name. Another node that checks backups sends this
+ * request too, and gets the databases that this node cannot back up.
  * @param app for operators: the only app whose databases they want to see
  * @throws DbClusterError `BACKUPS_OFF`, `BACKUP_STORE_FAILED`
  */
 export const listBackups = async (
   node: QueryNode,
-  { principal, deadline }: Ask,
+  { principal, deadline, hops }: Ask,
   app: string | undefined,
 ): Promise<OperationResults['backups']> => {
   const isVisible = visibleTo(principal, app)
+  if (hops > 0)
+    return { databases: [], failing: (await failingHere(node)).filter(({ database }) => isVisible(database)) }
   const stored = await backupsOf(node).list(undefined, deadline.signal)
   const existing = node.coordinator.databases('').map(({ name }) => name)
   const byDatabase = new Map<string, Backup[]>(existing.map((name) => [name, []]))
@@ -78,27 +75,39 @@ const visibleTo = (principal: Principal, wanted: string | undefined): ((name: st
  */
 export const backUpNow = (node: QueryNode, ask: Ask, record: DatabaseRecord): Promise<TransferStatus> =>
   atOneHolder(node.network, ask, record, async () => {
-    const backups = backupsOf(node)
     return node.transfers.begin(splitInternalName(record.name), async ({ signal, tell }) => {
       const onStored = (bytes: number): void => tell({ phase: 'storing', bytes })
-      const { backup, isNew } = await backups.backUpNow(record.name, { signal, onStored })
-      return { phase: 'done', bytes: backup.storedBytes, is_new: isNew, backup: describeBackup(backup) }
+      try {
+        const { backup, isNew } = await backupsOf(node).backUpNow(record.name, { signal, onStored })
+        return { phase: 'done', bytes: backup.storedBytes, is_new: isNew, backup: describeBackup(backup) }
+      } catch (error) {
+        throw onThisNode(node, error)
+      }
     })
   })
 
+/** The caller does not know which node makes a backup, and a store may fail on one node only. */
+const onThisNode = (node: QueryNode, cause: unknown): DbClusterError => {
+  const { code, message, hint, details } = toDbClusterError(cause)
+  const { peerId } = node.network
+  return new DbClusterError(code, `node ${nameOfNode(node, peerId)}: ${message}`, {
+    hint,
+    details: { ...details, peer_id: peerId },
+    cause,
+  })
+}
+
 /**
- * Begins to read all backups of a database.
+ * Begins to read all backups of a database, and to ask the nodes of its replicas whether they can make the next one.
  * @throws DbClusterError `BACKUPS_OFF`; `BACKUP_STORE_FAILED` if it failed within a second
  */
-export const checkBackups = async (
-  node: QueryNode,
-  { principal: { app } }: Ask,
-  database: string,
-): Promise<TransferStatus> => {
+export const checkBackups = async (node: QueryNode, ask: Ask, database: string): Promise<TransferStatus> => {
+  const { app } = ask.principal
+  const name = internalName(app, database)
   const backups = backupsOf(node)
   return node.transfers.begin({ app, database }, async ({ signal, tell }) => {
     const onProgress = (bytes: number): void => tell({ phase: 'checking', bytes })
-    const { backups: checked, damages } = await backups.check(internalName(app, database), { signal, onProgress })
+    const { backups: checked, damages } = await backups.check(name, { signal, onProgress })
     const damaged = damages.map(({ backup, reason }) => ({ taken_at: describeBackup(backup).taken_at, reason }))
     const last = checked.at(-1)
     return {
@@ -106,6 +115,7 @@ export const checkBackups = async (
       bytes: null,
       checked: checked.length,
       damaged,
+      failures: await failuresOf(node, ask, name),
       ...(last && { backup: describeBackup(last) }),
     }
   })

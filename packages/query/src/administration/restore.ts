@@ -1,6 +1,7 @@
-import type { Backup } from '@dbcluster/backup'
+import { describeBackup, hasHadTable, type Restorable, restorableFrom } from '@dbcluster/backup'
 import {
   type BackupInfo,
+  chooseBackup,
   DbClusterError,
   internalName,
   type Operation,
@@ -10,16 +11,9 @@ import type { Ask, QueryNode } from '../components.js'
 import { forward, peerAnswers } from '../routing/forwarder.js'
 import { type BringSeed, beginDatabase } from '../transfers/begin-database.js'
 import { checkRoom } from '../transfers/room.js'
-import { describeBackup } from './backups.js'
 
 /** How long other nodes may take to look into their quarantine. */
 const ANSWER_WITHIN_MS = 5_000
-
-interface Restorable {
-  readonly info: BackupInfo
-  /** Absent: it is in the quarantine of a node. */
-  readonly stored?: Backup
-}
 
 /**
  * Begins to make a database from a backup, or from what a node still has of one that was deleted or replaced: then that node does it.
@@ -33,17 +27,31 @@ export const restore = async (
   const { database, as, atMs = Number.POSITIVE_INFINITY, replace = false, network } = operation
   const name = internalName(ask.principal.app, database)
   const found =
-    network === undefined
-      ? await restorableOf(node, ask, database)
-      : ((await node.backups?.listOf(network, name, ask.deadline.signal)) ?? []).map(restorableFrom)
-  const chosen = found.findLast(({ info }) => Date.parse(info.taken_at) <= atMs)
-  if (chosen === undefined) throw noBackup(node, database, found[0]?.info)
+    network === undefined ? await restorableOf(node, ask, database) : await ofNetwork(node, ask, { network, name })
+  const infos = found.map(({ info }) => info)
+  const info = chooseBackup(infos, atMs)
+  const chosen = found.find((copy) => copy.info === info)
+  if (chosen === undefined) throw noBackup(node, database, infos.map(({ taken_at }) => taken_at).sort()[0])
   const peerId = chosen.info.quarantine?.peer_id ?? node.network.peerId
   if (peerId !== node.network.peerId) {
-    return (await forward(node.network, peerId, ask, { readOnly: false })).result as OperationResults['restore']
+    // The other node sees only its own quarantine. The exact time makes it take this very copy.
+    const exact = { ...operation, atMs: Date.parse(chosen.info.taken_at) }
+    const { result } = await forward(node.network, peerId, ask, { readOnly: false, operation: exact })
+    return result as OperationResults['restore']
   }
   return beginDatabase(node, ask, { op: 'restore', database: as, replace, bring: bring(node, name, chosen) })
 }
+
+/** A network comes back as it was: a database that was empty stays empty, and does not get the rows of a deleted one. */
+const ofNetwork = async (
+  { backups }: QueryNode,
+  { deadline }: Ask,
+  { network, name }: { readonly network: string; readonly name: string },
+): Promise<readonly Restorable[]> =>
+  ((await backups?.listOf(network, name, deadline.signal)) ?? []).map((stored) => {
+    const { empty: _, ...info } = describeBackup(stored)
+    return { info, stored }
+  })
 
 const bring =
   (node: QueryNode, name: string, { info, stored }: Restorable): BringSeed =>
@@ -52,19 +60,19 @@ const bring =
     tell({ phase: 'fetching', bytes: info.stored_bytes })
     if (stored !== undefined && backups !== undefined) {
       const { bytes } = await backups.fetch(stored, to, signal)
-      return { bytes, backup: info }
+      return { bytes, backup: info, ...(await copies.countCopy(to, { signal })) }
     }
     const removed = (await removedReplicas.list()).findLast(
-      (replica) => replica.name === name && replica.generation === info.generation,
+      (replica) => replica.name === name && replica.removedAtMs === Date.parse(info.taken_at),
     )
     if (removed === undefined) throw noBackup(node, name)
     await checkRoom(directory, removed.bytes)
     await copies.copyDatabase(removed.file, to, { signal })
-    return { bytes: removed.bytes, backup: info }
+    return { bytes: removed.bytes, backup: info, ...(await copies.countCopy(to, { signal })) }
   }
 
-const noBackup = ({ backups }: QueryNode, database: string, first?: BackupInfo): DbClusterError => {
-  const before = first === undefined ? '' : ` from before ${first.taken_at}`
+const noBackup = ({ backups }: QueryNode, database: string, first?: string): DbClusterError => {
+  const before = first === undefined ? '' : ` from before ${first}`
   const hint =
     backups === undefined
       ? 'this node has no store for backups (`backup` in its configuration), and no node that answers has the database in quarantine'
@@ -73,40 +81,35 @@ const noBackup = ({ backups }: QueryNode, database: string, first?: BackupInfo):
 }
 
 /**
- * Everything that a database can be restored from, the oldest first: its backups in the store, and replicas that nodes still have
+ * Everything that a database can be restored from, the oldest state first: its backups in the store, and replicas that nodes still have
  * since it was deleted or replaced. A node that was asked by another one tells of its own quarantine only.
  * @throws DbClusterError `BACKUP_STORE_FAILED`
  */
 export const restorableOf = async (node: QueryNode, ask: Ask, database: string): Promise<readonly Restorable[]> => {
-  const { backups, network } = node
+  const { backups, coordinator } = node
   const name = internalName(ask.principal.app, database)
-  const own = await inQuarantine(node, name)
-  if (ask.hops > 0) return own.map((info) => ({ info }))
-  const [stored = [], others] = await Promise.all([
-    backups?.list(name, ask.deadline.signal),
+  const [own, stored = [], others] = await Promise.all([
+    inQuarantine(node, name),
+    ask.hops > 0 ? [] : backups?.list(name, ask.deadline.signal),
     inOtherQuarantines(node, ask, database),
   ])
-  const isStored = ({ generation }: BackupInfo): boolean =>
-    stored.some((backup) => backup.isFinal && backup.generation === generation)
-  return [
-    ...stored.map(restorableFrom),
-    ...bestOfEach([...own, ...others], network.peerId)
-      .filter((info) => !isStored(info))
-      .map((info) => ({ info })),
-  ].sort((a, b) => Date.parse(a.info.taken_at) - Date.parse(b.info.taken_at))
+  return restorableFrom({ stored, quarantined: [...others, ...own], network: coordinator.roster?.networkId })
 }
 
-const restorableFrom = (stored: Backup): Restorable => ({ info: describeBackup(stored), stored })
-
 const inQuarantine = async ({ removedReplicas, network }: QueryNode, wanted: string): Promise<readonly BackupInfo[]> =>
-  (await removedReplicas.list())
-    .filter(({ name }) => name === wanted)
-    .map(({ generation, rank, removedAtMs, bytes }) => ({
-      taken_at: new Date(removedAtMs).toISOString(),
-      stored_bytes: bytes,
-      generation,
-      quarantine: { peer_id: network.peerId, rank },
-    }))
+  Promise.all(
+    (await removedReplicas.list())
+      .filter(({ name }) => name === wanted)
+      .map(async ({ generation, rank, position, removedAtMs, bytes, file }) => ({
+        taken_at: new Date(removedAtMs).toISOString(),
+        stored_bytes: bytes,
+        generation,
+        ...(position && { position }),
+        // A file that cannot be read must not hide the other copies.
+        ...((await hasHadTable(file).catch(() => true)) ? {} : { empty: true as const }),
+        quarantine: { peer_id: network.peerId, rank },
+      })),
+  )
 
 const inOtherQuarantines = async (
   { coordinator, network }: QueryNode,
@@ -120,16 +123,4 @@ const inOtherQuarantines = async (
     timeoutMs: ANSWER_WITHIN_MS,
   })
   return [...answers.values()].flatMap(({ backups }) => backups)
-}
-
-/** Of the replicas of one life the one that has the most, here if possible. */
-const bestOfEach = (infos: readonly BackupInfo[], ownPeerId: string): readonly BackupInfo[] => {
-  const rankOf = ({ quarantine }: BackupInfo): number =>
-    (quarantine?.rank ?? 0) - (quarantine?.peer_id === ownPeerId ? 0.5 : 0)
-  const best = new Map<number, BackupInfo>()
-  for (const info of infos) {
-    const known = best.get(info.generation)
-    if (known === undefined || rankOf(info) < rankOf(known)) best.set(info.generation, info)
-  }
-  return [...best.values()]
 }

@@ -1,6 +1,8 @@
 import { dirname, join } from 'node:path'
+import { type CopyPosition, toDbClusterError } from '@dbcluster/protocol'
 import type { QueryNode } from '../components.js'
 import { Deadline } from '../deadline.js'
+import { historyOf } from '../routing/locate.js'
 import { checkRoom, sizeOf } from './room.js'
 import type { TransferWork } from './transfer.js'
 
@@ -8,6 +10,8 @@ import type { TransferWork } from './transfer.js'
 export interface CopiedState {
   /** The awake period after which it slept; absent: it was awake. */
   readonly asleepSinceRun?: number
+  /** The copy holds at least this much. Absent where the caller knew that the replica is complete. */
+  readonly position?: CopyPosition
 }
 
 /** How a copy is made. */
@@ -17,7 +21,7 @@ export interface CopyOptions {
   readonly signal: AbortSignal
   /** Files of this size that must fit on the disk. @default 1 */
   readonly files?: number
-  /** Whether the running replica is known to have everything. @default only if it leads */
+  /** Whether the running replica is known to have everything. @default only if it leads, and has applied its log */
   readonly isComplete?: boolean
 }
 
@@ -34,35 +38,78 @@ export const copyWhole = async (
   name: string,
   options: CopyOptions,
 ): Promise<CopiedState | undefined> => {
-  const { copies, coordinator, replicas, sessions, sleepingFiles } = node
-  const { incarnation, raftId } = replicas.get(name) ?? {}
-  if (incarnation === undefined) {
-    const asleepSinceRun = coordinator.ownReplica(name).stopped?.run
-    if (asleepSinceRun === undefined) return undefined
-    return sleepingFiles.use(name, 'proven', async ({ path }, ending) => {
-      await copyFile(copies, { path, ending }, options)
-      return { asleepSinceRun }
-    })
+  const { coordinator, replicas } = node
+  const history = (): ReturnType<typeof historyOf> | undefined => {
+    const record = coordinator.record(name)
+    return record && historyOf(record)
   }
-  if (options.isComplete !== true) {
-    const deadline = new Deadline(LEADER_LIMIT_MS)
-    const leader = await sessions.leaderNow(name, deadline).finally(() => deadline.end())
-    if (leader !== raftId) return undefined
-  }
+  const before = history()
+  const copied = await (replicas.get(name) === undefined ? copyAsleep : copyAwake)(node, name, options)
+  const after = history()
+  if (copied === undefined || before === undefined) return undefined
+  // The copy may be of the database that has replaced this one, or of another history of it.
+  if (after?.clusterId !== before.clusterId || after.recovery !== before.recovery) return undefined
+  const { index, ...state } = copied
+  return index === undefined ? state : { ...state, position: { recovery: before.recovery, index } }
+}
+
+/** A copy, and up to where its replica had applied the Raft log. */
+type Copied = Pick<CopiedState, 'asleepSinceRun'> & { readonly index: number | undefined }
+
+const copyAsleep = async (
+  { copies, coordinator, sleepingFiles }: Omit<QueryNode, 'router'>,
+  name: string,
+  options: CopyOptions,
+): Promise<Copied | undefined> => {
+  const { stopped } = coordinator.ownReplica(name)
+  if (stopped === undefined) return undefined
+  return sleepingFiles.use(name, 'proven', async ({ path }, ending) => {
+    await copyFile(copies, { path, ending }, options)
+    return { asleepSinceRun: stopped.run, index: stopped.lastIndex }
+  })
+}
+
+const copyAwake = async (
+  node: Omit<QueryNode, 'router'>,
+  name: string,
+  options: CopyOptions,
+): Promise<Copied | undefined> => {
+  const { copies, replicas } = node
+  const incarnation = replicas.get(name)?.incarnation
+  const index = options.isComplete === true ? undefined : await appliedByLeader(node, name)
+  if (options.isComplete !== true && index === undefined) return undefined
   let isStopping = false
   try {
     await replicas.readFile(name, (path, ending) => {
       ending.addEventListener('abort', () => {
         isStopping = true
       })
-      return copyFile(copies, { path, ending }, options)
+      return copyFile(copies, { path, ending, betweenRequests: true }, options)
     })
     // An rqlited that has just started has not applied its whole log yet.
-    return replicas.get(name)?.incarnation === incarnation ? {} : undefined
+    return replicas.get(name)?.incarnation === incarnation ? { index } : undefined
   } catch (error) {
     if (isStopping && !options.signal.aborted) return undefined
     throw error
   }
+}
+
+/**
+ * Waits until the replica here has applied all that was acknowledged. To lead is not enough: a new leader may still replay its log.
+ * @returns the applied index; undefined if the replica does not lead, or is falling asleep
+ */
+const appliedByLeader = async (
+  { gates, replicas, sessions }: Omit<QueryNode, 'router'>,
+  name: string,
+): Promise<number | undefined> => {
+  const deadline = new Deadline(LEADER_LIMIT_MS)
+  const leader = await sessions.leaderNow(name, deadline).finally(() => deadline.end())
+  // The read through Raft adds an entry to the log, which must not grow while the replicas stop.
+  if (leader === undefined || leader !== replicas.get(name)?.raftId || gates.isClosed(name)) return undefined
+  return sessions.appliedIndex(name).catch((error: unknown) => {
+    if (['NOT_LEADER', 'NOT_REPLICA'].includes(toDbClusterError(error).code)) return undefined
+    throw error
+  })
 }
 
 /**
@@ -83,9 +130,13 @@ export const copyReplica = async (
 /** Copies a file until its rqlited is about to start or stop. */
 const copyFile = async (
   copies: QueryNode['copies'],
-  { path, ending }: { readonly path: string; readonly ending: AbortSignal },
+  {
+    path,
+    ending,
+    betweenRequests = false,
+  }: { readonly path: string; readonly ending: AbortSignal; readonly betweenRequests?: boolean },
   { to, signal, files = 1 }: CopyOptions,
 ): Promise<void> => {
   await checkRoom(dirname(to), files * (await sizeOf(path)))
-  await copies.copyDatabase(path, to, { signal: AbortSignal.any([signal, ending]) })
+  await copies.copyDatabase(path, to, { signal: AbortSignal.any([signal, ending]), betweenRequests })
 }

@@ -6,6 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { DbClusterError, LIMITS, type TransferStatus, toDbClusterError, transferId } from '@dbcluster/protocol'
 import { Pace } from './pace.js'
 import type { FilePart } from './part-file.js'
+import { unpackUpload } from './unpack-upload.js'
 import { Upload } from './upload.js'
 
 /** How far a transfer is. */
@@ -26,7 +27,7 @@ export interface TransferWork {
   readonly signal: AbortSignal
   /** Tells the caller how far it is; a function is called whenever the caller asks. */
   tell(stage: Stage | (() => Stage)): void
-  /** Receives a file of at most so many bytes from the caller. @returns its path, once it is complete */
+  /** Receives a file of at most so many bytes from the caller, and unpacks gzip. @returns its path, once it is complete */
   receive(maxBytes: number): Promise<string>
 }
 
@@ -82,10 +83,12 @@ export class Transfer {
     this.#upload = new Promise((resolve) => {
       expectFile = resolve
     })
-    const receive = (maxBytes: number): Promise<string> => {
+    const receive = async (maxBytes: number): Promise<string> => {
       const upload = new Upload(join(directory, 'upload'), maxBytes)
       expectFile(upload)
-      return upload.complete(signal)
+      const path = await upload.complete(signal)
+      await unpackUpload(path, maxBytes, signal)
+      return path
     }
     const finish = async (): Promise<void> => {
       const outcome = await work({ directory, signal, tell, receive })
@@ -102,6 +105,11 @@ export class Transfer {
   /** How long no caller has asked for anything. Each request is served within seconds. */
   get idleMs(): number {
     return performance.now() - this.#touchedAtMs
+  }
+
+  /** Whether its work has ended with the phase `done`. It waits only for the caller to read the result. */
+  get isDone(): boolean {
+    return this.#stage().phase === 'done'
   }
 
   /**

@@ -23,6 +23,8 @@ import {
 const TRANSFERS_MAX = 16
 /** Those of one app: a few apps leave room for the others. */
 const TRANSFERS_PER_APP = 4
+/** Results of one app that wait for their callers. Beyond that, the oldest is dropped. */
+const RESULTS_PER_APP = 256
 /** A caller that asks for nothing for so long is gone: its transfer ends, and its files are deleted. */
 const IDLE_MS = 60_000
 /** Times that idle transfers are looked for, while one of them becomes idle. */
@@ -63,6 +65,7 @@ export class Transfers {
     waitMs = STATUS_WAIT_MS,
   ): Promise<TransferStatus> {
     this.#checkCount(subject)
+    this.#dropOldResults(subject)
     const transfer = new Transfer(this.#init, subject, work)
     this.#transfers.set(transfer.id, transfer)
     try {
@@ -96,8 +99,9 @@ export class Transfers {
   }
 
   #checkCount({ app }: TransferSubject): void {
-    const own = [...this.#transfers.values()].filter(({ subject }) => subject.app === app).length
-    if (own < TRANSFERS_PER_APP && this.#transfers.size < TRANSFERS_MAX) return
+    const working = [...this.#transfers.values()].filter(({ isDone }) => !isDone)
+    const own = working.filter(({ subject }) => subject.app === app).length
+    if (own < TRANSFERS_PER_APP && working.length < TRANSFERS_MAX) return
     const whose =
       own < TRANSFERS_PER_APP
         ? `${TRANSFERS_MAX} exports and imports`
@@ -106,6 +110,11 @@ export class Transfers {
       hint: 'wait until one of them has ended',
       details: { retry_after: 1 },
     })
+  }
+
+  #dropOldResults({ app }: TransferSubject): void {
+    const results = [...this.#transfers.values()].filter(({ subject, isDone }) => isDone && subject.app === app)
+    for (const transfer of results.slice(0, -RESULTS_PER_APP)) void this.end(transfer).catch(() => undefined)
   }
 
   #endIdle(): void {

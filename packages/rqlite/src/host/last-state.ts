@@ -1,3 +1,4 @@
+import type { RaftView } from '../client/types.js'
 import { readMember } from '../process/raft-state.js'
 import { readJsonFile, replicaFiles, writeJsonFile } from '../process/replica-files.js'
 import type { Hosted } from './hosted.js'
@@ -13,6 +14,8 @@ export interface LastState {
    * lack the last moment.
    */
   readonly rank: number
+  /** It had applied the Raft log at least up to here. Absent: no process could say, or version 0.1.0 removed the replica. */
+  readonly appliedIndex?: number
 }
 
 /** A majority of its cluster holds all that it held. */
@@ -30,14 +33,17 @@ export const lastStateOf = async (
   generation: number | undefined,
 ): Promise<LastState | undefined> => {
   if (generation === undefined) return undefined
-  const order = hosted === undefined ? await orderAsleep(directory) : await orderAwake(hosted)
+  const view = hosted && (await viewOf(hosted.process.client))
+  const order = hosted === undefined ? await orderAsleep(directory) : orderAwake(view)
   const own = hosted?.raftId ?? (await readMember(directory))?.raftId
   const at = own === undefined ? -1 : order.indexOf(own)
-  return { generation, rank: at < 0 ? LAST_RANK : at }
+  // Not the end of its log: an rqlited that has just started has only its snapshot in the file.
+  const applied = view && { appliedIndex: Math.max(view.fsmIndex, view.snapshotIndex) }
+  return { generation, rank: at < 0 ? LAST_RANK : at, ...applied }
 }
 
-const orderAwake = async ({ process }: Hosted): Promise<readonly string[]> => {
-  const { leaderId = '', voters = [] } = (await viewOf(process.client)) ?? {}
+const orderAwake = (view: RaftView | undefined): readonly string[] => {
+  const { leaderId = '', voters = [] } = view ?? {}
   const others = voters.map(({ id }) => id).filter((id) => id !== leaderId)
   return [leaderId, ...others.sort()]
 }
@@ -54,8 +60,9 @@ export const leaveLastState = async (directory: string, state: LastState | Repla
 /** Undefined when there is none, or what is there isn't one. */
 export const readLastState = async (directory: string): Promise<LastState | undefined> => {
   const value = (await readJsonFile(replicaFiles(directory).removed)) as Partial<LastState> | undefined
-  const { generation, rank } = value ?? {}
-  return generation === undefined || rank === undefined ? undefined : { generation, rank }
+  const { generation, rank, appliedIndex } = value ?? {}
+  if (generation === undefined || rank === undefined) return undefined
+  return { generation, rank, ...(appliedIndex === undefined ? {} : { appliedIndex }) }
 }
 
 /** Whether a directory that was set aside is of a replica whose cluster holds all that it held. */

@@ -1,8 +1,12 @@
-import { stat } from 'node:fs/promises'
+import { readdir, stat } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { CopyPosition } from '@dbcluster/protocol'
+import { raftLogEnd } from '../process/raft-log.js'
 import { readMember } from '../process/raft-state.js'
-import { replicaFiles } from '../process/replica-files.js'
+import { readJsonFile, replicaFiles, SNAPSHOT_DIRECTORIES } from '../process/replica-files.js'
 import { readLastState } from './last-state.js'
 import { type QuarantineEntry, quarantined } from './quarantine.js'
+import { readStopRecord } from './stop-record.js'
 
 /** A replica in quarantine whose database was deleted or replaced. */
 export interface RemovedReplica {
@@ -14,6 +18,8 @@ export interface RemovedReplica {
   readonly removedAtMs: number
   /** Which of the cluster's replicas to copy first: 0 is that of the leader, which has everything that was acknowledged. */
   readonly rank: number
+  /** How much of the database's history its file holds. Absent: its Raft log cannot be read. */
+  readonly position?: CopyPosition | undefined
   /** Path of its SQLite file. */
   readonly file: string
   /** Its size, with that of its log. */
@@ -48,7 +54,26 @@ const lookInto = async ({ name, setAsideMs, directory }: QuarantineEntry): Promi
   const { database: file, wal } = replicaFiles(directory)
   const bytes = (await sizeOf(file)) + (await sizeOf(wal))
   if (last === undefined || member === undefined || bytes === 0) return undefined
-  return { name, clusterId: member.clusterId, removedAtMs: setAsideMs, ...last, file, bytes }
+  const { generation, rank, appliedIndex } = last
+  const position = await positionOf(directory, appliedIndex).catch(() => undefined)
+  return { name, clusterId: member.clusterId, removedAtMs: setAsideMs, generation, rank, position, file, bytes }
+}
+
+const positionOf = async (directory: string, appliedIndex: number | undefined): Promise<CopyPosition> => {
+  const { history, wal } = replicaFiles(directory)
+  const { recovery = 0 } = ((await readJsonFile(history)) ?? {}) as { readonly recovery?: number }
+  const index = appliedIndex ?? (await readStopRecord(directory))?.lastIndex
+  if (index !== undefined) return { recovery, index }
+  // rqlited empties the write-ahead log with each snapshot and at each start, so this file has nothing that came after the snapshot.
+  if ((await sizeOf(wal)) === 0) return { recovery, index: await snapshotIndexOf(directory) }
+  return { recovery, index: await raftLogEnd(directory), estimated: true }
+}
+
+/** rqlited names a snapshot after its term, its index and its time. 0 without a snapshot. */
+const snapshotIndexOf = async (directory: string): Promise<number> => {
+  const { data } = replicaFiles(directory)
+  const names = await Promise.all(SNAPSHOT_DIRECTORIES.map((name) => readdir(join(data, name)).catch(() => [])))
+  return Math.max(0, ...names.flat().map((name) => Number(/^\d+-(\d+)-\d+$/.exec(name)?.[1] ?? 0)))
 }
 
 const sizeOf = (file: string): Promise<number> =>

@@ -1,0 +1,58 @@
+import { createReadStream, createWriteStream, existsSync } from 'node:fs'
+import { mkdtemp, rename, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { pipeline } from 'node:stream/promises'
+import { fileURLToPath } from 'node:url'
+import { createGunzip } from 'node:zlib'
+import { createCopies } from '@dbcluster/copies'
+import { DbClusterError } from '@dbcluster/protocol'
+import { formatCount } from './units.js'
+
+/** The node's program for copies, which has SQLite: beside an installed command, or in a clone of the repository. */
+const PROGRAMS = ['./copies.js', '../../node/dist/copies.js']
+
+/**
+ * Writes the content of a backup as an export would: with defaults and triggers as their owner wrote them.
+ * @throws DbClusterError `CONFLICT` when the file exists, `FILE_INVALID`, `DISK_FULL`
+ */
+export const unpackBackup = async (backup: string, file: string): Promise<void> => {
+  if (existsSync(file)) throw new DbClusterError('CONFLICT', `${file} exists`, { hint: 'name a new file' })
+  const copies = createCopies({ program: findProgram(), version: '' })
+  const cancelled = new AbortController()
+  const cancel = (): void => cancelled.abort(new DbClusterError('CANCELLED', `cancelled: ${file} was not written`))
+  const { signal } = cancelled
+  const folder = await mkdtemp(`${file}.`).catch((cause: Error) => {
+    const hint = 'name a file in a directory that exists, and that you may write to'
+    throw new DbClusterError('INVALID_REQUEST', `${file} cannot be written: ${cause.message}`, { hint, cause })
+  })
+  process.once('SIGINT', cancel)
+  try {
+    const [copy, to] = [join(folder, 'copy'), join(folder, 'plain')]
+    await gunzip(backup, copy, signal)
+    await copies.writeOut({ copy, to, format: 'sqlite' }, { signal })
+    const { tables, rows } = await copies.countCopy(to, { signal })
+    await rename(to, file)
+    process.stdout.write(`${file} was written: ${formatCount(rows, 'row')} in ${formatCount(tables, 'table')}\n`)
+  } finally {
+    process.off('SIGINT', cancel)
+    await rm(folder, { recursive: true, force: true })
+  }
+}
+
+const gunzip = (from: string, to: string, signal: AbortSignal): Promise<void> =>
+  pipeline(createReadStream(from), createGunzip(), createWriteStream(to), { signal }).catch((cause: Error) => {
+    signal.throwIfAborted()
+    throw new DbClusterError('FILE_INVALID', `${from} cannot be unpacked: ${cause.message}`, {
+      hint: 'name a whole file of the backup store that ends in .sqlite.gz',
+      cause,
+    })
+  })
+
+const findProgram = (): string => {
+  const paths = PROGRAMS.map((path) => fileURLToPath(new URL(path, import.meta.url)))
+  const found = paths.find((path) => existsSync(path))
+  if (found !== undefined) return found
+  throw new DbClusterError('CONFIG_INVALID', `this installation has no ${paths.join(', and no ')}`, {
+    hint: 'run the command on the machine of a node, or build the repository first',
+  })
+}

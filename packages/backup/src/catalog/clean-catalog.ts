@@ -1,0 +1,54 @@
+import type { BackupCatalog } from './backup-catalog.js'
+import { backupsInOrder, groupsOf } from './copy-order.js'
+import { type Backup, type EndMark, endKeyOf } from './listing.js'
+import { expiredBackups, type LifeState, type Retention } from './retention.js'
+
+/** What a node cleans the store by. */
+export interface Cleaning extends Pick<Retention<Backup>, 'nowMs' | 'keepMs' | 'keepEndedMs'> {
+  stateOf(database: string, generation: number): LifeState
+  readonly signal: AbortSignal
+}
+
+/** No node writes one backup for so long. */
+const WRITING_MAX_MS = 86_400_000
+
+/**
+ * Deletes the backups of a network that the retention does not need, and what failed backups have left. Several nodes may do it at once.
+ * @throws DbClusterError `BACKUP_STORE_FAILED`: the first failure, after all other generations were cleaned
+ */
+export const cleanCatalog = async (catalog: BackupCatalog, cleaning: Cleaning): Promise<void> => {
+  const { nowMs, signal } = cleaning
+  const { backups, ends } = await catalog.listing(undefined, signal)
+  const failures: unknown[] = []
+  for (const entries of groupsOf([...backups, ...ends], ({ database, generation }) => `${database} ${generation}`)) {
+    signal.throwIfAborted()
+    await cleanGeneration(catalog, entries, cleaning).catch((error: unknown) => failures.push(error))
+  }
+  await catalog.removeHalves(nowMs - WRITING_MAX_MS, signal)
+  if (failures.length > 0) throw failures[0]
+}
+
+const cleanGeneration = async (
+  catalog: BackupCatalog,
+  entries: readonly [Backup | EndMark, ...(Backup | EndMark)[]],
+  { stateOf, signal, ...retention }: Cleaning,
+): Promise<void> => {
+  const [{ network, database, generation }] = entries
+  const backups = backupsInOrder(entries.filter((entry) => 'takenAtMs' in entry))
+  const marks = entries.filter((entry) => 'endedAtMs' in entry)
+  const ends = [
+    ...marks.map(({ endedAtMs }) => endedAtMs),
+    ...backups.filter(({ isFinal }) => isFinal).map(({ takenAtMs }) => takenAtMs),
+  ]
+  const hasEnded = stateOf(database, generation) === 'ended'
+  if (hasEnded && ends.length === 0)
+    await catalog.markEnd({ network, database, generation, endedAtMs: retention.nowMs }, signal)
+  const expired = await expiredBackups(backups, {
+    ...retention,
+    endedAtMs: hasEnded && ends.length > 0 ? Math.max(...ends) : undefined,
+    isIntact: (backup) => catalog.isIntact(backup, signal),
+  })
+  // The oldest state goes first: if the cleaning is interrupted, the newest one is still the newest.
+  for (const backup of expired) await catalog.remove(backup, signal)
+  if (expired.length === backups.length) for (const mark of marks) await catalog.store.delete(endKeyOf(mark), signal)
+}

@@ -1,0 +1,48 @@
+import type { BackupCatalog } from './catalog/backup-catalog.js'
+import { backupsInOrder, groupsOf } from './catalog/copy-order.js'
+import type { Backup } from './catalog/listing.js'
+import { unlessDamaged } from './store/store-errors.js'
+
+/** A database without tables has one page, which is smaller than this when it is compressed. */
+const EMPTY_MAX_BYTES = 512
+
+/**
+ * Complete backups of one database or of all; those of each database with the oldest state first. If this network has no backup of a
+ * database with a table, the backups that other networks made of it come first: this network may replace one of those.
+ */
+export const findBackups = async (
+  catalog: BackupCatalog,
+  database: string | undefined,
+  signal: AbortSignal,
+): Promise<readonly Backup[]> => {
+  const own = await ordered(catalog, await catalog.list(database, signal), signal)
+  const known = new Set(own.filter(({ note }) => note?.isEmpty !== true).map((backup) => backup.database))
+  if (database !== undefined && known.has(database)) return own
+  const isWanted = (name: string): boolean => !known.has(name) && (database === undefined || name === database)
+  const others = (await catalog.listAll(signal)).filter(
+    (one) => one.network !== catalog.network && isWanted(one.database),
+  )
+  return [...(await ordered(catalog, others, signal)), ...own]
+}
+
+/** Generations of different networks cannot be compared. The network with the latest backup comes last. */
+const ordered = async (catalog: BackupCatalog, byTime: readonly Backup[], signal: AbortSignal): Promise<Backup[]> => {
+  const backups = groupsOf(byTime.toReversed(), ({ network, database }) => `${network} ${database}`)
+    .reverse()
+    .flatMap((group) => backupsInOrder(group.reverse()))
+  const found: Backup[] = []
+  for (const backup of backups.reverse()) {
+    const next = found.at(-1)
+    // The backups before one with a table need no check.
+    const hadTable = next?.database === backup.database && next.generation === backup.generation && !next.note?.isEmpty
+    found.push(hadTable ? backup : await withEmptiness(catalog, backup, signal))
+  }
+  return found.reverse()
+}
+
+/** Of a backup without a note, only the record says whether its generation had a table. */
+const withEmptiness = async (catalog: BackupCatalog, backup: Backup, signal: AbortSignal): Promise<Backup> => {
+  if (backup.note !== undefined || backup.storedBytes > EMPTY_MAX_BYTES) return backup
+  const record = await unlessDamaged(catalog.read(backup, signal))
+  return record?.schema_version === 0 ? { ...backup, note: { beganAtMs: backup.takenAtMs, isEmpty: true } } : backup
+}

@@ -1,0 +1,118 @@
+import { createHash } from 'node:crypto'
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { S3Store } from '../src/s3/s3-store.js'
+import { readJson, writeJson } from '../src/store/small-entries.js'
+
+const signal = new AbortController().signal
+let answer: (request: IncomingMessage, response: ServerResponse, body: Buffer) => unknown
+let store: S3Store
+const server = createServer((request, response) => {
+  const chunks: Buffer[] = []
+  request.on('data', (chunk) => chunks.push(chunk)).on('end', () => answer(request, response, Buffer.concat(chunks)))
+})
+
+beforeAll(async () => {
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
+  const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  const key = { accessKeyId: 'id', secretAccessKey: 'secret', sessionToken: 'token' }
+  store = new S3Store({ endpoint, region: 'r', bucket: 'box', prefix: '', pathStyle: true, ...key })
+})
+afterAll(() => {
+  server.closeAllConnections()
+  server.close()
+})
+
+const listing = (inner: string): string => `<ListBucketResult>${inner}</ListBucketResult>`
+const refusal = (code: string): string => `<Error><Code>${code}</Code></Error>`
+
+const twoParts = async function* (): AsyncGenerator<Uint8Array> {
+  yield Buffer.alloc(8 * 1024 * 1024 + 1)
+}
+
+const CALLS = {
+  write: () => writeJson(store, { key: 'k', value: 1 }, signal),
+  'write in parts': () => store.put('k', twoParts(), signal),
+  read: () => readJson(store, 'k', signal),
+  list: () => store.list('', signal),
+  delete: () => store.delete('k', signal),
+}
+
+const likeS3: typeof answer = ({ method, url = '' }, response) => {
+  if (method === 'PUT') return response.writeHead(200, { etag: '"tag"' }).end()
+  if (method === 'DELETE') return response.writeHead(204).end()
+  if (url.includes('list-type')) return response.end(listing(''))
+  if (url.includes('uploads')) return response.end('<UploadId>u</UploadId>')
+  if (method === 'POST') return response.end('<CompleteMultipartUploadResult></CompleteMultipartUploadResult>')
+  return response.writeHead(206, { 'content-range': 'bytes 0-1/2' }).end('42')
+}
+
+describe.each(Object.entries(CALLS))('a call to %s', (_, call) => {
+  test('is repeated after a dropped connection', async () => {
+    let requests = 0
+    answer = (request, response, body) =>
+      ++requests === 1 ? request.socket.destroy() : likeS3(request, response, body)
+    await call()
+    expect(requests).toBeGreaterThan(1)
+  })
+
+  test('fails when a web page answers with the status 200', async () => {
+    answer = (_request, response) =>
+      response.writeHead(200, { 'content-type': 'text/html', etag: '"page"' }).end('<html>Log in</html>')
+    await expect(call()).rejects.toMatchObject({
+      code: 'BACKUP_STORE_FAILED',
+      message: expect.stringContaining('HTTP 200, text/html'),
+    })
+  })
+})
+
+test('a download that breaks off in the middle is repeated', async () => {
+  let requests = 0
+  answer = (request, response, body) =>
+    ++requests > 1
+      ? likeS3(request, response, body)
+      : response.writeHead(206, { 'content-length': 2 }).write('4', () => request.socket.destroy())
+  expect(await CALLS.read()).toBe(42)
+})
+
+test('an upload whose parts were joined is complete, also if that answer was lost', async () => {
+  let joins = 0
+  answer = (request, response, body) => {
+    if (request.method === 'HEAD') return response.writeHead(200, { etag: '"tag-2"' }).end()
+    if (request.method !== 'POST' || !request.url?.includes('uploadId')) return likeS3(request, response, body)
+    return ++joins === 1 ? request.socket.destroy() : response.writeHead(404).end(refusal('NoSuchUpload'))
+  }
+  await CALLS['write in parts']()
+  expect(joins).toBe(2)
+})
+
+test.each([
+  ['has no token for the rest', listing('<IsTruncated>true</IsTruncated>')],
+  ['repeats a page', listing('<IsTruncated>true</IsTruncated><NextContinuationToken>t</NextContinuationToken>')],
+  ['is no complete listing', '<ListBucketResult><Contents><Key>k</Key></Contents>'],
+])('a listing is an error if it %s', async (reason, text) => {
+  let requests = 0
+  answer = (_request, response) => response.end(++requests > 5 ? listing('') : text)
+  await expect(CALLS.list()).rejects.toThrow(reason)
+})
+
+test('to delete a missing key is no error where the store answers 404; a missing bucket is one', async () => {
+  answer = (_request, response) => response.writeHead(404).end(refusal('NoSuchKey'))
+  await CALLS.delete()
+  answer = (_request, response) => response.writeHead(404).end(refusal('NoSuchBucket'))
+  for (const call of [CALLS.delete, CALLS.read]) await expect(call()).rejects.toThrow('NoSuchBucket')
+})
+
+test('each upload has its checksum and the session token, and both are signed', async () => {
+  const seen: unknown[] = []
+  answer = (request, response, body) => {
+    const { 'content-md5': md5, 'x-amz-security-token': token, authorization = '' } = request.headers
+    const isSigned = /content-md5;.*x-amz-security-token/.test(authorization)
+    if (request.method === 'PUT') seen.push([md5 === createHash('md5').update(body).digest('base64'), token, isSigned])
+    likeS3(request, response, body)
+  }
+  await CALLS.write()
+  await CALLS['write in parts']()
+  expect(seen).toEqual(Array(3).fill([true, 'token', true]))
+})

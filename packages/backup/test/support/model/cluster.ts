@@ -1,0 +1,194 @@
+import type { BackupInfo, CopyPosition } from '@dbcluster/protocol'
+import type { BackupsComponents } from '../../../src/backups.js'
+import type { Subject } from '../../../src/schedule/backup-plan.js'
+import { aboutOf, DATABASE, DAY_MS, HOUR_MS, writeContent } from '../backup-node.js'
+
+/** Clocks of nodes are wrong by up to this much. */
+export const SKEW_MS = 2 * HOUR_MS
+const QUARANTINE_MS = 7 * DAY_MS
+
+/** One state of the database. */
+export interface State {
+  /** The truth that the code under test never sees: a later state has a higher number. */
+  readonly order: number
+  readonly generation: number
+  /** 0: it has never had a table. */
+  readonly content: number
+  readonly position: CopyPosition
+}
+
+/** A replica that its node has set aside. */
+export interface Removed extends State {
+  readonly removedAtMs: number
+  readonly rank: number
+}
+
+/** One of three nodes. */
+export interface Member {
+  readonly id: number
+  readonly skewMs: number
+  isUp: boolean
+  replica?: State | undefined
+  quarantine: Removed[]
+}
+
+/** A whole number from 0 to `count - 1`. */
+export type Random = (count: number) => number
+
+/** One database name on three nodes, without Raft: nodes that are up have the present state, the others keep what they had. */
+export class Cluster {
+  nowMs = Date.UTC(2027, 0, 1)
+  readonly members: readonly Member[]
+  /** Undefined while the name is deleted. */
+  state: State | undefined
+  /** The true end of each generation. */
+  readonly endedAtMs = new Map<number, number>()
+  /** The state that a node copied last. */
+  copied: State | undefined
+  readonly #random: Random
+  #previous: State | undefined
+  #order = 0
+  #generation = 0
+  #run = 1
+  #isAsleep = false
+
+  constructor(random: Random) {
+    this.#random = random
+    this.members = [0, 1, 2].map((id) => ({
+      id,
+      skewMs: (random(3) - 1) * random(SKEW_MS),
+      isUp: true,
+      quarantine: [],
+    }))
+  }
+
+  get up(): readonly Member[] {
+    return this.members.filter(({ isUp }) => isUp)
+  }
+
+  /** Any request creates the name. */
+  read(): State {
+    if (this.state !== undefined) return this.state
+    this.#generation += 1
+    return this.#become({ generation: this.#generation, content: 0, position: { recovery: 0, index: 2 } })
+  }
+
+  write(): void {
+    const { generation, position } = this.read()
+    const index = position.index + 1 + this.#random(3)
+    this.#become({ generation, content: this.#order + 1, position: { recovery: position.recovery, index } })
+  }
+
+  sleep(): void {
+    this.#isAsleep = true
+  }
+
+  /** The leader has everything. A follower of an awake database may not have applied the last write yet. */
+  delete(): void {
+    if (this.state === undefined) return
+    const { generation, position } = this.state
+    const mayLag = this.#previous?.generation === generation && this.#previous.position.recovery === position.recovery
+    for (const [rank, member] of this.up.entries()) {
+      if (rank > 0 && mayLag && !this.#isAsleep && this.#random(2) === 0) member.replica = this.#previous
+      this.#setAside(member, this.#isAsleep ? member.id : rank)
+    }
+    this.endedAtMs.set(generation, this.nowMs)
+    this.state = undefined
+  }
+
+  /** An operator recovers the database from one replica, which may be behind. The other nodes keep the abandoned history. */
+  recover(survivor: Member): void {
+    const { state } = this
+    const kept = survivor.replica
+    if (state === undefined || kept?.generation !== state.generation) return
+    for (const member of this.members) member.isUp = member === survivor
+    this.#become({ ...kept, position: { recovery: state.position.recovery + 1, index: kept.position.index + 1 } })
+  }
+
+  /** A node that crashes cannot say later how much its replica had applied. */
+  stop(member: Member): void {
+    if (!member.isUp || this.up.length === 1) return
+    member.isUp = false
+    const { replica } = member
+    if (replica !== undefined && !this.#isAsleep && this.#random(2) === 0)
+      member.replica = { ...replica, position: { ...replica.position, estimated: true } }
+  }
+
+  start(member: Member): void {
+    member.isUp = true
+    if (member.replica?.generation !== this.state?.generation) this.#setAside(member, member.id)
+    member.replica = this.state
+  }
+
+  pass(durationMs: number): void {
+    this.nowMs += durationMs
+    for (const member of this.members)
+      member.quarantine = member.quarantine.filter(
+        (one) => this.nowMs + member.skewMs - one.removedAtMs < QUARANTINE_MS,
+      )
+  }
+
+  /** What the nodes that are up report of their quarantines. */
+  quarantined(): ReadonlyMap<BackupInfo, Removed> {
+    const describe = ({ id }: Member, { removedAtMs, generation, position, content, rank }: Removed): BackupInfo => ({
+      taken_at: new Date(removedAtMs).toISOString(),
+      stored_bytes: 104,
+      generation,
+      position,
+      ...(content === 0 && { empty: true }),
+      quarantine: { peer_id: String(id), rank },
+    })
+    return new Map(this.up.flatMap((member) => member.quarantine.map((one) => [describe(member, one), one] as const)))
+  }
+
+  /** What the backups of a node see of it. */
+  componentsOf(member: Member): Partial<BackupsComponents> {
+    return {
+      nowMs: () => this.nowMs + member.skewMs,
+      stateOf: (_, generation) => (this.endedAtMs.has(generation) ? 'ended' : 'living'),
+      subjects: async () => this.#subjectsOf(member),
+      copy: async ({ endedCluster }, file) => {
+        const removed = member.quarantine.find(({ generation }) => aboutOf(generation).cluster_id === endedCluster)
+        const isComplete = endedCluster === undefined && (this.#isAsleep || member === this.up[0])
+        const state = isComplete ? this.state : removed
+        if (state === undefined) return undefined
+        this.copied = state
+        writeContent(file, state.content)
+        const about = {
+          ...aboutOf(state.generation),
+          ...(isComplete && this.#isAsleep && { asleep_since_run: this.#run }),
+        }
+        return { about, position: state.position, endedAtMs: removed?.removedAtMs }
+      },
+    }
+  }
+
+  #subjectsOf({ id, replica, quarantine }: Member): readonly Subject[] {
+    const nameOf = ({ generation }: State) => ({
+      database: DATABASE,
+      generation,
+      clusterId: aboutOf(generation).cluster_id,
+    })
+    const life = this.#isAsleep ? { rest: this.#run, rank: id } : { rank: 0 }
+    return [
+      ...(replica === undefined ? [] : [{ ...nameOf(replica), ...life }]),
+      ...quarantine.map((one) => ({ ...one, ...nameOf(one), rest: 'ended' })),
+    ]
+  }
+
+  #become(next: Omit<State, 'order'>): State {
+    if (this.#isAsleep) this.#run += 1
+    this.#isAsleep = false
+    this.#order += 1
+    this.#previous = this.state
+    this.state = { ...next, order: this.#order }
+    for (const member of this.up) member.replica = this.state
+    return this.state
+  }
+
+  #setAside(member: Member, rank: number): void {
+    const { replica, skewMs } = member
+    if (replica !== undefined) member.quarantine.push({ ...replica, rank, removedAtMs: this.nowMs + skewMs })
+    member.replica = undefined
+  }
+}

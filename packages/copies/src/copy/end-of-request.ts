@@ -1,0 +1,69 @@
+import { fstatSync, readSync } from 'node:fs'
+
+/** Offsets and sizes in a SQLite file and its write-ahead log (https://sqlite.org/fileformat2.html#walformat). */
+const LOG_HEADER_BYTES = 32
+const FRAME_HEADER_BYTES = 24
+const APPLICATION_ID_AT = 68
+/** The copy keeps rqlited from taking a snapshot while it waits, and a snapshot fails after 5 s. */
+const WAIT_MAX_MS = 3_000
+const POLL_MS = 5
+
+/** A transaction in the log. */
+interface Commit {
+  /** Offset of the byte after it. */
+  readonly end: number
+  /** The data version after it. */
+  readonly version: number
+  readonly endsRequest: boolean
+}
+
+/**
+ * How many bytes of a write-ahead log hold all that is committed now, and only whole requests. SQLite commits each statement of a batch
+ * by itself. The last statement of every request with writes changes the data version, which is the file's application id. So if the
+ * last commit has not changed it, this waits for the commit that does. After 3 s it takes the log as it is: it never leaves a commit out.
+ * @param log descriptor of the log
+ * @param file descriptor of the database
+ */
+export const endOfRequest = (log: number, file: number): number => {
+  const start = {
+    end: LOG_HEADER_BYTES,
+    version: bytesAt(file, APPLICATION_ID_AT, 4).readUInt32BE(),
+    endsRequest: true,
+  }
+  let last: Commit = start
+  for (const commit of commitsAfter(log, start)) last = commit
+  const untilMs = Math.min(Date.now(), fstatSync(log).mtimeMs) + WAIT_MAX_MS
+  while (!last.endsRequest) {
+    if (Date.now() > untilMs) return fstatSync(log).size
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, POLL_MS)
+    for (const commit of commitsAfter(log, last)) {
+      last = commit
+      if (commit.endsRequest) break
+    }
+  }
+  return last.end
+}
+
+function* commitsAfter(log: number, from: Commit): Generator<Commit> {
+  const header = bytesAt(log, 0, LOG_HEADER_BYTES)
+  const frameBytes = FRAME_HEADER_BYTES + header.readUInt32BE(8)
+  const { size } = fstatSync(log)
+  let [committed, version] = [from.version, from.version]
+  for (let at = from.end; at + frameBytes <= size; at += frameBytes) {
+    const frame = bytesAt(log, at, FRAME_HEADER_BYTES + APPLICATION_ID_AT + 4)
+    // A frame with another salt is left from before the log was restarted.
+    if (!frame.subarray(8, 16).equals(header.subarray(16, 24))) return
+    if (frame.readUInt32BE(0) === 1) version = frame.readUInt32BE(FRAME_HEADER_BYTES + APPLICATION_ID_AT)
+    const isCommit = frame.readUInt32BE(4) !== 0
+    if (!isCommit) continue
+    yield { end: at + frameBytes, version, endsRequest: version !== committed }
+    committed = version
+  }
+}
+
+/** Zeros beyond the end of the file. */
+const bytesAt = (descriptor: number, at: number, length: number): Buffer => {
+  const bytes = Buffer.alloc(length)
+  readSync(descriptor, bytes, 0, length, at)
+  return bytes
+}

@@ -1,0 +1,40 @@
+import { afterAll, expect, test } from '@jest/globals'
+import { RemovedReplicas } from '../src/index.js'
+import { eventually } from './support/eventually.js'
+import { createHostBench, NAME, type TestHost } from './support/host-bench.js'
+import { clientOf, table, write } from './support/replica-rows.js'
+import { binaryUnderTest } from './support/rqlited.js'
+
+const bench = await createHostBench(await binaryUnderTest())
+afterAll(() => bench.dispose())
+
+const removed = async (of: TestHost) => {
+  await of.host.remove(NAME, { reason: 'deleted', ended: 1 })
+  return (await new RemovedReplicas(of.dataDir).list())[0]?.position
+}
+
+test('a replica in quarantine says how much of the log its file holds, whether it slept, ran or was halted', async () => {
+  const [sleeper, running, halted] = (await bench.cluster()) as readonly [TestHost, TestHost, TestHost]
+  const applied = async (of: TestHost): Promise<number> => (await clientOf(of).status()).fsmIndex
+  await table(sleeper)
+  const early = await applied(sleeper)
+  await eventually(
+    'all have the table',
+    async () => (await applied(running)) >= early && (await applied(halted)) >= early,
+  )
+  const stop = await sleeper.host.sleep(NAME, { run: 1 })
+  await eventually('the others go on', () =>
+    write(running, 9).then(
+      () => true,
+      () => false,
+    ),
+  )
+  await eventually('both have applied the same', async () => (await applied(running)) === (await applied(halted)))
+  const late = await applied(running)
+  await halted.host.halt(NAME)
+
+  expect(await removed(sleeper)).toEqual({ recovery: 0, index: stop?.lastIndex })
+  expect(await removed(running)).toEqual({ recovery: 0, index: late })
+  expect(await removed(halted)).toEqual({ recovery: 0, index: late, estimated: true })
+  expect(late).toBeGreaterThanOrEqual(early + 9)
+})
