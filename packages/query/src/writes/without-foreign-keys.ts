@@ -1,10 +1,10 @@
 import { DbClusterError } from '@dbcluster/protocol'
-import type { RqliteStatement } from '@dbcluster/rqlite'
+import { type RqliteStatement, SEAL_GUARD } from '@dbcluster/rqlite'
 import { CLOCK_QUERY, isRead, setClock, withLiterals } from '@dbcluster/sql'
 import type { GivenStatement } from '../check-statements.js'
 import { execute, type Run } from '../run.js'
 import { raiseVersion } from './data-version.js'
-import type { UnitOutcome } from './write-units.js'
+import { type UnitOutcome, writeError } from './write-units.js'
 
 /** What each statement did. Without rowids, it leaves `last_insert_rowid()` as it was. */
 const NOTES = 'temp._dbcluster_notes'
@@ -33,7 +33,7 @@ export const runWithoutForeignKeys = async (
   const statements = [
     ...PREPARE,
     // rqlite looks at the first statement of a text: for one that only reads, it would run the last one alone.
-    { sql: `DELETE FROM ${NOTES};BEGIN IMMEDIATE;${texts.join(';')};${raiseVersion().sql};COMMIT` },
+    { sql: `DELETE FROM ${NOTES};${SEAL_GUARD};BEGIN IMMEDIATE;${texts.join(';')};${raiseVersion().sql};COMMIT` },
     { sql: 'ROLLBACK' },
     { sql: `PRAGMA foreign_keys=${run.foreignKeys ? 'ON' : 'OFF'}` },
     { sql: `SELECT changes, id FROM ${NOTES} ORDER BY at` },
@@ -44,7 +44,7 @@ export const runWithoutForeignKeys = async (
   const error = results[PREPARE.length]?.error
   if (error !== undefined) {
     const before = given.slice(0, Number(clock?.[0]?.[0]) - nowMs)
-    return [...before.map(() => ({ result: { rowsAffected: 0, lastInsertId: 0 } })), { error }]
+    return [...before.map(() => ({ result: { rowsAffected: 0, lastInsertId: 0 } })), { error: writeError(error) }]
   }
   return given.map(({ plan }, at) => {
     const [changes, id] = (plan.kind === 'write' ? notes[at] : undefined) ?? [0, 0]

@@ -170,8 +170,12 @@ const countsOf = (
 const failure = (result: RqliteResult | undefined): UnitOutcome => {
   const error =
     result?.error ?? new DbClusterError('INTERNAL', 'rqlited left out a result', { details: { outcome: 'unknown' } })
-  return { error: isReplicaFault(error.code) && certaintyOf(error) === 'unknown' ? onOneReplica(error) : error }
+  return { error: writeError(error) }
 }
+
+/** The error that the caller gets for a failed statement: `OUTCOME_UNKNOWN` if the replica itself was at fault. */
+export const writeError = (error: DbClusterError): DbClusterError =>
+  isReplicaFault(error.code) && certaintyOf(error) === 'unknown' ? onOneReplica(error) : error
 
 /** The statement is in the Raft log: where disk and memory suffice, the other replicas have carried it out. */
 const onOneReplica = (cause: DbClusterError): DbClusterError =>
