@@ -28,6 +28,8 @@ export interface LoadProgress {
 export interface LoadedCopy {
   readonly tables: number
   readonly rows: number
+  /** Sorted names of the internal tables that `loadCopy` left out. Absent if there are none. */
+  readonly left_out?: readonly string[]
 }
 
 /** How a rehearsal went. */

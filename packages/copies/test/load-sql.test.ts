@@ -215,3 +215,10 @@ describe('a text is refused', () => {
     expect(failure(before + rows.join(''))).toMatchObject({ hint, details: { line: 4 + 777 } })
   })
 })
+
+test('reports the internal tables that it left out', () => {
+  const { found } = load(`CREATE TABLE t (a); CREATE TABLE _cf_KV (a); CREATE TABLE "_rqlite-x" (a);
+    CREATE TABLE _dbcluster_x (a); INSERT INTO _dbcluster_x VALUES (1); ANALYZE;`)
+  expect(found).toEqual({ tables: 1, rows: 0, left_out: ['_cf_KV', '_dbcluster_x', '_rqlite-x'] })
+  expect(load('CREATE TABLE t (a);').found).toStrictEqual({ tables: 1, rows: 0 })
+})

@@ -28,7 +28,11 @@ it('loads a SQLite file in the form that replicas store, and writes it out as it
   const loaded = workshop.path('loaded.sqlite')
   const phases: string[] = []
   const onProgress = ({ phase }: { readonly phase: string }): void => void phases.push(phase)
-  expect(await copies.loadCopy({ from, to: loaded }, { signal, onProgress })).toEqual({ tables: 2, rows: 4 })
+  expect(await copies.loadCopy({ from, to: loaded }, { signal, onProgress })).toEqual({
+    tables: 2,
+    rows: 4,
+    left_out: ['_cf_KV'],
+  })
   expect(phases).toEqual(['checking'])
   const schema = `SELECT sql FROM sqlite_schema WHERE name = 'notes'`
   expect(String(workshop.rows('loaded.sqlite', schema))).toContain('dbcluster volatile default')

@@ -15,6 +15,8 @@ export interface TransferStatus {
   /** What an import or a restore has brought, once it is `done`. */
   readonly tables?: number
   readonly rows?: number
+  /** Internal tables of the file that an import left out, once it is `done`. Absent if there are none. */
+  readonly left_out?: readonly string[]
   /** The backup that was made or restored, or the last one that was checked, once that is `done`. */
   readonly backup?: BackupInfo
   /** False when the last backup held the very same already. */

@@ -35,9 +35,20 @@ describe('an import', () => {
     do status = await world.result({ op: 'transfer', transfer })
     while (status.phase !== 'done')
     expect(status).toMatchObject({ tables: 1, rows: 2 })
+    expect(status).not.toHaveProperty('left_out')
     expect(world.records.has('app_users')).toBe(true)
     await world.result({ op: 'endTransfer', transfer })
     expect(folders.flatMap(filesOf)).toEqual([])
+  })
+
+  test('reports the tables that it left out', async () => {
+    const { transfer } = await begin(world, { database: 'moved' })
+    await send(transfer, 0, Buffer.from('CREATE TABLE t (a); CREATE TABLE _cf_KV (a); CREATE TABLE _rqlite_x (a);'))
+    let status: TransferStatus
+    do status = await world.result({ op: 'transfer', transfer })
+    while (status.phase !== 'done')
+    await world.result({ op: 'endTransfer', transfer })
+    expect(status).toMatchObject({ tables: 1, left_out: ['_cf_KV', '_rqlite_x'] })
   })
 
   test('is refused before anything is sent, if the file is too large for the node or for its disk', async () => {
@@ -116,6 +127,7 @@ describe('an import without replace, onto a database without tables', () => {
       { op: 'batch', database, statements: [CREATE, INSERT] },
       { op: 'batch', database, statements: [CREATE, { sql: `${INSERT.sql} RETURNING a` }] },
       { op: 'transaction', database, statements: [CREATE, INSERT] },
+      { op: 'transaction', database, statements: [CREATE, INSERT], foreignKeys: false },
       { op: 'interact', database, statements: [CREATE, INSERT], end: 'commit' },
     ]
     return Promise.all(operations.map(async (operation) => (await onto.ask(operation, { timeoutMs: 500 })).ok))

@@ -135,7 +135,7 @@ const importFile = (given: string, file: string, init: ProcessInit & ImportOptio
     const size = file === STANDARD ? undefined : await sizeOf(path)
     const progress = new ProgressLine(process.stderr)
     try {
-      const { tables, rows } = await client.databases.import(
+      const { tables, rows, left_out } = await client.databases.import(
         name,
         size === undefined ? process.stdin : createReadStream(path),
         {
@@ -148,9 +148,11 @@ const importFile = (given: string, file: string, init: ProcessInit & ImportOptio
       progress.clear()
       const text =
         init.json === true
-          ? JSON.stringify({ database: name, tables, rows })
+          ? JSON.stringify({ database: name, tables, rows, left_out })
           : `${name} was made: ${formatCount(rows, 'row')} in ${formatCount(tables, 'table')}`
       process.stdout.write(`${text}\n`)
+      if (init.json !== true && left_out !== undefined)
+        process.stdout.write(`internal tables left out: ${left_out.join(', ')}\n`)
     } finally {
       progress.clear()
     }

@@ -23,6 +23,8 @@ export interface SendImportOptions {
 export interface ImportResult {
   readonly tables: number
   readonly rows: number
+  /** Internal tables of the file that the import left out, such as `_cf_KV`. Absent if there are none. */
+  readonly left_out?: readonly string[]
 }
 
 /**
@@ -44,7 +46,10 @@ export const sendImport = async (
     })
     for (;;) {
       status = await ask<'transfer'>({ op: 'transfer', transfer }, signal)
-      if (status.phase === 'done') return { tables: status.tables ?? 0, rows: status.rows ?? 0 }
+      if (status.phase === 'done') {
+        const { tables = 0, rows = 0, left_out } = status
+        return { tables, rows, ...(left_out === undefined ? {} : { left_out }) }
+      }
       onProgress?.(status)
     }
   } finally {

@@ -11,16 +11,17 @@ import { isSqliteFile, loadSqliteFile } from './load-sqlite-file.js'
 
 /** Makes a database for replicas from a file. Runs in a process of its own. */
 export const loadCopy = ({ from }: Jobs['loadCopy'], place: Workplace): JobResults['loadCopy'] => {
+  let skipped: readonly string[] = []
   if (isSqliteFile(from)) loadSqliteFile(from, place)
   else {
     refuseForeignFile(from)
-    loadSqlText(from, place)
+    skipped = loadSqlText(from, place)
   }
   place.onProgress({ phase: 'checking' })
   const database = openDatabase(place.result, { defensive: true })
   // Triggers and views of the file must not call functions with side effects.
   database.exec('PRAGMA trusted_schema = OFF')
-  dropInternalTables(database)
+  const leftOut = [...new Set([...skipped, ...dropInternalTables(database)])].sort()
   refuseDamage(database)
   const objects = schemaObjects(database)
   const { texts, findings } = storedSchema(objects)
@@ -28,5 +29,5 @@ export const loadCopy = ({ from }: Jobs['loadCopy'], place: Workplace): JobResul
   const found = countRows(database)
   replaceTexts(database, objects, texts)
   database.close()
-  return found
+  return leftOut.length === 0 ? found : { ...found, left_out: leftOut }
 }

@@ -14,11 +14,15 @@ const CACHE_KIB = 16 * 1024
 /** Bytes between two reports of progress. */
 const REPORT_BYTES = 1024 * 1024
 
-/** Makes a database from SQL text. @throws DbClusterError with the line of the statement that failed */
-export const loadSqlText = (from: string, place: Workplace): void => {
+/**
+ * Makes a database from SQL text.
+ * @returns the names of the internal tables that it skipped
+ * @throws DbClusterError with the line of the statement that failed
+ */
+export const loadSqlText = (from: string, place: Workplace): readonly string[] => {
   const file = new TextFile(from)
   try {
-    run(file, place)
+    return run(file, place)
   } catch (error) {
     throw error instanceof StatementFailure ? withLine(error, from) : error
   } finally {
@@ -26,7 +30,7 @@ export const loadSqlText = (from: string, place: Workplace): void => {
   }
 }
 
-const run = (file: TextFile, { result, onProgress }: Workplace): void => {
+const run = (file: TextFile, { result, onProgress }: Workplace): readonly string[] => {
   // The texts are those of a tenant: they have passed the same checks, and could not attach a file if they had not.
   const database = openDatabase(result, { defensive: false, limits: { attach: 0 } })
   // Without this, a database without tables would be an empty file, which rqlited does not open.
@@ -45,6 +49,7 @@ const run = (file: TextFile, { result, onProgress }: Workplace): void => {
   })
   database.exec('COMMIT')
   database.close()
+  return script.skippedTables
 }
 
 /** Runs all statements that are in the window as a whole. @returns where the next one begins */

@@ -12,7 +12,7 @@ import { queryInput } from '../request/query-input.js'
 import { writeAnswer } from '../response/body.js'
 import { type Described, JSON_TYPE } from './endpoint.js'
 import { DatabaseField } from './fields.js'
-import { BytesOutput, beginExport, REPLACES } from './transfers.js'
+import { BytesOutput, beginExport, LeftOutField, REPLACES } from './transfers.js'
 
 /** An endpoint whose request or answer is a file, of any size. Its input is in the query string. */
 export interface FileEndpoint extends Described {
@@ -76,15 +76,15 @@ export const FILE_ENDPOINTS: readonly FileEndpoint[] = [
     source: 'query',
     takesFile: true,
     input: importInput,
-    output: Type.Object({ tables: Type.Integer(), rows: Type.Integer() }),
+    output: Type.Object({ tables: Type.Integer(), rows: Type.Integer(), left_out: LeftOutField }),
     answers: [JSON_TYPE],
     serve: async (input, { ask, signal }, { headers, incoming }) => {
       const { database, replace } = checkImport(input)
       const operation = { op: 'import', database: checkDatabaseName(database), replace: replace === 'true' } as const
       const length = headers.get('content-length')
       const bytes = length === null ? undefined : Number(length)
-      const { tables, rows } = await sendImport(ask, operation, { source: piecesOf(incoming), bytes, signal })
-      return { status: 200, headers: { 'content-type': JSON_TYPE }, body: writeAnswer({ tables, rows }, 'plain') }
+      const imported = await sendImport(ask, operation, { source: piecesOf(incoming), bytes, signal })
+      return { status: 200, headers: { 'content-type': JSON_TYPE }, body: writeAnswer({ ...imported }, 'plain') }
     },
   },
 ]

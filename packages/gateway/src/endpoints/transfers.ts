@@ -25,6 +25,11 @@ const Backup = Type.Object({
   ),
 })
 
+/** The field `left_out` of an import that is done. */
+export const LeftOutField = Type.Optional(
+  Type.Array(Type.String(), { description: 'internal tables that the import left out; absent if there are none' }),
+)
+
 const TransferOutput = Type.Object({
   transfer: Type.String({ description: 'its id' }),
   phase: oneOf(TRANSFER_PHASES),
@@ -36,6 +41,7 @@ const TransferOutput = Type.Object({
   ),
   tables: Type.Optional(Type.Integer({ description: 'of an import or a restore that is done' })),
   rows: Type.Optional(Type.Integer()),
+  left_out: LeftOutField,
   backup: Type.Optional(Backup),
   is_new: Type.Optional(Type.Boolean({ description: 'false when the last backup held the very same already' })),
   checked: Type.Optional(Type.Integer({ description: 'backups that were read' })),

@@ -4,7 +4,7 @@ import { messageOf } from '../../failure-of.js'
 import { type Database, rowsOf } from '../../open-database.js'
 import { readPragma } from './dump-pragmas.js'
 import { RowBatch } from './row-batch.js'
-import { type SystemTable, systemTableOf } from './system-tables.js'
+import { ownTableOf, type SystemTable, systemTableOf } from './system-tables.js'
 
 /** The beginning of INSERTs, and what to do with their rows. */
 interface Head {
@@ -25,12 +25,18 @@ export class DumpScript {
   readonly #virtual = new Set<string>()
   /** Triggers whose table or view comes later: D1 sorts definitions by their type. */
   readonly #early: string[] = []
+  readonly #skipped = new Set<string>()
   #isInTransaction = false
 
   constructor(database: Database, sqlMaxBytes: number) {
     this.#database = database
     this.#planner = createSqlPlanner({ sqlMaxBytes })
     this.#batch = new RowBatch(database)
+  }
+
+  /** Tables of dbcluster and rqlite whose definitions or rows were skipped. */
+  get skippedTables(): readonly string[] {
+    return [...this.#skipped]
   }
 
   /** An INSERT of literals. @param bytes its head up to VALUES, one character for each byte */
@@ -75,6 +81,7 @@ export class DumpScript {
   #checkHead(bytes: string): Head {
     const sql = Buffer.from(bytes, 'latin1').toString()
     const system = systemTableOf(sql)
+    this.#noteSkipped(sql)
     const target = system === undefined ? this.#planner.plan(`${sql}(NULL)`).target : undefined
     const head: Head = { sql, table: system ?? (this.#virtual.has(target ?? '') ? 'other' : 'application') }
     this.#heads.set(bytes, head)
@@ -84,7 +91,7 @@ export class DumpScript {
   #run(text: string): void {
     // A database whose last table with AUTOINCREMENT was dropped still has the table of its counters.
     if (/^(?:CREATE|DELETE)\b[^(]*\bsqlite_sequence\b/i.test(text)) this.#database.exec(MAKE_SEQUENCE)
-    if (systemTableOf(text) !== undefined) return
+    if (systemTableOf(text) !== undefined) return this.#noteSkipped(text)
     const plan = this.#planner.plan(originalDefinition(text))
     if (plan.parameters.count > 0) {
       throw new DbClusterError('SQL_ERROR', 'the statement has parameters, and a file has no values for them')
@@ -97,6 +104,11 @@ export class DumpScript {
       if (plan.verb !== 'CREATE TRIGGER' || !messageOf(error).startsWith('no such table')) throw error
       this.#early.push(plan.sql)
     }
+  }
+
+  #noteSkipped(sql: string): void {
+    const name = ownTableOf(sql)
+    if (name !== undefined) this.#skipped.add(name)
   }
 
   /** Whether a virtual table has made this one to keep its content in. */

@@ -7,6 +7,16 @@ const INTO_SYSTEM_TABLE =
 /** SQLite makes this one by itself. Its rows are the application's. */
 const CREATE_SEQUENCE = /^CREATE\s+TABLE\s+IF\s+NOT\s+EXISTS\s+sqlite_sequence\b/i
 
+/** The name of the table of dbcluster or rqlite that a statement creates or fills, as the statement spells it. */
+export const ownTableOf = (sql: string): string | undefined => {
+  const [head = '', name] = INTO_SYSTEM_TABLE.exec(sql) ?? []
+  if (name === undefined || !name.startsWith('_')) return undefined
+  // A quoted name may go on with any character.
+  const open = head.at(-name.length - 1) ?? ''
+  const end = /["'`[]/.test(open) ? sql.indexOf(open === '[' ? ']' : open, head.length) : -1
+  return end < 0 ? name : name + sql.slice(head.length, end)
+}
+
 export const systemTableOf = (sql: string): SystemTable | undefined => {
   const name = INTO_SYSTEM_TABLE.exec(sql)?.[1]?.toLowerCase()
   if (name === undefined) return CREATE_SEQUENCE.test(sql) ? 'other' : undefined
