@@ -153,7 +153,8 @@ const build = async (init: NodeInit, onStop: (cleanup: Cleanup) => void): Promis
     random: Math.random,
     nowMs: systemClock.nowMs,
   })
-  const readers = { program: programs.reader, processesMax: Math.max(2, availableParallelism()) }
+  const processesPerTenant = Math.max(2, availableParallelism())
+  const readers = { program: programs.reader, processesPerTenant, processesMax: 2 * processesPerTenant + 4 }
   const reader = new FileReader(readers)
   onStop(() => reader.close())
   const replicas = createReplicaHost({ dataDir, binary, timing: config.rqlite.timing })({

@@ -1,9 +1,9 @@
 import type { JsonRows } from '@dbcluster/protocol'
 import { Lookups } from './lookups.js'
 import { PrivateCopies, type Trial } from './private-copies/private-copies.js'
-import { ReaderPool, type ReaderPoolInit, type ReadJob } from './process/reader-pool.js'
+import { ReaderPool, type ReaderPoolInit } from './process/reader-pool.js'
 import { ReadFailure } from './read-failure.js'
-import type { Caller, DatabaseFile } from './types.js'
+import type { Caller, DatabaseFile, ReadJob, ReadOutcome, ReadsJob } from './types.js'
 
 interface Waiting {
   readonly job: ReadJob
@@ -30,6 +30,14 @@ export class FileReader {
   /** @throws ReadFailure `sqlite`, `rows`, `bytes`, `unsupported`, `moved`; the reason of the caller's signal when it is aborted */
   async read(job: ReadJob, caller: Caller): Promise<JsonRows> {
     return (await this.readCheap(job)) ?? this.#pool.read(job, caller.signal)
+  }
+
+  /**
+   * Runs several reads in one read transaction of a reader process.
+   * @throws ReadFailure as {@link FileReader.read} does, except `sqlite`: that is the outcome of its statement
+   */
+  readTogether(job: ReadsJob, caller: Caller): Promise<readonly ReadOutcome[]> {
+    return this.#pool.read(job, caller.signal)
   }
 
   /**

@@ -2,9 +2,9 @@
  * Why a read gave no rows.
  * - `sqlite`: the statement failed; the message is SQLite's.
  * - `rows`, `bytes`: the result is larger than its limit.
- * - `killed`: the process that read was killed, and so was the next one.
+ * - `killed`: the process that read took too much memory or was killed, and so did the next one.
  * - `unsupported`: only rqlited can give this result: an argument holds the character U+0000, at which the binding would cut
- *   it off, or there are too many columns.
+ *   it off.
  * - `damaged`: the file makes no sense. rqlited has replaced it, or the disk has lost something: ask rqlited, which finds out.
  * - `moved`: rqlited has replaced the file, or is about to: open it again.
  */

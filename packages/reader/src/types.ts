@@ -1,4 +1,4 @@
-import type { SqlValue } from '@dbcluster/protocol'
+import type { JsonRows, SqlValue } from '@dbcluster/protocol'
 
 /** The SQLite file of one run of an rqlited. */
 export interface DatabaseFile {
@@ -6,6 +6,8 @@ export interface DatabaseFile {
   readonly path: string
   /** Names this run of the rqlited that writes the file. rqlited makes the file anew when it starts. */
   readonly run: string
+  /** Whose database it is. Each tenant has a share of the reader processes. @default the same for all */
+  readonly tenant?: string
 }
 
 /** One statement that only reads, with its arguments. */
@@ -32,3 +34,22 @@ export interface ResultLimits {
   /** Characters of the rows as JSON, with the bytes of blobs. */
   readonly bytesMax: number
 }
+
+/** One read of one file. */
+export interface ReadJob {
+  readonly file: DatabaseFile
+  readonly statement: ReadStatement
+  readonly limits: ResultLimits
+}
+
+/** Several reads of one file. They see it at one moment, and their rows count together for the limits. */
+export interface ReadsJob {
+  readonly file: DatabaseFile
+  readonly statements: readonly ReadStatement[]
+  readonly limits: ResultLimits
+  /** Whether the statements after a failed one are left out. */
+  readonly stopsAtFailure: boolean
+}
+
+/** The rows of one statement of a {@link ReadsJob}, or SQLite's error. */
+export type ReadOutcome = JsonRows | { readonly failure: string }

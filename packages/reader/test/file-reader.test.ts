@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process'
 import type { RowsResult } from '@dbcluster/protocol'
 import { valuesOf } from '@dbcluster/protocol'
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals'
-import { FileReader } from '../src/index.js'
+import { FileReader, type ReadsJob } from '../src/index.js'
 import { Lookups } from '../src/lookups.js'
 import { readerProgram } from './support/reader-program.js'
 import { WrittenFile } from './support/written-file.js'
@@ -141,5 +141,66 @@ describe('a file reader', () => {
     expect(await endless).toMatchObject({ reason: 'moved' })
     expect(written.checkpoint()).toEqual({ busy: 0 })
     expect((await read(COUNT)).rows).toEqual([[2]])
+  })
+})
+
+describe('several reads together', () => {
+  const together = (sqls: readonly string[], more: Partial<ReadsJob> = {}) =>
+    reader.readTogether(
+      {
+        file: written.file,
+        statements: sqls.map((sql) => ({ sql, params: [] })),
+        limits: LIMITS,
+        stopsAtFailure: false,
+        ...more,
+      },
+      { signal: new AbortController().signal },
+    )
+
+  it('see the file at one moment', async () => {
+    const slow = 'WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 500000) SELECT count(*) FROM n'
+    const writing = setInterval(() => written.write('INSERT INTO t (name) VALUES (NULL)'), 1)
+    const [first, , last] = await together([COUNT, slow, COUNT]).finally(() => clearInterval(writing))
+    expect(last).toEqual(first)
+    expect(written.checkpoint()).toEqual({ busy: 0 })
+  })
+
+  it('each have their own error, or end at the first one', async () => {
+    const sqls = ['SELECT missing', 'SELECT 1']
+    expect(await together(sqls)).toMatchObject([{ failure: 'no such column: missing' }, { rows: '[[1]]' }])
+    expect(await together(sqls, { stopsAtFailure: true })).toHaveLength(1)
+  })
+
+  it('share the limits of one result', async () => {
+    const large = 'SELECT hex(zeroblob(3000000))'
+    await expect(together([large, large, ENDLESS])).rejects.toMatchObject({ reason: 'bytes' })
+    const limits = { ...LIMITS, rowsMax: 3 }
+    await expect(together(['SELECT * FROM t', 'SELECT * FROM t', ENDLESS], { limits })).rejects.toMatchObject({
+      reason: 'rows',
+    })
+  })
+})
+
+describe('no read takes what others need', () => {
+  it('a process ends when SQLite takes too much memory', async () => {
+    const values = Array.from({ length: 20 }, (_, at) => `zeroblob(60000000)||${at}`)
+    await expect(read(`SELECT length(max(${values}))`)).rejects.toMatchObject({ reason: 'killed' })
+    expect((await read(COUNT)).rows).toEqual([[2]])
+  })
+
+  it('a tenant with many slow reads leaves a process for another one', async () => {
+    await reader.close()
+    reader = new FileReader({ program, processesMax: 3, processesPerTenant: 3 })
+    const other = new WrittenFile()
+    const end = new AbortController()
+    const slow = Array.from({ length: 5 }, () => read(ENDLESS, end.signal, { ...written.file, tenant: 'a' }))
+    while (readerPids().length < 2) await turnEnds()
+    for (let round = 0; round < 20; round += 1) {
+      expect((await read('SELECT abs(1)', undefined, { ...other.file, tenant: 'b' })).rows).toEqual([[1]])
+    }
+    end.abort(new Error('over'))
+    await Promise.allSettled(slow)
+    await reader.release(other.file.path)
+    other.remove()
   })
 })

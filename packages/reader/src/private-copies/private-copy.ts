@@ -1,12 +1,13 @@
 import { type JsonRows, LIMITS } from '@dbcluster/protocol'
 import { backup, DatabaseSync, type DatabaseSyncInstance } from '@photostructure/sqlite'
 import { type ExactStatement, ExactStatements } from '../exact-statements.js'
+import { ResultBudget } from '../result-budget.js'
 import type { ReadStatement } from '../types.js'
 import { boundArguments } from '../values.js'
 
 /** Larger databases take longer to copy than rqlited needs for a few statements. */
 const DATABASE_MAX_BYTES = 2 * 1024 * 1024
-/** Fails for a larger one. A prepared statement would keep the file open until it is collected as garbage. */
+/** Fails for a larger one. */
 const CHECK_SIZE = `SELECT json_extract('{}', 'it is large') FROM pragma_page_count, pragma_page_size
   WHERE page_count * page_size > ${DATABASE_MAX_BYTES}`
 /** Pages that `backup` copies in one step: all. It would start again if others wrote between two steps. */
@@ -57,7 +58,10 @@ export class PrivateCopy {
   try(statements: readonly ReadStatement[]): readonly JsonRows[] {
     this.#database.exec('BEGIN')
     try {
-      return statements.map((given) => this.#statements.run(this.#prepare(given), boundArguments(given), RESULT_LIMITS))
+      const budget = new ResultBudget(RESULT_LIMITS)
+      return statements.map((given) =>
+        budget.spend((left) => this.#statements.run(this.#prepare(given), boundArguments(given), left)),
+      )
     } finally {
       if (this.#database.isTransaction) this.#database.exec('ROLLBACK')
     }

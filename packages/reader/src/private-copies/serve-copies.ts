@@ -2,6 +2,7 @@ import type { Duplex } from 'node:stream'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { MessageStream } from '../process/message-stream.js'
+import type { Watched } from '../process/watchdog.js'
 import { type CopyReply, type CopyRequest, READY } from './messages.js'
 import { PrivateCopy } from './private-copy.js'
 
@@ -11,7 +12,7 @@ import { PrivateCopy } from './private-copy.js'
 const COLLECT_AFTER = 16
 
 /** Has private copies of databases, and tries on them what the parent process asks for. */
-export const serveCopies = (stream: Duplex): void => {
+export const serveCopies = (stream: Duplex, watched: Watched): void => {
   setFlagsFromString('--expose-gc')
   const collectGarbage = runInNewContext('gc') as () => void
   const copies = new Map<number, PrivateCopy>()
@@ -31,7 +32,7 @@ export const serveCopies = (stream: Duplex): void => {
         copies.set(copy, await PrivateCopy.take(request.path, copy, request.foreignKeys))
         return { id, results: [] }
       }
-      if (request.type === 'try') return { id, results: copies.get(copy)?.try(request.statements) ?? [] }
+      if (request.type === 'try') return { id, results: watched(() => copies.get(copy)?.try(request.statements)) ?? [] }
       close(copy)
       return { id, results: [] }
     } catch {

@@ -1,21 +1,15 @@
 import type { JsonRows } from '@dbcluster/protocol'
 import type { ReadFailureReason } from '../read-failure.js'
-import type { DatabaseFile, ReadStatement, ResultLimits } from '../types.js'
+import type { ReadJob, ReadOutcome, ReadsJob } from '../types.js'
 
 /** What a reader process is asked; `id` names one read between the two processes. */
 export type ReaderRequest =
-  | {
-      readonly type: 'read'
-      readonly id: number
-      readonly file: DatabaseFile
-      readonly statement: ReadStatement
-      readonly limits: ResultLimits
-    }
+  | { readonly type: 'read'; readonly id: number; readonly job: ReadJob | ReadsJob }
   | { readonly type: 'close'; readonly id: number }
 
 /** What it answers. `notRead` comes for reads that waited behind a slow one: another process has them by now. */
 export type ReaderReply =
-  | { readonly type: 'result'; readonly id: number; readonly result: JsonRows }
+  | { readonly type: 'result'; readonly id: number; readonly result: JsonRows | readonly ReadOutcome[] }
   | { readonly type: 'failure'; readonly id: number; readonly reason: ReadFailureReason; readonly message: string }
   | { readonly type: 'notRead'; readonly id: number }
   | { readonly type: 'closed'; readonly id: number }

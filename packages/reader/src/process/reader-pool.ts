@@ -1,6 +1,6 @@
 import type { JsonRows } from '@dbcluster/protocol'
 import { ReadFailure } from '../read-failure.js'
-import type { DatabaseFile, ReadStatement, ResultLimits } from '../types.js'
+import type { DatabaseFile, ReadJob, ReadOutcome, ReadsJob } from '../types.js'
 import { ChildProgram } from './child-program.js'
 import { type ReaderReply, type ReaderRequest, SLOW_READ_MS } from './messages.js'
 
@@ -17,18 +17,20 @@ export interface ReaderPoolInit {
   readonly program: string
   /** Processes at most; they start when there is work for them. */
   readonly processesMax: number
+  /**
+   * Processes that work for one tenant at most. The others start only while several tenants read, and the last free one is kept for a
+   * tenant that has none.
+   * @default tenants have no shares
+   */
+  readonly processesPerTenant?: number
 }
 
-/** One read of one file. */
-export interface ReadJob {
-  readonly file: DatabaseFile
-  readonly statement: ReadStatement
-  readonly limits: ResultLimits
-}
+type Result = JsonRows | readonly ReadOutcome[]
 
-interface Job extends ReadJob {
+interface Job {
+  readonly read: ReadJob | ReadsJob
   readonly id: number
-  readonly settle: (outcome: JsonRows | ReadFailure) => void
+  readonly settle: (outcome: Result | ReadFailure) => void
   /** How often its process ended while it was being read. */
   lost: number
   /** Whether its caller still waits. */
@@ -64,7 +66,9 @@ export class ReaderPool {
   }
 
   /** @throws ReadFailure; the reason of `signal`, whose end also ends the read */
-  read({ file, statement, limits }: ReadJob, signal: AbortSignal): Promise<JsonRows> {
+  read(given: ReadJob, signal: AbortSignal): Promise<JsonRows>
+  read(given: ReadsJob, signal: AbortSignal): Promise<readonly ReadOutcome[]>
+  read(given: ReadJob | ReadsJob, signal: AbortSignal): Promise<Result> {
     return new Promise((resolve, reject) => {
       if (signal.aborted) return reject(signal.reason as Error)
       this.#lastId += 1
@@ -73,12 +77,12 @@ export class ReaderPool {
         this.#drop(job)
         reject(signal.reason as Error)
       }
-      const settle = (outcome: JsonRows | ReadFailure): void => {
+      const settle = (outcome: Result | ReadFailure): void => {
         signal.removeEventListener('abort', onAbort)
         if (outcome instanceof ReadFailure) reject(outcome)
         else resolve(outcome)
       }
-      const job: Job = { id, file, statement, limits, settle, lost: 0, isWanted: true }
+      const job: Job = { id, read: given, settle, lost: 0, isWanted: true }
       signal.addEventListener('abort', onAbort, { once: true })
       this.#enqueue([job])
       this.#dispatch()
@@ -119,7 +123,7 @@ export class ReaderPool {
   #enqueue(jobs: readonly Job[]): void {
     for (const job of jobs) {
       if (!job.isWanted) continue
-      const { path } = job.file
+      const { path } = job.read.file
       const waiting = this.#waiting.get(path)
       if (waiting === undefined) this.#waiting.set(path, [job])
       else waiting.push(job)
@@ -128,7 +132,9 @@ export class ReaderPool {
 
   #dispatch(): void {
     for (const [path, jobs] of this.#waiting) {
-      const reader = this.#readerFor(path)
+      const file = jobs[0]?.read.file
+      if (file === undefined) this.#waiting.delete(path)
+      const reader = file && this.#readerFor(file)
       if (reader === undefined) continue
       const batch = jobs.splice(0, BATCH_MAX)
       if (jobs.length === 0) this.#waiting.delete(path)
@@ -139,16 +145,30 @@ export class ReaderPool {
   }
 
   /** The process that has the file open, when it is free; another one where it is busy for long, or there is none. */
-  #readerFor(path: string): Reader | undefined {
+  #readerFor({ path, tenant }: DatabaseFile): Reader | undefined {
+    if (!this.#hasShare(tenant)) return undefined
     const own = [...this.#readers].filter((reader) => reader.path === path && reader.onClosed === undefined)
     const free = own.find(({ jobs }) => jobs.size === 0)
     if (free !== undefined) return free
     const slowBeforeMs = performance.now() - SLOW_READ_MS
     if (own.some(({ sinceMs }) => sinceMs > slowBeforeMs)) return undefined
     const idle = [...this.#readers].find(({ jobs, onClosed }) => jobs.size === 0 && onClosed === undefined)
-    if (this.#readers.size < this.#init.processesMax && (idle === undefined || idle.path !== undefined))
-      return this.#start()
-    return idle
+    const { processesMax, processesPerTenant = processesMax } = this.#init
+    const wanted = idle === undefined ? processesMax : idle.path === undefined ? 0 : processesPerTenant
+    return this.#readers.size < wanted ? this.#start() : idle
+  }
+
+  /** A tenant gets another process only while it has fewer than are free. */
+  #hasShare(tenant: string | undefined): boolean {
+    const { processesMax, processesPerTenant } = this.#init
+    if (processesPerTenant === undefined) return true
+    let [own, free] = [0, processesMax]
+    for (const { jobs } of this.#readers) {
+      const [running] = jobs.values()
+      if (running !== undefined) free -= 1
+      if (running !== undefined && running.read.file.tenant === tenant) own += 1
+    }
+    return own < Math.min(processesPerTenant, free)
   }
 
   #send(reader: Reader, path: string, batch: readonly Job[]): void {
@@ -158,7 +178,7 @@ export class ReaderPool {
     this.#readers.delete(reader)
     this.#readers.add(reader)
     for (const job of batch) reader.jobs.set(job.id, job)
-    reader.process.send(batch.map(({ id, file, statement, limits }) => ({ type: 'read', id, file, statement, limits })))
+    reader.process.send(batch.map(({ id, read }) => ({ type: 'read', id, job: read })))
   }
 
   #start(): Reader {
@@ -218,7 +238,7 @@ export class ReaderPool {
   /** The caller no longer waits. A process that is at this read is killed unless it ends in a moment. */
   #drop(job: Job): void {
     job.isWanted = false
-    const waiting = this.#waiting.get(job.file.path)
+    const waiting = this.#waiting.get(job.read.file.path)
     const at = waiting?.indexOf(job) ?? -1
     if (at >= 0) waiting?.splice(at, 1)
     this.#dispatch()

@@ -3,13 +3,18 @@ import { Connection } from '../connection.js'
 import { COPIES } from '../private-copies/messages.js'
 import { serveCopies } from '../private-copies/serve-copies.js'
 import { ReadFailure } from '../read-failure.js'
+import { readTogether } from '../read-together.js'
 import type { DatabaseFile } from '../types.js'
-import { endWithParent } from './end-with-parent.js'
 import { MessageStream } from './message-stream.js'
 import { type ReaderReply, type ReaderRequest, SLOW_READ_MS } from './messages.js'
+import { startWatchdog, type Watched } from './watchdog.js'
 
 /** The longest value that a result can hold; SQLite's own bound is larger. */
 const VALUE_MAX_BYTES = 64 * 1024 * 1024
+/** A process ends when its memory has grown by more. The largest result needs about half of it. */
+const GROWTH_MAX_BYTES = 200 * 1024 * 1024
+/** The same for the process that has the private copies of all open transactions. */
+const COPIES_GROWTH_MAX_BYTES = 512 * 1024 * 1024
 /** Answers that are ready leave after so long, also when the batch goes on. */
 const ANSWER_AFTER_MS = 2
 
@@ -18,8 +23,13 @@ const ANSWER_AFTER_MS = 2
  * `copies` it has private copies instead.
  */
 export const serveReader = (stream: Duplex): void => {
-  endWithParent()
-  if (process.argv.includes(COPIES)) return serveCopies(stream)
+  const [serve, growthMaxBytes] = process.argv.includes(COPIES)
+    ? [serveCopies, COPIES_GROWTH_MAX_BYTES]
+    : [serveReads, GROWTH_MAX_BYTES]
+  void startWatchdog(growthMaxBytes).then((watched) => serve(stream, watched))
+}
+
+const serveReads = (stream: Duplex, watched: Watched): void => {
   let connection: Connection | undefined
   const close = (): void => {
     connection?.close()
@@ -41,7 +51,12 @@ export const serveReader = (stream: Duplex): void => {
       return { type: 'closed', id }
     }
     try {
-      return { type: 'result', id, result: connected(request.file).read(request.statement, request.limits) }
+      const { job } = request
+      const open = connected(job.file)
+      const result = watched(() =>
+        'statements' in job ? readTogether(open, job) : open.read(job.statement, job.limits),
+      )
+      return { type: 'result', id, result }
     } catch (error) {
       const { reason, message } =
         error instanceof ReadFailure ? error : { reason: 'sqlite' as const, message: String(error) }
