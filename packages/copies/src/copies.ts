@@ -1,4 +1,5 @@
 import type { ContentHash } from '@dbcluster/protocol'
+import type { Rehearsal, RehearsalInit } from './load/rehearse.js'
 import { runJob } from './process/run-job.js'
 
 /** Settings of {@link Copies}. */
@@ -30,12 +31,6 @@ export interface LoadedCopy {
   readonly rows: number
   /** Sorted names of the internal tables that `loadCopy` left out. Absent if there are none. */
   readonly left_out?: readonly string[]
-}
-
-/** How a rehearsal went. */
-export interface Rehearsal {
-  /** The first statement that failed, and what SQLite said. Absent: none did. */
-  readonly failed?: { readonly at: number; readonly message: string }
 }
 
 interface Cancellable {
@@ -88,13 +83,10 @@ export interface Copies {
    */
   hashContent(file: string, workplace: string, options: Cancellable): Promise<ContentHash>
   /**
-   * Runs the statements of one transaction, without foreign keys, on a copy that is of no use afterwards.
+   * Runs the statements of one request on a copy that is of no use afterwards.
    * @throws DbClusterError `DISK_FULL`; the signal's reason
    */
-  rehearse(
-    about: { readonly copy: string; readonly statements: readonly string[] },
-    options: Cancellable,
-  ): Promise<Rehearsal>
+  rehearse(about: RehearsalInit, options: Cancellable): Promise<Rehearsal>
 }
 
 export const createCopies = ({ program, version }: CopiesInit): Copies => ({
@@ -104,8 +96,7 @@ export const createCopies = ({ program, version }: CopiesInit): Copies => ({
     runJob({ type: 'writeOut', copy, format, table }, { program, to, signal }),
   loadCopy: ({ from, to }, { signal, onProgress }) =>
     runJob({ type: 'loadCopy', from }, { program, to, signal, onProgress }),
-  rehearse: ({ copy, statements }, { signal }) =>
-    runJob({ type: 'rehearse', copy, statements }, { program, to: copy, signal }),
+  rehearse: (about, { signal }) => runJob({ type: 'rehearse', ...about }, { program, to: about.copy, signal }),
   hashContent: async (file, workplace, { signal }) => {
     const { hash, madeBy } = await runJob({ type: 'hashContent', file }, { program, to: workplace, signal })
     return { hash, madeBy: `dbcluster ${version}, ${madeBy}` }

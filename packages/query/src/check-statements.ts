@@ -3,6 +3,7 @@ import {
   type DataOperation,
   DbClusterError,
   type SqlArgs,
+  type SqlValue,
   type Statement,
 } from '@dbcluster/protocol'
 import {
@@ -119,3 +120,10 @@ const planned = (planner: SqlPlanner, { sql, args, types }: Statement): GivenSta
   argumentValues(plan, args)
   return { plan, args: args as SqlArgs | undefined, ...(types && { types }) }
 }
+
+/** About how large the texts and arguments of statements are. */
+export const bytesOfStatements = (statements: readonly GivenStatement[]): number =>
+  statements.reduce((sum, { plan, args = [] }) => Object.values(args).reduce(addValue, sum + plan.sql.length), 0)
+
+const addValue = (sum: number, value: SqlValue): number =>
+  sum + (typeof value === 'string' || value instanceof Uint8Array ? value.length : 8)

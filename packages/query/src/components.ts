@@ -80,7 +80,7 @@ export interface QueryComponents {
   /** What replicas here take on disk. */
   readonly sizes: Pick<ReplicaSizes, 'of'>
   /** Reads their files. */
-  readonly reader: Pick<FileReader, 'read' | 'schemaVersion' | 'copy'>
+  readonly reader: Pick<FileReader, 'read' | 'readTogether' | 'schemaVersion' | 'copy'>
   /** Replicas in the quarantine of this node whose databases were deleted or replaced, the oldest first. */
   readonly removedReplicas: Pick<RemovedReplicas, 'list'>
   /** Absent where the node has no store for them. */

@@ -10,7 +10,8 @@ import type { Run, RunComponents } from './run.js'
 import { beginExport } from './transfers/begin-export.js'
 import { GroupCommit } from './writes/group-commit.js'
 import { KnownSchemas } from './writes/known-schemas.js'
-import { needsRehearsal, rehearse } from './writes/rehearse.js'
+import { needsCheck, Rehearsals } from './writes/rehearse.js'
+import { transactionResult } from './writes/run-writes.js'
 
 /** Runs operations on the replicas of this node. */
 export class LocalOperations {
@@ -18,6 +19,7 @@ export class LocalOperations {
   readonly #components: RunComponents
   readonly #writeGates = new WriteGates()
   readonly #turns = new FairTurns(() => performance.now())
+  readonly #rehearsals: Rehearsals
   readonly #transactions: Transactions
 
   constructor(node: Omit<QueryNode, 'router'>) {
@@ -31,7 +33,8 @@ export class LocalOperations {
       schemas: new KnownSchemas(),
       writes: new GroupCommit(),
     }
-    this.#transactions = new Transactions({ gates, writeGates: this.#writeGates })
+    this.#rehearsals = new Rehearsals(node)
+    this.#transactions = new Transactions({ gates, writeGates: this.#writeGates, rehearsals: this.#rehearsals })
   }
 
   /**
@@ -57,11 +60,13 @@ export class LocalOperations {
       // The spread stands last: V8 takes microseconds for each property behind one.
       return { name, clusterId, foreignKeys, client, deadline, given, readOnly, throughFollower, ...this.#components }
     }
-    if (!readOnly && needsRehearsal(given, operation)) {
-      const failure = await rehearse(this.#node, here(), operation)
-      if (failure !== undefined) return failure
-    }
     if (operation.op === 'interact') return this.#transactions.answer(here(), operation, ask.principal)
+    const isMigration = operation.op === 'transaction' && operation.foreignKeys === false
+    if (!readOnly && needsCheck(given, { isMigration, known: 0 })) {
+      const failed = await this.#rehearsals.check(here(), { isMigration, known: 0 })
+      if (isMigration && failed !== undefined)
+        return transactionResult(here(), failed, operation.reportsFailure === true)
+    }
     // A write that waits for a transaction must not take the turn that this one needs to end.
     const perform = (): Promise<unknown> => this.#inTurn(ask, () => runOperation(here(), operation))
     return readOnly ? perform() : this.#writeGates.during(name, deadline, perform)

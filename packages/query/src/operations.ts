@@ -7,22 +7,19 @@ import {
   type Operation,
   type OperationResults,
   type RowsResult,
-  type SqlValue,
-  type StatementResult,
-  toDbClusterError,
-  toErrorBody,
   valuesOf,
   type WriteResult,
 } from '@dbcluster/protocol'
-import { decodeDefault, isRead, originalDefinition } from '@dbcluster/sql'
+import { isRead } from '@dbcluster/sql'
 import type { GivenStatement } from './check-statements.js'
-import { atIndex } from './failures.js'
+import { asWritten } from './reads/as-written.js'
 import { readFile, readForNode } from './reads/read-file.js'
 import { readStatement } from './reads/read-statement.js'
-import { checkResultSize } from './reads/result-size.js'
+import { readTogether } from './reads/read-together.js'
 import { readSchema } from './reads/schema.js'
 import type { Run } from './run.js'
-import { runAlone, runBatch, runTransaction } from './writes/run-writes.js'
+import { batchResult, onlyResult, runAlone, runBatch, runTransaction, transactionResult } from './writes/run-writes.js'
+import type { UnitOutcome } from './writes/write-units.js'
 
 /** An operation that consists of SQL statements. */
 export type SqlOperation = Exclude<DataOperation, { readonly op: 'export' | 'interact' }>
@@ -46,9 +43,10 @@ export const runOperation = async (
     case 'execute':
       return isRead(statement.plan) ? readAsWrite(run, statement) : runAlone(run, statement)
     case 'batch':
-      return run.readOnly ? readBatch(run) : runBatch(run)
+      return run.readOnly ? batchResult(run, await readAll(run, false)) : runBatch(run)
     case 'transaction':
-      return runTransaction(run, operation)
+      if (!run.readOnly) return runTransaction(run, operation)
+      return transactionResult(run, await readAll(run, true), operation.reportsFailure === true)
     case 'createTable':
       return runAlone(run, statement)
     case 'dropTable':
@@ -75,38 +73,19 @@ const readAsWrite = async (run: Run, statement: GivenStatement): Promise<WriteRe
   ...valuesOf(await read(run, statement, 'weak')),
 })
 
-/** Reads that no write stands between need not travel through the log. */
-const readBatch = async (run: Run): Promise<OperationResults['batch']> => {
-  const results: StatementResult[] = []
-  for (const [index, statement] of run.given.entries()) {
-    try {
-      results.push(await readAsWrite(run, statement))
-    } catch (thrown) {
-      const error = toDbClusterError(thrown)
-      if (error.status !== 400) throw error
-      results.push({ error: toErrorBody(atIndex(error, index)) })
-    }
-  }
-  checkResultSize(results, run.limits, false)
-  return { results }
-}
-
 const read = async (run: Run, given: GivenStatement, level: Consistency): Promise<JsonRows | RowsResult> => {
   const { plan, args } = given
   const statement = readStatement(plan, args, given)
-  // Where only another replica's rqlited can tell, the read goes there as writes do.
   const own = run.throughFollower ? undefined : await readFile(run, statement, level)
-  const result = own ?? rowsOf(await runAlone(run, { plan, args }))
-  if (!SHOWS_SCHEMA.test(plan.sql)) return result
-  const { rows, ...rest } = valuesOf(result)
-  return { ...rest, rows: rows.map((row) => row.map(asWritten)) }
+  if (own !== undefined) return asWritten(plan, own)
+  // This finds its way to rqlited, where the file here cannot answer.
+  const { outcomes } = await readTogether(run, [given], { level, stopsAtFailure: true })
+  const { columns = [], rows = [] } = onlyResult(run, outcomes)
+  return { columns, rows }
 }
 
-const rowsOf = ({ columns = [], rows = [] }: WriteResult): RowsResult => ({ columns, rows })
-
-/** Reads whose texts may be those of a schema. */
-const SHOWS_SCHEMA = /pragma|sqlite_(?:schema|master)/i
-
-/** Tools that look at a schema see the defaults that were written, not how they are stored. */
-const asWritten = (value: SqlValue): SqlValue =>
-  typeof value === 'string' ? originalDefinition(decodeDefault(value)) : value
+/** A transaction that only reads is as fresh as one that writes. */
+const readAll = async (run: Run, isTransaction: boolean): Promise<readonly UnitOutcome[]> => {
+  const level = isTransaction ? 'strong' : 'weak'
+  return (await readTogether(run, run.given, { level, stopsAtFailure: isTransaction })).outcomes
+}

@@ -17,7 +17,7 @@ import {
   toDbClusterError,
   toErrorBody,
 } from '@dbcluster/protocol'
-import { Admission, type Admitted } from './admission/admission.js'
+import { Admission, type Admitted, IN_PROGRESS_MAX } from './admission/admission.js'
 import { AuditTrail, type Call } from './admission/audit-trail.js'
 import type { Ask, LocalReplicas, QueryComponents, QueryNode } from './components.js'
 import { Deadline } from './deadline.js'
@@ -31,9 +31,6 @@ import { Router } from './routing/router.js'
 import { type CopiedState, type CopyOptions, copyWhole } from './transfers/copy-replica.js'
 import { withBytes } from './transfers/part-file.js'
 import { Transfers } from './transfers/transfers.js'
-
-/** Requests that a node works on at once; further ones are refused with `OVERLOADED`. */
-const MAX_IN_FLIGHT = 2_000
 
 /** A message from a peer, and the signal that cancels it. */
 export interface IncomingRequest {
@@ -200,10 +197,14 @@ export class QueryService {
   #checkRoom(): void {
     if (this.#draining)
       throw new DbClusterError('SHUTTING_DOWN', 'this node is stopping', { hint: 'send the request to another node' })
-    if (this.#inFlight <= MAX_IN_FLIGHT) return
-    throw new DbClusterError('OVERLOADED', `this node has ${MAX_IN_FLIGHT} requests in progress, which is its limit`, {
-      hint: 'send it again in a moment, or to another node',
-    })
+    if (this.#inFlight <= IN_PROGRESS_MAX) return
+    throw new DbClusterError(
+      'OVERLOADED',
+      `this node has ${IN_PROGRESS_MAX} requests in progress, which is its limit`,
+      {
+        hint: 'send it again in a moment, or to another node',
+      },
+    )
   }
 
   #failure(thrown: unknown, requestId: string | undefined): ClientResponse {

@@ -1,6 +1,7 @@
 import type { ClientResponse, Operation } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
+import { Admission } from '../src/admission/admission.js'
 import { RateLimiter } from '../src/admission/rate-limiter.js'
 import { createWorld, recordOf } from './support/world.js'
 
@@ -128,4 +129,20 @@ test('a flood of refused attempts is counted and not written out', async () => {
   const suppressed = world.audited.reduce((sum, entry) => sum + (entry.suppressed ?? 0), 0)
   expect(told + suppressed).toBe(attempts + 1)
   expect(told).toBe(21)
+})
+
+test('an app with many credentials and databases leaves room for the requests of another app', () => {
+  const limits = { keyRatePerSecond: 0, keyConcurrency: 200, databaseRatePerSecond: 0, databaseConcurrency: 1_000 }
+  const admission = new Admission({ ...limits, databasesPerApp: 0, importMaxBytes: 0 }, () => 0)
+  const enter = (app: string, subject: number) =>
+    admission.enter({
+      principal: { app, subject: String(subject) },
+      hops: 0,
+      request: { operation: { op: 'list' } },
+    } as never)
+  const [first] = Array.from({ length: 2_000 }, (_, at) => enter('one', at))
+  expect(() => enter('one', -1)).toThrow('this app has 2000 requests in progress')
+  enter('other', 0).leave()
+  first?.leave()
+  expect(() => enter('one', -1)).not.toThrow()
 })

@@ -22,7 +22,12 @@ beforeAll(async () => {
   world = createWorld({
     replicas: { app_users: rqlited.replica },
     records: [recordOf('app_users')],
-    reader: { read: (...job) => reader.read(...job), schemaVersion: (of) => reader.schemaVersion(of), copy },
+    reader: {
+      read: (...job) => reader.read(...job),
+      readTogether: (...job) => reader.readTogether(...job),
+      schemaVersion: (of) => reader.schemaVersion(of),
+      copy,
+    },
   })
   for (const sql of [
     'CREATE TABLE accounts (owner TEXT PRIMARY KEY, amount INTEGER CHECK (amount >= 0))',

@@ -79,7 +79,7 @@ describe('what is beyond is refused with the limit and the key that sets it', ()
       'rows of a batch together',
       many('batch', 'SELECT 1 UNION SELECT 2', 'SELECT 1 UNION SELECT 2'),
       'RESULT_TOO_LARGE',
-      /4 rows/,
+      /more than 3 rows/,
     ],
     ['bytes', query('SELECT ?', ['x'.repeat(1_000)]), 'RESULT_TOO_LARGE', /1000 bytes.*sql\.max_result_size/],
     ['bytes of a blob', query('SELECT zeroblob(1000)'), 'RESULT_TOO_LARGE', /1000 bytes.*sql\.max_result_size/],

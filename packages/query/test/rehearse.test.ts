@@ -7,7 +7,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals'
 import { planStatements } from '../src/check-statements.js'
 import { Deadline } from '../src/deadline.js'
 import type { Run } from '../src/run.js'
-import { rehearse } from '../src/writes/rehearse.js'
+import { Rehearsals } from '../src/writes/rehearse.js'
 
 let directory: string
 beforeEach(() => {
@@ -23,7 +23,7 @@ const MIGRATION = {
 } satisfies Operation
 
 /** Rehearses a migration of a database of this size, whose last statement fails. @returns what was run, and what came of it */
-const rehearseMigration = async (bytes: number, reportsFailure = false): Promise<readonly unknown[]> => {
+const rehearseMigration = async (bytes: number): Promise<readonly unknown[]> => {
   const file = join(directory, 'db.sqlite')
   writeFileSync(file, '')
   truncateSync(file, bytes)
@@ -48,7 +48,7 @@ const rehearseMigration = async (bytes: number, reportsFailure = false): Promise
   const schemas = { of: async () => new Map() }
   const run = { name: 'app_users', given, deadline, schemas, limits: {} } as unknown as Run
   try {
-    return [ran, await rehearse(components, run, { ...MIGRATION, reportsFailure })]
+    return [ran, await new Rehearsals(components).check(run, { isMigration: true, known: 0 })]
   } finally {
     deadline.end()
     expect(readdirSync(directory)).toEqual(['db.sqlite'])
@@ -60,11 +60,7 @@ test('a migration of a small database is not rehearsed', async () => {
 })
 
 test('one of a large database that fails on a copy ends there, with the statement that failed', async () => {
-  await expect(rehearseMigration(20_000_000)).rejects.toMatchObject({ code: 'SQL_ERROR', statementIndex: 1 })
-  const [ran, result] = await rehearseMigration(20_000_000, true)
+  const [ran, result] = await rehearseMigration(20_000_000)
   expect(ran).toEqual(['DELETE FROM t', 'DROP TABLE u'])
-  expect(result).toEqual({
-    results: [{ rowsAffected: 0, lastInsertId: 0 }],
-    failure: expect.objectContaining({ code: 'SQL_ERROR', statement_index: 1 }),
-  })
+  expect(result).toMatchObject([{ result: { rowsAffected: 0 } }, { error: { code: 'SQL_ERROR' } }])
 })

@@ -39,6 +39,7 @@ const files = new Map<string, (signal: AbortSignal) => Promise<JsonRows>>()
 const reader = {
   schemaVersion: () => 1,
   copy: async () => undefined,
+  readTogether: () => Promise.reject(new Error('these tests send one read at a time')),
   read: ({ file }: { readonly file: DatabaseFile }, { signal }: Caller): Promise<JsonRows> =>
     files.get(file.path)?.(signal) ?? Promise.reject(new Error(`no replica has ${file.path}`)),
 }

@@ -306,7 +306,7 @@ describe('the service', () => {
     const { ask } = createWorld({ records: [recordOf('app_users', ['nodeA'])], answer })
     const stop = new AbortController()
     const read: Operation = { op: 'query', database, statement: SELECT }
-    const open = Array.from({ length: 2_000 }, () => ask(read, { signal: stop.signal }))
+    const open = Array.from({ length: 4_000 }, () => ask(read, { signal: stop.signal }))
     expect(await ask({ op: 'list' })).toMatchObject({ error: { code: 'OVERLOADED' } })
     stop.abort()
     await Promise.all(open)

@@ -87,15 +87,20 @@ describe('a database that sleeps', () => {
     await world.result({ op: 'endTransfer', transfer })
     expect(world.components.gates.isClosed(NAME)).toBe(true)
     const how = { to: `${sleeper.replica.file}.copy`, signal: new AbortController().signal }
-    expect(await world.service.copyWhole(NAME, how)).toEqual({ asleepSinceRun: expect.any(Number) })
+    expect(await world.service.copyWhole(NAME, how)).toEqual({
+      asleepSinceRun: expect.any(Number),
+      position: { index: expect.any(Number), recovery: 0 },
+    })
     expect(existsSync(how.to)).toBe(true)
     expect(world.components.gates.isClosed(NAME)).toBe(true)
   })
 
-  test('wakes for a write, and for what only rqlited can answer', async () => {
+  test('wakes for a write, but not for a transaction that only reads', async () => {
     expect(await ask({ op: 'execute', database: 'users', statement: { sql: 'DELETE FROM t' } })).toBe('woken')
-    const statement = { sql: 'SELECT ?', args: ['\0'] }
-    expect(await ask({ op: 'query', database: 'users', statement })).toBe('woken')
+    const statements = [{ sql: 'SELECT ? AS text', args: ['\0'] }]
+    expect(await ask({ op: 'transaction', database: 'users', statements })).toMatchObject({
+      results: [{ rows: [['\0']] }],
+    })
   })
 })
 

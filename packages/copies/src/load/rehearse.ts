@@ -1,21 +1,63 @@
 import { messageOf } from '../failure-of.js'
-import { openDatabase } from '../open-database.js'
-import type { JobResults, Jobs } from '../process/jobs.js'
+import { type Database, openDatabase } from '../open-database.js'
+
+/** Statements that are tried on a copy. */
+export interface RehearsalInit {
+  readonly copy: string
+  readonly statements: readonly string[]
+  /** Whether foreign keys count. @default false */
+  readonly foreignKeys?: boolean
+  /** Whether the statements after a failed one run too. @default false */
+  readonly goesOn?: boolean
+  /** What the rows of all statements may have together. @default any size */
+  readonly limits?: { readonly rowsMax: number; readonly bytesMax: number }
+}
+
+/** How a rehearsal went. */
+export interface Rehearsal {
+  /** The first statement that failed, and what SQLite said. Absent: none did. */
+  readonly failed?: { readonly at: number; readonly message: string }
+  /** It was ended, because the statements gave more than the limits allow. */
+  readonly isTooLarge?: true
+}
 
 /** Runs statements on a copy, which is of no use afterwards. Runs in a process of its own. */
-export const rehearse = ({ copy, statements }: Jobs['rehearse']): JobResults['rehearse'] => {
-  const database = openDatabase(copy)
+export const rehearse = ({
+  copy,
+  statements,
+  foreignKeys = false,
+  goesOn = false,
+  limits,
+}: RehearsalInit): Rehearsal => {
+  const database = openDatabase(copy, { enableForeignKeyConstraints: foreignKeys })
+  const left = {
+    rows: limits?.rowsMax ?? Number.POSITIVE_INFINITY,
+    bytes: limits?.bytesMax ?? Number.POSITIVE_INFINITY,
+  }
+  let failed: Rehearsal['failed']
   try {
-    database.exec('PRAGMA journal_mode = OFF; BEGIN')
+    // Without a journal, a failed statement leaves the file damaged.
+    database.exec(`PRAGMA journal_mode = ${goesOn ? 'TRUNCATE' : 'OFF'}; BEGIN`)
     for (const [at, sql] of statements.entries()) {
       try {
-        database.exec(sql)
+        if (!fits(database, sql, left)) return { isTooLarge: true }
       } catch (error) {
-        return { failed: { at, message: messageOf(error) } }
+        failed ??= { at, message: messageOf(error) }
+        if (!goesOn) break
       }
     }
-    return {}
+    return failed === undefined ? {} : { failed }
   } finally {
     database.close()
   }
+}
+
+/** Runs a statement, and takes its rows from what is left. */
+const fits = (database: Database, sql: string, left: { rows: number; bytes: number }): boolean => {
+  for (const row of database.prepare(sql).iterate() as Iterable<readonly unknown[]>) {
+    left.rows -= 1
+    for (const value of row) left.bytes -= typeof value === 'string' || value instanceof Uint8Array ? value.length : 1
+    if (left.rows < 0 || left.bytes < 0) return false
+  }
+  return true
 }

@@ -1,5 +1,6 @@
 import type { ContentHash, ErrorBody } from '@dbcluster/protocol'
-import type { CopyFormat, LoadedCopy, LoadProgress, Rehearsal } from '../copies.js'
+import type { CopyFormat, LoadedCopy, LoadProgress } from '../copies.js'
+import type { Rehearsal, RehearsalInit } from '../load/rehearse.js'
 
 /** What each kind of job is given. */
 export interface Jobs {
@@ -9,7 +10,7 @@ export interface Jobs {
   readonly checkCopy: { readonly file: string }
   readonly countCopy: { readonly file: string }
   readonly hashContent: { readonly file: string }
-  readonly rehearse: { readonly copy: string; readonly statements: readonly string[] }
+  readonly rehearse: RehearsalInit
 }
 
 /** What each kind of job tells when it is done, beside the file that it may make. */

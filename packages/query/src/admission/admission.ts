@@ -1,6 +1,7 @@
 import { DbClusterError, type Principal, type RateState } from '@dbcluster/protocol'
 import type { AdmissionLimits, Ask } from '../components.js'
 import { RateLimiter } from './rate-limiter.js'
+import { Shares } from './shares.js'
 
 /** A request that was let in. */
 export interface Admitted {
@@ -12,6 +13,9 @@ export interface Admitted {
 
 /** What is counted as one caller: a key, or the holders of tokens for one subject. */
 export const callerOf = ({ app, subject }: Principal): string => `${app}/${subject}`
+
+/** Requests that a node works on at once. One app gets half at most ({@link Shares}), however many credentials it has. */
+export const IN_PROGRESS_MAX = 4_000
 
 /** A refusal for too many at once: when to come again, in seconds. */
 const RETRY_AT_ONCE_SECONDS = 0.1
@@ -25,6 +29,7 @@ export class Admission {
   readonly #keyRate: RateLimiter | undefined
   readonly #databaseRate: RateLimiter | undefined
   readonly #running = new Map<string, number>()
+  readonly #apps = new Shares(IN_PROGRESS_MAX)
 
   constructor(limits: AdmissionLimits, nowMs: () => number) {
     this.#limits = limits
@@ -43,6 +48,8 @@ export class Admission {
     if (database !== undefined) this.#checkRunning(database, this.#limits.databaseConcurrency, 'database')
     const rate = key === undefined ? undefined : take(this.#keyRate, key, 'credential')
     if (database !== undefined) take(this.#databaseRate, database, 'database')
+    const leaveApp = this.#apps.take(principal.app)
+    if (leaveApp === undefined) throw tooMany('app', this.#apps.of(principal.app))
     const entered = [key, database].filter((counted) => counted !== undefined)
     for (const counted of entered) this.#running.set(counted, (this.#running.get(counted) ?? 0) + 1)
     let left = false
@@ -51,6 +58,7 @@ export class Admission {
       leave: () => {
         if (left) return
         left = true
+        leaveApp()
         for (const counted of entered) this.#leave(counted)
       },
     }
@@ -76,17 +84,19 @@ export class Admission {
   }
 
   #checkRunning(counted: string, limit: number, of: 'credential' | 'database'): void {
-    if ((this.#running.get(counted) ?? 0) < limit) return
-    throw new DbClusterError(
-      'CONCURRENCY_LIMITED',
-      `this ${of} has ${limit} requests in progress on this node, which is the limit`,
-      {
-        hint: 'wait for an answer before you send the next request',
-        details: { of, limit, remaining: 0, retry_after: RETRY_AT_ONCE_SECONDS },
-      },
-    )
+    if ((this.#running.get(counted) ?? 0) >= limit) throw tooMany(of, limit)
   }
 }
+
+const tooMany = (of: 'credential' | 'database' | 'app', limit: number): DbClusterError =>
+  new DbClusterError(
+    'CONCURRENCY_LIMITED',
+    `this ${of} has ${limit} requests in progress on this node, which is the limit`,
+    {
+      hint: 'wait for an answer before you send the next request',
+      details: { of, limit, remaining: 0, retry_after: RETRY_AT_ONCE_SECONDS },
+    },
+  )
 
 const take = (
   limiter: RateLimiter | undefined,

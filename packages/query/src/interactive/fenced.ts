@@ -61,7 +61,8 @@ const asResult = (result: JsonRows): RqliteResult => {
   return { columns, types: [], rows, rowsAffected: 0, lastInsertId: 0 }
 }
 
-const changed = (): DbClusterError =>
+/** The error of a transaction after whose beginning others have written. */
+export const changed = (): DbClusterError =>
   new DbClusterError('SQLITE_BUSY_SNAPSHOT', 'database is locked: it has changed since the transaction began to read', {
     hint: 'nothing of the transaction was applied: run it again from its first statement, with BEGIN IMMEDIATE if it writes',
   })

@@ -1,5 +1,5 @@
-import { DbClusterError, LIMITS, type SqlValue } from '@dbcluster/protocol'
-import type { GivenStatement } from '../check-statements.js'
+import { DbClusterError, LIMITS } from '@dbcluster/protocol'
+import { bytesOfStatements, type GivenStatement } from '../check-statements.js'
 
 /** What the writes of one transaction may hold together: the commit sends them as one request. */
 const BYTES_MAX = LIMITS.requestMaxBytes
@@ -43,12 +43,12 @@ export class Journal {
    */
   reserve(writes: readonly GivenStatement[]): void {
     this.#checkCount(this.#writes.length + writes.length, 'writes')
-    this.#hold(this.#bytes + bytesOfStatements(writes))
+    this.#hold(this.#bytes + bytesOf(writes))
   }
 
   add(writes: readonly GivenStatement[]): void {
     this.#writes = [...this.#writes, ...writes]
-    this.#bytes += bytesOfStatements(writes)
+    this.#bytes += bytesOf(writes)
   }
 
   /** @throws DbClusterError as {@link reserve} does */
@@ -68,7 +68,7 @@ export class Journal {
       this.#bytes -= ENTRY_BYTES + gone.name.length
     }
     if (kind === 'release' || savepoint.writes === this.#writes.length) return
-    this.#bytes -= bytesOfStatements(this.#writes.slice(savepoint.writes))
+    this.#bytes -= bytesOf(this.#writes.slice(savepoint.writes))
     this.#writes = this.#writes.slice(0, savepoint.writes)
   }
 
@@ -90,15 +90,7 @@ export class Journal {
   }
 }
 
-/** About what statements and their arguments take. */
-const bytesOfStatements = (statements: readonly GivenStatement[]): number =>
-  statements.reduce(
-    (sum, { plan, args = [] }) => Object.values(args).reduce(addValue, sum + ENTRY_BYTES + plan.sql.length),
-    0,
-  )
-
-const addValue = (sum: number, value: SqlValue): number =>
-  sum + (typeof value === 'string' || value instanceof Uint8Array ? value.length : 8)
+const bytesOf = (writes: readonly GivenStatement[]): number => bytesOfStatements(writes) + ENTRY_BYTES * writes.length
 
 const tooLarge = (what: string): DbClusterError =>
   new DbClusterError('REQUEST_TOO_LARGE', `the transaction would have ${what}`, {

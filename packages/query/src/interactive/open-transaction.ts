@@ -16,9 +16,11 @@ import { readForNode } from '../reads/read-file.js'
 import { checkResultSize } from '../reads/result-size.js'
 import type { Run } from '../run.js'
 import { deterministically } from '../writes/deterministic-writes.js'
+import { needsCheck, type Rehearsals } from '../writes/rehearse.js'
 import { DIFFERS_MARKER, type UnitOutcome } from '../writes/write-units.js'
 import { type FencedOutcome, onCopy, onLeader, runFenced } from './fenced.js'
 import { Journal } from './journal.js'
+import { readFenced } from './read-fenced.js'
 import { rollsBack } from './rolls-back.js'
 import type { WriteGates } from './write-gates.js'
 
@@ -34,10 +36,13 @@ export interface Progress {
 export interface OpenTransactionComponents {
   readonly gates: Pick<QueryGates, 'enterAsleep'>
   readonly writeGates: WriteGates
+  readonly rehearsals: Pick<Rehearsals, 'check'>
   /** Databases of which no copies are taken any more: rqlited did something else than a copy. */
   readonly distrusted: Set<string>
   /** Takes memory from the share of the app. @throws DbClusterError `OVERLOADED` */
   readonly hold: (bytes: number) => () => void
+  /** Takes a place for a copy from the share of the app; undefined if it has none left. */
+  readonly takeCopyPlace: () => (() => void) | undefined
 }
 
 /**
@@ -55,6 +60,7 @@ export class OpenTransaction {
   #leaveWriteGate: (() => void) | undefined
   /** `none` after the copy gave no answer: rqlited is asked from then on. The first write tries a new copy. */
   #copy: Trial | 'none' | undefined
+  #leaveCopyPlace: (() => void) | undefined
   readonly #journal: Journal
   /** Of the data that it began with. */
   #version: number | undefined
@@ -160,12 +166,12 @@ export class OpenTransaction {
     let sent = given
     const attempt = async (rewritten: readonly GivenStatement[]): Promise<readonly UnitOutcome[]> => {
       sent = rewritten
-      let done = keeps ? undefined : await this.#tryOnCopy(run, rewritten)
-      if (done === undefined) {
-        const exact = await withExactRows(rewritten.slice(earlier), (statement) => readForNode(run, statement))
-        const planned = [...plainly(rewritten.slice(0, earlier)), ...exact]
-        done = await runFenced(planned, this.#version, onLeader(run, keeps))
-      }
+      const onlyReads = rewritten.every(({ plan }) => isRead(plan))
+      const done =
+        (keeps && !onlyReads ? undefined : await this.#tryOnCopy(run, rewritten)) ??
+        (onlyReads
+          ? await readFenced(run, rewritten, { version: this.#version, hasWriteGate: this.hasWriteGate })
+          : await this.#onLeader({ ...run, given }, rewritten, keeps))
       if (done === undefined) throw new DbClusterError('INTERNAL', 'rqlited left out all results')
       this.#version = done.version
       return done.outcomes
@@ -180,9 +186,18 @@ export class OpenTransaction {
     }
   }
 
+  /** @param run has the statements as they were given */
+  async #onLeader(run: Run, rewritten: readonly GivenStatement[], keeps: boolean): Promise<FencedOutcome | undefined> {
+    const known = this.#journal.writes.length
+    const rehearsed = { isMigration: false, known }
+    if (needsCheck(run.given, rehearsed)) await this.#components.rehearsals.check(run, rehearsed)
+    const exact = await withExactRows(rewritten.slice(known), (statement) => readForNode(run, statement))
+    return runFenced([...plainly(rewritten.slice(0, known)), ...exact], this.#version, onLeader(run, keeps))
+  }
+
   /** Reads need a copy with all acknowledged writes. Writes do not: the commit checks the version. */
   async #tryOnCopy(run: Run, rewritten: readonly GivenStatement[]): Promise<FencedOutcome | undefined> {
-    // The copy cuts off texts at the character U+0000, other than in a SELECT.
+    // The rows of RETURNING come from rqlited, which will also commit them.
     if (this.#copy === 'none' || rewritten.slice(this.#journal.writes.length).some(({ plan }) => plan.returning))
       return undefined
     const onlyReads = rewritten.every(({ plan }) => isRead(plan))
@@ -196,7 +211,8 @@ export class OpenTransaction {
 
   /** Copies the database as it is now; undefined where that is not worth it, or fails: then rqlited gets the statements. */
   async #takeCopy({ name, foreignKeys, deadline, reader, sessions }: Run, proven: boolean): Promise<Trial | undefined> {
-    if (this.#components.distrusted.has(name)) return undefined
+    this.#leaveCopyPlace = this.#components.distrusted.has(name) ? undefined : this.#components.takeCopyPlace()
+    if (this.#leaveCopyPlace === undefined) return undefined
     let trial: Trial | undefined
     const copy = async ({ path }: DatabaseFile): Promise<Trial | undefined> => {
       trial = await reader.copy(path, foreignKeys)
@@ -218,6 +234,7 @@ export class OpenTransaction {
   #dropCopy(): void {
     if (this.#copy !== 'none') this.#copy?.drop()
     this.#copy = undefined
+    this.#leaveCopyPlace?.()
   }
 
   #control(control: TransactionControl): Progress {

@@ -14,9 +14,10 @@ import { mayRetry } from '../routing/retry-policy.js'
 import type { Run } from '../run.js'
 import { OpenTransaction, type OpenTransactionComponents } from './open-transaction.js'
 
-/** Transactions that are open on one node, and the bytes of their writes. One app gets half at most ({@link Shares}). */
+/** Transactions that are open on one node, the bytes of their writes, and their copies in memory. One app gets half at most ({@link Shares}). */
 const OPEN_MAX = 2_000
 const BYTES_MAX = 256 * 1024 * 1024
+const COPIES_MAX = 100
 /** A transaction of which nobody hears for so long is rolled back. */
 const IDLE_MS = 10_000
 /** The same while others wait for it. */
@@ -64,14 +65,15 @@ interface Held {
  * one is void: a request that comes twice is carried out once.
  */
 export class Transactions {
-  readonly #components: Omit<OpenTransactionComponents, 'hold'>
+  readonly #components: Omit<OpenTransactionComponents, 'hold' | 'takeCopyPlace'>
   /** Under names that transactions had here: an answer may get lost, and its request come again. */
   readonly #fates = new LruMap<Fate>(NAMES_MAX)
   readonly #idle = new Map<string, Held>()
   readonly #places = new Shares(OPEN_MAX)
   readonly #bytes = new Shares(BYTES_MAX)
+  readonly #copies = new Shares(COPIES_MAX)
 
-  constructor(components: Pick<OpenTransactionComponents, 'gates' | 'writeGates'>) {
+  constructor(components: Pick<OpenTransactionComponents, 'gates' | 'writeGates' | 'rehearsals'>) {
     this.#components = { ...components, distrusted: new Set() }
   }
 
@@ -138,7 +140,7 @@ export class Transactions {
       if (free === undefined) throw overloaded(`${this.#bytes.of(app)} bytes in open transactions`)
       return free
     }
-    const open = new OpenTransaction({ hold, ...this.#components }, run)
+    const open = new OpenTransaction({ hold, takeCopyPlace: () => this.#copies.take(app), ...this.#components }, run)
     // It also fires in the middle of a request, so that no request can keep writers waiting for longer.
     const life = setTimeout(() => this.#expire(held), LIFE_MS)
     const end = (): void => {

@@ -19,8 +19,7 @@ export const readAsleep = async (
   run: AsleepRun,
   operation: DataOperation,
 ): Promise<{ readonly result: unknown } | undefined> => {
-  // One that only reads has a result of its own form, which rqlited gives.
-  if (operation.op === 'transaction' || !isSqlOperation(operation)) return undefined
+  if (!isSqlOperation(operation)) return undefined
   const isStaleAllowed = operation.op === 'query' && operation.consistency === 'none'
   const asleep = { client: NO_RQLITED, readOnly: true, throughFollower: false }
   try {

@@ -6,7 +6,7 @@ import {
   toDbClusterError,
   valuesOf,
 } from '@dbcluster/protocol'
-import type { Caller, DatabaseFile, FileReader, ReadFailure, ReadJob, ReadStatement } from '@dbcluster/reader'
+import type { Caller, DatabaseFile, FileReader, ReadFailure, ReadJob, ReadStatement, ReadsJob } from '@dbcluster/reader'
 import { statementError } from '@dbcluster/rqlite'
 import { explainMarker, readFailure, withoutIndex } from '../failures.js'
 import { callOptions, type Run } from '../run.js'
@@ -17,19 +17,34 @@ import { tooLarge } from './result-size.js'
  * that only rqlited can give.
  * @throws DbClusterError what SQLite says; `RESULT_TOO_LARGE`; `NOT_LEADER`, `DATABASE_UNAVAILABLE` where another try may help
  */
-export const readFile = async (
+export const readFile = (run: Run, statement: ReadStatement, level: Consistency): Promise<JsonRows | undefined> =>
+  atLevel(run, level, (file, limits) => readRows(run.reader, { file, statement, limits }, run.deadline))
+
+/** The rows of one statement of several, or why it failed. */
+export type RowsOutcome = JsonRows | RowsResult | { readonly error: DbClusterError }
+
+/** As {@link readFile}, for several statements in one read transaction. What SQLite says of a statement is its outcome. */
+export const readFileTogether = (
   run: Run,
-  statement: ReadStatement,
+  reads: Pick<ReadsJob, 'statements' | 'stopsAtFailure'>,
   level: Consistency,
-): Promise<JsonRows | undefined> => {
-  const { sessions, name, deadline, reader } = run
-  const { resultRowsMax: rowsMax, resultBytesMax: bytesMax } = run.limits
-  const read = (file: DatabaseFile): Promise<JsonRows | undefined> =>
-    readRows(reader, { file, statement, limits: { rowsMax, bytesMax } }, deadline)
+): Promise<readonly RowsOutcome[] | undefined> =>
+  atLevel(run, level, async (file, limits) => {
+    const outcomes = await explaining(run.reader.readTogether({ file, limits, ...reads }, run.deadline), limits)
+    return outcomes?.map((outcome) => ('failure' in outcome ? { error: sqliteError(outcome.failure) } : outcome))
+  })
+
+const atLevel = async <T>(
+  { sessions, name, deadline, limits }: Run,
+  level: Consistency,
+  read: (file: DatabaseFile, limits: ReadJob['limits']) => Promise<T>,
+): Promise<T> => {
+  const ofFile = (file: DatabaseFile): Promise<T> =>
+    read(file, { rowsMax: limits.resultRowsMax, bytesMax: limits.resultBytesMax })
   try {
-    if (level === 'weak') return await sessions.readLeading(name, deadline, read)
-    if (level !== 'none') return await sessions.readProven(name, deadline, read)
-    return await sessions.readOwn(name, deadline, read)
+    if (level === 'weak') return await sessions.readLeading(name, deadline, ofFile)
+    if (level !== 'none') return await sessions.readProven(name, deadline, ofFile)
+    return await sessions.readOwn(name, deadline, ofFile)
   } catch (error) {
     throw readFailure(error, deadline)
   }
@@ -56,19 +71,20 @@ export const readForNode = async (run: Run, statement: ReadStatement): Promise<R
  * Reads rows from a replica's file. Undefined for the few results that only rqlited can give.
  * @throws DbClusterError what SQLite says; `RESULT_TOO_LARGE`; `DATABASE_UNAVAILABLE` where another try may help
  */
-export const readRows = async (
+export const readRows = (
   reader: Pick<FileReader, 'read'>,
   job: ReadJob,
   caller: Caller,
-): Promise<JsonRows | undefined> => {
-  try {
-    return await reader.read(job, caller)
-  } catch (error) {
+): Promise<JsonRows | undefined> => explaining(reader.read(job, caller), job.limits)
+
+const explaining = <T>(read: Promise<T>, limits: ReadJob['limits']): Promise<T | undefined> =>
+  read.catch((error: unknown) => {
     if (!isReadFailure(error)) throw toDbClusterError(error)
     if (error.reason === 'unsupported' || error.reason === 'damaged') return undefined
-    throw explained(error, job.limits)
-  }
-}
+    throw explained(error, limits)
+  })
+
+const sqliteError = (message: string): DbClusterError => explainMarker(withoutIndex(statementError(message, 0)))
 
 const isReadFailure = (error: unknown): error is ReadFailure =>
   typeof error === 'object' && error !== null && 'name' in error && error.name === 'ReadFailure'
@@ -76,14 +92,15 @@ const isReadFailure = (error: unknown): error is ReadFailure =>
 const explained = ({ reason, message }: ReadFailure, { rowsMax, bytesMax }: ReadJob['limits']): DbClusterError => {
   switch (reason) {
     case 'sqlite':
-      return explainMarker(withoutIndex(statementError(message, 0)))
+      return sqliteError(message)
     case 'rows':
       return tooLarge(`more than ${rowsMax} rows, the limit (sql.max_result_rows of the node)`, false)
     case 'bytes':
       return tooLarge(`more than ${bytesMax} bytes, the limit (sql.max_result_size of the node)`, false)
     case 'killed':
-      return new DbClusterError('OVERLOADED', message, {
-        hint: 'it may need more memory than the node has: read fewer rows at a time',
+      // Not OVERLOADED: each further attempt would end two more processes.
+      return new DbClusterError('RESULT_TOO_LARGE', `the read needs more memory than a reader may have: ${message}`, {
+        hint: 'read fewer rows at a time, and compute smaller values',
       })
     case 'unsupported':
     case 'damaged':

@@ -20,13 +20,35 @@ export const boundRead = (
   args: SqlArgs | undefined,
   { types: withTypes = false }: Pick<Statement, 'types'> = {},
 ): ReadStatement => {
-  const values = argumentValues(plan, args)
+  const { sql, values } = withWholeTexts(plan, argumentValues(plan, args))
   const { names } = plan.parameters
-  if (names.size === 0) return { sql: plan.sql, params: values, withTypes }
+  if (names.size === 0) return { sql, params: values, withTypes }
   const named = Object.fromEntries([...names].map(([name, number]) => [name, values[number - 1] ?? null]))
   const taken = new Set(names.values())
   const params: readonly SqlValue[] = values.filter((_, at) => !taken.has(at + 1))
-  return { sql: plan.sql, params, named, withTypes }
+  return { sql, params, named, withTypes }
+}
+
+const hasNul = (value: SqlValue | undefined): value is string => typeof value === 'string' && value.includes('\0')
+
+/** The reader's binding cuts an argument off at U+0000. Such a text is bound as bytes, and SQLite makes a text of them. */
+const withWholeTexts = (
+  plan: StatementPlan,
+  values: readonly SqlValue[],
+): { readonly sql: string; readonly values: readonly SqlValue[] } => {
+  if (!values.some(hasNul)) return { sql: plan.sql, values }
+  let sql = ''
+  let from = 0
+  for (const { start, end, parameter } of plan.parameters.uses) {
+    if (!hasNul(values[parameter - 1])) continue
+    // `||` makes a text without the affinity that CAST would bring along.
+    sql += `${plan.sql.slice(from, start)}(${plan.sql.slice(start, end)}||'')`
+    from = end
+  }
+  return {
+    sql: sql + plan.sql.slice(from),
+    values: values.map((value) => (hasNul(value) ? Buffer.from(value) : value)),
+  }
 }
 
 const PAST = /\b(?:last_insert_rowid|changes|total_changes)\b/i

@@ -1,4 +1,4 @@
-import { DbClusterError, type StopRecord } from '@dbcluster/protocol'
+import { DbClusterError, type StopRecord, splitInternalName } from '@dbcluster/protocol'
 import type { DatabaseFile } from '@dbcluster/reader'
 import type { QueryComponents } from '../components.js'
 import { type Leadership, VIEW_FRESH_MS } from '../routing/replica-sessions.js'
@@ -46,7 +46,7 @@ export class SleepingFiles {
     const end = new AbortController()
     void proof?.then((found) => found ?? end.abort())
     // The file is read while the others are asked: it has been the same since before the question.
-    const outcome = settled(work(fileOf(path, stopped), end.signal))
+    const outcome = settled(work(fileOf(name, path, stopped), end.signal))
     const use = { path, end, done: outcome }
     this.#uses.add(use)
     const [{ result, error }, onDisk, proven] = await Promise.all([
@@ -73,7 +73,11 @@ export class SleepingFiles {
     const { stopped } = coordinator.ownReplica(name)
     if (stopped === undefined || !isSame(onDisk, stopped) || !isSame(proven, stopped))
       throw new DbClusterError('DATABASE_UNAVAILABLE', `the replica of ${name} here can't be read without its rqlited`)
-    return { file: fileOf(replicas.file(name), stopped), term: stopped.lastTerm, forMs: untilMs - performance.now() }
+    return {
+      file: fileOf(name, replicas.file(name), stopped),
+      term: stopped.lastTerm,
+      forMs: untilMs - performance.now(),
+    }
   }
 
   /** Resolves when nobody uses this file: its rqlited is about to start, or its directory to be moved. */
@@ -91,7 +95,11 @@ export class SleepingFiles {
   }
 }
 
-const fileOf = (path: string, { run }: StopRecord): DatabaseFile => ({ path, run: `asleep in ${run}` })
+const fileOf = (name: string, path: string, { run }: StopRecord): DatabaseFile => ({
+  path,
+  run: `asleep in ${run}`,
+  tenant: splitInternalName(name).app,
+})
 
 interface Outcome<T> {
   readonly result?: T

@@ -1,4 +1,4 @@
-import { DbClusterError, toDbClusterError } from '@dbcluster/protocol'
+import { DbClusterError, splitInternalName, toDbClusterError } from '@dbcluster/protocol'
 import type { DatabaseFile } from '@dbcluster/reader'
 import type { HostedReplica, RaftView } from '@dbcluster/rqlite'
 import type { LocalReplicas } from '../components.js'
@@ -274,7 +274,7 @@ export class ReplicaSessions {
     if (known?.incarnation === incarnation) return known
     // As many as replicas here: what is gone makes room.
     for (const other of this.#sessions.keys()) if (this.#replicas.get(other) === undefined) this.#sessions.delete(other)
-    const session: Session = { incarnation, file: { path, run: incarnation } }
+    const session: Session = { incarnation, file: { path, run: incarnation, tenant: splitInternalName(name).app } }
     this.#sessions.set(name, session)
     return session
   }

@@ -18,7 +18,8 @@ export const raiseVersion = (): RqliteStatement => ({
 /** What {@link checkVersion} fails with; SQLite quotes it back. */
 export const CHANGED_MARKER = 'dbcluster data has changed'
 
-const READ_VERSION = 'SELECT application_id FROM pragma_application_id'
+/** Reads the number of the data. */
+export const READ_VERSION = 'SELECT application_id FROM pragma_application_id'
 
 /** Reads the number of the data. @param expected with any other one it fails with {@link CHANGED_MARKER} */
 export const checkVersion = (expected: number | undefined): RqliteStatement =>

@@ -1,73 +1,114 @@
 import { randomUUID } from 'node:crypto'
 import { mkdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { type DataOperation, isDbClusterError, type OperationResults } from '@dbcluster/protocol'
+import { isDbClusterError, splitInternalName } from '@dbcluster/protocol'
 import { statementError } from '@dbcluster/rqlite'
 import { withLiterals } from '@dbcluster/sql'
+import { Shares } from '../admission/shares.js'
 import type { GivenStatement } from '../check-statements.js'
 import type { QueryComponents } from '../components.js'
+import { tooLarge } from '../reads/result-size.js'
 import type { Run } from '../run.js'
 import { copyReplica } from '../transfers/copy-replica.js'
 import { sizeOf } from '../transfers/room.js'
 import { deterministically } from './deterministic-writes.js'
-import { transactionResult } from './run-writes.js'
+import { mayTakeLong, needsEstimate } from './may-take-long.js'
 import { checkWithoutForeignKeys } from './without-foreign-keys.js'
+import type { UnitOutcome } from './write-units.js'
 
 /** In smaller databases, a migration that fails is undone within milliseconds. */
 const LARGE_BYTES = 16 * 1024 * 1024
+/** Rehearsals at once, each with a process and a copy of its database. One app gets half at most ({@link Shares}). */
+const RUNNING_MAX = 8
+const WAIT_POLL_MS = 50
 
 /** The copy is of no use afterwards. */
 const ONCE = { transaction: true, repeatable: false }
 
 type Components = Pick<QueryComponents, 'copies' | 'replicas' | 'transfersDirectory'>
 
-/** Whether {@link rehearse} comes before the writes of an operation. */
-export const needsRehearsal = (given: readonly GivenStatement[], operation: DataOperation): boolean =>
-  readsItself(given) || isMigration(operation)
+/** What is about to go to rqlited: the statements of a run. */
+export interface Rehearsed {
+  /** A transaction without foreign keys: tools rebuild tables that way. */
+  readonly isMigration: boolean
+  /** How many of the statements ran before, and are known to end. */
+  readonly known: number
+}
 
-/** Whether one of the statements has a common table that reads itself: it may have no end. */
-const readsItself = (given: readonly GivenStatement[]): boolean => given.some(({ plan }) => plan.recursive)
-
-/** A transaction without foreign keys: tools make tables anew that way. */
-const isMigration = (operation: DataOperation): operation is Extract<DataOperation, { readonly op: 'transaction' }> =>
-  operation.op === 'transaction' && operation.foreignKeys === false
+/** Whether statements need {@link Rehearsals.check} at all. */
+export const needsCheck = (given: readonly GivenStatement[], { isMigration, known }: Rehearsed): boolean =>
+  isMigration || needsEstimate(known === 0 ? given : given.slice(known))
 
 /**
- * Runs writes on a private copy first, where they hold up nobody: rqlited carries out one write after the other, and cannot end one that
- * takes for ever. So writes that may have no end run there up to their time limit, and migrations of large databases up to their first
- * failure.
- * @returns what a migration gives when it fails; undefined when the writes may be carried out
- * @throws DbClusterError `TIMEOUT`; that of the statement of a migration that failed, unless failures are to be reported; `DISK_FULL`
- * where a write that may have no end has filled the disk
+ * Runs requests with writes on a private copy first, where they hold up nobody. rqlited runs one write after the other, cannot end
+ * one, and runs it again at each start. So what may take long runs there up to its time limit, and so do migrations of large databases.
  */
-export const rehearse = async (
-  { copies, replicas, transfersDirectory }: Components,
-  run: Run,
-  operation: DataOperation,
-): Promise<OperationResults['transaction'] | undefined> => {
-  const { given } = run
-  const mayNotEnd = readsItself(given)
-  if (!mayNotEnd && (run.throughFollower || (await sizeOf(replicas.file(run.name))) < LARGE_BYTES)) return undefined
-  if (isMigration(operation)) checkWithoutForeignKeys(given)
-  const directory = join(transfersDirectory, `rehearsal-${randomUUID()}`)
-  const { signal } = run.deadline
-  try {
-    await mkdir(directory, { recursive: true, mode: 0o700 })
-    const copy = await copyReplica({ copies, replicas }, run.name, { directory, signal })
-    const outcomes = await deterministically(run, given, ONCE, async (rewritten) => {
+export class Rehearsals {
+  readonly #components: Components
+  readonly #running = new Shares(RUNNING_MAX)
+
+  constructor(components: Components) {
+    this.#components = components
+  }
+
+  /**
+   * Resolves when the statements may go to rqlited.
+   * @returns the outcomes of a large database's migration up to the statement that failed; undefined if none did, and for other requests
+   * @throws DbClusterError `TIMEOUT`, `RESULT_TOO_LARGE`, `DISK_FULL`
+   */
+  async check(run: Run, { isMigration, known }: Rehearsed): Promise<readonly UnitOutcome[] | undefined> {
+    const { given, name, deadline } = run
+    if (isMigration) checkWithoutForeignKeys(given)
+    const fileBytes = await sizeOf(this.#components.replicas.file(name))
+    const mayNotEnd = given.slice(known).some(({ plan }) => plan.recursive)
+    // The file of a follower may be behind.
+    const failsEarly = isMigration && fileBytes >= LARGE_BYTES && !run.throughFollower
+    const isNeeded =
+      mayNotEnd || failsEarly || (needsEstimate(given.slice(known)) && (await mayTakeLong(run, { known, fileBytes })))
+    if (!isNeeded) return undefined
+    const { app } = splitInternalName(name)
+    let leave = this.#running.take(app)
+    for (; leave === undefined; leave = this.#running.take(app)) await deadline.pause(WAIT_POLL_MS)
+    const directory = join(this.#components.transfersDirectory, `rehearsal-${randomUUID()}`)
+    try {
+      await mkdir(directory, { recursive: true, mode: 0o700 })
+      const copy = await this.#copy(run, directory, mayNotEnd)
+      if (copy === undefined) return undefined
+      const outcomes = await this.#rehearse({ ...run, foreignKeys: run.foreignKeys && !isMigration }, copy, failsEarly)
+      return failsEarly && outcomes.length > 0 ? outcomes : undefined
+    } finally {
+      leave()
+      await rm(directory, { recursive: true, force: true })
+    }
+  }
+
+  /** Undefined where the disk has no room for a copy. The writes themselves may need little, so they go ahead unless they may not end. */
+  async #copy({ name, deadline }: Run, directory: string, mayNotEnd: boolean): Promise<string | undefined> {
+    try {
+      return await copyReplica(this.#components, name, { directory, signal: deadline.signal })
+    } catch (error) {
+      if (!mayNotEnd && isDbClusterError(error) && error.code === 'DISK_FULL') return undefined
+      throw error
+    }
+  }
+
+  #rehearse(run: Run, copy: string, failsEarly: boolean): Promise<readonly UnitOutcome[]> {
+    const { given, deadline, foreignKeys } = run
+    const { resultRowsMax: rowsMax, resultBytesMax: bytesMax } = run.limits
+    return deterministically(run, given, ONCE, async (rewritten) => {
       const statements = rewritten.map(({ plan, args }) => withLiterals(plan, args))
-      const { failed } = await copies.rehearse({ copy, statements }, { signal })
+      // A batch goes on after a failure, and rqlited's SQLite may accept what this one refuses.
+      const about = { copy, statements, foreignKeys, goesOn: !failsEarly, limits: { rowsMax, bytesMax } }
+      const { failed, isTooLarge } = await this.#components.copies.rehearse(about, { signal: deadline.signal })
+      if (isTooLarge === true) {
+        throw tooLarge(
+          `more than ${rowsMax} rows or ${bytesMax} bytes, the limits (sql.max_result_rows and sql.max_result_size of the node)`,
+          false,
+        )
+      }
       if (failed === undefined) return []
       const before = given.slice(0, failed.at).map(() => ({ result: { rowsAffected: 0, lastInsertId: 0 } }))
       return [...before, { error: statementError(failed.message, 0) }]
     })
-    if (outcomes.length === 0 || !isMigration(operation)) return undefined
-    return transactionResult(run, outcomes, operation.reportsFailure === true)
-  } catch (error) {
-    // Where there is no room for a copy, the migration itself may have enough.
-    if (!mayNotEnd && isDbClusterError(error) && error.code === 'DISK_FULL') return undefined
-    throw error
-  } finally {
-    await rm(directory, { recursive: true, force: true })
   }
 }

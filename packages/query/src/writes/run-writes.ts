@@ -1,12 +1,10 @@
 import {
-  DbClusterError,
   type ErrorBody,
   type Operation,
   type OperationResults,
   toErrorBody,
   type WriteResult,
 } from '@dbcluster/protocol'
-import { isRead } from '@dbcluster/sql'
 import type { GivenStatement } from '../check-statements.js'
 import { atIndex, withoutIndex } from '../failures.js'
 import { plainly, withExactRows } from '../reads/exact-rows.js'
@@ -18,36 +16,35 @@ import { didNotCompile } from './did-not-compile.js'
 import { checkWithoutForeignKeys, runWithoutForeignKeys } from './without-foreign-keys.js'
 import { type PlannedStatement, type UnitOutcome, writeUnits } from './write-units.js'
 
-/**
- * One statement by itself. Writes without rows share a request with others that come at the same time. A read comes here if only
- * another replica's rqlited can answer it: it goes through the Raft log, as a write does.
- */
+/** One write by itself. Writes without rows share a request with others that come at the same time. */
 export const runAlone = async (run: Run, given: GivenStatement): Promise<WriteResult> => {
   const { plan } = given
-  const onlyReads = isRead(plan)
   // VACUUM cannot be in a transaction, which a group is.
-  const isGrouped = !onlyReads && !plan.returning && plan.verb !== 'VACUUM' && !run.throughFollower
+  const isGrouped = !plan.returning && plan.verb !== 'VACUUM' && !run.throughFollower
   const manner = { transaction: false, repeatable: true }
-  const [outcome] = (await (isGrouped
+  const outcomes = await (isGrouped
     ? deterministically(run, [given], manner, (rewritten) => sendInGroup(run, rewritten))
-    : carryOut(run, [given], manner))) as readonly [UnitOutcome]
-  if ('error' in outcome) throw onlyReads ? readError(outcome.error) : withoutIndex(outcome.error)
-  checkResultSize([outcome.result], run.limits, !onlyReads)
+    : carryOut(run, [given], manner))
+  return onlyResult(run, outcomes)
+}
+
+/** What a request of one statement gives. @throws DbClusterError why it failed */
+export const onlyResult = (run: Run, outcomes: readonly UnitOutcome[]): WriteResult => {
+  const [outcome] = outcomes as readonly [UnitOutcome]
+  if ('error' in outcome) throw withoutIndex(outcome.error)
+  checkResultSize([outcome.result], run.limits, !run.readOnly)
   return outcome.result
 }
 
 const sendInGroup = (run: Run, given: readonly GivenStatement[]): Promise<readonly UnitOutcome[]> =>
   Promise.all(plainly(given).map((one) => run.writes.write(run.client, one, run.deadline)))
 
-/** A replica that could not carry a read out is being rebuilt: another one, or this one in a moment, can. */
-const readError = (error: DbClusterError): DbClusterError =>
-  error.code === 'OUTCOME_UNKNOWN'
-    ? new DbClusterError('DATABASE_UNAVAILABLE', error.message, { hint: 'send it again', cause: error })
-    : withoutIndex(error)
-
 /** In order, each with its own result, as one request and one entry of the Raft log. */
-export const runBatch = async (run: Run): Promise<OperationResults['batch']> => {
-  const outcomes = await carryOut(run, run.given, { transaction: false, repeatable: false })
+export const runBatch = async (run: Run): Promise<OperationResults['batch']> =>
+  batchResult(run, await carryOut(run, run.given, { transaction: false, repeatable: false }))
+
+/** What a batch gives, whose statements had these outcomes. */
+export const batchResult = (run: Run, outcomes: readonly UnitOutcome[]): OperationResults['batch'] => {
   const results = outcomes.map((outcome, index) =>
     'error' in outcome ? { error: { ...toErrorBody(outcome.error), statement_index: index } } : outcome.result,
   )
@@ -98,8 +95,7 @@ const carryOutExactly = async (
 ): Promise<readonly UnitOutcome[]> => {
   const exact = await withExactRows(given, (statement) => readForNode(run, statement))
   const outcomes = await send(run, exact, manner)
-  const mayKeepChanges = !manner.transaction && !given.every(({ plan }) => isRead(plan))
-  const failed = outcomes.some(mayKeepChanges ? didNotCompile : isSqlError)
+  const failed = outcomes.some(manner.transaction ? isSqlError : didNotCompile)
   const altered = exact.some(({ rows }) => rows !== undefined)
   // The schema changed since it was looked at, or in the same transaction; or the statement is wrong in either form.
   return failed && altered && manner.repeatable ? send(run, plainly(given), manner) : outcomes

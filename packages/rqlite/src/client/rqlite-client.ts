@@ -130,7 +130,14 @@ export const createRqliteClient = (init: RqliteClientInit): RqliteClient => {
     }
 
   return {
-    query,
+    async query(statements, options = {}) {
+      const reply = await query(statements, options)
+      if (options.forward === true || !reply.results.some(({ error }) => error?.code === 'SQLITE_CORRUPT')) return reply
+      const evidence = { statements, read: readAfter(options), directory: init.directory }
+      const { results, fault } = await separateFaults(reply.results, evidence)
+      if (fault !== undefined) init.onFault?.(fault)
+      return { ...reply, results }
+    },
     async execute(statements, options = {}) {
       if (statements.length === 0) return []
       const endpoint = options.returnsRows === true ? '/db/request' : '/db/execute'

@@ -1,0 +1,158 @@
+import type { InteractResult, Operation, OperationResults } from '@dbcluster/protocol'
+import type { RqliteClient } from '@dbcluster/rqlite'
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
+import { startReplica, type TestReplica } from './support/rqlited.js'
+import { createWorld, recordOf, type World } from './support/world.js'
+
+let rqlited: TestReplica
+let world: World
+/** The statements that went into the Raft log. */
+let logged: string[] = []
+let rehearsals = 0
+
+const database = 'users'
+const statementsOf = (sqls: readonly string[]) => sqls.map((sql) => ({ sql }))
+const many = (op: 'batch' | 'transaction' | 'interact', ...sqls: readonly string[]): Operation => ({
+  op,
+  database,
+  statements: statementsOf(sqls),
+})
+const execute = (sql: string): Operation => ({ op: 'execute', database, statement: { sql } })
+
+const WRITE = 'INSERT INTO notes VALUES (1)'
+const ENDLESS = 'WITH c(x) AS (SELECT 1 UNION ALL SELECT x FROM c) SELECT count(*) FROM c'
+
+beforeAll(async () => {
+  rqlited = await startReplica()
+  const { client } = rqlited.replica
+  const watched: RqliteClient = {
+    ...client,
+    execute: (statements, options) => {
+      logged.push(...statements.map(({ sql }) => sql))
+      return client.execute(statements, options)
+    },
+  }
+  world = createWorld({
+    replicas: { app_users: { ...rqlited.replica, client: watched } },
+    records: [recordOf('app_users')],
+    limits: { resultBytesMax: 4_000_000 },
+  })
+  // Too large for a copy in memory.
+  await client.execute(
+    statementsOf([
+      'CREATE TABLE notes (n)',
+      'CREATE TABLE large (id INTEGER PRIMARY KEY, n, text)',
+      'WITH c(x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM c LIMIT 30000) INSERT INTO large SELECT x, x, hex(zeroblob(50)) FROM c',
+      `CREATE VIEW endless AS ${ENDLESS}`,
+    ]),
+  )
+  const { copies } = world.components
+  const { rehearse } = copies
+  copies.rehearse = (...given) => {
+    rehearsals += 1
+    return rehearse(...given)
+  }
+})
+afterAll(async () => {
+  await world.service.drain()
+  await rqlited.stop()
+})
+beforeEach(() => {
+  logged = []
+  rehearsals = 0
+})
+
+describe('a request that only reads never enters the Raft log', () => {
+  test.each(['transaction', 'batch', 'interact'] as const)('as %s, it ends at its time limit', async (op) => {
+    const answer = await world.ask(many(op, 'SELECT 1', ENDLESS), { timeoutMs: 1_000 })
+    expect([logged, answer]).toMatchObject([[], { error: { code: 'TIMEOUT' } }])
+  })
+
+  test.each<readonly [string, string, readonly unknown[], unknown]>([
+    ['an argument with U+0000', 'SELECT hex(?), typeof(?1)', ['a\0b'], ['610062', 'text']],
+    ['many columns', `SELECT ${Array(600).fill(1)}`, [], Array(600).fill(1)],
+    ['an infinite value', 'SELECT 1e999', [], [Number.POSITIVE_INFINITY]],
+  ])('also with %s', async (_, sql, args, row) => {
+    const statement = { sql, args: [...args] }
+    const alone = await world.result({ op: 'query', database, statement })
+    const together = await world.result({ op: 'transaction', database, statements: [statement, statement] })
+    expect([logged, alone, together]).toMatchObject([
+      [],
+      { rows: [row] },
+      { results: [{ rows: [row] }, { rows: [row] }] },
+    ])
+  })
+
+  test('its assertions hold or fail, and it ends at the first failure', async () => {
+    const assert = (sql: string) => ({ sql, assert: true })
+    const statements = [assert('SELECT count(*) FROM large'), assert('SELECT 0'), { sql: ENDLESS }]
+    const answer = await world.ask({ op: 'transaction', database, statements })
+    expect([logged, answer]).toMatchObject([[], { error: { code: 'ASSERTION_FAILED', statement_index: 1 } }])
+  })
+
+  test('the statements of a batch fail one by one', async () => {
+    const batch = many('batch', 'SELECT changes()', 'SELECT missing', 'SELECT 3')
+    expect((await world.result<OperationResults['batch']>(batch)).results).toMatchObject([
+      { error: { code: 'NONDETERMINISTIC_SQL', statement_index: 0 } },
+      { error: { code: 'SQL_ERROR', statement_index: 1 } },
+      { rows: [[3]] },
+    ])
+  })
+
+  test('an open transaction notices that others have written between two reads', async () => {
+    const read = many('interact', 'SELECT count(*) FROM notes')
+    const { transaction = '' } = await world.result<InteractResult>(read)
+    await world.result(execute(WRITE))
+    const again = await world.ask({ ...read, transaction } as Operation)
+    expect(again).toMatchObject({ error: { code: 'SQLITE_BUSY_SNAPSHOT' } })
+  })
+})
+
+describe('what may take long is tried on a copy, and never reaches the log if it does not end there', () => {
+  const JOIN = 'SELECT count(*) FROM large a, large b, large c'
+  test.each<readonly [string, Operation]>([
+    ['behind a statement that fails', many('batch', 'INSERT INTO missing VALUES (1)', `INSERT INTO notes ${ENDLESS}`)],
+    ['a recursive view', execute('INSERT INTO notes SELECT * FROM endless')],
+    [
+      'a view of the same request',
+      many('transaction', `CREATE VIEW v AS ${JOIN}`, 'INSERT INTO notes SELECT * FROM v'),
+    ],
+    ['a join of large tables', execute(`INSERT INTO notes ${JOIN}`)],
+    ['a correlated subquery', execute('UPDATE large SET n = (SELECT count(*) FROM large b WHERE b.n > large.n)')],
+    ['a table that doubles', many('batch', WRITE, ...Array(40).fill('INSERT INTO notes SELECT n FROM notes'))],
+    ['a read beside a write', many('transaction', WRITE, ENDLESS)],
+    ['a read in an open transaction that has written', many('interact', WRITE, JOIN)],
+  ])('%s', async (_, operation) => {
+    const answer = await world.ask(operation, { timeoutMs: 1_500 })
+    expect([logged, answer]).toMatchObject([[], { error: { code: 'TIMEOUT' } }])
+  })
+
+  test.each(['transaction', 'batch', 'interact'] as const)('nor do too many rows beside a write, as %s', async (op) => {
+    const answer = await world.ask(many(op, WRITE, 'SELECT * FROM large', 'SELECT * FROM large'))
+    expect([logged, JSON.stringify(answer)]).toEqual([[], expect.stringContaining('RESULT_TOO_LARGE')])
+  })
+
+  test('everyday statements need no copy', async () => {
+    const everyday = [
+      'CREATE TABLE IF NOT EXISTS notes (n)',
+      'UPDATE large SET n = n WHERE id IN (SELECT n FROM notes)',
+      'INSERT INTO notes SELECT large.n FROM notes JOIN large ON large.id = notes.n',
+      "INSERT INTO notes SELECT value FROM json_each('[1]')",
+      'SELECT count(*), (SELECT max(n) FROM notes) FROM large',
+      ...Array(100).fill('UPDATE large SET n = n WHERE id = 1'),
+    ]
+    await world.result(many('transaction', ...everyday))
+    expect(rehearsals).toBe(0)
+  })
+
+  test('a statement that ends on the copy is applied', async () => {
+    await world.result(execute('DELETE FROM notes'))
+    await world.result(many('batch', WRITE, 'INSERT INTO notes SELECT count(*) FROM notes a, notes b'))
+    const { rows } = await world.result<OperationResults['query']>({
+      op: 'query',
+      database,
+      statement: { sql: 'SELECT n FROM notes' },
+    })
+    expect([rehearsals, rows]).toEqual([1, [[1], [1]]])
+  })
+})
