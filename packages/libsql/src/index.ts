@@ -1,3 +1,4 @@
+export { AnswerBudget, type Hold } from './answer-budget.js'
 export { readBaton } from './baton.js'
 export { writeError } from './errors.js'
 export {

@@ -1,5 +1,6 @@
 import { createChecker, DbClusterError, toDbClusterError } from '@dbcluster/protocol'
 import type { Static } from '@sinclair/typebox'
+import { AnswerBudget } from './answer-budget.js'
 import { writeBaton } from './baton.js'
 import { checkBatch, checkRequest } from './check-request.js'
 import { cursorEntries } from './cursor.js'
@@ -52,13 +53,14 @@ const checked = <T>(check: () => T): T => {
  */
 export const answerPipeline = async (stream: SqlStream, requests: readonly WireRequest[]): Promise<unknown> => {
   const results: unknown[] = []
-  for (const request of requests) results.push(await answerRequest(stream, request))
+  const budget = new AnswerBudget()
+  for (const request of requests) results.push(await answerRequest(stream, request, budget))
   return { baton: writeBaton(await stream.suspend()), base_url: null, results }
 }
 
-const answerRequest = async (stream: SqlStream, request: WireRequest): Promise<unknown> => {
+const answerRequest = async (stream: SqlStream, request: WireRequest, budget: AnswerBudget): Promise<unknown> => {
   try {
-    return { type: 'ok', response: await stream.answer(request) }
+    return { type: 'ok', response: await stream.answer(request, budget) }
   } catch (thrown) {
     const error = toDbClusterError(thrown)
     if (!isAboutRequest(error)) return { type: 'error', error: writeError(error) }

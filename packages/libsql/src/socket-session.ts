@@ -1,5 +1,6 @@
 import { createChecker, DbClusterError, toDbClusterError } from '@dbcluster/protocol'
 import type { SqlPlanner } from '@dbcluster/sql'
+import { AnswerBudget, type Hold } from './answer-budget.js'
 import { checkRequest } from './check-request.js'
 import { type CursorEntry, cursorEntries } from './cursor.js'
 import { writeError } from './errors.js'
@@ -8,8 +9,8 @@ import { SqlStream } from './stream.js'
 import { StoredTexts } from './texts.js'
 import { RequestSchema, SocketMessageSchema, type SocketRequest, type WireRequest } from './wire.js'
 
-/** Streams of one socket. */
-const STREAMS_MAX = 1_000
+/** Streams of one socket, and its cursors. */
+const OPEN_MAX = 1_000
 /** Entries of a cursor that travel at once, whatever the client asks for. */
 const ENTRIES_MAX = 10_000
 
@@ -21,6 +22,8 @@ export interface SocketSessionComponents {
   /** @throws DbClusterError when the credential is worth nothing */
   readonly verify: (credential: string | undefined) => Promise<void>
   readonly send: (message: string) => void
+  /** Counts rows that wait for the client, beside the socket's own budget. @default nothing else counts them */
+  readonly hold?: Hold
 }
 
 interface OpenStream {
@@ -29,8 +32,14 @@ interface OpenStream {
   queue: Promise<unknown>
 }
 
+/** Rows that count for the budget until they are freed. */
+interface Charged<T> {
+  readonly value: T
+  readonly free: () => void
+}
+
 interface Cursor {
-  readonly entries: Promise<readonly CursorEntry[]>
+  readonly entries: Promise<Charged<readonly CursorEntry[]>>
   at: number
 }
 
@@ -43,6 +52,7 @@ export class SocketSession {
   readonly #texts = new StoredTexts()
   readonly #streams = new Map<number, OpenStream>()
   readonly #cursors = new Map<number, Cursor>()
+  readonly #budget: AnswerBudget
   #executor: Executor
   /** Clients take no other answer before that to `hello`, and none at all if that was an error. */
   #isWelcome: Promise<boolean> = Promise.resolve(true)
@@ -50,6 +60,7 @@ export class SocketSession {
   /** @param credential of the HTTP request that opened the socket; the client can send another one */
   constructor(components: SocketSessionComponents, credential: string | undefined) {
     this.#components = components
+    this.#budget = new AnswerBudget(components.hold)
     this.#executor = components.executorFor(credential)
   }
 
@@ -68,6 +79,7 @@ export class SocketSession {
 
   /** Rolls back what is open. */
   async close(): Promise<void> {
+    for (const id of [...this.#cursors.keys()]) this.#closeCursor(id)
     const streams = [...this.#streams.keys()]
     await Promise.allSettled(streams.map((id) => this.#closeStream(id)))
   }
@@ -105,8 +117,7 @@ export class SocketSession {
       case 'fetch_cursor':
         return this.#fetch(cursor, request.max_count ?? ENTRIES_MAX)
       case 'close_cursor':
-        this.#cursors.delete(cursor)
-        return undefined
+        return this.#closeCursor(cursor)
       case 'store_sql':
         this.#texts.store(request.sql_id ?? 0, request.sql ?? '')
         return undefined
@@ -115,7 +126,11 @@ export class SocketSession {
         return undefined
       default: {
         const checked = this.#checked(request)
-        return this.#inTurn(stream, (open) => open.answer(checked))
+        // The answer is sent in the same turn of the event loop.
+        return this.#inTurn(stream, (open) => open.answer(checked, this.#budget)).then(({ value, free }) => {
+          free()
+          return value
+        })
       }
     }
   }
@@ -131,11 +146,7 @@ export class SocketSession {
     if (this.#streams.has(id)) {
       throw new DbClusterError('INVALID_VALUE', `stream ${id} is open already`, { hint: 'choose another stream_id' })
     }
-    if (this.#streams.size >= STREAMS_MAX) {
-      throw new DbClusterError('OVERLOADED', `${STREAMS_MAX} streams are open on this socket, which is the limit`, {
-        hint: 'close streams that you no longer need',
-      })
-    }
+    checkRoom(this.#streams, 'streams')
     const stream = new SqlStream({ executor: this.#executor, planner: this.#components.planner })
     this.#streams.set(id, { stream, queue: Promise.resolve() })
   }
@@ -151,31 +162,54 @@ export class SocketSession {
     const checked = this.#checked({ ...request, type: 'batch' })
     if (checked.type !== 'batch') return
     const { batch } = checked
-    const entries = this.#inTurn(stream, async (open) => cursorEntries(batch, await open.run(batch)))
+    this.#closeCursor(id)
+    checkRoom(this.#cursors, 'cursors')
+    const entries = this.#inTurn(stream, async (open) => cursorEntries(batch, await open.run(batch, this.#budget)))
     this.#cursors.set(id, { entries, at: 0 })
     await entries
+  }
+
+  #closeCursor(id: number): undefined {
+    // An error has been sent as the answer to the request that opened it.
+    void this.#cursors.get(id)?.entries.then(
+      ({ free }) => free(),
+      () => undefined,
+    )
+    this.#cursors.delete(id)
   }
 
   async #fetch(id: number, count: number): Promise<object> {
     const cursor = this.#cursors.get(id)
     if (cursor === undefined) throw new DbClusterError('INVALID_VALUE', `there is no cursor ${id}`)
-    const all = await cursor.entries
+    const { value: all } = await cursor.entries
     const entries = all.slice(cursor.at, cursor.at + Math.min(count, ENTRIES_MAX))
     cursor.at += entries.length
     return { entries, done: cursor.at >= all.length }
   }
 
-  #inTurn<T>(id: number, work: (stream: SqlStream) => Promise<T>): Promise<T> {
+  #inTurn<T>(id: number, work: (stream: SqlStream) => Promise<T>): Promise<Charged<T>> {
     const open = this.#streams.get(id)
     if (open === undefined) throw new DbClusterError('INVALID_VALUE', `there is no stream ${id}`)
-    const result = open.queue.then(() => work(open.stream))
-    open.queue = result.catch(() => undefined)
+    const { stream } = open
+    const result = open.queue.then(async () => ({ value: await work(stream), free: stream.takeCharges() }))
+    // The queue must not keep the rows.
+    open.queue = result.then(
+      () => undefined,
+      () => stream.takeCharges()(),
+    )
     return result
   }
 
   #send(message: object): void {
     this.#components.send(JSON.stringify(message))
   }
+}
+
+const checkRoom = (open: ReadonlyMap<number, unknown>, what: string): void => {
+  if (open.size < OPEN_MAX) return
+  throw new DbClusterError('OVERLOADED', `${OPEN_MAX} ${what} are open on this socket, which is the limit`, {
+    hint: `close ${what} that you no longer need`,
+  })
 }
 
 const parse = (text: string): unknown => {

@@ -1,6 +1,8 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import { type SqlPlanner, splitStatements } from '@dbcluster/sql'
+import { AnswerBudget } from './answer-budget.js'
 import type { StreamState } from './baton.js'
+import { BudgetedExecutor } from './budgeted-executor.js'
 import { Connection } from './connection.js'
 import { describe } from './describe.js'
 import { type Executor, hasFailed } from './executor.js'
@@ -23,28 +25,37 @@ type Response = Readonly<Record<string, unknown>>
 /** What libSQL clients call a stream: a connection to one database, on which requests run in order. */
 export class SqlStream {
   readonly #planner: SqlPlanner
+  readonly #executor: BudgetedExecutor
   readonly #connection: Connection
   readonly #texts: StoredTexts
 
   /** @param state of the stream at the end of an earlier request */
   constructor({ executor, planner }: StreamComponents, state: StreamState = {}) {
     this.#planner = planner
-    this.#connection = new Connection(executor, state)
+    this.#executor = new BudgetedExecutor(executor)
+    this.#connection = new Connection(this.#executor, state)
     this.#texts = new StoredTexts(state.stored)
   }
 
-  /** Answers a request. @throws DbClusterError why its statement failed, or why it could not be run */
-  async answer(request: WireRequest): Promise<Response> {
+  /**
+   * Answers a request.
+   * @param budget for its rows, which other requests may share
+   * @throws DbClusterError why its statement failed, or why it could not be run
+   */
+  async answer(request: WireRequest, budget = new AnswerBudget()): Promise<Response> {
+    this.#executor.use(budget)
     return { type: request.type, ...(await this.#perform(this.#texts.resolve(request))) }
   }
 
   /** Runs a batch. @throws DbClusterError as {@link answer} does */
-  async run(batch: WireBatch): Promise<readonly StepOutcome[]> {
-    const { steps } = this.#texts.resolveBatch(batch)
-    return runSteps(
-      this.#connection,
-      steps.map(({ stmt, condition }) => stepOf(this.#planner, stmt.sql ?? '', stmt, condition)),
-    )
+  run(batch: WireBatch, budget = new AnswerBudget()): Promise<readonly StepOutcome[]> {
+    this.#executor.use(budget)
+    return this.#run(batch)
+  }
+
+  /** The rows of the last request count for its budget until the returned function is called. */
+  takeCharges(): () => void {
+    return this.#executor.takeCharges()
   }
 
   /** What a later request needs to go on. */
@@ -59,13 +70,21 @@ export class SqlStream {
     await this.#connection.rollback()
   }
 
+  async #run(batch: WireBatch): Promise<readonly StepOutcome[]> {
+    const { steps } = this.#texts.resolveBatch(batch)
+    return runSteps(
+      this.#connection,
+      steps.map(({ stmt, condition }) => stepOf(this.#planner, stmt.sql ?? '', stmt, condition)),
+    )
+  }
+
   async #perform(request: WireRequest): Promise<Response | undefined> {
     switch (request.type) {
       case 'execute':
         return { result: await this.#execute(request.stmt) }
       case 'batch': {
         const { batch } = request
-        return { result: writeBatch(await this.run(batch), (step) => batch.steps[step]?.stmt.want_rows !== false) }
+        return { result: writeBatch(await this.#run(batch), (step) => batch.steps[step]?.stmt.want_rows !== false) }
       }
       case 'sequence':
         await this.#sequence(request.sql ?? '')
@@ -87,7 +106,7 @@ export class SqlStream {
   }
 
   async #execute(statement: WireStatement): Promise<unknown> {
-    const [outcome] = await this.run({ steps: [{ stmt: statement }] })
+    const [outcome] = await this.#run({ steps: [{ stmt: statement }] })
     if (outcome === undefined) throw new DbClusterError('INTERNAL', 'the statement was skipped')
     if (hasFailed(outcome)) throw outcome.error
     return writeResult(outcome, statement.want_rows !== false)

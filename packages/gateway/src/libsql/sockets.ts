@@ -89,6 +89,7 @@ export class LibsqlSockets {
         verify: async (credential = '') => {
           await askNodes(this.#components, { op: 'list' }, { credential, requestId, onDisconnect })
         },
+        hold: (bytes) => visit?.holdAnswer(bytes) ?? (() => undefined),
         send: (message) => {
           if (webSocket.readyState === webSocket.OPEN) webSocket.send(message)
           if (webSocket.bufferedAmount > UNREAD_MAX_BYTES) webSocket.terminate()
