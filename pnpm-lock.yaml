@@ -504,6 +504,9 @@ importers:
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
+      '@types/ws':
+        specifier: 'catalog:'
+        version: 8.18.2
       drizzle-orm:
         specifier: 'catalog:'
         version: 0.45.4(@libsql/client@0.18.0)(@opentelemetry/api@1.10.0)(knex@3.3.0)(kysely@0.28.19)
@@ -525,6 +528,9 @@ importers:
       typescript:
         specifier: 'catalog:'
         version: 7.1.2
+      ws:
+        specifier: 'catalog:'
+        version: 8.23.3
 
   packages/auth:
     dependencies:

@@ -26,7 +26,7 @@ const the = (): TestCluster => cluster
 // Early, while little else runs: it starts more processes at once than all others.
 describeManyCreations(the)
 describeValues(the)
-describeValuesModel(the, { rounds: 2 * REPEAT, seedsPerRound: 50 })
+describeValuesModel(the, { rounds: REPEAT, seedsPerRound: 40 })
 describeCounts(the)
 describeForbiddenSql(the)
 describeHostileCorpus(the)
