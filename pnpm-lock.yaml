@@ -1477,6 +1477,9 @@ importers:
       '@dbcluster/testkit':
         specifier: workspace:*
         version: link:../testkit
+      '@libsql/client':
+        specifier: 'catalog:'
+        version: 0.18.0
     devDependencies:
       '@jest/globals':
         specifier: 'catalog:'

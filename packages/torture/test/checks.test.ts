@@ -24,6 +24,19 @@ const dump = (node: string): Invocation => ({ f: 'replica.dump', key: 'd', value
 /** A run in which all is well, with a bit of everything. */
 const goodRun = (): Script =>
   new Script()
+    .does({ f: 'backup.create', key: 'd' }, { ok: 'noon' })
+    .does(
+      {
+        f: 'marks.write',
+        key: 'd/marks',
+        value: 1,
+        mode: 'write',
+        steps: ['mark'],
+        pause: { after: 0, ms: 0 },
+        end: 'commit',
+      },
+      { ok: ['ok'] },
+    )
     .does(append(1), { ok: null })
     .does(append(2), { fail: 'NO_LEADER' })
     .does(append(3), 'open')
@@ -44,6 +57,8 @@ const atTheEnd = (run: Script): Script =>
     .quiet()
     .does(list('strong'), { ok: [1, 3] })
     .does(audit('strong'), book([9, 11], 1))
+    .does({ f: 'marks.read', key: 'd/marks', level: 'strong' }, { ok: [[1, 0]] })
+    .does({ f: 'backup.restore', key: 'd', value: 'noon' }, { ok: [{ f: 'list.read', key: 'd/list', output: [] }] })
     .does(dump('n0'), { ok: { hash: 'a', rows: 4 } })
     .does(dump('n1'), { ok: { hash: 'a', rows: 4 } })
     .does(dump('n2'), { ok: { hash: 'a', rows: 4 } })

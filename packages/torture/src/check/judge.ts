@@ -1,12 +1,14 @@
 import type { HistoryEvent } from '../history/event.js'
 import { operationsOf } from '../history/operations.js'
 import { checkAcknowledged } from './acknowledged.js'
+import { checkBackups } from './backups.js'
 import { checkBank } from './bank.js'
 import { checkLinearizable } from './linearizable.js'
 import { checkProblems } from './problems.js'
 import { checkReplicas } from './replicas.js'
 import { checkSeenValues } from './seen-values.js'
 import { checkStaleness } from './staleness.js'
+import { checkTransactions } from './transactions.js'
 import type { Verdict } from './verdict.js'
 
 /** Judges a whole history by every check. @throws Error when it is no history of a whole run */
@@ -15,11 +17,14 @@ export const judge = (events: readonly HistoryEvent[]): readonly Verdict[] => {
   if (header?.type !== 'run') throw new Error('the history does not begin with what the run was made of')
   const operations = operationsOf(events)
   const quiet = events.findIndex(({ type }) => type === 'quiet')
+  const quietFrom = quiet < 0 ? Number.POSITIVE_INFINITY : quiet
   return [
     checkLinearizable(operations),
-    checkAcknowledged(operations, quiet < 0 ? Number.POSITIVE_INFINITY : quiet),
+    checkAcknowledged(operations, quietFrom),
     checkSeenValues(operations),
     checkBank(operations, header.run),
+    checkTransactions(operations, quietFrom),
+    checkBackups(operations, header.run, quietFrom),
     checkStaleness(operations, events),
     checkReplicas(operations, header.run.databases),
     checkProblems(operations, events),

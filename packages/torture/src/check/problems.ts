@@ -1,6 +1,7 @@
 import type { HistoryEvent } from '../history/event.js'
 import type { Operation } from '../history/operations.js'
 import { describe } from './reads.js'
+import { stepResults } from './transactions.js'
 import { Findings, type Verdict } from './verdict.js'
 
 /**
@@ -31,12 +32,40 @@ const EXPECTED: ReadonlySet<string> = new Set([
   'TRANSACTION_NOT_FOUND',
 ])
 
+/** Further results that the libSQL client may report: of its statements, of ended transactions, and of connections. */
+const EXPECTED_OF_LIBSQL: ReadonlySet<string> = new Set([
+  'ok',
+  'BLOCKED',
+  'SQLITE_CONSTRAINT',
+  'SQLITE_CONSTRAINT_NOTNULL',
+  'ROLLED_BACK',
+  'TRANSACTION_CLOSED',
+  'STREAM_EXPIRED',
+  'NO_RESPONSE',
+  'CONNECTION_LOST',
+  'HRANA_WEBSOCKET_ERROR',
+  'HRANA_CLOSED_ERROR',
+  'HTTP_408',
+  'HTTP_503',
+  'HTTP_504',
+])
+
+/** Further errors of a backup: the run cancels a slow one, a node restarts during it, or has no space for the copy. */
+const EXPECTED_OF_BACKUPS: ReadonlySet<string> = new Set(['CANCELLED', 'TRANSFER_NOT_FOUND', 'DISK_FULL'])
+
+const isExpected = ({ invocation: { f } }: Operation, code: string): boolean =>
+  EXPECTED.has(code) ||
+  (f === 'marks.write' && EXPECTED_OF_LIBSQL.has(code)) ||
+  (f === 'backup.create' && EXPECTED_OF_BACKUPS.has(code))
+
 /** Nothing happened that must not, whatever goes wrong: every node starts, every database recovers, every error is one that is known. */
 export const checkProblems = (operations: readonly Operation[], events: readonly HistoryEvent[]): Verdict => {
   const findings = new Findings()
   for (const event of events) if (event.type === 'problem') findings.add(event.what)
   for (const operation of operations) {
-    if (operation.error !== undefined && !EXPECTED.has(operation.error)) findings.add(describe(operation))
+    if (operation.error !== undefined && !isExpected(operation, operation.error)) findings.add(describe(operation))
+    const unexpected = stepResults(operation).find((code) => !isExpected(operation, code))
+    if (unexpected !== undefined) findings.add(`${unexpected} for a statement of ${describe(operation)}`)
   }
   return findings.verdict('nodes start, databases recover, errors are known ones', operations.length)
 }

@@ -18,6 +18,7 @@ export const writtenValue = (invocation: Invocation): number | undefined => {
   switch (invocation.f) {
     case 'register.write':
     case 'list.append':
+    case 'marks.write':
       return invocation.value
     case 'register.cas':
       return invocation.value[1]

@@ -25,8 +25,9 @@ const KEY_FILES = ['network.key', 'cluster.key']
 /**
  * Enough for everything a run writes; a fault fills what is left of it. A newcomer replays some 18,000 entries before its first
  * snapshot, which leaves a WAL of up to 200 MB, and there are three databases: that is reached within an hour.
+ * A node copies a database for a backup or a restore only if another 256 MiB stay free.
  */
-const SMALL_DISK_BYTES = { least: 256 * 1024 * 1024, perMinute: 16 * 1024 * 1024 }
+const SMALL_DISK_BYTES = { least: 512 * 1024 * 1024, perMinute: 16 * 1024 * 1024 }
 
 /** Several nodes that start at once on a machine with other work to do. */
 const START_LIMIT_MS = 180_000
@@ -105,6 +106,8 @@ const build = async (
   const own = createApiKey({ app: APP, scope: 'admin' })
   const members: Member[] = []
   const peers = (): readonly string[] => members.map(({ namedMultiaddr }) => namedMultiaddr)
+  const backupDirectory = join(directory, 'backups')
+  mkdirSync(backupDirectory)
   let next = 0
   const addMember = async (): Promise<Member> => {
     const index = next
@@ -134,7 +137,7 @@ const build = async (
     const { launcher } = host
     const startLimitMs = START_LIMIT_MS
     const listen = `${host.dnsName}:${control.start + 1}`
-    const sets = [...init.sets, `http.listen=${listen}`]
+    const sets = [...init.sets, `http.listen=${listen}`, `backup.directory=${backupDirectory}`]
     const node = new TestNode({ index, directory, dataDir, configFile, sets, launcher, startLimitMs })
     await node.start()
     const member = new Member({ node, host, isSmall, url: `http://${listen}`, port: control.start, configFile })

@@ -10,6 +10,15 @@ export interface Transfer {
 }
 
 /**
+ * A statement of a libSQL transaction. `mark` inserts a row, and `read` counts rows. `violate` fails at its second row, and the node
+ * refuses `refused`; both leave the transaction open. `abort` makes SQLite roll the transaction back.
+ */
+export type Step = 'mark' | 'read' | 'violate' | 'refused' | 'abort'
+
+/** The reads that return all that a key holds. */
+export type FullRead = 'register.read' | 'list.read' | 'bank.audit' | 'marks.read'
+
+/**
  * What a client asked for. `key` is `<database>/<name>`, and every value that is written to a key is written once only:
  * whoever reads it tells which write it saw.
  */
@@ -30,6 +39,21 @@ export type Invocation =
   | { readonly f: 'bank.read'; readonly key: string; readonly level: Level }
   /** Balances together with every transfer on record, in one statement. */
   | { readonly f: 'bank.audit'; readonly key: string; readonly level: Level }
+  /** A transaction of the libSQL client. However it ends, its output has `ok` or an error code for each step that was sent. */
+  | {
+      readonly f: 'marks.write'
+      readonly key: string
+      readonly value: number
+      readonly mode: 'write' | 'deferred'
+      readonly steps: readonly Step[]
+      readonly pause: { readonly after: number; readonly ms: number }
+      readonly end: 'commit' | 'rollback'
+    }
+  | { readonly f: 'marks.read'; readonly key: string; readonly level: Level }
+  /** `key` is the database. */
+  | { readonly f: 'backup.create'; readonly key: string }
+  /** Restores the backup with the time `value` under a new name, and reads every key. */
+  | { readonly f: 'backup.restore'; readonly key: string; readonly value: string }
   /** The hash of everything that the replica on one node holds; asked for when nothing is written any more. */
   | { readonly f: 'replica.dump'; readonly key: string; readonly value: string }
 
@@ -39,6 +63,11 @@ export interface Outputs {
   readonly 'list.read': readonly number[]
   readonly 'bank.read': readonly number[]
   readonly 'bank.audit': { readonly balances: readonly number[]; readonly transfers: readonly Transfer[] }
+  /** In ascending order. */
+  readonly 'marks.read': readonly (readonly [id: number, step: number])[]
+  /** The time of the backup, which identifies it. */
+  readonly 'backup.create': string
+  readonly 'backup.restore': readonly { readonly f: FullRead; readonly key: string; readonly output: unknown }[]
   readonly 'replica.dump': { readonly hash: string; readonly rows: number }
 }
 
@@ -70,8 +99,20 @@ export type HistoryEvent = Stamp &
     | ({ readonly type: 'invoke'; readonly process: number; readonly via: string } & Invocation)
     | { readonly type: 'ok'; readonly process: number; readonly output?: unknown }
     /** Certainly not applied, or so the error says. */
-    | { readonly type: 'fail'; readonly process: number; readonly error: string; readonly text?: string }
-    | { readonly type: 'info'; readonly process: number; readonly error: string; readonly text?: string }
+    | {
+        readonly type: 'fail'
+        readonly process: number
+        readonly output?: unknown
+        readonly error: string
+        readonly text?: string
+      }
+    | {
+        readonly type: 'info'
+        readonly process: number
+        readonly output?: unknown
+        readonly error: string
+        readonly text?: string
+      }
     | { readonly type: 'run'; readonly run: RunHeader }
     /** The end of the load: reads of it come after this line. */
     | { readonly type: 'quiet' }

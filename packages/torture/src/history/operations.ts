@@ -60,9 +60,9 @@ const ended = (
   position: number,
   event: Extract<HistoryEvent, { type: 'ok' | 'fail' | 'info' }>,
 ): Operation => {
-  if (event.type === 'info') return { ...operation, error: event.error }
+  if (event.type === 'info') return { ...operation, error: event.error, output: event.output }
   if (event.type === 'fail') {
-    return { ...operation, outcome: 'fail', end: position, endedAt: event.at, error: event.error }
+    return { ...operation, outcome: 'fail', end: position, endedAt: event.at, error: event.error, output: event.output }
   }
   return { ...operation, outcome: 'ok', end: position, endedAt: event.at, output: event.output }
 }

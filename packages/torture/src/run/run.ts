@@ -12,8 +12,10 @@ import { torment } from '../nemesis/nemesis.js'
 import { Random } from '../random.js'
 import { startProgress } from '../report/progress.js'
 import { Choices } from '../workload/choices.js'
+import type { LibsqlEndpoint } from '../workload/libsql.js'
 import { openHandles, startLoad } from '../workload/load.js'
 import { prepareDatabases } from '../workload/prepare.js'
+import { Backups } from './backups.js'
 import { finale } from './finale.js'
 
 const NODES = 5
@@ -98,26 +100,39 @@ const onCluster = async (init: RunInit, cluster: TortureCluster): Promise<RunRes
   const share = (): number => (performance.now() - startedMs) / (minutes * 60_000)
   const choices = new Choices({ databases: DATABASES, accounts: ACCOUNTS, banks, share })
   const progress = startProgress(history.events, print)
-  const load = startLoad({ seed, workers: WORKERS, databases: DATABASES, clients, choices, history }, handles)
+  const common = { seed, databases: DATABASES, clients, choices, history }
+  const load = startLoad({ ...common, workers: WORKERS, endpoints: libsqlEndpoints(cluster) }, handles)
+  const backups = new Backups({ ...common, minutes })
   const random = new Random(seed)
   const { onFault } = progress
   const field = new Field({ cluster, history, random, load, databases: DATABASES, onFault })
 
   const ending = new AbortController()
   const nemesis = torment(field, init.faults, ending.signal)
+  const backingUp = backups.takeUntil(ending.signal)
   await pause(minutes * 60_000, undefined, { signal: init.signal }).catch(() => undefined)
   ending.abort()
   await nemesis
   await field.start(field.members)
   // Writes that come after the last fault show that everybody is served again.
   await pause(2_000)
-  await load.stop()
+  await Promise.all([load.stop(), backingUp])
   const [survivor] = handles.values()
   await finale({ field, history, choices, handles: survivor ?? new Map() })
+  await backups.restoreSome()
   progress.stop()
   await history.close()
   return { verdicts: judge(history.events), historyFile }
 }
+
+const libsqlEndpoints = ({ members, gateways, key }: TortureCluster): readonly LibsqlEndpoint[] =>
+  [...members, ...gateways.map(({ url }, at) => ({ name: `gateway-${at}`, url }))].flatMap(({ name, url }) =>
+    ['http', 'ws'].map((scheme) => ({
+      via: `libsql-${scheme}-${name}`,
+      url: url.replace(/^http/, scheme),
+      authToken: key,
+    })),
+  )
 
 const keepLogs = (directory: string, out: string): void => {
   for (const file of readdirSync(directory).filter((name) => name.endsWith('.log'))) {

@@ -1,4 +1,4 @@
-import type { Level } from '../history/event.js'
+import type { FullRead, Level } from '../history/event.js'
 import type { Random } from '../random.js'
 import type { ClientInvocation } from './perform.js'
 
@@ -63,8 +63,8 @@ export class Choices {
     this.#lastSeen.set(key, value)
   }
 
-  /** Every register, list and bank that was in use. */
-  get everything(): readonly { readonly f: 'register.read' | 'list.read' | 'bank.audit'; readonly key: string }[] {
+  /** Every register, list and bank that was in use, and the marks of each database. */
+  get everything(): readonly { readonly f: FullRead; readonly key: string }[] {
     const { databases, banks } = this.#init
     return [
       ...[...this.#keys].flatMap(([kind, { names }]) =>
@@ -73,6 +73,7 @@ export class Choices {
           key,
         })),
       ),
+      ...databases.map((database) => ({ f: 'marks.read' as const, key: `${database}/marks` })),
       ...databases.flatMap((database) =>
         Array.from({ length: banks }, (_, at) => ({ f: 'bank.audit' as const, key: `${database}/bank${at}` })),
       ),

@@ -5,12 +5,16 @@ import type { NamedClient } from '../cluster/torture-cluster.js'
 import type { HistoryWriter } from '../history/history-writer.js'
 import { Random } from '../random.js'
 import type { Choices } from './choices.js'
+import { type LibsqlEndpoint, planTransaction, runTransaction } from './libsql.js'
 import { outcomeOf } from './outcome.js'
 import { type ClientInvocation, OTHER_VALUE, perform } from './perform.js'
 
 /** For the creation of one database, on a busy machine. */
 const OPEN_LIMIT_MS = 180_000
 const PAUSE_MAX_MS = 160
+/** Open transactions keep other writers waiting, so there are few of them. */
+const LIBSQL_WORKERS = 2
+const LIBSQL_PAUSE_MAX_MS = 600
 const TIMEOUT_MS = 4_000
 /** Some callers are less patient, so that time ends everywhere on the way of a request. */
 const IMPATIENT_TIMEOUT_MS = 250
@@ -22,6 +26,7 @@ export interface LoadInit {
   readonly workers: number
   readonly databases: readonly string[]
   readonly clients: readonly NamedClient[]
+  readonly endpoints: readonly LibsqlEndpoint[]
   readonly choices: Choices
   readonly history: HistoryWriter
 }
@@ -84,6 +89,22 @@ export const startLoad = (init: LoadInit, handles: Handles): Load => {
     }
   }
 
+  const workWithLibsql = async (random: Random): Promise<void> => {
+    while (!stopping.signal.aborted) {
+      await pause(random.integer(1, LIBSQL_PAUSE_MAX_MS))
+      const database = random.pick(init.databases)
+      const endpoint = random.pick(init.endpoints)
+      // Each transaction is a process of its own, and has the number of that process as its id.
+      const process = newProcess()
+      const plan = planTransaction(random, database, process)
+      if (resting.has(database)) continue
+      history.add({ type: 'invoke', process, via: endpoint.via, ...plan })
+      underWay.set(process, database)
+      history.add({ process, ...(await runTransaction(endpoint, plan)) })
+      underWay.delete(process)
+    }
+  }
+
   const carryOut = async (
     db: Database,
     invocation: ClientInvocation,
@@ -105,7 +126,9 @@ export const startLoad = (init: LoadInit, handles: Handles): Load => {
     }
   }
 
-  const working = Array.from({ length: init.workers }, (_, at) => work(new Random(init.seed * 1_000 + at + 1)))
+  const working = Array.from({ length: init.workers + LIBSQL_WORKERS }, (_, at) =>
+    (at < init.workers ? work : workWithLibsql)(new Random(init.seed * 1_000 + at + 1)),
+  )
   return {
     rest: (database) => void resting.add(database),
     resume: (database) => void resting.delete(database),

@@ -1,8 +1,8 @@
 import type { Database } from '@dbcluster/client'
 import type { Invocation, Level, Outputs, Transfer } from '../history/event.js'
 
-/** Operations of clients; dumps of replicas go another way. */
-export type ClientInvocation = Exclude<Invocation, { f: 'replica.dump' }>
+/** Reads and writes through the SDK; dumps, backups and libSQL transactions go other ways. */
+export type ClientInvocation = Exclude<Invocation, { f: 'replica.dump' | 'marks.write' | `backup.${string}` }>
 
 /** A swap that found another value than it was told to replace: nothing was done, and that is no error. */
 export const OTHER_VALUE = 'OTHER_VALUE'
@@ -101,6 +101,10 @@ const read = async (
       return numbers('SELECT value FROM entries WHERE list = ? ORDER BY seq')
     case 'bank.read':
       return numbers('SELECT balance FROM accounts WHERE bank = ? ORDER BY account')
+    case 'marks.read': {
+      const { values } = await db.query('SELECT id, step FROM marks ORDER BY id, step', [], options)
+      return values.map(([id, step]) => [Number(id), Number(step)] as const)
+    }
     case 'bank.audit': {
       const { values } = await db.query(AUDIT, [name, name], options)
       const rows = values.map((row) => row.map(Number))

@@ -11,7 +11,9 @@ export const TABLES = [
     PRIMARY KEY (bank, account))`,
   `CREATE TABLE transfers (id INTEGER PRIMARY KEY, bank TEXT NOT NULL, source INTEGER NOT NULL, target INTEGER NOT NULL,
     amount INTEGER NOT NULL, made_at TEXT DEFAULT (datetime('now')))`,
+  'CREATE TABLE marks (id INTEGER NOT NULL, step INTEGER NOT NULL)',
+  'CREATE INDEX marks_of_transaction ON marks (id)',
 ] as const
 
 /** Names of the tables, in an order that stays. */
-export const TABLE_NAMES = ['registers', 'entries', 'accounts', 'transfers'] as const
+export const TABLE_NAMES = ['registers', 'entries', 'accounts', 'transfers', 'marks'] as const
