@@ -185,3 +185,21 @@ test('neither the replica of a node that was down nor an empty database of the s
   expect(await dbcluster('db', 'restore', 'demo_ledger')).toMatch(/held at .*Z \(generation 1\): 10 rows in 1 table\n$/)
   expect(await rowsAt(cluster, absent.index, database)).toEqual(ten)
 })
+
+test('a database that a trigger has blocked for good comes back by a deletion and a restore', async () => {
+  const client = cluster.client()
+  const db = await client.database('blocked')
+  const endless = 'WITH c(x) AS (SELECT 1 UNION ALL SELECT x FROM c) SELECT count(*) FROM c'
+  await db.transaction([
+    'CREATE TABLE t (a)',
+    'INSERT INTO t VALUES (1)',
+    `CREATE TRIGGER g AFTER UPDATE ON t BEGIN SELECT (${endless}); END`,
+  ])
+  await client.backups.create('blocked')
+  await expect(db.execute('UPDATE t SET a = 2', [], { timeoutMs: 1_000 })).rejects.toMatchObject({
+    code: 'OUTCOME_UNKNOWN',
+  })
+  await cluster.ask(0, { op: 'delete', database: 'blocked' })
+  expect(await client.backups.restore('blocked')).toMatchObject({ tables: 1, rows: 1 })
+  expect(await db.execute('INSERT INTO t VALUES (3)')).toMatchObject({ rowsAffected: 1 })
+})

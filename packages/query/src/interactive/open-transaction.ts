@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto'
 import {
   DbClusterError,
   isStatementRefusal,
@@ -19,6 +18,7 @@ import { deterministically } from '../writes/deterministic-writes.js'
 import { needsCheck, type Rehearsals } from '../writes/rehearse.js'
 import { DIFFERS_MARKER, type UnitOutcome } from '../writes/write-units.js'
 import { type FencedOutcome, onCopy, onLeader, runFenced } from './fenced.js'
+import { fixedMoment } from './fixed-moment.js'
 import { Journal } from './journal.js'
 import { readFenced } from './read-fenced.js'
 import { rollsBack } from './rolls-back.js'
@@ -272,26 +272,6 @@ const partsOf = (statements: readonly Statement[], commits: boolean): readonly (
   }
   const last = parts.length - 1
   return parts.filter(({ length }, at) => length > 0 || (commits && at === last))
-}
-
-/** The time and the random bytes of a statement that is carried out several times. */
-const fixedMoment = (): NonNullable<GivenStatement['moment']> => {
-  const nowMs = Date.now()
-  const given: Buffer[] = []
-  return () => {
-    let calls = 0
-    return {
-      nowMs,
-      randomBytes: (count) => {
-        const known = given[calls] ?? Buffer.alloc(0)
-        // A second attempt may want more of them than the first.
-        const bytes = known.length >= count ? known : Buffer.concat([known, randomBytes(count - known.length)])
-        given[calls] = bytes
-        calls += 1
-        return bytes.subarray(0, count)
-      },
-    }
-  }
 }
 
 /** SQLite keeps the rows before the one that failed; here they would be undone. @throws DbClusterError `SQL_FORBIDDEN` */
