@@ -1,4 +1,4 @@
-import { DbClusterError, isDbClusterError, toDbClusterError } from '@dbcluster/protocol'
+import { DbClusterError, isDbClusterError, isStatementRefusal, toDbClusterError } from '@dbcluster/protocol'
 import { refersTo } from './conditions.js'
 import type { Connection } from './connection.js'
 import { type Executor, hasFailed, type Outcome, type Statement } from './executor.js'
@@ -49,14 +49,36 @@ const runStatements = async ({ executor, foreignKeys }: Connection, progress: Pr
   }
   const from = progress.states.length
   const isChain = ahead.steps.some(({ step }) => refersTo(step.condition, from))
-  const outcomes = isChain ? await untilFailure(executor, ahead.statements) : await executor.each(ahead.statements)
+  const outcomes = isChain
+    ? await untilFailure(executor, ahead.statements)
+    : await untilRefusal(executor, ahead.statements)
   progress.pushAll(ahead, outcomes, isChain)
+}
+
+/** Runs each statement by itself, up to one that a node refuses. */
+const untilRefusal = async (executor: Executor, statements: readonly Statement[]): Promise<readonly Outcome[]> => {
+  try {
+    return await executor.each(statements)
+  } catch (thrown) {
+    const { at, error } = refusalIn(thrown)
+    const before = at === 0 ? [] : await untilRefusal(executor, statements.slice(0, at))
+    return before.length < at ? before : [...before, { error }]
+  }
+}
+
+/** A node runs nothing of a request in which it refuses one statement. @throws any other error */
+const refusalIn = (thrown: unknown): { readonly at: number; readonly error: DbClusterError } => {
+  if (!isDbClusterError(thrown) || !isStatementRefusal(thrown) || thrown.statementIndex === undefined) throw thrown
+  return { at: thrown.statementIndex, error: thrown }
 }
 
 /** Runs statements in order, up to the one that fails. */
 const untilFailure = async (executor: Executor, statements: readonly Statement[]): Promise<readonly Outcome[]> => {
   if (statements.length === 1) return executor.each(statements)
-  const outcomes = await executor.together(statements, true)
+  const outcomes = await executor.together(statements, true).catch((thrown: unknown) => {
+    const { at, error } = refusalIn(thrown)
+    return [...statements.slice(0, at).map(() => DONE), { error }]
+  })
   const last = outcomes.at(-1)
   if (last === undefined || !hasFailed(last) || outcomes.length === 1) return outcomes
   // The failure has undone those before it. They run once more without it, and others may have written meanwhile.

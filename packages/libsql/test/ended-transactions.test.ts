@@ -32,7 +32,7 @@ const send = async (...given: readonly (string | object)[]): Promise<readonly st
 }
 
 /** Lets the next call of a function of the executor fail. */
-const failNext = (name: 'each' | 'interact', error: DbClusterError): void => {
+const failNext = (name: 'each' | 'together' | 'interact', error: DbClusterError): void => {
   Object.assign(executor, {
     [name]: async () => {
       Reflect.deleteProperty(executor, name)
@@ -86,6 +86,17 @@ test('each statement of a script that is reported as done is applied, also if ot
   const sql = 'INSERT INTO t VALUES (1); INSERT INTO t VALUES (2); INSERT INTO t VALUES (3)'
   expect(await send({ type: 'sequence', sql })).toEqual(['SQLITE_CONSTRAINT'])
   expect(rows()).toEqual(expect.arrayContaining([[1]]))
+})
+
+test('a statement that a node refuses fails alone, and those before it run', async () => {
+  const refusal = new DbClusterError('NONDETERMINISTIC_SQL', 'replicas would differ', { statementIndex: 1 })
+  failNext('each', refusal)
+  const steps = [1, 2, 3].map((n) => ({ stmt: { sql: `INSERT INTO t VALUES (${n})` } }))
+  expect(await send({ type: 'batch', batch: { steps } })).toEqual(['ok'])
+  failNext('together', refusal)
+  const sql = [4, 5, 6].map((n) => `INSERT INTO t VALUES (${n});`).join('')
+  expect(await send({ type: 'sequence', sql })).toEqual(['BLOCKED'])
+  expect(rows()).toEqual([[1], [3], [4]])
 })
 
 test('a stream of a socket cannot be opened again in the middle of its transaction', async () => {

@@ -151,6 +151,13 @@ describe.each([
     expect(await read(AMOUNTS)).toEqual(ends ? [[100], [0]] : [[70], [30]])
   })
 
+  test('RETURNING * has the columns that the transaction has given the table', async () => {
+    const one = open()
+    await one.send(['ALTER TABLE accounts RENAME COLUMN owner TO holder'])
+    expect(await one.rows("UPDATE accounts SET amount = 1 WHERE holder = 'ann' RETURNING *")).toEqual([['ann', 1]])
+    await one.send([], { end: 'rollback' })
+  })
+
   test('savepoints divide it', async () => {
     const one = open()
     await one.send([PAY, 'SAVEPOINT half', 'DELETE FROM accounts', 'ROLLBACK TO half', RECEIVE])

@@ -120,6 +120,14 @@ describe('what may take long is tried on a copy, and never reaches the log if it
     ['a join of large tables', execute(`INSERT INTO notes ${JOIN}`)],
     ['a correlated subquery', execute('UPDATE large SET n = (SELECT count(*) FROM large b WHERE b.n > large.n)')],
     ['a table that doubles', many('batch', WRITE, ...Array(40).fill('INSERT INTO notes SELECT n FROM notes'))],
+    [
+      'an assertion beside a write',
+      {
+        op: 'transaction',
+        database,
+        statements: [{ sql: 'SELECT count(*) FROM large a, large b WHERE a.n + b.n', assert: true }, { sql: WRITE }],
+      },
+    ],
     ['a read beside a write', many('transaction', WRITE, ENDLESS)],
     ['a read in an open transaction that has written', many('interact', WRITE, JOIN)],
   ])('%s', async (_, operation) => {

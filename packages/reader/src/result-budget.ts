@@ -24,8 +24,19 @@ export class ResultBudget {
     // The limit of rows is part of a prepared statement, so it stays the same.
     const result = read({ rowsMax, bytesMax: bytesMax - this.#bytes })
     this.#rows += result.count
-    this.#bytes += result.columns.reduce((sum, name) => sum + name.length + COLUMN_BYTES, result.rows.length)
+    this.#bytes += result.columns.reduce((sum, name) => sum + name.length + COLUMN_BYTES, bytesOf(result.rows))
     if (this.#rows > rowsMax) throw new ReadFailure('rows', `more than ${rowsMax} rows`)
     return result
   }
+}
+
+const BLOB = '{"$blob":"'
+
+/** A blob counts with its own bytes, as it does in the limit of one statement. Base64 has four characters for three. */
+const bytesOf = (rows: string): number => {
+  let base64 = 0
+  for (let at = rows.indexOf(BLOB); at >= 0; at = rows.indexOf(BLOB, at + 1)) {
+    base64 += rows.indexOf('"', at + BLOB.length) - at - BLOB.length
+  }
+  return Math.ceil(rows.length - base64 / 4)
 }

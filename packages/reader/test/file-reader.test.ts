@@ -172,6 +172,7 @@ describe('several reads together', () => {
   })
 
   it('share the limits of one result', async () => {
+    expect(await together(['SELECT zeroblob(9000000)', 'SELECT 1'])).toHaveLength(2)
     const large = 'SELECT hex(zeroblob(3000000))'
     await expect(together([large, large, ENDLESS])).rejects.toMatchObject({ reason: 'bytes' })
     const limits = { ...LIMITS, rowsMax: 3 }

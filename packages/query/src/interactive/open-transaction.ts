@@ -191,8 +191,9 @@ export class OpenTransaction {
     const known = this.#journal.writes.length
     const rehearsed = { isMigration: false, known }
     if (needsCheck(run.given, rehearsed)) await this.#components.rehearsals.check(run, rehearsed)
-    const exact = await withExactRows(rewritten.slice(known), (statement) => readForNode(run, statement))
-    return runFenced([...plainly(rewritten.slice(0, known)), ...exact], this.#version, onLeader(run, keeps))
+    const earlier = rewritten.slice(0, known)
+    const exact = await withExactRows(rewritten.slice(known), (statement) => readForNode(run, statement), earlier)
+    return runFenced([...plainly(earlier), ...exact], this.#version, onLeader(run, keeps))
   }
 
   /** Reads need a copy with all acknowledged writes. Writes do not: the commit checks the version. */

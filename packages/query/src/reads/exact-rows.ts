@@ -1,7 +1,7 @@
 import { type RowsResult, toDbClusterError } from '@dbcluster/protocol'
 import type { ReadStatement } from '@dbcluster/reader'
 import { assertionSql, type RqliteResult } from '@dbcluster/rqlite'
-import { bind, isRead, wrapForExactValues } from '@dbcluster/sql'
+import { bind, isRead, type StatementPlan, wrapForExactValues } from '@dbcluster/sql'
 import type { GivenStatement } from '../check-statements.js'
 import type { PlannedStatement } from '../writes/write-units.js'
 import { boundRead } from './read-statement.js'
@@ -15,13 +15,22 @@ const COLUMNS_OF = 'SELECT name FROM pragma_table_xinfo(?) WHERE hidden <> 1 ORD
 /**
  * Statements as they are sent, such that their rows come as SQLite holds them: rows of RETURNING and reads among writes.
  * How many columns a read has, and which ones `RETURNING *` gives, is looked up before; what cannot be told yet, because
- * the same transaction creates the table, comes as rqlite gives it.
+ * the same transaction creates or alters the table, comes as rqlite gives it.
+ * @param earlier statements of the same transaction that come before these
  */
 export const withExactRows = async (
   given: readonly GivenStatement[],
   look: Look,
+  earlier: readonly GivenStatement[] = [],
 ): Promise<readonly PlannedStatement[]> => {
-  const questions = given.map(questionFor)
+  const all = [...earlier, ...given]
+  // The file still has the old columns of such a table, and their names would give other values.
+  const isRedefined = ({ target }: StatementPlan, at: number): boolean =>
+    all.slice(0, earlier.length + at).some(({ plan }) => redefines(plan, target))
+  const hasDefinitions = all.some(({ plan }) => plan.kind === 'ddl')
+  const questions = given.map((one, at) =>
+    hasDefinitions && returnsStar(one.plan) && isRedefined(one.plan, at) ? undefined : questionFor(one),
+  )
   // What cannot be read yet is made by the same transaction.
   const answers = await Promise.allSettled(questions.map(async (question) => question && look(question)))
   const failed = answers.find(
@@ -33,6 +42,9 @@ export const withExactRows = async (
     return plannedExactly(statement, answer?.status === 'fulfilled' ? answer.value : undefined)
   })
 }
+
+const redefines = ({ verb, target }: StatementPlan, table: string | undefined): boolean =>
+  (verb === 'ALTER TABLE' || verb === 'DROP TABLE') && target?.toLowerCase() === table?.toLowerCase()
 
 /** Statements whose rows come as rqlite gives them. */
 export const plainly = (given: readonly GivenStatement[]): readonly PlannedStatement[] => given.map(plain)

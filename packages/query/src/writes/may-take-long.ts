@@ -1,5 +1,6 @@
 import { toDbClusterError, valuesOf } from '@dbcluster/protocol'
 import type { ReadStatement } from '@dbcluster/reader'
+import { assertionSql } from '@dbcluster/rqlite'
 import { isRead, type StatementPlan } from '@dbcluster/sql'
 import { bytesOfStatements, type GivenStatement } from '../check-statements.js'
 import { type RowsOutcome, readFileTogether } from '../reads/read-file.js'
@@ -75,18 +76,23 @@ const tryOnFile = async (
     const bound = boundRead(one.plan, one.args)
     return { ...bound, sql: `EXPLAIN QUERY PLAN ${bound.sql}` }
   })
-  const reads = given.filter(({ plan, assert }) => isRead(plan) && assert !== true)
+  const reads = given.filter(({ plan }) => isRead(plan))
   const read = (statements: readonly ReadStatement[], limits = run.limits) =>
     readFileTogether({ ...run, limits }, { statements, stopsAtFailure: false }, 'none')
   try {
     const outcomes = await read(explained, { ...run.limits, ...PLAN_LIMITS })
     if (outcomes === undefined) return undefined
-    if (reads.length > 0) await read(reads.map(({ plan, args }) => boundRead(plan, args)))
+    if (reads.length > 0) await read(reads.map(asTried))
     return new Map(distinct.map(({ plan }, at) => [plan.sql, stepsOf(outcomes[at])]))
   } catch (error) {
     if (toDbClusterError(error).code === 'RESULT_TOO_LARGE') return undefined
     throw error
   }
+}
+
+const asTried = ({ plan, args, assert }: GivenStatement): ReadStatement => {
+  const bound = boundRead(plan, args)
+  return assert === true ? { ...bound, sql: assertionSql(bound.sql) } : bound
 }
 
 /** Plans are the node's own rows: the limits for results of applications do not apply. */
