@@ -114,13 +114,17 @@ test('an export is made again if rqlited starts anew while it is copied: it may 
   const { readFile } = components.replicas
   Object.assign(components.replicas, {
     readFile: async (...given: Parameters<typeof readFile>) => {
-      const copy = await readFile(...given)
       copies += 1
       run = '2'
-      return copy
+      // The node tries again only before its first answer, so the first copy must be quick on a busy machine too.
+      return copies === 1 ? undefined : readFile(...given)
     },
   })
   const { transfer } = await result<TransferStatus>({ op: 'export', database, format: 'sqlite' })
+  // Each answer comes when the file is ready, or after a second.
+  let status: TransferStatus
+  do status = await result<TransferStatus>({ op: 'transfer', transfer })
+  while (status.phase !== 'ready')
   expect(copies).toBe(2)
   await result({ op: 'endTransfer', transfer })
 })
