@@ -57,7 +57,8 @@ export class Connection {
       if (mode !== 'wal' || inodeOf(file.path) !== this.#inode) throw movedError(file)
       this.#version = this.#database.prepare('PRAGMA schema_version')
       this.#begin = this.#database.prepare('BEGIN')
-      this.#end = this.#database.prepare('COMMIT')
+      // COMMIT would fail after a read that met a damaged page.
+      this.#end = this.#database.prepare('ROLLBACK')
       this.#schemaVersion = this.#currentSchemaVersion()
     } catch (error) {
       this.#database.close()

@@ -171,6 +171,22 @@ describe('several reads together', () => {
     expect(await together(sqls, { stopsAtFailure: true })).toHaveLength(1)
   })
 
+  it('fail as damaged where the disk has lost a page', async () => {
+    written.write('CREATE TABLE large AS SELECT hex(zeroblob(500000)) AS text')
+    written.checkpoint()
+    // In another process: to close the file here would drop the locks of the writer.
+    execFileSync('dd', [
+      'if=/dev/zero',
+      `of=${written.file.path}`,
+      'bs=4096',
+      'seek=50',
+      'count=50',
+      'conv=notrunc',
+      'status=none',
+    ])
+    await expect(together(['SELECT length(text) FROM large'])).rejects.toMatchObject({ reason: 'damaged' })
+  })
+
   it('share the limits of one result', async () => {
     expect(await together(['SELECT zeroblob(9000000)', 'SELECT 1'])).toHaveLength(2)
     const large = 'SELECT hex(zeroblob(3000000))'
