@@ -192,3 +192,12 @@ test('a backup by a leader that still replays its log waits for the acknowledged
   expect(readFileSync(to).includes('acknowledged')).toBe(true)
   expect(state).toEqual({ position: { recovery: 0, index: (await replica.client.status()).fsmIndex } })
 })
+
+test('a backup is left to another node if the replica began to stop before its copy could start', async () => {
+  const { service, components } = worldOf({})
+  const readFile: typeof components.replicas.readFile = (_, read) => read(rqlited.replica.file, AbortSignal.abort())
+  Object.assign(components.replicas, { readFile })
+  mkdirSync(components.transfersDirectory, { recursive: true })
+  const to = join(components.transfersDirectory, 'stopped.sqlite')
+  expect(await service.copyWhole('app_users', { to, signal: new AbortController().signal })).toBeUndefined()
+})

@@ -78,18 +78,17 @@ const copyAwake = async (
   const incarnation = replicas.get(name)?.incarnation
   const index = options.isComplete === true ? undefined : await appliedByLeader(node, name)
   if (options.isComplete !== true && index === undefined) return undefined
-  let isStopping = false
+  let stopping: AbortSignal | undefined
   try {
     await replicas.readFile(name, (path, ending) => {
-      ending.addEventListener('abort', () => {
-        isStopping = true
-      })
+      // It may be aborted already.
+      stopping = ending
       return copyFile(copies, { path, ending, betweenRequests: true }, options)
     })
     // An rqlited that has just started has not applied its whole log yet.
     return replicas.get(name)?.incarnation === incarnation ? { index } : undefined
   } catch (error) {
-    if (isStopping && !options.signal.aborted) return undefined
+    if (stopping?.aborted === true && !options.signal.aborted) return undefined
     throw error
   }
 }
