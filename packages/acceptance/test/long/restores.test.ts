@@ -100,7 +100,8 @@ test('a check of the backups finds a damaged one', async () => {
   expect(stdout).toMatch(/^demo_users .* ok$/m)
   expect(code).toBe(1)
 
-  expect(await dbcluster('backup', 'now', 'demo_notes')).toMatch(/ stored\n$/)
+  // A node that makes its regular backup meanwhile replaces the damaged one first.
+  expect(await dbcluster('backup', 'now', 'demo_notes')).toMatch(/ stored\n$|: unchanged since/)
   expect(await dbcluster('backup', 'check', 'demo_notes')).toMatch(/ ok$/m)
 })
 
