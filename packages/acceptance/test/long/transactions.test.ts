@@ -9,4 +9,4 @@ beforeAll(async () => {
 })
 afterAll(() => cluster?.stop())
 
-testTransactionModel(() => cluster, { seeds: 40 * REPEAT, databases: 6 })
+testTransactionModel(() => cluster, { seeds: 40 * REPEAT, databases: 4 })

@@ -26,24 +26,28 @@ export const testTransactionModel = (cluster: () => TestCluster, { seeds, databa
     const first = Number(process.env.DBCLUSTER_TEST_SEED ?? 0)
     const all: Played[] = []
     const faults: string[] = []
-    const playOn = async (lane: number): Promise<void> => {
-      const table = await openTable(cluster(), `model-${lane}`, (first + lane) % 2 === 1)
+    const tables: Table[] = []
+    for (let lane = 0; lane < databases; lane += 1)
+      tables.push(await openTable(cluster(), `model-${lane}`, (first + lane) % 2 === 1))
+    const playOn = async (table: Table, lane: number): Promise<void> => {
       for (let seed = first + lane; seed < first + seeds && faults.length === 0; seed += databases) {
         const { played, rows } = await table.play(scriptsOf(chanceFrom(seed)))
         all.push(...played)
         faults.push(...judge(played, rows).map((fault) => `seed ${seed}: ${fault}`))
       }
     }
-    await Promise.all(Array.from({ length: databases }, (_, lane) => playOn(lane)))
+    await Promise.all(tables.map(playOn))
     expect(faults.join('\n\n')).toBe('')
     // A server that refuses everything would satisfy the judge.
     expect(all.filter(({ end }) => end === 'ok').length).toBeGreaterThan(all.length / 5)
   })
 }
 
+type Table = Awaited<ReturnType<typeof openTable>>
+
 /** A database with the model's tables, and the ways to it. */
 const openTable = async (cluster: TestCluster, name: string, isLarge: boolean) => {
-  const database = await cluster.client().database(name)
+  const database = await eventually(`${name} is created`, () => cluster.client().database(name))
   await database.transaction([...SCHEMA, ...(isLarge ? [BALLAST] : [])])
   const overHttp = await cluster.httpClient().database(name)
   const urls = [cluster.gateway.url, ...cluster.nodes.map(({ url }) => url)]
