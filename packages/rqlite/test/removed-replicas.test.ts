@@ -24,7 +24,8 @@ test('a replica in quarantine says how much of the log its file holds, whether i
   )
   const stop = await sleeper.host.sleep(NAME, { run: 1 })
   await eventually('the others go on', () =>
-    write(running, 9).then(
+    // Either of them may win the election.
+    Promise.any([write(running, 9), write(halted, 9)]).then(
       () => true,
       () => false,
     ),
