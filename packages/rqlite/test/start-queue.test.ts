@@ -58,6 +58,16 @@ describe('starts that wait for their turn', () => {
     expect(went).toEqual(['first', 'z', 'a'])
   })
 
+  test('alternate between apps, so that an app with many databases keeps no other waiting', async () => {
+    const { enter, leave, went, at } = bench(1)
+    for (const app of ['a', 'b']) for (const database of [1, 2, 3, 4]) enter(`${app}_${database}`)
+    at(2_000)
+    enter('late_1')
+    await turn()
+    for (let gone = 0; gone < 8; gone += 1) await leave(went[gone] ?? '')
+    expect(went).toEqual(['a_1', 'a_2', 'b_1', 'late_1', 'a_3', 'b_2', 'a_4', 'b_3', 'b_4'])
+  })
+
   test('of replicas that their databases can do without wait until everybody else has gone, and the machine has time', async () => {
     const { enter, leave, went, rest } = bench(2)
     enter('first')

@@ -14,6 +14,7 @@ export interface StartTicket {
 
 interface Waiting {
   readonly name: string
+  readonly app: string
   readonly arrivedMs: number
   readonly go: () => void
 }
@@ -37,6 +38,7 @@ const LOOK_MS = 250
  * Lets a few starts go at a time. A start costs processor time, and a replica serves only with a majority of its
  * database; so of many that arrive together, those of one database are to come up together, on all nodes. That is had
  * without a word between nodes by an order that is the same everywhere: by arrival, roughly, then by name.
+ * Apps alternate, so an app that wakes many databases delays another app by one start.
  */
 export class StartQueue {
   readonly #limit: number
@@ -44,6 +46,8 @@ export class StartQueue {
   readonly #hasTime: () => boolean
   /** As many as replicas here, at most: each has one start at a time. */
   readonly #waiting = new Set<Waiting>()
+  /** The apps that were admitted since the queue was last empty, the most recent one last. */
+  #served: readonly string[] = []
   #going = 0
 
   constructor({ limit, nowMs, hasTime }: StartQueueInit = {}) {
@@ -77,7 +81,8 @@ export class StartQueue {
         signal.removeEventListener('abort', onAbort)
         resolve(this.#leaver())
       }
-      const waiting: Waiting = { name, arrivedMs: this.#nowMs(), go }
+      const [app = name] = name.split('_')
+      const waiting: Waiting = { name, app, arrivedMs: this.#nowMs(), go }
       signal.addEventListener('abort', onAbort, { once: true })
       this.#waiting.add(waiting)
       this.#admit()
@@ -98,16 +103,18 @@ export class StartQueue {
     while (this.#going < this.#limit) {
       const [first, ...others] = this.#waiting
       if (first === undefined) return
-      const next = others.reduce((best, other) => (isBefore(other, best) ? other : best), first)
+      const next = others.reduce((best, other) => (this.#isBefore(other, best) ? other : best), first)
       this.#waiting.delete(next)
+      this.#served = this.#waiting.size === 0 ? [] : [...this.#served.filter((app) => app !== next.app), next.app]
       this.#going += 1
       next.go()
     }
   }
-}
 
-const isBefore = (a: Waiting, b: Waiting): boolean => {
-  const apart = Math.floor(a.arrivedMs / TOGETHER_MS) - Math.floor(b.arrivedMs / TOGETHER_MS)
-  if (apart !== 0) return apart < 0
-  return a.name < b.name
+  #isBefore(a: Waiting, b: Waiting): boolean {
+    const apart =
+      this.#served.indexOf(a.app) - this.#served.indexOf(b.app) ||
+      Math.floor(a.arrivedMs / TOGETHER_MS) - Math.floor(b.arrivedMs / TOGETHER_MS)
+    return apart === 0 ? a.name < b.name : apart < 0
+  }
 }
