@@ -118,7 +118,7 @@ const isSettledAtOnce = async (connection: Connection, progress: Progress, ahead
   return false
 }
 
-/** Undefined where no statement but the commit failed. */
+/** Undefined where the commit failed, or a node refused a statement: only an open transaction shows what the others give. */
 const outcomesOf = async (
   { executor, foreignKeys }: Connection,
   statements: readonly Statement[],
@@ -127,7 +127,8 @@ const outcomesOf = async (
   try {
     return await executor.together(statements, foreignKeys)
   } catch (error) {
-    if (isDbClusterError(error) && error.code === 'SQLITE_CONSTRAINT_FOREIGNKEY') return undefined
+    if (!isDbClusterError(error)) throw error
+    if (error.code === 'SQLITE_CONSTRAINT_FOREIGNKEY' || (foreignKeys && isStatementRefusal(error))) return undefined
     throw error
   }
 }

@@ -99,6 +99,22 @@ test('a statement that a node refuses fails alone, and those before it run', asy
   expect(rows()).toEqual([[1], [3], [4]])
 })
 
+test('a refused statement between BEGIN and COMMIT does not hide what the batch committed before', async () => {
+  const refusal = new DbClusterError('NONDETERMINISTIC_SQL', 'replicas would differ', { statementIndex: 0 })
+  failNext('together', refusal)
+  failNext('interact', refusal)
+  const sqls = ['INSERT INTO t VALUES (1)', 'BEGIN', 'INSERT INTO t VALUES (2)', 'COMMIT', 'ROLLBACK']
+  const steps = sqls.map((sql) => ({ stmt: { sql }, ...(sql === 'COMMIT' && { condition: { type: 'ok', step: 2 } }) }))
+  const stream = new SqlStream({ executor, planner }, readBaton(null))
+  const answer = await answerPipeline(
+    stream,
+    readPipeline({ requests: [{ type: 'batch', batch: { steps } }] }).requests,
+  )
+  const step_errors = [null, null, { code: 'BLOCKED' }, null, null]
+  expect(answer).toMatchObject({ baton: null, results: [{ response: { result: { step_errors } } }] })
+  expect(rows()).toEqual([[1]])
+})
+
 test('a stream of a socket cannot be opened again in the middle of its transaction', async () => {
   const components = { planner, executorFor: () => executor, verify: async () => undefined, send: () => undefined }
   const session = new SocketSession(components, 'key')
