@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { LIMITS, type Operation, type TransferStatus, transferId } from '@dbcluster/protocol'
 import type { HostedReplica } from '@dbcluster/rqlite'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { copyReplica } from '../src/transfers/copy-replica.js'
 import { startReplica, type TestReplica } from './support/rqlited.js'
 import { createWorld, HERE, raftIdOf, recordOf, type World, type WorldInit } from './support/world.js'
 
@@ -191,6 +192,15 @@ test('a backup by a leader that still replays its log waits for the acknowledged
   const state = await service.copyWhole('app_users', { to, signal: new AbortController().signal })
   expect(readFileSync(to).includes('acknowledged')).toBe(true)
   expect(state).toEqual({ position: { recovery: 0, index: (await replica.client.status()).fsmIndex } })
+})
+
+test('a write that waits for a copy may be retried if the replica stops meanwhile', async () => {
+  const { components } = worldOf({})
+  const readFile: typeof components.replicas.readFile = (_, read) => read(rqlited.replica.file, AbortSignal.abort())
+  Object.assign(components.replicas, { readFile })
+  mkdirSync(components.transfersDirectory, { recursive: true })
+  const work = { directory: components.transfersDirectory, signal: new AbortController().signal }
+  await expect(copyReplica(components, 'app_users', work)).rejects.toMatchObject({ code: 'DATABASE_UNAVAILABLE' })
 })
 
 test('a backup is left to another node if the replica began to stop before its copy could start', async () => {

@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path'
-import { type CopyPosition, toDbClusterError } from '@dbcluster/protocol'
+import { type CopyPosition, DbClusterError, toDbClusterError } from '@dbcluster/protocol'
 import type { QueryNode } from '../components.js'
 import { Deadline } from '../deadline.js'
 import { historyOf } from '../routing/locate.js'
@@ -78,17 +78,12 @@ const copyAwake = async (
   const incarnation = replicas.get(name)?.incarnation
   const index = options.isComplete === true ? undefined : await appliedByLeader(node, name)
   if (options.isComplete !== true && index === undefined) return undefined
-  let stopping: AbortSignal | undefined
   try {
-    await replicas.readFile(name, (path, ending) => {
-      // It may be aborted already.
-      stopping = ending
-      return copyFile(copies, { path, ending, betweenRequests: true }, options)
-    })
+    await replicas.readFile(name, (path, ending) => copyFile(copies, { path, ending, betweenRequests: true }, options))
     // An rqlited that has just started has not applied its whole log yet.
     return replicas.get(name)?.incarnation === incarnation ? { index } : undefined
   } catch (error) {
-    if (stopping?.aborted === true && !options.signal.aborted) return undefined
+    if (['DATABASE_UNAVAILABLE', 'NOT_REPLICA'].includes(toDbClusterError(error).code)) return undefined
     throw error
   }
 }
@@ -114,7 +109,7 @@ const appliedByLeader = async (
 /**
  * Copies what the replica on this node holds at one moment, into a directory where a second file of this size fits.
  * @returns the path of the copy
- * @throws DbClusterError `DISK_FULL`, `NOT_REPLICA`, and why the copy failed
+ * @throws DbClusterError `DISK_FULL`, `NOT_REPLICA`, `DATABASE_UNAVAILABLE`, and why the copy failed
  */
 export const copyReplica = async (
   { copies, replicas }: Pick<QueryNode, 'copies' | 'replicas'>,
@@ -126,7 +121,7 @@ export const copyReplica = async (
   return to
 }
 
-/** Copies a file until its rqlited is about to start or stop. */
+/** Copies a file. @throws DbClusterError `DATABASE_UNAVAILABLE` when its rqlited is about to start or stop */
 const copyFile = async (
   copies: QueryNode['copies'],
   {
@@ -137,5 +132,13 @@ const copyFile = async (
   { to, signal, files = 1 }: CopyOptions,
 ): Promise<void> => {
   await checkRoom(dirname(to), files * (await sizeOf(path)))
-  await copies.copyDatabase(path, to, { signal: AbortSignal.any([signal, ending]), betweenRequests })
+  try {
+    await copies.copyDatabase(path, to, { signal: AbortSignal.any([signal, ending]), betweenRequests })
+  } catch (cause) {
+    if (!ending.aborted || signal.aborted) throw cause
+    throw new DbClusterError('DATABASE_UNAVAILABLE', 'the replica on this node is starting or stopping', {
+      hint: 'send the request again',
+      cause,
+    })
+  }
 }
