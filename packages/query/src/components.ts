@@ -79,8 +79,8 @@ export interface QueryComponents {
   readonly seedsDirectory: string
   /** What replicas here take on disk. */
   readonly sizes: Pick<ReplicaSizes, 'of'>
-  /** Reads their files. */
-  readonly reader: Pick<FileReader, 'read' | 'readTogether' | 'schemaVersion' | 'copy'>
+  /** Reads their files. Without `readTogether`, rqlited runs the requests that have several reads. */
+  readonly reader: Pick<FileReader, 'read' | 'schemaVersion' | 'copy'> & Partial<Pick<FileReader, 'readTogether'>>
   /** Replicas in the quarantine of this node whose databases were deleted or replaced, the oldest first. */
   readonly removedReplicas: Pick<RemovedReplicas, 'list'>
   /** Absent where the node has no store for them. */

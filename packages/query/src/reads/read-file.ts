@@ -30,7 +30,8 @@ export const readFileTogether = (
   level: Consistency,
 ): Promise<readonly RowsOutcome[] | undefined> =>
   atLevel(run, level, async (file, limits) => {
-    const outcomes = await explaining(run.reader.readTogether({ file, limits, ...reads }, run.deadline), limits)
+    const reading = run.reader.readTogether?.({ file, limits, ...reads }, run.deadline)
+    const outcomes = reading && (await explaining(reading, limits))
     return outcomes?.map((outcome) => ('failure' in outcome ? { error: sqliteError(outcome.failure) } : outcome))
   })
 
