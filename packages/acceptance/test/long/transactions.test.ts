@@ -9,4 +9,4 @@ beforeAll(async () => {
 })
 afterAll(() => cluster?.stop())
 
-testTransactionModel(() => cluster, { seeds: 40 * REPEAT, databases: 4 })
+testTransactionModel(() => cluster, { rounds: REPEAT, seeds: 40, databases: 4 })

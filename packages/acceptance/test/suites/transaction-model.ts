@@ -11,7 +11,12 @@ import { type Api, DUMP, RESET, SCHEMA, type Script, scriptsOf } from '../suppor
 /** Nodes try the transactions of a small database on a copy in memory, and those of a larger one through rqlited. */
 const BALLAST = 'CREATE TABLE ballast AS SELECT zeroblob(3000000)'
 
+const FIRST_SEED = Number(process.env.DBCLUSTER_TEST_SEED ?? 0)
+
 interface ModelInit {
+  /** Each round is one test. @default 1 */
+  readonly rounds?: number
+  /** Of one round. */
   readonly seeds: number
   /** Databases on which seeds are played side by side. Even seeds get small ones. */
   readonly databases: number
@@ -21,26 +26,29 @@ interface ModelInit {
  * Random transactions of several applications at once, through every API, judged by plain SQLite. The cluster's nodes serve HTTP.
  * A seed fixes the scripts, and the machine their timing. `DBCLUSTER_TEST_SEED` is the first seed.
  */
-export const testTransactionModel = (cluster: () => TestCluster, { seeds, databases }: ModelInit): void => {
-  test(`each transaction is whole or absent, and commits what it saw, for ${seeds} seeds`, async () => {
-    const first = Number(process.env.DBCLUSTER_TEST_SEED ?? 0)
-    const all: Played[] = []
-    const faults: string[] = []
-    const tables: Table[] = []
-    for (let lane = 0; lane < databases; lane += 1)
-      tables.push(await openTable(cluster(), `model-${lane}`, (first + lane) % 2 === 1))
-    const playOn = async (table: Table, lane: number): Promise<void> => {
-      for (let seed = first + lane; seed < first + seeds && faults.length === 0; seed += databases) {
-        const { played, rows } = await table.play(scriptsOf(chanceFrom(seed)))
-        all.push(...played)
-        faults.push(...judge(played, rows).map((fault) => `seed ${seed}: ${fault}`))
+export const testTransactionModel = (cluster: () => TestCluster, { rounds = 1, seeds, databases }: ModelInit): void => {
+  const firsts = Array.from({ length: rounds }, (_, round) => FIRST_SEED + round * seeds)
+  const tables: Table[] = []
+  test.each(firsts)(
+    `each transaction is whole or absent, and commits what it saw: ${seeds} seeds from %d`,
+    async (first) => {
+      const all: Played[] = []
+      const faults: string[] = []
+      for (let lane = tables.length; lane < databases; lane += 1)
+        tables.push(await openTable(cluster(), `model-${lane}`, (first + lane) % 2 === 1))
+      const playOn = async (table: Table, lane: number): Promise<void> => {
+        for (let seed = first + lane; seed < first + seeds && faults.length === 0; seed += databases) {
+          const { played, rows } = await table.play(scriptsOf(chanceFrom(seed)))
+          all.push(...played)
+          faults.push(...judge(played, rows).map((fault) => `seed ${seed}: ${fault}`))
+        }
       }
-    }
-    await Promise.all(tables.map(playOn))
-    expect(faults.join('\n\n')).toBe('')
-    // A server that refuses everything would satisfy the judge.
-    expect(all.filter(({ end }) => end === 'ok').length).toBeGreaterThan(all.length / 5)
-  })
+      await Promise.all(tables.map(playOn))
+      expect(faults.join('\n\n')).toBe('')
+      // A server that refuses everything would satisfy the judge.
+      expect(all.filter(({ end }) => end === 'ok').length).toBeGreaterThan(all.length / 5)
+    },
+  )
 }
 
 type Table = Awaited<ReturnType<typeof openTable>>

@@ -1,6 +1,9 @@
 import { test } from '@jest/globals'
 import { playBackupModel } from '../suites/backup-model.js'
 
-const SEEDS = 40 * Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1)
+const SEEDS = 40
+const FIRSTS = Array.from({ length: Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1) }, (_, round) => 101 + round * SEEDS)
 
-test(`in ${SEEDS} random histories of a database, a restore gives what was there`, () => playBackupModel(101, SEEDS))
+test.each(FIRSTS)(`in ${SEEDS} random histories of a database from seed %d, a restore gives what was there`, (first) =>
+  playBackupModel(first, SEEDS),
+)
