@@ -54,6 +54,12 @@ describe('a SQLite file is refused', () => {
     expect(failure(path)).toMatchObject({ code: 'FILE_INVALID' })
   })
 
+  test('whose last page lacks a few bytes, which SQLite would read as zeros', () => {
+    const path = bench.database("CREATE TABLE t (name, balance); INSERT INTO t VALUES ('Alice', 123456)")
+    truncateSync(path, 8_190)
+    expect(failure(path)).toMatchObject({ code: 'FILE_INVALID', message: expect.stringContaining('8190 of 8192') })
+  })
+
   test('with bytes that are none of SQLite', () => {
     const path = bench.database('CREATE TABLE t (a); INSERT INTO t VALUES (1)')
     const bytes = readFileSync(path)

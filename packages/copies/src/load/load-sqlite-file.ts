@@ -1,4 +1,4 @@
-import { closeSync, openSync, readSync } from 'node:fs'
+import { closeSync, openSync, readSync, statSync } from 'node:fs'
 import { DbClusterError } from '@dbcluster/protocol'
 import { firstValue, openCopy } from '../open-database.js'
 import type { Workplace } from '../process/jobs.js'
@@ -17,6 +17,14 @@ export const isSqliteFile = (path: string): boolean => {
 /** Writes the content of a SQLite file that somebody sent anew. */
 export const loadSqliteFile = (from: string, { result }: Workplace): void => {
   const source = openCopy(from)
+  // SQLite reads the missing end of the last page as zeros, and notices nothing.
+  const { size } = statSync(from)
+  const bytes = Number(firstValue(source, 'SELECT page_count * page_size FROM pragma_page_count, pragma_page_size'))
+  if (size < bytes) {
+    throw new DbClusterError('FILE_INVALID', `the file was cut off: it has ${size} of ${bytes} bytes`, {
+      hint: 'copy or download the file again',
+    })
+  }
   // Bytes of a text would differ from those in all other databases, and SQLite cannot change the encoding of a file.
   const encoding = firstValue(source, 'PRAGMA encoding')
   if (encoding !== 'UTF-8') {
