@@ -46,6 +46,8 @@ export interface JobRequest {
   readonly job: Job
   readonly folder: string
   readonly result: string
+  /** The process ends when its memory has grown by more. Undefined: no limit. */
+  readonly growthMaxBytes: number | undefined
 }
 
 /** What it answers: progress, and one of the others at the end. */

@@ -4,6 +4,7 @@ import { DbClusterError, fromErrorBody } from '@dbcluster/protocol'
 import { ChildProgram } from '@dbcluster/reader'
 import type { LoadProgress } from '../copies.js'
 import { type Job, type JobReply, type JobRequest, type JobResults, type JobType, makesFile } from './jobs.js'
+import { memoryExceeded, memoryLimitOf } from './memory-limit.js'
 import { watchRoom } from './watch-room.js'
 
 /** Pieces of a dump pass through the heap of the process; the pages of SQLite are not part of it. */
@@ -28,7 +29,7 @@ export const runJob = async <Type extends JobType>(
     // A node that was killed may have left it.
     await rm(folder, { recursive: true, force: true })
     await mkdir(folder, { recursive: true, mode: 0o700 })
-    const value = await answerOf({ job, folder, result }, init)
+    const value = await answerOf({ job, folder, result, growthMaxBytes: await memoryLimitOf(job) }, init)
     if (makesFile(job.type)) await rename(result, init.to)
     return value as JobResults[Type]
   } finally {
@@ -46,7 +47,8 @@ const endedEarly = (): DbClusterError =>
 const answerOf = (request: JobRequest, { program, signal, onProgress }: RunInit): Promise<JobResults[JobType]> =>
   new Promise((resolve, reject) => {
     if (signal.aborted) return reject(signal.reason as Error)
-    let settle = (): void => reject(endedEarly())
+    const { growthMaxBytes } = request
+    let settle = (): void => reject(growthMaxBytes === undefined ? endedEarly() : memoryExceeded(growthMaxBytes))
     const finish = (outcome: () => void): void => {
       settle = outcome
       child.kill()

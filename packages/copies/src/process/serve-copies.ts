@@ -1,7 +1,7 @@
 import { constants, setPriority } from 'node:os'
 import type { Duplex } from 'node:stream'
 import { toErrorBody } from '@dbcluster/protocol'
-import { endWithParent, MessageStream } from '@dbcluster/reader'
+import { endWithParent, MessageStream, startWatchdog } from '@dbcluster/reader'
 import { copyDatabase } from '../copy/copy-database.js'
 import { failureOf } from '../failure-of.js'
 import { checkCopy } from '../load/check-copy.js'
@@ -14,20 +14,22 @@ import type { Job, JobReply, JobRequest, JobResults, JobType, Workplace } from '
 
 /** The whole program of a process that makes one copy. Its parent ends it. */
 export const serveCopies = (stream: Duplex): void => {
-  endWithParent()
   // Queries go first. With less than this, a copy would never end on a machine that is busy.
   setPriority(constants.priority.PRIORITY_BELOW_NORMAL)
   const messages = new MessageStream<JobReply, JobRequest>(stream, (requests) => {
-    for (const { job, folder, result } of requests) {
-      const onProgress: Workplace['onProgress'] = (progress) => messages.send([{ type: 'progress', progress }])
-      try {
-        const value = perform(job, { folder, result, onProgress })
-        messages.send([{ type: 'done', value }])
-      } catch (error) {
-        messages.send([{ type: 'failed', error: toErrorBody(failureOf(error)) }])
-      }
-    }
+    for (const request of requests) void answer(request, (reply) => messages.send([reply]))
   })
+}
+
+const answer = async (request: JobRequest, send: (reply: JobReply) => void): Promise<void> => {
+  const { job, folder, result, growthMaxBytes } = request
+  const work = () => perform(job, { folder, result, onProgress: (progress) => send({ type: 'progress', progress }) })
+  try {
+    if (growthMaxBytes === undefined) endWithParent()
+    send({ type: 'done', value: growthMaxBytes === undefined ? work() : (await startWatchdog(growthMaxBytes))(work) })
+  } catch (error) {
+    send({ type: 'failed', error: toErrorBody(failureOf(error)) })
+  }
 }
 
 const perform = (job: Job, place: Workplace): JobResults[JobType] => {

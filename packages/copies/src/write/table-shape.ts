@@ -3,6 +3,7 @@ import { type Database, rowsOf } from '../open-database.js'
 /** A table as its rows are read. */
 export interface TableShape {
   readonly name: string
+  readonly isView: boolean
   /** Columns that hold values of their own. */
   readonly stored: readonly string[]
   /** These and the generated ones. */
@@ -34,6 +35,7 @@ export const tableShape = (database: Database, table: string): TableShape | unde
   const keyIndexes = rowsOf(database, `SELECT 1 FROM pragma_index_list(?) WHERE origin = 'pk'`, name)
   return {
     name,
+    isView: type === 'view',
     stored: named(0n),
     visible: named(0n, 2n, 3n),
     rowid: isRowidTable ? ROWID_NAMES.find((one) => !taken.includes(one)) : undefined,
