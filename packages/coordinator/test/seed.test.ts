@@ -29,6 +29,14 @@ describe('a database that begins from a file', () => {
     expect(result).toHaveProperty('record.decree.replicas.0.peerId', 'NodeC')
   })
 
+  test.each([1, 4])('keeps the replication factor %i of the database that it replaces', (replicationFactor) => {
+    const cluster = LocalCluster.of(NAMES)
+    const message = { type: 'DATABASE_CREATE_ASK', name: 'app_users', replicationFactor, foreignKeys: true } as const
+    cluster.deliver({ from: 'NodeD', to: 'NodeA', message })
+    cluster.pass(1_000)
+    expect(seed(cluster, 'NodeA')).toMatchObject({ ok: true, record: { decree: { generation: 2, replicationFactor } } })
+  })
+
   test('has the settings of its own node, though another node has asked for the name before', () => {
     const cluster = LocalCluster.of(NAMES)
     cluster.hold = isA('DATABASE_CREATE_RESPONSE')

@@ -1,3 +1,4 @@
+import { wantedReplicas } from '@dbcluster/metadata'
 import { DbClusterError, finalName, type NodeMessageOf } from '@dbcluster/protocol'
 import type { CallerRequest, CallerResult } from '../../caller-requests.js'
 import { Part } from '../../context.js'
@@ -51,7 +52,8 @@ export class Creations extends Part {
     const error = isBusy ? beingSeeded(this.context, name) : this.#refusal(name)
     if (error !== undefined) return this.#answer(askId, { ok: false, error })
     const { untilMs, wanted } = this.#callerOf(askId)
-    const seeder = { askId, untilMs: untilMs + bytes / SEED_BYTES_PER_MS, wanted: { ...wanted, seed } }
+    const seeded = { ...wanted, replicationFactor: this.#replicasOfSeed(name), seed }
+    const seeder = { askId, untilMs: untilMs + bytes / SEED_BYTES_PER_MS, wanted: seeded }
     this.#begin(name, [seeder, ...(running?.callers ?? [])]).propose()
   }
 
@@ -102,6 +104,14 @@ export class Creations extends Part {
   #callerOf(askId: string | undefined): Caller {
     const { replicationFactor, foreignKeys, creationTimeoutMs } = this.context.config
     return { askId, untilMs: this.context.nowMs + creationTimeoutMs, wanted: { replicationFactor, foreignKeys } }
+  }
+
+  /** As many as the database that it replaces. A restore must not fail because a large factor lacks a node. */
+  #replicasOfSeed(name: string): number {
+    const { replicationFactor } = this.context.config
+    const replaced = this.context.usable(name)
+    if (replaced === undefined) return replicationFactor
+    return Math.min(wantedReplicas(replaced), Math.max(replicationFactor, this.context.liveMembers().length))
   }
 
   #answer(askId: string, result: CallerResult<'ensure'>): void {
