@@ -1,17 +1,9 @@
-import type { BackupFailure, BackupSummary, DamagedBackup } from '@dbcluster/protocol'
-import type { BackupLine } from './backup-line.js'
+import type { BackupFailure, DamagedBackup } from '@dbcluster/protocol'
+import type { BackupLine, NamedDatabase } from './backup-line.js'
 import { followTransfer } from './follow-transfer.js'
 import { ProgressLine } from './progress-line.js'
 import { table } from './table.js'
 import { formatAge, formatBytes } from './units.js'
-
-/** What is checked, and how that is told. */
-interface CheckRequest {
-  readonly databases: readonly BackupSummary[]
-  /** As the user wrote them; none: all. */
-  readonly names: readonly string[]
-  readonly json: boolean
-}
 
 /** What a check has found about one database. */
 interface Checked {
@@ -26,12 +18,15 @@ interface Checked {
 }
 
 /** Checks the backups of databases, and prints what it found. @returns whether the result of each is `ok` */
-export const checkBackups = async (line: BackupLine, { databases, names, json }: CheckRequest): Promise<boolean> => {
-  const wanted = names.length > 0 ? names : databases.map(({ database }) => line.nameOf(database))
+export const checkBackups = async (
+  line: BackupLine,
+  databases: readonly NamedDatabase[],
+  json: boolean,
+): Promise<boolean> => {
   const progress = new ProgressLine(process.stderr)
   const found: Checked[] = []
   try {
-    for (const name of wanted) found.push(await checkOne(line, name, progress))
+    for (const one of databases) found.push(await checkOne(line, one, progress))
   } finally {
     progress.clear()
   }
@@ -39,8 +34,11 @@ export const checkBackups = async (line: BackupLine, { databases, names, json }:
   return found.every((one) => resultOf(one) === 'ok')
 }
 
-const checkOne = async ({ ask, findName }: BackupLine, name: string, progress: ProgressLine): Promise<Checked> => {
-  const { app, database } = await findName(name)
+const checkOne = async (
+  { ask }: BackupLine,
+  { name, app, database }: NamedDatabase,
+  progress: ProgressLine,
+): Promise<Checked> => {
   progress.show(`${name}: checking`)
   const status = await followTransfer(ask<'checkBackups'>({ op: 'checkBackups', database }, app), {
     ask,

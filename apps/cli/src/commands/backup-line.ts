@@ -1,4 +1,4 @@
-import { splitInternalName } from '@dbcluster/protocol'
+import { type BackupSummary, splitInternalName } from '@dbcluster/protocol'
 import { chooseDataDir } from './choose-data-dir.js'
 import { type DatabaseName, findDatabaseName } from './database-name.js'
 import { type AskNetwork, type ConnectionInit, withNetwork } from './key-connection.js'
@@ -17,6 +17,21 @@ export interface BackupLine {
   /** What the user calls a database with this full name. */
   nameOf(fullName: string): string
 }
+
+/** A database, and what the user calls it. */
+export interface NamedDatabase extends DatabaseName {
+  readonly name: string
+}
+
+/** The databases that the user has named; without a name, all that are listed. @throws DbClusterError `INVALID_NAME` */
+export const chooseDatabases = async (
+  line: BackupLine,
+  names: readonly string[],
+  list: () => Promise<readonly BackupSummary[]>,
+): Promise<readonly NamedDatabase[]> =>
+  names.length > 0
+    ? Promise.all(names.map(async (name) => ({ name, ...(await line.findName(name)) })))
+    : (await list()).map(({ database }) => ({ name: line.nameOf(database), ...splitInternalName(database) }))
 
 /** Connects to the backups for one task. @throws DbClusterError `CONFIG_INVALID`, `NODE_UNREACHABLE`, and what the task throws */
 export const withBackups = async <T>(init: BackupLineInit, task: (line: BackupLine) => Promise<T>): Promise<T> => {

@@ -16,9 +16,8 @@ export const restoreAll = async (line: OperatorLine, network: string | undefined
   process.stdout.write(
     `Network ${found.network}, as it was at ${found.taken_at}: API keys ${found.keys}, databases ${found.databases.length}\n`,
   )
-  const { databases } = await line.ask({ op: 'inventory' })
-  const existing = new Set(databases.map(({ database }) => database))
   let failures = 0
+  let kept = 0
   for (const one of found.databases) {
     const { database: name } = one
     try {
@@ -26,16 +25,30 @@ export const restoreAll = async (line: OperatorLine, network: string | undefined
     } catch (thrown) {
       const { code, message } = toDbClusterError(thrown)
       if (code === 'CANCELLED') throw thrown
-      if (existing.has(name) && (code === 'CONFLICT' || code === 'BACKUP_NOT_FOUND')) {
+      if ((code === 'CONFLICT' || code === 'BACKUP_NOT_FOUND') && (await hasTables(line, name))) {
         process.stdout.write(`${name}: exists, and stays as it is\n`)
+        kept += 1
         continue
       }
       failures += 1
       process.stderr.write(`${name}: ${message}\n`)
     }
   }
+  if (kept > 0) {
+    const command = `dbcluster db restore NAME --network ${found.network} --as OTHER`
+    process.stdout.write(`\nTo get the backup of a database that stays: ${command}\n`)
+  }
   if (failures > 0) process.stderr.write(`\n${failures} databases are missing. Run the command again to retry them.\n`)
   return failures === 0
+}
+
+/** False where that cannot be learnt: the database then counts as missing. */
+const hasTables = async ({ ask }: OperatorLine, name: string): Promise<boolean> => {
+  const { app, database } = splitInternalName(name)
+  return ask<'schema'>({ op: 'schema', database }, app).then(
+    ({ tables }) => tables.length > 0,
+    () => false,
+  )
 }
 
 /** @returns what to tell of it */

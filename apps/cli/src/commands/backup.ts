@@ -1,7 +1,7 @@
 import { type BackupInfo, type BackupSummary, type OperationResults, toDbClusterError } from '@dbcluster/protocol'
 import type { Command } from 'commander'
 import { checkBackups } from './backup-check.js'
-import { type BackupLine, withBackups } from './backup-line.js'
+import { type BackupLine, chooseDatabases, type NamedDatabase, withBackups } from './backup-line.js'
 import { restoreAll } from './backup-restore-all.js'
 import { unpackBackup } from './backup-unpack.js'
 import { followTransfer } from './follow-transfer.js'
@@ -39,8 +39,7 @@ export const addBackupCommand = (program: Command, init: ProcessInit): void => {
     .action((names: readonly string[], options: BackupOptions) =>
       withBackups({ ...init, ...options }, async (line) => {
         const all = async () => (await askForAll(line, options)).databases.filter(({ exists }) => exists)
-        const given = names.length > 0 ? names : (await all()).map(({ database }) => line.nameOf(database))
-        if (!(await backUpAll(line, given))) process.exitCode = 1
+        if (!(await backUpAll(line, await chooseDatabases(line, names, all)))) process.exitCode = 1
       }),
     )
 
@@ -50,9 +49,8 @@ export const addBackupCommand = (program: Command, init: ProcessInit): void => {
     .option('--json', 'as JSON')
     .action((names: readonly string[], options: BackupOptions) =>
       withBackups({ ...init, ...options }, async (line) => {
-        const { databases } = await askForAll(line, options)
-        const isFine = await checkBackups(line, { databases, names, json: options.json === true })
-        if (!isFine) process.exitCode = 1
+        const databases = await chooseDatabases(line, names, async () => (await askForAll(line, options)).databases)
+        if (!(await checkBackups(line, databases, options.json === true))) process.exitCode = 1
       }),
     )
 
@@ -115,14 +113,15 @@ const describeBackups = (backups: readonly BackupInfo[]): string =>
   ])
 
 /** One database that fails does not keep the others from being backed up. @returns whether all were */
-const backUpAll = async (line: BackupLine, names: readonly string[]): Promise<boolean> => {
+const backUpAll = async (line: BackupLine, databases: readonly NamedDatabase[]): Promise<boolean> => {
   const failed: string[] = []
-  for (const name of names) {
+  for (const one of databases) {
+    const { name } = one
     try {
-      await backUp(line, name)
+      await backUp(line, one)
     } catch (thrown) {
       const { code, message, hint } = toDbClusterError(thrown)
-      if (code === 'CANCELLED' || names.length === 1) throw thrown
+      if (code === 'CANCELLED' || databases.length === 1) throw thrown
       failed.push(name)
       process.stderr.write(`${name}: ${message}\n${hint === undefined ? '' : `What to do: ${hint}\n`}`)
     }
@@ -131,8 +130,7 @@ const backUpAll = async (line: BackupLine, names: readonly string[]): Promise<bo
   return failed.length === 0
 }
 
-const backUp = async (line: BackupLine, name: string): Promise<void> => {
-  const { app, database } = await line.findName(name)
+const backUp = async (line: BackupLine, { name, app, database }: NamedDatabase): Promise<void> => {
   const progress = new ProgressLine(process.stderr)
   try {
     const { is_new, backup } = await followTransfer(line.ask<'backup'>({ op: 'backup', database }, app), {

@@ -13,7 +13,8 @@ import { formatBytes } from './units.js'
 interface RestoreOptions extends ConnectionOptions {
   readonly app?: string
   readonly as?: string
-  readonly at?: number
+  readonly at?: number | undefined
+  readonly network?: string | undefined
   readonly replace?: true
   readonly yes?: true
 }
@@ -29,6 +30,7 @@ export const addRestoreCommand = (db: Command, init: ProcessInit): void => {
       'from the last backup at this time, such as 2026-12-17T16:30Z (default: the last one)',
       timeOption,
     )
+    .option('--network <id>', 'from the backups of this earlier network; `backup restore-all` shows its id')
     .option('--replace', 'replace the database that has this name now; asks first')
     .option('--yes', 'do not ask')
     .action((name: string, options: RestoreOptions) =>
@@ -37,16 +39,23 @@ export const addRestoreCommand = (db: Command, init: ProcessInit): void => {
 }
 
 const restore = async (line: BackupLine, name: string, options: RestoreOptions): Promise<void> => {
-  const { as = name, at, replace = false } = options
+  const { as = name, at, network, replace = false } = options
   const from = await line.findName(name)
   // A full name has an underscore. A name without one belongs to the app of the backup.
   const to = as.includes('_') ? await line.findName(as) : { app: from.app, database: as }
   if (to.app !== from.app) throw otherApp(as, from.app)
-  const atMs = replace && options.yes !== true ? await confirm(line, { name: as, from, at }) : at
+  const atMs = replace && options.yes !== true ? await confirm(line, { name: as, from, at, network }) : at
   const progress = new ProgressLine(process.stderr)
   const time = atMs === undefined ? {} : { atMs }
   const begun = line.ask<'restore'>(
-    { op: 'restore', database: from.database, as: to.database, replace, ...time },
+    {
+      op: 'restore',
+      database: from.database,
+      as: to.database,
+      replace,
+      ...time,
+      ...(network !== undefined && { network }),
+    },
     from.app,
   )
   try {
@@ -70,14 +79,22 @@ const restore = async (line: BackupLine, name: string, options: RestoreOptions):
  */
 const confirm = async (
   line: BackupLine,
-  { name, from, at }: { readonly name: string; readonly from: DatabaseName; readonly at: number | undefined },
+  {
+    name,
+    from,
+    at,
+    network,
+  }: Pick<RestoreOptions, 'at' | 'network'> & { readonly name: string; readonly from: DatabaseName },
 ): Promise<number | undefined> => {
-  const { backups } = await line.ask<'backupsOf'>({ op: 'backupsOf', database: from.database }, from.app)
-  const backup = chooseBackup(backups, at ?? Number.POSITIVE_INFINITY)
+  const list = () => line.ask<'backupsOf'>({ op: 'backupsOf', database: from.database }, from.app)
+  // A network that is gone makes no more backups.
+  const backup =
+    network === undefined ? chooseBackup((await list()).backups, at ?? Number.POSITIVE_INFINITY) : undefined
   // The node says why there is none.
-  if (backup === undefined) return at
+  if (backup === undefined && network === undefined) return at
+  const which = backup === undefined ? `network ${network}` : `${backup.taken_at} (generation ${backup.generation})`
   const typed = await askUser(
-    `${name} will hold what the backup of ${backup.taken_at} (generation ${backup.generation}) has, and nothing that was written later.\n` +
+    `${name} will hold what the backup of ${which} has, and nothing that was written later.\n` +
       'The nodes keep what it holds now for 7 days (database.quarantine_retention).\n' +
       `Type the name of the database to go on (${name}): `,
   )
@@ -86,7 +103,7 @@ const confirm = async (
       hint: 'in a script, --yes answers the question',
     })
   }
-  return Date.parse(backup.taken_at)
+  return backup === undefined ? at : Date.parse(backup.taken_at)
 }
 
 const otherApp = (name: string, app: string): DbClusterError =>

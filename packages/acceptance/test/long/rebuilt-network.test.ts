@@ -79,4 +79,20 @@ test('three nodes are destroyed, and a new network has every key and every row, 
 
   // Once more: nothing is made twice.
   expect(await run(cluster, commands[0] ?? [])).toContain('users-0: exists, and stays as it is')
+
+  // The backups of the old network stay within reach when the new one has its own.
+  const [network = ''] = /[0-9a-f]{32}/.exec(await run(cluster, commands[0] ?? [])) ?? []
+  await makeRows(cluster, 'users-0', [7])
+  await run(cluster, ['backup', 'now', 'demo_users-0'])
+  await run(cluster, ['db', 'restore', 'demo_users-0', '--network', network, '--as', 'old'])
+  expect(await rowsAt(cluster, 0, 'old')).toEqual([0, 100])
+  expect(await cluster.httpClient().backups.restore('users-0', { network, as: 'older' })).toMatchObject({ rows: 2 })
+
+  // A name without tables does not pass for a database whose backup is lost.
+  await rm(join(store, 'databases', network, 'demo_users-2'), { recursive: true })
+  await cluster.ask(1, { op: 'execute', database: 'users-2', statement: { sql: 'DROP TABLE rows' } })
+  expect(await runCommand(cluster, commands[0] ?? [])).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('demo_users-2: there is no backup'),
+  })
 })

@@ -65,11 +65,12 @@ const SHAPES: { readonly [O in OperationsWith<'http'>]?: Shape<OperationOf<O>> }
   },
   import: { fields: ({ database, replace }) => ({ database, replace }) },
   restore: {
-    fields: ({ database, as, atMs, replace }) => ({
+    fields: ({ database, as, atMs, replace, network }) => ({
       database,
       as,
       at: atMs === undefined ? undefined : new Date(atMs).toISOString(),
       replace,
+      network,
     }),
   },
 }

@@ -22,6 +22,8 @@ export interface RestoreOptions extends BackupOptions {
   readonly at?: Date | string | undefined
   /** The backup takes the place of a database that has tables. @default false */
   readonly replace?: boolean | undefined
+  /** Id of the earlier network that made the backup. @default this network, or any other if it has no backup with a table */
+  readonly network?: string | undefined
 }
 
 /** The backups of an app's databases. All methods need an `admin` key, and throw `BACKUP_STORE_FAILED` when the store fails. */
@@ -67,9 +69,10 @@ export const createBackups = (caller: Caller): ClientBackups => {
       (await caller.call<'backupsOf'>({ op: 'backupsOf', database: checkDatabaseName(name) }, options)).result.backups,
     create: async (name, options) => follow({ op: 'backup', database: checkDatabaseName(name) }, options),
     check: async (name, options) => follow({ op: 'checkBackups', database: checkDatabaseName(name) }, options),
-    restore: async (name, { as = name, at, replace = false, ...options } = {}) => {
+    restore: async (name, { as = name, at, replace = false, network, ...options } = {}) => {
       const names = { database: checkDatabaseName(name), as: checkDatabaseName(as) }
-      return follow({ op: 'restore', ...names, replace, ...(at === undefined ? {} : { atMs: timeOf(at) }) }, options)
+      const choice = { ...(at !== undefined && { atMs: timeOf(at) }), ...(network !== undefined && { network }) }
+      return follow({ op: 'restore', ...names, replace, ...choice }, options)
     },
   }
 }

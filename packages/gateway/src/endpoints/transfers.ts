@@ -154,6 +154,9 @@ export const transferEndpoints: readonly Endpoint[] = [
         Type.String({ description: 'RFC 3339; the last backup at this time, or of all when left out', maxLength: 40 }),
       ),
       replace: Type.Optional(Type.Boolean({ description: 'it takes the place of the database of this name' })),
+      network: Type.Optional(
+        Type.String({ description: 'id of the earlier network that made the backup', pattern: '^[0-9a-f]{32}$' }),
+      ),
     },
     output: TransferOutput,
     operation: ({ as, at, ...rest }) => ({

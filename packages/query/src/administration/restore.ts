@@ -76,7 +76,7 @@ const noBackup = ({ backups }: QueryNode, database: string, first?: string): DbC
   const hint =
     backups === undefined
       ? 'this node has no store for backups (`backup` in its configuration), and no node that answers has the database in quarantine'
-      : '`dbcluster backup list` shows the databases that have backups, and with a name their times'
+      : '`dbcluster backup list` shows the databases that have backups, and with a name their times; `--network ID` restores from an earlier network'
   return new DbClusterError('BACKUP_NOT_FOUND', `there is no backup of ${database}${before}`, { hint })
 }
 
