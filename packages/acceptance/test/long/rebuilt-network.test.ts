@@ -5,7 +5,7 @@ import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testk
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { runCommand } from '../support/command.js'
 import { documentedCommands } from '../support/documented-commands.js'
-import { makeRows, makeRowsSoon, rowsAt } from '../support/rows.js'
+import { makeRows, makeRowsSoon, rowsAt, writeSoon } from '../support/rows.js'
 
 const DATABASES = 6
 
@@ -82,7 +82,7 @@ test('three nodes are destroyed, and a new network has every key and every row, 
 
   // The backups of the old network stay within reach when the new one has its own.
   const [network = ''] = /[0-9a-f]{32}/.exec(await run(cluster, commands[0] ?? [])) ?? []
-  await makeRows(cluster, 'users-0', [7])
+  await writeSoon(cluster, 0, 'users-0', 7)
   await run(cluster, ['backup', 'now', 'demo_users-0'])
   await run(cluster, ['db', 'restore', 'demo_users-0', '--network', network, '--as', 'old'])
   expect(await rowsAt(cluster, 0, 'old')).toEqual([0, 100])

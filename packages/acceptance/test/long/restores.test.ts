@@ -92,7 +92,8 @@ test('a check of the backups finds a damaged one', async () => {
   expect(await dbcluster('backup', 'check', 'demo_notes')).toMatch(/^demo_notes +\d+ +\d+ s ago +ok$/m)
   const files = await readdir(store, { recursive: true })
   const file = join(store, files.findLast((path) => path.includes('demo_notes') && path.endsWith('.gz')) ?? '')
-  await writeFile(file, (await readFile(file)).subarray(0, 100))
+  // The size stays: a node would notice another one, and replace the backup by itself.
+  await writeFile(file, (await readFile(file)).fill(0xff, 100, 110))
 
   const { code, stdout } = await run('backup', 'check')
   expect(stdout).toMatch(/^demo_notes +\d+ +\d+ s ago +1 DAMAGED$/m)
@@ -100,8 +101,7 @@ test('a check of the backups finds a damaged one', async () => {
   expect(stdout).toMatch(/^demo_users .* ok$/m)
   expect(code).toBe(1)
 
-  // A node that makes its regular backup meanwhile replaces the damaged one first.
-  expect(await dbcluster('backup', 'now', 'demo_notes')).toMatch(/ stored\n$|: unchanged since/)
+  expect(await dbcluster('backup', 'now', 'demo_notes')).toMatch(/ stored\n$/)
   expect(await dbcluster('backup', 'check', 'demo_notes')).toMatch(/ ok$/m)
 })
 
