@@ -34,22 +34,16 @@ const readdress = (network: number, first = `/ip4/127.0.${network}.1`): void => 
 }
 
 /**
- * Whether most replicas of each database have a snapshot that names these hosts: they take one within seconds after addresses have changed.
- * A replica whose leader finds it before it has heard of the others keeps their old addresses until its next start.
+ * Waits until each replica has its voters in a snapshot, where the next start corrects their addresses. They may be old ones: a replica
+ * whose leader finds it before it has heard of the others keeps their old addresses until then.
  */
-const areOnDisk = async (hosts: readonly string[]): Promise<boolean> => {
-  const names = async (directory: string): Promise<boolean> => {
-    const voters = (await votersOnDisk(directory)) ?? []
-    const found = voters.map(({ address }) => address.split(':')[0])
-    return hosts.join() === found.sort().join()
-  }
-  const most = DATABASES.map(async (database) => {
-    const directories = cluster.nodes.map(({ index }) => join(cluster.directory, `node-${index}`, `demo_${database}`))
-    const found = await Promise.all(directories.map(names))
-    return found.filter(Boolean).length > found.length / 2
+const votersAreOnDisk = (): Promise<boolean> =>
+  eventually('all replicas have their voters on disk', async () => {
+    const directories = DATABASES.flatMap((database) =>
+      cluster.nodes.map(({ dataDir }) => join(dataDir, `demo_${database}`)),
+    )
+    return (await Promise.all(directories.map(votersOnDisk))).every((voters) => voters?.length === 3)
   })
-  return (await Promise.all(most)).every(Boolean)
-}
 
 const rows = async (database: string): Promise<readonly number[]> => {
   const client = cluster.client(1)
@@ -62,14 +56,10 @@ const rows = async (database: string): Promise<readonly number[]> => {
   }
 }
 
-const hostsIn = (network: number): readonly string[] =>
-  cluster.nodes.map(({ index }) => `127.0.${network}.${index + 1}`)
-
 const stopAll = (): Promise<unknown> => Promise.all(cluster.nodes.map((node) => node.kill('SIGTERM')))
 
-/** @param network where the nodes are: their replicas look for each other there since seconds */
-const killAll = async (network: number): Promise<void> => {
-  await eventually('most replicas have their voters on disk', () => areOnDisk(hostsIn(network)))
+const killAll = async (): Promise<void> => {
+  await votersAreOnDisk()
   for (const node of cluster.nodes) node.signal('SIGKILL')
   for (const rqlited of cluster.rqliteds()) signalProcess(rqlited, 'SIGKILL')
   await Promise.all(cluster.nodes.map((node) => node.kill('SIGKILL')))
@@ -89,7 +79,7 @@ test.each([
   const load = await Promise.all(DATABASES.map((database) => startWriters(clients, database, 2, first)))
   try {
     await Promise.all(load.map((one) => one.reached(50)))
-    await (how === 'stopped' ? stopAll() : killAll(network - 1))
+    await (how === 'stopped' ? stopAll() : killAll())
   } finally {
     await Promise.all(load.map((one) => one.stop()))
     await Promise.all(clients.map((client) => client.close()))
@@ -105,7 +95,7 @@ test.each([
 })
 
 test('nodes at other addresses find each other by a DNS name, and their databases come back', async () => {
-  await eventually('most replicas have their voters on disk', () => areOnDisk(hostsIn(12)))
+  await votersAreOnDisk()
   const before = await Promise.all(DATABASES.map((database) => eventually(`${database} serves`, () => rows(database))))
   await stopAll()
   // The first node is at 127.0.0.1 then, the one address that has a name on every machine.
