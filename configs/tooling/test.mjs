@@ -1,105 +1,59 @@
 /**
  * Installs, builds the apps, runs the tests of every package and app, and ends with the line `N passed, N failed`.
- * The first arguments name the scripts of the packages to run: `test`, or `test:long` for what takes long. Arguments
- * that begin with a dash are turbo's, such as `--filter=@dbcluster/sql`.
+ * The arguments `test` and `test:long` name the tests to run. `--filter=@dbcluster/sql` selects a package, and `--minutes=20` limits
+ * the time in which files of long tests are begun. Other arguments that begin with a dash go to turbo, which runs the quick tests.
  */
 import './bootstrap/check-node-version.mjs'
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { basename, dirname, join } from 'node:path'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { build, turbo } from './bootstrap/build.mjs'
 import { ensureInstalled, workspaceFolders } from './bootstrap/install.mjs'
 import { pnpmEnvironment } from './bootstrap/pnpm.mjs'
 import { say } from './bootstrap/say.mjs'
+import { runLongTests } from './long-tests.mjs'
+import { describeFailures, withTally } from './tally.mjs'
 
 /** Packages whose tests run at the same time: each starts processes of its own, and small machines have two cores. */
 const CONCURRENCY = 2
 
-/** After this time a script's tests are ended, so that one that hangs does not hold up everything. */
-const LIMIT_MS = { test: 60 * 60_000, 'test:long': 180 * 60_000 }
+/** After this time the quick tests are ended, so that one that hangs does not hold up everything. */
+const LIMIT_MS = 60 * 60_000
 
 const words = process.argv.slice(2).filter((argument) => argument !== '--')
 const scripts = words.filter((word) => !word.startsWith('-'))
-const selection = words.filter((word) => word.startsWith('-'))
+const selection = words.filter((word) => word.startsWith('-') && !word.startsWith('--minutes='))
+const valuesOf = (option) => words.filter((word) => word.startsWith(option)).map((word) => word.slice(option.length))
 
-/** The failures of one package. They are repeated at the end of the output, where they are easy to find. */
-const describeFailures = (failures) =>
-  failures
-    .map(({ file, test = '', message }) => `  ${file}  ${test}\n${message.replaceAll(/^/gm, '      ')}\n`)
-    .join('')
-
-/** What each package counted in the directory `tally`; one that should have, and has not, failed. */
-const countsIn = (tally, script, isExpected) => {
-  const counts = new Map()
-  for (const folder of workspaceFolders()) {
-    const { scripts: own = {}, name } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
-    const file = join(tally, `${basename(dirname(folder))}-${basename(folder)}.json`)
-    if (existsSync(file)) counts.set(name, JSON.parse(readFileSync(file, 'utf8')))
-    else if (own[script] !== undefined && isExpected(name))
-      counts.set(name, { passed: 0, failed: 1, failures: [{ file: script, message: 'ended without a result' }] })
-  }
-  return counts
-}
-
-/** Runs a script of packages, and prints what failed. */
-const runOnce = async (script, { env, filters, isExpected, jestArguments = [] }) => {
-  const tally = mkdtempSync(join(tmpdir(), 'dbcluster-tally-'))
-  try {
+const runQuickTests = (env) =>
+  withTally(env, async (tallyEnv, countsOf) => {
     const options = ['--only', '--force', '--continue', `--concurrency=${CONCURRENCY}`, '--ui=stream']
-    const limitMs = LIMIT_MS[script]
-    const code = await turbo(
-      [script, ...options, '--log-order=grouped', ...filters, ...jestArguments],
-      { ...env, DBCLUSTER_TEST_TALLY: tally, DBCLUSTER_APPS_BUILT: '1' },
-      limitMs,
-    )
-    const counts = countsIn(tally, script, isExpected)
-    for (const [name, { failed, failures }] of counts)
-      if (failed > 0) process.stdout.write(`${name}: ${failed} failed\n${describeFailures(failures)}`)
-    if (code === 124) process.stdout.write(`${script} was ended after ${limitMs / 60_000} min\n`)
-    return { code, counts }
-  } finally {
-    rmSync(tally, { recursive: true, force: true })
-  }
-}
-
-/**
- * Runs one script of all packages. Long tests kill processes and count seconds on machines that others use too: the files that
- * failed run once more, by themselves, and what passes then is named as unstable.
- */
-const runTests = async (script, env) => {
-  const { code, counts } = await runOnce(script, {
-    env,
-    filters: selection,
-    isExpected: () => selection.length === 0,
-  })
-  const failing = [...counts.keys()].filter((name) => counts.get(name).failed > 0)
-  if (script === 'test:long' && failing.length > 0) {
-    say('running the files that failed once more')
-    const again = await runOnce(script, {
-      env,
-      filters: failing.map((name) => `--filter=${name}`),
-      isExpected: (name) => failing.includes(name),
-      jestArguments: ['--', '--onlyFailures'],
-    })
-    for (const name of failing) {
-      const [{ passed, failed, failures }, { failed: left }] = [counts.get(name), again.counts.get(name)]
-      counts.set(name, { passed: passed + Math.max(0, failed - left), failed: left })
-      if (left === 0) process.stdout.write(`UNSTABLE, passed at the second try: ${name}\n${describeFailures(failures)}`)
+    const code = await turbo(['test', ...options, '--log-order=grouped', ...selection], tallyEnv, LIMIT_MS)
+    let [passed, failed] = [0, 0]
+    for (const folder of workspaceFolders()) {
+      const { scripts: own = {}, name } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
+      const missing = own.test !== undefined && selection.length === 0 ? 1 : 0
+      const failures = [{ file: 'test', message: 'ended without a result' }]
+      const counts = countsOf(folder) ?? { passed: 0, failed: missing, failures }
+      if (counts.failed > 0)
+        process.stdout.write(`${name}: ${counts.failed} failed\n${describeFailures(counts.failures)}`)
+      passed += counts.passed
+      failed += counts.failed
     }
-  }
-  const sum = (key) => [...counts.values()].reduce((total, count) => total + count[key], 0)
-  return { passed: sum('passed'), failed: code !== 0 && failing.length === 0 ? 1 : sum('failed') }
-}
+    if (code === 124) process.stdout.write(`the tests were ended after ${LIMIT_MS / 60_000} min\n`)
+    return { passed, failed: code === 0 ? failed : Math.max(1, failed), skipped: 0 }
+  })
 
 const env = await pnpmEnvironment()
 const isReady = (await ensureInstalled(env)) === 0 && (await build(['node', 'gateway', 'dbcluster'], env)) === 0
-let [passed, failed] = [0, isReady ? 0 : 1]
+const total = { passed: 0, failed: isReady ? 0 : 1, skipped: 0 }
 for (const script of isReady ? scripts : []) {
   say(`running ${script} in every package`)
-  const counts = await runTests(script, env)
-  passed += counts.passed
-  failed += counts.failed
+  const [minutes] = valuesOf('--minutes=').map(Number)
+  const packages = valuesOf('--filter=')
+  const counts = await (script === 'test' ? runQuickTests(env) : runLongTests({ env, packages, minutes }))
+  for (const key of Object.keys(total)) total[key] += counts[key]
 }
 say('done')
-process.stdout.write(`${passed} passed, ${failed} failed\n`)
+const { passed, failed, skipped } = total
+process.stdout.write(`${passed} passed, ${failed} failed${skipped === 0 ? '' : `, ${skipped} skipped`}\n`)
 process.exitCode = failed === 0 ? 0 : 1

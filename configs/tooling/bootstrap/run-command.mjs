@@ -8,14 +8,14 @@ const TAIL_CHARS = 20_000
 const TOO_LATE = 124
 
 /**
- * Runs a command in the repository's root; resolves to its exit code (128 + the signal's number when one ended it).
+ * Runs a command in `cwd`, or the repository's root; resolves to its exit code (128 + the signal's number when one ended it).
  * `onLine` gets its output line by line; without it the output goes where this process's does. After `limitMs` it is
  * told to end, and the code is 124, whatever it says of itself.
  */
-export const runCommand = (command, args, { env = process.env, onLine, limitMs } = {}) =>
+export const runCommand = (command, args, { cwd = ROOT, env = process.env, onLine, limitMs } = {}) =>
   new Promise((resolve, reject) => {
     const output = onLine === undefined ? 'inherit' : 'pipe'
-    const child = spawn(command, args, { cwd: ROOT, env, stdio: ['ignore', output, output] })
+    const child = spawn(command, args, { cwd, env, stdio: ['ignore', output, output] })
     // A terminal sends Ctrl-C to the child too; a process manager's SIGTERM comes here alone.
     const forward = (signal) => child.kill(signal)
     const ignore = () => undefined
