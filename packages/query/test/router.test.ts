@@ -229,6 +229,16 @@ describe('a node with a replica', () => {
     expect(asked).toHaveLength(1)
   })
 
+  test.each([{}, { transaction: 'a'.repeat(32), end: 'commit' }])(
+    'leaves an open transaction to the leader while its own replica knows none: %j',
+    async (step) => {
+      const { answer } = scripted([answered({ results: [] }, 'nodeB')])
+      const { ask } = world({ answer, replicas: { app_users: fakeReplica({}) } })
+      const operation = { op: 'interact', database: 'users', statements: [], ...step } as Operation
+      expect(await ask(operation)).toMatchObject({ ok: true, meta: { servedBy: 'nodeB' } })
+    },
+  )
+
   test('asks the other replicas in turn while its own knows no leader', async () => {
     const { asked, answer } = scripted([refused('NO_LEADER'), answered({}, 'nodeB')])
     const replica = fakeReplica({

@@ -10,6 +10,7 @@ import {
   toErrorBody,
 } from '@dbcluster/protocol'
 import { Shares } from '../admission/shares.js'
+import { readFailure } from '../failures.js'
 import { mayRetry } from '../routing/retry-policy.js'
 import type { Run } from '../run.js'
 import { OpenTransaction, type OpenTransactionComponents } from './open-transaction.js'
@@ -88,6 +89,8 @@ export class Transactions {
         hint: 'send it again when another leader is elected',
       })
     }
+    // A follower that has just started knows no leader, and tries requests itself. It must not answer for the leader.
+    if (transaction === undefined || !this.#knows(transaction)) await checkLeads(run)
     const held = transaction === undefined ? this.#begin(run, app) : this.#take(run, transaction)
     if (held === undefined) return this.#answerFormer(transaction ?? '', statements.length === 0 ? end : undefined)
     const note = (fate: Fate): void => this.#fates.set(transaction ?? '', fate)
@@ -130,6 +133,10 @@ export class Transactions {
     const isDone = (fate === 'committed' && end === 'commit') || (fate === 'rolledBack' && end === 'rollback')
     if (isDone) return { results: [] }
     throw notFound(fate ?? 'unknown')
+  }
+
+  #knows(transaction: string): boolean {
+    return this.#idle.has(transaction) || this.#fates.get(transaction) !== undefined
   }
 
   #begin(run: Run, app: string): Held {
@@ -189,6 +196,14 @@ export class Transactions {
     held.idle = undefined
   }
 }
+
+/** @throws DbClusterError `NOT_LEADER`, and why the replica cannot be asked */
+const checkLeads = ({ sessions, name, deadline }: Run): Promise<void> =>
+  sessions
+    .readLeading(name, deadline, async () => undefined)
+    .catch((error: unknown) => {
+      throw readFailure(error, deadline)
+    })
 
 const notFound = (fate: Fate | 'unknown'): DbClusterError => {
   const [message, hint] = MESSAGES[fate]
