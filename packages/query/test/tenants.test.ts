@@ -64,7 +64,7 @@ beforeEach(() => {
 
 describe('a request that only reads never enters the Raft log', () => {
   test.each(['transaction', 'batch', 'interact'] as const)('as %s, it ends at its time limit', async (op) => {
-    const answer = await world.ask(many(op, 'SELECT 1', ENDLESS), { timeoutMs: 1_000 })
+    const answer = await world.ask(many(op, 'SELECT 1', 'SELECT * FROM endless'), { timeoutMs: 1_000 })
     expect([logged, answer]).toMatchObject([[], { error: { code: 'TIMEOUT' } }])
   })
 
