@@ -90,6 +90,19 @@ test.each<[damage: string, change: (stored: Buffer) => Buffer, reason: string]>(
   expect(await readdir(folder)).not.toContain('back')
 })
 
+test('a store that fails at once leaves no file behind', async () => {
+  const { backup } = await catalog.save(await copyOf('myapp_users', 1_000), signal)
+  const get = catalog.store.get.bind(catalog.store)
+  catalog.store.get = (key, given) => (key.endsWith('.gz') ? failAtOnce() : get(key, given))
+  for (let attempt = 0; attempt < 200; attempt += 1)
+    await expect(catalog.fetch(backup, join(folder, `back-${attempt}`), signal)).rejects.toThrow('down')
+  expect((await readdir(folder)).filter((name) => name.startsWith('back'))).toEqual([])
+})
+
+const failAtOnce = (): AsyncIterable<Uint8Array> => ({
+  [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(new Error('down')) }),
+})
+
 test('a file of another database under this name does not match the checksum', async () => {
   const { backup } = await catalog.save(await copyOf('myapp_users', 1_000), signal)
   await catalog.save(await copyOf('myapp_users', 2_000), signal)

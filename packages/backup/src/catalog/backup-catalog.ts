@@ -1,4 +1,4 @@
-import { createReadStream, createWriteStream } from 'node:fs'
+import { createReadStream, createWriteStream, openSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { Writable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
@@ -172,7 +172,8 @@ export class BackupCatalog {
    */
   async fetch(name: BackupName, file: string, signal: AbortSignal): Promise<BackupRecord> {
     try {
-      return await this.#unpack(name, () => createWriteStream(file, { flags: 'wx', mode: 0o600 }), signal)
+      // A stream would create its file later, maybe after a failure has removed it.
+      return await this.#unpack(name, () => createWriteStream(file, { fd: openSync(file, 'wx', 0o600) }), signal)
     } catch (error) {
       await rm(file, { force: true })
       throw error
