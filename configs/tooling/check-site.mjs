@@ -57,12 +57,17 @@ const browse = async (page, { url, api_key, nodes }, name) => {
   await page.getByLabel('API key or JWT').fill('dbc_not_a_key')
   await page.getByRole('button', { name: 'Show databases' }).click()
   await told('not')
+  // The tables of the first database arrive only when the user has gone on to another one.
+  const late = new Promise((resolve) => void page.route('**/database/schema', resolve, { times: 1 }))
   await page.getByLabel('API key or JWT').fill(api_key)
   await page.getByRole('button', { name: 'Show databases' }).click()
   await page.getByText(`${nodes.length} of ${nodes.length} nodes healthy`).waitFor()
+  const held = await late
   await page.getByLabel('Name of a new database').fill(`browsed-${name}-${process.pid}`)
   await page.getByRole('button', { name: 'Create' }).click()
   await told('create the first table')
+  await held.continue()
+  await (await held.request().response())?.finished()
   const run = async (sql, text) => {
     if (sql !== undefined) await page.getByLabel('SQL statement').fill(sql)
     await page.getByLabel('SQL statement').press('Control+Enter')

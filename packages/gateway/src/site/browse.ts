@@ -77,6 +77,7 @@ export const browse = (): void => {
       if (failure.code !== 'SQL_NOT_A_READ') throw failure
       return ask<Answer>('database/exec', request)
     })
+    if (databases.value !== request.database) return
     showRows(answer.columns, answer.rows)
     const isWrite = answer.rows_affected !== undefined
     if (isWrite) await showTables()
@@ -89,9 +90,11 @@ export const browse = (): void => {
     return run()
   }
 
-  const showTables = async (): Promise<readonly string[]> => {
+  /** @returns undefined if the user has chosen another database meanwhile */
+  const showTables = async (): Promise<readonly string[] | undefined> => {
     const request = { database: databases.value }
     const { tables } = await ask<{ readonly tables: readonly { readonly name: string }[] }>('database/schema', request)
+    if (databases.value !== request.database) return undefined
     const buttons = tables.map(({ name }) => {
       const button = make('button', name)
       on(button, 'click', () => openTable(name))
@@ -103,7 +106,9 @@ export const browse = (): void => {
 
   const openDatabase = async (): Promise<void> => {
     showRows()
-    const [first] = await showTables()
+    const tables = await showTables()
+    if (tables === undefined) return
+    const [first] = tables
     if (first !== undefined) return openTable(first)
     sql.value = 'CREATE TABLE users (id INTEGER PRIMARY KEY, name TEXT NOT NULL, email TEXT)'
     tell('Run this statement to create the first table.')
