@@ -3,7 +3,7 @@
  *
  *     node configs/tooling/check-site.mjs --cluster FILE
  *
- * FILE is the `cluster.json` of a running cluster. Chromium is the one on PATH, or DBCLUSTER_CHROMIUM. With
+ * FILE is the `cluster.json` of a running cluster that has a database. Chromium is the one on PATH, or DBCLUSTER_CHROMIUM. With
  * DBCLUSTER_SCREENSHOTS=DIR the pages are kept as pictures.
  */
 import { existsSync, readFileSync } from 'node:fs'
