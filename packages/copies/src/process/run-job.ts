@@ -47,8 +47,8 @@ const endedEarly = (): DbClusterError =>
 const answerOf = (request: JobRequest, { program, signal, onProgress }: RunInit): Promise<JobResults[JobType]> =>
   new Promise((resolve, reject) => {
     if (signal.aborted) return reject(signal.reason as Error)
-    const { growthMaxBytes } = request
-    let settle = (): void => reject(growthMaxBytes === undefined ? endedEarly() : memoryExceeded(growthMaxBytes))
+    const { growthMaxBytes = 0 } = request
+    let settle = (hasGrown = false): void => reject(hasGrown ? memoryExceeded(growthMaxBytes) : endedEarly())
     const finish = (outcome: () => void): void => {
       settle = outcome
       child.kill()
@@ -65,10 +65,10 @@ const answerOf = (request: JobRequest, { program, signal, onProgress }: RunInit)
       { program, heapMiB: HEAP_MIB, env: { SQLITE_TMPDIR: request.folder } },
       {
         onReplies: (replies) => replies.forEach(onReply),
-        onEnd: () => {
+        onEnd: (hasGrown) => {
           signal.removeEventListener('abort', onAbort)
           endWatch()
-          settle()
+          settle(hasGrown)
         },
       },
     )

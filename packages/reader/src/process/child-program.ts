@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import type { Duplex } from 'node:stream'
 import { MessageStream } from './message-stream.js'
+import { MEMORY_SIGNAL } from './watchdog.js'
 
 /** Settings of a {@link ChildProgram}. */
 export interface ChildProgramInit {
@@ -17,8 +18,8 @@ export interface ChildProgramInit {
 /** What a {@link ChildProgram} tells. */
 export interface ChildProgramEvents<Reply> {
   readonly onReplies: (replies: readonly Reply[]) => void
-  /** It has ended, by itself or killed: nothing of it runs any more. */
-  readonly onEnd: () => void
+  /** It has ended, by itself or killed: nothing of it runs any more. `hasGrown`: its watchdog ended it at the memory limit. */
+  readonly onEnd: (hasGrown?: boolean) => void
 }
 
 /** One process that works on databases, from its start to its end. */
@@ -38,14 +39,14 @@ export class ChildProgram<Request, Reply> {
     })
     this.#stream = this.#child.stdio[3] as Duplex & { unref(): void }
     this.#messages = new MessageStream(this.#stream, onReplies)
-    const end = (): void => {
+    const end = (hasGrown: boolean): void => {
       if (this.#hasEnded) return
       this.#hasEnded = true
-      onEnd()
+      onEnd(hasGrown)
     }
     this.#stream.on('error', () => this.kill())
-    this.#child.on('error', end)
-    this.#child.on('exit', end)
+    this.#child.on('error', () => end(false))
+    this.#child.on('exit', (_, signal) => end(signal === MEMORY_SIGNAL))
   }
 
   get pid(): number | undefined {

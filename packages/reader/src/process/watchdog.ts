@@ -12,6 +12,9 @@ const ASLEEP = 0
 const IDLE = 1
 const BUSY = 2
 
+/** Ends a process that has grown too much. The system would send SIGKILL, so the parent can distinguish the two. */
+export const MEMORY_SIGNAL = 'SIGUSR2'
+
 const WATCH = `const { parent, state, growthMaxBytes } = require('node:worker_threads').workerData
 const limit = process.memoryUsage.rss() + growthMaxBytes
 for (let idlePolls = 0; process.ppid === parent && process.memoryUsage.rss() <= limit; ) {
@@ -20,7 +23,11 @@ for (let idlePolls = 0; process.ppid === parent && process.memoryUsage.rss() <= 
   const woke = Atomics.wait(state, 0, seen, seen === ${ASLEEP} ? ${ASLEEP_POLL_MS} : ${POLL_MS}) === 'ok'
   idlePolls = woke || seen === ${BUSY} ? 0 : idlePolls + 1
 }
-process.kill(process.pid, 'SIGKILL')`
+try {
+  process.kill(process.pid, '${MEMORY_SIGNAL}')
+} finally {
+  process.kill(process.pid, 'SIGKILL')
+}`
 
 /** Runs synchronous work, during which the watchdog polls often. */
 export type Watched = <T>(work: () => T) => T
