@@ -22,7 +22,7 @@ const ALWAYS = ['transactions', 'steady', 'backup-model', 'failures', 'tenants']
 /**
  * Long tests kill processes and count seconds on machines that others use too. So a file that failed runs once more, alone, and is
  * named as unstable if it passes then.
- * @param init `packages`: their names, or none for all. `minutes`: after this time no more files are begun
+ * @param init `packages`: their names, or none for all. `minutes`: the runner starts no file after this time
  */
 export const runLongTests = async ({ env, packages, minutes = Number.POSITIVE_INFINITY }) => {
   const untilMs = Date.now() + minutes * 60_000

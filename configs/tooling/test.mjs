@@ -16,7 +16,7 @@ import { describeFailures, withTally } from './tally.mjs'
 /** Packages whose tests run at the same time: each starts processes of its own, and small machines have two cores. */
 const CONCURRENCY = 2
 
-/** After this time the quick tests are ended, so that one that hangs does not hold up everything. */
+/** The runner ends the quick tests after this time, so that a hanging test cannot block CI. */
 const LIMIT_MS = 60 * 60_000
 
 const words = process.argv.slice(2).filter((argument) => argument !== '--')

@@ -87,7 +87,7 @@ const confirm = async (
   }: Pick<RestoreOptions, 'at' | 'network'> & { readonly name: string; readonly from: DatabaseName },
 ): Promise<number | undefined> => {
   const list = () => line.ask<'backupsOf'>({ op: 'backupsOf', database: from.database }, from.app)
-  // A network that is gone makes no more backups.
+  // An earlier network makes no more backups, so the choice cannot change while the question waits.
   const backup =
     network === undefined ? chooseBackup((await list()).backups, at ?? Number.POSITIVE_INFINITY) : undefined
   // The node says why there is none.
