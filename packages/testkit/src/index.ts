@@ -18,6 +18,7 @@ export { startTestCluster } from './cluster/start-test-cluster.js'
 export type { TestCluster, TestClusterInit } from './cluster/test-cluster.js'
 export { TestGateway, type TestGatewayInit } from './cluster/test-gateway.js'
 export { type RqlitedRef, TestNode, type TestNodeInit } from './cluster/test-node.js'
+export { type EarlierRelease, earlierRelease } from './earlier-release.js'
 export { type EventuallyInit, eventually } from './eventually.js'
 export { findPortRanges, type PortRange } from './free-ports.js'
 export {

@@ -70,7 +70,7 @@ const build = async (init: TestClusterInit, { directory, onStop, stop }: Surroun
       rqlitedPath: process.env.DBCLUSTER_RQLITED,
     })
     writeFileSync(join(directory, `node-${node.index}.yaml`), text)
-    await node.start()
+    await node.start(init.programs?.node)
   }
   const keys = (node: TestNode): string => join(node.dataDir, 'keys')
 
@@ -95,6 +95,7 @@ const build = async (init: TestClusterInit, { directory, onStop, stop }: Surroun
       ? undefined
       : new TestGateway({
           directory,
+          program: init.programs?.gateway,
           port: control.start + count,
           bootstrapPeers: peers,
           networkKeyFile,

@@ -18,6 +18,8 @@ export interface TestClusterInit {
   readonly sets?: readonly string[]
   /** A command that becomes the node after it, such as `['env', 'TZ=UTC0']`; the gateway has the last index. @default none */
   readonly launcher?: (index: number) => readonly string[]
+  /** Programs to start, such as those of an earlier release. @default as built in this repository */
+  readonly programs?: { readonly node?: string; readonly gateway?: string }
   /** Overrides for the gateway. */
   readonly gatewaySets?: readonly string[]
   /** Further API keys, by a name of the test's. */

@@ -17,6 +17,8 @@ export interface TestGatewayInit {
   readonly host?: string
   /** @default none */
   readonly launcher?: readonly string[]
+  /** @default the gateway as it is built in this repository */
+  readonly program?: string | undefined
   readonly port: number
   readonly bootstrapPeers: readonly string[]
   readonly networkKeyFile: string
@@ -53,6 +55,7 @@ export class TestGateway {
     this.url = `${init.authority === undefined ? 'http' : 'https'}://${host}:${port}`
     this.#process = new AppProcess({
       app: 'gateway',
+      program: init.program,
       args: ['--config', configFile, ...sets.flatMap((set) => ['--set', set])],
       launcher: init.launcher ?? [],
       logFile: join(directory, `${name}.log`),

@@ -91,9 +91,13 @@ export class TestNode {
     return this.#process.output
   }
 
-  /** Starts it and waits until it listens. @throws Error with its last words when it ends instead */
-  async start(): Promise<void> {
-    this.#process.launch()
+  /**
+   * Starts it and waits until it listens.
+   * @param program for this run and later ones, such as the node of an earlier release
+   * @throws Error with its last words when it ends instead
+   */
+  async start(program?: string): Promise<void> {
+    this.#process.launch(program)
     await eventually(
       `node ${this.index} listens`,
       () => {

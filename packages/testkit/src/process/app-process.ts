@@ -7,6 +7,8 @@ const LAST_LINES = 15
 /** How one app is run. */
 export interface AppProcessInit {
   readonly app: 'node' | 'gateway'
+  /** @default the app as it is built in this repository */
+  readonly program?: string | undefined
   readonly args: readonly string[]
   /** A command that becomes the program after it, such as one that enters a network namespace. @default none */
   readonly launcher?: readonly string[]
@@ -20,11 +22,13 @@ export interface AppProcessInit {
 /** One run of one of our programs, with its output in a file. */
 export class AppProcess {
   readonly #init: AppProcessInit
+  #program: string | undefined
   #child: ChildProcess | undefined
   #exited: Promise<void> = Promise.resolve()
 
   constructor(init: AppProcessInit) {
     this.#init = init
+    this.#program = init.program
   }
 
   /** @throws Error while it runs */
@@ -57,13 +61,14 @@ export class AppProcess {
     return this.output.trimEnd().split('\n').slice(-LAST_LINES).join('\n')
   }
 
-  /** Starts it. @throws Error when it runs already */
-  launch(): void {
+  /** Starts it. @param program for this run and later ones @throws Error when it runs already */
+  launch(program = this.#program): void {
     if (this.running) throw new Error(`${this.#init.app} runs already`)
+    this.#program = program
     const log = openSync(this.#init.logFile, 'a')
     try {
-      const program = [process.execPath, appProgram(this.#init.app), ...this.#init.args]
-      const [command = process.execPath, ...args] = [...(this.#init.launcher ?? []), ...program]
+      const words = [process.execPath, program ?? appProgram(this.#init.app), ...this.#init.args]
+      const [command = process.execPath, ...args] = [...(this.#init.launcher ?? []), ...words]
       const child = spawn(command, args, {
         cwd: this.#init.directory,
         env: { ...passedOn(), ...this.#init.environment },
