@@ -4,15 +4,28 @@
  * It exports no hooks: those would put a checksum of this file into the lockfile.
  */
 const { spawnSync } = require('node:child_process')
+const { copyFileSync, readdirSync, rmSync } = require('node:fs')
 const { join } = require('node:path')
+
+const dist = (app) => join(__dirname, '../../apps', app, 'dist')
+const programs = (app) => readdirSync(dist(app)).filter((name) => name.endsWith('.js'))
+
+/** A deployed node has the gateway and the command too. The command is `dbcluster.js` there: `main.js` is the node. */
+const addGatewayAndCommand = () => {
+  const wanted = programs('cli')
+  for (const name of programs('node')) if (!wanted.includes(name)) rmSync(join(dist('node'), name))
+  for (const name of wanted)
+    copyFileSync(join(dist('cli'), name), join(dist('node'), name === 'main.js' ? 'dbcluster.js' : name))
+}
 
 const words = process.argv.slice(2)
 const app = words.map((word) => /^(?:--filter=)?(?:\.\/apps\/)?(node|gateway)$/.exec(word)?.[1]).find(Boolean)
 
 if (words.includes('deploy') && app !== undefined) {
-  const cwd = join(__dirname, '../../apps', app)
-  const { status } = spawnSync(process.execPath, [process.argv[1], 'run', 'build'], { cwd, stdio: 'inherit' })
-  if (status !== 0) throw new Error(`apps/${app} could not be built; run "pnpm install" first`)
+  const args = [join(__dirname, 'build-package.mjs'), app === 'node' ? 'dbcluster' : app]
+  if (spawnSync(process.execPath, args, { stdio: 'inherit' }).status !== 0)
+    throw new Error(`apps/${app} could not be built`)
+  if (app === 'node') addGatewayAndCommand()
 }
 
 module.exports = {}

@@ -45,8 +45,7 @@ if (takenByNpm !== undefined) {
   process.stdout.write(START_HELP)
 } else {
   const env = await pnpmEnvironment()
-  const apps = isDev ? ['node', 'dbcluster'] : ['dbcluster']
-  const code = (await ensureInstalled(env)) || (await build(apps, env))
+  const code = (await ensureInstalled(env)) || (await build(['dbcluster'], env))
   if (code !== 0) process.exit(code)
   await becomeApp('cli', args)
 }

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 /**
@@ -61,3 +61,22 @@ export const application = (entry = ['src/main.ts'], { external = [], ...overrid
     },
     ...overrides,
   })
+
+/** By itself the SQLite library looks for its binary one folder above the program, which is outside of `dist`. */
+const sqliteBesideProgram = {
+  name: 'sqlite-beside-program',
+  setup(build) {
+    build.onLoad({ filter: /@photostructure\/sqlite\/dist\/index\.mjs$/ }, ({ path }) => {
+      const source = readFileSync(path, 'utf8')
+      const contents = source.replace('join(_dirname(), "..")', 'join(import.meta.dirname, "sqlite")')
+      if (contents === source) throw new Error(`${path} looks for its binary in another way than it did`)
+      return { contents }
+    })
+  },
+}
+
+/**
+ * Overrides for an {@link application} with native bindings. It finds them beside itself, where the build of `apps/node`
+ * puts them: LevelDB's in `prebuilds`, SQLite's in `sqlite/prebuilds`.
+ */
+export const WITH_BINDINGS = { define: { __dirname: 'import.meta.dirname' }, esbuildPlugins: [sqliteBesideProgram] }

@@ -9,6 +9,7 @@ import { addKeysCommand } from './commands/keys.js'
 import { addNetworkCommand } from './commands/network.js'
 import { addNodeCommand } from './commands/node.js'
 import { reportError } from './commands/report-error.js'
+import { clustersFolderOf } from './dev/running-clusters.js'
 import { VERSION } from './version.js'
 
 /** Where the command was typed: npm and pnpm change to the directory of the package. */
@@ -16,7 +17,7 @@ const directory = process.env.INIT_CWD ?? process.cwd()
 
 const place = {
   directory,
-  clustersFolder: fileURLToPath(new URL('../node_modules/.cache/running-clusters', import.meta.url)),
+  clustersFolder: clustersFolderOf(import.meta.url, process.env),
   credential: process.env.DBCLUSTER_API_KEY,
 }
 
@@ -25,7 +26,7 @@ const program = new Command('dbcluster')
   .version(VERSION)
   .showHelpAfterError('(--help lists commands and options)')
 
-addDevCommand(program, place, fileURLToPath(new URL('../../node/dist/main.js', import.meta.url)))
+addDevCommand(program, place, fileURLToPath(new URL('./node.js', import.meta.url)))
 addKeysCommand(program, place)
 addConfigCommand(program, directory)
 addNodeCommand(program, place)

@@ -8,8 +8,8 @@ import { createCopies } from '@dbcluster/copies'
 import { DbClusterError } from '@dbcluster/protocol'
 import { formatCount } from './units.js'
 
-/** The node's program for copies, which has SQLite: beside an installed command, or in a clone of the repository. */
-const PROGRAMS = ['./copies.js', '../../node/dist/copies.js']
+/** The node's program for copies, which has SQLite. It lies beside the command. */
+const COPIES_PROGRAM = fileURLToPath(new URL('./copies.js', import.meta.url))
 
 /**
  * Writes the content of a backup as an export would: with defaults and triggers as their owner wrote them.
@@ -17,7 +17,7 @@ const PROGRAMS = ['./copies.js', '../../node/dist/copies.js']
  */
 export const unpackBackup = async (backup: string, file: string): Promise<void> => {
   if (existsSync(file)) throw new DbClusterError('CONFLICT', `${file} exists`, { hint: 'name a new file' })
-  const copies = createCopies({ program: findProgram(), version: '' })
+  const copies = createCopies({ program: COPIES_PROGRAM, version: '' })
   const cancelled = new AbortController()
   const cancel = (): void => cancelled.abort(new DbClusterError('CANCELLED', `cancelled: ${file} was not written`))
   const { signal } = cancelled
@@ -47,12 +47,3 @@ const gunzip = (from: string, to: string, signal: AbortSignal): Promise<void> =>
       cause,
     })
   })
-
-const findProgram = (): string => {
-  const paths = PROGRAMS.map((path) => fileURLToPath(new URL(path, import.meta.url)))
-  const found = paths.find((path) => existsSync(path))
-  if (found !== undefined) return found
-  throw new DbClusterError('CONFIG_INVALID', `this installation has no ${paths.join(', and no ')}`, {
-    hint: 'run the command on the machine of a node, or build the repository first',
-  })
-}
