@@ -9,8 +9,8 @@ import type { TurnReport } from './throughput/load.js'
 import { startLoadProcess } from './throughput/load-process.js'
 import { type Clusters, DATABASE, locate } from './throughput/locate.js'
 import { type ThroughputConfig, type ThroughputValues, throughputConfig } from './throughput/options.js'
-import { TARGETS } from './throughput/targets.js'
-import { detailTable, goalTable, isAnyFarBelow } from './throughput/throughput-report.js'
+import { isBare, TARGETS } from './throughput/targets.js'
+import { detailTable, goalTable, isAnyFarBelow, summaryTables } from './throughput/throughput-report.js'
 import { FILL, TABLES } from './throughput/workloads.js'
 
 /** The load comes with one key, which by default may have 200 requests on their way. */
@@ -48,8 +48,10 @@ export const benchThroughput = async (rounds: number, values: ThroughputValues):
     return [
       '# Throughput',
       '',
-      'What three replicas serve through the HTTP API of the node that leads the database, through a gateway process and through',
-      'the SDK over libp2p, beside a hand-started three-member `rqlited` cluster with the same Raft timing, asked at its leader.',
+      'What three replicas serve through the HTTP API of a node, through a gateway process and through the SDK over libp2p,',
+      'beside a hand-started three-member `rqlited` cluster with the same Raft timing. Ratios are to `rqlited` in the same role.',
+      '',
+      summaryTables(all),
       '',
       ...(config.targets.includes('rqlited')
         ? [
@@ -95,7 +97,7 @@ const measure = async (
   const inserted = { bare: 0, ours: 0 }
   const run = async ({ target, ...turn }: Omit<Measurement, 'turns'>, seconds: number): Promise<TurnReport> => {
     const report = await load.run({ ...turn, seconds, ...(await locate(target, clusters)) })
-    inserted[target === 'rqlited' ? 'bare' : 'ours'] += report.inserted
+    inserted[isBare(target) ? 'bare' : 'ours'] += report.inserted
     return report
   }
   const { connections, workloads, targets, seconds } = config

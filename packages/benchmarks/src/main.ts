@@ -1,6 +1,3 @@
-import { mkdirSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { benchBlob } from './bench-blob.js'
 import { benchCreate } from './bench-create.js'
@@ -55,7 +52,6 @@ ${Object.entries(BENCHMARKS)
   .join('\n')}
 
   --runs N      other than so many creations, requests, wake-ups, lost leaders or rounds (--rounds N is the same)
-  --write       also write docs/benchmarks/<name>.md
 
 Of throughput:
   --quick           reads by key and inserts at a node, in a minute; exits with 1 when a ratio stays at half of its goal
@@ -75,7 +71,6 @@ const main = async (): Promise<void> => {
     options: {
       runs: { type: 'string' },
       rounds: { type: 'string' },
-      write: { type: 'boolean' },
       help: { type: 'boolean', short: 'h' },
       ...THROUGHPUT_OPTIONS,
     },
@@ -90,13 +85,7 @@ const main = async (): Promise<void> => {
   const wanted = Number(values.rounds ?? values.runs ?? runs)
   if (!Number.isInteger(wanted) || wanted < 1) throw new Error(`--runs ${wanted}: a positive integer is expected`)
   const before = describeMachine()
-  const report = `${await run(wanted, values)}\n${before}\n`
-  process.stdout.write(report)
-  if (values.write !== true) return
-  const file = join(fileURLToPath(new URL('../../../docs/benchmarks/', import.meta.url)), `${name}.md`)
-  mkdirSync(dirname(file), { recursive: true })
-  writeFileSync(file, report)
-  process.stderr.write(`written to ${file}\n`)
+  process.stdout.write(`${await run(wanted, values)}\n${before}\n`)
 }
 
 await main()

@@ -1,6 +1,12 @@
 import { describe, expect, test } from '@jest/globals'
 import type { Measurement } from '../src/throughput/comparison.js'
-import { goalTable, isAnyFarBelow, reachedGoal } from '../src/throughput/throughput-report.js'
+import {
+  detailTable,
+  goalTable,
+  isAnyFarBelow,
+  reachedGoal,
+  summaryTables,
+} from '../src/throughput/throughput-report.js'
 
 const measurement = (
   target: Measurement['target'],
@@ -72,5 +78,36 @@ describe('the goals of the data path', () => {
       ]),
     ]
     expect([slow, disturbed].map((ours) => isAnyFarBelow([bare, ...ours]))).toEqual([true, false])
+  })
+})
+
+describe('the figures of a run', () => {
+  const all = [1, 64].flatMap((connections) => [
+    measurement('rqlited', connections, [[20_000, 0.1]]),
+    measurement('rqlited-follower', connections, [[8000, 0.25]]),
+    measurement('follower', connections, [[2000, 1]]),
+  ])
+  const cellsOf = (table: string): string[][] =>
+    table
+      .split('\n')
+      .filter((line) => line !== '' && !line.includes('---'))
+      .map((line) => line.split(/ *\| */).slice(1, -1))
+
+  test("compare a follower's node with a bare follower", () => {
+    const ratios = cellsOf(detailTable(all)).map(([, , target, , ratio]) => [target, ratio])
+    expect(ratios).toContainEqual(["follower's node, HTTP", '0.25'])
+  })
+
+  test('are summed up as latencies for one connection, and as rates for more', () => {
+    expect(cellsOf(summaryTables(all))).toEqual([
+      ['median ms, 1 connection', 'read by key'],
+      ['bare rqlited, leader', '0.10'],
+      ['bare rqlited, follower', '0.25'],
+      ["follower's node, HTTP", '1.00'],
+      ['requests/s, 64 connections', 'read by key'],
+      ['bare rqlited, leader', '20,000'],
+      ['bare rqlited, follower', '8,000'],
+      ["follower's node, HTTP", '2,000'],
+    ])
   })
 })

@@ -1,4 +1,4 @@
-import type { TargetName } from './targets.js'
+import { isBare, type TargetName } from './targets.js'
 import type { WorkloadName } from './workloads.js'
 
 /** What one way to the data should reach, beside bare rqlited in the same rounds. */
@@ -21,10 +21,10 @@ const NODE: Readonly<Partial<Record<WorkloadName, Readonly<Record<number, Goal>>
   insert: { 1: ratio(0.65, 0.75), 64: ratio(1.1, 1.25) },
 }
 
-/** The goal of a target, if there is one for this load. */
+/** The goal of a target, if there is one for this load. Followers have none. */
 export const goalOf = (target: TargetName, workload: WorkloadName, connections: number): Goal | undefined => {
   const direct = NODE[workload]?.[connections]
-  if (target === 'rqlited' || direct === undefined) return undefined
+  if (isBare(target) || target === 'follower' || direct === undefined) return undefined
   if (target === 'node') return direct
   return connections === 1 ? { kind: 'added', mostMs: 0.5 } : ratio(workload === 'insert' ? 0.9 : 0.5)
 }

@@ -2,7 +2,7 @@ import type { BareCluster, TestCluster } from '@dbcluster/testkit'
 import { leadingNode } from '../leading-node.js'
 import { processTree } from '../processor-time.js'
 import type { Turn } from './load.js'
-import type { TargetName } from './targets.js'
+import { isBare, type TargetName } from './targets.js'
 
 export const DATABASE = 'bench'
 
@@ -17,11 +17,12 @@ export const locate = async (
   target: TargetName,
   { bare, ours }: Clusters,
 ): Promise<Pick<Turn, 'address' | 'processes'>> => {
-  if (target === 'rqlited') {
+  if (isBare(target)) {
     const leader = await bare.leader()
     const others = bare.members.filter((member) => member !== leader)
+    const { httpPort } = target === 'rqlited' ? leader : followerOf(bare.members, leader)
     return {
-      address: { kind: 'rqlited', url: `http://127.0.0.1:${leader.httpPort}` },
+      address: { kind: 'rqlited', url: `http://127.0.0.1:${httpPort}` },
       processes: { rqlited: [leader.pid], others: others.map(({ pid }) => pid) },
     }
   }
@@ -38,9 +39,10 @@ export const locate = async (
       processes: { node, rqlited, others },
     }
   }
-  if (target === 'node') {
+  if (target === 'node' || target === 'follower') {
+    const { url } = target === 'node' ? leader : followerOf(ours.nodes, leader)
     return {
-      address: { kind: 'api', url: leader.url, key, database: DATABASE },
+      address: { kind: 'api', url, key, database: DATABASE },
       processes: { node, rqlited, others },
     }
   }
@@ -48,4 +50,11 @@ export const locate = async (
     address: { kind: 'api', url: gateway.url, key, database: DATABASE },
     processes: { node, rqlited, others, gateway: processTree(gateway.pid) },
   }
+}
+
+/** Each of the three members has a replica, so any member but the leader is a follower. */
+const followerOf = <Member>(members: readonly Member[], leader: Member): Member => {
+  const follower = members.find((member) => member !== leader)
+  if (follower === undefined) throw new Error('the cluster has no follower')
+  return follower
 }

@@ -1,7 +1,7 @@
 import { markdownTable } from '../report.js'
 import { compareRounds, type Measurement, median, sameLoad } from './comparison.js'
 import { ADDED_TO, type Goal, goalOf, isMet } from './goals.js'
-import { TARGETS } from './targets.js'
+import { baselineOf, isBare, TARGETS } from './targets.js'
 import { WORKLOADS } from './workloads.js'
 
 /** Groups of processes whose processor time is told, each as a column. */
@@ -35,7 +35,9 @@ export const isAnyFarBelow = (all: readonly Measurement[]): boolean =>
 
 /** One line for each load, one column for each target: `met: 1.12 >= 1`, `missed: +0.8 ms > 0.5`. */
 export const goalTable = (all: readonly Measurement[]): string => {
-  const targets = [...new Set(all.map(({ target }) => target))].filter((target) => target !== 'rqlited')
+  const targets = [...new Set(all.map(({ target }) => target))].filter(
+    (target) => !isBare(target) && target !== 'follower',
+  )
   const loads = all.filter((one, at) => all.findIndex((other) => isSameLoad(one, other)) === at)
   const rows = loads.flatMap((load) => {
     const cells = targets.map((target) => {
@@ -47,10 +49,28 @@ export const goalTable = (all: readonly Measurement[]): string => {
   return markdownTable(['', 'connections', ...targets.map((target) => TARGETS[target])], rows, 2 + targets.length)
 }
 
+/**
+ * The tables of docs/benchmarks.md, one for each number of connections: a row for each target, a column for each workload.
+ * One connection shows the median latency, more connections show requests per second.
+ */
+export const summaryTables = (all: readonly Measurement[]): string =>
+  [...new Set(all.map(({ connections }) => connections))]
+    .map((connections) => {
+      const ones = all.filter((one) => one.connections === connections)
+      const workloads = [...new Set(ones.map(({ workload }) => workload))]
+      const rows = [...new Set(ones.map(({ target }) => target))].map((target) => [
+        TARGETS[target],
+        ...ones.filter((one) => one.target === target).map(connections === 1 ? p50Cell : perSecondCell),
+      ])
+      const title = connections === 1 ? 'median ms, 1 connection' : `requests/s, ${connections} connections`
+      return markdownTable([title, ...workloads.map((workload) => WORKLOADS[workload].title)], rows)
+    })
+    .join('\n\n')
+
 /** What each target did, and what it took of the processors. */
 export const detailTable = (all: readonly Measurement[]): string => {
   const rows = all.map((one) => {
-    const bare = sameLoad(all, one, 'rqlited')
+    const bare = sameLoad(all, one, baselineOf(one.target))
     const requests = one.turns.reduce((sum, turn) => sum + turn.requests, 0)
     const cpu = PROCESSES.map((name) => {
       if (one.turns.every((turn) => turn.cpuMs[name] === undefined)) return ''
@@ -61,17 +81,22 @@ export const detailTable = (all: readonly Measurement[]): string => {
       WORKLOADS[one.workload].title,
       one.connections,
       TARGETS[one.target],
-      Math.round(median(one.turns.map(({ perSecond }) => perSecond))).toLocaleString('en'),
+      perSecondCell(one),
       bare === undefined
         ? ''
         : compareRounds(one, bare, (ours, theirs) => ours.perSecond / theirs.perSecond).toFixed(2),
-      median(one.turns.map(({ p50Ms }) => p50Ms)).toFixed(2),
+      p50Cell(one),
       median(one.turns.map(({ p99Ms }) => p99Ms)).toFixed(2),
       ...cpu,
     ]
   })
   return markdownTable(['', 'connections', 'target', 'requests/s', 'ratio', 'p50', 'p99', ...PROCESSES], rows, 3)
 }
+
+const perSecondCell = ({ turns }: Measurement): string =>
+  Math.round(median(turns.map(({ perSecond }) => perSecond))).toLocaleString('en')
+
+const p50Cell = ({ turns }: Measurement): string => median(turns.map(({ p50Ms }) => p50Ms)).toFixed(2)
 
 const isSameLoad = (one: Measurement, other: Measurement): boolean =>
   one.workload === other.workload && one.connections === other.connections
