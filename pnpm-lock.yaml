@@ -60,6 +60,9 @@ catalogs:
     '@multiformats/multiaddr':
       specifier: 13.0.3
       version: 13.0.3
+    '@noble/ciphers':
+      specifier: 2.4.0
+      version: 2.4.0
     '@peculiar/asn1-schema':
       specifier: 2.11.1
       version: 2.11.1
@@ -989,6 +992,9 @@ importers:
       '@multiformats/multiaddr':
         specifier: 'catalog:'
         version: 13.0.3
+      '@noble/ciphers':
+        specifier: 'catalog:'
+        version: 2.4.0
       datastore-core:
         specifier: 'catalog:'
         version: 12.0.1

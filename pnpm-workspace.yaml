@@ -22,6 +22,7 @@ catalog:
   "@libp2p/utils": 7.4.1
   "@libp2p/yamux": 8.0.3
   "@multiformats/multiaddr": 13.0.3
+  "@noble/ciphers": 2.4.0
   "@peculiar/asn1-schema": 2.11.1
   "@peculiar/asn1-x509": 2.11.1
   "@photostructure/sqlite": 2.6.0

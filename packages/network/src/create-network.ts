@@ -1,5 +1,5 @@
-import type { Logger } from '@dbcluster/protocol'
 import { type NetworkInit, resolveConfig } from './config.js'
+import type { NetworkComponents } from './deprecated.js'
 import { startHost, stopHost } from './host/host.js'
 import type { Network } from './network.js'
 import { Parts } from './parts.js'
@@ -11,9 +11,9 @@ import { usableAddresses } from './peers/address-book.js'
  */
 export const createNetwork =
   (init: NetworkInit) =>
-  ({ logger }: { readonly logger: Logger }): Network => {
+  ({ logger, datastore }: NetworkComponents): Network => {
     const config = resolveConfig(init)
-    const parts = new Parts(config, logger)
+    const parts = new Parts(config, logger, datastore)
     const { addresses, connections, health, protocols, redialer, requests, gossip } = parts
     const want = (peerId: string, multiaddrs: readonly string[]): void => {
       if (peerId === parts.self) return
@@ -51,7 +51,8 @@ export const createNetwork =
       onPeerDisconnected: (listener) => parts.disconnected.add(listener),
       onKeyMismatch: (listener) => parts.keyMismatch.add(listener),
       publish: (topic, payload) => gossip.publish(topic, payload),
-      subscribe: (topic, handler) => gossip.subscribe(topic, handler),
+      subscribe: (topic, handler, { allow = () => true } = {}) =>
+        gossip.subscribe(topic, (message) => (allow(message.from) ? handler(message) : undefined)),
       handle: (protocol, handler, options) => protocols.handle(protocol, handler, options),
       handleMessages: (protocol, handler, options) => protocols.handleMessages(protocol, handler, options),
       request: (peerId, protocol, payload, options) => requests.request(peerId, protocol, payload, options),
@@ -60,6 +61,7 @@ export const createNetwork =
       onHealthChanged: (listener) => parts.healthChanged.add(listener),
       stats: () => ({
         ...parts.counts,
+        peersShutOut: parts.counts.peersBanned,
         connections: connections.all().length,
         requestsInFlight: requests.inFlight,
       }),

@@ -4,6 +4,14 @@ import './polyfill.js'
 export { decodeMessage, encodeMessage } from '@dbcluster/protocol'
 export type { NetworkInit } from './config.js'
 export { createNetwork } from './create-network.js'
+export {
+  ADMISSION_PROTOCOL,
+  type AllowOptions,
+  type GossipHandler,
+  type GossipMessage,
+  NETWORK_KEY_BYTES,
+  type NetworkComponents,
+} from './deprecated.js'
 export { generateIdentity, peerIdOf } from './identity.js'
 export type {
   Audience,
@@ -11,6 +19,7 @@ export type {
   IncomingMessage,
   IncomingRequest,
   MessageHandler,
+  MismatchCause,
   Network,
   NetworkStats,
   PeerHealth,

@@ -42,7 +42,12 @@ export interface PeerHealth {
   readonly missed: number
   /** When it last answered, by the wall clock. */
   readonly lastSeenAt: Date | undefined
+  /** @deprecated Use `lastSeenAt`. Milliseconds since this host was made, on a clock that never jumps. */
+  readonly lastSeenMs?: number | undefined
 }
+
+/** Why no connection is possible: the peer seems to have another network key, or it is a node of an incompatible version. */
+export type MismatchCause = 'key' | 'version'
 
 /** Counters of a host, from 0 when it is made. */
 export interface NetworkCounts {
@@ -57,8 +62,12 @@ export interface NetworkCounts {
   streamsRefused: number
   /** Gossip that no member made, or too large. */
   gossipRejected: number
+  /** Gossip of members that is a replay, or of an unknown version. */
+  gossipIgnored: number
   /** Times a peer was banned for a while. */
   peersBanned: number
+  /** Handshakes that were ended to make room for newer ones. */
+  handshakesDropped: number
   /** Applications and gateways disconnected for what they made this host hold. */
   guestsDisconnected: number
 }
@@ -68,6 +77,8 @@ export interface NetworkStats extends Readonly<NetworkCounts> {
   readonly connections: number
   /** Requests of this host without an answer yet. */
   readonly requestsInFlight: number
+  /** @deprecated Use `peersBanned`. */
+  readonly peersShutOut: number
 }
 
 /** A host of the network. Everything but the transport may be called before `start()` and after `stop()`. */
@@ -92,19 +103,23 @@ export interface Network {
   /** Of a node: members, once both sides have proven themselves. */
   onPeerConnected(listener: (peerId: string) => void): () => void
   onPeerDisconnected(listener: (peerId: string) => void): () => void
-  /** Called with the address whenever the other side of a new connection does not seem to have our network key. */
-  onKeyMismatch(listener: (address: string) => void): () => void
+  /** Called with the address whenever the other side of a new connection does not seem to have our network key, or our version. */
+  onKeyMismatch(listener: (address: string, cause: MismatchCause) => void): () => void
 
   /**
    * Gossips to the subscribers of a topic, at most once each. Resolves with the number of peers it was sent to.
    * @throws DbClusterError `REQUEST_TOO_LARGE` above `LIMITS.gossipBytes`, `INVALID_REQUEST` in client mode, `SHUTTING_DOWN` while stopped
    */
   publish(topic: string, payload: Uint8Array): Promise<number>
-  /** Messages that no member made are refused. */
-  subscribe(topic: string, handler: MessageHandler): () => void
+  /** Messages that no member made are refused. With `allow`, the handler gets only those of the authors that it allows. */
+  subscribe(topic: string, handler: MessageHandler, options?: Pick<HandleOptions, 'allow'>): () => void
 
-  /** Answers requests. One handler per protocol; what it throws travels back as the same error. @throws DbClusterError `CONFLICT` */
-  handle(protocol: string, handler: RequestHandler, options?: HandleOptions): void
+  /**
+   * Answers requests. One handler per protocol; what it throws travels back as the same error.
+   * @returns a function that removes the handler
+   * @throws DbClusterError `CONFLICT`
+   */
+  handle(protocol: string, handler: RequestHandler, options?: HandleOptions): () => void
   /**
    * Asks a peer, over one stream that stays open. The payload must not be changed afterwards.
    * @throws DbClusterError `NODE_UNREACHABLE` when certainly nothing was delivered, `OUTCOME_UNKNOWN` when the connection was lost

@@ -2,13 +2,15 @@ import type { Logger } from '@dbcluster/protocol'
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import { Admission } from './admission/admission.js'
 import type { NetworkConfig } from './config.js'
+import type { NetworkComponents } from './deprecated.js'
 import { Gossip } from './gossip/gossip.js'
 import { Listeners } from './listeners.js'
-import type { NetworkCounts, PeerHealth } from './network.js'
+import type { MismatchCause, NetworkCounts, PeerHealth } from './network.js'
 import { AddressBook } from './peers/address-book.js'
 import { ConnectionLimit } from './peers/connection-limit.js'
 import { Connections } from './peers/connections.js'
 import { HealthChecker } from './peers/health-checker.js'
+import { Mismatches } from './peers/mismatches.js'
 import { Redialer } from './peers/redialer.js'
 import { Violations } from './peers/violations.js'
 import { GuestMemory } from './requests/guest-memory.js'
@@ -22,6 +24,7 @@ import { Requests } from './requests/requests.js'
 export class Parts {
   readonly config: NetworkConfig
   readonly logger: Logger
+  readonly datastore: NetworkComponents['datastore']
   /** Our own peer id. */
   readonly self: string
   readonly counts: NetworkCounts = {
@@ -31,7 +34,9 @@ export class Parts {
     admissionsRefused: 0,
     streamsRefused: 0,
     gossipRejected: 0,
+    gossipIgnored: 0,
     peersBanned: 0,
+    handshakesDropped: 0,
     guestsDisconnected: 0,
   }
 
@@ -39,13 +44,14 @@ export class Parts {
   readonly connected: Listeners<[peerId: string]>
   readonly disconnected: Listeners<[peerId: string]>
   readonly healthChanged: Listeners<[peerId: string, health: PeerHealth]>
-  readonly keyMismatch: Listeners<[address: string]>
+  readonly keyMismatch: Listeners<[address: string, cause: MismatchCause]>
 
   // Peers: where they are, who they are, and how they do.
   readonly addresses = new AddressBook()
   readonly connections = new Connections(this)
   readonly limit = new ConnectionLimit(this)
   readonly admission = new Admission(this)
+  readonly mismatches = new Mismatches(this)
   readonly violations: Violations
   readonly redialer: Redialer
   readonly health: HealthChecker
@@ -56,7 +62,8 @@ export class Parts {
   readonly memory = new GuestMemory(this)
   readonly gossip = new Gossip(this)
 
-  constructor(config: NetworkConfig, logger: Logger) {
+  constructor(config: NetworkConfig, logger: Logger, datastore?: NetworkComponents['datastore']) {
+    this.datastore = datastore
     this.config = config
     this.logger = logger
     this.self = peerIdFromPrivateKey(config.privateKey).toString()

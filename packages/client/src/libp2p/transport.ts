@@ -34,8 +34,8 @@ export class NodeTransport implements Transport {
   readonly #router: Router
   readonly #locator: Locator
   readonly #closing = new Cancellation()
-  /** Addresses of nodes that do not seem to have our network key; none once a node is connected. */
-  readonly #otherKeyAt = new Set<string>()
+  /** Addresses of nodes that do not seem to have our network key or version; none once a node is connected. */
+  readonly #mismatches = new Map<string, string>()
   #starting: Promise<void> | undefined
   #started = false
   #wasConnected = false
@@ -47,10 +47,10 @@ export class NodeTransport implements Transport {
     this.#config = config
     this.#router = new Router(this.#placements, () => network.connectedPeers())
     this.#locator = new Locator(nodes, this.#placements, this.#closing)
-    network.onKeyMismatch((address) => this.#otherKeyAt.add(address))
+    network.onKeyMismatch((address, cause) => this.#mismatches.set(address, cause))
     network.onPeerConnected(() => {
       this.#wasConnected = true
-      this.#otherKeyAt.clear()
+      this.#mismatches.clear()
     })
   }
 
@@ -172,7 +172,7 @@ export class NodeTransport implements Transport {
       const timer = this.#wasConnected ? undefined : setTimeout(done, connectTimeoutMs)
       const stopWaiting = this.#network.onPeerConnected(done)
       const stopCounting = this.#network.onKeyMismatch(() => {
-        if (this.#otherKeyAt.size >= bootstrapPeers.length) done()
+        if (this.#mismatches.size >= bootstrapPeers.length) done()
       })
       deadline.signal.addEventListener('abort', done, { once: true })
       if (deadline.signal.aborted || this.#network.connectedPeers().length > 0) done()
@@ -183,10 +183,17 @@ export class NodeTransport implements Transport {
     const error = deadline.error('connect', false)
     if (error.code === 'CANCELLED') return error
     const peers = this.#config.bootstrapPeers
-    if (this.#otherKeyAt.size > 0) {
+    const [old] = [...this.#mismatches].find(([, cause]) => cause === 'version') ?? []
+    if (old !== undefined) {
+      const text = `the node at ${old} runs an incompatible version: the first release (0.1.0, commit 01cdc4c)`
+      return new DbClusterError('NETWORK_MISMATCH', text, {
+        hint: 'upgrade the nodes before their applications and gateways; see docs/upgrading.md',
+      })
+    }
+    if (this.#mismatches.size > 0) {
       return new DbClusterError(
         'NETWORK_MISMATCH',
-        `the network key is probably wrong: ${[...this.#otherKeyAt].join(', ')} closed the connection at its first bytes`,
+        `the network key is probably wrong: ${[...this.#mismatches.keys()].join(', ')} closed the connection at its first bytes`,
         {
           hint: 'use the network.key of a node of that network. `dbcluster keys show` prints the fingerprint of a key, to compare two',
         },

@@ -103,6 +103,11 @@ export class Admission {
   async #answer(stream: Stream, connection: Connection, keys: MemberKeys): Promise<void> {
     const entry = this.#entries.get(connection.id)
     if (entry === undefined || entry.proven) return stream.abort(new Error('proven already'))
+    if (this.#parts.mismatches.isFirstRelease(connection)) {
+      // Its messages between nodes differ from ours. It is not banned: it comes back upgraded, with the same peer id.
+      this.#parts.mismatches.report(connection.remoteAddr.toString(), 'version')
+      return this.#refuse(entry, new Error('it is a node of an incompatible version'))
+    }
     const signal = AbortSignal.timeout(BOUNDS.admissionTimeoutMs)
     try {
       const run = await proveAsListener(this.#handshake(entry, { stream, keys, signal }), () => {

@@ -78,6 +78,7 @@ export class Gossip {
     }
     // A newer version's message or a replay may come from an honest neighbour.
     const isNew = opened.kind === 'opened' && this.authors.take(author, opened.envelope.run, opened.envelope.counter)
+    if (!isNew) this.#parts.counts.gossipIgnored++
     return (isNew ? 'accept' : 'ignore') as TopicValidatorResult
   }
 }

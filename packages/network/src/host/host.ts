@@ -1,4 +1,4 @@
-import { DbClusterError, type Logger } from '@dbcluster/protocol'
+import { DbClusterError } from '@dbcluster/protocol'
 import { noise } from '@libp2p/noise'
 import { tcp } from '@libp2p/tcp'
 import { createLibp2p, type Libp2pOptions } from 'libp2p'
@@ -7,9 +7,6 @@ import type { Parts } from '../parts.js'
 import { privateNetwork } from '../pnet/private-network.js'
 import { BoundedDatastore } from './bounded-datastore.js'
 import { boundedMuxer } from './bounded-muxer.js'
-
-/** Hosts remembered as reported for another network key. Beyond it, all may be reported again. */
-const REPORTED_HOSTS_MAX = 256
 
 /** Starts libp2p, unless it runs. @throws DbClusterError `LISTEN_FAILED` */
 export const startHost = async (parts: Parts): Promise<void> => {
@@ -52,16 +49,20 @@ export const stopHost = async ({
   await libp2p.stop()
 }
 
-const hostOptions = ({ config, limit, logger, keyMismatch }: Parts): Libp2pOptions => ({
+const hostOptions = ({ config, limit, mismatches, datastore }: Parts): Libp2pOptions => ({
   start: false,
   privateKey: config.privateKey,
   nodeInfo: { name: 'dbcluster', userAgent: 'dbcluster' },
-  datastore: new BoundedDatastore(BOUNDS.notedPeers),
+  datastore: datastore ?? new BoundedDatastore(BOUNDS.notedPeers),
   addresses: { listen: [...config.listenAddresses], announce: [...config.announceAddresses] },
   transports: [tcp()],
   connectionEncrypters: [noise()],
   streamMuxers: [boundedMuxer()],
-  connectionProtector: privateNetwork({ keys: config.networkKeys, onMismatch: tellMismatch(keyMismatch, logger) }),
+  connectionProtector: privateNetwork({
+    keys: config.networkKeys,
+    onMismatch: (address) => mismatches.report(address, 'key'),
+    onFirstRelease: (connection) => mismatches.onFirstRelease(connection),
+  }),
   connectionGater: limit.gater(),
   connectionManager: {
     // `ConnectionLimit` decides; libp2p would close connections in use to get below its own limit.
@@ -78,23 +79,6 @@ const hostOptions = ({ config, limit, logger, keyMismatch }: Parts): Libp2pOptio
   // The health checks do it, over a stream that is open already.
   connectionMonitor: { enabled: false },
 })
-
-/** Tells the application each time, and the log once per host: with a mistyped key it tries for ever. */
-const tellMismatch = (keyMismatch: Parts['keyMismatch'], logger: Logger): ((address: string) => void) => {
-  const reported = new Set<string>()
-  return (address) => {
-    keyMismatch.emit(address)
-    // Without the port, which differs for each incoming connection.
-    const host = address.split('/').slice(0, 3).join('/')
-    if (reported.has(host)) return
-    if (reported.size >= REPORTED_HOSTS_MAX) reported.clear()
-    reported.add(host)
-    logger.warn('Network key mismatch suspected', {
-      address,
-      hint: 'compare the swarm-key files of both machines; every member needs the same one',
-    })
-  }
-}
 
 const listenFailed = (cause: unknown, addresses: readonly string[]): unknown => {
   if (!(cause instanceof Error) || cause.name !== 'UnsupportedListenAddressesError') return cause

@@ -57,7 +57,9 @@ export class ConnectionLimit {
     this.#handshakes.add(connection)
     connection.addEventListener('close', () => this.#handshakes.delete(connection))
     const [oldest] = this.#handshakes
-    if (this.#handshakes.size > BOUNDS.pendingConnections) oldest?.abort(new Error('too many handshakes at once'))
+    if (this.#handshakes.size <= BOUNDS.pendingConnections) return false
+    this.#parts.counts.handshakesDropped++
+    oldest?.abort(new Error('too many handshakes at once'))
     return false
   }
 

@@ -17,6 +17,7 @@ interface Checked {
 export class HealthChecker {
   readonly #parts: Parts
   readonly #peers: PeerMap<Checked>
+  readonly #madeAtMs = performance.now()
   #timer: NodeJS.Timeout | undefined
 
   constructor(parts: Parts) {
@@ -96,10 +97,11 @@ export class HealthChecker {
     const { connections, healthChanged } = this.#parts
     const checked = this.#peers.get(peerId)
     if (checked === undefined) return
-    const { state, lastSeenAt } = checked.health
+    const { state, lastSeenAt, lastSeenMs } = checked.health
     checked.health = {
       ...nextHealth(checked.health, event),
       lastSeenAt: event === 'answered' ? new Date() : lastSeenAt,
+      lastSeenMs: event === 'answered' ? performance.now() - this.#madeAtMs : lastSeenMs,
     }
     if (checked.health.state === state) return
     healthChanged.emit(peerId, checked.health)

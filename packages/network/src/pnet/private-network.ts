@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import type { AbortOptions, ConnectionProtector, MessageStream, MultiaddrConnection } from '@libp2p/interface'
 import { byteStream } from '@libp2p/utils'
 import { BOUNDS } from '../bounds.js'
-import { Keystream, NONCE_BYTES } from './keystream.js'
+import { FIRST_NONCE_BYTES, FirstKeystream, Keystream, NONCE_BYTES } from './keystream.js'
 import { ProtectedConnection } from './protected-connection.js'
 
 /** What every libp2p connection begins with, in both directions: a length and multistream-select's name. */
@@ -13,13 +13,15 @@ export interface PrivateNetworkInit {
   readonly keys: readonly [Uint8Array, ...Uint8Array[]]
   /** The other side at this address doesn't seem to have the same key. */
   readonly onMismatch?: (address: string) => void
+  /** The other side is of the first release. An inbound connection goes on with its cipher; an outbound one fails. */
+  readonly onFirstRelease?: (connection: MultiaddrConnection) => void
 }
 
 /**
  * Each side sends a nonce. Then it encrypts its first 4 KiB with AES under the network key, so only holders of that key
  * can connect. Noise protects all data inside. While operators exchange the key, the side that accepts a connection
  * finds out which accepted key the other side uses, and answers with the same one. So the side that connects needs only
- * one key.
+ * one key. It also recognises a peer of the first release by its longer nonce, and answers with that release's cipher.
  */
 export const privateNetwork = (init: PrivateNetworkInit) => (): ConnectionProtector => ({
   async protect(stream: MessageStream, options: AbortOptions = {}): Promise<MessageStream> {
@@ -27,31 +29,96 @@ export const privateNetwork = (init: PrivateNetworkInit) => (): ConnectionProtec
     const connection = stream as MultiaddrConnection
     const timeout = AbortSignal.timeout(BOUNDS.protectTimeoutMs)
     const signal = options.signal === undefined ? timeout : AbortSignal.any([options.signal, timeout])
-    const onMismatch = (): void => init.onMismatch?.(connection.remoteAddr.toString())
-    const nonce = new Uint8Array(randomBytes(NONCE_BYTES))
-    const bytes = byteStream(connection)
     try {
-      await bytes.write(nonce, { signal })
-      const remoteNonce = (await bytes.read({ bytes: NONCE_BYTES, signal })).subarray()
-      const establish = (key: Uint8Array): ProtectedConnection => {
-        const [inbound, outbound] = [new Keystream(key, remoteNonce), new Keystream(key, nonce)]
-        return new ProtectedConnection({ connection, inbound, outbound, onSilent: onMismatch })
-      }
-      if (connection.direction === 'outbound') {
-        bytes.unwrap()
-        return establish(init.keys[0])
-      }
-      const hello = await bytes.read({ bytes: HELLO.length, signal }).catch(() => new Uint8Array(0))
-      const key = init.keys.find((one) => HELLO.equals(new Keystream(one, remoteNonce).apply(hello.subarray())))
-      if (key !== undefined) {
-        bytes.unwrap().unshift(hello)
-        return establish(key)
-      }
-      if (connection.status === 'open') onMismatch()
-      throw new Error('network key mismatch suspected: the other side did not begin as libp2p does')
+      const handshake = new Handshake(init, connection, signal)
+      return await (connection.direction === 'outbound' ? handshake.dial() : handshake.accept())
     } catch (error) {
       connection.abort(error instanceof Error ? error : new Error(String(error)))
       throw error
     }
   },
 })
+
+/** A cipher, and the length of its nonces. */
+const CURRENT = { Cipher: Keystream, nonceBytes: NONCE_BYTES }
+const FIRST = { Cipher: FirstKeystream, nonceBytes: FIRST_NONCE_BYTES }
+type Scheme = typeof CURRENT | typeof FIRST
+
+/** The exchange of nonces on one connection. */
+class Handshake {
+  readonly #init: PrivateNetworkInit
+  readonly #connection: MultiaddrConnection
+  readonly #signal: AbortSignal
+  readonly #bytes: ReturnType<typeof byteStream<MultiaddrConnection>>
+  /** Only a peer of the first release gets all of it. */
+  readonly #nonce = new Uint8Array(randomBytes(FIRST_NONCE_BYTES))
+  #received = new Uint8Array(0)
+
+  constructor(init: PrivateNetworkInit, connection: MultiaddrConnection, signal: AbortSignal) {
+    this.#init = init
+    this.#connection = connection
+    this.#signal = signal
+    this.#bytes = byteStream(connection)
+  }
+
+  async dial(): Promise<ProtectedConnection> {
+    await this.#exchangeNonces()
+    // A later release sends nothing after its nonce before it has our first bytes.
+    if (this.#received.length !== FIRST_NONCE_BYTES) return this.#establish(CURRENT, this.#init.keys[0])
+    this.#init.onFirstRelease?.(this.#connection)
+    throw new Error('the other side is a node of an incompatible version: the first release of dbcluster')
+  }
+
+  async accept(): Promise<ProtectedConnection> {
+    await this.#exchangeNonces()
+    await this.#receive(FIRST_NONCE_BYTES).catch(() => undefined)
+    // The first release now waits for the rest of our nonce. A later one with another key has sent more, and must get
+    // nothing: it recognises the wrong key by our silence.
+    const isFirst = this.#received.length === FIRST_NONCE_BYTES && this.#findKey(CURRENT) === undefined
+    if (isFirst) await this.#bytes.write(this.#nonce.subarray(NONCE_BYTES), { signal: this.#signal })
+    const scheme = isFirst ? FIRST : CURRENT
+    const key = await this.#receive(scheme.nonceBytes + HELLO.length).then(
+      () => this.#findKey(scheme),
+      () => undefined,
+    )
+    if (key === undefined) {
+      if (this.#connection.status === 'open') this.#onMismatch()
+      throw new Error('network key mismatch suspected: the other side did not begin as libp2p does')
+    }
+    if (isFirst) this.#init.onFirstRelease?.(this.#connection)
+    return this.#establish(scheme, key)
+  }
+
+  async #exchangeNonces(): Promise<void> {
+    await this.#bytes.write(this.#nonce.subarray(0, NONCE_BYTES), { signal: this.#signal })
+    await this.#receive(NONCE_BYTES)
+  }
+
+  /** Waits until at least so many bytes have arrived in all. */
+  async #receive(count: number): Promise<void> {
+    while (this.#received.length < count) {
+      const chunk = await this.#bytes.read({ signal: this.#signal })
+      if (chunk === null) throw new Error('the other side closed the connection')
+      this.#received = Buffer.concat([this.#received, chunk.subarray()])
+    }
+  }
+
+  /** The key under which the bytes after the nonce begin as libp2p does, as far as they have arrived. */
+  #findKey({ Cipher, nonceBytes }: Scheme): Uint8Array | undefined {
+    const nonce = this.#received.subarray(0, nonceBytes)
+    const hello = this.#received.subarray(nonceBytes, nonceBytes + HELLO.length)
+    return this.#init.keys.find((key) => HELLO.subarray(0, hello.length).equals(new Cipher(key, nonce).apply(hello)))
+  }
+
+  #establish({ Cipher, nonceBytes }: Scheme, key: Uint8Array): ProtectedConnection {
+    const connection = this.#bytes.unwrap()
+    if (this.#received.length > nonceBytes) connection.unshift(this.#received.subarray(nonceBytes))
+    const inbound = new Cipher(key, this.#received.subarray(0, nonceBytes))
+    const outbound = new Cipher(key, this.#nonce.subarray(0, nonceBytes))
+    return new ProtectedConnection({ connection, inbound, outbound, onSilent: () => this.#onMismatch() })
+  }
+
+  #onMismatch(): void {
+    this.#init.onMismatch?.(this.#connection.remoteAddr.toString())
+  }
+}

@@ -5,8 +5,8 @@ import type { Keystream } from './keystream.js'
 
 export interface ProtectedConnectionInit {
   readonly connection: MultiaddrConnection
-  readonly inbound: Keystream
-  readonly outbound: Keystream
+  readonly inbound: Pick<Keystream, 'apply'>
+  readonly outbound: Pick<Keystream, 'apply'>
   /** The connection ended before the other side sent anything. */
   readonly onSilent: () => void
 }
@@ -14,7 +14,7 @@ export interface ProtectedConnectionInit {
 /** A connection whose bytes are encrypted with the network key, around the plain one. */
 export class ProtectedConnection extends AbstractMultiaddrConnection {
   readonly #connection: MultiaddrConnection
-  readonly #outbound: Keystream
+  readonly #outbound: Pick<Keystream, 'apply'>
 
   constructor({ connection, inbound, outbound, onSilent }: ProtectedConnectionInit) {
     super({ log: connection.log.newScope('pnet'), remoteAddr: connection.remoteAddr, direction: connection.direction })
@@ -23,7 +23,12 @@ export class ProtectedConnection extends AbstractMultiaddrConnection {
     let isSilent = true
     connection.addEventListener('message', ({ data }) => {
       isSilent = false
-      for (const chunk of data instanceof Uint8Array ? [data] : data) this.onData(inbound.apply(chunk))
+      try {
+        for (const chunk of data instanceof Uint8Array ? [data] : data) this.onData(inbound.apply(chunk))
+      } catch (error) {
+        // An error of a listener would end the process.
+        this.abort(error instanceof Error ? error : new Error(String(error)))
+      }
     })
     connection.addEventListener('drain', () => this.onMuxerDrain())
     connection.addEventListener('close', ({ error, local }) => {

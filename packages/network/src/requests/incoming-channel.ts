@@ -16,6 +16,8 @@ export class IncomingChannel {
   readonly #protocol: Protocol
   readonly #stream: Stream
   readonly #frames: FrameStream
+  /** The first release does not know the goodbye: it would close the whole connection, and soon ban this node. */
+  readonly #knowsGoodbye: boolean
   readonly #running = new Map<number, Cancellation>()
   /** Bytes of the requests that handlers are busy with. */
   #requestBytes = 0
@@ -25,6 +27,7 @@ export class IncomingChannel {
   constructor(parts: Parts, protocol: Protocol, { stream, connection }: { stream: Stream; connection: Connection }) {
     this.peerId = connection.remotePeer.toString()
     this.isGuest = !parts.admission.isProven(connection)
+    this.#knowsGoodbye = !parts.mismatches.isFirstRelease(connection)
     this.#parts = parts
     this.#protocol = protocol
     this.#stream = stream
@@ -55,7 +58,7 @@ export class IncomingChannel {
   }
 
   #sayGoodbye(): void {
-    if (!this.#leaving || this.#running.size > 0) return
+    if (!this.#leaving || this.#running.size > 0 || !this.#knowsGoodbye) return
     this.#frames.write({ type: FRAME.goodbye, id: 0, payload: new Uint8Array(0) })
   }
 
@@ -67,7 +70,7 @@ export class IncomingChannel {
   }
 
   #accept(frame: Frame): void {
-    if (this.#leaving) return
+    if (this.#leaving && this.#knowsGoodbye) return
     switch (frame.type) {
       case FRAME.request:
         return this.#serve(frame)
@@ -113,6 +116,7 @@ export class IncomingChannel {
 
   #refusal(): DbClusterError | undefined {
     const { name, allow, busy } = this.#protocol
+    if (this.#leaving) return new DbClusterError('SHUTTING_DOWN', 'this node is stopping', { hint: 'ask another node' })
     if (!allow(this.peerId)) {
       return new DbClusterError(
         'NOT_ADMITTED',

@@ -33,12 +33,15 @@ export class Protocols {
   }
 
   /** @throws DbClusterError `CONFLICT` when the protocol has a handler: two can't answer the same request */
-  handle(name: string, handler: RequestHandler, options?: HandleOptions): void {
+  handle(name: string, handler: RequestHandler, options?: HandleOptions): () => void {
     const protocol = this.#protocol(name, options)
     if (protocol.handler !== undefined) {
       throw new DbClusterError('CONFLICT', `requests on ${name} are already handled`)
     }
     protocol.handler = handler
+    return () => {
+      if (protocol.handler === handler) protocol.handler = undefined
+    }
   }
 
   handleMessages(name: string, handler: MessageHandler, options?: HandleOptions): () => void {

@@ -17,7 +17,7 @@ export interface RawPeer {
 }
 
 /** Makes one. */
-export const startRawPeer = async (): Promise<RawPeer> => {
+export const startRawPeer = async (connectionProtector = privateNetwork({ keys: [NETWORK_KEY] })): Promise<RawPeer> => {
   let under: MessageStream | undefined
   const muxer = (): StreamMuxerFactory => {
     const inner = yamux({ enableKeepAlive: false })()
@@ -34,7 +34,7 @@ export const startRawPeer = async (): Promise<RawPeer> => {
     transports: [tcp()],
     connectionEncrypters: [noise()],
     streamMuxers: [muxer],
-    connectionProtector: privateNetwork({ keys: [NETWORK_KEY] }),
+    connectionProtector,
     connectionMonitor: { enabled: false },
   })
   return {
