@@ -168,6 +168,15 @@ describe('sleeping databases on a node that is being emptied', () => {
     expect(wokenBy(cluster, 'NodeA')).toEqual(['app_one'])
   })
 
+  test('are woken when all nodes run a newer major version of rqlite than at their creation', () => {
+    const cluster = start({ names: ['app_one'] })
+    for (const peerId of PEERS)
+      cluster.node(peerId).dispatch({ type: 'selfChanged', info: { ...INFO, rqliteMajor: 9 } })
+    cluster.drop('NodeA')
+    cluster.pass(30_000)
+    expect(wokenBy(cluster, 'NodeB')).toEqual(['app_one'])
+  })
+
   test('are woken later and later where nobody takes them in after all', () => {
     const cluster = startOne()
     cluster.node('NodeD').exhausted = true

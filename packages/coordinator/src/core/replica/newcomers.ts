@@ -1,5 +1,6 @@
 import type { DeclineReason, NodeMessageOf } from '@dbcluster/protocol'
 import type { CoreContext } from '../context.js'
+import { majorsOf, standingsOf } from '../database/repair/repair-facts.js'
 import type { MessageHandler } from '../handlers.js'
 import { leave, remove } from './leaving.js'
 import { newReplica, vacant } from './replica.js'
@@ -59,7 +60,8 @@ const declines = (context: CoreContext, name: string, clusterId: string): Declin
   const { replicas, voting, leases } = context.parts
   const record = context.usable(name)
   if (record?.decree.clusterId !== clusterId || !isFree(context, name)) return 'busy'
-  const { rqliteMajor } = record.decree
+  const { rqliteMajor } = context.config
+  if (majorsOf(context, standingsOf(context, record)).some((major) => major !== rqliteMajor)) return 'rqlite_major'
   const offered = leases.all().filter(({ generation }) => generation === undefined)
   const waiting = replicas.all().filter(({ saved }) => saved.role === 'warm')
   const isBusy = offered.length + waiting.length >= context.config.replacementsAtOnce

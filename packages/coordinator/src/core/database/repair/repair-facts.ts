@@ -65,3 +65,14 @@ export const wasAt = (
   record: DatabaseRecord,
   { host, raftPort }: Pick<ReplicaAssignment, 'host' | 'raftPort'>,
 ): boolean => replicasKnown(record).some((replica) => replica.host === host && replica.raftPort === raftPort)
+
+/**
+ * The major versions of rqlite that the nodes of these voters run now, in ascending order. Members move to a newer major one by one,
+ * so the major in the decree is only that of the creation. A newcomer joins only if this is its own major and no other: the leader
+ * sends it a snapshot, and the format of that differs between majors. A dead voter is removed first, so it does not count.
+ */
+export const majorsOf = (context: CoreContext, voters: readonly VoterStanding[]): readonly number[] => {
+  const living = voters.filter(({ condition }) => condition !== 'dead')
+  const majors = living.flatMap(({ peerId }) => context.table.node(peerId)?.info.value.rqliteMajor ?? [])
+  return [...new Set(majors)].sort((a, b) => a - b)
+}

@@ -5,7 +5,7 @@ import { pauseAfter } from '../../pauses.js'
 import type { Replica } from '../../replica/replica.js'
 import type { Turn } from '../../replica/turn.js'
 import { wake } from '../../replica/waking.js'
-import { nodesUp, standingsOf } from './repair-facts.js'
+import { majorsOf, nodesUp, standingsOf } from './repair-facts.js'
 import { planRepair, type RepairMove, type VoterStanding } from './repair-plan.js'
 import { candidates } from './replacing.js'
 
@@ -63,12 +63,13 @@ const isForUs = (context: CoreContext, record: DatabaseRecord, voters: readonly 
   if (move === 'nothing' || up[0] !== context.self.peerId || up.length <= voters.length / 2) return false
   // The newcomer joined before the database fell asleep: only the old replica is left to remove.
   if (move !== 'seek') return true
+  const majors = majorsOf(context, voters)
   return candidates(context, voters).some((peerId) => {
     const info = context.table.node(peerId)?.info.value
     // A lost replica of this very name makes room for the one that takes its place.
     const isHere = voters.some((voter) => voter.peerId === peerId)
     const hasRoom = info === undefined || isHere || info.databases < info.maxDatabases
-    return hasRoom && (info?.rqliteMajor ?? record.decree.rqliteMajor) === record.decree.rqliteMajor
+    return hasRoom && majors.every((major) => major === (info?.rqliteMajor ?? majors[0]))
   })
 }
 

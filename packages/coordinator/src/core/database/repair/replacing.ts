@@ -5,6 +5,7 @@ import { leastLoaded, Tally } from '../../network/consensus/proposal.js'
 import { pauseAfter } from '../../pauses.js'
 import { keyOf } from '../../replica/replica.js'
 import type { Turn } from '../../replica/turn.js'
+import { majorsOf } from './repair-facts.js'
 import type { VoterStanding } from './repair-plan.js'
 import type { Repair } from './watch.js'
 
@@ -28,6 +29,9 @@ export const seekNewcomer = (turn: Turn, voters: readonly VoterStanding[]): void
   const { context, record, saved, nowMs } = turn
   const asked = candidates(context, voters)
   if (record === undefined) return
+  const majors = majorsOf(context, voters)
+  if (majors.length > 1)
+    return pause(turn, `its replicas run rqlite ${majors.join(' and ')}: upgrade rqlite on their other nodes first`)
   if (asked.length === 0) return pause(turn, 'no other node of the network is up and free to take it')
   const repairId = context.freshId()
   enter(turn, 'asking', { repairId, startedMs: nowMs, asked, answers: new Tally() })
