@@ -11,13 +11,15 @@ import {
   type DeterminismContext,
   dropTableStatement,
   isRead,
+  oldestVersion,
   planCreateTable,
+  refusingSqliteFaults,
   requireRead,
   type SqlPlanner,
   type StatementPlan,
   transactionControl,
 } from '@dbcluster/sql'
-import type { QueryLimits } from './components.js'
+import type { QueryComponents, QueryLimits } from './components.js'
 import { atStatement } from './failures.js'
 
 /** A statement of a request, checked. */
@@ -48,6 +50,14 @@ export interface CheckedOperation {
 }
 
 type Checks = { readonly planner: SqlPlanner; readonly limits: QueryLimits }
+
+/** A planner that refuses what is unsafe for the oldest SQLite of the network: any node may get a replica, and apply each write. */
+export const plannerOfNetwork = ({ planner, coordinator }: QueryComponents): SqlPlanner =>
+  refusingSqliteFaults(planner, () => {
+    const members = new Set(coordinator.roster?.members.map(({ peerId }) => peerId))
+    const nodes = coordinator.nodes().filter(({ peerId }) => members.has(peerId))
+    return oldestVersion(nodes.map(({ info }) => info.value.sqliteVersion))
+  })
 
 /**
  * Checks every statement of an operation and its arguments before anything is done on its behalf: what is refused creates

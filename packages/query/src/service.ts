@@ -19,6 +19,7 @@ import {
 } from '@dbcluster/protocol'
 import { Admission, type Admitted, IN_PROGRESS_MAX } from './admission/admission.js'
 import { AuditTrail, type Call } from './admission/audit-trail.js'
+import { plannerOfNetwork } from './check-statements.js'
 import type { Ask, LocalReplicas, QueryComponents, QueryNode } from './components.js'
 import { Deadline } from './deadline.js'
 import { type Grant, type GrantRequest, grantReads } from './grants.js'
@@ -63,7 +64,7 @@ export class QueryService {
   #draining = false
 
   constructor(given: QueryComponents) {
-    const components = { ...given, replicas: presentReplicas(given) }
+    const components = { ...given, replicas: presentReplicas(given), planner: plannerOfNetwork(given) }
     const { transfersDirectory: directory, network, gates } = components
     const node = {
       ...components,

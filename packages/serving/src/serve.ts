@@ -2,7 +2,7 @@ import type { Duplex } from 'node:stream'
 import { type GatewayServer, startApi } from '@dbcluster/gateway'
 import { type Logger, toDbClusterError, toErrorBody } from '@dbcluster/protocol'
 import { FileReader } from '@dbcluster/reader'
-import { createSqlPlanner } from '@dbcluster/sql'
+import { createSqlPlanner, refusingSqliteFaults } from '@dbcluster/sql'
 import { GrantedReads } from './granted-reads.js'
 import { Link } from './link.js'
 import type { LogLevel, NodeMessage, ServingInit, ServingMessage } from './messages.js'
@@ -28,7 +28,8 @@ export const serve = (stream: Duplex, end: () => void): void => {
     reader = new FileReader(init.reader)
     granted = new GrantedReads({
       reader,
-      planner: createSqlPlanner(init.sql),
+      // Only the node knows the versions of SQLite in the network. It gets the statements that are refused here.
+      planner: refusingSqliteFaults(createSqlPlanner(init.sql), () => undefined),
       askGrant: async (request) => (await link.ask<'grant'>((id) => ({ type: 'askGrant', id, request })).answer)?.grant,
     })
     const transport = new NodeTransport(link, granted)

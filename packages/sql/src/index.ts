@@ -41,6 +41,7 @@ export {
   splitStatements,
   startOfStatement,
 } from './split.js'
+export { oldestVersion, refusingSqliteFaults } from './sqlite-faults.js'
 export { dropTableStatement, planCreateTable, TABLE_NAME_MAX_CHARS } from './tables.js'
 export type { Token, TokenType } from './token.js'
 export { type TransactionControl, transactionControl } from './transaction-control.js'
