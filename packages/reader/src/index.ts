@@ -1,3 +1,4 @@
+export { Connection } from './connection.js'
 export { FileReader } from './file-reader.js'
 export type { Trial } from './private-copies/private-copies.js'
 export { ChildProgram } from './process/child-program.js'

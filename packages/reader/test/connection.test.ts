@@ -1,3 +1,4 @@
+import { readdirSync, readlinkSync } from 'node:fs'
 import { valuesOf } from '@dbcluster/protocol'
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
@@ -34,6 +35,23 @@ const reasonOf = (action: () => unknown): unknown => {
 }
 
 describe('a connection to the file of a running rqlited', () => {
+  // A connection that lingers would pass its deleted index of the write-ahead log on to the next one, which then misses writes.
+  it('holds no file after it is closed, although it has prepared statements', () => {
+    const held = (): number =>
+      readdirSync('/dev/fd').filter((fd) =>
+        String(reasonOf(() => readlinkSync(`/dev/fd/${fd}`))).includes(written.directory),
+      ).length
+    const other = new Connection(written.file, 100_000)
+    other.begin().read({ sql: 'SELECT * FROM about', params: [] }, LIMITS)
+    connection.close()
+    written.close()
+    expect(held()).toBeGreaterThan(0)
+    other.close()
+    expect(held()).toBe(0)
+    written.replace()
+    connection = new Connection(written.file, 100_000)
+  })
+
   it('gives values as SQLite holds them', () => {
     const { columns, rows } = read(
       `SELECT 1 AS a, 1.5, 'x', NULL, x'00ff', 9007199254740993, -9223372036854775808, 1e999`,

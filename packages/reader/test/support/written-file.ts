@@ -22,9 +22,14 @@ export class WrittenFile {
 
   /** What rqlited does when it starts, or installs a snapshot: another file takes the place of this one. */
   replace(): void {
-    this.#writer.close()
+    this.close()
     for (const end of ['', '-wal', '-shm']) rmSync(`${this.file.path}${end}`, { force: true })
     this.#writer = this.#open()
+  }
+
+  /** What rqlited does when it stops. */
+  close(): void {
+    if (this.#writer.isOpen) this.#writer.close()
   }
 
   remove(): void {
