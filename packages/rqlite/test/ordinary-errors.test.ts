@@ -14,6 +14,9 @@ const disk = await mountSmallDisk(1024 * 1024)
 const { skip } = test
 const onDisk = disk === undefined ? skip : test
 
+/** Since SQLite 3.47, RAISE takes an expression, in which brackets name a column. */
+const takesExpression = Number(binary.sqliteVersion?.split('.')[1]) >= 47
+
 const LARGEST = '9223372036854775807'
 
 let bench: HostBench
@@ -76,7 +79,7 @@ describe.each([[false], [true]])('an error that the application causes (in a tra
     ["'database or disk is full'", 'database or disk is full'],
     ["'disk I/O error'", 'disk I/O error'],
     ['"database disk image is malformed"', 'database disk image is malformed'],
-    ['[out of memory]', 'out of memory'],
+    [takesExpression ? "'out of memory'" : '[out of memory]', 'out of memory'],
     ["'database is locked: it''s closing time'", "database is locked: it's closing time"],
   ])('is no fault of the replica when a trigger raises %s', async (literal, message) => {
     const error = await errorOf([COUNTED, raises(literal), INSERT], { transaction })

@@ -117,8 +117,8 @@ test('a replica refuses a file from a sender without a certificate', async () =>
 test('a file that rqlited cannot open fails with what rqlited says', async () => {
   const [maker, one] = (await bench.hosts(2)) as [TestHost, TestHost]
   const file = await sqliteFile(maker, 'CREATE TABLE t (a DEFAULT 1000000)')
-  // As a newer SQLite writes it.
-  await writeSeed([one], Buffer.from(file.toString('latin1').replace('1000000', '1_00000'), 'latin1'))
+  // A token that this SQLite does not know, as in the file of a newer one.
+  await writeSeed([one], Buffer.from(file.toString('latin1').replace('1000000', '1x00000'), 'latin1'))
   await one.bring({ kind: 'bootstrap' }, 'failed')
   expect(one.told.at(-1)?.detail).toContain('unrecognized token')
 })
