@@ -45,6 +45,7 @@ describe('what a binary can do', () => {
       linearizable: false,
       checksRaftClients: false,
       failedSnapshotLeavesHole: true,
+      snapshotWaitsForReads: false,
       sqlBackupLeaderOnly: true,
     })
   })

@@ -29,6 +29,11 @@ export interface RqliteCapabilities {
    * all snapshots ourselves, and after one that failed have a whole one taken.
    */
   readonly failedSnapshotLeavesHole: boolean
+  /**
+   * A snapshot waits up to 5 minutes for reads of the SQLite file, and all writes wait with it (9.3.9 to 9.4). Other versions let the
+   * snapshot fail after 5 s at most. @default false
+   */
+  readonly snapshotWaitsForReads?: boolean
   /** Whether a backup as SQL text must be asked of the leader (`fmt=sql` through a follower fails on 8.26). */
   readonly sqlBackupLeaderOnly: boolean
 }
@@ -66,6 +71,7 @@ export const capabilitiesOf = (version: RqliteVersion, flags: ReadonlySet<string
     linearizable: atLeast(version, 8, 32, 2),
     checksRaftClients: atLeast(version, 8, 43, 3),
     failedSnapshotLeavesHole: !atLeast(version, 10, 0, 0),
+    snapshotWaitsForReads: atLeast(version, 9, 3, 9) && !atLeast(version, 10, 0, 0),
     sqlBackupLeaderOnly: !atLeast(version, 9, 0, 0),
   }
 }

@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process'
 import { DbClusterError } from '@dbcluster/protocol'
 import { capabilitiesOf, parseFlags, parseVersion, type RqliteCapabilities } from './capabilities.js'
 import type { FoundRqlited } from './find-rqlited.js'
+import { RECOMMENDED_RQLITE } from './versions.js'
 
 /** One rqlited binary: where it is and what it can do. */
 export interface RqliteBinary {
@@ -42,7 +43,7 @@ export const describeFrom = (found: FoundRqlited, versionOutput: string, help: s
   }
   if (!SUPPORTED_MAJORS.includes(version.major)) {
     throw new DbClusterError('RQLITED_REFUSED', `${found.path} is rqlite ${version.major}`, {
-      hint: `use rqlite ${SUPPORTED_MAJORS.join(', ')}`,
+      hint: `use rqlite ${RECOMMENDED_RQLITE}; dbcluster knows the major versions ${SUPPORTED_MAJORS.join(', ')}`,
       details: { path: found.path, major: version.major },
     })
   }

@@ -46,7 +46,9 @@ export const raftViewOf = (store: unknown): RaftView => {
 
 const serverOf = (node: unknown): readonly RaftServer[] => {
   const { id, addr, suffrage } = object(node)
-  return typeof id === 'string' && typeof addr === 'string' ? [{ id, address: addr, voter: suffrage === 'Voter' }] : []
+  // rqlite 8 and 9 write `Voter`, and 10 writes `voter`.
+  const voter = text(suffrage)?.toLowerCase() === 'voter'
+  return typeof id === 'string' && typeof addr === 'string' ? [{ id, address: addr, voter }] : []
 }
 
 /** Reads `/nodes?ver=2`, which tries to reach each member. */

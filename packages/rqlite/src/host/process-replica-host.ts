@@ -42,6 +42,7 @@ import { StartQueue } from './start-queue.js'
 import { stillLeads } from './still-leads.js'
 import { leaveStopRecord, readStopRecord } from './stop-record.js'
 import { makeRoom, type Owner, takeName } from './take-name.js'
+import { hasOpenSnapshot } from './take-snapshot.js'
 import { Turns } from './turns.js'
 import { untilApplied, VIEW_LIMIT_MS, viewOf } from './view-of.js'
 import { whenUp } from './when-up.js'
@@ -70,7 +71,7 @@ export class ProcessReplicaHost implements ReplicaHost {
     this.#marks = new LaunchMarks(init.dataDir)
     this.#processes = components.processes ?? createNodeProcessHost()
     const { logger } = components
-    this.#snapshots = new Snapshots({ capabilities: init.binary.capabilities, logger, policy: init.snapshots })
+    this.#snapshots = new Snapshots({ ...components, capabilities: init.binary.capabilities, policy: init.snapshots })
     this.seeds = new Seeds({ ...init, ...components, processes: this.#processes })
     this.#starts = new StartQueue({ limit: init.startsAtOnce })
     this.#room = watchRoom(init, { logger, onShort: (freeBytes) => this.#rebuilds.onShort(freeBytes) })
@@ -80,7 +81,7 @@ export class ProcessReplicaHost implements ReplicaHost {
       turns: this.#turns,
       hosted: this.#hosted,
       hadRoomAtMs: () => this.#room.hadRoomAtMs,
-      end: (name) => this.#end(name),
+      end: (name) => this.#end(name, true),
     })
   }
 
@@ -274,13 +275,14 @@ export class ProcessReplicaHost implements ReplicaHost {
     return stopStrays(replicaFiles(this.#directory(name)), strays)
   }
 
-  async #end(name: string): Promise<void> {
+  /** @param isSuspect its file may lack a write. rqlited 9.2 and newer would take a snapshot of it on SIGTERM */
+  async #end(name: string, isSuspect = this.#room.short): Promise<void> {
     const hosted = this.#hosted.get(name)
     hosted?.end.abort()
     // Also of a replica that sleeps: its file is read, and the next start may replace it.
     await this.#components.releaseFile?.(this.file(name))
     if (hosted === undefined) return
-    await hosted.process.stop()
+    await hosted.process.stop({ kill: isSuspect || hasOpenSnapshot(this.#directory(name)) })
     await hosted.process.client.close()
     if (this.#hosted.get(name) === hosted) this.#hosted.delete(name)
   }

@@ -14,7 +14,7 @@ export interface RebuildsComponents {
   readonly hosted: ReadonlyMap<string, Hosted>
   /** When there was last enough room on the disk. */
   readonly hadRoomAtMs: () => number
-  /** Stops a replica's process. */
+  /** Kills a replica's process, so that it takes no snapshot as it stops. */
   readonly end: (name: string) => Promise<void>
 }
 

@@ -2,14 +2,19 @@ import type { Logger } from '@dbcluster/protocol'
 import type { RqliteCapabilities } from '../binary/capabilities.js'
 import type { RqliteClient } from '../client/rqlite-client.js'
 import type { RaftView } from '../client/types.js'
+import { hasConfigurationAfter } from '../process/raft-log.js'
+import { replicaFiles } from '../process/replica-files.js'
+import { snapshotIndexOnDisk } from '../process/voters-on-disk.js'
 import { freeLog, logBudget } from './log-budget.js'
 import { DEFAULT_SNAPSHOT_POLICY, keepSnapshots, type SnapshotPolicy } from './snapshot-keeper.js'
-import { takeSnapshot } from './take-snapshot.js'
+import { type SnapshotOf, takeSnapshot } from './take-snapshot.js'
 
 export interface SnapshotsInit {
   readonly capabilities: RqliteCapabilities
   readonly logger: Logger
   readonly policy: Partial<SnapshotPolicy> | undefined
+  /** Ends the reads of a SQLite file. @default nobody reads */
+  readonly releaseFile?: (path: string) => Promise<unknown>
 }
 
 /** A replica that runs. */
@@ -23,6 +28,9 @@ export interface SnapshotSubject {
 const NEWCOMER = { trailingEntries: 128, worthFrom: 1_024 } as const
 
 const STATUS_LIMIT_MS = 2_000
+
+/** How long a read may hold up a snapshot that waits for it, and with that all writes. */
+const READ_GRACE_MS = 1_000
 
 /**
  * Whether no entry with data has followed the last change of members yet. Raft refuses a snapshot then, but by that time rqlited has
@@ -51,7 +59,9 @@ export class Snapshots {
       const view = await client.status({ timeoutMs: STATUS_LIMIT_MS })
       if (isChangeOfMembersLast(view)) return false
       const { trailingEntries } = await logBudget(directory, this.#policy.logBytes)
-      await takeSnapshot({ directory, client, capabilities, trailingEntries: Math.min(trailingEntries, entriesMax) })
+      const of = { directory, client, capabilities, trailingEntries: Math.min(trailingEntries, entriesMax) }
+      await this.#takeEndingReads(of)
+      if (await hasSkippedVoters(directory, view)) await this.#takeEndingReads({ ...of, isWhole: true })
       return true
     } catch (error) {
       logger.warn('No snapshot was taken: the next start replays the log', { database: name, error: String(error) })
@@ -91,4 +101,22 @@ export class Snapshots {
     const take = (): Promise<boolean> => inTurn(async () => signal.aborted || (await this.take(subject)))
     void keepSnapshots({ ...this.#policy, ...subject, take, signal })
   }
+
+  /** Ends long reads where rqlited would wait for them. Their callers get an error that says to retry. */
+  async #takeEndingReads(of: SnapshotOf): Promise<void> {
+    const { capabilities, releaseFile } = this.#init
+    const endReads = (): void => void releaseFile?.(replicaFiles(of.directory).database).catch(() => undefined)
+    const timer = capabilities.snapshotWaitsForReads === true ? setInterval(endReads, READ_GRACE_MS) : undefined
+    await takeSnapshot(of).finally(() => clearInterval(timer))
+  }
+}
+
+/**
+ * Whether rqlited took no snapshot although the voters have changed. Version 10 takes none while its write-ahead log is empty, unless
+ * it must copy the whole database. A write would help too, but only the leader can write, and not while the database falls asleep.
+ */
+const hasSkippedVoters = async (directory: string, { fsmIndex }: RaftView): Promise<boolean> => {
+  const index = (await snapshotIndexOnDisk(directory)) ?? 0
+  // A log that changes while it is read may seem damaged.
+  return index < fsmIndex && hasConfigurationAfter(directory, index).catch(() => true)
 }

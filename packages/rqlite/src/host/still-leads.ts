@@ -11,12 +11,12 @@ const LIMIT_MS = 1_000
 const BUSY_MS = 10_000
 
 /** The first byte of a connection tells rqlite that Raft's own protocol follows. */
-const RAFT = Buffer.from([1])
+export const RAFT = Buffer.from([1])
 /**
  * Raft's `AppendEntries` of term 0. Each replica refuses that, names its own term, and does nothing else
  * (`net_transport.go` and `raft.go` of hashicorp/raft).
  */
-const ENTRIES_OF_TERM_0 = Buffer.from([0, 0x81, 0xaf, ...Buffer.from('ProtocolVersion'), 3])
+export const ENTRIES_OF_TERM_0 = Buffer.from([0, 0x81, 0xaf, ...Buffer.from('ProtocolVersion'), 3])
 /** Begins an answer without an error. */
 const NO_ERROR = 0xa0
 const TERM = Buffer.from([0xa4, ...Buffer.from('Term')])

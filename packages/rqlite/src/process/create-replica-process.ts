@@ -11,7 +11,7 @@ import type { ProcessExit, ProcessHost, RunningProcess } from './process-host.js
 import { recordMembership } from './raft-state.js'
 import { waitUntilReady, waitUntilUp } from './readiness.js'
 import { boundLog, lastLogLines, type ReplicaFiles, replicaFiles } from './replica-files.js'
-import type { ReplicaProcess, ReplicaProcessState } from './replica-process.js'
+import type { ReplicaProcess, ReplicaProcessState, StopOptions } from './replica-process.js'
 import { startError } from './start-error.js'
 import {
   DEFAULT_RESTART_POLICY,
@@ -66,7 +66,7 @@ class SupervisedReplica implements ReplicaProcess {
   #adopted = false
   #answered = false
   #error: DbClusterError | undefined
-  #graceMs = DEFAULT_GRACE_MS
+  #stopping: StopOptions = {}
   #probe: AbortController | undefined
   #cancelTimer: () => void = () => undefined
   #cancelLogCheck: () => void = () => undefined
@@ -104,11 +104,12 @@ class SupervisedReplica implements ReplicaProcess {
   }
 
   start(): void {
+    this.#stopping = {}
     this.#dispatch({ type: 'startRequested' })
   }
 
-  async stop(options: { readonly graceMs?: number } = {}): Promise<void> {
-    this.#graceMs = options.graceMs ?? DEFAULT_GRACE_MS
+  async stop(options: StopOptions = {}): Promise<void> {
+    this.#stopping = options
     this.#dispatch({ type: 'stopRequested' })
     await this.#until((phase) => phase === 'stopped' || phase === 'detached')
   }
@@ -168,12 +169,12 @@ class SupervisedReplica implements ReplicaProcess {
       case 'probe':
         return void this.#waitUntilReady(this.#machine.incarnation)
       case 'terminate':
-        return void this.#process?.signal('SIGTERM')
+        return void this.#process?.signal(this.#stopping.kill === true ? 'SIGKILL' : 'SIGTERM')
       case 'kill':
         this.#logger.warn('rqlited did not stop in time, killing it', { pid: this.#process?.pid })
         return void this.#process?.signal('SIGKILL')
       case 'armGrace':
-        return this.#arm(this.#graceMs)
+        return this.#arm(this.#stopping.graceMs ?? DEFAULT_GRACE_MS)
       case 'armBackoff':
         return this.#arm(effect.delayMs)
       case 'cancelTimer':

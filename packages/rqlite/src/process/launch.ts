@@ -1,3 +1,5 @@
+import { rm } from 'node:fs/promises'
+import { join } from 'node:path'
 import type { Logger } from '@dbcluster/protocol'
 import { RQLITED_ENVIRONMENT, replicaArguments } from '../arguments/replica-arguments.js'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
@@ -16,6 +18,12 @@ import { checkStart, hasRaftState } from './raft-state.js'
 import { makeReplicaDirectories, type ReplicaFiles, rotateLog } from './replica-files.js'
 import { stopStrays } from './stop-strays.js'
 import { moveVoters } from './voters-on-disk.js'
+
+/**
+ * With this file in its directory, rqlited 9.2 and newer keep the SQLite file of the last run. A start must build it from the snapshot
+ * and the log: that repairs a damaged file, and readers notice a new run by the new inode.
+ */
+export const KEEP_FILE_MARK = 'clean_snapshot'
 
 export interface LaunchContext {
   readonly spec: ReplicaSpec
@@ -51,6 +59,7 @@ export const launch = async (context: LaunchContext): Promise<Launched> => {
     })
   const args = replicaArguments(binary, spec, files.data)
   await writeSecurityFiles(spec, Date.now())
+  await rm(join(files.data, KEEP_FILE_MARK), { force: true })
   await rotateLog(files)
   await writeProcessRecord(files, processRecord(spec, args, null))
   const process = await host.spawn({ path: binary.path, args, environment: RQLITED_ENVIRONMENT, logFile: files.log })

@@ -17,6 +17,9 @@ export interface ReplicaProcessState {
   readonly error: DbClusterError | undefined
 }
 
+/** How a process is stopped. */
+export type StopOptions = { readonly graceMs?: number; readonly kill?: boolean }
+
 /** Keeps one rqlited alive. */
 export interface ReplicaProcess {
   readonly state: ReplicaProcessState
@@ -27,8 +30,9 @@ export interface ReplicaProcess {
   /**
    * SIGTERM, and SIGKILL after the grace. Resolves when the process is gone.
    * @param options.graceMs - @default 3_000
+   * @param options.kill - SIGKILL at once, so that rqlited writes nothing more. @default false
    */
-  stop(options?: { readonly graceMs?: number }): Promise<void>
+  stop(options?: StopOptions): Promise<void>
   /** Gives the process up without touching it: it runs on, and a later `start` of another object adopts it. */
   detach(): void
   /**
