@@ -1,8 +1,9 @@
-import { describeRqlited, findRqlited, type RqliteBinary } from '@dbcluster/rqlite'
+import { Connection } from '@dbcluster/reader'
+import { admitRqlited, describeRqlited, findRqlited, RECOMMENDED_RQLITE, type RqliteBinary } from '@dbcluster/rqlite'
 import type { NodeInit } from './node.js'
 
 /**
- * Finds the rqlited that a node runs, and warns of what it lacks.
+ * Finds the rqlited that a node runs, checks it unless it is a tested one, and warns of what it lacks.
  * @throws DbClusterError `RQLITED_NOT_FOUND`, `RQLITED_REFUSED`
  */
 export const findBinary = async ({
@@ -18,16 +19,22 @@ export const findBinary = async ({
     allowEmbedded: config.rqlite.allowEmbedded,
   })
   const binary = await describeRqlited(found)
+  const { version } = binary
+  const openFile = (path: string): Connection => new Connection({ path, run: 'check' }, 1024 * 1024)
+  const results = await admitRqlited({ binary, dataDir: config.node.dataDir, openFile, logger })
+  for (const { name, status, message, hint } of results)
+    if (status !== 'ok')
+      logger.warn('A check of rqlited found a limit', { version, check: name, found: message, advice: hint })
   if (found.source === 'embedded') {
     logger.warn('Running the embedded rqlited, which is for development only', {
-      version: binary.version,
-      advice: 'install rqlite 10 and set rqlite.path for production',
+      version,
+      advice: `install rqlite ${RECOMMENDED_RQLITE} and set rqlite.path for production`,
     })
   }
-  if (!binary.capabilities.checksRaftClients) {
+  if (results.length === 0 && !binary.capabilities.checksRaftClients) {
     logger.warn('This rqlited version does not check who connects to its Raft port', {
-      version: binary.version,
-      advice: 'let only the other nodes reach the Raft ports, or use rqlite 8.43.3 or newer',
+      version,
+      advice: `let only the other nodes reach the Raft ports, or use rqlite ${RECOMMENDED_RQLITE}`,
     })
   }
   return binary
