@@ -270,6 +270,9 @@ importers:
       '@dbcluster/auth':
         specifier: workspace:*
         version: link:../../packages/auth
+      '@dbcluster/backup':
+        specifier: workspace:*
+        version: link:../../packages/backup
       '@dbcluster/client':
         specifier: workspace:*
         version: link:../../packages/client
@@ -282,9 +285,15 @@ importers:
       '@dbcluster/network':
         specifier: workspace:*
         version: link:../../packages/network
+      '@dbcluster/ports':
+        specifier: workspace:*
+        version: link:../../packages/ports
       '@dbcluster/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
+      '@dbcluster/reader':
+        specifier: workspace:*
+        version: link:../../packages/reader
       '@dbcluster/rqlite':
         specifier: workspace:*
         version: link:../../packages/rqlite
@@ -1205,6 +1214,9 @@ importers:
       '@dbcluster/ports':
         specifier: workspace:*
         version: link:../ports
+      '@dbcluster/reader':
+        specifier: workspace:*
+        version: link:../reader
       '@jest/globals':
         specifier: 'catalog:'
         version: 30.5.2

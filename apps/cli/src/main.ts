@@ -5,6 +5,7 @@ import { addBackupCommand } from './commands/backup.js'
 import { addConfigCommand } from './commands/config.js'
 import { addDbCommand } from './commands/db.js'
 import { addDevCommand } from './commands/dev.js'
+import { addDoctorCommand } from './commands/doctor.js'
 import { addKeysCommand } from './commands/keys.js'
 import { addNetworkCommand } from './commands/network.js'
 import { addNodeCommand } from './commands/node.js'
@@ -29,6 +30,7 @@ const program = new Command('dbcluster')
 addDevCommand(program, place, fileURLToPath(new URL('./node.js', import.meta.url)))
 addKeysCommand(program, place)
 addConfigCommand(program, directory)
+addDoctorCommand(program, directory)
 addNodeCommand(program, place)
 addNetworkCommand(program, place)
 addBackupCommand(program, place)

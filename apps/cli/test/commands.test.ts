@@ -22,7 +22,9 @@ beforeAll(async () => {
     platform: 'node',
     format: 'esm',
     conditions: ['@dbcluster/source'],
-    banner: { js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);" },
+    banner: {
+      js: "import { createRequire as forBundle } from 'node:module'; const require = forBundle(import.meta.url);",
+    },
     logLevel: 'error',
   })
 })

@@ -4,7 +4,6 @@ import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { fileURLToPath } from 'node:url'
 import { createGunzip } from 'node:zlib'
-import { createCopies } from '@dbcluster/copies'
 import { DbClusterError } from '@dbcluster/protocol'
 import { formatCount } from './units.js'
 
@@ -17,6 +16,8 @@ const COPIES_PROGRAM = fileURLToPath(new URL('./copies.js', import.meta.url))
  */
 export const unpackBackup = async (backup: string, file: string): Promise<void> => {
   if (existsSync(file)) throw new DbClusterError('CONFLICT', `${file} exists`, { hint: 'name a new file' })
+  // A static import would make each command load SQLite's native binding, and fail where that does not load.
+  const { createCopies } = await import('@dbcluster/copies')
   const copies = createCopies({ program: COPIES_PROGRAM, version: '' })
   const cancelled = new AbortController()
   const cancel = (): void => cancelled.abort(new DbClusterError('CANCELLED', `cancelled: ${file} was not written`))

@@ -1,6 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { createNodeProcessHost, type ProcessIdentity as RqlitedIdentity } from '@dbcluster/rqlite'
+import type { ProcessIdentity as RqlitedIdentity } from '@dbcluster/rqlite'
 import { isRunning, LOCK_FILE, type ProcessIdentity } from '@dbcluster/runtime'
 import { endProcess } from './processes.js'
 
@@ -34,13 +34,14 @@ const replicaDirectories = async (dataDir: string): Promise<readonly string[]> =
  * @returns how many processes there were
  */
 export const endRqliteds = async (dataDir: string, graceMs = RQLITED_GRACE_MS): Promise<number> => {
-  const host = createNodeProcessHost()
   const ended = await Promise.all(
     (await replicaDirectories(dataDir)).map(async (directory) => {
       const record = (await readJson(join(directory, 'process.json'))) as
         | { process?: RqlitedIdentity | null }
         | undefined
       if (record === undefined) return 0
+      // A static import would make each command load all that `doctor` uses of this package.
+      const host = (await import('@dbcluster/rqlite')).createNodeProcessHost()
       const data = join(directory, 'rqlite')
       // A record without a process was written just before a start. Then only the argument identifies the process.
       const known = record.process == null ? undefined : await host.find(record.process, data)
