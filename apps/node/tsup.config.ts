@@ -1,6 +1,6 @@
-import { cp, writeFile } from 'node:fs/promises'
+import { cp } from 'node:fs/promises'
 import { defineConfig } from 'tsup'
-import { application, WITH_BINDINGS } from '../../configs/tooling/tsup.mjs'
+import { application, WITH_BINDINGS, writeMain } from '../../configs/tooling/tsup.mjs'
 
 const SQLITE = '../../packages/reader/node_modules/@photostructure/sqlite'
 
@@ -17,8 +17,7 @@ const onSuccess = async (): Promise<void> => {
   const options = { recursive: true, filter: (path: string) => !/android|win32/.test(path) }
   await cp('node_modules/classic-level/prebuilds', 'dist/prebuilds', options)
   await cp(`${SQLITE}/prebuilds`, 'dist/sqlite/prebuilds', options)
-  // Every app starts with its `main.js`. In the package `dbcluster`, which has these files too, that is the command.
-  await writeFile('dist/main.js', "#!/usr/bin/env node\nimport './node.js'\n", { mode: 0o755 })
+  writeMain('node')
 }
 
 export default defineConfig(application(PROGRAMS, { ...WITH_BINDINGS, splitting: false, onSuccess }))

@@ -1,18 +1,17 @@
 /**
  * First contact, as the README tells it: `npm start` brings up three nodes, and its lines work; the SDK is installed beside
- * them, an operator's commands run against that cluster, node and gateway deployed on their own; then Ctrl-C, after which
+ * them, an operator's commands run against that cluster; then Ctrl-C, after which
  * nothing may be left running.
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { checkClientInstall } from './check-client-install.mjs'
-import { checkDeploy } from './check-deploy.mjs'
 import { checkFirstLines } from './check-first-lines.mjs'
 import { checkOperatorCommands } from './check-operator-commands.mjs'
 import { createReport, ROOT, withTempDir } from './check-report.mjs'
 import { checkSite } from './check-site.mjs'
+import { checkClientInstall } from './install/sdk.mjs'
 
 const STARTED_WITHIN_MS = 300_000
 const STOPPED_WITHIN_MS = 30_000
@@ -88,7 +87,6 @@ await withTempDir(async (dir) => {
     if (!up) return
     await checkFirstLines(report, file, started.printed)
     await checkClientInstall(report, file)
-    await checkDeploy(report)
     await checkSite(report, file)
     await checkOperatorCommands(report, file)
     await report.check('Ctrl-C stops everything', async () => {

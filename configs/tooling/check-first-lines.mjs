@@ -1,8 +1,8 @@
 /** Runs what people type first: every code block of README.md, and the lines that `npm start` prints, in any order and again. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { installClient } from './check-client-install.mjs'
 import { ROOT, run, withTempDir } from './check-report.mjs'
+import { installClient } from './install/sdk.mjs'
 
 /** What the check of deployment has done itself by now, in this clone. */
 const START = 'git clone https://github.com/dbcluster/dbcluster.git\ncd dbcluster\nnpm start\n'

@@ -1,6 +1,7 @@
 /** Reads the tracked files for what must not be in a repository that others clone. */
 import { existsSync, readFileSync } from 'node:fs'
 import { extname, join } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import { createReport, ROOT, run, workspacePackages } from './check-report.mjs'
 
 /** A file above this is two files (the house style asks for 60 to 150 lines). */
@@ -29,17 +30,36 @@ const isTest = (file) => /\.test\.tsx?$/.test(file)
 const isLockfile = (file) => file === 'pnpm-lock.yaml'
 const isThisFile = (file) => file.endsWith('check-hygiene.mjs')
 
-const ROOT_PACKAGE = { folder: '.', manifest: JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) }
-
 /** Versions stand in the catalog of pnpm-workspace.yaml, one per dependency; workspace packages are linked. */
 const looseVersions = () =>
-  [ROOT_PACKAGE, ...workspacePackages()].flatMap(({ folder, manifest }) =>
+  workspacePackages().flatMap(({ folder, manifest }) =>
     ['dependencies', 'devDependencies', 'optionalDependencies', 'peerDependencies'].flatMap((kind) =>
       Object.entries(manifest[kind] ?? {})
         .filter(([, version]) => !version.startsWith('catalog:') && !version.startsWith('workspace:'))
         .map(([name, version]) => `${folder}/package.json: ${kind}.${name} is "${version}", not "catalog:"`),
     ),
   )
+
+/** npm installs a git URL by the root's package.json: it must describe the package of apps/cli, in words that npm knows. */
+const rootFaults = () => {
+  const [root, cli] = ['package.json', 'apps/cli/package.json'].map((file) => JSON.parse(texts.get(file)))
+  const catalog = [...texts.get('pnpm-workspace.yaml').matchAll(/^ +"?([^\s":]+)"?: (\S*\d\S*)$/gm)]
+  const sameFaults = Object.entries({
+    ...Object.fromEntries(['name', 'version', 'engines', 'exports', 'imports'].map((key) => [key, cli[key]])),
+    bin: { ...cli.bin, dbcluster: 'configs/tooling/dbcluster.mjs' },
+    files: [...cli.files, 'configs/tooling/bootstrap'],
+  })
+    .filter(([key, value]) => !isDeepStrictEqual(root[key], value))
+    .map(([key, value]) => `package.json: "${key}" must be ${JSON.stringify(value)}`)
+  const versionFaults = Object.entries({ ...root.devDependencies, ...root.optionalDependencies }).flatMap(
+    ([name, version]) => {
+      const listed = catalog.filter(([, entry]) => entry === name).map(([, , pinned]) => pinned)
+      if (listed.length > 0 ? listed.includes(version) : !version.includes(':')) return []
+      return [`package.json: ${name} is "${version}", not ${listed.join(' or ') || 'a version'}`]
+    },
+  )
+  return [...sameFaults, ...versionFaults]
+}
 
 /** The same words on every page of docs/ that uses the command. */
 const INSTALL_COMMAND = `**Install the command.** \`dbcluster\` is on every machine that was set up as in [three machines](configuration.md#three-machines). Elsewhere, install it from a clone of this
@@ -83,5 +103,6 @@ await report.check('no private key', () =>
   ),
 )
 await report.check('every version comes from the catalog', looseVersions)
+await report.check('the root installs from a git URL as the package dbcluster', rootFaults)
 await report.check('pages that use the dbcluster command say how to install it', pagesWithoutInstall)
 report.finish()

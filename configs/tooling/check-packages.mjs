@@ -1,12 +1,12 @@
 /** Packs every publishable package and examines the tarball: what users get, not what stands in the repository. */
-import { existsSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { builtinModules } from 'node:module'
 import { join } from 'node:path'
 import { publint } from 'publint'
 import { formatMessage } from 'publint/utils'
 import ts from 'typescript'
 import { createReport, pack, ROOT, run, withTempDir, workspacePackages } from './check-report.mjs'
-import { readTarball } from './check-tarball.mjs'
+import { readTarball } from './install/read-tarball.mjs'
 
 /** The condition under which this workspace reads sources; a published package must not have it. */
 const SOURCE_CONDITION = '@dbcluster/source'
@@ -21,6 +21,7 @@ const contentFaults = (files) =>
     .concat(
       [...files.keys()]
         .filter((file) => !/^(dist\/|LICENSE$|README\.md$|CHANGELOG\.md$|package\.json$)/.test(file))
+        .filter((file) => !/^(Dockerfile|compose\.yaml|dbcluster-\w+\.service)$/.test(file))
         .map((file) => `${file} does not belong into the tarball`),
     )
 
@@ -111,12 +112,10 @@ const typesFaults = (tarball) => {
 }
 
 const report = createReport()
+// Each package builds when it is packed. Together they take less time.
+run(process.execPath, [join(ROOT, 'configs/tooling/build-package.mjs'), '--all'], { timeoutMs: 900_000 })
 await withTempDir(async (dir) => {
-  for (const { folder, path, manifest } of workspacePackages().filter((at) => at.manifest.private !== true)) {
-    if (!existsSync(join(path, 'dist'))) {
-      await report.check(`${manifest.name} is built`, () => [`${folder}/dist is missing: run "pnpm build" first`])
-      continue
-    }
+  for (const { folder, manifest } of workspacePackages().filter((at) => at.manifest.private !== true)) {
     let tarball
     await report.check(`${manifest.name} can be packed`, () => {
       tarball = pack(folder, dir)

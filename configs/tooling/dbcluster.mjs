@@ -2,13 +2,15 @@
 /**
  * The `dbcluster` command in a clone: installs and builds what is missing or has changed, then becomes the command.
  * `npx dbcluster …` runs it, and `npm start` is `dbcluster dev`. Help and version need neither install nor build.
+ * A package that npm installed from a git URL has this file as its command too. It is built already.
  */
 import './bootstrap/check-node-version.mjs'
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { becomeApp } from './bootstrap/become-app.mjs'
 import { build } from './bootstrap/build.mjs'
 import { ensureInstalled } from './bootstrap/install.mjs'
+import { writeNpxIndex } from './bootstrap/npx-index.mjs'
 import { ROOT } from './bootstrap/paths.mjs'
 import { pnpmEnvironment } from './bootstrap/pnpm.mjs'
 
@@ -33,7 +35,17 @@ const has = (...flags) => flags.some((flag) => args.includes(flag))
 /** `npm start --dir DIR`: npm keeps the options that stand before `--`, and tells them in the environment only. */
 const takenByNpm = isDev ? ['dir', 'port', 'nodes', 'set'].find((name) => process.env[`npm_config_${name}`]) : undefined
 
-if (takenByNpm !== undefined) {
+const isClone = existsSync(join(ROOT, 'pnpm-workspace.yaml'))
+if (isClone) writeNpxIndex()
+
+if (!isClone && existsSync(join(ROOT, 'dist'))) {
+  await import(new URL('../../dist/dbcluster.js', import.meta.url).href)
+} else if (!isClone) {
+  process.stderr.write(
+    `${ROOT} was installed from a git URL, but not built. Install it again with npm, without --ignore-scripts.\n`,
+  )
+  process.exitCode = 1
+} else if (takenByNpm !== undefined) {
   process.stderr.write(
     `npm took --${takenByNpm} for itself. Put -- before the options: npm start -- --${takenByNpm} …\n`,
   )

@@ -5,7 +5,7 @@ import { build } from './bootstrap/build.mjs'
 import { pnpmEnvironment } from './bootstrap/pnpm.mjs'
 
 const [name, ...options] = process.argv.slice(2)
-const code = await build([`./apps/${name}`], await pnpmEnvironment())
+const code = await build([name], await pnpmEnvironment())
 if (code !== 0) process.exit(code)
 await becomeApp(
   name,

@@ -80,3 +80,10 @@ const sqliteBesideProgram = {
  * puts them: LevelDB's in `prebuilds`, SQLite's in `sqlite/prebuilds`.
  */
 export const WITH_BINDINGS = { define: { __dirname: 'import.meta.dirname' }, esbuildPlugins: [sqliteBesideProgram] }
+
+/**
+ * Writes the `dist/main.js` that every app starts with. The programs have names of their own, because they share a folder
+ * in the package `dbcluster` and in a deployed node.
+ */
+export const writeMain = (program) =>
+  writeFileSync('dist/main.js', `#!/usr/bin/env node\nimport './${program}.js'\n`, { mode: 0o755 })

@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import { buildStamps } from './build-stamps.mjs'
 import { ROOT } from './paths.mjs'
 import { runCommand, runQuietly } from './run-command.mjs'
 import { say } from './say.mjs'
@@ -9,10 +10,12 @@ const TURBO = join(ROOT, 'node_modules', '.bin', 'turbo')
 export const turbo = (args, env, limitMs) => runCommand(TURBO, ['run', ...args], { env, limitMs })
 
 /**
- * Builds packages (turbo's names; none = all) and what they need, where something has changed. Shows one line per
+ * Builds packages (by name; none = all) and what they need, where something has changed. Shows one line per
  * package that is built, and everything only on failure. Resolves to an exit code.
  */
-export const build = (packages, env) => {
+export const build = async (packages, env) => {
+  const stamps = buildStamps(packages)
+  if (stamps.areCurrent()) return 0
   let said = false
   const onLine = (line) => {
     const name = /^(\S+):build: cache miss/.exec(line)?.[1]
@@ -23,8 +26,10 @@ export const build = (packages, env) => {
   }
   const filters = packages.map((name) => `--filter=${name}`)
   const output = ['--output-logs=new-only', '--log-order=stream', '--ui=stream', '--log-prefix=task']
-  return runQuietly(TURBO, ['run', 'build', ...filters, ...output], {
+  const code = await runQuietly(TURBO, ['run', 'build', ...filters, ...output], {
     env: { ...env, NO_COLOR: '1', FORCE_COLOR: '' },
     onLine,
   })
+  if (code === 0) stamps.write()
+  return code
 }

@@ -1,17 +1,13 @@
 /**
  * Installs the SDK as an application's developer gets it: `npm run pack:client`, then the `npm install` that it prints, in an
  * empty directory. Uses it from plain ESM and TypeScript, and bundles it for browsers and Node.js.
- *
- *     node configs/tooling/check-client-install.mjs [--cluster FILE]
- *
- * With `--cluster`, the `cluster.json` of a running cluster, queries run over both transports and from the bundle.
  */
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { gzipSync } from 'node:zlib'
 import { build } from 'esbuild'
-import { clusterOption, createReport, isMain, ROOT, run, withTempDir } from './check-report.mjs'
+import { ROOT, run, withTempDir } from '../check-report.mjs'
 
 /** What an HTTP-only bundle may weigh, gzipped. */
 const BUNDLE_GZIP_MAX_BYTES = 11_000
@@ -52,6 +48,7 @@ for (const [transport, client] of Object.entries(clients)) {
   const { rows } = await db.query('SELECT * FROM t WHERE name = :name', { name: 'Åsa' }, { consistency: 'strong' })
   assert.deepEqual(rows, [{ id: 9007199254740993n, name: 'Åsa', bytes }])
   await assert.rejects(db.query('SELEC 1'), (error) => error.name === 'DbClusterError' && error.status === 400)
+  assert.equal((await db.status()).replicas.length, 3)
   assert.ok((await client.databases.list()).includes(name))
   await client.databases.delete(name)
   await client.close()
@@ -83,7 +80,9 @@ export const count = async (url, apiKey) => {
 `
 
 /** An environment without what npm and pnpm add for the scripts that they run. */
-const ENV = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(npm_|pnpm_|INIT_CWD)/i.test(name)))
+export const ENV = Object.fromEntries(
+  Object.entries(process.env).filter(([name]) => !/^(npm_|pnpm_|INIT_CWD)/i.test(name)),
+)
 
 /** Runs the `npm install` that `npm run pack:client` prints, as printed, in an empty project. Returns what npm said. */
 export const installClient = (project, ...options) => {
@@ -104,13 +103,19 @@ const installFaults = (project) => {
   ]
 }
 
+/** Writes a program into a project. It imports the SDK from the package `dbcluster`, if the project has no other. */
+const writeProgram = (project, name, code) => {
+  const hasClient = existsSync(join(project, 'node_modules/@dbcluster/client'))
+  writeFileSync(join(project, name), hasClient ? code : code.replace("'@dbcluster/client'", "'dbcluster/client'"))
+}
+
 const useFromNode = (project, code, ...args) => {
-  writeFileSync(join(project, 'app.mjs'), code)
+  writeProgram(project, 'app.mjs', code)
   process.stdout.write(run(process.execPath, ['app.mjs', ...args], { cwd: project, timeoutMs: 120_000 }))
 }
 
 const typecheck = (project) => {
-  writeFileSync(join(project, 'typed.mts'), TYPED)
+  writeProgram(project, 'typed.mts', TYPED)
   const tsc = join(ROOT, 'node_modules/typescript/bin/tsc')
   for (const resolution of ['NodeNext', 'ESNext']) {
     const mode = resolution === 'ESNext' ? ['--moduleResolution', 'bundler'] : []
@@ -120,7 +125,7 @@ const typecheck = (project) => {
 }
 
 const bundle = async (project, cluster) => {
-  writeFileSync(join(project, 'browser.mjs'), BROWSER)
+  writeProgram(project, 'browser.mjs', BROWSER)
   const { outputFiles, metafile } = await build({
     absWorkingDir: project,
     entryPoints: ['browser.mjs'],
@@ -142,7 +147,9 @@ const bundle = async (project, cluster) => {
       imports.map(({ path }) => `the bundle imports ${path}`),
     ),
     ...Object.keys(metafile.inputs)
-      .filter((input) => input !== 'browser.mjs' && !input.startsWith('node_modules/@dbcluster/'))
+      .filter(
+        (input) => input !== 'browser.mjs' && !/^node_modules\/(@dbcluster|dbcluster\/dist)\/client\//.test(input),
+      )
       .map((input) => `the bundle holds ${input}`),
     ...(size < BUNDLE_GZIP_MAX_BYTES ? [] : [`${size} bytes gzipped, more than ${BUNDLE_GZIP_MAX_BYTES}`]),
   ]
@@ -168,7 +175,16 @@ const bundleForNode = (project) =>
     logLevel: 'silent',
   }).then(({ warnings }) => warnings.map(({ text }) => text))
 
-/** Adds these checks to a report. */
+/** Writes and reads over HTTP and libp2p, with the SDK that a project has installed. `cluster` is a `cluster.json`. */
+export const queryWithSdk = (project, cluster) => useFromNode(project, APPLICATION, cluster)
+
+/** Checks the types of the SDK that a project has installed, and its bundle for browsers. */
+export const checkTypesAndBundle = async (report, project, cluster) => {
+  await report.check('the installed types fit a strict project', () => typecheck(project))
+  await report.check('the HTTP client bundles for browsers, alone and small', () => bundle(project, cluster))
+}
+
+/** Adds these checks to a report. With the `cluster.json` of a running cluster, it runs queries too. */
 export const checkClientInstall = (report, cluster) =>
   withTempDir(async (dir) => {
     const project = join(dir, 'http')
@@ -176,18 +192,11 @@ export const checkClientInstall = (report, cluster) =>
     await report.check('the installed SDK loads, and names the package that libp2p needs', () =>
       useFromNode(project, HTTP_APPLICATION),
     )
-    await report.check('the installed types fit a strict project', () => typecheck(project))
-    await report.check('the HTTP client bundles for browsers, alone and small', () => bundle(project, cluster))
+    await checkTypesAndBundle(report, project, cluster)
     await report.check('the HTTP client bundles for Node.js', () => bundleForNode(project))
     if (cluster === undefined) return
     await report.check('the SDK with libp2p queries a cluster over both transports', () => {
       installClient(join(dir, 'libp2p'), '--', '--libp2p')
-      useFromNode(join(dir, 'libp2p'), APPLICATION, cluster)
+      queryWithSdk(join(dir, 'libp2p'), cluster)
     })
   })
-
-if (isMain(import.meta.url)) {
-  const report = createReport()
-  await checkClientInstall(report, clusterOption())
-  report.finish()
-}

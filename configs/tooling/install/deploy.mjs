@@ -1,16 +1,14 @@
 /**
  * Deploys node and gateway, `pnpm --filter node deploy --prod DIR`, and runs what came out with nothing but Node.js and
  * rqlited: a node founds a network, the `dbcluster` command beside it makes an API key, a gateway answers a query.
- *
- *     node configs/tooling/check-deploy.mjs
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, lstatSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
-import { attempt, createReport, isMain, pnpm, ROOT, run, withTempDir } from './check-report.mjs'
-import { rqlitedPath } from './rqlited-path.mjs'
+import { attempt, pnpm, ROOT, run, withTempDir } from '../check-report.mjs'
+import { rqlitedPath } from '../rqlited-path.mjs'
 
 const READY_WITHIN_MS = 60_000
 const STOPPED_WITHIN_MS = 30_000
@@ -44,7 +42,7 @@ const versionFaults = (app, dir) => {
   return printed.includes(version) ? [] : [`--version printed ${JSON.stringify(printed)}, not ${version}`]
 }
 
-const freePort = async () => {
+export const freePort = async () => {
   const server = createServer().listen(0, '127.0.0.1')
   await once(server, 'listening')
   const { port } = server.address()
@@ -148,6 +146,17 @@ const serve = async ({ node, gateway }, elsewhere) => {
   }
 }
 
+/** Lets systemd verify the two units in a folder. */
+export const checkUnits = async (report, folder) => {
+  const units = ['dbcluster-node.service', 'dbcluster-gateway.service'].map((unit) => join(folder, unit))
+  if (attempt('which', ['systemd-analyze']).status === 0)
+    await report.check('systemd accepts both units', () => {
+      const { stdout, stderr } = attempt('systemd-analyze', ['verify', ...units])
+      return `${stdout}${stderr}` === '' ? [] : [`${stdout}${stderr}`]
+    })
+  else report.skip('systemd accepts both units', 'systemd-analyze is not installed')
+}
+
 /** Adds these checks to a report. */
 export const checkDeploy = (report) =>
   withTempDir(async (elsewhere) => {
@@ -161,20 +170,8 @@ export const checkDeploy = (report) =>
       })
     }
     if (deployed < 2) return
-    const units = ['dbcluster-node.service', 'dbcluster-gateway.service'].map((unit) => join(dirs.node, unit))
-    if (attempt('which', ['systemd-analyze']).status === 0)
-      await report.check('systemd accepts both units', () => {
-        const { stdout, stderr } = attempt('systemd-analyze', ['verify', ...units])
-        return `${stdout}${stderr}` === '' ? [] : [`${stdout}${stderr}`]
-      })
-    else report.skip('systemd accepts both units', 'systemd-analyze is not installed')
+    await checkUnits(report, dirs.node)
     await report.check('deployed node, command and gateway serve a query and stop in order', () =>
       serve(dirs, elsewhere),
     )
   })
-
-if (isMain(import.meta.url)) {
-  const report = createReport()
-  await checkDeploy(report)
-  report.finish()
-}

@@ -1,0 +1,60 @@
+/**
+ * The `prepack` of the package `dbcluster`. Builds it, and adds what only a packed one needs: the SDK with its types, the
+ * licences of the bundled libraries, and the files for systemd and Docker.
+ */
+import './bootstrap/check-node-version.mjs'
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { build } from './bootstrap/build.mjs'
+import { ROOT } from './bootstrap/paths.mjs'
+import { pnpmEnvironment } from './bootstrap/pnpm.mjs'
+
+const PACKAGE = join(ROOT, 'apps/cli')
+const DIST = join(PACKAGE, 'dist')
+
+const read = (...path) => readFileSync(join(...path), 'utf8')
+
+/** `dbcluster/client` is `@dbcluster/client`, but it takes libp2p from the command's bundle, and has no source maps. */
+const addClient = () => {
+  const [from, to] = [join(ROOT, 'packages/client/dist'), join(DIST, 'client')]
+  rmSync(to, { recursive: true, force: true })
+  mkdirSync(to)
+  for (const name of readdirSync(from).filter((file) => !file.endsWith('.map'))) {
+    const text = read(from, name)
+      .replaceAll(/(?<=from |import\()(['"])@dbcluster\/network\1/g, "'../network.js'")
+      .replaceAll(/^\/\/# sourceMappingURL=.*\n?/gm, '')
+    writeFileSync(join(to, name), text)
+  }
+}
+
+/** esbuild writes the path of each bundled file into a comment. */
+const BUNDLED = /^\s*\/\/ \.\.\/\.\.\/(node_modules\/\.pnpm\/[^/]+\/node_modules\/(?:@[^/]+\/)?[^/]+)\//gm
+
+const addLicences = () => {
+  const folders = readdirSync(DIST)
+    .filter((name) => name.endsWith('.js'))
+    .flatMap((name) => [...read(DIST, name).matchAll(BUNDLED)].map(([, folder]) => join(ROOT, folder)))
+  if (folders.length === 0) throw new Error(`the programs in ${DIST} name no bundled library`)
+  const notices = [...new Set(folders)].sort().map((folder) => {
+    const { name, version, license } = JSON.parse(read(folder, 'package.json'))
+    const files = readdirSync(folder).filter((file) => /^(licen[cs]e|notice|copying)/i.test(file))
+    return [`===== ${name} ${version} (${license})`, ...files.map((file) => read(folder, file).trim())].join('\n\n')
+  })
+  writeFileSync(join(DIST, 'THIRD-PARTY-NOTICES.txt'), `${notices.join('\n\n')}\n`)
+}
+
+/** The units of apps/node start a folder in /opt. Those of the package start its commands, wherever npm has put them. */
+const addDeploymentFiles = () => {
+  const from = join(ROOT, 'apps/node')
+  for (const name of ['Dockerfile', 'compose.yaml']) copyFileSync(join(from, name), join(PACKAGE, name))
+  for (const command of ['dbcluster-node', 'dbcluster-gateway']) {
+    const unit = read(from, `${command}.service`).replace(/(?<=^ExecStart=\/usr\/bin\/env )node \S+/m, command)
+    writeFileSync(join(PACKAGE, `${command}.service`), unit)
+  }
+}
+
+const code = await build(['dbcluster', '@dbcluster/client'], await pnpmEnvironment())
+if (code !== 0) process.exit(code)
+addClient()
+addLicences()
+addDeploymentFiles()

@@ -1,0 +1,150 @@
+/**
+ * Installs dbcluster in each way that the documentation names, in empty directories outside the repository, and writes and
+ * reads on three nodes with what came out.
+ *
+ *     node configs/tooling/check-install.mjs [PART...]
+ *
+ * Without a part it runs all of `PARTS`. The parts with a git URL install the last commit, not the working tree.
+ */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { createReport, pack, pnpm, ROOT, run, withTempDir, workspacePackages } from './check-report.mjs'
+import { checkDeploy, checkUnits } from './install/deploy.mjs'
+import { checkTypesAndBundle, ENV, queryWithSdk } from './install/sdk.mjs'
+import { createUser } from './install/user.mjs'
+
+const { version: VERSION } = JSON.parse(readFileSync(join(ROOT, 'apps/cli/package.json'), 'utf8'))
+const GIT_URL = `git+${pathToFileURL(ROOT).href.replace(/\/$/, '')}`
+const COMMANDS = ['dbcluster', 'dbcluster-node', 'dbcluster-gateway']
+const FILES = ['LICENSE', 'Dockerfile', 'compose.yaml', 'dbcluster-node.service', 'dist/THIRD-PARTY-NOTICES.txt']
+
+/** Runs an install. A warning, such as EBADENGINE, is a fault. npm warns of every git URL that it has no checksum. */
+const install = (user, cwd, line) => {
+  const lines = user.sh(cwd, line).split('\n')
+  const warnings = lines.filter((text) => /\bwarn/i.test(text) && !/skipping integrity check/.test(text))
+  if (warnings.length > 0) throw new Error(warnings.join('\n'))
+}
+
+const versionFaults = (user, cwd, command) => {
+  const printed = user.sh(cwd, `${command} --version`).trim()
+  return printed.split('\n').at(-1) === VERSION ? [] : [`${command} --version printed ${printed}, not ${VERSION}`]
+}
+
+const packageFaults = (user, folder, bin) => [
+  ...FILES.filter((file) => !existsSync(join(folder, file))).map((file) => `${folder} has no ${file}`),
+  ...COMMANDS.flatMap((command) => versionFaults(user, bin, `./${command}`)),
+]
+
+/** A write and a read with the command, which finds the cluster of `dev` by itself. */
+const shellFaults = (user, cwd, command) => {
+  const sql = 'CREATE TABLE t (n); INSERT INTO t VALUES (42); SELECT n FROM t'
+  const printed = user.sh(cwd, `${command} db shell notes --create "${sql}"`)
+  return /^42$/m.test(printed) ? [] : [`db shell printed ${printed}`]
+}
+
+const lastChange = (folder) =>
+  Math.max(...['.', ...readdirSync(folder, { recursive: true })].map((file) => statSync(join(folder, file)).ctimeMs))
+
+/** `npm install SOURCE` in a project, then the command and `dbcluster/client` there. */
+const checkInProject = async (report, user, source) => {
+  const project = user.project('project')
+  const folder = join(project, 'node_modules/dbcluster')
+  await report.check(`npm install ${source} brings the whole package, without a warning`, () => {
+    install(user, project, `npm install '${source}'`)
+    return packageFaults(user, folder, join(project, 'node_modules/.bin'))
+  })
+  // npx would ask the registry for a package of that name.
+  if (!existsSync(join(project, 'node_modules/.bin/dbcluster'))) return
+  await report.check('npx dbcluster dev serves the command and dbcluster/client, and changes no installed file', () => {
+    const before = lastChange(folder)
+    return user.withCluster(project, 'npx dbcluster', async (cluster) => {
+      queryWithSdk(project, cluster)
+      await checkTypesAndBundle(report, project, cluster)
+      const faults = shellFaults(user, project, 'npx dbcluster')
+      return lastChange(folder) === before ? faults : [...faults, `something wrote to ${folder}`]
+    })
+  })
+  await checkUnits(report, folder)
+}
+
+/** Publishes every package as a release does, to the registry at `url`. The publisher has a token for no other. */
+const publish = (home, url) => {
+  const userconfig = join(home, 'publisher.npmrc')
+  writeFileSync(userconfig, `@dbcluster:registry=${url}\n${url.replace('http:', '')}:_authToken=none\n`)
+  const env = { ...ENV, CI: 'true', npm_config_registry: url, npm_config_userconfig: userconfig }
+  const packages = workspacePackages().filter(({ manifest }) => manifest.private !== true)
+  for (const { path, manifest } of packages)
+    if (/registry/.test(JSON.stringify(manifest.publishConfig ?? {})) || existsSync(join(path, '.npmrc')))
+      throw new Error(`${manifest.name} may name a registry of its own; nothing was published`)
+  for (const key of ['registry', '@dbcluster:registry'])
+    for (const effective of [pnpm(['config', 'get', key], { env }), run('npm', ['config', 'get', key], { env })])
+      if (effective.trim() !== url) throw new Error(`${key} is ${effective.trim()}, not ${url}; nothing was published`)
+  pnpm(['run', 'release:publish', '--no-git-tag'], { env, timeoutMs: 1_200_000 })
+  return packages.map(({ manifest }) => manifest.name)
+}
+
+const checkRegistry = async (report, home, url) => {
+  await report.check('a release publishes every package to a registry on loopback', async () => {
+    const names = publish(home, url)
+    const answers = await Promise.all(names.map((name) => fetch(`${url}${name}`)))
+    console.log(`published ${names.length} packages`)
+    return names.filter((_, at) => !answers[at].ok).map((name) => `${name} is not in the registry`)
+  })
+  const user = createUser(home, { npm_config_registry: url, 'npm_config_@dbcluster:registry': url })
+  const [empty, application] = [user.project('empty'), user.project('application')]
+  await report.check('npx dbcluster dev serves an application that ran npm install @dbcluster/client', () =>
+    user.withCluster(empty, 'npx --yes dbcluster', async (cluster) => {
+      install(user, application, 'npm install @dbcluster/client')
+      await checkTypesAndBundle(report, application, cluster)
+      user.sh(application, 'npm install @dbcluster/network')
+      queryWithSdk(application, cluster)
+      return shellFaults(user, empty, 'npx --yes dbcluster')
+    }),
+  )
+}
+
+const PARTS = {
+  tarball: (report, home) => checkInProject(report, createUser(home), pack('apps/cli', home)),
+  deploy: (report) => checkDeploy(report),
+  registry: async (report, home) => {
+    const upstream = run('npm', ['config', 'get', 'registry'], { env: ENV }).trim()
+    const program = join(ROOT, 'configs/tooling/install/registry.mjs')
+    const registry = spawn(process.execPath, [program, upstream], { stdio: ['pipe', 'pipe', 'inherit'] })
+    try {
+      await checkRegistry(report, home, String(await once(registry.stdout, 'data')).trim())
+    } finally {
+      registry.kill()
+    }
+  },
+  git: (report, home) => checkInProject(report, createUser(home), GIT_URL),
+  'git-global': (report, home) =>
+    report.check(`npm install --global ${GIT_URL} gives commands that serve a write and a read`, () => {
+      const [user, prefix] = [createUser(home), join(home, 'prefix')]
+      const [empty, command] = [user.project('empty'), join(prefix, 'bin/dbcluster')]
+      install(user, empty, `npm install --global --prefix '${prefix}' '${GIT_URL}'`)
+      const faults = packageFaults(user, join(prefix, 'lib/node_modules/dbcluster'), join(prefix, 'bin'))
+      return faults.length > 0 ? faults : user.withCluster(empty, command, () => shellFaults(user, empty, command))
+    }),
+  'git-npx': (report, home) =>
+    report.check(`npx ${GIT_URL} --version`, () => {
+      const user = createUser(home)
+      return versionFaults(user, user.project('empty'), `npx --yes '${GIT_URL}'`)
+    }),
+}
+
+const given = process.argv.slice(2).filter((word) => word !== '--')
+const unknown = given.find((name) => !Object.hasOwn(PARTS, name))
+if (unknown !== undefined) {
+  console.error(`there is no part "${unknown}"; choose from ${Object.keys(PARTS).join(', ')}`)
+  process.exit(2)
+}
+const report = createReport()
+for (const name of given.length > 0 ? given : Object.keys(PARTS)) {
+  const startedAtMs = performance.now()
+  await withTempDir((home) => PARTS[name](report, home))
+  console.log(`the part ${name} took ${Math.round((performance.now() - startedAtMs) / 1000)} s`)
+}
+report.finish()
