@@ -3,7 +3,7 @@ packages:
   - apps/*
 
 # Versions live here once; a package says "catalog:". Each is the newest that runs on Node 20 (docs/adr/0002-versions.md).
-# The package.json of the root spells its versions out, because npm reads it when it installs from a git URL.
+# Tools that only the root uses have their versions in its package.json, under pnpmDevDependencies.
 catalog:
   "@chainsafe/libp2p-gossipsub": npm:@libp2p/gossipsub@17.1.1
   "@hono/node-server": 2.1.8
@@ -84,5 +84,5 @@ forceLegacyDeploy: true
 pnpmfile:
   # Builds an app before `pnpm --filter node deploy` copies it.
   - configs/tooling/build-before-deploy.cjs
-  # Makes `--filter dbcluster` select apps/cli alone.
-  - configs/tooling/filter-without-root.cjs
+  # npm reads the root's package.json when it installs from a git URL. This adapts it for pnpm.
+  - configs/tooling/root-for-pnpm.cjs

@@ -15,7 +15,7 @@ x-joining-node: &joining-node
   depends_on: { node1: { condition: service_healthy } }
   entrypoint: ["sh", "-c"]
   command:
-    - exec node /opt/dbcluster/dist/main.js --config /etc/dbcluster/node.yaml
+    - exec dbcluster-node --config /etc/dbcluster/node.yaml
       --set network.key_file=/first/keys/network.key
       --set network.cluster_key_file=/first/keys/cluster.key
       --set discovery.bootstrap_peers=/dns4/node1/tcp/4001/p2p/$$(dbcluster keys show --data-dir /first | sed -n 's/^peer id *//p')
@@ -37,7 +37,7 @@ services:
   gateway:
     <<: *joining-node
     command:
-      - exec node /opt/dbcluster/dist/gateway.js --config /etc/dbcluster/gateway.yaml
+      - exec dbcluster-gateway --config /etc/dbcluster/gateway.yaml
         --set gateway.network_key_file=/first/keys/network.key
         --set gateway.bootstrap_peers=/dns4/node1/tcp/4001/p2p/$$(dbcluster keys show --data-dir /first | sed -n 's/^peer id *//p')
     environment: {}

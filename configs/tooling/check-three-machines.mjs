@@ -1,5 +1,5 @@
 /**
- * Follows "Three machines" in docs/configuration.md word by word: three machines with systemd, each block of the page run
+ * Follows docs/production.md word by word: three machines with systemd, each block of the page run
  * or written where its first line says (`sh on=10.0.0.1`, `yaml on=… file=…`). Then a node is killed, and one is stopped.
  *
  *     node configs/tooling/check-three-machines.mjs
@@ -10,20 +10,18 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { attempt, createReport, ROOT, run, withTempDir } from './check-report.mjs'
+import { attempt, createReport, ROOT, run } from './check-report.mjs'
 import { makeRoot } from './machines/make-root.mjs'
 import { runInside, startMachines } from './machines/start-machines.mjs'
 
-const PAGE = join(ROOT, 'docs/configuration.md')
+const PAGE = join(ROOT, 'docs/production.md')
 const MACHINES = ['10.0.0.1', '10.0.0.2', '10.0.0.3']
-/** Where the page builds the folder that it installs. */
-const FOLDER = '/tmp/dbcluster'
 const TOOLS = ['systemd-nspawn', 'debootstrap', 'ssh', 'ip']
 
-/** The blocks of the section, in their order: `{ on: [machine], file, text }`. */
+/** The blocks of the page that name a machine, in their order: `{ on: [machine], file, text }`. */
 const readBlocks = () => {
-  const [section] = readFileSync(PAGE, 'utf8').split('\n## Three machines\n')[1].split('\n## ')
-  return [...section.matchAll(/^```\w+ on=(\S+)(?: file=(\S+))?\n([\s\S]*?)^```$/gm)].map(([, on, file, text]) => ({
+  const page = readFileSync(PAGE, 'utf8')
+  return [...page.matchAll(/^```\w+ on=(\S+)(?: file=(\S+))?\n([\s\S]*?)^```$/gm)].map(([, on, file, text]) => ({
     on: on.split(','),
     file,
     text,
@@ -81,10 +79,9 @@ const checkUnit = async (report, on) => {
 
 const inside = async () => {
   const report = createReport()
-  const folder = process.env.DBCLUSTER_FOLDER
   const onMachine = await startMachines(makeRoot(), MACHINES)
   const on = (machine, script) =>
-    machine === 'workstation' ? run('bash', ['-ec', script.replaceAll(FOLDER, folder)]) : onMachine(machine, script)
+    machine === 'workstation' ? run('bash', ['-ec', script]) : onMachine(machine, script)
   const [, ...blocks] = readBlocks()
   if (await follow(report, blocks, on)) await checkUnit(report, on)
   report.finish()
@@ -92,23 +89,18 @@ const inside = async () => {
   process.exit()
 }
 
-const outside = () =>
-  withTempDir((place) => {
-    const missing = TOOLS.filter((tool) => attempt('which', [tool]).status !== 0)
-    if (process.getuid() !== 0 || missing.length > 0) {
-      const report = createReport()
-      report.skip('three machines', missing.length > 0 ? `not installed: ${missing.join(', ')}` : 'needs root')
-      report.finish()
-      return
-    }
-    makeRoot()
-    const folder = join(place, 'dbcluster')
-    // The first block needs a package registry, which the machines' network does not reach.
-    run('bash', ['-ec', readBlocks()[0].text.replaceAll(FOLDER, folder)])
-    process.exitCode = runInside([fileURLToPath(import.meta.url), 'inside'], {
-      ...process.env,
-      DBCLUSTER_FOLDER: folder,
-    })
-  })
+const outside = () => {
+  const missing = TOOLS.filter((tool) => attempt('which', [tool]).status !== 0)
+  if (process.getuid() !== 0 || missing.length > 0) {
+    const report = createReport()
+    report.skip('three machines', missing.length > 0 ? `not installed: ${missing.join(', ')}` : 'needs root')
+    report.finish()
+    return
+  }
+  makeRoot()
+  // The first block needs a package registry, which the machines' network does not reach.
+  run('bash', ['-ec', readBlocks()[0].text], { timeoutMs: 900_000 })
+  process.exitCode = runInside([fileURLToPath(import.meta.url), 'inside'], process.env)
+}
 
 await (process.argv[2] === 'inside' ? inside() : outside())

@@ -3,7 +3,7 @@
  * `npm install` that takes the file. With `-- --libp2p` the SDK comes with the files of what it needs to speak libp2p.
  */
 import './bootstrap/check-node-version.mjs'
-import { mkdirSync } from 'node:fs'
+import { mkdirSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { build } from './bootstrap/build.mjs'
@@ -26,6 +26,11 @@ if (code !== 0) process.exit(code)
 const into = join(ROOT, 'dist')
 mkdirSync(into, { recursive: true })
 const files = names.map((name) => pack(workspacePackages().find(({ manifest }) => manifest.name === name).folder, into))
+if (!isClient) {
+  // The guide names the file, whatever its version.
+  renameSync(files[0], join(into, 'dbcluster.tgz'))
+  files[0] = join(into, 'dbcluster.tgz')
+}
 /** A path as a shell takes it. */
 const quoted = (path) => (/^[\w./:@+-]+$/.test(path) ? path : `'${path}'`)
 const [where, install] = isClient

@@ -30,7 +30,7 @@ const buildPackage = async () => {
   const { ensureInstalled } = await import('./bootstrap/install.mjs')
   const { pnpmEnvironment } = await import('./bootstrap/pnpm.mjs')
   const modules = join(ROOT, 'node_modules')
-  // npm has installed the tools without a lockfile.
+  // npm has installed the optional dependency there.
   rmSync(modules, { recursive: true, force: true })
   // pnpm runs this script too, at the end of its install.
   process.env.DBCLUSTER_PREPARING = '1'

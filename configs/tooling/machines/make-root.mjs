@@ -1,4 +1,4 @@
-import { chmodSync, copyFileSync, existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, copyFileSync, cpSync, existsSync, mkdirSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ROOT, run } from '../check-report.mjs'
 import { rqlitedPath } from '../rqlited-path.mjs'
@@ -8,7 +8,7 @@ const DEBIAN = 'bookworm'
 const DIRECTORY = join(ROOT, 'node_modules/.cache/dbcluster-machine')
 
 /**
- * A Debian with systemd and sshd, as somebody prepares a machine for dbcluster: Node.js and rqlited are there, and root may
+ * A Debian with systemd and sshd, as somebody prepares a machine for dbcluster: Node.js, npm and rqlited are there, and root may
  * log in by a key from one machine to the other. Made once; returns its directory.
  */
 export const makeRoot = () => {
@@ -27,8 +27,17 @@ export const makeRoot = () => {
     copyFileSync(from, join(root, to))
     chmodSync(join(root, to), 0o755)
   }
+  addNpm(root)
   allowLogin(join(root, 'root/.ssh'))
   return root
+}
+
+/** Copies this machine's npm. It is offline there, so an install goes on without its optional dependencies. */
+const addNpm = (root) => {
+  const command = realpathSync(run('which', ['npm']).trim())
+  cpSync(join(command, '../..'), join(root, 'usr/lib/node_modules/npm'), { recursive: true, dereference: true })
+  run('ln', ['-sf', '../lib/node_modules/npm/bin/npm-cli.js', join(root, 'usr/bin/npm')])
+  writeFileSync(join(root, 'root/.npmrc'), 'offline=true\n')
 }
 
 /** Gives a user's `.ssh` folder a key that opens every machine. */

@@ -1,4 +1,4 @@
-// Writes configs/schema/*.json and the tables of keys in README.md from the schemas of the built package.
+// Writes configs/schema/*.json and the tables of keys in docs/configuration.md from the schemas of the built package.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { configReference, gatewayJsonSchema, nodeJsonSchema } from '../dist/index.js'
 
@@ -10,9 +10,10 @@ for (const [name, schema] of [
 ])
   writeFileSync(at(`../../../configs/schema/${name}.schema.json`), `${JSON.stringify(schema, null, 2)}\n`)
 
-let readme = readFileSync(at('../README.md'), 'utf8')
+const PAGE = at('../../../docs/configuration.md')
+let page = readFileSync(PAGE, 'utf8')
 for (const program of ['node', 'gateway']) {
   const marks = new RegExp(`(<!-- ${program} keys -->\n)[^]*?(<!-- end -->)`)
-  readme = readme.replace(marks, (_, start, end) => `${start}${configReference(program)}\n${end}`)
+  page = page.replace(marks, (_, start, end) => `${start}${configReference(program)}\n${end}`)
 }
-writeFileSync(at('../README.md'), readme)
+writeFileSync(PAGE, page)

@@ -74,17 +74,17 @@ describe('the sample files', () => {
     })
   })
 
-  test('the published schemas and the README are those of the code (pnpm schema)', () => {
+  test('the published schemas and docs/configuration.md are those of the code (pnpm schema)', () => {
     expect(JSON.parse(read('schema/node.schema.json'))).toEqual(JSON.parse(JSON.stringify(nodeJsonSchema())))
     expect(JSON.parse(read('schema/gateway.schema.json'))).toEqual(JSON.parse(JSON.stringify(gatewayJsonSchema())))
-    const readme = readFileSync(new URL('../README.md', import.meta.url), 'utf8')
+    const page = readFileSync(new URL('../../../docs/configuration.md', import.meta.url), 'utf8')
     // The formatter pads the columns of tables.
     const bare = (text: string): string =>
       text
         .replace(/ +/g, ' ')
         .replace(/-{3,}/g, '---')
         .replace(/ ?\| ?/g, '|')
-    for (const program of ['node', 'gateway'] as const) expect(bare(readme)).toContain(bare(configReference(program)))
+    for (const program of ['node', 'gateway'] as const) expect(bare(page)).toContain(bare(configReference(program)))
   })
 
   test('an editor accepts the samples by the published schemas, and refuses an unknown key', () => {

@@ -2,7 +2,7 @@ import { type SchemaOptions, type TSchema, Type } from '@sinclair/typebox'
 import { BYTES_PATTERN } from '../bytes.js'
 import { DURATION_MAX_MS, DURATION_PATTERN } from '../duration.js'
 
-/** What every key says of itself: it shows up in editors, in the README and in fault texts. */
+/** What every key says of itself: it shows up in editors, in docs/configuration.md and in fault texts. */
 interface FieldInit<T> extends SchemaOptions {
   /** What the key does and in which unit, for a person who has only the file before them. */
   readonly description: string
