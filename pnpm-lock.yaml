@@ -182,7 +182,7 @@ catalogs:
       specifier: 5.9.3
       version: 5.9.3
 
-pnpmfileChecksum: sha256-Bi4PVLgH0x1VfRG1CuaiEzRafnrQf7clSJY5AkK77rg=
+pnpmfileChecksum: sha256-xUwv0lLiYq10WkdnNjvC+rsPx6d7R8BXWdoq8cHpLAs=
 
 importers:
 
@@ -198,22 +198,22 @@ importers:
         specifier: 2.31.0
         version: 2.31.0(@types/node@20.19.43)
       '@swc/core':
-        specifier: 1.16.22
+        specifier: 'catalog:'
         version: 1.16.22
       '@swc/jest':
-        specifier: 0.2.39
+        specifier: 'catalog:'
         version: 0.2.39(@swc/core@1.16.22)
       '@types/node':
-        specifier: ^20.19.0
+        specifier: 'catalog:'
         version: 20.19.43
       dependency-cruiser:
         specifier: 17.3.9
         version: 17.3.9
       esbuild:
-        specifier: 0.28.1
+        specifier: 'catalog:'
         version: 0.28.1
       jest:
-        specifier: 30.5.2
+        specifier: 'catalog:'
         version: 30.5.2(@types/node@20.19.43)
       knip:
         specifier: 6.44.2
@@ -225,19 +225,19 @@ importers:
         specifier: 7.1.2000
         version: 7.1.2000
       playwright-core:
-        specifier: 1.66.0
+        specifier: 'catalog:'
         version: 1.66.0
       publint:
         specifier: 0.3.25
         version: 0.3.25
       tsup:
-        specifier: 8.5.1
+        specifier: 'catalog:'
         version: 8.5.1(@swc/core@1.16.22)(jiti@2.7.0)(typescript@5.9.3)(yaml@2.9.1)
       turbo:
         specifier: 2.11.11
         version: 2.11.11
       typescript:
-        specifier: 5.9.3
+        specifier: catalog:javascript
         version: 5.9.3
 
   apps/cli:

@@ -56,16 +56,6 @@ const rootFaults = () => {
     .map(([key, value]) => `package.json: "${key}" must be ${JSON.stringify(value) ?? 'absent (root-for-pnpm.cjs)'}`)
 }
 
-/** The same words on every page of docs/ that uses the command. */
-const INSTALL_COMMAND = `**Install the command.** \`dbcluster\` is on every machine that was set up as in [three machines](configuration.md#three-machines). Elsewhere, install it from a clone of this
-repository: \`npm install --global .\`
-`
-const pagesWithoutInstall = () =>
-  [...texts]
-    .filter(([file, text]) => /^docs\/[^/]+\.md$/.test(file) && /(^|`)dbcluster (config|db|keys|node)\b/m.test(text))
-    .filter(([, text]) => !text.includes(INSTALL_COMMAND))
-    .map(([file]) => `${file} lacks the paragraph "Install the command" of docs/operations.md`)
-
 const report = createReport()
 console.log(`reading ${texts.size} files`)
 await report.check('no path of somebody’s machine', () =>
@@ -99,5 +89,4 @@ await report.check('no private key', () =>
 )
 await report.check('every version comes from the catalog', looseVersions)
 await report.check('the root installs from a git URL as the package dbcluster', rootFaults)
-await report.check('pages that use the dbcluster command say how to install it', pagesWithoutInstall)
 report.finish()

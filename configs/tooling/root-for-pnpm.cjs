@@ -16,6 +16,8 @@ const updateConfig = (config) => {
  * root lists its tools under another key. `pnpm deploy` would put the root's optional rqlited into every folder.
  */
 const readPackage = (manifest) =>
-  manifest.name === 'dbcluster' && manifest.private ? { ...manifest, devDependencies: manifest.pnpmDevDependencies, optionalDependencies: {} } : manifest
+  manifest.name === 'dbcluster' && manifest.private
+    ? { ...manifest, devDependencies: manifest.pnpmDevDependencies, optionalDependencies: {} }
+    : manifest
 
 module.exports = { hooks: { updateConfig, readPackage } }
