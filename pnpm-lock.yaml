@@ -182,7 +182,7 @@ catalogs:
       specifier: 5.9.3
       version: 5.9.3
 
-pnpmfileChecksum: sha256-xUwv0lLiYq10WkdnNjvC+rsPx6d7R8BXWdoq8cHpLAs=
+pnpmfileChecksum: sha256-WDqnwYbgq5mHECMEyrDszAMBEKl2P5sDS3osk+42X50=
 
 importers:
 

@@ -15,4 +15,4 @@ const onSuccess = async (): Promise<void> => {
   writeMain('dbcluster')
 }
 
-export default defineConfig(application(ENTRIES, { ...WITH_BINDINGS, onSuccess }))
+export default defineConfig(application(ENTRIES, { ...WITH_BINDINGS, splitting: true, onSuccess }))

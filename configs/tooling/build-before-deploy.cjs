@@ -1,7 +1,7 @@
 /**
  * Builds an app before `pnpm --filter node deploy` or `pnpm --filter gateway deploy` copies it. pnpm copies first and runs
  * scripts later, but it loads this file at its start ("pnpmfile" in pnpm-workspace.yaml).
- * It exports no hooks: those would put a checksum of this file into the lockfile.
+ * pnpm-lock.yaml has a checksum of this file: run `pnpm install` after a change.
  */
 const { spawnSync } = require('node:child_process')
 const { copyFileSync, readdirSync, rmSync } = require('node:fs')
