@@ -21,10 +21,11 @@ const GIT_URL = `git+${pathToFileURL(ROOT).href.replace(/\/$/, '')}`
 const COMMANDS = ['dbcluster', 'dbcluster-node', 'dbcluster-gateway']
 const FILES = ['LICENSE', 'Dockerfile', 'compose.yaml', 'dbcluster-node.service', 'dist/THIRD-PARTY-NOTICES.txt']
 
-/** Runs an install. A warning, such as EBADENGINE, is a fault. npm warns of every git URL that it has no checksum. */
+/** Runs an install. A warning, such as EBADENGINE, is a fault. Of a git URL, npm says that it has no checksum and runs a script. */
 const install = (user, cwd, line) => {
   const lines = user.sh(cwd, line).split('\n')
-  const warnings = lines.filter((text) => /\bwarn/i.test(text) && !/skipping integrity check/.test(text))
+  const isExpected = (text) => line.includes(GIT_URL) && /skipping integrity check|install-scripts/.test(text)
+  const warnings = lines.filter((text) => /\bwarn/i.test(text) && !isExpected(text))
   if (warnings.length > 0) throw new Error(warnings.join('\n'))
 }
 
