@@ -177,3 +177,9 @@ describe('dbcluster in a clone', () => {
 test('dbcluster dev outside of a clone says where it works', () => {
   expect(dbcluster('dev')).toMatchObject({ status: 1, stderr: expect.stringContaining('run `npm start` there') })
 })
+
+test('--dir of the first release names the directory with the keys', () => {
+  expect(dbcluster('keys', 'make', '--dir', 'secrets').stdout).toContain(join(place, 'secrets', 'network.key'))
+  expect(dbcluster('keys', 'rotate', 'network', 'prepare', '--dir', 'secrets').status).toBe(0)
+  expect(dbcluster('keys', 'show', '--dir', 'secrets').stdout).toMatch(/secrets.network\.key.*\n.*accepted too/)
+})

@@ -42,6 +42,7 @@ describe('a development cluster', () => {
       api_key: expect.stringMatching(/^dbc_/),
       url: expect.stringMatching(/^http:\/\/127\.0\.0\.1:\d+$/),
     })
+    expect(started.gateway).toEqual({ url: started.url, pid: started.nodes[0]?.pid })
     expect(started.nodes).toHaveLength(3)
     for (const [at, node] of started.nodes.entries()) {
       expect(node).toMatchObject({

@@ -14,6 +14,8 @@ export interface GatewayConfig {
     /** Without placeholders; may be empty, then the gateway never becomes ready. */
     readonly bootstrapPeers: readonly string[]
     readonly networkKeyFile: string
+    /** @deprecated Use `bodyMaxBytes`. */
+    readonly maxBodyBytes: number
   }
   readonly log: LogConfig
 }
@@ -26,12 +28,14 @@ export const loadGatewayConfig = (sources: ConfigSources): Loaded<GatewayConfig>
   const program = { name: 'gateway', schema: GatewayFileSchema, others: [NodeFileSchema], check: checkGatewayFile }
   const { file, warnings } = loadFile(program, sources)
   const { gateway, log } = file
+  const http = toHttpConfig(gateway, sources.directory)
   const config = {
     gateway: {
       listen: parseHostPort(gateway.listen) ?? { host: '0.0.0.0', port: 8080 },
       bootstrapPeers: gateway.bootstrap_peers.filter((peer) => !isPlaceholderPeer(peer)),
       networkKeyFile: resolve(sources.directory, gateway.network_key_file),
-      ...toHttpConfig(gateway, sources.directory),
+      maxBodyBytes: http.bodyMaxBytes,
+      ...http,
     },
     log,
   }

@@ -228,6 +228,7 @@ describe('what is made of the values', () => {
     const body = (text: string) =>
       loadGatewayConfig({ sets: [`gateway.max_body=${text}`], directory }).config.gateway.bodyMaxBytes
     expect([body('2048'), body('1.5MiB'), body('100KB')]).toEqual([2048, 1_572_864, 100_000])
+    expect(loadGatewayConfig({ sets: ['gateway.max_body=2048'], directory }).config.gateway.maxBodyBytes).toBe(2048)
   })
 
   test('an empty section counts as left out', () => {

@@ -10,6 +10,21 @@ export type {
 export type { PortOffer } from './core/host-questions.js'
 export { memoryOf, newestGeneration } from './core/network/consensus/acceptor-memory.js'
 export { admissionWait } from './core/network/roster/admission-wait.js'
+export {
+  type AskResult,
+  type CoordinatorStore,
+  type CoreInit,
+  declineReasonOf,
+  type FoundReplica,
+  type Memory,
+  type RaftSeen,
+  type RaftSight,
+  type RaftVoter,
+  type ReplicaRun,
+  type ReplicaStart,
+  type StepInput,
+  type StoreWrite,
+} from './deprecated.js'
 export type {
   CoordinatorClock,
   CoordinatorComponents,

@@ -1,8 +1,11 @@
 import type { RequestListener } from 'node:http'
 import type { Transport } from '@dbcluster/client'
 import type { Logger } from '@dbcluster/protocol'
+import type { Hono } from 'hono'
+import type { RouterRoute } from 'hono/types'
 import type { Registry } from 'prom-client'
 import { type GatewayInit, resolveConfig } from './config.js'
+import { asHonoApp, type GatewayEnv } from './deprecated.js'
 import { ENDPOINTS } from './endpoints/all.js'
 import { FILE_ENDPOINTS, serveFile } from './endpoints/files.js'
 import { serveEndpoint } from './endpoints/serve-endpoint.js'
@@ -23,9 +26,9 @@ export interface GatewayComponents {
   readonly registry?: Registry
 }
 
-/** A gateway, for `serveGateway`. */
-export interface GatewayApp {
-  readonly routes: readonly Pick<Route, 'method' | 'path'>[]
+/** A gateway, for `serveGateway`. It is a Hono app too, whose `fetch` and `request` are slower than its `listener`. */
+export interface GatewayApp extends Hono<GatewayEnv> {
+  routes: (Pick<Route, 'method' | 'path'> & RouterRoute)[]
   readonly listener: RequestListener
   /** For connections that go on as WebSockets. */
   readonly sockets: Pick<LibsqlSockets, 'upgrade' | 'close'>
@@ -47,5 +50,9 @@ export const createGateway =
       ...createLibsqlRoutes(components),
       ...createSite(components),
     ]
-    return { routes, listener: createListener(routes, components), sockets: new LibsqlSockets(components) }
+    const app = asHonoApp(routes, {
+      listener: createListener(routes, components),
+      isShared: config.corsOrigins.length > 0,
+    })
+    return Object.assign(app, { sockets: new LibsqlSockets(components) })
   }

@@ -1,4 +1,5 @@
 export type { GatewayInit } from './config.js'
+export { createProcessRegistry, type GatewayEnv } from './deprecated.js'
 export { createGateway, type GatewayApp, type GatewayComponents } from './gateway.js'
 export { addProcessMetrics } from './metrics.js'
 export { type GatewayServer, type ServeInit, serveGateway } from './serve/serve-gateway.js'

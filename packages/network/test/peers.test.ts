@@ -268,9 +268,8 @@ describe('health', () => {
     const states: string[] = []
     a.onHealthChanged((peerId, { state, missed }) => peerId === b.peerId && states.push(`${state} ${missed}`))
     await b.stop()
-    await until(() => states.length === 1)
-    expect(states).toEqual(['suspect 0'])
-    await until(() => states.length === 2)
-    expect(states).toEqual(['suspect 0', 'unhealthy 3'])
+    await until(() => states.includes('unhealthy 3'))
+    // A check may be on its way while the peer stops.
+    expect(states.slice(-2)).toEqual([expect.stringMatching(/^suspect [01]$/), 'unhealthy 3'])
   })
 })

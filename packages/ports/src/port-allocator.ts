@@ -47,6 +47,11 @@ export interface PortAllocator {
   confirm(owner: string, newOwner?: string): PortLease
   /** Gives the pair back; an owner without one is no error. */
   release(owner: string): void
+  /**
+   * Gives the pair back, but others get it only when nothing else is left.
+   * @deprecated Use `release`, and give the pair to the next `lease` as `preferred`.
+   */
+  rest(owner: string): void
   /** The pair of an owner. */
   of(owner: string): PortLease | undefined
   /** Pairs that could still be handed out at most. */
@@ -67,6 +72,7 @@ class RandomPortAllocator implements PortAllocator {
   readonly #leases = new Map<string, PortLease>()
   /** Who holds a port, leases under way included. */
   readonly #holders = new Map<number, string>()
+  readonly #resting = new Map<string, PortPair>()
   readonly #pending = new Map<string, Promise<PortLease>>()
 
   constructor(init: PortAllocatorInit, components: PortAllocatorComponents) {
@@ -78,7 +84,7 @@ class RandomPortAllocator implements PortAllocator {
     this.#expire()
     const held = this.#leases.get(owner)
     if (held !== undefined) return Promise.resolve(held)
-    const pending = this.#pending.get(owner) ?? this.#find(owner, preferred)
+    const pending = this.#pending.get(owner) ?? this.#find(owner, preferred ?? this.#resting.get(owner))
     this.#pending.set(owner, pending)
     return pending.finally(() => this.#pending.delete(owner))
   }
@@ -116,7 +122,15 @@ class RandomPortAllocator implements PortAllocator {
   release(owner: string): void {
     const lease = this.#leases.get(owner)
     this.#leases.delete(owner)
+    this.#resting.delete(owner)
     if (lease !== undefined) for (const port of [lease.httpPort, lease.raftPort]) this.#letGo(port, owner)
+  }
+
+  rest(owner: string): void {
+    const lease = this.#leases.get(owner)
+    if (lease === undefined) return
+    this.release(owner)
+    this.#resting.set(owner, lease)
   }
 
   of(owner: string): PortLease | undefined {
@@ -146,7 +160,11 @@ class RandomPortAllocator implements PortAllocator {
   async #claim(kind: Kind, owner: string, preferred: number | undefined): Promise<number> {
     const range = this.#init[kind]
     const probe = kind === 'http' ? this.#components.probeHttp : this.#components.probeRaft
-    const order = [...(preferred === undefined ? [] : [preferred]), ...portsFrom(range, this.#components.random)]
+    const resting = new Set([...this.#resting.values()].flatMap(({ httpPort, raftPort }) => [httpPort, raftPort]))
+    const walk = [...portsFrom(range, this.#components.random)].sort(
+      (a, b) => Number(resting.has(a)) - Number(resting.has(b)),
+    )
+    const order = [...(preferred === undefined ? [] : [preferred]), ...walk]
     let taken = 0
     for (const port of order) {
       if (this.#holders.has(port)) continue
@@ -172,6 +190,7 @@ class RandomPortAllocator implements PortAllocator {
 
   #hold(lease: PortLease): PortLease {
     this.#leases.set(lease.owner, lease)
+    this.#resting.delete(lease.owner)
     for (const port of [lease.httpPort, lease.raftPort]) this.#holders.set(port, lease.owner)
     return lease
   }

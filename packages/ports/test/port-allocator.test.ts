@@ -12,6 +12,16 @@ const always: PortAllocatorComponents = {
 const ranges = (size: number) => ({ http: { start: 5001, end: 5000 + size }, raft: { start: 7001, end: 7000 + size } })
 
 describe('port allocator', () => {
+  test('a pair that rests goes back to its owner, and to others last', async () => {
+    const ports = createPortAllocator(ranges(2))(always)
+    const { httpPort, raftPort } = await ports.lease('sleeper')
+    ports.rest('sleeper')
+    expect(await ports.lease('other')).not.toMatchObject({ httpPort })
+    expect(await ports.lease('sleeper')).toMatchObject({ httpPort, raftPort })
+    ports.rest('sleeper')
+    expect(await ports.lease('third')).toMatchObject({ httpPort, raftPort })
+  })
+
   test('never gives one port to two owners, and exhaustion comes exactly when nothing is left', async () => {
     await fc.assert(
       fc.asyncProperty(

@@ -13,7 +13,8 @@ const Args = Type.Union([
   Type.Record(Type.String(), Type.Unknown()),
 ])
 
-const StatementSchema = Type.Object(
+/** Checks one statement. */
+export const StatementSchema = Type.Object(
   {
     sql: Type.String({ maxLength: LIMITS.sqlBytes }),
     args: Type.Optional(Args),
@@ -31,7 +32,8 @@ const app = Type.Optional(Type.String({ maxLength: LIMITS.appNameChars }))
 const network = Type.Optional(Type.String({ pattern: '^[0-9a-f]{32}$' }))
 const statements = Type.Array(StatementSchema, { minItems: 1 })
 
-const operations = Type.Union([
+/** Accepts each operation. */
+export const operations = Type.Union([
   Type.Object({ op: Type.Literal('open'), ...database }, closed),
   Type.Object(
     {

@@ -23,6 +23,8 @@ export const ERROR_CODES = {
   SQL_TOO_LARGE: traits(413),
   NONDETERMINISTIC_SQL: traits(400),
   TRANSACTION_CLOSED: traits(400),
+  /** @deprecated Only nodes of the first release report it. A refused BEGIN is `SQL_FORBIDDEN`. */
+  TX_INTERACTIVE_UNSUPPORTED: traits(400),
   FILE_INVALID: traits(400),
   IMPORT_REFUSED: traits(400),
   UNAUTHENTICATED: traits(401),

@@ -44,6 +44,7 @@ export type {
   ReplicaActivity,
   ReplicaStatus,
 } from './database-status.js'
+export { OperationSchema, type RaftPosition, StatementSchema } from './deprecated.js'
 export { ERROR_CODES, type ErrorCode, type ErrorTraits, errorTraits } from './error-codes.js'
 export {
   DbClusterError,

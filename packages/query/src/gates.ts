@@ -26,6 +26,8 @@ export interface DatabaseActivity {
   /** When the last one began or ended; undefined when there was none since this node's start. */
   readonly lastQueryAt: Date | undefined
   readonly lastOperation: OperationName | undefined
+  /** @deprecated Use `activity()` of the gates. 0 while an operation runs. */
+  readonly idleMs: number | undefined
 }
 
 /** How an operation that waited got through. */
@@ -66,12 +68,12 @@ export class QueryGates {
   }
 
   /** Counts one operation in, unless the gate is closed. The function that it returns counts it out, once. */
-  enter(name: string, operation: OperationName): (() => void) | undefined {
+  enter(name: string, operation?: OperationName): (() => void) | undefined {
     return this.isClosed(name) ? undefined : this.enterAsleep(name, operation)
   }
 
   /** The same for one that reads the file of a replica that sleeps: the gate may be closed, and stays so. */
-  enterAsleep(name: string, operation: OperationName): () => void {
+  enterAsleep(name: string, operation?: OperationName): () => void {
     const gate = this.#gate(name)
     gate.inFlight += 1
     gate.lastOperation = operation
@@ -133,8 +135,9 @@ export class QueryGates {
   /** {@link DatabaseActivity} of one database. */
   of(name: string): DatabaseActivity {
     const { inFlight = 0, queriedAtMs, lastOperation } = this.#gates.get(name) ?? {}
-    const lastQueryAt = queriedAtMs === undefined ? undefined : new Date(Date.now() - (performance.now() - queriedAtMs))
-    return { inFlight, lastQueryAt, lastOperation }
+    if (queriedAtMs === undefined) return { inFlight, lastQueryAt: undefined, lastOperation, idleMs: undefined }
+    const sinceMs = performance.now() - queriedAtMs
+    return { inFlight, lastQueryAt: new Date(Date.now() - sinceMs), lastOperation, idleMs: inFlight > 0 ? 0 : sinceMs }
   }
 
   /** Operations under way, and for how long there was none since the replica came up. */

@@ -22,6 +22,7 @@ import { AuditTrail, type Call } from './admission/audit-trail.js'
 import { plannerOfNetwork } from './check-statements.js'
 import type { Ask, LocalReplicas, QueryComponents, QueryNode } from './components.js'
 import { Deadline } from './deadline.js'
+import type { DatabaseActivity } from './gates.js'
 import { type Grant, type GrantRequest, grantReads } from './grants.js'
 import { LocalOperations } from './local-operations.js'
 import { withDatabase } from './only-database.js'
@@ -133,6 +134,11 @@ export class QueryService {
   /** Resolves when the file of a replica that sleeps is not used here any more. */
   releaseFile(path: string): Promise<void> {
     return this.#node.sleepingFiles.release(path)
+  }
+
+  /** @deprecated Use `of` of the gates. */
+  activity(name: string): DatabaseActivity {
+    return this.#node.gates.of(name)
   }
 
   /** Refuses what comes from now on, and resolves when everything under way was answered. Idempotent. */

@@ -32,6 +32,7 @@ export type {
   RqliteStatement,
   SnapshotOptions,
 } from './client/types.js'
+export { mustInline, type RecoveryPeer } from './deprecated.js'
 export { createReplicaHost } from './host/create-replica-host.js'
 export type { ReplicaDirectory } from './host/inspect.js'
 export { purgeQuarantine } from './host/quarantine.js'

@@ -1,6 +1,7 @@
-export { argumentValues, type BoundStatement, bind, type WireParameter } from './bind.js'
+export { argumentValues, type BoundStatement, type WireParameter } from './bind.js'
 export type { DataVerb } from './data-statement.js'
 export type { DefinitionVerb } from './definition.js'
+export { type BindEncoding, bind, type CreateTablePlan, planCreateTable, restoreDefaults } from './deprecated.js'
 export { CLOCK_QUERY, setClock } from './determinism/clock.js'
 export { checkReferences, lostRowsIn } from './determinism/dropped-references.js'
 export {
@@ -42,7 +43,7 @@ export {
   startOfStatement,
 } from './split.js'
 export { oldestVersion, refusingSqliteFaults } from './sqlite-faults.js'
-export { dropTableStatement, planCreateTable, TABLE_NAME_MAX_CHARS } from './tables.js'
+export { dropTableStatement, TABLE_NAME_MAX_CHARS } from './tables.js'
 export type { Token, TokenType } from './token.js'
 export { type TransactionControl, transactionControl } from './transaction-control.js'
 export { withLiterals } from './with-literals.js'

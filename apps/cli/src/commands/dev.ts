@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path'
 import { DbClusterError } from '@dbcluster/protocol'
 import { createLogger, onShutdownSignals, writeFileAtomic } from '@dbcluster/runtime'
 import type { Command } from 'commander'
+import { fromGatewaySet, gatewayPortOption } from '../deprecated.js'
 import { createDevCluster } from '../dev/cluster.js'
 import { describeCluster, exampleScript } from '../dev/describe.js'
 import { NODES_MAX } from '../dev/make-plan.js'
@@ -17,6 +18,7 @@ interface DevOptions {
   readonly nodes?: number
   readonly dir?: string
   readonly port?: number
+  readonly gatewayPort?: number
   readonly set: readonly string[]
 }
 
@@ -42,6 +44,7 @@ export const addDevCommand = (program: Command, place: Workplace, nodeProgram: s
       listOption,
       [],
     )
+    .addOption(gatewayPortOption())
     .action((options: DevOptions) => runDev(options, place, nodeProgram))
 }
 
@@ -63,8 +66,8 @@ const runDev = async (options: DevOptions, place: Workplace, nodeProgram: string
   const cluster = createDevCluster({
     directory,
     nodes: options.nodes,
-    port: options.port,
-    sets: options.set,
+    port: options.port ?? options.gatewayPort,
+    sets: options.set.map(fromGatewaySet),
     env: process.env,
     nodeProgram,
   })({ logger, say })

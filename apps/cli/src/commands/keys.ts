@@ -12,6 +12,7 @@ import {
 } from '@dbcluster/runtime'
 import { Argument, type Command, Option } from 'commander'
 import { stringify } from 'yaml'
+import { keysDirOption } from '../deprecated.js'
 import { addApiKeyCommands } from './api-keys.js'
 import { chooseDataDir } from './choose-data-dir.js'
 import type { ProcessInit } from './key-connection.js'
@@ -19,6 +20,7 @@ import { filesOption, listOption, nodeOption } from './options.js'
 
 interface DataOption {
   readonly dataDir: string
+  readonly dir?: string
 }
 
 /** Hexadecimal digits of a fingerprint: enough to compare two copies by eye, useless to guess a key. */
@@ -46,18 +48,19 @@ export const addKeysCommand = (program: Command, place: ProcessInit): void => {
   const keys = program.command('keys').description('create and show API keys and the keys of the network')
   const logger = createLogger({ level: 'warn' })
   addApiKeyCommands(keys, place)
-  const files = (dataDir: string) => ({
-    networkKeyFile: resolve(place.directory, dataDir, 'keys/network.key'),
-    clusterKeyFile: resolve(place.directory, dataDir, 'keys/cluster.key'),
-    identityFile: resolve(place.directory, dataDir, 'keys/identity.key'),
+  const files = (dataDir: string, dir = join(dataDir, 'keys')) => ({
+    networkKeyFile: resolve(place.directory, dir, 'network.key'),
+    clusterKeyFile: resolve(place.directory, dir, 'cluster.key'),
+    identityFile: resolve(place.directory, dir, 'identity.key'),
   })
 
   keys
     .command('make')
     .description('create the network key and the cluster key of a new network; existing keys stay')
     .addOption(filesOption())
-    .action(async ({ dataDir }: DataOption) => {
-      const { networkKeyFile, clusterKeyFile } = files(dataDir)
+    .addOption(keysDirOption())
+    .action(async ({ dataDir, dir }: DataOption) => {
+      const { networkKeyFile, clusterKeyFile } = files(dataDir, dir)
       await loadOrCreateKeys({ networkKeyFile, clusterKeyFile, bootstrapPeers: [], firstStart: true, logger })
       process.stdout.write(
         `${networkKeyFile}\n${clusterKeyFile}\n\n` +
@@ -70,8 +73,9 @@ export const addKeysCommand = (program: Command, place: ProcessInit): void => {
     .command('show')
     .description("show the fingerprints of a node's keys, and its peer id")
     .addOption(nodeOption())
-    .action(async ({ dataDir }: Partial<DataOption>) => {
-      process.stdout.write(await describeKeys(files(await chooseDataDir(place, dataDir)), logger))
+    .addOption(keysDirOption())
+    .action(async ({ dataDir, dir }: Partial<DataOption>) => {
+      process.stdout.write(await describeKeys(files(dir ?? (await chooseDataDir(place, dataDir)), dir), logger))
     })
 
   keys
@@ -80,8 +84,9 @@ export const addKeysCommand = (program: Command, place: ProcessInit): void => {
     .addArgument(new Argument('<key>', 'which key').choices(['network', 'cluster']))
     .addArgument(new Argument('<step>', 'which step').choices([...ROTATION_STEPS]))
     .addOption(filesOption())
-    .action(async (which: 'network' | 'cluster', step: RotationStep, { dataDir }: DataOption) => {
-      const { networkKeyFile, clusterKeyFile } = files(dataDir)
+    .addOption(keysDirOption())
+    .action(async (which: 'network' | 'cluster', step: RotationStep, { dataDir, dir }: DataOption) => {
+      const { networkKeyFile, clusterKeyFile } = files(dataDir, dir)
       const file = which === 'network' ? networkKeyFile : clusterKeyFile
       process.stdout.write(`${await rotateKey({ which, file, step, logger })}\n${AFTERWARDS[step]}\n`)
     })

@@ -45,6 +45,8 @@ export interface DevClusterComponents {
 export interface ClusterFile {
   /** The HTTP API, at the first node. */
   readonly url: string
+  /** The same address, and the process of the node that serves it. */
+  readonly gateway: { readonly url: string; readonly pid: number }
   readonly app: string
   readonly api_key: string
   readonly nodes: readonly RunningNode[]
@@ -122,7 +124,8 @@ class ProcessCluster implements DevCluster {
 
     say(`starting ${plan.nodes.length === 1 ? '1 node' : `${plan.nodes.length} nodes`}`)
     const nodes = await this.#startNodes(plan)
-    const cluster = { url: nodes[0]?.http_url ?? '', app: plan.app, api_key: plan.apiKey, nodes }
+    const gateway = { url: nodes[0]?.http_url ?? '', pid: nodes[0]?.pid ?? 0 }
+    const cluster = { url: gateway.url, gateway, app: plan.app, api_key: plan.apiKey, nodes }
     await this.#waitForNetwork(cluster)
     // From the next start on, every node knows all others and does not need the first one to find them.
     const founded = { ...plan, founded: true }

@@ -30,7 +30,7 @@ export class CoreContext {
   readonly table: MetadataTable
   readonly acceptors = new Map<string, AcceptorEntry>()
   readonly connected = new Set<string>()
-  /** Made last, by the core. */
+  /** Made last, by the core. @internal */
   parts!: Parts
   roster: Roster | undefined
   /** What this node says of itself. */

@@ -18,6 +18,7 @@ import { type CoordinatorInit, resolveConfig } from '../core/config.js'
 import { CoordinatorCore } from '../core/core.js'
 import type { CoordinatorEvent } from '../core/events.js'
 import type { OwnReplica } from '../core/replica/awake-because.js'
+import { DeprecatedMethods } from '../deprecated.js'
 import type { CoordinatorComponents, EffectOf } from './components.js'
 import { EffectPerformer, type News } from './effects.js'
 import { readMemory } from './memory.js'
@@ -35,7 +36,7 @@ export type ChangeListener = (change: EffectOf<'recordChanged' | 'rosterChanged'
  * Decides with the other nodes where databases live, and sees to it here. This is the shell: it turns what happens into events, and has
  * effects carried out. The core decides.
  */
-export class Coordinator {
+export class Coordinator extends DeprecatedMethods {
   readonly #init: CoordinatorInit
   readonly #components: CoordinatorComponents
   readonly #performer: EffectPerformer
@@ -48,6 +49,7 @@ export class Coordinator {
   #cancelTimer: () => void = () => {}
 
   constructor(init: CoordinatorInit, components: CoordinatorComponents) {
+    super()
     this.#init = init
     this.#components = components
     this.#performer = new EffectPerformer(components, {

@@ -2,6 +2,7 @@ import { createServer as createHttpServer, type IncomingMessage, type RequestLis
 import { createServer as createTlsServer } from 'node:https'
 import type { Socket } from 'node:net'
 import { DbClusterError } from '@dbcluster/protocol'
+import { listenerOf } from '../deprecated.js'
 import type { GatewayApp } from '../gateway.js'
 import { answerClientErrors } from './client-error.js'
 import { type Connections, cutUnread, endIfGreedy, trackConnections } from './connections.js'
@@ -41,15 +42,16 @@ const MAX_CONNECTIONS = 10_000
 /** A transaction's limit and some. */
 const CLOSE_GRACE_MS = 65_000
 
-/** Serves an app on a socket. @throws DbClusterError `LISTEN_FAILED`, `CONFIG_INVALID` for a certificate that can't be used */
+/** Serves a gateway, or a Hono app around one, on a socket. @throws DbClusterError `LISTEN_FAILED`, `CONFIG_INVALID` for a certificate that can't be used */
 export const serveGateway = async (
-  app: Pick<GatewayApp, 'listener' | 'sockets'>,
+  app: Pick<GatewayApp, 'listener' | 'sockets'> | Pick<GatewayApp, 'fetch'>,
   init: ServeInit,
 ): Promise<GatewayServer> => {
   const { host = '127.0.0.1', port, closeGraceMs = CLOSE_GRACE_MS, tls } = init
+  const { listener, sockets } = 'listener' in app ? app : { listener: listenerOf(app), sockets: undefined }
   const server = createServer((incoming, outgoing) => {
     // What a client sent ahead of its connection's end is looked at no further.
-    if (!endIfGreedy(connections, incoming.socket)) app.listener(incoming, outgoing)
+    if (!endIfGreedy(connections, incoming.socket)) listener(incoming, outgoing)
   }, tls)
   server.maxConnections = init.maxConnections ?? MAX_CONNECTIONS
   answerClientErrors(server)
@@ -57,7 +59,8 @@ export const serveGateway = async (
   const stopCutting = cutUnread(connections)
   server.on('upgrade', (incoming: IncomingMessage, socket: Socket, head: Buffer) => {
     connections.delete(socket)
-    app.sockets.upgrade(incoming, socket, head)
+    if (sockets === undefined) socket.destroy()
+    else sockets.upgrade(incoming, socket, head)
   })
   await listen(server, host, port)
   const address = server.address()
@@ -66,7 +69,7 @@ export const serveGateway = async (
   return {
     url: `${tls === undefined ? 'http' : 'https'}://${host.includes(':') ? `[${host}]` : host}:${taken}`,
     close: () => {
-      app.sockets.close()
+      sockets?.close()
       closing ??= close(server, connections, closeGraceMs).finally(stopCutting)
       return closing
     },

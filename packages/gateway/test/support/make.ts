@@ -28,7 +28,7 @@ export const createMemoryLogger = (): { readonly lines: LoggedLine[]; readonly l
 }
 
 export interface Made {
-  readonly app: GatewayApp & {
+  readonly app: Pick<GatewayApp, 'routes' | 'listener' | 'sockets'> & {
     /** Sends a request to the app, which listens from the first one until the test ends. */
     request(url: string, init?: RequestInit): Promise<Response>
   }

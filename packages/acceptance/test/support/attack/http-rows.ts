@@ -32,7 +32,10 @@ const SILENT: Logger = { error: nothing, warn: nothing, info: nothing, debug: no
 
 /** Every route that a gateway has, as `GET /v1/database/list`. */
 const routesOfGateway = (): readonly string[] =>
-  createGateway()({ transport: {} as never, logger: SILENT }).routes.map(({ method, path }) => `${method} ${path}`)
+  createGateway()({ transport: {} as never, logger: SILENT })
+    .routes // Hono's own spelling of the paths of the API, which are listed with braces too.
+    .filter(({ path }) => !/^\/v1\/.*:/.test(path))
+    .map(({ method, path }) => `${method} ${path}`)
 
 /** The routes of a gateway, each with a request. @throws Error when a route has no sample: it would not be attacked */
 export const httpRows = (baseUrl: string, database: string): readonly AttackRow[] => {

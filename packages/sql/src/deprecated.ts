@@ -1,0 +1,44 @@
+import type { SqlArgs } from '@dbcluster/protocol'
+import { type BoundStatement, bind as bindValues } from './bind.js'
+import { restoreDefaults as withoutMarkers } from './determinism/marker.js'
+import type { StatementPlan } from './plan.js'
+import type { SqlPlanner } from './planner.js'
+import { planCreateTable as planTable } from './tables.js'
+
+/** @deprecated {@link bind} needs none: its statements work on every rqlited. */
+export interface BindEncoding {
+  readonly blobs: 'inline' | 'array'
+  readonly hexText: 'inline' | 'plain'
+}
+
+/**
+ * Puts arguments to a statement's parameters, in SQLite's own order. The placeholder of a blob becomes `unhex(?N)`.
+ * @param encoding deprecated. With it, bytes are hexadecimal digits already, so that the parameters can be sent as JSON
+ * @throws DbClusterError `INVALID_VALUE` for arguments that do not fit the statement, or that SQLite cannot hold
+ */
+export const bind = (plan: StatementPlan, args: SqlArgs | undefined, encoding?: BindEncoding): BoundStatement => {
+  const bound = bindValues(plan, args)
+  if (encoding === undefined) return bound
+  return { sql: bound.sql, params: bound.params.map((value) => (value instanceof Uint8Array ? toHex(value) : value)) }
+}
+
+const toHex = (bytes: Uint8Array): string => Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('')
+
+/** @deprecated Use {@link StatementPlan}: the table is its `target`, and `IF NOT EXISTS` its `conditional`. */
+export interface CreateTablePlan {
+  readonly plan: StatementPlan
+  readonly table: string
+  readonly ifNotExists: boolean
+}
+
+/**
+ * Plans a text that is exactly one CREATE TABLE or CREATE VIRTUAL TABLE.
+ * @throws DbClusterError as `planStatement` does, and `SQL_FORBIDDEN` for any other statement
+ */
+export const planCreateTable = (planner: SqlPlanner, sql: string): StatementPlan & CreateTablePlan => {
+  const plan = planTable(planner, sql)
+  return { plan, table: plan.target ?? '', ifNotExists: plan.conditional, ...plan }
+}
+
+/** @deprecated Use `originalDefinition`, which also removes what else replicas store in a definition. */
+export const restoreDefaults = withoutMarkers
