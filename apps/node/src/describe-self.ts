@@ -1,6 +1,6 @@
 import type { NodeConfig } from '@dbcluster/config'
 import type { Network } from '@dbcluster/network'
-import type { NodeInfo } from '@dbcluster/protocol'
+import { announceVersion, type NodeInfo } from '@dbcluster/protocol'
 import type { RqliteBinary } from '@dbcluster/rqlite'
 import { VERSION } from './version.js'
 
@@ -14,5 +14,5 @@ export const describeSelf = (config: NodeConfig, network: Network, binary: Rqlit
   rqliteVersion: binary.version,
   rqliteMajor: binary.major,
   ...(binary.sqliteVersion === undefined ? {} : { sqliteVersion: binary.sqliteVersion }),
-  version: VERSION,
+  version: announceVersion(VERSION),
 })

@@ -17,6 +17,8 @@ import {
   createSpawnerHost,
   RemovedReplicas,
   ReplicaSizes,
+  readDataLevel,
+  writeDataLevel,
 } from '@dbcluster/rqlite'
 import {
   createAuditLog,
@@ -27,10 +29,10 @@ import {
   randomHex,
   readIdentity,
   systemClock,
-  writeFileAtomic,
 } from '@dbcluster/runtime'
 import { ServingProcesses } from '@dbcluster/serving'
 import { createSqlPlanner } from '@dbcluster/sql'
+import { announceStart } from './announce-start.js'
 import { createNodeAuthenticator } from './authenticator.js'
 import { createNodeBackups } from './backups.js'
 import { describeSelf } from './describe-self.js'
@@ -85,7 +87,7 @@ type Cleanup = () => unknown
 /**
  * Builds one node from its configuration and starts it.
  * @throws DbClusterError `DATA_DIR_LOCKED`, `KEY_MISSING`, `KEY_INVALID`, `RQLITED_NOT_FOUND`, `RQLITED_REFUSED`,
- * `STORE_CORRUPT`, `STORE_WRITE_FAILED`, `LISTEN_FAILED`
+ * `STORE_CORRUPT`, `STORE_WRITE_FAILED`, `VERSION_TOO_OLD`, `LISTEN_FAILED`
  */
 export const startNode = async (init: NodeInit): Promise<Node> => {
   const cleanups: Cleanup[] = []
@@ -115,6 +117,8 @@ const build = async (init: NodeInit, onStop: (cleanup: Cleanup) => void): Promis
   const { dataDir, advertiseAddress } = config.node
   const lock = await lockDataDirectory(dataDir)
   onStop(() => lock.release())
+  // Throws for the directory of a newer release, before anything in it is changed.
+  readDataLevel(dataDir)
   const identityFile = join(dataDir, 'keys', 'identity.key')
   const known = await readIdentity(identityFile, logger)
   const isOwn = (peer: string, peerId: string | undefined): boolean =>
@@ -169,6 +173,11 @@ const build = async (init: NodeInit, onStop: (cleanup: Cleanup) => void): Promis
   onStop(keepQuarantinePurged(dataDir, { retentionMs, logger }))
   const gates = new QueryGates(replicas)
   const sizes = new ReplicaSizes(dataDir)
+  // A full disk must not stop the node here. The next start writes the file again.
+  const markDataLevel = (level: number): Promise<void> =>
+    writeDataLevel(dataDir, level).catch((error: unknown) =>
+      logger.warn('Could not write the level into the data directory', { level, error: String(error) }),
+    )
   const coordinator = createCoordinator({
     replicationFactor: config.database.replicationFactor,
     foreignKeys: config.database.foreignKeys,
@@ -194,6 +203,8 @@ const build = async (init: NodeInit, onStop: (cleanup: Cleanup) => void): Promis
     describeSelf: () => describeSelf(config, network, binary),
     onStoreFailed: init.onFatal,
     onDiskIsOld: init.onDiskIsOld,
+    onLevelRose: (level) => void markDataLevel(level),
+    onNetworkIsNewer: init.onFatal,
   })
   const [transfersDirectory, seedsDirectory] = [join(dataDir, 'transfers'), join(dataDir, 'seeds')]
   // What an earlier run has left: those who wanted it have got an error.
@@ -254,6 +265,7 @@ const build = async (init: NodeInit, onStop: (cleanup: Cleanup) => void): Promis
     )
   await coordinator.start({ founder: others.length === 0 })
   onStop(() => coordinator.stop())
+  await markDataLevel(coordinator.level)
   await network.start()
   onStop(() => network.stop())
   onStop(() => query.drain())
@@ -263,34 +275,20 @@ const build = async (init: NodeInit, onStop: (cleanup: Cleanup) => void): Promis
   onStop(followRoster(coordinator, network))
   await backups?.start()
   onStop(() => backups?.stop())
-  metrics.watch(nodeGauges({ coordinator, network, sizes, dataDir, backups }))
+  metrics.watch(nodeGauges({ coordinator, network, sizes, dataDir, rqliteVersion: binary.version, backups }))
   const httpUrl = await serving?.start()
   if (httpUrl !== undefined) logger.info('The HTTP API is served', { url: httpUrl })
   onStop(() => serving?.stop())
   const sources = serving === undefined ? [metrics.registry] : [metrics.registry, serving]
   if (config.metrics.listen !== undefined) onStop(await serveMetrics(sources, config.metrics.listen))
   coordinator.refreshSelf()
-  const announcement = {
-    peer_id: identity.peerId,
-    pid: process.pid,
-    multiaddrs: network.multiaddrs(),
-    http_url: httpUrl,
-  }
-  await writeFileAtomic(join(dataDir, 'node.json'), `${JSON.stringify(announcement, undefined, 2)}\n`)
-  logger.info(coordinator.admitted ? 'Node is ready' : 'Node has started and asks to be admitted to the network', {
-    name: config.node.name,
-    address: addressForOthers(network.multiaddrs(), advertiseAddress),
-  })
+  await announceStart(config.node, { coordinator, network, httpUrl, logger })
 }
-
-/** The multiaddr to give to other nodes as a bootstrap peer. A node that listens everywhere has one for each interface. */
-const addressForOthers = (multiaddrs: readonly string[], host: string): string | undefined =>
-  multiaddrs.find((multiaddr) => multiaddr.split('/')[2] === host) ?? multiaddrs.at(-1)
 
 /** Applications bring a credential; what comes by the other protocol was vouched for by a member of the roster. */
 const serveQueries = (network: Network, coordinator: Coordinator, query: QueryService): void => {
   network.handle(CLIENT_PROTOCOL, (incoming) => query.handleClient(incoming), { audience: 'everyone' })
   network.handle(FORWARD_PROTOCOL, (incoming) => query.handleForward(incoming), {
-    allow: (peerId) => coordinator.roster?.members.some((member) => member.peerId === peerId) ?? false,
+    allow: (peerId) => coordinator.trusts(peerId),
   })
 }

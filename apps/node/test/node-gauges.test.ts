@@ -35,9 +35,11 @@ const DATABASES = [
 const gaugesOf = (connected: readonly string[], failing: readonly string[] = [], admitted = true) =>
   nodeGauges({
     backups: undefined,
+    rqliteVersion: '8.26.7',
     coordinator: {
       databases: () => DATABASES,
       admitted,
+      level: 2,
       roster: {
         networkId: '0'.repeat(32),
         epoch: 1,

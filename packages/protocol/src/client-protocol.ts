@@ -192,6 +192,10 @@ export interface NodeStatus {
   readonly databases: number
   readonly max_databases: number
   readonly rqlite_version: string
+  /** Its release of dbcluster. Absent: the node that was asked runs 0.1.0, or has no record of this one yet. */
+  readonly version?: string
+  /** The newest level that this release knows. */
+  readonly level?: number
   /** Present while an operator is emptying it. */
   readonly draining?: true
   /** Told to operators of a node that is being emptied: databases with a replica there, by full name, the first 100. */
@@ -204,6 +208,8 @@ export type Scope = 'read' | 'write' | 'admin'
 /** The network as one node sees it. */
 export interface NetworkStatus {
   readonly nodes: readonly NodeStatus[]
+  /** The level in use (docs/upgrading.md). Absent: the node that was asked runs 0.1.0. */
+  readonly level?: number
   /** Present where the node that was asked is not admitted yet: why, and what to do. */
   readonly waiting?: { readonly reason: string; readonly advice: string }
 }

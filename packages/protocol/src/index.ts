@@ -59,6 +59,7 @@ export { type ForwardRequest, ForwardRequestSchema, type Principal, PrincipalSch
 export { RawJson, type WriteJsonOptions, writeJson } from './json.js'
 export { type JsonRows, valuesOf } from './json-rows.js'
 export { type KeyGrant, type KeyRecord, KeyRecordSchema } from './key-record.js'
+export { announceVersion, FIRST_LEVEL, LEVEL, readVersion, versionTooOld } from './levels.js'
 export { LIMITS } from './limits.js'
 export type { LogFields, Logger } from './logger.js'
 export type { Accepted, DeclineReason } from './messages/creation.js'

@@ -130,6 +130,7 @@ export const NodeInfoSchema = Type.Object(
     rqliteMajor: Type.Integer({ minimum: 0 }),
     /** Version of the SQLite in its rqlited. Absent: it does not say. */
     sqliteVersion: Type.Optional(Type.String({ pattern: '^[0-9.]{1,32}$' })),
+    /** Its release and the newest level that it knows: `0.2.0+2`. See `readVersion`. */
     version: Type.String({ maxLength: 64 }),
     /** An operator wants its replicas elsewhere: nothing new is placed here. Absent: no. */
     draining: Type.Optional(Type.Boolean()),

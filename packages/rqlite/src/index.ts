@@ -56,6 +56,7 @@ export {
   type ReplicaProcessComponents,
   type ReplicaProcessInit,
 } from './process/create-replica-process.js'
+export { readDataLevel, writeDataLevel } from './process/marked-files.js'
 export { createNodeProcessHost, type NodeProcessHostInit } from './process/node-process-host.js'
 export type { ProcessExit, ProcessHost, ProcessIdentity, RunningProcess, SpawnCommand } from './process/process-host.js'
 export { hasRaftState, type RaftStateOnDisk, raftStateOf, readMember } from './process/raft-state.js'

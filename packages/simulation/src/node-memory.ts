@@ -1,6 +1,6 @@
 import type { CoordinatorConfig } from '@dbcluster/coordinator'
 import type { StoreWrite } from '@dbcluster/metadata'
-import type { NodeInfo } from '@dbcluster/protocol'
+import { announceVersion, type NodeInfo } from '@dbcluster/protocol'
 
 /** What a node tells others of itself. */
 export const describeNode = (
@@ -12,7 +12,7 @@ export const describeNode = (
   databases: 0,
   rqliteVersion: '8.26.7',
   rqliteMajor: config.rqliteMajor,
-  version: '0.1.0',
+  version: announceVersion('0.2.0'),
 })
 
 /** Brings a store up to these writes. */

@@ -1,11 +1,11 @@
-import { compareText, type NetworkStatus, type NodeStatus, nodeLabel } from '@dbcluster/protocol'
+import { nodeLabel } from '@dbcluster/protocol'
 import type { Command } from 'commander'
 import type { Workplace } from './choose-data-dir.js'
+import { describeNodes } from './describe-nodes.js'
 import { DrainProgress, replicas } from './drain-progress.js'
 import { argumentFor, findNode } from './find-node.js'
 import { type OperatorLine, withOperatorLine } from './operator-line.js'
 import { nodeOption } from './options.js'
-import { table } from './table.js'
 
 /** How often to check the progress of a drain. */
 const LOOK_EVERY_MS = 1_000
@@ -30,7 +30,7 @@ export const addNodeCommand = (program: Command, place: Workplace): void => {
     .action(({ dataDir, json }: DataOption & { readonly json?: true }) =>
       withOperatorLine({ ...place, dataDir }, async (line) => {
         const status = await line.ask({ op: 'networkStatus' })
-        process.stdout.write(`${json === true ? JSON.stringify(status, undefined, 2) : describe(status)}\n`)
+        process.stdout.write(`${json === true ? JSON.stringify(status, undefined, 2) : describeNodes(status)}\n`)
       }),
     )
 
@@ -85,22 +85,3 @@ const find = async (
   const node = findNode(nodes, given)
   return { peerId: node.peer_id, label: nodeLabel(node.peer_id, node.name), argument: argumentFor(node, nodes) }
 }
-
-const describe = ({ nodes, waiting }: NetworkStatus): string =>
-  waiting === undefined
-    ? tableOf(nodes)
-    : `This node waits to be admitted to the network: ${waiting.reason}.\nWhat to do: ${waiting.advice}.\n\n${tableOf(nodes)}`
-
-const tableOf = (nodes: readonly NodeStatus[]): string =>
-  table([
-    ['NAME', 'ADDRESS', 'HEALTH', 'REPLICAS', 'PEER ID'],
-    ...[...nodes]
-      .sort((a, b) => compareText(a.name, b.name))
-      .map(({ peer_id, name, address, health, databases, max_databases, draining }) => [
-        name,
-        address,
-        draining === true ? `${health}, draining` : health,
-        `${databases}/${max_databases}`,
-        peer_id,
-      ]),
-  ])

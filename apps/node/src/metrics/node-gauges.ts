@@ -3,22 +3,31 @@ import type { Backups } from '@dbcluster/backup'
 import type { Coordinator } from '@dbcluster/coordinator'
 import { databaseHealth, effectiveReplicas, toldCondition } from '@dbcluster/metadata'
 import type { Network } from '@dbcluster/network'
-import type { DatabaseRecord } from '@dbcluster/protocol'
+import { type DatabaseRecord, LEVEL } from '@dbcluster/protocol'
 import type { ReplicaSizes } from '@dbcluster/rqlite'
+import { VERSION } from '../version.js'
 import type { DatabasesHealth, NodeGauges } from './register-gauges.js'
 
 /** What the gauges of one node are read from. */
 export interface GaugeSources {
-  readonly coordinator: Pick<Coordinator, 'databases' | 'roster' | 'admitted'>
+  readonly coordinator: Pick<Coordinator, 'databases' | 'roster' | 'admitted' | 'level'>
   readonly network: Pick<Network, 'peerId' | 'connectedPeers' | 'health' | 'stats'>
   readonly sizes: Pick<ReplicaSizes, 'of'>
   readonly dataDir: string
+  readonly rqliteVersion: string
   /** Absent without a store for them. */
   readonly backups: Pick<Backups, 'status'> | undefined
 }
 
 /** Gauges of one node. They ask no other node: a scrape is quick, and works when the others are down. */
-export const nodeGauges = ({ coordinator, network, sizes, dataDir, backups }: GaugeSources): NodeGauges => {
+export const nodeGauges = ({
+  coordinator,
+  network,
+  sizes,
+  dataDir,
+  rqliteVersion,
+  backups,
+}: GaugeSources): NodeGauges => {
   const hosted = (): readonly DatabaseRecord[] =>
     coordinator
       .databases('')
@@ -33,6 +42,8 @@ export const nodeGauges = ({ coordinator, network, sizes, dataDir, backups }: Ga
       return { free: bavail * bsize, size: blocks * bsize }
     },
     admitted: () => coordinator.admitted,
+    level: () => coordinator.level,
+    versions: () => ({ version: VERSION, level: LEVEL, rqlite_version: rqliteVersion }),
     members: () => coordinator.roster?.members.length ?? 0,
     connectedNodes: () => {
       const connected = new Set(network.connectedPeers())

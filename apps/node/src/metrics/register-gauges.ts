@@ -22,6 +22,10 @@ export interface NodeGauges {
   disk(): Promise<{ readonly free: number; readonly size: number }>
   /** Whether this node is a member of the network. */
   admitted(): boolean
+  /** The level in use. */
+  level(): number
+  /** This node's release, the newest level that it knows, and its rqlite. */
+  versions(): { readonly version: string; readonly level: number; readonly rqlite_version: string }
   /** Members of the network, this node included. */
   members(): number
   /** Nodes that it is connected to. */
@@ -58,6 +62,7 @@ export const registerGauges = (registry: Registry, gauges: NodeGauges, labelOf: 
   gauge('dbcluster_node_admitted', '1 while this node is a member of the network, else 0', () =>
     Number(gauges.admitted()),
   )
+  gauge('dbcluster_node_network_level', 'The level in use. It rises when all members are upgraded', gauges.level)
   gauge('dbcluster_node_members', 'Members of the network, this node included', gauges.members)
   gauge('dbcluster_node_connected_nodes', 'Other members that this node is connected to', gauges.connectedNodes)
   gauge(
@@ -90,6 +95,12 @@ export const registerGauges = (registry: Registry, gauges: NodeGauges, labelOf: 
     'Applications and gateways disconnected for the memory that they made this node hold, since it was started',
     gauges.guestsDisconnected,
   )
+  new Gauge({
+    name: 'dbcluster_node_info',
+    help: 'Always 1. The labels have the release of this node, the newest level that it knows, and its rqlite',
+    labelNames: ['version', 'level', 'rqlite_version'],
+    registers,
+  }).set(gauges.versions(), 1)
   new Gauge({
     name: 'dbcluster_node_replicas',
     help: 'Replicas placed on this node, by status',

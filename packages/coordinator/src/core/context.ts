@@ -88,7 +88,7 @@ export class CoreContext {
 
   /** To one node, ourselves included: the shell brings a message to ourselves back as an event. */
   send(to: string, message: NodeMessage): void {
-    this.emit({ type: 'send', to, message })
+    if (!this.parts.levels.refuses(to)) this.emit({ type: 'send', to, message })
   }
 
   sendToRoster(message: NodeMessage): void {

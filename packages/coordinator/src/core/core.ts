@@ -50,10 +50,10 @@ export class CoordinatorCore extends CoreContext {
     }
   }
 
-  /** This node's own record follows what it hosts. */
+  /** This node's own record follows what it hosts. It exists before the admission, because it announces the node's level. */
   #describeSelf(): void {
-    const { info, admitted, isDraining, parts, table } = this
-    if (info === undefined || !admitted) return
+    const { info, isDraining, parts, table } = this
+    if (info === undefined) return
     const { missed } = parts.health
     const draining = isDraining ? { draining: true } : {}
     const misses = missed.length > 0 ? { misses: missed } : {}

@@ -2,6 +2,7 @@ import type { StoreWrite } from '@dbcluster/metadata'
 import type {
   AcceptorEntry,
   Ballot,
+  DbClusterError,
   MetadataRecord,
   NodeInfo,
   NodeMessage,
@@ -63,6 +64,8 @@ export interface Memory {
   readonly counts?: readonly NodeCount[]
   /** An operator is emptying this node. @default false */
   readonly draining?: boolean
+  /** The level of the network. @default 1 */
+  readonly level?: number | undefined
 }
 
 /** Everything that can happen to a coordinator. Nothing else is read. */
@@ -97,6 +100,9 @@ export type CoordinatorEffect =
   | { readonly type: 'openGate'; readonly name: string; readonly woke: boolean }
   /** This node can do nothing with its disk any more: it goes on as a new node. */
   | { readonly type: 'diskIsOld' }
+  | { readonly type: 'levelRose'; readonly level: number }
+  /** The network is at a level that this node does not know: the node must stop. */
+  | { readonly type: 'networkIsNewer'; readonly error: DbClusterError }
   /** These are the ports of this replica: no other one gets them. */
   | { readonly type: 'keepPorts'; readonly name: string; readonly ports: PortOffer }
   /** To a caller on this node. */

@@ -59,6 +59,7 @@ const MESSAGES: { readonly [T in NodeMessageType]: MessageHandler<T> } = {
   DATABASE_WAKEUP_REQUEST: toReplica(onWakeRequest),
   NODE_JOIN_REQUEST: ({ parts }, from, message) => parts.membership.onJoinRequest(from, message),
   NODE_ROSTER: ({ parts }, from, { roster }) => parts.membership.adopt(roster, from),
+  NODE_LEVEL: ({ parts }, from, { level }) => parts.levels.onLevel(from, level),
   NODE_ROSTER_PROPOSE: ({ parts }, from, message) => parts.rosterChanges.onPropose(from, message),
   NODE_ROSTER_VOTE: ({ parts }, from, message) => parts.rosterChanges.onAnswer(from, message),
   NODE_ACCEPTOR_READ: ({ parts }, from, message) => parts.membership.onRead(from, message),
@@ -91,10 +92,10 @@ const onStarted: EventHandler<'started'> = (context, { info, founder }) => {
 }
 
 const onConnected: EventHandler<'peerConnected'> = (context, { peerId }) => {
-  const { health, sync, creations } = context.parts
+  const { health, membership, sync, creations } = context.parts
   context.connected.add(peerId)
   health.onChecked(peerId, true)
-  if (!context.admitted) context.send(peerId, { type: 'NODE_JOIN_REQUEST', member: context.self })
+  if (!context.admitted) membership.askToJoin(peerId)
   // Applications and gateways connect, too.
   if (!context.isMember(peerId)) return
   sync.greet(peerId)
@@ -175,13 +176,15 @@ const EVENTS: { readonly [T in CoordinatorEvent['type']]: EventHandler<T> } = {
     context.info = info
   },
   peerConnected: onConnected,
-  peerDisconnected: ({ connected, parts: { replicas } }, { peerId }) => {
+  peerDisconnected: ({ connected, parts: { levels, replicas } }, { peerId }) => {
     connected.delete(peerId)
+    levels.onDisconnected(peerId)
     // One that waits for a replica there need not wait any longer.
     for (const { saved } of replicas.awake()) replicas.turn(saved.name)
   },
   peerChecked: ({ parts }, { peerId, healthy }) => parts.health.onChecked(peerId, healthy),
   messageReceived: (context, { from, message }) => {
+    if (!context.parts.levels.accepts(from, message)) return
     // An acceptor that refuses a vote sends its roster along: one of us may be behind.
     if (message.type.startsWith('DATABASE_') && 'roster' in message && message.roster !== undefined)
       context.parts.membership.adopt(message.roster, from)

@@ -6,6 +6,7 @@ import type { Memory } from './events.js'
 import { Leases } from './network/consensus/leases.js'
 import { Voting } from './network/consensus/voting.js'
 import { Health } from './network/health.js'
+import { Levels } from './network/roster/levels.js'
 import { Membership } from './network/roster/membership.js'
 import { RosterChanges } from './network/roster/roster-changes.js'
 import { SetBack } from './network/roster/set-back.js'
@@ -15,6 +16,7 @@ import { Replicas } from './replica/replicas.js'
 /** The parts of a core, in the order in which they act when something is due. Each has one job, and reaches the others through the context. */
 export const createParts = (context: CoreContext, memory: Memory) => ({
   rosterChanges: new RosterChanges(context, memory.rosterVote),
+  levels: new Levels(context, memory.level),
   membership: new Membership(context),
   creations: new Creations(context),
   deletions: new Deletions(context),

@@ -92,4 +92,8 @@ export interface CoordinatorComponents {
   readonly onStoreFailed?: (error: DbClusterError) => void
   /** Called when this machine runs on an older copy of its disk: the node must start again with an empty store. @default nobody */
   readonly onDiskIsOld?: () => void
+  /** Called when the level of the network has risen and the store holds it. @default nobody */
+  readonly onLevelRose?: (level: number) => void
+  /** Called when the network is at a level that this node does not know: the node must stop. @default nobody */
+  readonly onNetworkIsNewer?: (error: DbClusterError) => void
 }

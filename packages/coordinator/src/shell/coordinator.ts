@@ -5,13 +5,16 @@ import {
   DbClusterError,
   decodeMessage,
   encodeMessage,
+  FIRST_LEVEL,
   type KeyRecord,
   METADATA_TOPIC,
   NODE_PROTOCOL,
   type NodeMessage,
   type NodeRecord,
   type Roster,
+  readVersion,
   toDbClusterError,
+  versionTooOld,
 } from '@dbcluster/protocol'
 import type { CallerRequest, CallerRequests, CallerResult } from '../core/caller-requests.js'
 import { type CoordinatorInit, resolveConfig } from '../core/config.js'
@@ -59,10 +62,13 @@ export class Coordinator extends DeprecatedMethods {
     })
   }
 
-  /** @throws DbClusterError `STORE_CORRUPT` when what was remembered cannot be read */
+  /** @throws DbClusterError `STORE_CORRUPT` when what was remembered cannot be read; `VERSION_TOO_OLD` */
   async start({ founder }: { readonly founder: boolean }): Promise<void> {
     const { store, messenger, ports, incarnation, describeSelf } = this.#components
     const memory = readMemory(new Map(await store.entries('')))
+    const known = readVersion(describeSelf().version).level
+    if (memory.level !== undefined && memory.level > known)
+      throw versionTooOld('the metadata store', memory.level, known)
     const self = { peerId: messenger.peerId, incarnation }
     this.#core = new CoordinatorCore({ config: resolveConfig(this.#init), self, host: ports.host, memory })
     const receive = (message: IncomingMessage): void => this.#receive(message)
@@ -158,6 +164,22 @@ export class Coordinator extends DeprecatedMethods {
 
   get admitted(): boolean {
     return this.#core?.admitted ?? false
+  }
+
+  /** The level of the network. This node sends and stores nothing of a higher one. */
+  get level(): number {
+    return this.#core?.parts.levels.current ?? FIRST_LEVEL
+  }
+
+  /** Call this before using what a level has added. @throws DbClusterError `UPGRADE_REQUIRED`, which names the nodes to upgrade */
+  requireLevel(level: number, feature: string): void {
+    if (this.#core === undefined) throw isStopping()
+    this.#core.parts.levels.require(level, feature)
+  }
+
+  /** Whether a node may forward requests to this one: it is a member, and not of a release below the network's level. */
+  trusts(peerId: string): boolean {
+    return this.#core?.isMember(peerId) === true && !this.#core.parts.levels.refuses(peerId)
   }
 
   onChanged(listener: ChangeListener): () => void {

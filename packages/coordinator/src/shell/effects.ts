@@ -7,7 +7,10 @@ import type { CoordinatorComponents, EffectOf } from './components.js'
 
 /** What effects are carried out with. The simulation has a performer, too: there, answers come in virtual time. */
 export interface PerformerComponents
-  extends Pick<CoordinatorComponents, 'replicas' | 'hashContent' | 'logger' | 'onDiskIsOld'> {
+  extends Pick<
+    CoordinatorComponents,
+    'replicas' | 'hashContent' | 'logger' | 'onDiskIsOld' | 'onLevelRose' | 'onNetworkIsNewer'
+  > {
   readonly store: { write(batch: readonly StoreWrite[]): PromiseLike<void> }
   readonly ports: Omit<CoordinatorComponents['ports'], 'host'>
   readonly gates: Omit<CoordinatorComponents['gates'], 'onHeld'>
@@ -100,7 +103,7 @@ export class EffectPerformer {
 
   /** Carries out one effect. */
   protected carryOut(effect: CoordinatorEffect): void {
-    const { gates, ports, logger, onDiskIsOld } = this.#components
+    const { gates, ports, logger, onDiskIsOld, onLevelRose, onNetworkIsNewer } = this.#components
     switch (effect.type) {
       case 'persist':
         return
@@ -116,6 +119,10 @@ export class EffectPerformer {
         return this.#startReplica(effect)
       case 'diskIsOld':
         return onDiskIsOld?.()
+      case 'levelRose':
+        return onLevelRose?.(effect.level)
+      case 'networkIsNewer':
+        return onNetworkIsNewer?.(effect.error)
       case 'log':
         return logger[effect.level](effect.message, effect.fields)
       case 'closeGate':

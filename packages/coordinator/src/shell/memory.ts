@@ -9,6 +9,7 @@ export const readMemory = (store: ReadonlyMap<string, unknown>): Memory => {
     roster: store.get('roster') as Roster | undefined,
     rosterVote: store.get('rosterVote') as RosterVote | undefined,
     draining: store.get('draining') === true,
+    level: store.get('level') as number | undefined,
     acceptors: all<AcceptorEntry>('acceptor/'),
     records: all<MetadataRecord>('record/'),
     replicas: all<LocalReplica>('replica/'),

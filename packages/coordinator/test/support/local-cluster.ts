@@ -170,6 +170,8 @@ export const EMPTY_MEMORY: Memory = { acceptors: [], records: [], replicas: [] a
 export class LocalCluster {
   /** The host of nodes that are added from now on. */
   host = 'h'
+  /** What nodes announce that are started from now on. */
+  version = INFO.version
   nowMs = 1_000
   /** HTTP port that was leased last, anywhere: all nodes are on one host. */
   lastPort = 5_000
@@ -200,7 +202,7 @@ export class LocalCluster {
     const counts = [...this.#counts.values()].filter(({ member }) => member.peerId === peerId)
     const node = new LocalNode(this, peerId, { counts, ...memory }, config)
     this.nodes.set(peerId, node)
-    node.dispatch({ type: 'started', founder: false, info: INFO })
+    node.dispatch({ type: 'started', founder: false, info: { ...INFO, version: this.version } })
     for (const other of this.nodes.values()) {
       if (other === node) continue
       node.dispatch({ type: 'peerConnected', peerId: other.peerId })
@@ -228,6 +230,8 @@ export class LocalCluster {
       acceptors: of('acceptor/'),
       records: of('record/'),
       replicas: of('replica/'),
+      // Release 0.1.0 does not read it.
+      level: this.version === INFO.version ? undefined : before.core.parts.levels.current,
     }
     return this.add(peerId, roster === undefined ? memory : { ...memory, roster }, config)
   }

@@ -93,9 +93,12 @@ export const databaseEndpoints: readonly Endpoint[] = [
           databases: Type.Integer(),
           max_databases: Type.Integer(),
           rqlite_version: Type.String(),
+          version: Type.Optional(Type.String({ description: 'its release of dbcluster' })),
+          level: Type.Optional(Type.Integer({ description: 'the newest level that this release knows' })),
           draining: Type.Optional(Type.Boolean()),
         }),
       ),
+      level: Type.Optional(Type.Integer({ description: 'the level in use; it rises when all nodes are upgraded' })),
     }),
   }),
 ]

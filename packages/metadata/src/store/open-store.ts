@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { mkdir, open, rename, rm, stat } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
-import { DbClusterError } from '@dbcluster/protocol'
+import { DbClusterError, isDbClusterError } from '@dbcluster/protocol'
 import { ClassicLevel } from 'classic-level'
 import type { KeyValueStore } from './key-value-store.js'
 import { initializeLevel, type Level, LevelStore, reasonOf } from './level-store.js'
@@ -20,7 +20,7 @@ const levelAt = (path: string, createIfMissing: boolean): Level =>
  * Opens the store of a directory, and makes one with a new incarnation where there has never been any. A store that
  * was there and cannot be read in full is an error, never an empty store.
  * @throws DbClusterError `STORE_CORRUPT` naming the directory; `STORE_WRITE_FAILED` when its disk is full, which opening
- * writes to; `DATA_DIR_LOCKED` when another process has it open
+ * writes to; `DATA_DIR_LOCKED` when another process has it open; `VERSION_TOO_OLD` when a newer release wrote it
  */
 export const openStore = async (directory: string): Promise<KeyValueStore> => {
   const path = join(resolve(directory), LEVEL)
@@ -81,6 +81,12 @@ const describeFailure = (path: string, error: unknown): DbClusterError => {
     return new DbClusterError('DATA_DIR_LOCKED', `the metadata store ${path} is open in another process`, {
       hint: 'stop the other node that uses this data directory, or give this one its own',
       cause: error,
+    })
+  }
+  if (isDbClusterError(error) && error.code === 'VERSION_TOO_OLD') {
+    return new DbClusterError(error.code, `a newer release wrote the metadata store ${path}: ${error.message}`, {
+      hint: 'no data is lost: start the release that ran here last, or a newer one (docs/upgrading.md)',
+      details: { directory: path },
     })
   }
   if (/no space left|ENOSPC/i.test(reasonOf(error))) {

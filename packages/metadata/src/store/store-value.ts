@@ -25,8 +25,14 @@ export const encodeStored = (key: string, value: unknown): StoredValue => {
   return { bytes, checksum }
 }
 
-/** The checksum that a stored value must have and has. @throws DbClusterError `STORE_CORRUPT` */
+/** The checksum that a stored value must have and has. @throws DbClusterError `STORE_CORRUPT`, `VERSION_TOO_OLD` */
 export const checkStored = (key: string, bytes: Uint8Array): number => {
+  const [format = 0] = bytes
+  if (format > FORMAT)
+    throw new DbClusterError(
+      'VERSION_TOO_OLD',
+      `the value of ${key} has format ${format}, this release reads ${FORMAT}`,
+    )
   if (bytes[0] !== FORMAT || bytes.length < HEADER_BYTES) {
     throw new DbClusterError(
       'STORE_CORRUPT',

@@ -31,6 +31,7 @@ const SCHEMAS = [
   roster.JoinRequestSchema,
   roster.RosterAnnounceSchema,
   roster.NodeCountSchema,
+  roster.NodeLevelSchema,
   roster.RosterProposeSchema,
   roster.RosterVoteSchema,
   roster.AcceptorReadSchema,

@@ -51,6 +51,12 @@ export const NodeCountSchema = Type.Object(
   closed,
 )
 
+/** The level that the network has reached; from level 2 on. It never changes: a node that is too old learns the reason from it. */
+export const NodeLevelSchema = Type.Object(
+  { type: Type.Literal('NODE_LEVEL'), level: Type.Integer({ minimum: 2 }) },
+  closed,
+)
+
 /** Paxos on the roster of the next epoch: phase 1 without a roster, phase 2 with it. */
 export const RosterProposeSchema = Type.Object(
   {

@@ -1,6 +1,6 @@
 import { admissionWait } from '@dbcluster/coordinator'
 import { effectiveReplicas } from '@dbcluster/metadata'
-import { compareText, type NetworkStatus, type NodeStatus } from '@dbcluster/protocol'
+import { compareText, type NetworkStatus, type NodeStatus, readVersion } from '@dbcluster/protocol'
 import type { QueryComponents } from '../components.js'
 
 /** Databases that are named of a node that is being emptied. */
@@ -29,12 +29,14 @@ export const networkStatus = (
       databases: info?.databases ?? 0,
       max_databases: info?.maxDatabases ?? 0,
       rqlite_version: info?.rqliteVersion ?? '',
+      ...(info && readVersion(info.version)),
       ...(info?.draining === true ? { draining: true } : {}),
       ...(info?.draining === true && forOperator ? { leaving: databasesOn(coordinator, peerId) } : {}),
     }
   })
-  if (coordinator.admitted) return { nodes }
-  return { nodes, waiting: admissionWait(coordinator.roster, network.connectedPeers()) }
+  const { level } = coordinator
+  if (coordinator.admitted) return { nodes, level }
+  return { nodes, level, waiting: admissionWait(coordinator.roster, network.connectedPeers()) }
 }
 
 const databasesOn = (coordinator: QueryComponents['coordinator'], peerId: string): readonly string[] =>

@@ -1,5 +1,6 @@
 import type { RaftPeer, ReplicaStart } from '../arguments/replica-spec.js'
-import { readJsonFile, removeFile, replicaFiles, writeJsonFile } from '../process/replica-files.js'
+import { readMarkedFile, writeMarkedFile } from '../process/marked-files.js'
+import { removeFile, replicaFiles } from '../process/replica-files.js'
 import { keepVoter, votersOnDisk } from '../process/voters-on-disk.js'
 import { isOfMember } from './start-of.js'
 
@@ -29,7 +30,7 @@ export const prepareHistory = async (directory: string, request: HistoryRequest)
     return recovery
   }
   await stopStrays()
-  await writeJsonFile(replicaFiles(directory).recover, { recovery: Math.max(own, recovery) })
+  await writeMarkedFile(replicaFiles(directory).recover, { recovery: Math.max(own, recovery) })
   await keepVoter(directory, self)
   return settleHistory(directory, self)
 }
@@ -37,8 +38,8 @@ export const prepareHistory = async (directory: string, request: HistoryRequest)
 /** Ends what an earlier start left half done. @returns the recovery that the directory is of */
 const settleHistory = async (directory: string, { id }: RaftPeer): Promise<number> => {
   const { recover, history } = replicaFiles(directory)
-  const ordered = recoveryIn(await readJsonFile(recover))
-  const own = recoveryIn(await readJsonFile(history)) ?? 0
+  const ordered = recoveryIn(await readMarkedFile(recover))
+  const own = recoveryIn(await readMarkedFile(history)) ?? 0
   if (ordered === undefined) return own
   const voters = await votersOnDisk(directory)
   const isDone = voters?.length === 1 && voters[0]?.id === id
@@ -48,7 +49,7 @@ const settleHistory = async (directory: string, { id }: RaftPeer): Promise<numbe
 }
 
 const writeHistory = (directory: string, recovery: number): Promise<void> =>
-  writeJsonFile(replicaFiles(directory).history, { recovery })
+  writeMarkedFile(replicaFiles(directory).history, { recovery })
 
 const recoveryIn = (value: unknown): number | undefined => {
   const { recovery } = (typeof value === 'object' && value !== null ? value : {}) as { readonly recovery?: unknown }

@@ -1,6 +1,7 @@
 import type { RaftView } from '../client/types.js'
+import { readMarkedFile, writeMarkedFile } from '../process/marked-files.js'
 import { readMember } from '../process/raft-state.js'
-import { readJsonFile, replicaFiles, writeJsonFile } from '../process/replica-files.js'
+import { replicaFiles } from '../process/replica-files.js'
 import type { Hosted } from './hosted.js'
 import { readStopRecord } from './stop-record.js'
 import { viewOf } from './view-of.js'
@@ -54,12 +55,12 @@ const orderAsleep = async (directory: string): Promise<readonly string[]> =>
 
 /** Notes it beside the replica's files, as well as that works: a full disk must not keep a replica from being removed. */
 export const leaveLastState = async (directory: string, state: LastState | Replaced): Promise<void> => {
-  await writeJsonFile(replicaFiles(directory).removed, state).catch(() => undefined)
+  await writeMarkedFile(replicaFiles(directory).removed, state).catch(() => undefined)
 }
 
 /** Undefined when there is none, or what is there isn't one. */
 export const readLastState = async (directory: string): Promise<LastState | undefined> => {
-  const value = (await readJsonFile(replicaFiles(directory).removed)) as Partial<LastState> | undefined
+  const value = (await readMarkedFile(replicaFiles(directory).removed)) as Partial<LastState> | undefined
   const { generation, rank, appliedIndex } = value ?? {}
   if (generation === undefined || rank === undefined) return undefined
   return { generation, rank, ...(appliedIndex === undefined ? {} : { appliedIndex }) }
@@ -67,4 +68,4 @@ export const readLastState = async (directory: string): Promise<LastState | unde
 
 /** Whether a directory that was set aside is of a replica whose cluster holds all that it held. */
 export const wasReplaced = async (directory: string): Promise<boolean> =>
-  ((await readJsonFile(replicaFiles(directory).removed)) as Partial<Replaced> | undefined)?.replaced === true
+  ((await readMarkedFile(replicaFiles(directory).removed)) as Partial<Replaced> | undefined)?.replaced === true

@@ -1,6 +1,7 @@
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { readJsonFile, removeFile, replaceFile, replicaFiles, writeJsonFile } from '../process/replica-files.js'
+import { readMarkedFile, replaceMarkedFile, writeMarkedFile } from '../process/marked-files.js'
+import { removeFile, replicaFiles } from '../process/replica-files.js'
 
 /** Where the marks are kept that directories are compared with. No database can have this name. */
 const MARKS = 'marks'
@@ -29,10 +30,10 @@ export class LaunchMarks {
 
   /** Why this directory is not the one of the member's last launch; undefined when it is, or when none was counted. */
   async mismatch(name: string, member: Member): Promise<string | undefined> {
-    const outside = asMark(await readJsonFile(this.#outside(name)))
+    const outside = asMark(await readMarkedFile(this.#outside(name)))
     if (outside === undefined || outside.clusterId !== member.clusterId || outside.raftId !== member.raftId)
       return undefined
-    const inside = asMark(await readJsonFile(this.#inside(name)))
+    const inside = asMark(await readMarkedFile(this.#inside(name)))
     if (inside === undefined) return 'its directory was emptied, or is another one'
     if (inside.raftId !== member.raftId || inside.clusterId !== member.clusterId)
       return `its directory is of ${inside.raftId} of the cluster ${inside.clusterId}`
@@ -43,13 +44,13 @@ export class LaunchMarks {
 
   /** Counts a launch. The directory is on disk when this resolves; the mark outside may come later, since a lower one is no harm. */
   async count(name: string, { clusterId, raftId }: Member): Promise<void> {
-    const outside = asMark(await readJsonFile(this.#outside(name)))
+    const outside = asMark(await readMarkedFile(this.#outside(name)))
     const same = outside?.clusterId === clusterId && outside.raftId === raftId
     const mark: LaunchMark = { clusterId, raftId, launch: (same ? outside.launch : 0) + 1 }
     await mkdir(join(this.#dataDir, MARKS), { recursive: true, mode: 0o700 })
     await mkdir(join(this.#dataDir, name), { recursive: true, mode: 0o700 })
-    await writeJsonFile(this.#inside(name), mark)
-    await replaceFile(this.#outside(name), `${JSON.stringify(mark)}\n`)
+    await writeMarkedFile(this.#inside(name), mark)
+    await replaceMarkedFile(this.#outside(name), mark)
   }
 
   /** Removes the mark of a member that was removed. */
@@ -68,7 +69,7 @@ export class LaunchMarks {
 
 /** Whose directory this is, from before its first launch on. */
 export const launchedMember = async (directory: string): Promise<Member | undefined> =>
-  asMark(await readJsonFile(replicaFiles(directory).launch))
+  asMark(await readMarkedFile(replicaFiles(directory).launch))
 
 const asMark = (value: unknown): LaunchMark | undefined => {
   if (typeof value !== 'object' || value === null) return undefined

@@ -1,9 +1,10 @@
 import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { CopyPosition } from '@dbcluster/protocol'
+import { readMarkedFile } from '../process/marked-files.js'
 import { raftLogEnd } from '../process/raft-log.js'
 import { readMember } from '../process/raft-state.js'
-import { readJsonFile, replicaFiles, SNAPSHOT_DIRECTORIES } from '../process/replica-files.js'
+import { replicaFiles, SNAPSHOT_DIRECTORIES } from '../process/replica-files.js'
 import { readLastState } from './last-state.js'
 import { type QuarantineEntry, quarantined } from './quarantine.js'
 import { readStopRecord } from './stop-record.js'
@@ -61,7 +62,7 @@ const lookInto = async ({ name, setAsideMs, directory }: QuarantineEntry): Promi
 
 const positionOf = async (directory: string, appliedIndex: number | undefined): Promise<CopyPosition> => {
   const { history, wal } = replicaFiles(directory)
-  const { recovery = 0 } = ((await readJsonFile(history)) ?? {}) as { readonly recovery?: number }
+  const { recovery = 0 } = ((await readMarkedFile(history)) ?? {}) as { readonly recovery?: number }
   const index = appliedIndex ?? (await readStopRecord(directory))?.lastIndex
   if (index !== undefined) return { recovery, index }
   // rqlited empties the write-ahead log with each snapshot and at each start, so this file has nothing that came after the snapshot.

@@ -1,8 +1,9 @@
 import { rm } from 'node:fs/promises'
 import type { StopRecord } from '@dbcluster/protocol'
 import type { RaftView } from '../client/types.js'
+import { readMarkedFile, writeMarkedFile } from '../process/marked-files.js'
 import { raftLogEnd } from '../process/raft-log.js'
-import { readJsonFile, replicaFiles, writeJsonFile } from '../process/replica-files.js'
+import { replicaFiles } from '../process/replica-files.js'
 import { syncToDisk } from './sync-to-disk.js'
 
 /**
@@ -18,7 +19,7 @@ export const leaveStopRecord = async (
   // What came between that look and the end of the process may have been acknowledged, and not be applied here.
   if (record === undefined || (await raftLogEnd(directory)) > record.lastIndex) return undefined
   await syncToDisk(directory)
-  await writeJsonFile(replicaFiles(directory).stopped, record)
+  await writeMarkedFile(replicaFiles(directory).stopped, record)
   return record
 }
 
@@ -44,7 +45,7 @@ export const removeStopRecord = (directory: string): Promise<void> =>
 
 /** Undefined when there is none, or what is there isn't one. */
 export const readStopRecord = async (directory: string): Promise<StopRecord | undefined> => {
-  const value = await readJsonFile(replicaFiles(directory).stopped)
+  const value = await readMarkedFile(replicaFiles(directory).stopped)
   return isStopRecord(value) ? value : undefined
 }
 

@@ -1,8 +1,9 @@
 import { hostAndPort } from '../arguments/replica-arguments.js'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import { NO_SECURITY, securityMark } from '../security/replica-security.js'
+import { readMarkedFile, replaceMarkedFile, writeMarkedFile } from './marked-files.js'
 import type { ProcessIdentity } from './process-host.js'
-import { type ReplicaFiles, readJsonFile, replaceFile, writeJsonFile } from './replica-files.js'
+import type { ReplicaFiles } from './replica-files.js'
 
 /** `process.json`: which rqlited was started here and as what. Written before the start without a process, then with. */
 export interface ProcessRecord {
@@ -39,13 +40,11 @@ export const processRecord = (
 
 /** How the first start of a replica was tried has to outlive a loss of power. Of a member only the process counts, which does not. */
 export const writeProcessRecord = (files: ReplicaFiles, record: ProcessRecord): Promise<void> =>
-  OF_MEMBERS.has(record.startKind)
-    ? replaceFile(files.process, `${JSON.stringify(record)}\n`)
-    : writeJsonFile(files.process, record)
+  OF_MEMBERS.has(record.startKind) ? replaceMarkedFile(files.process, record) : writeMarkedFile(files.process, record)
 
 /** Undefined when there is none, or what is there isn't one. */
 export const readProcessRecord = async (files: ReplicaFiles): Promise<ProcessRecord | undefined> => {
-  const value = await readJsonFile(files.process)
+  const value = await readMarkedFile(files.process)
   return isRecord(value) ? value : undefined
 }
 

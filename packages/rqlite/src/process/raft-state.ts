@@ -2,7 +2,8 @@ import { access } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DbClusterError } from '@dbcluster/protocol'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
-import { readJsonFile, replicaFiles, writeJsonFile } from './replica-files.js'
+import { readMarkedFile, writeMarkedFile } from './marked-files.js'
+import { replicaFiles } from './replica-files.js'
 
 /**
  * What is on disk of a replica's membership.
@@ -62,14 +63,14 @@ export const checkStart = async (spec: ReplicaSpec, triedKind: string | undefine
 export const recordMembership = async ({ directory, clusterId, raftId }: ReplicaSpec): Promise<void> => {
   const present = await readMember(directory)
   if (present?.clusterId === clusterId && present.raftId === raftId) return
-  await writeJsonFile(replicaFiles(directory).member, { clusterId, raftId })
+  await writeMarkedFile(replicaFiles(directory).member, { clusterId, raftId })
 }
 
 /** Which member a directory holds, as far as it was recorded. */
 export const readMember = async (
   directory: string,
 ): Promise<{ readonly clusterId: string; readonly raftId: string } | undefined> => {
-  const value = await readJsonFile(replicaFiles(directory).member)
+  const value = await readMarkedFile(replicaFiles(directory).member)
   if (typeof value !== 'object' || value === null) return undefined
   const { clusterId, raftId } = value as { clusterId?: unknown; raftId?: unknown }
   return typeof clusterId === 'string' && typeof raftId === 'string' ? { clusterId, raftId } : undefined

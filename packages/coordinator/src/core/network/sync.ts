@@ -35,6 +35,7 @@ export class Sync extends Part {
   /** Tells a member what this node knows, and finds out what it does not. */
   greet(peerId: string, answer?: true): void {
     const { roster, table, parts } = this.context
+    parts.levels.announce(peerId)
     if (roster !== undefined) this.context.send(peerId, { type: 'NODE_ROSTER', roster })
     parts.setBack.tell(peerId)
     const buckets = table.digest()

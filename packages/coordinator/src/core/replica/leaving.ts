@@ -111,8 +111,9 @@ const letGo = (turn: Turn): void => {
  * The host found directories of replicas that this node does not know as its own. The node sets one aside only if newer metadata says that
  * the replica is gone, and only after it has compared its store with the others (invariant I5). It reports all other directories, and keeps them.
  */
-export const onFound = (context: CoreContext, { answer = [] }: HostAnswer<'findReplicas'>): void => {
+export const onFound = (context: CoreContext, { answer = [], error }: HostAnswer<'findReplicas'>): void => {
   const { replicas } = context.parts
+  if (error !== undefined) context.log('error', 'Could not look for orphaned replicas', { error: error.message })
   const orphans = answer.filter(({ name, member }) => {
     // The directory of one that has taken a database's place has its former name until it starts.
     const successor = member && replicas.get({ name: finalName(name), clusterId: member.clusterId })

@@ -51,7 +51,7 @@ export class Membership extends Part {
   }
 
   tick(): void {
-    const { nowMs, config, connected, admitted, self } = this.context
+    const { nowMs, config, connected, admitted } = this.context
     if (admitted) return
     this.#remind()
     const peers = [...connected].sort()
@@ -59,12 +59,18 @@ export class Membership extends Part {
     if (next === undefined || !this.context.isDue(this.#nextAskMs)) return
     this.#nextAskMs = nowMs + config.retryMs
     this.#lastAsked = next
-    this.context.send(next, { type: 'NODE_JOIN_REQUEST', member: self })
+    this.askToJoin(next)
+  }
+
+  askToJoin(peerId: string): void {
+    this.context.parts.levels.announce(peerId)
+    this.context.send(peerId, { type: 'NODE_JOIN_REQUEST', member: this.context.self })
   }
 
   onJoinRequest(from: string, message: NodeMessageOf<'NODE_JOIN_REQUEST'>): void {
     const { roster } = this.context
     if (roster === undefined || message.member.peerId !== from) return
+    this.context.parts.levels.announce(from)
     this.context.send(from, { type: 'NODE_ROSTER', roster })
     const known = roster.members.find((member) => member.peerId === from)
     if (known?.incarnation === message.member.incarnation) return

@@ -1,0 +1,40 @@
+import { compareText, FIRST_LEVEL, type NetworkStatus, type NodeStatus, nodeLabel } from '@dbcluster/protocol'
+import { table } from './table.js'
+
+/** The output of `node list`: a table, and what an operator should do about an unfinished admission or upgrade. */
+export const describeNodes = (status: NetworkStatus): string => {
+  const { waiting } = status
+  const nodes = status.nodes.toSorted((a, b) => compareText(a.name, b.name))
+  const admission =
+    waiting && `This node waits to be admitted to the network: ${waiting.reason}.\nWhat to do: ${waiting.advice}.`
+  return [admission, tableOf(nodes), upgradeNote(nodes, status.level)].filter((part) => part !== undefined).join('\n\n')
+}
+
+const tableOf = (nodes: readonly NodeStatus[]): string =>
+  table([
+    ['NAME', 'ADDRESS', 'HEALTH', 'REPLICAS', 'VERSION', 'RQLITE', 'PEER ID'],
+    ...nodes.map((node) => [
+      node.name,
+      node.address,
+      node.draining === true ? `${node.health}, draining` : node.health,
+      `${node.databases}/${node.max_databases}`,
+      node.version ?? '-',
+      node.rqlite_version,
+      node.peer_id,
+    ]),
+  ])
+
+const upgradeNote = (nodes: readonly NodeStatus[], inUse: number | undefined): string | undefined => {
+  if (inUse === undefined) return undefined
+  const newest = Math.max(FIRST_LEVEL, ...nodes.map(({ level = FIRST_LEVEL }) => level))
+  const below = (wanted: number): string =>
+    nodes
+      .filter(({ level = wanted }) => level < wanted)
+      .map(({ peer_id, name }) => nodeLabel(peer_id, name))
+      .join(', ')
+  if (below(inUse) !== '')
+    return `The network has level ${inUse}, and refuses these nodes until you upgrade them: ${below(inUse)}`
+  if (newest <= inUse) return undefined
+  const stays = `The network stays at level ${inUse} until`
+  return below(newest) === '' ? `${stays} all its nodes are up.` : `${stays} you upgrade these nodes: ${below(newest)}`
+}

@@ -1,0 +1,37 @@
+import { join } from 'node:path'
+import type { NodeConfig } from '@dbcluster/config'
+import type { Coordinator } from '@dbcluster/coordinator'
+import type { Network } from '@dbcluster/network'
+import type { Logger } from '@dbcluster/protocol'
+import { writeFileAtomic } from '@dbcluster/runtime'
+import { VERSION } from './version.js'
+
+/** What a node reports when it has started. */
+export interface StartedNode {
+  readonly coordinator: Pick<Coordinator, 'admitted' | 'onChanged'>
+  readonly network: Pick<Network, 'peerId' | 'multiaddrs'>
+  readonly httpUrl: string | undefined
+  readonly logger: Logger
+}
+
+/** Writes `node.json`, where commands find this node. Logs `Node is ready` as soon as the node is a member of its network. */
+export const announceStart = async (
+  { dataDir, name, advertiseAddress }: NodeConfig['node'],
+  { coordinator, network, httpUrl, logger }: StartedNode,
+): Promise<void> => {
+  const multiaddrs = network.multiaddrs()
+  const announcement = { peer_id: network.peerId, pid: process.pid, multiaddrs, http_url: httpUrl }
+  await writeFileAtomic(join(dataDir, 'node.json'), `${JSON.stringify(announcement, undefined, 2)}\n`)
+  const fields = { name, address: addressForOthers(multiaddrs, advertiseAddress), version: VERSION }
+  if (coordinator.admitted) return logger.info('Node is ready', fields)
+  logger.info('Node has started and asks to be admitted to the network', fields)
+  const stopListening = coordinator.onChanged(() => {
+    if (!coordinator.admitted) return
+    stopListening()
+    logger.info('Node is ready', fields)
+  })
+}
+
+/** The multiaddr to give to other nodes as a bootstrap peer. A node that listens everywhere has one for each interface. */
+const addressForOthers = (multiaddrs: readonly string[], host: string): string | undefined =>
+  multiaddrs.find((multiaddr) => multiaddr.split('/')[2] === host) ?? multiaddrs.at(-1)

@@ -1,0 +1,156 @@
+import {
+  DbClusterError,
+  FIRST_LEVEL,
+  type NodeMessage,
+  type NodeMessageType,
+  readVersion,
+  versionTooOld,
+} from '@dbcluster/protocol'
+import { type CoreContext, Part } from '../../context.js'
+
+/** Messages that a node needs to announce its level, and to learn that of the network. */
+const UNCONDITIONAL: ReadonlySet<NodeMessageType> = new Set(['METADATA_UPDATE', 'METADATA_WANT', 'NODE_LEVEL'])
+
+/** A node that asks to join and announces nothing for this long runs release 0.1.0, which has no record before its admission. */
+const ANNOUNCE_WITHIN_MS = 3_000
+
+/**
+ * The level of the network: the messages and stored forms that its nodes may use. It rises to the lowest level that the members
+ * announce, and never falls. From then on, nodes of a lower level are refused.
+ *
+ * A node announces its level by sending its own record. Only a record that came from the node itself, over its present connection,
+ * counts: the record in the table may be from before the node went back to an older release.
+ */
+export class Levels extends Part {
+  /** The level in use. It is on disk before this node sends anything that depends on it. */
+  current: number
+  /** What each connected node has announced. */
+  readonly #announced = new Map<string, number>()
+  /** Since when a node has asked to join without an announcement. */
+  readonly #unannouncedSinceMs = new Map<string, number>()
+
+  constructor(context: CoreContext, stored: number = FIRST_LEVEL) {
+    super(context)
+    this.current = stored
+  }
+
+  /** The newest level that this node knows. */
+  get #own(): number {
+    return readVersion(this.context.info?.version ?? '').level
+  }
+
+  /** Whether a connected node is known to be below the network's level. It gets no messages, and counts as down. */
+  refuses(peerId: string): boolean {
+    return (this.#announced.get(peerId) ?? this.current) < this.current
+  }
+
+  /** @throws DbClusterError `UPGRADE_REQUIRED` until the network has this level; `NOT_ADMITTED` */
+  require(level: number, feature: string): void {
+    if (this.current >= level) return
+    if (!this.context.admitted) throw this.context.notAdmitted(`use ${feature}`)
+    const behind = this.context.members.filter(({ peerId }) => this.#levelOf(peerId) < level)
+    const nodes = behind.map(({ peerId }) => this.context.labelOf(peerId))
+    throw new DbClusterError(
+      'UPGRADE_REQUIRED',
+      `${feature} needs level ${level}, and the network has level ${this.current}`,
+      {
+        hint: `upgrade and start these nodes, or forget those that will not come back: ${nodes.join(', ')}`,
+        details: { level, nodes },
+      },
+    )
+  }
+
+  /** Sends this node's record to a peer, and the network's level if the peer knows that message. */
+  announce(peerId: string): void {
+    const record = this.context.table.node(this.context.self.peerId)
+    if (record === undefined || this.#own === FIRST_LEVEL) return
+    this.context.send(peerId, { type: 'METADATA_UPDATE', records: [record] })
+    this.#sendLevel(peerId)
+  }
+
+  /** Reads announcements. @returns whether this node may act on the message */
+  accepts(from: string, message: NodeMessage): boolean {
+    if (from === this.context.self.peerId) return true
+    const records = message.type === 'METADATA_UPDATE' ? message.records : []
+    for (const record of records)
+      if (record.kind === 'node' && record.peerId === from) this.#onAnnounced(from, record.info.value.version)
+    if (UNCONDITIONAL.has(message.type) || this.#levelOf(from) >= this.current) return true
+    if (!this.#announced.has(from)) this.#askForRecord(from, message)
+    return false
+  }
+
+  onLevel(from: string, level: number): void {
+    const { roster } = this.context
+    if (roster !== undefined && !this.context.isMember(from)) return
+    if (level <= this.#own) return this.#raise(level)
+    const network = `the network of ${this.context.labelOf(from)}`
+    this.context.emit({ type: 'networkIsNewer', error: versionTooOld(network, level, this.#own) })
+  }
+
+  onDisconnected(peerId: string): void {
+    this.#announced.delete(peerId)
+    this.#unannouncedSinceMs.delete(peerId)
+  }
+
+  tick(): void {
+    const { admitted, members } = this.context
+    if (admitted && this.current < this.#own)
+      this.#raise(Math.min(...members.map(({ peerId }) => this.#levelOf(peerId))))
+  }
+
+  #levelOf(peerId: string): number {
+    return peerId === this.context.self.peerId ? this.#own : (this.#announced.get(peerId) ?? FIRST_LEVEL)
+  }
+
+  #onAnnounced(peerId: string, version: string): void {
+    const { level } = readVersion(version)
+    if (this.#announced.get(peerId) === level) return
+    const wasRefused = this.refuses(peerId)
+    this.#announced.set(peerId, level)
+    this.#unannouncedSinceMs.delete(peerId)
+    this.#sendLevel(peerId)
+    if (this.refuses(peerId)) this.#refuse(peerId)
+    // It was upgraded and connected again before its old connection ended.
+    else if (wasRefused) this.context.connected.add(peerId)
+  }
+
+  /** The announcement was lost, or the peer runs release 0.1.0. Members of every release answer this request. */
+  #askForRecord(peerId: string, { type }: NodeMessage): void {
+    const { nowMs } = this.context
+    this.context.send(peerId, { type: 'METADATA_WANT', keys: [`node/${peerId}`] })
+    if (type !== 'NODE_JOIN_REQUEST') return
+    const sinceMs = this.#unannouncedSinceMs.get(peerId) ?? nowMs
+    this.#unannouncedSinceMs.set(peerId, sinceMs)
+    if (nowMs - sinceMs >= ANNOUNCE_WITHIN_MS) this.#onAnnounced(peerId, '')
+  }
+
+  #raise(level: number): void {
+    if (level <= this.current) return
+    const before = this.current
+    this.current = level
+    this.context.persist('level', level)
+    this.context.emit({ type: 'levelRose', level })
+    this.context.log('info', 'The level of the network rose', { level })
+    for (const [peerId, announced] of [...this.#announced].sort()) {
+      this.#sendLevel(peerId)
+      if (announced >= before && announced < level) this.#refuse(peerId)
+    }
+  }
+
+  /** Also to a node that is refused, so that it can say why. */
+  #sendLevel(to: string): void {
+    if (this.current > FIRST_LEVEL && this.#levelOf(to) > FIRST_LEVEL)
+      this.context.emit({ type: 'send', to, message: { type: 'NODE_LEVEL', level: this.current } })
+  }
+
+  #refuse(peerId: string): void {
+    this.context.connected.delete(peerId)
+    this.context.log('error', 'Refused a node of an older release', {
+      node: this.context.labelOf(peerId),
+      peer_id: peerId,
+      node_level: this.#levelOf(peerId),
+      network_level: this.current,
+      advice: 'upgrade that node to the release that the other nodes run (docs/upgrading.md)',
+    })
+  }
+}

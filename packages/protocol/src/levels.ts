@@ -1,0 +1,31 @@
+import { DbClusterError } from './errors.js'
+
+/**
+ * The newest level that this release knows. A level is a set of messages, fields and stored forms. Schemas are closed, so a node uses a
+ * level only when all members of its network know it (docs/upgrading.md).
+ *
+ * | level | first release | adds |
+ * |---|---|---|
+ * | 1 | 0.1.0 | |
+ * | 2 | 0.2.0 | the message `NODE_LEVEL`; level marks in the store and in the files of replicas |
+ */
+export const LEVEL = 2
+
+/** The level of a node that announces none, and of data without a mark. */
+export const FIRST_LEVEL = 1
+
+/** A version as a node announces it in `NodeInfo.version`: `0.2.0+2`. Release 0.1.0 would refuse a field for the level. */
+export const announceVersion = (version: string, level: number = LEVEL): string => `${version}+${level}`
+
+/** The release and the level in `NodeInfo.version`. */
+export const readVersion = (announced: string): { readonly version: string; readonly level: number } => {
+  const [, version = announced, level = FIRST_LEVEL] = /^(.*)\+([1-9]\d{0,8})$/.exec(announced) ?? []
+  return { version, level: Number(level) }
+}
+
+/** The error for a network, a store or a file above the level that this node knows. @param what such as `the file /data/level.json` */
+export const versionTooOld = (what: string, level: number, known: number = LEVEL): DbClusterError =>
+  new DbClusterError('VERSION_TOO_OLD', `${what} has level ${level}, and this release knows only level ${known}`, {
+    hint: 'no data is lost: install the release that the other nodes run, or a newer one, and start this node again (docs/upgrading.md)',
+    details: { level, known },
+  })

@@ -1,0 +1,58 @@
+/**
+ * The small JSON files that dbcluster keeps about replicas. Each carries the level at which it was written, so that an older release
+ * refuses a newer form instead of taking the file for missing. At the first level there are no marks: release 0.1.0 would send the mark
+ * of `stopped.json` to its peers, which refuse unknown fields.
+ */
+import { readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { FIRST_LEVEL, LEVEL, versionTooOld } from '@dbcluster/protocol'
+import { replaceFile, writeJsonFile } from './replica-files.js'
+
+const levelFile = (dataDir: string): string => join(dataDir, 'level.json')
+
+/** The level of everything in a data directory. @throws DbClusterError `VERSION_TOO_OLD` when it is above this release's */
+export const readDataLevel = (dataDir: string): number => readWithLevel(levelFile(dataDir))?.level ?? FIRST_LEVEL
+
+/** Records that the network has reached a level. Files of replicas carry it from their next write on. */
+export const writeDataLevel = async (dataDir: string, level: number): Promise<void> => {
+  if (level > readDataLevel(dataDir)) await writeJsonFile(levelFile(dataDir), { level })
+}
+
+/**
+ * A file's content without its mark. Undefined when the file is missing or is no JSON object, as after a loss of power.
+ * @throws DbClusterError `VERSION_TOO_OLD` for a newer file; the system's error when the file exists and cannot be read
+ */
+export const readMarkedFile = async (path: string): Promise<object | undefined> => readWithLevel(path)?.content
+
+/** Replaces a file durably. @param path in a folder of the data directory */
+export const writeMarkedFile = async (path: string, content: object): Promise<void> =>
+  writeJsonFile(path, withMark(path, content))
+
+/** The same without a sync: after a loss of power, the old content may be back. */
+export const replaceMarkedFile = async (path: string, content: object): Promise<void> =>
+  replaceFile(path, `${JSON.stringify(withMark(path, content))}\n`)
+
+const withMark = (path: string, content: object): object => {
+  const level = readDataLevel(dirname(dirname(path)))
+  return level === FIRST_LEVEL ? content : { level, ...content }
+}
+
+const readWithLevel = (path: string): { readonly level: number; readonly content: object } | undefined => {
+  const value = readIfPresent(path)
+  if (typeof value !== 'object' || value === null) return undefined
+  const { level: mark, ...content } = value as { readonly level?: unknown }
+  const level = typeof mark === 'number' ? mark : FIRST_LEVEL
+  if (level > LEVEL) throw versionTooOld(`the file ${path}`, level)
+  return { level, content }
+}
+
+/** Synchronous for the reason that `readJsonFile` gives. */
+const readIfPresent = (path: string): unknown => {
+  try {
+    return JSON.parse(readFileSync(path, 'utf8'))
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException
+    if (code === undefined || code === 'ENOENT' || code === 'ENOTDIR') return undefined
+    throw error
+  }
+}

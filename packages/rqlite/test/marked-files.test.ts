@@ -1,0 +1,77 @@
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { LEVEL } from '@dbcluster/protocol'
+import { afterEach, beforeEach, expect, test } from '@jest/globals'
+import { prepareHistory } from '../src/host/histories.js'
+import { leaveLastState, readLastState } from '../src/host/last-state.js'
+import { launchedMember } from '../src/host/launch-mark.js'
+import { readStopRecord } from '../src/host/stop-record.js'
+import { readDataLevel, writeDataLevel } from '../src/index.js'
+import { readProcessRecord } from '../src/process/process-record.js'
+import { readMember } from '../src/process/raft-state.js'
+import { replicaFiles } from '../src/process/replica-files.js'
+
+let dataDir: string
+let directory: string
+beforeEach(() => {
+  dataDir = mkdtempSync(join(tmpdir(), 'dbcluster-marks-'))
+  directory = join(dataDir, 'app_one')
+  mkdirSync(directory)
+})
+afterEach(() => rmSync(dataDir, { recursive: true }))
+
+const restart = () =>
+  prepareHistory(directory, {
+    start: { kind: 'restart' },
+    recovery: 0,
+    self: { id: 'a', address: 'h:1' },
+    stopStrays: async () => {},
+  })
+
+const READERS = {
+  member: () => readMember(directory),
+  process: () => readProcessRecord(replicaFiles(directory)),
+  stopped: () => readStopRecord(directory),
+  launch: () => launchedMember(directory),
+  history: restart,
+  recover: restart,
+  removed: () => readLastState(directory),
+}
+
+test('a file gets its mark only once the network has left the first level, which never falls', async () => {
+  const written = async (): Promise<unknown> => {
+    await leaveLastState(directory, { generation: 1, rank: 0 })
+    return JSON.parse(readFileSync(replicaFiles(directory).removed, 'utf8'))
+  }
+  expect(await written()).toEqual({ generation: 1, rank: 0 })
+  await writeDataLevel(dataDir, 2)
+  await writeDataLevel(dataDir, 1)
+  expect(readDataLevel(dataDir)).toBe(2)
+  expect(await written()).toEqual({ level: 2, generation: 1, rank: 0 })
+})
+
+test('a stop record is read without its mark, because nodes send it to each other', async () => {
+  const record = { clusterId: 'c'.repeat(32), run: 1, lastIndex: 9, lastTerm: 2, voters: [] }
+  writeFileSync(replicaFiles(directory).stopped, JSON.stringify({ level: 2, ...record }))
+  expect(await readStopRecord(directory)).toStrictEqual(record)
+})
+
+test.each(Object.entries(READERS))('%s.json of a newer release is refused by name', async (name, read) => {
+  const path = join(directory, `${name}.json`)
+  writeFileSync(path, JSON.stringify({ level: LEVEL + 1, form: 'another' }))
+  await expect(read()).rejects.toMatchObject({ code: 'VERSION_TOO_OLD', message: expect.stringContaining(path) })
+})
+
+test('the data directory of a newer release is refused', () => {
+  writeFileSync(join(dataDir, 'level.json'), JSON.stringify({ level: LEVEL + 1 }))
+  expect(() => readDataLevel(dataDir)).toThrow(expect.objectContaining({ code: 'VERSION_TOO_OLD' }))
+})
+
+test('a file that a loss of power has emptied counts as missing, and one that cannot be read does not', async () => {
+  const { process, member } = replicaFiles(directory)
+  writeFileSync(process, '')
+  expect(await READERS.process()).toBeUndefined()
+  mkdirSync(member)
+  await expect(READERS.member()).rejects.toMatchObject({ code: 'EISDIR' })
+})
