@@ -85,7 +85,7 @@ discovery:
 # auth:
 #   # API keys from `dbcluster keys api --app NAME`. Keys from `dbcluster keys create` need no entry here.
 #   api_keys: []
-#   # Issuers of JWTs: algorithm (EdDSA, RS256 or HS256), one of key, key_file and jwks, and optionally issuer
+#   # Issuers of JWTs: algorithm (EdDSA, ES256, RS256 or HS256), one of key, key_file and jwks, and optionally issuer
 #   # and audience.
 #   jwt: []
 

@@ -22,10 +22,16 @@ export const createNodeAuthenticator = async ({
 
 const readIssuer = async ({ keyFile, jwks, ...issuer }: JwtConfig, logger: Logger): Promise<JwtIssuer> => {
   const { algorithm, key, issuer: iss, audience } = issuer
+  const onSkippedKeys: JwtIssuer['onSkippedKeys'] = (skipped) =>
+    logger.warn('Some keys of a JWT issuer are not used', {
+      source: jwks,
+      skipped: skipped.map(({ kid = 'no kid', reason }) => `${kid.slice(0, 64)}: ${reason}`),
+      advice: 'if tokens are signed with one of them, add an entry to auth.jwt with its algorithm and the same jwks',
+    })
   const source =
     jwks === undefined
       ? { key: key ?? (keyFile === undefined ? '' : await readFile(keyFile, 'utf8')) }
-      : { keySet: keySetReader(jwks, logger) }
+      : { keySet: keySetReader(jwks, logger), onSkippedKeys }
   return {
     algorithm,
     ...source,

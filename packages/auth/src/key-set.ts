@@ -1,6 +1,6 @@
 import type { JsonWebKey, KeyObject } from 'node:crypto'
 import { DbClusterError, isDbClusterError } from '@dbcluster/protocol'
-import { type KeySource, readPublicKey } from './key-source.js'
+import { type KeySource, type PublicKeyAlgorithm, readPublicKey } from './key-source.js'
 
 /** Brings the text of a key set. @throws when it can't, or when it is larger than {@link KEY_SET_MAX_BYTES} */
 export type FetchKeySet = () => Promise<string>
@@ -16,8 +16,16 @@ const COOLDOWN_MS = 15_000
 /** A set that could not be read again for so long is no longer believed. */
 const BELIEVED_MS = 86_400_000
 
+/** A key of a set that is not used. */
+export interface SkippedKey {
+  readonly kid: string | undefined
+  /** For people. */
+  readonly reason: string
+}
+
 export interface KeySetInit {
-  readonly algorithm: 'EdDSA' | 'RS256'
+  readonly algorithm: PublicKeyAlgorithm
+  readonly onSkippedKeys?: ((skipped: readonly SkippedKey[]) => void) | undefined
   readonly fetchKeySet: FetchKeySet
   readonly nowMs: () => number
 }
@@ -31,8 +39,9 @@ interface NamedKey {
  * The keys that an issuer publishes, remembered. They are read again when they are old, and at once when a token names
  * one that isn't there: that is how keys rotate. While the issuer can't be reached the old ones count on, for a day.
  */
-export const createKeySet = ({ algorithm, fetchKeySet, nowMs }: KeySetInit): KeySource => {
+export const createKeySet = ({ algorithm, fetchKeySet, nowMs, onSkippedKeys }: KeySetInit): KeySource => {
   let keys: readonly NamedKey[] = []
+  let reported = '[]'
   let readAtMs = Number.NEGATIVE_INFINITY
   let triedAtMs = Number.NEGATIVE_INFINITY
   let reading: Promise<void> | undefined
@@ -41,8 +50,11 @@ export const createKeySet = ({ algorithm, fetchKeySet, nowMs }: KeySetInit): Key
     reading ??= (async () => {
       triedAtMs = nowMs()
       try {
-        keys = parseKeySet(await fetchKeySet(), algorithm)
+        const { usable, skipped } = parseKeySet(await fetchKeySet(), algorithm)
+        keys = usable
         readAtMs = nowMs()
+        if (skipped.length > 0 && JSON.stringify(skipped) !== reported) onSkippedKeys?.(skipped)
+        reported = JSON.stringify(skipped)
       } catch {
         // Told by the fetching side, which knows whence; the keys that are there go on until they are too old.
       } finally {
@@ -65,24 +77,32 @@ export const createKeySet = ({ algorithm, fetchKeySet, nowMs }: KeySetInit): Key
 }
 
 /**
- * The keys of a set that fit the algorithm. Others, which serve other uses, are passed over; a private or a weak one too.
+ * The keys of a set that fit the algorithm. Keys for other uses, and private or weak ones, are skipped.
  * @throws DbClusterError `CONFIG_INVALID` when the text is no key set
  */
-const parseKeySet = (text: string, algorithm: 'EdDSA' | 'RS256'): readonly NamedKey[] => {
+const parseKeySet = (
+  text: string,
+  algorithm: PublicKeyAlgorithm,
+): { readonly usable: readonly NamedKey[]; readonly skipped: readonly SkippedKey[] } => {
   if (Buffer.byteLength(text) > KEY_SET_MAX_BYTES) throw noKeySet(`has more than ${KEY_SET_MAX_BYTES} bytes`)
   const { keys } = (parse(text) ?? {}) as { readonly keys?: unknown }
   if (!Array.isArray(keys)) throw noKeySet('has no list "keys"')
-  return keys.flatMap((jwk: unknown) => usable(jwk, algorithm)).slice(0, KEYS_MAX)
+  const read = keys.map((jwk: unknown) => readKey(jwk, algorithm))
+  const fitting = read.filter((key) => 'key' in key)
+  const surplus = fitting.slice(KEYS_MAX).map(({ kid }) => ({ kid, reason: `only ${KEYS_MAX} keys of a set are used` }))
+  const skipped = [...read.filter((key) => 'reason' in key), ...surplus]
+  return { usable: fitting.slice(0, KEYS_MAX), skipped: skipped.slice(0, KEYS_MAX) }
 }
 
-const usable = (jwk: unknown, algorithm: 'EdDSA' | 'RS256'): readonly NamedKey[] => {
-  if (typeof jwk !== 'object' || jwk === null) return []
-  const { kid, use } = jwk as { readonly kid?: unknown; readonly use?: unknown }
-  if (use !== undefined && use !== 'sig') return []
+const readKey = (jwk: unknown, algorithm: PublicKeyAlgorithm): NamedKey | SkippedKey => {
+  if (typeof jwk !== 'object' || jwk === null) return { kid: undefined, reason: 'it is no JSON object' }
+  const given = jwk as { readonly kid?: unknown; readonly use?: unknown }
+  const kid = typeof given.kid === 'string' ? given.kid : undefined
+  if (given.use !== undefined && given.use !== 'sig') return { kid, reason: 'it is not for signatures' }
   try {
-    return [{ kid: typeof kid === 'string' ? kid : undefined, key: readPublicKey(algorithm, jwk as JsonWebKey) }]
+    return { kid, key: readPublicKey(algorithm, jwk as JsonWebKey) }
   } catch (error) {
-    if (isDbClusterError(error)) return []
+    if (isDbClusterError(error)) return { kid, reason: error.message }
     throw error
   }
 }

@@ -10,6 +10,7 @@ const pem = (key: { export(options: { type: 'spki'; format: 'pem' }): string | B
 
 const ed = generateKeyPairSync('ed25519')
 const rsa = generateKeyPairSync('rsa', { modulusLength: 2_048 })
+const ec = generateKeyPairSync('ec', { namedCurve: 'P-256' })
 const SECRET = 'a secret of at least thirty-two bytes'
 
 const edIssuer: JwtIssuer = { algorithm: 'EdDSA', key: pem(ed.publicKey) }
@@ -36,6 +37,7 @@ describe('a token', () => {
     ['EdDSA', edIssuer, () => edToken()],
     ['EdDSA under its newer name', edIssuer, () => signed('Ed25519', ed.privateKey)],
     ['EdDSA, key as JWK', { ...edIssuer, key: ed.publicKey.export({ format: 'jwk' }) }, () => edToken()],
+    ['ES256', { algorithm: 'ES256' as const, key: pem(ec.publicKey) }, () => signed('ES256', ec.privateKey)],
     ['RS256', rsaIssuer, () => signed('RS256', rsa.privateKey)],
     ['HS256', hsIssuer, () => hsToken()],
     [
@@ -208,6 +210,10 @@ describe('a trusted issuer', () => {
     ['HS256 with a public JWK', { algorithm: 'HS256', key: rsa.publicKey.export({ format: 'jwk' }) }],
     ['HS256 with a short secret', { algorithm: 'HS256', key: 'password' }],
     ['EdDSA with an RSA key', { algorithm: 'EdDSA', key: pem(rsa.publicKey) }],
+    [
+      'ES256 on another curve',
+      { algorithm: 'ES256', key: pem(generateKeyPairSync('ec', { namedCurve: 'P-384' }).publicKey) },
+    ],
     ['RS256 with an Ed25519 key', { algorithm: 'RS256', key: pem(ed.publicKey) }],
     [
       'RS256 with 1024 bits',

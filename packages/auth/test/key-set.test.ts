@@ -98,3 +98,16 @@ test.each([['no JSON'], ['[]'], ['{"keys":{}}'], [`{"keys":[],"x":"${'x'.repeat(
     await expect(authenticate(await sign(first.privateKey, 'first'))).rejects.toMatchObject(refused)
   },
 )
+
+test('an ES256 issuer takes its keys from a mixed set, and reports the others once', async () => {
+  const ec = generateKeyPairSync('ec', { namedCurve: 'P-256' })
+  const reports: unknown[] = []
+  const { authenticate, state } = world([first.jwk, { ...ec.publicKey.export({ format: 'jwk' }), kid: 'ec' }], {
+    algorithm: 'ES256',
+    onSkippedKeys: (skipped) => reports.push(skipped),
+  })
+  expect(await authenticate(await sign(ec.privateKey, 'ec', 'ES256'))).toMatchObject({ app: 'shop' })
+  state.nowMs += 20_000
+  await expect(authenticate(await sign(ec.privateKey, 'unknown', 'ES256'))).rejects.toMatchObject(refused)
+  expect([state.reads, reports]).toEqual([2, [[{ kid: 'first', reason: expect.stringContaining('ed25519') }]]])
+})

@@ -31,7 +31,7 @@ export interface ApiKeyConfig {
 
 /** An issuer of JWTs: exactly one of `key` (the text itself), `keyFile` (absolute) and `jwks` is set. */
 export interface JwtConfig {
-  readonly algorithm: 'EdDSA' | 'RS256' | 'HS256'
+  readonly algorithm: 'EdDSA' | 'ES256' | 'RS256' | 'HS256'
   readonly key: string | undefined
   readonly keyFile: string | undefined
   /** A URL, or an absolute path. */

@@ -278,7 +278,7 @@ const NODE_CASES: readonly Case[] = [
     'an algorithm that is refused',
     'auth: {jwt: [{algorithm: none, key: a}]}',
     '1:26 WRONG_VALUE auth.jwt[0].algorithm',
-    'EdDSA, RS256, HS256',
+    'EdDSA, ES256, RS256, HS256',
   ],
   // YAML itself.
   ['a key twice', 'log:\n  level: info\n  level: warn', '3:3 DUPLICATE_KEY ', 'the key level is given twice'],

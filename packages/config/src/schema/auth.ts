@@ -43,9 +43,9 @@ const ApiKeySchema = Type.Object(
 
 const JwtIssuerSchema = Type.Object(
   {
-    algorithm: Type.Unsafe<'EdDSA' | 'RS256' | 'HS256'>({
+    algorithm: Type.Unsafe<'EdDSA' | 'ES256' | 'RS256' | 'HS256'>({
       type: 'string',
-      enum: ['EdDSA', 'RS256', 'HS256'],
+      enum: ['EdDSA', 'ES256', 'RS256', 'HS256'],
       description: 'The algorithm of the tokens. Tokens with another algorithm are refused.',
     }),
     key: Type.Optional(
