@@ -1,39 +1,63 @@
-import type { DatabaseOverview, InventoryResult } from '@dbcluster/protocol'
-import type { Command } from 'commander'
-import type { Workplace } from './choose-data-dir.js'
-import { askForLabels, type LabelOf } from './find-node.js'
-import { withOperatorLine } from './operator-line.js'
-import { nodeOption } from './options.js'
+import { type DatabaseOverview, type InventoryResult, isDbClusterError } from '@dbcluster/protocol'
+import { type Command, Option } from 'commander'
+import { type LabelOf, labelsFrom } from './find-node.js'
+import { type AskNetwork, type ConnectionOptions, type ProcessInit, withNetwork } from './key-connection.js'
+import { gatewayOption, nodeOption } from './options.js'
+import { ProgressLine } from './progress-line.js'
 import { table } from './table.js'
 import { formatAge, formatBytes } from './units.js'
 
-interface ListOptions {
-  readonly dataDir?: string
+interface ListOptions extends ConnectionOptions {
   readonly app?: string
   readonly unhealthy?: true
   readonly json?: true
 }
 
+const CREDENTIAL = 'an API key of the application'
+
 /** `dbcluster db list`. */
-export const addListCommand = (db: Command, place: Workplace): void => {
+export const addListCommand = (db: Command, place: ProcessInit): void => {
   db.command('list')
-    .description('every database of the network: its health, its size on disk, its last query, and why it is awake')
-    .option('--app <name>', 'only databases of this app')
+    .description(
+      'every database of the network, or with --url those of one app: health, size on disk, last query, and why it is awake',
+    )
+    .addOption(new Option('--app <name>', 'only databases of this app').conflicts('url'))
     .option('--unhealthy', 'only databases that lack a replica')
     .addOption(nodeOption())
+    .addOption(gatewayOption(CREDENTIAL))
     .option('--json', 'as JSON, with each replica')
-    .action(({ dataDir, app, unhealthy, json }: ListOptions) =>
-      withOperatorLine({ ...place, dataDir }, async (line) => {
-        const found = await line.ask({ op: 'inventory', ...(app === undefined ? {} : { app }) })
+    .action(({ dataDir, url, app, unhealthy, json }: ListOptions) =>
+      withNetwork({ ...place, dataDir, url, needs: CREDENTIAL }, async (ask) => {
+        const found = await (url === undefined
+          ? ask<'inventory'>({ op: 'inventory', ...(app === undefined ? {} : { app }) })
+          : inventoryOfApp(ask))
         const databases = found.databases.filter((one) => unhealthy !== true || one.replicas_missing > 0)
         const inventory = { ...found, databases }
-        const text =
-          json === true
-            ? JSON.stringify(inventory, undefined, 2)
-            : describeInventory(inventory, { labelOf: await askForLabels(line), nowMs: Date.now() })
-        process.stdout.write(`${text}\n`)
+        if (json === true) return void process.stdout.write(`${JSON.stringify(inventory, undefined, 2)}\n`)
+        const labelOf = labelsFrom((await ask<'networkStatus'>({ op: 'networkStatus' })).nodes)
+        process.stdout.write(`${describeInventory(inventory, { labelOf, nowMs: Date.now() })}\n`)
       }),
     )
+}
+
+/** Only operators get an inventory. An application asks for the status of each database, which wakes none of them. */
+const inventoryOfApp = async (ask: AskNetwork): Promise<InventoryResult> => {
+  const { databases: names } = await ask<'list'>({ op: 'list' })
+  const progress = new ProgressLine(process.stderr)
+  const databases: DatabaseOverview[] = []
+  try {
+    for (const [at, database] of names.entries()) {
+      progress.show(`${at} of ${names.length} databases`)
+      const status = await ask<'status'>({ op: 'status', database }).catch((error: unknown) => {
+        if (!isDbClusterError(error) || error.code !== 'DATABASE_NOT_FOUND') throw error
+      })
+      if (status !== undefined) databases.push(status)
+    }
+  } finally {
+    progress.clear()
+  }
+  const silent = databases.flatMap(({ replicas }) => replicas.filter(({ status }) => status === 'unreachable'))
+  return { databases, silent_nodes: [...new Set(silent.map(({ peer_id }) => peer_id))].sort() }
 }
 
 /** A table of the databases, and a line with the nodes that did not answer. */

@@ -34,12 +34,16 @@ const TIMEOUT_MS = 30_000
 /**
  * Connects to the network for one task: through a gateway with an administrator's credential, else to the node of a data
  * directory as an operator.
+ * @param init `needs` describes the credential, where another one will do
  * @throws DbClusterError `CONFIG_INVALID`, `KEY_MISSING`, `NODE_UNREACHABLE`
  */
-export const withNetwork = async <T>(init: ConnectionInit, task: (ask: AskNetwork) => Promise<T>): Promise<T> => {
+export const withNetwork = async <T>(
+  init: ConnectionInit & { readonly needs?: string },
+  task: (ask: AskNetwork) => Promise<T>,
+): Promise<T> => {
   const { url } = init
   if (url === undefined) return await withOperatorLine(init, (line) => task(line.ask))
-  const credential = requireCredential(init.credential, 'a credential with the scope admin')
+  const credential = requireCredential(init.credential, init.needs ?? 'a credential with the scope admin')
   const transport = createHttpTransport({ url })
   try {
     return await task(async <O extends OperationName>(operation: OperationOf<O>) => {

@@ -24,7 +24,8 @@ export const filesOption = (): Option => dataDirOption().default('./data')
 /** For commands about one node. Without it, `chooseDataDir` finds a node. */
 export const nodeOption = (): Option => dataDirOption(' (default: ./data, or a node of `npm start`)')
 
-const gatewayOption = (credential: string): Option =>
+/** For commands that also work over HTTP. @param credential what they need there */
+export const gatewayOption = (credential: string): Option =>
   new Option('--url <url>', `use this gateway instead of a local node; set DBCLUSTER_API_KEY to ${credential}`)
 
 /** Adds the options of commands about API keys. */
