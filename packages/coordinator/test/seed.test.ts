@@ -86,6 +86,26 @@ describe('a database that begins from a file', () => {
     expect(cluster.node('NodeA').core.table.database('app_users')?.decree.clusterId).toBe(clusterId)
   })
 
+  test.each([
+    [2, { ok: true }],
+    [11, { ok: false, error: { code: 'CREATION_FAILED' } }],
+  ])('whose replicas need %i minutes for a small file ends as %j', (minutes, expected) => {
+    const cluster = LocalCluster.of(NAMES.slice(0, 3))
+    const nodes = [...cluster.nodes.values()]
+    for (const node of nodes) node.rqlited = 'hangs'
+    const request = { kind: 'seed', name: 'app_users', seed: SEED, bytes: 8_192 } as const
+    cluster.node('NodeA').dispatch({ type: 'asked', askId: SEED, request })
+    cluster.pass(minutes * 60_000)
+    const clusterId = nodes[0]?.all('startReplica')[0]?.decree.clusterId ?? ''
+    for (const node of nodes) {
+      node.rqlited = 'works'
+      node.dispatch({ type: 'replicaReady', name: 'app_users', clusterId, recovery: 0 })
+    }
+    cluster.node('NodeA').dispatch({ type: 'replicaGathered', name: 'app_users', clusterId, voters: 3 })
+    cluster.pass(5_000)
+    expect(cluster.node('NodeA').answers.get(SEED)).toMatchObject(expected)
+  })
+
   test('is given up when the node with the file dies', () => {
     const cluster = LocalCluster.of(NAMES)
     cluster.hold = isA('METADATA_UPDATE', 'NodeD')

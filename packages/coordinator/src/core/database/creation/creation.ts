@@ -11,6 +11,9 @@ import { Round } from './round.js'
 /** Pauses before a proposer asks again for room on a node that still removes an earlier replica. Most removals end within the first. */
 const BUSY_PAUSES_MS = { first: 100, longest: 1_000 } as const
 
+/** How much longer than a creation the replicas may take to load a file, while all of them are at work. A busy machine is slow at that. */
+const LOADING_GRACE_MS = 10 * 60_000
+
 /** One that waits for a database. */
 export interface Caller {
   /** Undefined for a caller of another node, which learns from the record or from `DATABASE_CREATE_ABORT` how this ends. */
@@ -49,6 +52,8 @@ export class Creation {
   /** When this phase has taken too long. */
   #phaseUntilMs = 0
   #untilMs: number
+  /** Until when replicas that load a file extend `#untilMs`. */
+  readonly #loadingUntilMs: number
   /** A decree of ours was published, so replicas of it may run. */
   #isPublished = false
   readonly #context: CoreContext
@@ -61,6 +66,7 @@ export class Creation {
     this.callers = callers
     this.wanted = first?.wanted
     this.#untilMs = first?.untilMs ?? context.nowMs + context.config.creationTimeoutMs
+    this.#loadingUntilMs = this.#untilMs + LOADING_GRACE_MS
     this.round = new Round(context, name)
   }
 
@@ -184,10 +190,12 @@ export class Creation {
   #observe(decree: Decree, isLate: boolean): void {
     const { nowMs, config } = this.#context
     const { record } = this
-    if (hasGathered(record, decree)) return this.#ask('establishing', decree)
     const failed = failedReplica(record, decree)
     // A file takes as long as it takes to reach all replicas.
     const isLoading = decree.seed !== undefined && decree.replicas.every(({ peerId }) => this.#context.isLive(peerId))
+    if (isLoading && failed === undefined && this.abandoned.size === 0 && record?.decree.clusterId === decree.clusterId)
+      this.#untilMs = Math.max(this.#untilMs, Math.min(nowMs + config.creationTimeoutMs, this.#loadingUntilMs))
+    if (hasGathered(record, decree)) return this.#ask('establishing', decree)
     if (failed !== undefined) this.failures.push(failed)
     else if (record?.decree.clusterId !== decree.clusterId) return this.#wait()
     else if (!isLate) return
