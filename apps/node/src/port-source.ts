@@ -1,5 +1,6 @@
 import type { PortSource } from '@dbcluster/coordinator'
 import type { PortAllocator } from '@dbcluster/ports'
+import { successorName } from '@dbcluster/protocol'
 
 /** The coordinator's view of the port allocator: offers under a lease's name, replicas under their database's. */
 export const portSource = (ports: PortAllocator, host: string): PortSource => ({
@@ -9,5 +10,9 @@ export const portSource = (ports: PortAllocator, host: string): PortSource => ({
     return { host, httpPort, raftPort }
   },
   release: (leaseKey) => ports.release(leaseKey),
-  keep: (name, { httpPort, raftPort }) => void ports.reserve(name, { httpPort, raftPort }),
+  keep: (name, { httpPort, raftPort }) => {
+    // A successor that takes the place of its database keeps its ports.
+    if (ports.of(successorName(name))?.raftPort === raftPort) ports.release(successorName(name))
+    ports.reserve(name, { httpPort, raftPort })
+  },
 })

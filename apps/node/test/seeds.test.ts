@@ -59,6 +59,7 @@ test('a database that lives is replaced once the new one is whole, and serves un
   const { record } = await seeding
   expect(record.decree.generation).toBe((before?.decree.generation ?? 0) + 1)
   expect(await rowsOf('app_old')).toEqual([1, 2, 3])
+  expect(network.warnings).not.toContain('The ports of a replica are taken')
 })
 
 test('a node that dies while its file is loaded leaves the database as it was, and the next attempt works', async () => {

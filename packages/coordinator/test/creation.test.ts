@@ -101,6 +101,14 @@ describe('a creation', () => {
     expect(alone.node('NodeA').leases.size).toBe(0)
   })
 
+  test('that finds all nodes full advises room, not fewer replicas', () => {
+    const cluster = LocalCluster.of(['NodeA', 'NodeB', 'NodeC'], { maxDatabases: 1 })
+    cluster.ensure('NodeA', 'app_first', 'ask-0')
+    const { hint } = errorOf(cluster.ensure('NodeA', 'app_users'))
+    expect(hint).toContain('raise database.max_databases')
+    expect(hint).not.toContain('replication_factor')
+  })
+
   test('names those that declined and those that did not answer', () => {
     const cluster = LocalCluster.of(['NodeA', 'NodeB', '12D3KooWNodeC', 'NodeD'])
     cluster.node('12D3KooWNodeC').dispatch({ type: 'selfChanged', info: { ...INFO, name: 'db3' } })

@@ -1,5 +1,12 @@
 import type { OperationOf, Transport, TransportAnswer } from '@dbcluster/client'
-import { Cancellation, DbClusterError, isRepeatable, OPERATIONS, type OperationName } from '@dbcluster/protocol'
+import {
+  Cancellation,
+  DbClusterError,
+  isDbClusterError,
+  isRepeatable,
+  OPERATIONS,
+  type OperationName,
+} from '@dbcluster/protocol'
 import type { GatewayConfig } from './config.js'
 import type { HttpRequest } from './http/request.js'
 
@@ -48,13 +55,26 @@ export const askNodes = async <O extends OperationName>(
     stopListening = onDisconnect(() =>
       end(new DbClusterError('CANCELLED', 'the HTTP client closed the connection', { requestId })),
     )
-    transport.call<O>(operation, { credential, requestId, timeoutMs, signal }).finally(leave).then(resolve, reject)
+    transport
+      .call<O>(operation, { credential, requestId, timeoutMs, signal })
+      .finally(leave)
+      .then(resolve, (error: unknown) => reject(forHttpClient(operation.op, error)))
   })
+}
+
+const timeoutHint = (op: OperationName): string =>
+  `check the status of the database, and try again; the limit is the header X-Timeout-Ms, and at most ${OPERATIONS[op].long === true ? 'transaction_timeout' : 'query_timeout'} in the configuration of the server`
+
+/** The transport advises an option of the SDK after a timeout. An HTTP client cannot set that. */
+const forHttpClient = (op: OperationName, error: unknown): unknown => {
+  if (!isDbClusterError(error) || error.code !== 'TIMEOUT' || !error.hint?.includes('timeoutMs')) return error
+  const { message, details, requestId } = error
+  return new DbClusterError('TIMEOUT', message, { hint: timeoutHint(op), details, requestId, cause: error })
 }
 
 const overdue = (op: OperationName, timeoutMs: number): DbClusterError =>
   isRepeatable(op)
-    ? new DbClusterError('TIMEOUT', `${op} got no answer within ${timeoutMs} ms`, { hint: 'try again' })
+    ? new DbClusterError('TIMEOUT', `${op} got no answer within ${timeoutMs} ms`, { hint: timeoutHint(op) })
     : new DbClusterError('OUTCOME_UNKNOWN', `${op} got no answer within ${timeoutMs} ms`, {
         hint: 'the write may have been applied: read the data before you repeat it',
       })

@@ -102,6 +102,14 @@ describe('time', () => {
     expect(await response.json()).toMatchObject({ error: { code } })
     expect(transport.calls[0]?.options.signal?.aborted).toBe(true)
   })
+
+  test('the hint after a timeout names the header of HTTP, not the option of the SDK', async () => {
+    const timeout = new DbClusterError('TIMEOUT', 'no answer', { hint: 'set a longer timeoutMs' })
+    const { app } = make(() => Promise.reject(timeout))
+    const { error } = (await (await app.request(EXEC, exec)).json()) as { error: { hint: string } }
+    expect(error.hint).toMatch(/X-Timeout-Ms.*query_timeout/)
+    expect(error.hint).not.toContain('timeoutMs')
+  })
 })
 
 describe('request ids', () => {

@@ -284,9 +284,9 @@ const rows: readonly Row[] = [
   [
     'too many args',
     ...of({ ...exec, args: Array.from({ length: LIMITS.parameters + 1 }, () => 0) }),
-    400,
-    'INVALID_REQUEST',
-    /args has more than 32766 entries/,
+    413,
+    'SQL_TOO_LARGE',
+    /args has 32767 values, more than the limit of 32766/,
   ],
   // Transactions and batches.
   ['no queries', ...of({ database: 'users' }, 'transaction'), 400, 'INVALID_REQUEST', 'queries is missing'],

@@ -26,8 +26,10 @@ export const databaseHealth = (
 ): DatabaseHealth => {
   const conditions = effectiveReplicas(record).map(({ peerId }) => conditionOf(peerId))
   const status = record.established ? statusOf(conditions) : 'creating'
-  const sleeps = status === 'hibernating'
-  const replicasUp = conditions.filter((one) => one === 'active' || (sleeps && one === 'stopped')).length
+  const count = (condition: ReplicaCondition): number => conditions.filter((one) => one === condition).length
+  // Without a majority, a replica that sleeps is still intact, and a recovery can begin from it.
+  const sleeps = status === 'hibernating' || (status === 'unavailable' && count('active') === 0 && count('stopped') > 0)
+  const replicasUp = count('active') + (status === 'hibernating' || status === 'unavailable' ? count('stopped') : 0)
   const replicasWanted = wantedReplicas(record)
   const replicasMissing = Math.max(0, replicasWanted - conditions.filter((one) => SOUND.has(one)).length)
   // While a replica moves there is one more than wanted for a moment.

@@ -7,11 +7,8 @@ import { LIMITS } from './limits.js'
 
 const closed = { additionalProperties: false } as const
 
-/** SQL values are checked by `checkSqlValue`; a JSON schema cannot tell bytes and bigints. */
-const Args = Type.Union([
-  Type.Array(Type.Unknown(), { maxItems: LIMITS.parameters }),
-  Type.Record(Type.String(), Type.Unknown()),
-])
+/** `checkSqlValue` checks the values, because a JSON schema cannot tell bytes and bigints. `checkArgumentCount` checks their number. */
+const Args = Type.Union([Type.Array(Type.Unknown()), Type.Record(Type.String(), Type.Unknown())])
 
 /** Checks one statement. */
 export const StatementSchema = Type.Object(

@@ -118,7 +118,7 @@ export {
   type Stamped,
 } from './records.js'
 export type { RecoveryResult } from './recovery-result.js'
-export { checkStatementCount } from './statement-count.js'
+export { checkArgumentCount, checkStatementCount } from './statement-count.js'
 export { isStatementRefusal } from './statement-refusal.js'
 export { type ExportFormat, nodeOfTransfer, TRANSFER_PHASES, type TransferStatus, transferId } from './transfer.js'
 export {

@@ -1,4 +1,5 @@
 import { DbClusterError } from './errors.js'
+import { LIMITS } from './limits.js'
 
 /** Shows one statement that inserts many rows: a tenth of the time of as many statements, and no limit on their number. */
 const MANY_ROWS =
@@ -10,4 +11,11 @@ export const checkStatementCount = (count: number, max: number): void => {
   if (count <= max) return
   const message = `${count} statements in one request are more than the limit of ${max} (sql.max_statements of the node)`
   throw new DbClusterError('REQUEST_TOO_LARGE', message, { hint: MANY_ROWS })
+}
+
+/** Checks how many arguments a statement has. @param where such as `args` @throws DbClusterError `SQL_TOO_LARGE` */
+export const checkArgumentCount = (count: number, where: string): void => {
+  if (count <= LIMITS.parameters) return
+  const message = `${where} has ${count} values, more than the limit of ${LIMITS.parameters} parameters in one statement`
+  throw new DbClusterError('SQL_TOO_LARGE', message, { hint: `split the statement; ${MANY_ROWS}` })
 }

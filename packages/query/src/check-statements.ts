@@ -1,4 +1,5 @@
 import {
+  checkArgumentCount,
   checkStatementCount,
   type DataOperation,
   DbClusterError,
@@ -127,6 +128,7 @@ const plannedAt = (planner: SqlPlanner, statement: Statement, index: number): Gi
 
 const planned = (planner: SqlPlanner, { sql, args, types }: Statement): GivenStatement => {
   const plan = planner.plan(sql)
+  if (Array.isArray(args)) checkArgumentCount(args.length, 'args')
   argumentValues(plan, args)
   return { plan, args: args as SqlArgs | undefined, ...(types && { types }) }
 }

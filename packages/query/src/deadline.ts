@@ -21,7 +21,7 @@ export class Deadline {
     const timeOut = (): void =>
       this.#over(
         new DbClusterError('TIMEOUT', `the request took longer than its ${timeoutMs} ms`, {
-          hint: 'allow more time, or check the status of the database',
+          hint: 'check the status of the database, and try again; or set a longer timeoutMs',
           details: { timeoutMs },
         }),
       )

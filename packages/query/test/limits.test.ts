@@ -66,6 +66,7 @@ describe('what is beyond is refused with the limit and the key that sets it', ()
       'SQL_TOO_LARGE',
       /sql\.max_statement_size/,
     ],
+    ['arguments', query('SELECT ?', new Array(40_000).fill(0)), 'SQL_TOO_LARGE', /40000 values/],
     ['parameters', query('SELECT ?, ?, ?, ?', [1, 2, 3, 4]), 'SQL_TOO_LARGE', /3 parameters.*sql\.max_parameters/],
     [
       'statements of a batch',

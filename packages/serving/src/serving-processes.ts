@@ -104,12 +104,19 @@ export class ServingProcesses {
     const answer = await link.ask<'listening' | 'failed'>((id) => ({ type: 'start', id, init })).answer
     if (answer?.type === 'listening') {
       const { pid } = worker.process
-      worker.once('exit', () => this.#replace('A process that serves HTTP ended; another one takes its place', { pid }))
+      worker.once('exit', (code, signal) =>
+        this.#replace('A process that serves HTTP ended; another one takes its place', {
+          pid,
+          exit_code: code,
+          signal,
+        }),
+      )
       return answer.url
     }
+    const { exitCode, signalCode } = worker.process
     worker.process.kill('SIGKILL')
     if (answer?.type === 'failed') throw fromErrorBody(answer.error)
-    throw new Error('a process that serves HTTP ended while it started')
+    throw new Error(`a process that serves HTTP ended with ${signalCode ?? `exit code ${exitCode}`} while it started`)
   }
 
   #onMessage(one: Serving, message: ServingMessage): void {

@@ -31,7 +31,7 @@ let grant: Grant | undefined
 
 const log = () => undefined
 const logger: Logger = {
-  error: (message) => errors.push(message),
+  error: (message, fields) => errors.push(fields?.signal ? `${message} (${fields.signal})` : message),
   warn: log,
   info: log,
   debug: log,
@@ -118,7 +118,7 @@ it('replaces a process that dies, while the other one answers', async () => {
   await until(
     async () => (await ask(url).catch(log)) === 'from the node' && !pids().includes(first) && pids().length === 2,
   )
-  expect(errors).toEqual(['A process that serves HTTP ended; another one takes its place'])
+  expect(errors).toEqual(['A process that serves HTTP ended; another one takes its place (SIGKILL)'])
 })
 
 it('serves again after another program had its port', async () => {

@@ -38,6 +38,8 @@ export interface LocalNetwork {
   start(peerId: string): Promise<LocalNode>
   /** Runs statements on the database's leader, wherever that is. @returns the rows of the last one */
   run(name: string, ...sql: readonly string[]): Promise<readonly (readonly unknown[])[]>
+  /** What the coordinators have warned of so far. */
+  readonly warnings: readonly string[]
   /** The database as a SQLite file. */
   copy(name: string): Promise<Buffer>
   stop(): Promise<void>
@@ -55,6 +57,7 @@ const SILENT: Logger = { error: nothing, warn: nothing, info: nothing, debug: no
 export const createLocalNetwork = async (config: Partial<CoordinatorInit> = {}): Promise<LocalNetwork> => {
   const binary = await describeRqlited(await findRqlited({ configuredPath: process.env.DBCLUSTER_RQLITED }))
   const directory = await mkdtemp(join(tmpdir(), 'dbcluster-nodes-'))
+  const warnings: string[] = []
   const post = new LocalPost()
   const disks = new Map<string, ReturnType<typeof createMemoryDisk>>()
   const running = new Map<string, LocalNode>()
@@ -92,7 +95,7 @@ export const createLocalNetwork = async (config: Partial<CoordinatorInit> = {}):
       replicas,
       gates: new QueryGates(replicas),
       clock: systemClock,
-      logger: SILENT,
+      logger: { ...SILENT, warn: (message) => warnings.push(message) },
       randomHex,
       incarnation: disk.incarnation,
       describeSelf: () => ({
@@ -156,6 +159,7 @@ export const createLocalNetwork = async (config: Partial<CoordinatorInit> = {}):
   }
 
   return {
+    warnings,
     start,
     run: async (name, ...sql) => {
       const results = await execute(name, sql)

@@ -94,7 +94,12 @@ const CASES: readonly Case[] = [
   row('an argument too few', exec({ sql: INSERT, args: [] }), VALUE, /1 argument.*0 given/),
   row('an argument too many', exec({ sql: INSERT, args: [1, 2] }), VALUE, /1 argument.*2 given/),
   row('a missing named argument', exec({ sql: 'INSERT INTO t (a) VALUES (:a)', args: { b: 1 } }), VALUE, /:a|b/),
-  row('more arguments than SQLite takes', exec({ sql: INSERT, args: new Array(32_767).fill(0) }), INVALID, /args/),
+  row(
+    'more arguments than SQLite takes',
+    exec({ sql: INSERT, args: new Array(32_767).fill(0) }),
+    [413, 'SQL_TOO_LARGE'],
+    /args has 32767 values/,
+  ),
   row('an unknown consistency', query({ sql: 'SELECT 1', consistency: 'eventual' }), INVALID, /weak/),
   row('a consistency for a write', exec({ sql: INSERT, args: [1], consistency: 'weak' }), INVALID, /consistency/),
   row('SQL that is none', exec({ sql: 'INSRT INTO t VALUES (1)' }), SQL, /INSRT/),

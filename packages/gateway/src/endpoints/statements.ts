@@ -10,7 +10,7 @@ const statement = {
   args: Type.Optional(
     Type.Union(
       [
-        Type.Array(Type.Unknown(), { maxItems: LIMITS.parameters }),
+        Type.Array(Type.Unknown(), { description: `at most ${LIMITS.parameters}` }),
         Type.Object({}, { additionalProperties: true, description: 'named values, without the sigil' }),
       ],
       { description: 'an array of values or an object of named values' },

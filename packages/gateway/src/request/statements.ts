@@ -1,4 +1,5 @@
 import {
+  checkArgumentCount,
   checkStatementCount,
   DbClusterError,
   fromJsonValue,
@@ -48,6 +49,7 @@ export const checkSql = (sql: string, where: string): string => {
 }
 
 const toArgs = (args: unknown, where: string): NonNullable<WireStatement['args']> => {
+  checkArgumentCount(Array.isArray(args) ? args.length : Object.keys(args as object).length, where)
   if (Array.isArray(args)) return args.map((value, at) => fromJsonValue(value, `${where}[${at}]`))
   const named = Object.entries(args as object).map(([name, value]): [string, SqlValue] => {
     if (/^[:@$]/.test(name)) {
@@ -57,8 +59,5 @@ const toArgs = (args: unknown, where: string): NonNullable<WireStatement['args']
     }
     return [name, fromJsonValue(value, `${where}.${name.slice(0, 60)}`)]
   })
-  if (named.length > LIMITS.parameters) {
-    throw new DbClusterError('INVALID_REQUEST', `${where} has more than ${LIMITS.parameters} entries`)
-  }
   return Object.fromEntries(named)
 }

@@ -32,16 +32,30 @@ export const tooFewNodes = (context: CoreContext, creation: Creation): DbCluster
   ].filter((reason) => reason !== false)
   const why = reasons.length === 0 ? '' : ` (${reasons.join('; ')})`
   const message = `insufficient nodes responded: got ${got}, need ${need}${why}`
-  const forRoom =
-    round.busy.length > 0
-      ? 'send the request again when the removal has ended; if it does not end, see the log of that node'
-      : `start more nodes or bring back those that are down, raise database.max_databases or the port ranges on full ones, or set database.replication_factor to at most ${Math.max(1, got)}`
   const hint = round.isGranted
-    ? forRoom
+    ? adviceForRoom(creation, { got, members: members.length, need })
     : `bring back the nodes that are down: a new database needs a majority of the ${members.length} nodes, whatever database.replication_factor is`
   const offered = round.tally.offers.map(({ peerId }) => peerId)
   const details = { got, need, offered, declined: Object.fromEntries(declined) }
   return new DbClusterError('INSUFFICIENT_NODES', message, { hint, details })
+}
+
+/** Advice for each cause that applies. Fewer replicas are advice only for a network that is smaller than the replication factor. */
+const adviceForRoom = (
+  { round }: Creation,
+  { got, members, need }: Record<'got' | 'members' | 'need', number>,
+): string => {
+  if (round.busy.length > 0)
+    return 'send the request again when the removal has ended; if it does not end, see the log of that node'
+  const reasons = new Set(round.tally.declined.values())
+  const advice = [
+    reasons.has('full') && 'delete databases, or raise database.max_databases on the nodes that are full',
+    reasons.has('no_ports') && 'widen the port ranges of the nodes that have no free ports',
+    reasons.has('disk') && 'make room on the disks that are full',
+    'start more nodes, or bring back those that are down',
+    members < need && got === members && `set database.replication_factor to at most ${got}`,
+  ]
+  return advice.filter((one) => one !== false).join('; or ')
 }
 
 /** The database was being made from a file, and then too few nodes answered to tell whether it is. */
