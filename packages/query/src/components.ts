@@ -69,7 +69,8 @@ export interface QueryComponents {
   readonly coordinator: Pick<
     Coordinator,
     'ask' | 'database' | 'record' | 'databases' | 'ownReplica' | 'nodes' | 'roster' | 'admitted' | 'key' | 'keys'
-  >
+  > &
+    Partial<Pick<Coordinator, 'level'>>
   readonly network: QueryNetwork
   readonly replicas: LocalReplicas
   readonly copies: Copies

@@ -1,6 +1,6 @@
 import { admissionWait } from '@dbcluster/coordinator'
 import { effectiveReplicas } from '@dbcluster/metadata'
-import { compareText, type NetworkStatus, type NodeStatus, readVersion } from '@dbcluster/protocol'
+import { compareText, FIRST_LEVEL, type NetworkStatus, type NodeStatus, readVersion } from '@dbcluster/protocol'
 import type { QueryComponents } from '../components.js'
 
 /** Databases that are named of a node that is being emptied. */
@@ -34,7 +34,7 @@ export const networkStatus = (
       ...(info?.draining === true && forOperator ? { leaving: databasesOn(coordinator, peerId) } : {}),
     }
   })
-  const { level } = coordinator
+  const { level = FIRST_LEVEL } = coordinator
   if (coordinator.admitted) return { nodes, level }
   return { nodes, level, waiting: admissionWait(coordinator.roster, network.connectedPeers()) }
 }
