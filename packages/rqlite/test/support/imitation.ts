@@ -30,13 +30,17 @@ export interface Differences {
 
 const PROGRAM = fileURLToPath(new URL('./imitation-program.mjs', import.meta.url))
 
-/** Writes a script that behaves as the rqlited under test does, but for some differences. */
-export const imitate = async (directory: string, differences: Differences): Promise<RqliteBinary> => {
+/** A binary that behaves as the rqlited under test does, but for some differences. */
+export const imitate = async (directory: string, differences: Differences): Promise<RqliteBinary> =>
+  describeRqlited({ path: await writeImitation(directory, differences), source: 'configured' })
+
+/** Writes the script of an imitation. @returns its path */
+export const writeImitation = async (directory: string, differences: Differences): Promise<string> => {
   const path = join(directory, 'rqlited')
   const words = [process.execPath, PROGRAM, (await binaryUnderTest()).path, JSON.stringify(differences)]
   const quoted = words.map((word) => `'${word.replaceAll("'", "'\\''")}'`)
   await writeFile(path, `#!/bin/sh\nexec ${quoted.join(' ')} "$@"\n`, { mode: 0o700 })
-  return describeRqlited({ path, source: 'configured' })
+  return path
 }
 
 /** Opens a file as a node does. */
