@@ -29,8 +29,8 @@ test('a new database begins with what a file holds, on all its replicas', async 
 })
 
 test('a file that rqlited cannot open is refused with its reason, and the name stays free', async () => {
-  // As a newer SQLite writes it.
-  const newer = Buffer.from(file.toString('latin1').replace('1000000', '1_00000'), 'latin1')
+  // A token that this SQLite does not know, as in the file of a newer one.
+  const newer = Buffer.from(file.toString('latin1').replace('1000000', '1x00000'), 'latin1')
   const seeding = nodeA.coordinator.ask({
     kind: 'seed',
     name: 'app_newer',
@@ -39,7 +39,7 @@ test('a file that rqlited cannot open is refused with its reason, and the name s
   })
   await expect(seeding).rejects.toMatchObject({
     code: 'CREATION_FAILED',
-    message: expect.stringContaining('unrecognized token: "1_00000"'),
+    message: expect.stringContaining('unrecognized token: "1x00000"'),
   })
   const { record } = await nodeB.coordinator.ask({ kind: 'ensure', name: 'app_newer' })
   expect(record.decree.seed).toBeUndefined()
