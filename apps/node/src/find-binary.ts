@@ -31,7 +31,8 @@ export const findBinary = async ({
       advice: `install rqlite ${RECOMMENDED_RQLITE} and set rqlite.path for production`,
     })
   }
-  if (results.length === 0 && !binary.capabilities.checksRaftClients) {
+  const checked = results.find(({ name }) => name === 'client-certificates')
+  if (checked === undefined ? !binary.capabilities.checksRaftClients : checked.status !== 'ok') {
     logger.warn('This rqlited version does not check who connects to its Raft port', {
       version,
       advice: `let only the other nodes reach the Raft ports, or use rqlite ${RECOMMENDED_RQLITE}`,
