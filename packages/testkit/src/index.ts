@@ -12,7 +12,7 @@ export { type HttpFlood, type HttpFloodInit, type HttpFloodReport, startHttpFloo
 export { type BareCluster, bareBinary, barePorts, startBareCluster } from './bare/bare-cluster.js'
 export type { BareMember } from './bare/bare-member.js'
 export { type AskOptions, type DirectLine, type OperationOf, openDirectLine } from './cluster/direct-line.js'
-export type { HttpAnswer, HttpHelper, HttpRequest } from './cluster/http-helper.js'
+export { createHttpHelper, type HttpAnswer, type HttpHelper, type HttpRequest } from './cluster/http-helper.js'
 export { nodeConfigText, PORTS_PER_RANGE } from './cluster/node-config.js'
 export { startTestCluster } from './cluster/start-test-cluster.js'
 export type { TestCluster, TestClusterInit } from './cluster/test-cluster.js'

@@ -1,0 +1,23 @@
+/** With DBCLUSTER_WRITE_FIXTURES=1, this runs one node instead of three, and writes the fixtures of `../stored-data.test.ts`. */
+import { earlierRelease } from '@dbcluster/testkit'
+import { test } from '@jest/globals'
+import { expectData, FORMATS, saveFixture, writeData } from '../suites/stored-data.js'
+import { createStoredNetwork } from '../support/stored-network.js'
+
+const writesFixtures = process.env.DBCLUSTER_WRITE_FIXTURES === '1'
+
+test.each([...FORMATS])(
+  'nodes of $commit are killed, and today’s open all that they wrote',
+  async ({ format, commit }) => {
+    const release = await earlierRelease(commit)
+    const network = await createStoredNetwork(writesFixtures ? 1 : 3)
+    try {
+      await writeData(await network.start(release), format)
+      await network.kill()
+      if (writesFixtures) for (const { dataDir } of network.nodes) saveFixture(dataDir, format)
+      await expectData(await network.start(), format)
+    } finally {
+      await network.dispose()
+    }
+  },
+)

@@ -1,0 +1,110 @@
+/** What an earlier release stores, and what today's nodes must find of it. */
+import { execFileSync } from 'node:child_process'
+import { createHash } from 'node:crypto'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { keyIdOf } from '@dbcluster/auth'
+import { eventually, type HttpAnswer, type HttpHelper } from '@dbcluster/testkit'
+import { expect } from '@jest/globals'
+
+/** Each format of a data directory, and the release that writes it. Imports came with format 2. */
+export const FORMATS = [
+  { format: 1, commit: '01cdc4c' },
+  { format: 2, commit: 'f5d3292' },
+] as const
+
+const SCHEMA = 'CREATE TABLE t (id INTEGER PRIMARY KEY AUTOINCREMENT, value, at TEXT DEFAULT CURRENT_TIMESTAMP)'
+/** Arguments, and how SQLite quotes each. */
+const VALUES: readonly (readonly [argument: unknown, quoted: string])[] = [
+  [{ $int: '9223372036854775807' }, '9223372036854775807'],
+  [{ $int: '-9223372036854775808' }, '-9223372036854775808'],
+  [0.1, '0.1'],
+  [{ $blob: 'AP8A' }, "X'00FF00'"],
+  [{ $blob: '' }, "X''"],
+  ["x'00'", "'x''00'''"],
+  ['Grüße 🌍', "'Grüße 🌍'"],
+  ['', "''"],
+  [null, 'NULL'],
+]
+
+const keyOf = (secret: string) => {
+  const hash = `sha256:${createHash('sha256').update(secret).digest('hex')}`
+  return { hash, id: keyIdOf(hash), key: `dbc_${keyIdOf(hash)}_${secret}` }
+}
+const [READER, REVOKED] = [keyOf('reader'), keyOf('revoked')]
+
+const ok = async (answering: Promise<HttpAnswer>): Promise<unknown> => {
+  const { status, text, body } = await answering
+  if (status !== 200) throw new Error(`${status} ${text}`)
+  return body
+}
+
+/** Leaves a database asleep, one awake, one deleted, one created again and one imported, and two API keys. */
+export const writeData = async (http: HttpHelper, format: number): Promise<void> => {
+  const remove = (database: string) => ok(http.request(`/v1/database/${database}`, { method: 'DELETE' }))
+  for (const database of ['deleted', 'asleep']) {
+    await ok(http.post('exec', { database, sql: 'CREATE TABLE before_deletion (a)' }))
+    await remove(database)
+  }
+  for (const database of ['asleep', 'awake']) {
+    await ok(http.post('exec', { database, sql: SCHEMA }))
+    const queries = VALUES.map(([value]) => ({ sql: 'INSERT INTO t (value) VALUES (?)', args: [value] }))
+    await ok(http.post('transaction', { database, queries }))
+  }
+  await ok(http.post('hibernate', { database: 'asleep' }))
+  if (format >= 2) {
+    const text = [SCHEMA, ...VALUES.map(([, quoted]) => `INSERT INTO t (value) VALUES (${quoted})`), ''].join(';\n')
+    const headers = { 'content-type': 'application/octet-stream' }
+    await ok(http.request('/v1/database/import?database=imported', { method: 'POST', headers, text }))
+  }
+  for (const { hash } of [READER, REVOKED]) {
+    await ok(http.request('/v1/keys', { method: 'POST', json: { hash, scope: 'read', databases: ['awake'] } }))
+  }
+  await ok(http.request(`/v1/keys/${REVOKED.id}`, { method: 'DELETE' }))
+}
+
+/** All that {@link writeData} wrote is there, and each database takes a write. */
+export const expectData = async (http: HttpHelper, format: number): Promise<void> => {
+  const databases = ['asleep', 'awake', ...(format >= 2 ? ['imported'] : [])]
+  expect(await ok(http.get('list'))).toEqual({ databases })
+  expect((await http.get('status?database=deleted')).status).toBe(404)
+  const query = (database: string, sql: string) => ok(http.post('query', { database, sql }))
+  const expectDatabase = async (database: string): Promise<void> => {
+    // A replica that was killed may still be starting.
+    const read = () => query(database, 'SELECT quote(value) FROM t WHERE at IS NOT NULL ORDER BY id')
+    expect(await eventually(`${database} answers`, read)).toMatchObject({ rows: VALUES.map(([, quoted]) => [quoted]) })
+    expect(await ok(http.get(`schema?database=${database}`))).toMatchObject({ tables: [{ name: 't', sql: SCHEMA }] })
+    const written = await ok(http.post('exec', { database, sql: "INSERT INTO t (value) VALUES ('new')" }))
+    expect(written).toMatchObject({ rows_affected: 1, last_insert_id: VALUES.length + 1 })
+    expect(await query(database, 'SELECT count(at) FROM t')).toMatchObject({ rows: [[VALUES.length + 1]] })
+    expect(await query(database, 'PRAGMA integrity_check')).toMatchObject({ rows: [['ok']] })
+  }
+  await Promise.all(databases.map(expectDatabase))
+  const statusOf = async ({ key }: typeof READER, database: string): Promise<number> =>
+    (await http.request('/v1/database/query', { method: 'POST', json: { database, sql: 'SELECT 1' }, key })).status
+  expect([await statusOf(READER, 'awake'), await statusOf(READER, 'asleep'), await statusOf(REVOKED, 'awake')]).toEqual(
+    [200, 403, 401],
+  )
+}
+
+const fixtureOf = (format: number): string =>
+  fileURLToPath(new URL(`../fixtures/format-${format}.tar.gz`, import.meta.url))
+
+/** Keys, what a node derives from them at each start, and logs, which name the machine. */
+const LEFT_OUT = ['keys', 'security', '*.log.*', 'rqlited.log', 'audit.log', 'LOG', 'LOG.old']
+
+/** Keeps the data directory of a single node as the fixture of its format. Needs GNU tar. */
+export const saveFixture = (dataDir: string, format: number): void => {
+  // The record of a process has its arguments, with paths of this machine.
+  for (const name of readdirSync(dataDir, { recursive: true, encoding: 'utf8' })) {
+    const file = join(dataDir, name)
+    if (name.endsWith('process.json')) writeFileSync(file, readFileSync(file, 'utf8').replaceAll(dataDir, 'data'))
+  }
+  const options = ['--owner=0', '--group=0', '--numeric-owner', ...LEFT_OUT.map((name) => `--exclude=${name}`)]
+  execFileSync('tar', [...options, '-czf', fixtureOf(format), '-C', dataDir, '.'])
+}
+
+/** Unpacks the fixture of a format. */
+export const loadFixture = (dataDir: string, format: number): void =>
+  void execFileSync('tar', ['-xzf', fixtureOf(format), '-C', dataDir])

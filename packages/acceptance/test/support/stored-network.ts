@@ -1,0 +1,115 @@
+import { createHash, createPrivateKey, createPublicKey } from 'node:crypto'
+import { mkdirSync, mkdtempSync, realpathSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { createApiKey } from '@dbcluster/auth'
+import {
+  appProgram,
+  createHttpHelper,
+  type EarlierRelease,
+  eventually,
+  findPortRanges,
+  type HttpHelper,
+  nodeConfigText,
+  PORTS_PER_RANGE,
+  processesIn,
+  signalProcess,
+  startReaper,
+  TestGateway,
+  TestNode,
+} from '@dbcluster/testkit'
+
+/** Nodes that any release can run on the same directories. Their keys follow from public words, so no fixture contains one. */
+export interface StoredNetwork {
+  readonly nodes: readonly TestNode[]
+  /** Starts the nodes and a gateway, and waits until all nodes are healthy. @param release @default today's programs */
+  start(release?: EarlierRelease): Promise<HttpHelper>
+  /** Ends every process with SIGKILL. */
+  kill(): Promise<void>
+  /** Ends every process, and removes the directories. */
+  dispose(): Promise<void>
+}
+
+/** What precedes the 32 bytes of an Ed25519 key in PKCS #8, and the key pair in libp2p's protobuf. */
+const PKCS8 = Buffer.from('302e020100300506032b657004220420', 'hex')
+const PROTOBUF = Buffer.from('08011240', 'hex')
+
+const seedOf = (word: string): Buffer => createHash('sha256').update(word).digest()
+
+const writeKeys = ({ dataDir, index }: TestNode): void => {
+  const seed = seedOf(`identity ${index}`)
+  const pair = createPrivateKey({ key: Buffer.concat([PKCS8, seed]), format: 'der', type: 'pkcs8' })
+  const publicKey = createPublicKey(pair).export({ format: 'der', type: 'spki' }).subarray(-32)
+  const texts = {
+    identity: Buffer.concat([PROTOBUF, seed, publicKey]).toString('base64'),
+    cluster: seedOf('cluster').toString('hex'),
+    network: ['', 'key', 'swarm', 'psk', '1.0.0', '\n', 'base16', `\n${seedOf('network').toString('hex')}`].join('/'),
+  }
+  mkdirSync(join(dataDir, 'keys'), { recursive: true, mode: 0o700 })
+  for (const [name, text] of Object.entries(texts)) {
+    writeFileSync(join(dataDir, 'keys', `${name}.key`), `${text}\n`, { mode: 0o600 })
+  }
+}
+
+/** Makes the directories of so many nodes, each of which holds a replica of every database. */
+export const createStoredNetwork = async (count: number): Promise<StoredNetwork> => {
+  const directory = mkdtempSync(join(realpathSync(tmpdir()), 'dbcluster-test-'))
+  const reaper = startReaper(directory)
+  const [control = { start: 0, end: 0 }, ...ranges] = await findPortRanges(1 + 2 * count, PORTS_PER_RANGE)
+  const admin = createApiKey({ app: 'demo', scope: 'admin' })
+  const sets = [`database.replication_factor=${count}`, 'database.hibernation_timeout=1h']
+  const configOf = (index: number): string => join(directory, `node-${index}.yaml`)
+  const nodes = Array.from({ length: count }, (_, index) => {
+    return new TestNode({
+      index,
+      directory,
+      dataDir: join(directory, `node-${index}`),
+      configFile: configOf(index),
+      sets,
+    })
+  })
+  for (const node of nodes) writeKeys(node)
+
+  const start = async (release?: EarlierRelease): Promise<HttpHelper> => {
+    for (const node of nodes) {
+      const { index, dataDir } = node
+      const text = nodeConfigText({
+        dataDir,
+        listenPort: control.start + index,
+        http: ranges[2 * index] ?? control,
+        raft: ranges[2 * index + 1] ?? control,
+        bootstrapPeers: nodes.slice(0, index).flatMap(({ multiaddrs }) => multiaddrs),
+        apiKeys: [admin.record],
+        jwtSecret: undefined,
+        jwt: [],
+        rqlitedPath: process.env.DBCLUSTER_RQLITED,
+      })
+      writeFileSync(configOf(index), text)
+      await node.start(release?.node ?? appProgram('node'))
+    }
+    const gateway = new TestGateway({
+      directory,
+      program: release?.gateway,
+      port: control.start + count,
+      bootstrapPeers: nodes.flatMap(({ multiaddrs }) => multiaddrs),
+      networkKeyFile: join(directory, 'node-0/keys/network.key'),
+      sets: [],
+    })
+    await gateway.start()
+    const http = createHttpHelper(() => gateway.url, admin.key)
+    await eventually('all nodes are healthy', async () => {
+      return (await http.request('/v1/network/status')).text.match(/"healthy"/g)?.length === count
+    })
+    return http
+  }
+
+  const kill = async (): Promise<void> => {
+    await Promise.all(nodes.map((node) => node.kill('SIGKILL')))
+    await eventually('all processes have ended', () => {
+      const left = processesIn(directory)
+      for (const one of left) signalProcess(one, 'SIGKILL')
+      return left.length === 0
+    })
+  }
+  return { nodes, start, kill, dispose: () => reaper.reap() }
+}
