@@ -2,7 +2,18 @@
  * The `prepare` of the repository. For `npm install git+URL`, npm makes a temporary clone, runs this script in it, and
  * packs the root. The script builds the package `dbcluster` there, and moves its files to the root. Elsewhere it does nothing.
  */
-import { existsSync, lstatSync, mkdirSync, readdirSync, realpathSync, renameSync, rmSync, unlinkSync } from 'node:fs'
+import { spawnSync } from 'node:child_process'
+import {
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  unlinkSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { ROOT } from './bootstrap/paths.mjs'
 
@@ -12,20 +23,23 @@ const IN_NPM_CACHE = /\/_cacache\/tmp\/git-clone[^/]*\/$/
 const KEPT_SETTING = /registry|proxy|_auth|^npm_config_(cache|ca|cafile|strict_ssl|userconfig|globalconfig|store_dir)$/i
 
 /**
- * With `--global`, the `npm install` that npm runs in the clone is global too, and links the clone into the prefix. The
- * package would be unpacked through that link, and deleted with the clone. A directory takes the place of the link.
+ * With `--global`, the `npm install` that npm runs in the clone is global too. It replaces the package's directory with a
+ * link to the clone, so the package would be unpacked through that link, and deleted with the clone. This makes the
+ * directory again, with the optional dependencies that npm had already put there.
  */
 const undoGlobalLink = (prefix) => {
-  const link = join(prefix, 'lib/node_modules/dbcluster')
-  if (!existsSync(link) || !lstatSync(link).isSymbolicLink() || realpathSync(link) !== realpathSync(ROOT)) return
-  unlinkSync(link)
-  mkdirSync(link)
+  const folder = join(prefix, 'lib/node_modules/dbcluster')
+  if (!existsSync(folder) || !lstatSync(folder).isSymbolicLink() || realpathSync(folder) !== realpathSync(ROOT)) return
+  unlinkSync(folder)
+  mkdirSync(folder)
+  const { optionalDependencies } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'))
+  const packages = Object.entries(optionalDependencies).map(([name, version]) => `${name}@${version}`)
+  const options = ['--prefix', folder, '--no-save', '--no-package-lock', '--ignore-scripts']
+  // They are optional, so a failure does not end the install.
+  spawnSync('npm', ['install', ...options, ...packages], { cwd: folder, stdio: 'inherit' })
 }
 
 const buildPackage = async () => {
-  for (const name of Object.keys(process.env))
-    if (/^npm_/i.test(name) && !KEPT_SETTING.test(name)) delete process.env[name]
-  delete process.env.NODE_ENV
   await import('./bootstrap/check-node-version.mjs')
   const { ensureInstalled } = await import('./bootstrap/install.mjs')
   const { pnpmEnvironment } = await import('./bootstrap/pnpm.mjs')
@@ -48,7 +62,10 @@ const buildPackage = async () => {
 
 if (IN_NPM_CACHE.test(ROOT) && process.env.DBCLUSTER_PREPARING === undefined) {
   const prefix = process.env.npm_config_global_prefix
+  for (const name of Object.keys(process.env))
+    if (/^npm_/i.test(name) && !KEPT_SETTING.test(name)) delete process.env[name]
+  delete process.env.NODE_ENV
+  if (prefix !== undefined) undoGlobalLink(prefix)
   // npm runs the script twice: after its install in the clone, and before it packs.
   if (!existsSync(join(ROOT, 'dist'))) await buildPackage()
-  if (prefix !== undefined) undoGlobalLink(prefix)
 }
