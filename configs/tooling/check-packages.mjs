@@ -69,7 +69,8 @@ const importFaults = (files, manifest) => {
       Object.keys(manifest[kind] ?? {}),
     ),
   ])
-  const builtin = new Set(builtinModules)
+  // A bundled UMD library names `exports` in its call of `define`.
+  const builtin = new Set([...builtinModules, 'exports'])
   return [...files].flatMap(([file, bytes]) => {
     if (!/\.(js|d\.ts)$/.test(file)) return []
     const { importedFiles } = ts.preProcessFile(bytes.toString('utf8'), true, true)
