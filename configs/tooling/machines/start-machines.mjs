@@ -39,6 +39,8 @@ export const startMachines = async (root, addresses) => {
   cpSync(join(root, 'root/.ssh'), login, { recursive: true })
   for (const [at, address] of addresses.entries()) boot(root, `machine${at + 1}`, address)
   await Promise.all(addresses.map(untilBooted))
+  // nspawn mounts a boot id of its own, which a service with a private /proc does not see. A real machine has only one.
+  for (const address of addresses) run('ssh', [`root@${address}`, 'umount /proc/sys/kernel/random/boot_id'])
   return (address, script) =>
     run('ssh', [`root@${address}`, 'bash -e -o pipefail -s'], { input: script, stdio: 'pipe' })
 }
