@@ -174,8 +174,11 @@ describe('dbcluster in a clone', () => {
   })
 })
 
-test('dbcluster dev outside of a clone says where it works', () => {
-  expect(dbcluster('dev')).toMatchObject({ status: 1, stderr: expect.stringContaining('run `npm start` there') })
+test('dbcluster dev without the program of the node says what to install', () => {
+  expect(dbcluster('dev')).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining('install the package dbcluster again'),
+  })
 })
 
 test('--dir of the first release names the directory with the keys', () => {

@@ -50,8 +50,8 @@ export const addDevCommand = (program: Command, place: Workplace, nodeProgram: s
 
 const runDev = async (options: DevOptions, place: Workplace, nodeProgram: string): Promise<void> => {
   if (!existsSync(nodeProgram)) {
-    throw new DbClusterError('CONFIG_INVALID', '`dbcluster dev` works only in a clone of the dbcluster repository', {
-      hint: 'run `npm start` there',
+    throw new DbClusterError('CONFIG_INVALID', `the program of the node is missing: ${nodeProgram}`, {
+      hint: 'install the package dbcluster again (docs/production.md#install)',
     })
   }
   // Counts from the start of this process. `npm start` installs and builds in the same process first.
