@@ -49,7 +49,8 @@ export const pastNode = async (
   endpoint: 'query' | 'execute',
   ...statements: readonly (readonly unknown[])[]
 ): Promise<readonly unknown[]> => {
-  const response = await fetch(`http://127.0.0.1:${httpPort}/db/${endpoint}?level=none`, {
+  // Newer versions of rqlite would replace times and random values themselves.
+  const response = await fetch(`http://127.0.0.1:${httpPort}/db/${endpoint}?level=none&norwrandom&norwtime`, {
     method: 'POST',
     headers: { ...headers, 'content-type': 'application/json' },
     body: JSON.stringify(statements),
