@@ -1,6 +1,6 @@
 import type { DatabaseOverview, InventoryResult } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
-import { describeInventory } from '../src/commands/db-list.js'
+import { describeInventory, lacksReplica } from '../src/commands/db-list.js'
 
 const NOW_MS = Date.parse('2026-01-02T03:04:05.000Z')
 
@@ -43,4 +43,9 @@ app_users            active       3 of 3 replicas up  1.2 MB  5 s ago (execute) 
 shop_orders_of_2025  unavailable  1 of 3 replicas up  -       -                  -
 
 These nodes did not answer, so sizes and last queries may be missing: db2 (12D3B)`)
+})
+
+test('a database whose replica still starts after a restart counts as unhealthy', () => {
+  expect(lacksReplica(overview('app_users', { replicas_up: 2, replicas_missing: 0 }))).toBe(true)
+  expect(lacksReplica(overview('app_users', { status: 'hibernating' }))).toBe(false)
 })

@@ -86,6 +86,16 @@ test('a data directory that is a file fails', async () => {
   expect(found).toMatchObject({ status: 'failed', hint: expect.stringContaining('node.data_dir') })
 })
 
+test('the data directory of a newer release fails', async () => {
+  writeFileSync(join(directory, 'level.json'), '{"level":1000}')
+  await expect(checkDataDirectory(configOf())).rejects.toMatchObject({ code: 'VERSION_TOO_OLD' })
+})
+
+test('a missing certificate fails with its path', async () => {
+  const config = configOf('http.listen=127.0.0.1:8080', 'http.tls_cert_file=cert.pem', 'http.tls_key_file=cert.pem')
+  expect(await checkKeys(config)).toMatchObject({ status: 'failed', message: expect.stringContaining('cert.pem') })
+})
+
 test('a node that joins needs the keys', async () => {
   const peer = `/ip4/127.0.0.1/tcp/${port}/p2p/12D3KooW${'a'.repeat(44)}`
   await expect(checkKeys(configOf(`discovery.bootstrap_peers=[${peer}]`))).rejects.toMatchObject({

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { type Authenticator, type AuthenticatorInit, createAuthenticator, type JwtIssuer } from '@dbcluster/auth'
 import type { JwtConfig, NodeConfig } from '@dbcluster/config'
-import type { Logger } from '@dbcluster/protocol'
+import { DbClusterError, type Logger } from '@dbcluster/protocol'
 import { keySetReader } from './key-set-reader.js'
 
 /** What a node's authenticator is made of. */
@@ -30,7 +30,7 @@ const readIssuer = async ({ keyFile, jwks, ...issuer }: JwtConfig, logger: Logge
     })
   const source =
     jwks === undefined
-      ? { key: key ?? (keyFile === undefined ? '' : await readFile(keyFile, 'utf8')) }
+      ? { key: key ?? (keyFile === undefined ? '' : await readKeyFile(keyFile)) }
       : { keySet: keySetReader(jwks, logger), onSkippedKeys }
   return {
     algorithm,
@@ -39,3 +39,11 @@ const readIssuer = async ({ keyFile, jwks, ...issuer }: JwtConfig, logger: Logge
     ...(audience === undefined ? {} : { audience }),
   }
 }
+
+const readKeyFile = (path: string): Promise<string> =>
+  readFile(path, 'utf8').catch((cause: Error) => {
+    throw new DbClusterError('CONFIG_INVALID', `the key of a JWT issuer cannot be read: ${cause.message}`, {
+      hint: 'key_file in auth.jwt names a file that this process may read',
+      cause,
+    })
+  })

@@ -17,8 +17,6 @@ import {
   createSpawnerHost,
   RemovedReplicas,
   ReplicaSizes,
-  readDataLevel,
-  writeDataLevel,
 } from '@dbcluster/rqlite'
 import {
   createAuditLog,
@@ -35,6 +33,7 @@ import { createSqlPlanner } from '@dbcluster/sql'
 import { announceStart } from './announce-start.js'
 import { createNodeAuthenticator } from './authenticator.js'
 import { createNodeBackups } from './backups.js'
+import { openDataLevel } from './data-level.js'
 import { describeSelf } from './describe-self.js'
 import { findBinary } from './find-binary.js'
 import { followRoster } from './follow-roster.js'
@@ -117,8 +116,7 @@ const build = async (init: NodeInit, onStop: (cleanup: Cleanup) => void): Promis
   const { dataDir, advertiseAddress } = config.node
   const lock = await lockDataDirectory(dataDir)
   onStop(() => lock.release())
-  // Throws for the directory of a newer release, before anything in it is changed.
-  readDataLevel(dataDir)
+  const markDataLevel = openDataLevel(dataDir, logger)
   const identityFile = join(dataDir, 'keys', 'identity.key')
   const known = await readIdentity(identityFile, logger)
   const isOwn = (peer: string, peerId: string | undefined): boolean =>
@@ -173,11 +171,6 @@ const build = async (init: NodeInit, onStop: (cleanup: Cleanup) => void): Promis
   onStop(keepQuarantinePurged(dataDir, { retentionMs, logger }))
   const gates = new QueryGates(replicas)
   const sizes = new ReplicaSizes(dataDir)
-  // A full disk must not stop the node here. The next start writes the file again.
-  const markDataLevel = (level: number): Promise<void> =>
-    writeDataLevel(dataDir, level).catch((error: unknown) =>
-      logger.warn('Could not write the level into the data directory', { level, error: String(error) }),
-    )
   const coordinator = createCoordinator({
     replicationFactor: config.database.replicationFactor,
     foreignKeys: config.database.foreignKeys,

@@ -77,6 +77,29 @@ describe('the level of the network', () => {
     expect(cluster.ensure('NodeB', 'app_one')).toMatchObject({ ok: true })
   })
 
+  test('does not rise while an old node with a new store is between its removal and its admission', () => {
+    const cluster = networkOf(OLD)
+    start(cluster, 'NodeA', NEW)
+    start(cluster, 'NodeB', NEW)
+    cluster.drop('NodeC')
+    cluster.deliver({
+      from: 'NodeB',
+      to: 'NodeA',
+      message: { type: 'NODE_ROSTER', roster: rosterOf(['NodeA', 'NodeB'], 2) },
+    })
+    cluster.pass(10_000)
+    expect(levels(cluster)).toEqual([1, 1])
+
+    cluster.hold = isA('NODE_ACCEPTOR_STORE')
+    start(cluster, 'NodeC', OLD)
+    cluster.pass(60_000)
+    expect([cluster.node('NodeC').core.admitted, levels(cluster)]).toEqual([false, [1, 1, 1]])
+
+    cluster.drop('NodeC')
+    cluster.pass(1_000)
+    expect(levels(cluster)).toEqual([2, 2])
+  })
+
   test('rises only to the lowest level among the members', () => {
     const cluster = networkOf(OLD)
     start(cluster, 'NodeA', NEXT)

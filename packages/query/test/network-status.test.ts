@@ -24,10 +24,10 @@ const record = (peerId: string, name: string): NodeRecord => ({
 })
 
 /** The status where the roster and the metadata know these nodes. */
-const statusOf = (members: readonly string[], records: readonly NodeRecord[]) => {
+const statusOf = (members: readonly string[], records: readonly NodeRecord[], level = 1) => {
   const { coordinator, network } = createWorld().components
   const roster = { networkId: '0'.repeat(32), epoch: 1, members: members.map(member) }
-  return networkStatus({ coordinator: { ...coordinator, roster, nodes: () => records }, network }, false).nodes
+  return networkStatus({ coordinator: { ...coordinator, roster, level, nodes: () => records }, network }, false).nodes
 }
 
 describe('the status of the network', () => {
@@ -37,6 +37,12 @@ describe('the status of the network', () => {
       [HERE, 'db1', 'db1.example.com', 2],
       ['nodeA', 'db2', 'db2.example.com', 2],
     ])
+  })
+
+  test('calls a node unhealthy that is refused for its level', () => {
+    const at = (level: number) => statusOf([HERE], [record(HERE, 'db1')], level)[0]
+    expect(at(1)).toMatchObject({ health: 'healthy', version: '0', level: 1 })
+    expect(at(2)).toMatchObject({ health: 'unhealthy' })
   })
 
   test('leaves out a forgotten node, whose record is still in the metadata', () => {

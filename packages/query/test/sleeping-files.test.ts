@@ -48,6 +48,11 @@ const about = { database: 'users', statement: { sql: 'SELECT a FROM t' } } as co
 const ROWS = { columns: ['a'], rows: [[1], [2]] }
 
 describe('a database that sleeps', () => {
+  test('wakes for a read if its stop record cannot be read', async () => {
+    Object.assign(world.components.replicas, { stopRecord: () => Promise.reject(new Error('EIO')) })
+    expect(await ask({ op: 'query', ...about })).toBe('woken')
+  })
+
   test('is read from the file of the stopped replica, whatever only reads', async () => {
     for (const consistency of ['none', 'weak', 'linearizable', 'strong'] as const)
       expect(await ask({ op: 'query', ...about, consistency })).toEqual(ROWS)

@@ -22,7 +22,7 @@ export const addListCommand = (db: Command, place: ProcessInit): void => {
       'every database of the network, or with --url those of one app: health, size on disk, last query, and why it is awake',
     )
     .addOption(new Option('--app <name>', 'only databases of this app').conflicts('url'))
-    .option('--unhealthy', 'only databases that lack a replica')
+    .option('--unhealthy', 'only databases with a replica that is missing, or still starts')
     .addOption(nodeOption())
     .addOption(gatewayOption(CREDENTIAL))
     .option('--json', 'as JSON, with each replica')
@@ -31,7 +31,7 @@ export const addListCommand = (db: Command, place: ProcessInit): void => {
         const found = await (url === undefined
           ? ask<'inventory'>({ op: 'inventory', ...(app === undefined ? {} : { app }) })
           : inventoryOfApp(ask))
-        const databases = found.databases.filter((one) => unhealthy !== true || one.replicas_missing > 0)
+        const databases = found.databases.filter((one) => unhealthy !== true || lacksReplica(one))
         const inventory = { ...found, databases }
         if (json === true) return void process.stdout.write(`${JSON.stringify(inventory, undefined, 2)}\n`)
         const labelOf = labelsFrom((await ask<'networkStatus'>({ op: 'networkStatus' })).nodes)
@@ -39,6 +39,10 @@ export const addListCommand = (db: Command, place: ProcessInit): void => {
       }),
     )
 }
+
+/** A replica that still starts counts as lacking: operators wait for an empty list before they restart the next node. */
+export const lacksReplica = ({ replicas_up, replication_factor }: DatabaseOverview): boolean =>
+  replicas_up < replication_factor
 
 /** Only operators get an inventory. An application asks for the status of each database, which wakes none of them. */
 const inventoryOfApp = async (ask: AskNetwork): Promise<InventoryResult> => {

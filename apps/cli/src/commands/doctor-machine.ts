@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import type { HostPort, NodeConfig, PortRange } from '@dbcluster/config'
 import { createNetPortProbe } from '@dbcluster/ports'
 import { toDbClusterError } from '@dbcluster/protocol'
-import type { CheckResult } from '@dbcluster/rqlite'
+import { type CheckResult, readDataLevel } from '@dbcluster/rqlite'
 import { freeBytes, isDataDirectoryLocked } from '@dbcluster/runtime'
 import { formatBytes } from './units.js'
 
@@ -101,8 +101,9 @@ export const checkClock = async (config: NodeConfig | undefined): Promise<Findin
 const FREE_MIN_BYTES = 32 * 1024 * 1024
 const FREE_WISE_BYTES = 1024 * 1024 * 1024
 
-/** Whether the node can write to its data directory, or create it. */
+/** Whether the node can write to its data directory, or create it. @throws DbClusterError `VERSION_TOO_OLD` */
 export const checkDataDirectory = async ({ node: { dataDir } }: NodeConfig): Promise<Finding> => {
+  readDataLevel(dataDir)
   let existing = dataDir
   while (!existsSync(existing)) existing = dirname(existing)
   const written = await checkWritable(existing, 'node.data_dir')

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
+import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createOperatorToken, OPERATOR_PURPOSE } from '@dbcluster/auth'
 import { probeStore, S3Store } from '@dbcluster/backup'
@@ -43,6 +44,17 @@ const readMembership = async ({ node, network, discovery }: NodeConfig, logger: 
 export const checkKeys = async (config: NodeConfig): Promise<Finding> => {
   const warnings: string[] = []
   const { keys } = await readMembership(config, listener(warnings))
+  const { certFile, keyFile } = config.http?.tls ?? {}
+  const named = [certFile, keyFile, ...config.auth.jwt.map((issuer) => issuer.keyFile)].filter(
+    (path) => path !== undefined,
+  )
+  try {
+    await Promise.all(named.map((path) => readFile(path)))
+  } catch (error) {
+    const hint =
+      'correct http.tls_cert_file, http.tls_key_file or key_file in auth.jwt, or let the user of the node read the file'
+    return { status: 'failed', message: `a key cannot be read: ${(error as Error).message}`, hint }
+  }
   if (warnings.length > 0)
     return { status: 'warning', message: [...new Set(warnings)].join('\n'), hint: 'keep key files at mode 0600' }
   const message = keys

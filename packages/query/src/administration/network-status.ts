@@ -14,27 +14,29 @@ export const networkStatus = (
   { coordinator, network }: Pick<QueryComponents, 'coordinator' | 'network'>,
   forOperator: boolean,
 ): NetworkStatus => {
+  const { level = FIRST_LEVEL } = coordinator
   const infos = new Map(coordinator.nodes().map(({ peerId, info }) => [peerId, info.value]))
   const nodes = (coordinator.roster?.members ?? []).map(({ peerId }): NodeStatus => {
     // A member has no record here for some milliseconds after its admission, or longer if it stopped right then.
     const info = infos.get(peerId)
     const health = peerId === network.peerId ? undefined : network.health(peerId)
     const seen = peerId === network.peerId ? new Date() : health?.lastSeenAt
+    const release = info && readVersion(info.version)
+    const isRefused = release !== undefined && release.level < level
     return {
       peer_id: peerId,
       name: info?.name ?? '',
       address: info?.address ?? '',
-      health: health?.state ?? 'healthy',
+      health: isRefused ? 'unhealthy' : (health?.state ?? 'healthy'),
       last_seen: seen?.toISOString() ?? null,
       databases: info?.databases ?? 0,
       max_databases: info?.maxDatabases ?? 0,
       rqlite_version: info?.rqliteVersion ?? '',
-      ...(info && readVersion(info.version)),
+      ...release,
       ...(info?.draining === true ? { draining: true } : {}),
       ...(info?.draining === true && forOperator ? { leaving: databasesOn(coordinator, peerId) } : {}),
     }
   })
-  const { level = FIRST_LEVEL } = coordinator
   if (coordinator.admitted) return { nodes, level }
   return { nodes, level, waiting: admissionWait(coordinator.roster, network.connectedPeers()) }
 }

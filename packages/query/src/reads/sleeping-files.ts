@@ -49,11 +49,7 @@ export class SleepingFiles {
     const outcome = settled(work(fileOf(name, path, stopped), end.signal))
     const use = { path, end, done: outcome }
     this.#uses.add(use)
-    const [{ result, error }, onDisk, proven] = await Promise.all([
-      outcome,
-      replicas.stopRecord(name),
-      proof ?? stopped,
-    ])
+    const [{ result, error }, onDisk, proven] = await Promise.all([outcome, this.#recordOnDisk(name), proof ?? stopped])
     this.#uses.delete(use)
     const isVoid = end.signal.aborted || coordinator.ownReplica(name).stopped !== stopped
     if (isVoid || !isSame(onDisk, stopped) || !isSame(proven, stopped)) return undefined
@@ -69,7 +65,7 @@ export class SleepingFiles {
   async lend(name: string): Promise<Leadership> {
     const { coordinator, replicas } = this.#components
     const untilMs = performance.now() + VIEW_FRESH_MS
-    const [proven, onDisk] = await Promise.all([this.#proveAsleep(name), replicas.stopRecord(name)])
+    const [proven, onDisk] = await Promise.all([this.#proveAsleep(name), this.#recordOnDisk(name)])
     const { stopped } = coordinator.ownReplica(name)
     if (stopped === undefined || !isSame(onDisk, stopped) || !isSame(proven, stopped))
       throw new DbClusterError('DATABASE_UNAVAILABLE', `the replica of ${name} here can't be read without its rqlited`)
@@ -85,6 +81,11 @@ export class SleepingFiles {
     const uses = [...this.#uses].filter((use) => use.path === path)
     for (const { end } of uses) end.abort()
     await Promise.all(uses.map(({ done }) => done))
+  }
+
+  /** A record that cannot be read proves nothing. The read then takes another way, and a start of the replica reports the cause. */
+  #recordOnDisk(name: string): Promise<StopRecord | undefined> {
+    return this.#components.replicas.stopRecord(name).catch(() => undefined)
   }
 
   #proveAsleep(name: string): Promise<StopRecord | undefined> {

@@ -75,7 +75,7 @@ export const purgeQuarantine = async (
 /** Deletes what clusters have replaced, however new it is: the disk is full. */
 export const purgeReplaced = async (dataDir: string, logger: Logger): Promise<void> => {
   for (const { directory } of await quarantined(dataDir)) {
-    if (!(await wasReplaced(directory))) continue
+    if (!(await wasReplaced(directory).catch(() => false))) continue
     await rm(directory, { recursive: true, force: true })
     logger.warn('The disk is full: a replaced copy in quarantine was deleted', { name: basename(directory) })
   }

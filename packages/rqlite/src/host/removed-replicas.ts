@@ -42,7 +42,11 @@ export class RemovedReplicas {
     const found = new Map<string, RemovedReplica | undefined>()
     for (const entry of await quarantined(this.#dataDir)) {
       const { directory } = entry
-      found.set(directory, this.#known.has(directory) ? this.#known.get(directory) : await lookInto(entry))
+      try {
+        found.set(directory, this.#known.has(directory) ? this.#known.get(directory) : await lookInto(entry))
+      } catch {
+        // A directory that cannot be read must not hide the copies of other databases. The next list tries it again.
+      }
     }
     this.#known = found
     return [...found.values()].filter((replica) => replica !== undefined)

@@ -14,6 +14,9 @@ const UNCONDITIONAL: ReadonlySet<NodeMessageType> = new Set(['METADATA_UPDATE', 
 /** A node that asks to join and announces nothing for this long runs release 0.1.0, which has no record before its admission. */
 const ANNOUNCE_WITHIN_MS = 3_000
 
+/** How long the level waits after a member was removed. A node with a new store is removed first, and admitted again afterwards. */
+const READMISSION_MS = 30_000
+
 /**
  * The level of the network: the messages and stored forms that its nodes may use. It rises to the lowest level that the members
  * announce, and never falls. From then on, nodes of a lower level are refused.
@@ -28,6 +31,9 @@ export class Levels extends Part {
   readonly #announced = new Map<string, number>()
   /** Since when a node has asked to join without an announcement. */
   readonly #unannouncedSinceMs = new Map<string, number>()
+  /** Connected peers that have sent a message of nodes. Applications and gateways send none. */
+  readonly #nodes = new Set<string>()
+  #riseNotBeforeMs = 0
 
   constructor(context: CoreContext, stored: number = FIRST_LEVEL) {
     super(context)
@@ -71,6 +77,7 @@ export class Levels extends Part {
   /** Reads announcements. @returns whether this node may act on the message */
   accepts(from: string, message: NodeMessage): boolean {
     if (from === this.context.self.peerId) return true
+    if (this.context.connected.has(from)) this.#nodes.add(from)
     const records = message.type === 'METADATA_UPDATE' ? message.records : []
     for (const record of records)
       if (record.kind === 'node' && record.peerId === from) this.#onAnnounced(from, record.info.value.version)
@@ -88,14 +95,21 @@ export class Levels extends Part {
   }
 
   onDisconnected(peerId: string): void {
+    this.#nodes.delete(peerId)
     this.#announced.delete(peerId)
     this.#unannouncedSinceMs.delete(peerId)
   }
 
+  onMemberRemoved(): void {
+    this.#riseNotBeforeMs = this.context.nowMs + READMISSION_MS
+  }
+
+  /** Nodes that wait for their admission hold the level back too: they would be locked out. */
   tick(): void {
     const { admitted, members } = this.context
-    if (admitted && this.current < this.#own)
-      this.#raise(Math.min(...members.map(({ peerId }) => this.#levelOf(peerId))))
+    if (!admitted || this.current >= this.#own || !this.context.isDue(this.#riseNotBeforeMs)) return
+    const nodes = [...members.map(({ peerId }) => peerId), ...this.#nodes]
+    this.#raise(Math.min(...nodes.map((peerId) => this.#levelOf(peerId))))
   }
 
   #levelOf(peerId: string): number {

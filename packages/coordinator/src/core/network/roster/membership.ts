@@ -42,6 +42,7 @@ export class Membership extends Part {
     this.context.roster = roster
     this.context.persist('roster', roster)
     this.context.emit({ type: 'rosterChanged', roster })
+    if (known?.members.some(({ peerId }) => !this.context.isMember(peerId))) parts.levels.onMemberRemoved()
     parts.sync.onRoster()
     parts.rosterChanges.onRoster()
     // A change that others waited for may be possible now.
