@@ -1,3 +1,4 @@
+import { LEVEL } from '@dbcluster/protocol'
 import { eventually, type TestCluster } from '@dbcluster/testkit'
 import { describe, expect, test } from '@jest/globals'
 import { errorOf } from '../support/errors.js'
@@ -193,6 +194,8 @@ export const describeEndpoints = (of: () => TestCluster): void =>
           databases: expect.any(Number),
           max_databases: 40,
           rqlite_version: expect.stringMatching(/^\d/),
+          version: expect.stringMatching(/^\d+\.\d+\.\d+$/),
+          level: LEVEL,
         })),
       )
     })
