@@ -10,7 +10,8 @@ export default () => {
   if (process.env.DBCLUSTER_APPS_BUILT === '1') return
   const root = fileURLToPath(new URL('../..', import.meta.url))
   const turbo = fileURLToPath(new URL('../../node_modules/turbo/bin/turbo', import.meta.url))
-  const filters = ['node', 'gateway', 'dbcluster'].map((app) => `--filter=${app}`)
+  // The program that attacks a node imports the built network package.
+  const filters = ['node', 'gateway', 'dbcluster', '@dbcluster/network'].map((app) => `--filter=${app}`)
   const options = ['--output-logs=errors-only', '--ui=stream']
   const { status, stdout, stderr, error } = spawnSync(
     process.execPath,
