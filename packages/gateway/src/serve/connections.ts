@@ -15,8 +15,11 @@ export const trackConnections = (server: Server, event: 'connection' | 'secureCo
     connections.set(socket, answering)
     socket.once('close', () => {
       connections.delete(socket)
-      // Node tells the answer whose turn it was; those behind it would be kept, with all that waits for their end.
-      for (const response of answering) if (response.socket === null) response.emit('close')
+      // Node.js 20 closes only the response that has the socket. Those behind it would be kept, with all that waits for their end.
+      // Node.js 24 closes them in its next tick, which comes before this microtask.
+      queueMicrotask(() => {
+        for (const response of answering) if (response.socket === null) response.emit('close')
+      })
     })
   })
   server.prependListener('request', ({ socket }, response: ServerResponse) => {
