@@ -61,6 +61,20 @@ test('the first replica begins with what the file holds, and brings it to the ot
   expect(await rows(one)).toEqual([1, 2])
 })
 
+test('a database from a file with a rollback journal takes a write, sleeps and wakes', async () => {
+  const [maker, one] = (await bench.hosts(2)) as [TestHost, TestHost]
+  const file = await sqliteFile(maker, 'CREATE TABLE t (a)', 'INSERT INTO t VALUES (1)')
+  await writeSeed([one], file.fill(1, 18, 20))
+  await one.bring({ kind: 'bootstrap' })
+  // rqlited 8.26 would manage without this, and 8.43 would not.
+  const snapshot = await readFile(join(one.dataDir, NAME, 'rqlite', 'rsnapshots', '1-1-0.db'))
+  expect([...snapshot.subarray(18, 20)]).toEqual([2, 2])
+  await one.host.get(NAME)?.client.execute([{ sql: 'INSERT INTO t VALUES (2)' }])
+  expect(await one.host.sleep(NAME, { run: 1 })).toBeDefined()
+  await one.bring({ kind: 'restart' })
+  expect(await rows(one)).toEqual([1, 2])
+})
+
 test('a replica that has the file already is not waited for again', async () => {
   const [maker, one, two, three] = (await bench.hosts(4)) as [TestHost, TestHost, TestHost, TestHost]
   await writeSeed([one, two, three], await sqliteFile(maker, 'CREATE TABLE t (a)', 'INSERT INTO t VALUES (1)'))

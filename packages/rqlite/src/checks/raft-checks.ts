@@ -106,6 +106,10 @@ export const startFromFile: Check = {
     await copy.start({ kind: 'bootstrap' }, { seed })
     await copy.write(2)
     await copy.expectRows('after a start from a file', [1, 2])
+    await copy.snapshot()
+    await copy.crash()
+    await copy.restart()
+    await copy.expectRows('after the first snapshot of a database from a file', [1, 2])
     return undefined
   },
 }

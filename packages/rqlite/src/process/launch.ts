@@ -16,6 +16,7 @@ import {
 } from './process-record.js'
 import { checkStart, hasRaftState } from './raft-state.js'
 import { makeReplicaDirectories, type ReplicaFiles, rotateLog } from './replica-files.js'
+import { setSnapshotsToWalMode } from './snapshot-mode.js'
 import { stopStrays } from './stop-strays.js'
 import { moveVoters } from './voters-on-disk.js'
 
@@ -60,6 +61,7 @@ export const launch = async (context: LaunchContext): Promise<Launched> => {
   const args = replicaArguments(binary, spec, files.data)
   await writeSecurityFiles(spec, Date.now())
   await rm(join(files.data, KEEP_FILE_MARK), { force: true })
+  await setSnapshotsToWalMode(files)
   await rotateLog(files)
   await writeProcessRecord(files, processRecord(spec, args, null))
   const process = await host.spawn({ path: binary.path, args, environment: RQLITED_ENVIRONMENT, logFile: files.log })
