@@ -83,8 +83,8 @@ const namesError = (what: 'missing' | 'unused', names: readonly string[], hint: 
   return new DbClusterError('INVALID_VALUE', `${what} arguments: ${some.join(', ')}${more}`, { hint })
 }
 
-/** The shape that newer rqlite versions take for a blob; wider than theirs, which costs nothing. */
-const HEX_SHAPED = /^[xX]'.*'$/s
+/** The shape that newer rqlite versions take for a blob, also with white space around it; wider than theirs, which costs nothing. */
+const HEX_SHAPED = /^[\s\x85]*[xX]'.*'[\s\x85]*$/s
 
 const travelsAsHex = (value: SqlValue): value is Uint8Array | string =>
   value instanceof Uint8Array || (typeof value === 'string' && HEX_SHAPED.test(value))

@@ -55,6 +55,7 @@ describe('values that some rqlited would change travel as hexadecimal digits', (
     ['SELECT ?, ?, ?', [5, bytes(2), 6], 'SELECT ?,  unhex(?2), ?', [5, bytes(2), 6]],
     ['SELECT :a, :b, :a, :c', { a: 5, b: bytes(2), c: 6 }, 'SELECT :a,  unhex(?2), :a, :c', [5, bytes(2), 6]],
     ['SELECT $a(b)1, ?', [5, bytes(2)], 'SELECT $a(b)1,  unhex(?2)', [5, bytes(2)]],
+    ['SELECT ?', ["\r\nX'ff'\u0085"], "SELECT  (unhex(?1)||'')", [Buffer.from("\r\nX'ff'\u0085")]],
     ['SELECT ?', ["x'a\0b'"], "SELECT  (unhex(?1)||'')", [Buffer.from("x'a\0b'")]],
   ])('%s', (sql, args, text, params) => {
     expect(bound(sql, args)).toEqual({
@@ -64,7 +65,7 @@ describe('values that some rqlited would change travel as hexadecimal digits', (
   })
 
   test('only those', () => {
-    const shaped = ["x'", "x'a", "xx''", "y''", "'x'", " x''", 'x']
+    const shaped = ["x'", "x'a", "xx''", "y''", "'x'", "a x''", 'x']
     expect(bound('SELECT ?, ?, ?, ?, ?, ?, ?', shaped).params).toEqual(shaped)
   })
 })
