@@ -20,13 +20,14 @@ const LAYERS = {
   backup: { imports: ['protocol', 'metadata'] },
   coordinator: { imports: ['protocol', 'metadata'], types: ['network', 'rqlite'] },
   copies: { imports: ['protocol', 'sql', 'reader'] },
+  monitor: { imports: ['protocol', 'metadata', 'sql'] },
   query: {
-    imports: ['protocol', 'auth', 'backup', 'sql', 'metadata', 'coordinator', 'reader', 'rqlite'],
+    imports: ['protocol', 'auth', 'backup', 'sql', 'metadata', 'coordinator', 'monitor', 'reader', 'rqlite'],
     types: ['network', 'copies'],
   },
   // L3
   gateway: { imports: ['protocol', 'client', 'libsql', 'sql'] },
-  serving: { imports: ['protocol', 'sql', 'reader', 'client', 'query', 'gateway'] },
+  serving: { imports: ['protocol', 'sql', 'reader', 'client', 'monitor', 'query', 'gateway'] },
   runtime: { imports: ['protocol', 'auth', 'config', 'metadata', 'network', 'ports', 'rqlite', 'sql'] },
   // For development only; not published
   testkit: { imports: ['.*'] },

@@ -6,7 +6,7 @@ import type { NodeConfig } from '@dbcluster/config'
 import { type Coordinator, createCoordinator } from '@dbcluster/coordinator'
 import { createCopies } from '@dbcluster/copies'
 import { openStore } from '@dbcluster/metadata'
-import { createNetwork, type Network } from '@dbcluster/network'
+import type { Network } from '@dbcluster/network'
 import { createNetPortProbe, createPortAllocator } from '@dbcluster/ports'
 import { CLIENT_PROTOCOL, type DbClusterError, FORWARD_PROTOCOL, type Logger } from '@dbcluster/protocol'
 import { Pace, QueryGates, QueryService } from '@dbcluster/query'
@@ -18,16 +18,7 @@ import {
   RemovedReplicas,
   ReplicaSizes,
 } from '@dbcluster/rqlite'
-import {
-  createAuditLog,
-  deriveKey,
-  loadOrCreateIdentity,
-  loadOrCreateKeys,
-  lockDataDirectory,
-  randomHex,
-  readIdentity,
-  systemClock,
-} from '@dbcluster/runtime'
+import { createAuditLog, deriveKey, lockDataDirectory, randomHex, systemClock } from '@dbcluster/runtime'
 import { ServingProcesses } from '@dbcluster/serving'
 import { createSqlPlanner } from '@dbcluster/sql'
 import { announceStart } from './announce-start.js'
@@ -38,10 +29,13 @@ import { describeSelf } from './describe-self.js'
 import { findBinary } from './find-binary.js'
 import { followRoster } from './follow-roster.js'
 import { metadataOf } from './forget-metadata.js'
-import { countingLogger } from './metrics/counting-logger.js'
+import { countLog } from './metrics/count-log.js'
+import { LogTap } from './metrics/log-tap.js'
 import { nodeGauges } from './metrics/node-gauges.js'
 import { createNodeMetrics } from './metrics/node-metrics.js'
 import { serveMetrics } from './metrics/serve-metrics.js'
+import { createMonitor } from './monitor/monitor.js'
+import { openKeys, openNetwork } from './open-network.js'
 import { portSource } from './port-source.js'
 import { keepQuarantinePurged, openWithRoom } from './purge-quarantine.js'
 import { replicaSecrets } from './replica-secrets.js'
@@ -108,7 +102,9 @@ export const startNode = async (init: NodeInit): Promise<Node> => {
 const build = async (init: NodeInit, onStop: (cleanup: Cleanup) => void): Promise<void> => {
   const { config, programs } = init
   const metrics = createNodeMetrics()
-  const logger = countingLogger(init.logger, metrics)
+  const logTap = new LogTap()
+  countLog(logTap, metrics)
+  const logger = logTap.wrap(init.logger)
   // First of all, while this process is small.
   const processes = createSpawnerHost({ program: programs.spawner, argument: config.node.dataDir })
   processes.start()
@@ -117,38 +113,14 @@ const build = async (init: NodeInit, onStop: (cleanup: Cleanup) => void): Promis
   const lock = await lockDataDirectory(dataDir)
   onStop(() => lock.release())
   const markDataLevel = openDataLevel(dataDir, logger)
-  const identityFile = join(dataDir, 'keys', 'identity.key')
-  const known = await readIdentity(identityFile, logger)
-  const isOwn = (peer: string, peerId: string | undefined): boolean =>
-    peerId !== undefined && peer.endsWith(`/p2p/${peerId}`)
-  const keys = await loadOrCreateKeys({
-    networkKeyFile: config.network.keyFile,
-    clusterKeyFile: config.network.clusterKeyFile,
-    bootstrapPeers: config.discovery.bootstrapPeers.filter((peer) => !isOwn(peer, known?.peerId)),
-    firstStart: known === undefined,
-    logger,
-  })
-  // Made after the keys: a first start that lacks them leaves nothing behind that makes the next look like a second.
-  const identity = await loadOrCreateIdentity(identityFile, logger)
-  const others = config.discovery.bootstrapPeers.filter((peer) => !isOwn(peer, identity.peerId))
+  const { keys, identity, others } = await openKeys(config, logger)
   const binary = await findBinary(init)
   const retentionMs = config.database.quarantineRetentionMs
   const store = await openWithRoom(() => openStore(metadataOf(dataDir)), dataDir, { retentionMs, logger })
   onStop(() => store.close())
   logger.info('Starting cluster manager', { node_id: identity.peerId, max_databases: config.database.maxDatabases })
 
-  const network = createNetwork({
-    mode: 'node',
-    privateKey: identity.privateKey,
-    networkKey: keys.networkKey,
-    acceptedNetworkKeys: keys.acceptedNetworkKeys,
-    memberKeys: [keys.clusterKey, ...keys.acceptedClusterKeys].map((key) => deriveKey(key, 'dbcluster/members/1', 32)),
-    listenAddresses: config.node.listenAddresses,
-    bootstrapPeers: others,
-    maxConnections: config.node.maxConnections,
-    discoveryIntervalMs: config.discovery.discoveryIntervalMs,
-    healthCheckIntervalMs: config.discovery.healthCheckIntervalMs,
-  })({ logger })
+  const network = openNetwork(config, { keys, identity, others }, logger)
   const ports = createPortAllocator({ http: config.database.httpPorts, raft: config.database.raftPorts })({
     probeHttp: createNetPortProbe('127.0.0.1'),
     probeRaft: createNetPortProbe(advertiseAddress),
@@ -209,6 +181,8 @@ const build = async (init: NodeInit, onStop: (cleanup: Cleanup) => void): Promis
   const backups = config.backup && (await createNodeBackups({ dataDir, ...config.backup }, forBackups))
   const audit = createAuditLog({ logger, ...config.audit })
   onStop(() => audit.close())
+  const watched = { config, coordinator, network, ports, replicas, sizes, gates, backups, logTap, logger }
+  const monitor = createMonitor(watched)
   const query = new QueryService({
     coordinator,
     network,
@@ -221,6 +195,7 @@ const build = async (init: NodeInit, onStop: (cleanup: Cleanup) => void): Promis
     removedReplicas,
     gates,
     backups,
+    monitor: monitor.answers,
     authenticator: await createNodeAuthenticator({
       auth: config.auth,
       findKey: (id) => coordinator.key(id),
@@ -268,6 +243,8 @@ const build = async (init: NodeInit, onStop: (cleanup: Cleanup) => void): Promis
   onStop(followRoster(coordinator, network))
   await backups?.start()
   onStop(() => backups?.stop())
+  monitor.start()
+  onStop(() => monitor.stop())
   metrics.watch(nodeGauges({ coordinator, network, sizes, dataDir, rqliteVersion: binary.version, backups }))
   const httpUrl = await serving?.start()
   if (httpUrl !== undefined) logger.info('The HTTP API is served', { url: httpUrl })

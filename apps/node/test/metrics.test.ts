@@ -1,7 +1,8 @@
 import type { Logger } from '@dbcluster/protocol'
 import { afterEach, describe, expect, test } from '@jest/globals'
 import type { Registry } from 'prom-client'
-import { countingLogger } from '../src/metrics/counting-logger.js'
+import { countLog } from '../src/metrics/count-log.js'
+import { LogTap } from '../src/metrics/log-tap.js'
 import { createNodeMetrics } from '../src/metrics/node-metrics.js'
 import { serveMetrics } from '../src/metrics/serve-metrics.js'
 import { QUIET_GAUGES } from './support/quiet-gauges.js'
@@ -37,7 +38,9 @@ describe('metrics of a node', () => {
       disk: async () => ({ free: 10, size: 100 }),
       replicas: () => new Map([['active', 3]]),
     })
-    const logger = countingLogger(SILENT, metrics).child({ part: 'any' })
+    const tap = new LogTap()
+    countLog(tap, metrics)
+    const logger = tap.wrap(SILENT).child({ part: 'any' })
     const answered = { op: 'query', app: 'demo', database: 'users', code: 'ok', duration_ms: 2 }
     logger.debug('Request answered', answered)
     logger.debug('Request answered', { ...answered, code: 'TIMEOUT' })

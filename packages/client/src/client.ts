@@ -1,4 +1,14 @@
-import { checkDatabaseName, type NodeStatus } from '@dbcluster/protocol/client'
+import {
+  type ActivityPeriod,
+  type ActivityResult,
+  checkDatabaseName,
+  type DatabasePage,
+  type DatabasePageRequest,
+  type NodeStatus,
+  type OverviewResult,
+  type ReplicaMap,
+  type WhoamiResult,
+} from '@dbcluster/protocol/client'
 import { Caller, type CallOptions } from './caller.js'
 import { Database } from './database.js'
 import { type ClientBackups, createBackups } from './transfers/backups.js'
@@ -15,15 +25,23 @@ export interface ImportOptions extends SendImportOptions, Pick<CallOptions, 'req
   readonly replace?: boolean | undefined
 }
 
+/** Settings of {@link Client.database}. */
+export interface OpenOptions extends CallOptions {
+  /** False: nothing is sent now. A missing database is then created by its first statement without `peek`. @default true */
+  readonly open?: boolean
+}
+
 /** The app's handle on its databases. */
 export interface Client extends AsyncDisposable {
   /** Connects now instead of at the first call. @throws DbClusterError `NODE_UNREACHABLE` */
   connect(): Promise<void>
   /** A database by the app's name for it; created when it is missing. @throws DbClusterError `INVALID_NAME` */
-  database(name: string, options?: CallOptions): Promise<Database>
+  database(name: string, options?: OpenOptions): Promise<Database>
   readonly databases: {
     /** Names of this app's databases. */
     list(options?: CallOptions): Promise<readonly string[]>
+    /** One page of this app's databases, with health, size and usage. It wakes none of them. */
+    page(request?: DatabasePageRequest, options?: CallOptions): Promise<DatabasePage>
     /**
      * Makes a database from a SQLite file, in any form: a `Blob`, a stream, bytes. All of it arrives, or nothing.
      * @throws DbClusterError `CONFLICT` when there is a database of this name with tables and `replace` is not set, `FILE_INVALID`, `IMPORT_REFUSED`, `DISK_FULL`
@@ -36,7 +54,15 @@ export interface Client extends AsyncDisposable {
   readonly network: {
     /** The nodes, as seen by the node that answers. */
     status(options?: CallOptions): Promise<{ readonly nodes: readonly NodeStatus[] }>
+    /** Whether this app's databases are well: counts, problems and recent events. */
+    overview(options?: CallOptions): Promise<OverviewResult>
+    /** Where the replicas of this app's databases are. */
+    map(options?: CallOptions): Promise<ReplicaMap>
+    /** Requests, errors, latency and wakes of this app over time. @throws DbClusterError `FORBIDDEN` for a credential that lists databases */
+    activity(period: ActivityPeriod, options?: CallOptions): Promise<ActivityResult>
   }
+  /** What the credential may do. */
+  whoami(options?: CallOptions): Promise<WhoamiResult>
   /** Ends calls in progress with `CANCELLED`. Idempotent. */
   close(): Promise<void>
 }
@@ -46,13 +72,15 @@ export const createClientOver = (transport: Transport, credential?: string): Cli
   const caller = new Caller(transport, credential)
   return {
     connect: () => transport.connect(),
-    database: async (name, options) => {
+    database: async (name, { open = true, ...options } = {}) => {
       const database = checkDatabaseName(name)
-      await caller.call<'open'>({ op: 'open', database }, options)
+      if (open) await caller.call<'open'>({ op: 'open', database }, options)
       return new Database(database, caller)
     },
     databases: {
       list: async (options) => (await caller.call<'list'>({ op: 'list' }, options)).result.databases,
+      page: async (request, options) =>
+        (await caller.call<'databases'>({ ...request, op: 'databases' }, options)).result,
       import: (name, source, { requestId, replace = false, ...options } = {}) =>
         sendImport(
           caller.steps(requestId),
@@ -66,7 +94,11 @@ export const createClientOver = (transport: Transport, credential?: string): Cli
     backups: createBackups(caller),
     network: {
       status: async (options) => (await caller.call<'networkStatus'>({ op: 'networkStatus' }, options)).result,
+      overview: async (options) => (await caller.call<'overview'>({ op: 'overview' }, options)).result,
+      map: async (options) => (await caller.call<'replicaMap'>({ op: 'replicaMap' }, options)).result,
+      activity: async (period, options) => (await caller.call<'activity'>({ op: 'activity', period }, options)).result,
     },
+    whoami: async (options) => (await caller.call<'whoami'>({ op: 'whoami' }, options)).result,
     close: () => transport.close(),
     [Symbol.asyncDispose ?? Symbol.for('Symbol.asyncDispose')]: () => transport.close(),
   } as Client

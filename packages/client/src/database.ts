@@ -4,6 +4,7 @@ import type {
   ExportFormat,
   OperationName,
   TableSchema,
+  UsageResult,
 } from '@dbcluster/protocol/client'
 import type { Caller, CallOptions } from './caller.js'
 import {
@@ -23,8 +24,17 @@ import { Transaction } from './transaction.js'
 import { type OpenExportOptions, openExport } from './transfers/open-export.js'
 import type { OperationOf } from './transport.js'
 
+/** Settings of a read that may leave no trace. */
+export interface PeekOptions extends CallOptions {
+  /**
+   * Only look: the read creates no database, wakes none, keeps none awake, and does not count as usage.
+   * @default false
+   */
+  readonly peek?: boolean
+}
+
 /** Settings of a read. */
-export interface QueryOptions extends CallOptions {
+export interface QueryOptions extends PeekOptions {
   /**
    * How fresh the rows must be. A read is never less fresh.
    * @default 'weak'
@@ -77,13 +87,14 @@ export class Database {
   async query<T = Row>(
     statement: string | SqlFragment,
     args?: SqlInputArgs,
-    { consistency, ...options }: QueryOptions = {},
+    { consistency, peek, ...options }: QueryOptions = {},
   ): Promise<QueryResult<T>> {
     const { result, meta } = await this.#call(
       {
         op: 'query',
         statement: toStatement(statement, args),
         ...(consistency === undefined ? {} : { consistency }),
+        ...(peek && { peek }),
       },
       options,
     )
@@ -162,13 +173,18 @@ export class Database {
   }
 
   /** Tables and views. */
-  async schema(options?: CallOptions): Promise<{ readonly tables: readonly TableSchema[] }> {
-    return (await this.#call({ op: 'schema' }, options)).result
+  async schema({ peek, ...options }: PeekOptions = {}): Promise<{ readonly tables: readonly TableSchema[] }> {
+    return (await this.#call({ op: 'schema', ...(peek && { peek }) }, options)).result
   }
 
   /** Where the replicas are, and the state of each. */
   async status(options?: CallOptions): Promise<DatabaseStatusResult> {
     return (await this.#call({ op: 'status' }, options)).result
+  }
+
+  /** What the nodes have counted for this database, and its statements with the most time. */
+  async usage(options?: CallOptions): Promise<UsageResult> {
+    return (await this.#call({ op: 'usage' }, options)).result
   }
 
   /**

@@ -1,25 +1,38 @@
 export {
+  type ActivityPeriod,
+  type ActivityPoint,
+  type ActivityResult,
   type BackupInfo,
   type BackupSummary,
   type Consistency,
+  type DatabasePage,
+  type DatabasePageRequest,
   type DatabaseStatus,
   type DatabaseStatusResult,
+  type DatabaseSummary,
   DbClusterError,
   type ErrorCode,
   type ExportFormat,
   isDbClusterError,
+  type NetworkEvent,
   type NodeStatus,
   type Operation,
   type OperationName,
   type OperationResults,
+  type OverviewResult,
+  type Problem,
+  type ReplicaMap,
   type ReplicaStatus,
   type ResultMeta,
   type SqlValue,
+  type StatementUsage,
   type TableSchema,
   type TransferStatus,
+  type UsageResult,
+  type WhoamiResult,
 } from '@dbcluster/protocol/client'
 export type { CallOptions } from './caller.js'
-export { type Client, createClientOver, type ImportOptions } from './client.js'
+export { type Client, createClientOver, type ImportOptions, type OpenOptions } from './client.js'
 export {
   type ClientInit,
   type CredentialInit,
@@ -27,7 +40,7 @@ export {
   type HttpClientInit,
   type Libp2pClientInit,
 } from './create-client.js'
-export type { Database, ExportOptions, QueryOptions, TransactionResult } from './database.js'
+export type { Database, ExportOptions, PeekOptions, QueryOptions, TransactionResult } from './database.js'
 export { createHttpTransport, type HttpTransportInit } from './http/transport.js'
 export type { Libp2pTransportInit } from './libp2p/init.js'
 export type { BatchOutcome, ExecuteResult, QueryResult, Row, StatementOutcome } from './results.js'

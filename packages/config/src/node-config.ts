@@ -107,7 +107,9 @@ export interface NodeConfig {
   /** Absent: this node serves no HTTP. */
   readonly http: (HttpConfig & { readonly listen: HostPort; readonly processes: number }) | undefined
   readonly metrics: { readonly listen: HostPort | undefined }
-  readonly log: LogConfig
+  readonly alerts: { readonly webhookUrl: string | undefined }
+  /** `slowQueryMs` 0: no statement is logged. */
+  readonly log: LogConfig & { readonly slowQueryMs: number }
 }
 
 /** A configuration and what its reader should know about it. */
@@ -214,7 +216,8 @@ const toNodeConfig = (file: NodeFile, sources: NodeConfigSources): NodeConfig =>
     backup: toBackupConfig(backup, sources.directory),
     http: toNodeHttp(http, sources.directory),
     metrics: { listen: metrics.listen === undefined ? undefined : parseHostPort(metrics.listen) },
-    log,
+    alerts: { webhookUrl: file.alerts.webhook_url },
+    log: { level: log.level, format: log.format, slowQueryMs: toMilliseconds(log.slow_query) },
   }
 }
 

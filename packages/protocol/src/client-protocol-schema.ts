@@ -4,6 +4,7 @@ import type { ClientRequest, Operation } from './client-protocol.js'
 import { CONSISTENCIES } from './consistency.js'
 import { KeyDatabasesSchema, KeyHashSchema, KeyIdSchema, ScopeSchema, TimestampSchema } from './key-record.js'
 import { LIMITS } from './limits.js'
+import { DATABASE_FILTERS, DATABASE_SORTS } from './usage.js'
 
 const closed = { additionalProperties: false } as const
 
@@ -27,7 +28,17 @@ const database = { database: Type.String({ maxLength: 256 }) }
 const transfer = { transfer: Type.String({ pattern: '^[A-Za-z0-9]{4,80}-[0-9a-f]{32}$' }) }
 const app = Type.Optional(Type.String({ maxLength: LIMITS.appNameChars }))
 const network = Type.Optional(Type.String({ pattern: '^[0-9a-f]{32}$' }))
+const peek = Type.Optional(Type.Boolean())
 const statements = Type.Array(StatementSchema, { minItems: 1 })
+
+const WishSchema = Type.Object(
+  {
+    databases: Type.Integer({ minimum: 1, maximum: LIMITS.plannedDatabases }),
+    awakeShare: Type.Optional(Type.Number({ minimum: 0, maximum: 1 })),
+    sizeBytes: Type.Optional(Type.Integer({ minimum: 0, maximum: LIMITS.plannedSizeBytes })),
+  },
+  closed,
+)
 
 /** Accepts each operation. */
 export const operations = Type.Union([
@@ -39,6 +50,7 @@ export const operations = Type.Union([
       statement: StatementSchema,
       consistency: Type.Optional(ConsistencySchema),
       json: Type.Optional(Type.Union([Type.Literal('arrays'), Type.Literal('arraysAndObjects')])),
+      peek,
     },
     closed,
   ),
@@ -65,7 +77,7 @@ export const operations = Type.Union([
     },
     closed,
   ),
-  Type.Object({ op: Type.Literal('schema'), ...database }, closed),
+  Type.Object({ op: Type.Literal('schema'), ...database, peek }, closed),
   Type.Object(
     { op: Type.Literal('createTable'), ...database, schema: Type.String({ maxLength: LIMITS.sqlBytes }) },
     closed,
@@ -153,6 +165,27 @@ export const operations = Type.Union([
     },
     closed,
   ),
+  Type.Object({ op: Type.Literal('usage'), ...database }, closed),
+  Type.Object(
+    {
+      op: Type.Literal('databases'),
+      app,
+      search: Type.Optional(Type.String({ maxLength: 256 })),
+      filter: Type.Optional(Type.Union(DATABASE_FILTERS.map((filter) => Type.Literal(filter)))),
+      sort: Type.Optional(Type.Union(DATABASE_SORTS.map((sort) => Type.Literal(sort)))),
+      limit: Type.Optional(Type.Integer({ minimum: 1, maximum: LIMITS.databasesPerPage })),
+      offset: Type.Optional(Type.Integer({ minimum: 0 })),
+    },
+    closed,
+  ),
+  Type.Object(
+    { op: Type.Literal('activity'), period: Type.Union([Type.Literal('hour'), Type.Literal('day')]), app },
+    closed,
+  ),
+  Type.Object({ op: Type.Literal('overview'), app }, closed),
+  Type.Object({ op: Type.Literal('replicaMap'), app }, closed),
+  Type.Object({ op: Type.Literal('capacity'), wish: Type.Optional(WishSchema) }, closed),
+  Type.Object({ op: Type.Literal('whoami') }, closed),
   Type.Object({ op: Type.Literal('listKeys'), app }, closed),
   Type.Object({ op: Type.Literal('revokeKey'), id: KeyIdSchema }, closed),
 ]) satisfies TSchema & { readonly static: Operation }

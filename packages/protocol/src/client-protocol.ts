@@ -1,7 +1,9 @@
 import type { BackupOperation, BackupResults } from './backup-info.js'
 import type { Consistency } from './consistency.js'
+import type { KeyInfo, Scope, WhoamiResult } from './credential-info.js'
 import type { DatabaseStatusResult, InventoryResult } from './database-status.js'
 import type { ErrorBody } from './errors.js'
+import type { MonitorOperation, MonitorResults } from './monitor-operations.js'
 import type { RecoveryResult } from './recovery-result.js'
 import type { ExportFormat, TransferStatus } from './transfer.js'
 import type { SqlValue } from './values.js'
@@ -35,6 +37,8 @@ export type Operation =
       readonly consistency?: Consistency
       /** Rows may come as {@link JsonRows}, for somebody who passes them on as JSON or reads them late. @default values */
       readonly json?: JsonForm
+      /** Only look: the read creates no database, wakes none, keeps none awake, and does not count as usage. @default false */
+      readonly peek?: boolean
     }
   | { readonly op: 'execute'; readonly database: string; readonly statement: SentStatement }
   | { readonly op: 'batch'; readonly database: string; readonly statements: SentStatement[] }
@@ -62,7 +66,7 @@ export type Operation =
       /** What to do when all statements have succeeded. @default the transaction stays open */
       readonly end?: 'commit' | 'rollback'
     }
-  | { readonly op: 'schema'; readonly database: string }
+  | { readonly op: 'schema'; readonly database: string; readonly peek?: boolean }
   | { readonly op: 'createTable'; readonly database: string; readonly schema: string }
   | { readonly op: 'dropTable'; readonly database: string; readonly table: string }
   | { readonly op: 'list' }
@@ -80,6 +84,8 @@ export type Operation =
   /** What is left of a database that lost its majority; with its name as `confirm`, it goes on from the best replica. */
   | { readonly op: 'recover'; readonly database: string; readonly confirm?: string }
   | BackupOperation
+  | MonitorOperation
+  | { readonly op: 'whoami' }
   /** Moves a node's replicas away and places none there, or no longer; for operators. */
   | { readonly op: 'drainNode'; readonly peerId: string; readonly on: boolean }
   /** Strikes a node that is down off the roster, for good; for operators. */
@@ -202,9 +208,6 @@ export interface NodeStatus {
   readonly leaving?: readonly string[]
 }
 
-/** What a credential may do; each scope includes those before it. */
-export type Scope = 'read' | 'write' | 'admin'
-
 /** The network as one node sees it. */
 export interface NetworkStatus {
   readonly nodes: readonly NodeStatus[]
@@ -212,23 +215,6 @@ export interface NetworkStatus {
   readonly level?: number
   /** Present where the node that was asked is not admitted yet: why, and what to do. */
   readonly waiting?: { readonly reason: string; readonly advice: string }
-}
-
-/** An API key as its administrators see it: neither secret nor hash. */
-export interface KeyInfo {
-  readonly id: string
-  /** Empty for a key that only configurations know. */
-  readonly app: string
-  readonly scope: Scope | null
-  /** Null: all of the app's. */
-  readonly databases: readonly string[] | null
-  readonly may_create: boolean
-  /** RFC 3339; null: never. */
-  readonly expires_at: string | null
-  /** RFC 3339; null for a key that only configurations know. */
-  readonly created_at: string | null
-  readonly created_by: string
-  readonly revoked: boolean
 }
 
 /** How much of its rate a credential has left on the node that it spoke to. */
@@ -241,7 +227,7 @@ export interface RateState {
 }
 
 /** Result of each operation, by name. */
-export interface OperationResults extends BackupResults {
+export interface OperationResults extends BackupResults, MonitorResults {
   readonly open: { readonly created: boolean; readonly clusterId: string }
   /** {@link JsonRows} where the operation allows that. `valuesOf` takes both. */
   readonly query: RowsResult
@@ -279,6 +265,7 @@ export interface OperationResults extends BackupResults {
   readonly readPart: { readonly bytes: Uint8Array }
   readonly writePart: { readonly received: true }
   readonly endTransfer: { readonly ended: true }
+  readonly whoami: WhoamiResult
   readonly createKey: { readonly key: KeyInfo }
   readonly listKeys: { readonly keys: readonly KeyInfo[] }
   readonly revokeKey: { readonly key: KeyInfo }

@@ -2,6 +2,17 @@
 export type { BackupInfo, BackupSummary } from './backup-info.js'
 export { Cancellation, type CancelSignal } from './cancellation.js'
 export {
+  type CapacityBasis,
+  type CapacityPlan,
+  type CapacityResult,
+  type CapacityWish,
+  type Headroom,
+  type NodeCapacity,
+  RESOURCES,
+  type Resource,
+  type ResourceUse,
+} from './capacity.js'
+export {
   CLIENT_PROTOCOL,
   type ClientRequest,
   type ClientResponse,
@@ -16,6 +27,7 @@ export {
   type WriteResult,
 } from './client-protocol.js'
 export type { Consistency } from './consistency.js'
+export type { KeyInfo, Scope, WhoamiResult } from './credential-info.js'
 export type {
   DatabaseStatus,
   DatabaseStatusResult,
@@ -29,6 +41,22 @@ export { LIMITS } from './limits.js'
 export type { Logger } from './logger.js'
 export { checkAppName, checkDatabaseName } from './names.js'
 export { isRepeatable, needsLeader, OPERATIONS, type OperationsWith, timeLimitMs } from './operations.js'
+export type { NetworkEvent, NodeReplicas, OverviewResult, Problem, ReplicaMap } from './overview.js'
 export { isStatementRefusal } from './statement-refusal.js'
 export { type ExportFormat, nodeOfTransfer, type TransferStatus } from './transfer.js'
+export {
+  type ActivityPeriod,
+  type ActivityPoint,
+  type ActivityResult,
+  DATABASE_FILTERS,
+  DATABASE_SORTS,
+  type DatabaseFilter,
+  type DatabasePage,
+  type DatabasePageRequest,
+  type DatabaseSort,
+  type DatabaseSummary,
+  type StatementUsage,
+  type UsageCounts,
+  type UsageResult,
+} from './usage.js'
 export { checkSqlValue, fromJsonValue, hasLoneSurrogate, type SqlValue } from './values.js'

@@ -12,12 +12,22 @@ export { type Ballot, BallotSchema, compareBallots, compareText, PeerIdSchema, Z
 export { fromBase64, toBase64 } from './base64.js'
 export { Cancellation, type CancelSignal } from './cancellation.js'
 export {
+  type CapacityBasis,
+  type CapacityPlan,
+  type CapacityResult,
+  type CapacityWish,
+  type Headroom,
+  type NodeCapacity,
+  RESOURCES,
+  type Resource,
+  type ResourceUse,
+} from './capacity.js'
+export {
   CLIENT_PROTOCOL,
   type ClientRequest,
   type ClientResponse,
   type InteractResult,
   type JsonForm,
-  type KeyInfo,
   type NetworkStatus,
   type NodeStatus,
   type Operation,
@@ -26,7 +36,6 @@ export {
   type RateState,
   type ResultMeta,
   type RowsResult,
-  type Scope,
   type Statement,
   type StatementResult,
   type TableSchema,
@@ -36,6 +45,7 @@ export { ClientRequestSchema } from './client-protocol-schema.js'
 export type { VectorClock } from './clock-schema.js'
 export { type Checker, createChecker, decodeMessage, encodeMessage } from './codec.js'
 export { CONSISTENCIES, type Consistency } from './consistency.js'
+export type { KeyInfo, Scope, WhoamiResult } from './credential-info.js'
 export type {
   DatabaseOverview,
   DatabaseStatus,
@@ -59,7 +69,7 @@ export { type ForwardRequest, ForwardRequestSchema, type Principal, PrincipalSch
 export { RawJson, type WriteJsonOptions, writeJson } from './json.js'
 export { type JsonRows, valuesOf } from './json-rows.js'
 export { type KeyGrant, type KeyRecord, KeyRecordSchema } from './key-record.js'
-export { announceVersion, FIRST_LEVEL, LEVEL, readVersion, versionTooOld } from './levels.js'
+export { announceVersion, FIRST_LEVEL, LEVEL, MONITOR_LEVEL, readVersion, versionTooOld } from './levels.js'
 export { LIMITS } from './limits.js'
 export type { LogFields, Logger } from './logger.js'
 export type { Accepted, DeclineReason } from './messages/creation.js'
@@ -75,6 +85,7 @@ export {
 } from './messages/index.js'
 export type { StopRecord } from './messages/life.js'
 export type { AcceptorEntry, AcceptorMemory } from './messages/roster.js'
+export type { MonitorOperation, MonitorResults } from './monitor-operations.js'
 export {
   checkAppName,
   checkDatabaseName,
@@ -97,6 +108,7 @@ export {
   type OperationTraits,
   timeLimitMs,
 } from './operations.js'
+export type { NetworkEvent, NodeReplicas, OverviewResult, Problem, ReplicaMap } from './overview.js'
 export { parseJsonExactly, tagLongIntegers } from './parse-json.js'
 export {
   type ContentHash,
@@ -121,6 +133,21 @@ export type { RecoveryResult } from './recovery-result.js'
 export { checkArgumentCount, checkStatementCount } from './statement-count.js'
 export { isStatementRefusal } from './statement-refusal.js'
 export { type ExportFormat, nodeOfTransfer, TRANSFER_PHASES, type TransferStatus, transferId } from './transfer.js'
+export {
+  type ActivityPeriod,
+  type ActivityPoint,
+  type ActivityResult,
+  DATABASE_FILTERS,
+  DATABASE_SORTS,
+  type DatabaseFilter,
+  type DatabasePage,
+  type DatabasePageRequest,
+  type DatabaseSort,
+  type DatabaseSummary,
+  type StatementUsage,
+  type UsageCounts,
+  type UsageResult,
+} from './usage.js'
 export {
   checkSqlValue,
   fromJsonValue,

@@ -6,6 +6,12 @@ export const LIMITS = {
   databaseNameChars: 64,
   /** Databases that one credential may name. */
   databasesPerKey: 1_000,
+  /** Databases on one page of a list. */
+  databasesPerPage: 1_000,
+  /** Databases that a capacity plan may be for. */
+  plannedDatabases: 10_000_000,
+  /** Size of one of them. */
+  plannedSizeBytes: 2 ** 40,
   /** API keys of one app, revoked ones included: they are never forgotten. */
   keysPerApp: 10_000,
   /** Longest SQL text of one statement. */

@@ -1,4 +1,5 @@
-import type { Operation, OperationName, Scope } from './client-protocol.js'
+import type { Operation, OperationName } from './client-protocol.js'
+import type { Scope } from './credential-info.js'
 import { LIMITS } from './limits.js'
 
 /** What an operation needs, and what may be done with it. What is absent is not so. */
@@ -64,7 +65,16 @@ const TABLE = {
   restoreNetwork: { scope: 'operator', repeatable: true, long: true, audit: 'restoreNetwork' },
   checkBackups:   { scope: 'admin', repeatable: true, http: 'POST /v1/transfers/check' },
 
-  // API keys.
+  // Usage, health and capacity.
+  usage:          { scope: 'read',     repeatable: true, http: 'GET /v1/database/usage' },
+  databases:      { scope: 'read',     repeatable: true, http: 'GET /v1/databases' },
+  activity:       { scope: 'read',     repeatable: true, http: 'GET /v1/activity' },
+  overview:       { scope: 'read',     repeatable: true, http: 'GET /v1/overview' },
+  replicaMap:     { scope: 'read',     repeatable: true, http: 'GET /v1/network/map' },
+  capacity:       { scope: 'operator', repeatable: true },
+
+  // Credentials.
+  whoami:         { scope: 'read',  repeatable: true, http: 'GET /v1/whoami' },
   createKey:      { scope: 'admin', audit: 'createKey', http: 'POST /v1/keys' },
   listKeys:       { scope: 'admin', repeatable: true, http: 'GET /v1/keys' },
   revokeKey:      { scope: 'admin', audit: 'revokeKey', http: 'DELETE /v1/keys/{id}' },

@@ -2,6 +2,7 @@ import type { Authenticator } from '@dbcluster/auth'
 import type { Backups } from '@dbcluster/backup'
 import type { Coordinator } from '@dbcluster/coordinator'
 import type { Copies } from '@dbcluster/copies'
+import type { Answers } from '@dbcluster/monitor'
 import type { AuditLog, ClientRequest, DataOperation, Logger, Principal } from '@dbcluster/protocol'
 import type { FileReader } from '@dbcluster/reader'
 import type { RemovedReplicas, ReplicaHost, ReplicaSizes } from '@dbcluster/rqlite'
@@ -86,6 +87,8 @@ export interface QueryComponents {
   readonly removedReplicas: Pick<RemovedReplicas, 'list'>
   /** Absent where the node has no store for them. */
   readonly backups?: Backups | undefined
+  /** Answers for usage, health and capacity. Without it, these operations are refused. */
+  readonly monitor?: Answers | undefined
   /** One of them in front of each replica here. */
   readonly gates: QueryGates
   readonly authenticator: Authenticator

@@ -15,6 +15,7 @@ import {
 import { isRead, transactionControl } from '@dbcluster/sql'
 import { backUpNow, checkBackups, listBackups, restoreNetwork } from './administration/backups.js'
 import { manageKeys } from './administration/keys.js'
+import { askMonitor, whoami } from './administration/monitor.js'
 import { networkStatus } from './administration/network-status.js'
 import { operateDatabase, operateNode } from './administration/operate.js'
 import { restorableOf, restore } from './administration/restore.js'
@@ -78,6 +79,9 @@ const onDatabase = async (
       if (record === undefined || record.deleted) throw notFound(database)
       return databaseStatus(node, ask, record)
     }
+    case 'usage':
+      existing()
+      return ask.deadline.wait(askMonitor(node, ask, operation))
     case 'locate':
       return locate(node, ask, existing())
     case 'backup':
@@ -116,6 +120,14 @@ const administer = async (
       return networkStatus(node, ask.principal.operator === true)
     case 'inventory':
       return inventory(node, ask, operation.app)
+    case 'databases':
+    case 'activity':
+    case 'overview':
+    case 'replicaMap':
+    case 'capacity':
+      return askMonitor(node, ask, operation)
+    case 'whoami':
+      return whoami(ask.principal)
     case 'backups':
       return listBackups(node, ask, operation.app)
     case 'restoreNetwork':

@@ -31,7 +31,7 @@ const plain = ({ sql, args, assert }: WireStatement): Partial<WireStatement> => 
 const SHAPES: { readonly [O in OperationsWith<'http'>]?: Shape<OperationOf<O>> } = {
   open: { result: ({ created, cluster_id }) => ({ created, clusterId: cluster_id }) },
   query: {
-    fields: ({ database, statement, consistency }) => ({ database, ...plain(statement), consistency }),
+    fields: ({ database, statement, consistency, peek }) => ({ database, ...plain(statement), consistency, peek }),
     result: readRows,
   },
   execute: { fields: ({ database, statement }) => ({ database, ...plain(statement) }), result: readWrite },

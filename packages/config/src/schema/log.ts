@@ -1,4 +1,4 @@
-import { choice, section } from './fields.js'
+import { choice, duration, section } from './fields.js'
 
 /** Levels, most urgent first. */
 export const LOG_LEVELS = ['error', 'warn', 'info', 'debug'] as const
@@ -7,11 +7,20 @@ export type LogLevel = (typeof LOG_LEVELS)[number]
 export const LOG_FORMATS = ['logfmt', 'json'] as const
 export type LogFormat = (typeof LOG_FORMATS)[number]
 
-/** `log`, the same for every program. */
+/** `log` of a gateway. */
 export const LogSection = section('The log, which goes to standard error.', {
   level: choice(LOG_LEVELS, { default: 'info', description: 'The least urgent level that is logged.' }),
   format: choice(LOG_FORMATS, {
     default: 'logfmt',
     description: 'logfmt: `TIME LEVEL message key=value`, for people. json: one object per line, for collectors.',
+  }),
+})
+
+/** `log` of a node. */
+export const NodeLogSection = section('The log, which goes to standard error.', {
+  ...LogSection.properties,
+  slow_query: duration(0, {
+    default: '1s',
+    description: 'A statement that takes longer is logged with its fingerprint, never with its values. 0: off.',
   }),
 })

@@ -5,7 +5,7 @@ import { BackupSection } from './backup.js'
 import { bytes, duration, flag, integer, optionalText, section, text, texts } from './fields.js'
 import { HttpSection } from './http.js'
 import { AuditSection, LimitsSection } from './limits.js'
-import { LogSection } from './log.js'
+import { NodeLogSection } from './log.js'
 
 /** Raft timing profiles, fastest first. */
 export const TIMINGS = ['local', 'lan', 'wan'] as const
@@ -166,6 +166,15 @@ const MetricsSection = section('Prometheus metrics of this node.', {
   }),
 })
 
+const AlertsSection = section('Messages about problems of the network, without Prometheus.', {
+  webhook_url: optionalText({
+    format: 'http-url',
+    writeOnly: true,
+    description:
+      'Gets a POST with JSON when a problem begins, and when it ends. Set the same URL on all nodes; one of them calls it. Default: off.',
+  }),
+})
+
 /** The configuration file of a node, as it is written. Every key may be left out. */
 export const NodeFileSchema = Type.Object(
   {
@@ -181,7 +190,8 @@ export const NodeFileSchema = Type.Object(
     backup: BackupSection,
     http: HttpSection,
     metrics: MetricsSection,
-    log: LogSection,
+    alerts: AlertsSection,
+    log: NodeLogSection,
   },
   { additionalProperties: false, title: 'dbcluster node', description: 'Configuration of a dbcluster node' },
 )

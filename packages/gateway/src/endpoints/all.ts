@@ -1,6 +1,7 @@
 import { databaseEndpoints } from './databases.js'
 import type { Endpoint } from './endpoint.js'
 import { keyEndpoints } from './keys.js'
+import { monitorEndpoints } from './monitor.js'
 import { statementEndpoints } from './statements.js'
 import { transferEndpoints } from './transfers.js'
 
@@ -8,6 +9,7 @@ import { transferEndpoints } from './transfers.js'
 export const ENDPOINTS: readonly Endpoint[] = [
   ...statementEndpoints,
   ...databaseEndpoints,
+  ...monitorEndpoints,
   ...keyEndpoints,
   ...transferEndpoints,
 ]

@@ -1,7 +1,7 @@
 import { checkDatabaseName } from '@dbcluster/protocol'
 import { Type } from '@sinclair/typebox'
 import { defineEndpoint, type Endpoint } from './endpoint.js'
-import { DatabaseField, nullable, nullableTime, oneOf } from './fields.js'
+import { DatabaseField, nullable, nullableTime, oneOf, PeekField } from './fields.js'
 
 const StatusOutput = Type.Object({
   database: Type.String(),
@@ -31,7 +31,8 @@ const StatusOutput = Type.Object({
 
 const schema = defineEndpoint('schema', {
   summary: 'Tables and views with their columns',
-  input: { database: DatabaseField },
+  input: { database: DatabaseField, peek: PeekField },
+  operation: ({ database, peek }) => ({ database, ...(peek && { peek }) }),
   output: Type.Object({
     tables: Type.Array(
       Type.Object({

@@ -7,12 +7,19 @@ export const DatabaseField = Type.String({
   examples: ['users'],
 })
 
+/** Makes a read leave no trace. */
+export const PeekField = Type.Optional(
+  Type.Boolean({
+    description: 'only look: create no database, wake none, keep none awake, and do not count as usage',
+  }),
+)
+
 /** One of several texts. */
 export const oneOf = <const T extends string>(values: readonly T[], options: SchemaOptions = {}) =>
   Type.Unsafe<T>({ type: 'string', enum: values, ...options })
 
 /** A value of an answer that may be null. */
-export const nullable = (type: 'string' | 'integer' | 'array', options: SchemaOptions) =>
+export const nullable = (type: 'string' | 'integer' | 'number' | 'boolean' | 'array', options: SchemaOptions = {}) =>
   Type.Unsafe<unknown>({ type: [type, 'null'], ...options })
 
 /** A time of an answer. */

@@ -19,6 +19,17 @@ const Key = Type.Object({
 
 /** Endpoints for API keys. Their secrets are made by the caller and never travel: `dbcluster keys create` does that. */
 export const keyEndpoints: readonly Endpoint[] = [
+  defineEndpoint('whoami', {
+    summary: 'What the credential of this request may do',
+    output: Type.Object({
+      app: Type.String(),
+      scope: oneOf(['read', 'write', 'admin']),
+      subject: Type.String({ description: 'the id of the API key, or the subject of the token' }),
+      databases: Key.properties.databases,
+      may_create: Type.Boolean(),
+      operator: Type.Boolean(),
+    }),
+  }),
   defineEndpoint('createKey', {
     summary: 'Make an API key known, by the hash of its secret',
     input: {

@@ -3,7 +3,7 @@ import { type TProperties, Type } from '@sinclair/typebox'
 import { checkSql, toStatement, toStatements } from '../request/statements.js'
 import { queryFields, resultList, writeResultFields } from '../response/results.js'
 import { defineEndpoint, type Endpoint } from './endpoint.js'
-import { DatabaseField, oneOf } from './fields.js'
+import { DatabaseField, oneOf, PeekField } from './fields.js'
 
 const statement = {
   sql: Type.String({ description: `one SQL statement, at most ${LIMITS.sqlBytes} bytes` }),
@@ -78,13 +78,15 @@ export const statementEndpoints: readonly Endpoint[] = [
       database: DatabaseField,
       ...statement,
       consistency: Type.Optional(oneOf(CONSISTENCIES, { default: 'weak' })),
+      peek: PeekField,
     },
     output: Type.Object({ ...rows, count: Type.Integer() }),
-    operation: ({ database, consistency, sql, args }, format) => ({
+    operation: ({ database, consistency, peek, sql, args }, format) => ({
       database,
       statement: toStatement({ sql, args }, ''),
       json: ROWS_IN[format],
       ...(consistency && { consistency }),
+      ...(peek && { peek }),
     }),
     respond: queryFields,
   }),

@@ -3,7 +3,7 @@ import type { TObject } from '@sinclair/typebox'
 import { suggest } from './suggest.js'
 
 /** The parameters of a query string. @throws DbClusterError `INVALID_REQUEST` for one that is not known, or there twice */
-export const queryInput = (search: string, { properties }: TObject): Readonly<Record<string, string>> => {
+export const queryInput = (search: string, { properties }: TObject): Readonly<Record<string, unknown>> => {
   const known = Object.keys(properties)
   const parameters = new URLSearchParams(search)
   for (const name of parameters.keys()) {
@@ -21,5 +21,12 @@ export const queryInput = (search: string, { properties }: TObject): Readonly<Re
       })
     }
   }
-  return Object.fromEntries(parameters)
+  return Object.fromEntries([...parameters].map(([name, text]) => [name, typed(text, properties[name]?.type)]))
+}
+
+/** A text that is not of the wanted type stays a text, and the check of the input then names it. */
+const typed = (text: string, type: unknown): unknown => {
+  if (type === 'integer' && /^-?\d{1,15}$/.test(text)) return Number(text)
+  if (type === 'boolean' && (text === 'true' || text === 'false')) return text === 'true'
+  return text
 }

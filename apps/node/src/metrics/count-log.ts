@@ -1,4 +1,5 @@
-import type { LogFields, Logger } from '@dbcluster/protocol'
+import type { LogFields } from '@dbcluster/protocol'
+import type { LogTap } from './log-tap.js'
 import type { NodeMetrics } from './node-metrics.js'
 
 type Count = (metrics: NodeMetrics, fields: LogFields) => void
@@ -28,22 +29,7 @@ const COUNTS: Readonly<Record<string, Count>> = {
   'Orphaned data is set aside': (metrics) => metrics.orphaned(),
 }
 
-/**
- * Counts what is logged, whatever the log's level: the messages of life-cycle events are fixed, so that what an
- * operator reads and what a graph shows are one and the same.
- */
-export const countingLogger = (logger: Logger, metrics: NodeMetrics): Logger => {
-  const through =
-    (level: 'error' | 'warn' | 'info' | 'debug') =>
-    (message: string, fields: LogFields = {}): void => {
-      if (Object.hasOwn(COUNTS, message)) COUNTS[message]?.(metrics, fields)
-      logger[level](message, fields)
-    }
-  return {
-    error: through('error'),
-    warn: through('warn'),
-    info: through('info'),
-    debug: through('debug'),
-    child: (fields) => countingLogger(logger.child(fields), metrics),
-  }
+/** Counts what is logged. */
+export const countLog = (tap: LogTap, metrics: NodeMetrics): void => {
+  for (const [message, count] of Object.entries(COUNTS)) tap.on(message, (fields) => count(metrics, fields))
 }

@@ -1,0 +1,3 @@
+export type { Answers, MonitorRequest } from './answers.js'
+export { type Gathered, REPORT_PROTOCOL, type ReportKind, Reports, type ReportsComponents } from './reports.js'
+export { type View, viewOf } from './view.js'

@@ -1,0 +1,83 @@
+/** What a node can run out of. `places` is `database.max_databases`. */
+export const RESOURCES = ['places', 'ports', 'memory', 'processor', 'disk'] as const
+export type Resource = (typeof RESOURCES)[number]
+
+/** How much of one resource is used. Places count replicas, ports count pairs, the processor counts cores, and the others bytes. */
+export interface ResourceUse {
+  readonly used: number
+  readonly total: number
+  /** Further replicas (of a node) or databases (of the network) that this resource has room for. Null: it sets no limit. */
+  readonly fits: number | null
+}
+
+/** What is used and what still fits, on one node or in the network. */
+export interface Headroom {
+  readonly resources: Readonly<Record<Resource, ResourceUse>>
+  /** The resource that ends first. */
+  readonly first_limit: Resource
+  /** Further replicas (of a node) or databases (of the network) like the present ones. */
+  readonly fits: number
+  /** RFC 3339: when the (first) disk is full at the present growth. Null: it does not grow, or it was not watched for long enough. */
+  readonly disk_full_at: string | null
+}
+
+/** One node that answered. */
+export interface NodeCapacity extends Headroom {
+  readonly peer_id: string
+  readonly name: string
+  readonly replicas: number
+  readonly awake: number
+}
+
+/** One figure that the calculation uses. */
+export interface CapacityBasis {
+  /** For people: `memory of an awake replica`. */
+  readonly name: string
+  readonly value: number
+  readonly unit: 'bytes' | 'cores' | 'share'
+  /** False: this network has no measurement yet, and the value is a default. */
+  readonly measured: boolean
+}
+
+/** A load to plan for. */
+export interface CapacityWish {
+  readonly databases: number
+  /** From 0 to 1: how many of them are awake at one time. @default as in this network */
+  readonly awakeShare?: number
+  /** The size of one. @default as in this network */
+  readonly sizeBytes?: number
+}
+
+/** What a load needs, on nodes like the present ones. */
+export interface CapacityPlan {
+  readonly databases: number
+  readonly awake_share: number
+  readonly size_bytes: number
+  /** Enough for the load after the loss of one of them. */
+  readonly nodes: number
+  /** The resource that decides the number of nodes. Null: the replication factor does. */
+  readonly first_limit: Resource | null
+  /** What each of these nodes would use. */
+  readonly per_node: Readonly<Record<Resource, Pick<ResourceUse, 'used' | 'total'>>>
+  /** YAML: the section `database` of a node's configuration. */
+  readonly configuration: string
+  /** What stands against the plan, as sentences. */
+  readonly warnings: readonly string[]
+}
+
+/** How much more fits. */
+export interface CapacityResult {
+  /** `88 more databases fit. Places end first.` */
+  readonly summary: string
+  readonly databases: number
+  readonly replication_factor: number
+  readonly network: Headroom
+  readonly nodes: readonly NodeCapacity[]
+  /** Whether the other nodes could take the replicas of the node that has the most. */
+  readonly node_loss: { readonly peer_id: string; readonly fits: boolean; readonly summary: string }
+  readonly basis: readonly CapacityBasis[]
+  /** Present if the request had a wish. */
+  readonly plan?: CapacityPlan
+  /** Peer ids of members that did not answer. The figures leave them out. */
+  readonly silent_nodes: readonly string[]
+}

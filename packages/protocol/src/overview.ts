@@ -1,0 +1,76 @@
+/** Something that an operator should act on. */
+export interface Problem {
+  /** The name of its alert in `configs/prometheus/alerts.yml`: `DbclusterNodeDown`. */
+  readonly condition: string
+  readonly severity: 'critical' | 'warning'
+  /** One sentence: what is wrong. */
+  readonly summary: string
+  /** One or two sentences: what to do. Commands stand in backticks. */
+  readonly next_step: string
+  /** RFC 3339: since when the node that answers has seen it. */
+  readonly since: string
+  /** Peer id of the node that it is about. */
+  readonly node?: string
+}
+
+/** Something that happened to a database or a node. */
+export interface NetworkEvent {
+  /** RFC 3339, by the clock of the node that saw it. */
+  readonly at: string
+  readonly kind:
+    | 'created'
+    | 'deleted'
+    | 'slept'
+    | 'woke'
+    | 'replica_moved'
+    | 'node_joined'
+    | 'node_down'
+    | 'node_up'
+    | 'node_draining'
+    | 'node_forgotten'
+  /** For people. It does not repeat the name of the database: `woke up`, `moved from db1 to db4`, `db2 is down`. */
+  readonly text: string
+  readonly app?: string
+  /** The app's own name. */
+  readonly database?: string
+  /** Peer id of the node that it is about. */
+  readonly node?: string
+}
+
+/** Whether all is well, for the databases that the caller may see. */
+export interface OverviewResult {
+  /** `214 databases are healthy, 12 are awake` */
+  readonly summary: string
+  readonly databases: {
+    readonly total: number
+    /** All their replicas are up, awake or asleep. */
+    readonly healthy: number
+    readonly awake: number
+    /** They work, and lack a replica. */
+    readonly degraded: number
+    /** They lack a majority of their replicas. */
+    readonly unavailable: number
+  }
+  readonly nodes: { readonly total: number; readonly up: number }
+  /** The worst first. Empty when all is well. */
+  readonly problems: readonly Problem[]
+  /** The newest first, at most 50. */
+  readonly events: readonly NetworkEvent[]
+}
+
+/** The replicas on one node. The two fields have one entry for each replica. */
+export interface NodeReplicas {
+  readonly peer_id: string
+  /** Indexes into {@link ReplicaMap.databases}, ascending. */
+  readonly databases: readonly number[]
+  /** `L`: awake, and leads. `a`: awake. `s`: asleep. `w`: starting or waking. `x`: failed, lost or out of reach. */
+  readonly states: string
+}
+
+/** Where each replica is, in a form that stays small with 10,000 databases. */
+export interface ReplicaMap {
+  /** Full names (`myapp_users`), sorted. */
+  readonly databases: readonly string[]
+  /** Every member of the network. */
+  readonly nodes: readonly NodeReplicas[]
+}

@@ -1,0 +1,126 @@
+import type { DatabaseStatus } from './database-status.js'
+
+/** What the nodes have counted for one database. Each node counts in memory, from its own start. */
+export interface UsageCounts {
+  /** Statements that changed nothing. */
+  readonly reads: number
+  /** Statements that may change something. */
+  readonly writes: number
+  /** Statements that failed. They also count as reads or writes. */
+  readonly errors: number
+  readonly rows_returned: number
+  readonly rows_changed: number
+  /** Time inside the nodes, of all requests together. */
+  readonly time_ms: number
+  readonly seconds_awake: number
+  readonly wakes: number
+}
+
+/** All statements of a database that differ only in their values. */
+export interface StatementUsage {
+  /** The SQL with `?` in place of each literal and parameter. */
+  readonly fingerprint: string
+  readonly count: number
+  readonly errors: number
+  /** Rows returned or changed. */
+  readonly rows: number
+  readonly total_ms: number
+  readonly p99_ms: number
+  /** Whether SQLite's plan reads a whole table. Null: the plan is not known. */
+  readonly full_scan: boolean | null
+}
+
+/** The usage of one database, summed over the nodes. */
+export interface UsageResult extends UsageCounts {
+  /** The app's own name. */
+  readonly database: string
+  /** RFC 3339. The counts are complete from this time on: the latest start of a node. */
+  readonly since: string
+  /** The statements with the most total time first. */
+  readonly statements: readonly StatementUsage[]
+  /** Peer ids of members that did not answer. Their counts are missing. */
+  readonly silent_nodes: readonly string[]
+}
+
+/** Orders of a list of databases. `name` ascends; all others put the largest first. */
+export const DATABASE_SORTS = ['name', 'size', 'requests', 'time', 'errors'] as const
+export type DatabaseSort = (typeof DATABASE_SORTS)[number]
+
+/** Filters of a list of databases. `unhealthy`: fewer replicas are up than the database should have. */
+export const DATABASE_FILTERS = ['awake', 'asleep', 'unhealthy'] as const
+export type DatabaseFilter = (typeof DATABASE_FILTERS)[number]
+
+/** Which page of the databases is wanted. */
+export interface DatabasePageRequest {
+  /** For operators, who otherwise get the databases of all apps. */
+  readonly app?: string
+  /** A part of the name. */
+  readonly search?: string
+  readonly filter?: DatabaseFilter
+  /** @default 'name' */
+  readonly sort?: DatabaseSort
+  /** From 1 to `LIMITS.databasesPerPage`. @default 100 */
+  readonly limit?: number
+  /** @default 0 */
+  readonly offset?: number
+}
+
+/** One database in a list. */
+export interface DatabaseSummary extends UsageCounts {
+  readonly app: string
+  /** The app's own name. */
+  readonly database: string
+  readonly status: DatabaseStatus
+  /** For people: `1 of 3 replicas up`. */
+  readonly summary: string
+  readonly replicas_up: number
+  readonly replication_factor: number
+  /** Why it does not sleep; null when it sleeps. */
+  readonly awake_because: string | null
+  /** The SQLite file of the largest replica. Null: no node with a replica answered. */
+  readonly data_bytes: number | null
+  /** All other files of that replica: Raft's log and snapshots. */
+  readonly log_bytes: number | null
+  /** RFC 3339. Null: no query since the nodes started. */
+  readonly last_query: string | null
+}
+
+/** One page of the databases. */
+export interface DatabasePage {
+  readonly databases: readonly DatabaseSummary[]
+  /** Databases that match, on all pages. */
+  readonly total: number
+  /** Peer ids of members that did not answer. */
+  readonly silent_nodes: readonly string[]
+}
+
+/** An hour has 60 points, a day 96. */
+export type ActivityPeriod = 'hour' | 'day'
+
+/** What happened in one step of time. */
+export interface ActivityPoint {
+  /** RFC 3339: the beginning of the step. */
+  readonly at: string
+  /** Seconds that the point covers. The last one is not complete yet; 0 before the nodes started. */
+  readonly seconds: number
+  /** Requests that ran SQL. */
+  readonly requests: number
+  readonly errors: number
+  /** Null without requests. */
+  readonly p50_ms: number | null
+  readonly p99_ms: number | null
+  /** The most databases that were awake at one time. */
+  readonly awake: number
+  readonly wakes: number
+  /** The mean time of these wakes. Null without wakes. */
+  readonly wake_ms: number | null
+}
+
+/** The last hour or day of one app or of all, summed over the nodes. */
+export interface ActivityResult {
+  readonly step_seconds: number
+  /** The oldest first. */
+  readonly points: readonly ActivityPoint[]
+  /** Peer ids of members that did not answer. */
+  readonly silent_nodes: readonly string[]
+}
