@@ -9,6 +9,8 @@ export interface OwnReplica {
   readonly awakeBecause: string | undefined
   /** It has known no leader for 10 s, longer than any election takes. */
   readonly leaderless: boolean
+  /** Whether it was the leader some seconds ago at most. For display only: no read may rely on it. */
+  readonly leads?: boolean
   /** How it stopped, while it sleeps and its file holds everything that it knew then. */
   readonly stopped?: StopRecord | undefined
 }
@@ -19,6 +21,7 @@ export const ownReplica = (context: CoreContext, name: string): OwnReplica => {
   return {
     awakeBecause: awakeBecause(context, replica),
     leaderless: replica?.watch.saidUnavailable === true,
+    leads: replica?.watch.leads === true,
     stopped: replica?.phase === 'asleep' && stopped?.run === run ? stopped : undefined,
   }
 }

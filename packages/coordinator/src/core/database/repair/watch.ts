@@ -34,6 +34,8 @@ export interface Watch {
   readonly absentSinceMs?: number | undefined
   /** No leader is known since. */
   readonly leaderlessSinceMs?: number | undefined
+  /** Whether the replica here was the leader when Raft was last polled. */
+  readonly leads?: boolean
   /** It was said that this database is unavailable. */
   readonly saidUnavailable: boolean
   readonly repair?: Repair | undefined

@@ -51,7 +51,7 @@ export const onRaftSeen = (turn: Turn, { question, answer: view }: HostAnswer<'l
   const isBusy = turn.replica.watch.repair !== undefined
   const isComingUp = view === undefined && turn.replica.process === 'starting'
   const pauseMs = isComingUp ? START_LOOK_MS : context.config.repairLookMs
-  turn.watch({ lookAtMs: nowMs + (isBusy ? BUSY_LOOK_MS : pauseMs) })
+  turn.watch({ lookAtMs: nowMs + (isBusy ? BUSY_LOOK_MS : pauseMs), leads: view?.isLeader === true })
   if (record === undefined || view === undefined) return
   // Its rqlited runs, so its directory has the name of the database. That may have lost its majority, and then never serves.
   turn.become({ takesName: false })
