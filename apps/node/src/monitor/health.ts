@@ -1,11 +1,28 @@
-import { DbClusterError } from '@dbcluster/protocol'
+import { statfs } from 'node:fs/promises'
+import { admissionWait } from '@dbcluster/coordinator'
+import { Health, postTo } from '@dbcluster/monitor/health'
 import type { MonitorPart, Watched } from './part.js'
 
-const missing = (): Promise<never> =>
-  Promise.reject(new DbClusterError('INVALID_REQUEST', 'this node does not measure health'))
-
-export const watchHealth = (_watched: Watched): MonitorPart<'overview' | 'replicaMap'> => ({
-  answers: { overview: missing, replicaMap: missing },
-  start: () => undefined,
-  stop: () => undefined,
-})
+/** The overview, the map of replicas, and the webhook. */
+export const watchHealth = (watched: Watched): MonitorPart<'overview' | 'replicaMap'> => {
+  const { config, coordinator, network, reports, backups, logTap, logger } = watched
+  const { webhookUrl } = config.alerts
+  const health = new Health({
+    coordinator,
+    network,
+    reports,
+    logger,
+    nowMs: Date.now,
+    admissionWait: () => admissionWait(coordinator.roster, network.connectedPeers()),
+    measure: async () => ({
+      disk: await statfs(config.node.dataDir).then(
+        ({ bavail, blocks, bsize }) => ({ free: bavail * bsize, size: blocks * bsize }),
+        () => null,
+      ),
+      backupLateMs: backups?.status().lateMs ?? 0,
+    }),
+    post: webhookUrl === undefined ? undefined : postTo(webhookUrl),
+  })
+  logTap.on('Request answered', ({ code }) => health.countRequest(String(code)))
+  return health
+}

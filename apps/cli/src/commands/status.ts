@@ -1,0 +1,52 @@
+import type { NetworkStatus, OverviewResult, Problem } from '@dbcluster/protocol'
+import { type Command, Option } from 'commander'
+import { describeNodes } from './describe-nodes.js'
+import { type ConnectionOptions, type ProcessInit, withNetwork } from './key-connection.js'
+import { gatewayOption, nodeOption } from './options.js'
+import { formatAge } from './units.js'
+
+interface StatusOptions extends ConnectionOptions {
+  readonly app?: string
+  readonly json?: true
+}
+
+const CREDENTIAL = 'an API key of the application'
+
+/** `dbcluster status`. */
+export const addStatusCommand = (program: Command, place: ProcessInit): void => {
+  program
+    .command('status')
+    .description('whether all is well: the nodes, and each problem with its next step; exit code 1 if there is one')
+    .addOption(new Option('--app <name>', 'only count the databases of this app').conflicts('url'))
+    .addOption(nodeOption())
+    .addOption(gatewayOption(CREDENTIAL))
+    .option('--json', 'as JSON, with recent events')
+    .action(({ dataDir, url, app, json }: StatusOptions) =>
+      withNetwork({ ...place, dataDir, url, needs: CREDENTIAL }, async (ask) => {
+        const overview = await ask<'overview'>({ op: 'overview', ...(app === undefined ? {} : { app }) })
+        const network = await ask<'networkStatus'>({ op: 'networkStatus' })
+        const text =
+          json === true
+            ? JSON.stringify({ ...overview, network }, undefined, 2)
+            : describeStatus(overview, network, Date.now())
+        process.stdout.write(`${text}\n`)
+        if (overview.problems.length > 0) process.exitCode = 1
+      }),
+    )
+}
+
+/** The sentence, the nodes, and the problems. */
+export const describeStatus = (
+  { summary, problems }: Pick<OverviewResult, 'summary' | 'problems'>,
+  // A node that waits for its admission is among the problems.
+  { waiting: _, ...network }: NetworkStatus,
+  nowMs: number,
+): string =>
+  [
+    `${summary}.`,
+    ...(network.nodes.length > 0 ? [describeNodes(network)] : []),
+    ...problems.map((problem) => describeProblem(problem, nowMs)),
+  ].join('\n\n')
+
+const describeProblem = ({ severity, summary, since, next_step }: Problem, nowMs: number): string =>
+  `${severity.toUpperCase()}: ${summary}\n  First seen: ${formatAge(nowMs - Date.parse(since))}\n  What to do: ${next_step}`

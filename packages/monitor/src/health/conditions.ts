@@ -1,0 +1,275 @@
+import type { Problem } from '@dbcluster/protocol'
+import type { DatabaseState, Member, Situation, Vitals } from './situation.js'
+import { counted, listed, percent } from './words.js'
+
+/** One case in which a condition holds. */
+export interface Finding {
+  /** Peer id of the node that it is about. A condition has at most one finding for each node, or one for the network. */
+  readonly node?: string
+  /** Names of the databases that it is about. */
+  readonly databases?: readonly string[]
+  /** A clause for the overview's sentence. Absent: the counts of databases say it. */
+  readonly headline?: string
+  readonly summary: string
+  readonly nextStep: string
+}
+
+/** Something that can be wrong. Each has a rule of the same name in `configs/prometheus/alerts.yml`. */
+export interface Condition {
+  readonly name: string
+  readonly severity: Problem['severity']
+  /** The number that its rule compares with. */
+  readonly threshold: number
+  /** `for` of its rule. */
+  readonly forMs: number
+  /** How long it must hold before the webhook is called. @default forMs */
+  readonly webhookAfterMs?: number
+  /** The next step for an application. Absent: only operators see the condition. */
+  readonly appStep?: string
+  find(situation: Situation): readonly Finding[]
+  /** Whether it may hold although nothing is found, because a node is silent. The webhook then reports no end. */
+  isHidden?(situation: Situation, node: string | undefined): boolean
+  /** What the webhook says when it is over. @param node the node's name, if it was about one */
+  ended(node: string): string
+}
+
+const MINUTE_MS = 60_000
+/** Longer than the restart of a node's process takes. */
+const OUTAGE_AFTER_MS = 20_000
+const DISK_FREE_MIN = 0.1
+const BACKUP_LATE_MAX_SECONDS = 3_600
+const FAILED_SHARE_MAX = 0.01
+
+const down = ({ members }: Situation): readonly Member[] => members.filter(({ isUp }) => !isUp)
+const isAnyDown = (situation: Situation): boolean => down(situation).length > 0
+const isSilent = ({ members }: Situation, node: string | undefined): boolean =>
+  members.some(({ peerId, vitals }) => peerId === node && vitals === undefined)
+const measured = ({ members }: Situation): readonly (Vitals & { readonly node: string })[] =>
+  members.flatMap(({ peerId, vitals }) => (vitals === undefined ? [] : [{ node: peerId, ...vitals }]))
+const namesOf = (databases: readonly DatabaseState[]): readonly string[] => databases.map(({ name }) => name)
+
+/** The only condition that a node evaluates before it is admitted: it may know little of the network. */
+export const NOT_ADMITTED: Condition = {
+  name: 'DbclusterNodeNotAdmitted',
+  severity: 'warning',
+  threshold: 0,
+  forMs: 5 * MINUTE_MS,
+  appStep: 'Use another node, and tell the operator of the network.',
+  find: ({ self, waiting, names }) => {
+    if (waiting === undefined) return []
+    const headline = `${names.label(self)} waits to be admitted to the network`
+    const nextStep = `${waiting.advice.charAt(0).toUpperCase()}${waiting.advice.slice(1)}.`
+    return [{ node: self, headline, summary: `${headline}: ${waiting.reason}.`, nextStep }]
+  },
+  ended: (node) => `${node} is admitted to the network.`,
+}
+
+/** A node cannot tell whether the others are down or it is cut off. So it reports this, and no single node as down. */
+export const MAJORITY_LOST: Condition = {
+  name: 'DbclusterMajorityLost',
+  severity: 'critical',
+  threshold: 0.5,
+  forMs: MINUTE_MS,
+  webhookAfterMs: 30_000,
+  appStep: 'Use another node if there is one, and tell the operator of the network.',
+  find: (situation) => {
+    const { self, hasMajority, members, names } = situation
+    if (hasMajority) return []
+    const silent = down(situation)
+    const headline = `${names.label(self)} cannot reach a majority of the ${members.length} nodes`
+    return [
+      {
+        headline,
+        summary: `${headline}: no answer from ${listed(silent.map(({ peerId }) => names.label(peerId)))}.`,
+        nextStep:
+          'Start those nodes, or repair the connection to them. Use `dbcluster network recover` only if their data is lost.',
+      },
+    ]
+  },
+  ended: () => 'A majority of the nodes is connected again.',
+}
+
+const DATABASES_UNAVAILABLE: Condition = {
+  name: 'DbclusterDatabasesUnavailable',
+  severity: 'critical',
+  threshold: 0,
+  forMs: MINUTE_MS,
+  webhookAfterMs: OUTAGE_AFTER_MS,
+  appStep: 'Tell the operator of the network. Writes work again when a majority of the replicas is back.',
+  find: ({ databases, names }) => {
+    const found = databases.filter(({ health }) => health === 'unavailable')
+    if (found.length === 0) return []
+    const nodes = [...new Set(found.flatMap(({ downOn }) => downOn))].map(names.label)
+    const lost = counted(
+      found.length,
+      'database has lost the majority of its',
+      'databases have lost the majority of their',
+    )
+    const first =
+      nodes.length > 0
+        ? `Start ${listed(nodes)}`
+        : 'Run `dbcluster db list --unhealthy`, and read the logs of their nodes'
+    return [
+      {
+        databases: namesOf(found),
+        summary: `${lost} replicas: ${listed(namesOf(found))}.`,
+        nextStep: `${first}. Use \`dbcluster db recover\` only if the data of the missing replicas is lost.`,
+      },
+    ]
+  },
+  ended: () => 'All databases have a majority of their replicas again.',
+}
+
+const NODE_DOWN: Condition = {
+  name: 'DbclusterNodeDown',
+  severity: 'warning',
+  threshold: 0,
+  forMs: 2 * MINUTE_MS,
+  webhookAfterMs: OUTAGE_AFTER_MS,
+  appStep: 'Tell the operator of the network if this lasts. dbcluster replaces the replicas if another node has room.',
+  find: (situation) =>
+    (situation.hasMajority ? down(situation) : []).map(({ peerId, wasStopped }) => {
+      const { databases, names } = situation
+      const headline = `${names.label(peerId)} ${wasStopped ? 'is stopped' : 'is down'}`
+      const count = databases.filter(({ downOn }) => downOn.includes(peerId)).length
+      const lacking = `, so ${counted(count, 'database lacks', 'databases lack')} a replica`
+      return {
+        node: peerId,
+        headline,
+        summary: `${headline}${count > 0 ? lacking : ''}.`,
+        nextStep: `Read its log, and start it again. If it will not come back, run \`dbcluster node forget ${names.argument(peerId)}\` and add another node.`,
+      }
+    }),
+  ended: (node) => `${node} is up again.`,
+}
+
+const REPLICAS_MISSING: Condition = {
+  name: 'DbclusterReplicasMissing',
+  severity: 'warning',
+  threshold: 0,
+  forMs: 10 * MINUTE_MS,
+  appStep: 'dbcluster replaces the replicas if another node has room. Tell the operator of the network if this lasts.',
+  find: (situation) => {
+    // What a node that is down explains belongs to that problem.
+    const isExplained = isAnyDown(situation)
+    const found = situation.databases.filter(
+      ({ health, failedOn }) => health === 'degraded' && (failedOn.length > 0 || !isExplained),
+    )
+    if (found.length === 0) return []
+    const nodes = [...new Set(found.flatMap(({ failedOn }) => failedOn))].map(situation.names.label)
+    const then = nodes.length > 0 ? `read the log of ${listed(nodes)}` : 'add a node, or raise `database.max_databases`'
+    return [
+      {
+        databases: namesOf(found),
+        summary: `${counted(found.length, 'database lacks', 'databases lack')} a replica: ${listed(namesOf(found))}.`,
+        nextStep: `dbcluster replaces replicas by itself if a node has room. If this lasts, ${then}.`,
+      },
+    ]
+  },
+  isHidden: isAnyDown,
+  ended: () => 'All databases have all their replicas again.',
+}
+
+const NODES_DISCONNECTED: Condition = {
+  name: 'DbclusterNodesDisconnected',
+  severity: 'warning',
+  threshold: 0,
+  forMs: 10 * MINUTE_MS,
+  find: (situation) => {
+    const { members, names } = situation
+    const up = new Set(members.filter(({ isUp }) => isUp).map(({ peerId }) => peerId))
+    const pairs = measured(situation).flatMap(({ node, unreached }) =>
+      unreached.filter((other) => up.has(other)).map((other) => [node, other].map(names.label).sort().join(' to ')),
+    )
+    if (pairs.length === 0) return []
+    return [
+      {
+        headline: 'some nodes cannot reach each other',
+        summary: `Nodes are up, but have no connection: ${listed([...new Set(pairs)])}.`,
+        nextStep:
+          'Check the network and the firewalls between these machines. `dbcluster node list` shows what each one sees.',
+      },
+    ]
+  },
+  isHidden: isAnyDown,
+  ended: () => 'All nodes reach each other again.',
+}
+
+const DISK_ALMOST_FULL: Condition = {
+  name: 'DbclusterDiskAlmostFull',
+  severity: 'warning',
+  threshold: DISK_FREE_MIN,
+  forMs: 5 * MINUTE_MS,
+  find: (situation) =>
+    measured(situation).flatMap(({ node, disk }) => {
+      if (disk === null || !(disk.free / disk.size < DISK_FREE_MIN)) return []
+      const { label, argument } = situation.names
+      return {
+        node,
+        headline: `the disk of ${label(node)} is almost full`,
+        summary: `The disk of ${label(node)} has ${percent(disk.free / disk.size)} free space left.`,
+        nextStep: `Free some space, use a larger disk, or run \`dbcluster node drain ${argument(node)}\`. With less than 16 MiB the node stops its replicas.`,
+      }
+    }),
+  isHidden: isSilent,
+  ended: (node) => `The disk of ${node} has enough free space again.`,
+}
+
+const BACKUPS_LATE: Condition = {
+  name: 'DbclusterBackupsLate',
+  severity: 'warning',
+  threshold: BACKUP_LATE_MAX_SECONDS,
+  forMs: 5 * MINUTE_MS,
+  find: (situation) =>
+    measured(situation)
+      .filter(({ backupLateMs }) => backupLateMs > 1_000 * BACKUP_LATE_MAX_SECONDS)
+      .map(({ node, backupLateMs }) => {
+        const headline = `the backups of ${situation.names.label(node)} are late`
+        const late = counted(Math.floor(backupLateMs / (60 * MINUTE_MS)), 'hour', 'hours')
+        return {
+          node,
+          headline,
+          summary: `A backup that ${situation.names.label(node)} should make is more than ${late} late.`,
+          nextStep:
+            'Look for "A backup failed" in its log. Check that it reaches the backup store, and that the store has room.',
+        }
+      }),
+  isHidden: isSilent,
+  ended: (node) => `The backups of ${node} are up to date again.`,
+}
+
+const REQUESTS_FAIL: Condition = {
+  name: 'DbclusterRequestsFail',
+  severity: 'warning',
+  threshold: FAILED_SHARE_MAX,
+  forMs: 5 * MINUTE_MS,
+  find: (situation) => {
+    const all = measured(situation)
+    const failing = all.filter(({ requests }) => requests.stillFails).map(({ node }) => situation.names.label(node))
+    const sum = (key: 'total' | 'failed'): number => all.reduce((total, { requests }) => total + requests[key], 0)
+    const share = sum('failed') / sum('total')
+    if (isAnyDown(situation) || failing.length === 0 || share <= FAILED_SHARE_MAX) return []
+    return [
+      {
+        headline: `${percent(share)} of the requests fail`,
+        summary: `${percent(share)} of the requests of the last 5 minutes failed inside dbcluster.`,
+        nextStep: `Run \`dbcluster top\` to see which databases have errors, and read the log of ${listed(failing)}.`,
+      },
+    ]
+  },
+  isHidden: isAnyDown,
+  ended: () => 'Requests succeed again.',
+}
+
+/** Everything that can be wrong, the worst first. */
+export const CONDITIONS: readonly Condition[] = [
+  MAJORITY_LOST,
+  DATABASES_UNAVAILABLE,
+  NOT_ADMITTED,
+  NODE_DOWN,
+  DISK_ALMOST_FULL,
+  REPLICAS_MISSING,
+  NODES_DISCONNECTED,
+  REQUESTS_FAIL,
+  BACKUPS_LATE,
+]

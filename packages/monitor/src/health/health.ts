@@ -1,0 +1,134 @@
+import type { DatabaseRecord, OverviewResult, Principal, ReplicaMap } from '@dbcluster/protocol'
+import type { Answers } from '../answers.js'
+import { type View, viewOf } from '../view.js'
+import { Alerts, isCaller } from './alerts.js'
+import { Changes } from './changes.js'
+import type { HealthComponents } from './components.js'
+import { EventLog, type Happening } from './event-log.js'
+import { overviewOf } from './overview.js'
+import { forApp, ProblemFinder } from './problems.js'
+import { replicaMapOf } from './replica-map.js'
+import { membersUp } from './situation.js'
+import { Survey } from './survey.js'
+import { Webhook } from './webhook.js'
+
+/** Pause between two rounds on a node that has a webhook. */
+const ROUND_MS = 2_500
+/** Without a webhook, rounds only note when problems begin. */
+const QUIET_ROUND_MS = 10_000
+/** In a large network the pause grows, so that a node sends at most five requests a second. */
+const ROUND_MS_PER_MEMBER = 200
+
+/** Answers `overview` and `replicaMap`, records events, and calls the webhook. */
+export class Health {
+  readonly answers: Answers<'overview' | 'replicaMap'> = {
+    overview: ({ app }, { principal }) => this.#overview(principal, app),
+    replicaMap: ({ app }, { principal }) => this.#replicaMap(principal, app),
+  }
+  readonly #components: HealthComponents
+  readonly #survey: Survey
+  readonly #webhook: Webhook | undefined
+  readonly #alerts = new Alerts()
+  readonly #finder = new ProblemFinder()
+  readonly #events = new EventLog()
+  readonly #ending = new AbortController()
+  #unsubscribe: readonly (() => void)[] = []
+  #timer: NodeJS.Timeout | undefined
+
+  constructor(components: HealthComponents) {
+    this.#components = components
+    this.#webhook = components.post && new Webhook(components.post, components)
+    this.#survey = new Survey(components, {
+      alerts: this.#alerts,
+      caller: () => ({
+        isCandidate: this.#webhook?.isCandidate === true && !this.#ending.signal.aborted,
+        isCalling: this.#webhook?.isCalling === true,
+      }),
+    })
+  }
+
+  /** Call it once, when the coordinator has read its store. */
+  start(): void {
+    const { coordinator, network, nowMs } = this.#components
+    const changes = new Changes(network.peerId)
+    // What exists at the start is no event.
+    for (const record of [...coordinator.nodes(), ...coordinator.databases('')]) changes.onRecord(record)
+    changes.onRoster(this.#survey.members)
+    const note = (happenings: readonly Happening[]): void => {
+      for (const happening of happenings) this.#events.add(happening, nowMs())
+    }
+    const noteReached = (): void => note(changes.onReached(this.#survey.reached()))
+    noteReached()
+    this.#unsubscribe = [
+      coordinator.onChanged((change) => {
+        if (change.type === 'recordChanged') return note(changes.onRecord(change.record))
+        note(changes.onRoster(change.roster.members.map(({ peerId }) => peerId)))
+        noteReached()
+      }),
+      network.onHealthChanged(noteReached),
+      network.onPeerDisconnected(noteReached),
+    ]
+    this.#scheduleRound()
+  }
+
+  /** Cancels a call of the webhook that is in progress. Another node repeats it. */
+  stop(): void {
+    this.#ending.abort()
+    clearTimeout(this.#timer)
+    for (const unsubscribe of this.#unsubscribe) unsubscribe()
+  }
+
+  /** Counts a request that this node answered. @param code `ok`, or the code of the error */
+  countRequest(code: string): void {
+    this.#survey.requests.add(code, this.#components.nowMs())
+  }
+
+  /** Evaluates all conditions, and calls the webhook if that is due and this node's job. {@link start} repeats it. */
+  async round(): Promise<void> {
+    const { coordinator, nowMs } = this.#components
+    const { signal } = this.#ending
+    const reports = await this.#survey.gather()
+    const situation = this.#survey.situation(reports, coordinator.databases(''))
+    const found = this.#finder.findAll(situation, nowMs())
+    // During an upgrade the members cannot agree on who calls. A node that is not admitted reports only on itself.
+    if (this.#webhook === undefined || (coordinator.admitted && !this.#survey.isExchanging)) return
+    const due = this.#alerts.due(situation, found, nowMs())
+    if (due === undefined || signal.aborted || !this.#webhook.isReady || !isCaller(situation.self, reports)) return
+    if (!(await this.#webhook.call(due, situation.names.label(situation.self), signal))) return
+    this.#alerts.delivered(due, nowMs())
+    // The others learn of the call at once, in case this node is the next to fail.
+    await this.#survey.gather()
+  }
+
+  #scheduleRound(): void {
+    if (this.#ending.signal.aborted) return
+    const leastMs = this.#webhook === undefined ? QUIET_ROUND_MS : ROUND_MS
+    const pauseMs = Math.max(leastMs, ROUND_MS_PER_MEMBER * this.#survey.members.length)
+    this.#timer = setTimeout(() => {
+      void this.round()
+        .catch((error: unknown) => {
+          if (!this.#ending.signal.aborted)
+            this.#components.logger.warn('The check for problems failed', { error: String(error) })
+        })
+        .finally(() => this.#scheduleRound())
+    }, pauseMs).unref()
+  }
+
+  async #overview(principal: Principal, app: string | undefined): Promise<OverviewResult> {
+    const view = viewOf(principal, app)
+    const situation = this.#survey.situation(await this.#survey.recent(), this.#records(view))
+    const found = this.#finder.find(situation, this.#components.nowMs())
+    const overview = overviewOf(situation, principal.operator === true ? found : forApp(found))
+    return { ...overview, events: this.#events.recent(view, situation.names) }
+  }
+
+  async #replicaMap(principal: Principal, app: string | undefined): Promise<ReplicaMap> {
+    const view = viewOf(principal, app)
+    const [reports, leading] = await Promise.all([this.#survey.recent(), this.#survey.leaders(view.prefix)])
+    return replicaMapOf(this.#records(view), { members: this.#survey.members, up: membersUp(reports), leading })
+  }
+
+  #records(view: View): readonly DatabaseRecord[] {
+    return this.#components.coordinator.databases(view.prefix).filter(({ name }) => view.sees(name))
+  }
+}

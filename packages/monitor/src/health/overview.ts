@@ -1,0 +1,57 @@
+import type { OverviewResult } from '@dbcluster/protocol'
+import { type Found, toProblem } from './problems.js'
+import type { DatabaseState, Situation } from './situation.js'
+import { counted } from './words.js'
+
+/** Problems that the sentence names. */
+const HEADLINES_MAX = 2
+
+type Counts = OverviewResult['databases']
+
+/** The overview of a situation, without its events. */
+export const overviewOf = (situation: Situation, found: readonly Found[]): Omit<OverviewResult, 'events'> => {
+  const { members, waiting } = situation
+  const databases = countDatabases(situation.databases)
+  const headlines = found.flatMap(({ headline }) => headline ?? [])
+  const more = headlines.length - HEADLINES_MAX
+  const wrong = [
+    ...headlines.slice(0, HEADLINES_MAX),
+    ...(more > 0 ? [counted(more, 'more problem', 'more problems')] : []),
+  ]
+  // A node that is not admitted may know few of the databases, or none.
+  const counts = waiting === undefined ? [describeCounts(databases)] : []
+  const clauses = found[0]?.headline === undefined ? [...counts, ...wrong] : [...wrong, ...counts]
+  return {
+    // A node's name keeps its case.
+    summary: clauses.join('; ').replace(/^(the|there|some) /, (word) => word.charAt(0).toUpperCase() + word.slice(1)),
+    databases,
+    nodes: { total: members.length, up: members.filter(({ isUp }) => isUp).length },
+    problems: found.map(toProblem),
+  }
+}
+
+const countDatabases = (databases: readonly DatabaseState[]): Counts => {
+  const counts = { total: databases.length, healthy: 0, awake: 0, degraded: 0, unavailable: 0 }
+  for (const { health, isAwake } of databases) {
+    counts[health] += 1
+    if (isAwake) counts.awake += 1
+  }
+  return counts
+}
+
+const describeCounts = ({ total, healthy, awake, degraded, unavailable }: Counts): string => {
+  if (total === 0) return 'there are no databases yet'
+  if (total === 1 && healthy === 1) return `1 database is healthy and ${awake === 1 ? 'awake' : 'asleep'}`
+  const groups = [
+    [unavailable, 'is unavailable', 'are unavailable'],
+    [degraded, 'lacks a replica', 'lack a replica'],
+    [healthy, 'is healthy', 'are healthy'],
+  ] as const
+  const clauses = groups
+    .filter(([count]) => count > 0)
+    .map(([count, one, many], at) =>
+      at === 0 ? counted(count, `database ${one}`, `databases ${many}`) : counted(count, one, many),
+    )
+  if (total === 1 || unavailable === total) return clauses.join(', ')
+  return [...clauses, awake === 0 ? 'none is awake' : counted(awake, 'is awake', 'are awake')].join(', ')
+}

@@ -1,0 +1,100 @@
+import { databaseHealth, effectiveReplicas, type ReplicaCondition, toldCondition } from '@dbcluster/metadata'
+import { type DatabaseRecord, type NodeRecord, nodeLabel } from '@dbcluster/protocol'
+import type { RequestCounts } from './request-window.js'
+
+/** What one node measures, and no other node can know. */
+export interface Vitals {
+  /** Members that answered this node's last health check. */
+  readonly healthy: readonly string[]
+  /** Members that this node has no connection to, or that failed its health checks. */
+  readonly unreached: readonly string[]
+  /** The file system of the data directory, in bytes. Null: it cannot be read. */
+  readonly disk: { readonly free: number; readonly size: number } | null
+  readonly backupLateMs: number
+  readonly requests: RequestCounts
+}
+
+/** One member of the network. */
+export interface Member {
+  readonly peerId: string
+  /** This node or another one reaches it. */
+  readonly isUp: boolean
+  /** It announced that it would stop. */
+  readonly wasStopped: boolean
+  /** Absent: it sent no report. */
+  readonly vitals: Vitals | undefined
+}
+
+/** How one database is doing. */
+export interface DatabaseState {
+  readonly name: string
+  readonly health: 'healthy' | 'degraded' | 'unavailable'
+  readonly isAwake: boolean
+  /** Nodes that hold one of its replicas and are down. */
+  readonly downOn: readonly string[]
+  /** Nodes that are up, and whose replica has failed or is lost. */
+  readonly failedOn: readonly string[]
+}
+
+/** Names nodes in texts. */
+export interface NodeNames {
+  /** The name. A part of the peer id follows if two nodes have that name. */
+  label(peerId: string): string
+  /** What a command takes to mean this node and no other. */
+  argument(peerId: string): string
+}
+
+/** Everything that the conditions are evaluated on. */
+export interface Situation {
+  /** Peer id of this node. */
+  readonly self: string
+  /** Present while this node is not admitted. */
+  readonly waiting: { readonly reason: string; readonly advice: string } | undefined
+  /** Whether a majority of the members is up, as far as this node can find out. */
+  readonly hasMajority: boolean
+  readonly members: readonly Member[]
+  /** Only those that the caller may see. */
+  readonly databases: readonly DatabaseState[]
+  readonly names: NodeNames
+}
+
+/** Names for the nodes of these records. */
+export const nodeNames = (records: readonly NodeRecord[], members: readonly string[]): NodeNames => {
+  const names = new Map(records.map(({ peerId, info }) => [peerId, info.value.name]))
+  const unique = (peerId: string): string | undefined => {
+    const name = names.get(peerId)
+    return members.some((other) => other !== peerId && names.get(other) === name) ? undefined : name
+  }
+  return {
+    label: (peerId) => unique(peerId) ?? nodeLabel(peerId, names.get(peerId)),
+    argument: (peerId) => unique(peerId) ?? peerId,
+  }
+}
+
+/**
+ * The members that are up: those that sent a report, and those that one of them finds healthy. So a broken connection between two
+ * nodes does not count as a node that is down.
+ */
+export const membersUp = (reports: ReadonlyMap<string, Vitals>): ReadonlySet<string> =>
+  new Set([...reports].flatMap(([peerId, { healthy }]) => [peerId, ...healthy]))
+
+/** What a replica's node last reported of it, or that this node is down. */
+export const conditionOf = (record: DatabaseRecord, peerId: string, up: ReadonlySet<string>): ReplicaCondition =>
+  up.has(peerId) ? toldCondition(record, peerId) : 'unreachable'
+
+const NOWHERE: readonly string[] = []
+
+/** The state of a database while the nodes in `up` are up. */
+export const databaseState = (record: DatabaseRecord, up: ReadonlySet<string>): DatabaseState => {
+  const { name } = record
+  const { status, replicasMissing } = databaseHealth(record, (peerId) => conditionOf(record, peerId, up))
+  const isAwake = status === 'active' || status === 'waking'
+  if (status !== 'unavailable' && replicasMissing === 0)
+    return { name, health: 'healthy', isAwake, downOn: NOWHERE, failedOn: NOWHERE }
+  const holders = (...conditions: readonly ReplicaCondition[]): readonly string[] =>
+    effectiveReplicas(record)
+      .map(({ peerId }) => peerId)
+      .filter((peerId) => conditions.includes(conditionOf(record, peerId, up)))
+  const health = status === 'unavailable' ? status : 'degraded'
+  return { name, health, isAwake, downOn: holders('unreachable'), failedOn: holders('failed', 'lost') }
+}

@@ -1,0 +1,168 @@
+import { toldCondition } from '@dbcluster/metadata'
+import { type DatabaseRecord, MONITOR_LEVEL } from '@dbcluster/protocol'
+import { type Static, Type } from '@sinclair/typebox'
+import { type Alerts, type CallerState, NOTICES_MAX, type Notice, NoticeSchema } from './alerts.js'
+import type { HealthComponents } from './components.js'
+import { RequestWindow } from './request-window.js'
+import { databaseState, membersUp, nodeNames, type Situation, type Vitals } from './situation.js'
+
+/** Answers share the reports of one round for this time, so many open dashboards cause no more rounds than one. */
+const SHARE_MS = 500
+
+const closed = { additionalProperties: false } as const
+const HealthRequest = Type.Object(
+  {
+    from: Type.String({ maxLength: 128 }),
+    isCandidate: Type.Boolean(),
+    notices: Type.Array(NoticeSchema, { maxItems: NOTICES_MAX }),
+  },
+  closed,
+)
+const LeadersRequest = Type.Object({ prefix: Type.String({ maxLength: 128 }) }, closed)
+
+interface HealthReport extends Vitals, CallerState {
+  readonly notices: readonly Notice[]
+}
+
+/** The reports of one round, by peer id. */
+export type HealthReports = ReadonlyMap<string, HealthReport>
+
+/** This node's part in calling the webhook. */
+export interface OwnAlerts {
+  readonly alerts: Alerts
+  readonly caller: () => Omit<CallerState, 'candidates'>
+}
+
+/** Collects what the members know of their health, and gives this node's part to them. */
+export class Survey {
+  readonly requests = new RequestWindow()
+  readonly #components: HealthComponents
+  readonly #own: OwnAlerts
+  readonly #gatherHealth
+  readonly #gatherLeaders
+  /** Members that said in their last request that they would call the webhook. */
+  readonly #candidates = new Set<string>()
+  #shared: { readonly reports: Promise<HealthReports>; endedMs?: number } | undefined
+
+  constructor(components: HealthComponents, own: OwnAlerts) {
+    this.#components = components
+    this.#own = own
+    const { reports } = components
+    this.#gatherHealth = reports.define({
+      name: 'health',
+      request: HealthRequest,
+      make: (request) => this.#report(request),
+    })
+    this.#gatherLeaders = reports.define({
+      name: 'leaders',
+      request: LeadersRequest,
+      make: ({ prefix }) => this.#leading(prefix),
+    })
+  }
+
+  /** Whether the members exchange reports with this node. If not, it answers from what it knows by itself. */
+  get isExchanging(): boolean {
+    const { admitted, level } = this.#components.coordinator
+    return admitted && level >= MONITOR_LEVEL
+  }
+
+  /** Peer ids of all members. */
+  get members(): readonly string[] {
+    return this.#components.coordinator.roster?.members.map(({ peerId }) => peerId) ?? []
+  }
+
+  /** The other members that this node is connected to, and that have not failed its health checks. */
+  reached(): readonly string[] {
+    const { coordinator, network } = this.#components
+    const connected = new Set(network.connectedPeers())
+    return this.members.filter(
+      (peerId) => connected.has(peerId) && network.health(peerId).state !== 'unhealthy' && coordinator.trusts(peerId),
+    )
+  }
+
+  /** The reports of a round that is in progress or has just ended, else of a new one. */
+  recent(): Promise<HealthReports> {
+    const { nowMs } = this.#components
+    const last = this.#shared
+    if (last !== undefined && (last.endedMs === undefined || Math.abs(nowMs() - last.endedMs) < SHARE_MS))
+      return last.reports
+    const reports = this.gather().finally(() => {
+      this.#shared = { reports, endedMs: nowMs() }
+    })
+    this.#shared = { reports }
+    return reports
+  }
+
+  /** A new round. It also exchanges the notices of the webhook, in both directions. */
+  async gather(): Promise<HealthReports> {
+    const { alerts, caller } = this.#own
+    const from = this.#components.network.peerId
+    const request = { from, isCandidate: caller().isCandidate, notices: alerts.notices }
+    // Without reports, one missed health check is too little to call a node down.
+    if (!this.isExchanging) return new Map([[from, { ...(await this.#report(request)), healthy: this.reached() }]])
+    const { reports } = await this.#gatherHealth(request)
+    for (const { notices } of reports.values()) alerts.merge(notices)
+    return reports
+  }
+
+  /** By peer id: the databases with this prefix that a node leads. */
+  async leaders(prefix: string): Promise<ReadonlyMap<string, readonly string[]>> {
+    if (this.isExchanging) return (await this.#gatherLeaders({ prefix })).reports
+    return new Map([[this.#components.network.peerId, this.#leading(prefix)]])
+  }
+
+  /** The situation of the network and of these databases. */
+  situation(reports: HealthReports, records: readonly DatabaseRecord[]): Situation {
+    const { coordinator, network, admissionWait } = this.#components
+    const { members } = this
+    const nodes = coordinator.nodes()
+    const stopping = new Set(nodes.filter(({ info }) => info.value.stopping === true).map(({ peerId }) => peerId))
+    const up = membersUp(reports)
+    return {
+      self: network.peerId,
+      waiting: coordinator.admitted ? undefined : admissionWait(),
+      hasMajority: members.filter((peerId) => up.has(peerId)).length > members.length / 2,
+      members: members.map((peerId) => ({
+        peerId,
+        isUp: up.has(peerId),
+        wasStopped: stopping.has(peerId),
+        vitals: reports.get(peerId),
+      })),
+      databases: records.map((record) => databaseState(record, up)),
+      names: nodeNames(nodes, members),
+    }
+  }
+
+  async #report({ from, isCandidate, notices }: Static<typeof HealthRequest>): Promise<HealthReport> {
+    const { network, measure, nowMs } = this.#components
+    const { alerts, caller } = this.#own
+    alerts.merge(notices)
+    if (isCandidate) this.#candidates.add(from)
+    else this.#candidates.delete(from)
+    const measured = await measure()
+    const { members } = this
+    for (const peerId of this.#candidates) if (!members.includes(peerId)) this.#candidates.delete(peerId)
+    const reached = this.reached()
+    const healthy = reached.filter((peerId) => network.health(peerId).state === 'healthy')
+    return {
+      ...measured,
+      ...caller(),
+      healthy,
+      unreached: members.filter((peerId) => peerId !== network.peerId && !reached.includes(peerId)),
+      requests: this.requests.counts(nowMs()),
+      candidates: healthy.filter((peerId) => this.#candidates.has(peerId)),
+      notices: alerts.notices,
+    }
+  }
+
+  /** The coordinator polls Raft anyway, so this sends no request to rqlited. */
+  #leading(prefix: string): readonly string[] {
+    const { coordinator, network } = this.#components
+    return coordinator
+      .databases(prefix)
+      .filter(
+        (record) => toldCondition(record, network.peerId) === 'active' && coordinator.ownReplica(record.name).leads,
+      )
+      .map(({ name }) => name)
+  }
+}
