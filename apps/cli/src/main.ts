@@ -10,6 +10,7 @@ import { addKeysCommand } from './commands/keys.js'
 import { addNetworkCommand } from './commands/network.js'
 import { addNodeCommand } from './commands/node.js'
 import { reportError } from './commands/report-error.js'
+import { addStatusCommand } from './commands/status.js'
 import { clustersFolderOf } from './dev/running-clusters.js'
 import { VERSION } from './version.js'
 
@@ -31,6 +32,7 @@ addDevCommand(program, place, fileURLToPath(new URL('./node.js', import.meta.url
 addKeysCommand(program, place)
 addConfigCommand(program, directory)
 addDoctorCommand(program, directory)
+addStatusCommand(program, place)
 addNodeCommand(program, place)
 addNetworkCommand(program, place)
 addBackupCommand(program, place)
