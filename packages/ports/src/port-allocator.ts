@@ -54,8 +54,8 @@ export interface PortAllocator {
   rest(owner: string): void
   /** The pair of an owner. */
   of(owner: string): PortLease | undefined
-  /** Pairs that could still be handed out at most. */
-  free(): number
+  /** Pairs that could still be handed out at most. @param taken ports on which programs listen, replicas or others */
+  free(taken?: Readonly<Record<'http' | 'raft', readonly number[]>>): number
 }
 
 /** Makes an allocator. */
@@ -138,11 +138,14 @@ class RandomPortAllocator implements PortAllocator {
     return this.#leases.get(owner)
   }
 
-  free(): number {
+  free(taken?: Readonly<Record<Kind, readonly number[]>>): number {
     this.#expire()
-    const used = (range: PortRange): number => [...this.#holders.keys()].filter((port) => inRange(range, port)).length
-    const { http, raft } = this.#init
-    return Math.min(rangeSize(http) - used(http), rangeSize(raft) - used(raft))
+    const freeOf = (kind: Kind): number => {
+      const range = this.#init[kind]
+      const used = [...this.#holders.keys(), ...(taken?.[kind] ?? [])].filter((port) => inRange(range, port))
+      return rangeSize(range) - new Set(used).size
+    }
+    return Math.min(freeOf('http'), freeOf('raft'))
   }
 
   async #find(owner: string, preferred: PortPair | undefined): Promise<PortLease> {

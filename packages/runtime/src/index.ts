@@ -9,6 +9,9 @@ export { readSecretFile } from './files/secret-file.js'
 export { type AuditLogInit, type ClosableAuditLog, createAuditLog } from './log/audit-log.js'
 export { createLogger, type LoggerInit, type LogLevel } from './log/create-logger.js'
 export type { LineFormat } from './log/format-line.js'
+export { listeningPorts } from './machine/listening-ports.js'
+export { type Machine, measureMachine } from './machine/measure-machine.js'
+export { measureProcessTree, type ProcessUse } from './machine/process-tree.js'
 export {
   type DataDirectoryLock,
   isDataDirectoryLocked,

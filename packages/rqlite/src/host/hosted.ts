@@ -30,5 +30,6 @@ export interface Hosted {
 export const replicaOf = ({ process, ordinal, file, raftId, clusterId, stillLeads }: Hosted): HostedReplica => ({
   ...{ file, raftId, clusterId, stillLeads },
   client: process.client,
+  pid: process.state.pid,
   incarnation: `${ordinal}.${process.state.launches}`,
 })

@@ -104,6 +104,8 @@ export interface HostedReplica {
   readonly client: RqliteClient
   readonly raftId: string
   readonly clusterId: string
+  /** Of its rqlited, while there is one. */
+  readonly pid?: number | undefined
   /** Names this run of its process, on this node for good: what was learnt of another one is void. */
   readonly incarnation: string
   /**

@@ -1,0 +1,96 @@
+import { stat, statfs } from 'node:fs/promises'
+import { availableParallelism, hostname, totalmem } from 'node:os'
+import { dirname, join } from 'node:path'
+import { numberOf, readText } from './read-text.js'
+
+/** What this process and its children may use. Processes that report the same `pool` share that resource. */
+export interface Machine {
+  /** `freeBytes` includes caches that the kernel can drop. It is null where the system does not report that. */
+  readonly memory: { readonly pool: string; readonly totalBytes: number; readonly freeBytes: number | null }
+  readonly processor: { readonly pool: string; readonly cores: number }
+  /** `totalBytes` leaves out the blocks that the file system reserves for root. */
+  readonly disk: { readonly pool: string; readonly totalBytes: number; readonly freeBytes: number }
+}
+
+/**
+ * Memory and processors of this machine, within the limits of this process's cgroups (version 1 or 2), and the disk of a directory.
+ * @param root contains `proc` and `sys`
+ * @throws Error when the directory does not exist
+ */
+export const measureMachine = async (directory: string, root = '/'): Promise<Machine> => {
+  // Containers on one machine have different host names, but the same boot id.
+  const id = (await readText(join(root, 'proc/sys/kernel/random/boot_id'))).trim() || hostname()
+  const [{ dev }, { bavail, bfree, blocks, bsize }] = await Promise.all([stat(directory), statfs(directory)])
+  return {
+    memory: await memoryOf(root, id),
+    processor: await processorOf(root, id),
+    disk: { pool: `${id}/${dev}`, totalBytes: (blocks - bfree + bavail) * bsize, freeBytes: bavail * bsize },
+  }
+}
+
+/** `process.availableMemory()` does not serve: in a cgroup it counts cached files as used, and a node's databases fill the cache. */
+const memoryOf = async (root: string, id: string): Promise<Machine['memory']> => {
+  const info = await readText(join(root, 'proc/meminfo'))
+  const [totalKiB, freeKiB] = [numberOf(info, 'MemTotal'), numberOf(info, 'MemAvailable')]
+  if (totalKiB === undefined || freeKiB === undefined) return { pool: id, totalBytes: totalmem(), freeBytes: null }
+  const whole = { pool: id, totalBytes: totalKiB * 1024, freeBytes: freeKiB * 1024 }
+  const group = await tightestGroup(root, 'memory', async (path) =>
+    Number((await readText(join(path, 'memory.max'))) || (await readText(join(path, 'memory.limit_in_bytes')))),
+  )
+  if (group === undefined || group.limit >= whole.totalBytes) return whole
+  const use = await readText(join(group.path, 'memory.stat'))
+  const usedBytes = numberOf(use, 'anon') ?? numberOf(use, 'total_rss') ?? 0
+  const freeBytes = Math.max(0, Math.min(whole.freeBytes, group.limit - usedBytes))
+  return { pool: `${id}/${group.id}`, totalBytes: group.limit, freeBytes }
+}
+
+const processorOf = async (root: string, id: string): Promise<Machine['processor']> => {
+  const allowed = /^Cpus_allowed_list:\s+(\S+)/m.exec(await readText(join(root, 'proc/self/status')))?.[1]
+  // Newer versions of Node.js round a cgroup's quota into `availableParallelism()`.
+  const cores = allowed === undefined ? availableParallelism() : await onlineAmong(root, allowed)
+  const group = await tightestGroup(root, 'cpu', async (path) => {
+    const read = (file: string): Promise<string> => readText(join(path, file))
+    const text = (await read('cpu.max')) || `${await read('cpu.cfs_quota_us')} ${await read('cpu.cfs_period_us')}`
+    const [quota, period] = text.split(/\s+/)
+    return Number(quota) / Number(period)
+  })
+  if (group === undefined || group.limit >= cores) return { pool: `${id}/${allowed ?? ''}`, cores }
+  return { pool: `${id}/${group.id}`, cores: group.limit }
+}
+
+/** How many processors of a list such as `0-3,8` are online. */
+const onlineAmong = async (root: string, list: string): Promise<number> => {
+  const expand = (text: string): readonly number[] =>
+    [...text.matchAll(/(\d+)(?:-(\d+))?/g)].flatMap(([, from, to = from]) =>
+      Array.from({ length: Number(to) - Number(from) + 1 }, (_, at) => Number(from) + at),
+    )
+  const online = new Set(expand(await readText(join(root, 'sys/devices/system/cpu/online'))))
+  return expand(list).filter((processor) => online.has(processor)).length || availableParallelism()
+}
+
+interface Group {
+  readonly path: string
+  readonly id: number
+  readonly limit: number
+}
+
+/** Of this process's cgroup and its ancestors, the one with the lowest limit (cgroups(7)). A limit that is not a positive number is none. */
+const tightestGroup = async (
+  root: string,
+  controller: string,
+  limitOf: (path: string) => Promise<number>,
+): Promise<Group | undefined> => {
+  const text = await readText(join(root, 'proc/self/cgroup'))
+  const lines = [...text.matchAll(/^\d+:([^:]*):(\/.*)$/gm)]
+  const ofVersion1 = lines.find(([, controllers = '']) => controllers.split(',').includes(controller))
+  const mount = join(root, 'sys/fs/cgroup', ofVersion1 === undefined ? '' : controller)
+  const own = (ofVersion1 ?? lines.find(([, controllers]) => controllers === ''))?.[2] ?? '/'
+  let tightest: Group | undefined
+  for (let path = join(mount, own); path.startsWith(mount); path = dirname(path)) {
+    const limit = await limitOf(path)
+    if (!(limit > 0) || limit > (tightest?.limit ?? limit)) continue
+    // In a container the path is always `/`. The inode is the same from everywhere.
+    tightest = { path, limit, id: (await stat(path)).ino }
+  }
+  return tightest
+}
