@@ -1,4 +1,5 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
+import { formatBytes } from './units.js'
 
 /** A whole number within bounds. */
 export const integerOption =
@@ -41,3 +42,23 @@ export const databaseOptions = (command: Command): Command =>
       '--app <name>',
       'the application that the database belongs to (default: that of the key, or of `npm start`)',
     )
+
+/** A share from 0 to 1, written as a percentage: `5%`. */
+export const percentOption = (text: string): number => {
+  const share = Number.parseFloat(text) / 100
+  if (/^\d+(\.\d+)? ?%$/.test(text) && share <= 1) return share
+  throw new InvalidArgumentError('Expected a percentage from 0% to 100%, such as 5%.')
+}
+
+/** Bytes, written with a unit: `20MB`, `1.5GiB`. */
+export const sizeOption =
+  (maxBytes: number) =>
+  (text: string): number => {
+    const [, number, prefix = '', binary] = /^(\d+(?:\.\d+)?) ?(?:([KMGT])(I)?)?B$/.exec(text.toUpperCase()) ?? []
+    const power = prefix === '' ? 0 : 'KMGT'.indexOf(prefix) + 1
+    const bytes = Math.round(Number(number) * (binary === undefined ? 1_000 : 1_024) ** power)
+    if (bytes <= maxBytes) return bytes
+    throw new InvalidArgumentError(
+      `Expected a size with a unit, such as 500KB, 20MB or 1GiB, below ${formatBytes(maxBytes)}.`,
+    )
+  }

@@ -1,11 +1,112 @@
-import { DbClusterError } from '@dbcluster/protocol'
+import { stat } from 'node:fs/promises'
+import { effectiveReplicas } from '@dbcluster/metadata'
+import {
+  AverageSizes,
+  answerCapacity,
+  type CapacityReport,
+  DiskTrend,
+  memoryUseOf,
+  ProcessorTrend,
+} from '@dbcluster/monitor/capacity'
+import { rangeSize } from '@dbcluster/ports'
+import { listeningPorts, measureMachine, measureProcessTree } from '@dbcluster/runtime'
 import type { MonitorPart, Watched } from './part.js'
 
-const missing = (): Promise<never> =>
-  Promise.reject(new DbClusterError('INVALID_REQUEST', 'this node does not measure capacity'))
+/** Requests within this time get the same measurements. Counts of replicas and ports are always current. */
+const FRESH_MS = 5_000
+/** Processor use and disk growth need earlier samples, so the node takes one at this interval even without requests. */
+const SAMPLE_EVERY_MS = 60_000
 
-export const watchCapacity = (_watched: Watched): MonitorPart<'capacity'> => ({
-  answers: { capacity: missing },
-  start: () => undefined,
-  stop: () => undefined,
-})
+/** Measures this node, and answers for the capacity of the network. */
+export const watchCapacity = (watched: Watched): MonitorPart<'capacity'> => {
+  const { config, coordinator, network, ports, replicas, sizes, reports, logger } = watched
+  const { database } = config
+  const hosted = (): readonly string[] =>
+    coordinator
+      .databases('')
+      .filter((record) => effectiveReplicas(record).some(({ peerId }) => peerId === network.peerId))
+      .map(({ name }) => name)
+  const sample = shared(sampler(watched, hosted))
+  const averages = new AverageSizes(async (name) => ({
+    diskBytes: await sizes.of(name),
+    dataBytes: (await stat(replicas.file(name)).catch(() => undefined))?.size ?? 0,
+  }))
+  const survey = shared(() => Promise.all([averages.update(hosted()), listeningPorts()]))
+
+  const measure = async (): Promise<CapacityReport> => {
+    const [sampled, [averageSizes, takenOn]] = await Promise.all([sample(), survey()])
+    const info = coordinator.nodes().find(({ peerId }) => peerId === network.peerId)?.info.value
+    const names = hosted()
+    return {
+      ...sampled,
+      name: config.node.name,
+      draining: info?.draining === true,
+      // The coordinator also counts replicas that are arriving or leaving.
+      replicas: info?.databases ?? names.length,
+      awake: names.filter((name) => replicas.get(name) !== undefined).length,
+      places: database.maxDatabases,
+      ports: {
+        total: Math.min(rangeSize(database.httpPorts), rangeSize(database.raftPorts)),
+        free: ports.free({ http: takenOn('127.0.0.1'), raft: takenOn(config.node.advertiseAddress) }),
+      },
+      sizes: averageSizes,
+    }
+  }
+  const settings = {
+    replicationFactor: database.replicationFactor,
+    sleeps: database.hibernationTimeoutMs > 0,
+    maxConnections: config.node.maxConnections,
+    databasesPerApp: config.limits.databasesPerApp,
+  }
+  const tick = (): void =>
+    void sample().catch((error: unknown) => logger.debug('Cannot measure this node', { error: String(error) }))
+  let timer: NodeJS.Timeout | undefined
+  return {
+    answers: answerCapacity(settings, {
+      reports,
+      measure,
+      databases: () => coordinator.databases(''),
+      nowMs: Date.now,
+    }),
+    start: () => {
+      tick()
+      timer ??= setInterval(tick, SAMPLE_EVERY_MS).unref()
+    },
+    stop: () => clearInterval(timer),
+  }
+}
+
+const sampler = ({ config, replicas }: Watched, hosted: () => readonly string[]) => {
+  const [processor, disk] = [new ProcessorTrend(), new DiskTrend()]
+  return async () => {
+    // A replica that an earlier run of this node started is not among its descendants.
+    const ofReplicas = new Set(hosted().flatMap((name) => replicas.get(name)?.pid ?? []))
+    const machine = await measureMachine(config.node.dataDir)
+    const processes = (await measureProcessTree([process.pid, ...ofReplicas])).map(({ pid, startTime, ...use }) => ({
+      id: `${pid} ${startTime}`,
+      isReplica: ofReplicas.has(pid),
+      ...use,
+    }))
+    const atMs = performance.now()
+    return {
+      ...machine,
+      memoryUse: memoryUseOf(processes),
+      processorUse: processor.add(atMs, processes),
+      diskGrowthBytesPerSecond: disk.add(atMs, machine.disk.totalBytes - machine.disk.freeBytes),
+    }
+  }
+}
+
+/** Runs `work` once for all callers, until its result is {@link FRESH_MS} old. */
+const shared = <T>(work: () => Promise<T>): (() => Promise<T>) => {
+  let result: Promise<T> | undefined
+  let staleAtMs = 0
+  return () => {
+    if (result !== undefined && performance.now() < staleAtMs) return result
+    staleAtMs = Number.POSITIVE_INFINITY
+    result = work().finally(() => {
+      staleAtMs = performance.now() + FRESH_MS
+    })
+    return result
+  }
+}

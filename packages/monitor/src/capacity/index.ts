@@ -1,1 +1,5 @@
-export {}
+export { answerCapacity, type CapacityComponents } from './answer.js'
+export { AverageSizes } from './average-sizes.js'
+export { calculateCapacity } from './calculate.js'
+export type { CapacityFacts, CapacityReport, CapacitySettings, Placement, ProcessesUse } from './report.js'
+export { DiskTrend, memoryUseOf, ProcessorTrend, type ProcessSample } from './trends.js'

@@ -1,0 +1,130 @@
+import { type CapacityPlan, type CapacityWish, LIMITS, RESOURCES, type Resource } from '@dbcluster/protocol'
+import { byResource, costsOf, diskFor, type Figures } from './costs.js'
+import { type Member, takesReplicas } from './pools.js'
+import type { CapacitySettings } from './report.js'
+import { counted } from './words.js'
+
+/** A plan uses this much of each resource at most. The rest is for peaks, imports and uneven placement. */
+export const PLANNED_SHARE = 0.8
+
+/** The configuration advises two ports in each range for each place. */
+const PORTS_PER_PLACE = 2
+const DEFAULT_RANGES = { http: 5001, raft: 7001, size: 999 }
+/** Larger ranges begin above the usual ports of other services, and end below Linux's ports for outgoing connections (32768). */
+const WIDE_RANGES = { http: 10_000, raft: 21_200, size: 11_200 }
+const PLACES_MAX = WIDE_RANGES.size / PORTS_PER_PLACE
+/** `max_databases` is rounded up to a multiple of this. */
+const PLACES_STEP = 100
+const TESTED_SIZE_BYTES = 500_000_000
+
+/** What a plan starts from. */
+export interface PlanInit {
+  readonly members: readonly Member[]
+  readonly figures: Figures
+  readonly settings: CapacitySettings
+}
+
+/** What a load needs, on nodes like the smallest present ones, each on a machine of its own. */
+export const planFor = (wish: CapacityWish, init: PlanInit): CapacityPlan => {
+  const { databases, awakeShare = init.figures.awakeShare, sizeBytes } = wish
+  const { replicationFactor } = init.settings
+  const replicaDisk = sizeBytes === undefined ? init.figures.replicaDisk : diskFor(sizeBytes)
+  const costs = costsOf({ ...init.figures, awakeShare, replicaDisk })
+  const offered = offeredBy(init)
+  const fixed = byResource((resource) => costs[resource].base + databases * costs[resource].database)
+  const most = byResource((resource) => {
+    const free = PLANNED_SHARE * offered[resource] - fixed[resource]
+    return free <= 0 ? 0 : Math.floor(free / costs[resource].replica)
+  })
+  // More nodes do not help against these.
+  const tooSmall = RESOURCES.filter((resource) => most[resource] < 1)
+  const tightest = RESOURCES.filter((resource) => most[resource] >= 1).reduce((a, b) => (most[b] < most[a] ? b : a))
+  const isBound = most[tightest] < databases
+  const nodes = isBound ? Math.ceil((databases * replicationFactor) / most[tightest]) + 1 : replicationFactor
+  const replicas = isBound ? Math.ceil((databases * replicationFactor) / (nodes - 1)) : databases
+  const places = Math.ceil(replicas / PLANNED_SHARE / PLACES_STEP) * PLACES_STEP
+  const ranges = rangesFor(places)
+  const totals = { ...offered, places, ports: ranges.size }
+  const plan = {
+    databases,
+    awake_share: awakeShare,
+    size_bytes: sizeBytes ?? Math.round(init.figures.dataBytes),
+    nodes,
+    first_limit: tooSmall[0] ?? (isBound ? tightest : null),
+    per_node: byResource((resource) => {
+      const used = fixed[resource] + replicas * costs[resource].replica
+      return { used: resource === 'processor' ? used : Math.round(used), total: totals[resource] }
+    }),
+    configuration: [
+      'database:',
+      `  replication_factor: ${replicationFactor}`,
+      `  max_databases: ${places}`,
+      `  port_range_http_start: ${ranges.http}`,
+      `  port_range_http_end: ${ranges.http + ranges.size - 1}`,
+      `  port_range_raft_start: ${ranges.raft}`,
+      `  port_range_raft_end: ${ranges.raft + ranges.size - 1}`,
+      '',
+    ].join('\n'),
+  }
+  return { ...plan, warnings: warningsFor(plan, tooSmall, init) }
+}
+
+/** What one node can have at most. Places are only a setting; the ports for them are the limit. */
+const offeredBy = ({ members, figures }: PlanInit): Record<Resource, number> => {
+  const hosts = members.some(takesReplicas) ? members.filter(takesReplicas) : members
+  const least = (of: (member: Member) => number): number => Math.min(...hosts.map(of))
+  const replicasOn = ({ pools }: Member): number =>
+    members.reduce((sum, other) => sum + (other.pools.disk === pools.disk ? other.report.replicas : 0), 0)
+  return {
+    places: Number.POSITIVE_INFINITY,
+    ports: PLACES_MAX,
+    memory: least(({ pools }) => pools.memory.total),
+    processor: least(({ pools }) => pools.processor.total),
+    // Other files stay on the disk. The present replicas are a part of the planned ones.
+    disk: least((member) => {
+      const { free, total } = member.pools.disk
+      return Math.min(total, Math.round(free + replicasOn(member) * figures.replicaDisk))
+    }),
+  }
+}
+
+const rangesFor = (places: number): typeof DEFAULT_RANGES => {
+  const size = PORTS_PER_PLACE * places
+  return size <= DEFAULT_RANGES.size ? DEFAULT_RANGES : { ...WIDE_RANGES, size }
+}
+
+const warningsFor = (
+  plan: Omit<CapacityPlan, 'warnings'>,
+  tooSmall: readonly Resource[],
+  { members, figures, settings }: PlanInit,
+): readonly string[] => {
+  const { nodes, databases, per_node: each } = plan
+  const { replicationFactor, maxConnections, databasesPerApp } = settings
+  const ranges = rangesFor(each.places.total)
+  const memoryIfAllWake = each.memory.used + each.places.used * (1 - plan.awake_share) * figures.awakeMemory
+  return [
+    ...tooSmall.map((resource) => `No number of these nodes is enough: each needs more ${resource}.`),
+    nodes > LIMITS.rosterMembers &&
+      `A network has at most ${LIMITS.rosterMembers} nodes. Use ${plan.first_limit === 'ports' ? '' : 'larger machines, or '}several networks.`,
+    nodes <= LIMITS.rosterMembers &&
+      2 * nodes > maxConnections &&
+      `Raise node.max_connections, which is ${maxConnections}: each node needs ${nodes - 1} for the other nodes, and more for gateways and clients.`,
+    replicationFactor < 3 && `With replication factor ${replicationFactor}, databases stop when a node is lost.`,
+    replicationFactor >= 3 &&
+      nodes === replicationFactor &&
+      `With ${nodes} nodes, the databases keep working when one is lost. A further node is needed to replace its replicas.`,
+    !settings.sleeps &&
+      plan.awake_share < 1 &&
+      'Databases never sleep in this network. Set database.hibernation_timeout above 0.',
+    tooSmall.length === 0 &&
+      memoryIfAllWake > each.memory.total &&
+      'Nothing limits how many databases are awake. If all of them wake, the nodes run out of memory.',
+    ranges !== DEFAULT_RANGES &&
+      `The default port ranges are too small. Let the nodes reach each other on ports ${ranges.raft}-${ranges.raft + ranges.size - 1}.`,
+    databases > databasesPerApp &&
+      `One app may have ${counted(databasesPerApp, 'database')}. For more, raise limits.databases_per_app.`,
+    plan.size_bytes > TESTED_SIZE_BYTES && 'The largest tested size of a database is 500 MB.',
+    members.some(({ pools }) => pools.memory.nodes > 1) &&
+      'Some of the present nodes share a machine. The plan gives each node such a machine of its own.',
+  ].filter((warning) => warning !== false)
+}

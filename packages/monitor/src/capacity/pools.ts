@@ -1,0 +1,75 @@
+import { compareText, type Resource } from '@dbcluster/protocol'
+import { byResource, type Figures, sumOf } from './costs.js'
+import type { CapacityFacts, CapacityReport } from './report.js'
+
+/** Below this much free space a node starts no replica again. */
+const DISK_FLOOR_BYTES = 32 * 1024 * 1024
+
+/** One resource of one node, or of several nodes on one machine. */
+export interface Pool {
+  readonly resource: Resource
+  readonly used: number
+  readonly total: number
+  /** What further replicas can have. */
+  readonly free: number
+  /** How many nodes share it. */
+  readonly nodes: number
+}
+
+/** A node that answered, with the pools that it draws from. Nodes that share a pool have the same object. */
+export interface Member {
+  readonly peerId: string
+  readonly report: CapacityReport
+  readonly pools: Readonly<Record<Resource, Pool>>
+  /** Its own part of what is used. Of a disk, all that is used. */
+  readonly used: Readonly<Record<Resource, number>>
+}
+
+/** The nodes that answered, sorted by peer id. */
+export const membersOf = (facts: CapacityFacts, figures: Figures): readonly Member[] => {
+  const nodes = [...facts.reports]
+    .sort(([a], [b]) => compareText(a, b))
+    .map(([peerId, report]) => ({ peerId, report, used: usedBy(report, figures, facts.databases.length) }))
+  const known = new Map<string, Pool>()
+  return nodes.map((node) => ({
+    ...node,
+    pools: byResource((resource) => {
+      const idOf = ({ peerId, report }: typeof node): string =>
+        resource === 'places' || resource === 'ports' ? peerId : report[resource].pool
+      const key = `${resource} ${idOf(node)}`
+      const sharing = nodes.filter((other) => idOf(other) === idOf(node))
+      const used = resource === 'disk' ? node.used.disk : sumOf(sharing, (one) => one.used[resource])
+      const pool = known.get(key) ?? { resource, used, nodes: sharing.length, ...sizeOf(node.report, resource, used) }
+      known.set(key, pool)
+      return pool
+    }),
+  }))
+}
+
+/** Whether the coordinator may give a node new replicas at all. */
+export const takesReplicas = ({ report }: Member): boolean => !report.draining && report.places > 0
+
+const usedBy = (report: CapacityReport, figures: Figures, databases: number): Member['used'] => {
+  const { replicas, awake, ports, disk, memoryUse, processorUse } = report
+  const forRecords = replicas * figures.replicaMemory + databases * figures.databaseMemory
+  return {
+    places: replicas,
+    ports: ports.total - ports.free,
+    memory: memoryUse?.total ?? Math.round(figures.nodeMemory + forRecords + awake * figures.awakeMemory),
+    processor: processorUse?.total ?? figures.nodeCores + awake * figures.awakeCores,
+    disk: disk.totalBytes - disk.freeBytes,
+  }
+}
+
+const sizeOf = (report: CapacityReport, resource: Resource, used: number): Pick<Pool, 'total' | 'free'> => {
+  const { places, ports, memory, processor, disk } = report
+  const total = {
+    places,
+    ports: ports.total,
+    // The memory of other programs is not available to dbcluster.
+    memory: Math.min(memory.totalBytes, used + (memory.freeBytes ?? memory.totalBytes)),
+    processor: processor.cores,
+    disk: disk.totalBytes,
+  }[resource]
+  return { total, free: Math.max(0, total - used - (resource === 'disk' ? DISK_FLOOR_BYTES : 0)) }
+}

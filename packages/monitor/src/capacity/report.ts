@@ -1,0 +1,56 @@
+/** Memory in bytes, or processor in cores, that the processes of one node use. */
+export interface ProcessesUse {
+  /** All of them together. */
+  readonly total: number
+  /** The part of `total` that `replicas` awake replicas use. */
+  readonly ofReplicas: number
+  readonly replicas: number
+}
+
+/** What a node has measured of itself. Nodes that report the same `pool` share that resource. */
+export interface CapacityReport {
+  readonly name: string
+  readonly draining: boolean
+  readonly replicas: number
+  readonly awake: number
+  /** `database.max_databases`. */
+  readonly places: number
+  /** In pairs. */
+  readonly ports: { readonly total: number; readonly free: number }
+  /** Null here and below: not measured. */
+  readonly memory: { readonly pool: string; readonly totalBytes: number; readonly freeBytes: number | null }
+  readonly processor: { readonly pool: string; readonly cores: number }
+  readonly disk: { readonly pool: string; readonly totalBytes: number; readonly freeBytes: number }
+  readonly memoryUse: ProcessesUse | null
+  readonly processorUse: ProcessesUse | null
+  readonly diskGrowthBytesPerSecond: number | null
+  /** Averages of its replicas: the whole directory, and the SQLite file alone. */
+  readonly sizes: { readonly diskBytes: number; readonly dataBytes: number } | null
+}
+
+/** Where one database is. */
+export interface Placement {
+  /** Peer ids of the nodes with a replica. */
+  readonly holders: readonly string[]
+  /** Its replication factor. */
+  readonly wanted: number
+}
+
+/** The settings of the answering node that the calculation needs. */
+export interface CapacitySettings {
+  readonly replicationFactor: number
+  /** False if `database.hibernation_timeout` is 0. */
+  readonly sleeps: boolean
+  readonly maxConnections: number
+  readonly databasesPerApp: number
+}
+
+/** All that the calculation knows. */
+export interface CapacityFacts {
+  /** By peer id. At least one. */
+  readonly reports: ReadonlyMap<string, CapacityReport>
+  readonly silent: readonly string[]
+  readonly databases: readonly Placement[]
+  readonly settings: CapacitySettings
+  readonly nowMs: number
+}
