@@ -2,6 +2,7 @@
 import { fileURLToPath } from 'node:url'
 import { Command, CommanderError } from 'commander'
 import { addBackupCommand } from './commands/backup.js'
+import { addCapacityCommand } from './commands/capacity.js'
 import { addConfigCommand } from './commands/config.js'
 import { addDbCommand } from './commands/db.js'
 import { addDevCommand } from './commands/dev.js'
@@ -35,6 +36,7 @@ addDoctorCommand(program, directory)
 addStatusCommand(program, place)
 addNodeCommand(program, place)
 addNetworkCommand(program, place)
+addCapacityCommand(program, place)
 addBackupCommand(program, place)
 addDbCommand(program, place)
 
