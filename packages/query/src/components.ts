@@ -71,7 +71,7 @@ export interface QueryComponents {
     Coordinator,
     'ask' | 'database' | 'record' | 'databases' | 'ownReplica' | 'nodes' | 'roster' | 'admitted' | 'key' | 'keys'
   > &
-    Partial<Pick<Coordinator, 'level'>>
+    Partial<Pick<Coordinator, 'level' | 'requireLevel'>>
   readonly network: QueryNetwork
   readonly replicas: LocalReplicas
   readonly copies: Copies

@@ -6,6 +6,7 @@ import {
   DbClusterError,
   internalName,
   isDataOperation,
+  MONITOR_LEVEL,
   OPERATIONS,
   type Operation,
   type ResultMeta,
@@ -25,6 +26,7 @@ import { checkStatements } from './check-statements.js'
 import type { Ask, DataAsk, QueryNode } from './components.js'
 import { atStatement } from './failures.js'
 import { locate } from './routing/locate.js'
+import { isPeek } from './routing/peek.js'
 import { beginDatabase, bringUpload } from './transfers/begin-database.js'
 import { exportFollowing } from './transfers/begin-export.js'
 import { serveTransfer } from './transfers/transfers.js'
@@ -157,6 +159,8 @@ const visibleDatabases = ({ coordinator }: QueryNode, { principal }: Ask): reado
 /** What needs the rows or the schema of a database. */
 const onReplica = async (node: QueryNode, ask: Ask, about: About<DataOperation>): Promise<Performed> => {
   const { operation } = about
+  // A node of an earlier release refuses the field. The first node has checked the level for all others.
+  if ('peek' in operation && ask.hops === 0) node.coordinator.requireLevel?.(MONITOR_LEVEL, 'peek')
   // Before anything is created on its behalf.
   const { given, onlyReads, readOnly } = checkStatements(node, operation)
   if (!onlyReads) authorizeWrites(node, ask, operation)
@@ -184,6 +188,7 @@ const usable = async (node: QueryNode, ask: Ask, about: About<DataOperation>): P
   if (record !== undefined) return record
   // The node that asked us knows the database; we shall in a moment.
   if (ask.hops > 0) throw new DbClusterError('NOT_REPLICA', `this node does not know ${about.name} yet`)
+  if (isPeek(about.operation)) throw notFound(about.operation.database, 'a peek creates none; list shows what is there')
   if (OPERATIONS[about.operation.op].creates !== true) throw notFound(about.operation.database)
   return (await ensured(node, ask, about)).record
 }

@@ -1,6 +1,7 @@
 import type { JsonRows } from '@dbcluster/protocol'
 import {
   type ClientResponse,
+  type DatabaseRecord,
   DbClusterError,
   type ErrorCode,
   type ForwardRequest,
@@ -468,5 +469,55 @@ describe('a query that waits for a database to wake', () => {
           details: { missing_nodes: ['nodeA', 'nodeB'], retry_after: 2 },
         },
       })
+  })
+})
+
+describe('a peek', () => {
+  const PEEK: Operation = { ...READ, peek: true }
+  const asleep = (): DatabaseRecord => {
+    const record = recordOf('app_users', NODES)
+    const stopped = { value: { clusterId: record.decree.clusterId, status: 'stopped' as const }, clock: {} }
+    return { ...record, replicas: Object.fromEntries(NODES.map((peerId) => [peerId, stopped])) }
+  }
+
+  test('creates no database', async () => {
+    const { ask, ensured } = createWorld({ reader })
+    for (const operation of [PEEK, { op: 'schema', database, peek: true } as const])
+      expect(await ask(operation)).toMatchObject({ error: { code: 'DATABASE_NOT_FOUND' } })
+    expect(ensured).toEqual([])
+  })
+
+  test('leaves no trace at the gate, as another read does', async () => {
+    const { ask, components } = world({ replicas: { app_users: fakeReplica({ leaderId: 'raft-here' }) } })
+    expect(await ask(PEEK)).toMatchObject({ result: { rows: [[1]] } })
+    expect(components.gates.of('app_users').lastQueryAt).toBeUndefined()
+    await ask(READ)
+    expect(components.gates.of('app_users').lastQueryAt).toBeDefined()
+  })
+
+  test('tries the other replicas if the sleeping file here is of no use, and then says that the database sleeps', async () => {
+    const refusal: ClientResponse = { ok: false, error: { code: 'CONFLICT', message: '', details: { asleep: true } } }
+    const { asked, answer } = scripted([refusal, answered({ rows: [[2]] }, 'nodeB'), refusal])
+    const { ask, components } = createWorld({ records: [asleep()], reader, answer })
+    const held: string[] = []
+    components.gates.onHeld((name) => held.push(name))
+    components.gates.close('app_users')
+    expect(await ask(PEEK)).toMatchObject({ result: { rows: [[2]] } })
+    expect(asked.map(([peerId]) => peerId)).toEqual(['nodeA', 'nodeB'])
+    for (const hops of [0, 1])
+      expect(await ask(PEEK, { hops })).toMatchObject({ error: { code: 'CONFLICT', details: { asleep: true } } })
+    expect(held).toEqual([])
+    expect(components.gates.of('app_users').lastQueryAt).toBeUndefined()
+  })
+
+  test('is not forwarded while a node runs an earlier release', async () => {
+    const { asked, answer } = scripted([answered({ rows: [] }, 'nodeA')])
+    const requireLevel = (): never => {
+      throw new DbClusterError('UPGRADE_REQUIRED', 'nodeA is too old')
+    }
+    const { ask } = world({ answer, requireLevel }, ['nodeA'])
+    expect(await ask(PEEK)).toMatchObject({ error: { code: 'UPGRADE_REQUIRED' } })
+    expect(asked).toEqual([])
+    expect(await ask(READ)).toMatchObject({ ok: true })
   })
 })

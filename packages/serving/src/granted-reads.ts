@@ -142,7 +142,9 @@ interface Given {
 /** Of these the node knows how their owner wrote them, or rows must be written as objects, which takes a query. */
 const SHOWS_SCHEMA = /^explain|pragma|sqlite_(?:schema|master)/i
 
-const isQuery = (operation: OperationOf<OperationName>): operation is OperationOf<'query'> => operation.op === 'query'
+/** A peek goes to the node, because a grant keeps the database awake. */
+const isQuery = (operation: OperationOf<OperationName>): operation is OperationOf<'query'> =>
+  operation.op === 'query' && operation.peek !== true
 
 const levelOf = ({ consistency = 'weak' }: OperationOf<'query'>): Consistency => consistency
 

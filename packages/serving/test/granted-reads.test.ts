@@ -85,6 +85,13 @@ describe('reads at once', () => {
     expect(asked).toEqual([{ credential: 'key', database: 'users', requests: 0, proven: false }])
   })
 
+  it('leave a peek to the node, and ask for no grant', async () => {
+    expect(await rows(BY_KEY, 'key', { peek: true })).toBeUndefined()
+    expect(asked).toEqual([])
+    await rows()
+    expect(await rowsNow(BY_KEY, 'key', { peek: true })).toBeUndefined()
+  })
+
   it('are JSON for a caller that sends them on as such', async () => {
     await rows()
     const answer = await reads.answerNow({ ...query(), json: 'arraysAndObjects' }, { credential: 'key' })

@@ -4,6 +4,7 @@ import { type DatabaseRecord, DbClusterError, LIMITS, needsLeader, toDbClusterEr
 import type { DataAsk, QueryNode } from '../components.js'
 import type { LocalOperations } from '../local-operations.js'
 import { forward, holdersOf } from './forwarder.js'
+import { cannotPeek, isAsleepRefusal, isPeek } from './peek.js'
 import { majorityGone, mayRetry, PATIENCE_MS, pauseAfterMs, unavailable } from './retry-policy.js'
 
 const MAX_REMEMBERED_LEADERS = 10_000
@@ -46,6 +47,7 @@ export class Router {
         if (this.#components.gates.isClosed(name)) {
           const read = ask.readOnly ? await this.#readAsleep(record, ask) : undefined
           if (read !== undefined) return { wokeMs, attempts: attempt, ...read }
+          if (isPeek(ask.request.operation)) return await this.#peekElsewhere(record, ask, attempt)
           // Our replica must be awake before it can tell us the leader.
           wokeMs += await this.#pass(record, ask)
         }
@@ -55,6 +57,8 @@ export class Router {
         const error = toDbClusterError(thrown)
         this.#leaders.delete(name)
         this.#components.sessions.forget(name)
+        // The file of another replica may be readable.
+        if (isAsleepRefusal(error) && ask.hops === 0 && attempt < holdersOf(first).length) continue
         const retryable = mayRetry(error, ask.readOnly)
         // The attempt that just failed is the proof that no majority is back yet: more of them only delay the news.
         const gone = retryable ? this.#majorityGone(first, error) : undefined
@@ -100,13 +104,25 @@ export class Router {
   /** The database sleeps on. */
   async #readAsleep(record: DatabaseRecord, ask: DataAsk): Promise<Pick<Routed, 'result' | 'servedBy'> | undefined> {
     const { gates, network, local } = this.#components
-    const leave = gates.enterAsleep(record.name, ask.request.operation.op)
+    const { operation } = ask.request
+    const leave = isPeek(operation) ? undefined : gates.enterAsleep(record.name, operation.op)
     try {
       const read = await local.readAsleep(record, ask)
       return read && { servedBy: network.peerId, ...read }
     } finally {
-      leave()
+      leave?.()
     }
+  }
+
+  /** Our replica cannot answer, and a peek must not wake it. Each attempt asks another node with a replica. */
+  async #peekElsewhere(record: DatabaseRecord, ask: DataAsk, attempt: number): Promise<Routed> {
+    const { network } = this.#components
+    const connected = new Set(ask.hops === 0 ? network.connectedPeers() : [])
+    const others = holdersOf(record).filter((peerId) => connected.has(peerId))
+    const target = others[(attempt - 1) % Math.max(1, others.length)]
+    if (target === undefined) throw cannotPeek(record)
+    const { result, meta } = await forward(network, target, ask, { readOnly: true })
+    return { result, servedBy: meta.servedBy, wokeMs: 0, attempts: attempt }
   }
 
   /** Waits at the gate of our replica. @returns how long it took to wake; 0 if it was only kept awake */
@@ -128,6 +144,10 @@ export class Router {
     const { gates, network, local } = this.#components
     const { op } = ask.request.operation
     let wokeMs = 0
+    if (isPeek(ask.request.operation)) {
+      if (gates.isClosed(record.name)) throw cannotPeek(record)
+      return { result: await local.run(record, ask, throughFollower), servedBy: network.peerId, wokeMs }
+    }
     let leave = gates.enter(record.name, op)
     for (; leave === undefined; leave = gates.enter(record.name, op)) wokeMs += await this.#pass(record, ask)
     try {

@@ -79,6 +79,9 @@ export interface WorldInit {
   readonly nowMs?: () => number
   readonly planner?: SqlPlannerInit
   readonly limits?: Partial<QueryComponents['limits']>
+  /** Components that a node may lack. */
+  readonly optional?: Pick<QueryComponents, 'monitor'>
+  readonly requireLevel?: (level: number, feature: string) => void
   /** What other nodes answer; an error that it throws is the network's. @default nobody can be reached */
   readonly answer?: Answer
 }
@@ -185,6 +188,7 @@ export const createWorld = (init: WorldInit = {}): World => {
       admitted: true,
       key: (id) => keys.get(id),
       keys: () => [...keys.values()],
+      ...(init.requireLevel && { requireLevel: init.requireLevel }),
     },
     network: {
       peerId: HERE,
@@ -210,6 +214,7 @@ export const createWorld = (init: WorldInit = {}): World => {
     logger: recordingLogger(lines),
     nowMs: init.nowMs ?? Date.now,
     admission: { ...ADMISSION, ...init.admission },
+    ...init.optional,
     audit: { record: (entry) => void audited.push(entry) },
   }
   const service = new QueryService(components)
