@@ -1,4 +1,5 @@
-/** Loads the alert rules into Prometheus' own tool, and lets it play their tests. */
+/** Loads the alert rules into Prometheus' own tool, lets it play their tests, and lets it parse the queries for Grafana. */
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { attempt, createReport, ROOT, run, withTempDir } from './check-report.mjs'
 
@@ -12,6 +13,20 @@ const findPromtool = (dir) => {
   return join(dir, 'usr', 'bin', 'promtool')
 }
 
+/** The queries of the Grafana dashboard as recording rules, which promtool can check. JSON is YAML. */
+const writeGrafanaRules = (dir) => {
+  const { panels } = JSON.parse(readFileSync(join(ROOT, 'configs', 'grafana', 'dbcluster.json'), 'utf8'))
+  const rules = panels.flatMap(({ id, targets = [] }) =>
+    targets.map(({ refId, expr }) => ({
+      record: `panel_${id}_${refId}`,
+      expr: expr.replaceAll('$__rate_interval', '1m'),
+    })),
+  )
+  const file = join(dir, 'grafana.yml')
+  writeFileSync(file, JSON.stringify({ groups: [{ name: 'grafana', rules }] }))
+  return file
+}
+
 const report = createReport()
 await withTempDir(async (dir) => {
   const promtool = findPromtool(dir)
@@ -22,5 +37,6 @@ await withTempDir(async (dir) => {
     })
   await check('the example configuration and its rules load', 'check', 'config', 'prometheus.yml')
   await check('each alert fires when it should, and not before', 'test', 'rules', 'alerts.test.yml')
+  await check('the queries of the Grafana dashboard are valid', 'check', 'rules', writeGrafanaRules(dir))
 })
 report.finish()

@@ -1,4 +1,6 @@
 import { readFileSync } from 'node:fs'
+import { createGateway } from '@dbcluster/gateway'
+import type { Logger } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
 import { createNodeMetrics } from '../src/metrics/node-metrics.js'
 import { QUIET_GAUGES } from './support/quiet-gauges.js'
@@ -34,4 +36,58 @@ test('every alert links to a section of docs/operations.md', () => {
       .replaceAll(' ', '-'),
   )
   expect(headings).toEqual(expect.arrayContaining(links))
+})
+
+/** The labels of each series that a node or gateway exports, with those that Prometheus adds. */
+const exportedLabels = (): ReadonlyMap<string, readonly string[]> => {
+  const { registry, watch } = createNodeMetrics()
+  watch(QUIET_GAUGES)
+  const nothing = (): void => undefined
+  const logger: Logger = { error: nothing, warn: nothing, info: nothing, debug: nothing, child: () => logger }
+  createGateway()({ transport: {} as never, logger, registry })
+  const metrics = registry.getMetricsAsArray() as unknown as readonly {
+    name: string
+    type: string
+    labelNames: string[]
+  }[]
+  const series = metrics.flatMap(({ name, type, labelNames }): [string, string[]][] =>
+    type === 'histogram'
+      ? [
+          [`${name}_bucket`, [...labelNames, 'le']],
+          [`${name}_count`, labelNames],
+          [`${name}_sum`, labelNames],
+        ]
+      : [[name, labelNames]],
+  )
+  return new Map([...series, ['up', []] as const].map(([name, labels]) => [name, [...labels, 'job', 'instance']]))
+}
+
+/** The metrics and labels of a query and its legend that do not exist. */
+const unknownIn = (query: string, legend: string, known: ReadonlyMap<string, readonly string[]>): readonly string[] => {
+  const captured = (text: string, pattern: RegExp): string[] => [...text.matchAll(pattern)].map(([, one = '']) => one)
+  const bare = query.replaceAll(/"[^"]*"|\[[^\]]*\]/g, '')
+  const metrics = captured(bare.replaceAll(/\{[^}]*\}|by \([^)]*\)|, \w+\)$/g, ' '), /\b([a-z_]\w*)\b(?! *\()/g)
+  const grouped = captured(bare, /by \(([^)]*)\)/g).flatMap((list) => list.split(', '))
+  const labels = [...captured(bare, /(\w+)(?:=|!=|!~)/g), ...grouped, ...captured(bare, /, (\w+)\)$/g)]
+  const shown = captured(legend, /\{\{(\w+)\}\}/g)
+  return [
+    ...metrics.filter((metric) => !known.has(metric)),
+    ...[...labels, ...shown].filter((label) => metrics.some((metric) => known.get(metric)?.includes(label) === false)),
+    ...shown.filter((label) => grouped.length > 0 && !grouped.includes(label)),
+  ]
+}
+
+test('the Grafana dashboard names only metrics and labels that nodes or gateways have', () => {
+  const { panels, templating } = JSON.parse(read('configs/grafana/dbcluster.json')) as {
+    panels: { targets?: { expr: string; legendFormat?: string }[] }[]
+    templating: { list: { type: string; query: string }[] }
+  }
+  const known = exportedLabels()
+  const targets = panels.flatMap(({ targets = [] }) => targets)
+  const variables = templating.list.filter(({ type }) => type === 'query')
+  expect(targets.length).toBeGreaterThan(20)
+  expect(targets.flatMap(({ expr, legendFormat = '' }) => unknownIn(expr, legendFormat, known))).toEqual([])
+  expect(variables.flatMap(({ query }) => unknownIn(query, '', known))).toEqual([])
+  const wrong = 'sum by (app) (dbcluster_node_replicas{state="a"}) / max(dbcluster_node_nothing)'
+  expect(unknownIn(wrong, '{{status}}', known)).toEqual(['dbcluster_node_nothing', 'state', 'app', 'status'])
 })
