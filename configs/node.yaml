@@ -115,8 +115,15 @@ discovery:
 #   # GET /metrics, without authentication. Default: off.
 #   listen: "127.0.0.1:9100"
 
+# alerts:
+#   # Gets a POST with JSON when a problem begins, and when it ends: an incoming webhook of Slack or Mattermost, for
+#   # example. Set the same URL on all nodes; one of them calls it. Default: off.
+#   webhook_url: "https://chat.example.com/hooks/..."
+
 # log:
 #   # error, warn, info or debug.
 #   level: info
 #   # logfmt or json.
 #   format: logfmt
+#   # A statement that takes longer is logged with its fingerprint, never with its values. 0 = off.
+#   slow_query: 1s

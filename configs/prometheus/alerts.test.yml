@@ -20,6 +20,7 @@ tests:
       - { series: 'dbcluster_node_requests_total{job="dbcluster", instance="db1", code="ok"}', values: "0+600x30" }
       - { series: 'dbcluster_node_requests_total{job="dbcluster", instance="db1", code="TIMEOUT"}', values: "0+1x30" }
     alert_rule_test:
+      - { eval_time: 30m, alertname: DbclusterMajorityLost }
       - { eval_time: 30m, alertname: DbclusterDatabasesUnavailable }
       - { eval_time: 30m, alertname: DbclusterReplicasMissing }
       - { eval_time: 30m, alertname: DbclusterNodeDown }
@@ -38,6 +39,7 @@ tests:
       - { series: 'dbcluster_node_replicas_missing{job="dbcluster", instance="db1"}', values: "8x30" }
       - { series: 'dbcluster_node_members{job="dbcluster", instance="db1"}', values: "3x30" }
       - { series: 'dbcluster_node_connected_nodes{job="dbcluster", instance="db1"}', values: "0x30" }
+      - { series: 'dbcluster_node_admitted{job="dbcluster", instance="db1"}', values: "1x30" }
     promql_expr_test:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 0m
@@ -45,11 +47,13 @@ tests:
         eval_time: 5m
         exp_samples:
           - { labels: '{alertname="DbclusterDatabasesUnavailable"}', value: 1 }
+          - { labels: '{alertname="DbclusterMajorityLost"}', value: 1 }
           - { labels: '{alertname="DbclusterNodeDown"}', value: 1 }
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 15m
         exp_samples:
           - { labels: '{alertname="DbclusterDatabasesUnavailable"}', value: 1 }
+          - { labels: '{alertname="DbclusterMajorityLost"}', value: 1 }
           - { labels: '{alertname="DbclusterNodeDown"}', value: 1 }
           - { labels: '{alertname="DbclusterNodesDisconnected"}', value: 1 }
           - { labels: '{alertname="DbclusterReplicasMissing"}', value: 1 }

@@ -1,8 +1,21 @@
 # Alert rules for the nodes of a dbcluster network. prometheus.yml beside this file loads them and shows how the nodes
 # are scraped. Every node reports on all databases as it sees them, so one alert is enough for the whole network.
+# `dbcluster status` and the webhook have the same conditions, in packages/monitor/src/health/conditions.ts.
 groups:
   - name: dbcluster
     rules:
+      - alert: DbclusterMajorityLost
+        expr: ((dbcluster_node_connected_nodes + 1) / dbcluster_node_members and dbcluster_node_admitted == 1) <= 0.5
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The node {{ $labels.instance }} cannot reach a majority of the nodes"
+          description: >-
+            It cannot create databases or replace replicas. Start the nodes that are down, or repair the connection to them.
+            Use `dbcluster network recover` only if their data is lost.
+          runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#the-majority-is-lost
+
       - alert: DbclusterDatabasesUnavailable
         expr: max by (job) (dbcluster_node_databases_unavailable) > 0
         for: 1m

@@ -73,6 +73,12 @@ const NODE_CASES: readonly Case[] = [
     '1:21 WRONG_VALUE backup.s3_prefix',
     'folders such as',
   ],
+  [
+    'a webhook without a scheme, whose URL is a secret',
+    'alerts: {webhook_url: chat.example.com/hooks/abc}',
+    '1:23 WRONG_VALUE alerts.webhook_url',
+    'found a string, expected a URL',
+  ],
   // Types.
   ['a number for a text', 'node:\n  data_dir: 7', '2:13 WRONG_TYPE node.data_dir', 'found 7, expected a text'],
   ['a text for a number', 'database:\n  max_databases: many', '2:18 WRONG_TYPE database.max_databases', '"many"'],

@@ -53,7 +53,7 @@ export const TEXT_FORMATS: Readonly<Record<string, TextFormat>> = {
     matches: (text) => parseHostPort(text) !== undefined,
   },
   origin: { expected: 'an origin such as https://app.example.com, or *', matches: isOrigin },
-  'http-url': { expected: 'a URL such as https://s3.example.com', matches: isHttpUrl },
+  'http-url': { expected: 'a URL such as https://host.example.com', matches: isHttpUrl },
   'key-prefix': {
     expected: 'folders such as backups/dbcluster, of letters, digits, ".", "_" and "-"',
     matches: (text) => /^[\w.-]+(\/[\w.-]+)*$/.test(text),
