@@ -34,7 +34,7 @@ import { LogTap } from './metrics/log-tap.js'
 import { nodeGauges } from './metrics/node-gauges.js'
 import { createNodeMetrics } from './metrics/node-metrics.js'
 import { serveMetrics } from './metrics/serve-metrics.js'
-import { createMonitor } from './monitor/monitor.js'
+import { createMonitor, type Monitor } from './monitor/monitor.js'
 import { openKeys, openNetwork } from './open-network.js'
 import { portSource } from './port-source.js'
 import { keepQuarantinePurged, openWithRoom } from './purge-quarantine.js'
@@ -182,7 +182,10 @@ const build = async (init: NodeInit, onStop: (cleanup: Cleanup) => void): Promis
   const audit = createAuditLog({ logger, ...config.audit })
   onStop(() => audit.close())
   const watched = { config, coordinator, network, ports, replicas, sizes, gates, backups, logTap, logger }
-  const monitor = createMonitor(watched)
+  const monitor: Monitor = createMonitor(watched, {
+    explain: (principal, database, sql) => query.queryPlan(principal, database, sql),
+    flushServing: () => serving?.flushUsage(),
+  })
   const query = new QueryService({
     coordinator,
     network,
@@ -196,6 +199,7 @@ const build = async (init: NodeInit, onStop: (cleanup: Cleanup) => void): Promis
     gates,
     backups,
     monitor: monitor.answers,
+    usage: monitor.counter,
     authenticator: await createNodeAuthenticator({
       auth: config.auth,
       findKey: (id) => coordinator.key(id),
@@ -228,8 +232,9 @@ const build = async (init: NodeInit, onStop: (cleanup: Cleanup) => void): Promis
         sql: { sqlMaxBytes: sql.statementMaxBytes, parametersMax: sql.parametersMax },
         reader: readers,
         debug: log.level === 'debug',
+        slowQueryMs: log.slowQueryMs,
       },
-      { query, peerId: network.peerId, logger },
+      { query, ledger: monitor.ledger, peerId: network.peerId, logger },
     )
   await coordinator.start({ founder: others.length === 0 })
   onStop(() => coordinator.stop())

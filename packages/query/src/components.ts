@@ -3,6 +3,7 @@ import type { Backups } from '@dbcluster/backup'
 import type { Coordinator } from '@dbcluster/coordinator'
 import type { Copies } from '@dbcluster/copies'
 import type { Answers } from '@dbcluster/monitor'
+import type { UsageCounter } from '@dbcluster/monitor/usage'
 import type { AuditLog, ClientRequest, DataOperation, Logger, Principal } from '@dbcluster/protocol'
 import type { FileReader } from '@dbcluster/reader'
 import type { RemovedReplicas, ReplicaHost, ReplicaSizes } from '@dbcluster/rqlite'
@@ -89,6 +90,8 @@ export interface QueryComponents {
   readonly backups?: Backups | undefined
   /** Answers for usage, health and capacity. Without it, these operations are refused. */
   readonly monitor?: Answers | undefined
+  /** Counts the statements that clients send to this node. Without it, nothing is counted. */
+  readonly usage?: Pick<UsageCounter, 'count' | 'countRequest'> | undefined
   /** One of them in front of each replica here. */
   readonly gates: QueryGates
   readonly authenticator: Authenticator

@@ -1,8 +1,10 @@
 import { authorize } from '@dbcluster/auth'
+import type { UsageAccount } from '@dbcluster/monitor/usage'
 import { internalName, type RateState } from '@dbcluster/protocol'
 import type { DatabaseFile } from '@dbcluster/reader'
 import type { Admission } from './admission/admission.js'
 import type { QueryLimits, QueryNode } from './components.js'
+import { accountOf } from './count-usage.js'
 import { databaseFor } from './only-database.js'
 
 /** Milliseconds by a clock that never jumps, and that all processes of one machine share; `performance.now` starts anew in each. */
@@ -25,6 +27,8 @@ export interface Grant {
   readonly servedBy: string
   /** What the credential has left of its rate. */
   readonly rate?: RateState
+  /** What the reads count for. Absent: they are not counted. */
+  readonly account?: UsageAccount
 }
 
 /** What a grant is asked for. */
@@ -53,7 +57,8 @@ export const grantReads = async (
   const database = databaseFor(principal, given)
   authorize(principal, 'read', database)
   const name = internalName(principal.app, database)
-  if (coordinator.database(name) === undefined) return undefined
+  const record = coordinator.database(name)
+  if (record === undefined) return undefined
   const isAsleep = coordinator.ownReplica(name).stopped !== undefined
   const leave = isAsleep ? gates.enterAsleep(name, 'query') : gates.enter(name, 'query')
   if (leave === undefined) return undefined
@@ -63,7 +68,8 @@ export const grantReads = async (
     const untilMs = monotonicMs() + forMs
     const rate = admission.charge(principal, name, requests)
     setTimeout(leave, untilMs - monotonicMs())
-    return { file, limits, term, sinceMs, untilMs, servedBy: network.peerId, ...(rate && { rate }) }
+    const account = accountOf(principal, database, record)
+    return { file, limits, term, sinceMs, untilMs, account, servedBy: network.peerId, ...(rate && { rate }) }
   } catch (error) {
     leave()
     throw error

@@ -22,11 +22,13 @@ import { operateDatabase, operateNode } from './administration/operate.js'
 import { restorableOf, restore } from './administration/restore.js'
 import { changeLife, databaseStatus, inventory } from './administration/status.js'
 import { checkMayCreate, checkQuota, notFound } from './admission/creation-checks.js'
-import { checkStatements } from './check-statements.js'
+import { type CheckedOperation, checkStatements } from './check-statements.js'
 import type { Ask, DataAsk, QueryNode } from './components.js'
+import { meterOf } from './count-usage.js'
 import { atStatement } from './failures.js'
 import { locate } from './routing/locate.js'
 import { isPeek } from './routing/peek.js'
+import type { Routed } from './routing/router.js'
 import { beginDatabase, bringUpload } from './transfers/begin-database.js'
 import { exportFollowing } from './transfers/begin-export.js'
 import { serveTransfer } from './transfers/transfers.js'
@@ -162,17 +164,36 @@ const onReplica = async (node: QueryNode, ask: Ask, about: About<DataOperation>)
   // A node of an earlier release refuses the field. The first node has checked the level for all others.
   if ('peek' in operation && ask.hops === 0) node.coordinator.requireLevel?.(MONITOR_LEVEL, 'peek')
   // Before anything is created on its behalf.
-  const { given, onlyReads, readOnly } = checkStatements(node, operation)
+  const { given, onlyReads, readOnly } = checked(node, ask, about)
   if (!onlyReads) authorizeWrites(node, ask, operation)
   const record = await usable(node, ask, about)
   if (operation.op === 'export') {
     const result = await exportFollowing(node, ask, { record, operation })
     if (result !== undefined) return { result, meta: { servedBy: node.network.peerId, attempts: 1 } }
   }
-  const { result, servedBy, attempts, wokeMs } = await node.router.route(record, { given, readOnly, ...ask } as DataAsk)
+  const meter = meterOf(node, ask, { operation, record })
+  let routed: Routed
+  try {
+    routed = await node.router.route(record, { given, readOnly, ...ask } as DataAsk)
+  } catch (error) {
+    meter?.failed(given, toDbClusterError(error))
+    throw error
+  }
+  const { result, servedBy, attempts, wokeMs } = routed
+  meter?.answered(given, result)
   const consistency = (operation.op === 'query' && operation.consistency) || 'weak'
   const meta = readOnly ? { servedBy, attempts, consistency } : { servedBy, attempts }
   return { result, meta: wokeMs === 0 ? meta : { ...meta, wokeMs } }
+}
+
+/** A statement that is refused counts as an error of its database, if that exists. */
+const checked = (node: QueryNode, ask: Ask, { name, operation }: About<DataOperation>): CheckedOperation => {
+  try {
+    return checkStatements(node, operation)
+  } catch (error) {
+    meterOf(node, ask, { operation, record: node.coordinator.database(name) })?.refused(toDbClusterError(error))
+    throw error
+  }
 }
 
 /** In an open transaction only the write is refused, so the error says which statement that is. */

@@ -27,6 +27,7 @@ import { type Grant, type GrantRequest, grantReads } from './grants.js'
 import { LocalOperations } from './local-operations.js'
 import { withDatabase } from './only-database.js'
 import { perform } from './perform.js'
+import { queryPlan } from './reads/query-plan.js'
 import { SleepingFiles } from './reads/sleeping-files.js'
 import { ReplicaSessions } from './routing/replica-sessions.js'
 import { Router } from './routing/router.js'
@@ -112,6 +113,11 @@ export class QueryService {
   async grant(request: GrantRequest): Promise<Grant | undefined> {
     if (this.#draining) return undefined
     return grantReads(this.#node, this.#admission, request).catch(() => undefined)
+  }
+
+  /** The steps of SQLite's plan for a statement, as {@link queryPlan} gets them. */
+  queryPlan(principal: Principal, database: string, sql: string): Promise<readonly string[]> {
+    return queryPlan(this.#node, principal, { database, sql })
   }
 
   /** Copies a database (by its internal name), as {@link copyWhole} does. */

@@ -1,9 +1,17 @@
 import type { OperationOf, TransportAnswer, TransportCallOptions } from '@dbcluster/client'
+import type { UsageCounter } from '@dbcluster/monitor/usage'
 import type { JsonRows } from '@dbcluster/protocol'
-import { type Consistency, isDbClusterError, type OperationName, type SqlArgs, valuesOf } from '@dbcluster/protocol'
+import {
+  type Consistency,
+  isDbClusterError,
+  type OperationName,
+  type SqlArgs,
+  toDbClusterError,
+  valuesOf,
+} from '@dbcluster/protocol'
 import { Deadline, FairTurns, type Grant, monotonicMs, readRows, readStatement } from '@dbcluster/query'
 import type { FileReader, ReadJob } from '@dbcluster/reader'
-import { isRead, type SqlPlanner } from '@dbcluster/sql'
+import { isRead, type SqlPlanner, type StatementPlan } from '@dbcluster/sql'
 import { type AskGrant, follows, type Grants, GrantTable } from './grants.js'
 
 /** What reads are served with. */
@@ -11,6 +19,8 @@ export interface GrantedReadsComponents {
   readonly reader: Pick<FileReader, 'read' | 'readCheap'>
   readonly planner: SqlPlanner
   readonly askGrant: AskGrant
+  /** Counts the reads that are answered here. The node counts all others. */
+  readonly usage?: Pick<UsageCounter, 'count'>
 }
 
 type Answer<O extends OperationName> = TransportAnswer<O> | undefined
@@ -79,17 +89,22 @@ export class GrantedReads {
   async #readCheap<O extends OperationName>(
     query: OperationOf<'query'>,
     given: Given,
-    early?: Promise<JsonRows | undefined>,
+    early?: Promise<Read | undefined>,
   ): Promise<Answer<O>> {
-    const rows = await (early ?? this.#rowsOf(query, given.grant))
-    return rows === undefined || !given.grants.holds(given.grant) ? undefined : answerOf(query, given, rows)
+    const read = await (early ?? this.#rowsOf(query, given.grant))
+    return read === undefined || !given.grants.holds(given.grant) ? undefined : this.#answered(query, given, read)
   }
 
   /** The rows of a read that takes microseconds; undefined for others. */
-  async #rowsOf(query: OperationOf<'query'>, grant: Grant): Promise<JsonRows | undefined> {
-    const job = this.#job(query, grant)
-    // Why a read fails is found out by the way that may take longer.
-    return job && this.#components.reader.readCheap(job).catch(() => undefined)
+  async #rowsOf(query: OperationOf<'query'>, grant: Grant): Promise<Read | undefined> {
+    const planned = this.#plan(query, grant)
+    if (planned === undefined) return undefined
+    try {
+      const rows = await this.#components.reader.readCheap(planned.job)
+      return rows && { plan: planned.plan, rows }
+    } catch {
+      return undefined // the way that may take longer finds out why
+    }
   }
 
   async #read<O extends OperationName>(
@@ -97,34 +112,56 @@ export class GrantedReads {
     given: Given & { readonly deadline: Deadline },
   ): Promise<Answer<O>> {
     const { grants, grant, deadline, options } = given
-    const job = this.#job(query, grant)
-    if (job === undefined) return undefined
-    const endTurn = await this.#turns.take(options.credential ?? '', deadline)
+    const planned = this.#plan(query, grant)
+    if (planned === undefined) return undefined
+    const { plan, job } = planned
+    let endTurn: (() => void) | undefined
     try {
+      endTurn = await this.#turns.take(options.credential ?? '', deadline)
       const rows = await readRows(this.#components.reader, job, deadline)
-      return rows !== undefined && (await grants.stillHolds(grant)) ? answerOf(query, given, rows) : undefined
-    } catch (error) {
-      deadline.check()
+      const holds = rows !== undefined && (await grants.stillHolds(grant))
+      return holds ? this.#answered(query, given, { plan, rows }) : undefined
+    } catch (thrown) {
       // The node finds out whether another replica can answer.
-      if (isDbClusterError(error) && error.status >= 500) return undefined
+      if (deadline.error === undefined && isDbClusterError(thrown) && thrown.status >= 500) return undefined
+      const error = deadline.error ?? thrown
+      const durationMs = monotonicMs() - given.startedMs
+      this.#count(grant, plan, { durationMs, rowsReturned: 0, code: toDbClusterError(error).code })
       throw error
     } finally {
-      endTurn()
+      endTurn?.()
     }
   }
 
+  #answered<O extends OperationName>(query: OperationOf<'query'>, given: Given, { plan, rows }: Read): Answer<O> {
+    const { grants, grant, startedMs } = given
+    const { servedBy, rate } = grant
+    grants.served()
+    const durationMs = monotonicMs() - startedMs
+    this.#count(grant, plan, { durationMs, rowsReturned: rows.count, code: undefined })
+    const meta = { servedBy, durationMs, attempts: 1, consistency: levelOf(query), ...(rate && { rate }) }
+    return { result: query.json === undefined ? valuesOf(rows) : rows, meta } as unknown as TransportAnswer<O>
+  }
+
+  #count({ account }: Grant, source: StatementPlan, { durationMs, rowsReturned, code }: Ended): void {
+    if (account === undefined) return
+    const statements = [{ source, isRead: true, rowsReturned, rowsChanged: 0, code }]
+    this.#components.usage?.count(account, { statements, durationMs, code })
+  }
+
   /** What to read; undefined for a statement that the node must look at. */
-  #job({ statement, json }: OperationOf<'query'>, { file, limits }: Grant): ReadJob | undefined {
+  #plan({ statement, json }: OperationOf<'query'>, { file, limits }: Grant): PlannedRead | undefined {
     const { sql, args, types = false } = statement
     try {
       const plan = this.#components.planner.plan(sql)
       if (!isRead(plan) || SHOWS_SCHEMA.test(sql)) return undefined
       const withObjects = json === 'arraysAndObjects'
-      return {
+      const job = {
         file,
         limits: { rowsMax: limits.resultRowsMax, bytesMax: limits.resultBytesMax },
         statement: { withObjects, ...readStatement(plan, args as SqlArgs | undefined, { types }) },
       }
+      return { plan, job }
     } catch {
       return undefined
     }
@@ -139,6 +176,23 @@ interface Given {
   readonly startedMs: number
 }
 
+interface PlannedRead {
+  readonly plan: StatementPlan
+  readonly job: ReadJob
+}
+
+interface Read {
+  readonly plan: StatementPlan
+  readonly rows: JsonRows
+}
+
+/** How a read ended. */
+interface Ended {
+  readonly durationMs: number
+  readonly rowsReturned: number
+  readonly code: string | undefined
+}
+
 /** Of these the node knows how their owner wrote them, or rows must be written as objects, which takes a query. */
 const SHOWS_SCHEMA = /^explain|pragma|sqlite_(?:schema|master)/i
 
@@ -149,14 +203,3 @@ const isQuery = (operation: OperationOf<OperationName>): operation is OperationO
 const levelOf = ({ consistency = 'weak' }: OperationOf<'query'>): Consistency => consistency
 
 const needsProof = (query: OperationOf<'query'>): boolean => ['strong', 'linearizable'].includes(levelOf(query))
-
-const answerOf = <O extends OperationName>(
-  query: OperationOf<'query'>,
-  { grants, grant: { servedBy, rate }, startedMs }: Given,
-  rows: JsonRows,
-): Answer<O> => {
-  grants.served()
-  const durationMs = monotonicMs() - startedMs
-  const meta = { servedBy, durationMs, attempts: 1, consistency: levelOf(query), ...(rate && { rate }) }
-  return { result: query.json === undefined ? valuesOf(rows) : rows, meta } as unknown as TransportAnswer<O>
-}

@@ -1,4 +1,5 @@
 import type { ApiInit } from '@dbcluster/gateway'
+import type { UsageDelivery } from '@dbcluster/monitor/usage'
 import type { ClientRequest, ClientResponse, ErrorBody, LogFields } from '@dbcluster/protocol'
 import type { Grant, GrantRequest } from '@dbcluster/query'
 import type { ReaderPoolInit } from '@dbcluster/reader'
@@ -14,6 +15,8 @@ export interface ServingInit {
   readonly reader: ReaderPoolInit
   /** Whether log lines of level `debug` are wanted. */
   readonly debug: boolean
+  /** A read that takes longer is logged, in milliseconds. @default 0: none is */
+  readonly slowQueryMs?: number
 }
 
 /** What a node tells a process that serves its HTTP API. A question has an `id`, its answer the same number as `to`. */
@@ -24,6 +27,8 @@ export type NodeMessage =
   /** rqlited is about to close or replace this file. */
   | { readonly type: 'release'; readonly id: number; readonly path: string }
   | { readonly type: 'collectMetrics'; readonly id: number }
+  /** The process sends its counts of usage, and then `done`. */
+  | { readonly type: 'flushUsage'; readonly id: number }
   | { readonly type: 'sums'; readonly to: number; readonly text: string }
   /** No new requests: the process ends when those under way are answered. */
   | { readonly type: 'stop'; readonly id: number }
@@ -38,6 +43,7 @@ export type ServingMessage =
   | { readonly type: 'failed'; readonly to: number; readonly error: ErrorBody }
   | { readonly type: 'done'; readonly to: number }
   | { readonly type: 'metrics'; readonly to: number; readonly figures: Figures }
+  | { readonly type: 'usage'; readonly delivery: UsageDelivery }
   /** Asks for the metrics of all serving processes together. */
   | { readonly type: 'askSums'; readonly id: number }
   | { readonly type: 'log'; readonly level: LogLevel; readonly message: string; readonly fields: LogFields | undefined }

@@ -1,5 +1,6 @@
 import type { Duplex } from 'node:stream'
 import { type GatewayServer, startApi } from '@dbcluster/gateway'
+import { UsageCounter } from '@dbcluster/monitor/usage'
 import { type Logger, toDbClusterError, toErrorBody } from '@dbcluster/protocol'
 import { FileReader } from '@dbcluster/reader'
 import { createSqlPlanner, refusingSqliteFaults } from '@dbcluster/sql'
@@ -23,17 +24,24 @@ export const serve = (stream: Duplex, end: () => void): void => {
   let server: GatewayServer | undefined
   let granted: GrantedReads | undefined
   let reader: FileReader | undefined
+  let usage: UsageCounter | undefined
 
   const start = async (init: ServingInit): Promise<string> => {
     reader = new FileReader(init.reader)
+    const logger = loggerTo(link, init.debug)
+    usage = new UsageCounter(
+      { slowQueryMs: init.slowQueryMs ?? 0 },
+      { logger, deliver: (delivery) => link.send({ type: 'usage', delivery }) },
+    )
     granted = new GrantedReads({
       reader,
+      usage,
       // Only the node knows the versions of SQLite in the network. It gets the statements that are refused here.
       planner: refusingSqliteFaults(createSqlPlanner(init.sql), () => undefined),
       askGrant: async (request) => (await link.ask<'grant'>((id) => ({ type: 'askGrant', id, request })).answer)?.grant,
     })
     const transport = new NodeTransport(link, granted)
-    server = await startApi(init.api, { transport, logger: loggerTo(link, init.debug), registry })
+    server = await startApi(init.api, { transport, logger, registry })
     return server.url
   }
 
@@ -47,6 +55,9 @@ export const serve = (stream: Duplex, end: () => void): void => {
         return { type: 'done', to: message.id }
       case 'collectMetrics':
         return { type: 'metrics', to: message.id, figures: await registry.getMetricsAsJSON() }
+      case 'flushUsage':
+        usage?.flush()
+        return { type: 'done', to: message.id }
       case 'stop':
         await server?.close()
         await reader?.close()

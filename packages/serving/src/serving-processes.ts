@@ -1,5 +1,6 @@
 import cluster, { type Worker } from 'node:cluster'
 import type { Duplex } from 'node:stream'
+import type { UsageLedger } from '@dbcluster/monitor/usage'
 import { fromErrorBody, type LogFields, type Logger } from '@dbcluster/protocol'
 import type { QueryService } from '@dbcluster/query'
 import { Link } from './link.js'
@@ -10,6 +11,8 @@ import { SummedMetrics } from './metrics.js'
 const RESTART_MS = 500
 /** A process that does not say that it let a file go is ended. */
 const RELEASE_LIMIT_MS = 2_000
+/** An answer about usage waits no longer for a process. Its counts are in a later answer. */
+const FLUSH_LIMIT_MS = 2_000
 /** Without it, glibc keeps what large pieces of a file have taken: 30 MB in each process (mallopt(3), M_MMAP_THRESHOLD). */
 const GIVES_MEMORY_BACK = { MALLOC_MMAP_THRESHOLD_: String(256 * 1024) }
 
@@ -23,6 +26,8 @@ export interface ServingProcessesInit extends ServingInit {
 /** Collaborators of {@link ServingProcesses}. */
 export interface ServingProcessesComponents {
   readonly query: Pick<QueryService, 'answer' | 'grant'>
+  /** Gets the counts of the reads that the processes answer by themselves. */
+  readonly ledger?: Pick<UsageLedger, 'add'>
   /** Peer id of this node. */
   readonly peerId: string
   readonly logger: Logger
@@ -76,6 +81,19 @@ export class ServingProcesses {
     return this.#metrics.text()
   }
 
+  /** Resolves when the ledger has the counts of all reads that were answered before this call. */
+  async flushUsage(): Promise<void> {
+    const readers = [...this.#serving].filter(({ mayHaveFiles }) => mayHaveFiles)
+    await Promise.all(
+      readers.map(async ({ link }) => {
+        const { id, answer } = link.ask((number) => ({ type: 'flushUsage', id: number }))
+        const timer = setTimeout(() => link.cancel(id), FLUSH_LIMIT_MS)
+        await answer
+        clearTimeout(timer)
+      }),
+    )
+  }
+
   /** Accepts no more requests, answers those under way, and ends. */
   async stop(): Promise<void> {
     this.#isStopping = true
@@ -99,8 +117,8 @@ export class ServingProcesses {
       removeMetrics()
       for (const id of asked.keys()) this.#cancel(one, id)
     })
-    const { sql, reader, debug, api } = this.#init
-    const init = { sql, reader, debug, api }
+    const { sql, reader, debug, api, slowQueryMs = 0 } = this.#init
+    const init = { sql, reader, debug, api, slowQueryMs }
     const answer = await link.ask<'listening' | 'failed'>((id) => ({ type: 'start', id, init })).answer
     if (answer?.type === 'listening') {
       const { pid } = worker.process
@@ -124,6 +142,7 @@ export class ServingProcesses {
     else if (message.type === 'askGrant') void this.#grant(one, message)
     else if (message.type === 'askSums') void this.#sums(one, message)
     else if (message.type === 'cancel') this.#cancel(one, message.id)
+    else if (message.type === 'usage') this.#components.ledger?.add(message.delivery)
     else if (message.type === 'log') this.#components.logger[message.level](message.message, message.fields)
   }
 

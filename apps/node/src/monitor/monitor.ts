@@ -3,19 +3,24 @@ import type { MonitorOperation } from '@dbcluster/protocol'
 import { watchCapacity } from './capacity.js'
 import { watchHealth } from './health.js'
 import type { MonitorPart, Watched } from './part.js'
-import { watchUsage } from './usage.js'
+import { type UsagePart, type UsageSources, watchUsage } from './usage.js'
+
+/** The monitor of a node. */
+export interface Monitor extends MonitorPart<MonitorOperation['op']>, Pick<UsagePart, 'counter' | 'ledger'> {}
 
 /** Usage, health and capacity of the network, as this node answers for them. */
-export const createMonitor = (given: Omit<Watched, 'reports'>): MonitorPart<MonitorOperation['op']> => {
+export const createMonitor = (given: Omit<Watched, 'reports'>, sources: UsageSources): Monitor => {
   const { coordinator, network } = given
   const reports = new Reports({ coordinator, network })
   const watched = { ...given, reports }
-  const parts = [watchUsage(watched), watchHealth(watched), watchCapacity(watched)] as const
+  const parts = [watchUsage(watched, sources), watchHealth(watched), watchCapacity(watched)] as const
   const [usage, health, capacity] = parts
   network.handle(REPORT_PROTOCOL, (incoming) => reports.handle(incoming), {
     allow: (peerId) => coordinator.trusts(peerId),
   })
   return {
+    counter: usage.counter,
+    ledger: usage.ledger,
     answers: { ...usage.answers, ...health.answers, ...capacity.answers },
     start: () => {
       for (const part of parts) part.start()

@@ -1,11 +1,89 @@
-import { DbClusterError } from '@dbcluster/protocol'
+import {
+  answerActivity,
+  answerDatabases,
+  answerUsage,
+  type OwnReplica,
+  replicaAwakeBecause,
+  type UsageComponents,
+  UsageCounter,
+  UsageLedger,
+} from '@dbcluster/monitor/usage'
 import type { MonitorPart, Watched } from './part.js'
 
-const missing = (): Promise<never> =>
-  Promise.reject(new DbClusterError('INVALID_REQUEST', 'this node does not measure usage'))
+/** How often the number of awake databases is noted. A step of the charts lasts a minute. */
+const SAMPLE_EVERY_MS = 20_000
 
-export const watchUsage = (_watched: Watched): MonitorPart<'usage' | 'databases' | 'activity'> => ({
-  answers: { usage: missing, databases: missing, activity: missing },
-  start: () => undefined,
-  stop: () => undefined,
-})
+/** What usage needs of the parts of a node that are built after the monitor. */
+export interface UsageSources extends Pick<UsageComponents, 'explain'> {
+  /** Resolves when the serving processes have delivered their counts. */
+  flushServing(): Promise<void> | undefined
+}
+
+/** The part of the monitor that counts. */
+export interface UsagePart extends MonitorPart<'usage' | 'databases' | 'activity'> {
+  /** For the requests that the node process answers. */
+  readonly counter: UsageCounter
+  /** For the counts of the serving processes. */
+  readonly ledger: UsageLedger
+}
+
+/** Counts what the databases do, and answers for the whole network. */
+export const watchUsage = (watched: Watched, { explain, flushServing }: UsageSources): UsagePart => {
+  const { config, coordinator, network, logTap, logger, reports } = watched
+  const metadata = { database: (name: string) => coordinator.database(name), nowMs: Date.now }
+  const ledger = new UsageLedger(metadata)
+  const counter = new UsageCounter(config.log, { logger, deliver: (delivery) => ledger.add(delivery) })
+  const isUp = (peerId: string): boolean => network.health(peerId).state !== 'unhealthy'
+  const components: UsageComponents = {
+    ...metadata,
+    peerId: network.peerId,
+    reports,
+    ledger,
+    own: ownReplica(watched),
+    databases: (prefix) => coordinator.databases(prefix),
+    reachable: () => new Set([network.peerId, ...network.connectedPeers().filter(isUp)]),
+    flush: async () => {
+      await flushServing()
+      counter.flush()
+    },
+    explain,
+  }
+  logTap.on('Database woke up successfully', ({ database, duration_ms }) =>
+    ledger.replicaWoke(String(database), Number(duration_ms)),
+  )
+  let stopListening: (() => void) | undefined
+  let timer: NodeJS.Timeout | undefined
+  return {
+    counter,
+    ledger,
+    answers: {
+      usage: answerUsage(components),
+      databases: answerDatabases(components),
+      activity: answerActivity(components),
+    },
+    start: () => {
+      for (const record of coordinator.databases('')) ledger.observe(record)
+      stopListening = coordinator.onChanged((change) => {
+        if (change.type === 'recordChanged' && change.record.kind === 'database') ledger.observe(change.record)
+      })
+      timer = setInterval(() => ledger.sample(), SAMPLE_EVERY_MS).unref()
+    },
+    stop: () => {
+      stopListening?.()
+      clearInterval(timer)
+    },
+  }
+}
+
+const ownReplica = ({ coordinator, gates, sizes }: Watched): OwnReplica => {
+  const sleepOf = (name: string): string | undefined => {
+    const { stopped } = coordinator.ownReplica(name)
+    return stopped && `${stopped.clusterId} ${stopped.run}`
+  }
+  return {
+    awakeBecause: (name) => replicaAwakeBecause(gates.of(name).inFlight, coordinator.ownReplica(name).awakeBecause),
+    lastQuery: (name) => gates.of(name).lastQueryAt?.toISOString() ?? null,
+    dataBytes: (name) => sizes.dataOf(name, sleepOf(name)),
+    diskBytes: (name) => sizes.of(name, sleepOf(name)),
+  }
+}

@@ -1,1 +1,15 @@
-export {}
+export { answerActivity } from './answer-activity.js'
+export { answerDatabases } from './answer-databases.js'
+export { answerUsage } from './answer-usage.js'
+export { databaseAwakeBecause, replicaAwakeBecause } from './awake-because.js'
+export type { OwnReplica, UsageComponents } from './components.js'
+export type { UsageDelivery } from './tallies.js'
+export {
+  type CountedRequest,
+  type CountedStatement,
+  type UsageAccount,
+  UsageCounter,
+  type UsageCounterComponents,
+  type UsageCounterInit,
+} from './usage-counter.js'
+export { UsageLedger, type UsageLedgerComponents } from './usage-ledger.js'

@@ -1,8 +1,8 @@
 import { databaseHealth, effectiveReplicas, type ReplicaCondition, toldCondition } from '@dbcluster/metadata'
+import { databaseAwakeBecause, replicaAwakeBecause } from '@dbcluster/monitor/usage'
 import {
   type DatabaseOverview,
   type DatabaseRecord,
-  type DatabaseStatus,
   type DatabaseStatusResult,
   type InventoryResult,
   type ReplicaActivity,
@@ -137,7 +137,6 @@ const ownReplica = async (
 ): Promise<ReplicaActivity> => {
   const { name } = record
   const { inFlight, lastQueryAt, lastOperation } = gates.of(name)
-  const busy = inFlight > 0 ? `${inFlight} ${inFlight === 1 ? 'operation is' : 'operations are'} under way` : undefined
   return {
     peer_id: network.peerId,
     status: toldCondition(record, network.peerId),
@@ -145,7 +144,7 @@ const ownReplica = async (
     last_query: lastQueryAt?.toISOString() ?? null,
     last_operation: lastOperation ?? null,
     in_flight: inFlight,
-    awake_because: busy ?? coordinator.ownReplica(name).awakeBecause ?? null,
+    awake_because: replicaAwakeBecause(inFlight, coordinator.ownReplica(name).awakeBecause),
   }
 }
 
@@ -173,20 +172,7 @@ const overviewOf = <R extends ReplicaActivity>(
     replicas_up: health.replicasUp,
     replicas_missing: health.replicasMissing,
     replication_factor: health.replicasWanted,
-    awake_because: SERVING_SOON.has(health.status) ? awakeBecause(replicas) : null,
+    awake_because: databaseAwakeBecause(health.status, replicas),
     replicas,
   }
-}
-
-/** Statuses in which a database is awake, or on its way. */
-const SERVING_SOON: ReadonlySet<DatabaseStatus> = new Set(['active', 'waking'])
-
-/** A database sleeps when all its replicas agree to. */
-const awakeBecause = (replicas: readonly ReplicaActivity[]): string | null => {
-  const reasons = new Set(replicas.flatMap(({ awake_because }) => awake_because ?? []))
-  if (reasons.size > 0) return [...reasons].join('; ')
-  const silent = replicas.filter(({ status }) => status === 'unreachable').length
-  if (silent > 0)
-    return `it is idle, and waits for ${silent} unreachable replica${silent === 1 ? '' : 's'} to agree to sleep`
-  return replicas.length === 0 ? null : 'it is idle, and about to sleep'
 }

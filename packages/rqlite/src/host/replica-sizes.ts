@@ -1,35 +1,74 @@
-import { lstat, readdir } from 'node:fs/promises'
+import { lstat, open, readdir } from 'node:fs/promises'
 import { join } from 'node:path'
+import { type ReplicaFiles, replicaFiles } from '../process/replica-files.js'
 
-/** How long a size is good for: what asks for many of them, asks again soon. */
-const FRESH_MS = 10_000
+/** How long the size of a directory is good for: what asks for many of them, asks again soon. */
+const DISK_FRESH_MS = 10_000
+/** The size of the data takes only two files to measure. */
+const DATA_FRESH_MS = 1_000
+/** Sleeping replicas whose sizes are remembered. At this bound, the one that was measured first is forgotten. */
+const SLEEPING_MAX = 100_000
 /** `stat` counts in blocks of 512 bytes, whatever the file system's own are. */
 const BLOCK_BYTES = 512
 
-interface Measured {
-  readonly atMs: number
-  readonly bytes: Promise<number>
-}
-
-/** What the replicas in a data directory take on disk, those that sleep included. */
+/**
+ * What the replicas in a data directory take on disk, those that sleep included. The files of a sleeping replica do not change.
+ * So a caller may pass `sleep`, a text that is different for each sleep. The replica is then measured once in that sleep.
+ */
 export class ReplicaSizes {
-  readonly #dataDir: string
-  /** The oldest first; what is no longer fresh goes. */
-  readonly #measured = new Map<string, Measured>()
+  readonly #disk: SizeCache
+  readonly #data: SizeCache
 
   constructor(dataDir: string) {
-    this.#dataDir = dataDir
+    this.#disk = new SizeCache(DISK_FRESH_MS, (name) => bytesIn(join(dataDir, name)))
+    this.#data = new SizeCache(DATA_FRESH_MS, (name) => dataBytes(replicaFiles(join(dataDir, name))))
   }
 
   /** Bytes on disk, logs and snapshots included, as of the last 10 s; 0 when there is no directory. */
-  of(name: string): Promise<number> {
+  of(name: string, sleep?: string): Promise<number> {
+    return this.#disk.of(name, sleep)
+  }
+
+  /** Bytes of the SQLite database alone, as of the last second; 0 when there is none. */
+  dataOf(name: string, sleep?: string): Promise<number> {
+    return this.#data.of(name, sleep)
+  }
+}
+
+class SizeCache {
+  readonly #freshMs: number
+  readonly #measure: (name: string) => Promise<number>
+  /** The oldest first; what is no longer fresh goes. */
+  readonly #recent = new Map<string, { readonly atMs: number; readonly bytes: Promise<number> }>()
+  readonly #sleeping = new Map<string, { readonly sleep: string; readonly bytes: Promise<number> }>()
+
+  constructor(freshMs: number, measure: (name: string) => Promise<number>) {
+    this.#freshMs = freshMs
+    this.#measure = measure
+  }
+
+  of(name: string, sleep: string | undefined): Promise<number> {
+    return sleep === undefined ? this.#ofAwake(name) : this.#ofSleeping(name, sleep)
+  }
+
+  #ofAwake(name: string): Promise<number> {
     const nowMs = performance.now()
-    for (const [known, { atMs }] of this.#measured) {
-      if (nowMs - atMs < FRESH_MS) break
-      this.#measured.delete(known)
+    for (const [known, { atMs }] of this.#recent) {
+      if (nowMs - atMs < this.#freshMs) break
+      this.#recent.delete(known)
     }
-    const bytes = this.#measured.get(name)?.bytes ?? bytesIn(join(this.#dataDir, name))
-    if (!this.#measured.has(name)) this.#measured.set(name, { atMs: nowMs, bytes })
+    const bytes = this.#recent.get(name)?.bytes ?? this.#measure(name)
+    if (!this.#recent.has(name)) this.#recent.set(name, { atMs: nowMs, bytes })
+    return bytes
+  }
+
+  #ofSleeping(name: string, sleep: string): Promise<number> {
+    const known = this.#sleeping.get(name)
+    if (known?.sleep === sleep) return known.bytes
+    const bytes = this.#measure(name)
+    this.#sleeping.set(name, { sleep, bytes })
+    const [oldest] = this.#sleeping.size > SLEEPING_MAX ? this.#sleeping.keys() : []
+    if (oldest !== undefined) this.#sleeping.delete(oldest)
     return bytes
   }
 }
@@ -46,4 +85,37 @@ const bytesIn = async (directory: string): Promise<number> => {
     ),
   )
   return sizes.reduce((sum, size) => sum + size, 0)
+}
+
+/** New pages stay in the write-ahead log until rqlited takes a snapshot, so the main file alone may be far too small. */
+const dataBytes = async ({ database, wal }: ReplicaFiles): Promise<number> =>
+  (await bytesAfterLastCommit(wal).catch(() => 0)) ||
+  lstat(database).then(
+    ({ size }) => size,
+    () => 0,
+  )
+
+const [WAL_HEADER_BYTES, FRAME_HEADER_BYTES] = [32, 24]
+
+/**
+ * The size of the database that the last frame of a write-ahead log states (https://sqlite.org/fileformat.html#the_write_ahead_log);
+ * 0 if that frame is no commit. SQLite holds no lock on this file, so closing it releases none of this process.
+ */
+const bytesAfterLastCommit = async (path: string): Promise<number> => {
+  const { size } = await lstat(path)
+  if (size <= WAL_HEADER_BYTES) return 0
+  const file = await open(path)
+  try {
+    const { buffer: header } = await file.read(Buffer.alloc(WAL_HEADER_BYTES), 0, WAL_HEADER_BYTES, 0)
+    const pageBytes = header.readUInt32BE(8)
+    const frameBytes = FRAME_HEADER_BYTES + pageBytes
+    const frames = Math.floor((size - WAL_HEADER_BYTES) / frameBytes)
+    if (frames === 0) return 0
+    const at = WAL_HEADER_BYTES + (frames - 1) * frameBytes
+    const { buffer: frame } = await file.read(Buffer.alloc(FRAME_HEADER_BYTES), 0, FRAME_HEADER_BYTES, at)
+    // A frame with another salt is left from before the last checkpoint.
+    return frame.subarray(8, 16).equals(header.subarray(16, 24)) ? frame.readUInt32BE(4) * pageBytes : 0
+  } finally {
+    await file.close()
+  }
 }

@@ -1,0 +1,103 @@
+import {
+  type DatabaseHealth,
+  databaseHealth,
+  effectiveReplicas,
+  type ReplicaCondition,
+  toldCondition,
+} from '@dbcluster/metadata'
+import {
+  type DatabaseFilter,
+  type DatabaseRecord,
+  type DatabaseSummary,
+  finalName,
+  splitInternalName,
+} from '@dbcluster/protocol'
+import type { Answers } from '../answers.js'
+import { viewOf } from '../view.js'
+import { databaseAwakeBecause } from './awake-because.js'
+import type { UsageComponents } from './components.js'
+import { defineDatabaseReports, type RankedSort, type RankReport, type RowReport } from './database-reports.js'
+import { sumUsage } from './sum-usage.js'
+
+const DEFAULT_LIMIT = 100
+
+const FILTERS: Readonly<Record<DatabaseFilter, (health: DatabaseHealth) => boolean>> = {
+  awake: ({ status }) => status === 'active' || status === 'waking',
+  asleep: ({ status }) => status === 'hibernating',
+  // A database that wakes has all its replicas, although they are not up yet.
+  unhealthy: ({ status, replicasUp, replicasWanted, replicasMissing }) =>
+    status === 'waking' ? replicasMissing > 0 : replicasUp < replicasWanted,
+}
+
+type ConditionOf = (record: DatabaseRecord, peerId: string) => ReplicaCondition
+
+/** The operation `databases`. From now on, this node also reports on its databases to other nodes. */
+export const answerDatabases = (components: UsageComponents): Answers<'databases'>['databases'] => {
+  const gather = defineDatabaseReports(components)
+  return async ({ app, search = '', filter, sort = 'name', limit = DEFAULT_LIMIT, offset = 0 }, { principal }) => {
+    const view = viewOf(principal, app)
+    const reachable = components.reachable()
+    const conditionOf: ConditionOf = (record, peerId) =>
+      reachable.has(peerId) ? toldCondition(record, peerId) : 'unreachable'
+    const wanted = search.toLowerCase()
+    const matches = (record: DatabaseRecord): boolean => {
+      const { name } = record
+      if (!view.sees(name) || finalName(name) !== name) return false
+      // An app's own name would match each of its databases.
+      if (!name.toLowerCase().includes(wanted, view.prefix.length)) return false
+      return filter === undefined || FILTERS[filter](databaseHealth(record, (peerId) => conditionOf(record, peerId)))
+    }
+    const records = components.databases(view.prefix).filter(matches)
+    const ranks = sort === 'name' ? undefined : await gather.ranks({ prefix: view.prefix, sort })
+    if (sort !== 'name') sortByRank(records, sort, ranks?.reports.values() ?? [])
+    const page = records.slice(offset, offset + limit)
+    const rows = await gather.rows({
+      databases: page.map(({ name, decree }) => ({ name, clusterId: decree.clusterId })),
+    })
+    const databases = page.map((record, at) => {
+      const nodes = [...rows.reports].flatMap(([peerId, all]) => (all[at] ? [[peerId, all[at]] as const] : []))
+      return summaryOf(record, new Map(nodes), conditionOf)
+    })
+    const silent = new Set([...(ranks?.silent ?? []), ...rows.silent])
+    return { databases, total: records.length, silent_nodes: [...silent].sort() }
+  }
+}
+
+/** The largest first. Equal ones keep the order of their names. */
+const sortByRank = (records: DatabaseRecord[], sort: RankedSort, reports: Iterable<RankReport>): void => {
+  const figures = new Map<string, number>()
+  for (const report of reports) {
+    for (const [name, figure] of report) {
+      const known = figures.get(name) ?? 0
+      figures.set(name, sort === 'size' ? Math.max(known, figure) : known + figure)
+    }
+  }
+  records.sort((a, b) => (figures.get(b.name) ?? 0) - (figures.get(a.name) ?? 0))
+}
+
+const summaryOf = (
+  record: DatabaseRecord,
+  nodes: ReadonlyMap<string, RowReport>,
+  conditionOf: ConditionOf,
+): DatabaseSummary => {
+  const { status, summary, replicasUp, replicasWanted } = databaseHealth(record, (id) => conditionOf(record, id))
+  const reasons = effectiveReplicas(record).map(({ peerId }) => ({
+    status: conditionOf(record, peerId),
+    awake_because: nodes.get(peerId)?.replica?.awakeBecause ?? null,
+  }))
+  const replicas = [...nodes.values()].flatMap(({ replica }) => replica ?? [])
+  const [largest] = replicas.sort((a, b) => b.dataBytes - a.dataBytes || b.diskBytes - a.diskBytes)
+  const queries = replicas.flatMap(({ lastQuery }) => lastQuery ?? []).sort()
+  return {
+    ...splitInternalName(record.name),
+    status,
+    summary,
+    replicas_up: replicasUp,
+    replication_factor: replicasWanted,
+    awake_because: databaseAwakeBecause(status, reasons),
+    data_bytes: largest?.dataBytes ?? null,
+    log_bytes: largest === undefined ? null : Math.max(0, largest.diskBytes - largest.dataBytes),
+    last_query: queries.at(-1) ?? null,
+    ...sumUsage([...nodes.values()]),
+  }
+}

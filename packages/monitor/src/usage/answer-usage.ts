@@ -1,0 +1,71 @@
+import { internalName, type StatementUsage } from '@dbcluster/protocol'
+import { Type } from '@sinclair/typebox'
+import type { Answers } from '../answers.js'
+import type { UsageComponents } from './components.js'
+import { FullScans } from './full-scans.js'
+import { quantileMs, roundMs } from './histogram.js'
+import { type NodeCounts, sumTotals, sumUsage } from './sum-usage.js'
+import { addStatement, byTotalTime, emptyStatement, type StatementTally } from './tallies.js'
+
+/** Statements in one answer. */
+const TOP_STATEMENTS = 25
+
+interface UsageReport extends NodeCounts {
+  readonly sinceMs: number
+  readonly statements: readonly StatementTally[]
+}
+
+const Request = Type.Object({ name: Type.String(), clusterId: Type.String() }, { additionalProperties: false })
+
+/** The operation `usage`. From now on, this node also reports its counts of a database to other nodes. */
+export const answerUsage = (components: UsageComponents): Answers<'usage'>['usage'] => {
+  const { reports, ledger } = components
+  const fullScans = new FullScans()
+  const gather = reports.define({
+    name: 'usage',
+    request: Request,
+    make: async ({ name, clusterId }): Promise<UsageReport> => {
+      await components.flush()
+      const { sinceMs } = ledger
+      const record = components.database(name)
+      if (record?.decree.clusterId !== clusterId) return { sinceMs, totals: null, statements: [], awakeMs: 0, wakes: 0 }
+      const entry = ledger.entryOf(record)
+      const statements = [...(entry?.statements.values() ?? [])]
+      return { sinceMs, totals: entry?.totals ?? null, statements, ...ledger.awakeTimeOf(record) }
+    },
+  })
+  return async ({ database }, { principal }) => {
+    const name = internalName(principal.app, database)
+    const clusterId = components.database(name)?.decree.clusterId ?? ''
+    const gathered = await gather({ name, clusterId })
+    const nodes = [...gathered.reports.values()]
+    const counts = sumUsage(nodes)
+    const schema = { clusterId, definitions: sumTotals(nodes).definitions }
+    const describe = async (tally: StatementTally): Promise<StatementUsage> => {
+      const { fingerprint, sample, count, errors, rows, totalMs, durations } = tally
+      const full_scan =
+        sample === null
+          ? null
+          : await fullScans.of(schema, fingerprint, () => components.explain(principal, database, sample))
+      const p99_ms = quantileMs(durations, 0.99) ?? 0
+      return { fingerprint, count, errors, rows, total_ms: roundMs(totalMs), p99_ms, full_scan }
+    }
+    return {
+      database,
+      ...counts,
+      since: new Date(Math.max(...nodes.map(({ sinceMs }) => sinceMs))).toISOString(),
+      statements: await Promise.all(topStatements(nodes).map(describe)),
+      silent_nodes: gathered.silent,
+    }
+  }
+}
+
+const topStatements = (nodes: readonly UsageReport[]): readonly StatementTally[] => {
+  const sums = new Map<string, StatementTally>()
+  for (const tally of nodes.flatMap(({ statements }) => statements)) {
+    const sum = sums.get(tally.fingerprint) ?? emptyStatement(tally.fingerprint)
+    sums.set(tally.fingerprint, sum)
+    addStatement(sum, tally)
+  }
+  return [...sums.values()].sort(byTotalTime).slice(0, TOP_STATEMENTS)
+}

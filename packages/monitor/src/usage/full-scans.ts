@@ -1,0 +1,67 @@
+import { isDbClusterError } from '@dbcluster/protocol'
+
+/** Databases whose plans are remembered. At this bound, the one that was first asked for is forgotten. */
+const DATABASES_MAX = 200
+/** Plans of one database. At this bound, all are forgotten. */
+const PLANS_MAX = 200
+/** SQLite may choose another plan after ANALYZE, or after a change that a restarted node has forgotten. */
+const FRESH_MS = 60_000
+
+interface Plans {
+  readonly definitions: number
+  readonly atMs: number
+  readonly scans: Map<string, Promise<boolean | null>>
+}
+
+/** The state of a database that plans hold for. */
+export interface PlannedSchema {
+  readonly clusterId: string
+  /** How many statements have changed its schema. */
+  readonly definitions: number
+}
+
+/** Remembers which statements scan a table. */
+export class FullScans {
+  readonly #databases = new Map<string, Plans>()
+
+  /** Whether a statement scans a table. Null if `explain` fails. */
+  of(schema: PlannedSchema, fingerprint: string, explain: () => Promise<readonly string[]>): Promise<boolean | null> {
+    const { scans } = this.#plansOf(schema)
+    const known = scans.get(fingerprint)
+    if (known !== undefined) return known
+    const found = explain().then(scansTable, (error: unknown) => {
+      // SQLite would refuse the statement again. Other errors may pass.
+      if (!isDbClusterError(error) || error.status >= 500) scans.delete(fingerprint)
+      return null
+    })
+    if (scans.size >= PLANS_MAX) scans.clear()
+    scans.set(fingerprint, found)
+    return found
+  }
+
+  #plansOf({ clusterId, definitions }: PlannedSchema): Plans {
+    const known = this.#databases.get(clusterId)
+    if (known?.definitions === definitions && performance.now() - known.atMs < FRESH_MS) return known
+    const plans: Plans = { definitions, atMs: performance.now(), scans: new Map() }
+    this.#databases.delete(clusterId)
+    this.#databases.set(clusterId, plans)
+    const [oldest] = this.#databases.keys()
+    if (this.#databases.size > DATABASES_MAX && oldest !== undefined) this.#databases.delete(oldest)
+    return plans
+  }
+}
+
+/** Sources of rows that are no stored tables. A virtual table decides by itself how much it reads. */
+const NO_TABLE = /^(?:\(|(?:\d+ )?CONSTANT ROWS?$|\d+-ROW VALUES CLAUSE$)| VIRTUAL TABLE /
+
+/**
+ * Whether a plan (https://sqlite.org/eqp.html) reads a whole table: directly, through an index, or to build an automatic index.
+ * @param steps the column `detail` of EXPLAIN QUERY PLAN
+ */
+export const scansTable = (steps: readonly string[]): boolean => {
+  const subqueries = new Set(steps.flatMap((step) => /^(?:CO-ROUTINE|MATERIALIZE) (.+)$/.exec(step)?.[1] ?? []))
+  return steps.some((step) => {
+    const source = /^SCAN (.+)$/.exec(step)?.[1] ?? /^SEARCH (.+) USING AUTOMATIC /.exec(step)?.[1]
+    return source !== undefined && !NO_TABLE.test(source) && !subqueries.has(source.replace(/ LEFT-JOIN$/, ''))
+  })
+}

@@ -1,0 +1,159 @@
+import type { Logger } from '@dbcluster/protocol'
+import type { StatementPlan } from '@dbcluster/sql'
+import { CUT, fingerprintOf } from './fingerprint.js'
+import { observe } from './histogram.js'
+import { SlowLog } from './slow-log.js'
+import { type CountedDatabase, emptyRequests, type RequestTally, type UsageDelivery } from './tallies.js'
+import { tallyOf, UsageTable } from './usage-table.js'
+
+/** Counts wait in a process for at most this time. */
+const DELIVER_AFTER_MS = 1_000
+/** The fingerprint stands in as the sample of a longer statement. */
+const SAMPLE_MAX_CHARS = 1_000
+
+/** The database that a request counts for, and who sent it. */
+export interface UsageAccount extends CountedDatabase {
+  /** The subject of the credential: `key:ID`, or that of a token. */
+  readonly subject: string
+}
+
+/** One statement that ran, or failed. */
+export interface CountedStatement {
+  /** Its plan, or its text if the planner refused it. */
+  readonly source: StatementPlan | string
+  readonly isRead: boolean
+  readonly rowsReturned: number
+  readonly rowsChanged: number
+  /** The error code, if it failed. */
+  readonly code: string | undefined
+}
+
+/** One request that was answered. */
+export interface CountedRequest {
+  /** They share the time of the request equally. */
+  readonly statements: readonly CountedStatement[]
+  readonly durationMs: number
+  /** The code of its first error. */
+  readonly code: string | undefined
+}
+
+/** Settings of a {@link UsageCounter}. */
+export interface UsageCounterInit {
+  /** A request that takes longer is logged. 0: none is. */
+  readonly slowQueryMs: number
+}
+
+/** Collaborators of a {@link UsageCounter}. */
+export interface UsageCounterComponents {
+  readonly logger: Pick<Logger, 'warn'>
+  /** Takes the counts to the ledger of the node. */
+  deliver(delivery: UsageDelivery): void
+}
+
+interface Shape {
+  readonly fingerprint: string
+  readonly sample: string | null
+}
+
+/** Counts the requests that one process answers, and logs the slow ones. It keeps the counts only until it has delivered them. */
+export class UsageCounter {
+  readonly #slowQueryMs: number
+  readonly #deliver: UsageCounterComponents['deliver']
+  readonly #slowLog: SlowLog
+  /** The planner caches plans by their text, and bounds their number. A fingerprint lives as long as its plan. */
+  readonly #shapes = new WeakMap<StatementPlan, Shape>()
+  #table = new UsageTable()
+  #apps = new Map<string, RequestTally>()
+  #timer: NodeJS.Timeout | undefined
+
+  constructor({ slowQueryMs }: UsageCounterInit, { logger, deliver }: UsageCounterComponents) {
+    this.#slowQueryMs = slowQueryMs === 0 ? Number.POSITIVE_INFINITY : slowQueryMs
+    this.#deliver = deliver
+    this.#slowLog = new SlowLog(logger)
+  }
+
+  /** Counts a request and its statements. The database must exist, and the credential must be valid for it. */
+  count(account: UsageAccount, request: CountedRequest): void {
+    const { statements, durationMs } = request
+    this.countRequest(account.app, request)
+    const entry = this.#table.entryOf(account)
+    const { totals } = entry
+    const eachMs = durationMs / statements.length
+    totals.timeMs += durationMs
+    for (const { source, isRead, rowsReturned, rowsChanged, code } of statements) {
+      const { fingerprint, sample } = this.#shapeOf(source)
+      const tally = this.#table.statementOf(entry, fingerprint)
+      const errors = code === undefined ? 0 : 1
+      if (isRead) totals.reads += 1
+      else totals.writes += 1
+      if (typeof source !== 'string' && source.kind === 'ddl') totals.definitions += 1
+      totals.errors += errors
+      totals.rowsReturned += rowsReturned
+      totals.rowsChanged += rowsChanged
+      tally.sample ??= sample
+      tally.count += 1
+      tally.errors += errors
+      tally.rows += Math.max(rowsReturned, rowsChanged)
+      tally.totalMs += eachMs
+      observe(tally.durations, eachMs)
+    }
+    if (durationMs > this.#slowQueryMs) this.#logSlow(account, request)
+  }
+
+  /** Counts a request for the activity of its app only: no replica took it, so its statements did not run. */
+  countRequest(app: string, { durationMs, code }: Omit<CountedRequest, 'statements'>): void {
+    let tally = this.#apps.get(app)
+    if (tally === undefined) {
+      tally = emptyRequests()
+      this.#apps.set(app, tally)
+      this.#timer ??= setTimeout(() => this.flush(), DELIVER_AFTER_MS).unref()
+    }
+    tally.requests += 1
+    if (code !== undefined) tally.errors += 1
+    observe(tally.durations, durationMs)
+  }
+
+  /** Delivers the counts now. */
+  flush(): void {
+    if (this.#timer === undefined) return
+    clearTimeout(this.#timer)
+    const delivery = { databases: [...this.#table.entries()].map(tallyOf), apps: [...this.#apps] }
+    this.#timer = undefined
+    this.#table = new UsageTable()
+    this.#apps = new Map()
+    this.#deliver(delivery)
+  }
+
+  #shapeOf(source: StatementPlan | string): Shape {
+    if (typeof source === 'string') return { fingerprint: detached(fingerprintOf(source)), sample: null }
+    const known = this.#shapes.get(source)
+    if (known !== undefined) return known
+    const fingerprint = detached(fingerprintOf(source.sql))
+    const shape = { fingerprint, sample: sampleOf(source, fingerprint) }
+    this.#shapes.set(source, shape)
+    return shape
+  }
+
+  #logSlow({ app, database, subject }: UsageAccount, { statements, durationMs, code }: CountedRequest): void {
+    // Statements that are sent together have no times of their own.
+    const named = statements.find((statement) => statement.code !== undefined) ?? statements[0]
+    this.#slowLog.log(app, {
+      database,
+      ...(subject.startsWith('key:') ? { key_id: subject.slice('key:'.length) } : { subject }),
+      fingerprint: named === undefined ? 'COMMIT' : this.#shapeOf(named.source).fingerprint,
+      duration_ms: Math.round(durationMs),
+      code: code ?? 'ok',
+      ...(statements.length > 1 && { statements: statements.length }),
+    })
+  }
+}
+
+/** The statement itself is the better sample: SQLite needs its literals to choose a partial index, or one on an expression. */
+const sampleOf = ({ sql, kind, explain }: StatementPlan, fingerprint: string): string | null => {
+  if (explain || (kind !== 'read' && kind !== 'write')) return null
+  if (sql.length <= SAMPLE_MAX_CHARS) return detached(sql)
+  return fingerprint.endsWith(CUT) ? null : fingerprint
+}
+
+/** V8 keeps the whole text of a request for as long as a slice of it lives. */
+const detached = (text: string): string => Buffer.from(text).toString()
