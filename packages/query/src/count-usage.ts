@@ -104,7 +104,8 @@ export class Meter {
       const sql = operation.op === 'interact' ? operation.statements[at]?.sql : undefined
       // Savepoints and commits have no plan. They count only if they fail.
       const plan = sql !== undefined && transactionControl(sql) !== undefined ? undefined : given[planned++]?.plan
-      if (plan !== undefined || 'error' in outcome) statements.push(statementOf(plan ?? sql ?? 'COMMIT', outcome))
+      if (plan !== undefined || 'error' in outcome)
+        statements.push(statementOf(plan ?? sql ?? controlOf(operation), outcome))
     }
     this.#count(statements, statements.find(({ code }) => code !== undefined)?.code)
   }
@@ -121,6 +122,10 @@ const statementOf = (source: StatementPlan | string, outcome: Outcome): CountedS
   rowsChanged: ('rowsAffected' in outcome ? outcome.rowsAffected : 0) ?? 0,
   code: 'error' in outcome ? outcome.error.code : undefined,
 })
+
+/** What a request does to its transaction, apart from its statements. */
+const controlOf = (operation: DataOperation): string =>
+  operation.op === 'interact' ? (operation.end ?? 'begin').toUpperCase() : 'COMMIT'
 
 const textsOf = (operation: DataOperation): readonly string[] => {
   if ('statement' in operation) return [operation.statement.sql]

@@ -6,6 +6,7 @@ import { addListCommand } from './db-list.js'
 import { addRecoverCommand } from './db-recover.js'
 import { addRestoreCommand } from './db-restore.js'
 import { addShellCommand } from './db-shell.js'
+import { addUsageCommand } from './db-usage.js'
 import type { ProcessInit } from './key-connection.js'
 import { withOperatorLine } from './operator-line.js'
 import { integerOption, nodeOption } from './options.js'
@@ -21,6 +22,7 @@ export const addDbCommand = (program: Command, place: ProcessInit): void => {
   addShellCommand(db, place)
   addFileCommands(db, place)
   addListCommand(db, place)
+  addUsageCommand(db, place)
   addLifeCommands(db, place)
   addRestoreCommand(db, place)
   addDeleteCommand(db, place)

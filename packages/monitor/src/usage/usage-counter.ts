@@ -140,7 +140,7 @@ export class UsageCounter {
     this.#slowLog.log(app, {
       database,
       ...(subject.startsWith('key:') ? { key_id: subject.slice('key:'.length) } : { subject }),
-      fingerprint: named === undefined ? 'COMMIT' : this.#shapeOf(named.source).fingerprint,
+      fingerprint: named === undefined ? 'BEGIN or COMMIT' : this.#shapeOf(named.source).fingerprint,
       duration_ms: Math.round(durationMs),
       code: code ?? 'ok',
       ...(statements.length > 1 && { statements: statements.length }),
