@@ -12,6 +12,7 @@ import { addNetworkCommand } from './commands/network.js'
 import { addNodeCommand } from './commands/node.js'
 import { reportError } from './commands/report-error.js'
 import { addStatusCommand } from './commands/status.js'
+import { addTopCommand } from './commands/top.js'
 import { clustersFolderOf } from './dev/running-clusters.js'
 import { VERSION } from './version.js'
 
@@ -39,6 +40,7 @@ addNetworkCommand(program, place)
 addCapacityCommand(program, place)
 addBackupCommand(program, place)
 addDbCommand(program, place)
+addTopCommand(program, place)
 
 // The reader of a pipe, such as `head`, has seen enough.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
