@@ -54,6 +54,7 @@ describe('the sample files', () => {
     const preset = node('').config
     expect(config).toEqual({
       ...preset,
+      alerts: { webhookUrl: 'https://chat.example.com/hooks/...' },
       node: { ...preset.node, name: 'db1' },
       rqlite: { ...preset.rqlite, path: '/usr/local/bin/rqlited' },
       backup: { store: { directory: '/mnt/backups' }, intervalMs: 3_600_000, keepMs: 30 * 86_400_000 },

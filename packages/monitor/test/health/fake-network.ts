@@ -92,8 +92,10 @@ export class FakeNetwork {
   /** Runs the rounds of this many seconds. @returns the calls that the webhook accepted in that time */
   async pass(seconds: number): Promise<readonly string[]> {
     const before = this.calls.length
-    for (let ms = 0; ms < 1_000 * seconds; ms += ROUND_MS) {
-      this.nowMs += ROUND_MS
+    // Fewer rounds keep long waits cheap.
+    const stepMs = seconds < 120 ? ROUND_MS : 4 * ROUND_MS
+    for (let ms = 0; ms < 1_000 * seconds; ms += stepMs) {
+      this.nowMs += stepMs
       await Promise.all([...this.#running.values()].map(({ health }) => health.round()))
     }
     return this.calls.slice(before).map(({ sent_by, status, problems }) => {

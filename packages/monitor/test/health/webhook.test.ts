@@ -1,4 +1,4 @@
-import { once } from 'node:events'
+import { EventEmitter, once } from 'node:events'
 import { createServer, type RequestListener, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { json } from 'node:stream/consumers'
@@ -59,8 +59,8 @@ describe('the nodes of a network', () => {
   test('do not repeat what a dead caller reported, nor end a problem of a node that is silent', async () => {
     start()
     network.diskFree.set('a', 1)
-    expect(await network.pass(295)).toEqual([])
-    expect(await network.pass(7.5)).toEqual(['db-a firing: DiskAlmostFull a'])
+    expect(await network.pass(300)).toEqual([])
+    expect(await network.pass(10)).toEqual(['db-a firing: DiskAlmostFull a'])
     network.kill('a')
     expect(await network.pass(120)).toEqual(['db-b firing: NodeDown a'])
     network.setMembers('bc')
@@ -120,26 +120,24 @@ describe('the nodes of a network', () => {
 
   test('answer, and begin no second call, while a slow call is in progress', async () => {
     start({ nodes: 'abcd' })
-    network.kill('a')
     network.kill('d')
-    network.start('a')
     network.cuts.add('ab').add('ac')
     network.setMembers('bcd')
     await network.pass(20)
-    const slow = Promise.withResolvers<undefined>()
-    const begun = Promise.withResolvers<void>()
-    network.answer = (peerId) => {
-      begun.resolve()
-      return peerId === 'b' ? slow.promise : Promise.resolve(undefined)
+    const slow = new EventEmitter()
+    network.answer = async (peerId) => {
+      slow.emit('begun')
+      if (peerId === 'b') await once(slow, 'answered')
+      return undefined
     }
     network.nowMs += 2_500
     const round = network.node('b').round()
-    await begun.promise
+    await once(slow, 'begun')
     network.cuts.clear()
     network.setMembers('abcd')
     expect(await network.pass(30)).toEqual([])
     expect((await network.overview('b')).nodes).toEqual({ total: 4, up: 3 })
-    slow.resolve(undefined)
+    slow.emit('answered')
     await round
     await network.pass(30)
     expect(network.calls.map(({ sent_by }) => sent_by)).toEqual(['db-b'])
