@@ -57,6 +57,13 @@ describe('port allocator', () => {
     )
   })
 
+  test('ports of other programs are not free, and those of replicas count once', async () => {
+    const ports = createPortAllocator(ranges(5))(always)
+    const { httpPort } = await ports.lease('replica', { httpPort: 5001, raftPort: 7001 })
+    expect(ports.free({ http: [httpPort, 5002, 80], raft: [] })).toBe(3)
+    expect(ports.free({ http: [5002], raft: [7002, 7003, 7003] })).toBe(2)
+  })
+
   test('leases asked for at once get different ports', async () => {
     const ports = createPortAllocator(ranges(20))(always)
     const leases = await Promise.all(Array.from({ length: 20 }, (_, at) => ports.lease(`owner-${at}`)))

@@ -25,6 +25,9 @@ export const describeCapacity = (result: CapacityResult): string => {
       [plan === undefined ? 'COMPUTED WITH' : 'THIS NETWORK NOW', 'VALUE', 'SOURCE'],
       ...basis.map((figure) => [figure.name, formatFigure(figure), figure.measured ? 'measured' : 'default']),
     ]),
+    ...(plan === undefined
+      ? []
+      : [`Set these keys in the configuration of each node:\n\n${plan.configuration.trimEnd()}`]),
   ].join('\n\n')
 }
 
@@ -77,7 +80,6 @@ const describePlan = (plan: CapacityPlan, replicationFactor: number): readonly s
       ['RESOURCE', 'USED', 'TOTAL', 'SHARE'],
       ...RESOURCES.map((resource) => useCells(resource, plan.per_node[resource])),
     ])}`,
-    `Set these keys in the configuration of each node:\n\n${plan.configuration.trimEnd()}`,
   ]
 }
 

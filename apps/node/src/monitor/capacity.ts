@@ -7,13 +7,12 @@ import {
   DiskTrend,
   memoryUseOf,
   ProcessorTrend,
+  recent,
 } from '@dbcluster/monitor/capacity'
 import { rangeSize } from '@dbcluster/ports'
 import { listeningPorts, measureMachine, measureProcessTree } from '@dbcluster/runtime'
 import type { MonitorPart, Watched } from './part.js'
 
-/** Requests within this time get the same measurements. Counts of replicas and ports are always current. */
-const FRESH_MS = 5_000
 /** Processor use and disk growth need earlier samples, so the node takes one at this interval even without requests. */
 const SAMPLE_EVERY_MS = 60_000
 
@@ -26,19 +25,21 @@ export const watchCapacity = (watched: Watched): MonitorPart<'capacity'> => {
       .databases('')
       .filter((record) => effectiveReplicas(record).some(({ peerId }) => peerId === network.peerId))
       .map(({ name }) => name)
-  const sample = shared(sampler(watched, hosted))
+  const sample = recent(sampler(watched, hosted))
   const averages = new AverageSizes(async (name) => ({
     diskBytes: await sizes.of(name),
     dataBytes: (await stat(replicas.file(name)).catch(() => undefined))?.size ?? 0,
   }))
-  const survey = shared(() => Promise.all([averages.update(hosted()), listeningPorts()]))
+  const average = recent(async () => ({ sizes: await averages.update(hosted()) }), { sizes: null })
+  const listening = recent(listeningPorts)
 
   const measure = async (): Promise<CapacityReport> => {
-    const [sampled, [averageSizes, takenOn]] = await Promise.all([sample(), survey()])
+    const [sampled, averaged, takenOn] = await Promise.all([sample(), average(), listening()])
     const info = coordinator.nodes().find(({ peerId }) => peerId === network.peerId)?.info.value
     const names = hosted()
     return {
       ...sampled,
+      ...averaged,
       name: config.node.name,
       draining: info?.draining === true,
       // The coordinator also counts replicas that are arriving or leaving.
@@ -49,7 +50,6 @@ export const watchCapacity = (watched: Watched): MonitorPart<'capacity'> => {
         total: Math.min(rangeSize(database.httpPorts), rangeSize(database.raftPorts)),
         free: ports.free({ http: takenOn('127.0.0.1'), raft: takenOn(config.node.advertiseAddress) }),
       },
-      sizes: averageSizes,
     }
   }
   const settings = {
@@ -94,19 +94,5 @@ const sampler = ({ config, replicas }: Watched, hosted: () => readonly string[])
       processorUse: processor.add(atMs, processes),
       diskGrowthBytesPerSecond: disk.add(atMs, machine.disk.totalBytes - machine.disk.freeBytes),
     }
-  }
-}
-
-/** Runs `work` once for all callers, until its result is {@link FRESH_MS} old. */
-const shared = <T>(work: () => Promise<T>): (() => Promise<T>) => {
-  let result: Promise<T> | undefined
-  let staleAtMs = 0
-  return () => {
-    if (result !== undefined && performance.now() < staleAtMs) return result
-    staleAtMs = Number.POSITIVE_INFINITY
-    result = work().finally(() => {
-      staleAtMs = performance.now() + FRESH_MS
-    })
-    return result
   }
 }

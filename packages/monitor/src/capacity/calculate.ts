@@ -40,15 +40,15 @@ export const calculateCapacity = (facts: CapacityFacts, wish?: CapacityWish): Ca
     .map((member) => nodeCapacity(member, costs, nowMs))
     .sort((a, b) => compareText(a.name, b.name) || compareText(a.peer_id, b.peer_id))
   const lacking = lackingOf(facts)
-  const hasMajority = members.length > silent.length
+  const obstacle = obstacleOf(members, facts)
   const { replicationFactor } = settings
   const network = {
-    ...networkRoom({ members, costs, lacking, replicationFactor }, hasMajority),
+    ...networkRoom({ members, costs, lacking, replicationFactor }, obstacle === undefined),
     disk_full_at: nodes.flatMap((node) => node.disk_full_at ?? []).sort()[0] ?? null,
   }
   const planned = { name: 'most that a plan uses of a resource', value: PLANNED_SHARE, unit: 'share' } as const
   return {
-    summary: obstacleOf(members, facts) ?? `${moreFit(network.fits)} ${ENDS_FIRST[network.first_limit]}`,
+    summary: obstacle ?? `${moreFit(network.fits)} ${ENDS_FIRST[network.first_limit]}`,
     databases: databases.length,
     replication_factor: replicationFactor,
     network,
@@ -83,9 +83,9 @@ const nodeCapacity = (member: Member, costs: Costs, nowMs: number): NodeCapacity
 
 const networkRoom = (
   init: Omit<FillInit, 'resources' | 'exactUpTo'>,
-  hasMajority: boolean,
+  canCreate: boolean,
 ): Omit<Headroom, 'disk_full_at'> => {
-  const { fits, limit } = hasMajority
+  const { fits, limit } = canCreate
     ? fill({ ...init, resources: RESOURCES, exactUpTo: EXACT_FITS })
     : { fits: 0, limit: 'places' as const }
   const resources = byResource((resource) => {

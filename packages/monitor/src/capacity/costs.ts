@@ -6,14 +6,14 @@ const MIB = 1024 * 1024
 /** The figures of the calculation, with the values that apply until the network has measured its own. docs/capacity.md has their method. */
 // biome-ignore format: a table
 const FIGURES = {
-  awakeShare:     { name: 'replicas that are awake',           unit: 'share', value: 0.1 },
-  awakeMemory:    { name: 'memory of an awake replica',        unit: 'bytes', value: 9 * MIB },
-  awakeCores:     { name: 'processor of an awake replica',     unit: 'cores', value: 0.008 },
-  replicaDisk:    { name: 'disk of a replica',                 unit: 'bytes', value: 147_000 },
-  dataBytes:      { name: 'size of a database',                unit: 'bytes', value: 0 },
-  nodeMemory:     { name: 'memory of a node itself',           unit: 'bytes', value: 280 * MIB },
-  nodeCores:      { name: 'processor of a node itself',        unit: 'cores', value: 0.02 },
-  replicaMemory:  { name: 'memory of a node for each replica', unit: 'bytes', value: 20_000 },
+  awakeShare:     { name: 'replicas that are awake',            unit: 'share', value: 0.1 },
+  awakeMemory:    { name: 'memory of an awake replica',         unit: 'bytes', value: 9 * MIB },
+  awakeCores:     { name: 'processor of an awake replica',      unit: 'cores', value: 0.008 },
+  replicaDisk:    { name: 'disk of a replica',                  unit: 'bytes', value: 147_000 },
+  dataBytes:      { name: 'size of a database',                 unit: 'bytes', value: 0 },
+  nodeMemory:     { name: 'peak memory of a node itself',       unit: 'bytes', value: 280 * MIB },
+  nodeCores:      { name: 'processor of a node itself',         unit: 'cores', value: 0.02 },
+  replicaMemory:  { name: 'memory of a node for each replica',  unit: 'bytes', value: 20_000 },
   databaseMemory: { name: 'memory of a node for each database', unit: 'bytes', value: 9_000 },
 } as const satisfies Record<string, Omit<CapacityBasis, 'measured'>>
 
@@ -88,7 +88,9 @@ const measure = ({ reports, databases }: CapacityFacts): { [K in keyof Figures]?
     awakeCores: ratio(({ processorUse }) => ofReplicas(processorUse)),
     replicaDisk: ratio(({ sizes, replicas }) => sizes && [sizes.diskBytes * replicas, replicas]),
     dataBytes: ratio(({ sizes, replicas }) => sizes && [sizes.dataBytes * replicas, replicas]),
-    nodeMemory: ratio(({ memoryUse, replicas }) => ofNode(memoryUse, forRecords(replicas))),
+    nodeMemory: ratio(({ memoryUse, replicas }) =>
+      ofNode(memoryUse, forRecords(replicas) - (memoryUse?.belowPeak ?? 0)),
+    ),
     nodeCores: ratio(({ processorUse }) => ofNode(processorUse)),
   }
 }

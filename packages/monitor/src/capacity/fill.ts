@@ -55,6 +55,8 @@ export const fill = (init: FillInit): Filled => {
   const { replicationFactor, exactUpTo } = init
   const { accounts, hosts: all } = open(init)
   for (const database of init.lacking) repair(all, database)
+  const overdrawn = accounts.find(({ free }) => free < 0)
+  if (overdrawn !== undefined) return { fits: 0, limit: overdrawn.resource }
   let hosts = all
   for (let fits = 0; ; ) {
     hosts = hosts.filter((host) => declines(host) === undefined).sort(byLoad)

@@ -1,5 +1,6 @@
 export { answerCapacity, type CapacityComponents } from './answer.js'
 export { AverageSizes } from './average-sizes.js'
 export { calculateCapacity } from './calculate.js'
-export type { CapacityFacts, CapacityReport, CapacitySettings, Placement, ProcessesUse } from './report.js'
+export { recent } from './recent.js'
+export type { CapacityFacts, CapacityReport, CapacitySettings, MemoryUse, Placement, ProcessesUse } from './report.js'
 export { DiskTrend, memoryUseOf, ProcessorTrend, type ProcessSample } from './trends.js'

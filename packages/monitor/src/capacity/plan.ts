@@ -103,7 +103,11 @@ const warningsFor = (
   const ranges = rangesFor(each.places.total)
   const memoryIfAllWake = each.memory.used + each.places.used * (1 - plan.awake_share) * figures.awakeMemory
   return [
-    ...tooSmall.map((resource) => `No number of these nodes is enough: each needs more ${resource}.`),
+    ...tooSmall.map((resource) =>
+      each[resource].used > each[resource].total
+        ? `No number of these nodes is enough: each needs more ${resource}.`
+        : `Each node would have little ${resource} left, and more nodes do not change that.`,
+    ),
     nodes > LIMITS.rosterMembers &&
       `A network has at most ${LIMITS.rosterMembers} nodes. Use ${plan.first_limit === 'ports' ? '' : 'larger machines, or '}several networks.`,
     nodes <= LIMITS.rosterMembers &&

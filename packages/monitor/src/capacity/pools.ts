@@ -39,7 +39,10 @@ export const membersOf = (facts: CapacityFacts, figures: Figures): readonly Memb
       const key = `${resource} ${idOf(node)}`
       const sharing = nodes.filter((other) => idOf(other) === idOf(node))
       const used = resource === 'disk' ? node.used.disk : sumOf(sharing, (one) => one.used[resource])
-      const pool = known.get(key) ?? { resource, used, nodes: sharing.length, ...sizeOf(node.report, resource, used) }
+      const total = totalOf(node.report, resource, used)
+      const reports = sharing.map(({ report }) => report)
+      const free = Math.max(0, total - used - reserveOf(reports, resource))
+      const pool = known.get(key) ?? { resource, used, total, free, nodes: sharing.length }
       known.set(key, pool)
       return pool
     }),
@@ -61,9 +64,9 @@ const usedBy = (report: CapacityReport, figures: Figures, databases: number): Me
   }
 }
 
-const sizeOf = (report: CapacityReport, resource: Resource, used: number): Pick<Pool, 'total' | 'free'> => {
+const totalOf = (report: CapacityReport, resource: Resource, used: number): number => {
   const { places, ports, memory, processor, disk } = report
-  const total = {
+  return {
     places,
     ports: ports.total,
     // The memory of other programs is not available to dbcluster.
@@ -71,5 +74,10 @@ const sizeOf = (report: CapacityReport, resource: Resource, used: number): Pick<
     processor: processor.cores,
     disk: disk.totalBytes,
   }[resource]
-  return { total, free: Math.max(0, total - used - (resource === 'disk' ? DISK_FLOOR_BYTES : 0)) }
+}
+
+/** What is not used now, and not free for replicas either. */
+const reserveOf = (sharing: readonly CapacityReport[], resource: Resource): number => {
+  if (resource === 'memory') return sumOf(sharing, ({ memoryUse }) => memoryUse?.belowPeak ?? 0)
+  return resource === 'disk' ? DISK_FLOOR_BYTES : 0
 }

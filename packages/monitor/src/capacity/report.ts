@@ -7,6 +7,12 @@ export interface ProcessesUse {
   readonly replicas: number
 }
 
+/** The memory of a node's processes. */
+export interface MemoryUse extends ProcessesUse {
+  /** How much more the node itself has used at its peak. Its heap grows and shrinks by half. */
+  readonly belowPeak: number
+}
+
 /** What a node has measured of itself. Nodes that report the same `pool` share that resource. */
 export interface CapacityReport {
   readonly name: string
@@ -21,7 +27,7 @@ export interface CapacityReport {
   readonly memory: { readonly pool: string; readonly totalBytes: number; readonly freeBytes: number | null }
   readonly processor: { readonly pool: string; readonly cores: number }
   readonly disk: { readonly pool: string; readonly totalBytes: number; readonly freeBytes: number }
-  readonly memoryUse: ProcessesUse | null
+  readonly memoryUse: MemoryUse | null
   readonly processorUse: ProcessesUse | null
   readonly diskGrowthBytesPerSecond: number | null
   /** Averages of its replicas: the whole directory, and the SQLite file alone. */

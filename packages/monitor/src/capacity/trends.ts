@@ -1,5 +1,5 @@
 import { sumOf } from './costs.js'
-import type { ProcessesUse } from './report.js'
+import type { MemoryUse, ProcessesUse } from './report.js'
 
 /** Processor use is an average over at least this time, once the node has run for so long. */
 const WINDOW_MS = 60_000
@@ -18,16 +18,18 @@ export interface ProcessSample {
   readonly id: string
   readonly isReplica: boolean
   readonly memoryBytes: number
+  readonly peakBytes: number
   /** Since its start, with that of its children that have ended. */
   readonly processorMs: number
 }
 
 /** The memory of these processes. Null if there are none, because the system does not report them. */
-export const memoryUseOf = (processes: readonly ProcessSample[]): ProcessesUse | null => {
+export const memoryUseOf = (processes: readonly ProcessSample[]): MemoryUse | null => {
   if (processes.length === 0) return null
   const replicas = processes.filter(({ isReplica }) => isReplica)
   const bytesOf = (some: readonly ProcessSample[]): number => sumOf(some, ({ memoryBytes }) => memoryBytes)
-  return { total: bytesOf(processes), ofReplicas: bytesOf(replicas), replicas: replicas.length }
+  const belowPeak = sumOf(processes, (one) => (one.isReplica ? 0 : one.peakBytes - one.memoryBytes))
+  return { total: bytesOf(processes), ofReplicas: bytesOf(replicas), replicas: replicas.length, belowPeak }
 }
 
 /** Turns the processor times of successive samples into cores. It keeps the samples of one window. */

@@ -1,10 +1,17 @@
+import { closeSync, openSync, readSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
-import { numberOf, readText } from './read-text.js'
+import { setImmediate } from 'node:timers/promises'
+import { numberOf } from './read-text.js'
 
 /** /proc counts processor time in hundredths of a second (USER_HZ). */
 const TICK_MS = 10
-/** Files that are read at the same time. More would delay the node's own file operations. */
-const READS_AT_ONCE = 2
+/**
+ * Files that are read before other work gets its turn. The kernel answers from memory, so a direct read takes microseconds.
+ * Through the thread pool it costs many times as much, and seconds on a busy machine.
+ */
+const READS_PER_TURN = 32
+/** The lines that matter are at the start of a file. */
+const READ_BYTES = 4096
 
 /** What one process uses. */
 export interface ProcessUse {
@@ -13,50 +20,52 @@ export interface ProcessUse {
   readonly startTime: string
   /** Its own memory, also in swap. Program code and cached files are shared, and do not count. */
   readonly memoryBytes: number
+  /** About the most that `memoryBytes` has been. */
+  readonly peakBytes: number
   /** Processor time since its start, with that of its children that have ended. */
   readonly processorMs: number
 }
 
-type Stat = Omit<ProcessUse, 'memoryBytes'> & { readonly parent: number }
-
 /** These processes and all their descendants, each once (proc_pid_stat(5), proc_pid_status(5)). Empty without /proc. */
 export const measureProcessTree = async (roots: readonly number[]): Promise<readonly ProcessUse[]> => {
   const names = await readdir('/proc').catch((): string[] => [])
-  const stats = await readEach(names.filter((name) => /^\d+$/.test(name)).map(Number), readStat)
-  const children = new Map<number, number[]>(stats.map(({ parent }) => [parent, []]))
-  for (const { pid, parent } of stats) children.get(parent)?.push(pid)
+  const stats = await readEach(names.filter((name) => /^\d+$/.test(name)).map(Number), 'stat')
+  const fields = new Map([...stats].map(([pid, text]) => [pid, fieldsOf(text)]))
+  const children = new Map<number, number[]>([...fields.keys()].map((pid) => [pid, []]))
+  for (const [pid, [, parent]] of fields) children.get(Number(parent))?.push(pid)
   const tree = new Set(roots)
   for (const pid of tree) for (const child of children.get(pid) ?? []) tree.add(child)
-  return readEach(
-    stats.filter(({ pid }) => tree.has(pid)),
-    async ({ pid, startTime, processorMs }) => {
-      const status = await readText(`/proc/${pid}/status`)
-      const own = numberOf(status, 'RssAnon')
-      if (own === undefined) return undefined
-      return { pid, startTime, processorMs, memoryBytes: 1024 * (own + (numberOf(status, 'VmSwap') ?? 0)) }
-    },
-  )
+  return [...(await readEach([...tree], 'status'))].flatMap(([pid, status]) => {
+    const stat = fields.get(pid) ?? []
+    const startTime = stat[19]
+    // A zombie has no memory.
+    if (startTime === undefined || !status.includes('RssAnon:')) return []
+    const bytesOf = (key: string): number => 1024 * (numberOf(status, key) ?? 0)
+    const memoryBytes = bytesOf('RssAnon') + bytesOf('VmSwap')
+    const peakBytes = Math.max(memoryBytes, bytesOf('VmHWM') - bytesOf('RssFile'))
+    const processorMs = TICK_MS * stat.slice(11, 15).reduce((sum, ticks) => sum + Number(ticks), 0)
+    return [{ pid, startTime, memoryBytes, peakBytes, processorMs }]
+  })
 }
 
-const readStat = async (pid: number): Promise<Stat | undefined> => {
-  const text = await readText(`/proc/${pid}/stat`)
-  // The name, in parentheses, may hold spaces and parentheses itself.
-  const fields = text.slice(text.lastIndexOf(')') + 2).split(' ')
-  const startTime = fields[19]
-  if (startTime === undefined) return undefined
-  const ticks = fields.slice(11, 15).reduce((sum, field) => sum + Number(field), 0)
-  return { pid, parent: Number(fields[1]), startTime, processorMs: ticks * TICK_MS }
-}
+/** The fields behind the name, which is in parentheses and may hold spaces and parentheses itself. */
+const fieldsOf = (stat: string): readonly string[] => stat.slice(stat.lastIndexOf(')') + 2).split(' ', 20)
 
-const readEach = async <T, R>(items: readonly T[], read: (item: T) => Promise<R | undefined>): Promise<R[]> => {
-  const results: R[] = []
-  const queue = items.values()
-  const work = async (): Promise<void> => {
-    for (const item of queue) {
-      const result = await read(item)
-      if (result !== undefined) results.push(result)
+/** One file of each process that still exists, by pid. */
+const readEach = async (pids: readonly number[], name: string): Promise<ReadonlyMap<number, string>> => {
+  const texts = new Map<number, string>()
+  const buffer = Buffer.alloc(READ_BYTES)
+  for (const [at, pid] of pids.entries()) {
+    if (at % READS_PER_TURN === 0) await setImmediate()
+    let file: number | undefined
+    try {
+      file = openSync(`/proc/${pid}/${name}`, 'r')
+      texts.set(pid, buffer.toString('latin1', 0, readSync(file, buffer)))
+    } catch {
+      // It has ended.
+    } finally {
+      if (file !== undefined) closeSync(file)
     }
   }
-  await Promise.all(Array.from({ length: READS_AT_ONCE }, work))
-  return results
+  return texts
 }

@@ -1,0 +1,130 @@
+import { describe, expect, test } from '@jest/globals'
+import { calculateCapacity } from '../../src/capacity/index.js'
+import { databasesOn, factsOf, GB, MB, times } from './networks.js'
+
+const summaryOf = (...args: Parameters<typeof factsOf>): string => calculateCapacity(factsOf(...args)).summary
+
+describe('how many more databases fit', () => {
+  test('equal nodes fill their places', () => {
+    const { summary, network, nodes } = calculateCapacity(
+      factsOf(times(3, { replicas: 12 }), { databases: databasesOn('abc', 12) }),
+    )
+    expect(summary).toBe('88 more databases fit. Places end first.')
+    expect(network.resources.places).toEqual({ used: 36, total: 300, fits: 88 })
+    expect(network.resources.ports).toEqual({ used: 36, total: 2_997, fits: 987 })
+    // Replicas that sleep take no processor time.
+    expect(network.resources.processor.fits).toBeNull()
+    expect(nodes.map(({ fits, first_limit }) => [fits, first_limit])).toEqual(times(3, [88, 'places']))
+  })
+
+  test('a large node holds only one replica of each database', () => {
+    expect(summaryOf([{ places: 400 }, ...times(3, { places: 10 })])).toMatch(/^15 more/)
+  })
+
+  test('the coordinator fills the emptiest nodes first, although another order would fit 15', () => {
+    expect(summaryOf([...times(3, { places: 10 }), { replicas: 50 }])).toMatch(/^12 more/)
+  })
+
+  test('ports end first where other programs have them', () => {
+    expect(summaryOf([{}, {}, { ports: { total: 999, free: 1 } }])).toBe('1 more database fits. Ports end first.')
+  })
+
+  test('a node without ports is passed over, but one without memory is not', () => {
+    expect(summaryOf([{}, {}, {}, { ports: { total: 999, free: 0 } }])).toMatch(/^100 more/)
+    const memory = { pool: 'd', totalBytes: GB, freeBytes: 0 }
+    expect(summaryOf([{}, {}, {}, { memory }])).toBe('No more databases fit. Memory ends first.')
+  })
+
+  test('replicas of a draining or silent node take their room first', () => {
+    const databases = databasesOn('abd', 30)
+    const others = [{ replicas: 30 }, { replicas: 30 }, { places: 50 }]
+    const draining = calculateCapacity(factsOf([...others, { replicas: 30, draining: true }], { databases }))
+    expect(draining.network.fits).toBe(20)
+    expect(draining.nodes[3]).toMatchObject({ fits: 0, first_limit: 'places' })
+    const silent = calculateCapacity(factsOf(others, { databases, silent: ['d'] }))
+    expect(silent).toMatchObject({ silent_nodes: ['d'], network: { fits: 20, resources: { places: { total: 250 } } } })
+  })
+
+  test('none fit on too few nodes, or without a majority', () => {
+    const few = calculateCapacity(factsOf([{ ports: { total: 9, free: 0 } }, {}, { places: 0 }]))
+    expect(few.summary).toBe('No database can be created: it needs 3 nodes, and 2 can take replicas.')
+    expect(few.network).toMatchObject({ fits: 0, first_limit: 'places' })
+    const minority = calculateCapacity(factsOf(times(3, {}), { silent: ['x', 'y', 'z'] }))
+    expect(minority).toMatchObject({
+      summary: expect.stringContaining('majority of the 6 nodes'),
+      network: { fits: 0 },
+    })
+  })
+
+  test('a very large network is within 0.5 %', () => {
+    const node = { places: 30_000, ports: { total: 30_000, free: 30_000 } }
+    const { fits } = calculateCapacity(factsOf(times(7, node))).network
+    expect(fits).toBeLessThanOrEqual(70_000)
+    expect(fits).toBeGreaterThan(0.995 * 70_000)
+  })
+})
+
+describe('memory, processor and disk', () => {
+  const busy = {
+    replicas: 20,
+    awake: 10,
+    memoryUse: { total: 300 * MB, ofReplicas: 200 * MB, replicas: 10, belowPeak: 100 * MB },
+    processorUse: { total: 0.5, ofReplicas: 0.2, replicas: 10 },
+    sizes: { diskBytes: GB, dataBytes: 400 * MB },
+  }
+  const machine = {
+    memory: { pool: 'one', totalBytes: 8 * GB, freeBytes: 3 * GB },
+    processor: { pool: 'one', cores: 3 },
+    disk: { pool: 'one', totalBytes: 400 * GB, freeBytes: 301 * GB },
+  }
+
+  test('nodes on one machine count it once', () => {
+    const { network, nodes, summary } = calculateCapacity(factsOf(times(3, { ...busy, ...machine })))
+    expect(network.resources).toMatchObject({
+      memory: { used: 900 * MB, total: 3_900 * MB, fits: 89 },
+      processor: { used: 1.5, total: 3, fits: 50 },
+      disk: { used: 99 * GB, total: 400 * GB, fits: 100 },
+    })
+    expect(summary).toBe('50 more databases fit. The processor ends first.')
+    expect(nodes[0]?.resources.memory).toEqual({ used: 300 * MB, total: 3_900 * MB, fits: 89 })
+  })
+
+  test('the basis says what was measured', () => {
+    const basisOf = (node: object) => calculateCapacity(factsOf(times(3, node))).basis
+    const name = 'memory of an awake replica'
+    expect(basisOf(busy)).toContainEqual({ name, value: 20 * MB, unit: 'bytes', measured: true })
+    expect(basisOf(busy).find((one) => one.name === 'peak memory of a node itself')?.value).toBe(200 * MB - 400_000)
+    expect(basisOf({})).toContainEqual({ name, value: 9 * 2 ** 20, unit: 'bytes', measured: false })
+    expect(basisOf({}).filter(({ measured }) => measured)).toEqual([])
+  })
+
+  test('a system that reports no use gets the defaults', () => {
+    const memory = { pool: 'mac', totalBytes: 8 * GB, freeBytes: null }
+    const { resources } = calculateCapacity(factsOf([{ memory, replicas: 10, awake: 10 }])).network
+    expect(resources.memory).toMatchObject({ used: (280 + 90) * 2 ** 20 + 200_000, total: 8 * GB })
+    expect(resources.processor.used).toBeCloseTo(0.1)
+  })
+
+  test('the first disk that fills gives the date', () => {
+    const disk = { pool: 'b', totalBytes: GB, freeBytes: 86_400_000 + 32 * 2 ** 20 }
+    const growths = [{ diskGrowthBytesPerSecond: 1e-9 }, { disk, diskGrowthBytesPerSecond: 1_000 }]
+    const { network, nodes } = calculateCapacity(factsOf([...growths, { diskGrowthBytesPerSecond: -5 }]))
+    expect(nodes.map((node) => node.disk_full_at)).toEqual([null, '2027-01-02T00:00:00.000Z', null])
+    expect(network.disk_full_at).toBe('2027-01-02T00:00:00.000Z')
+  })
+})
+
+describe('the loss of the largest node', () => {
+  const three = times(3, { replicas: 10 })
+  test.each([
+    [three, 'abc', false, 'the databases keep working. A further node is needed to replace its 10 replicas.'],
+    [[...three, {}], 'abc', true, 'the other nodes can take its 10 replicas.'],
+    [[...three, { places: 6 }], 'abc', false, 'More room or a further node is needed to replace 4 of its 10 replicas.'],
+    [[...three, { draining: true }], 'abc', false, 'More room or a further node is needed to replace its 10'],
+    [three, 'ab', false, '10 databases will have no majority and stop.'],
+    [three, 'abz', false, '10 databases will have no majority and stop.'],
+  ])('case %#', (nodes, holders, fits, text) => {
+    const { node_loss: loss } = calculateCapacity(factsOf(nodes, { databases: databasesOn(holders, 10) }))
+    expect(loss).toEqual({ peer_id: 'a', fits, summary: expect.stringContaining(text) })
+  })
+})

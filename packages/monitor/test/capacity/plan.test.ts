@@ -1,0 +1,76 @@
+import type { CapacityPlan, CapacityWish } from '@dbcluster/protocol'
+import { describe, expect, test } from '@jest/globals'
+import fc from 'fast-check'
+import { calculateCapacity } from '../../src/capacity/index.js'
+import { factsOf, GB, MB, times } from './networks.js'
+
+const small = (at: number) => ({
+  memory: { pool: `${at}`, totalBytes: 4 * GB, freeBytes: 4 * GB },
+  processor: { pool: `${at}`, cores: 2 },
+  disk: { pool: `${at}`, totalBytes: 120 * GB, freeBytes: 100 * GB },
+})
+const SMALL = [0, 1, 2].map(small)
+const planOf = (wish: CapacityWish, facts = factsOf(SMALL)): CapacityPlan =>
+  calculateCapacity(facts, wish).plan as CapacityPlan
+
+describe('a plan', () => {
+  test.each([
+    [{ databases: 50 }, 3, null],
+    // 80 % of 100 GB hold 1,330 replicas of 60 MB. 15,000 replicas need 12 nodes, and one may be lost.
+    [{ databases: 5_000, awakeShare: 0.05, sizeBytes: 20 * MB }, 13, 'disk'],
+    // 1.6 cores keep 197 replicas awake.
+    [{ databases: 1_000, awakeShare: 1 }, 17, 'processor'],
+    [{ databases: 20_000, awakeShare: 0 }, 15, 'ports'],
+  ])('for %j has %i nodes because of %s', (wish, nodes, limit) => {
+    expect(planOf(wish)).toMatchObject({ nodes, first_limit: limit })
+  })
+
+  test('takes the share and the sizes of this network, and its smallest node that stays', () => {
+    const now = { replicas: 10, awake: 4, sizes: { diskBytes: 5 * MB, dataBytes: 2 * MB } }
+    const tiny = { ...now, draining: true, processor: { pool: 'tiny', cores: 1 } }
+    const plan = planOf({ databases: 100 }, factsOf([now, now, { ...now, ...small(2) }, tiny]))
+    expect(plan).toMatchObject({ awake_share: 0.4, size_bytes: 2 * MB })
+    expect(plan.per_node).toMatchObject({
+      disk: { used: 500 * MB, total: 100_050 * MB - 32 * 2 ** 20 },
+      processor: { total: 2 },
+    })
+  })
+
+  test.each([
+    [{ databases: 50 }, 'A further node is needed to replace'],
+    [{ databases: 10_000, awakeShare: 1 }, 'at most 64 nodes'],
+    [{ databases: 3_000, awakeShare: 1 }, 'Raise node.max_connections'],
+    [{ databases: 1_000, awakeShare: 0.01 }, 'If all of them wake'],
+    [{ databases: 1_000 }, 'ports 21200-23799'],
+    [{ databases: 10_001 }, 'limits.databases_per_app'],
+    [{ databases: 1, sizeBytes: GB }, 'largest tested size'],
+    [{ databases: 1, sizeBytes: 50 * GB }, 'No number of these nodes is enough: each needs more disk'],
+    [{ databases: 1_000_000 }, 'No number of these nodes is enough: each needs more memory'],
+  ])('for %j warns: %s', (wish, text) => {
+    expect(planOf(wish).warnings).toContainEqual(expect.stringContaining(text))
+  })
+
+  test('that the product can do has no warning', () => {
+    expect(planOf({ databases: 300, awakeShare: 1 })).toMatchObject({ nodes: 6, warnings: [] })
+  })
+
+  test('warns that nodes share a machine', () => {
+    expect(planOf({ databases: 1 }, factsOf(times(3, small(0)))).warnings.at(-1)).toContain('share a machine')
+  })
+
+  test('holds its load after the loss of a node, within 80 % of each resource', () => {
+    const wish = fc.record({
+      databases: fc.integer({ min: 1, max: 50_000 }),
+      awakeShare: fc.double({ min: 0, max: 1, noNaN: true }),
+      sizeBytes: fc.integer({ min: 0, max: GB }),
+    })
+    fc.assert(
+      fc.property(wish, fc.integer({ min: 1, max: 5 }), (load, replicationFactor) => {
+        const { nodes, per_node: each } = planOf(load, factsOf(SMALL, { replicationFactor }))
+        const survivors = Math.max(replicationFactor, nodes - 1)
+        expect(survivors * each.places.used).toBeGreaterThanOrEqual(load.databases * replicationFactor)
+        for (const { used, total } of Object.values(each)) expect(used / total).toBeLessThanOrEqual(0.8 + 1e-9)
+      }),
+    )
+  })
+})
