@@ -14,7 +14,7 @@ import { detailTable, goalTable, isAnyFarBelow, summaryTables } from './throughp
 import { FILL, TABLES } from './throughput/workloads.js'
 
 /** The load comes with one key, which by default may have 200 requests on their way. */
-const UNLIMITED = ['limits.requests_per_second=0', 'limits.concurrent_requests=1000']
+export const UNLIMITED = ['limits.requests_per_second=0', 'limits.concurrent_requests=1000']
 /** With the shorter times of `local` a leader is replaced under load without need. */
 const TIMING = 'lan'
 /** How often the short check repeats all rounds while a ratio is far below its goal: something else may have used the machine. */
@@ -135,7 +135,7 @@ const checkInserted = async ({ bare, ours }: Clusters, inserted: Readonly<Record
 }
 
 /** Makes each node, and the Node.js processes that it starts, write a profile of its whole life. */
-const profiled =
+export const profiled =
   (directory: string) =>
   (index: number): readonly string[] => {
     const script = `node=$0; exec "$node" --cpu-prof --cpu-prof-dir="${join(directory, `node-${index}`)}" "$@"`

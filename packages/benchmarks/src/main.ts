@@ -10,6 +10,7 @@ import { benchSql } from './bench-sql.js'
 import { benchThroughput } from './bench-throughput.js'
 import { benchTls } from './bench-tls.js'
 import { benchTransfers } from './bench-transfers.js'
+import { benchUsage } from './bench-usage.js'
 import { benchWake } from './bench-wake.js'
 import { benchWakes } from './bench-wakes.js'
 import { describeMachine } from './machine.js'
@@ -20,6 +21,7 @@ import { WORKLOADS } from './throughput/workloads.js'
 const BENCHMARKS = {
   create: { run: benchCreate, runs: 20, what: 'from asking for a new database to its first acknowledged write' },
   throughput: { run: benchThroughput, runs: 3, what: 'requests a second and processor time, with the goals for them' },
+  usage: { run: benchUsage, runs: 20, what: 'the share of a read by key that counting takes; a run is a second' },
   query: { run: benchQuery, runs: 500, what: 'a read of one row, and a write' },
   libsql: { run: benchLibsql, runs: 300, what: 'the protocol of libSQL clients beside the HTTP API, and transactions' },
   wake: { run: benchWake, runs: 50, what: 'from a query for a database that sleeps to its first row' },

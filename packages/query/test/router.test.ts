@@ -1,3 +1,4 @@
+import type { CountedRequest } from '@dbcluster/monitor/usage'
 import type { JsonRows } from '@dbcluster/protocol'
 import {
   type ClientResponse,
@@ -519,5 +520,36 @@ describe('a peek', () => {
     expect(await ask(PEEK)).toMatchObject({ error: { code: 'UPGRADE_REQUIRED' } })
     expect(asked).toEqual([])
     expect(await ask(READ)).toMatchObject({ ok: true })
+  })
+})
+
+describe('usage', () => {
+  const counting = (steps: Parameters<typeof scripted>[0]) => {
+    const counted: Partial<CountedRequest>[] = []
+    const count = (_: unknown, request: Partial<CountedRequest>): void => void counted.push(request)
+    const optional = { usage: { count, countRequest: count } }
+    return { counted, ...world({ answer: scripted(steps).answer, optional }, ['nodeA', 'nodeB']) }
+  }
+
+  test('has a request once, however often it is passed on, and only at its first node', async () => {
+    const { ask, counted } = counting([refused('NOT_LEADER'), answered({ rowsAffected: 3, lastInsertId: 0 }, 'nodeB')])
+    await ask(WRITE)
+    await ask(WRITE, { hops: 1 })
+    await ask(WRITE, { credential: 'wrong' })
+    await ask({ ...READ, peek: true })
+    await ask({ op: 'execute', database: 'missing', statement: { sql: 'SELEKT' } })
+    expect(counted).toMatchObject([{ statements: [{ isRead: false, rowsChanged: 3, code: undefined }] }])
+  })
+
+  test('has no statement of a request that the client will send again', async () => {
+    const { ask, counted } = counting([refused('DATABASE_WAKING')])
+    await ask(WRITE)
+    expect(counted).toEqual([{ code: 'DATABASE_WAKING', durationMs: expect.any(Number) }])
+  })
+
+  test('has only the refused statement of a batch, because no other ran', async () => {
+    const { ask, counted } = counting([])
+    await ask({ op: 'batch', database, statements: [{ sql: 'SELECT 1' }, { sql: "ATTACH 'a' AS b" }] })
+    expect(counted).toMatchObject([{ statements: [{ source: "ATTACH 'a' AS b", code: 'SQL_FORBIDDEN' }] }])
   })
 })

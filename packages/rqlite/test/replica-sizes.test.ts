@@ -30,3 +30,15 @@ test('counts every file of a replica, and measures again after 10 s', async () =
 test('a replica that is not here takes nothing', async () => {
   expect(await new ReplicaSizes(dataDir).of('app_users')).toBe(0)
 })
+
+test('a sleeping replica is measured once in each sleep', async () => {
+  const sizes = new ReplicaSizes(dataDir)
+  const file = join(dataDir, 'app_users', 'rqlite', 'db.sqlite')
+  mkdirSync(join(file, '..'), { recursive: true })
+  writeFileSync(file, Buffer.alloc(4_096))
+  expect(await sizes.dataOf('app_users', 'first')).toBe(4_096)
+  writeFileSync(file, Buffer.alloc(8_192))
+  jest.advanceTimersByTime(60_000)
+  expect(await sizes.dataOf('app_users', 'first')).toBe(4_096)
+  expect(await sizes.dataOf('app_users', 'second')).toBe(8_192)
+})

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { OperationOf } from '@dbcluster/client'
+import type { CountedRequest } from '@dbcluster/monitor/usage'
 import { type Grant, type GrantRequest, monotonicMs } from '@dbcluster/query'
 import { FileReader } from '@dbcluster/reader'
 import { readerProgram } from '@dbcluster/reader/test-program'
@@ -19,6 +20,7 @@ let writer: InstanceType<typeof DatabaseSync>
 let asked: GrantRequest[]
 /** What the node answers. */
 let grant: () => Grant | undefined
+let counted: CountedRequest[]
 let reader: FileReader
 let reads: GrantedReads
 
@@ -29,6 +31,7 @@ const grantFor = (ms: number): Grant => ({
   sinceMs: monotonicMs(),
   untilMs: monotonicMs() + ms,
   servedBy: 'node',
+  account: { app: 'app', database: 'users', clusterId: 'c', subject: 'key:k' },
 })
 
 beforeAll(() => {
@@ -41,11 +44,13 @@ beforeEach(() => {
   writer.exec('PRAGMA journal_mode = wal; CREATE TABLE users (id INTEGER PRIMARY KEY, name TEXT)')
   writer.exec(`INSERT INTO users VALUES (1, 'Alice')`)
   asked = []
+  counted = []
   grant = () => grantFor(60_000)
   reader = new FileReader({ program, processesMax: 1 })
   reads = new GrantedReads({
     reader,
     planner: createSqlPlanner(),
+    usage: { count: (_account, request) => void counted.push(request) },
     askGrant: async (request) => {
       asked.push(request)
       await new Promise(setImmediate) // questions leave at the end of a turn of the event loop
@@ -83,6 +88,18 @@ describe('reads at once', () => {
     expect(await rows()).toEqual(ALICE)
     expect(await rowsNow()).toEqual(ALICE)
     expect(asked).toEqual([{ credential: 'key', database: 'users', requests: 0, proven: false }])
+  })
+
+  it('count once if they are answered or fail here, and not if they go to the node', async () => {
+    await rows()
+    await rowsNow()
+    await expect(rows('SELECT ? FROM nowhere')).rejects.toMatchObject({ code: 'SQL_ERROR' })
+    expect(await rows('SELECT ? FROM sqlite_schema')).toBeUndefined()
+    expect(counted.flatMap(({ statements }) => statements)).toMatchObject([
+      { rowsReturned: 1, code: undefined },
+      { rowsReturned: 1, code: undefined },
+      { rowsReturned: 0, code: 'SQL_ERROR' },
+    ])
   })
 
   it('leave a peek to the node, and ask for no grant', async () => {

@@ -23,6 +23,8 @@ interface Group {
   readonly at: number
   /** Whether it is a list after IN, a row of VALUES, or lies in one. */
   readonly holdsValues: boolean
+  /** Whether it is a row of VALUES, or of a list after IN. */
+  readonly isRow: boolean
 }
 
 /**
@@ -44,14 +46,15 @@ export const fingerprintOf = (sql: string): string => {
     const text = isValue(token, written, { before, next: tokens[at + 1], inValues }) ? '?' : written
     if (text === '?' && isSign(parts)) parts.pop()
     if (token.type === 'lparen') {
-      const isRow = /^values$/i.test(before) || (before === ',' && row?.end === parts.length - 1)
-      open.push({ at: parts.length, holdsValues: inValues || isRow || /^in$/i.test(before) })
+      const isFirst = /^values$/i.test(before) || (before === '(' && /^in$/i.test(parts.at(-2)?.text ?? ''))
+      const isRow = isFirst || (before === ',' && row?.end === parts.length - 1)
+      open.push({ at: parts.length, isRow, holdsValues: inValues || isRow || /^in$/i.test(before) })
     }
-    if (inValues && /^select$/i.test(text)) open.push({ at: open.pop()?.at ?? 0, holdsValues: false })
+    if (inValues && /^select$/i.test(text)) open.push({ at: open.pop()?.at ?? 0, holdsValues: false, isRow: false })
     if (text === '?' && continuesList(parts, open.at(-1))) parts.pop()
     else parts.push({ text, isSpaced: isSpaced(parts.at(-1)?.text, token, tokens[at - 1]) })
     const closed = token.type === 'rparen' ? open.pop() : undefined
-    if (closed?.holdsValues !== true || open.at(-1)?.holdsValues === true) continue
+    if (closed?.isRow !== true) continue
     const closedText = join(parts.slice(closed.at)).trimStart()
     if (row?.text === closedText && row.end === closed.at - 1) parts.length = row.end
     else row = { text: closedText, end: parts.length }

@@ -135,8 +135,8 @@ export class UsageLedger {
   }
 
   #noteAwake(app: string | undefined): void {
-    const note = (of: string | undefined, count: number): void =>
-      this.#series.update(of, this.#components.nowMs(), (step) => {
+    const note = (owner: string | undefined, count: number): void =>
+      this.#series.update(owner, this.#components.nowMs(), (step) => {
         step.awake = Math.max(step.awake, count)
       })
     note(undefined, this.#allAwake)
@@ -144,7 +144,7 @@ export class UsageLedger {
   }
 
   #update(app: string, change: (step: Step) => void): void {
-    for (const of of [app, undefined]) this.#series.update(of, this.#components.nowMs(), change)
+    for (const owner of [app, undefined]) this.#series.update(owner, this.#components.nowMs(), change)
   }
 
   #msSince(sinceMs: number | undefined): number {

@@ -1,0 +1,167 @@
+import type { DatabasePageRequest, DatabaseRecord, Principal, ReplicaState } from '@dbcluster/protocol'
+import { planStatement } from '@dbcluster/sql'
+import { beforeEach, expect, test } from '@jest/globals'
+import { Reports } from '../../src/reports.js'
+import {
+  answerActivity,
+  answerDatabases,
+  answerUsage,
+  type UsageComponents,
+  UsageCounter,
+  UsageLedger,
+} from '../../src/usage/index.js'
+
+const PEERS = ['a', 'b', 'c']
+const principal: Principal = { app: 'app', scope: 'read', subject: 'key:k' }
+const SIZES: Readonly<Record<string, number>> = { app_one: 10, app_two: 30, app_three: 20 }
+
+let nowMs: number
+let records: Map<string, DatabaseRecord>
+let up: Set<string>
+let nodes: Map<string, ReturnType<typeof startNode>>
+
+const startNode = (peerId: string) => {
+  const metadata = { database: (name: string) => records.get(name), nowMs: () => nowMs }
+  const ledger = new UsageLedger(metadata)
+  const logger = { warn: () => undefined }
+  const counter = new UsageCounter({ slowQueryMs: 0 }, { logger, deliver: (delivery) => ledger.add(delivery) })
+  const reports: Reports = new Reports({
+    coordinator: { roster: { members: PEERS.map((id) => ({ peerId: id })) } as never, requireLevel: () => undefined },
+    network: {
+      peerId,
+      connectedPeers: () => [...up],
+      health: () => ({ state: 'healthy' }),
+      request: (to, _protocol, payload): Promise<Uint8Array> => at(to).reports.handle({ payload }),
+    },
+  })
+  const components: UsageComponents = {
+    ...{ peerId, reports, ledger, ...metadata },
+    own: {
+      awakeBecause: () => 'it was used',
+      lastQuery: () => null,
+      dataBytes: async (name) => SIZES[name] ?? 0,
+      diskBytes: async () => 100,
+    },
+    databases: (prefix) =>
+      [...records.keys()].sort().flatMap((name) => (name.startsWith(prefix) && records.get(name)) || []),
+    reachable: () => up,
+    flush: async () => counter.flush(),
+    explain: async () => ['SCAN t'],
+  }
+  const [usage, databases, activity] = [
+    answerUsage(components),
+    answerDatabases(components),
+    answerActivity(components),
+  ]
+  return { ledger, counter, reports, usage, databases, activity }
+}
+
+const at = (peerId: string) => nodes.get(peerId) as ReturnType<typeof startNode>
+
+const put = (name: string, status: ReplicaState['status'], clusterId = name): void => {
+  const replicas = Object.fromEntries(PEERS.map((peerId) => [peerId, { value: { clusterId, status }, clock: {} }]))
+  const decree = { clusterId, replicationFactor: 3, replicas: PEERS.map((peerId) => ({ peerId })) }
+  const record = { kind: 'database', name, decree, established: true, deleted: false, replicas } as DatabaseRecord
+  records.set(name, record)
+  for (const { ledger } of nodes.values()) ledger.observe(record)
+}
+
+const read = (peerId: string, name: string, durationMs: number): void => {
+  const [app = '', database = ''] = name.split('_')
+  const source = planStatement(`SELECT * FROM t WHERE a = ${durationMs}`)
+  const statements = [{ source, isRead: true, rowsReturned: 1, rowsChanged: 0, code: undefined }]
+  at(peerId).counter.count(
+    { app, database, clusterId: name, subject: 's' },
+    { statements, durationMs, code: undefined },
+  )
+}
+
+const usageOfOne = () => at('a').usage({ op: 'usage', database: 'one' }, { principal })
+const page = (request: DatabasePageRequest, over: Partial<Principal> = {}) =>
+  at('b').databases({ op: 'databases', ...request }, { principal: { ...principal, ...over } })
+const names = async (...given: Parameters<typeof page>) =>
+  (await page(...given)).databases.map(({ app, database }) => `${app}_${database}`)
+
+beforeEach(() => {
+  nowMs = Date.UTC(2030, 0, 1)
+  records = new Map()
+  up = new Set(PEERS)
+  nodes = new Map(PEERS.map((peerId) => [peerId, startNode(peerId)]))
+  for (const name of ['app_one', 'app_two', 'other_one']) put(name, 'active')
+  put('app_three', 'stopped')
+})
+
+test('usage sums the requests of all nodes, and has each wake once', async () => {
+  for (const [index, peerId] of PEERS.entries()) read(peerId, 'app_one', 10 * (index + 1))
+  for (const status of ['stopped', 'starting', 'active', 'stopped'] as const) {
+    nowMs += 10_000
+    put('app_one', status)
+  }
+  nowMs += 10_000
+  const statement = { fingerprint: 'SELECT * FROM t WHERE a = ?', count: 3, total_ms: 60, p99_ms: 30, full_scan: true }
+  expect(await usageOfOne()).toMatchObject({
+    reads: 3,
+    time_ms: 60,
+    wakes: 1,
+    seconds_awake: 30,
+    statements: [statement],
+  })
+  up.delete('c')
+  expect(await usageOfOne()).toMatchObject({ reads: 2, wakes: 1, silent_nodes: ['c'] })
+})
+
+test('a new database of the same name starts at 0, also if counts of the old one come late', async () => {
+  read('a', 'app_one', 1)
+  await usageOfOne()
+  const old = records.get('app_one') as DatabaseRecord
+  read('a', 'app_one', 1)
+  put('app_one', 'active', 'next')
+  expect(await usageOfOne()).toMatchObject({ reads: 0, statements: [] })
+  expect(at('a').ledger.entryOf(old)).toBeUndefined()
+})
+
+test('a page is searched, filtered, sorted and cut', async () => {
+  for (const peerId of PEERS) read(peerId, 'app_two', 1)
+  for (const ms of [5, 5]) read('c', 'app_three', ms)
+  expect(await names({})).toEqual(['app_one', 'app_three', 'app_two'])
+  expect(await names({ sort: 'requests' })).toEqual(['app_two', 'app_three', 'app_one'])
+  expect(await names({ sort: 'time' })).toEqual(['app_three', 'app_two', 'app_one'])
+  expect(await names({ search: 'T', filter: 'awake' })).toEqual(['app_two'])
+  expect(await names({ search: 'app' })).toEqual([])
+  expect(await page({ sort: 'size', offset: 1, limit: 1 })).toMatchObject({
+    total: 3,
+    databases: [{ database: 'three', data_bytes: 20, log_bytes: 80, reads: 2, awake_because: null }],
+  })
+  expect(await names({ filter: 'unhealthy' })).toEqual([])
+  up.delete('c')
+  expect(await names({ filter: 'unhealthy' })).toHaveLength(3)
+})
+
+test('a page has only what the credential may see', async () => {
+  expect(await page({ sort: 'size' }, { databases: ['one'] })).toMatchObject({
+    total: 1,
+    databases: [{ database: 'one' }],
+  })
+  expect(await names({ search: 'one' }, { operator: true })).toEqual(['app_one', 'other_one'])
+  await expect(page({ app: 'other' })).rejects.toMatchObject({ code: 'FORBIDDEN' })
+})
+
+test('activity has the steps of one app, or of all for an operator', async () => {
+  const activity = (over: Partial<Principal> = {}) =>
+    at('a').activity({ op: 'activity', period: 'hour' }, { principal: { ...principal, ...over } })
+  for (const peerId of PEERS) read(peerId, peerId === 'c' ? 'other_one' : 'app_one', 8)
+  put('app_three', 'active')
+  for (const { ledger } of nodes.values()) ledger.replicaWoke('app_three', 200)
+  put('app_three', 'stopped')
+  await activity()
+  nowMs += 90_000
+  const { points, step_seconds } = await activity()
+  expect([points.length, step_seconds]).toEqual([60, 60])
+  expect(points.slice(-3)).toMatchObject([
+    { seconds: 0, requests: 0, p50_ms: null },
+    { seconds: 60, requests: 2, p99_ms: 8, awake: 3, wakes: 1, wake_ms: 200 },
+    { seconds: 30, requests: 0, awake: 2, wakes: 0, wake_ms: null },
+  ])
+  expect((await activity({ operator: true })).points.at(-2)).toMatchObject({ requests: 3, awake: 4 })
+  await expect(activity({ databases: ['one'] })).rejects.toMatchObject({ code: 'FORBIDDEN' })
+})
