@@ -81,8 +81,11 @@ const sampler = ({ config, replicas }: Watched, hosted: () => readonly string[])
   return async () => {
     // A replica that an earlier run of this node started is not among its descendants.
     const ofReplicas = new Set(hosted().flatMap((name) => replicas.get(name)?.pid ?? []))
-    const machine = await measureMachine(config.node.dataDir)
-    const processes = (await measureProcessTree([process.pid, ...ofReplicas])).map(({ pid, startTime, ...use }) => ({
+    const [machine, tree] = await Promise.all([
+      measureMachine(config.node.dataDir),
+      measureProcessTree([process.pid, ...ofReplicas]),
+    ])
+    const processes = tree.map(({ pid, startTime, ...use }) => ({
       id: `${pid} ${startTime}`,
       isReplica: ofReplicas.has(pid),
       ...use,

@@ -15,10 +15,6 @@ import { type Member, membersOf, takesReplicas } from './pools.js'
 import type { CapacityFacts, Placement } from './report.js'
 import { counted } from './words.js'
 
-/** `fits` of the network is exact up to this many databases. Each costs a sort of the nodes. */
-const EXACT_FITS = 20_000
-/** The same for the resources that do not end first. */
-const EXACT_OTHERS = 500
 /** A disk that lasts longer counts as not growing. */
 const FORECAST_MAX_MS = 10 * 365 * 86_400_000
 
@@ -81,16 +77,12 @@ const nodeCapacity = (member: Member, costs: Costs, nowMs: number): NodeCapacity
   }
 }
 
-const networkRoom = (
-  init: Omit<FillInit, 'resources' | 'exactUpTo'>,
-  canCreate: boolean,
-): Omit<Headroom, 'disk_full_at'> => {
-  const { fits, limit } = canCreate
-    ? fill({ ...init, resources: RESOURCES, exactUpTo: EXACT_FITS })
-    : { fits: 0, limit: 'places' as const }
+const networkRoom = (init: FillInit, canCreate: boolean): Omit<Headroom, 'disk_full_at'> => {
+  const filled = fill(init)
+  const { fits, limit } = canCreate ? filled : ({ fits: 0, limit: 'places' } as const)
   const resources = byResource((resource) => {
     const pools = [...new Set(init.members.map((member) => member.pools[resource]))]
-    const alone = resource === limit ? fits : fill({ ...init, resources: [resource], exactUpTo: EXACT_OTHERS }).fits
+    const alone = resource === limit ? fits : filled.alone[resource]
     return {
       used: sumOf(pools, ({ used }) => used),
       total: sumOf(pools, ({ total }) => total),

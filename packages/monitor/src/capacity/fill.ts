@@ -1,10 +1,12 @@
 import { RESOURCES, type Resource } from '@dbcluster/protocol'
-import { type Costs, DECLINED } from './costs.js'
+import { byResource, type Costs, DECLINED, sumOf } from './costs.js'
 import { type Member, type Pool, takesReplicas } from './pools.js'
 import type { Placement } from './report.js'
 
-/** Beyond `exactUpTo`, each step places this share of the databases placed so far. That bounds the work, and the error. */
-const STRIDE = 1 / 500
+/** Databases that are placed one by one. If more fit, the answer is an estimate. */
+const EXACT_MAX = 50_000
+/** A resource with room for this many databases sets no limit. */
+const ENDLESS = 2 ** 36
 /** Keeps rounding errors from costing the last replica. */
 const SLACK = 1e-9
 
@@ -16,25 +18,24 @@ export interface FillInit {
   /** Databases that lack replicas. `holders` are the nodes that keep theirs. */
   readonly lacking: readonly Placement[]
   readonly replicationFactor: number
-  /** The resources that count. */
-  readonly resources: readonly Resource[]
-  readonly exactUpTo: number
 }
 
 /** How many databases fit, and what ends then. */
 export interface Filled {
   readonly fits: number
   readonly limit: Resource
+  /** About how many would fit if only one resource counted. Infinite if it costs nothing. */
+  readonly alone: Readonly<Record<Resource, number>>
 }
 
 /** What is left of a pool. */
 interface Account {
   readonly resource: Resource
+  readonly isDeclined: boolean
+  /** Without what the new databases take by `perDatabase`. */
   free: number
   readonly perReplica: number
   readonly perDatabase: number
-  /** What the next database takes of it. */
-  demand: number
 }
 
 interface Host {
@@ -49,69 +50,107 @@ interface Host {
  * Places databases as the coordinator does, until it would refuse one or a node would run out of something. The coordinator takes
  * the nodes with the lowest share of used places, and the lower peer id among equals. With unequal nodes, that can fit fewer databases
  * than the best placement would, so no formula gives the number.
- * @returns `fits` is infinite if these resources cost nothing
  */
 export const fill = (init: FillInit): Filled => {
-  const { replicationFactor, exactUpTo } = init
-  const { accounts, hosts: all } = open(init)
-  for (const database of init.lacking) repair(all, database)
-  const overdrawn = accounts.find(({ free }) => free < 0)
-  if (overdrawn !== undefined) return { fits: 0, limit: overdrawn.resource }
-  let hosts = all
-  for (let fits = 0; ; ) {
-    hosts = hosts.filter((host) => declines(host) === undefined).sort(byLoad)
-    if (hosts.length < replicationFactor) return { fits, limit: reasonOfRefusal(all) }
-    const chosen = hosts.slice(0, replicationFactor)
-    for (const account of accounts) account.demand = account.perDatabase
-    for (const host of chosen) for (const account of host.accounts) account.demand += account.perReplica
-    let [room, limit]: [number, Resource] = [Number.POSITIVE_INFINITY, 'places']
-    for (const { free, demand, resource } of accounts) {
-      const enoughFor = demand > 0 ? Math.floor(free / demand + SLACK) : room
-      if (enoughFor < room) [room, limit] = [enoughFor, resource]
+  const { replicationFactor } = init
+  const hosts = hostsOf(init)
+  const queue = hosts.filter((host) => declines(host) === undefined).sort(byLoad)
+  // The network replaces missing replicas by itself, so their room is not free for new databases.
+  for (const { holders, wanted } of init.lacking) place(queue, wanted - holders.length, holders)
+  const alone = byResource((resource) => estimate(hosts, resource, replicationFactor))
+  let [most, limit]: [number, Resource] = [Number.POSITIVE_INFINITY, 'places']
+  const watch = ({ accounts }: Host): void => {
+    for (const account of accounts) {
+      const databases = databasesFor(account, account.free)
+      if (databases < most) [most, limit] = [databases, account.resource]
     }
-    if (room < 1) return { fits, limit }
-    if (room === Number.POSITIVE_INFINITY) return { fits: room, limit }
-    const hasChoice = hosts.length > replicationFactor
-    const count = hasChoice ? Math.min(room, fits < exactUpTo ? 1 : Math.ceil(fits * STRIDE)) : room
-    for (const account of accounts) account.free -= count * account.demand
-    for (const host of chosen) host.replicas += count
-    fits += count
   }
+  hosts.forEach(watch)
+  if (most < 0) return { fits: 0, limit, alone }
+  for (let fits = 0; fits < EXACT_MAX; fits += 1) {
+    if (queue.length < replicationFactor) return { fits, limit: reasonOfRefusal(hosts), alone }
+    place(queue, replicationFactor, []).forEach(watch)
+    if (most <= fits) return { fits, limit, alone }
+  }
+  limit = RESOURCES.reduce((a, b) => (alone[b] < alone[a] ? b : a))
+  return { fits: Math.max(EXACT_MAX, alone[limit]), limit, alone }
 }
 
-const open = ({ members, costs, resources }: FillInit): { accounts: readonly Account[]; hosts: Host[] } => {
+const hostsOf = ({ members, costs }: FillInit): readonly Host[] => {
   const accounts = new Map<Pool, Account>()
   const accountOf = (pool: Pool): Account => {
     const { resource, free, nodes } = pool
     const { replica, database } = costs[resource]
-    const fresh = { resource, free, perReplica: replica, perDatabase: nodes * database, demand: 0 }
+    const isDeclined = DECLINED.has(resource)
+    const fresh = { resource, isDeclined, free, perReplica: replica, perDatabase: nodes * database }
     const account = accounts.get(pool) ?? fresh
     accounts.set(pool, account)
     return account
   }
-  const hosts = members.filter(takesReplicas).map(({ peerId, report: { places, replicas }, pools }, rank) => ({
-    ...{ peerId, rank, places, replicas },
-    accounts: resources.map((resource) => accountOf(pools[resource])),
-  }))
-  return { accounts: [...accounts.values()], hosts }
+  return members.filter(takesReplicas).map(({ peerId, report: { places, replicas }, pools }, rank) => {
+    return { peerId, rank, places, replicas, accounts: RESOURCES.map((resource) => accountOf(pools[resource])) }
+  })
 }
 
 const byLoad = (a: Host, b: Host): number => a.replicas / a.places - b.replicas / b.places || a.rank - b.rank
 
 const declines = ({ accounts }: Host): Resource | undefined =>
-  accounts.find(({ resource, free, perReplica }) => free < perReplica && DECLINED.has(resource))?.resource
+  accounts.find(({ isDeclined, free, perReplica }) => isDeclined && free < perReplica)?.resource
 
-/** The network replaces missing replicas by itself, so their room is not free for new databases. */
-const repair = (hosts: Host[], { holders, wanted }: Placement): void => {
-  const able = hosts.filter((host) => !holders.includes(host.peerId) && declines(host) === undefined)
-  for (const host of able.sort(byLoad).slice(0, wanted - holders.length)) {
+/** For how many new databases an account lasts with this much left after their replicas. Negative if the replicas overdraw it. */
+const databasesFor = ({ perReplica, perDatabase }: Account, left: number): number => {
+  if (left < -SLACK * perReplica) return -1
+  return perDatabase === 0 ? Number.POSITIVE_INFINITY : Math.floor(left / perDatabase + SLACK)
+}
+
+/** Gives a replica to each of the first nodes of the queue, which holds the nodes that accept one, the emptiest first. @returns them */
+const place = (queue: Host[], count: number, except: readonly string[]): readonly Host[] => {
+  const chosen: Host[] = []
+  for (let at = 0; at < queue.length && chosen.length < count; ) {
+    if (except.includes(queue[at]?.peerId ?? '')) at += 1
+    else chosen.push(...queue.splice(at, 1))
+  }
+  for (const host of chosen) {
     host.replicas += 1
     for (const account of host.accounts) account.free -= account.perReplica
+    if (declines(host) === undefined) queue.splice(queue.findLastIndex((other) => byLoad(other, host) < 0) + 1, 0, host)
   }
+  return chosen
 }
 
 /** The reason that most nodes give. */
 const reasonOfRefusal = (hosts: readonly Host[]): Resource => {
   const count = (resource: Resource): number => hosts.filter((host) => declines(host) === resource).length
   return RESOURCES.reduce((most, resource) => (count(resource) > count(most) ? resource : most))
+}
+
+/** How many databases one resource has room for, if replicas could be split. No node gets more than one replica of a database. */
+const estimate = (hosts: readonly Host[], resource: Resource, replicationFactor: number): number => {
+  if (hosts.length < replicationFactor) return 0
+  const accounts = hosts.flatMap((host) => host.accounts.filter((account) => account.resource === resource))
+  const isEnough = (databases: number): boolean => {
+    const needed = databases * replicationFactor
+    if (DECLINED.has(resource))
+      return sumOf(accounts, ({ free, perReplica }) => Math.min(databases, Math.floor(free / perReplica))) >= needed
+    // The coordinator raises all nodes to one share of their places.
+    const gets = ({ places, replicas }: Host, share: number): number =>
+      Math.max(0, Math.min(databases, share * places - replicas))
+    const top = Math.max(...hosts.map(({ places, replicas }) => (databases + replicas) / places))
+    const step = top / ENDLESS
+    const share = step * largest((steps) => sumOf(hosts, (host) => gets(host, steps * step)) < needed)
+    const left = new Map(accounts.map((account) => [account, account.free]))
+    for (const [at, host] of hosts.entries()) {
+      const account = accounts[at] as Account
+      left.set(account, (left.get(account) ?? 0) - gets(host, share) * account.perReplica)
+    }
+    return [...left].every(([account, free]) => databasesFor(account, free) >= databases)
+  }
+  return isEnough(ENDLESS) ? Number.POSITIVE_INFINITY : largest(isEnough)
+}
+
+/** The largest whole number below {@link ENDLESS} for which something holds, or 0, by bisection. */
+const largest = (holds: (number: number) => boolean): number => {
+  let found = 0
+  for (let step = ENDLESS / 2; step >= 1; step /= 2) if (holds(found + step)) found += step
+  return found
 }

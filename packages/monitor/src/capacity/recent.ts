@@ -1,7 +1,7 @@
 /** Requests within this time get the same measurement. */
 const FRESH_MS = 5_000
 /** A node that waits too long for its measurement would count as silent. */
-const WAIT_MAX_MS = 1_000
+const WAIT_MAX_MS = 2_500
 
 /**
  * Shares one measurement among all callers. It measures only when it is called, and never twice at the same time.

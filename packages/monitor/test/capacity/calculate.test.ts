@@ -56,11 +56,16 @@ describe('how many more databases fit', () => {
     })
   })
 
-  test('a very large network is within 0.5 %', () => {
-    const node = { places: 30_000, ports: { total: 30_000, free: 30_000 } }
-    const { fits } = calculateCapacity(factsOf(times(7, node))).network
-    expect(fits).toBeLessThanOrEqual(70_000)
-    expect(fits).toBeGreaterThan(0.995 * 70_000)
+  test('a very large network gets an estimate', () => {
+    const node = { replicas: 1, places: 30_001, ports: { total: 30_000, free: 30_000 } }
+    expect(summaryOf(times(7, node))).toBe('70,000 more databases fit. Places end first.')
+  })
+
+  test('a resource that does not end first is shared out as the places are', () => {
+    const sizes = { diskBytes: GB, dataBytes: 0 }
+    const { network } = calculateCapacity(factsOf([{ places: 200, replicas: 2, sizes }, ...times(6, { replicas: 1 })]))
+    // The first node gets a quarter of all replicas, and has room for 899.97.
+    expect(network.resources.disk.fits).toBe(1_199)
   })
 })
 
@@ -102,7 +107,7 @@ describe('memory, processor and disk', () => {
     const memory = { pool: 'mac', totalBytes: 8 * GB, freeBytes: null }
     const { resources } = calculateCapacity(factsOf([{ memory, replicas: 10, awake: 10 }])).network
     expect(resources.memory).toMatchObject({ used: (280 + 90) * 2 ** 20 + 200_000, total: 8 * GB })
-    expect(resources.processor.used).toBeCloseTo(0.1)
+    expect(resources.processor.used).toBeCloseTo(0.13)
   })
 
   test('the first disk that fills gives the date', () => {

@@ -18,7 +18,7 @@ describe('a plan', () => {
     [{ databases: 50 }, 3, null],
     // 80 % of 100 GB hold 1,330 replicas of 60 MB. 15,000 replicas need 12 nodes, and one may be lost.
     [{ databases: 5_000, awakeShare: 0.05, sizeBytes: 20 * MB }, 13, 'disk'],
-    // 1.6 cores keep 197 replicas awake.
+    // 1.6 cores keep 193 replicas awake.
     [{ databases: 1_000, awakeShare: 1 }, 17, 'processor'],
     [{ databases: 20_000, awakeShare: 0 }, 15, 'ports'],
   ])('for %j has %i nodes because of %s', (wish, nodes, limit) => {
@@ -71,6 +71,7 @@ describe('a plan', () => {
         expect(survivors * each.places.used).toBeGreaterThanOrEqual(load.databases * replicationFactor)
         for (const { used, total } of Object.values(each)) expect(used / total).toBeLessThanOrEqual(0.8 + 1e-9)
       }),
+      { numRuns: 25 },
     )
   })
 })

@@ -1,3 +1,4 @@
+import { statSync } from 'node:fs'
 import { stat, statfs } from 'node:fs/promises'
 import { availableParallelism, hostname, totalmem } from 'node:os'
 import { dirname, join } from 'node:path'
@@ -19,38 +20,38 @@ export interface Machine {
  */
 export const measureMachine = async (directory: string, root = '/'): Promise<Machine> => {
   // Containers on one machine have different host names, but the same boot id.
-  const id = (await readText(join(root, 'proc/sys/kernel/random/boot_id'))).trim() || hostname()
+  const id = readText(join(root, 'proc/sys/kernel/random/boot_id')).trim() || hostname()
   const [{ dev }, { bavail, bfree, blocks, bsize }] = await Promise.all([stat(directory), statfs(directory)])
   return {
-    memory: await memoryOf(root, id),
-    processor: await processorOf(root, id),
+    memory: memoryOf(root, id),
+    processor: processorOf(root, id),
     disk: { pool: `${id}/${dev}`, totalBytes: (blocks - bfree + bavail) * bsize, freeBytes: bavail * bsize },
   }
 }
 
 /** `process.availableMemory()` does not serve: in a cgroup it counts cached files as used, and a node's databases fill the cache. */
-const memoryOf = async (root: string, id: string): Promise<Machine['memory']> => {
-  const info = await readText(join(root, 'proc/meminfo'))
+const memoryOf = (root: string, id: string): Machine['memory'] => {
+  const info = readText(join(root, 'proc/meminfo'))
   const [totalKiB, freeKiB] = [numberOf(info, 'MemTotal'), numberOf(info, 'MemAvailable')]
   if (totalKiB === undefined || freeKiB === undefined) return { pool: id, totalBytes: totalmem(), freeBytes: null }
   const whole = { pool: id, totalBytes: totalKiB * 1024, freeBytes: freeKiB * 1024 }
-  const group = await tightestGroup(root, 'memory', async (path) =>
-    Number((await readText(join(path, 'memory.max'))) || (await readText(join(path, 'memory.limit_in_bytes')))),
+  const group = tightestGroup(root, 'memory', (path) =>
+    Number(readText(join(path, 'memory.max')) || readText(join(path, 'memory.limit_in_bytes'))),
   )
   if (group === undefined || group.limit >= whole.totalBytes) return whole
-  const use = await readText(join(group.path, 'memory.stat'))
+  const use = readText(join(group.path, 'memory.stat'))
   const usedBytes = numberOf(use, 'anon') ?? numberOf(use, 'total_rss') ?? 0
   const freeBytes = Math.max(0, Math.min(whole.freeBytes, group.limit - usedBytes))
   return { pool: `${id}/${group.id}`, totalBytes: group.limit, freeBytes }
 }
 
-const processorOf = async (root: string, id: string): Promise<Machine['processor']> => {
-  const allowed = /^Cpus_allowed_list:\s+(\S+)/m.exec(await readText(join(root, 'proc/self/status')))?.[1]
+const processorOf = (root: string, id: string): Machine['processor'] => {
+  const allowed = /^Cpus_allowed_list:\s+(\S+)/m.exec(readText(join(root, 'proc/self/status')))?.[1]
   // Newer versions of Node.js round a cgroup's quota into `availableParallelism()`.
-  const cores = allowed === undefined ? availableParallelism() : await onlineAmong(root, allowed)
-  const group = await tightestGroup(root, 'cpu', async (path) => {
-    const read = (file: string): Promise<string> => readText(join(path, file))
-    const text = (await read('cpu.max')) || `${await read('cpu.cfs_quota_us')} ${await read('cpu.cfs_period_us')}`
+  const cores = allowed === undefined ? availableParallelism() : onlineAmong(root, allowed)
+  const group = tightestGroup(root, 'cpu', (path) => {
+    const read = (file: string): string => readText(join(path, file))
+    const text = read('cpu.max') || `${read('cpu.cfs_quota_us')} ${read('cpu.cfs_period_us')}`
     const [quota, period] = text.split(/\s+/)
     return Number(quota) / Number(period)
   })
@@ -59,12 +60,12 @@ const processorOf = async (root: string, id: string): Promise<Machine['processor
 }
 
 /** How many processors of a list such as `0-3,8` are online. */
-const onlineAmong = async (root: string, list: string): Promise<number> => {
+const onlineAmong = (root: string, list: string): number => {
   const expand = (text: string): readonly number[] =>
     [...text.matchAll(/(\d+)(?:-(\d+))?/g)].flatMap(([, from, to = from]) =>
       Array.from({ length: Number(to) - Number(from) + 1 }, (_, at) => Number(from) + at),
     )
-  const online = new Set(expand(await readText(join(root, 'sys/devices/system/cpu/online'))))
+  const online = new Set(expand(readText(join(root, 'sys/devices/system/cpu/online'))))
   return expand(list).filter((processor) => online.has(processor)).length || availableParallelism()
 }
 
@@ -75,22 +76,18 @@ interface Group {
 }
 
 /** Of this process's cgroup and its ancestors, the one with the lowest limit (cgroups(7)). A limit that is not a positive number is none. */
-const tightestGroup = async (
-  root: string,
-  controller: string,
-  limitOf: (path: string) => Promise<number>,
-): Promise<Group | undefined> => {
-  const text = await readText(join(root, 'proc/self/cgroup'))
+const tightestGroup = (root: string, controller: string, limitOf: (path: string) => number): Group | undefined => {
+  const text = readText(join(root, 'proc/self/cgroup'))
   const lines = [...text.matchAll(/^\d+:([^:]*):(\/.*)$/gm)]
   const ofVersion1 = lines.find(([, controllers = '']) => controllers.split(',').includes(controller))
   const mount = join(root, 'sys/fs/cgroup', ofVersion1 === undefined ? '' : controller)
   const own = (ofVersion1 ?? lines.find(([, controllers]) => controllers === ''))?.[2] ?? '/'
   let tightest: Group | undefined
   for (let path = join(mount, own); path.startsWith(mount); path = dirname(path)) {
-    const limit = await limitOf(path)
+    const limit = limitOf(path)
     if (!(limit > 0) || limit > (tightest?.limit ?? limit)) continue
     // In a container the path is always `/`. The inode is the same from everywhere.
-    tightest = { path, limit, id: (await stat(path)).ino }
+    tightest = { path, limit, id: statSync(path).ino }
   }
   return tightest
 }

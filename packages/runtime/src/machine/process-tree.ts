@@ -1,17 +1,11 @@
-import { closeSync, openSync, readSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
 import { setImmediate } from 'node:timers/promises'
-import { numberOf } from './read-text.js'
+import { numberOf, readText } from './read-text.js'
 
 /** /proc counts processor time in hundredths of a second (USER_HZ). */
 const TICK_MS = 10
-/**
- * Files that are read before other work gets its turn. The kernel answers from memory, so a direct read takes microseconds.
- * Through the thread pool it costs many times as much, and seconds on a busy machine.
- */
-const READS_PER_TURN = 32
-/** The lines that matter are at the start of a file. */
-const READ_BYTES = 4096
+/** Files that are read before other work can run. */
+const READS_AT_ONCE = 64
 
 /** What one process uses. */
 export interface ProcessUse {
@@ -51,21 +45,12 @@ export const measureProcessTree = async (roots: readonly number[]): Promise<read
 /** The fields behind the name, which is in parentheses and may hold spaces and parentheses itself. */
 const fieldsOf = (stat: string): readonly string[] => stat.slice(stat.lastIndexOf(')') + 2).split(' ', 20)
 
-/** One file of each process that still exists, by pid. */
+/** One file of each process, by pid. */
 const readEach = async (pids: readonly number[], name: string): Promise<ReadonlyMap<number, string>> => {
   const texts = new Map<number, string>()
-  const buffer = Buffer.alloc(READ_BYTES)
-  for (const [at, pid] of pids.entries()) {
-    if (at % READS_PER_TURN === 0) await setImmediate()
-    let file: number | undefined
-    try {
-      file = openSync(`/proc/${pid}/${name}`, 'r')
-      texts.set(pid, buffer.toString('latin1', 0, readSync(file, buffer)))
-    } catch {
-      // It has ended.
-    } finally {
-      if (file !== undefined) closeSync(file)
-    }
+  for (const pid of pids) {
+    if (texts.size % READS_AT_ONCE === 0) await setImmediate()
+    texts.set(pid, readText(`/proc/${pid}/${name}`))
   }
   return texts
 }
