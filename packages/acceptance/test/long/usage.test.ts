@@ -6,7 +6,8 @@ import { createClient } from '@libsql/client/http'
 import { allActive, hibernate } from '../support/asleep.js'
 import { CommandTerminal, runCommand } from '../support/command.js'
 import { errorOf, failure } from '../support/errors.js'
-import { nodeAt } from '../support/placement.js'
+import { nodeAt, placedOn } from '../support/placement.js'
+import { replicasOf } from '../support/rqlite-view.js'
 
 const SLEEP_MS = 3_000
 /** Three have a replica of a database, and one has none. */
@@ -266,9 +267,14 @@ describe('the commands', () => {
   })
 })
 
-test('a node that is down is named, and the others answer', async () => {
-  const gone = nodeAt(cluster, 3)
-  const { peerId } = gone
-  await gone.kill('SIGKILL')
-  expect((await usageOf('shop')).silent_nodes).toEqual([peerId])
+test('without a majority, usage names the silent nodes, and a peek says that the database sleeps', async () => {
+  const database = 'shop'
+  await hibernate(cluster, 0, database)
+  const [left = 0, ...gone] = await placedOn(cluster, 0, database)
+  const silent = gone.map((node) => nodeAt(cluster, node).peerId).sort()
+  await Promise.all(gone.map((node) => nodeAt(cluster, node).kill('SIGKILL')))
+  expect((await usageOf(database, left)).silent_nodes).toEqual(silent)
+  const refused = errorOf(await httpAt(left).post('query', { database, sql: 'SELECT 1', peek: true }))
+  expect(refused).toMatchObject({ code: 'CONFLICT', details: { asleep: true } })
+  expect(replicasOf(cluster, database)).toEqual([])
 })

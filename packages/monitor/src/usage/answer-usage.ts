@@ -1,4 +1,5 @@
-import { internalName, type StatementUsage } from '@dbcluster/protocol'
+import { databaseHealth, toldCondition } from '@dbcluster/metadata'
+import { type DatabaseRecord, internalName, type StatementUsage } from '@dbcluster/protocol'
 import { Type } from '@sinclair/typebox'
 import type { Answers } from '../answers.js'
 import type { UsageComponents } from './components.js'
@@ -36,7 +37,10 @@ export const answerUsage = (components: UsageComponents): Answers<'usage'>['usag
   })
   return async ({ database }, { principal }) => {
     const name = internalName(principal.app, database)
-    const clusterId = components.database(name)?.decree.clusterId ?? ''
+    const record = components.database(name)
+    const clusterId = record?.decree.clusterId ?? ''
+    // Each poll would wait for plans that cannot come.
+    const hasPlans = record !== undefined && isAvailable(record, components.reachable())
     const gathered = await gather({ name, clusterId })
     const nodes = [...gathered.reports.values()]
     const counts = sumUsage(nodes)
@@ -44,7 +48,7 @@ export const answerUsage = (components: UsageComponents): Answers<'usage'>['usag
     const describe = async (tally: StatementTally): Promise<StatementUsage> => {
       const { fingerprint, sample, count, errors, rows, totalMs, durations } = tally
       const full_scan =
-        sample === null
+        sample === null || !hasPlans
           ? null
           : await fullScans.of(schema, fingerprint, () => components.explain(principal, database, sample))
       const p99_ms = quantileMs(durations, 0.99) ?? 0
@@ -59,6 +63,10 @@ export const answerUsage = (components: UsageComponents): Answers<'usage'>['usag
     }
   }
 }
+
+const isAvailable = (record: DatabaseRecord, reachable: ReadonlySet<string>): boolean =>
+  databaseHealth(record, (id) => (reachable.has(id) ? toldCondition(record, id) : 'unreachable')).status !==
+  'unavailable'
 
 const topStatements = (nodes: readonly UsageReport[]): readonly StatementTally[] => {
   const sums = new Map<string, StatementTally>()

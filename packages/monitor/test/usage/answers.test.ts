@@ -108,6 +108,8 @@ test('usage sums the requests of all nodes, and has each wake once', async () =>
   })
   up.delete('c')
   expect(await usageOfOne()).toMatchObject({ reads: 2, wakes: 1, silent_nodes: ['c'] })
+  up.delete('b')
+  expect(await usageOfOne()).toMatchObject({ reads: 1, statements: [{ full_scan: null }] })
 })
 
 test('a new database of the same name starts at 0, also if counts of the old one come late', async () => {
