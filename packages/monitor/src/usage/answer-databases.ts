@@ -49,8 +49,8 @@ export const answerDatabases = (components: UsageComponents): Answers<'databases
     }
     const records = components.databases(view.prefix).filter(matches)
     const ranks = sort === 'name' ? undefined : await gather.ranks({ prefix: view.prefix, sort })
-    if (sort !== 'name') sortByRank(records, sort, ranks?.reports.values() ?? [])
-    const page = records.slice(offset, offset + limit)
+    const sorted = sort === 'name' ? records : sortByRank(records, sort, ranks?.reports.values() ?? [])
+    const page = sorted.slice(offset, offset + limit)
     const rows = await gather.rows({
       databases: page.map(({ name, decree }) => ({ name, clusterId: decree.clusterId })),
     })
@@ -64,15 +64,19 @@ export const answerDatabases = (components: UsageComponents): Answers<'databases
 }
 
 /** The largest first. Equal ones keep the order of their names. */
-const sortByRank = (records: DatabaseRecord[], sort: RankedSort, reports: Iterable<RankReport>): void => {
-  const figures = new Map<string, number>()
-  for (const report of reports) {
-    for (const [name, figure] of report) {
-      const known = figures.get(name) ?? 0
-      figures.set(name, sort === 'size' ? Math.max(known, figure) : known + figure)
+const sortByRank = (
+  records: readonly DatabaseRecord[],
+  sort: RankedSort,
+  reports: Iterable<RankReport>,
+): readonly DatabaseRecord[] => {
+  const ranked = new Map(records.map((record) => [record.name, { record, figure: 0 }]))
+  for (const { names, figures } of reports) {
+    for (const [at, name] of names.split(' ').entries()) {
+      const [one, figure] = [ranked.get(name), figures[at] ?? 0]
+      if (one !== undefined) one.figure = sort === 'size' ? Math.max(one.figure, figure) : one.figure + figure
     }
   }
-  records.sort((a, b) => (figures.get(b.name) ?? 0) - (figures.get(a.name) ?? 0))
+  return [...ranked.values()].sort((a, b) => b.figure - a.figure).map(({ record }) => record)
 }
 
 const summaryOf = (

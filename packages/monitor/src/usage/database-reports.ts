@@ -12,8 +12,12 @@ const MEASURED_AT_ONCE = 64
 /** An order that needs a figure from the nodes. */
 export type RankedSort = Exclude<DatabaseSort, 'name'>
 
-/** The figure that databases are sorted by, with their full names. Figures of 0 are left out. */
-export type RankReport = readonly (readonly [name: string, figure: number])[]
+/** The figure that databases are sorted by. A database that is left out has 0. */
+export interface RankReport {
+  /** Full names, joined by spaces: one long text is encoded much faster than thousands of short ones. */
+  readonly names: string
+  readonly figures: readonly number[]
+}
 
 /** What one node knows of a database on a page. */
 export interface RowReport extends NodeCounts {
@@ -75,14 +79,19 @@ export const defineDatabaseReports = (components: UsageComponents): DatabaseRepo
       request: RankRequest,
       make: async ({ prefix, sort }): Promise<RankReport> => {
         const records = components.databases(prefix)
-        if (sort === 'size')
-          return inGroups(records.filter(isHere), async ({ name }) => [name, await own.dataBytes(name)] as const)
+        if (sort === 'size') {
+          const names = records.filter(isHere).map(({ name }) => name)
+          return { names: names.join(' '), figures: await inGroups(names, (name) => own.dataBytes(name)) }
+        }
         await components.flush()
-        return records.flatMap((record) => {
+        const [names, figures]: [string[], number[]] = [[], []]
+        for (const record of records) {
           const totals = ledger.entryOf(record)?.totals
-          const figure = totals === undefined ? 0 : FIGURES[sort](totals)
-          return figure === 0 ? [] : [[record.name, figure] as const]
-        })
+          if (totals === undefined) continue
+          names.push(record.name)
+          figures.push(FIGURES[sort](totals))
+        }
+        return { names: names.join(' '), figures }
       },
     }),
     rows: reports.define({
