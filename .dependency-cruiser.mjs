@@ -170,7 +170,7 @@ export default {
       exportsFields: ['exports'],
       conditionNames: ['@dbcluster/source', 'import', 'node', 'default', 'types'],
       mainFields: ['module', 'main', 'types'],
-      extensions: ['.ts', '.js', '.mjs', '.d.ts', '.json'],
+      extensions: ['.ts', '.tsx', '.js', '.mjs', '.d.ts', '.json'],
     },
   },
 }

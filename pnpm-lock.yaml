@@ -75,6 +75,9 @@ catalogs:
     '@noble/ciphers':
       specifier: 2.4.0
       version: 2.4.0
+    '@noble/hashes':
+      specifier: 2.4.0
+      version: 2.4.0
     '@peculiar/asn1-schema':
       specifier: 2.11.1
       version: 2.11.1
@@ -254,9 +257,6 @@ importers:
       oxlint-tsgolint:
         specifier: 7.1.2000
         version: 7.1.2000
-      playwright-core:
-        specifier: 'catalog:'
-        version: 1.66.0
       publint:
         specifier: 0.3.25
         version: 0.3.25
@@ -396,6 +396,12 @@ importers:
       '@lezer/highlight':
         specifier: 'catalog:'
         version: 1.2.5
+      '@noble/hashes':
+        specifier: 'catalog:'
+        version: 2.4.0
+      '@photostructure/sqlite':
+        specifier: 'catalog:'
+        version: 2.6.0
       '@swc/core':
         specifier: 'catalog:'
         version: 1.16.22

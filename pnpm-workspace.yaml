@@ -28,6 +28,7 @@ catalog:
   "@libsql/client": 0.18.0
   "@multiformats/multiaddr": 13.0.3
   "@noble/ciphers": 2.4.0
+  "@noble/hashes": 2.4.0
   "@peculiar/asn1-schema": 2.11.1
   "@peculiar/asn1-x509": 2.11.1
   "@photostructure/sqlite": 2.6.0

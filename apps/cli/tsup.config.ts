@@ -6,7 +6,7 @@ import { application, WITH_BINDINGS, writeMain } from '../../configs/tooling/tsu
 const ENTRIES = { dbcluster: 'src/main.ts', sdk: 'src/sdk.ts', network: '../../packages/network/src/index.ts' }
 
 /** The files of the node's build that belong into this package. */
-const OF_NODE = ['node.js', 'spawner.js', 'reader.js', 'copies.js', 'serve.js', 'prebuilds', 'sqlite']
+const OF_NODE = ['node.js', 'spawner.js', 'reader.js', 'copies.js', 'serve.js', 'prebuilds', 'sqlite', 'dashboard']
 
 /** Puts the node, its native bindings and the gateway beside the command. turbo builds them first. */
 const onSuccess = async (): Promise<void> => {

@@ -1,4 +1,4 @@
 import { defineConfig } from 'tsup'
-import { application } from '../../configs/tooling/tsup.mjs'
+import { addDashboard, application } from '../../configs/tooling/tsup.mjs'
 
-export default defineConfig(application())
+export default defineConfig(application(undefined, { onSuccess: async () => addDashboard() }))

@@ -1,6 +1,6 @@
 import { cp } from 'node:fs/promises'
 import { defineConfig } from 'tsup'
-import { application, WITH_BINDINGS, writeMain } from '../../configs/tooling/tsup.mjs'
+import { addDashboard, application, WITH_BINDINGS, writeMain } from '../../configs/tooling/tsup.mjs'
 
 const SQLITE = '../../packages/reader/node_modules/@photostructure/sqlite'
 
@@ -17,6 +17,7 @@ const onSuccess = async (): Promise<void> => {
   const options = { recursive: true, filter: (path: string) => !/android|win32/.test(path) }
   await cp('node_modules/classic-level/prebuilds', 'dist/prebuilds', options)
   await cp(`${SQLITE}/prebuilds`, 'dist/sqlite/prebuilds', options)
+  addDashboard()
   writeMain('node')
 }
 

@@ -1,12 +1,12 @@
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 /**
  * Writes the types of the package in the current directory, a file beside each program file. TypeScript's own compiler does
  * it in a second; tsup would take a hundred times as long.
  */
-const writeTypes = () => {
+export const writeTypes = () => {
   const folder = process.cwd()
   const cache = join(folder, 'node_modules/.cache')
   const config = join(cache, 'tsconfig.types.json')
@@ -87,3 +87,7 @@ export const WITH_BINDINGS = { define: { __dirname: 'import.meta.dirname' }, esb
  */
 export const writeMain = (program) =>
   writeFileSync('dist/main.js', `#!/usr/bin/env node\nimport './${program}.js'\n`, { mode: 0o755 })
+
+/** Puts the built dashboard beside a program that serves it. turbo builds it first. */
+export const addDashboard = () =>
+  cpSync(new URL('../../apps/dashboard/dist', import.meta.url), 'dist/dashboard', { recursive: true })

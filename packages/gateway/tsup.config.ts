@@ -1,4 +1,9 @@
 import { defineConfig } from 'tsup'
-import { library } from '../../configs/tooling/tsup.mjs'
+import { addDashboard, library, writeTypes } from '../../configs/tooling/tsup.mjs'
 
-export default defineConfig(library())
+const onSuccess = async (): Promise<void> => {
+  writeTypes()
+  addDashboard()
+}
+
+export default defineConfig(library(undefined, { onSuccess }))

@@ -1,3 +1,4 @@
+import { fileURLToPath } from 'node:url'
 import { DbClusterError, LIMITS } from '@dbcluster/protocol'
 
 /** Settings of a gateway. */
@@ -16,12 +17,14 @@ export interface GatewayInit {
   readonly corsOrigins?: readonly string[]
   /** Domain under which each database has a host name of its own, for libSQL clients. @default none */
   readonly databaseDomain?: string | undefined
+  /** The built files of the dashboard. @default the folder `dashboard` beside this program */
+  readonly dashboardDirectory?: string | undefined
   /** Version shown in `/openapi.json`. @default '0.0.0' */
   readonly version?: string
 }
 
 /** Settings after defaults and checks. */
-export type GatewayConfig = Required<GatewayInit>
+export type GatewayConfig = Required<GatewayInit> & { readonly dashboardDirectory: string }
 
 /** @throws DbClusterError `CONFIG_INVALID` */
 export const resolveConfig = (init: GatewayInit): GatewayConfig => ({
@@ -36,6 +39,7 @@ export const resolveConfig = (init: GatewayInit): GatewayConfig => ({
   bufferedMaxBytes: positive('bufferedMaxBytes', init.bufferedMaxBytes ?? 512 * 1024 * 1024, 2 ** 40),
   corsOrigins: init.corsOrigins ?? [],
   databaseDomain: init.databaseDomain?.toLowerCase(),
+  dashboardDirectory: init.dashboardDirectory ?? fileURLToPath(new URL('./dashboard', import.meta.url)),
   version: init.version ?? '0.0.0',
 })
 

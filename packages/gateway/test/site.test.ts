@@ -1,5 +1,4 @@
 import { createHash } from 'node:crypto'
-import { Script } from 'node:vm'
 import { describe, expect, test } from '@jest/globals'
 import { Ajv2020 } from 'ajv/dist/2020.js'
 import { KEY, make, post } from './support/make.js'
@@ -103,6 +102,9 @@ describe('the description of the API', () => {
         'GET /v1/database/schema',
         'GET /v1/database/status',
         'GET /v1/network/status',
+        ...['database/usage', 'databases', 'activity', 'overview', 'network/map', 'whoami'].map(
+          (path) => `GET /v1/${path}`,
+        ),
         'GET /v1/keys',
         'POST /v1/keys',
         'DELETE /v1/keys/{id}',
@@ -131,22 +133,12 @@ describe('the description of the API', () => {
   })
 })
 
-describe('the pages for people', () => {
-  test.each([
-    ['/', 'Your data'],
-    ['/docs', '/v1/database/transaction'],
-  ])('%s may run and load only what is in it', async (path, words) => {
-    const response = await make().app.request(path)
-    const policy = response.headers.get('content-security-policy')
-    const html = await response.text()
-    expect(html).toContain(words)
-    const hashOf = (text: string): string => `'sha256-${createHash('sha256').update(text).digest('base64')}'`
-    const [, style = ''] = /<style>(.*?)<\/style>/s.exec(html) ?? []
-    const [, script] = /<script>(.*?)<\/script>/s.exec(html) ?? []
-    expect(policy).toContain(`default-src 'none'; style-src ${hashOf(style)};`)
-    // Throws where it is no JavaScript.
-    if (script !== undefined) expect(policy).toContain(`script-src ${hashOf(new Script(script) && script)};`)
-    expect(html).not.toMatch(/ (src|href)="(?!\/|data:)/)
-    expect(html.match(/<script/g)?.length ?? 0).toBe(path === '/' ? 1 : 0)
-  })
+test('/docs runs no script and loads nothing', async () => {
+  const response = await make().app.request('/docs')
+  const html = await response.text()
+  expect(html).toContain('/v1/database/transaction')
+  const [, style = ''] = /<style>(.*?)<\/style>/s.exec(html) ?? []
+  const hash = createHash('sha256').update(style).digest('base64')
+  expect(response.headers.get('content-security-policy')).toContain(`default-src 'none'; style-src 'sha256-${hash}';`)
+  expect(html).not.toMatch(/<script| (src|href)="(?!\/|data:)/)
 })

@@ -8,7 +8,7 @@ import type { Figures } from './metrics.js'
 /** What a serving process is told when it starts. */
 export interface ServingInit {
   /** Required: a setting that an operator makes must not get lost on the way. */
-  readonly api: Required<ApiInit>
+  readonly api: Required<Omit<ApiInit, 'dashboardDirectory'>>
   /** Bounds of statements, as the node has them. */
   readonly sql: { readonly sqlMaxBytes: number; readonly parametersMax: number }
   /** Reads that may take long run in processes of this program. */

@@ -200,7 +200,7 @@ export const describeEndpoints = (of: () => TestCluster): void =>
       )
     })
 
-    test('the start page, health, readiness, metrics, description and documents need no credential', async () => {
+    test('the dashboard, health, readiness, metrics, description and documents need no credential', async () => {
       const paths = ['/', '/healthz', '/readyz', '/metrics', '/openapi.json', '/docs']
       const answers = await Promise.all(paths.map((path) => of().http.request(path, { key: null })))
       expect(answers.map(({ status }) => status)).toEqual(paths.map(() => 200))

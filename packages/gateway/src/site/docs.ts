@@ -8,7 +8,7 @@ export const createDocs = (version: string): Page =>
   createPage({
     title: 'dbcluster HTTP API',
     body: `<h1>HTTP API</h1>
-<p class="dim">dbcluster ${escapeHtml(version)} · <a href="/">Start</a> · <a href="/openapi.json">OpenAPI description</a></p>
+<p class="dim">dbcluster ${escapeHtml(version)} · <a href="/">Dashboard</a> · <a href="/openapi.json">OpenAPI description</a></p>
 <section><p>Every endpoint needs an API key or a JWT, as <code>X-API-Key: …</code> or <code>Authorization: Bearer …</code>.</p>
 <pre>curl http://127.0.0.1:8080/v1/database/query -H "X-API-Key: $KEY" -H 'Content-Type: application/json' \\
   -d '{"database":"users","sql":"SELECT 1 AS one"}'</pre></section>

@@ -5,8 +5,6 @@ export interface PageInit {
   readonly title: string
   /** HTML; whatever is not ours in it has gone through {@link escapeHtml}. */
   readonly body: string
-  /** Runs in the browser, so it refers to nothing outside of itself. */
-  readonly script?: () => void
 }
 
 /** A page and the headers that it is served with. */
@@ -15,24 +13,21 @@ export interface Page {
   readonly headers: Readonly<Record<string, string>>
 }
 
-/** A page that loads nothing, runs no code but its own, and sends nothing elsewhere. */
-export const createPage = ({ title, body, script }: PageInit): Page => {
-  const code = script === undefined ? undefined : `(${script})()`
+/** A page that loads nothing, runs no code, and sends nothing. */
+export const createPage = ({ title, body }: PageInit): Page => {
   const policy = [
     "default-src 'none'",
     `style-src '${hashOf(STYLE)}'`,
     'img-src data:',
-    ...(code === undefined ? [] : [`script-src '${hashOf(code)}'`, "connect-src 'self'"]),
     "base-uri 'none'",
     "form-action 'none'",
     "frame-ancestors 'none'",
-    "require-trusted-types-for 'script'",
   ]
   const html = `<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
 <title>${escapeHtml(title)}</title><link rel="icon" href="${ICON}"><style>${STYLE}</style></head><body>
 ${body}
-${code === undefined ? '' : `<script>${code}</script>`}</body></html>
+</body></html>
 `
   return { html, headers: { 'content-security-policy': policy.join('; ') } }
 }
@@ -48,25 +43,16 @@ const ICON =
   "stroke-width='2'%3E%3Cellipse cx='8' cy='4' rx='6' ry='2.5'/%3E%3Cpath d='M2 4v8c0 3.3 12 3.3 12 0V4M2 8c0 3.3 12 3.3 12 0'/%3E%3C/g%3E%3C/svg%3E"
 
 const STYLE = `
-:root { color-scheme: light dark; --text: #1c2024; --dim: #60646c; --page: #fcfcfd; --card: #fff; --line: #dcdee3; --accent: #2560c4; --good: #18794e; --bad: #c62a2f }
+:root { color-scheme: light dark; --text: #1c2024; --dim: #60646c; --page: #fcfcfd; --card: #fff; --line: #dcdee3; --accent: #2560c4 }
 @media (prefers-color-scheme: dark) {
-  :root { --text: #edeef0; --dim: #b0b4ba; --page: #111214; --card: #1a1b1e; --line: #33363c; --accent: #84b0ff; --good: #4cc38a; --bad: #ff8b8b }
+  :root { --text: #edeef0; --dim: #b0b4ba; --page: #111214; --card: #1a1b1e; --line: #33363c; --accent: #84b0ff }
 }
 * { box-sizing: border-box }
-[hidden] { display: none !important }
 body { font: 16px/1.5 system-ui, sans-serif; max-width: 62rem; margin: 0 auto; padding: 1.5rem 1rem 3rem; color: var(--text); background: var(--page) }
-h1 { font-size: 1.6rem; margin: 0 } h2 { font-size: 1.1rem; margin: 0 0 .75rem }
+h1 { font-size: 1.6rem; margin: 0 }
 p { margin: .5rem 0 } a { color: var(--accent) } small, .dim { color: var(--dim); font-size: .9rem }
-code, pre, textarea { font: 13.5px/1.5 ui-monospace, SFMono-Regular, Menlo, monospace }
+code, pre { font: 13.5px/1.5 ui-monospace, SFMono-Regular, Menlo, monospace }
 section { background: var(--card); border: 1px solid var(--line); border-radius: .6rem; padding: 1rem; margin: 1.25rem 0 }
 pre { white-space: pre-wrap; overflow-wrap: anywhere; margin: .5rem 0 0; padding: .75rem; background: var(--page); border: 1px solid var(--line); border-radius: .4rem }
-form, .row { display: flex; flex-wrap: wrap; gap: .5rem; align-items: center }
-.row { justify-content: space-between } .row h2 { margin: 0 }
-input, select, textarea, button { font-size: 1rem; color: inherit; background: var(--page); border: 1px solid var(--line); border-radius: .4rem; padding: .45rem .7rem }
-input, select { flex: 1 1 11rem; min-width: 0 } textarea { width: 100%; min-height: 5.5rem; font-size: 14px; resize: vertical }
-button { cursor: pointer; border-color: var(--accent); color: var(--accent) } button:hover, button:focus-visible { color: var(--card); background: var(--accent) }
-.secret { -webkit-text-security: disc } .good { color: var(--good) } .bad { color: var(--bad) }
-.scroll { overflow: auto; max-height: 30rem } table { border-collapse: collapse; width: 100% }
-td, th { text-align: left; padding: .4rem 1rem .4rem 0; border-bottom: 1px solid var(--line); white-space: pre; max-width: 24rem; overflow: hidden; text-overflow: ellipsis }
 dl { margin: 0 } dt { overflow-wrap: anywhere } dd { margin: 0 0 .9rem } dt > code { font-weight: 600 }
 `

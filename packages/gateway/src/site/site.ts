@@ -4,8 +4,8 @@ import type { HttpAnswer } from '../http/request.js'
 import type { Route } from '../http/router.js'
 import type { GatewayMetrics } from '../metrics.js'
 import { writeAnswer } from '../response/body.js'
+import { createDashboard } from './dashboard.js'
 import { createDocs } from './docs.js'
-import { createHome } from './home.js'
 import { createOpenApi } from './openapi.js'
 import type { Page } from './page.js'
 
@@ -16,10 +16,9 @@ export interface SiteComponents {
   readonly config: GatewayConfig
 }
 
-/** What needs no credential: a start page, health, readiness, metrics, and the API's description. */
+/** What needs no credential: the dashboard's files, health, readiness, metrics, and the API's description. */
 export const createSite = ({ transport, metrics, config }: SiteComponents): readonly Route[] => {
   const openApi = json(JSON.stringify(createOpenApi(config.version)))
-  const home = show(createHome(config.version))
   const docs = show(createDocs(config.version))
   const pages: Readonly<Record<string, () => HttpAnswer | Promise<HttpAnswer>>> = {
     '/healthz': () => json(writeAnswer({ status: 'ok' }, 'plain')),
@@ -35,10 +34,12 @@ export const createSite = ({ transport, metrics, config }: SiteComponents): read
       body: await metrics.registry.metrics(),
     }),
     '/openapi.json': () => openApi,
-    '/': () => home,
     '/docs': () => docs,
   }
-  return Object.entries(pages).map(([path, page]) => ({ method: 'GET', path, answer: async () => page() }))
+  return [
+    ...Object.entries(pages).map(([path, page]) => ({ method: 'GET', path, answer: async () => page() })),
+    ...createDashboard(config.dashboardDirectory, docs),
+  ]
 }
 
 const json = (body: string): HttpAnswer => ({ status: 200, headers: { 'content-type': 'application/json' }, body })

@@ -45,6 +45,13 @@ export const sampleOperations = (
   readPart: { op: 'readPart', transfer: SAMPLE_TRANSFER, at: 0 },
   endTransfer: { op: 'endTransfer', transfer: SAMPLE_TRANSFER },
   createKey: { op: 'createKey', hash: `sha256:${'a'.repeat(64)}`, scope: 'admin' },
+  usage: { op: 'usage', database },
+  databases: { op: 'databases' },
+  activity: { op: 'activity', period: 'hour' },
+  overview: { op: 'overview' },
+  replicaMap: { op: 'replicaMap' },
+  capacity: { op: 'capacity' },
+  whoami: { op: 'whoami' },
   listKeys: { op: 'listKeys' },
   revokeKey: { op: 'revokeKey', id: 'nothing' },
 })

@@ -50,6 +50,12 @@ export const sampleRequests = (database: string): readonly SampleRequest[] => [
   get('list', '/v1/database/list'),
   get('status', `/v1/database/status?database=${database}`),
   get('networkStatus', '/v1/network/status'),
+  get('usage', `/v1/database/usage?database=${database}`),
+  get('databases', '/v1/databases'),
+  get('activity', '/v1/activity'),
+  get('overview', '/v1/overview'),
+  get('replicaMap', '/v1/network/map'),
+  get('whoami', '/v1/whoami'),
   {
     endpoint: 'DELETE /v1/database/{name}',
     op: 'delete',

@@ -5,7 +5,16 @@ import type { AttackRow } from './attack.js'
 import { READS, READS_OF_TRANSFERS } from './reads.js'
 
 /** What a gateway tells everybody, by SECURITY.md. */
-const PUBLIC_PAGES: readonly string[] = ['/', '/healthz', '/readyz', '/metrics', '/openapi.json', '/docs']
+const PUBLIC_PAGES: readonly string[] = [
+  '/',
+  '/assets/{file}',
+  '/assets/:file',
+  '/healthz',
+  '/readyz',
+  '/metrics',
+  '/openapi.json',
+  '/docs',
+]
 /** What libSQL clients ask before they show a token, of any database. */
 const isPublic = (path: string): boolean =>
   PUBLIC_PAGES.includes(path) || /^(\/db\/:database)?\/(v2|v3|health|version)$/.test(path)

@@ -1,0 +1,130 @@
+import type { DatabaseStatusResult, ReplicaStatus } from '@dbcluster/client'
+import type { JSX } from 'preact'
+import { useState } from 'preact/hooks'
+import { formatBytes, formatMs, formatNumber, formatTime } from '../../format.js'
+import { LIVE_MS, useResource } from '../../hooks.js'
+import type { DatabaseRef } from '../../routes.js'
+import { Segments, Snippet } from '../../ui/fields.js'
+import { Age, Badge, Stats, type Tone } from '../../ui/figures.js'
+import { Card, Loaded } from '../../ui/page.js'
+import { Table } from '../../ui/table.js'
+import { nodeName } from '../names.js'
+import { open } from './open.js'
+
+/** Usage, replicas, and how to connect. */
+export const About = ({
+  of,
+  status,
+}: {
+  readonly of: DatabaseRef
+  readonly status: DatabaseStatusResult
+}): JSX.Element => (
+  <>
+    <Usage of={of} />
+    <Replicas status={status} />
+    <Connect of={of} />
+  </>
+)
+
+const Usage = ({ of }: { readonly of: DatabaseRef }): JSX.Element => {
+  const usage = useResource(async (session, signal) => (await open(session, of)).usage({ signal }), [of], LIVE_MS)
+  return (
+    <Card title="Usage" actions={usage.value && <span class="dim">since {formatTime(usage.value.since)}</span>}>
+      <Loaded resource={usage.value === undefined ? usage : { ...usage, error: undefined }}>
+        {(counts) => (
+          <Stats
+            of={{
+              Reads: formatNumber(counts.reads),
+              Writes: formatNumber(counts.writes),
+              Errors: formatNumber(counts.errors),
+              'Rows returned': formatNumber(counts.rows_returned),
+              'Rows changed': formatNumber(counts.rows_changed),
+              'Time in queries': formatMs(counts.time_ms),
+              'Time awake': formatMs(counts.seconds_awake * 1_000),
+              Wakes: formatNumber(counts.wakes),
+            }}
+          />
+        )}
+      </Loaded>
+    </Card>
+  )
+}
+
+const REPLICA_STATES: Readonly<Record<string, readonly [Tone, string]>> = {
+  active: ['awake', 'Awake'],
+  stopped: ['asleep', 'Asleep'],
+  starting: ['waiting', 'Starting'],
+  unreachable: ['critical', 'Node does not answer'],
+}
+
+const ReplicaBadge = ({ status }: Pick<ReplicaStatus, 'status'>): JSX.Element => {
+  const [tone, text] = REPLICA_STATES[status] ?? ['critical', status]
+  return <Badge tone={tone}>{text}</Badge>
+}
+
+const Replicas = ({ status }: { readonly status: DatabaseStatusResult }): JSX.Element => {
+  const peers = status.replicas.map(({ peer_id }) => peer_id)
+  const nodes = useResource((session, signal) => session.client().network.status({ signal }), peers).value?.nodes
+  const rows = status.replicas.map((replica) => ({ ...replica, name: nodeName(replica.peer_id, nodes) }))
+  return (
+    <Card title="Replicas" actions={<span class="dim">{status.summary}</span>}>
+      <p>
+        {status.awake_because !== null && `Why it is awake: ${status.awake_because}.`}
+        {status.status === 'hibernating' &&
+          'It sleeps, and has no process. Reads come from its files; the next write wakes it.'}
+      </p>
+      <Table
+        label="Replicas"
+        rows={rows.toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }))}
+        keyOf={({ peer_id }) => peer_id}
+        columns={[
+          { label: 'Node', cell: ({ name }) => <strong>{name}</strong> },
+          { label: 'Status', cell: (replica) => <ReplicaBadge status={replica.status} /> },
+          {
+            label: 'Role',
+            kind: 'grow',
+            cell: (replica) =>
+              replica.status === 'active' && (replica.leader ? 'leader' : <span class="dim">follower</span>),
+          },
+          { label: 'On disk', kind: 'number', cell: ({ size_bytes }) => formatBytes(size_bytes) },
+          { label: 'Last query', kind: 'number wide', cell: ({ last_query }) => <Age time={last_query} /> },
+        ]}
+      />
+    </Card>
+  )
+}
+
+/** The credential is never in them: they get pasted into chats and commits. */
+const SNIPPETS = {
+  curl: (url: string, name: string): string => `curl ${url}/v1/database/query \\
+  -H "X-API-Key: $DBCLUSTER_API_KEY" -H 'Content-Type: application/json' \\
+  -d '{"database":"${name}","sql":"SELECT name FROM sqlite_schema"}'`,
+  SDK: (url: string, name: string): string => `import { createClient } from '@dbcluster/client'
+
+const client = createClient({ url: '${url}', apiKey: process.env.DBCLUSTER_API_KEY })
+const db = await client.database('${name}')
+const { rows } = await db.query('SELECT name FROM sqlite_schema')`,
+  libSQL: (url: string, name: string): string => `import { createClient } from '@libsql/client'
+
+const db = createClient({ url: '${url}/db/${name}/', authToken: process.env.DBCLUSTER_API_KEY })
+const { rows } = await db.execute('SELECT name FROM sqlite_schema')`,
+  Drizzle: (url: string, name: string): string => `import { drizzle } from 'drizzle-orm/libsql'
+
+const db = drizzle({ connection: { url: '${url}/db/${name}/', authToken: process.env.DBCLUSTER_API_KEY } })
+const rows = await db.all('SELECT name FROM sqlite_schema')`,
+} as const
+type Way = keyof typeof SNIPPETS
+
+const Connect = ({ of }: { readonly of: DatabaseRef }): JSX.Element => {
+  const [way, setWay] = useState<Way>('curl')
+  const url = useResource((session) => session.apiUrl(), []).value ?? 'http://GATEWAY:8080'
+  const ways = (Object.keys(SNIPPETS) as readonly Way[]).map((name) => [name, name] as const)
+  return (
+    <Card title="Connect" actions={<Segments label="Client" options={ways} value={way} onChange={setWay} />}>
+      <Snippet text={SNIPPETS[way](url, of.database)} />
+      <p class="dim">
+        Set <code>DBCLUSTER_API_KEY</code> to a key of the app {of.app}.
+      </p>
+    </Card>
+  )
+}

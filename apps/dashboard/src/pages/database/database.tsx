@@ -1,0 +1,127 @@
+import { type DatabaseStatusResult, isDbClusterError } from '@dbcluster/client'
+import type { JSX } from 'preact'
+import { useState } from 'preact/hooks'
+import { LIVE_MS, useAction, useModule, useResource } from '../../hooks.js'
+import { type DatabaseRef, databaseHref, hrefOf, type Route, TABS, type Tab } from '../../routes.js'
+import { useSession } from '../../session.js'
+import { FormDialog } from '../../ui/dialog.js'
+import { DatabaseBadges } from '../../ui/figures.js'
+import { Icon } from '../../ui/icons.js'
+import { Empty, Failure, Loaded, Page } from '../../ui/page.js'
+import { toast } from '../../ui/toasts.js'
+import { About } from './about.js'
+import { Backups } from './backups.js'
+import { ExportDialog } from './export.js'
+import { open } from './open.js'
+import { Queries } from './queries.js'
+import { Rows } from './rows.js'
+
+type DatabaseRoute = Extract<Route, { page: 'database' }>
+
+const TAB_NAMES: Readonly<Record<Tab, string>> = {
+  about: 'About',
+  rows: 'Rows',
+  sql: 'SQL',
+  queries: 'Top queries',
+  backups: 'Backups',
+}
+
+/** What is in a database, and what does it do? */
+export const DatabasePage = ({ route }: { readonly route: DatabaseRoute }): JSX.Element => {
+  const session = useSession()
+  const ref = { app: route.app, database: route.database }
+  const status = useResource(async (given, signal) => (await open(given, ref)).status({ signal }), [ref], LIVE_MS)
+  const isMissing = isDbClusterError(status.error) && status.error.code === 'DATABASE_NOT_FOUND'
+  const value = isMissing ? undefined : status.value
+  const [dialog, setDialog] = useState<'export' | 'delete' | undefined>(undefined)
+  const life = useAction()
+  const change = (to: 'wake' | 'hibernate'): void =>
+    life.run(async () => {
+      await (await open(session, ref))[to]()
+      status.reload()
+    })
+  const isAsleep = value?.status === 'hibernating'
+  const actions = value && (
+    <>
+      {(isAsleep || session.mayWrite) && (
+        <button type="button" aria-busy={life.isRunning} onClick={() => change(isAsleep ? 'wake' : 'hibernate')}>
+          <Icon name={isAsleep ? 'awake' : 'asleep'} />
+          {isAsleep ? 'Wake' : 'Sleep'}
+        </button>
+      )}
+      <button type="button" onClick={() => setDialog('export')}>
+        <Icon name="download" />
+        Export
+      </button>
+      {session.isAdmin && (
+        <button type="button" class="destroys" onClick={() => setDialog('delete')}>
+          Delete
+        </button>
+      )}
+    </>
+  )
+  const above = (
+    <>
+      <a href={hrefOf('databases')}>Databases</a>
+      {session.who.operator && ` / ${ref.app}`}
+    </>
+  )
+  return (
+    <Page title={ref.database} above={above} beside={value && <DatabaseBadges of={value} />} actions={actions}>
+      <nav class="tabs" aria-label="Views of the database">
+        {TABS.filter((tab) => tab !== 'backups' || session.isAdmin).map((tab) => (
+          <a key={tab} href={databaseHref(ref, tab)} aria-current={tab === route.tab ? 'page' : undefined}>
+            {TAB_NAMES[tab]}
+          </a>
+        ))}
+      </nav>
+      <Failure error={life.error} />
+      {route.tab === 'backups' ? (
+        <Backups of={ref} exists={!isMissing} />
+      ) : isMissing ? (
+        <div class="card">
+          <Empty title={`There is no database ${ref.database}`}>
+            It was deleted, or never created. Looking at it does not create it.
+          </Empty>
+        </div>
+      ) : (
+        <Loaded resource={status}>
+          {(loaded) => <TabView key={loaded.cluster_id} route={route} status={loaded} />}
+        </Loaded>
+      )}
+      {dialog === 'export' && <ExportDialog of={ref} onClose={() => setDialog(undefined)} />}
+      {dialog === 'delete' && <DeleteDialog of={ref} onClose={() => setDialog(undefined)} />}
+    </Page>
+  )
+}
+
+const TabView = ({
+  route,
+  status,
+}: {
+  readonly route: DatabaseRoute
+  readonly status: DatabaseStatusResult
+}): JSX.Element => {
+  const of = { app: route.app, database: route.database }
+  if (route.tab === 'rows') return <Rows of={of} query={route.query} />
+  if (route.tab === 'sql') return <SqlView of={of} />
+  return route.tab === 'queries' ? <Queries of={of} /> : <About of={of} status={status} />
+}
+
+const SqlView = ({ of }: { readonly of: DatabaseRef }): JSX.Element => (
+  <Loaded resource={useModule(() => import('./sql/sql.js'))}>{({ Sql }) => <Sql of={of} />}</Loaded>
+)
+
+const DeleteDialog = ({ of, onClose }: { readonly of: DatabaseRef; readonly onClose: () => void }): JSX.Element => {
+  const session = useSession()
+  const remove = async (): Promise<void> => {
+    await session.client(of.app).databases.delete(of.database)
+    toast(`${of.database} is deleted`)
+    location.assign(hrefOf('databases'))
+  }
+  return (
+    <FormDialog title={`Delete ${of.database}`} verb="Delete" confirm={of.database} work={remove} onClose={onClose}>
+      <p>The database goes with all its rows, on every node. Its backups stay until their retention ends.</p>
+    </FormDialog>
+  )
+}

@@ -1,0 +1,209 @@
+import type { SqlValue } from '@dbcluster/client'
+import type { JSX } from 'preact'
+import { useId, useState } from 'preact/hooks'
+import { formatBytes } from '../../format.js'
+import { useResource } from '../../hooks.js'
+import type { DatabaseRef } from '../../routes.js'
+import { useSession } from '../../session.js'
+import { Dialog, FormDialog } from '../../ui/dialog.js'
+import { Select } from '../../ui/fields.js'
+import { Loaded } from '../../ui/page.js'
+import { toast } from '../../ui/toasts.js'
+import { open, openExisting } from './open.js'
+import {
+  deleteRow,
+  holdsNumbers,
+  insertRow,
+  type SeenRow,
+  type Statement,
+  selectRow,
+  type TableColumn,
+  type TableInfo,
+  updateRow,
+} from './table-sql.js'
+import { fromTyped, type Kind, type Typed, toShown, toTyped } from './values.js'
+
+/** Browsers get slow with longer texts in a field. */
+const EDITED_MAX_LENGTH = 200_000
+
+interface RowDialogProps {
+  readonly of: DatabaseRef
+  readonly table: TableInfo
+  /** Absent: a new row. */
+  readonly rowKey: readonly SqlValue[] | undefined
+  readonly onChanged: () => void
+  readonly onClose: () => void
+}
+
+/** Shows, changes, adds or deletes one row. */
+export const RowDialog = (props: RowDialogProps): JSX.Element => {
+  const { of, table, rowKey, onClose } = props
+  const loaded = useResource(async (session, signal) => {
+    if (rowKey === undefined) return null
+    const { sql, args } = selectRow(table, rowKey)
+    const [values] = (await (await open(session, of)).query(sql, args, { peek: true, signal })).values
+    if (values === undefined) throw new Error('This row was deleted meanwhile. Refresh the table.')
+    return { key: rowKey, values }
+  }, [])
+  if (loaded.value !== undefined) return <RowForm {...props} row={loaded.value ?? undefined} />
+  return (
+    <Dialog title={`Row of ${table.name}`} onClose={onClose}>
+      <Loaded resource={loaded}>{() => null}</Loaded>
+      <CloseButton onClose={onClose} />
+    </Dialog>
+  )
+}
+
+const CloseButton = ({ onClose }: { readonly onClose: () => void }): JSX.Element => (
+  <footer>
+    <button type="button" onClick={onClose}>
+      Close
+    </button>
+  </footer>
+)
+
+const RowForm = ({
+  of,
+  table,
+  row: given,
+  onChanged,
+  onClose,
+}: RowDialogProps & { readonly row: SeenRow | undefined }): JSX.Element => {
+  const session = useSession()
+  // The row as it was first shown, also if it is loaded again after a new sign-in.
+  const [row] = useState(given)
+  const [edits, setEdits] = useState<ReadonlyMap<string, Typed>>(new Map())
+  const [isDeleting, setDeleting] = useState(false)
+  const send = async ({ sql, args }: Statement, done: string): Promise<void> => {
+    const { rowsAffected } = await (await openExisting(session, of)).execute(sql, args)
+    onChanged()
+    if (rowsAffected === 0) {
+      throw new Error(
+        row
+          ? 'Nothing was changed. Somebody has changed or deleted this row since you opened it, or a trigger ignored the change. Open the row again.'
+          : 'No row was added: a trigger or a conflict clause ignored it.',
+      )
+    }
+    toast(done)
+    onClose()
+  }
+  const save = async (): Promise<void> => {
+    const changes = new Map(
+      [...edits].filter(([, { kind }]) => kind !== 'default').map(([name, typed]) => [name, fromTyped(typed, name)]),
+    )
+    if (row === undefined) return send(insertRow(table, changes), 'The row is added')
+    return changes.size === 0 ? onClose() : send(updateRow(table, row, changes), 'The row is saved')
+  }
+  const fields = table.columns.map((column, at) =>
+    row === undefined && column.isGenerated ? null : (
+      <ValueField
+        key={column.name}
+        column={column}
+        value={row?.values[at]}
+        edit={edits.get(column.name)}
+        isFixed={!session.mayWrite || column.isGenerated}
+        onEdit={(typed) => setEdits(new Map(edits).set(column.name, typed))}
+      />
+    ),
+  )
+  if (!session.mayWrite) {
+    return (
+      <Dialog title={`Row of ${table.name}`} onClose={onClose}>
+        <div class="fields">{fields}</div>
+        <CloseButton onClose={onClose} />
+      </Dialog>
+    )
+  }
+  if (row !== undefined && isDeleting) {
+    return (
+      <FormDialog
+        key="delete"
+        title="Delete this row"
+        verb="Delete"
+        confirm={table.name}
+        work={() => send(deleteRow(table, row), 'The row is deleted')}
+        onClose={() => setDeleting(false)}
+      >
+        <p>
+          The row {row.key.map(toShown).join(', ')} of {table.name} goes for good, with rows that refer to it by ON
+          DELETE CASCADE.
+        </p>
+      </FormDialog>
+    )
+  }
+  const remove = row && (
+    <button type="button" class="destroys apart" onClick={() => setDeleting(true)}>
+      Delete row
+    </button>
+  )
+  return (
+    <FormDialog
+      title={`${row ? 'Edit a row of' : 'Add a row to'} ${table.name}`}
+      verb={row ? 'Save' : 'Add'}
+      work={save}
+      extra={remove}
+      onClose={onClose}
+    >
+      {fields}
+    </FormDialog>
+  )
+}
+
+interface ValueFieldProps {
+  readonly column: TableColumn
+  /** Absent in a new row. */
+  readonly value: SqlValue | undefined
+  readonly edit: Typed | undefined
+  readonly isFixed: boolean
+  readonly onEdit: (typed: Typed) => void
+}
+
+const KINDS: readonly Kind[] = ['text', 'number', 'blob', 'null', 'default']
+
+const ValueField = ({ column, value, edit, isFixed, onEdit }: ValueFieldProps): JSX.Element => {
+  const id = useId()
+  const length = typeof value === 'string' || value instanceof Uint8Array ? value.length : 0
+  const isTooLong = length > EDITED_MAX_LENGTH
+  const first: Typed =
+    value === undefined
+      ? { kind: 'default', text: '' }
+      : isTooLong
+        ? { kind: 'text', text: toShown(value) }
+        : toTyped(value)
+  const { kind, text } = edit ?? first
+  const hasText = kind !== 'null' && kind !== 'default'
+  // A text area turns CR LF into LF.
+  const hasCrLf = /\r\n/.test(first.text) && !/(?<!\r)\n/.test(first.text)
+  const natural: Kind = holdsNumbers(column) ? 'number' : /blob/i.test(column.type) ? 'blob' : 'text'
+  const onInput = (typed: string): void =>
+    onEdit({ kind: hasText ? kind : natural, text: hasCrLf ? typed.replaceAll('\n', '\r\n') : typed })
+  const notes = [column.type, column.isKey && 'key', column.isRequired && 'not null', column.isGenerated && 'generated']
+  return (
+    <div class="field">
+      <label for={id}>
+        {column.name} <small>{notes.filter(Boolean).join(' · ').toLowerCase()}</small>
+      </label>
+      <div class="value-field">
+        <textarea
+          id={id}
+          rows={1}
+          value={hasText ? text.replaceAll(/\r\n?/g, '\n') : ''}
+          placeholder={hasText ? '' : kind.toUpperCase()}
+          readOnly={isFixed || isTooLong}
+          spellcheck={false}
+          onInput={(event) => onInput(event.currentTarget.value)}
+        />
+        {!isFixed && !isTooLong && (
+          <Select
+            label={`Type of ${column.name}`}
+            isBare
+            options={KINDS.filter((one) => one !== 'default' || value === undefined).map((one) => [one, one])}
+            value={kind}
+            onChange={(chosen) => onEdit({ kind: chosen, text })}
+          />
+        )}
+      </div>
+      {isTooLong && <small>This is the start of {formatBytes(length)}. Change a value of this size with SQL.</small>}
+    </div>
+  )
+}

@@ -1,0 +1,188 @@
+import type { QueryResult, SqlValue } from '@dbcluster/client'
+import { quoteIdentifier as quote } from '@dbcluster/sql'
+import { type Bound, readNumber, SHOWN_CHARS } from './values.js'
+
+export interface TableColumn {
+  readonly name: string
+  /** As it was declared. */
+  readonly type: string
+  readonly isKey: boolean
+  readonly isRequired: boolean
+  readonly isGenerated: boolean
+}
+
+/** A table or view, and how to name one of its rows. */
+export interface TableInfo {
+  readonly name: string
+  readonly columns: readonly TableColumn[]
+  /** SQL expressions whose values identify a row. Empty where rows cannot be edited, as in a view. */
+  readonly key: readonly string[]
+}
+
+export interface Statement {
+  readonly sql: string
+  readonly args: readonly SqlValue[]
+}
+
+interface Reader {
+  query(sql: string, args: readonly SqlValue[], options: { peek: true }): Promise<Pick<QueryResult<unknown>, 'values'>>
+}
+
+/** Reads the columns of a table, without a trace. */
+export const readTable = async (database: Reader, name: string): Promise<TableInfo> => {
+  const peek = async (sql: string): Promise<readonly (readonly SqlValue[])[]> =>
+    (await database.query(sql, [name], { peek: true })).values
+  const [described, [[kind, withoutRowid] = []]] = await Promise.all([
+    peek('SELECT name, type, "notnull", pk, hidden FROM pragma_table_xinfo(?) ORDER BY cid'),
+    peek("SELECT type, wr FROM pragma_table_list(?) WHERE schema = 'main'"),
+  ])
+  if (described.length === 0) throw new Error(`There is no table ${JSON.stringify(name)}. Choose one of the list.`)
+  const columns = described
+    .filter(([, , , , hidden]) => hidden !== 1)
+    .map(([column, type, notNull, pk, hidden]) => ({
+      name: String(column),
+      type: String(type),
+      isRequired: notNull === 1,
+      isKey: pk !== 0,
+      isGenerated: hidden !== 0,
+    }))
+  // A column may have taken a name of the rowid.
+  const rowid = ['rowid', '_rowid_', 'oid'].filter(
+    (alias) => !described.some(([column]) => String(column).toLowerCase() === alias),
+  )
+  const primaryKey = columns.filter(({ isKey }) => isKey).map((column) => quote(column.name))
+  const isEditable = kind === 'table' || kind === 'virtual'
+  return { name, columns, key: !isEditable ? [] : withoutRowid === 1 ? primaryKey : rowid.slice(0, 1) }
+}
+
+/** Whether a column takes numbers, by SQLite's rules of affinity (https://sqlite.org/datatype3.html). Dates count as texts. */
+export const holdsNumbers = ({ type }: TableColumn): boolean => /int|real|floa|doub|num|dec|bool/i.test(type)
+
+export const TESTS = ['contains', '=', '≠', '<', '>', 'is null', 'is not null'] as const
+
+/** Which rows are wanted, and in which order. */
+export interface Selection {
+  /** Absent: any column. */
+  readonly column?: TableColumn | undefined
+  readonly test: (typeof TESTS)[number]
+  /** Empty: no filter, unless the test needs no value. */
+  readonly text: string
+  readonly sort?: TableColumn | undefined
+  readonly isDescending: boolean
+}
+
+/** SQLite refuses expressions that are deeper than 1,000, so a long list becomes a balanced tree. */
+const joined = (terms: readonly string[], operator: 'AND' | 'OR'): string => {
+  if (terms.length <= 50) return terms.join(` ${operator} `)
+  const half = terms.length >> 1
+  return `(${joined(terms.slice(0, half), operator)}) ${operator} (${joined(terms.slice(half), operator)})`
+}
+
+const whereOf = (table: TableInfo, { column, test, text }: Selection): Statement => {
+  const needsValue = !test.startsWith('is')
+  if (needsValue && text === '') return { sql: '', args: [] }
+  const number = test === 'contains' ? undefined : readNumber(text)
+  const termOf = ({ name, type }: TableColumn): string => {
+    if (!needsValue) return `${quote(name)} ${test.toUpperCase()}`
+    if (test === 'contains') return `instr(lower(${quote(name)}), lower(?1))`
+    const operator = test === '≠' ? 'IS NOT' : test
+    const asText = `${quote(name)} ${operator} ?1`
+    // A column without a type converts nothing, and a number never equals a text.
+    if (number === undefined || type !== '') return asText
+    return `iif(typeof(${quote(name)}) = 'text', ${asText}, ${quote(name)} ${operator} CAST(?1 AS NUMERIC))`
+  }
+  return {
+    sql: ` WHERE ${joined((column ? [column] : table.columns).map(termOf), 'OR')}`,
+    args: needsValue ? [text] : [],
+  }
+}
+
+/** One page: the key of each row, and then the start of each value. */
+export const selectPage = (
+  table: TableInfo,
+  selection: Selection,
+  { limit, offset }: { readonly limit: number; readonly offset: number },
+): Statement => {
+  const where = whereOf(table, selection)
+  const starts = table.columns.map(
+    ({ name }) =>
+      `iif(length(${quote(name)}) > ${SHOWN_CHARS}, substr(${quote(name)}, 1, ${SHOWN_CHARS + 1}), ${quote(name)})`,
+  )
+  const order = [...(selection.sort ? [quote(selection.sort.name)] : []), ...table.key].map(
+    (term) => `${term}${selection.isDescending ? ' DESC' : ''}`,
+  )
+  const orderBy = order.length === 0 ? '' : ` ORDER BY ${order.join(', ')}`
+  return {
+    sql: `SELECT ${[...table.key, ...starts].join(', ')} FROM ${quote(table.name)}${where.sql}${orderBy} LIMIT ${limit} OFFSET ${offset}`,
+    args: where.args,
+  }
+}
+
+export const countRows = (table: TableInfo, selection: Selection): Statement => {
+  const { sql, args } = whereOf(table, selection)
+  return { sql: `SELECT count(*) FROM ${quote(table.name)}${sql}`, args }
+}
+
+const byKey = (table: TableInfo): readonly string[] => table.key.map((term) => `${term} = ?`)
+
+/** The whole values of one row. */
+export const selectRow = (table: TableInfo, key: readonly SqlValue[]): Statement => ({
+  sql: `SELECT ${table.columns.map(({ name }) => quote(name)).join(', ')} FROM ${quote(table.name)} WHERE ${byKey(table).join(' AND ')}`,
+  args: key,
+})
+
+/** A row as the user saw it. */
+export interface SeenRow {
+  readonly key: readonly SqlValue[]
+  /** One for each column. */
+  readonly values: readonly SqlValue[]
+}
+
+/** New values by the name of their column. */
+export type Changes = ReadonlyMap<string, Bound>
+
+/** Longer values are not sent back for a comparison. */
+const COMPARED_MAX_LENGTH = 64 * 1024
+
+const isComparable = (value: SqlValue): boolean => {
+  // U+FFFD may stand for bytes that are not UTF-8, and would never be equal.
+  if (typeof value === 'string') return value.length <= COMPARED_MAX_LENGTH && !value.includes('\ufffd')
+  return value instanceof Uint8Array
+    ? value.length <= COMPARED_MAX_LENGTH
+    : typeof value !== 'number' || Number.isFinite(value)
+}
+
+/**
+ * Matches a row only while it is as the user saw it. Otherwise a save would undo somebody else's change, or hit a new row that has
+ * taken the rowid of a deleted one.
+ */
+const whereUnchanged = (table: TableInfo, { key, values }: SeenRow): Statement => {
+  const compared = table.columns
+    .map((column, at) => ({ column, value: values[at] ?? null }))
+    .filter(({ column, value }) => !column.isGenerated && isComparable(value))
+  const terms = [...byKey(table), ...compared.map(({ column }) => `${quote(column.name)} IS ?`)]
+  return { sql: ` WHERE ${joined(terms, 'AND')}`, args: [...key, ...compared.map(({ value }) => value)] }
+}
+
+export const insertRow = (table: TableInfo, changes: Changes): Statement => {
+  const values = [...changes.values()]
+  const list = `(${[...changes.keys()].map(quote).join(', ')}) VALUES (${values.map(({ sql }) => sql).join(', ')})`
+  return {
+    sql: `INSERT INTO ${quote(table.name)} ${changes.size === 0 ? 'DEFAULT VALUES' : list}`,
+    args: values.map(({ value }) => value),
+  }
+}
+
+export const updateRow = (table: TableInfo, row: SeenRow, changes: Changes): Statement => {
+  const where = whereUnchanged(table, row)
+  const sets = [...changes].map(([name, { sql }]) => `${quote(name)} = ${sql}`)
+  return {
+    sql: `UPDATE ${quote(table.name)} SET ${sets.join(', ')}${where.sql}`,
+    args: [...[...changes.values()].map(({ value }) => value), ...where.args],
+  }
+}
+
+export const deleteRow = (table: TableInfo, row: SeenRow): Statement => {
+  const { sql, args } = whereUnchanged(table, row)
+  return { sql: `DELETE FROM ${quote(table.name)}${sql}`, args }
+}

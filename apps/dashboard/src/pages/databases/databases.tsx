@@ -1,0 +1,199 @@
+import type { DatabasePage, DatabaseSummary } from '@dbcluster/client'
+import { DATABASE_FILTERS, DATABASE_SORTS, type DatabaseSort } from '@dbcluster/protocol/client'
+import type { JSX } from 'preact'
+import { useEffect, useState } from 'preact/hooks'
+import { formatBytes, formatMs, formatNumber } from '../../format.js'
+import { LIVE_MS, useResource } from '../../hooks.js'
+import { hrefOf, pageIn, type Query } from '../../routes.js'
+import { useSession } from '../../session.js'
+import { Segments } from '../../ui/fields.js'
+import { Age, DatabaseBadges } from '../../ui/figures.js'
+import { Icon } from '../../ui/icons.js'
+import { Empty, Loaded, Page, SilentNodes } from '../../ui/page.js'
+import { type Column, Pager, Table } from '../../ui/table.js'
+import { DatabaseLink } from '../names.js'
+import { DeletedDatabases } from './deleted.js'
+import { CreateDialog, ImportDialog, useDroppedFile } from './new-database.js'
+
+const PAGE_SIZE = 50
+/** Typing asks the nodes after a pause of this length. */
+const TYPING_MS = 200
+
+const FILTERS = [
+  ['', 'All'],
+  ['awake', 'Awake'],
+  ['asleep', 'Asleep'],
+  ['unhealthy', 'Unhealthy'],
+  ['deleted', 'Deleted'],
+] as const
+
+/** Who is big, busy, awake, unhealthy? */
+export const DatabasesPage = ({ query }: { readonly query: URLSearchParams }): JSX.Element => {
+  const session = useSession()
+  const mayCreate = session.mayWrite && session.who.may_create
+  const [dialog, setDialog] = useState<'create' | 'import' | undefined>(undefined)
+  const dropped = useDroppedFile(mayCreate, () => setDialog((open) => open ?? 'import'))
+  const hrefWith = (changes: Query): string =>
+    hrefOf('databases', { ...Object.fromEntries(query), page: undefined, ...changes })
+  const filters = FILTERS.filter(([name]) => name !== 'deleted' || session.isAdmin)
+  const [filter] = filters.find(([name]) => name === query.get('filter')) ?? FILTERS[0]
+  const search = query.get('search') ?? ''
+  const close = (): void => {
+    setDialog(undefined)
+    dropped.forget()
+  }
+  const actions = mayCreate && (
+    <>
+      <button type="button" onClick={() => setDialog('import')}>
+        <Icon name="upload" />
+        Import
+      </button>
+      <button type="button" class="primary" onClick={() => setDialog('create')}>
+        <Icon name="add" />
+        Create database
+      </button>
+    </>
+  )
+  return (
+    <Page title="Databases" actions={actions}>
+      <div class="toolbar">
+        <Search value={search} onChange={(text) => location.replace(hrefWith({ search: text }))} />
+        <Segments
+          label="Show"
+          options={filters}
+          value={filter}
+          onChange={(chosen) => location.assign(hrefWith({ filter: chosen }))}
+        />
+      </div>
+      {filter === 'deleted' ? (
+        <DeletedDatabases search={search} />
+      ) : (
+        <List query={query} hrefWith={hrefWith} mayCreate={mayCreate} />
+      )}
+      {dropped.isOver && <div class="drop">Drop a SQLite file or a SQL dump to import it</div>}
+      {dialog === 'create' && <CreateDialog onClose={close} />}
+      {dialog === 'import' && <ImportDialog dropped={dropped.file} onClose={close} />}
+    </Page>
+  )
+}
+
+const Search = ({
+  value,
+  onChange,
+}: {
+  readonly value: string
+  readonly onChange: (text: string) => void
+}): JSX.Element => {
+  // Undefined while the field shows what the address has.
+  const [typed, setTyped] = useState<string | undefined>(undefined)
+  useEffect(() => {
+    if (typed === undefined) return
+    if (typed === value) return setTyped(undefined)
+    const timer = setTimeout(() => onChange(typed), TYPING_MS)
+    return () => clearTimeout(timer)
+  }, [typed, value, onChange])
+  return (
+    <input
+      type="search"
+      aria-label="Search by name"
+      placeholder="Search by name"
+      maxLength={100}
+      value={typed ?? value}
+      onInput={(event) => setTyped(event.currentTarget.value)}
+    />
+  )
+}
+
+interface ListProps {
+  readonly query: URLSearchParams
+  readonly hrefWith: (changes: Query) => string
+  readonly mayCreate: boolean
+}
+
+const List = ({ query, hrefWith, mayCreate }: ListProps): JSX.Element => {
+  const page = pageIn(query)
+  const search = query.get('search')?.trim().toLowerCase()
+  const filter = DATABASE_FILTERS.find((name) => name === query.get('filter'))
+  const sort = DATABASE_SORTS.find((name) => name === query.get('sort')) ?? 'name'
+  const request = {
+    sort,
+    limit: PAGE_SIZE,
+    offset: (page - 1) * PAGE_SIZE,
+    ...(search && { search }),
+    ...(filter && { filter }),
+  }
+  const resource = useResource(
+    (session, signal) => session.client().databases.page(request, { signal }),
+    [request],
+    LIVE_MS,
+  )
+  const by = (name: DatabaseSort): Pick<Column<unknown>, 'sortHref' | 'sorted'> => ({
+    sortHref: hrefWith({ sort: name === 'name' ? undefined : name }),
+    sorted: name !== sort ? undefined : name === 'name' ? 'ascending' : 'descending',
+  })
+  const content = ({ databases, total }: DatabasePage): JSX.Element => {
+    if (total === 0 && (search || filter))
+      return <Empty title="No database matches">Change the search or the filter.</Empty>
+    if (total === 0) {
+      return (
+        <Empty title="No databases yet">
+          {mayCreate
+            ? 'Create one, or drop a SQLite file here. Applications also create them with their first statement.'
+            : 'Your credential sees none, and may not create one.'}
+        </Empty>
+      )
+    }
+    return (
+      <>
+        <Table
+          label="Databases"
+          rows={databases}
+          keyOf={({ app, database }) => `${app}_${database}`}
+          columns={columnsWith(by)}
+        />
+        <Pager
+          page={page}
+          size={PAGE_SIZE}
+          count={databases.length}
+          total={total}
+          hasNext={page * PAGE_SIZE < total}
+          onPage={(next) => location.assign(hrefWith({ page: next }))}
+        />
+      </>
+    )
+  }
+  return (
+    <Loaded resource={resource}>
+      {(value) => (
+        <>
+          <SilentNodes nodes={value.silent_nodes} />
+          <div class="card flush" aria-busy={resource.isLoading}>
+            {content(value)}
+          </div>
+        </>
+      )}
+    </Loaded>
+  )
+}
+
+const figure = (value: number, format: (value: number) => string = formatNumber): JSX.Element => (
+  <span class={value === 0 ? 'dim' : undefined}>{format(value)}</span>
+)
+
+const columnsWith = (
+  by: (name: DatabaseSort) => Pick<Column<unknown>, 'sortHref' | 'sorted'>,
+): readonly Column<DatabaseSummary>[] => [
+  { label: 'Name', ...by('name'), cell: (one) => <DatabaseLink to={one} /> },
+  { label: 'Status', cell: (one) => <DatabaseBadges of={one} /> },
+  {
+    label: 'Awake because',
+    kind: 'grow cut wide dim',
+    cell: ({ awake_because }) => <span title={awake_because ?? undefined}>{awake_because}</span>,
+  },
+  { label: 'Data', kind: 'number', ...by('size'), cell: ({ data_bytes }) => formatBytes(data_bytes) },
+  { label: 'Log', kind: 'number wide dim', cell: ({ log_bytes }) => formatBytes(log_bytes) },
+  { label: 'Statements', kind: 'number', ...by('requests'), cell: ({ reads, writes }) => figure(reads + writes) },
+  { label: 'Time', kind: 'number', ...by('time'), cell: ({ time_ms }) => figure(time_ms, formatMs) },
+  { label: 'Errors', kind: 'number', ...by('errors'), cell: ({ errors }) => figure(errors) },
+  { label: 'Last query', kind: 'number', cell: ({ last_query }) => <Age time={last_query} /> },
+]

@@ -1,0 +1,146 @@
+import type { KeyInfo } from '@dbcluster/protocol/client'
+import type { JSX } from 'preact'
+import { useState } from 'preact/hooks'
+import { formatTime } from '../format.js'
+import { useResource } from '../hooks.js'
+import { useSession } from '../session.js'
+import { FormDialog } from '../ui/dialog.js'
+import { Age, Badge } from '../ui/figures.js'
+import { Icon } from '../ui/icons.js'
+import { Empty, Loaded, Page } from '../ui/page.js'
+import { type Column, Pager, Table } from '../ui/table.js'
+import { toast } from '../ui/toasts.js'
+import { CreateKeyDialog } from './create-key.js'
+
+const PAGE_SIZE = 50
+
+const isExpired = ({ expires_at }: KeyInfo): boolean => expires_at !== null && Date.parse(expires_at) <= Date.now()
+const isOver = (key: KeyInfo): boolean => key.revoked || isExpired(key)
+
+/** Keys that work come first, and among them the newest. */
+const inOrder = (keys: readonly KeyInfo[]): readonly KeyInfo[] =>
+  keys.toSorted(
+    (a, b) => Number(isOver(a)) - Number(isOver(b)) || (b.created_at ?? '').localeCompare(a.created_at ?? ''),
+  )
+
+/** Who may do what? */
+export const KeysPage = (): JSX.Element => {
+  const { who } = useSession()
+  const resource = useResource(
+    async (session) => inOrder((await session.call<'listKeys'>({ op: 'listKeys' })).keys),
+    [],
+  )
+  const [dialog, setDialog] = useState<'create' | KeyInfo | undefined>(undefined)
+  const [page, setPage] = useState(1)
+  const close = (): void => {
+    setDialog(undefined)
+    resource.reload()
+  }
+  const revoke = (key: KeyInfo): JSX.Element | false =>
+    !isOver(key) && (
+      <button type="button" aria-label={`Revoke ${key.id}`} onClick={() => setDialog(key)}>
+        Revoke
+      </button>
+    )
+  const create = (
+    <button type="button" class="primary" onClick={() => setDialog('create')}>
+      <Icon name="add" />
+      Create key
+    </button>
+  )
+  return (
+    <Page title="Keys" actions={create}>
+      <Loaded resource={resource}>
+        {(keys) => {
+          const rows = keys.slice((page - 1) * PAGE_SIZE, page * PAGE_SIZE)
+          return (
+            <div class="card flush">
+              {keys.length === 0 ? (
+                <Empty title="No keys were created yet">
+                  Give each application its own key, with only the rights that it needs.
+                </Empty>
+              ) : (
+                <>
+                  <Table
+                    label="API keys"
+                    rows={rows}
+                    keyOf={({ id }) => id}
+                    columns={[
+                      ID,
+                      who.operator && APP,
+                      ...COLUMNS,
+                      { label: 'Actions', kind: 'bare number last', cell: revoke },
+                    ]}
+                  />
+                  <Pager
+                    page={page}
+                    size={PAGE_SIZE}
+                    count={rows.length}
+                    total={keys.length}
+                    hasNext={page * PAGE_SIZE < keys.length}
+                    onPage={setPage}
+                  />
+                </>
+              )}
+            </div>
+          )
+        }}
+      </Loaded>
+      <p class="dim">
+        Keys in a node's configuration (<code>auth.api_keys</code>) and JWTs are not in this list.
+      </p>
+      {dialog === 'create' && <CreateKeyDialog onClose={close} />}
+      {typeof dialog === 'object' && <RevokeDialog id={dialog.id} onClose={close} />}
+    </Page>
+  )
+}
+
+const ID: Column<KeyInfo> = { label: 'Key', cell: ({ id }) => <code>dbc_{id}_…</code> }
+const APP: Column<KeyInfo> = { label: 'App', cell: ({ app }) => app }
+const COLUMNS: readonly Column<KeyInfo>[] = [
+  {
+    label: 'Status',
+    cell: (key) =>
+      isOver(key) ? (
+        <Badge tone="remove">{key.revoked ? 'Revoked' : 'Expired'}</Badge>
+      ) : (
+        <Badge tone="good">Active</Badge>
+      ),
+  },
+  { label: 'Scope', cell: ({ scope }) => scope },
+  {
+    label: 'Databases',
+    kind: 'grow cut',
+    cell: ({ databases, may_create }) => `${databases?.join(', ') ?? 'all'}${may_create ? '' : '; creates none'}`,
+  },
+  {
+    label: 'Expires',
+    cell: ({ expires_at }) => (expires_at === null ? <span class="dim">never</span> : formatTime(expires_at)),
+  },
+  {
+    label: 'Created',
+    cell: ({ created_at, created_by }) => (
+      <>
+        <Age time={created_at} />
+        {created_by && <small>by {created_by}</small>}
+      </>
+    ),
+  },
+]
+
+const RevokeDialog = ({ id, onClose }: { readonly id: string; readonly onClose: () => void }): JSX.Element => {
+  const session = useSession()
+  const revoke = async (): Promise<void> => {
+    await session.call<'revokeKey'>({ op: 'revokeKey', id })
+    toast(`The key ${id} is revoked`)
+    onClose()
+  }
+  return (
+    <FormDialog title="Revoke a key" verb="Revoke" confirm={id} work={revoke} onClose={onClose}>
+      <p>
+        All nodes refuse the key from now on. This cannot be undone.
+        {id === session.who.subject && ' You are signed in with this key.'}
+      </p>
+    </FormDialog>
+  )
+}

@@ -1,0 +1,171 @@
+import type { NodeStatus } from '@dbcluster/client'
+import type { NodeCapacity } from '@dbcluster/protocol/client'
+import type { JSX } from 'preact'
+import { useState } from 'preact/hooks'
+import { formatCount, formatNumber, UNKNOWN } from '../format.js'
+import { LIVE_MS, useAction, useResource } from '../hooks.js'
+import { useSession } from '../session.js'
+import { FormDialog } from '../ui/dialog.js'
+import { Age } from '../ui/figures.js'
+import { Failure, Loaded, Notice, Page, WithCode } from '../ui/page.js'
+import { type Column, Table } from '../ui/table.js'
+import { toast } from '../ui/toasts.js'
+import { inOrder, NodeBadge, nodeName } from './names.js'
+import { RESOURCE_NAMES, Use } from './resources.js'
+
+const RESOURCES_EVERY_MS = 5_000
+
+/** Which machine is in trouble? */
+export const NodesPage = (): JSX.Element => {
+  const session = useSession()
+  const status = useResource((given) => given.call<'networkStatus'>({ op: 'networkStatus' }), [], LIVE_MS)
+  const capacity = useResource((given) => given.operate({ op: 'capacity' }), [], RESOURCES_EVERY_MS)
+  const [asked, setAsked] = useState<{ readonly node: NodeStatus; readonly to: 'drain' | 'forget' } | undefined>(
+    undefined,
+  )
+  const undoing = useAction()
+  const close = (): void => {
+    setAsked(undefined)
+    status.reload()
+  }
+  const undo = (node: NodeStatus): void =>
+    undoing.run(async () => {
+      await session.operate({ op: 'drainNode', peerId: node.peer_id, on: false })
+      toast(`${nameOf(node)} takes replicas again`)
+      status.reload()
+    })
+  const measured = (node: NodeStatus): NodeCapacity | undefined =>
+    capacity.value?.nodes.find(({ peer_id }) => peer_id === node.peer_id)
+  const button = (node: NodeStatus): JSX.Element => {
+    const [text, onClick] =
+      node.health === 'unhealthy'
+        ? ['Forget', () => setAsked({ node, to: 'forget' })]
+        : node.draining
+          ? ['Undo drain', () => undo(node)]
+          : ['Drain', () => setAsked({ node, to: 'drain' })]
+    return (
+      <button type="button" aria-label={`${text} ${nameOf(node)}`} onClick={onClick}>
+        {text}
+      </button>
+    )
+  }
+  return (
+    <Page title="Nodes">
+      <Failure error={undoing.error ?? (status.error === undefined ? capacity.error : undefined)} />
+      <Loaded resource={status}>
+        {({ nodes, waiting }) => (
+          <>
+            {waiting && (
+              <Notice tone="warning">
+                <strong>This node is not admitted yet: {waiting.reason}</strong>
+                <p>
+                  <WithCode text={waiting.advice} />
+                </p>
+              </Notice>
+            )}
+            <div class="card flush">
+              <Table
+                label="Nodes"
+                rows={inOrder(nodes)}
+                keyOf={({ peer_id }) => peer_id}
+                columns={[...columnsWith(measured), { label: 'Actions', kind: 'bare number last', cell: button }]}
+              />
+            </div>
+          </>
+        )}
+      </Loaded>
+      {asked?.to === 'drain' && <DrainDialog node={asked.node} onClose={close} />}
+      {asked?.to === 'forget' && <ForgetDialog node={asked.node} onClose={close} />}
+    </Page>
+  )
+}
+
+const nameOf = (node: NodeStatus): string => nodeName(node.peer_id, [node])
+
+const columnsWith = (measured: (node: NodeStatus) => NodeCapacity | undefined): readonly Column<NodeStatus>[] => [
+  {
+    label: 'Node',
+    cell: (node) => (
+      <>
+        <strong title={node.peer_id}>{nameOf(node)}</strong>
+        <small>{node.address}</small>
+      </>
+    ),
+  },
+  {
+    label: 'Health',
+    cell: (node) => (
+      <>
+        <NodeBadge node={node} />
+        {node.health !== 'healthy' && node.last_seen !== null && (
+          <small>
+            seen <Age time={node.last_seen} />
+          </small>
+        )}
+      </>
+    ),
+  },
+  {
+    label: 'Replicas',
+    kind: 'number',
+    cell: (node) => {
+      const { replicas = node.databases, awake } = measured(node) ?? {}
+      return (
+        <>
+          {formatNumber(replicas)} <span class="dim">of {formatNumber(node.max_databases)}</span>
+          {awake !== undefined && <small>{formatNumber(awake)} awake</small>}
+        </>
+      )
+    },
+  },
+  ...(['processor', 'memory', 'disk'] as const).map((resource) => ({
+    label: RESOURCE_NAMES[resource],
+    cell: (node: NodeStatus) => <Use resource={resource} use={measured(node)?.resources[resource]} />,
+  })),
+  {
+    label: 'Version',
+    cell: (node) => (
+      <>
+        {node.version ?? UNKNOWN}
+        <small>rqlite {node.rqlite_version || UNKNOWN}</small>
+      </>
+    ),
+  },
+]
+
+interface NodeDialogProps {
+  readonly node: NodeStatus
+  readonly onClose: () => void
+}
+
+const DrainDialog = ({ node, onClose }: NodeDialogProps): JSX.Element => {
+  const session = useSession()
+  const drain = async (): Promise<void> => {
+    const { databases } = await session.operate({ op: 'drainNode', peerId: node.peer_id, on: true })
+    toast(`${nameOf(node)} is being drained: ${formatCount(databases, 'replica')} to move`)
+    onClose()
+  }
+  return (
+    <FormDialog title={`Drain ${nameOf(node)}`} verb="Drain" work={drain} onClose={onClose}>
+      <p>
+        Its replicas move to other nodes while their databases keep working, and it takes no new ones. A replica moves
+        only if a node without one of that database has room.
+      </p>
+      <p>When it is empty, you can stop it for good. You can undo the drain at any time.</p>
+    </FormDialog>
+  )
+}
+
+const ForgetDialog = ({ node, onClose }: NodeDialogProps): JSX.Element => {
+  const session = useSession()
+  const forget = async (): Promise<void> => {
+    const { members } = await session.operate({ op: 'forgetNode', peerId: node.peer_id })
+    toast(`${nameOf(node)} is forgotten; the network has ${formatCount(members, 'node')}`)
+    onClose()
+  }
+  return (
+    <FormDialog title={`Forget ${nameOf(node)}`} verb="Forget" confirm={nameOf(node)} work={forget} onClose={onClose}>
+      <p>The node leaves the network, and no longer counts for its majority. Do this only if it will not come back.</p>
+    </FormDialog>
+  )
+}

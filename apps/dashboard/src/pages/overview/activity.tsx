@@ -1,0 +1,83 @@
+import type { ActivityPeriod, ActivityPoint } from '@dbcluster/client'
+import type { JSX } from 'preact'
+import { useMemo } from 'preact/hooks'
+import { formatMs, formatNumber } from '../../format.js'
+import { useResource } from '../../hooks.js'
+import { hrefOf } from '../../routes.js'
+import { Segments } from '../../ui/fields.js'
+import { Card, Loaded } from '../../ui/page.js'
+import { Chart, type ChartKind } from './chart.js'
+
+const EVERY_MS = 5_000
+
+/** A step that has only begun would give a wild rate. */
+const RATE_FROM_SECONDS = 5
+
+const rateOf = (count: number, { seconds }: ActivityPoint): number | null =>
+  seconds < RATE_FROM_SECONDS ? null : count / seconds
+
+const CHARTS: readonly ChartKind[] = [
+  {
+    title: 'Requests',
+    format: (value) => `${formatNumber(value)}/s`,
+    series: [{ valueAt: (point) => rateOf(point.requests, point) }],
+  },
+  {
+    title: 'Errors',
+    format: (value) => `${formatNumber(value)}/s`,
+    series: [{ valueAt: (point) => rateOf(point.errors, point), colour: 'critical' }],
+  },
+  {
+    title: 'Latency',
+    format: formatMs,
+    series: [
+      { name: 'median', valueAt: (point) => point.p50_ms },
+      { name: 'p99', valueAt: (point) => point.p99_ms, isDashed: true },
+    ],
+  },
+  {
+    title: 'Awake databases',
+    format: formatNumber,
+    isCount: true,
+    series: [{ valueAt: (point) => (point.seconds > 0 ? point.awake : null) }],
+  },
+  { title: 'Time to wake', format: formatMs, series: [{ valueAt: (point) => point.wake_ms }] },
+]
+
+const POINTS_MIN = 6
+
+/** A network that has just started would otherwise fill only the edge of each chart. */
+const sinceStart = (points: readonly ActivityPoint[]): readonly ActivityPoint[] => {
+  const first = points.findIndex(({ seconds }) => seconds > 0)
+  return points.slice(Math.max(0, Math.min(first, points.length - POINTS_MIN)))
+}
+
+const PERIODS = [
+  ['hour', 'Hour'],
+  ['day', 'Day'],
+] as const
+
+/** Charts of the last hour or day. */
+export const Activity = ({ period }: { readonly period: ActivityPeriod }): JSX.Element => {
+  const resource = useResource(
+    (session, signal) => session.client().network.activity(period, { signal }),
+    [period],
+    EVERY_MS,
+  )
+  const points = useMemo(() => sinceStart(resource.value?.points ?? []), [resource.value])
+  const choose = (chosen: ActivityPeriod): void =>
+    location.replace(hrefOf('', { period: chosen === 'day' ? chosen : undefined }))
+  return (
+    <Card title="Activity" actions={<Segments label="Period" value={period} options={PERIODS} onChange={choose} />}>
+      <Loaded resource={resource.value === undefined ? resource : { ...resource, error: undefined }}>
+        {() => (
+          <div class="charts">
+            {CHARTS.map((kind) => (
+              <Chart key={kind.title} kind={kind} points={points} />
+            ))}
+          </div>
+        )}
+      </Loaded>
+    </Card>
+  )
+}

@@ -1,0 +1,118 @@
+import type { JSX } from 'preact'
+import { useEffect, useRef } from 'preact/hooks'
+import { useModule } from './hooks.js'
+import { CapacityPage } from './pages/capacity.js'
+import { DatabasesPage } from './pages/databases/databases.js'
+import { KeysPage } from './pages/keys.js'
+import { NodesPage } from './pages/nodes.js'
+import { OverviewPage } from './pages/overview/overview.js'
+import { hrefOf, type Route } from './routes.js'
+import { type Session, useSession } from './session.js'
+import { Icon, Logo } from './ui/icons.js'
+import { Empty, Loaded, Page } from './ui/page.js'
+import { Toasts } from './ui/toasts.js'
+
+/** The pages of the menu, and who has them. The nodes check each request, whatever the menu shows. */
+const MENU = [
+  { page: 'overview', label: 'Overview', isFor: () => true },
+  { page: 'databases', label: 'Databases', isFor: () => true },
+  { page: 'nodes', label: 'Nodes', isFor: ({ who }: Session) => who.operator },
+  { page: 'capacity', label: 'Capacity', isFor: ({ who }: Session) => who.operator },
+  { page: 'keys', label: 'Keys', isFor: (session: Session) => session.mayManageKeys },
+] as const
+
+/** The menu, and the page that the address names. */
+export const Shell = ({ route, onSignOut }: { readonly route: Route; readonly onSignOut: () => void }): JSX.Element => {
+  const session = useSession()
+  const { who } = session
+  const main = useRef<HTMLElement>(null)
+  const place = route.page === 'database' ? `${route.app}/${route.database}` : route.page
+  const lastPlace = useRef(place)
+  // After a link, the keyboard and screen readers go on in the new page.
+  useEffect(() => {
+    if (lastPlace.current === place) return
+    lastPlace.current = place
+    main.current?.focus({ preventScroll: true })
+    scrollTo(0, 0)
+  }, [place])
+  const current = route.page === 'database' ? 'databases' : route.page
+  return (
+    <div class="shell">
+      <header class="side">
+        <Logo />
+        <nav aria-label="Pages">
+          {MENU.filter(({ isFor }) => isFor(session)).map(({ page, label }) => (
+            <a
+              key={page}
+              href={hrefOf(page === 'overview' ? '' : page)}
+              aria-current={page === current ? 'page' : undefined}
+            >
+              <Icon name={page} />
+              {label}
+            </a>
+          ))}
+        </nav>
+        <div class="account">
+          <p>
+            <strong>{who.operator ? 'Operator' : who.app}</strong>
+            <span>{who.operator ? 'all apps' : describeScope(session)}</span>
+          </p>
+          <button type="button" class="quiet" onClick={onSignOut}>
+            Sign out
+          </button>
+        </div>
+      </header>
+      <main ref={main} tabIndex={-1}>
+        <View key={place} route={route} />
+      </main>
+      <Toasts />
+    </div>
+  )
+}
+
+const describeScope = ({ who: { scope, databases } }: Session): string => {
+  if (databases === null) return `scope ${scope}`
+  return `${scope} on ${databases.length === 1 ? databases[0] : `${databases.length} databases`}`
+}
+
+const View = ({ route }: { readonly route: Route }): JSX.Element => {
+  const session = useSession()
+  const entry = MENU.find(({ page }) => page === route.page)
+  if (entry?.isFor(session) === false) {
+    return (
+      <Page title={entry.label}>
+        <Empty title="Your credential cannot open this page">
+          {entry.page === 'keys'
+            ? 'It takes a credential with the scope admin, for all databases of the app.'
+            : 'It is for operators. Run `dbcluster dashboard` on the machine of a node.'}
+        </Empty>
+      </Page>
+    )
+  }
+  switch (route.page) {
+    case 'overview':
+      return <OverviewPage query={route.query} />
+    case 'databases':
+      return <DatabasesPage query={route.query} />
+    case 'database':
+      return <DatabaseView route={route} />
+    case 'nodes':
+      return <NodesPage />
+    case 'capacity':
+      return <CapacityPage query={route.query} />
+    case 'keys':
+      return <KeysPage />
+    case 'unknown':
+      return (
+        <Page title="Not found">
+          <Empty title="There is no page at this address">Choose one in the menu.</Empty>
+        </Page>
+      )
+  }
+}
+
+const DatabaseView = ({ route }: { readonly route: Extract<Route, { page: 'database' }> }): JSX.Element => (
+  <Loaded resource={useModule(() => import('./pages/database/database.js'))}>
+    {({ DatabasePage }) => <DatabasePage route={route} />}
+  </Loaded>
+)

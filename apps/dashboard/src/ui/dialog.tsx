@@ -1,0 +1,101 @@
+import type { ComponentChildren, JSX } from 'preact'
+import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { useAction } from '../hooks.js'
+import { TextField } from './fields.js'
+import { Failure } from './page.js'
+
+interface DialogProps {
+  readonly title: string
+  /** Escape calls it too. Absent: the dialog stays until its work is done. */
+  readonly onClose?: (() => void) | undefined
+  readonly children: ComponentChildren
+}
+
+/** A modal dialog, open for as long as it is rendered. The focus then returns to where it was. */
+export const Dialog = ({ title, onClose, children }: DialogProps): JSX.Element => {
+  const element = useRef<HTMLDialogElement>(null)
+  const id = useId()
+  useLayoutEffect(() => {
+    const dialog = element.current
+    dialog?.showModal()
+    return () => dialog?.close()
+  }, [])
+  const onCancel = (event: Event): void => {
+    // A file input sends this event too.
+    if (event.target !== element.current) return
+    event.preventDefault()
+    onClose?.()
+  }
+  // Browsers close a dialog at the second Escape, whatever the page says.
+  const reopen = (): void => {
+    if (element.current?.isConnected) element.current.showModal()
+  }
+  return (
+    <dialog ref={element} aria-labelledby={id} onCancel={onCancel} onClose={reopen}>
+      <h2 id={id}>{title}</h2>
+      {children}
+    </dialog>
+  )
+}
+
+interface FormDialogProps extends DialogProps {
+  readonly onClose: () => void
+  /** The text of the button. */
+  readonly verb: string
+  /** What the button does. If it fails, the dialog shows why and keeps what was typed. */
+  readonly work: (signal: AbortSignal) => Promise<unknown>
+  /** It destroys something: the user must type this name first. */
+  readonly confirm?: string | undefined
+  /** Shown while it works. */
+  readonly progress?: ComponentChildren
+  /** Another button, at the start of the row. */
+  readonly extra?: ComponentChildren
+}
+
+/** A dialog that does one thing. `work` closes it, or replaces it. */
+export const FormDialog = ({
+  title,
+  onClose,
+  verb,
+  work,
+  confirm,
+  progress,
+  extra,
+  children,
+}: FormDialogProps): JSX.Element => {
+  const action = useAction()
+  const [typed, setTyped] = useState('')
+  const isConfirmed = confirm === undefined || typed.trim() === confirm
+  const onSubmit = (event: Event): void => {
+    event.preventDefault()
+    if (isConfirmed) action.run(work)
+  }
+  return (
+    <Dialog title={title} onClose={action.isRunning ? undefined : onClose}>
+      <form onSubmit={onSubmit}>
+        <div class="fields">
+          {children}
+          {confirm !== undefined && (
+            <TextField label={`Type ${confirm} to confirm`} value={typed} onChange={setTyped} />
+          )}
+        </div>
+        {action.isRunning && progress}
+        <Failure error={action.error} />
+        <footer>
+          {extra}
+          <button type="button" onClick={action.isRunning ? action.cancel : onClose}>
+            Cancel
+          </button>
+          <button
+            type="submit"
+            class={confirm === undefined ? 'primary' : 'danger'}
+            disabled={!isConfirmed}
+            aria-busy={action.isRunning}
+          >
+            {verb}
+          </button>
+        </footer>
+      </form>
+    </Dialog>
+  )
+}

@@ -1,0 +1,109 @@
+import type { JSX } from 'preact'
+import { useId, useRef, useState } from 'preact/hooks'
+
+interface FieldProps<T> {
+  readonly label: string
+  readonly value: T
+  readonly onChange: (value: T) => void
+}
+
+interface TextFieldProps extends FieldProps<string> {
+  readonly hint?: string
+  readonly placeholder?: string
+  readonly isRequired?: boolean
+  readonly type?: 'text' | 'password'
+}
+
+/** One line of text with its label. */
+export const TextField = ({
+  label,
+  value,
+  onChange,
+  hint,
+  placeholder,
+  isRequired,
+  type = 'text',
+}: TextFieldProps): JSX.Element => {
+  const id = useId()
+  return (
+    <div class="field">
+      <label for={id}>{label}</label>
+      <input
+        id={id}
+        type={type as 'text'}
+        value={value}
+        placeholder={placeholder}
+        required={isRequired}
+        aria-describedby={hint && `${id}-hint`}
+        autocomplete="off"
+        autocapitalize="none"
+        spellcheck={false}
+        onInput={(event) => onChange(event.currentTarget.value)}
+      />
+      {hint && <small id={`${id}-hint`}>{hint}</small>}
+    </div>
+  )
+}
+
+interface SelectProps<T extends string> extends FieldProps<T> {
+  readonly options: readonly (readonly [value: T, text: string])[]
+  /** Only screen readers get the label. */
+  readonly isBare?: boolean
+}
+
+/** One of several values. */
+export const Select = <T extends string>({ label, value, onChange, options, isBare }: SelectProps<T>): JSX.Element => {
+  const id = useId()
+  return (
+    <div class="field">
+      <label for={id} class={isBare ? 'hidden' : undefined}>
+        {label}
+      </label>
+      <select id={id} value={value} onChange={(event) => onChange(event.currentTarget.value as T)}>
+        {options.map(([option, text]) => (
+          <option key={option} value={option}>
+            {text}
+          </option>
+        ))}
+      </select>
+    </div>
+  )
+}
+
+/** Yes or no. */
+export const Checkbox = ({ label, value, onChange }: FieldProps<boolean>): JSX.Element => (
+  <label class="checkbox">
+    <input type="checkbox" checked={value} onChange={(event) => onChange(event.currentTarget.checked)} />
+    {label}
+  </label>
+)
+
+/** A few choices side by side. */
+export const Segments = <T extends string>({ label, value, onChange, options }: SelectProps<T>): JSX.Element => (
+  <fieldset class="segments" aria-label={label}>
+    {options.map(([option, text]) => (
+      <button key={option} type="button" aria-pressed={option === value} onClick={() => onChange(option)}>
+        {text}
+      </button>
+    ))}
+  </fieldset>
+)
+
+/** Text to copy, with its button. */
+export const Snippet = ({ text }: { readonly text: string }): JSX.Element => {
+  const element = useRef<HTMLPreElement>(null)
+  const [copied, setCopied] = useState<string | undefined>(undefined)
+  const copy = (): void => {
+    if (element.current !== null) getSelection()?.selectAllChildren(element.current)
+    // Pages that came over plain HTTP from another machine have no `navigator.clipboard`.
+    if (document.execCommand('copy')) setCopied(text)
+  }
+  return (
+    <div class="snippet">
+      <pre ref={element}>{text}</pre>
+      <button type="button" onClick={copy}>
+        {copied === text ? 'Copied' : 'Copy'}
+      </button>
+    </div>
+  )
+}

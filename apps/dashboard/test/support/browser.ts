@@ -1,0 +1,120 @@
+import { existsSync } from 'node:fs'
+import { delimiter, join } from 'node:path'
+import { describe, expect } from '@jest/globals'
+import axe from 'axe-core'
+import { type Browser, type BrowserContextOptions, chromium, type Locator, type Page } from 'playwright-core'
+
+const executablePath =
+  process.env.DBCLUSTER_CHROMIUM ??
+  (process.env.PATH ?? '')
+    .split(delimiter)
+    .flatMap((folder) => ['chromium', 'chromium-browser', 'google-chrome'].map((name) => join(folder, name)))
+    .find(existsSync)
+
+const { skip } = describe
+/** Where Chromium is not installed, its tests are reported as skipped. */
+export const withChromium = executablePath === undefined ? skip : describe
+
+const QUIET = ['gpu', 'quic', 'background-networking', 'component-update', 'sync'].map((what) => `--disable-${what}`)
+
+export const launch = (): Promise<Browser> => chromium.launch({ executablePath: executablePath ?? '', args: QUIET })
+
+/** The machine may be slow, and busy. */
+const PATIENCE_MS = 90_000
+
+/** One tab, and all that went wrong in it. */
+export class Tab {
+  readonly page: Page
+  /** Violations of the content security policy, script errors, and requests to other hosts or with a credential in their address. */
+  readonly faults: string[] = []
+
+  private constructor(page: Page, origin: string) {
+    this.page = page
+    page.setDefaultTimeout(PATIENCE_MS)
+    // The console also reports each refused request, which is no fault of the page.
+    page.on('console', (line) => {
+      if (line.type() === 'error' && !line.text().startsWith('Failed to load resource')) this.faults.push(line.text())
+    })
+    page.on('pageerror', (error) => this.faults.push(String(error)))
+    page.on('dialog', (dialog) => this.faults.push(`a script opened a dialog: ${dialog.message()}`))
+    page.on('request', (request) => {
+      const url = new URL(request.url())
+      if (url.origin !== origin || /dbc_|key=/.test(url.pathname + url.search)) this.faults.push(`requested ${url}`)
+    })
+  }
+
+  static async open(browser: Browser, url: string, options: BrowserContextOptions = {}): Promise<Tab> {
+    const page = await browser.newPage({ viewport: { width: 1280, height: 800 }, ...options })
+    const tab = new Tab(page, new URL(url).origin)
+    await page.goto(url)
+    return tab
+  }
+
+  async signIn(credential: string): Promise<void> {
+    await this.page.getByLabel('API key or JWT').fill(credential)
+    await this.page.keyboard.press('Enter')
+  }
+
+  async go(hash: string): Promise<void> {
+    await this.page.evaluate((to) => location.assign(to), hash)
+  }
+
+  /** A button of the open dialog, or of the page. */
+  button(name: string | RegExp): Locator {
+    return this.page
+      .locator('dialog[open], body:not(:has(dialog[open]))')
+      .getByRole('button', { name, exact: true })
+      .first()
+  }
+
+  fill(label: string | RegExp, text: string): Promise<void> {
+    return this.page
+      .locator('dialog[open], body:not(:has(dialog[open]))')
+      .getByRole('textbox', { name: label })
+      .fill(text)
+  }
+
+  /** Waits for a text. A timeout shows what the page says instead. */
+  async shows(text: string | RegExp): Promise<void> {
+    try {
+      await this.page.getByText(text).filter({ visible: true }).first().waitFor()
+    } catch {
+      throw new Error(`the page should show ${text}, and shows:\n${await this.page.locator('body').innerText()}`)
+    }
+  }
+
+  async runSql(sql: string): Promise<void> {
+    await this.page.getByRole('textbox', { name: 'SQL' }).fill(sql)
+    await this.page.locator('.editor button[aria-busy=false]').waitFor()
+    await this.page.keyboard.press('Control+Enter')
+  }
+
+  /** The texts of the cells of the last table. */
+  cells(): Promise<string[][]> {
+    return this.page
+      .locator('table')
+      .last()
+      .locator('tbody tr')
+      .evaluateAll((rows) => rows.map((row) => [...row.children].map((cell) => cell.textContent ?? '')))
+  }
+
+  /** Checks what the tab shows now: no fault so far, no serious finding of axe-core, and nothing wider than the screen. */
+  async check(name: string): Promise<void> {
+    const { page } = this
+    const directory = process.env.DBCLUSTER_SCREENSHOTS
+    if (directory !== undefined) await page.screenshot({ path: join(directory, `${name}.png`), fullPage: true })
+    // The browser's tools may run it, although the page may not.
+    if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(axe.source)
+    const findings = await page.evaluate(async () => {
+      const { violations } = await (window as unknown as { axe: typeof axe }).axe.run({
+        preload: false,
+        resultTypes: ['violations'],
+      })
+      return violations
+        .filter(({ impact }) => impact === 'serious' || impact === 'critical')
+        .map(({ id, nodes: [first] }) => `${id}: ${first?.html.slice(0, 200)} ${first?.failureSummary}`)
+    })
+    const tooWide = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth)
+    expect({ name, faults: this.faults, findings, tooWide }).toEqual({ name, faults: [], findings: [], tooWide: 0 })
+  }
+}

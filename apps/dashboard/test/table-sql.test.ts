@@ -1,0 +1,116 @@
+import type { SqlValue } from '@dbcluster/client'
+import { expect, test } from '@jest/globals'
+import { DatabaseSync } from '@photostructure/sqlite'
+import {
+  countRows,
+  deleteRow,
+  insertRow,
+  readTable,
+  type Selection,
+  type Statement,
+  selectPage,
+  selectRow,
+  updateRow,
+} from '../src/pages/database/table-sql.js'
+import { fromTyped, type Typed } from '../src/pages/database/values.js'
+
+const open = async (schema: string, name = 't') => {
+  const file = new DatabaseSync(':memory:')
+  file.exec(schema)
+  const all = ({ sql, args }: Statement): SqlValue[][] => {
+    const prepared = file.prepare(sql)
+    prepared.setReturnArrays(true)
+    return Array.from(prepared.all(...args), (row) => [...row])
+  }
+  const table = await readTable({ query: async (sql, args) => ({ values: all({ sql, args }) }) }, name)
+  const page = (selection: Partial<Selection> = {}) =>
+    all(selectPage(table, { ...ALL, ...selection }, { limit: 50, offset: 0 }))
+  const seen = (at: number) => {
+    const key = page()[at]?.slice(0, table.key.length) ?? []
+    return { key, values: all(selectRow(table, key))[0] ?? [] }
+  }
+  const run = ({ sql, args }: Statement) => file.prepare(sql).run(...args).changes
+  return { file, table, all, page, seen, run }
+}
+
+const ALL: Selection = { test: 'contains', text: '', isDescending: false }
+const change = (name: string, typed: Typed) => new Map([[name, fromTyped(typed, name)]])
+
+test.each([
+  ['twin rows without a key', 'CREATE TABLE t (v); INSERT INTO t VALUES (1), (1)'],
+  ['a column named rowid', 'CREATE TABLE t (v, ROWID); INSERT INTO t VALUES (1, 7), (1, 7)'],
+  ['a key of NULLs', 'CREATE TABLE t (v, k TEXT PRIMARY KEY); INSERT INTO t VALUES (1, NULL), (1, NULL)'],
+  [
+    'no rowid',
+    `CREATE TABLE t (v, "a""b", c, PRIMARY KEY ("a""b", c)) WITHOUT ROWID; INSERT INTO t VALUES (1, 'k', x'01'), (1, 'k', x'02')`,
+  ],
+  ['a generated column', 'CREATE TABLE t (v, w AS (v + 1)); INSERT INTO t VALUES (1), (1)'],
+  ['full-text search', 'CREATE VIRTUAL TABLE t USING fts5(v); INSERT INTO t VALUES (1), (1)'],
+  [
+    '1,500 columns',
+    `CREATE TABLE t (v, ${Array.from({ length: 1_499 }, (_, at) => `c${at}`)}); INSERT INTO t (v) VALUES (1), (1)`,
+  ],
+])('an edit and a deletion hit exactly one row of a table with %s', async (_, schema) => {
+  const { table, all, seen, run, page } = await open(schema)
+  const values = () => all({ sql: 'SELECT v FROM t', args: [] })
+  expect(run(updateRow(table, seen(1), change('v', { kind: 'text', text: "it's" })))).toBe(1)
+  expect(values()).toEqual([[1], ["it's"]])
+  expect(page({ text: "IT'" })).toHaveLength(1)
+  expect(run(deleteRow(table, seen(0)))).toBe(1)
+  expect(values()).toEqual([["it's"]])
+})
+
+test('a new row that took the rowid of a deleted one is left alone', async () => {
+  const { file, table, seen, run } = await open("CREATE TABLE t (v, w); INSERT INTO t VALUES ('old', 0)")
+  const row = seen(0)
+  file.exec("DELETE FROM t; INSERT INTO t VALUES ('new', 0)")
+  expect([run(updateRow(table, row, change('w', { kind: 'null', text: '' }))), run(deleteRow(table, row))]).toEqual([
+    0, 0,
+  ])
+})
+
+test('a view has no key, and a page has only the start of a long value', async () => {
+  const { table, page } = await open('CREATE VIEW t AS SELECT hex(zeroblob(5000)) AS v, zeroblob(5000) AS w')
+  expect(table.key).toEqual([])
+  expect(page()[0]?.map((value) => (value as string).length)).toEqual([201, 201])
+})
+
+test.each([
+  [{ kind: 'number', text: ' 9007199254740993 ' }, 'integer 9007199254740993'],
+  [{ kind: 'number', text: '1.0' }, 'real 1.0'],
+  [{ kind: 'text', text: '007' }, "text '007'"],
+  [{ kind: 'text', text: '' }, "text ''"],
+  [{ kind: 'blob', text: '00 fF' }, "blob X'00FF'"],
+  [{ kind: 'null', text: 'left over' }, 'null NULL'],
+] as const)('%j is stored as %s', async (typed, stored) => {
+  const { table, all, run } = await open('CREATE TABLE t (v)')
+  run(insertRow(table, change('v', typed)))
+  expect(all({ sql: "SELECT typeof(v) || ' ' || quote(v) FROM t", args: [] })).toEqual([[stored]])
+})
+
+test.each([
+  ['number', '1,5'],
+  ['number', ''],
+  ['number', '9223372036854775808'],
+  ['number', '1e999'],
+  ['blob', 'abc'],
+  ['blob', 'zz'],
+] as const)('the %s "%s" is refused with its column', (kind, text) => {
+  expect(() => fromTyped({ kind, text }, 'price')).toThrow(`The value of price is "${text}"`)
+})
+
+test.each([
+  ['n', '>', '9', 1],
+  ['any', '=', '10', 2],
+  ['any', '<', '10', 1],
+  ['s', '=', '010', 1],
+  ['s', '≠', '010', 2],
+  ['s', 'contains', '%', 1],
+  ['s', 'is null', '', 1],
+] as const)('the filter %s %s %s finds %i rows', async (name, test, text, count) => {
+  const { table, all } = await open(
+    "CREATE TABLE t (n INTEGER, any, s TEXT); INSERT INTO t VALUES (10, 10, '010'), (9, '10', '5%'), (2, 9, NULL)",
+  )
+  const column = table.columns.find((one) => one.name === name)
+  expect(all(countRows(table, { ...ALL, column, test, text }))).toEqual([[count]])
+})

@@ -1,0 +1,98 @@
+import { readdir, readFile } from 'node:fs/promises'
+import { extname, join } from 'node:path'
+import { promisify } from 'node:util'
+import { gzip } from 'node:zlib'
+import { DbClusterError } from '@dbcluster/protocol'
+import type { HttpAnswer, HttpRequest } from '../http/request.js'
+import type { Route } from '../http/router.js'
+
+const INDEX = 'index.html'
+
+const TYPES: Readonly<Record<string, string>> = {
+  '.html': 'text/html; charset=UTF-8',
+  '.js': 'text/javascript; charset=UTF-8',
+  '.css': 'text/css; charset=UTF-8',
+  '.svg': 'image/svg+xml',
+  '.txt': 'text/plain; charset=UTF-8',
+}
+
+/** The pages run only their own files, speak only to this server, and cannot turn text into markup. */
+const POLICY = [
+  "default-src 'none'",
+  "script-src 'self'",
+  "style-src 'self'",
+  "img-src 'self'",
+  "connect-src 'self'",
+  "base-uri 'none'",
+  "form-action 'none'",
+  "frame-ancestors 'none'",
+  "require-trusted-types-for 'script'",
+  "trusted-types 'none'",
+].join('; ')
+
+interface File {
+  readonly plain: Uint8Array
+  readonly zipped: Uint8Array
+}
+
+/**
+ * Serves the built dashboard: its page at `/`, and its other files at `/assets/`. The directory is read at the first request.
+ * @param withoutFiles the answer for `/` if the directory has no page, as in a program that was bundled without it
+ */
+export const createDashboard = (directory: string, withoutFiles: HttpAnswer): readonly Route[] => {
+  let reading: Promise<ReadonlyMap<string, File>> | undefined
+  const answer = async (name: string, request: HttpRequest): Promise<HttpAnswer | undefined> => {
+    reading ??= readFiles(directory).catch((error: unknown) => {
+      reading = undefined
+      throw error
+    })
+    const file = (await reading).get(name)
+    return file && send(name, file, request)
+  }
+  return [
+    { method: 'GET', path: '/', answer: async (request) => (await answer(INDEX, request)) ?? withoutFiles },
+    {
+      method: 'GET',
+      path: '/assets/{file}',
+      answer: async (request) => {
+        const { file = '' } = request.pathValues
+        const found = file === INDEX ? undefined : await answer(file, request)
+        if (found !== undefined) return found
+        throw new DbClusterError('ROUTE_NOT_FOUND', `the dashboard has no file ${JSON.stringify(file.slice(0, 60))}`, {
+          hint: 'the server may have been upgraded: load the page again',
+        })
+      },
+    },
+  ]
+}
+
+/** Requests choose among these names, so no request reaches the file system. */
+const readFiles = async (directory: string): Promise<ReadonlyMap<string, File>> => {
+  const names = await readdir(directory).catch((error: NodeJS.ErrnoException) => {
+    if (error.code === 'ENOENT') return []
+    throw error
+  })
+  const files = new Map<string, File>()
+  for (const name of names.filter((one) => extname(one) in TYPES)) {
+    const plain = await readFile(join(directory, name))
+    files.set(name, { plain, zipped: await promisify(gzip)(plain, { level: 9 }) })
+  }
+  return files
+}
+
+const send = (name: string, { plain, zipped }: File, { headers }: HttpRequest): HttpAnswer => {
+  const isZipped = /(?:^|,)\s*gzip(?!\s*;\s*q=0(?:\.0*)?\s*(?:,|$))/.test(headers.get('accept-encoding') ?? '')
+  // Scripts and styles have the hash of their content in their names.
+  const isHashed = /-[A-Z0-9]{8}\.\w+$/.test(name)
+  return {
+    status: 200,
+    headers: {
+      'content-type': TYPES[extname(name)] ?? '',
+      'content-security-policy': POLICY,
+      'cache-control': isHashed ? 'public, max-age=31536000, immutable' : 'no-store',
+      vary: 'Accept-Encoding',
+      ...(isZipped && { 'content-encoding': 'gzip' }),
+    },
+    body: isZipped ? zipped : plain,
+  }
+}
