@@ -10,7 +10,7 @@ import { join } from 'node:path'
 import { checkFirstLines } from './check-first-lines.mjs'
 import { checkOperatorCommands } from './check-operator-commands.mjs'
 import { createReport, ROOT, withTempDir } from './check-report.mjs'
-import { checkSite } from './check-site.mjs'
+import { printedDashboardFaults } from './install/dashboard.mjs'
 import { checkClientInstall } from './install/sdk.mjs'
 
 const STARTED_WITHIN_MS = 300_000
@@ -87,7 +87,9 @@ await withTempDir(async (dir) => {
     if (!up) return
     await checkFirstLines(report, file, started.printed)
     await checkClientInstall(report, file)
-    await checkSite(report, file)
+    await report.check('npm start prints a link to the dashboard that is signed in', () =>
+      printedDashboardFaults(started.printed),
+    )
     await checkOperatorCommands(report, file)
     await report.check('Ctrl-C stops everything', async () => {
       stop('SIGINT')

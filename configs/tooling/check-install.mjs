@@ -12,6 +12,7 @@ import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from '
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { createReport, pack, pnpm, ROOT, run, withTempDir, workspacePackages } from './check-report.mjs'
+import { printedDashboardFaults } from './install/dashboard.mjs'
 import { checkDeploy, checkUnits } from './install/deploy.mjs'
 import { checkTypesAndBundle, ENV, queryWithSdk } from './install/sdk.mjs'
 import { createUser } from './install/user.mjs'
@@ -59,15 +60,18 @@ const checkInProject = async (report, user, source) => {
   })
   // npx would ask the registry for a package of that name.
   if (!existsSync(join(project, 'node_modules/.bin/dbcluster'))) return
-  await report.check('npx dbcluster dev serves the command and dbcluster/client, and changes no installed file', () => {
-    const before = lastChange(folder)
-    return user.withCluster(project, 'npx dbcluster', async (cluster) => {
-      queryWithSdk(project, cluster)
-      await checkTypesAndBundle(report, project, cluster)
-      const faults = shellFaults(user, project, 'npx dbcluster')
-      return lastChange(folder) === before ? faults : [...faults, `something wrote to ${folder}`]
-    })
-  })
+  await report.check(
+    'npx dbcluster dev serves the command, the dashboard and dbcluster/client, and changes no installed file',
+    () => {
+      const before = lastChange(folder)
+      return user.withCluster(project, 'npx dbcluster', async (cluster, printed) => {
+        queryWithSdk(project, cluster)
+        await checkTypesAndBundle(report, project, cluster)
+        const faults = [...shellFaults(user, project, 'npx dbcluster'), ...(await printedDashboardFaults(printed))]
+        return lastChange(folder) === before ? faults : [...faults, `something wrote to ${folder}`]
+      })
+    },
+  )
   await checkUnits(report, folder)
 }
 

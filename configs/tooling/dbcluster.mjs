@@ -19,6 +19,7 @@ const START_HELP = `Usage: npm start -- [options]
 
 Starts three nodes on this machine and prints what to try. Ctrl-C stops them.
 
+  --demo             make 30 databases with data and a light load, and watch them in the dashboard
   --dir DIR          keep the data in DIR; the next start with it continues there
   --port P           port of the HTTP API (default: 8080, or a free one if 8080 is taken)
   --nodes N          how many nodes (default: 3)
@@ -33,7 +34,9 @@ const isDev = args[0] === 'dev'
 const has = (...flags) => flags.some((flag) => args.includes(flag))
 
 /** `npm start --dir DIR`: npm keeps the options that stand before `--`, and tells them in the environment only. */
-const takenByNpm = isDev ? ['dir', 'port', 'nodes', 'set'].find((name) => process.env[`npm_config_${name}`]) : undefined
+const takenByNpm = isDev
+  ? ['demo', 'dir', 'port', 'nodes', 'set'].find((name) => process.env[`npm_config_${name}`])
+  : undefined
 
 const isClone = existsSync(join(ROOT, 'pnpm-workspace.yaml'))
 if (isClone) writeNpxIndex()

@@ -4,6 +4,7 @@ import { Command, CommanderError } from 'commander'
 import { addBackupCommand } from './commands/backup.js'
 import { addCapacityCommand } from './commands/capacity.js'
 import { addConfigCommand } from './commands/config.js'
+import { addDashboardCommand } from './commands/dashboard.js'
 import { addDbCommand } from './commands/db.js'
 import { addDevCommand } from './commands/dev.js'
 import { addDoctorCommand } from './commands/doctor.js'
@@ -31,6 +32,7 @@ const program = new Command('dbcluster')
   .showHelpAfterError('(--help lists commands and options)')
 
 addDevCommand(program, place, fileURLToPath(new URL('./node.js', import.meta.url)))
+addDashboardCommand(program, place)
 addKeysCommand(program, place)
 addConfigCommand(program, directory)
 addDoctorCommand(program, directory)

@@ -9,6 +9,7 @@ import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { attempt, pnpm, ROOT, run, withTempDir } from '../check-report.mjs'
 import { rqlitedPath } from '../rqlited-path.mjs'
+import { dashboardFaults } from './dashboard.mjs'
 
 const READY_WITHIN_MS = 60_000
 const STOPPED_WITHIN_MS = 30_000
@@ -140,6 +141,7 @@ const serve = async ({ node, gateway }, elsewhere) => {
     })
     const answer = await response.json()
     const faults = answer.items?.[0]?.answer === 42 ? [] : [`the query answered ${JSON.stringify(answer)}`]
+    faults.push(...(await dashboardFaults(url)))
     return [...faults, ...(await gatewayProgram.stop()), ...(await nodeProgram.stop())]
   } finally {
     for (const program of running) if (program.isRunning) await program.stop()

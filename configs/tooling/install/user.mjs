@@ -57,7 +57,7 @@ export const createUser = (home, settings = {}) => {
     },
     /** Runs a line of shell in a directory, and returns both of its output streams. */
     sh: (cwd, line) => run('sh', ['-c', `${line} 2>&1`], { cwd, env, timeoutMs: INSTALLED_WITHIN_MS }),
-    /** Runs `COMMAND dev` in a directory, and gives its `cluster.json` to `use` when the three nodes are ready. */
+    /** Runs `COMMAND dev` in a directory, and gives its `cluster.json` and its output to `use` when the three nodes are ready. */
     withCluster: async (cwd, command, use) => {
       const line = `exec ${command} dev --dir cluster --port ${await freePort()} 2>&1`
       const child = spawn('sh', ['-c', line], { cwd, env, detached: true, stdio: ['ignore', 'pipe', 'inherit'] })
@@ -74,7 +74,7 @@ export const createUser = (home, settings = {}) => {
         const file = join(cwd, 'cluster/cluster.json')
         const { nodes } = JSON.parse(readFileSync(file, 'utf8'))
         if (nodes.length !== 3) throw new Error(`${line}: ${nodes.length} nodes, not 3`)
-        return await use(file)
+        return await use(file, printed)
       } finally {
         await interrupt(child)
       }

@@ -6,7 +6,9 @@ import { createLogger, onShutdownSignals, writeFileAtomic } from '@dbcluster/run
 import type { Command } from 'commander'
 import { fromGatewaySet, gatewayPortOption } from '../deprecated.js'
 import { createDevCluster } from '../dev/cluster.js'
+import { DEMO_SETS, runDemo } from '../dev/demo.js'
 import { describeCluster, exampleScript } from '../dev/describe.js'
+import { serveDevDashboard } from '../dev/dev-dashboard.js'
 import { NODES_MAX } from '../dev/make-plan.js'
 import { clusterFiles } from '../dev/plan.js'
 import { announceCluster } from '../dev/running-clusters.js'
@@ -20,6 +22,7 @@ interface DevOptions {
   readonly port?: number
   readonly gatewayPort?: number
   readonly set: readonly string[]
+  readonly demo?: true
 }
 
 /** Exit codes: the start failed; Ctrl-C ended the program at once. */
@@ -44,6 +47,7 @@ export const addDevCommand = (program: Command, place: Workplace, nodeProgram: s
       listOption,
       [],
     )
+    .option('--demo', 'make 30 databases with data and a light load, so that you can watch them sleep and wake')
     .addOption(gatewayPortOption())
     .action((options: DevOptions) => runDev(options, place, nodeProgram))
 }
@@ -67,7 +71,7 @@ const runDev = async (options: DevOptions, place: Workplace, nodeProgram: string
     directory,
     nodes: options.nodes,
     port: options.port ?? options.gatewayPort,
-    sets: options.set.map(fromGatewaySet),
+    sets: [...(options.demo ? DEMO_SETS : []), ...options.set.map(fromGatewaySet)],
     env: process.env,
     nodeProgram,
   })({ logger, say })
@@ -82,10 +86,10 @@ const runDev = async (options: DevOptions, place: Workplace, nodeProgram: string
     }
     process.exit(exitCode)
   }
-  let isStopping = false
+  const stopping = new AbortController()
   onShutdownSignals({
     onShutdown: () => {
-      isStopping = true
+      stopping.abort()
       say('stopping (Ctrl-C again: at once)')
       void end(0, false)
     },
@@ -97,10 +101,12 @@ const runDev = async (options: DevOptions, place: Workplace, nodeProgram: string
     await announceCluster(place.clustersFolder, directory)
     const { example } = clusterFiles(directory)
     await writeFileAtomic(example, exampleScript(running, new URL('./sdk.js', import.meta.url).href))
-    process.stdout.write(`${describeCluster({ cluster: running, directory, isTemporary, example })}\n`)
+    const dashboard = await serveDevDashboard(running, createLogger({ level: 'error' }))
+    process.stdout.write(`${describeCluster({ cluster: running, directory, isTemporary, example, dashboard })}\n`)
+    if (options.demo) await runDemo(running, { say, signal: stopping.signal })
   } catch (error) {
     // A stop that interrupts the start is no failure.
-    if (isStopping) return
+    if (stopping.signal.aborted) return
     reportError(error)
     await end(FAILED, false)
   }

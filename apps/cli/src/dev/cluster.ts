@@ -109,7 +109,7 @@ class ProcessCluster implements DevCluster {
     const { directory, sets, nodes: count, port } = this.#init
     const { say, logger } = this.#components
     const maxDatabases = checkSets(sets)
-    await mkdir(this.#files.logs, { recursive: true, mode: 0o700 })
+    for (const folder of [this.#files.logs, this.#files.backups]) await mkdir(folder, { recursive: true, mode: 0o700 })
     this.#lock = await lockDataDirectory(directory)
     await rm(this.#files.cluster, { force: true })
     const earlier = await readPlan(directory)

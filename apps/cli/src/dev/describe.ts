@@ -10,6 +10,8 @@ export interface DescribeInit {
   readonly isTemporary: boolean
   /** The file with {@link exampleScript}. */
   readonly example: string
+  /** The link of the operators' dashboard. */
+  readonly dashboard: string
 }
 
 /** The README has the same statements, so a user can run both, in any order and repeatedly. */
@@ -49,9 +51,10 @@ await direct.close()
 const indent = (text: string): string => text.replace(/^(?=.)/gm, '  ')
 
 /** What `dev` prints when the cluster is ready: addresses, and commands to try. */
-export const describeCluster = ({ cluster, directory, isTemporary, example }: DescribeInit): string => {
+export const describeCluster = ({ cluster, directory, isTemporary, example, dashboard }: DescribeInit): string => {
   const facts = [
-    ['Address', `${cluster.url}  (open it in a browser)`],
+    ['Dashboard', dashboard],
+    ['Address', cluster.url],
     ['API key', cluster.api_key],
     ['libSQL', `${cluster.url}/db/users/  (URL for any libSQL client or ORM; its token is the API key)`],
     ['SQL', 'npx dbcluster db shell users'],
@@ -59,7 +62,7 @@ export const describeCluster = ({ cluster, directory, isTemporary, example }: De
     ['Nodes', 'npx dbcluster node list'],
     ['Logs', join(directory, 'logs')],
     ['Stop', `Ctrl-C${isTemporary ? ', which deletes the data; npm start -- --dir DIR keeps it' : ''}`],
-  ].map(([name = '', value]) => `${pc.bold(name.padEnd(8))} ${value}`)
+  ].map(([name = '', value]) => `${pc.bold(name.padEnd(9))} ${value}`)
   const lines = [
     `export KEY=${cluster.api_key}`,
     curl(cluster, 'exec', { sql: STATEMENTS.create }),

@@ -44,6 +44,7 @@ export const clusterFiles = (directory: string) => ({
   cluster: join(directory, 'cluster.json'),
   example: join(directory, 'example.mjs'),
   keys: join(directory, 'keys'),
+  backups: join(directory, 'backups'),
   logs: join(directory, 'logs'),
   nodeConfig: (name: string): string => join(directory, `${name}.yaml`),
   dataDir: (name: string): string => join(directory, name),

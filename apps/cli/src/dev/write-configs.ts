@@ -50,9 +50,12 @@ const render = (values: object, sets: readonly string[]): string => {
  * @throws DbClusterError `CONFIG_INVALID` when `sets` don't fit them
  */
 export const writeConfigs = async (directory: string, plan: Plan, sets: readonly string[]): Promise<void> => {
+  const { backups } = clusterFiles(directory)
+  // A node has one store for backups.
+  const hasBucket = parseSets('node', sets).some(({ path }) => path.join('.') === 'backup.s3_bucket')
   for (const [index, node] of plan.nodes.entries()) {
     const file = clusterFiles(directory).nodeConfig(node.name)
-    const values = nodeValues(directory, plan, node)
+    const values = { ...nodeValues(directory, plan, node), ...(hasBucket ? {} : { backup: { directory: backups } }) }
     const own = sets.map((set) => withPortOf(index, set))
     // Checks the options before it writes them into the file, so that an error names the option and not a line.
     loadNodeConfig({ file, text: render(values, []), sets: own, directory })
