@@ -19,7 +19,7 @@ export const startGateway = async (config: GatewayConfig, logger: Logger): Promi
   const transport = createLibp2pTransport({ bootstrapPeers: gateway.bootstrapPeers, networkKey, logger })
   const { bootstrapPeers: _, networkKeyFile: __, ...http } = gateway
   // Required: a setting that an operator makes must not get lost on the way.
-  const api: Required<ApiInit> = { ...http, version: VERSION }
+  const api: Required<Omit<ApiInit, 'dashboardDirectory'>> = { ...http, version: VERSION }
   const server = await startApi(api, { transport, logger, registry: addProcessMetrics() })
   logger.info('Gateway is listening', { url: server.url })
   const connecting = keepConnecting(transport, logger)

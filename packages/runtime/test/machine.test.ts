@@ -7,7 +7,8 @@ import { dirname, join } from 'node:path'
 import { afterAll, describe, expect, test } from '@jest/globals'
 import { listeningPorts, measureMachine, measureProcessTree } from '../src/index.js'
 
-const onLinux = process.platform === 'linux' ? test : test.skip
+const { skip } = test
+const onLinux = process.platform === 'linux' ? test : skip
 const directory = mkdtempSync(join(tmpdir(), 'dbcluster-machine-'))
 afterAll(() => rmSync(directory, { recursive: true }))
 
