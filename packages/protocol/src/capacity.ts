@@ -42,7 +42,7 @@ export interface CapacityBasis {
 /** A load to plan for. */
 export interface CapacityWish {
   readonly databases: number
-  /** From 0 to 1: how many of them are awake at one time. @default as in this network */
+  /** From 0 to 1: how many of them are awake at one time. @default the highest share of this network in the last day, and at least 0.1 */
   readonly awakeShare?: number
   /** The size of one. @default as in this network */
   readonly sizeBytes?: number
@@ -71,7 +71,10 @@ export interface CapacityResult {
   readonly summary: string
   readonly databases: number
   readonly replication_factor: number
-  readonly network: Headroom
+  readonly network: Omit<Headroom, 'first_limit'> & {
+    /** The resource that ends first. Null: too few nodes can create a database, whatever is free. `summary` says why. */
+    readonly first_limit: Resource | null
+  }
   readonly nodes: readonly NodeCapacity[]
   /** Whether the other nodes could take the replicas of the node that has the most. */
   readonly node_loss: { readonly peer_id: string; readonly fits: boolean; readonly summary: string }

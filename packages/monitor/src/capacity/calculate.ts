@@ -38,13 +38,17 @@ export const calculateCapacity = (facts: CapacityFacts, wish?: CapacityWish): Ca
   const lacking = lackingOf(facts)
   const obstacle = obstacleOf(members, facts)
   const { replicationFactor } = settings
+  // With too few nodes, the resources show what the present nodes can take once the others are there.
+  const hosts = members.filter(takesReplicas).length
+  const room = networkRoom({ members, costs, lacking, replicationFactor: Math.min(replicationFactor, hosts || 1) })
   const network = {
-    ...networkRoom({ members, costs, lacking, replicationFactor }, obstacle === undefined),
+    ...room,
+    ...(obstacle !== undefined && { first_limit: null, fits: 0 }),
     disk_full_at: nodes.flatMap((node) => node.disk_full_at ?? []).sort()[0] ?? null,
   }
   const planned = { name: 'most that a plan uses of a resource', value: PLANNED_SHARE, unit: 'share' } as const
   return {
-    summary: obstacle ?? `${moreFit(network.fits)} ${ENDS_FIRST[network.first_limit]}`,
+    summary: obstacle ?? `${moreFit(room.fits)} ${ENDS_FIRST[room.first_limit]}`,
     databases: databases.length,
     replication_factor: replicationFactor,
     network,
@@ -77,9 +81,9 @@ const nodeCapacity = (member: Member, costs: Costs, nowMs: number): NodeCapacity
   }
 }
 
-const networkRoom = (init: FillInit, canCreate: boolean): Omit<Headroom, 'disk_full_at'> => {
+const networkRoom = (init: FillInit): Omit<Headroom, 'disk_full_at'> => {
   const filled = fill(init)
-  const { fits, limit } = canCreate ? filled : ({ fits: 0, limit: 'places' } as const)
+  const { fits, limit } = filled
   const resources = byResource((resource) => {
     const pools = [...new Set(init.members.map((member) => member.pools[resource]))]
     const alone = resource === limit ? fits : filled.alone[resource]

@@ -48,12 +48,20 @@ describe('how many more databases fit', () => {
   test('none fit on too few nodes, or without a majority', () => {
     const few = calculateCapacity(factsOf([{ ports: { total: 9, free: 0 } }, {}, { places: 0 }]))
     expect(few.summary).toBe('No database can be created: it needs 3 nodes, and 2 can take replicas.')
-    expect(few.network).toMatchObject({ fits: 0, first_limit: 'places' })
+    expect(few.network).toMatchObject({ fits: 0, first_limit: null })
     const minority = calculateCapacity(factsOf(times(3, {}), { silent: ['x', 'y', 'z'] }))
     expect(minority).toMatchObject({
       summary: expect.stringContaining('majority of the 6 nodes'),
-      network: { fits: 0 },
+      network: { fits: 0, first_limit: null },
     })
+  })
+
+  test('with one of three nodes down, each resource shows the room that it has with all three', () => {
+    const roomOf = (count: number, silent: string[]) => {
+      const facts = factsOf(times(count, { replicas: 5, awake: 5 }), { databases: databasesOn('abc', 5), silent })
+      return Object.values(calculateCapacity(facts).network.resources).map(({ fits }) => fits)
+    }
+    expect(roomOf(2, ['c'])).toEqual(roomOf(3, []))
   })
 
   test('a very large network gets an estimate', () => {
