@@ -2,7 +2,7 @@ import type { JSX } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { useAction, useRoute } from './hooks.js'
 import { SignIn, SignInAgain } from './pages/sign-in.js'
-import { Session, SessionContext, storage } from './session.js'
+import { Session, SessionContext } from './session.js'
 import { Shell } from './shell.js'
 
 /** The sign-in page until a node has accepted a credential, and then the dashboard. */
@@ -20,7 +20,7 @@ export const App = (): JSX.Element | null => {
       setSession(opened)
     })
   const signOut = (): void => {
-    storage.clear()
+    session?.end()
     setSession(undefined)
   }
 

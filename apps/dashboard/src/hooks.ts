@@ -98,6 +98,15 @@ export const useAction = (): Action => {
   }
 }
 
+/** Lets the browser ask before it closes or reloads the tab. */
+export const useLeaveWarning = (isWanted: boolean): void =>
+  useEffect(() => {
+    if (!isWanted) return
+    const warn = (event: Event): void => event.preventDefault()
+    addEventListener('beforeunload', warn)
+    return () => removeEventListener('beforeunload', warn)
+  }, [isWanted])
+
 /** The view in the address bar. */
 export const useRoute = (): Route => {
   const [, setHash] = useState(location.hash)

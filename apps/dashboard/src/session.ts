@@ -56,6 +56,12 @@ export class Session {
     return given
   }
 
+  /** Signs out. Work that still runs sends no further request. */
+  end(): void {
+    this.refusal = new DbClusterError('CANCELLED', 'you have signed out')
+    storage.clear()
+  }
+
   /** Whether the credential may change rows. */
   get mayWrite(): boolean {
     return this.who.scope !== 'read'
@@ -78,11 +84,10 @@ export class Session {
   /** For operations that a client has no method for. */
   async call<O extends keyof OperationResults>(
     operation: OperationOf<O>,
-    { app = this.who.app, signal }: { readonly app?: string; readonly signal?: AbortSignal } = {},
+    { app = this.who.app }: { readonly app?: string } = {},
   ): Promise<OperationResults[O]> {
     const requestId = `page-${Math.random().toString(36).slice(2)}`
-    return (await this.#transport(app).call<O>(operation, { timeoutMs: timeLimitMs(operation.op), requestId, signal }))
-      .result
+    return (await this.#transport(app).call<O>(operation, { timeoutMs: timeLimitMs(operation.op), requestId })).result
   }
 
   /** What only `dbcluster dashboard` serves. */

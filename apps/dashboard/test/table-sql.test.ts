@@ -69,6 +69,36 @@ test('a new row that took the rowid of a deleted one is left alone', async () =>
   ])
 })
 
+test('after a column was renamed, old statements fail instead of taking its name for a text', async () => {
+  const { file, table, all, page, seen, run } = await open(
+    "CREATE TABLE t (k PRIMARY KEY, v) WITHOUT ROWID; INSERT INTO t VALUES ('k', 1), ('l', 1)",
+  )
+  const row = seen(0)
+  const statements = [
+    deleteRow(table, row),
+    selectRow(table, row.key),
+    selectPage(table, { ...ALL, text: 'x', sort: table.columns[0] }, { limit: 1, offset: 0 }),
+  ]
+  // rqlite's SQLite takes such a name for a text; this one does not.
+  for (const { sql } of statements) expect(sql).not.toMatch(/(?<!\.)"[kv]"/)
+  file.exec('ALTER TABLE t RENAME COLUMN k TO id')
+  expect(() => page()).toThrow('no such column')
+  expect(() => run(deleteRow(table, row))).toThrow('no such column')
+  expect(all({ sql: 'SELECT count(*) FROM t', args: [] })).toEqual([[2]])
+})
+
+test('a change of case by somebody else counts, whatever the collation', async () => {
+  const { file, table, seen, run } = await open("CREATE TABLE t (v TEXT COLLATE NOCASE); INSERT INTO t VALUES ('bob')")
+  const row = seen(0)
+  file.exec("UPDATE t SET v = 'BOB'")
+  expect(run(deleteRow(table, row))).toBe(0)
+})
+
+test.each(['5', "x'AB'"])('the filter finds %s in a column of any type', async (text) => {
+  const { page } = await open("CREATE TABLE t (v ANY) STRICT; INSERT INTO t VALUES (5), (x'ab'), ('other')")
+  expect(page({ test: '=', text })).toHaveLength(1)
+})
+
 test('a view has no key, and a page has only the start of a long value', async () => {
   const { table, page } = await open('CREATE VIEW t AS SELECT hex(zeroblob(5000)) AS v, zeroblob(5000) AS w')
   expect(table.key).toEqual([])

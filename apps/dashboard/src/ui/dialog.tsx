@@ -1,12 +1,12 @@
 import type { ComponentChildren, JSX } from 'preact'
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { useAction } from '../hooks.js'
+import { useAction, useLeaveWarning } from '../hooks.js'
 import { TextField } from './fields.js'
 import { Failure } from './page.js'
 
 interface DialogProps {
   readonly title: string
-  /** Escape calls it too. Absent: the dialog stays until its work is done. */
+  /** Escape calls it too. Absent: Escape does nothing. */
   readonly onClose?: (() => void) | undefined
   readonly children: ComponentChildren
 }
@@ -18,7 +18,14 @@ export const Dialog = ({ title, onClose, children }: DialogProps): JSX.Element =
   useLayoutEffect(() => {
     const dialog = element.current
     dialog?.showModal()
-    return () => dialog?.close()
+    return () => {
+      dialog?.close()
+      // What had the focus may be gone, such as the button of a deleted row.
+      queueMicrotask(
+        () =>
+          document.activeElement === document.body && document.querySelector('main')?.focus({ preventScroll: true }),
+      )
+    }
   }, [])
   const onCancel = (event: Event): void => {
     // A file input sends this event too.
@@ -46,6 +53,10 @@ interface FormDialogProps extends DialogProps {
   readonly work: (signal: AbortSignal) => Promise<unknown>
   /** It destroys something: the user must type this name first. */
   readonly confirm?: string | undefined
+  /** Whether aborting the work now leaves everything as it was. Otherwise it cannot be cancelled, because a request may still take effect. */
+  readonly canStop?: boolean
+  /** Escape and a reload would lose something that was typed. */
+  readonly hasEdits?: boolean
   /** Shown while it works. */
   readonly progress?: ComponentChildren
   /** Another button, at the start of the row. */
@@ -59,19 +70,22 @@ export const FormDialog = ({
   verb,
   work,
   confirm,
+  canStop = false,
+  hasEdits = false,
   progress,
   extra,
   children,
 }: FormDialogProps): JSX.Element => {
   const action = useAction()
   const [typed, setTyped] = useState('')
+  useLeaveWarning(hasEdits || action.isRunning)
   const isConfirmed = confirm === undefined || typed.trim() === confirm
   const onSubmit = (event: Event): void => {
     event.preventDefault()
     if (isConfirmed) action.run(work)
   }
   return (
-    <Dialog title={title} onClose={action.isRunning ? undefined : onClose}>
+    <Dialog title={title} onClose={action.isRunning || hasEdits ? undefined : onClose}>
       <form onSubmit={onSubmit}>
         <div class="fields">
           {children}
@@ -83,7 +97,11 @@ export const FormDialog = ({
         <Failure error={action.error} />
         <footer>
           {extra}
-          <button type="button" onClick={action.isRunning ? action.cancel : onClose}>
+          <button
+            type="button"
+            disabled={action.isRunning && !canStop}
+            onClick={action.isRunning ? action.cancel : onClose}
+          >
             Cancel
           </button>
           <button

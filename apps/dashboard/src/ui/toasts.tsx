@@ -3,20 +3,27 @@ import { useEffect, useState } from 'preact/hooks'
 import { Icon } from './icons.js'
 
 const EVENT = 'dbcluster:done'
-const SHOWN_MS = 6_000
+const SHOWN_MS = { good: 6_000, warning: 20_000 } as const
 
-/** Confirms for a moment that something was done. Failures stay on the page instead. */
-export const toast = (text: string): void => void dispatchEvent(new CustomEvent(EVENT, { detail: text }))
+interface Toast {
+  readonly text: string
+  readonly tone: keyof typeof SHOWN_MS
+}
+
+/** Says for a moment how something ended. Failures stay on their page instead. */
+export const toast = (text: string, tone: Toast['tone'] = 'good'): void =>
+  void dispatchEvent(new CustomEvent(EVENT, { detail: { text, tone } }))
 
 /** Where the last {@link toast} appears. */
 export const Toasts = (): JSX.Element => {
-  const [text, setText] = useState<string | undefined>(undefined)
+  const [shown, setShown] = useState<Toast | undefined>(undefined)
   useEffect(() => {
     let timer: ReturnType<typeof setTimeout> | undefined
     const show = (event: Event): void => {
-      setText((event as CustomEvent<string>).detail)
+      const { detail } = event as CustomEvent<Toast>
+      setShown(detail)
       clearTimeout(timer)
-      timer = setTimeout(() => setText(undefined), SHOWN_MS)
+      timer = setTimeout(() => setShown(undefined), SHOWN_MS[detail.tone])
     }
     addEventListener(EVENT, show)
     return () => {
@@ -26,10 +33,10 @@ export const Toasts = (): JSX.Element => {
   }, [])
   return (
     <div class="toasts" role="status">
-      {text && (
+      {shown && (
         <p>
-          <Icon name="good" />
-          {text}
+          <Icon name={shown.tone} />
+          {shown.text}
         </p>
       )}
     </div>

@@ -5,7 +5,7 @@ import { type Client, createClient } from '@dbcluster/client'
 import { createTestIssuer, eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
-import type { Browser } from 'playwright-core'
+import type { Browser, Route } from 'playwright-core'
 import { launch, Tab, withChromium } from '../support/browser.js'
 import { startOperatorDashboard } from '../support/operator.js'
 
@@ -131,6 +131,7 @@ withChromium('the dashboard over real nodes', () => {
 
     await tab.button('Edit row 1').click()
     await tab.fill('body', 'mine')
+    await tab.page.keyboard.press('Escape')
     await (await client.database('notes')).execute("UPDATE notes SET body = 'theirs' WHERE id = 1")
     await tab.button('Save').click()
     await tab.shows('Somebody has changed or deleted this row')
@@ -148,6 +149,26 @@ withChromium('the dashboard over real nodes', () => {
     await confirm(tab, 'notes', 'Delete')
     await tab.shows('1–1 of 1')
     expect(await valuesOf('notes', 'SELECT body FROM notes ORDER BY id')).toEqual([['theirs'], ['=1+1']])
+  })
+
+  test('Refresh shows a renamed column, and a script ends when the user leaves the editor', async () => {
+    const notes = await client.database('notes')
+    const tab = await openTab(`${url}/#/databases/demo/notes/rows`, cluster.key)
+    await tab.shows('theirs')
+    await notes.execute('ALTER TABLE notes RENAME COLUMN big TO large')
+    await tab.button('Refresh').click()
+    await tab.page.getByRole('columnheader', { name: 'large' }).waitFor()
+    await tab.shows('-9223372036854775808')
+
+    await tab.go('#/databases/demo/notes/sql')
+    const held = new Promise<Route>((resolve) => void tab.page.route('**/exec', resolve, { times: 1 }))
+    await tab.runSql('UPDATE notes SET large = 1; UPDATE notes SET large = 2; UPDATE notes SET large = 3')
+    const first = await held
+    await tab.go('#/databases')
+    await tab.shows('Create database')
+    await first.continue()
+    await tab.shows('2 statements did not run')
+    expect(await valuesOf('notes', 'SELECT DISTINCT large FROM notes')).toEqual([[1]])
   })
 
   test('a dropped file becomes a database; HTML in its names, cells, SQL and errors stays text; it is exported again', async () => {
@@ -202,7 +223,12 @@ withChromium('the dashboard over real nodes', () => {
     await (await client.database('notes')).execute('DELETE FROM notes')
     await tab.page.getByLabel('Replace notes instead').check()
     await tab.check('restore')
+    const held = new Promise<Route>((resolve) => void tab.page.route('**/restore', resolve, { times: 1 }))
     await confirm(tab, 'notes', 'Restore')
+    const request = await held
+    // It would go on, whatever the page said.
+    await tab.page.getByRole('button', { name: 'Cancel', disabled: true }).waitFor()
+    await request.continue()
     await tab.shows('Restored 1 table with 2 rows')
     await tab.shows('theirs')
 

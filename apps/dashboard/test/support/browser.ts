@@ -36,7 +36,10 @@ export class Tab {
       if (line.type() === 'error' && !line.text().startsWith('Failed to load resource')) this.faults.push(line.text())
     })
     page.on('pageerror', (error) => this.faults.push(String(error)))
-    page.on('dialog', (dialog) => this.faults.push(`a script opened a dialog: ${dialog.message()}`))
+    page.on('dialog', (dialog) => {
+      if (dialog.type() !== 'beforeunload') this.faults.push(`a script opened a dialog: ${dialog.message()}`)
+      void dialog.accept()
+    })
     page.on('request', (request) => {
       const url = new URL(request.url())
       if (url.origin !== origin || /dbc_|key=/.test(url.pathname + url.search)) this.faults.push(`requested ${url}`)

@@ -8,7 +8,7 @@ import {
 import type { Caller, CallOptions } from '../caller.js'
 import type { OperationOf } from '../transport.js'
 
-/** How work on backups is followed. It takes as long as it needs. */
+/** How work on backups is followed. It takes as long as it needs. `signal` ends it, but a restore that is `replicating` goes on. */
 export interface BackupOptions extends Pick<CallOptions, 'requestId' | 'signal'> {
   /** Called about once a second. */
   readonly onProgress?: ((status: TransferStatus) => void) | undefined
@@ -50,7 +50,8 @@ export const createBackups = (caller: Caller): ClientBackups => {
     { requestId, signal, onProgress }: BackupOptions = {},
   ): Promise<TransferStatus> => {
     const ask = caller.steps(requestId)
-    let status = await ask<'backup' | 'restore' | 'checkBackups'>(operation, signal)
+    // An abort waits for this answer, which a node gives within a second: only it has the id by which the work is ended.
+    let status = await ask<'backup' | 'restore' | 'checkBackups'>(operation, signal?.aborted ? signal : undefined)
     const { transfer } = status
     try {
       while (status.phase !== 'done') {

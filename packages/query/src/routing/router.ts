@@ -58,7 +58,11 @@ export class Router {
         this.#leaders.delete(name)
         this.#components.sessions.forget(name)
         // The file of another replica may be readable.
-        if (isAsleepRefusal(error) && ask.hops === 0 && attempt < holdersOf(first).length) continue
+        if (isAsleepRefusal(error) && ask.hops === 0) {
+          if (attempt < holdersOf(first).length) continue
+          // Without a majority, the advice to wake the database would not help.
+          throw this.#majorityGone(first, error) ?? error
+        }
         const retryable = mayRetry(error, ask.readOnly)
         // The attempt that just failed is the proof that no majority is back yet: more of them only delay the news.
         const gone = retryable ? this.#majorityGone(first, error) : undefined

@@ -41,7 +41,7 @@ export const Backups = ({ of, exists }: { readonly of: DatabaseRef; readonly exi
     </button>
   )
   return (
-    <Card title={exists ? 'Backups' : 'Backups of the deleted database'} actions={button}>
+    <Card title="Backups" actions={button}>
       {backingUp.isRunning && <Progress of={status} />}
       <Failure error={backingUp.error} />
       <Loaded resource={backups}>
@@ -88,10 +88,10 @@ const RestoreDialog = ({ of, exists, backup, onClose }: RestoreProps): JSX.Eleme
   const [typed, setTyped] = useState(exists ? `${of.database}-restored` : of.database)
   const [replace, setReplace] = useState(false)
   const [status, setStatus] = useState<TransferStatus | undefined>(undefined)
-  const restore = async (signal: AbortSignal): Promise<void> => {
+  const restore = async (): Promise<void> => {
     const as = replace ? of.database : typed.trim()
     setStatus(undefined)
-    const options = { as, at: backup.taken_at, replace, signal, onProgress: setStatus }
+    const options = { as, at: backup.taken_at, replace, onProgress: setStatus }
     const { tables = 0, rows = 0 } = await session.client(of.app).backups.restore(of.database, options)
     toast(`Restored ${formatCount(tables, 'table')} with ${formatCount(rows, 'row')}`)
     location.assign(databaseHref({ ...of, database: as }, 'rows'))

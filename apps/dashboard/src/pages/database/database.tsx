@@ -43,7 +43,7 @@ export const DatabasePage = ({ route }: { readonly route: DatabaseRoute }): JSX.
   const isAsleep = value?.status === 'hibernating'
   const actions = value && (
     <>
-      {(isAsleep || session.mayWrite) && (
+      {(isAsleep || (value.status === 'active' && session.mayWrite)) && (
         <button type="button" aria-busy={life.isRunning} onClick={() => change(isAsleep ? 'wake' : 'hibernate')}>
           <Icon name={isAsleep ? 'awake' : 'asleep'} />
           {isAsleep ? 'Wake' : 'Sleep'}

@@ -59,6 +59,7 @@ export const ExportDialog = ({
       title={`Export ${of.database}`}
       verb="Download"
       work={save}
+      canStop
       onClose={onClose}
       progress={<Progress of={status} />}
     >

@@ -1,30 +1,24 @@
 import type { SqlValue } from '@dbcluster/client'
 import type { JSX } from 'preact'
-import { useId, useState } from 'preact/hooks'
-import { formatBytes } from '../../format.js'
+import { useState } from 'preact/hooks'
 import { useResource } from '../../hooks.js'
 import type { DatabaseRef } from '../../routes.js'
 import { useSession } from '../../session.js'
 import { Dialog, FormDialog } from '../../ui/dialog.js'
-import { Select } from '../../ui/fields.js'
 import { Loaded } from '../../ui/page.js'
 import { toast } from '../../ui/toasts.js'
 import { open, openExisting } from './open.js'
 import {
   deleteRow,
-  holdsNumbers,
   insertRow,
   type SeenRow,
   type Statement,
   selectRow,
-  type TableColumn,
   type TableInfo,
   updateRow,
 } from './table-sql.js'
-import { fromTyped, type Kind, type Typed, toShown, toTyped } from './values.js'
-
-/** Browsers get slow with longer texts in a field. */
-const EDITED_MAX_LENGTH = 200_000
+import { ValueField } from './value-field.js'
+import { fromTyped, type Typed, toShown } from './values.js'
 
 interface RowDialogProps {
   readonly of: DatabaseRef
@@ -142,68 +136,10 @@ const RowForm = ({
       verb={row ? 'Save' : 'Add'}
       work={save}
       extra={remove}
+      hasEdits={edits.size > 0}
       onClose={onClose}
     >
       {fields}
     </FormDialog>
-  )
-}
-
-interface ValueFieldProps {
-  readonly column: TableColumn
-  /** Absent in a new row. */
-  readonly value: SqlValue | undefined
-  readonly edit: Typed | undefined
-  readonly isFixed: boolean
-  readonly onEdit: (typed: Typed) => void
-}
-
-const KINDS: readonly Kind[] = ['text', 'number', 'blob', 'null', 'default']
-
-const ValueField = ({ column, value, edit, isFixed, onEdit }: ValueFieldProps): JSX.Element => {
-  const id = useId()
-  const length = typeof value === 'string' || value instanceof Uint8Array ? value.length : 0
-  const isTooLong = length > EDITED_MAX_LENGTH
-  const first: Typed =
-    value === undefined
-      ? { kind: 'default', text: '' }
-      : isTooLong
-        ? { kind: 'text', text: toShown(value) }
-        : toTyped(value)
-  const { kind, text } = edit ?? first
-  const hasText = kind !== 'null' && kind !== 'default'
-  // A text area turns CR LF into LF.
-  const hasCrLf = /\r\n/.test(first.text) && !/(?<!\r)\n/.test(first.text)
-  const natural: Kind = holdsNumbers(column) ? 'number' : /blob/i.test(column.type) ? 'blob' : 'text'
-  const onInput = (typed: string): void =>
-    onEdit({ kind: hasText ? kind : natural, text: hasCrLf ? typed.replaceAll('\n', '\r\n') : typed })
-  const notes = [column.type, column.isKey && 'key', column.isRequired && 'not null', column.isGenerated && 'generated']
-  return (
-    <div class="field">
-      <label for={id}>
-        {column.name} <small>{notes.filter(Boolean).join(' · ').toLowerCase()}</small>
-      </label>
-      <div class="value-field">
-        <textarea
-          id={id}
-          rows={1}
-          value={hasText ? text.replaceAll(/\r\n?/g, '\n') : ''}
-          placeholder={hasText ? '' : kind.toUpperCase()}
-          readOnly={isFixed || isTooLong}
-          spellcheck={false}
-          onInput={(event) => onInput(event.currentTarget.value)}
-        />
-        {!isFixed && !isTooLong && (
-          <Select
-            label={`Type of ${column.name}`}
-            isBare
-            options={KINDS.filter((one) => one !== 'default' || value === undefined).map((one) => [one, one])}
-            value={kind}
-            onChange={(chosen) => onEdit({ kind: chosen, text })}
-          />
-        )}
-      </div>
-      {isTooLong && <small>This is the start of {formatBytes(length)}. Change a value of this size with SQL.</small>}
-    </div>
   )
 }

@@ -1,6 +1,6 @@
 import type { SqlValue } from '@dbcluster/client'
 import type { JSX } from 'preact'
-import { useState } from 'preact/hooks'
+import { useEffect, useState } from 'preact/hooks'
 import { useResource } from '../../hooks.js'
 import { type DatabaseRef, databaseHref, pageIn, type Query } from '../../routes.js'
 import { useSession } from '../../session.js'
@@ -60,7 +60,7 @@ export const Rows = ({ of, query }: RowsProps): JSX.Element => {
               ))}
             </nav>
             <div key={name} class="stack">
-              <OneTable of={of} query={query} name={name} />
+              <OneTable of={of} query={query} name={name} onRefresh={schema.reload} />
               {definition && (
                 <details>
                   <summary>Definition</summary>
@@ -75,9 +75,18 @@ export const Rows = ({ of, query }: RowsProps): JSX.Element => {
   )
 }
 
-const OneTable = ({ of, query, name }: RowsProps & { readonly name: string }): JSX.Element => {
+interface TableProps extends RowsProps {
+  /** The user asks for the present state, which may have other tables and columns. */
+  readonly onRefresh: () => void
+}
+
+const OneTable = ({ of, query, name, onRefresh }: TableProps & { readonly name: string }): JSX.Element => {
   const table = useResource(async (session) => readTable(await open(session, of), name), [of, name])
-  return <Loaded resource={table}>{(info) => <Grid of={of} query={query} table={info} />}</Loaded>
+  const refresh = (): void => {
+    table.reload()
+    onRefresh()
+  }
+  return <Loaded resource={table}>{(info) => <Grid of={of} query={query} table={info} onRefresh={refresh} />}</Loaded>
 }
 
 const selectionIn = (query: URLSearchParams, { columns }: TableInfo): Selection => ({
@@ -88,7 +97,7 @@ const selectionIn = (query: URLSearchParams, { columns }: TableInfo): Selection 
   isDescending: query.get('order') === 'desc',
 })
 
-const Grid = ({ of, query, table }: RowsProps & { readonly table: TableInfo }): JSX.Element => {
+const Grid = ({ of, query, table, onRefresh }: TableProps & { readonly table: TableInfo }): JSX.Element => {
   const { mayWrite } = useSession()
   const [page, selection] = [pageIn(query), selectionIn(query, table)]
   const usePeek = ({ sql, args }: ReturnType<typeof countRows>) =>
@@ -103,6 +112,7 @@ const Grid = ({ of, query, table }: RowsProps & { readonly table: TableInfo }): 
   const reload = (): void => {
     rows.reload()
     count.reload()
+    onRefresh()
   }
   const hrefWith = (changes: Query): string =>
     databaseHref(of, 'rows', { ...Object.fromEntries(query), table: table.name, page: undefined, ...changes })
@@ -134,16 +144,10 @@ const Grid = ({ of, query, table }: RowsProps & { readonly table: TableInfo }): 
     }),
   ]
   const total = count.isLoading || count.value === undefined ? undefined : Number(count.value[0]?.[0])
-  const filter = JSON.stringify([selection.column?.name, selection.test, selection.text])
   return (
     <>
       <div class="toolbar">
-        <Filter
-          key={filter}
-          table={table}
-          selection={selection}
-          onChange={(changes) => location.assign(hrefWith(changes))}
-        />
+        <Filter table={table} selection={selection} onChange={(changes) => location.assign(hrefWith(changes))} />
         <div class="actions">
           <button type="button" onClick={reload}>
             Refresh
@@ -199,6 +203,12 @@ const Filter = ({
   const [column, setColumn] = useState(selection.column?.name ?? '')
   const [test, setTest] = useState(selection.test)
   const [value, setValue] = useState(selection.text)
+  // The address also changes with the browser's buttons.
+  useEffect(() => {
+    setColumn(selection.column?.name ?? '')
+    setTest(selection.test)
+    setValue(selection.text)
+  }, [selection.column?.name, selection.test, selection.text])
   const submit = (event: Event): void => {
     event.preventDefault()
     onChange({ column, test: test === 'contains' ? undefined : test, value })

@@ -4,6 +4,11 @@ import { type Bound, readNumber, SHOWN_CHARS } from './values.js'
 
 export interface TableColumn {
   readonly name: string
+  /**
+   * Its name for expressions, with that of its table. SQLite takes a lone name in double quotes for a string if the column is gone,
+   * and `"id" = 'id'` would match every row.
+   */
+  readonly sql: string
   /** As it was declared. */
   readonly type: string
   readonly isKey: boolean
@@ -41,6 +46,7 @@ export const readTable = async (database: Reader, name: string): Promise<TableIn
     .filter(([, , , , hidden]) => hidden !== 1)
     .map(([column, type, notNull, pk, hidden]) => ({
       name: String(column),
+      sql: `${quote(name)}.${quote(String(column))}`,
       type: String(type),
       isRequired: notNull === 1,
       isKey: pk !== 0,
@@ -50,7 +56,7 @@ export const readTable = async (database: Reader, name: string): Promise<TableIn
   const rowid = ['rowid', '_rowid_', 'oid'].filter(
     (alias) => !described.some(([column]) => String(column).toLowerCase() === alias),
   )
-  const primaryKey = columns.filter(({ isKey }) => isKey).map((column) => quote(column.name))
+  const primaryKey = columns.filter(({ isKey }) => isKey).map(({ sql }) => sql)
   const isEditable = kind === 'table' || kind === 'virtual'
   return { name, columns, key: !isEditable ? [] : withoutRowid === 1 ? primaryKey : rowid.slice(0, 1) }
 }
@@ -81,15 +87,17 @@ const joined = (terms: readonly string[], operator: 'AND' | 'OR'): string => {
 const whereOf = (table: TableInfo, { column, test, text }: Selection): Statement => {
   const needsValue = !test.startsWith('is')
   if (needsValue && text === '') return { sql: '', args: [] }
-  const number = test === 'contains' ? undefined : readNumber(text)
-  const termOf = ({ name, type }: TableColumn): string => {
-    if (!needsValue) return `${quote(name)} ${test.toUpperCase()}`
-    if (test === 'contains') return `instr(lower(${quote(name)}), lower(?1))`
-    const operator = test === '≠' ? 'IS NOT' : test
-    const asText = `${quote(name)} ${operator} ?1`
-    // A column without a type converts nothing, and a number never equals a text.
-    if (number === undefined || type !== '') return asText
-    return `iif(typeof(${quote(name)}) = 'text', ${asText}, ${quote(name)} ${operator} CAST(?1 AS NUMERIC))`
+  const operator = test === '≠' ? 'IS NOT' : test
+  const isBlob = test !== 'contains' && /^x'(?:[0-9a-f]{2})*'$/i.test(text)
+  const termOf = ({ sql, type }: TableColumn): string => {
+    if (!needsValue) return `${sql} ${test.toUpperCase()}`
+    if (test === 'contains') return `instr(lower(${sql}), lower(?1))`
+    const asText = `${sql} ${operator} ?1`
+    // The text is a literal, as the pattern has shown.
+    if (isBlob) return `iif(typeof(${sql}) = 'blob', ${sql} ${operator} ${text}, ${asText})`
+    // These columns convert nothing, and a number never equals a text.
+    if (readNumber(text) === undefined || !/^$|^any$|blob/i.test(type)) return asText
+    return `iif(typeof(${sql}) = 'text', ${asText}, ${sql} ${operator} CAST(?1 AS NUMERIC))`
   }
   return {
     sql: ` WHERE ${joined((column ? [column] : table.columns).map(termOf), 'OR')}`,
@@ -105,10 +113,9 @@ export const selectPage = (
 ): Statement => {
   const where = whereOf(table, selection)
   const starts = table.columns.map(
-    ({ name }) =>
-      `iif(length(${quote(name)}) > ${SHOWN_CHARS}, substr(${quote(name)}, 1, ${SHOWN_CHARS + 1}), ${quote(name)})`,
+    ({ sql }) => `iif(length(${sql}) > ${SHOWN_CHARS}, substr(${sql}, 1, ${SHOWN_CHARS + 1}), ${sql})`,
   )
-  const order = [...(selection.sort ? [quote(selection.sort.name)] : []), ...table.key].map(
+  const order = [...(selection.sort ? [selection.sort.sql] : []), ...table.key].map(
     (term) => `${term}${selection.isDescending ? ' DESC' : ''}`,
   )
   const orderBy = order.length === 0 ? '' : ` ORDER BY ${order.join(', ')}`
@@ -127,7 +134,7 @@ const byKey = (table: TableInfo): readonly string[] => table.key.map((term) => `
 
 /** The whole values of one row. */
 export const selectRow = (table: TableInfo, key: readonly SqlValue[]): Statement => ({
-  sql: `SELECT ${table.columns.map(({ name }) => quote(name)).join(', ')} FROM ${quote(table.name)} WHERE ${byKey(table).join(' AND ')}`,
+  sql: `SELECT ${table.columns.map(({ sql }) => sql).join(', ')} FROM ${quote(table.name)} WHERE ${byKey(table).join(' AND ')}`,
   args: key,
 })
 
@@ -160,7 +167,7 @@ const whereUnchanged = (table: TableInfo, { key, values }: SeenRow): Statement =
   const compared = table.columns
     .map((column, at) => ({ column, value: values[at] ?? null }))
     .filter(({ column, value }) => !column.isGenerated && isComparable(value))
-  const terms = [...byKey(table), ...compared.map(({ column }) => `${quote(column.name)} IS ?`)]
+  const terms = [...byKey(table), ...compared.map(({ column }) => `${column.sql} IS ? COLLATE BINARY`)]
   return { sql: ` WHERE ${joined(terms, 'AND')}`, args: [...key, ...compared.map(({ value }) => value)] }
 }
 

@@ -66,9 +66,9 @@ const useNameFields = (suggested = ''): NameFields => {
 export const CreateDialog = ({ onClose }: { readonly onClose: () => void }): JSX.Element => {
   const session = useSession()
   const { fields, read } = useNameFields()
-  const create = async (signal: AbortSignal): Promise<void> => {
+  const create = async (): Promise<void> => {
     const ref = read()
-    const { created } = await session.call<'open'>({ op: 'open', database: ref.database }, { app: ref.app, signal })
+    const { created } = await session.call<'open'>({ op: 'open', database: ref.database }, { app: ref.app })
     if (!created) throw new Error(`There is a database ${ref.database} already. Choose another name.`)
     toast(`${ref.database} is created`)
     location.assign(databaseHref(ref))
@@ -110,13 +110,24 @@ export const ImportDialog = ({
   const { name, fields, read } = useNameFields(nameFor(file))
   const [replace, setReplace] = useState(false)
   const [status, setStatus] = useState<TransferStatus | undefined>(undefined)
+  const [isSent, setSent] = useState(false)
   const send = async (signal: AbortSignal): Promise<void> => {
     if (file === undefined) throw new Error('Choose a file first.')
     const ref = read()
     setStatus(undefined)
-    const { tables, rows, left_out } = await session
-      .client(ref.app)
-      .databases.import(ref.database, file, { replace, signal, onProgress: setStatus })
+    setSent(false)
+    // The nodes change nothing before they have the end of the file. After that, they may finish whatever the page does.
+    const stop = new AbortController()
+    const onAbort = (): void => stop.abort()
+    signal.addEventListener('abort', onAbort)
+    const flush = (): void => {
+      signal.throwIfAborted()
+      signal.removeEventListener('abort', onAbort)
+      setSent(true)
+    }
+    const source = file.stream().pipeThrough(new TransformStream({ flush }))
+    const options = { replace, bytes: file.size, signal: stop.signal, onProgress: setStatus }
+    const { tables, rows, left_out } = await session.client(ref.app).databases.import(ref.database, source, options)
     toast(
       `Imported ${formatCount(tables, 'table')} with ${formatCount(rows, 'row')}${left_out ? `; left out ${left_out.join(', ')}` : ''}`,
     )
@@ -128,6 +139,7 @@ export const ImportDialog = ({
       verb="Import"
       confirm={replace ? name : undefined}
       work={send}
+      canStop={!isSent}
       onClose={onClose}
       progress={<Progress of={status} />}
     >

@@ -1,11 +1,12 @@
 import type { JSX } from 'preact'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { formatCount } from '../../../format.js'
-import { useAction, useResource } from '../../../hooks.js'
+import { useAction, useLeaveWarning, useResource } from '../../../hooks.js'
 import type { DatabaseRef } from '../../../routes.js'
 import { storage, useSession } from '../../../session.js'
 import { Icon } from '../../../ui/icons.js'
 import { Failure } from '../../../ui/page.js'
+import { toast } from '../../../ui/toasts.js'
 import { open, openExisting } from '../open.js'
 import { createEditor, type Editor } from './editor.js'
 import { Result } from './results.js'
@@ -34,6 +35,7 @@ export const Sql = ({ of }: { readonly of: DatabaseRef }): JSX.Element => {
   const [history, setHistory] = useState<readonly string[]>(() => JSON.parse(storage.get(historyName) ?? '[]'))
   const [last, setLast] = useState<Run>({ number: 0, outcomes: [], summary: '' })
   const action = useAction()
+  useLeaveWarning(action.isRunning)
   const number = last.number + 1
 
   const remember = (script: string): void => {
@@ -55,6 +57,12 @@ export const Sql = ({ of }: { readonly of: DatabaseRef }): JSX.Element => {
         left -= 1
         const notRun = steps.slice(steps.length - left).flatMap(({ statements }) => statements).length
         setLast({ number, outcomes, summary: summarize(outcomes, notRun) })
+        if (editor.current !== undefined || notRun === 0) continue
+        // Nobody would see the results, or find the button that stops it.
+        return toast(
+          `You left the editor, so its script ended. ${formatCount(notRun, 'statement')} did not run.`,
+          'warning',
+        )
       }
       schema.reload()
     })
@@ -75,7 +83,10 @@ export const Sql = ({ of }: { readonly of: DatabaseRef }): JSX.Element => {
       onRun: () => latestRun.current(),
     }
     editor.current = createEditor(host.current, init)
-    return () => editor.current?.destroy()
+    return () => {
+      editor.current?.destroy()
+      editor.current = undefined
+    }
   }, [])
   useEffect(() => editor.current?.setTables(schema.value?.tables ?? []), [schema.value])
 
