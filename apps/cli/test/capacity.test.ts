@@ -52,6 +52,11 @@ test('a plan names its nodes and ends with the configuration, unless no number o
   expect(describeCapacity({ ...RESULT, plan: overfull })).toContain('you need larger nodes')
 })
 
+test('a plan for one node does not speak of its loss', () => {
+  expect(describeCapacity({ ...RESULT, plan: PLAN })).toContain('after the loss of one')
+  expect(describeCapacity({ ...RESULT, plan: { ...PLAN, nodes: 1 } })).not.toContain('loss')
+})
+
 test('shares and sizes have units', () => {
   expect(['5%', '0.5%', '100%', '0%'].map(percentOption)).toEqual([0.05, 0.005, 1, 0])
   expect(['20MB', '1.5 GiB', '500kb', '0B'].map(sizeOption(2 ** 40))).toEqual([20e6, 1.5 * 2 ** 30, 5e5, 0])

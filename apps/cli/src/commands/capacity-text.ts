@@ -76,7 +76,7 @@ const describePlan = (plan: CapacityPlan, replicationFactor: number): readonly s
   return [
     `${wrap(`For ${load}, you need ${need}.`)}\nThe deciding limit: ${limit}.`,
     ...(plan.warnings.length === 0 ? [] : [plan.warnings.map((warning) => wrap(`- ${warning}`, '  ')).join('\n')]),
-    `Each node, after the loss of one:\n${table([
+    `${plan.nodes === 1 ? 'The node' : 'Each node, after the loss of one'}:\n${table([
       ['RESOURCE', 'USED', 'TOTAL', 'SHARE'],
       ...RESOURCES.map((resource) => useCells(resource, plan.per_node[resource])),
     ])}`,

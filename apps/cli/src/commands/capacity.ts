@@ -20,7 +20,11 @@ export const addCapacityCommand = (program: Command, place: Workplace): void => 
     .description('show how many more databases fit, or plan the nodes for a load')
     .addOption(nodeOption())
     .option('--databases <count>', 'plan for this many databases in all', integerOption(1, LIMITS.plannedDatabases))
-    .option('--awake <percent>', 'how many of them are awake at one time, such as 5% (default: as now)', percentOption)
+    .option(
+      '--awake <percent>',
+      'how many of them are awake at one time, such as 5% (default: the peak of the last day, at least 10%)',
+      percentOption,
+    )
     .option('--size <size>', 'the size of one, such as 20MB (default: as now)', sizeOption(LIMITS.plannedSizeBytes))
     .option('--json', 'as JSON')
     .action(async ({ dataDir, json, ...options }: CapacityOptions) => {

@@ -4,6 +4,7 @@ import {
   AverageSizes,
   answerCapacity,
   type CapacityReport,
+  DailyPeak,
   DiskTrend,
   memoryUseOf,
   ProcessorTrend,
@@ -13,7 +14,7 @@ import { rangeSize } from '@dbcluster/ports'
 import { listeningPorts, measureMachine, measureProcessTree } from '@dbcluster/runtime'
 import type { MonitorPart, Watched } from './part.js'
 
-/** Processor use and disk growth need earlier samples, so the node takes one at this interval even without requests. */
+/** Processor use, disk growth and the peak of awake replicas need earlier samples, so the node takes one at this interval even without requests. */
 const SAMPLE_EVERY_MS = 60_000
 
 /** Measures this node, and answers for the capacity of the network. */
@@ -77,7 +78,7 @@ export const watchCapacity = (watched: Watched): MonitorPart<'capacity'> => {
 }
 
 const sampler = ({ config, replicas }: Watched, hosted: () => readonly string[]) => {
-  const [processor, disk] = [new ProcessorTrend(), new DiskTrend()]
+  const [processor, disk, awake] = [new ProcessorTrend(), new DiskTrend(), new DailyPeak()]
   return async () => {
     // A replica that an earlier run of this node started is not among its descendants.
     const ofReplicas = new Set(hosted().flatMap((name) => replicas.get(name)?.pid ?? []))
@@ -93,6 +94,7 @@ const sampler = ({ config, replicas }: Watched, hosted: () => readonly string[])
     const atMs = performance.now()
     return {
       ...machine,
+      awakePeak: awake.add(atMs, ofReplicas.size),
       memoryUse: memoryUseOf(processes),
       processorUse: processor.add(atMs, processes),
       diskGrowthBytesPerSecond: disk.add(atMs, machine.disk.totalBytes - machine.disk.freeBytes),

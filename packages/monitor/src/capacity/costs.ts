@@ -6,7 +6,7 @@ const MIB = 1024 * 1024
 /** The figures of the calculation, with the values that apply until the network has measured its own. docs/capacity.md has their method. */
 // biome-ignore format: a table
 const FIGURES = {
-  awakeShare:     { name: 'replicas that are awake',            unit: 'share', value: 0.1 },
+  awakeShare:     { name: 'most replicas awake in a day',       unit: 'share', value: 0.1 },
   awakeMemory:    { name: 'memory of an awake replica',         unit: 'bytes', value: 9 * MIB },
   awakeCores:     { name: 'processor of an awake replica',      unit: 'cores', value: 0.008 },
   replicaDisk:    { name: 'disk of a replica',                  unit: 'bytes', value: 147_000 },
@@ -61,10 +61,13 @@ export const sumOf = <T>(items: readonly T[], of: (item: T) => number): number =
 
 /** The figures as the network has measured them, and the defaults for the rest. */
 export const figuresOf = (facts: CapacityFacts): { figures: Figures; basis: readonly CapacityBasis[] } => {
-  const measured = measure(facts)
-  const defaults: Partial<Figures> = facts.settings.sleeps ? {} : { awakeShare: 1 }
+  const leastShare = facts.settings.sleeps ? FIGURES.awakeShare.value : 1
+  const { awakeShare = 0, ...others } = measure(facts)
+  // A network that was idle so far says nothing about its load.
+  const measured = { ...others, awakeShare: awakeShare < leastShare ? undefined : awakeShare }
   const keys = Object.keys(FIGURES) as (keyof Figures)[]
-  const valueOfKey = (key: keyof Figures): number => measured[key] ?? defaults[key] ?? FIGURES[key].value
+  const valueOfKey = (key: keyof Figures): number =>
+    measured[key] ?? (key === 'awakeShare' ? leastShare : FIGURES[key].value)
   return {
     figures: Object.fromEntries(keys.map((key) => [key, valueOfKey(key)])) as Figures,
     basis: keys.map((key) => ({ ...FIGURES[key], value: valueOfKey(key), measured: measured[key] !== undefined })),
@@ -83,7 +86,10 @@ const measure = ({ reports, databases }: CapacityFacts): { [K in keyof Figures]?
   const forRecords = (replicas: number): number =>
     replicas * FIGURES.replicaMemory.value + databases.length * FIGURES.databaseMemory.value
   return {
-    awakeShare: ratio(({ awake, replicas }) => [Math.min(awake, replicas), replicas]),
+    awakeShare: ratio(({ awake, awakePeak = 0, replicas }) => [
+      Math.min(Math.max(awake, awakePeak), replicas),
+      replicas,
+    ]),
     awakeMemory: ratio(({ memoryUse }) => ofReplicas(memoryUse)),
     awakeCores: ratio(({ processorUse }) => ofReplicas(processorUse)),
     replicaDisk: ratio(({ sizes, replicas }) => sizes && [sizes.diskBytes * replicas, replicas]),

@@ -41,7 +41,7 @@ export const membersOf = (facts: CapacityFacts, figures: Figures): readonly Memb
       const used = resource === 'disk' ? node.used.disk : sumOf(sharing, (one) => one.used[resource])
       const total = totalOf(node.report, resource, used)
       const reports = sharing.map(({ report }) => report)
-      const free = Math.max(0, total - used - reserveOf(reports, resource))
+      const free = Math.max(0, total - used - reserveOf(reports, resource, figures))
       const pool = known.get(key) ?? { resource, used, total, free, nodes: sharing.length }
       known.set(key, pool)
       return pool
@@ -77,7 +77,11 @@ const totalOf = (report: CapacityReport, resource: Resource, used: number): numb
 }
 
 /** What is not used now, and not free for replicas either. */
-const reserveOf = (sharing: readonly CapacityReport[], resource: Resource): number => {
-  if (resource === 'memory') return sumOf(sharing, ({ memoryUse }) => memoryUse?.belowPeak ?? 0)
+const reserveOf = (sharing: readonly CapacityReport[], resource: Resource, figures: Figures): number => {
+  // At the busiest time, more of the present replicas are awake.
+  const waking = sumOf(sharing, ({ replicas, awake }) => Math.max(0, figures.awakeShare * replicas - awake))
+  if (resource === 'processor') return waking * figures.awakeCores
+  if (resource === 'memory')
+    return waking * figures.awakeMemory + sumOf(sharing, ({ memoryUse }) => memoryUse?.belowPeak ?? 0)
   return resource === 'disk' ? DISK_FLOOR_BYTES : 0
 }

@@ -19,6 +19,8 @@ export interface CapacityReport {
   readonly draining: boolean
   readonly replicas: number
   readonly awake: number
+  /** The most replicas that were awake at one time in the last day. @default `awake` */
+  readonly awakePeak?: number
   /** `database.max_databases`. */
   readonly places: number
   /** In pairs. */

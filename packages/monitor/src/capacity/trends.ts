@@ -12,6 +12,9 @@ const DISK_POINTS_MAX = 288
 /** Half an hour. */
 const DISK_POINTS_MIN = 7
 
+const HOUR_MS = 3_600_000
+const PEAK_HOURS = 24
+
 /** One process of a node at one moment. */
 export interface ProcessSample {
   /** The same for all its life, and never used again. */
@@ -73,5 +76,18 @@ export class DiskTrend {
     const meanBytes = sumOf(points, (point) => point.usedBytes) / points.length
     const covariance = sumOf(points, (point) => (point.atMs - meanMs) * (point.usedBytes - meanBytes))
     return (1_000 * covariance) / sumOf(points, (point) => (point.atMs - meanMs) ** 2)
+  }
+}
+
+/** The highest value of the last day. It keeps one for each hour. */
+export class DailyPeak {
+  readonly #byHour = new Map<number, number>()
+
+  /** @returns the highest value, this one included */
+  add(atMs: number, value: number): number {
+    const hour = Math.floor(atMs / HOUR_MS)
+    this.#byHour.set(hour, Math.max(value, this.#byHour.get(hour) ?? value))
+    for (const earlier of this.#byHour.keys()) if (earlier < hour - PEAK_HOURS) this.#byHour.delete(earlier)
+    return Math.max(...this.#byHour.values())
   }
 }

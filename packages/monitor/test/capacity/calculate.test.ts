@@ -12,8 +12,8 @@ describe('how many more databases fit', () => {
     expect(summary).toBe('88 more databases fit. Places end first.')
     expect(network.resources.places).toEqual({ used: 36, total: 300, fits: 88 })
     expect(network.resources.ports).toEqual({ used: 36, total: 2_997, fits: 987 })
-    // Replicas that sleep take no processor time.
-    expect(network.resources.processor.fits).toBeNull()
+    // All sleep, and a tenth is taken to be awake: 31.95 free cores keep 39,937 replicas, with the present 12.
+    expect(network.resources.processor.fits).toBe(39_925)
     expect(nodes.map(({ fits, first_limit }) => [fits, first_limit])).toEqual(times(3, [88, 'places']))
   })
 

@@ -62,6 +62,7 @@ test('fits is what a coordinator would create, one database after the other', ()
     expect(result.fits).toBe(fits)
     const hasNodes = nodes.filter(({ draining, places }) => !draining && places > 0).length >= replicationFactor
     expect(result.first_limit === 'disk').toBe(hasNodes && disks.some((left) => left < 0))
+    if (result.first_limit === null) return expect(fits).toBe(0)
     expect(Math.min(...Object.values(result.resources).map((use) => use.fits ?? fits))).toBe(fits)
   })
   fc.assert(check, RUNS)

@@ -37,6 +37,19 @@ describe('a plan', () => {
   })
 
   test.each([
+    [0, 0.1, false],
+    [5, 0.1, false],
+    [60, 0.6, true],
+    [500, 1, true],
+  ])('on a network that sleeps now, after a peak of %i in 100, has the share %d', (awakePeak, share, measured) => {
+    const facts = factsOf(times(3, { replicas: 100, awake: 0, awakePeak }))
+    const { plan, basis } = calculateCapacity(facts, { databases: 4_000 })
+    expect(plan?.awake_share).toBe(share)
+    expect(basis[0]).toMatchObject({ value: share, measured })
+    expect(planOf({ databases: 4_000, awakeShare: 0 }, facts).awake_share).toBe(0)
+  })
+
+  test.each([
     [{ databases: 50 }, 'A further node is needed to replace'],
     [{ databases: 10_000, awakeShare: 1 }, 'at most 64 nodes'],
     [{ databases: 3_000, awakeShare: 1 }, 'Raise node.max_connections'],

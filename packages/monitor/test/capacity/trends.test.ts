@@ -1,5 +1,5 @@
 import { afterEach, expect, jest, test } from '@jest/globals'
-import { AverageSizes, DiskTrend, memoryUseOf, ProcessorTrend, recent } from '../../src/capacity/index.js'
+import { AverageSizes, DailyPeak, DiskTrend, memoryUseOf, ProcessorTrend, recent } from '../../src/capacity/index.js'
 
 const MINUTE = 60_000
 const sample = (id: string, processorMs: number) => ({
@@ -73,4 +73,10 @@ test('callers share a measurement, and get the last one while the next is slow',
   await expect(read()).rejects.toThrow('gone')
   await jest.advanceTimersByTimeAsync(5_000)
   expect(await read()).toEqual({ count: 4 })
+})
+
+test('a peak is remembered for a day', () => {
+  const peak = new DailyPeak()
+  const at = (hours: number, value: number): number => peak.add(hours * 60 * MINUTE, value)
+  expect([at(0, 9), at(0.5, 0), at(5, 4), at(24, 0), at(25, 0), at(30, 0)]).toEqual([9, 9, 9, 9, 4, 0])
 })
