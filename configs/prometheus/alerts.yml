@@ -100,13 +100,13 @@ groups:
 
       - alert: DbclusterRequestsFail
         expr: >-
-          sum by (job) (rate(dbcluster_node_requests_total{code=~"DATABASE_UNAVAILABLE|DATABASE_WAKING|INTERNAL|NO_LEADER|OUTCOME_UNKNOWN|OVERLOADED|TIMEOUT"}[5m]))
-          / sum by (job) (rate(dbcluster_node_requests_total[5m])) > 0.01
+          sum by (job) (rate(dbcluster_node_client_requests_total{code=~"DATABASE_UNAVAILABLE|DATABASE_WAKING|INTERNAL|NO_LEADER|OUTCOME_UNKNOWN|OVERLOADED|TIMEOUT"}[5m]))
+          / sum by (job) (rate(dbcluster_node_client_requests_total[5m])) > 0.01
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: "{{ $value | humanizePercentage }} of the requests fail inside dbcluster"
           description: >-
-            These are not errors of the applications. The label `code` of dbcluster_node_requests_total says what fails.
+            These are not errors of the applications. The label `code` of dbcluster_node_client_requests_total says what fails.
           runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#requests-fail

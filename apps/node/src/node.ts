@@ -181,7 +181,7 @@ const build = async (init: NodeInit, onStop: (cleanup: Cleanup) => void): Promis
   const backups = config.backup && (await createNodeBackups({ dataDir, ...config.backup }, forBackups))
   const audit = createAuditLog({ logger, ...config.audit })
   onStop(() => audit.close())
-  const watched = { config, coordinator, network, ports, replicas, sizes, gates, backups, logTap, logger }
+  const watched = { config, coordinator, network, ports, replicas, sizes, gates, backups, logTap, metrics, logger }
   const monitor: Monitor = createMonitor(watched, {
     explain: (principal, database, sql) => query.queryPlan(principal, database, sql),
     flushServing: () => serving?.flushUsage(),

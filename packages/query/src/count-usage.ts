@@ -17,7 +17,7 @@ import type { Ask, QueryComponents } from './components.js'
 import { isPeek } from './routing/peek.js'
 
 type Usage = NonNullable<QueryComponents['usage']>
-type Outcome = Partial<WriteResult> | JsonRows | { readonly error: Pick<ErrorBody, 'code'> }
+type Outcome = Partial<WriteResult> | JsonRows | { readonly error: Pick<ErrorBody, 'code' | 'message'> }
 
 /** Who uses which database. @param database the app's name for it */
 export const accountOf = ({ app, subject }: Principal, database: string, { decree }: DatabaseRecord): UsageAccount => ({
@@ -34,12 +34,12 @@ export const accountOf = ({ app, subject }: Principal, database: string, { decre
  */
 export const meterOf = (
   { usage }: Pick<QueryComponents, 'usage'>,
-  { hops, principal }: Ask,
+  { hops, principal, request }: Ask,
   { operation, record }: { readonly operation: DataOperation; readonly record: DatabaseRecord | undefined },
 ): Meter | undefined => {
   if (usage === undefined || record === undefined || hops > 0) return undefined
   if (operation.op === 'schema' || operation.op === 'export' || isPeek(operation)) return undefined
-  return new Meter(usage, accountOf(principal, operation.database, record), operation)
+  return new Meter(usage, accountOf(principal, operation.database, record), { operation, timeoutMs: request.timeoutMs })
 }
 
 /** Counts one request when it ends. Call one of its methods, once. */
@@ -47,12 +47,18 @@ export class Meter {
   readonly #usage: Usage
   readonly #account: UsageAccount
   readonly #operation: DataOperation
+  readonly #timeoutMs: number
   readonly #startedMs = performance.now()
 
-  constructor(usage: Usage, account: UsageAccount, operation: DataOperation) {
+  constructor(
+    usage: Usage,
+    account: UsageAccount,
+    request: { readonly operation: DataOperation; readonly timeoutMs: number },
+  ) {
     this.#usage = usage
     this.#account = account
-    this.#operation = operation
+    this.#operation = request.operation
+    this.#timeoutMs = request.timeoutMs
   }
 
   /** The check refused a statement, so none of the others ran. */
@@ -79,13 +85,13 @@ export class Meter {
   }
 
   /** The request failed as a whole. */
-  failed(given: readonly GivenStatement[], { code, statementIndex }: DbClusterError): void {
+  failed(given: readonly GivenStatement[], { code, message, statementIndex }: DbClusterError): void {
     // No replica took it. Clients send it again, and then its statements count.
     if (errorTraits(code).retryable && code !== 'TIMEOUT') {
       const durationMs = performance.now() - this.#startedMs
       return this.#usage.countRequest(this.#account.app, { durationMs, code })
     }
-    const failure = { error: { code } }
+    const failure = { error: { code, message } }
     const { length } = textsOf(this.#operation)
     // Without an index, nothing says which statement is at fault. Without statements, it is the commit.
     const outcomes: Outcome[] =
@@ -111,7 +117,8 @@ export class Meter {
   }
 
   #count(statements: readonly CountedStatement[], code: string | undefined): void {
-    this.#usage.count(this.#account, { statements, code, durationMs: performance.now() - this.#startedMs })
+    const durationMs = performance.now() - this.#startedMs
+    this.#usage.count(this.#account, { statements, code, durationMs, timeoutMs: this.#timeoutMs })
   }
 }
 
@@ -121,6 +128,7 @@ const statementOf = (source: StatementPlan | string, outcome: Outcome): CountedS
   rowsReturned: 'count' in outcome ? outcome.count : (('rows' in outcome ? outcome.rows?.length : 0) ?? 0),
   rowsChanged: ('rowsAffected' in outcome ? outcome.rowsAffected : 0) ?? 0,
   code: 'error' in outcome ? outcome.error.code : undefined,
+  message: 'error' in outcome ? outcome.error.message : undefined,
 })
 
 /** What a request does to its transaction, apart from its statements. */

@@ -74,7 +74,8 @@ export class GrantedReads {
       const given = { grants, grant, options, startedMs }
       const rows = last && follows(grant, last) ? early : undefined
       return (
-        (await this.#readCheap<O>(operation, given, rows)) ?? (await this.#read<O>(operation, { deadline, ...given }))
+        (await this.#readCheap<O>(operation, given, rows)) ??
+        (await this.#read<O>(operation, { deadline, timeoutMs, ...given }))
       )
     } finally {
       deadline.end()
@@ -109,9 +110,9 @@ export class GrantedReads {
 
   async #read<O extends OperationName>(
     query: OperationOf<'query'>,
-    given: Given & { readonly deadline: Deadline },
+    given: Given & { readonly deadline: Deadline; readonly timeoutMs: number },
   ): Promise<Answer<O>> {
-    const { grants, grant, deadline, options } = given
+    const { grants, grant, deadline, timeoutMs, options } = given
     const planned = this.#plan(query, grant)
     if (planned === undefined) return undefined
     const { plan, job } = planned
@@ -126,7 +127,8 @@ export class GrantedReads {
       if (deadline.error === undefined && isDbClusterError(thrown) && thrown.status >= 500) return undefined
       const error = deadline.error ?? thrown
       const durationMs = monotonicMs() - given.startedMs
-      this.#count(grant, plan, { durationMs, rowsReturned: 0, code: toDbClusterError(error).code })
+      const { code, message } = toDbClusterError(error)
+      this.#count(grant, plan, { durationMs, timeoutMs, rowsReturned: 0, code, message })
       throw error
     } finally {
       endTurn?.()
@@ -143,10 +145,11 @@ export class GrantedReads {
     return { result: query.json === undefined ? valuesOf(rows) : rows, meta } as unknown as TransportAnswer<O>
   }
 
-  #count({ account }: Grant, source: StatementPlan, { durationMs, rowsReturned, code }: Ended): void {
+  #count({ account }: Grant, source: StatementPlan, ended: Ended): void {
     if (account === undefined) return
-    const statements = [{ source, isRead: true, rowsReturned, rowsChanged: 0, code }]
-    this.#components.usage?.count(account, { statements, durationMs, code })
+    const { durationMs, timeoutMs, rowsReturned, code, message } = ended
+    const statements = [{ source, isRead: true, rowsReturned, rowsChanged: 0, code, message }]
+    this.#components.usage?.count(account, { statements, durationMs, timeoutMs, code })
   }
 
   /** What to read; undefined for a statement that the node must look at. */
@@ -191,6 +194,8 @@ interface Ended {
   readonly durationMs: number
   readonly rowsReturned: number
   readonly code: string | undefined
+  readonly message?: string
+  readonly timeoutMs?: number
 }
 
 /** Of these the node knows how their owner wrote them, or rows must be written as objects, which takes a query. */

@@ -17,6 +17,7 @@ export interface NodeMetrics {
     readonly code: string
     readonly ms: number
   }): void
+  clientRequests(code: string, count: number): void
   slept(): void
   woke(ms: number): void
   started(): void
@@ -36,6 +37,12 @@ export const createNodeMetrics = (registry: Registry = new Registry()): NodeMetr
     name: 'dbcluster_node_requests_total',
     help: 'Operations that this node answered, by operation and outcome',
     labelNames: ['operation', 'code'],
+    registers,
+  })
+  const clientRequests = new Counter({
+    name: 'dbcluster_node_client_requests_total',
+    help: 'Requests with SQL that clients and gateways sent to this node, by outcome; each counts on one node only',
+    labelNames: ['code'],
     registers,
   })
   const queries = new Counter({
@@ -83,6 +90,7 @@ export const createNodeMetrics = (registry: Registry = new Registry()): NodeMetr
       durations.observe({ operation }, ms / 1_000)
       if (database !== '') queries.inc({ database: labelOf(database) })
     },
+    clientRequests: (code, count) => clientRequests.inc({ code }, count),
     slept: () => sleeps.inc(),
     woke: (ms) => wakes.observe(ms / 1_000),
     started: () => starts.inc(),

@@ -1,13 +1,13 @@
 import { statfs } from 'node:fs/promises'
 import { admissionWait } from '@dbcluster/coordinator'
 import { Health, postTo } from '@dbcluster/monitor/health'
-import type { MonitorPart, Watched } from './part.js'
+import type { Watched } from './part.js'
 
 /** The overview, the map of replicas, and the webhook. */
-export const watchHealth = (watched: Watched): MonitorPart<'overview' | 'replicaMap'> => {
-  const { config, coordinator, network, reports, backups, logTap, logger } = watched
+export const watchHealth = (watched: Watched): Health => {
+  const { config, coordinator, network, reports, backups, logger } = watched
   const { webhookUrl } = config.alerts
-  const health = new Health({
+  return new Health({
     coordinator,
     network,
     reports,
@@ -23,6 +23,4 @@ export const watchHealth = (watched: Watched): MonitorPart<'overview' | 'replica
     }),
     post: webhookUrl === undefined ? undefined : postTo(webhookUrl),
   })
-  logTap.on('Request answered', ({ code }) => health.countRequest(String(code)))
-  return health
 }

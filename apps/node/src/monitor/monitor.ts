@@ -13,8 +13,13 @@ export const createMonitor = (given: Omit<Watched, 'reports'>, sources: UsageSou
   const { coordinator, network } = given
   const reports = new Reports({ coordinator, network })
   const watched = { ...given, reports }
-  const parts = [watchUsage(watched, sources), watchHealth(watched), watchCapacity(watched)] as const
-  const [usage, health, capacity] = parts
+  const health = watchHealth(watched)
+  const usage = watchUsage(watched, sources, (code, count) => {
+    health.countRequest(code, count)
+    given.metrics.clientRequests(code, count)
+  })
+  const capacity = watchCapacity(watched)
+  const parts = [usage, health, capacity]
   network.handle(REPORT_PROTOCOL, (incoming) => reports.handle(incoming), {
     allow: (peerId) => coordinator.trusts(peerId),
   })

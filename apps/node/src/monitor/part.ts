@@ -8,6 +8,7 @@ import type { Logger, MonitorOperation } from '@dbcluster/protocol'
 import type { QueryGates } from '@dbcluster/query'
 import type { ReplicaHost, ReplicaSizes } from '@dbcluster/rqlite'
 import type { LogTap } from '../metrics/log-tap.js'
+import type { NodeMetrics } from '../metrics/node-metrics.js'
 
 /** What the parts of the monitor watch. */
 export interface Watched {
@@ -20,6 +21,7 @@ export interface Watched {
   readonly gates: QueryGates
   readonly backups: Backups | undefined
   readonly logTap: LogTap
+  readonly metrics: Pick<NodeMetrics, 'clientRequests'>
   readonly logger: Logger
   readonly reports: Reports
 }

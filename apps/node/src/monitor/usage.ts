@@ -27,11 +27,15 @@ export interface UsagePart extends MonitorPart<'usage' | 'databases' | 'activity
   readonly ledger: UsageLedger
 }
 
-/** Counts what the databases do, and answers for the whole network. */
-export const watchUsage = (watched: Watched, { explain, flushServing }: UsageSources): UsagePart => {
+/** Counts what the databases do, and answers for the whole network. `onRequests` gets how the counted requests ended. */
+export const watchUsage = (
+  watched: Watched,
+  { explain, flushServing }: UsageSources,
+  onRequests: (code: string, count: number) => void,
+): UsagePart => {
   const { config, coordinator, network, logTap, logger, reports } = watched
   const metadata = { database: (name: string) => coordinator.database(name), nowMs: Date.now }
-  const ledger = new UsageLedger(metadata)
+  const ledger = new UsageLedger({ ...metadata, onRequests })
   const counter = new UsageCounter(config.log, { logger, deliver: (delivery) => ledger.add(delivery) })
   const isUp = (peerId: string): boolean => network.health(peerId).state !== 'unhealthy'
   const components: UsageComponents = {

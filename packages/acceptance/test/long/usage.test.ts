@@ -107,9 +107,11 @@ describe('usage', () => {
       for (const http of everyHttp()) {
         await http.post('query', { database, sql: "SELECT * FROM nowhere WHERE a = 'secret'" })
         await http.post('exec', { database, sql: "SELEKT 'secret'" })
+        await http.post('query', { database, sql: "SELECT 1 WHERE 2 = 'the boys' secret and the girls' '" })
+        await http.post('exec', { database, sql: 'UPDATE users SET name = secret' })
       }
     }
-    expect(await added(database, fail)).toEqual({ reads: 5, writes: 5, errors: 10 })
+    expect(await added(database, fail)).toEqual({ reads: 10, writes: 10, errors: 20 })
     const refused = async (): Promise<void> => {
       expect((await httpAt(0, 'wrong').post('query', { database, sql: 'SELECT 1' })).status).toBe(401)
       const batch = { op: 'batch' as const, database, statements: [insert(50)] }
@@ -148,6 +150,22 @@ describe('usage', () => {
     for (const part of ['A statement was slow', 'key_id', database, 'count(*), ? FROM c'])
       expect(lines[0]).toContain(part)
     expect(lines[0]).not.toContain('secret')
+  })
+
+  test('takes no short timeout of a client for a failure of dbcluster', async () => {
+    const sql = 'WITH RECURSIVE c(x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM c) SELECT count(*) FROM c'
+    const headers = { 'x-timeout-ms': '300' }
+    for (const http of everyHttp()) {
+      for (const peek of [true, false]) {
+        const json = { database, sql, peek }
+        const answer = await http.request('/v1/database/query', { method: 'POST', headers, json })
+        expect(errorOf(answer).code).toBe('TIMEOUT')
+      }
+    }
+    // This collects the counts of all processes.
+    await usageOf(database)
+    const { problems } = await cluster.ask(0, { op: 'overview' })
+    expect(problems.map(({ condition }) => condition)).not.toContain('DbclusterRequestsFail')
   })
 })
 

@@ -78,9 +78,9 @@ export class Health {
     for (const unsubscribe of this.#unsubscribe) unsubscribe()
   }
 
-  /** Counts a request that this node answered. @param code `ok`, or the code of the error */
-  countRequest(code: string): void {
-    this.#survey.requests.add(code, this.#components.nowMs())
+  /** Counts requests that clients sent to this node. @param code `ok`, or the code of the error */
+  countRequest(code: string, count = 1): void {
+    this.#survey.requests.add(code, count, this.#components.nowMs())
   }
 
   /** Evaluates all conditions, and calls the webhook if that is due and this node's job. {@link start} repeats it. */

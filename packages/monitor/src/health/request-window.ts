@@ -14,7 +14,7 @@ export const REQUEST_WINDOW_MS = 300_000
 const SLOT_MS = 10_000
 const RECENT_MS = 60_000
 
-/** Requests that one node answered within {@link REQUEST_WINDOW_MS}. */
+/** Requests that clients sent to one node within {@link REQUEST_WINDOW_MS}. */
 export interface RequestCounts {
   readonly total: number
   readonly failed: number
@@ -27,14 +27,14 @@ export class RequestWindow {
   readonly #slots: { readonly fromMs: number; total: number; failed: number }[] = []
 
   /** @param code `ok`, or the code of the error */
-  add(code: string, nowMs: number): void {
+  add(code: string, count: number, nowMs: number): void {
     let slot = this.#slots.at(-1)
     if (slot === undefined || nowMs >= slot.fromMs + SLOT_MS) {
       slot = { fromMs: nowMs, total: 0, failed: 0 }
       if (this.#slots.push(slot) > REQUEST_WINDOW_MS / SLOT_MS) this.#slots.shift()
     }
-    slot.total += 1
-    if (code !== 'ok' && OWN_FAULTS.has(code)) slot.failed += 1
+    slot.total += count
+    if (OWN_FAULTS.has(code)) slot.failed += count
   }
 
   counts(nowMs: number): RequestCounts {

@@ -53,6 +53,8 @@ export interface DatabaseTally extends CountedDatabase {
 export interface UsageDelivery {
   readonly databases: readonly DatabaseTally[]
   readonly apps: readonly (readonly [app: string, tally: RequestTally])[]
+  /** The same requests by their end: `ok`, or the code of the error. A timeout that the caller shortened is `CANCELLED`. */
+  readonly codes: readonly (readonly [code: string, requests: number])[]
 }
 
 /** Totals of 0. */

@@ -1,6 +1,6 @@
 import type { Logger } from '@dbcluster/protocol'
 import type { StatementPlan } from '@dbcluster/sql'
-import { CUT, fingerprintOf } from './fingerprint.js'
+import { CUT, fingerprintOf, READ_MAX_CHARS } from './fingerprint.js'
 import { observe } from './histogram.js'
 import { SlowLog } from './slow-log.js'
 import { type CountedDatabase, emptyRequests, type RequestTally, type UsageDelivery } from './tallies.js'
@@ -10,6 +10,12 @@ import { tallyOf, UsageTable } from './usage-table.js'
 const DELIVER_AFTER_MS = 1_000
 /** The fingerprint stands in as the sample of a longer statement. */
 const SAMPLE_MAX_CHARS = 1_000
+/** SQL of one request that is read for new fingerprints. Its further statements count under the fingerprint {@link CUT}. */
+export const REQUEST_READ_MAX_CHARS = 100_000
+/** A lower time limit is the caller's choice. The default is 30 s, of which clients send the part that is left. */
+const SHORT_TIMEOUT_MS = 25_000
+/** SQLite's messages for a statement that may have a value without the right quotes. */
+const NOT_UNDERSTOOD = /syntax error|unrecognized token|incomplete input|no such column/
 
 /** The database that a request counts for, and who sent it. */
 export interface UsageAccount extends CountedDatabase {
@@ -26,6 +32,8 @@ export interface CountedStatement {
   readonly rowsChanged: number
   /** The error code, if it failed. */
   readonly code: string | undefined
+  /** The message of that error. It may hold values, so it is not kept. */
+  readonly message?: string | undefined
 }
 
 /** One request that was answered. */
@@ -35,6 +43,8 @@ export interface CountedRequest {
   readonly durationMs: number
   /** The code of its first error. */
   readonly code: string | undefined
+  /** The time limit that its caller set. */
+  readonly timeoutMs?: number | undefined
 }
 
 /** Settings of a {@link UsageCounter}. */
@@ -55,6 +65,8 @@ interface Shape {
   readonly sample: string | null
 }
 
+const UNREAD: Shape = { fingerprint: CUT, sample: null }
+
 /** Counts the requests that one process answers, and logs the slow ones. It keeps the counts only until it has delivered them. */
 export class UsageCounter {
   readonly #slowQueryMs: number
@@ -64,6 +76,7 @@ export class UsageCounter {
   readonly #shapes = new WeakMap<StatementPlan, Shape>()
   #table = new UsageTable()
   #apps = new Map<string, RequestTally>()
+  #codes = new Map<string, number>()
   #timer: NodeJS.Timeout | undefined
 
   constructor({ slowQueryMs }: UsageCounterInit, { logger, deliver }: UsageCounterComponents) {
@@ -80,8 +93,10 @@ export class UsageCounter {
     const { totals } = entry
     const eachMs = durationMs / statements.length
     totals.timeMs += durationMs
-    for (const { source, isRead, rowsReturned, rowsChanged, code } of statements) {
-      const { fingerprint, sample } = this.#shapeOf(source)
+    const budget = { chars: REQUEST_READ_MAX_CHARS }
+    for (const statement of statements) {
+      const { source, isRead, rowsReturned, rowsChanged, code } = statement
+      const { fingerprint, sample } = this.#shapeOf(statement, budget)
       const tally = this.#table.statementOf(entry, fingerprint)
       const errors = code === undefined ? 0 : 1
       if (isRead) totals.reads += 1
@@ -101,7 +116,8 @@ export class UsageCounter {
   }
 
   /** Counts a request for the activity of its app only: no replica took it, so its statements did not run. */
-  countRequest(app: string, { durationMs, code }: Omit<CountedRequest, 'statements'>): void {
+  countRequest(app: string, request: Omit<CountedRequest, 'statements'>): void {
+    const { durationMs, code } = request
     let tally = this.#apps.get(app)
     if (tally === undefined) {
       tally = emptyRequests()
@@ -111,26 +127,38 @@ export class UsageCounter {
     tally.requests += 1
     if (code !== undefined) tally.errors += 1
     observe(tally.durations, durationMs)
+    const outcome = outcomeOf(request)
+    this.#codes.set(outcome, (this.#codes.get(outcome) ?? 0) + 1)
   }
 
   /** Delivers the counts now. */
   flush(): void {
     if (this.#timer === undefined) return
     clearTimeout(this.#timer)
-    const delivery = { databases: [...this.#table.entries()].map(tallyOf), apps: [...this.#apps] }
+    const delivery = {
+      databases: [...this.#table.entries()].map(tallyOf),
+      apps: [...this.#apps],
+      codes: [...this.#codes],
+    }
     this.#timer = undefined
     this.#table = new UsageTable()
     this.#apps = new Map()
+    this.#codes = new Map()
     this.#deliver(delivery)
   }
 
-  #shapeOf(source: StatementPlan | string): Shape {
-    if (typeof source === 'string') return { fingerprint: detached(fingerprintOf(source)), sample: null }
-    const known = this.#shapes.get(source)
+  #shapeOf({ source, message }: CountedStatement, budget = { chars: READ_MAX_CHARS }): Shape {
+    const isText = typeof source === 'string'
+    const plan = isText || (message !== undefined && NOT_UNDERSTOOD.test(message)) ? undefined : source
+    const known = plan && this.#shapes.get(plan)
     if (known !== undefined) return known
-    const fingerprint = detached(fingerprintOf(source.sql))
-    const shape = { fingerprint, sample: sampleOf(source, fingerprint) }
-    this.#shapes.set(source, shape)
+    const sql = isText ? source : source.sql
+    budget.chars -= Math.min(sql.length, READ_MAX_CHARS)
+    if (budget.chars < 0) return UNREAD
+    const fingerprint = detached(fingerprintOf(sql, plan === undefined))
+    if (plan === undefined) return { fingerprint, sample: null }
+    const shape = { fingerprint, sample: sampleOf(plan, fingerprint) }
+    this.#shapes.set(plan, shape)
     return shape
   }
 
@@ -140,13 +168,17 @@ export class UsageCounter {
     this.#slowLog.log(app, {
       database,
       ...(subject.startsWith('key:') ? { key_id: subject.slice('key:'.length) } : { subject }),
-      fingerprint: named === undefined ? 'BEGIN or COMMIT' : this.#shapeOf(named.source).fingerprint,
+      fingerprint: named === undefined ? 'BEGIN or COMMIT' : this.#shapeOf(named).fingerprint,
       duration_ms: Math.round(durationMs),
       code: code ?? 'ok',
       ...(statements.length > 1 && { statements: statements.length }),
     })
   }
 }
+
+/** A caller that sets a short time limit has cancelled its request when the time is over. A write then has an unknown outcome. */
+const outcomeOf = ({ code = 'ok', timeoutMs = SHORT_TIMEOUT_MS }: Omit<CountedRequest, 'statements'>): string =>
+  timeoutMs < SHORT_TIMEOUT_MS && (code === 'TIMEOUT' || code === 'OUTCOME_UNKNOWN') ? 'CANCELLED' : code
 
 /** The statement itself is the better sample: SQLite needs its literals to choose a partial index, or one on an expression. */
 const sampleOf = ({ sql, kind, explain }: StatementPlan, fingerprint: string): string | null => {

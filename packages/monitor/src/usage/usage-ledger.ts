@@ -10,6 +10,8 @@ export interface UsageLedgerComponents {
   database(name: string): DatabaseRecord | undefined
   /** The time, in milliseconds since 1970. */
   nowMs(): number
+  /** Gets each counted request once, whichever process answered it. @param code as in {@link UsageDelivery.codes} */
+  onRequests?(code: string, count: number): void
 }
 
 /** How long a database was awake, and how often it woke. */
@@ -52,7 +54,7 @@ export class UsageLedger {
   }
 
   /** Adds the counts of a process. Those of a database that was deleted meanwhile are dropped. */
-  add({ databases, apps }: UsageDelivery): void {
+  add({ databases, apps, codes }: UsageDelivery): void {
     for (const tally of databases) {
       const record = this.#components.database(`${tally.app}_${tally.database}`)
       if (record?.decree.clusterId !== tally.clusterId) continue
@@ -60,6 +62,7 @@ export class UsageLedger {
       this.#table.add(tally)
     }
     for (const [app, tally] of apps) this.#update(app, (step) => addRequests(step, tally))
+    for (const [code, count] of codes) this.#components.onRequests?.(code, count)
   }
 
   /** Follows a database. Call it for each record at the start, and for each change of a record. */

@@ -32,7 +32,9 @@ test('the conditions equal the rules for Prometheus', () => {
     `${forMs / 60_000}m`,
   ])
   expect(ofConditions.sort()).toEqual(ofRules.sort())
-  expect(text).toContain(`{code=~"${[...OWN_FAULTS].join('|')}"}[${REQUEST_WINDOW_MS / 60_000}m]`)
+  expect(text).toContain(
+    `dbcluster_node_client_requests_total{code=~"${[...OWN_FAULTS].join('|')}"}[${REQUEST_WINDOW_MS / 60_000}m]`,
+  )
 })
 
 test.each<readonly [string, readonly DatabaseRecord[]]>([
@@ -90,7 +92,7 @@ describe('problems', () => {
     start()
     network.diskFree.set('b', 10)
     network.backupLateMs.set('c', 3_600_000)
-    for (let count = 0; count < 99; count += 1) network.node('b').countRequest(count % 2 === 0 ? 'ok' : 'SQL_ERROR')
+    for (const code of ['ok', 'SQL_ERROR', 'CANCELLED']) network.node('b').countRequest(code, 33)
     network.node('c').countRequest('TIMEOUT')
     expect(await summaries('a')).toEqual([])
     network.diskFree.set('b', 9)

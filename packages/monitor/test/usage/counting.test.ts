@@ -4,7 +4,8 @@ import { afterEach, describe, expect, jest, test } from '@jest/globals'
 import { FullScans, scansTable } from '../../src/usage/full-scans.js'
 import { addHistogram, emptyHistogram, observe, quantileMs } from '../../src/usage/histogram.js'
 import type { UsageDelivery } from '../../src/usage/tallies.js'
-import { UsageCounter } from '../../src/usage/usage-counter.js'
+import { type CountedStatement, REQUEST_READ_MAX_CHARS, UsageCounter } from '../../src/usage/usage-counter.js'
+import { UsageLedger } from '../../src/usage/usage-ledger.js'
 import { STATEMENTS_MAX, STATEMENTS_PER_DATABASE, UsageTable } from '../../src/usage/usage-table.js'
 
 afterEach(() => void jest.useRealTimers())
@@ -71,6 +72,53 @@ describe('a counter', () => {
       { reads: 1, errors: 1, timeMs: 3 },
     ])
     expect(lines).toEqual([])
+  })
+
+  const ACCOUNT = { app: 'app', database: 'users', clusterId: 'app', subject: 'key:abc' }
+  const read = (sql: string, message?: string): CountedStatement => ({
+    ...{ source: planStatement(sql), isRead: true, rowsReturned: 1, rowsChanged: 0 },
+    ...{ code: message && 'SQL_ERROR', message },
+  })
+
+  test('reads a bounded part of one request for fingerprints, and its totals stay exact', () => {
+    const { deliveries, counter } = start(0)
+    const statements = Array.from({ length: 80 }, (_, at) => read(`SELECT a${at}, '`.padEnd(1_999, 'x').concat("'")))
+    counter.count(ACCOUNT, { statements, durationMs: 80, code: undefined })
+    counter.flush()
+    const [tally] = deliveries[0]?.databases ?? []
+    expect(tally?.totals).toMatchObject({ reads: 80, rowsReturned: 80, timeMs: 80 })
+    expect(tally?.statements).toHaveLength(REQUEST_READ_MAX_CHARS / 2_000 + 1)
+    expect(tally?.statements.at(-1)).toMatchObject({ fingerprint: '…', count: 30, sample: null })
+  })
+
+  test('cuts a statement that SQLite did not understand, also in the log', () => {
+    const { deliveries, counter, lines } = start(1)
+    const statements = [
+      read("SELECT a FROM t WHERE n = 'the boys' secret and the girls' '", 'near "secret": syntax error'),
+      read('SELECT a FROM u WHERE n = secret', 'no such column: secret'),
+      read('SELECT "a" FROM "v" WHERE n = 1', 'no such table: v'),
+    ]
+    counter.count(ACCOUNT, { statements, durationMs: 3, code: 'SQL_ERROR' })
+    counter.flush()
+    expect(deliveries[0]?.databases[0]?.statements.map(({ fingerprint }) => fingerprint)).toEqual([
+      'SELECT a FROM t WHERE n = ? …',
+      'SELECT a FROM u WHERE n = ?',
+      'SELECT "a" FROM "v" WHERE n = ?',
+    ])
+    expect(lines).toMatchObject([{ fingerprint: 'SELECT a FROM t WHERE n = ? …' }])
+  })
+
+  test('passes on how requests ended, and takes a timeout that the caller shortened for a cancellation', () => {
+    const { deliveries, counter, count } = start(0)
+    const ended = (code: string, timeoutMs: number) => counter.countRequest('app', { durationMs: 1, code, timeoutMs })
+    for (let at = 0; at < 3; at += 1) count('app', 1)
+    for (const code of ['TIMEOUT', 'OUTCOME_UNKNOWN', 'NO_LEADER']) ended(code, 300)
+    ended('TIMEOUT', 29_990)
+    counter.flush()
+    const onRequests = jest.fn()
+    const ledger = new UsageLedger({ database: () => undefined, nowMs: () => 0, onRequests })
+    for (const delivery of deliveries) ledger.add(delivery)
+    expect(Object.fromEntries(onRequests.mock.calls)).toEqual({ ok: 3, CANCELLED: 2, NO_LEADER: 1, TIMEOUT: 1 })
   })
 
   test('logs slow statements without values, and a flood of one app hides no other', () => {
