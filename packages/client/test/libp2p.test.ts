@@ -187,3 +187,29 @@ describe('libp2p among several nodes', () => {
     await client.close()
   })
 })
+
+test('a new operation goes only to a node that knows it', async () => {
+  const key = generateNetworkKey()
+  const asked: string[] = []
+  const start = async (name: string, release: object): Promise<Network> => {
+    const backend = new Backend()
+    const network = await node(key, backend)
+    backend.serve = async ({ operation: { op } }) => {
+      asked.push(`${name} ${op}`)
+      return { result: { nodes: [{ peer_id: network.peerId, name, ...release }] }, meta: backend.meta }
+    }
+    return network
+  }
+  const [old, upgraded] = await Promise.all([start('old', {}), start('upgraded', { version: '0.3.0', level: 3 })])
+  const alone = clientOf(key, [old])
+  const peek = (await alone.database('users', { open: false })).query('SELECT 1', [], { peek: true })
+  await expect(peek).rejects.toMatchObject({
+    code: 'UPGRADE_REQUIRED',
+    message: expect.stringContaining('old runs 0.1.0'),
+  })
+
+  const both = clientOf(key, [old, upgraded])
+  for (let calls = 0; !asked.includes('upgraded networkStatus') || calls < 4; calls++) await both.network.status()
+  for (let calls = 0; calls < 4; calls++) await both.network.overview()
+  expect(asked.filter((one) => !one.endsWith('networkStatus'))).toEqual(Array(4).fill('upgraded overview'))
+})

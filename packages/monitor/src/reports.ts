@@ -77,7 +77,7 @@ export class Reports {
 
   async #gather<S extends TSchema, R>(kind: ReportKind<S, R>, request: Static<S>): Promise<Gathered<R>> {
     const { coordinator, network } = this.#components
-    coordinator.requireLevel(MONITOR_LEVEL, 'reports of usage, health and capacity')
+    coordinator.requireLevel(MONITOR_LEVEL, 'a report on usage, health or capacity')
     const others = (coordinator.roster?.members ?? []).map(({ peerId }) => peerId).filter((id) => id !== network.peerId)
     const connected = new Set(network.connectedPeers())
     const payload = encodeMessage({ kind: kind.name, request })

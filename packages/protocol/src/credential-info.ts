@@ -22,7 +22,7 @@ export interface KeyInfo {
 export interface WhoamiResult {
   readonly app: string
   readonly scope: Scope
-  /** The id of the API key, or the subject of the token. */
+  /** `key:` and the id of the API key, or the subject of the token. */
   readonly subject: string
   /** Null: all of the app's. */
   readonly databases: readonly string[] | null

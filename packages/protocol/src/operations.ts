@@ -1,5 +1,6 @@
 import type { Operation, OperationName } from './client-protocol.js'
 import type { Scope } from './credential-info.js'
+import { FIRST_LEVEL, MONITOR_LEVEL } from './levels.js'
 import { LIMITS } from './limits.js'
 
 /** What an operation needs, and what may be done with it. What is absent is not so. */
@@ -16,6 +17,8 @@ export interface OperationTraits {
   readonly repeatable?: true
   /** It may take as long as a transaction. */
   readonly long?: true
+  /** Nodes know it from this level on. Absent: all do. */
+  readonly level?: number
   /** Its name in the audit log. */
   readonly audit?: string
   /** Its endpoint of the HTTP API. Absent: for clients that reach nodes themselves. */
@@ -66,15 +69,15 @@ const TABLE = {
   checkBackups:   { scope: 'admin', repeatable: true, http: 'POST /v1/transfers/check' },
 
   // Usage, health and capacity.
-  usage:          { scope: 'read',     repeatable: true, http: 'GET /v1/database/usage' },
-  databases:      { scope: 'read',     repeatable: true, http: 'GET /v1/databases' },
-  activity:       { scope: 'read',     repeatable: true, http: 'GET /v1/activity' },
-  overview:       { scope: 'read',     repeatable: true, http: 'GET /v1/overview' },
-  replicaMap:     { scope: 'read',     repeatable: true, http: 'GET /v1/network/map' },
-  capacity:       { scope: 'operator', repeatable: true },
+  usage:          { scope: 'read',     repeatable: true, level: MONITOR_LEVEL, http: 'GET /v1/database/usage' },
+  databases:      { scope: 'read',     repeatable: true, level: MONITOR_LEVEL, http: 'GET /v1/databases' },
+  activity:       { scope: 'read',     repeatable: true, level: MONITOR_LEVEL, http: 'GET /v1/activity' },
+  overview:       { scope: 'read',     repeatable: true, level: MONITOR_LEVEL, http: 'GET /v1/overview' },
+  replicaMap:     { scope: 'read',     repeatable: true, level: MONITOR_LEVEL, http: 'GET /v1/network/map' },
+  capacity:       { scope: 'operator', repeatable: true, level: MONITOR_LEVEL },
 
   // Credentials.
-  whoami:         { scope: 'read',  repeatable: true, http: 'GET /v1/whoami' },
+  whoami:         { scope: 'read',  repeatable: true, level: MONITOR_LEVEL, http: 'GET /v1/whoami' },
   createKey:      { scope: 'admin', audit: 'createKey', http: 'POST /v1/keys' },
   listKeys:       { scope: 'admin', repeatable: true, http: 'GET /v1/keys' },
   revokeKey:      { scope: 'admin', audit: 'revokeKey', http: 'DELETE /v1/keys/{id}' },
@@ -116,3 +119,7 @@ export const isRepeatable = (op: OperationName): boolean => OPERATIONS[op].repea
 /** Milliseconds that an operation may take, and that it gets when its caller names none. */
 export const timeLimitMs = (op: OperationName): number =>
   OPERATIONS[op].long === true ? LIMITS.transactionTimeoutMs : LIMITS.queryTimeoutMs
+
+/** The level that a node must know to understand an operation. */
+export const levelFor = (operation: Operation): number =>
+  'peek' in operation ? MONITOR_LEVEL : (OPERATIONS[operation.op].level ?? FIRST_LEVEL)

@@ -139,7 +139,7 @@ const RevokeDialog = ({ id, onClose }: { readonly id: string; readonly onClose: 
     <FormDialog title="Revoke a key" verb="Revoke" confirm={id} work={revoke} onClose={onClose}>
       <p>
         All nodes refuse the key from now on. This cannot be undone.
-        {id === session.who.subject && ' You are signed in with this key.'}
+        {session.who.subject === `key:${id}` && ' You are signed in with this key.'}
       </p>
     </FormDialog>
   )

@@ -13,6 +13,7 @@ import type { OperationOf, Transport, TransportAnswer, TransportCallOptions, Tra
 import { checkTexts } from './check-texts.js'
 import { exchange, type Nodes } from './exchange.js'
 import { Locator } from './locator.js'
+import { NodeLevels } from './node-levels.js'
 import { Placements } from './placements.js'
 import { Router } from './router.js'
 
@@ -33,6 +34,7 @@ export class NodeTransport implements Transport {
   readonly #placements = new Placements()
   readonly #router: Router
   readonly #locator: Locator
+  readonly #levels: NodeLevels
   readonly #closing = new Cancellation()
   /** Addresses of nodes that do not seem to have our network key or version; none once a node is connected. */
   readonly #mismatches = new Map<string, string>()
@@ -47,6 +49,7 @@ export class NodeTransport implements Transport {
     this.#config = config
     this.#router = new Router(this.#placements, () => network.connectedPeers())
     this.#locator = new Locator(nodes, this.#placements, this.#closing)
+    this.#levels = new NodeLevels(nodes)
     network.onKeyMismatch((address, cause) => this.#mismatches.set(address, cause))
     network.onPeerConnected(() => {
       this.#wasConnected = true
@@ -110,19 +113,25 @@ export class NodeTransport implements Transport {
       if (peerId === undefined) throw this.#unreachable(deadline)
       if (deadline.signal.aborted) throw deadline.error(operation.op, false)
       try {
-        const answer = await exchange<O>(this.#nodes, peerId, operation, { deadline, ...options })
+        const sending = { deadline, ...options }
+        const checking = this.#levels.check(peerId, operation, sending)
+        if (checking !== undefined) await checking
+        const answer = await exchange<O>(this.#nodes, peerId, operation, sending)
         this.#learn(operation, key, { servedBy: answer.meta.servedBy, credential: options.credential })
         return { result: answer.result, meta: { ...answer.meta, attempts: (answer.meta.attempts ?? 1) + attempt - 1 } }
       } catch (error) {
         // A node that did not answer in time may stand still: the next call asks another one.
         if (key !== undefined && isDbClusterError(error) && error.status >= 500) this.#placements.drop(key)
-        if (!isDbClusterError(error) || !worthAnotherAttempt(error.code, !isRepeatable(operation.op))) throw error
+        if (!isDbClusterError(error)) throw error
+        // Another node may be upgraded already.
+        const isTooOld = error.code === 'UPGRADE_REQUIRED' && error.details?.needed !== undefined
+        if (!isTooOld && !worthAnotherAttempt(error.code, !isRepeatable(operation.op))) throw error
         if (attempt >= ATTEMPTS_MAX) throw error
         // If there is a node that has not failed yet, we ask it at once. If all have failed, we wait first.
         const fresh =
           !failed.has(peerId) && this.#network.connectedPeers().some((peer) => peer !== peerId && !failed.has(peer))
         failed.add(peerId)
-        if (!fresh && !isWorthWaiting(error.code)) throw error
+        if (!fresh && (isTooOld || !isWorthWaiting(error.code))) throw error
         const waitMs = fresh ? 0 : backoffMs(attempt, this.#config.random)
         if (waitMs >= deadline.remainingMs()) throw error
         if (waitMs > 0) await pause(waitMs, deadline.signal)

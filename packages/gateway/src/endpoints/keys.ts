@@ -24,7 +24,7 @@ export const keyEndpoints: readonly Endpoint[] = [
     output: Type.Object({
       app: Type.String(),
       scope: oneOf(['read', 'write', 'admin']),
-      subject: Type.String({ description: 'the id of the API key, or the subject of the token' }),
+      subject: Type.String({ description: '"key:" and the id of the API key, or the subject of the token' }),
       databases: Key.properties.databases,
       may_create: Type.Boolean(),
       operator: Type.Boolean(),
