@@ -17,8 +17,14 @@ tests:
       - { series: 'dbcluster_node_disk_free_bytes{job="dbcluster", instance="db1"}', values: "50x30" }
       - { series: 'dbcluster_node_disk_size_bytes{job="dbcluster", instance="db1"}', values: "100x30" }
       - { series: 'dbcluster_node_backup_late_seconds{job="dbcluster", instance="db1"}', values: "600x30" }
-      - { series: 'dbcluster_node_client_requests_total{job="dbcluster", instance="db1", code="ok"}', values: "0+600x30" }
-      - { series: 'dbcluster_node_client_requests_total{job="dbcluster", instance="db1", code="TIMEOUT"}', values: "0+1x30" }
+      - {
+          series: 'dbcluster_node_client_requests_total{job="dbcluster", instance="db1", code="ok"}',
+          values: "0+600x30",
+        }
+      - {
+          series: 'dbcluster_node_client_requests_total{job="dbcluster", instance="db1", code="TIMEOUT"}',
+          values: "0+1x30",
+        }
     alert_rule_test:
       - { eval_time: 30m, alertname: DbclusterMajorityLost }
       - { eval_time: 30m, alertname: DbclusterDatabasesUnavailable }
@@ -64,7 +70,10 @@ tests:
       - { series: 'dbcluster_node_admitted{job="dbcluster", instance="db4"}', values: "0x30" }
       - { series: 'dbcluster_node_disk_free_bytes{job="dbcluster", instance="db4"}', values: "9x30" }
       - { series: 'dbcluster_node_disk_size_bytes{job="dbcluster", instance="db4"}', values: "100x30" }
-      - { series: 'dbcluster_node_client_requests_total{job="dbcluster", instance="db4", code="ok"}', values: "0+90x30" }
+      - {
+          series: 'dbcluster_node_client_requests_total{job="dbcluster", instance="db4", code="ok"}',
+          values: "0+90x30",
+        }
       - {
           series: 'dbcluster_node_client_requests_total{job="dbcluster", instance="db4", code="NO_LEADER"}',
           values: "0+10x30",

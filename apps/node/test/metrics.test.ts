@@ -44,6 +44,7 @@ describe('metrics of a node', () => {
     const answered = { op: 'query', app: 'demo', database: 'users', code: 'ok', duration_ms: 2 }
     logger.debug('Request answered', answered)
     logger.debug('Request answered', { ...answered, code: 'TIMEOUT' })
+    logger.debug('Request answered', { route: '/v1/database/query', status: 200, duration_ms: 3 })
     logger.info('Database hibernated successfully', { database: 'demo_users' })
     logger.info('Database woke up successfully', { database: 'demo_users', duration_ms: 400 })
     logger.info('A replica must be replaced', {})
@@ -56,6 +57,7 @@ describe('metrics of a node', () => {
     expect(response.status).toBe(200)
     expect(response.headers.get('content-type')).toMatch(/^text\/plain; version=0\.0\.4/)
     const lines = (await response.text()).split('\n')
+    expect(lines.filter((line) => line.includes('unreadable'))).toEqual([])
     expect(lines).toEqual(
       expect.arrayContaining([
         'dbcluster_node_requests_total{operation="query",code="ok"} 1',

@@ -12,7 +12,7 @@ const MB = 1_000_000
 
 const FIELDS = {
   databases: { label: 'Databases', placeholder: '5000', from: 1, to: LIMITS.plannedDatabases },
-  awake: { label: 'Awake, in %', placeholder: 'as now', from: 0, to: 100 },
+  awake: { label: 'Awake, in %', placeholder: 'as so far', from: 0, to: 100 },
   size: { label: 'Size, in MB', placeholder: 'as now', from: 0, to: Math.floor(LIMITS.plannedSizeBytes / MB) },
 } as const
 type Field = keyof typeof FIELDS

@@ -10,6 +10,8 @@ const text = (value: unknown): string => (typeof value === 'string' ? value : ''
 /** Messages that are promised (docs/troubleshooting.md), and what each counts as. */
 const COUNTS: Readonly<Record<string, Count>> = {
   'Request answered': (metrics, fields) => {
+    // At the level debug, the node's HTTP API logs its answers with the same message.
+    if ('route' in fields) return
     const database = text(fields.database)
     const app = text(fields.app)
     metrics.request({

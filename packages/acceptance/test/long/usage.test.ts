@@ -285,7 +285,7 @@ describe('the commands', () => {
   })
 })
 
-test('without a majority, usage names the silent nodes, and a peek says that the database sleeps', async () => {
+test('without a majority, usage names the silent nodes, and a peek names the cause', async () => {
   const database = 'shop'
   await hibernate(cluster, 0, database)
   const [left = 0, ...gone] = await placedOn(cluster, 0, database)
@@ -293,6 +293,9 @@ test('without a majority, usage names the silent nodes, and a peek says that the
   await Promise.all(gone.map((node) => nodeAt(cluster, node).kill('SIGKILL')))
   expect((await usageOf(database, left)).silent_nodes).toEqual(silent)
   const refused = errorOf(await httpAt(left).post('query', { database, sql: 'SELECT 1', peek: true }))
-  expect(refused).toMatchObject({ code: 'CONFLICT', details: { asleep: true } })
+  expect(refused).toMatchObject({
+    code: 'DATABASE_UNAVAILABLE',
+    details: { missing_nodes: expect.arrayContaining(silent) },
+  })
   expect(replicasOf(cluster, database)).toEqual([])
 })

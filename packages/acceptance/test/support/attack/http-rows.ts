@@ -70,7 +70,9 @@ export const httpRows = (baseUrl: string, database: string): readonly AttackRow[
         },
       ],
       outcome: ({ outcome, status }) => String(status ?? outcome),
-      held: ({ reads }) => (isMistyped(path) ? ['400'] : heldStatus(sample?.op, reads)),
+      // The path of the dashboard's files has its placeholder here, and no file has that name.
+      held: ({ reads }) =>
+        isMistyped(path) ? ['400'] : path.startsWith('/assets/') ? ['404'] : heldStatus(sample?.op, reads),
     }
   })
 }

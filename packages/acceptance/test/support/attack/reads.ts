@@ -11,6 +11,12 @@ export const READS: readonly OperationName[] = [
   'networkStatus',
   'export',
   'locate',
+  'usage',
+  'databases',
+  'activity',
+  'overview',
+  'replicaMap',
+  'whoami',
 ]
 
 /** What it may ask of a transfer, of which there is none. */
