@@ -2,7 +2,7 @@ import {
   answerActivity,
   answerDatabases,
   answerUsage,
-  type OwnReplica,
+  type HostedActivity,
   replicaAwakeBecause,
   type UsageComponents,
   UsageCounter,
@@ -79,7 +79,7 @@ export const watchUsage = (
   }
 }
 
-const ownReplica = ({ coordinator, gates, sizes }: Watched): OwnReplica => {
+const ownReplica = ({ coordinator, gates, sizes }: Watched): HostedActivity => {
   const sleepOf = (name: string): string | undefined => {
     const { stopped } = coordinator.ownReplica(name)
     return stopped && `${stopped.clusterId} ${stopped.run}`

@@ -12,7 +12,7 @@ import { type FillInit, fill } from './fill.js'
 import { nodeLoss } from './node-loss.js'
 import { PLANNED_SHARE, planFor } from './plan.js'
 import { type Member, membersOf, takesReplicas } from './pools.js'
-import type { CapacityFacts, Placement } from './report.js'
+import type { CapacityFacts, PlacedDatabase } from './report.js'
 import { counted } from './words.js'
 
 /** A disk that lasts longer counts as not growing. */
@@ -97,7 +97,7 @@ const networkRoom = (init: FillInit): Omit<Headroom, 'disk_full_at'> => {
 }
 
 /** Replicas on silent and draining nodes will move to the others. */
-const lackingOf = ({ databases, reports }: CapacityFacts): readonly Placement[] => {
+const lackingOf = ({ databases, reports }: CapacityFacts): readonly PlacedDatabase[] => {
   const stays = (peerId: string): boolean => reports.get(peerId)?.draining === false
   return databases
     .map(({ holders, wanted }) => ({ holders: holders.filter(stays), wanted }))

@@ -1,7 +1,7 @@
 import { RESOURCES, type Resource } from '@dbcluster/protocol'
 import { byResource, type Costs, DECLINED, sumOf } from './costs.js'
 import { type Member, type Pool, takesReplicas } from './pools.js'
-import type { Placement } from './report.js'
+import type { PlacedDatabase } from './report.js'
 
 /** Databases that are placed one by one. If more fit, the answer is an estimate. */
 const EXACT_MAX = 50_000
@@ -16,7 +16,7 @@ export interface FillInit {
   readonly members: readonly Member[]
   readonly costs: Costs
   /** Databases that lack replicas. `holders` are the nodes that keep theirs. */
-  readonly lacking: readonly Placement[]
+  readonly lacking: readonly PlacedDatabase[]
   readonly replicationFactor: number
 }
 

@@ -1,6 +1,6 @@
 import { type CapacityResult, type NodeCapacity, nodeLabel } from '@dbcluster/protocol'
 import { sumOf } from './costs.js'
-import type { Placement } from './report.js'
+import type { PlacedDatabase } from './report.js'
 import { counted } from './words.js'
 
 type Node = Pick<NodeCapacity, 'peer_id' | 'name' | 'replicas' | 'fits'>
@@ -12,7 +12,7 @@ interface Group {
 }
 
 /** Whether the other nodes could take the replicas of the node that has the most. @param nodes at least one */
-export const nodeLoss = (nodes: readonly Node[], databases: readonly Placement[]): CapacityResult['node_loss'] => {
+export const nodeLoss = (nodes: readonly Node[], databases: readonly PlacedDatabase[]): CapacityResult['node_loss'] => {
   const largest = nodes.reduce((most, node) => (node.replicas > most.replicas ? node : most))
   const verdict = (fits: boolean, summary: string) => ({ peer_id: largest.peer_id, fits, summary })
   const hit = databases.filter(({ holders }) => holders.includes(largest.peer_id))
@@ -35,7 +35,7 @@ export const nodeLoss = (nodes: readonly Node[], databases: readonly Placement[]
   return verdict(false, `${ifLost} the databases keep working. ${need} to replace ${part}.`)
 }
 
-const groupsOf = (databases: readonly Placement[], peerIds: readonly string[]): readonly Group[] => {
+const groupsOf = (databases: readonly PlacedDatabase[], peerIds: readonly string[]): readonly Group[] => {
   const groups = new Map<string, Group>()
   for (const { holders } of databases) {
     const key = [...holders].sort().join()

@@ -37,7 +37,7 @@ export interface CapacityReport {
 }
 
 /** Where one database is. */
-export interface Placement {
+export interface PlacedDatabase {
   /** Peer ids of the nodes with a replica. */
   readonly holders: readonly string[]
   /** Its replication factor. */
@@ -58,7 +58,7 @@ export interface CapacityFacts {
   /** By peer id. At least one. */
   readonly reports: ReadonlyMap<string, CapacityReport>
   readonly silent: readonly string[]
-  readonly databases: readonly Placement[]
+  readonly databases: readonly PlacedDatabase[]
   readonly settings: CapacitySettings
   readonly nowMs: number
 }

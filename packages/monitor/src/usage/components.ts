@@ -3,7 +3,7 @@ import type { Reports } from '../reports.js'
 import type { UsageLedger } from './usage-ledger.js'
 
 /** What a node knows of its own replica of a database. */
-export interface OwnReplica {
+export interface HostedActivity {
   /** Why it does not agree to sleep. */
   awakeBecause(name: string): string | null
   /** RFC 3339. */
@@ -19,7 +19,7 @@ export interface UsageComponents {
   readonly peerId: string
   readonly reports: Pick<Reports, 'define'>
   readonly ledger: UsageLedger
-  readonly own: OwnReplica
+  readonly own: HostedActivity
   /** The record of a database that exists. */
   database(name: string): DatabaseRecord | undefined
   /** The databases whose names begin with the prefix, sorted. */

@@ -2,7 +2,7 @@ export { answerActivity } from './answer-activity.js'
 export { answerDatabases } from './answer-databases.js'
 export { answerUsage } from './answer-usage.js'
 export { databaseAwakeBecause, replicaAwakeBecause } from './awake-because.js'
-export type { OwnReplica, UsageComponents } from './components.js'
+export type { HostedActivity, UsageComponents } from './components.js'
 export type { UsageDelivery } from './tallies.js'
 export {
   type CountedRequest,

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { calculateCapacity, type Placement } from '../../src/capacity/index.js'
+import { calculateCapacity, type PlacedDatabase } from '../../src/capacity/index.js'
 import { nodeLoss } from '../../src/capacity/node-loss.js'
 import { factsOf, nameOf } from './networks.js'
 
@@ -77,7 +77,7 @@ test('the loss of a node leaves as many replicas without a node as the best assi
     size: 'max',
   })
   const check = fc.property(rooms, siblings, (room, all) => {
-    const placements: Placement[] = all.map((some) => ({ holders: ['a', ...some], wanted: some.length + 1 }))
+    const placements: PlacedDatabase[] = all.map((some) => ({ holders: ['a', ...some], wanted: some.length + 1 }))
     const nodes = IDS.map((id, at) => ({ peer_id: id, name: id, replicas: at === 0 ? 99 : 0, fits: room[at - 1] ?? 0 }))
     // Hall's theorem: some set of nodes is short by exactly that many.
     const shortages = Array.from({ length: 2 ** others.length }, (_, bits) => {

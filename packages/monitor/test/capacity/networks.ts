@@ -1,4 +1,4 @@
-import type { CapacityFacts, CapacityReport, Placement } from '../../src/capacity/index.js'
+import type { CapacityFacts, CapacityReport, PlacedDatabase } from '../../src/capacity/index.js'
 
 export const MB = 1_000_000
 export const GB = 1_000 * MB
@@ -39,5 +39,5 @@ export const nameOf = (at: number): string => String.fromCharCode(97 + at)
 export const times = <T>(count: number, item: T): T[] => Array.from({ length: count }, () => item)
 
 /** @param holders one letter for each node */
-export const databasesOn = (holders: string, count: number, wanted = holders.length): Placement[] =>
+export const databasesOn = (holders: string, count: number, wanted = holders.length): PlacedDatabase[] =>
   times(count, { holders: [...holders], wanted })
