@@ -48,4 +48,4 @@ const notices = [...new Set(libraries)].sort().map((library) => {
   const text = existsSync(join(folder, library, 'LICENSE')) ? read(folder, library, 'LICENSE').trim() : ''
   return `===== ${name} ${version} (${license})\n\n${text}\n`
 })
-writeFileSync(join(dist, 'licences.txt'), notices.join('\n'))
+writeFileSync(join(dist, 'notices.txt'), notices.join('\n'))
