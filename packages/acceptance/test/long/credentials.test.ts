@@ -21,6 +21,7 @@ import {
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { describeHttps } from '../suites/https.js'
 import { describeKeySets } from '../suites/key-sets.js'
+import { READS, READS_OF_TRANSFERS } from '../support/attack/reads.js'
 import { type KeySetIssuer, startKeySetIssuer } from '../support/key-set-issuer.js'
 import { residentMiB } from '../support/resident.js'
 
@@ -108,10 +109,7 @@ const refusedOn = (node: number, credential: string): Promise<unknown> =>
     return (await askAs(node, 'list', credential)) === 'UNAUTHENTICATED'
   })
 
-const READS: readonly OperationName[] = [
-  ...(['open', 'query', 'schema', 'list', 'status', 'wake', 'networkStatus', 'locate'] as const),
-  ...(['export', 'transfer', 'readPart', 'endTransfer'] as const),
-]
+const ALLOWED = [...READS, ...READS_OF_TRANSFERS]
 
 describeKeySets(
   () => cluster,
@@ -132,7 +130,7 @@ test('what is no credential here is refused by every operation of the client pro
     table.set(op, 'read-only', code)
     // What is let in may fail for another reason; what is not must fail for this one.
     const isRefused = code === 'FORBIDDEN' || code === 'UNAUTHENTICATED'
-    if (isRefused === READS.includes(op)) wrong.push(`${op} with read-only: ${code}`)
+    if (isRefused === ALLOWED.includes(op)) wrong.push(`${op} with read-only: ${code}`)
   }
   process.stdout.write(`\n${table}\n`)
   expect(wrong).toEqual([])
@@ -157,7 +155,7 @@ test('the same by every endpoint of the gateway', async () => {
     }
     const status = await statusAs(cluster.keys.reader ?? '')
     table.set(endpoint, 'read-only', String(status))
-    if ((status === 401 || status === 403) === READS.includes(op)) wrong.push(`${endpoint} with read-only: ${status}`)
+    if ((status === 401 || status === 403) === ALLOWED.includes(op)) wrong.push(`${endpoint} with read-only: ${status}`)
   }
   process.stdout.write(`\n${table}\n`)
   expect(wrong).toEqual([])
