@@ -85,6 +85,15 @@ withChromium('the pages over recorded answers', () => {
       await tab.shows('1–11 of 11')
     }))
 
+  test('typing over a selection that the browser has just made breaks no policy', () =>
+    withTab({ count: 0, width: 1_360 }, async (tab) => {
+      await tab.signIn('any')
+      await tab.go(`${DATABASE}/sql`)
+      const editor = tab.page.getByRole('textbox', { name: 'SQL' })
+      for (let round = 0; round < 10; round++) await editor.fill(`SELECT 'a', ${round}`)
+      expect([await editor.textContent(), tab.faults]).toEqual(["SELECT 'a', 9", []])
+    }))
+
   test('the first view transfers at most 100 KB, without the editor', () =>
     withTab({ count: 0, width: 1_360 }, async (tab) => {
       await tab.signIn('any')

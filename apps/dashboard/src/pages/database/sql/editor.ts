@@ -92,7 +92,14 @@ const languageFor = (tables: readonly TableSchema[]): Extension => {
 /** When Chromium types over coloured text itself, it tries to keep the colour with an inline style, which the policy refuses. */
 const TYPE_OVER_SELECTION = EditorView.domEventHandlers({
   beforeinput: ({ inputType, data }, view) => {
-    if (inputType !== 'insertText' || data === null || view.state.selection.main.empty) return false
+    if (inputType !== 'insertText' || data === null) return false
+    // The editor learns of a selection that the browser has made a moment later. Only Chromium has this method in a shadow root.
+    const { anchorNode, anchorOffset, focusNode, focusOffset } = (view.root as Partial<Document>).getSelection?.() ?? {}
+    if (view.state.selection.main.empty && anchorNode && focusNode) {
+      const [anchor, head] = [view.posAtDOM(anchorNode, anchorOffset), view.posAtDOM(focusNode, focusOffset)]
+      if (anchor !== head) view.dispatch({ selection: { anchor, head } })
+    }
+    if (view.state.selection.main.empty) return false
     const typed = insertBracket(view.state, data)
     view.dispatch(typed ?? view.state.update(view.state.replaceSelection(data), { userEvent: 'input.type' }))
     return true
