@@ -48,7 +48,7 @@ export class Session {
     return new Session(credential, who)
   }
 
-  /** The credential of a link (`#key=…`), which leaves the address and the history at once; else the one that the tab remembers. */
+  /** Reads the credential of a link (`#key=…`) and removes it from the address. Without a link, returns the stored credential. */
   static takeCredential(): string | undefined {
     const [, given] = /^#key=(.+)$/.exec(location.hash) ?? []
     if (given === undefined) return storage.get(STORED_AS)

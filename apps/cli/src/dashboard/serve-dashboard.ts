@@ -40,7 +40,7 @@ const BODY_MAX_BYTES = 4_096
 const PUBLIC_PATH = /^\/(?:|docs|openapi\.json|assets\/[\w.-]+)(?:\?|$)/
 
 /**
- * Serves the dashboard and the HTTP API on loopback, with the rights of an operator for whoever has the link.
+ * Serves the dashboard and the HTTP API on loopback. A request with the link's secret has the rights of an operator.
  * @throws DbClusterError `LISTEN_FAILED`
  */
 export const serveDashboard = async (init: DashboardInit): Promise<DashboardServer> => {

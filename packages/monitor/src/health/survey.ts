@@ -6,7 +6,7 @@ import type { HealthComponents } from './components.js'
 import { RequestWindow } from './request-window.js'
 import { databaseState, membersUp, nodeNames, type Situation, type Vitals } from './situation.js'
 
-/** Answers share the reports of one round for this time, so many open dashboards cause no more rounds than one. */
+/** The node reuses the members' reports for this time, so further dashboards add no requests to other nodes. */
 const SHARE_MS = 500
 
 const closed = { additionalProperties: false } as const

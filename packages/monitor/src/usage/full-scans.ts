@@ -1,6 +1,6 @@
 import { isDbClusterError } from '@dbcluster/protocol'
 
-/** Databases whose plans are remembered. At this bound, the one that was first asked for is forgotten. */
+/** Databases whose plans are remembered. At this bound, the cache drops its oldest entry. */
 const DATABASES_MAX = 200
 /** Plans of one database. At this bound, all are forgotten. */
 const PLANS_MAX = 200
