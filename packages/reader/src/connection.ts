@@ -85,6 +85,11 @@ export class Connection {
     return this.#currentSchemaVersion()
   }
 
+  /** The number that `PRAGMA application_id` stores in the file's header. */
+  applicationId(): number {
+    return Number(this.#row('PRAGMA application_id')[0])
+  }
+
   /** Reads see the database as it is at the first of them, until {@link end}. */
   begin(): this {
     this.#begin.run()

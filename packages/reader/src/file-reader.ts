@@ -55,6 +55,11 @@ export class FileReader {
     return this.#lookups.schemaVersion(file)
   }
 
+  /** The number that `PRAGMA application_id` stores in the file's header. @throws ReadFailure `moved` */
+  applicationId(file: DatabaseFile): number {
+    return this.#lookups.applicationId(file)
+  }
+
   /** Resolves when the file is closed: rqlited needs that before it stops. Reads under way fail with `moved`. */
   release(path: string): Promise<void> {
     const moved = this.#waiting.filter(({ job }) => job.file.path === path)

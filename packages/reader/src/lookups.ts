@@ -52,6 +52,11 @@ export class Lookups {
     return this.#connection(file).schemaVersion()
   }
 
+  /** The number that `PRAGMA application_id` stores in the file's header. @throws ReadFailure `moved` */
+  applicationId(file: DatabaseFile): number {
+    return this.#connection(file).applicationId()
+  }
+
   /** Closes a file. */
   release(path: string): void {
     const connection = this.#connections.get(path)?.connection
