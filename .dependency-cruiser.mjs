@@ -30,12 +30,15 @@ const LAYERS = {
   serving: { imports: ['protocol', 'sql', 'reader', 'client', 'monitor', 'query', 'gateway'] },
   runtime: { imports: ['protocol', 'auth', 'config', 'metadata', 'network', 'ports', 'rqlite', 'sql'] },
   // For development only; not published
-  testkit: { imports: ['.*'] },
-  simulation: { imports: ['protocol', 'metadata', 'coordinator'], types: ['rqlite'] },
-  acceptance: { imports: ['.*'] },
-  torture: { imports: ['.*'] },
-  benchmarks: { imports: ['.*'] },
+  'dev/testkit': { imports: ['.*'] },
+  'dev/simulation': { imports: ['protocol', 'metadata', 'coordinator'], types: ['rqlite'] },
+  'dev/acceptance': { imports: ['.*'] },
+  'dev/torture': { imports: ['.*'] },
+  'dev/benchmarks': { imports: ['.*'] },
 }
+
+/** The folder of a package or an app. */
+const PACKAGE = '(?:packages/dev|packages|apps)/(?!dev/)[^/]+'
 
 const anyOf = (names) => `^packages/(${names.join('|')})/`
 
@@ -45,7 +48,7 @@ const layerRules = ([name, { imports, types = [] }]) => {
   const allowed = anyOf([name, ...imports, ...types])
   return [
     {
-      name: `layer-${name}`,
+      name: `layer-${name.replace('/', '-')}`,
       severity: 'error',
       comment: `${name} may import of ours: ${[...imports, ...types.map((type) => `${type} (types)`)].join(', ') || 'nothing'}`,
       from,
@@ -55,7 +58,7 @@ const layerRules = ([name, { imports, types = [] }]) => {
       ? []
       : [
           {
-            name: `types-only-${name}`,
+            name: `types-only-${name.replace('/', '-')}`,
             severity: 'error',
             comment: `${name} knows ${types.join(', ')} by interface: use "import type"`,
             from,
@@ -112,15 +115,15 @@ export default {
     {
       name: 'apps-without-testkit',
       severity: 'error',
-      comment: 'testkit and benchmarks are for development',
+      comment: 'packages/dev is for development',
       from: { path: '^apps/[^/]+/src/' },
-      to: { path: '^packages/(testkit|simulation|acceptance|torture|benchmarks)/' },
+      to: { path: '^packages/dev/' },
     },
     {
       name: 'through-the-front-door',
       severity: 'error',
       comment: 'another package is imported by its name, which leads to what it exports',
-      from: { path: '^((?:packages|apps)/[^/]+)/' },
+      from: { path: `^(${PACKAGE})/` },
       to: { path: '^(packages|apps)/', pathNot: '^$1/', dependencyTypes: ['local'] },
     },
     {
@@ -128,7 +131,7 @@ export default {
       severity: 'error',
       comment: 'code does not import tests',
       from: { path: '/src/', pathNot: '[.]test[.]ts$' },
-      to: { path: '^(packages|apps)/[^/]+/test/|[.]test[.]ts$' },
+      to: { path: `^${PACKAGE}/test/|[.]test[.]ts$` },
     },
     {
       name: 'no-cycles',
@@ -156,7 +159,7 @@ export default {
       severity: 'error',
       comment:
         'what a published package runs is a dependency; apps are bundled, and types may come from devDependencies',
-      from: { path: '^packages/[^/]+/src/', pathNot: '[.]test[.]ts$' },
+      from: { path: '^(packages|packages/dev)/[^/]+/src/', pathNot: '[.]test[.]ts$' },
       to: { dependencyTypes: ['npm-dev'], dependencyTypesNot: ['type-only'] },
     },
   ],

@@ -389,7 +389,7 @@ importers:
         version: link:../../packages/sql
       '@dbcluster/testkit':
         specifier: workspace:*
-        version: link:../../packages/testkit
+        version: link:../../packages/dev/testkit
       '@jest/globals':
         specifier: 'catalog:'
         version: 30.5.2
@@ -559,84 +559,6 @@ importers:
         specifier: 'catalog:'
         version: 7.1.2
 
-  packages/acceptance:
-    devDependencies:
-      '@dbcluster/auth':
-        specifier: workspace:*
-        version: link:../auth
-      '@dbcluster/client':
-        specifier: workspace:*
-        version: link:../client
-      '@dbcluster/gateway':
-        specifier: workspace:*
-        version: link:../gateway
-      '@dbcluster/protocol':
-        specifier: workspace:*
-        version: link:../protocol
-      '@dbcluster/reader':
-        specifier: workspace:*
-        version: link:../reader
-      '@dbcluster/rqlite':
-        specifier: workspace:*
-        version: link:../rqlite
-      '@dbcluster/runtime':
-        specifier: workspace:*
-        version: link:../runtime
-      '@dbcluster/sql':
-        specifier: workspace:*
-        version: link:../sql
-      '@dbcluster/testkit':
-        specifier: workspace:*
-        version: link:../testkit
-      '@jest/globals':
-        specifier: 'catalog:'
-        version: 30.5.2
-      '@libsql/client':
-        specifier: 'catalog:'
-        version: 0.18.0
-      '@photostructure/sqlite':
-        specifier: 'catalog:'
-        version: 2.6.0
-      '@sqlite.org/sqlite-wasm':
-        specifier: 'catalog:'
-        version: 3.50.4-build1
-      '@swc/core':
-        specifier: 'catalog:'
-        version: 1.16.22
-      '@swc/jest':
-        specifier: 'catalog:'
-        version: 0.2.39(@swc/core@1.16.22)
-      '@types/node':
-        specifier: 'catalog:'
-        version: 20.19.43
-      '@types/ws':
-        specifier: 'catalog:'
-        version: 8.18.2
-      drizzle-orm:
-        specifier: 'catalog:'
-        version: 0.45.4(@libsql/client@0.18.0)(@opentelemetry/api@1.10.0)(knex@3.3.0)(kysely@0.28.19)
-      jest:
-        specifier: 'catalog:'
-        version: 30.5.2(@types/node@20.19.43)
-      knex:
-        specifier: 'catalog:'
-        version: 3.3.0
-      kysely:
-        specifier: 'catalog:'
-        version: 0.28.19
-      playwright-core:
-        specifier: 'catalog:'
-        version: 1.66.0
-      typeorm:
-        specifier: 'catalog:'
-        version: 1.1.1
-      typescript:
-        specifier: 'catalog:'
-        version: 7.1.2
-      ws:
-        specifier: 'catalog:'
-        version: 8.23.3
-
   packages/auth:
     dependencies:
       '@dbcluster/protocol':
@@ -707,53 +629,6 @@ importers:
       typescript:
         specifier: 'catalog:'
         version: 7.1.2
-
-  packages/benchmarks:
-    dependencies:
-      '@dbcluster/client':
-        specifier: workspace:*
-        version: link:../client
-      '@dbcluster/protocol':
-        specifier: workspace:*
-        version: link:../protocol
-      '@dbcluster/rqlite':
-        specifier: workspace:*
-        version: link:../rqlite
-      '@dbcluster/sql':
-        specifier: workspace:*
-        version: link:../sql
-      '@dbcluster/testkit':
-        specifier: workspace:*
-        version: link:../testkit
-      '@libsql/client':
-        specifier: 'catalog:'
-        version: 0.18.0
-    devDependencies:
-      '@jest/globals':
-        specifier: 'catalog:'
-        version: 30.5.2
-      '@swc/core':
-        specifier: 'catalog:'
-        version: 1.16.22
-      '@swc/jest':
-        specifier: 'catalog:'
-        version: 0.2.39(@swc/core@1.16.22)
-      '@types/node':
-        specifier: 'catalog:'
-        version: 20.19.43
-      jest:
-        specifier: 'catalog:'
-        version: 30.5.2(@types/node@20.19.43)
-      tsup:
-        specifier: 'catalog:'
-        version: 8.5.1(@swc/core@1.16.22)(jiti@2.7.0)(typescript@7.1.2)(yaml@2.9.1)
-      typescript:
-        specifier: 'catalog:'
-        version: 7.1.2
-    optionalDependencies:
-      rqlite:
-        specifier: 'catalog:'
-        version: 1.5.3
 
   packages/client:
     devDependencies:
@@ -885,6 +760,287 @@ importers:
       '@photostructure/sqlite':
         specifier: 'catalog:'
         version: 2.6.0
+    devDependencies:
+      '@jest/globals':
+        specifier: 'catalog:'
+        version: 30.5.2
+      '@swc/core':
+        specifier: 'catalog:'
+        version: 1.16.22
+      '@swc/jest':
+        specifier: 'catalog:'
+        version: 0.2.39(@swc/core@1.16.22)
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      jest:
+        specifier: 'catalog:'
+        version: 30.5.2(@types/node@20.19.43)
+      tsup:
+        specifier: 'catalog:'
+        version: 8.5.1(@swc/core@1.16.22)(jiti@2.7.0)(typescript@7.1.2)(yaml@2.9.1)
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
+
+  packages/dev/acceptance:
+    devDependencies:
+      '@dbcluster/auth':
+        specifier: workspace:*
+        version: link:../../auth
+      '@dbcluster/client':
+        specifier: workspace:*
+        version: link:../../client
+      '@dbcluster/gateway':
+        specifier: workspace:*
+        version: link:../../gateway
+      '@dbcluster/protocol':
+        specifier: workspace:*
+        version: link:../../protocol
+      '@dbcluster/reader':
+        specifier: workspace:*
+        version: link:../../reader
+      '@dbcluster/rqlite':
+        specifier: workspace:*
+        version: link:../../rqlite
+      '@dbcluster/runtime':
+        specifier: workspace:*
+        version: link:../../runtime
+      '@dbcluster/sql':
+        specifier: workspace:*
+        version: link:../../sql
+      '@dbcluster/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+      '@jest/globals':
+        specifier: 'catalog:'
+        version: 30.5.2
+      '@libsql/client':
+        specifier: 'catalog:'
+        version: 0.18.0
+      '@photostructure/sqlite':
+        specifier: 'catalog:'
+        version: 2.6.0
+      '@sqlite.org/sqlite-wasm':
+        specifier: 'catalog:'
+        version: 3.50.4-build1
+      '@swc/core':
+        specifier: 'catalog:'
+        version: 1.16.22
+      '@swc/jest':
+        specifier: 'catalog:'
+        version: 0.2.39(@swc/core@1.16.22)
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      '@types/ws':
+        specifier: 'catalog:'
+        version: 8.18.2
+      drizzle-orm:
+        specifier: 'catalog:'
+        version: 0.45.4(@libsql/client@0.18.0)(@opentelemetry/api@1.10.0)(knex@3.3.0)(kysely@0.28.19)
+      jest:
+        specifier: 'catalog:'
+        version: 30.5.2(@types/node@20.19.43)
+      knex:
+        specifier: 'catalog:'
+        version: 3.3.0
+      kysely:
+        specifier: 'catalog:'
+        version: 0.28.19
+      playwright-core:
+        specifier: 'catalog:'
+        version: 1.66.0
+      typeorm:
+        specifier: 'catalog:'
+        version: 1.1.1
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
+      ws:
+        specifier: 'catalog:'
+        version: 8.23.3
+
+  packages/dev/benchmarks:
+    dependencies:
+      '@dbcluster/client':
+        specifier: workspace:*
+        version: link:../../client
+      '@dbcluster/protocol':
+        specifier: workspace:*
+        version: link:../../protocol
+      '@dbcluster/rqlite':
+        specifier: workspace:*
+        version: link:../../rqlite
+      '@dbcluster/sql':
+        specifier: workspace:*
+        version: link:../../sql
+      '@dbcluster/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+      '@libsql/client':
+        specifier: 'catalog:'
+        version: 0.18.0
+    devDependencies:
+      '@jest/globals':
+        specifier: 'catalog:'
+        version: 30.5.2
+      '@swc/core':
+        specifier: 'catalog:'
+        version: 1.16.22
+      '@swc/jest':
+        specifier: 'catalog:'
+        version: 0.2.39(@swc/core@1.16.22)
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      jest:
+        specifier: 'catalog:'
+        version: 30.5.2(@types/node@20.19.43)
+      tsup:
+        specifier: 'catalog:'
+        version: 8.5.1(@swc/core@1.16.22)(jiti@2.7.0)(typescript@7.1.2)(yaml@2.9.1)
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
+    optionalDependencies:
+      rqlite:
+        specifier: 'catalog:'
+        version: 1.5.3
+
+  packages/dev/simulation:
+    dependencies:
+      '@dbcluster/coordinator':
+        specifier: workspace:*
+        version: link:../../coordinator
+      '@dbcluster/metadata':
+        specifier: workspace:*
+        version: link:../../metadata
+      '@dbcluster/protocol':
+        specifier: workspace:*
+        version: link:../../protocol
+    devDependencies:
+      '@dbcluster/ports':
+        specifier: workspace:*
+        version: link:../../ports
+      '@dbcluster/rqlite':
+        specifier: workspace:*
+        version: link:../../rqlite
+      '@jest/globals':
+        specifier: 'catalog:'
+        version: 30.5.2
+      '@swc/core':
+        specifier: 'catalog:'
+        version: 1.16.22
+      '@swc/jest':
+        specifier: 'catalog:'
+        version: 0.2.39(@swc/core@1.16.22)
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      jest:
+        specifier: 'catalog:'
+        version: 30.5.2(@types/node@20.19.43)
+      tsup:
+        specifier: 'catalog:'
+        version: 8.5.1(@swc/core@1.16.22)(jiti@2.7.0)(typescript@7.1.2)(yaml@2.9.1)
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
+
+  packages/dev/testkit:
+    dependencies:
+      '@chainsafe/libp2p-gossipsub':
+        specifier: 'catalog:'
+        version: '@libp2p/gossipsub@17.1.1'
+      '@dbcluster/auth':
+        specifier: workspace:*
+        version: link:../../auth
+      '@dbcluster/client':
+        specifier: workspace:*
+        version: link:../../client
+      '@dbcluster/network':
+        specifier: workspace:*
+        version: link:../../network
+      '@dbcluster/protocol':
+        specifier: workspace:*
+        version: link:../../protocol
+      '@dbcluster/rqlite':
+        specifier: workspace:*
+        version: link:../../rqlite
+      '@libp2p/crypto':
+        specifier: 'catalog:'
+        version: 5.1.23
+      '@libp2p/identify':
+        specifier: 'catalog:'
+        version: 4.1.14
+      '@libp2p/noise':
+        specifier: 'catalog:'
+        version: 17.0.3
+      '@libp2p/peer-id':
+        specifier: 'catalog:'
+        version: 6.0.15
+      '@libp2p/tcp':
+        specifier: 'catalog:'
+        version: 11.0.28
+      '@libp2p/yamux':
+        specifier: 'catalog:'
+        version: 8.0.3
+      '@multiformats/multiaddr':
+        specifier: 'catalog:'
+        version: 13.0.3
+      libp2p:
+        specifier: 'catalog:'
+        version: 3.3.11
+    devDependencies:
+      '@jest/globals':
+        specifier: 'catalog:'
+        version: 30.5.2
+      '@swc/core':
+        specifier: 'catalog:'
+        version: 1.16.22
+      '@swc/jest':
+        specifier: 'catalog:'
+        version: 0.2.39(@swc/core@1.16.22)
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      jest:
+        specifier: 'catalog:'
+        version: 30.5.2(@types/node@20.19.43)
+      tsup:
+        specifier: 'catalog:'
+        version: 8.5.1(@swc/core@1.16.22)(jiti@2.7.0)(typescript@7.1.2)(yaml@2.9.1)
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
+
+  packages/dev/torture:
+    dependencies:
+      '@dbcluster/auth':
+        specifier: workspace:*
+        version: link:../../auth
+      '@dbcluster/client':
+        specifier: workspace:*
+        version: link:../../client
+      '@dbcluster/config':
+        specifier: workspace:*
+        version: link:../../config
+      '@dbcluster/network':
+        specifier: workspace:*
+        version: link:../../network
+      '@dbcluster/rqlite':
+        specifier: workspace:*
+        version: link:../../rqlite
+      '@dbcluster/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+      '@libsql/client':
+        specifier: 'catalog:'
+        version: 0.18.0
     devDependencies:
       '@jest/globals':
         specifier: 'catalog:'
@@ -1473,46 +1629,6 @@ importers:
         specifier: 'catalog:'
         version: 7.1.2
 
-  packages/simulation:
-    dependencies:
-      '@dbcluster/coordinator':
-        specifier: workspace:*
-        version: link:../coordinator
-      '@dbcluster/metadata':
-        specifier: workspace:*
-        version: link:../metadata
-      '@dbcluster/protocol':
-        specifier: workspace:*
-        version: link:../protocol
-    devDependencies:
-      '@dbcluster/ports':
-        specifier: workspace:*
-        version: link:../ports
-      '@dbcluster/rqlite':
-        specifier: workspace:*
-        version: link:../rqlite
-      '@jest/globals':
-        specifier: 'catalog:'
-        version: 30.5.2
-      '@swc/core':
-        specifier: 'catalog:'
-        version: 1.16.22
-      '@swc/jest':
-        specifier: 'catalog:'
-        version: 0.2.39(@swc/core@1.16.22)
-      '@types/node':
-        specifier: 'catalog:'
-        version: 20.19.43
-      jest:
-        specifier: 'catalog:'
-        version: 30.5.2(@types/node@20.19.43)
-      tsup:
-        specifier: 'catalog:'
-        version: 8.5.1(@swc/core@1.16.22)(jiti@2.7.0)(typescript@7.1.2)(yaml@2.9.1)
-      typescript:
-        specifier: 'catalog:'
-        version: 7.1.2
-
   packages/sql:
     dependencies:
       '@dbcluster/protocol':
@@ -1543,122 +1659,6 @@ importers:
       rqlite:
         specifier: 'catalog:'
         version: 1.5.3
-      tsup:
-        specifier: 'catalog:'
-        version: 8.5.1(@swc/core@1.16.22)(jiti@2.7.0)(typescript@7.1.2)(yaml@2.9.1)
-      typescript:
-        specifier: 'catalog:'
-        version: 7.1.2
-
-  packages/testkit:
-    dependencies:
-      '@chainsafe/libp2p-gossipsub':
-        specifier: 'catalog:'
-        version: '@libp2p/gossipsub@17.1.1'
-      '@dbcluster/auth':
-        specifier: workspace:*
-        version: link:../auth
-      '@dbcluster/client':
-        specifier: workspace:*
-        version: link:../client
-      '@dbcluster/network':
-        specifier: workspace:*
-        version: link:../network
-      '@dbcluster/protocol':
-        specifier: workspace:*
-        version: link:../protocol
-      '@dbcluster/rqlite':
-        specifier: workspace:*
-        version: link:../rqlite
-      '@libp2p/crypto':
-        specifier: 'catalog:'
-        version: 5.1.23
-      '@libp2p/identify':
-        specifier: 'catalog:'
-        version: 4.1.14
-      '@libp2p/noise':
-        specifier: 'catalog:'
-        version: 17.0.3
-      '@libp2p/peer-id':
-        specifier: 'catalog:'
-        version: 6.0.15
-      '@libp2p/tcp':
-        specifier: 'catalog:'
-        version: 11.0.28
-      '@libp2p/yamux':
-        specifier: 'catalog:'
-        version: 8.0.3
-      '@multiformats/multiaddr':
-        specifier: 'catalog:'
-        version: 13.0.3
-      libp2p:
-        specifier: 'catalog:'
-        version: 3.3.11
-    devDependencies:
-      '@jest/globals':
-        specifier: 'catalog:'
-        version: 30.5.2
-      '@swc/core':
-        specifier: 'catalog:'
-        version: 1.16.22
-      '@swc/jest':
-        specifier: 'catalog:'
-        version: 0.2.39(@swc/core@1.16.22)
-      '@types/node':
-        specifier: 'catalog:'
-        version: 20.19.43
-      jest:
-        specifier: 'catalog:'
-        version: 30.5.2(@types/node@20.19.43)
-      tsup:
-        specifier: 'catalog:'
-        version: 8.5.1(@swc/core@1.16.22)(jiti@2.7.0)(typescript@7.1.2)(yaml@2.9.1)
-      typescript:
-        specifier: 'catalog:'
-        version: 7.1.2
-
-  packages/torture:
-    dependencies:
-      '@dbcluster/auth':
-        specifier: workspace:*
-        version: link:../auth
-      '@dbcluster/client':
-        specifier: workspace:*
-        version: link:../client
-      '@dbcluster/config':
-        specifier: workspace:*
-        version: link:../config
-      '@dbcluster/network':
-        specifier: workspace:*
-        version: link:../network
-      '@dbcluster/rqlite':
-        specifier: workspace:*
-        version: link:../rqlite
-      '@dbcluster/testkit':
-        specifier: workspace:*
-        version: link:../testkit
-      '@libsql/client':
-        specifier: 'catalog:'
-        version: 0.18.0
-    devDependencies:
-      '@jest/globals':
-        specifier: 'catalog:'
-        version: 30.5.2
-      '@swc/core':
-        specifier: 'catalog:'
-        version: 1.16.22
-      '@swc/jest':
-        specifier: 'catalog:'
-        version: 0.2.39(@swc/core@1.16.22)
-      '@types/node':
-        specifier: 'catalog:'
-        version: 20.19.43
-      fast-check:
-        specifier: 'catalog:'
-        version: 4.10.2
-      jest:
-        specifier: 'catalog:'
-        version: 30.5.2(@types/node@20.19.43)
       tsup:
         specifier: 'catalog:'
         version: 8.5.1(@swc/core@1.16.22)(jiti@2.7.0)(typescript@7.1.2)(yaml@2.9.1)

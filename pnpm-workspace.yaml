@@ -1,5 +1,6 @@
 packages:
   - packages/*
+  - packages/dev/*
   - apps/*
 
 # Versions live here once; a package says "catalog:". Each is the newest that runs on Node 20 (docs/adr/0002-versions.md).

@@ -33,7 +33,7 @@ const programsOf = (page) => {
 
 /** Where the imports of the examples lead: every entry point of our packages, and the libSQL client. */
 const importPaths = () => ({
-  '@libsql/client': [join(ROOT, 'packages/acceptance/node_modules/@libsql/client/lib-esm/node.d.ts')],
+  '@libsql/client': [join(ROOT, 'packages/dev/acceptance/node_modules/@libsql/client/lib-esm/node.d.ts')],
   ...Object.fromEntries(
     packages.flatMap(({ path, manifest }) =>
       Object.entries(manifest.exports ?? {}).flatMap(([entry, { '@dbcluster/source': source }]) =>

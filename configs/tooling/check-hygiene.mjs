@@ -25,7 +25,7 @@ const grep = (pattern, choose) =>
         .flatMap((line, index) => (pattern.test(line) ? [`${file}:${index + 1}: ${line.trim().slice(0, 140)}`] : [])),
     )
 
-const isSource = (file) => /^(packages|apps)\/[^/]+\/src\/.*\.tsx?$/.test(file)
+const isSource = (file) => /^(packages|packages\/dev|apps)\/[^/]+\/src\/.*\.tsx?$/.test(file)
 const isTest = (file) => /\.test\.tsx?$/.test(file)
 const isLockfile = (file) => file === 'pnpm-lock.yaml'
 const isThisFile = (file) => file.endsWith('check-hygiene.mjs')

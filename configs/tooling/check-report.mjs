@@ -1,9 +1,10 @@
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
+import { join, relative, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { parseArgs } from 'node:util'
+import { workspaceFolders } from './bootstrap/install.mjs'
 
 /** The repository's folder. */
 export const ROOT = fileURLToPath(new URL('../../', import.meta.url))
@@ -87,14 +88,13 @@ export const withTempDir = async (use) => {
   }
 }
 
-/** The packages of `packages/` and `apps/`, each with its folder and package.json. */
+/** All packages and apps, each with its folder and package.json. */
 export const workspacePackages = () =>
-  ['packages', 'apps'].flatMap((parent) =>
-    readdirSync(join(ROOT, parent), { withFileTypes: true })
-      .filter((entry) => entry.isDirectory())
-      .map((entry) => ({ folder: `${parent}/${entry.name}`, path: join(ROOT, parent, entry.name) }))
-      .map((at) => ({ ...at, manifest: JSON.parse(readFileSync(join(at.path, 'package.json'), 'utf8')) })),
-  )
+  workspaceFolders().map((path) => ({
+    folder: relative(ROOT, path),
+    path,
+    manifest: JSON.parse(readFileSync(join(path, 'package.json'), 'utf8')),
+  }))
 
 /** Packs one package as it would be published; returns the tarball's path. */
 export const pack = (folder, into) => {

@@ -9,11 +9,11 @@ const STAMP = new URL('installed', MEMORY)
 
 /** The folders of all packages and apps. */
 export const workspaceFolders = () =>
-  ['packages', 'apps'].flatMap((group) =>
-    readdirSync(join(ROOT, group))
-      .map((name) => join(ROOT, group, name))
-      .filter((folder) => existsSync(join(folder, 'package.json'))),
-  )
+  ['packages', 'packages/dev', 'apps']
+    .map((group) => join(ROOT, group))
+    .filter((group) => existsSync(group))
+    .flatMap((group) => readdirSync(group).map((name) => join(group, name)))
+    .filter((folder) => existsSync(join(folder, 'package.json')))
 
 /** What an install depends on, in one line. */
 const fingerprint = () => {

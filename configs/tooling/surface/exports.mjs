@@ -1,5 +1,5 @@
 /** Writes what the published packages export in TypeScript's notation, with the types as the compiler has resolved them. */
-import { readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import ts from 'typescript'
 import { key, object } from './notation.mjs'
@@ -12,7 +12,9 @@ const LITERAL_MAX_CHARS = 60
 /** The entry points that are published: those that serve tests only are not. */
 const entryPoints = (root) =>
   readdirSync(join(root, 'packages')).flatMap((folder) => {
-    const manifest = JSON.parse(readFileSync(join(root, 'packages', folder, 'package.json'), 'utf8'))
+    const manifestFile = join(root, 'packages', folder, 'package.json')
+    if (!existsSync(manifestFile)) return []
+    const manifest = JSON.parse(readFileSync(manifestFile, 'utf8'))
     if (manifest.private) return []
     return Object.keys(manifest.publishConfig?.exports ?? manifest.exports).flatMap((path) => {
       const source = manifest.exports[path]?.[SOURCE]

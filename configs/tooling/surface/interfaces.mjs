@@ -1,5 +1,5 @@
 /** Writes what users meet outside the packages' exports: routes, the wire, commands, configuration, error codes and metrics. */
-import { readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { build } from 'esbuild'
 import ts from 'typescript'
@@ -124,6 +124,7 @@ const describeCommand = ({ path, options, positional }) => {
 const readSources = (root) =>
   ['packages', 'apps']
     .flatMap((parent) => readdirSync(join(root, parent)).map((name) => `${parent}/${name}`))
+    .filter((folder) => existsSync(join(root, folder, 'package.json')))
     .filter(
       (folder) => folder.startsWith('apps') || !JSON.parse(readFileSync(join(root, folder, 'package.json'))).private,
     )

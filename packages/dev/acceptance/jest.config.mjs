@@ -1,5 +1,5 @@
 import { createRequire } from 'node:module'
-import { jestConfig } from '../../configs/tooling/jest.mjs'
+import { jestConfig } from '../../../configs/tooling/jest.mjs'
 
 export default jestConfig({
   globalSetup: createRequire(import.meta.url).resolve('@dbcluster/testkit/build-apps'),

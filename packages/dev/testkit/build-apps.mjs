@@ -8,8 +8,8 @@ import { fileURLToPath } from 'node:url'
 // biome-ignore lint/style/noDefaultExport: jest takes a globalSetup from there
 export default () => {
   if (process.env.DBCLUSTER_APPS_BUILT === '1') return
-  const root = fileURLToPath(new URL('../..', import.meta.url))
-  const turbo = fileURLToPath(new URL('../../node_modules/turbo/bin/turbo', import.meta.url))
+  const root = fileURLToPath(new URL('../../..', import.meta.url))
+  const turbo = fileURLToPath(new URL('../../../node_modules/turbo/bin/turbo', import.meta.url))
   // The program that attacks a node imports the built network package.
   const filters = ['node', 'gateway', 'dbcluster', '@dbcluster/network'].map((app) => `--filter=${app}`)
   const options = ['--output-logs=errors-only', '--ui=stream']

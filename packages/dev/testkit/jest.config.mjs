@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url'
-import { jestConfig } from '../../configs/tooling/jest.mjs'
+import { jestConfig } from '../../../configs/tooling/jest.mjs'
 
 export default jestConfig({
   globalSetup: fileURLToPath(new URL('./build-apps.mjs', import.meta.url)),

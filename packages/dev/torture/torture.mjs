@@ -2,8 +2,8 @@
 import { spawnSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 
-const root = fileURLToPath(new URL('../..', import.meta.url))
-const turbo = fileURLToPath(new URL('../../node_modules/turbo/bin/turbo', import.meta.url))
+const root = fileURLToPath(new URL('../../..', import.meta.url))
+const turbo = fileURLToPath(new URL('../../../node_modules/turbo/bin/turbo', import.meta.url))
 const filters = ['@dbcluster/torture', 'node', 'gateway'].map((name) => `--filter=${name}`)
 const build = spawnSync(process.execPath, [turbo, 'run', 'build', ...filters, '--output-logs=errors-only'], {
   cwd: root,

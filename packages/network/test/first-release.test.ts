@@ -1,4 +1,4 @@
-/** Peers that connect as the release 01cdc4c does. packages/acceptance has a long test with its real programs. */
+/** Peers that connect as the release 01cdc4c does. packages/dev/acceptance has a long test with its real programs. */
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'

@@ -20,10 +20,10 @@ export const appProgram = (app: 'node' | 'gateway' | 'cli'): string => {
 }
 
 /** The program that cleans up after a test run which no longer can. */
-export const REAPER_PROGRAM = join(REPOSITORY, 'packages', 'testkit', 'reaper.mjs')
+export const REAPER_PROGRAM = join(REPOSITORY, 'packages', 'dev', 'testkit', 'reaper.mjs')
 
 /** The program that attacks a node. */
-export const ATTACKER_PROGRAM = join(REPOSITORY, 'packages', 'testkit', 'attacker.mjs')
+export const ATTACKER_PROGRAM = join(REPOSITORY, 'packages', 'dev', 'testkit', 'attacker.mjs')
 
 /** The program that floods a gateway. */
-export const HTTP_FLOOD_PROGRAM = join(REPOSITORY, 'packages', 'testkit', 'attacker', 'http-flood.mjs')
+export const HTTP_FLOOD_PROGRAM = join(REPOSITORY, 'packages', 'dev', 'testkit', 'attacker', 'http-flood.mjs')

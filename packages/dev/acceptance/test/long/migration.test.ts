@@ -72,7 +72,7 @@ test(`a database of ${ROWS} rows moves from an rqlite of one node with the comma
     `INSERT INTO users (team, name) WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < ${ROWS})
       SELECT 1 + i % 100, 'user ''' || i FROM n`,
   ])
-  const page = readFileSync(new URL('../../../../docs/migration.md', import.meta.url), 'utf8')
+  const page = readFileSync(new URL('../../../../../docs/migration.md', import.meta.url), 'utf8')
   expect(page).toContain('/db/backup -o old.sqlite')
   expect(page).toContain('dbcluster db import users old.sqlite --url')
 

@@ -13,7 +13,7 @@ const PATIENCE_MS = 60_000
 
 /** The `js` blocks of a document as one program: a reader pastes them into one file, one after the other. */
 const programOf = (file: string): string =>
-  [...readFileSync(new URL(`../../../../${file}`, import.meta.url), 'utf8').matchAll(/^```js\n(.*?)^```$/gms)]
+  [...readFileSync(new URL(`../../../../../${file}`, import.meta.url), 'utf8').matchAll(/^```js\n(.*?)^```$/gms)]
     .map(([, code]) => code)
     .join('\n')
 

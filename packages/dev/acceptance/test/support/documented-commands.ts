@@ -5,7 +5,7 @@ export type Places = Readonly<Record<string, string>>
 
 /** The `dbcluster` commands in a section of a page in docs, word by word, as somebody would type them. */
 export const documentedCommands = (page: string, heading: string, places: Places): readonly (readonly string[])[] => {
-  const text = readFileSync(new URL(`../../../../docs/${page}`, import.meta.url), 'utf8')
+  const text = readFileSync(new URL(`../../../../../docs/${page}`, import.meta.url), 'utf8')
   const [, after] = text.split(`\n## ${heading}\n`)
   if (after === undefined) throw new Error(`docs/${page} has no section "${heading}"`)
   const [section = ''] = after.split('\n## ')
