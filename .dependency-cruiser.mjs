@@ -5,6 +5,8 @@
 const LAYERS = {
   // L0
   protocol: { imports: [] },
+  // Private, and bundled into each package that uses it. Every package but protocol may import it.
+  base: { imports: ['protocol'] },
   // L1: one job each, none knows another
   auth: { imports: ['protocol'] },
   config: { imports: ['protocol'] },
@@ -45,7 +47,7 @@ const anyOf = (names) => `^packages/(${names.join('|')})/`
 /** The rules of one row of the table. */
 const layerRules = ([name, { imports, types = [] }]) => {
   const from = { path: `^packages/${name}/src/` }
-  const allowed = anyOf([name, ...imports, ...types])
+  const allowed = anyOf([name, ...imports, ...types, ...(name === 'protocol' ? [] : ['base'])])
   return [
     {
       name: `layer-${name.replace('/', '-')}`,
@@ -68,14 +70,17 @@ const layerRules = ([name, { imports, types = [] }]) => {
   ]
 }
 
+const PORTABLE_BASE = '^packages/base/src/(portable|backoff|lru-map|mutex|suggest)[.]ts$'
+
 /** Packages that run in browsers or in the simulation: nothing of Node.js in them. */
-const noNode = (name, from) => ({
-  name,
-  severity: 'error',
-  comment: 'this code runs without Node.js',
-  from,
-  to: { dependencyTypes: ['core'] },
-})
+const noNode = (name, from) =>
+  [{ dependencyTypes: ['core'] }, { path: '^packages/base/src/', pathNot: PORTABLE_BASE }].map((to) => ({
+    name,
+    severity: 'error',
+    comment: 'this code runs without Node.js; of base it may import "@dbcluster/base/portable"',
+    from,
+    to,
+  }))
 
 export default {
   forbidden: [
@@ -101,10 +106,11 @@ export default {
       from: { path: '^packages/client/src/', pathNot: '^packages/client/src/libp2p' },
       to: { path: '^packages/(network/|client/src/libp2p)', dynamic: false, dependencyTypesNot: ['type-only'] },
     },
-    noNode('no-node-in-protocol', { path: '^packages/protocol/src/' }),
-    noNode('no-node-in-sql', { path: '^packages/sql/src/' }),
-    noNode('no-node-in-coordinator', { path: '^packages/coordinator/src/' }),
-    noNode('no-node-in-client-core', { path: '^packages/client/src/', pathNot: '^packages/client/src/libp2p' }),
+    ...noNode('no-node-in-portable-base', { path: PORTABLE_BASE }),
+    ...noNode('no-node-in-protocol', { path: '^packages/protocol/src/' }),
+    ...noNode('no-node-in-sql', { path: '^packages/sql/src/' }),
+    ...noNode('no-node-in-coordinator', { path: '^packages/coordinator/src/' }),
+    ...noNode('no-node-in-client-core', { path: '^packages/client/src/', pathNot: '^packages/client/src/libp2p' }),
     {
       name: 'apps-stand-alone',
       severity: 'error',
@@ -158,9 +164,9 @@ export default {
       name: 'no-dev-dependency-in-src',
       severity: 'error',
       comment:
-        'what a published package runs is a dependency; apps are bundled, and types may come from devDependencies',
+        'what a published package runs is a dependency; apps and base are bundled, and types may come from devDependencies',
       from: { path: '^(packages|packages/dev)/[^/]+/src/', pathNot: '[.]test[.]ts$' },
-      to: { dependencyTypes: ['npm-dev'], dependencyTypesNot: ['type-only'] },
+      to: { pathNot: '^packages/base/', dependencyTypes: ['npm-dev'], dependencyTypesNot: ['type-only'] },
     },
   ],
   options: {

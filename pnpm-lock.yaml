@@ -630,6 +630,31 @@ importers:
         specifier: 'catalog:'
         version: 7.1.2
 
+  packages/base:
+    dependencies:
+      '@dbcluster/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+    devDependencies:
+      '@jest/globals':
+        specifier: 'catalog:'
+        version: 30.5.2
+      '@swc/core':
+        specifier: 'catalog:'
+        version: 1.16.22
+      '@swc/jest':
+        specifier: 'catalog:'
+        version: 0.2.39(@swc/core@1.16.22)
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      jest:
+        specifier: 'catalog:'
+        version: 30.5.2(@types/node@20.19.43)
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
+
   packages/client:
     devDependencies:
       '@dbcluster/network':
@@ -1103,6 +1128,9 @@ importers:
         specifier: 'catalog:'
         version: 8.23.3
     devDependencies:
+      '@dbcluster/base':
+        specifier: workspace:*
+        version: link:../base
       '@jest/globals':
         specifier: 'catalog:'
         version: 30.5.2
@@ -1425,6 +1453,9 @@ importers:
         specifier: workspace:*
         version: link:../sql
     devDependencies:
+      '@dbcluster/base':
+        specifier: workspace:*
+        version: link:../base
       '@dbcluster/ports':
         specifier: workspace:*
         version: link:../ports
@@ -1604,6 +1635,9 @@ importers:
         specifier: 'catalog:'
         version: 15.1.3
     devDependencies:
+      '@dbcluster/base':
+        specifier: workspace:*
+        version: link:../base
       '@jest/globals':
         specifier: 'catalog:'
         version: 30.5.2

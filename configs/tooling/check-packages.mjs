@@ -88,6 +88,19 @@ const importFaults = (files, manifest) => {
   })
 }
 
+/** A private package is bundled. Nobody can install it, so the manifest, the code and the types must not need it. */
+const privateFaults = (files, manifest) =>
+  workspacePackages()
+    .filter((at) => at.manifest.private === true && at.manifest.name.startsWith('@'))
+    .flatMap(({ manifest: { name } }) => [
+      ...['dependencies', 'peerDependencies', 'optionalDependencies']
+        .filter((kind) => manifest[kind]?.[name] !== undefined)
+        .map((kind) => `${kind} names ${name}`),
+      ...[...files]
+        .filter(([file, bytes]) => /\.(js|d\.ts)$/.test(file) && bytes.includes(name))
+        .map(([file]) => `${file} names ${name}`),
+    ])
+
 const publintFaults = async (tarball) => {
   const { buffer, byteOffset, byteLength } = readFileSync(tarball)
   const { messages, pkg } = await publint({
@@ -131,6 +144,7 @@ await withTempDir(async (dir) => {
       ...driftFaults(manifest, packed),
     ])
     await report.check(`${manifest.name} declares what it imports`, () => importFaults(files, packed))
+    await report.check(`${manifest.name} names no private package`, () => privateFaults(files, packed))
     await report.check(`${manifest.name} passes publint`, () => publintFaults(tarball))
     await report.check(`${manifest.name} passes "are the types wrong"`, () => typesFaults(tarball))
   }

@@ -1,6 +1,36 @@
 import { execFileSync } from 'node:child_process'
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join, relative, resolve } from 'node:path'
+
+/** An import of the private package `base`, or a relative import, in a file of types. */
+const IMPORT = /(?<=(?:from |import\()['"])(?:@dbcluster\/base(?:\/([\w-]+))?|(\.[^'"]*)\.js)(?=['"])/g
+
+/**
+ * `@dbcluster/base` is not published, and tsup bundles only its code. This copies the types that the package in `folder`
+ * imports from it to `dist/base`, and points the imports there.
+ */
+const bundleBaseTypes = (folder) => {
+  const [dist, copies] = [join(folder, 'dist'), join(folder, 'dist/base')]
+  const originals = join(folder, 'node_modules/@dbcluster/base/dist')
+  const copy = (path) => {
+    const file = `${path}.d.ts`
+    if (existsSync(file)) return
+    // With `#private`, the copies of one class in two packages would be incompatible types.
+    const text = readFileSync(join(originals, relative(copies, file)), 'utf8').replace(/^ *#private;\n/gm, '')
+    mkdirSync(dirname(file), { recursive: true })
+    writeFileSync(file, text)
+    for (const [, , local] of text.matchAll(IMPORT)) if (local !== undefined) copy(resolve(dirname(file), local))
+  }
+  for (const name of readdirSync(dist, { recursive: true }).filter((one) => one.endsWith('.d.ts'))) {
+    const file = join(dist, name)
+    const text = readFileSync(file, 'utf8').replace(IMPORT, (specifier, entry = 'index', local) => {
+      if (local !== undefined) return specifier
+      copy(join(copies, entry))
+      return `./${relative(dirname(file), join(copies, entry))}.js`.replace('./../', '../')
+    })
+    writeFileSync(file, text)
+  }
+}
 
 /**
  * Writes the types of the package in the current directory, a file beside each program file. TypeScript's own compiler does
@@ -23,6 +53,7 @@ export const writeTypes = () => {
     JSON.stringify({ extends: join(folder, 'tsconfig.json'), include: [join(folder, 'src')], compilerOptions }),
   )
   execFileSync(join(folder, 'node_modules/.bin/tsc'), ['-p', config], { stdio: 'inherit' })
+  bundleBaseTypes(folder)
 }
 
 /** The one way packages here are built: ESM and types for Node 20, one file per entry, source maps beside it. */

@@ -1,0 +1,7 @@
+export { type Backoff, backoffMs, withJitter } from './backoff.js'
+export { Deadline } from './deadline.js'
+export { type DiskSpace, diskSpace, freeBytes } from './disk-space.js'
+export { LruMap, type LruMapInit } from './lru-map.js'
+export { monotonicMs } from './monotonic-ms.js'
+export { KeyedMutex, Mutex } from './mutex.js'
+export { type SuggestOptions, suggest } from './suggest.js'
