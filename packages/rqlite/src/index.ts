@@ -18,7 +18,6 @@ export type { FileConnection } from './checks/lab.js'
 export { type Outcome, outcomeOf } from './client/request-error.js'
 export { createRqliteClient, type RqliteClient, type RqliteClientInit } from './client/rqlite-client.js'
 export { SEAL_GUARD, SEAL_STATEMENTS } from './client/seal.js'
-export { ASSERTION_MARKER, assertionSql, isReplicaFault, statementError } from './client/statement-error.js'
 export type {
   CallOptions,
   ExecuteOptions,
@@ -50,6 +49,8 @@ export type {
 } from './host/replica-host.js'
 export { ReplicaSizes } from './host/replica-sizes.js'
 export type { SnapshotPolicy } from './host/snapshot-keeper.js'
+export { ASSERTION_MARKER, assertionSql, isReplicaFault, statementError } from './internals/statement-error.js'
+export { keepVoter, moveVoters, votersOnDisk } from './internals/voters-on-disk.js'
 export { type Clock, createSystemClock } from './process/clock.js'
 export {
   createReplicaProcess,
@@ -64,7 +65,6 @@ export type { ReplicaProcess, ReplicaProcessState } from './process/replica-proc
 export { createSpawnerHost, type SpawnerHost, type SpawnerHostInit } from './process/spawner/create-spawner-host.js'
 export { type SpawnerChannel, serveSpawner } from './process/spawner/serve-spawner.js'
 export { DEFAULT_RESTART_POLICY, type ReplicaPhase, type RestartPolicy } from './process/supervisor-machine.js'
-export { keepVoter, moveVoters, votersOnDisk } from './process/voters-on-disk.js'
 export type { RaftCertificates, RaftHistory } from './security/raft-authority.js'
 export type { ReplicaCredential } from './security/replica-credential.js'
 export { createReplicaSecurity, type ReplicaSecrets, type ReplicaSecurity } from './security/replica-security.js'

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
-import { raftLogEnd } from '../src/process/raft-log.js'
+import { raftLogEnd } from '../src/internals/raft-log.js'
 import { createHostBench, type HostBench, NAME } from './support/host-bench.js'
 import { binaryUnderTest } from './support/rqlited.js'
 

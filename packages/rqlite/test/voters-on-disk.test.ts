@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
-import { votersOnDisk } from '../src/process/voters-on-disk.js'
+import { votersOnDisk } from '../src/internals/voters-on-disk.js'
 import { eventually } from './support/eventually.js'
 import { addressOf, createHostBench, type HostBench, NAME, type TestHost } from './support/host-bench.js'
 import { binaryUnderTest } from './support/rqlited.js'

@@ -1,6 +1,6 @@
 import { type DbClusterError, type ErrorCode, isDbClusterError } from '@dbcluster/protocol'
-import { assertionSql } from '../client/statement-error.js'
 import type { RqliteResult } from '../client/types.js'
+import { assertionSql } from '../internals/statement-error.js'
 import type { Check } from './check.js'
 import { expectValue } from './lab-replica.js'
 

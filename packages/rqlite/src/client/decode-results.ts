@@ -1,6 +1,6 @@
 import { DbClusterError, type SqlValue } from '@dbcluster/protocol'
+import { statementError } from '../internals/statement-error.js'
 import { decodeJson } from './decode-json.js'
-import { statementError } from './statement-error.js'
 import type { RqliteResult } from './types.js'
 
 /** The reply to a query or an execute: one result per statement, or the failure of the whole. */

@@ -1,7 +1,7 @@
 import { statfs } from 'node:fs/promises'
 import { DbClusterError, type ErrorCode, type SqlValue } from '@dbcluster/protocol'
+import { isReplicaFault } from '../internals/statement-error.js'
 import type { Outcome } from './request-error.js'
-import { isReplicaFault } from './statement-error.js'
 import type { RqliteResult, RqliteStatement } from './types.js'
 
 /** With less free space than this, the disk may have caused the error. */

@@ -1,11 +1,11 @@
 import { type Consistency, DbClusterError } from '@dbcluster/protocol'
 import type { RqliteCapabilities } from '../binary/capabilities.js'
+import { nodesOf, raftViewOf } from '../internals/raft-view.js'
 import { basicAuthorization, type ReplicaCredential } from '../security/replica-credential.js'
 import { decodeReply } from './decode-results.js'
 import { encodeStatements } from './encode-statements.js'
 import { createHttpChannel, type HttpRequest } from './http-channel.js'
 import { separateFaults } from './ordinary-errors.js'
-import { nodesOf, raftViewOf } from './raft-view.js'
 import { requestError, unknownOutcome } from './request-error.js'
 import { refuseIfSealed } from './seal.js'
 import type {

@@ -1,7 +1,7 @@
 import type { RaftPeer, ReplicaStart } from '../arguments/replica-spec.js'
+import { keepVoter, votersOnDisk } from '../internals/voters-on-disk.js'
 import { readMarkedFile, writeMarkedFile } from '../process/marked-files.js'
 import { removeFile, replicaFiles } from '../process/replica-files.js'
-import { keepVoter, votersOnDisk } from '../process/voters-on-disk.js'
 import { isOfMember } from './start-of.js'
 
 /** What a start asks of the history that a directory belongs to. */

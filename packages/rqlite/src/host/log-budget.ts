@@ -1,8 +1,8 @@
 import { stat } from 'node:fs/promises'
-import { raftLogFile, raftLogSize } from '../process/raft-log.js'
+import { raftLogFile, raftLogSize } from '../internals/raft-log.js'
+import { rewriteRaftLog } from '../internals/rewrite-raft-log.js'
+import { snapshotIndexOnDisk } from '../internals/voters-on-disk.js'
 import { replicaFiles } from '../process/replica-files.js'
-import { rewriteRaftLog } from '../process/rewrite-raft-log.js'
-import { snapshotIndexOnDisk } from '../process/voters-on-disk.js'
 
 /**
  * Entries that stay behind a snapshot, for members that were away for a moment: rqlited's own default. With its automatic

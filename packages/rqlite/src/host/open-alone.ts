@@ -3,10 +3,10 @@ import { join } from 'node:path'
 import { DbClusterError, type Logger } from '@dbcluster/protocol'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import type { RqliteBinary } from '../binary/describe-rqlited.js'
+import { completeFirstSnapshot } from '../internals/first-snapshot.js'
 import { createReplicaProcess } from '../process/create-replica-process.js'
 import type { ProcessHost } from '../process/process-host.js'
 import { replicaFiles } from '../process/replica-files.js'
-import { completeFirstSnapshot } from './first-snapshot.js'
 
 /** What an rqlited is started with that is alone. */
 export interface LoneStart {

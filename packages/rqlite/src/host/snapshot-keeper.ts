@@ -1,10 +1,10 @@
 import { stat } from 'node:fs/promises'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { RqliteClient } from '../client/rqlite-client.js'
+import { snapshotSince } from '../internals/snapshot-files.js'
+import { syncSnapshots } from '../internals/sync-to-disk.js'
 import { replicaFiles } from '../process/replica-files.js'
 import { logBudget } from './log-budget.js'
-import { snapshotSince } from './snapshot-since.js'
-import { syncSnapshots } from './sync-to-disk.js'
 
 /** When a replica that runs is due for a snapshot. */
 export interface SnapshotPolicy {

@@ -1,10 +1,10 @@
 import { rm } from 'node:fs/promises'
 import type { StopRecord } from '@dbcluster/protocol'
 import type { RaftView } from '../client/types.js'
+import { raftLogEnd } from '../internals/raft-log.js'
+import { syncToDisk } from '../internals/sync-to-disk.js'
 import { readMarkedFile, writeMarkedFile } from '../process/marked-files.js'
-import { raftLogEnd } from '../process/raft-log.js'
 import { replicaFiles } from '../process/replica-files.js'
-import { syncToDisk } from './sync-to-disk.js'
 
 /**
  * Leaves the record of a replica whose process is gone, if it may leave one; on disk when this resolves, with the database.

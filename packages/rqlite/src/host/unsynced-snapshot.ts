@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises'
 import { uptime } from 'node:os'
 import { DbClusterError } from '@dbcluster/protocol'
+import { syncSnapshots } from '../internals/sync-to-disk.js'
 import { readJsonFile, removeFile, replicaFiles, writeJsonFile } from '../process/replica-files.js'
-import { syncSnapshots } from './sync-to-disk.js'
 
 /**
  * Runs a request for a snapshot, and syncs what rqlited wrote. rqlited changes its only snapshot in place and does not sync the data,

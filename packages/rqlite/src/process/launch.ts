@@ -4,6 +4,7 @@ import type { Logger } from '@dbcluster/protocol'
 import { RQLITED_ENVIRONMENT, replicaArguments } from '../arguments/replica-arguments.js'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import type { RqliteBinary } from '../binary/describe-rqlited.js'
+import { moveVoters } from '../internals/voters-on-disk.js'
 import { writeSecurityFiles } from '../security/security-files.js'
 import type { Clock } from './clock.js'
 import type { ProcessHost, RunningProcess } from './process-host.js'
@@ -18,7 +19,6 @@ import { checkStart, hasRaftState } from './raft-state.js'
 import { makeReplicaDirectories, type ReplicaFiles, rotateLog } from './replica-files.js'
 import { setSnapshotsToWalMode } from './snapshot-mode.js'
 import { stopStrays } from './stop-strays.js'
-import { moveVoters } from './voters-on-disk.js'
 
 /**
  * With this file in its directory, rqlited 9.2 and newer keep the SQLite file of the last run. A start must build it from the snapshot

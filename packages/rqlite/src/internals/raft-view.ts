@@ -1,5 +1,5 @@
 import { DbClusterError } from '@dbcluster/protocol'
-import type { RaftServer, RaftView, RqliteNode } from './types.js'
+import type { RaftServer, RaftView, RqliteNode } from '../client/types.js'
 
 type Json = Readonly<Record<string, unknown>>
 

@@ -1,6 +1,6 @@
+import { writeDurably } from '../process/replica-files.js'
 import { BOLT, type BoltEntry, BoltFile } from './bolt-file.js'
 import { keyOf, LOG_BUCKET, raftLogFile } from './raft-log.js'
-import { writeDurably } from './replica-files.js'
 
 /** BoltDB takes the size of pages from the file. */
 const PAGE_BYTES = 4_096

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
+import { replicaFiles } from '../process/replica-files.js'
 import { BoltFile } from './bolt-file.js'
-import { replicaFiles } from './replica-files.js'
 
 /** The bucket that has the entries, by their indexes. The other one, `conf`, has the term and the vote. */
 export const LOG_BUCKET = 'logs'

@@ -2,8 +2,8 @@ import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DbClusterError } from '@dbcluster/protocol'
 import type { RaftPeer } from '../arguments/replica-spec.js'
+import { readJsonFile, replicaFiles, SNAPSHOT_DIRECTORIES, writeJsonFile } from '../process/replica-files.js'
 import { hasConfigurationAfter } from './raft-log.js'
-import { readJsonFile, replicaFiles, SNAPSHOT_DIRECTORIES, writeJsonFile } from './replica-files.js'
 
 /** What rqlited notes with a snapshot, as far as it is of use here. */
 interface SnapshotMeta {
