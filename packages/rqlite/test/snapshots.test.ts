@@ -1,4 +1,5 @@
 import { stat } from 'node:fs/promises'
+import { join } from 'node:path'
 import { afterEach, describe, expect, test } from '@jest/globals'
 import { takeSnapshot } from '../src/host/take-snapshot.js'
 import type { RqliteClient, SnapshotPolicy } from '../src/index.js'
@@ -31,7 +32,8 @@ describe('a snapshot that failed', () => {
     const client = { ...clientOf(one), snapshot: () => Promise.reject(new Error('the node was killed')) }
     const { capabilities } = binary
     await expect(takeSnapshot({ directory: directoryOf(one), client, capabilities })).rejects.toThrow('killed')
-    const failing = { ...client, snapshot: async () => void (await stat(files.fullNeeded)) }
+    const fullNeeded = join(files.data, 'rsnapshots', 'FULL_NEEDED')
+    const failing = { ...client, snapshot: async () => void (await stat(fullNeeded)) }
     await takeSnapshot({ directory: directoryOf(one), client: failing, capabilities })
     await expect(stat(files.snapshotOpen)).rejects.toThrow('ENOENT')
   })

@@ -1,4 +1,5 @@
 import { DbClusterError, type ErrorCode } from '@dbcluster/protocol'
+import { isInfiniteResult, knownFailure } from '../internals/error-texts.js'
 
 /**
  * What is certain about a request that failed: it never reached rqlited; it reached it and nothing was applied; or
@@ -12,50 +13,12 @@ export interface RequestKind {
   readonly writes: boolean
 }
 
-interface Rule {
-  readonly text: RegExp
-  readonly code: ErrorCode
-  readonly outcome: Outcome
-  readonly hint: string
-}
-
 const RETRY = 'send it again'
-
-/**
- * Texts of rqlite's store and http packages and of hashicorp/raft, in the body of an error status or as `error` within
- * status 200. First match counts; what isn't here is unknown. Failures on another node come first, since they quote the
- * other node's text.
- */
-const RULES: readonly Rule[] = [
-  { text: /remote node/, code: 'OUTCOME_UNKNOWN', outcome: 'unknown', hint: '' },
-  { text: /leadership lost while committing/, code: 'OUTCOME_UNKNOWN', outcome: 'unknown', hint: '' },
-  { text: /raft is already shutdown/, code: 'OUTCOME_UNKNOWN', outcome: 'unknown', hint: '' },
-  { text: /^leader not found/, code: 'NO_LEADER', outcome: 'notApplied', hint: `${RETRY} when a leader is elected` },
-  { text: /^(?:node is )?not (?:the )?leader/, code: 'NOT_LEADER', outcome: 'notApplied', hint: 'ask the leader' },
-  { text: /leadership transfer in progress/, code: 'NO_LEADER', outcome: 'notApplied', hint: RETRY },
-  { text: /timed out enqueuing operation/, code: 'OVERLOADED', outcome: 'notApplied', hint: `${RETRY} later` },
-  { text: /^store not (?:open|ready)/, code: 'DATABASE_UNAVAILABLE', outcome: 'notApplied', hint: RETRY },
-  { text: /^load in progress/, code: 'DATABASE_UNAVAILABLE', outcome: 'notApplied', hint: RETRY },
-  {
-    text: /^stale read/,
-    code: 'DATABASE_UNAVAILABLE',
-    outcome: 'notApplied',
-    hint: 'ask the leader, or accept older data',
-  },
-  {
-    // A deferred constraint is checked when the transaction ends.
-    text: /^FOREIGN KEY constraint failed/,
-    code: 'SQLITE_CONSTRAINT_FOREIGNKEY',
-    outcome: 'notApplied',
-    hint: 'each row must refer to a row that exists when the transaction ends',
-  },
-  { text: /^SQL rewrite:/, code: 'SQL_ERROR', outcome: 'notApplied', hint: 'correct the statement' },
-]
 
 /** The error for a failure that rqlited reported for a request as a whole. */
 export const requestError = (kind: RequestKind, status: number, text: string): DbClusterError => {
   const said = text.trim().slice(0, 500)
-  const rule = RULES.find((candidate) => candidate.text.test(said))
+  const rule = knownFailure(said)
   if (rule !== undefined) {
     return rule.outcome === 'unknown'
       ? unknownOutcome(kind, said)
@@ -71,7 +34,7 @@ export const requestError = (kind: RequestKind, status: number, text: string): D
       'check which rqlited answers on this port',
     )
   }
-  if (/unsupported value: [+-]Inf/.test(said) && !kind.writes) {
+  if (isInfiniteResult(said) && !kind.writes) {
     return certain(kind, 'SQL_ERROR', 'notApplied', 'a result is infinite, which JSON cannot carry', 'CAST it AS TEXT')
   }
   return unknownOutcome(kind, `status ${status} ${said}`)

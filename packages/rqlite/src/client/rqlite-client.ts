@@ -1,5 +1,6 @@
 import { type Consistency, DbClusterError } from '@dbcluster/protocol'
 import type { RqliteCapabilities } from '../binary/capabilities.js'
+import { isNothingToSnapshot } from '../internals/error-texts.js'
 import { nodesOf, raftViewOf } from '../internals/raft-view.js'
 import { basicAuthorization, type ReplicaCredential } from '../security/replica-credential.js'
 import { decodeReply } from './decode-results.js'
@@ -176,7 +177,7 @@ export const createRqliteClient = (init: RqliteClientInit): RqliteClient => {
       const path = trailingEntries === undefined ? '/snapshot' : `/snapshot?trailing_logs=${trailingEntries}`
       const request = { what: 'snapshot', writes: false, method: 'POST', path } as const
       const { status, text } = await channel.send(request, options)
-      if (status === 200 || status === 204 || NOTHING_TO_SNAPSHOT.test(text)) return
+      if (status === 200 || status === 204 || isNothingToSnapshot(text)) return
       throw requestError(request, status, text)
     },
     async remove(raftId, options) {
@@ -213,9 +214,6 @@ const AS_WRITTEN = 'blob_array&norwrandom&norwtime'
  * with a write waits for that. One that begins with a read fails at once, on this replica alone, which then lacks the entry for ever.
  */
 const TAKE_WRITE_LOCK: RqliteStatement = { sql: 'PRAGMA incremental_vacuum(1)' }
-
-/** Comes with status 500 from versions that do not answer 204. */
-const NOTHING_TO_SNAPSHOT = /nothing new to snapshot|no WAL data available for snapshot/
 
 /** For each read that looks for the cause of an error. */
 const READ_AFTER_LIMIT_MS = 5_000

@@ -1,9 +1,10 @@
 import { rm } from 'node:fs/promises'
-import { join } from 'node:path'
 import { DbClusterError, type Logger } from '@dbcluster/protocol'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import type { RqliteBinary } from '../binary/describe-rqlited.js'
+import { fileRefusalIn } from '../internals/error-texts.js'
 import { completeFirstSnapshot } from '../internals/first-snapshot.js'
+import { raftLogFile } from '../internals/raft-log.js'
 import { createReplicaProcess } from '../process/create-replica-process.js'
 import type { ProcessHost } from '../process/process-host.js'
 import { replicaFiles } from '../process/replica-files.js'
@@ -26,7 +27,7 @@ export const openAlone = async (spec: ReplicaSpec, { binary, logger, processes, 
   const { data, member } = replicaFiles(directory)
   await completeFirstSnapshot(directory, [{ peerId: '', raftId, host, raftPort, httpPort }])
   // Without a log it counts as a first start.
-  await rm(join(data, 'raft.db'))
+  await rm(raftLogFile(directory))
   const alone = createReplicaProcess({ binary, spec: { ...spec, start: { kind: 'bootstrap' } } })({
     logger,
     host: processes,
@@ -44,11 +45,8 @@ export const openAlone = async (spec: ReplicaSpec, { binary, logger, processes, 
   }
 }
 
-/** How rqlited says in its log that SQLite refuses the file, with a backslash before each quote. */
-const REFUSAL = /open SQLite file failed: (?:disable autocheckpointing: )?((?:[^"\\]|\\.)+)/
-
 const refusalIn = (error: unknown): DbClusterError | undefined => {
-  const reason = REFUSAL.exec(String(error))?.[1]?.replaceAll('\\"', '"')
+  const reason = fileRefusalIn(String(error))
   if (reason === undefined) return undefined
   return new DbClusterError('RQLITED_REFUSED', `rqlited cannot open the file: ${reason}`, {
     hint: 'a newer SQLite may have written it: change what is named, and import it again',

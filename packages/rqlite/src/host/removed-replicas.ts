@@ -1,10 +1,10 @@
-import { readdir, stat } from 'node:fs/promises'
-import { join } from 'node:path'
+import { stat } from 'node:fs/promises'
 import type { CopyPosition } from '@dbcluster/protocol'
 import { raftLogEnd } from '../internals/raft-log.js'
+import { snapshotIndexByName } from '../internals/snapshot-files.js'
 import { readMarkedFile } from '../process/marked-files.js'
 import { readMember } from '../process/raft-state.js'
-import { replicaFiles, SNAPSHOT_DIRECTORIES } from '../process/replica-files.js'
+import { replicaFiles } from '../process/replica-files.js'
 import { readLastState } from './last-state.js'
 import { type QuarantineEntry, quarantined } from './quarantine.js'
 import { readStopRecord } from './stop-record.js'
@@ -70,15 +70,8 @@ const positionOf = async (directory: string, appliedIndex: number | undefined): 
   const index = appliedIndex ?? (await readStopRecord(directory))?.lastIndex
   if (index !== undefined) return { recovery, index }
   // rqlited empties the write-ahead log with each snapshot and at each start, so this file has nothing that came after the snapshot.
-  if ((await sizeOf(wal)) === 0) return { recovery, index: await snapshotIndexOf(directory) }
+  if ((await sizeOf(wal)) === 0) return { recovery, index: await snapshotIndexByName(directory) }
   return { recovery, index: await raftLogEnd(directory), estimated: true }
-}
-
-/** rqlited names a snapshot after its term, its index and its time. 0 without a snapshot. */
-const snapshotIndexOf = async (directory: string): Promise<number> => {
-  const { data } = replicaFiles(directory)
-  const names = await Promise.all(SNAPSHOT_DIRECTORIES.map((name) => readdir(join(data, name)).catch(() => [])))
-  return Math.max(0, ...names.flat().map((name) => Number(/^\d+-(\d+)-\d+$/.exec(name)?.[1] ?? 0)))
 }
 
 const sizeOf = (file: string): Promise<number> =>

@@ -5,6 +5,7 @@ import { connect as connectTls } from 'node:tls'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import { timingOf } from '../arguments/timing.js'
 import type { RqliteClient } from '../client/rqlite-client.js'
+import { RAFT, TIMEOUT_NOW } from '../internals/raft-wire.js'
 import { lookAgainMs } from '../process/look-again.js'
 import { raftTls } from '../security/raft-tls.js'
 import { dial } from './dial.js'
@@ -12,12 +13,6 @@ import { dial } from './dial.js'
 /** The voters must have been seen down within one heartbeat timeout, which is 500 ms at least. */
 const LOOKS = { shortestMs: 10, longestMs: 60 } as const
 const SEND_LIMIT_MS = 1_000
-
-/**
- * Raft's `TimeoutNow`: a follower that receives it stands for election at once. Leaders send it to hand over their role.
- * The first byte tells rqlite that Raft's own protocol follows (`net_transport.go` of hashicorp/raft has the rest).
- */
-const TIMEOUT_NOW = Buffer.from([1, 3, 0x81, 0xaf, ...Buffer.from('ProtocolVersion'), 3])
 
 /**
  * Makes a replica that is being started stand for election as soon as it can win. By itself, a follower first waits for a leader, for
@@ -83,7 +78,7 @@ const sendTimeoutNow = async (spec: ReplicaSpec): Promise<void> => {
   const [to, tls] = [{ host: spec.raftHost, port: spec.raftPort }, raftTls(spec)]
   const socket = tls === undefined ? connect(to) : connectTls({ ...to, ...tls })
   try {
-    socket.write(TIMEOUT_NOW)
+    socket.write(Buffer.concat([RAFT, TIMEOUT_NOW]))
     await once(socket, 'data', { signal: AbortSignal.timeout(SEND_LIMIT_MS) })
   } catch {
     // The followers elect a leader by themselves.

@@ -3,23 +3,13 @@ import { connect, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import type { RqliteClient } from '../client/rqlite-client.js'
+import { ENTRIES_OF_TERM_0, RAFT, termIn } from '../internals/raft-wire.js'
 import { raftTls } from '../security/raft-tls.js'
 
 /** One that does not answer for so long is asked for its status, which finds out why. */
 const LIMIT_MS = 1_000
 /** A database that is asked about again within this time gets a connection. When nobody needed that for so long, it is closed. */
 const BUSY_MS = 10_000
-
-/** The first byte of a connection tells rqlite that Raft's own protocol follows. */
-export const RAFT = Buffer.from([1])
-/**
- * Raft's `AppendEntries` of term 0. Each replica refuses that, names its own term, and does nothing else
- * (`net_transport.go` and `raft.go` of hashicorp/raft).
- */
-export const ENTRIES_OF_TERM_0 = Buffer.from([0, 0x81, 0xaf, ...Buffer.from('ProtocolVersion'), 3])
-/** Begins an answer without an error. */
-const NO_ERROR = 0xa0
-const TERM = Buffer.from([0xa4, ...Buffer.from('Term')])
 
 /**
  * Makes the question whether a replica that was seen leading in a term still does. False also when that is not known: then its status tells,
@@ -74,10 +64,9 @@ class RaftLine {
         const [bytes] = (await once(socket, 'data', { signal })) as [Buffer]
         answer = Buffer.concat([answer, bytes])
         const term = termIn(answer)
-        if (answer[0] !== NO_ERROR) break
         if (term !== undefined) return term
       }
-      throw new Error('the question was refused')
+      throw new Error('the connection is closed')
     } catch (error) {
       socket?.destroy()
       throw error
@@ -101,15 +90,4 @@ class RaftLine {
     socket.setNoDelay(true)
     socket.unref()
   }
-}
-
-/** The term is the last field of an answer; undefined while that is not whole. */
-const termIn = (answer: Buffer): number | undefined => {
-  const at = answer.lastIndexOf(TERM) + TERM.length
-  const first = answer[at]
-  if (at < TERM.length || first === undefined) return undefined
-  // MessagePack: up to 127 the value itself, else how many bytes it has.
-  if (first < 0x80) return first
-  const size = 2 ** (first - 0xcc)
-  return answer.length > at + size ? Number(`0x${answer.toString('hex', at + 1, at + 1 + size)}`) : undefined
 }

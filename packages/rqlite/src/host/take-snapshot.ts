@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs'
 import { rm, writeFile } from 'node:fs/promises'
-import { basename, join } from 'node:path'
 import type { RqliteCapabilities } from '../binary/capabilities.js'
 import type { RqliteClient } from '../client/rqlite-client.js'
-import { replicaFiles, SNAPSHOT_DIRECTORIES } from '../process/replica-files.js'
+import { requireWholeSnapshot } from '../internals/snapshot-files.js'
+import { replicaFiles } from '../process/replica-files.js'
 import { TRAILING_ENTRIES } from './log-budget.js'
 import { withSync } from './unsynced-snapshot.js'
 
@@ -30,7 +30,7 @@ export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
   const { directory, client, capabilities, trailingEntries = TRAILING_ENTRIES } = of
   const { snapshotOpen } = replicaFiles(directory)
   const guards = capabilities.failedSnapshotLeavesHole
-  if (of.isWhole === true || (guards && hasOpenSnapshot(directory))) await requireWhole(directory)
+  if (of.isWhole === true || (guards && hasOpenSnapshot(directory))) await requireWholeSnapshot(directory)
   if (guards) await writeFile(snapshotOpen, '', { mode: 0o600 })
   await withSync(directory, () => client.snapshot({ timeoutMs: SNAPSHOT_LIMIT_MS, trailingEntries }))
   if (guards) await rm(snapshotOpen, { force: true })
@@ -38,10 +38,3 @@ export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
 
 /** Whether the last snapshot was not seen to succeed. One that rqlited takes by itself would have a hole then. */
 export const hasOpenSnapshot = (directory: string): boolean => existsSync(replicaFiles(directory).snapshotOpen)
-
-/** Sets rqlited's own flag, in the directory of snapshots that this version uses. */
-const requireWhole = async (directory: string): Promise<void> => {
-  const { data, fullNeeded } = replicaFiles(directory)
-  for (const kind of SNAPSHOT_DIRECTORIES)
-    if (existsSync(join(data, kind))) await writeFile(join(data, kind, basename(fullNeeded)), '', { mode: 0o600 })
-}

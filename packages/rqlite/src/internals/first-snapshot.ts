@@ -3,6 +3,8 @@ import { dirname, join } from 'node:path'
 import type { ReplicaAssignment } from '@dbcluster/protocol'
 import { hostAndPort } from '../arguments/replica-arguments.js'
 import { replicaFiles, writeJsonFile } from '../process/replica-files.js'
+import { rqliteFiles } from './data-directory.js'
+import { raftLogFile } from './raft-log.js'
 import { syncFile } from './sync-to-disk.js'
 
 /** As rqlited names them: term, index, and when it was taken. */
@@ -10,15 +12,15 @@ const ID = '1-1-0'
 
 /** Begins the first Raft state of a replica. @returns where its SQLite file belongs */
 export const beginFirstSnapshot = async (directory: string): Promise<string> => {
-  const { data } = replicaFiles(directory)
   const path = firstSnapshotFile(directory)
   await mkdir(join(dirname(path), ID), { recursive: true, mode: 0o700 })
   // rqlited turns the empty file into its log. Without a file, it would start as a new node.
-  await writeFile(join(data, 'raft.db'), '', { mode: 0o600 })
+  await writeFile(raftLogFile(directory), '', { mode: 0o600 })
   return path
 }
 
-const firstSnapshotFile = (directory: string): string => join(replicaFiles(directory).data, 'rsnapshots', `${ID}.db`)
+const firstSnapshotFile = (directory: string): string =>
+  join(rqliteFiles(replicaFiles(directory).data).snapshots[0], `${ID}.db`)
 
 /**
  * Completes the first Raft state of a replica around its SQLite file: a snapshot that names all voters, and an empty log.

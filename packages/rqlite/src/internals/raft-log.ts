@@ -1,6 +1,7 @@
-import { join } from 'node:path'
+import { access } from 'node:fs/promises'
 import { replicaFiles } from '../process/replica-files.js'
 import { BoltFile } from './bolt-file.js'
+import { rqliteFiles } from './data-directory.js'
 
 /** The bucket that has the entries, by their indexes. The other one, `conf`, has the term and the vote. */
 export const LOG_BUCKET = 'logs'
@@ -9,7 +10,14 @@ export const LOG_BUCKET = 'logs'
 const CONFIGURATION = Buffer.from('\xa4Type\x05', 'latin1')
 
 /** Where rqlited keeps the Raft log of a replica. */
-export const raftLogFile = (directory: string): string => join(replicaFiles(directory).data, 'raft.db')
+export const raftLogFile = (directory: string): string => rqliteFiles(replicaFiles(directory).data).raftLog
+
+/** rqlited takes a replica without this file for a new one (store.IsNewNode). */
+export const hasRaftLog = (directory: string): Promise<boolean> =>
+  access(raftLogFile(directory)).then(
+    () => true,
+    () => false,
+  )
 
 /** The key of the entry with this index. */
 export const keyOf = (index: number): Buffer => {

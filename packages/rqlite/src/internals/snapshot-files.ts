@@ -1,18 +1,67 @@
-import { readdir, stat } from 'node:fs/promises'
-import { basename, join } from 'node:path'
-import { replicaFiles, SNAPSHOT_DIRECTORIES } from '../process/replica-files.js'
+/** Reads and marks the files in a replica's directories of snapshots. */
+import { existsSync } from 'node:fs'
+import { open, readdir, rm, stat, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { replicaFiles } from '../process/replica-files.js'
+import { FULL_NEEDED, type RqliteFiles, rqliteFiles } from './data-directory.js'
+
+/** The write and read versions in a SQLite file's header (https://sqlite.org/fileformat2.html#file_format_version_numbers). */
+const VERSIONS_AT = 18
+const ROLLBACK_JOURNAL = Buffer.from([1, 1])
+const WAL = Buffer.from([2, 2])
+
+const filesOf = (directory: string): RqliteFiles => rqliteFiles(replicaFiles(directory).data)
 
 /** Whether a replica has a snapshot, or a part of one, that was written after this time (Unix, in milliseconds). */
 export const snapshotSince = async (directory: string, sinceMs: number): Promise<boolean> => {
-  const { data, fullNeeded } = replicaFiles(directory)
-  for (const kind of SNAPSHOT_DIRECTORIES) {
-    const path = join(data, kind)
+  for (const path of filesOf(directory).snapshots) {
     const names = await readdir(path, { recursive: true }).catch((): string[] => [])
     for (const name of names) {
-      if (name === basename(fullNeeded)) continue // only a request for a snapshot
+      if (name === FULL_NEEDED) continue // only a request for a snapshot
       const found = await stat(join(path, name)).catch(() => undefined)
       if (found !== undefined && found.mtimeMs > sinceMs) return true
     }
   }
   return false
+}
+
+/** The log index of the newest snapshot, or 0. rqlited names a snapshot after its term, its index and its time. */
+export const snapshotIndexByName = async (directory: string): Promise<number> => {
+  const names = await Promise.all(filesOf(directory).snapshots.map((path) => readdir(path).catch(() => [])))
+  return Math.max(0, ...names.flat().map((name) => Number(/^\d+-(\d+)-\d+$/.exec(name)?.[1] ?? 0)))
+}
+
+/** Makes the next snapshot hold the whole database. Sets rqlited's own flag, in the directory that this version uses. */
+export const requireWholeSnapshot = async (directory: string): Promise<void> => {
+  for (const path of filesOf(directory).snapshots)
+    if (existsSync(path)) await writeFile(join(path, FULL_NEEDED), '', { mode: 0o600 })
+}
+
+/**
+ * Makes the next start build the SQLite file from the snapshot and the log. That repairs a damaged file, and readers notice a new run
+ * by the new inode. The replica must be stopped.
+ */
+export const requireStartFromSnapshot = async (directory: string): Promise<void> => {
+  const { keepFileMark, snapshots } = filesOf(directory)
+  await rm(keepFileMark, { force: true })
+  await setToWalMode(snapshots[0])
+}
+
+/**
+ * A snapshot that was made from an imported file has the journal mode of that file. rqlited 8.43 refuses to add a WAL to a file in
+ * another mode, and then cannot start any more. This also repairs such a replica.
+ */
+const setToWalMode = async (folder: string): Promise<void> => {
+  const names = await readdir(folder).catch((): string[] => [])
+  for (const name of names.filter((one) => one.endsWith('.db'))) {
+    const file = await open(join(folder, name), 'r+')
+    try {
+      const { buffer } = await file.read(Buffer.alloc(WAL.length), 0, WAL.length, VERSIONS_AT)
+      if (!buffer.equals(ROLLBACK_JOURNAL)) continue
+      await file.write(WAL, 0, WAL.length, VERSIONS_AT)
+      await file.sync()
+    } finally {
+      await file.close()
+    }
+  }
 }

@@ -1,6 +1,7 @@
 import { open, readdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { replicaFiles, SNAPSHOT_DIRECTORIES } from '../process/replica-files.js'
+import { replicaFiles } from '../process/replica-files.js'
+import { rqliteFiles } from './data-directory.js'
 
 /**
  * Brings the SQLite file and the snapshots of a stopped replica to the disk. rqlited syncs neither: it builds the file anew
@@ -14,7 +15,7 @@ export const syncToDisk = async (directory: string): Promise<void> => {
 /** Brings the snapshots of a replica to the disk. It may run. */
 export const syncSnapshots = async (directory: string): Promise<void> => {
   const { data } = replicaFiles(directory)
-  const files = (await Promise.all(SNAPSHOT_DIRECTORIES.map((kind) => filesIn(join(data, kind))))).flat()
+  const files = (await Promise.all(rqliteFiles(data).snapshots.map(filesIn))).flat()
   await Promise.all([...files, ...new Set([data, ...files.map(dirname)])].map(syncUnlessGone))
 }
 

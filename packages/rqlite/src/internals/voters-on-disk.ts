@@ -2,7 +2,8 @@ import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DbClusterError } from '@dbcluster/protocol'
 import type { RaftPeer } from '../arguments/replica-spec.js'
-import { readJsonFile, replicaFiles, SNAPSHOT_DIRECTORIES, writeJsonFile } from '../process/replica-files.js'
+import { readJsonFile, replicaFiles, writeJsonFile } from '../process/replica-files.js'
+import { rqliteFiles } from './data-directory.js'
 import { hasConfigurationAfter } from './raft-log.js'
 
 /** What rqlited notes with a snapshot, as far as it is of use here. */
@@ -76,7 +77,7 @@ const writeServers = ({ path, meta }: Snapshot, Servers: SnapshotMeta['Configura
  */
 const newestSnapshot = async (directory: string): Promise<Snapshot | undefined> => {
   const { data } = replicaFiles(directory)
-  const found = await Promise.all(SNAPSHOT_DIRECTORIES.map((kind) => snapshotsIn(join(data, kind))))
+  const found = await Promise.all(rqliteFiles(data).snapshots.map(snapshotsIn))
   return found
     .flat()
     .sort((a, b) => b.meta.Term - a.meta.Term || b.meta.Index - a.meta.Index || (a.path < b.path ? 1 : -1))[0]

@@ -1,9 +1,8 @@
-import { rm } from 'node:fs/promises'
-import { join } from 'node:path'
 import type { Logger } from '@dbcluster/protocol'
 import { RQLITED_ENVIRONMENT, replicaArguments } from '../arguments/replica-arguments.js'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import type { RqliteBinary } from '../binary/describe-rqlited.js'
+import { requireStartFromSnapshot } from '../internals/snapshot-files.js'
 import { moveVoters } from '../internals/voters-on-disk.js'
 import { writeSecurityFiles } from '../security/security-files.js'
 import type { Clock } from './clock.js'
@@ -17,14 +16,7 @@ import {
 } from './process-record.js'
 import { checkStart, hasRaftState } from './raft-state.js'
 import { makeReplicaDirectories, type ReplicaFiles, rotateLog } from './replica-files.js'
-import { setSnapshotsToWalMode } from './snapshot-mode.js'
 import { stopStrays } from './stop-strays.js'
-
-/**
- * With this file in its directory, rqlited 9.2 and newer keep the SQLite file of the last run. A start must build it from the snapshot
- * and the log: that repairs a damaged file, and readers notice a new run by the new inode.
- */
-export const KEEP_FILE_MARK = 'clean_snapshot'
 
 export interface LaunchContext {
   readonly spec: ReplicaSpec
@@ -60,8 +52,7 @@ export const launch = async (context: LaunchContext): Promise<Launched> => {
     })
   const args = replicaArguments(binary, spec, files.data)
   await writeSecurityFiles(spec, Date.now())
-  await rm(join(files.data, KEEP_FILE_MARK), { force: true })
-  await setSnapshotsToWalMode(files)
+  await requireStartFromSnapshot(spec.directory)
   await rotateLog(files)
   await writeProcessRecord(files, processRecord(spec, args, null))
   const process = await host.spawn({ path: binary.path, args, environment: RQLITED_ENVIRONMENT, logFile: files.log })

@@ -1,7 +1,6 @@
-import { access } from 'node:fs/promises'
-import { join } from 'node:path'
 import { DbClusterError } from '@dbcluster/protocol'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
+import { hasRaftLog } from '../internals/raft-log.js'
 import { readMarkedFile, writeMarkedFile } from './marked-files.js'
 import { replicaFiles } from './replica-files.js'
 
@@ -15,13 +14,7 @@ export type RaftStateOnDisk = 'absent' | 'unfinished' | 'member'
 
 /** Looks at a replica's directory, the one of {@link ReplicaSpec}. */
 export const raftStateOf = async (directory: string): Promise<RaftStateOnDisk> => {
-  const files = replicaFiles(directory)
-  // rqlite itself takes a node without this file for a new one (store.IsNewNode).
-  const present = await access(join(files.data, 'raft.db')).then(
-    () => true,
-    () => false,
-  )
-  if (!present) return 'absent'
+  if (!(await hasRaftLog(directory))) return 'absent'
   return (await readMember(directory)) === undefined ? 'unfinished' : 'member'
 }
 

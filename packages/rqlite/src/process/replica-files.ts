@@ -1,9 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { chmod, mkdir, open, rename, rm, stat, truncate, unlink, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { rqliteFiles } from '../internals/data-directory.js'
 
-/** Where rqlited keeps snapshots, in 8 and since. */
-export const SNAPSHOT_DIRECTORIES: readonly string[] = ['rsnapshots', 'wsnapshots']
+/** The directory that rqlited is started with. */
+const DATA = 'rqlite'
 
 /** Where a replica keeps what. */
 export interface ReplicaFiles {
@@ -27,8 +28,6 @@ export interface ReplicaFiles {
   readonly snapshotOpen: string
   /** There from before a snapshot until that is synced. It names the boot of the machine. */
   readonly snapshotUnsynced: string
-  /** rqlited's own: its next snapshot holds the whole database, not what changed since the last one. */
-  readonly fullNeeded: string
   /** The SQLite file. rqlited makes it anew when it starts, and when it installs a snapshot. */
   readonly database: string
   /** What rqlited's SQLite file will be brought up to by the next checkpoint. */
@@ -38,7 +37,7 @@ export interface ReplicaFiles {
 }
 
 export const replicaFiles = (directory: string): ReplicaFiles => ({
-  data: join(directory, 'rqlite'),
+  data: join(directory, DATA),
   process: join(directory, 'process.json'),
   member: join(directory, 'member.json'),
   stopped: join(directory, 'stopped.json'),
@@ -48,9 +47,8 @@ export const replicaFiles = (directory: string): ReplicaFiles => ({
   recover: join(directory, 'recover.json'),
   snapshotOpen: join(directory, 'snapshot.open'),
   snapshotUnsynced: join(directory, 'snapshot.unsynced'),
-  fullNeeded: join(directory, 'rqlite', 'rsnapshots', 'FULL_NEEDED'),
-  database: join(directory, 'rqlite', 'db.sqlite'),
-  wal: join(directory, 'rqlite', 'db.sqlite-wal'),
+  database: rqliteFiles(join(directory, DATA)).database,
+  wal: rqliteFiles(join(directory, DATA)).wal,
   log: join(directory, 'rqlited.log'),
   previousLog: join(directory, 'rqlited.log.1'),
 })

@@ -1,5 +1,6 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
+import { logSaysPortsTaken } from '../internals/error-texts.js'
 import { replicaFiles } from './replica-files.js'
 
 /** Why an rqlited does not run, with its last words. Its details tell whether another program has its ports. */
@@ -10,7 +11,7 @@ export const startError = (
   const said = output === '' ? '' : `; its last output:\n${output}`
   return new DbClusterError('RQLITED_START_FAILED', `rqlited of ${database} does not run: ${why}${said}`, {
     hint: `see ${replicaFiles(directory).log}; it may be a port in use, a full disk or an unreadable directory`,
-    details: { directory, httpPort, raftPort, portsTaken: output.includes('address already in use') },
+    details: { directory, httpPort, raftPort, portsTaken: logSaysPortsTaken(output) },
     cause,
   })
 }
