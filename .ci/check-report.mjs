@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join, relative, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { parseArgs } from 'node:util'
-import { workspaceFolders } from './bootstrap/install.mjs'
+import { workspaceFolders } from '../configs/tooling/bootstrap/install.mjs'
 
 /** The repository's folder. */
 export const ROOT = fileURLToPath(new URL('../../', import.meta.url))
