@@ -2,7 +2,7 @@
  * Installs dbcluster in each way that the documentation names, in empty directories outside the repository, and writes and
  * reads on three nodes with what came out.
  *
- *     node configs/tooling/check-install.mjs [PART...]
+ *     node .ci/check-install.mjs [PART...]
  *
  * Without a part it runs all of `PARTS`. The parts with a git URL install the last commit, not the working tree.
  */
@@ -116,7 +116,7 @@ const PARTS = {
   deploy: (report) => checkDeploy(report),
   registry: async (report, home) => {
     const upstream = run('npm', ['config', 'get', 'registry'], { env: ENV }).trim()
-    const program = join(ROOT, 'configs/tooling/install/registry.mjs')
+    const program = join(ROOT, '.ci/install/registry.mjs')
     const registry = spawn(process.execPath, [program, upstream], { stdio: ['pipe', 'pipe', 'inherit'] })
     try {
       await checkRegistry(report, home, String(await once(registry.stdout, 'data')).trim())

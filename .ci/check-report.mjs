@@ -1,13 +1,11 @@
-import { spawnSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join, relative, resolve } from 'node:path'
-import { fileURLToPath, pathToFileURL } from 'node:url'
+import { join, resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { parseArgs } from 'node:util'
-import { workspaceFolders } from '../configs/tooling/bootstrap/install.mjs'
 
-/** The repository's folder. */
-export const ROOT = fileURLToPath(new URL('../../', import.meta.url))
+export { ROOT } from '../configs/tooling/bootstrap/paths.mjs'
+export { attempt, attemptPnpm, pack, pnpm, run, workspacePackages } from '../configs/tooling/workspace.mjs'
 
 /**
  * Counts checks and tells what each found. A check is a function that returns a list of faults, or nothing, or throws;
@@ -43,41 +41,6 @@ export const createReport = () => {
   }
 }
 
-/** Runs a program to its end and returns what became of it, whatever that is. */
-export const attempt = (command, args, options = {}) => {
-  const { timeoutMs = 300_000, ...rest } = options
-  return spawnSync(command, args, {
-    cwd: ROOT,
-    encoding: 'utf8',
-    stdio: ['ignore', 'pipe', 'pipe'],
-    timeout: timeoutMs,
-    maxBuffer: 64 * 1024 * 1024,
-    ...rest,
-  })
-}
-
-/** Runs a program to its end and returns what it printed. Throws with both streams when it fails. */
-export const run = (command, args, options) => {
-  const result = attempt(command, args, options)
-  if (result.error !== undefined || result.status !== 0) {
-    const why = result.error?.message ?? `exit code ${result.status ?? result.signal}`
-    throw new Error(`${command} ${args.join(' ')}: ${why}\n${result.stdout ?? ''}${result.stderr ?? ''}`.trim())
-  }
-  return result.stdout
-}
-
-/** The pnpm that started this script, or else the pinned one. */
-const pnpmScript = () => {
-  const started = process.env.npm_execpath ?? ''
-  return /pnpm[^/\\]*\.c?js$/.test(started) ? started : join(ROOT, 'configs/tooling/with-pnpm.mjs')
-}
-
-/** Runs pnpm as {@link run} does. */
-export const pnpm = (args, options) => run(process.execPath, [pnpmScript(), ...args], options)
-
-/** Runs pnpm for an answer that may be in its output though it fails: `{ status, stdout, stderr, error }`. */
-export const attemptPnpm = (args, options) => attempt(process.execPath, [pnpmScript(), ...args], options)
-
 /** Gives `use` an empty directory outside the repository, which is gone afterwards whatever happened. */
 export const withTempDir = async (use) => {
   const dir = mkdtempSync(join(tmpdir(), 'dbcluster-check-'))
@@ -86,20 +49,6 @@ export const withTempDir = async (use) => {
   } finally {
     rmSync(dir, { recursive: true, force: true, maxRetries: 3 })
   }
-}
-
-/** All packages and apps, each with its folder and package.json. */
-export const workspacePackages = () =>
-  workspaceFolders().map((path) => ({
-    folder: relative(ROOT, path),
-    path,
-    manifest: JSON.parse(readFileSync(join(path, 'package.json'), 'utf8')),
-  }))
-
-/** Packs one package as it would be published; returns the tarball's path. */
-export const pack = (folder, into) => {
-  const printed = pnpm(['-C', join(ROOT, folder), 'pack', '--json', '--pack-destination', into])
-  return JSON.parse(printed.slice(printed.indexOf('{'))).filename
 }
 
 /** Whether a module is the one that was started. */

@@ -1,5 +1,5 @@
 /**
- * Compares the public surface with its record in configs/surface, and fails when something is gone or has changed
+ * Compares the public surface with its record in .ci/surface/records, and fails when something is gone or has changed
  * incompatibly. Additions pass.
  *
  *   --update         records today's surface, if the check passes
@@ -15,7 +15,7 @@ import { describeExports } from './surface/exports.mjs'
 import { describeInterfaces } from './surface/interfaces.mjs'
 import { testComparison } from './surface/test-comparison.mjs'
 
-const RECORD = join(ROOT, 'configs/surface')
+const RECORD = join(ROOT, '.ci/surface/records')
 const HEADER = '// Written by `pnpm check:surface --update`. Do not edit.\n'
 const ADVICE = `Programs of earlier releases use these. Bring each back, as a deprecated alias or adapter in src/deprecated.ts of its package.
 If no adapter can honour one, add it with its successor to "Names that are gone" in docs/upgrading.md, and run

@@ -2,7 +2,7 @@
  * Follows docs/production.md word by word: three machines with systemd, each block of the page run
  * or written where its first line says (`sh on=10.0.0.1`, `yaml on=… file=…`). Then a node is killed, and one is stopped.
  *
- *     node configs/tooling/check-three-machines.mjs
+ *     node .ci/check-three-machines.mjs
  *
  * Needs root, and of Debian's packages systemd-container, debootstrap, openssh-client, iproute2. The first run installs a
  * Debian below node_modules/.cache.

@@ -52,4 +52,4 @@ jobs:
           node-version: "22"
       - run: sudo apt-get update && sudo apt-get install --yes systemd-container debootstrap debian-archive-keyring
       - run: node configs/tooling/with-pnpm.mjs install
-      - run: sudo env "PATH=$PATH" node configs/tooling/check-three-machines.mjs
+      - run: sudo env "PATH=$PATH" node .ci/check-three-machines.mjs

@@ -10,7 +10,7 @@ import { build } from './bootstrap/build.mjs'
 import { ensureInstalled } from './bootstrap/install.mjs'
 import { ROOT } from './bootstrap/paths.mjs'
 import { pnpmEnvironment } from './bootstrap/pnpm.mjs'
-import { pack, workspacePackages } from '../../.ci/check-report.mjs'
+import { pack, workspacePackages } from './workspace.mjs'
 
 const { values, positionals } = parseArgs({ allowPositionals: true, options: { libp2p: { type: 'boolean' } } })
 const isClient = positionals[0] === 'client'
