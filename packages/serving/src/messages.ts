@@ -1,15 +1,16 @@
+import type { Channel } from '@dbcluster/base'
 import type { ApiInit } from '@dbcluster/gateway'
 import type { UsageDelivery } from '@dbcluster/monitor/usage'
-import type { ClientRequest, ClientResponse, ErrorBody, LogFields } from '@dbcluster/protocol'
+import type { ClientRequest, ClientResponse, LogFields } from '@dbcluster/protocol'
 import type { Grant, GrantRequest } from '@dbcluster/query'
 import type { ReaderPoolInit } from '@dbcluster/reader'
 import type { Figures } from './metrics.js'
 
-/** What a serving process is told when it starts. */
+/** The settings that a serving process gets when it starts. */
 export interface ServingInit {
-  /** Required: a setting that an operator makes must not get lost on the way. */
+  /** Every field is required, so that the compiler reports a setting that the node does not pass on. */
   readonly api: Required<Omit<ApiInit, 'dashboardDirectory'>>
-  /** Bounds of statements, as the node has them. */
+  /** The node's limits for statements. */
   readonly sql: { readonly sqlMaxBytes: number; readonly parametersMax: number }
   /** Reads that may take long run in processes of this program. */
   readonly reader: ReaderPoolInit
@@ -19,33 +20,31 @@ export interface ServingInit {
   readonly slowQueryMs?: number
 }
 
-/** What a node tells a process that serves its HTTP API. A question has an `id`, its answer the same number as `to`. */
-export type NodeMessage =
-  | { readonly type: 'start'; readonly id: number; readonly init: ServingInit }
-  | { readonly type: 'answer'; readonly to: number; readonly response: ClientResponse }
-  | { readonly type: 'grant'; readonly to: number; readonly grant: Grant | undefined }
-  /** rqlited is about to close or replace this file. */
-  | { readonly type: 'release'; readonly id: number; readonly path: string }
-  | { readonly type: 'collectMetrics'; readonly id: number }
-  /** The process sends its counts of usage, and then `done`. */
-  | { readonly type: 'flushUsage'; readonly id: number }
-  | { readonly type: 'sums'; readonly to: number; readonly text: string }
-  /** No new requests: the process ends when those under way are answered. */
-  | { readonly type: 'stop'; readonly id: number }
+/** The methods that a node calls in a serving process. */
+export interface ServingMethods {
+  /** @returns the URL that the process listens on. @throws DbClusterError `LISTEN_FAILED`, `CONFIG_INVALID` */
+  start(init: ServingInit): string
+  /** Closes the file at this path, because rqlited is about to close or replace it. */
+  release(path: string): void
+  collectMetrics(): Figures
+  /** Sends the usage counts before the response. */
+  flushUsage(): void
+  /** Refuses new requests, answers those in progress, and exits. */
+  stop(): void
+}
 
-/** What the process tells the node. */
-export type ServingMessage =
-  | { readonly type: 'ask'; readonly id: number; readonly request: ClientRequest }
-  /** Nobody waits for the answer to this question any more. */
-  | { readonly type: 'cancel'; readonly id: number }
-  | { readonly type: 'askGrant'; readonly id: number; readonly request: GrantRequest }
-  | { readonly type: 'listening'; readonly to: number; readonly url: string }
-  | { readonly type: 'failed'; readonly to: number; readonly error: ErrorBody }
-  | { readonly type: 'done'; readonly to: number }
-  | { readonly type: 'metrics'; readonly to: number; readonly figures: Figures }
-  | { readonly type: 'usage'; readonly delivery: UsageDelivery }
-  /** Asks for the metrics of all serving processes together. */
-  | { readonly type: 'askSums'; readonly id: number }
-  | { readonly type: 'log'; readonly level: LogLevel; readonly message: string; readonly fields: LogFields | undefined }
+/** The methods that a serving process calls in its node. */
+export interface NodeMethods {
+  /** Runs a client's request. It can be cancelled. */
+  answer(request: ClientRequest): ClientResponse
+  grant(request: GrantRequest): Grant | undefined
+  /** The metrics of all serving processes together, as text for Prometheus. */
+  summedMetrics(): string
+  addUsage(delivery: UsageDelivery): void
+  log(line: { readonly level: LogLevel; readonly message: string; readonly fields: LogFields }): void
+}
+
+/** A serving process's end of the channel. */
+export type NodeChannel = Channel<NodeMethods, ServingMethods>
 
 export type LogLevel = 'error' | 'warn' | 'info' | 'debug'

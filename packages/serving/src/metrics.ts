@@ -2,32 +2,32 @@ import { setTimeout } from 'node:timers/promises'
 import { addProcessMetrics } from '@dbcluster/gateway'
 import { AggregatorRegistry, Registry } from 'prom-client'
 
-/** The figures of a process, as prom-client hands them to another process. */
+/** The metrics of a process, in the form that prom-client can aggregate. */
 export type Figures = ReturnType<Registry['getMetricsAsArray']>
 
 /** Distinguishes CPU, memory and event loop of serving processes from those of the node itself. */
 const PREFIX = 'dbcluster_http_'
-/** Anyone may ask for metrics, so they are collected at most once in this time. */
+/** Anyone may request metrics, so they are collected at most once in this time. */
 const COLLECT_EVERY_MS = 1_000
-/** The last known figures stand in for a process that takes longer. */
+/** If a process takes longer, its last known metrics are used. */
 const COLLECT_LIMIT_MS = 1_000
 
-/** The figures of one serving process. As text they are the sums of all, because any process may get `GET /metrics`. */
+/** The metrics of one serving process. `metrics()` returns the sums of all processes, because any process may get `GET /metrics`. */
 export class ServingRegistry extends Registry {
-  readonly #askSums: () => Promise<string>
+  readonly #requestSums: () => Promise<string>
 
-  constructor(askSums: () => Promise<string>) {
+  constructor(requestSums: () => Promise<string>) {
     super()
-    this.#askSums = askSums
+    this.#requestSums = requestSums
     addProcessMetrics(this, PREFIX)
   }
 
   override metrics(): Promise<string> {
-    return this.#askSums()
+    return this.#requestSums()
   }
 }
 
-/** Adds up the figures of processes that come and go. */
+/** Adds up the metrics of all processes, including those that have ended. */
 export class SummedMetrics {
   readonly #latest = new Map<() => Promise<Figures | undefined>, Figures>()
   #ended: Figures = []
@@ -35,13 +35,13 @@ export class SummedMetrics {
 
   /**
    * Includes a process.
-   * @param collect asks the process for its figures
-   * @returns what to call when the process has ended
+   * @param collect requests the metrics of the process
+   * @returns the function to call when the process has ended
    */
   add(collect: () => Promise<Figures | undefined>): () => void {
     this.#latest.set(collect, [])
     return () => {
-      // Counters stay in the sums. Prometheus would take a sum that falls for a counter that began again at 0.
+      // Counters stay in the sums. Prometheus would treat a falling sum as a counter that was reset.
       const counters = (this.#latest.get(collect) ?? []).filter(({ type }) => String(type) !== 'gauge')
       this.#latest.delete(collect)
       this.#ended = AggregatorRegistry.aggregate([this.#ended, counters]).getMetricsAsArray()

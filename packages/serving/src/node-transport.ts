@@ -2,16 +2,15 @@ import type { OperationOf, Transport, TransportAnswer, TransportCallOptions, Tra
 import { type ClientRequest, DbClusterError, fromErrorBody, type OperationName } from '@dbcluster/protocol'
 import { withBytes } from '@dbcluster/query'
 import type { GrantedReads } from './granted-reads.js'
-import type { Link } from './link.js'
-import type { NodeMessage, ServingMessage } from './messages.js'
+import type { NodeChannel } from './messages.js'
 
-/** The way from the HTTP API to the node that this process belongs to. Reads are answered here where the node grants it. */
+/** Connects the HTTP API to this process's node. A read is answered in this process when the node has granted it. */
 export class NodeTransport implements Transport {
-  readonly #link: Link<ServingMessage, NodeMessage>
+  readonly #node: NodeChannel
   readonly #granted: GrantedReads
 
-  constructor(link: Link<ServingMessage, NodeMessage>, granted: GrantedReads) {
-    this.#link = link
+  constructor(node: NodeChannel, granted: GrantedReads) {
+    this.#node = node
     this.#granted = granted
   }
 
@@ -32,24 +31,18 @@ export class NodeTransport implements Transport {
     operation: OperationOf<O>,
     options: TransportCallOptions,
   ): Promise<TransportAnswer<O>> {
-    const answer = (await this.#granted.answer(operation, options)) ?? (await this.#askNode(operation, options))
+    const answer = (await this.#granted.answer(operation, options)) ?? (await this.#sendToNode(operation, options))
     if (operation.op !== 'readPart') return answer
     return { ...answer, result: (await withBytes(answer.result)) as typeof answer.result }
   }
 
-  async #askNode<O extends OperationName>(
+  async #sendToNode<O extends OperationName>(
     operation: OperationOf<O>,
     { signal, ...options }: TransportCallOptions,
   ): Promise<TransportAnswer<O>> {
     const request = { operation, ...options } as ClientRequest
-    const { id, answer } = this.#link.ask<'answer'>((number) => ({ type: 'ask', id: number, request }))
-    const onAbort = (): void => {
-      if (this.#link.cancel(id)) this.#link.send({ type: 'cancel', id })
-    }
-    signal?.addEventListener('abort', onAbort, { once: true })
-    const response = (await answer)?.response
-    signal?.removeEventListener('abort', onAbort)
-    if (response === undefined) throw new DbClusterError('CANCELLED', 'the caller called the request off')
+    const response = await this.#node.request('answer', request, signal)
+    if (response === undefined) throw new DbClusterError('CANCELLED', 'the caller cancelled the request')
     if (!response.ok) throw fromErrorBody(response.error)
     return response as TransportAnswer<O> & typeof response
   }

@@ -1,20 +1,18 @@
-import cluster, { type Worker } from 'node:cluster'
-import type { Duplex } from 'node:stream'
+import { Child, type Handlers } from '@dbcluster/base'
 import type { UsageLedger } from '@dbcluster/monitor/usage'
-import { fromErrorBody, type LogFields, type Logger } from '@dbcluster/protocol'
+import type { LogFields, Logger } from '@dbcluster/protocol'
 import type { QueryService } from '@dbcluster/query'
-import { Link } from './link.js'
-import type { NodeMessage, ServingInit, ServingMessage } from './messages.js'
+import type { NodeMethods, ServingInit, ServingMethods } from './messages.js'
 import { SummedMetrics } from './metrics.js'
 
-/** A process that ended is followed by another one after this time. */
-const RESTART_MS = 500
-/** A process that does not say that it let a file go is ended. */
-const RELEASE_LIMIT_MS = 2_000
-/** An answer about usage waits no longer for a process. Its counts are in a later answer. */
-const FLUSH_LIMIT_MS = 2_000
-/** Without it, glibc keeps what large pieces of a file have taken: 30 MB in each process (mallopt(3), M_MMAP_THRESHOLD). */
-const GIVES_MEMORY_BACK = { MALLOC_MMAP_THRESHOLD_: String(256 * 1024) }
+/** The delay before a process that ended is replaced. */
+const RESTART_DELAY_MS = 500
+/** A process that does not close a file within this time is killed. */
+const RELEASE_TIMEOUT_MS = 2_000
+/** A usage report waits this long for a process. Counts that arrive later are in the next report. */
+const FLUSH_TIMEOUT_MS = 2_000
+/** Without this, glibc keeps the memory of large file chunks: 30 MB in each process (mallopt(3), M_MMAP_THRESHOLD). */
+const MALLOC_ENV = { MALLOC_MMAP_THRESHOLD_: String(256 * 1024) }
 
 /** Settings of {@link ServingProcesses}. */
 export interface ServingProcessesInit extends ServingInit {
@@ -33,23 +31,20 @@ export interface ServingProcessesComponents {
   readonly logger: Logger
 }
 
-interface Serving {
-  readonly worker: Worker
-  readonly link: Link<NodeMessage, ServingMessage>
-  /** Cancels the requests that are under way for it. */
-  readonly asked: Map<number, () => void>
-  /** It asked for a grant, without which it opens no database. */
+interface ServingProcess {
+  readonly child: Child<ServingMethods, NodeMethods>
+  /** Whether it has requested a grant. Without a grant it opens no database. */
   mayHaveFiles: boolean
 }
 
 /**
- * Serves the HTTP API of a node in processes that share one port. Each parses, checks and answers lookups by itself; the
- * node does the rest.
+ * Serves the HTTP API of a node in processes that share one port. Each process parses and checks requests, and answers
+ * the reads that the node has granted. The node does the rest.
  */
 export class ServingProcesses {
   readonly #init: ServingProcessesInit
   readonly #components: ServingProcessesComponents
-  readonly #serving = new Set<Serving>()
+  readonly #serving = new Set<ServingProcess>()
   readonly #metrics = new SummedMetrics()
   #isStopping = false
 
@@ -60,12 +55,7 @@ export class ServingProcesses {
 
   /** @returns the address. @throws DbClusterError `LISTEN_FAILED`, `CONFIG_INVALID` */
   async start(): Promise<string> {
-    cluster.setupPrimary({
-      exec: this.#init.program,
-      args: [],
-      stdio: ['ignore', 'inherit', 'inherit', 'ipc', 'pipe'],
-    })
-    // The first one says whether the port is free. The others share it, also where the system chooses it.
+    // The first process binds the port. The others share it, even when the system has chosen it.
     const url = await this.#startOne()
     await Promise.all(Array.from({ length: this.#init.processes - 1 }, () => this.#startOne()))
     return url
@@ -84,108 +74,86 @@ export class ServingProcesses {
   /** Resolves when the ledger has the counts of all reads that were answered before this call. */
   async flushUsage(): Promise<void> {
     const readers = [...this.#serving].filter(({ mayHaveFiles }) => mayHaveFiles)
-    await Promise.all(
-      readers.map(async ({ link }) => {
-        const { id, answer } = link.ask((number) => ({ type: 'flushUsage', id: number }))
-        const timer = setTimeout(() => link.cancel(id), FLUSH_LIMIT_MS)
-        await answer
-        clearTimeout(timer)
-      }),
+    await Promise.allSettled(
+      readers.map(({ child }) => child.channel.request('flushUsage', undefined, AbortSignal.timeout(FLUSH_TIMEOUT_MS))),
     )
   }
 
-  /** Accepts no more requests, answers those under way, and ends. */
+  /** Refuses new requests, answers those in progress, and ends all processes. */
   async stop(): Promise<void> {
     this.#isStopping = true
-    await Promise.all([...this.#serving].map(({ link }) => link.ask((id) => ({ type: 'stop', id })).answer))
+    await Promise.all(
+      [...this.#serving].map(({ child }) => child.channel.request('stop', undefined).catch(() => child.kill())),
+    )
   }
 
   async #startOne(): Promise<string> {
-    const worker = cluster.fork(GIVES_MEMORY_BACK)
-    const asked = new Map<number, () => void>()
-    const stream = worker.process.stdio[4] as unknown as Duplex
-    const link = new Link<NodeMessage, ServingMessage>(stream, (message) => this.#onMessage(one, message))
-    const one: Serving = { worker, link, asked, mayHaveFiles: false }
-    this.#serving.add(one)
-    stream.on('error', () => undefined) // its end is what counts
-    const removeMetrics = this.#metrics.add(
-      async () => (await link.ask<'metrics'>((id) => ({ type: 'collectMetrics', id })).answer)?.figures,
-    )
-    worker.once('exit', () => {
-      this.#serving.delete(one)
-      link.end()
-      removeMetrics()
-      for (const id of asked.keys()) this.#cancel(one, id)
+    const { program, sql, reader, debug, api, slowQueryMs = 0 } = this.#init
+    const handlers = this.#handlers(() => {
+      serving.mayHaveFiles = true
     })
-    const { sql, reader, debug, api, slowQueryMs = 0 } = this.#init
-    const init = { sql, reader, debug, api, slowQueryMs }
-    const answer = await link.ask<'listening' | 'failed'>((id) => ({ type: 'start', id, init })).answer
-    if (answer?.type === 'listening') {
-      const { pid } = worker.process
-      worker.once('exit', (code, signal) =>
-        this.#replace('A process that serves HTTP ended; another one takes its place', {
-          pid,
-          exit_code: code,
-          signal,
-        }),
-      )
-      return answer.url
+    const child = new Child<ServingMethods, NodeMethods>({ kind: 'server', program, env: MALLOC_ENV }, handlers)
+    const serving: ServingProcess = { child, mayHaveFiles: false }
+    this.#serving.add(serving)
+    const removeMetrics = this.#metrics.add(() =>
+      child.channel.request('collectMetrics', undefined).catch(() => undefined),
+    )
+    void child.exited.then(() => {
+      this.#serving.delete(serving)
+      removeMetrics()
+    })
+    const url = await child.channel
+      .request('start', { sql, reader, debug, api, slowQueryMs })
+      .catch((error: unknown) => {
+        child.kill()
+        throw error
+      })
+    if (url === undefined) {
+      const { code, signal } = await child.exited
+      throw new Error(`a process that serves HTTP ended with ${signal ?? `exit code ${code}`} while it started`)
     }
-    const { exitCode, signalCode } = worker.process
-    worker.process.kill('SIGKILL')
-    if (answer?.type === 'failed') throw fromErrorBody(answer.error)
-    throw new Error(`a process that serves HTTP ended with ${signalCode ?? `exit code ${exitCode}`} while it started`)
+    void child.exited.then(({ code, signal }) => {
+      const fields = { pid: child.pid, exit_code: code, signal }
+      this.#replace('A process that serves HTTP ended; another one takes its place', fields)
+    })
+    return url
   }
 
-  #onMessage(one: Serving, message: ServingMessage): void {
-    if (message.type === 'ask') void this.#answer(one, message)
-    else if (message.type === 'askGrant') void this.#grant(one, message)
-    else if (message.type === 'askSums') void this.#sums(one, message)
-    else if (message.type === 'cancel') this.#cancel(one, message.id)
-    else if (message.type === 'usage') this.#components.ledger?.add(message.delivery)
-    else if (message.type === 'log') this.#components.logger[message.level](message.message, message.fields)
+  #handlers(onGrantRequest: () => void): Handlers<NodeMethods> {
+    const { query, peerId, ledger, logger } = this.#components
+    return {
+      answer: (request, incoming) => {
+        const { response, cancel } = query.answer(peerId, request)
+        incoming.onCancel = cancel
+        return response
+      },
+      grant: (request) => {
+        onGrantRequest()
+        return query.grant(request)
+      },
+      summedMetrics: () => this.metrics(),
+      addUsage: (delivery) => ledger?.add(delivery),
+      log: ({ level, message, fields }) => logger[level](message, fields),
+    }
   }
 
-  async #answer({ asked, link }: Serving, { id, request }: Extract<ServingMessage, { type: 'ask' }>): Promise<void> {
-    const { query, peerId } = this.#components
-    const { response, cancel } = query.answer(peerId, request)
-    asked.set(id, cancel)
-    const answer = await response
-    if (asked.delete(id)) link.send({ type: 'answer', to: id, response: answer })
+  async #release({ child, mayHaveFiles }: ServingProcess, path: string): Promise<void> {
+    // On a busy machine, a process that is still starting would respond too late.
+    if (!mayHaveFiles) return
+    // After a failure the file may still be open, so only the exit ends the wait.
+    const released = child.channel.request('release', path).catch(() => child.exited)
+    await child.killUnless<unknown>(released, RELEASE_TIMEOUT_MS)
   }
 
-  #cancel({ asked }: Serving, id: number): void {
-    const cancel = asked.get(id)
-    asked.delete(id)
-    cancel?.()
-  }
-
-  async #grant(one: Serving, { id, request }: Extract<ServingMessage, { type: 'askGrant' }>): Promise<void> {
-    one.mayHaveFiles = true
-    one.link.send({ type: 'grant', to: id, grant: await this.#components.query.grant(request) })
-  }
-
-  async #sums({ link }: Serving, { id }: Extract<ServingMessage, { type: 'askSums' }>): Promise<void> {
-    link.send({ type: 'sums', to: id, text: await this.metrics() })
-  }
-
-  async #release(one: Serving, path: string): Promise<void> {
-    // One that still starts would answer too late, on a busy machine.
-    if (!one.mayHaveFiles) return
-    const timer = setTimeout(() => one.worker.process.kill('SIGKILL'), RELEASE_LIMIT_MS)
-    await one.link.ask((id) => ({ type: 'release', id, path })).answer
-    clearTimeout(timer)
-  }
-
-  /** Tries until a process listens again. */
-  #replace(why: string, fields: LogFields): void {
+  /** Retries until a new process listens. */
+  #replace(message: string, fields: LogFields): void {
     if (this.#isStopping) return
-    this.#components.logger.error(why, fields)
+    this.#components.logger.error(message, fields)
     setTimeout(() => {
       if (this.#isStopping) return
       this.#startOne().catch((error: unknown) =>
         this.#replace('A process that serves HTTP could not be started; it is tried again', { error: String(error) }),
       )
-    }, RESTART_MS)
+    }, RESTART_DELAY_MS)
   }
 }

@@ -1,0 +1,126 @@
+import { type ChildProcess, fork, spawn } from 'node:child_process'
+import cluster from 'node:cluster'
+import type { Socket } from 'node:net'
+import { Channel, type Handlers, type Methods } from './channel.js'
+import { ipcPort, type Port, streamPort } from './ports.js'
+import { MEMORY_SIGNAL } from './watchdog.js'
+
+/** Settings of a {@link Child}. */
+export interface ChildInit {
+  /**
+   * - `worker`: has its channel on file descriptor 3, and no output. It calls `startWatchdog` to end with its parent.
+   * - `server`: has its channel on file descriptor 4. It shares listening ports, output, environment and Node.js
+   *   options with its parent. `node:cluster` ends it with its parent.
+   * - `daemon`: has its channel on Node.js's IPC channel, and no output. It has its own session and outlives its parent.
+   */
+  readonly kind: 'worker' | 'server' | 'daemon'
+  /** Path of the JavaScript file to run. */
+  readonly program: string
+  /** @default none */
+  readonly args?: readonly string[]
+  /** Options for Node.js, such as the limit of the heap. @default none */
+  readonly nodeOptions?: readonly string[]
+  /** The whole environment; for a `server`, additions to that of its parent. @default none */
+  readonly env?: Readonly<Record<string, string>>
+}
+
+/** How a child ended. `code` and `signal` are both null when it could not be started. */
+export interface ChildExit {
+  readonly code: number | null
+  readonly signal: string | null
+  /** Whether its watchdog ended it at the memory limit. */
+  readonly isOutOfMemory: boolean
+}
+
+/** A child process and the channel to it. The constructor starts the process. */
+export class Child<Remote extends Methods<Remote>, Local extends Methods<Local>> {
+  /** Closes when the process has exited. A request that ends for that reason proves that its files are closed. */
+  readonly channel: Channel<Remote, Local>
+  /** Resolves before the open requests of the channel do. Never rejects. */
+  readonly exited: Promise<ChildExit>
+  readonly #process: ChildProcess
+  readonly #pipe: Socket | undefined
+
+  constructor(init: ChildInit, handlers: Handlers<Local>) {
+    const child = launch(init)
+    this.#process = child
+    // `stdio` is missing when the system has no file descriptors left.
+    this.#pipe = child.stdio?.[init.kind === 'server' ? 4 : 3] as Socket | undefined
+    this.channel = new Channel(init.kind === 'daemon' ? ipcPort(child) : this.#pipePort(), handlers)
+    this.exited = new Promise((resolve) => {
+      const onExit = (code: number | null, signal: string | null): void => {
+        resolve({ code, signal, isOutOfMemory: signal === MEMORY_SIGNAL })
+        this.channel.close()
+      }
+      child.once('exit', onExit)
+      // A process without a pid was not started. Other errors do not mean that the process is gone.
+      child.on('error', () => child.pid === undefined && onExit(null, null))
+    })
+  }
+
+  get pid(): number | undefined {
+    return this.#process.pid
+  }
+
+  /** Kills the process unless `work` settles in time. */
+  async killUnless<T>(work: Promise<T>, limitMs: number): Promise<T> {
+    const timer = setTimeout(() => this.kill(), limitMs)
+    try {
+      return await work
+    } finally {
+      clearTimeout(timer)
+    }
+  }
+
+  /** Ends the process at once, even in the middle of a statement. The system releases its file locks. */
+  kill(): void {
+    this.#process.kill('SIGKILL')
+  }
+
+  /** Lets this process exit while the child runs. */
+  unref(): void {
+    this.#process.unref()
+    this.#process.channel?.unref()
+    this.#pipe?.unref()
+  }
+
+  /** Closes the channel to a `daemon` and leaves it running. */
+  disconnect(): void {
+    this.channel.close()
+    if (this.#process.connected) this.#process.disconnect()
+  }
+
+  /** A child with a broken pipe is killed. The channel stays open until the exit. */
+  #pipePort(): Port {
+    return ({ onBatch }) => {
+      if (this.#pipe === undefined) return () => undefined
+      return streamPort(this.#pipe)({ onBatch, onEnd: (error) => error !== undefined && this.kill() })
+    }
+  }
+}
+
+const launch = ({ kind, program, args = [], nodeOptions = [], env = {} }: ChildInit): ChildProcess => {
+  switch (kind) {
+    case 'worker':
+      return spawn(process.execPath, [...nodeOptions, program, ...args], {
+        env,
+        stdio: ['ignore', 'ignore', 'ignore', 'pipe'],
+      })
+    case 'server':
+      cluster.setupPrimary({
+        exec: program,
+        args: [...args],
+        execArgv: [...process.execArgv, ...nodeOptions],
+        stdio: ['ignore', 'inherit', 'inherit', 'ipc', 'pipe'],
+      })
+      // The worker repeats the errors of its process, which the child handles.
+      return cluster.fork(env).on('error', () => undefined).process
+    case 'daemon':
+      return fork(program, args, {
+        execArgv: [...nodeOptions],
+        env,
+        detached: true,
+        stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
+      })
+  }
+}
