@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { createGateway } from '@dbcluster/gateway'
 import type { Logger } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
-import { createNodeMetrics } from '../src/metrics/node-metrics.js'
+import { createNodeMetrics } from '../../../packages/monitor/src/metrics/node-metrics.js'
 import { QUIET_GAUGES } from './support/quiet-gauges.js'
 
 const read = (path: string): string => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8')

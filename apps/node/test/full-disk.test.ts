@@ -6,7 +6,7 @@ import { promisify } from 'node:util'
 import { openStore } from '@dbcluster/metadata'
 import type { Logger } from '@dbcluster/protocol'
 import { afterAll, describe, expect, test } from '@jest/globals'
-import { openWithRoom } from '../src/purge-quarantine.js'
+import { openWithRoom } from '../../../packages/rqlite/src/host/purge-quarantine.js'
 
 const run = promisify(execFile)
 const MIB = 1024 * 1024

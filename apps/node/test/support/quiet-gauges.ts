@@ -1,4 +1,4 @@
-import type { NodeGauges } from '../../src/metrics/register-gauges.js'
+import type { NodeGauges } from '../../../../packages/monitor/src/metrics/register-gauges.js'
 
 /** The gauges of a node that has nothing to tell. */
 export const QUIET_GAUGES: NodeGauges = {

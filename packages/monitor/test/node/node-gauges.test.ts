@@ -1,6 +1,6 @@
 import type { DatabaseRecord, ReplicaState } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
-import { nodeGauges } from '../src/metrics/node-gauges.js'
+import { nodeGauges } from '../../src/metrics/node-gauges.js'
 
 const clusterId = 'c'.repeat(32)
 

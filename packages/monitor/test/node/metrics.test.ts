@@ -1,11 +1,11 @@
 import type { Logger } from '@dbcluster/protocol'
 import { afterEach, describe, expect, test } from '@jest/globals'
 import type { Registry } from 'prom-client'
-import { countLog } from '../src/metrics/count-log.js'
-import { LogTap } from '../src/metrics/log-tap.js'
-import { createNodeMetrics } from '../src/metrics/node-metrics.js'
-import { serveMetrics } from '../src/metrics/serve-metrics.js'
-import { QUIET_GAUGES } from './support/quiet-gauges.js'
+import { countLog } from '../../src/metrics/count-log.js'
+import { LogTap } from '../../src/metrics/log-tap.js'
+import { createNodeMetrics } from '../../src/metrics/node-metrics.js'
+import { serveMetrics } from '../../src/metrics/serve-metrics.js'
+import { QUIET_GAUGES } from '../../../../apps/node/test/support/quiet-gauges.js'
 
 const nothing = (): void => undefined
 const SILENT: Logger = { error: nothing, warn: nothing, info: nothing, debug: nothing, child: () => SILENT }

@@ -1,6 +1,6 @@
 import { Connection } from '@dbcluster/reader'
 import { admitRqlited, describeRqlited, findRqlited, RECOMMENDED_RQLITE, type RqliteBinary } from '@dbcluster/rqlite'
-import type { NodeInit } from './node.js'
+import type { NodeInit } from '../../../../apps/node/src/node.js'
 
 /**
  * Finds the rqlited that a node runs, checks it unless it is a tested one, and warns of what it lacks.

@@ -5,7 +5,7 @@ import { databaseHealth, effectiveReplicas, toldCondition } from '@dbcluster/met
 import type { Network } from '@dbcluster/network'
 import { type DatabaseRecord, LEVEL } from '@dbcluster/protocol'
 import type { ReplicaSizes } from '@dbcluster/rqlite'
-import { VERSION } from '../version.js'
+import { VERSION } from '../../../../apps/node/src/version.js'
 import type { DatabasesHealth, NodeGauges } from './register-gauges.js'
 
 /** What the gauges of one node are read from. */
