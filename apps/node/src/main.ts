@@ -12,7 +12,7 @@ import {
   readArguments,
 } from '@dbcluster/runtime'
 import { forgetMetadata } from './forget-metadata.js'
-import { type Node, startNode } from './node.js'
+import { type Node, startNode } from './start-node.js'
 import { USAGE } from './usage.js'
 import { VERSION } from './version.js'
 

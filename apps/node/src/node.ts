@@ -1,43 +1,49 @@
 import { rm } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
-import { OPERATOR_PURPOSE } from '@dbcluster/auth'
+import { loadAuthenticator, OPERATOR_PURPOSE } from '@dbcluster/auth'
+import { createNodeBackups } from '@dbcluster/backup'
 import type { NodeConfig } from '@dbcluster/config'
-import { type Coordinator, createCoordinator } from '@dbcluster/coordinator'
+import { admissionWait, type Coordinator, createCoordinator, followRoster } from '@dbcluster/coordinator'
 import { createCopies } from '@dbcluster/copies'
+import { addProcessMetrics } from '@dbcluster/gateway'
 import { openStore } from '@dbcluster/metadata'
+import { createMonitor, createNodeMetrics, LogTap, type Monitor, serveMetrics } from '@dbcluster/monitor/node'
 import type { Network } from '@dbcluster/network'
-import { createNetPortProbe, createPortAllocator } from '@dbcluster/ports'
+import { createNetPortProbe, createPortAllocator, rangeSize } from '@dbcluster/ports'
 import { CLIENT_PROTOCOL, type DbClusterError, FORWARD_PROTOCOL, type Logger } from '@dbcluster/protocol'
-import { Pace, QueryGates, QueryService } from '@dbcluster/query'
-import { FileReader } from '@dbcluster/reader'
+import { checkRoom, Pace, QueryGates, QueryService } from '@dbcluster/query'
+import { Connection, FileReader } from '@dbcluster/reader'
 import {
   createReplicaHost,
   createReplicaSecurity,
   createSpawnerHost,
+  keepQuarantinePurged,
+  openDataLevel,
+  openWithRoom,
   RemovedReplicas,
   ReplicaSizes,
+  selectRqlited,
 } from '@dbcluster/rqlite'
-import { createAuditLog, deriveKey, lockDataDirectory, randomHex, systemClock } from '@dbcluster/runtime'
+import {
+  createAuditLog,
+  deriveKey,
+  listeningPorts,
+  lockDataDirectory,
+  measureMachine,
+  measureProcessTree,
+  openNodeKeys,
+  randomHex,
+  readSecretFile,
+  systemClock,
+} from '@dbcluster/runtime'
 import { ServingProcesses } from '@dbcluster/serving'
 import { createSqlPlanner } from '@dbcluster/sql'
 import { announceStart } from './announce-start.js'
-import { createNodeAuthenticator } from '../../../packages/auth/src/load-authenticator.js'
-import { createNodeBackups } from '../../../packages/backup/src/node-backups.js'
-import { openDataLevel } from '../../../packages/rqlite/src/host/data-level.js'
 import { describeSelf } from './describe-self.js'
-import { findBinary } from '../../../packages/rqlite/src/checks/select-rqlited.js'
-import { followRoster } from '../../../packages/coordinator/src/shell/follow-roster.js'
 import { metadataOf } from './forget-metadata.js'
-import { countLog } from '../../../packages/monitor/src/metrics/count-log.js'
-import { LogTap } from '../../../packages/monitor/src/metrics/log-tap.js'
-import { nodeGauges } from '../../../packages/monitor/src/metrics/node-gauges.js'
-import { createNodeMetrics } from '../../../packages/monitor/src/metrics/node-metrics.js'
-import { serveMetrics } from '../../../packages/monitor/src/metrics/serve-metrics.js'
-import { createMonitor, type Monitor } from '../../../packages/monitor/src/node/monitor.js'
-import { openKeys, openNetwork } from './open-network.js'
+import { openNetwork } from './open-network.js'
 import { portSource } from './port-source.js'
-import { keepQuarantinePurged, openWithRoom } from '../../../packages/rqlite/src/host/purge-quarantine.js'
 import { replicaSecrets } from './replica-secrets.js'
 import { VERSION } from './version.js'
 
@@ -65,45 +71,15 @@ export interface NodeInit {
   readonly onDiskIsOld: () => void
 }
 
-/** One node: its processes, its part in the network, its query path. */
-export interface Node {
-  /**
-   * Stops this node's rqlited processes, each when nothing is under way on it, answers what is left, and leaves. Nothing
-   * acknowledged is lost. Idempotent.
-   */
-  stop(): Promise<void>
-}
-
 /** How one part of a node ends. */
-type Cleanup = () => unknown
-
-/**
- * Builds one node from its configuration and starts it.
- * @throws DbClusterError `DATA_DIR_LOCKED`, `KEY_MISSING`, `KEY_INVALID`, `RQLITED_NOT_FOUND`, `RQLITED_REFUSED`,
- * `STORE_CORRUPT`, `STORE_WRITE_FAILED`, `VERSION_TOO_OLD`, `LISTEN_FAILED`
- */
-export const startNode = async (init: NodeInit): Promise<Node> => {
-  const cleanups: Cleanup[] = []
-  const stop = async (): Promise<void> => {
-    for (let cleanup = cleanups.pop(); cleanup !== undefined; cleanup = cleanups.pop()) await cleanup()
-  }
-  try {
-    await build(init, (cleanup) => {
-      cleanups.push(cleanup)
-    })
-    return { stop }
-  } catch (error) {
-    await stop()
-    throw error
-  }
-}
+export type Cleanup = () => unknown
 
 /** The object graph, bottom up; each part says how it ends, and they end in reverse. */
-const build = async (init: NodeInit, onStop: (cleanup: Cleanup) => void): Promise<void> => {
+export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => void): Promise<void> => {
   const { config, programs } = init
-  const metrics = createNodeMetrics()
   const logTap = new LogTap()
-  countLog(logTap, metrics)
+  const metrics = createNodeMetrics(logTap)
+  addProcessMetrics(metrics.registry)
   const logger = logTap.wrap(init.logger)
   // First of all, while this process is small.
   const processes = createSpawnerHost({ program: programs.spawner, argument: config.node.dataDir })
@@ -113,8 +89,20 @@ const build = async (init: NodeInit, onStop: (cleanup: Cleanup) => void): Promis
   const lock = await lockDataDirectory(dataDir)
   onStop(() => lock.release())
   const markDataLevel = openDataLevel(dataDir, logger)
-  const { keys, identity, others } = await openKeys(config, logger)
-  const binary = await findBinary(init)
+  const { keyFile: networkKeyFile, clusterKeyFile } = config.network
+  const { bootstrapPeers } = config.discovery
+  const { keys, identity, others } = await openNodeKeys({
+    dataDir,
+    networkKeyFile,
+    clusterKeyFile,
+    bootstrapPeers,
+    logger,
+  })
+  const { path: configuredPath, allowEmbedded } = config.rqlite
+  const binary = await selectRqlited(
+    { configuredPath, allowEmbedded, pathEnv: init.pathEnv, production: init.production },
+    { dataDir, openFile: (path) => new Connection({ path, run: 'check' }, 1024 * 1024), logger: init.logger },
+  )
   const retentionMs = config.database.quarantineRetentionMs
   const store = await openWithRoom(() => openStore(metadataOf(dataDir)), dataDir, { retentionMs, logger })
   onStop(() => store.close())
@@ -177,15 +165,27 @@ const build = async (init: NodeInit, onStop: (cleanup: Cleanup) => void): Promis
   const copies = createCopies({ program: programs.copies, version: VERSION })
   const copyWhole: QueryService['copyWhole'] = (name, how) => query.copyWhole(name, how)
   const removedReplicas = new RemovedReplicas(dataDir)
-  const forBackups = { coordinator, copyWhole, copies, removedReplicas, peerId: identity.peerId, logger }
-  const backups = config.backup && (await createNodeBackups({ dataDir, ...config.backup }, forBackups))
+  const forBackups = { coordinator, copyWhole, copies, removedReplicas, checkRoom, readSecretFile, logger }
+  const backups =
+    config.backup &&
+    (await createNodeBackups({ dataDir, ...config.backup }, { ...forBackups, peerId: identity.peerId }))
   const audit = createAuditLog({ logger, ...config.audit })
   onStop(() => audit.close())
-  const watched = { config, coordinator, network, ports, replicas, sizes, gates, backups, logTap, metrics, logger }
-  const monitor: Monitor = createMonitor(watched, {
-    explain: (principal, database, sql) => query.queryPlan(principal, database, sql),
-    flushServing: () => serving?.flushUsage(),
-  })
+  const portPairs = Math.min(rangeSize(config.database.httpPorts), rangeSize(config.database.raftPorts))
+  const monitor: Monitor = createMonitor(
+    {
+      ...{ config, coordinator, network, replicas, sizes, gates, backups, logTap, metrics, logger },
+      version: VERSION,
+      rqliteVersion: binary.version,
+      machine: { measureMachine, measureProcessTree, listeningPorts },
+      ports: { total: portPairs, free: (taken) => ports.free(taken) },
+      admissionWait: () => admissionWait(coordinator.roster, network.connectedPeers()),
+    },
+    {
+      explain: (principal, database, sql) => query.queryPlan(principal, database, sql),
+      flushServing: () => serving?.flushUsage(),
+    },
+  )
   const query = new QueryService({
     coordinator,
     network,
@@ -200,8 +200,8 @@ const build = async (init: NodeInit, onStop: (cleanup: Cleanup) => void): Promis
     backups,
     monitor: monitor.answers,
     usage: monitor.counter,
-    authenticator: await createNodeAuthenticator({
-      auth: config.auth,
+    authenticator: await loadAuthenticator({
+      ...config.auth,
       findKey: (id) => coordinator.key(id),
       operatorSecrets: [keys.clusterKey, ...keys.acceptedClusterKeys].map((key) =>
         deriveKey(key, OPERATOR_PURPOSE, 32),
@@ -250,7 +250,6 @@ const build = async (init: NodeInit, onStop: (cleanup: Cleanup) => void): Promis
   onStop(() => backups?.stop())
   monitor.start()
   onStop(() => monitor.stop())
-  metrics.watch(nodeGauges({ coordinator, network, sizes, dataDir, rqliteVersion: binary.version, backups }))
   const httpUrl = await serving?.start()
   if (httpUrl !== undefined) logger.info('The HTTP API is served', { url: httpUrl })
   onStop(() => serving?.stop())

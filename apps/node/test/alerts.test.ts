@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
-import { createGateway } from '@dbcluster/gateway'
+import { addProcessMetrics, createGateway } from '@dbcluster/gateway'
+import { createNodeMetrics, LogTap } from '@dbcluster/monitor/node'
 import type { Logger } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
-import { createNodeMetrics } from '../../../packages/monitor/src/metrics/node-metrics.js'
 import { QUIET_GAUGES } from './support/quiet-gauges.js'
 
 const read = (path: string): string => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8')
@@ -10,7 +10,7 @@ const ALERTS = read('configs/prometheus/alerts.yml')
 const OPERATIONS = read('docs/operations.md')
 
 const exportedNames = async (): Promise<readonly string[]> => {
-  const metrics = createNodeMetrics()
+  const metrics = createNodeMetrics(new LogTap())
   metrics.watch(QUIET_GAUGES)
   return [...(await metrics.registry.metrics()).matchAll(/^# TYPE (\S+)/gm)].map(([, name = '']) => name)
 }
@@ -40,7 +40,8 @@ test('every alert links to a section of docs/operations.md', () => {
 
 /** The labels of each series that a node or gateway exports, with those that Prometheus adds. */
 const exportedLabels = (): ReadonlyMap<string, readonly string[]> => {
-  const { registry, watch } = createNodeMetrics()
+  const { registry, watch } = createNodeMetrics(new LogTap())
+  addProcessMetrics(registry)
   watch(QUIET_GAUGES)
   const nothing = (): void => undefined
   const logger: Logger = { error: nothing, warn: nothing, info: nothing, debug: nothing, child: () => logger }

@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { openStore } from '@dbcluster/metadata'
 import type { Logger } from '@dbcluster/protocol'
+import { openWithRoom } from '@dbcluster/rqlite'
 import { afterAll, describe, expect, test } from '@jest/globals'
-import { openWithRoom } from '../../../packages/rqlite/src/host/purge-quarantine.js'
 
 const run = promisify(execFile)
 const MIB = 1024 * 1024

@@ -1,6 +1,6 @@
 import { open } from 'node:fs/promises'
-import { type FetchKeySet, KEY_SET_MAX_BYTES } from '@dbcluster/auth'
 import { DbClusterError, type Logger } from '@dbcluster/protocol'
+import { type FetchKeySet, KEY_SET_MAX_BYTES } from './key-set.js'
 
 /** An answer that takes longer is none; whoever waits for it has a request to answer. */
 const FETCH_TIMEOUT_MS = 5_000

@@ -1,26 +1,31 @@
 import { readFile } from 'node:fs/promises'
-import { type Authenticator, type AuthenticatorInit, createAuthenticator, type JwtIssuer } from '@dbcluster/auth'
-import type { JwtConfig, NodeConfig } from '@dbcluster/config'
 import { DbClusterError, type Logger } from '@dbcluster/protocol'
+import { type Authenticator, type AuthenticatorInit, createAuthenticator } from './authenticator.js'
+import type { JwtIssuer } from './jwt-issuer.js'
 import { keySetReader } from './key-set-reader.js'
 
-/** What a node's authenticator is made of. */
-export interface NodeAuthenticatorInit extends Pick<AuthenticatorInit, 'findKey' | 'operatorSecrets'> {
-  readonly auth: NodeConfig['auth']
+/** A JWT issuer as a configuration file names it. Exactly one of `key`, `keyFile` and `jwks` is given. */
+interface IssuerSource extends Pick<JwtIssuer, 'algorithm'> {
+  readonly key?: string | undefined
+  readonly keyFile?: string | undefined
+  /** The URL or absolute path of a JSON Web Key Set. */
+  readonly jwks?: string | undefined
+  readonly issuer?: string | undefined
+  readonly audience?: string | undefined
+}
+
+/** The settings of {@link createAuthenticator}, with issuers whose keys are still to be read. */
+export interface LoadAuthenticatorInit extends Omit<AuthenticatorInit, 'jwt'> {
+  readonly jwt: readonly IssuerSource[]
+  /** Gets warnings about key sets. */
   readonly logger: Logger
 }
 
-/** Reads the keys that the configuration names. @throws DbClusterError `CONFIG_INVALID` */
-export const createNodeAuthenticator = async ({
-  auth,
-  logger,
-  ...rest
-}: NodeAuthenticatorInit): Promise<Authenticator> => {
-  const jwt = await Promise.all(auth.jwt.map((issuer) => readIssuer(issuer, logger)))
-  return createAuthenticator({ apiKeys: auth.apiKeys, jwt, clockToleranceMs: auth.clockToleranceMs, ...rest })
-}
+/** Reads the keys of the JWT issuers, and creates an authenticator. @throws DbClusterError `CONFIG_INVALID` */
+export const loadAuthenticator = async ({ jwt, logger, ...rest }: LoadAuthenticatorInit): Promise<Authenticator> =>
+  createAuthenticator({ ...rest, jwt: await Promise.all(jwt.map((issuer) => readIssuer(issuer, logger))) })
 
-const readIssuer = async ({ keyFile, jwks, ...issuer }: JwtConfig, logger: Logger): Promise<JwtIssuer> => {
+const readIssuer = async ({ keyFile, jwks, ...issuer }: IssuerSource, logger: Logger): Promise<JwtIssuer> => {
   const { algorithm, key, issuer: iss, audience } = issuer
   const onSkippedKeys: JwtIssuer['onSkippedKeys'] = (skipped) =>
     logger.warn('Some keys of a JWT issuer are not used', {

@@ -1,47 +1,69 @@
-import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import {
-  type AboutCopy,
-  type BackupStore,
-  Backups,
-  type CopiedDatabase,
-  DirectoryStore,
-  type NetworkContent,
-  type OwnNetwork,
-  S3Store,
-  type Subject,
-  subjectsOf,
-} from '@dbcluster/backup'
-import type { BackupConfig, S3BackupConfig } from '@dbcluster/config'
-import type { Coordinator } from '@dbcluster/coordinator'
-import type { Copies } from '@dbcluster/copies'
-import { type DatabaseRecord, DbClusterError, type Logger, type Roster } from '@dbcluster/protocol'
-import { checkRoom, type QueryService } from '@dbcluster/query'
-import type { RemovedReplicas } from '@dbcluster/rqlite'
-import { readSecretFile } from '@dbcluster/runtime'
+import type { CopyPosition, DatabaseRecord, KeyRecord, NodeRecord, Roster } from '@dbcluster/protocol'
+import { Backups, type BackupsComponents, type BackupsInit, type CopiedDatabase } from './backups.js'
+import type { AboutCopy } from './catalog/backup-record.js'
+import type { OwnNetwork } from './network/network-backups.js'
+import type { NetworkContent } from './network/network-record.js'
+import type { Subject } from './schedule/backup-plan.js'
+import { subjectsOf } from './schedule/subjects-of.js'
+import { openBackupStore, type StoreComponents, type StoreSettings } from './store/open-store.js'
 
-/** What the backups of a node are made with. */
-export interface NodeBackupsComponents {
-  readonly coordinator: Coordinator
-  /** Copies a database, if the replica on this node has everything. */
-  readonly copyWhole: QueryService['copyWhole']
-  readonly copies: Pick<Copies, 'checkCopy' | 'copyDatabase'>
-  /** What is left here of deleted and replaced databases. */
-  readonly removedReplicas: Pick<RemovedReplicas, 'list'>
-  readonly peerId: string
-  readonly logger: Logger
+/** The settings of a node's backups. */
+export interface NodeBackupsInit extends Pick<BackupsInit, 'intervalMs' | 'keepMs'> {
+  readonly store: StoreSettings
+  /** The node's data directory. Copies wait in its folder `backups` until they are stored. */
+  readonly dataDir: string
 }
 
-/** The backups of a node that has a store for them. @throws DbClusterError `KEY_MISSING`, `KEY_INVALID` */
+/** What the node knows of its network. */
+interface Coordinator {
+  readonly roster: Roster | undefined
+  databases(prefix: string): readonly DatabaseRecord[]
+  /** Also that of a deleted database. */
+  record(name: string): DatabaseRecord | undefined
+  nodes(): readonly NodeRecord[]
+  keys(): readonly KeyRecord[]
+}
+
+/** A replica whose database was deleted or replaced. */
+interface RemovedReplica {
+  readonly name: string
+  readonly clusterId: string
+  readonly generation: number
+  readonly removedAtMs: number
+  readonly rank: number
+  readonly position?: CopyPosition | undefined
+  /** Path of its SQLite file. */
+  readonly file: string
+  readonly bytes: number
+}
+
+/** The parts of a node that its backups use. */
+export interface NodeBackupsComponents extends StoreComponents, Pick<BackupsComponents, 'checkRoom'> {
+  readonly coordinator: Coordinator
+  /** Copies a database. Resolves to undefined if the replica on this node may lack something. */
+  copyWhole(
+    database: string,
+    options: { readonly to: string; readonly signal: AbortSignal },
+  ): Promise<{ readonly asleepSinceRun?: number; readonly position?: CopyPosition | undefined } | undefined>
+  readonly copies: {
+    checkCopy(file: string, options: { readonly signal: AbortSignal }): Promise<void>
+    copyDatabase(from: string, to: string, options: { readonly signal: AbortSignal }): Promise<unknown>
+  }
+  readonly removedReplicas: { list(): Promise<readonly RemovedReplica[]> }
+  readonly peerId: string
+}
+
+/** Opens the store, and connects {@link Backups} to a node. @throws DbClusterError `KEY_MISSING`, `KEY_INVALID` */
 export const createNodeBackups = async (
-  { dataDir, store, intervalMs, keepMs }: BackupConfig & { readonly dataDir: string },
+  { dataDir, store, intervalMs, keepMs }: NodeBackupsInit,
   components: NodeBackupsComponents,
 ): Promise<Backups> => {
-  const { coordinator, copies, removedReplicas, peerId, logger } = components
+  const { coordinator, copies, removedReplicas, checkRoom, peerId, logger } = components
   const ended = async (): Promise<readonly Subject[]> =>
     (await removedReplicas.list()).map(({ name, ...replica }) => ({ ...replica, database: name, rest: 'ended' }))
   return new Backups(
-    { store: await openBackupStore(store, logger), intervalMs, keepMs, directory: join(dataDir, 'backups') },
+    { store: await openBackupStore(store, components), intervalMs, keepMs, directory: join(dataDir, 'backups') },
     {
       network: () => ownNetwork(coordinator, peerId),
       subjects: async () => [...subjectsOf(coordinator.databases(''), peerId), ...(await ended())],
@@ -91,7 +113,7 @@ const contentOf = (coordinator: Coordinator, { members }: Roster): NetworkConten
 
 /** Copies what a database held in the end. Its settings are those of the last database of this name. */
 const copyEnded = async (
-  { copies, removedReplicas }: NodeBackupsComponents,
+  { copies, removedReplicas, checkRoom }: NodeBackupsComponents,
   { about, endedCluster }: { readonly about: AboutCopy; readonly endedCluster: string },
   { file, signal }: { readonly file: string; readonly signal: AbortSignal },
 ): Promise<CopiedDatabase | undefined> => {
@@ -101,27 +123,6 @@ const copyEnded = async (
   await checkRoom(dirname(file), bytes)
   await copies.copyDatabase(replica.file, file, { signal })
   return { about: { ...about, cluster_id, generation }, endedAtMs: removedAtMs, position }
-}
-
-const openBackupStore = async (store: BackupConfig['store'], logger: Logger): Promise<BackupStore> => {
-  if (!('directory' in store)) return new S3Store({ ...store.s3, secretAccessKey: await secretOf(store.s3, logger) })
-  const { directory } = store
-  // It may be on a disk that is mounted later.
-  if (!existsSync(directory))
-    logger.warn('There is no directory for backups, and none is made until it is there', {
-      directory,
-      advice: 'mount the disk that it is on, or correct backup.directory',
-    })
-  return new DirectoryStore(directory)
-}
-
-const secretOf = async (s3: S3BackupConfig, logger: Logger): Promise<string> => {
-  const { secretAccessKey, secretAccessKeyFile: file } = s3
-  const secret = secretAccessKey ?? (file === undefined ? undefined : await readSecretFile(file, logger))?.trim()
-  if (secret !== undefined) return secret
-  throw new DbClusterError('KEY_MISSING', `there is no file ${file} with the secret of the bucket for backups`, {
-    hint: 'write the secret access key into it, or correct backup.s3_secret_access_key_file',
-  })
 }
 
 const aboutOf = ({ name, decree, placement }: DatabaseRecord): AboutCopy => ({

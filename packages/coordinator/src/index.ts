@@ -35,4 +35,5 @@ export type {
 } from './shell/components.js'
 export { type Coordinator, createCoordinator } from './shell/coordinator.js'
 export { EffectPerformer, type EffectSinks, type PerformerComponents } from './shell/effects.js'
+export { followRoster } from './shell/follow-roster.js'
 export { readMemory } from './shell/memory.js'

@@ -15,6 +15,7 @@ export { type AdmitRqlitedInit, admitRqlited, isTestedRqlited } from './checks/a
 export type { CheckResult } from './checks/check.js'
 export { type CheckRqlitedInit, checkRqlited, RQLITED_CHECKS } from './checks/check-rqlited.js'
 export type { FileConnection } from './checks/lab.js'
+export { selectRqlited } from './checks/select-rqlited.js'
 export { type Outcome, outcomeOf } from './client/request-error.js'
 export { createRqliteClient, type RqliteClient, type RqliteClientInit } from './client/rqlite-client.js'
 export { SEAL_GUARD, SEAL_STATEMENTS } from './client/seal.js'
@@ -33,7 +34,9 @@ export type {
 } from './client/types.js'
 export { mustInline, type RecoveryPeer } from './deprecated.js'
 export { createReplicaHost } from './host/create-replica-host.js'
+export { openDataLevel } from './host/data-level.js'
 export type { ReplicaDirectory } from './host/inspect.js'
+export { keepQuarantinePurged, openWithRoom } from './host/purge-quarantine.js'
 export { purgeQuarantine } from './host/quarantine.js'
 export { type RemovedReplica, RemovedReplicas } from './host/removed-replicas.js'
 export type {

@@ -1,7 +1,7 @@
-import type { NodeGauges } from '../../../../packages/monitor/src/metrics/register-gauges.js'
+import type { NodeMetrics } from '@dbcluster/monitor/node'
 
 /** The gauges of a node that has nothing to tell. */
-export const QUIET_GAUGES: NodeGauges = {
+export const QUIET_GAUGES: Parameters<NodeMetrics['watch']>[0] = {
   databases: () => 0,
   health: () => ({ unavailable: 0, replicasMissing: 0 }),
   sizes: async () => new Map(),

@@ -1,8 +1,14 @@
-import type { Coordinator } from '@dbcluster/coordinator'
 import type { Network } from '@dbcluster/network'
+import type { Coordinator } from './coordinator.js'
 
-/** Keeps connections to all members of the roster, at the addresses that they tell of themselves. */
-export const followRoster = (coordinator: Coordinator, network: Network): (() => void) => {
+/**
+ * Keeps connections to all members of the roster, at the addresses that they announce.
+ * @returns a function that stops following
+ */
+export const followRoster = (
+  coordinator: Pick<Coordinator, 'roster' | 'nodes' | 'onChanged'>,
+  network: Pick<Network, 'peerId' | 'want' | 'unwant' | 'knownAddresses'>,
+): (() => void) => {
   const wanted = new Set<string>()
   const update = (): void => {
     const members = new Set((coordinator.roster?.members ?? []).map((member) => member.peerId))

@@ -1,22 +1,15 @@
-import { statfs } from 'node:fs/promises'
-import type { Backups } from '@dbcluster/backup'
-import type { Coordinator } from '@dbcluster/coordinator'
+import { diskSpace } from '@dbcluster/base'
 import { databaseHealth, effectiveReplicas, toldCondition } from '@dbcluster/metadata'
-import type { Network } from '@dbcluster/network'
 import { type DatabaseRecord, LEVEL } from '@dbcluster/protocol'
-import type { ReplicaSizes } from '@dbcluster/rqlite'
-import { VERSION } from '../../../../apps/node/src/version.js'
+import type { Watched } from '../node/part.js'
 import type { DatabasesHealth, NodeGauges } from './register-gauges.js'
 
 /** What the gauges of one node are read from. */
-export interface GaugeSources {
-  readonly coordinator: Pick<Coordinator, 'databases' | 'roster' | 'admitted' | 'level'>
-  readonly network: Pick<Network, 'peerId' | 'connectedPeers' | 'health' | 'stats'>
-  readonly sizes: Pick<ReplicaSizes, 'of'>
+export interface GaugeSources extends Pick<Watched, 'backups' | 'version' | 'rqliteVersion'> {
+  readonly coordinator: Pick<Watched['coordinator'], 'databases' | 'roster' | 'admitted' | 'level'>
+  readonly network: Pick<Watched['network'], 'peerId' | 'connectedPeers' | 'health' | 'stats'>
+  readonly sizes: Pick<Watched['sizes'], 'of'>
   readonly dataDir: string
-  readonly rqliteVersion: string
-  /** Absent without a store for them. */
-  readonly backups: Pick<Backups, 'status'> | undefined
 }
 
 /** Gauges of one node. They ask no other node: a scrape is quick, and works when the others are down. */
@@ -25,6 +18,7 @@ export const nodeGauges = ({
   network,
   sizes,
   dataDir,
+  version,
   rqliteVersion,
   backups,
 }: GaugeSources): NodeGauges => {
@@ -38,12 +32,12 @@ export const nodeGauges = ({
     sizes: async () =>
       new Map(await Promise.all(hosted().map(async ({ name }) => [name, await sizes.of(name)] as const))),
     disk: async () => {
-      const { bavail, blocks, bsize } = await statfs(dataDir)
-      return { free: bavail * bsize, size: blocks * bsize }
+      const { freeBytes, totalBytes } = await diskSpace(dataDir)
+      return { free: freeBytes, size: totalBytes }
     },
     admitted: () => coordinator.admitted,
     level: () => coordinator.level,
-    versions: () => ({ version: VERSION, level: LEVEL, rqlite_version: rqliteVersion }),
+    versions: () => ({ version, level: LEVEL, rqlite_version: rqliteVersion }),
     members: () => coordinator.roster?.members.length ?? 0,
     connectedNodes: () => {
       const connected = new Set(network.connectedPeers())

@@ -1,5 +1,6 @@
-import { addProcessMetrics } from '@dbcluster/gateway'
 import { Counter, Histogram, Registry } from 'prom-client'
+import { countLog } from './count-log.js'
+import type { LogTap } from './log-tap.js'
 import { type NodeGauges, registerGauges } from './register-gauges.js'
 
 /** Databases that have a label of their own; further ones count as `other`. Twice as many as a node holds by default. */
@@ -28,9 +29,9 @@ export interface NodeMetrics {
   watch(gauges: NodeGauges): void
 }
 
-/** Makes the metrics of one node, those of the process among them. */
-export const createNodeMetrics = (registry: Registry = new Registry()): NodeMetrics => {
-  addProcessMetrics(registry)
+/** Makes the metrics of one node. Most counters follow the lines that pass the tap. */
+export const createNodeMetrics = (logTap: LogTap): NodeMetrics => {
+  const registry = new Registry()
   const registers = [registry]
   const counter = (name: string, help: string): Counter => new Counter({ name, help, registers })
   const requests = new Counter({
@@ -83,7 +84,7 @@ export const createNodeMetrics = (registry: Registry = new Registry()): NodeMetr
     if (known.size < DATABASES_MAX) known.add(database)
     return known.has(database) ? database : 'other'
   }
-  return {
+  const metrics: NodeMetrics = {
     registry,
     request: ({ operation, database, code, ms }) => {
       requests.inc({ operation, code })
@@ -100,4 +101,6 @@ export const createNodeMetrics = (registry: Registry = new Registry()): NodeMetr
     orphaned: () => orphans.inc(),
     watch: (gauges) => registerGauges(registry, gauges, labelOf),
   }
+  countLog(logTap, metrics)
+  return metrics
 }

@@ -1,4 +1,3 @@
-import type { KeeperStatus } from '@dbcluster/backup'
 import { Gauge, type Registry } from 'prom-client'
 
 /** How the databases of the whole network are, as one node sees it. */
@@ -7,6 +6,16 @@ export interface DatabasesHealth {
   readonly unavailable: number
   /** Replicas that are lost, failed or out of reach, or not placed yet; of all databases together. */
   readonly replicasMissing: number
+}
+
+/** How the backups that one node makes are doing. */
+export interface BackupsStatus {
+  /** Databases whose last backup failed. */
+  readonly failing: number
+  /** Failed attempts since the start of the node. */
+  readonly failures: number
+  /** How long the store has lacked a backup that is due. */
+  readonly lateMs: number
 }
 
 /** What a node's gauges are read from, at each scrape. */
@@ -31,7 +40,7 @@ export interface NodeGauges {
   /** Nodes that it is connected to. */
   connectedNodes(): number
   /** How the backups are doing that this node makes; all 0 without a store for them. */
-  backups(): KeeperStatus
+  backups(): BackupsStatus
   /** Applications and gateways disconnected for what they made it hold, since it was started. */
   guestsDisconnected(): number
 }

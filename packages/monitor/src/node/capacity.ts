@@ -1,17 +1,10 @@
 import { stat } from 'node:fs/promises'
 import { effectiveReplicas } from '@dbcluster/metadata'
-import {
-  AverageSizes,
-  answerCapacity,
-  type CapacityReport,
-  DailyPeak,
-  DiskTrend,
-  memoryUseOf,
-  ProcessorTrend,
-  recent,
-} from '@dbcluster/monitor/capacity'
-import { rangeSize } from '@dbcluster/ports'
-import { listeningPorts, measureMachine, measureProcessTree } from '@dbcluster/runtime'
+import { answerCapacity } from '../capacity/answer.js'
+import { AverageSizes } from '../capacity/average-sizes.js'
+import { recent } from '../capacity/recent.js'
+import type { CapacityReport } from '../capacity/report.js'
+import { DailyPeak, DiskTrend, memoryUseOf, ProcessorTrend } from '../capacity/trends.js'
 import type { MonitorPart, Watched } from './part.js'
 
 /** Processor use, disk growth and the peak of awake replicas need earlier samples, so the node takes one at this interval even without requests. */
@@ -32,7 +25,7 @@ export const watchCapacity = (watched: Watched): MonitorPart<'capacity'> => {
     dataBytes: (await stat(replicas.file(name)).catch(() => undefined))?.size ?? 0,
   }))
   const average = recent(async () => ({ sizes: await averages.update(hosted()) }), { sizes: null })
-  const listening = recent(listeningPorts)
+  const listening = recent(watched.machine.listeningPorts)
 
   const measure = async (): Promise<CapacityReport> => {
     const [sampled, averaged, takenOn] = await Promise.all([sample(), average(), listening()])
@@ -48,7 +41,7 @@ export const watchCapacity = (watched: Watched): MonitorPart<'capacity'> => {
       awake: names.filter((name) => replicas.get(name) !== undefined).length,
       places: database.maxDatabases,
       ports: {
-        total: Math.min(rangeSize(database.httpPorts), rangeSize(database.raftPorts)),
+        total: ports.total,
         free: ports.free({ http: takenOn('127.0.0.1'), raft: takenOn(config.node.advertiseAddress) }),
       },
     }
@@ -77,14 +70,14 @@ export const watchCapacity = (watched: Watched): MonitorPart<'capacity'> => {
   }
 }
 
-const sampler = ({ config, replicas }: Watched, hosted: () => readonly string[]) => {
+const sampler = ({ config, replicas, machine: system }: Watched, hosted: () => readonly string[]) => {
   const [processor, disk, awake] = [new ProcessorTrend(), new DiskTrend(), new DailyPeak()]
   return async () => {
     // A replica that an earlier run of this node started is not among its descendants.
     const ofReplicas = new Set(hosted().flatMap((name) => replicas.get(name)?.pid ?? []))
     const [machine, tree] = await Promise.all([
-      measureMachine(config.node.dataDir),
-      measureProcessTree([process.pid, ...ofReplicas]),
+      system.measureMachine(config.node.dataDir),
+      system.measureProcessTree([process.pid, ...ofReplicas]),
     ])
     const processes = tree.map(({ pid, startTime, ...use }) => ({
       id: `${pid} ${startTime}`,

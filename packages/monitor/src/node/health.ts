@@ -1,11 +1,11 @@
-import { statfs } from 'node:fs/promises'
-import { admissionWait } from '@dbcluster/coordinator'
-import { Health, postTo } from '@dbcluster/monitor/health'
+import { diskSpace } from '@dbcluster/base'
+import { Health } from '../health/health.js'
+import { postTo } from '../health/webhook.js'
 import type { Watched } from './part.js'
 
 /** The overview, the map of replicas, and the webhook. */
 export const watchHealth = (watched: Watched): Health => {
-  const { config, coordinator, network, reports, backups, logger } = watched
+  const { config, coordinator, network, reports, backups, admissionWait, logger } = watched
   const { webhookUrl } = config.alerts
   return new Health({
     coordinator,
@@ -13,10 +13,10 @@ export const watchHealth = (watched: Watched): Health => {
     reports,
     logger,
     nowMs: Date.now,
-    admissionWait: () => admissionWait(coordinator.roster, network.connectedPeers()),
+    admissionWait,
     measure: async () => ({
-      disk: await statfs(config.node.dataDir).then(
-        ({ bavail, blocks, bsize }) => ({ free: bavail * bsize, size: blocks * bsize }),
+      disk: await diskSpace(config.node.dataDir).then(
+        ({ freeBytes, totalBytes }) => ({ free: freeBytes, size: totalBytes }),
         () => null,
       ),
       backupLateMs: backups?.status().lateMs ?? 0,

@@ -1,15 +1,16 @@
-import { REPORT_PROTOCOL, Reports } from '@dbcluster/monitor'
 import type { MonitorOperation } from '@dbcluster/protocol'
+import { nodeGauges } from '../metrics/node-gauges.js'
+import { REPORT_PROTOCOL, Reports } from '../reports.js'
 import { watchCapacity } from './capacity.js'
 import { watchHealth } from './health.js'
-import type { MonitorPart, Watched } from './part.js'
+import type { MonitorComponents, MonitorPart } from './part.js'
 import { type UsagePart, type UsageSources, watchUsage } from './usage.js'
 
 /** The monitor of a node. */
 export interface Monitor extends MonitorPart<MonitorOperation['op']>, Pick<UsagePart, 'counter' | 'ledger'> {}
 
-/** Usage, health and capacity of the network, as this node answers for them. */
-export const createMonitor = (given: Omit<Watched, 'reports'>, sources: UsageSources): Monitor => {
+/** Usage, health and capacity of the network, as this node answers for them. Start it once: that adds the gauges to the metrics. */
+export const createMonitor = (given: MonitorComponents, sources: UsageSources): Monitor => {
   const { coordinator, network } = given
   const reports = new Reports({ coordinator, network })
   const watched = { ...given, reports }
@@ -29,6 +30,7 @@ export const createMonitor = (given: Omit<Watched, 'reports'>, sources: UsageSou
     answers: { ...usage.answers, ...health.answers, ...capacity.answers },
     start: () => {
       for (const part of parts) part.start()
+      given.metrics.watch(nodeGauges({ ...given, dataDir: given.config.node.dataDir }))
     },
     stop: async () => {
       for (const part of parts) await part.stop()

@@ -1,28 +1,92 @@
-import type { Backups } from '@dbcluster/backup'
-import type { NodeConfig } from '@dbcluster/config'
-import type { Coordinator } from '@dbcluster/coordinator'
-import type { Answers, Reports } from '@dbcluster/monitor'
-import type { Network } from '@dbcluster/network'
-import type { PortAllocator } from '@dbcluster/ports'
-import type { Logger, MonitorOperation } from '@dbcluster/protocol'
-import type { QueryGates } from '@dbcluster/query'
-import type { ReplicaHost, ReplicaSizes } from '@dbcluster/rqlite'
+import type { DatabaseRecord, Logger, MonitorOperation } from '@dbcluster/protocol'
+import type { Answers } from '../answers.js'
+import type { CapacityReport } from '../capacity/report.js'
+import type { HealthComponents } from '../health/components.js'
 import type { LogTap } from '../metrics/log-tap.js'
 import type { NodeMetrics } from '../metrics/node-metrics.js'
+import type { BackupsStatus } from '../metrics/register-gauges.js'
+import type { Reports, ReportsComponents } from '../reports.js'
 
-/** What the parts of the monitor watch. */
-export interface Watched {
-  readonly config: NodeConfig
-  readonly coordinator: Coordinator
-  readonly network: Network
-  readonly ports: PortAllocator
-  readonly replicas: ReplicaHost
-  readonly sizes: ReplicaSizes
-  readonly gates: QueryGates
-  readonly backups: Backups | undefined
+/** The keys of a node's configuration that the monitor reads (docs/configuration.md). */
+interface WatchedConfig {
+  readonly node: {
+    readonly name: string
+    readonly dataDir: string
+    readonly advertiseAddress: string
+    readonly maxConnections: number
+  }
+  readonly database: {
+    readonly maxDatabases: number
+    readonly replicationFactor: number
+    readonly hibernationTimeoutMs: number
+  }
+  readonly limits: { readonly databasesPerApp: number }
+  readonly alerts: { readonly webhookUrl: string | undefined }
+  readonly log: { readonly slowQueryMs: number }
+}
+
+interface WatchedCoordinator
+  extends Omit<HealthComponents['coordinator'], 'ownReplica'>,
+    Pick<ReportsComponents['coordinator'], 'requireLevel'> {
+  database(name: string): DatabaseRecord | undefined
+  ownReplica(name: string): {
+    readonly leads?: boolean
+    readonly awakeBecause?: string | undefined
+    readonly stopped?: { readonly clusterId: string; readonly run: number } | undefined
+  }
+}
+
+type WatchedNetwork = HealthComponents['network'] &
+  ReportsComponents['network'] & {
+    stats(): { readonly guestsDisconnected: number }
+    handle(protocol: string, handler: Reports['handle'], options: { allow(peerId: string): boolean }): unknown
+  }
+
+/** What one process uses. */
+interface ProcessUse {
+  readonly pid: number
+  readonly startTime: string
+  readonly memoryBytes: number
+  readonly peakBytes: number
+  readonly processorMs: number
+}
+
+/** The measurements of the operating system, as `@dbcluster/runtime` makes them. */
+interface Machine {
+  measureMachine(directory: string): Promise<Pick<CapacityReport, 'memory' | 'processor' | 'disk'>>
+  measureProcessTree(roots: readonly number[]): Promise<readonly ProcessUse[]>
+  readonly listeningPorts: () => Promise<(host: string) => readonly number[]>
+}
+
+/** The parts of a node that its monitor watches. */
+export interface MonitorComponents extends Pick<HealthComponents, 'admissionWait'> {
+  readonly config: WatchedConfig
+  /** The release of dbcluster. */
+  readonly version: string
+  readonly rqliteVersion: string
+  readonly coordinator: WatchedCoordinator
+  readonly network: WatchedNetwork
+  readonly machine: Machine
+  /** Pairs of ports for replicas: how many the ranges have, and how many are free beside those that programs listen on. */
+  readonly ports: { readonly total: number; free(taken: Readonly<Record<'http' | 'raft', readonly number[]>>): number }
+  readonly replicas: {
+    /** Undefined unless the replica is awake. */
+    get(name: string): { readonly pid?: number | undefined } | undefined
+    /** Path of its SQLite file. */
+    file(name: string): string
+  }
+  /** Bytes of a replica's directory, and of its data alone. `sleep` is a text that differs for each sleep. */
+  readonly sizes: Record<'of' | 'dataOf', (name: string, sleep?: string) => Promise<number>>
+  readonly gates: { of(name: string): { readonly inFlight: number; readonly lastQueryAt: Date | undefined } }
+  /** Undefined without a store for them. */
+  readonly backups: { status(): BackupsStatus } | undefined
   readonly logTap: LogTap
-  readonly metrics: Pick<NodeMetrics, 'clientRequests'>
+  readonly metrics: Pick<NodeMetrics, 'clientRequests' | 'watch'>
   readonly logger: Logger
+}
+
+/** What the parts of the monitor share. */
+export interface Watched extends MonitorComponents {
   readonly reports: Reports
 }
 

@@ -1,13 +1,10 @@
-import {
-  answerActivity,
-  answerDatabases,
-  answerUsage,
-  type HostedActivity,
-  replicaAwakeBecause,
-  type UsageComponents,
-  UsageCounter,
-  UsageLedger,
-} from '@dbcluster/monitor/usage'
+import { answerActivity } from '../usage/answer-activity.js'
+import { answerDatabases } from '../usage/answer-databases.js'
+import { answerUsage } from '../usage/answer-usage.js'
+import { replicaAwakeBecause } from '../usage/awake-because.js'
+import type { HostedActivity, UsageComponents } from '../usage/components.js'
+import { UsageCounter } from '../usage/usage-counter.js'
+import { UsageLedger } from '../usage/usage-ledger.js'
 import type { MonitorPart, Watched } from './part.js'
 
 /** How often the number of awake databases is noted. A step of the charts lasts a minute. */

@@ -1,11 +1,10 @@
 import type { Logger } from '@dbcluster/protocol'
 import { afterEach, describe, expect, test } from '@jest/globals'
 import type { Registry } from 'prom-client'
-import { countLog } from '../../src/metrics/count-log.js'
 import { LogTap } from '../../src/metrics/log-tap.js'
 import { createNodeMetrics } from '../../src/metrics/node-metrics.js'
 import { serveMetrics } from '../../src/metrics/serve-metrics.js'
-import { QUIET_GAUGES } from '../../../../apps/node/test/support/quiet-gauges.js'
+import { QUIET_GAUGES } from './quiet-gauges.js'
 
 const nothing = (): void => undefined
 const SILENT: Logger = { error: nothing, warn: nothing, info: nothing, debug: nothing, child: () => SILENT }
@@ -29,7 +28,8 @@ const served = async (...sources: readonly Pick<Registry, 'metrics'>[]): Promise
 
 describe('metrics of a node', () => {
   test('count what is logged, by the messages that are promised, and are served as Prometheus reads them', async () => {
-    const metrics = createNodeMetrics()
+    const tap = new LogTap()
+    const metrics = createNodeMetrics(tap)
     metrics.watch({
       ...QUIET_GAUGES,
       databases: () => 7,
@@ -38,8 +38,6 @@ describe('metrics of a node', () => {
       disk: async () => ({ free: 10, size: 100 }),
       replicas: () => new Map([['active', 3]]),
     })
-    const tap = new LogTap()
-    countLog(tap, metrics)
     const logger = tap.wrap(SILENT).child({ part: 'any' })
     const answered = { op: 'query', app: 'demo', database: 'users', code: 'ok', duration_ms: 2 }
     logger.debug('Request answered', answered)
@@ -85,7 +83,7 @@ describe('metrics of a node', () => {
   })
 
   test('have a bounded number of labels, however many databases there are', async () => {
-    const metrics = createNodeMetrics()
+    const metrics = createNodeMetrics(new LogTap())
     for (let at = 0; at < 300; at += 1)
       metrics.request({ operation: 'query', database: `demo_${at}`, code: 'ok', ms: 1 })
     const text = await metrics.registry.metrics()

@@ -35,6 +35,7 @@ const DATABASES = [
 const gaugesOf = (connected: readonly string[], failing: readonly string[] = [], admitted = true) =>
   nodeGauges({
     backups: undefined,
+    version: '0.2.0',
     rqliteVersion: '8.26.7',
     coordinator: {
       databases: () => DATABASES,
@@ -49,13 +50,8 @@ const gaugesOf = (connected: readonly string[], failing: readonly string[] = [],
     network: {
       peerId: 'a',
       connectedPeers: () => connected,
-      health: (peerId) => ({
-        state: failing.includes(peerId) ? 'unhealthy' : 'healthy',
-        missed: 0,
-        lastSeenMs: undefined,
-        lastSeenAt: undefined,
-      }),
-      stats: () => ({ guestsDisconnected: 0 }) as never,
+      health: (peerId) => ({ state: failing.includes(peerId) ? 'unhealthy' : 'healthy' }),
+      stats: () => ({ guestsDisconnected: 0 }),
     },
     sizes: { of: async (name) => name.length },
     dataDir: '.',

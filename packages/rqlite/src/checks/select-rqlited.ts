@@ -1,27 +1,20 @@
-import { Connection } from '@dbcluster/reader'
-import { admitRqlited, describeRqlited, findRqlited, RECOMMENDED_RQLITE, type RqliteBinary } from '@dbcluster/rqlite'
-import type { NodeInit } from '../../../../apps/node/src/node.js'
+import { describeRqlited, type RqliteBinary } from '../binary/describe-rqlited.js'
+import { type FindRqlitedInit, findRqlited } from '../binary/find-rqlited.js'
+import { RECOMMENDED_RQLITE } from '../binary/versions.js'
+import { type AdmitRqlitedInit, admitRqlited } from './admit-rqlited.js'
 
 /**
  * Finds the rqlited that a node runs, checks it unless it is a tested one, and warns of what it lacks.
  * @throws DbClusterError `RQLITED_NOT_FOUND`, `RQLITED_REFUSED`
  */
-export const findBinary = async ({
-  config,
-  logger,
-  pathEnv,
-  production,
-}: Pick<NodeInit, 'config' | 'logger' | 'pathEnv' | 'production'>): Promise<RqliteBinary> => {
-  const found = await findRqlited({
-    configuredPath: config.rqlite.path,
-    pathEnv,
-    production,
-    allowEmbedded: config.rqlite.allowEmbedded,
-  })
+export const selectRqlited = async (
+  where: FindRqlitedInit,
+  { dataDir, openFile, logger }: Pick<AdmitRqlitedInit, 'dataDir' | 'openFile' | 'logger'>,
+): Promise<RqliteBinary> => {
+  const found = await findRqlited(where)
   const binary = await describeRqlited(found)
   const { version } = binary
-  const openFile = (path: string): Connection => new Connection({ path, run: 'check' }, 1024 * 1024)
-  const results = await admitRqlited({ binary, dataDir: config.node.dataDir, openFile, logger })
+  const results = await admitRqlited({ binary, dataDir, openFile, logger })
   for (const { name, status, message, hint } of results)
     if (status !== 'ok')
       logger.warn('A check of rqlited found a limit', { version, check: name, found: message, advice: hint })

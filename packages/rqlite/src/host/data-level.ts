@@ -1,5 +1,5 @@
 import type { Logger } from '@dbcluster/protocol'
-import { readDataLevel, writeDataLevel } from '@dbcluster/rqlite'
+import { readDataLevel, writeDataLevel } from '../process/marked-files.js'
 
 /**
  * Checks the level of a data directory. Call it before anything in the directory is changed.

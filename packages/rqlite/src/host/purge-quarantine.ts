@@ -1,5 +1,5 @@
 import { isDbClusterError, type Logger } from '@dbcluster/protocol'
-import { purgeQuarantine } from '@dbcluster/rqlite'
+import { purgeQuarantine } from './quarantine.js'
 
 /** How often old directories are looked for, where they are not kept for less. */
 const LOOK_EVERY_MS = 3_600_000

@@ -1,0 +1,31 @@
+import { buildNode, type Cleanup, type NodeInit } from './node.js'
+
+/** One node: its processes, its part in the network, its query path. */
+export interface Node {
+  /**
+   * Stops this node's rqlited processes, each when nothing is under way on it, answers what is left, and leaves. Nothing
+   * acknowledged is lost. Idempotent.
+   */
+  stop(): Promise<void>
+}
+
+/**
+ * Builds one node from its configuration and starts it.
+ * @throws DbClusterError `DATA_DIR_LOCKED`, `KEY_MISSING`, `KEY_INVALID`, `RQLITED_NOT_FOUND`, `RQLITED_REFUSED`,
+ * `STORE_CORRUPT`, `STORE_WRITE_FAILED`, `VERSION_TOO_OLD`, `LISTEN_FAILED`
+ */
+export const startNode = async (init: NodeInit): Promise<Node> => {
+  const cleanups: Cleanup[] = []
+  const stop = async (): Promise<void> => {
+    for (let cleanup = cleanups.pop(); cleanup !== undefined; cleanup = cleanups.pop()) await cleanup()
+  }
+  try {
+    await buildNode(init, (cleanup) => {
+      cleanups.push(cleanup)
+    })
+    return { stop }
+  } catch (error) {
+    await stop()
+    throw error
+  }
+}

@@ -1,0 +1,45 @@
+import { existsSync } from 'node:fs'
+import { DbClusterError, type Logger } from '@dbcluster/protocol'
+import type { S3Config } from '../s3/s3-config.js'
+import { S3Store } from '../s3/s3-store.js'
+import type { BackupStore } from './backup-store.js'
+import { DirectoryStore } from './directory-store.js'
+
+/** A bucket whose secret is given, or is in a file. */
+interface BucketSettings extends Omit<S3Config, 'secretAccessKey'> {
+  readonly secretAccessKey: string | undefined
+  readonly secretAccessKeyFile: string | undefined
+}
+
+/** An absolute directory, or a bucket. */
+export type StoreSettings = { readonly directory: string } | { readonly s3: BucketSettings }
+
+/** What opening a store needs. */
+export interface StoreComponents {
+  /** Resolves to undefined if the file does not exist. */
+  readonly readSecretFile: (path: string, logger: Logger) => Promise<string | undefined>
+  readonly logger: Logger
+}
+
+/** @throws DbClusterError `KEY_MISSING` without the secret of a bucket, and what `readSecretFile` throws */
+export const openBackupStore = async (store: StoreSettings, components: StoreComponents): Promise<BackupStore> => {
+  if (!('directory' in store))
+    return new S3Store({ ...store.s3, secretAccessKey: await secretOf(store.s3, components) })
+  const { directory } = store
+  // It may be on a disk that is mounted later.
+  if (!existsSync(directory))
+    components.logger.warn('There is no directory for backups, and none is made until it is there', {
+      directory,
+      advice: 'mount the disk that it is on, or correct backup.directory',
+    })
+  return new DirectoryStore(directory)
+}
+
+const secretOf = async (s3: BucketSettings, { readSecretFile, logger }: StoreComponents): Promise<string> => {
+  const { secretAccessKey, secretAccessKeyFile: file } = s3
+  const secret = secretAccessKey ?? (file === undefined ? undefined : await readSecretFile(file, logger))?.trim()
+  if (secret !== undefined) return secret
+  throw new DbClusterError('KEY_MISSING', `there is no file ${file} with the secret of the bucket for backups`, {
+    hint: 'write the secret access key into it, or correct backup.s3_secret_access_key_file',
+  })
+}

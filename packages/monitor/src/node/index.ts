@@ -1,0 +1,5 @@
+export { LogTap } from '../metrics/log-tap.js'
+export { createNodeMetrics, type NodeMetrics } from '../metrics/node-metrics.js'
+export { serveMetrics } from '../metrics/serve-metrics.js'
+export { createMonitor, type Monitor } from './monitor.js'
+export type { MonitorComponents } from './part.js'

@@ -1,0 +1,17 @@
+import type { NodeGauges } from '../../src/metrics/register-gauges.js'
+
+/** The gauges of a node that has nothing to tell. */
+export const QUIET_GAUGES: NodeGauges = {
+  databases: () => 0,
+  health: () => ({ unavailable: 0, replicasMissing: 0 }),
+  sizes: async () => new Map(),
+  disk: async () => ({ free: 0, size: 0 }),
+  admitted: () => true,
+  level: () => 2,
+  versions: () => ({ version: '0.2.0', level: 2, rqlite_version: '8.26.7' }),
+  members: () => 1,
+  connectedNodes: () => 0,
+  backups: () => ({ failing: 0, failures: 0, lateMs: 0 }),
+  guestsDisconnected: () => 0,
+  replicas: () => new Map(),
+}
