@@ -21,7 +21,7 @@ const LAYERS = {
   libsql: { imports: ['protocol', 'sql'] },
   backup: { imports: ['protocol', 'metadata'] },
   coordinator: { imports: ['protocol', 'metadata'], types: ['network', 'rqlite'] },
-  copies: { imports: ['protocol', 'sql', 'reader'] },
+  copies: { imports: ['protocol', 'sql'] },
   monitor: { imports: ['protocol', 'metadata', 'sql'] },
   query: {
     imports: ['protocol', 'auth', 'backup', 'sql', 'metadata', 'coordinator', 'monitor', 'reader', 'rqlite'],

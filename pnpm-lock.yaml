@@ -773,9 +773,6 @@ importers:
       '@dbcluster/protocol':
         specifier: workspace:*
         version: link:../protocol
-      '@dbcluster/reader':
-        specifier: workspace:*
-        version: link:../reader
       '@dbcluster/sql':
         specifier: workspace:*
         version: link:../sql
@@ -783,6 +780,12 @@ importers:
         specifier: 'catalog:'
         version: 2.6.0
     devDependencies:
+      '@dbcluster/base':
+        specifier: workspace:*
+        version: link:../base
+      '@dbcluster/reader':
+        specifier: workspace:*
+        version: link:../reader
       '@jest/globals':
         specifier: 'catalog:'
         version: 30.5.2
@@ -1496,6 +1499,9 @@ importers:
         specifier: 'catalog:'
         version: 2.6.0
     devDependencies:
+      '@dbcluster/base':
+        specifier: workspace:*
+        version: link:../base
       '@jest/globals':
         specifier: 'catalog:'
         version: 30.5.2
@@ -1536,6 +1542,9 @@ importers:
         specifier: 'catalog:'
         version: 7.30.2
     devDependencies:
+      '@dbcluster/base':
+        specifier: workspace:*
+        version: link:../base
       '@dbcluster/ports':
         specifier: workspace:*
         version: link:../ports

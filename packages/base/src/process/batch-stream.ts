@@ -5,7 +5,9 @@ const LENGTH_BYTES = 4
 /** The first byte of a JSON array. The output of `v8.serialize` starts with 0xff. */
 const JSON_START = 0x5b
 /** JSON escapes a string character by character, and V8's format copies it. The copy is faster for longer strings. */
-const JSON_STRING_MAX_CHARS = 2_048
+const JSON_STRING_MAX_CHARS = 512
+/** JSON saves only the fixed cost of `v8.serialize`, about 10 µs. For larger batches V8's format is as fast or faster. */
+const JSON_MESSAGES_MAX = 4
 /** Ends the check of a value that contains itself. */
 const JSON_DEPTH_MAX = 16
 
@@ -28,8 +30,8 @@ export class BatchStream<Out, In> {
 
   /** The batch arrives as a whole. @throws when it holds a value that V8 cannot clone, such as a function */
   send(batch: readonly Out[]): void {
-    if (fitsJson(batch, 0)) this.#sendJson(JSON.stringify(batch))
-    else this.#sendBytes(serialize(batch))
+    if (batch.length <= JSON_MESSAGES_MAX && fitsJson(batch, 0)) this.#sendJson(JSON.stringify(batch))
+    else this.sendCloned(batch)
   }
 
   #sendJson(json: string): void {
@@ -40,7 +42,9 @@ export class BatchStream<Out, In> {
     this.#stream.write(frame)
   }
 
-  #sendBytes(body: Buffer): void {
+  /** Sends the batch in V8's format. */
+  protected sendCloned(batch: readonly Out[]): void {
+    const body = serialize(batch)
     const head = Buffer.allocUnsafe(LENGTH_BYTES)
     head.writeUInt32LE(body.length)
     this.#stream.cork()
@@ -69,7 +73,7 @@ const decode = (frame: Buffer, end: number): unknown =>
     ? JSON.parse(frame.toString('utf8', LENGTH_BYTES, end))
     : deserialize(frame.subarray(LENGTH_BYTES, end))
 
-/** Whether JSON carries the value exactly, and faster than `v8.serialize`, which has a high fixed cost per call. */
+/** Whether JSON carries the value exactly and quickly. */
 const fitsJson = (value: unknown, depth: number): boolean => {
   if (typeof value === 'string') return value.length <= JSON_STRING_MAX_CHARS
   if (typeof value === 'number') return Number.isFinite(value) && !Object.is(value, -0)

@@ -1,3 +1,4 @@
+import type { CancelSignal } from '@dbcluster/protocol'
 import { type ErrorBody, fromErrorBody, toDbClusterError, toErrorBody } from '@dbcluster/protocol/errors'
 import type { Port } from './ports.js'
 
@@ -13,13 +14,6 @@ export interface IncomingRequest {
   onCancel?: () => void
 }
 
-/** The part of an `AbortSignal` that a request uses. */
-export interface CancelSignal {
-  readonly aborted: boolean
-  addEventListener(type: 'abort', listener: () => void, options: { readonly once: true }): void
-  removeEventListener(type: 'abort', listener: () => void): void
-}
-
 type ArgumentOf<Method> = Method extends (...given: infer Given) => unknown ? Given[0] : never
 type ResultOf<Method> = Method extends (argument: never) => infer Result ? Result : never
 
@@ -31,7 +25,7 @@ export type Handlers<Api> = {
   ) => ResultOf<Api[Name]> | Promise<ResultOf<Api[Name]>>
 }
 
-/** The keys are short because every message carries them. A call without `id` is a notification. */
+/** A call without `id` is a notification. */
 type Message =
   | { readonly is: 'call'; readonly id?: number; readonly name: string; readonly value: unknown }
   | { readonly is: 'result'; readonly id: number; readonly value: unknown }

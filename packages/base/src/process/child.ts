@@ -74,6 +74,8 @@ export class Child<Remote extends Methods<Remote>, Local extends Methods<Local>>
 
   /** Ends the process at once, even in the middle of a statement. The system releases its file locks. */
   kill(): void {
+    // A caller may wait for the exit, so this process must not end before it.
+    this.#process.ref()
     this.#process.kill('SIGKILL')
   }
 

@@ -1,4 +1,4 @@
-import type { ContentHash, ErrorBody } from '@dbcluster/protocol'
+import type { ContentHash } from '@dbcluster/protocol'
 import type { CopyFormat, LoadedCopy, LoadProgress } from '../copies.js'
 import type { Rehearsal, RehearsalInit } from '../load/rehearse.js'
 
@@ -50,8 +50,13 @@ export interface JobRequest {
   readonly growthMaxBytes: number | undefined
 }
 
-/** What it answers: progress, and one of the others at the end. */
-export type JobReply =
-  | { readonly type: 'progress'; readonly progress: LoadProgress }
-  | { readonly type: 'done'; readonly value: JobResults[JobType] }
-  | { readonly type: 'failed'; readonly error: ErrorBody }
+/** The methods of a job's process. */
+export interface JobMethods {
+  /** The result is in an object, so that it differs from the missing result of a process that ended. */
+  run(request: JobRequest): { readonly value: JobResults[JobType] }
+}
+
+/** The methods of its parent. */
+export interface JobParentMethods {
+  progress(progress: LoadProgress): void
+}

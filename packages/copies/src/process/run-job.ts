@@ -1,9 +1,17 @@
 import { mkdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { DbClusterError, fromErrorBody } from '@dbcluster/protocol'
-import { ChildProgram } from '@dbcluster/reader'
+import { Child } from '@dbcluster/base'
+import { DbClusterError } from '@dbcluster/protocol'
 import type { LoadProgress } from '../copies.js'
-import { type Job, type JobReply, type JobRequest, type JobResults, type JobType, makesFile } from './jobs.js'
+import {
+  type Job,
+  type JobMethods,
+  type JobParentMethods,
+  type JobRequest,
+  type JobResults,
+  type JobType,
+  makesFile,
+} from './jobs.js'
 import { memoryExceeded, memoryLimitOf } from './memory-limit.js'
 import { watchRoom } from './watch-room.js'
 
@@ -29,7 +37,7 @@ export const runJob = async <Type extends JobType>(
     // A node that was killed may have left it.
     await rm(folder, { recursive: true, force: true })
     await mkdir(folder, { recursive: true, mode: 0o700 })
-    const value = await answerOf({ job, folder, result, growthMaxBytes: await memoryLimitOf(job) }, init)
+    const value = await runInChild({ job, folder, result, growthMaxBytes: await memoryLimitOf(job) }, init)
     if (makesFile(job.type)) await rename(result, init.to)
     return value as JobResults[Type]
   } finally {
@@ -43,35 +51,36 @@ const endedEarly = (): DbClusterError =>
     hint: 'see in the log of the system whether the memory of the node is full, and try again',
   })
 
-/** Resolves or rejects when the process has ended. */
-const answerOf = (request: JobRequest, { program, signal, onProgress }: RunInit): Promise<JobResults[JobType]> =>
-  new Promise((resolve, reject) => {
-    if (signal.aborted) return reject(signal.reason as Error)
-    const { growthMaxBytes = 0 } = request
-    let settle = (hasGrown = false): void => reject(hasGrown ? memoryExceeded(growthMaxBytes) : endedEarly())
-    const finish = (outcome: () => void): void => {
-      settle = outcome
-      child.kill()
-    }
-    const onReply = (reply: JobReply): void => {
-      if (reply.type === 'progress') onProgress?.(reply.progress)
-      else if (reply.type === 'done') finish(() => resolve(reply.value))
-      else finish(() => reject(fromErrorBody(reply.error)))
-    }
-    const onAbort = (): void => finish(() => reject(signal.reason as Error))
-    const endWatch = watchRoom(request.folder, (error) => finish(() => reject(error)))
-    const child = new ChildProgram<JobRequest, JobReply>(
-      // SQLite sorts in temporary files: they belong on the disk that the result needs, too.
-      { program, heapMiB: HEAP_MIB, env: { SQLITE_TMPDIR: request.folder } },
-      {
-        onReplies: (replies) => replies.forEach(onReply),
-        onEnd: (hasGrown) => {
-          signal.removeEventListener('abort', onAbort)
-          endWatch()
-          settle(hasGrown)
-        },
-      },
-    )
-    signal.addEventListener('abort', onAbort, { once: true })
-    child.send([request])
-  })
+/** Settles only after the process has exited, so that the caller can remove its files. */
+const runInChild = async (
+  request: JobRequest,
+  { program, signal, onProgress }: RunInit,
+): Promise<JobResults[JobType]> => {
+  signal.throwIfAborted()
+  const child = new Child<JobMethods, JobParentMethods>(
+    {
+      kind: 'worker',
+      program,
+      nodeOptions: [`--max-old-space-size=${HEAP_MIB}`],
+      // SQLite sorts in temporary files. They belong on the same disk as the result.
+      env: { SQLITE_TMPDIR: request.folder },
+    },
+    { progress: (progress) => onProgress?.(progress) },
+  )
+  const stop = new AbortController()
+  const onAbort = (): void => stop.abort(signal.reason)
+  signal.addEventListener('abort', onAbort)
+  const stopWatching = watchRoom(request.folder, (error) => stop.abort(error))
+  try {
+    const response = await child.channel.request('run', request, stop.signal)
+    stop.signal.throwIfAborted()
+    if (response !== undefined) return response.value
+    const { isOutOfMemory } = await child.exited
+    throw isOutOfMemory ? memoryExceeded(request.growthMaxBytes ?? 0) : endedEarly()
+  } finally {
+    signal.removeEventListener('abort', onAbort)
+    stopWatching()
+    child.kill()
+    await child.exited
+  }
+}

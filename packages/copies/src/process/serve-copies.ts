@@ -1,7 +1,7 @@
 import { constants, setPriority } from 'node:os'
 import type { Duplex } from 'node:stream'
-import { toErrorBody } from '@dbcluster/protocol'
-import { endWithParent, MessageStream, startWatchdog } from '@dbcluster/reader'
+import { Channel, endWithParent, startWatchdog, streamPort } from '@dbcluster/base'
+import type { LoadProgress } from '../copies.js'
 import { copyDatabase } from '../copy/copy-database.js'
 import { failureOf } from '../failure-of.js'
 import { checkCopy } from '../load/check-copy.js'
@@ -10,26 +10,28 @@ import { loadCopy } from '../load/load-copy.js'
 import { rehearse } from '../load/rehearse.js'
 import { hashContent } from '../write/hash-content.js'
 import { writeOut } from '../write/write-out.js'
-import type { Job, JobReply, JobRequest, JobResults, JobType, Workplace } from './jobs.js'
+import type { Job, JobMethods, JobParentMethods, JobResults, JobType, Workplace } from './jobs.js'
 
 /** The whole program of a process that makes one copy. Its parent ends it. */
 export const serveCopies = (stream: Duplex): void => {
   // Queries go first. With less than this, a copy would never end on a machine that is busy.
   setPriority(constants.priority.PRIORITY_BELOW_NORMAL)
-  const messages = new MessageStream<JobReply, JobRequest>(stream, (requests) => {
-    for (const request of requests) void answer(request, (reply) => messages.send([reply]))
-  })
-}
-
-const answer = async (request: JobRequest, send: (reply: JobReply) => void): Promise<void> => {
-  const { job, folder, result, growthMaxBytes } = request
-  const work = () => perform(job, { folder, result, onProgress: (progress) => send({ type: 'progress', progress }) })
-  try {
-    if (growthMaxBytes === undefined) endWithParent()
-    send({ type: 'done', value: growthMaxBytes === undefined ? work() : (await startWatchdog(growthMaxBytes))(work) })
-  } catch (error) {
-    send({ type: 'failed', error: toErrorBody(failureOf(error)) })
+  const onProgress = (progress: LoadProgress): void => {
+    parent.notify('progress', progress)
+    // A job is synchronous, so the turn of the event loop lasts until the job ends.
+    parent.flush()
   }
+  const parent = new Channel<JobParentMethods, JobMethods>(streamPort(stream), {
+    run: async ({ job, folder, result, growthMaxBytes }) => {
+      const work = () => perform(job, { folder, result, onProgress })
+      try {
+        if (growthMaxBytes === undefined) endWithParent()
+        return { value: growthMaxBytes === undefined ? work() : (await startWatchdog(growthMaxBytes))(work) }
+      } catch (error) {
+        throw failureOf(error)
+      }
+    },
+  })
 }
 
 const perform = (job: Job, place: Workplace): JobResults[JobType] => {

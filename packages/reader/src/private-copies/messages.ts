@@ -1,31 +1,20 @@
 import type { JsonRows } from '@dbcluster/protocol'
 import type { ReadStatement } from '../types.js'
 
-/** The argument that makes a reader process one with private copies. */
+/** The command-line argument that makes a reader process hold private copies. */
 export const COPIES = 'copies'
 
-/** What a process with private copies is asked; `id` names the question, `copy` the copy. */
-export type CopyRequest =
-  | {
-      readonly type: 'take'
-      readonly id: number
-      readonly copy: number
-      readonly path: string
-      readonly foreignKeys: boolean
-    }
-  | {
-      readonly type: 'try'
-      readonly id: number
-      readonly copy: number
-      readonly statements: readonly ReadStatement[]
-    }
-  | { readonly type: 'drop'; readonly id: number; readonly copy: number }
-
-/** What it answers: what each statement gave, or nothing where one failed. */
-export interface CopyReply {
-  readonly id: number
-  readonly results?: readonly JsonRows[]
+/** The methods of the process that holds private copies. `copy` is a number that the parent chooses. */
+export interface CopyMethods {
+  /** @returns true. @throws when the database is too large */
+  take(source: { readonly copy: number; readonly path: string; readonly foreignKeys: boolean }): boolean
+  /** @returns the result of each statement. @throws when one fails */
+  try(trial: { readonly copy: number; readonly statements: readonly ReadStatement[] }): readonly JsonRows[] | undefined
+  drop(copy: number): void
 }
 
-/** The first thing that it says. */
-export const READY: CopyReply = { id: 0 }
+/** The methods of its parent. */
+export interface CopyParentMethods {
+  /** The process has started and can respond in time. */
+  ready(): void
+}

@@ -1,12 +1,12 @@
+import { Child } from '@dbcluster/base'
 import type { JsonRows } from '@dbcluster/protocol'
-import { ChildProgram } from '../process/child-program.js'
 import type { ReadStatement } from '../types.js'
-import { COPIES, type CopyReply, type CopyRequest } from './messages.js'
+import { COPIES, type CopyMethods, type CopyParentMethods } from './messages.js'
 
 const COPIES_MAX = 100
 const HEAP_MIB = 128
 /** After this time we kill the process, and all its copies are lost: one slow statement would block them all. */
-const ANSWER_LIMIT_MS = 200
+const RESPONSE_TIMEOUT_MS = 200
 
 /** A copy of a database, on which statements are tried. */
 export interface Trial {
@@ -21,8 +21,7 @@ export interface Trial {
 
 interface Program {
   isReady: boolean
-  readonly process: ChildProgram<CopyRequest, CopyReply>
-  readonly waiting: Map<number, (reply: CopyReply | undefined) => void>
+  readonly process: Child<CopyMethods, CopyParentMethods>
 }
 
 /** Copies of small databases, in the memory of one process. To ask one takes a tenth of the time that an entry of the Raft log takes. */
@@ -41,21 +40,28 @@ export class PrivateCopies {
 
   /** Copies a database as it is now; undefined where it is large, where there are many copies, and while the process starts. */
   async take(path: string, foreignKeys: boolean): Promise<Trial | undefined> {
-    const program = this.#start()
-    if (!program.isReady || this.#count >= COPIES_MAX) return undefined
-    const copy = this.#nextId()
+    const { process, isReady } = this.#start()
+    if (!isReady || this.#count >= COPIES_MAX) return undefined
+    const { channel } = process
+    // After a failure the node sends the statements to rqlited, so the caller gets rqlited's error.
+    const inTime = <T>(response: Promise<T>): Promise<T | undefined> => {
+      channel.flush()
+      return process.killUnless(response, RESPONSE_TIMEOUT_MS).catch(() => undefined)
+    }
+    this.#lastId += 1
+    const copy = this.#lastId
     this.#count += 1
     let isDropped = false
     const drop = (): void => {
       if (isDropped) return
       isDropped = true
       this.#count -= 1
-      if (this.#running === program) void this.#ask(program, { type: 'drop', copy })
+      void inTime(channel.request('drop', copy))
     }
-    const taken = await this.#whileOpen(path, this.#ask(program, { type: 'take', copy, path, foreignKeys }))
-    if (taken?.results === undefined) return void drop()
+    const taken = await this.#whileOpen(path, inTime(channel.request('take', { copy, path, foreignKeys })))
+    if (taken === undefined) return void drop()
     return {
-      try: async (statements) => (await this.#ask(program, { type: 'try', copy, statements }))?.results,
+      try: (statements) => inTime(channel.request('try', { copy, statements })),
       drop,
     }
   }
@@ -67,7 +73,8 @@ export class PrivateCopies {
 
   /** Ends the process and all copies. */
   close(): void {
-    if (this.#running !== undefined) this.#end(this.#running)
+    this.#running?.process.kill()
+    this.#running = undefined
   }
 
   async #whileOpen<T>(path: string, work: Promise<T>): Promise<T> {
@@ -81,52 +88,22 @@ export class PrivateCopies {
     }
   }
 
+  /** Starts the process unless it is running. Its copies end with it. */
   #start(): Program {
-    if (this.#running !== undefined) return this.#running
+    if (this.#running?.process.channel.isClosed === false) return this.#running
+    const nodeOptions = [`--max-old-space-size=${HEAP_MIB}`]
+    const ready = (): void => {
+      program.isReady = true
+    }
     const program: Program = {
-      process: new ChildProgram<CopyRequest, CopyReply>(
-        { program: this.#program, heapMiB: HEAP_MIB, args: [COPIES] },
-        {
-          onReplies: (replies) => {
-            program.isReady = true
-            for (const reply of replies) program.waiting.get(reply.id)?.(reply)
-          },
-          onEnd: () => this.#end(program),
-        },
+      process: new Child<CopyMethods, CopyParentMethods>(
+        { kind: 'worker', program: this.#program, args: [COPIES], nodeOptions },
+        { ready },
       ),
-      waiting: new Map(),
       isReady: false,
     }
     program.process.unref()
     this.#running = program
     return program
   }
-
-  /** The copies of a process end with it. */
-  #end(program: Program): void {
-    if (this.#running === program) this.#running = undefined
-    program.process.kill()
-    for (const settle of [...program.waiting.values()]) settle(undefined)
-  }
-
-  #ask(program: Program, request: Unnumbered<CopyRequest>): Promise<CopyReply | undefined> {
-    if (this.#running !== program) return Promise.resolve(undefined)
-    const id = this.#nextId()
-    return new Promise((resolve) => {
-      const timer = setTimeout(() => this.#end(program), ANSWER_LIMIT_MS)
-      program.waiting.set(id, (reply) => {
-        clearTimeout(timer)
-        program.waiting.delete(id)
-        resolve(reply)
-      })
-      program.process.send([{ ...request, id } as CopyRequest])
-    })
-  }
-
-  #nextId(): number {
-    this.#lastId += 1
-    return this.#lastId
-  }
 }
-
-type Unnumbered<T> = T extends unknown ? Omit<T, 'id'> : never

@@ -2,17 +2,18 @@ import type { JsonRows } from '@dbcluster/protocol'
 import type { ReadFailureReason } from '../read-failure.js'
 import type { ReadJob, ReadOutcome, ReadsJob } from '../types.js'
 
-/** What a reader process is asked; `id` names one read between the two processes. */
-export type ReaderRequest =
-  | { readonly type: 'read'; readonly id: number; readonly job: ReadJob | ReadsJob }
-  | { readonly type: 'close'; readonly id: number }
+/** The methods of a reader process. */
+export interface ReaderMethods {
+  read(job: ReadJob | ReadsJob): ReadResponse
+  /** Closes the file that is open. */
+  close(): void
+}
 
-/** What it answers. `notRead` comes for reads that waited behind a slow one: another process has them by now. */
-export type ReaderReply =
-  | { readonly type: 'result'; readonly id: number; readonly result: JsonRows | readonly ReadOutcome[] }
-  | { readonly type: 'failure'; readonly id: number; readonly reason: ReadFailureReason; readonly message: string }
-  | { readonly type: 'notRead'; readonly id: number }
-  | { readonly type: 'closed'; readonly id: number }
+/** `skipped`: the read waited behind a slow one, and the pool gives it to another process. */
+export type ReadResponse =
+  | { readonly type: 'result'; readonly result: JsonRows | readonly ReadOutcome[] }
+  | { readonly type: 'failure'; readonly reason: ReadFailureReason; readonly message: string }
+  | { readonly type: 'skipped' }
 
-/** A read that takes longer holds up those behind it in the same process: they move to another one. */
+/** When a read takes longer, the reads behind it move to another process. */
 export const SLOW_READ_MS = 20

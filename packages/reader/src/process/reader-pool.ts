@@ -1,8 +1,8 @@
+import { Child, type NoMethods } from '@dbcluster/base'
 import type { JsonRows } from '@dbcluster/protocol'
 import { ReadFailure } from '../read-failure.js'
 import type { DatabaseFile, ReadJob, ReadOutcome, ReadsJob } from '../types.js'
-import { ChildProgram } from './child-program.js'
-import { type ReaderReply, type ReaderRequest, SLOW_READ_MS } from './messages.js'
+import { type ReaderMethods, type ReadResponse, SLOW_READ_MS } from './messages.js'
 
 /** Reads that one process is given at a time. */
 const BATCH_MAX = 16
@@ -29,7 +29,6 @@ type Result = JsonRows | readonly ReadOutcome[]
 
 interface Job {
   readonly read: ReadJob | ReadsJob
-  readonly id: number
   readonly settle: (outcome: Result | ReadFailure) => void
   /** How often its process ended while it was being read. */
   lost: number
@@ -38,15 +37,15 @@ interface Job {
 }
 
 interface Reader {
-  readonly process: ChildProgram<ReaderRequest, ReaderReply>
+  readonly process: Child<ReaderMethods, NoMethods>
   /** Path of the file that it has open, or will open next. */
   path: string | undefined
-  /** In the order in which it reads them; the first one is being read. */
+  /** By the id of the attempt, in the order in which the process reads them. The first one is running. */
   readonly jobs: Map<number, Job>
   /** When the first of the jobs began. */
   sinceMs: number
-  /** Waits until it has closed its file. */
-  onClosed: (() => void) | undefined
+  /** Set while the process closes its file. */
+  closing: Promise<void> | undefined
 }
 
 /**
@@ -71,8 +70,6 @@ export class ReaderPool {
   read(given: ReadJob | ReadsJob, signal: AbortSignal): Promise<Result> {
     return new Promise((resolve, reject) => {
       if (signal.aborted) return reject(signal.reason as Error)
-      this.#lastId += 1
-      const id = this.#lastId
       const onAbort = (): void => {
         this.#drop(job)
         reject(signal.reason as Error)
@@ -82,7 +79,7 @@ export class ReaderPool {
         if (outcome instanceof ReadFailure) reject(outcome)
         else resolve(outcome)
       }
-      const job: Job = { id, read: given, settle, lost: 0, isWanted: true }
+      const job: Job = { read: given, settle, lost: 0, isWanted: true }
       signal.addEventListener('abort', onAbort, { once: true })
       this.#enqueue([job])
       this.#dispatch()
@@ -111,13 +108,18 @@ export class ReaderPool {
     const jobs = [...reader.jobs.values()]
     reader.jobs.clear()
     for (const job of jobs) job.settle(released(path))
-    return new Promise((resolve) => {
-      reader.onClosed = resolve
-      // One that is in the middle of a read would not listen.
-      if (jobs.length > 0) return reader.process.kill()
-      this.#lastId += 1
-      reader.process.send([{ type: 'close', id: this.#lastId }])
+    const { process } = reader
+    const kill = (): Promise<unknown> => {
+      process.kill()
+      return process.exited
+    }
+    // A process that is in the middle of a read would not handle the request.
+    reader.closing ??= (jobs.length > 0 ? kill() : process.channel.request('close', undefined).catch(kill)).then(() => {
+      reader.path = undefined
+      reader.closing = undefined
+      this.#dispatch()
     })
+    return reader.closing
   }
 
   #enqueue(jobs: readonly Job[]): void {
@@ -147,12 +149,12 @@ export class ReaderPool {
   /** The process that has the file open, when it is free; another one where it is busy for long, or there is none. */
   #readerFor({ path, tenant }: DatabaseFile): Reader | undefined {
     if (!this.#hasShare(tenant)) return undefined
-    const own = [...this.#readers].filter((reader) => reader.path === path && reader.onClosed === undefined)
+    const own = [...this.#readers].filter((reader) => reader.path === path && reader.closing === undefined)
     const free = own.find(({ jobs }) => jobs.size === 0)
     if (free !== undefined) return free
     const slowBeforeMs = performance.now() - SLOW_READ_MS
     if (own.some(({ sinceMs }) => sinceMs > slowBeforeMs)) return undefined
-    const idle = [...this.#readers].find(({ jobs, onClosed }) => jobs.size === 0 && onClosed === undefined)
+    const idle = [...this.#readers].find(({ jobs, closing }) => jobs.size === 0 && closing === undefined)
     const { processesMax, processesPerTenant = processesMax } = this.#init
     const wanted = idle === undefined ? processesMax : idle.path === undefined ? 0 : processesPerTenant
     return this.#readers.size < wanted ? this.#start() : idle
@@ -177,47 +179,46 @@ export class ReaderPool {
     // A process that has been used lately is taken for another file last.
     this.#readers.delete(reader)
     this.#readers.add(reader)
-    for (const job of batch) reader.jobs.set(job.id, job)
-    reader.process.send(batch.map(({ id, read }) => ({ type: 'read', id, job: read })))
+    const { channel } = reader.process
+    for (const job of batch) {
+      this.#lastId += 1
+      const id = this.#lastId
+      reader.jobs.set(id, job)
+      channel.request('read', job.read).then(
+        (response) => response && this.#onResponse(reader, id, response),
+        (error: unknown) => this.#onResponse(reader, id, { type: 'failure', reason: 'sqlite', message: String(error) }),
+      )
+    }
+    channel.flush()
   }
 
   #start(): Reader {
-    const reader: Reader = {
-      process: new ChildProgram<ReaderRequest, ReaderReply>(
-        { program: this.#init.program, heapMiB: HEAP_MIB },
-        { onReplies: (replies) => this.#onReplies(reader, replies), onEnd: () => this.#onEnd(reader) },
-      ),
-      path: undefined,
-      jobs: new Map(),
-      sinceMs: 0,
-      onClosed: undefined,
-    }
-    reader.process.unref()
+    const nodeOptions = [`--max-old-space-size=${HEAP_MIB}`]
+    const process = new Child<ReaderMethods, NoMethods>(
+      { kind: 'worker', program: this.#init.program, nodeOptions },
+      {},
+    )
+    const reader: Reader = { process, path: undefined, jobs: new Map(), sinceMs: 0, closing: undefined }
+    void process.exited.then(() => this.#onEnd(reader))
+    process.unref()
     this.#readers.add(reader)
     return reader
   }
 
-  #onReplies(reader: Reader, replies: readonly ReaderReply[]): void {
-    for (const reply of replies) {
-      if (reply.type === 'closed') {
-        reader.path = undefined
-        reader.onClosed?.()
-        reader.onClosed = undefined
-        continue
-      }
-      const job = reader.jobs.get(reply.id)
-      reader.jobs.delete(reply.id)
-      if (job === undefined) continue
-      if (reply.type === 'result') job.settle(reply.result)
-      else if (reply.type === 'failure') job.settle(new ReadFailure(reply.reason, reply.message))
-      else this.#enqueue([job])
-    }
+  #onResponse(reader: Reader, id: number, response: ReadResponse): void {
+    const job = reader.jobs.get(id)
+    if (job === undefined) return
+    reader.jobs.delete(id)
+    if (response.type === 'result') job.settle(response.result)
+    else if (response.type === 'failure') job.settle(new ReadFailure(response.reason, response.message))
+    else this.#enqueue([job])
     reader.sinceMs = performance.now()
-    this.#dispatch()
+    // The process can take new work only when it has none. Otherwise the timer dispatches.
+    if (reader.jobs.size === 0) this.#dispatch()
+    else this.#lookAgain()
   }
 
   #onEnd(reader: Reader): void {
-    reader.onClosed?.()
     if (!this.#readers.delete(reader)) return
     const [running, ...behind] = reader.jobs.values()
     if (running !== undefined && running.lost < LOST_MAX) {
@@ -257,9 +258,9 @@ export class ReaderPool {
           this.#kill(reader)
           continue
         }
-        const [, ...behind] = jobs.values()
-        for (const { id } of behind) jobs.delete(id)
-        this.#enqueue(behind)
+        const [, ...behind] = jobs
+        for (const [id] of behind) jobs.delete(id)
+        this.#enqueue(behind.map(([, job]) => job))
       }
       this.#dispatch()
     }, SLOW_READ_MS)

@@ -1,13 +1,12 @@
 import type { Duplex } from 'node:stream'
+import { Channel, type NoMethods, startWatchdog, streamPort, type Watched } from '@dbcluster/base'
 import { Connection } from '../connection.js'
 import { COPIES } from '../private-copies/messages.js'
 import { serveCopies } from '../private-copies/serve-copies.js'
 import { ReadFailure } from '../read-failure.js'
 import { readTogether } from '../read-together.js'
-import type { DatabaseFile } from '../types.js'
-import { MessageStream } from './message-stream.js'
-import { type ReaderReply, type ReaderRequest, SLOW_READ_MS } from './messages.js'
-import { startWatchdog, type Watched } from './watchdog.js'
+import type { DatabaseFile, ReadJob, ReadsJob } from '../types.js'
+import { type ReaderMethods, type ReadResponse, SLOW_READ_MS } from './messages.js'
 
 /** The longest value that a result can hold; SQLite's own bound is larger. */
 const VALUE_MAX_BYTES = 64 * 1024 * 1024
@@ -15,8 +14,6 @@ const VALUE_MAX_BYTES = 64 * 1024 * 1024
 const GROWTH_MAX_BYTES = 200 * 1024 * 1024
 /** The same for the process that has the private copies of all open transactions. */
 const COPIES_GROWTH_MAX_BYTES = 512 * 1024 * 1024
-/** Answers that are ready leave after so long, also when the batch goes on. */
-const ANSWER_AFTER_MS = 2
 
 /**
  * The whole program of a reader process: it has one file open, and reads what its parent asks for, in order. With the argument
@@ -44,42 +41,34 @@ const serveReads = (stream: Duplex, watched: Watched): void => {
     return connection
   }
 
-  const answer = (request: ReaderRequest): ReaderReply => {
-    const { id } = request
-    if (request.type === 'close') {
-      close()
-      return { type: 'closed', id }
-    }
+  const read = (job: ReadJob | ReadsJob): ReadResponse => {
     try {
-      const { job } = request
       const open = connected(job.file)
       const result = watched(() =>
         'statements' in job ? readTogether(open, job) : open.read(job.statement, job.limits),
       )
-      return { type: 'result', id, result }
+      return { type: 'result', result }
     } catch (error) {
       const { reason, message } =
         error instanceof ReadFailure ? error : { reason: 'sqlite' as const, message: String(error) }
       if (reason === 'moved' || reason === 'damaged') close()
-      return { type: 'failure', id, reason, message }
+      return { type: 'failure', reason, message }
     }
   }
 
-  const messages = new MessageStream<ReaderReply, ReaderRequest>(stream, (batch) => {
-    let replies: ReaderReply[] = []
-    let sentMs = performance.now()
-    let isLate = false
-    for (const request of batch) {
-      const startedMs = performance.now()
-      replies.push(isLate && request.type === 'read' ? { type: 'notRead', id: request.id } : answer(request))
-      const nowMs = performance.now()
-      isLate ||= nowMs - startedMs > SLOW_READ_MS
-      if (nowMs - sentMs < ANSWER_AFTER_MS) continue
-      messages.send(replies)
-      replies = []
-      sentMs = nowMs
-    }
-    if (replies.length > 0) messages.send(replies)
-  })
-  stream.on('close', close)
+  let isBehindSlowRead = false
+  const readOrSkip = (job: ReadJob | ReadsJob): ReadResponse => {
+    if (isBehindSlowRead) return { type: 'skipped' }
+    const startedMs = performance.now()
+    const response = read(job)
+    if (performance.now() - startedMs <= SLOW_READ_MS) return response
+    isBehindSlowRead = true
+    // The channel handles a batch synchronously, so this runs when the batch has ended.
+    queueMicrotask(() => {
+      isBehindSlowRead = false
+    })
+    return response
+  }
+
+  void new Channel<NoMethods, ReaderMethods>(streamPort(stream), { read: readOrSkip, close }).closed.then(close)
 }

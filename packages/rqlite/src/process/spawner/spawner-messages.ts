@@ -1,12 +1,10 @@
-import type { SpawnCommand } from '../process-host.js'
+import type { ProcessIdentity, SpawnCommand } from '../process-host.js'
 
-/** What a node tells its spawner; `id` names one process between the two. */
-export type SpawnerRequest =
-  | { readonly type: 'spawn'; readonly id: number; readonly command: SpawnCommand }
-  | { readonly type: 'signal'; readonly id: number; readonly name: 'SIGTERM' | 'SIGKILL' }
-
-/** What it hears back. */
-export type SpawnerReply =
-  | { readonly type: 'spawned'; readonly id: number; readonly pid: number; readonly startTime: string }
-  | { readonly type: 'refused'; readonly id: number; readonly reason: string }
-  | { readonly type: 'exited'; readonly id: number; readonly code?: number; readonly signal?: string }
+/** The methods of a spawner. `id` is a number that the node chooses for each process. */
+export interface SpawnerMethods {
+  /** @throws when the system refuses */
+  spawn(request: { readonly id: number; readonly command: SpawnCommand }): ProcessIdentity
+  /** Responds when the process has exited. The spawner then forgets the id. */
+  wait(id: number): { readonly code?: number | undefined; readonly signal?: string | undefined }
+  signal(request: { readonly id: number; readonly name: 'SIGTERM' | 'SIGKILL' }): void
+}
