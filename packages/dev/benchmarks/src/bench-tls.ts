@@ -1,6 +1,5 @@
-import { createHmac, randomBytes } from 'node:crypto'
-import { createReplicaSecurity, type ReplicaSecurity, type RqliteBinary } from '@dbcluster/rqlite'
-import { bareBinary, barePorts } from '@dbcluster/testkit'
+import type { ReplicaSecurity, RqliteBinary } from '@dbcluster/rqlite'
+import { bareBinary, barePorts, bareSecurity } from '@dbcluster/testkit'
 import { type ReplicaCluster, startReplicaCluster } from './replica-cluster.js'
 import { latencyTable } from './report.js'
 import { Samples, timed } from './samples.js'
@@ -29,12 +28,8 @@ interface Kind {
 /** The same replicas with and without protection, in turn in one run: their start, and writes through their leader. */
 export const benchTls = async (runs: number): Promise<string> => {
   const binary = await bareBinary()
-  const key = randomBytes(32)
-  const security = createReplicaSecurity({
-    derive: (purpose) => [new Uint8Array(createHmac('sha256', key).update(purpose).digest())],
-  })
   const plain = kind('open: plain Raft, no credential', undefined)
-  const secured = kind('protected: mutual TLS, credential', security)
+  const secured = kind('protected: mutual TLS, credential', bareSecurity())
   const kinds = [plain, secured]
   await measureStarts(binary, kinds, Math.max(3, Math.round(runs * STARTS_SHARE)))
   await measureWrites(binary, kinds, runs)

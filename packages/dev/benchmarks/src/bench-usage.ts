@@ -2,14 +2,13 @@ import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { startTestCluster } from '@dbcluster/testkit'
-import { profiled, UNLIMITED } from './bench-throughput.js'
 import { processTree } from './processor-time.js'
 import { type ProfileShare, profileShare } from './profile-share.js'
 import { QUIET } from './quiet.js'
 import { markdownTable } from './report.js'
+import { DATABASE, profiled, UNLIMITED } from './throughput/clusters.js'
 import type { TurnReport } from './throughput/load.js'
 import { startLoadProcess } from './throughput/load-process.js'
-import { DATABASE } from './throughput/locate.js'
 import type { Address } from './throughput/protocols.js'
 import { TARGETS } from './throughput/targets.js'
 import { FILL, TABLES } from './throughput/workloads.js'
@@ -31,7 +30,7 @@ export const benchUsage = async (seconds: number): Promise<string> => {
       if (inside / busy > GOAL) process.exitCode = 1
       const readUs = ((cpuMs.node ?? 0) * 1_000) / requests
       const figures = [requests, readUs.toFixed(0), busy, inside, `${((100 * inside) / busy).toFixed(2)} %`]
-      rows.push([TARGETS[target], ...figures.map(String)])
+      rows.push([TARGETS[target].title, ...figures.map(String)])
     } finally {
       await rm(directory, { recursive: true, force: true })
     }

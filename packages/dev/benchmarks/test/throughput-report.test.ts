@@ -1,12 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
-import type { Measurement } from '../src/throughput/comparison.js'
-import {
-  detailTable,
-  goalTable,
-  isAnyFarBelow,
-  reachedGoal,
-  summaryTables,
-} from '../src/throughput/throughput-report.js'
+import { type Measurement, ratioTo } from '../src/throughput/comparison.js'
+import { type ThroughputValues, throughputConfig } from '../src/throughput/options.js'
+import { detailTable, goalTable, isAnyFarBelow, summaryTables } from '../src/throughput/throughput-report.js'
 
 const measurement = (
   target: Measurement['target'],
@@ -31,33 +26,33 @@ describe('the goals of the data path', () => {
       [110, 10],
       [200, 5],
     ])
-    expect(reachedGoal([bare, node], node)?.measured).toBeCloseTo(1.1)
+    expect(ratioTo([bare, node], node, 'bare')).toBeCloseTo(1.1)
   })
 
-  test('are met or missed in one line for each load', () => {
+  test('are met or missed beside bare rqlited with the same flags, in the same role', () => {
     const all = [
+      measurement('plain', 1, [[2000, 1]]),
       measurement('rqlited', 1, [[1000, 1]]),
       measurement('node', 1, [[790, 1.2]]),
       measurement('gateway', 1, [[600, 1.4]]),
-      measurement('rqlited', 64, [[1000, 1]]),
-      measurement('node', 64, [[1100, 1]]),
-      measurement('gateway', 64, [[400, 3]]),
+      measurement('rqlited-follower', 64, [[500, 1]]),
+      measurement('follower-libsql', 64, [[800, 1]]),
       measurement('rqlited', 256, [[1000, 1]]),
       measurement('node', 256, [[1100, 1]]),
     ]
     const cells = goalTable(all)
-      .split('\n')
+      ?.split('\n')
       .slice(2)
-      .map((line) => line.split('|').map((cell) => cell.trim()))
+      .map((line) => line.split(/ *\| */).slice(2, -1))
     expect(cells).toEqual([
-      ['', 'read by key', '1', 'missed: 0.79 < 0.8', 'met: +0.20 ms <= 0.5', ''],
-      ['', 'read by key', '64', 'met: 1.10 >= 1, aim 1.2', 'missed: 0.40 < 0.5', ''],
+      ['1', "leader's node, HTTP", '0.8', '0.79', '0.40', 'missed'],
+      ['64', "follower's node, libSQL", '1.5', '1.60', '', 'met'],
     ])
   })
 
   test('say nothing about what was not compared', () => {
     const node = measurement('node', 64, [[1000, 1]])
-    expect(reachedGoal([node], node)).toBeUndefined()
+    expect(goalTable([node])).toBeUndefined()
   })
 
   test('are far away only where no round reached more than half of one', () => {
@@ -78,6 +73,27 @@ describe('the goals of the data path', () => {
       ]),
     ]
     expect([slow, disturbed].map((ours) => isAnyFarBelow([bare, ...ours]))).toEqual([true, false])
+  })
+})
+
+describe('--goals', () => {
+  const cellsOf = (values: ThroughputValues): readonly string[] =>
+    throughputConfig({ goals: true, ...values }).cells.map((one) => `${one.workload} ${one.connections} ${one.target}`)
+
+  test('measures both baselines in the role of each cell', () => {
+    expect(cellsOf({ targets: 'follower-libsql', connections: '1' })).toEqual(
+      ['key', 'orm'].flatMap((workload) =>
+        ['plain-follower', 'rqlited-follower', 'follower-libsql'].map((target) => `${workload} 1 ${target}`),
+      ),
+    )
+  })
+
+  test('spreads the load of many databases, at 64 connections only', () => {
+    expect(cellsOf({ workloads: 'many' })).toEqual(['many 64 plain-spread', 'many 64 rqlited-spread', 'many 64 spread'])
+  })
+
+  test('refuses a selection without a goal', () => {
+    expect(() => cellsOf({ targets: 'gateway' })).toThrow('nothing to measure')
   })
 })
 

@@ -1,13 +1,17 @@
 import { Samples } from '../samples.js'
 import type { TurnReport } from './load.js'
-import type { TargetName } from './targets.js'
+import { type BareName, baselineOf, type TargetName } from './targets.js'
 import type { WorkloadName } from './workloads.js'
 
-/** All turns of one load at one target, in the order of the rounds. */
-export interface Measurement {
+/** One load at one target. */
+export interface Cell {
   readonly target: TargetName
   readonly workload: WorkloadName
   readonly connections: number
+}
+
+/** All turns of a cell, in the order of the rounds. */
+export interface Measurement extends Cell {
   readonly turns: TurnReport[]
 }
 
@@ -18,26 +22,23 @@ export const median = (values: readonly number[]): number => {
   return samples.percentile(0.5)
 }
 
-/** The same load at another target. */
-export const sameLoad = (
-  all: readonly Measurement[],
-  { workload, connections }: Measurement,
-  target: TargetName,
-): Measurement | undefined =>
-  all.find((one) => one.target === target && one.workload === workload && one.connections === connections)
-
 /**
- * Compares two targets round by round and takes the median, so that what else the machine did in a round meets both.
- * @param compare of a round
+ * Requests per second as a ratio to a hand-started cluster in the same role, for each round. Other work on the machine
+ * affects both sides of a round alike. Empty if that cluster was not measured.
  */
-export const compareRounds = (
-  one: Measurement,
-  other: Measurement,
-  compare: (one: TurnReport, other: TurnReport) => number,
-): number =>
-  median(
-    one.turns.flatMap((turn, round) => {
-      const counterpart = other.turns[round]
-      return counterpart === undefined ? [] : [compare(turn, counterpart)]
-    }),
+export const roundRatios = (all: readonly Measurement[], one: Measurement, cluster: BareName): readonly number[] => {
+  const target = baselineOf(one.target, cluster)
+  const baseline = all.find(
+    (other) => other.target === target && other.workload === one.workload && other.connections === one.connections,
   )
+  return one.turns.flatMap(({ perSecond }, round) => {
+    const counterpart = baseline?.turns[round]
+    return counterpart === undefined ? [] : [perSecond / counterpart.perSecond]
+  })
+}
+
+/** The median of {@link roundRatios}; undefined if that cluster was not measured. */
+export const ratioTo = (all: readonly Measurement[], one: Measurement, cluster: BareName): number | undefined => {
+  const ratios = roundRatios(all, one, cluster)
+  return ratios.length === 0 ? undefined : median(ratios)
+}

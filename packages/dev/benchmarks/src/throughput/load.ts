@@ -3,7 +3,6 @@
  * process that watches. Each message is a {@link Turn}, and is answered with a {@link TurnReport} or the text of an error.
  */
 import { setTimeout as pause } from 'node:timers/promises'
-import { isDeepStrictEqual } from 'node:util'
 import { processorTimeMs } from '../processor-time.js'
 import { Samples } from '../samples.js'
 import { type Address, type Protocol, protocolOf } from './protocols.js'
@@ -61,7 +60,7 @@ const run = async ({ address, workload, connections, seconds, processes }: Turn)
       const answer = await line.ask(question?.request)
       if (state.measuring) samples.add(performance.now() - startedMs)
       if (question?.kind === 'insert') state.inserted += 1
-      if (at % SAMPLE === 0 && !isDeepStrictEqual(protocol.outcome(answer), question?.expected()))
+      if (at % SAMPLE === 1 && !question?.isRight(protocol.outcome(answer)))
         throw new Error(`a wrong answer to ${JSON.stringify(question)}: ${JSON.stringify(answer)}`)
     }
   }

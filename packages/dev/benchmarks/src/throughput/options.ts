@@ -1,8 +1,11 @@
-import { TARGETS, type TargetName } from './targets.js'
-import { WORKLOADS, type WorkloadName } from './workloads.js'
+import type { Cell } from './comparison.js'
+import { goalOf } from './goals.js'
+import { baselineOf, TARGET_NAMES, TARGETS } from './targets.js'
+import { WORKLOADS } from './workloads.js'
 
 /** Options of the command line, as `parseArgs` takes them. */
 export const THROUGHPUT_OPTIONS = {
+  goals: { type: 'boolean' },
   quick: { type: 'boolean' },
   seconds: { type: 'string' },
   connections: { type: 'string' },
@@ -13,6 +16,7 @@ export const THROUGHPUT_OPTIONS = {
 
 /** The same as they were given. */
 export interface ThroughputValues {
+  readonly goals?: boolean
   readonly quick?: boolean
   readonly seconds?: string
   readonly connections?: string
@@ -25,23 +29,42 @@ export interface ThroughputValues {
 export interface ThroughputConfig {
   /** The measured time of each turn. */
   readonly seconds: number
-  readonly connections: readonly number[]
-  readonly workloads: readonly WorkloadName[]
-  readonly targets: readonly TargetName[]
+  /** In the order of their turns: the cells that are compared follow each other. */
+  readonly cells: readonly Cell[]
 }
 
-/** @throws Error for a value that means nothing */
+/** @throws Error for a value that means nothing, and for options that leave nothing to measure */
 export const throughputConfig = (values: ThroughputValues): ThroughputConfig => {
-  const quick = values.quick === true
-  return {
-    seconds: positive('seconds', values.seconds ?? (quick ? '1' : '2')),
-    connections: (values.connections ?? (quick ? '1,64' : '1,64,256'))
-      .split(',')
-      .map((text) => positive('connections', text)),
-    workloads: chosen('workloads', WORKLOADS, values.workloads ?? (quick ? 'key,insert' : undefined)),
-    targets: chosen('targets', TARGETS, values.targets ?? (quick ? 'rqlited,node' : undefined)),
-  }
+  const { quick = false, goals = false } = values
+  const counts = (values.connections ?? (quick || goals ? '1,64' : '1,64,256'))
+    .split(',')
+    .map((text) => positive('connections', text))
+  const workloads = chosen('workloads', WORKLOADS, values.workloads ?? (quick ? 'key,insert' : undefined))
+  const targets = chosen('targets', TARGETS, values.targets ?? (quick ? 'rqlited,node' : undefined))
+  const cells = workloads.flatMap((workload) =>
+    counts.flatMap((connections) => {
+      const wanted = targets.map((target): Cell => ({ target, workload, connections })).filter(isPossible)
+      return goals ? withBaselines(wanted.filter((cell) => goalOf(cell) !== undefined)) : wanted
+    }),
+  )
+  if (cells.length === 0) throw new Error('these options leave nothing to measure: see --help')
+  return { seconds: positive('seconds', values.seconds ?? (goals ? '0.7' : quick ? '1' : '2')), cells }
 }
+
+/** Only `many` is spread over all nodes. A libSQL client cannot choose the level of a read. */
+const isPossible = ({ target, workload }: Cell): boolean => {
+  const { role, way } = TARGETS[target]
+  return (role === 'all') === (workload === 'many') && !(way === 'libsql' && workload === 'strong')
+}
+
+/** Adds both hand-started clusters in the role of each cell. @param cells of one workload and number of connections */
+const withBaselines = (cells: readonly Cell[]): readonly Cell[] =>
+  TARGET_NAMES.flatMap((target) => {
+    const cell = cells.find((one) =>
+      [one.target, baselineOf(one.target, 'bare'), baselineOf(one.target, 'plain')].includes(target),
+    )
+    return cell === undefined ? [] : [{ ...cell, target }]
+  })
 
 const positive = (option: string, text: string): number => {
   const value = Number(text)

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import type { Consistency } from '@dbcluster/protocol'
 
 /** One statement, and what a right answer to it holds. */
@@ -6,14 +7,16 @@ export interface Question {
   readonly args: readonly (string | number)[]
   readonly kind: 'read' | 'insert'
   readonly consistency: Consistency
-  /** The rows of a read; of an insert the number of rows that it adds. */
-  readonly expected: () => unknown
+  /** @param outcome the returned rows; without rows, the number of rows that an insert added */
+  readonly isRight: (outcome: unknown) => boolean
 }
 
 export const ROWS = 1_000
 const RESULT_ROWS = 100
-/** Every fifth request of the mix is an insert. */
-const MIX = 5
+/** Every fifth request of `mix` is an insert, and every twentieth of `many`. */
+const INSERT_EVERY = { mix: 5, many: 20 } as const
+/** Databases of the workload `many`. All other workloads use one. */
+export const MANY_DATABASES = 20
 
 export const TABLES = [
   'CREATE TABLE users (id INTEGER PRIMARY KEY, name TEXT NOT NULL, age INTEGER NOT NULL)',
@@ -29,9 +32,9 @@ const userOf = (id: number): readonly unknown[] => [id, `name ${id}`, id % 50]
 const read = (
   sql: string,
   args: Question['args'],
-  expected: Question['expected'],
+  expected: () => unknown,
   consistency: Consistency = 'weak',
-): Question => ({ sql, args, kind: 'read', consistency, expected })
+): Question => ({ sql, args, kind: 'read', consistency, isRight: (rows) => isDeepStrictEqual(rows, expected()) })
 
 const byKey = (id: number, consistency: Consistency = 'weak'): Question =>
   read('SELECT id, name, age FROM users WHERE id = ?', [id], () => [userOf(id)], consistency)
@@ -41,8 +44,21 @@ const insert = (id: number): Question => ({
   args: [`event ${id}`, id],
   kind: 'insert',
   consistency: 'weak',
-  expected: () => 1,
+  isRight: (added) => added === 1,
 })
+
+/** An insert that returns one row: the new id, and then `others`. */
+const returning = (id: number, sql: string, others: readonly unknown[]): Question => ({
+  ...insert(id),
+  sql,
+  isRight: (rows) => {
+    const newId = (rows as readonly (readonly unknown[])[] | undefined)?.[0]?.[0]
+    return Number.isInteger(newId) && isDeepStrictEqual(rows, [[newId, ...others]])
+  },
+})
+
+/** The statement that Drizzle sends for `insert(events).values(…).returning()`. */
+const ORM_INSERT = 'insert into "events" ("id", "name", "age") values (null, ?, ?) returning "id", "name", "age"'
 
 /** What the load asks, with a number from 1 to {@link ROWS}. */
 export const WORKLOADS = {
@@ -62,9 +78,18 @@ export const WORKLOADS = {
   },
   strong: { title: 'read by key, strong', ask: (id: number): Question => byKey(id, 'strong') },
   insert: { title: 'insert', ask: insert },
+  returning: {
+    title: 'insert, RETURNING id',
+    ask: (id: number): Question => returning(id, `${insert(id).sql} RETURNING id`, []),
+  },
+  orm: { title: 'insert of an ORM', ask: (id: number): Question => returning(id, ORM_INSERT, insert(id).args) },
   mix: {
     title: '80 % read by key, 20 % insert',
-    ask: (id: number): Question => (id % MIX === 0 ? insert(id) : byKey(id)),
+    ask: (id: number): Question => (id % INSERT_EVERY.mix === 0 ? insert(id) : byKey(id)),
+  },
+  many: {
+    title: `${MANY_DATABASES} databases, 95 % reads`,
+    ask: (id: number): Question => (id % INSERT_EVERY.many === 0 ? insert(id) : byKey(id)),
   },
 } as const
 

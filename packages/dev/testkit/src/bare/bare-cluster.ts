@@ -1,7 +1,16 @@
+import { createHmac, randomBytes } from 'node:crypto'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { describeRqlited, findRqlited, type ReplicaSpec, type RqliteBinary, type RqliteClient } from '@dbcluster/rqlite'
+import {
+  createReplicaSecurity,
+  describeRqlited,
+  findRqlited,
+  type ReplicaSecurity,
+  type ReplicaSpec,
+  type RqliteBinary,
+  type RqliteClient,
+} from '@dbcluster/rqlite'
 import { eventually } from '../eventually.js'
 import { findPortRanges } from '../free-ports.js'
 import { BareMember } from './bare-member.js'
@@ -32,16 +41,30 @@ export const barePorts = async (): Promise<readonly number[]> => {
   return Array.from({ length: 2 * MEMBERS }, (_, at) => range.start + at)
 }
 
+/** TLS and credentials as a node makes them for its replicas, from a random cluster key. */
+export const bareSecurity = (): ReplicaSecurity => {
+  const key = randomBytes(32)
+  return createReplicaSecurity({ derive: (purpose) => [createHmac('sha256', key).update(purpose).digest()] })
+}
+
+/** Options of a bare cluster. */
+export interface BareClusterInit {
+  /** @default 'local' */
+  readonly timing?: ReplicaSpec['timing']
+  /** @default none: no TLS, no credentials */
+  readonly security?: ReplicaSecurity | undefined
+}
+
 /** Starts one that bootstraps and two that join it, and waits until all three vote. */
 export const startBareCluster = async (
   binary: RqliteBinary,
   ports: readonly number[],
-  timing: ReplicaSpec['timing'] = 'local',
+  { timing = 'local', security }: BareClusterInit = {},
 ): Promise<BareCluster> => {
   const directory = mkdtempSync(join(tmpdir(), 'dbcluster-bare-'))
   const members = Array.from({ length: MEMBERS }, (_, index) => {
     const [httpPort = 0, raftPort = 0] = ports.slice(2 * index)
-    return new BareMember({ binary, directory, index, httpPort, raftPort, timing })
+    return new BareMember({ binary, directory, index, httpPort, raftPort, timing, security })
   })
   const leader = (): Promise<BareMember> =>
     eventually('a leader', async () => {

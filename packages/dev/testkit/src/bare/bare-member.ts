@@ -1,14 +1,18 @@
 import { type ChildProcess, spawn } from 'node:child_process'
-import { closeSync, mkdirSync, openSync } from 'node:fs'
-import { join } from 'node:path'
+import { closeSync, mkdirSync, openSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import {
   createRqliteClient,
+  type ReplicaSecurity,
   type ReplicaSpec,
   RQLITED_ENVIRONMENT,
   type RqliteBinary,
   type RqliteClient,
   replicaArguments,
 } from '@dbcluster/rqlite'
+
+const CLUSTER_ID = '0'.repeat(32)
+const CERTIFICATE_LIFETIME_MS = 24 * 3_600_000
 
 /** Where one hand-started rqlited lives. */
 export interface BareMemberInit {
@@ -18,18 +22,25 @@ export interface BareMemberInit {
   readonly httpPort: number
   readonly raftPort: number
   readonly timing: ReplicaSpec['timing']
+  /** Without it, the member uses neither TLS nor credentials. */
+  readonly security: ReplicaSecurity | undefined
 }
 
 /** One rqlited as somebody would start it by hand, over all its runs. */
 export class BareMember {
   readonly client: RqliteClient
+  /** The credential that its HTTP port requires, if any. */
+  readonly headers: Readonly<Record<string, string>>
   readonly #init: BareMemberInit
   #child: ChildProcess | undefined
 
   constructor(init: BareMemberInit) {
     this.#init = init
     mkdirSync(this.#data)
-    this.client = createRqliteClient({ httpPort: init.httpPort, capabilities: init.binary.capabilities })
+    const { httpPort, binary, security } = init
+    const credential = security?.credentials(CLUSTER_ID)[0]
+    this.client = createRqliteClient({ httpPort, capabilities: binary.capabilities, ...(credential && { credential }) })
+    this.headers = credential ? { authorization: `Basic ${btoa(`${credential.username}:${credential.password}`)}` } : {}
   }
 
   get httpPort(): number {
@@ -48,10 +59,10 @@ export class BareMember {
   }
 
   start(start: ReplicaSpec['start']): void {
-    const { binary, directory, index, httpPort, raftPort, timing } = this.#init
+    const { binary, directory, index, httpPort, raftPort, timing, security } = this.#init
     const spec: ReplicaSpec = {
       database: 'bare',
-      clusterId: '0'.repeat(32),
+      clusterId: CLUSTER_ID,
       raftId: `member-${index}`,
       directory: this.#data,
       httpPort,
@@ -60,10 +71,12 @@ export class BareMember {
       start,
       timing,
       foreignKeys: true,
+      ...(security && { security }),
     }
     const log = openSync(join(directory, `${index}.log`), 'a')
     try {
       const args = replicaArguments(binary, spec, join(this.#data, 'rqlite'))
+      writeSecrets(spec, args)
       this.#child = spawn(binary.path, args, { stdio: ['ignore', log, log], env: RQLITED_ENVIRONMENT })
     } finally {
       closeSync(log)
@@ -82,5 +95,24 @@ export class BareMember {
 
   get #data(): string {
     return join(this.#init.directory, `${this.#init.index}`)
+  }
+}
+
+/** Writes the credentials and certificates to the files that the command line names. */
+const writeSecrets = (spec: ReplicaSpec, args: readonly string[]): void => {
+  if (spec.security === undefined) return
+  const users = spec.security.credentials(spec.clusterId).map((credential) => ({ ...credential, perms: ['all'] }))
+  const raft = spec.security.certificates(spec, Date.now(), CERTIFICATE_LIFETIME_MS)
+  const contents = {
+    '-auth': JSON.stringify(users),
+    '-node-cert': raft.certificate,
+    '-node-key': raft.privateKey,
+    '-node-ca-cert': raft.authorities,
+  }
+  for (const [flag, text] of Object.entries(contents)) {
+    const file = args.find((_, at) => args[at - 1] === flag)
+    if (file === undefined) throw new Error(`the command line of a replica has no ${flag}`)
+    mkdirSync(dirname(file), { recursive: true })
+    writeFileSync(file, text, { mode: 0o600 })
   }
 }

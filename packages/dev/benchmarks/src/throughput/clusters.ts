@@ -1,0 +1,128 @@
+import { join } from 'node:path'
+import {
+  type BareCluster,
+  bareBinary,
+  bareSecurity,
+  findPortRanges,
+  startBareCluster,
+  startTestCluster,
+  type TestCluster,
+} from '@dbcluster/testkit'
+import { leadingNode } from '../leading-node.js'
+import { QUIET } from '../quiet.js'
+import { restOfBare, restOfOurs } from './rest.js'
+import { type BareName, clusterOf, type TargetName } from './targets.js'
+import { FILL, TABLES } from './workloads.js'
+
+/** The first database. */
+export const DATABASE = 'bench'
+/** The load comes with one key, which by default may have 200 requests on their way. */
+export const UNLIMITED = ['limits.requests_per_second=0', 'limits.concurrent_requests=1000']
+/** With the shorter times of `local` a leader is replaced under load without need. */
+const TIMING = 'lan'
+const STARTS_AT_ONCE = 5
+const PORTS_PER_CLUSTER = 6
+
+/** Our nodes, and one hand-started cluster of each kind for each database. All have the same tables. */
+export interface Clusters extends AsyncDisposable, Readonly<Record<BareName, readonly BareCluster[]>> {
+  readonly ours: TestCluster
+  readonly databases: readonly string[]
+  /** With many databases, lets the other kinds rest. @returns whether this kind was resting */
+  switchTo(name: BareName | 'ours'): Promise<boolean>
+}
+
+interface ClustersInit {
+  /** Hand-started clusters and the gateway run only if one of these needs them. */
+  readonly targets: readonly TargetName[]
+  readonly databaseCount: number
+  /** Directory for CPU profiles. */
+  readonly profile: string | undefined
+}
+
+/** Starts the clusters and fills their tables. */
+export const startClusters = async ({ targets, databaseCount, profile }: ClustersInit): Promise<Clusters> => {
+  const ours = await startTestCluster({
+    gateway: targets.includes('gateway'),
+    sets: [
+      ...QUIET.sets,
+      ...UNLIMITED,
+      `rqlite.timing=${TIMING}`,
+      'database.hibernation_timeout=0',
+      'http.listen=127.0.0.1:0',
+      'http.concurrent_requests=1000',
+    ],
+    gatewaySets: [...QUIET.gatewaySets, 'gateway.concurrent_requests=1000'],
+    ...(profile === undefined ? {} : { launcher: profiled(profile) }),
+  })
+  const databases = Array.from({ length: databaseCount }, (_, at) => (at === 0 ? DATABASE : `${DATABASE}${at}`))
+  const started: Record<BareName, BareCluster[]> = { bare: [], plain: [] }
+  const stop = async (): Promise<void> => {
+    await Promise.all([ours, ...started.bare, ...started.plain].map((cluster) => cluster.stop()))
+  }
+  const rests = { ours: restOfOurs(ours, databases), bare: restOfBare(started.bare), plain: restOfBare(started.plain) }
+  let running: keyof typeof rests = 'ours'
+  const switchTo: Clusters['switchTo'] = async (name) => {
+    if (databaseCount === 1 || name === running) return false
+    await rests[running].begin()
+    running = name
+    await rests[name].end()
+    return true
+  }
+  try {
+    await inGroups(databases, async (database) => {
+      for (const sql of [...TABLES, FILL]) await ours.ask(0, { op: 'execute', database, statement: { sql } })
+      await leadingNode(ours, database)
+    })
+    for (const name of ['bare', 'plain'] as const) {
+      if (!targets.some((target) => clusterOf(target) === name)) continue
+      await switchTo(name)
+      await startBare(name, databaseCount, started[name])
+    }
+    return { ours, databases, ...started, switchTo, [Symbol.asyncDispose]: stop }
+  } catch (error) {
+    await stop()
+    throw error
+  }
+}
+
+/** @param started gets each cluster when it runs, so that the caller can stop it after a failure */
+const startBare = async (name: BareName, count: number, started: BareCluster[]): Promise<void> => {
+  const binary = await bareBinary()
+  const security = name === 'bare' ? bareSecurity() : undefined
+  await inGroups(await findPortRanges(count, PORTS_PER_CLUSTER), async ({ start }) => {
+    const ports = Array.from({ length: PORTS_PER_CLUSTER }, (_, at) => start + at)
+    const cluster = await startBareCluster(binary, ports, { timing: TIMING, security })
+    started.push(cluster)
+    for (const result of await cluster.client.execute([...TABLES, FILL].map((sql) => ({ sql })))) {
+      if (result.error !== undefined) throw result.error
+    }
+  })
+}
+
+/** Waits for the whole group before it throws: no start is still running then. */
+const inGroups = async <Item>(items: readonly Item[], work: (item: Item) => Promise<void>): Promise<void> => {
+  for (let at = 0; at < items.length; at += STARTS_AT_ONCE) {
+    const group = items.slice(at, at + STARTS_AT_ONCE).map(work)
+    await Promise.allSettled(group)
+    await Promise.all(group)
+  }
+}
+
+/** The rows that inserts have added to all databases of one kind of cluster. */
+export const countInserted = async (clusters: Clusters, name: BareName | 'ours'): Promise<number> => {
+  await clusters.switchTo(name)
+  const statement = { sql: 'SELECT count(*) FROM events' }
+  const ofOurs = (database: string) => clusters.ours.ask(0, { op: 'query', database, statement, consistency: 'strong' })
+  const ofBare = async (cluster: BareCluster) =>
+    (await (await cluster.leader()).client.query([statement], { level: 'strong' })).results[0]
+  const results = await Promise.all(name === 'ours' ? clusters.databases.map(ofOurs) : clusters[name].map(ofBare))
+  return results.reduce((sum, result) => sum + Number(result?.rows?.[0]?.[0]), 0)
+}
+
+/** Makes each node, and the Node.js processes that it starts, write a profile of its whole life. */
+export const profiled =
+  (directory: string) =>
+  (index: number): readonly string[] => {
+    const script = `node=$0; exec "$node" --cpu-prof --cpu-prof-dir="${join(directory, `node-${index}`)}" "$@"`
+    return ['sh', '-c', script]
+  }
