@@ -56,9 +56,7 @@ const runShell = async (place: DatabasePlace, sql: readonly string[], options: S
   const results = new Results(stdout, { mode, headers: options.headers })
   const shell = new Shell({ client: place.client, database, results, notes: stderr, interactive, bail: options.bail })
   const succeeded = interactive ? await converse(shell) : await runAll(shell, sql)
-  const waiting = shell.waiting?.length ?? 0
-  if (waiting > 0) stderr.write(`The transaction was not committed: none of its ${waiting} statements was run.\n`)
-  return succeeded && waiting === 0
+  return (await shell.close()) && succeeded
 }
 
 /** Asks a person before it creates a database. */

@@ -11,8 +11,8 @@ import { findImportTarget, type ImportTarget } from './import-target.js'
  */
 export const importCsv = async ({ shell, signal }: CommandContext, args: readonly string[]): Promise<void> => {
   const { file, table, skip } = readArguments(args)
-  const { database, notes, waiting } = shell
-  if (waiting !== undefined) {
+  const { database, notes } = shell
+  if (shell.isInTransaction) {
     throw new DbClusterError('CONFLICT', 'a transaction is open, and ROLLBACK would not undo .import', {
       hint: 'COMMIT or ROLLBACK first',
     })

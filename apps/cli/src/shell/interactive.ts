@@ -36,7 +36,7 @@ export const runInteractive = async ({ shell, input, output, history }: Interact
   let taken = 0
   terminal.on('line', () => received++)
   const prompt = (): void => {
-    const name = `${shell.database.name}${shell.waiting === undefined ? '' : '*'}`
+    const name = `${shell.database.name}${shell.isInTransaction ? '*' : ''}`
     terminal.setPrompt(lines.unfinished === '' ? `${name}> ` : `${' '.repeat(Math.max(0, name.length - 3))}...> `)
     terminal.prompt()
   }

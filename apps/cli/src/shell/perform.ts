@@ -1,6 +1,6 @@
-import type { Database, StatementOutcome } from '@dbcluster/client'
+import type { Database, StatementOutcome, Transaction } from '@dbcluster/client'
 import { DbClusterError } from '@dbcluster/protocol'
-import { planStatement, type StatementKind } from '@dbcluster/sql'
+import { planStatement, type StatementKind, transactionControl } from '@dbcluster/sql'
 import { formatCount } from '../commands/units.js'
 import type { Rows } from './modes.js'
 
@@ -25,6 +25,10 @@ const looksLikeDump = (): DbClusterError =>
   new DbClusterError('SQL_FORBIDDEN', 'this shell cannot switch foreign keys off', {
     hint: 'if this is a dump, `dbcluster db import NAME FILE` makes a database of it, all or nothing; FILE may be - for a pipe',
   })
+
+/** Runs one statement, or a savepoint, in a transaction that stays open. @throws DbClusterError */
+export const performWithin = async (transaction: Transaction, sql: string, signal: AbortSignal): Promise<Outcome> =>
+  describe(transactionControl(sql) === undefined ? kindOf(sql) : 'ddl', await transaction.execute(sql, [], { signal }))
 
 /** Runs statements as one transaction. @throws DbClusterError with `statementIndex` */
 export const performTogether = async (

@@ -41,6 +41,10 @@ export class SessionInput {
     return this.#lines.unfinished
   }
 
+  get #isTyped(): boolean {
+    return this.#file === undefined && this.#shell.interactive
+  }
+
   /** Drops what is unfinished. */
   clear(): void {
     this.#lines.clear()
@@ -76,7 +80,7 @@ export class SessionInput {
   async #run(statements: readonly TypedStatement[], signal: AbortSignal): Promise<boolean> {
     let succeeded = true
     for (const { sql, line } of statements) {
-      succeeded = (await this.#attempt(line, () => this.#shell.run(sql, signal), sql)) && succeeded
+      succeeded = (await this.#attempt(line, () => this.#shell.run(sql, signal, this.#isTyped), sql)) && succeeded
       if (!succeeded && (this.#shell.bail || signal.aborted)) return false
     }
     return succeeded
@@ -93,7 +97,7 @@ export class SessionInput {
       const where = this.#file === undefined ? undefined : `${this.#file}, line ${line}`
       notes.write(`${describeFailure({ thrown, sql: failed ?? sql, where })}\n`)
       // A person who types sees the error before COMMIT. A script goes on blindly.
-      if (this.#file !== undefined || !this.#shell.interactive) this.#shell.spoilTransaction()
+      if (!this.#isTyped) this.#shell.spoilTransaction()
       if (failed !== undefined) notes.write('Nothing of the transaction was applied.\n')
       return false
     }

@@ -2,9 +2,10 @@ import type { Client, Database, TableSchema } from '@dbcluster/client'
 import { DbClusterError } from '@dbcluster/protocol'
 import { transactionControl } from '@dbcluster/sql'
 import { formatMs } from '../commands/units.js'
+import { OpenTransaction } from './open-transaction.js'
 import { type Outcome, perform, performTogether } from './perform.js'
 import type { Results, Screen } from './results.js'
-import { WaitingTransaction } from './transaction.js'
+import { WaitingTransaction } from './waiting-transaction.js'
 
 /** What a shell works with. */
 export interface ShellInit {
@@ -31,7 +32,7 @@ export class Shell {
   /** Whether `.quit` was given. */
   isOver = false
   #database: Database
-  #transaction: WaitingTransaction | undefined
+  #transaction: OpenTransaction | WaitingTransaction | undefined
   #tables: Promise<readonly TableSchema[]> | undefined
 
   constructor({ client, database, results, notes, interactive, bail }: ShellInit) {
@@ -48,9 +49,14 @@ export class Shell {
     return this.#database
   }
 
-  /** Statements that wait for COMMIT; undefined outside of a transaction. */
+  /** Whether BEGIN was given, and neither COMMIT nor ROLLBACK since. */
+  get isInTransaction(): boolean {
+    return this.#transaction !== undefined
+  }
+
+  /** The statements of a script that wait for COMMIT; undefined outside of its transaction. */
   get waiting(): readonly string[] | undefined {
-    return this.#transaction?.statements
+    return this.#transaction instanceof WaitingTransaction ? this.#transaction.statements : undefined
   }
 
   /** Keeps the open transaction, if there is one, from being committed. */
@@ -73,35 +79,83 @@ export class Shell {
     return this.#tables
   }
 
-  /** Runs one statement, or lets it wait for COMMIT. @throws DbClusterError */
-  async run(sql: string, signal: AbortSignal): Promise<void> {
+  /**
+   * Runs one statement, or lets it wait for COMMIT.
+   * @param isTyped whether a person typed it. A BEGIN that is typed opens a transaction on the node
+   * @throws DbClusterError
+   */
+  async run(sql: string, signal: AbortSignal, isTyped: boolean): Promise<void> {
     const control = transactionControl(sql)
-    if (control !== undefined && !('name' in control)) return this.#control(control.kind, signal)
-    if (this.#transaction === undefined) return this.#show(async () => [await perform(this.#database, sql, signal)])
-    this.#transaction.add(sql)
-    const count = this.#transaction.statements.length
+    if (control?.kind === 'begin') return this.#begin(isTyped)
+    if (control !== undefined && !('name' in control))
+      return control.kind === 'commit' ? this.#commit(signal) : this.#rollback()
+    const transaction = this.#transaction
+    if (transaction === undefined) return this.#show(async () => [await perform(this.#database, sql, signal)])
+    if (transaction instanceof OpenTransaction) return this.#show(async () => [await transaction.run(sql, signal)])
+    transaction.add(sql)
+    const count = transaction.statements.length
     this.#answer(`${count} ${count === 1 ? 'statement waits' : 'statements wait'} for COMMIT`)
   }
 
-  async #control(control: 'begin' | 'commit' | 'rollback', signal: AbortSignal): Promise<void> {
+  /** Rolls back a transaction that the input has left open, and says so. @returns whether no statement was lost by that */
+  async close(): Promise<boolean> {
     const transaction = this.#transaction
-    if (control === 'begin') {
-      if (transaction !== undefined) throw new DbClusterError('CONFLICT', 'a transaction is open already')
-      this.#transaction = new WaitingTransaction()
-      return this.#answer('The statements from here on wait. COMMIT runs them together and shows their results.')
-    }
-    if (transaction === undefined) {
-      throw new DbClusterError('CONFLICT', 'no transaction is open', { hint: 'BEGIN opens one' })
-    }
-    this.#transaction = undefined
-    const { statements } = transaction
-    if (control === 'rollback') return this.#answer('None of the statements was run.')
+    const isOpen = transaction instanceof OpenTransaction
+    const count = isOpen ? transaction.count : (transaction?.statements.length ?? 0)
+    if (isOpen) await transaction.rollback()
+    if (count > 0)
+      this.notes.write(
+        `The transaction was not committed: none of its ${count} statements was ${isOpen ? 'applied' : 'run'}.\n`,
+      )
+    return count === 0
+  }
+
+  #begin(isTyped: boolean): void {
+    if (this.#transaction !== undefined)
+      throw new DbClusterError('CONFLICT', 'a transaction is open already', { hint: 'COMMIT or ROLLBACK first' })
+    this.#transaction = isTyped ? new OpenTransaction(this.#database) : new WaitingTransaction()
+    this.#answer(
+      isTyped
+        ? 'After its first statement, the node ends the transaction if you pause for 10 s, or for 2 s while others wait.'
+        : 'The statements from here on wait. COMMIT runs them together and shows their results.',
+    )
+  }
+
+  async #commit(signal: AbortSignal): Promise<void> {
+    const transaction = this.#take()
     if (transaction.isIncomplete) {
+      if (transaction instanceof OpenTransaction) await transaction.rollback()
       throw new DbClusterError('CONFLICT', 'nothing of the transaction was applied, because a part of it has failed', {
         hint: 'correct that part, and run the transaction again',
       })
     }
-    if (statements.length > 0) await this.#show(() => performTogether(this.#database, statements, signal))
+    if (transaction instanceof WaitingTransaction) {
+      const { statements } = transaction
+      if (statements.length > 0) await this.#show(() => performTogether(this.#database, statements, signal))
+      return
+    }
+    await this.#show(async () => {
+      await transaction.commit(signal)
+      return [{ rows: undefined, summary: 'committed' }]
+    }).finally(() => {
+      if (!transaction.isOver) this.#transaction = transaction
+    })
+  }
+
+  async #rollback(): Promise<void> {
+    const transaction = this.#take()
+    if (transaction instanceof WaitingTransaction) return this.#answer('None of the statements was run.')
+    await transaction.rollback()
+    this.#answer('rolled back')
+  }
+
+  /** Leaves the transaction. @throws DbClusterError `CONFLICT` without one */
+  #take(): OpenTransaction | WaitingTransaction {
+    const transaction = this.#transaction
+    if (transaction === undefined)
+      throw new DbClusterError('CONFLICT', 'no transaction is open', { hint: 'BEGIN opens one' })
+    this.#transaction = undefined
+    return transaction
   }
 
   async #show(run: () => Promise<readonly Outcome[]>): Promise<void> {

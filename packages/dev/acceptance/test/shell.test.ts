@@ -173,7 +173,7 @@ test('a terminal has a prompt, completion and history, and Ctrl-C drops what is 
     terminal.type('BEGIN;\r')
     await terminal.shows('users*> ')
     terminal.type('DELETE FROM users;\r')
-    expect(await terminal.shows('users*> ')).toContain('1 statement waits for COMMIT')
+    expect(await terminal.shows('users*> ')).toContain('2 rows affected')
     terminal.type('ROLLBACK;\r')
     await terminal.shows('users> ')
 
@@ -189,6 +189,42 @@ test('a terminal has a prompt, completion and history, and Ctrl-C drops what is 
     expect(await terminal.ended()).toBe(0)
     expect(statSync(history).mode & 0o777).toBe(0o600)
     expect(readFileSync(history, 'utf8')).toMatch(/^SELECT 41 \+ 1;\n.*ROLLBACK;\n/s)
+  } finally {
+    terminal.stop()
+  }
+})
+
+test('a typed transaction runs each statement at once, and none after the node has ended it', async () => {
+  const db = await cluster.client().database('users')
+  await db.createTable('CREATE TABLE notes (n INTEGER UNIQUE)')
+  const stored = async (): Promise<unknown> => (await db.query('SELECT n FROM notes ORDER BY n')).values.flat()
+  const terminal = new CommandTerminal(place(), viaUrl('users'))
+  const answer = (sql: string, prompt = 'users*> '): Promise<string> => {
+    terminal.type(`${sql}\r`)
+    return terminal.shows(prompt)
+  }
+  try {
+    await terminal.shows('users> ')
+    await answer('BEGIN;')
+    expect(await answer('INSERT INTO notes VALUES (1) RETURNING n + 40;')).toContain('41 │')
+    expect(await answer('INSERT INTO notes VALUES (1);')).toContain('UNIQUE constraint failed')
+    expect(await answer('SAVEPOINT a; DELETE FROM notes; ROLLBACK TO a;')).toMatch(/done.*1 row affected.*done/s)
+    expect(await stored()).toEqual([])
+    expect(await answer('COMMIT;', 'users> ')).toContain('committed')
+    expect(await stored()).toEqual([1])
+
+    await answer('BEGIN; INSERT INTO notes VALUES (2);')
+    // This write waits until the node ends the idle transaction.
+    await db.execute('INSERT INTO notes VALUES (3)')
+    expect(await answer('INSERT INTO notes VALUES (4);')).toContain('nothing of it was applied: it was idle')
+    expect(await answer('INSERT INTO notes VALUES (5);')).toContain('this statement was not run')
+    expect(await answer('COMMIT;', 'users> ')).toContain('nothing of it was applied')
+
+    await answer('BEGIN; INSERT INTO notes VALUES (6);')
+    terminal.type('\x04')
+    await terminal.shows('was not committed')
+    expect(await terminal.ended()).toBe(1)
+    expect(await stored()).toEqual([1, 3])
   } finally {
     terminal.stop()
   }

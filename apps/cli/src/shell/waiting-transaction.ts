@@ -2,8 +2,8 @@ import { DbClusterError, LIMITS } from '@dbcluster/protocol'
 import { planStatement } from '@dbcluster/sql'
 
 /**
- * The statements between BEGIN and COMMIT. dbcluster runs a transaction as one request, so none stays open while a
- * person thinks: the statements wait here until COMMIT.
+ * A transaction of a script: its statements wait here, and COMMIT sends them as one request. So a slow pipe cannot make it expire,
+ * and it holds up other writers for one request only.
  */
 export class WaitingTransaction {
   readonly #statements: string[] = []
