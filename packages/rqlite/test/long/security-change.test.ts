@@ -1,11 +1,11 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
-import type { ReplicaSecurity, ReplicaSpec, RqliteBinary, RqliteStatement } from '../src/index.js'
-import { eventually } from './support/eventually.js'
-import { createReplicaBench, type Replica, type ReplicaBench } from './support/replica-bench.js'
-import { binaryUnderTest } from './support/rqlited.js'
-import { testSecurity } from './support/test-security.js'
+import type { ReplicaSecurity, ReplicaSpec, RqliteBinary, RqliteStatement } from '../../src/index.js'
+import { eventually } from '../support/eventually.js'
+import { createReplicaBench, type Replica, type ReplicaBench } from '../support/replica-bench.js'
+import { binaryUnderTest } from '../support/rqlited.js'
+import { testSecurity } from '../support/test-security.js'
 
 let binary: RqliteBinary
 let bench: ReplicaBench

@@ -2,7 +2,7 @@ import { startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
 import { type Client, createClient } from '@libsql/client/http'
 import { createClient as createWebSocketClient } from '@libsql/client/ws'
-import { testTransactionModel } from './suites/transaction-model.js'
+import { testTransactionModel } from '../suites/transaction-model.js'
 
 let cluster: TestCluster
 

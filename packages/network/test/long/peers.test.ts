@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
-import { createNetwork, generateIdentity } from '../src/index.js'
+import { createNetwork, generateIdentity } from '../../src/index.js'
 import {
   createTestLogger,
   Hosts,
@@ -11,8 +11,8 @@ import {
   type TestHost,
   text,
   until,
-} from './helpers/hosts.js'
-import { ChildNodes } from './helpers/processes.js'
+} from '../helpers/hosts.js'
+import { ChildNodes } from '../helpers/processes.js'
 
 const hosts = new Hosts()
 const children = new ChildNodes()
