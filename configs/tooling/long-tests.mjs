@@ -16,8 +16,19 @@ import { describeFailures, withTally } from './tally.mjs'
 const JEST = ['--experimental-vm-modules', '--no-warnings', join(ROOT, 'node_modules', 'jest', 'bin', 'jest.js')]
 /** A file that hangs is ended after this time, for each repetition. */
 const FILE_LIMIT_MS = 30 * 60_000 * Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1)
-/** The models, and the tests of lost data, of the upgrade and of the dashboard, run however little time there is. */
-const ALWAYS = ['transactions', 'steady', 'backup-model', 'failures', 'tenants', 'upgrade', 'dashboard']
+/** These run however little time there is. They guard against lost data, or are the only tests of their subject. */
+const ALWAYS = [
+  'transactions',
+  'steady',
+  'backup-model',
+  'failures',
+  'tenants',
+  'upgrade',
+  'dashboard',
+  'libsql',
+  'peers',
+  'security-change',
+]
 
 /**
  * Long tests kill processes and count seconds on machines that others use too. So a file that failed runs once more, alone, and is
