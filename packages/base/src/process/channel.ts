@@ -25,12 +25,20 @@ export type Handlers<Api> = {
   ) => ResultOf<Api[Name]> | Promise<ResultOf<Api[Name]>>
 }
 
-/** A call without `id` is a notification. */
+const CALL = 0
+const RESULT = 1
+const ERROR = 2
+const CANCEL = 3
+/** The id of a call that gets no response. */
+const NOTIFICATION = 0
+
+/** Messages are tuples, because encoding the keys of an object costs about as much as a small value. */
+type Call = readonly [kind: typeof CALL, id: number, value: unknown, name: string]
 type Message =
-  | { readonly is: 'call'; readonly id?: number; readonly name: string; readonly value: unknown }
-  | { readonly is: 'result'; readonly id: number; readonly value: unknown }
-  | { readonly is: 'error'; readonly id: number; readonly value: ErrorBody }
-  | { readonly is: 'cancel'; readonly id: number }
+  | Call
+  | readonly [kind: typeof RESULT, id: number, value: unknown]
+  | readonly [kind: typeof ERROR, id: number, error: ErrorBody]
+  | readonly [kind: typeof CANCEL, id: number]
 
 interface Pending {
   readonly resolve: (value: unknown) => void
@@ -84,7 +92,7 @@ export class Channel<Remote extends Methods<Remote>, Local extends Methods<Local
     this.#lastId += 1
     const id = this.#lastId
     const response = new Promise((resolve, reject) => this.#pending.set(id, { resolve, reject }))
-    this.#enqueue({ is: 'call', id, name, value })
+    this.#enqueue([CALL, id, value, name])
     if (signal !== undefined) {
       const cancel = (): void => this.#cancel(id)
       const forget = (): void => signal.removeEventListener('abort', cancel)
@@ -96,7 +104,7 @@ export class Channel<Remote extends Methods<Remote>, Local extends Methods<Local
 
   /** Calls a method of the other side without a response. The handler must not throw: nobody would catch the error. */
   notify<Name extends keyof Remote & string>(name: Name, value: ArgumentOf<Remote[Name]>): void {
-    this.#enqueue({ is: 'call', name, value })
+    this.#enqueue([CALL, NOTIFICATION, value, name])
   }
 
   /** Sends the queued messages now. Call it before this process blocks or exits. */
@@ -105,6 +113,7 @@ export class Channel<Remote extends Methods<Remote>, Local extends Methods<Local
     if (batch.length === 0) return
     this.#queue = []
     clearImmediate(this.#flushTimer)
+    this.#flushTimer = undefined
     try {
       this.#send(batch)
     } catch {
@@ -129,7 +138,8 @@ export class Channel<Remote extends Methods<Remote>, Local extends Methods<Local
 
   #enqueue(message: Message): void {
     if (this.#isClosed) return
-    if (this.#queue.push(message) === 1) this.#flushTimer = setImmediate(() => this.flush())
+    this.#queue.push(message)
+    this.#flushTimer ??= setImmediate(() => this.flush())
   }
 
   /** A message that cannot be encoded fails only its own request. */
@@ -137,9 +147,9 @@ export class Channel<Remote extends Methods<Remote>, Local extends Methods<Local
     try {
       this.#send([message])
     } catch (error) {
-      if (message.id === undefined) return
-      if (message.is === 'call') take(this.#pending, message.id)?.reject(toDbClusterError(error))
-      else this.#enqueue(failure(message.id, error))
+      const [kind, id] = message
+      if (kind === CALL) take(this.#pending, id)?.reject(toDbClusterError(error))
+      else this.#enqueue(failure(id, error))
     }
   }
 
@@ -147,11 +157,10 @@ export class Channel<Remote extends Methods<Remote>, Local extends Methods<Local
     const pending = take(this.#pending, id)
     if (pending === undefined) return
     pending.resolve(undefined)
-    this.#enqueue({ is: 'cancel', id })
+    this.#enqueue([CANCEL, id])
   }
 
   #receive(batch: readonly Message[]): void {
-    const queuedBefore = this.#queue.length
     let flushedMs = performance.now()
     for (const message of batch) {
       this.#dispatch(message)
@@ -159,39 +168,41 @@ export class Channel<Remote extends Methods<Remote>, Local extends Methods<Local
       this.flush()
       flushedMs = performance.now()
     }
-    if (this.#queue.length !== queuedBefore) this.flush()
+    if (this.#flushTimer === undefined) this.flush()
   }
 
   #dispatch(message: Message): void {
-    switch (message.is) {
-      case 'call':
+    const id = message[1]
+    switch (message[0]) {
+      case CALL:
         // The last notifications of a process can arrive after its exit. They still count.
-        if (message.id === undefined) this.#call(message, {})
-        else if (!this.#isClosed) this.#handle(message.id, message)
+        if (id === NOTIFICATION) this.#call(message, {})
+        else if (!this.#isClosed) this.#handle(id, message)
         return
-      case 'result':
-        return take(this.#pending, message.id)?.resolve(message.value)
-      case 'error':
-        return take(this.#pending, message.id)?.reject(fromErrorBody(message.value))
-      case 'cancel':
-        return take(this.#incoming, message.id)?.onCancel?.()
+      case RESULT:
+        return take(this.#pending, id)?.resolve(message[2])
+      case ERROR:
+        return take(this.#pending, id)?.reject(fromErrorBody(message[2]))
+      case CANCEL:
+        return take(this.#incoming, id)?.onCancel?.()
       default:
         throw new Error('the other process runs a program of another release')
     }
   }
 
-  #call({ name, value }: Message & { readonly is: 'call' }, request: IncomingRequest): unknown {
-    return this.#handlers[name as keyof Local](value as never, request)
+  #call(call: Call, request: IncomingRequest): unknown {
+    return this.#handlers[call[3] as keyof Local](call[2] as never, request)
   }
 
-  #handle(id: number, call: Message & { readonly is: 'call' }): void {
+  #handle(id: number, call: Call): void {
     const request: IncomingRequest = {}
     try {
       const result = this.#call(call, request)
-      if (!isPromise(result)) return this.#enqueue({ is: 'result', id, value: result })
+      // `#receive` flushes the responses of synchronous handlers, unless a flush is scheduled.
+      if (!isPromise(result)) return void this.#queue.push([RESULT, id, result])
       this.#incoming.set(id, request)
       result.then(
-        (value) => this.#respond(id, { is: 'result', id, value }),
+        (value) => this.#respond(id, [RESULT, id, value]),
         (error) => this.#respond(id, failure(id, error)),
       )
     } catch (error) {
@@ -201,17 +212,14 @@ export class Channel<Remote extends Methods<Remote>, Local extends Methods<Local
 
   #respond(id: number, response: Message): void {
     if (!this.#incoming.delete(id)) return
-    this.#enqueue(response)
+    if (this.#incoming.size > 0) return this.#enqueue(response)
     // No other response can join this one, so it does not wait for the end of the turn.
-    if (this.#incoming.size === 0) this.flush()
+    this.#queue.push(response)
+    this.flush()
   }
 }
 
-const failure = (id: number, error: unknown): Message => ({
-  is: 'error',
-  id,
-  value: toErrorBody(toDbClusterError(error)),
-})
+const failure = (id: number, error: unknown): Message => [ERROR, id, toErrorBody(toDbClusterError(error))]
 
 /** By shape, because a promise of Node.js's own modules may come from another realm. */
 const isPromise = (value: unknown): value is Promise<unknown> =>

@@ -27,7 +27,7 @@ export const streamPort =
     return (batch) => batches.send(batch)
   }
 
-/** A connection over Node.js's IPC channel. It carries only what JSON can. */
+/** A connection over Node.js's IPC channel. It carries only what JSON can, and an undefined argument or result arrives as null. */
 export const ipcPort =
   (end: IpcEnd): Port =>
   ({ onBatch, onEnd }) => {
