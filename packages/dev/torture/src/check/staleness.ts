@@ -1,5 +1,6 @@
 import type { HistoryEvent } from '../history/event.js'
 import type { Operation } from '../history/operations.js'
+import { steadyLeaders } from './leaders.js'
 import { answered, byKey, describe, writtenValue } from './reads.js'
 import { Findings, type Verdict } from './verdict.js'
 
@@ -20,18 +21,24 @@ export const checkStaleness = (operations: readonly Operation[], events: readonl
   const findings = new Findings()
   const pauses = pausesOf(events)
   const stale = { weak: { count: 0, maxMs: 0 }, none: { count: 0, maxMs: 0 } }
+  const leaderDuring = steadyLeaders(operations)
+  const steady = { reads: 0, atFollowers: 0 }
   let judged = 0
   for (const [key, own] of byKey(operations)) {
     for (const { read, level, missedAt } of reads(own)) {
       judged += level === 'weak' ? 1 : 0
+      const [from, to] = aroundRead(pauses, missedAt ?? read.calledAt, read.endedAt)
+      const leader = level === 'weak' ? leaderDuring(key, from, to) : undefined
+      if (leader !== undefined) steady.reads += 1
+      if (leader !== undefined && (read.servedBy ?? leader) !== leader) steady.atFollowers += 1
       if (missedAt === undefined) continue
       const ageMs = (read.calledAt - missedAt) / 1_000
       stale[level].count += 1
       stale[level].maxMs = Math.max(stale[level].maxMs, ageMs)
       const allowedMs = WEAK_STALE_MAX_MS + pausedMs(pauses, missedAt, read.endedAt)
-      if (level === 'weak' && ageMs > allowedMs) {
-        findings.add(`${key}: what was acknowledged ${Math.round(ageMs)} ms before is missing in ${describe(read)}`)
-      }
+      const missing = `${key}: what was acknowledged ${Math.round(ageMs)} ms before is missing in ${describe(read)}`
+      if (leader !== undefined) findings.add(`${missing}, served by ${read.servedBy} while ${leader} led`)
+      else if (level === 'weak' && ageMs > allowedMs) findings.add(missing)
     }
   }
   if (judged === 0) findings.add('there was no weak read to judge')
@@ -40,7 +47,7 @@ export const checkStaleness = (operations: readonly Operation[], events: readonl
   return findings.verdict(
     'weak reads are stale around elections only',
     judged,
-    `weak: ${tell(stale.weak)}; none: ${tell(stale.none)}`,
+    `weak: ${tell(stale.weak)}; none: ${tell(stale.none)}; ${steady.reads} weak reads under a steady leader, ${steady.atFollowers} of them answered by followers`,
   )
 }
 
@@ -90,6 +97,13 @@ const pausesOf = (events: readonly HistoryEvent[]): readonly Span[] => {
     if (event.phase === 'end' && from !== undefined) spans.push([from, event.at])
   }
   return spans
+}
+
+/** The time in which a change of leader excuses a stale read. A paused leader learns of its successor only after the pause. */
+const aroundRead = (pauses: readonly Span[], missedAt: number, endedAt: number): Span => {
+  const marginUs = WEAK_STALE_MAX_MS * 1_000
+  const begins = pauses.filter(([begin, end]) => begin < endedAt && end > missedAt - marginUs).map(([begin]) => begin)
+  return [Math.min(missedAt, ...begins) - marginUs, endedAt]
 }
 
 const pausedMs = (pauses: readonly Span[], from: number, to: number): number =>

@@ -97,7 +97,8 @@ interface Stamp {
 export type HistoryEvent = Stamp &
   (
     | ({ readonly type: 'invoke'; readonly process: number; readonly via: string } & Invocation)
-    | { readonly type: 'ok'; readonly process: number; readonly output?: unknown }
+    /** `servedBy` is the peer id of the node that answered, for single statements. */
+    | { readonly type: 'ok'; readonly process: number; readonly output?: unknown; readonly servedBy?: string }
     /** Certainly not applied, or so the error says. */
     | {
         readonly type: 'fail'

@@ -16,6 +16,8 @@ export interface Operation {
   readonly endedAt: number
   readonly output: unknown
   readonly error: string | undefined
+  /** Peer id of the node that answered, if the history names it. */
+  readonly servedBy?: string | undefined
 }
 
 /**
@@ -64,5 +66,12 @@ const ended = (
   if (event.type === 'fail') {
     return { ...operation, outcome: 'fail', end: position, endedAt: event.at, error: event.error, output: event.output }
   }
-  return { ...operation, outcome: 'ok', end: position, endedAt: event.at, output: event.output }
+  return {
+    ...operation,
+    outcome: 'ok',
+    end: position,
+    endedAt: event.at,
+    output: event.output,
+    servedBy: event.servedBy,
+  }
 }

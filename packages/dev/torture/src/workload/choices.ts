@@ -58,6 +58,16 @@ export class Choices {
     }
   }
 
+  /** The rare write of a database that is mostly read. */
+  rareWrite(random: Random, database: string): ClientInvocation {
+    return { f: 'register.write', key: this.#key(database, 'register', random, true), value: this.#value() }
+  }
+
+  /** A `weak` read of what {@link rareWrite} writes. */
+  weakRead(random: Random, database: string): ClientInvocation {
+    return { f: 'register.read', key: this.#key(database, 'register', random, false), level: 'weak' }
+  }
+
   /** A value was seen in a register: a swap may build on it. */
   saw(key: string, value: number): void {
     this.#lastSeen.set(key, value)

@@ -19,6 +19,14 @@ const TIMEOUT_MS = 4_000
 /** Some callers are less patient, so that time ends everywhere on the way of a request. */
 const IMPATIENT_TIMEOUT_MS = 250
 const IMPATIENT_SHARE = 0.05
+/** One database after the other is mostly read for this time. Then follows one such time in which all are written as usual. */
+const READ_PHASE_MS = 4_000
+/** A follower gets a lease 100 ms after a write, and needs up to 100 ms to apply that write. */
+const RARE_WRITE_PAUSE_MS = [250, 600] as const
+const READERS = 3
+const READER_PAUSE_MS = [20, 70] as const
+/** A reader stays at one node for so many reads, so that the node keeps its lease. */
+const READS_PER_NODE = 20
 
 /** Settings of a load. */
 export interface LoadInit {
@@ -29,6 +37,13 @@ export interface LoadInit {
   readonly endpoints: readonly LibsqlEndpoint[]
   readonly choices: Choices
   readonly history: HistoryWriter
+}
+
+/** The next operation of a worker. */
+interface Choice {
+  readonly database: string
+  readonly via: string
+  readonly invocation: ClientInvocation
 }
 
 /** Clients at work. */
@@ -71,15 +86,24 @@ export const startLoad = (init: LoadInit, handles: Handles): Load => {
     return nextProcess - 1
   }
 
-  const work = async (random: Random): Promise<void> => {
+  const startedMs = performance.now()
+  const mostlyRead = (): string | undefined =>
+    init.databases[Math.floor((performance.now() - startedMs) / READ_PHASE_MS) % (init.databases.length + 1)]
+
+  /** Sends one operation after the other. @param choose returns undefined to leave one out */
+  const repeat = async (
+    random: Random,
+    pauseMs: readonly [number, number],
+    choose: () => Choice | undefined,
+  ): Promise<void> => {
     let process = newProcess()
     while (!stopping.signal.aborted) {
-      await pause(random.integer(1, PAUSE_MAX_MS))
-      const database = random.pick(init.databases)
-      const { via } = random.pick(clients)
-      const db = handles.get(via)?.get(database)
-      const invocation = choices.next(random, database)
+      await pause(random.integer(...pauseMs))
+      const choice = choose()
       const timeoutMs = random.chance(IMPATIENT_SHARE) ? IMPATIENT_TIMEOUT_MS : TIMEOUT_MS
+      if (choice === undefined) continue
+      const { database, via, invocation } = choice
+      const db = handles.get(via)?.get(database)
       if (db === undefined || resting.has(database)) continue
       history.add({ type: 'invoke', process, via, ...invocation })
       underWay.set(process, database)
@@ -87,6 +111,31 @@ export const startLoad = (init: LoadInit, handles: Handles): Load => {
       underWay.delete(process)
       if (outcome === 'info') process = newProcess()
     }
+  }
+
+  const work = (random: Random): Promise<void> =>
+    repeat(random, [1, PAUSE_MAX_MS], () => {
+      const database = random.pick(init.databases)
+      const { via } = random.pick(clients)
+      const invocation = choices.next(random, database)
+      return database === mostlyRead() && !('level' in invocation) ? undefined : { database, via, invocation }
+    })
+
+  const writeRarely = (random: Random): Promise<void> =>
+    repeat(random, RARE_WRITE_PAUSE_MS, () => {
+      const [database, { via }] = [mostlyRead(), random.pick(clients)]
+      return database === undefined ? undefined : { database, via, invocation: choices.rareWrite(random, database) }
+    })
+
+  const readOften = (random: Random): Promise<void> => {
+    const atNodes = clients.filter(({ via }) => via.startsWith('http-'))
+    let [via, reads] = ['', 0]
+    return repeat(random, READER_PAUSE_MS, () => {
+      if (reads % READS_PER_NODE === 0) via = random.pick(atNodes).via
+      reads += 1
+      const database = mostlyRead()
+      return database === undefined ? undefined : { database, via, invocation: choices.weakRead(random, database) }
+    })
   }
 
   const workWithLibsql = async (random: Random): Promise<void> => {
@@ -97,7 +146,7 @@ export const startLoad = (init: LoadInit, handles: Handles): Load => {
       // Each transaction is a process of its own, and has the number of that process as its id.
       const process = newProcess()
       const plan = planTransaction(random, database, process)
-      if (resting.has(database)) continue
+      if (resting.has(database) || database === mostlyRead()) continue
       history.add({ type: 'invoke', process, via: endpoint.via, ...plan })
       underWay.set(process, database)
       history.add({ process, ...(await runTransaction(endpoint, plan)) })
@@ -126,9 +175,13 @@ export const startLoad = (init: LoadInit, handles: Handles): Load => {
     }
   }
 
-  const working = Array.from({ length: init.workers + LIBSQL_WORKERS }, (_, at) =>
-    (at < init.workers ? work : workWithLibsql)(new Random(init.seed * 1_000 + at + 1)),
-  )
+  const workers = [
+    ...Array.from({ length: init.workers }, () => work),
+    ...Array.from({ length: LIBSQL_WORKERS }, () => workWithLibsql),
+    ...Array.from({ length: READERS }, () => readOften),
+    writeRarely,
+  ]
+  const working = workers.map((worker, at) => worker(new Random(init.seed * 1_000 + at + 1)))
   return {
     rest: (database) => void resting.add(database),
     resume: (database) => void resting.delete(database),

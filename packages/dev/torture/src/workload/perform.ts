@@ -8,34 +8,37 @@ export type ClientInvocation = Exclude<Invocation, { f: 'replica.dump' | 'marks.
 export const OTHER_VALUE = 'OTHER_VALUE'
 
 /** What an operation brought: an answer (none for writes), or {@link OTHER_VALUE}. */
-export type Performed = { readonly output?: Outputs[keyof Outputs] } | typeof OTHER_VALUE
+export type Performed = { readonly output?: Outputs[keyof Outputs]; readonly servedBy?: string } | typeof OTHER_VALUE
 
 /** Carries one operation out through the SDK. @throws DbClusterError */
 export const perform = async (db: Database, invocation: ClientInvocation, timeoutMs: number): Promise<Performed> => {
   const name = invocation.key.slice(invocation.key.indexOf('/') + 1)
   switch (invocation.f) {
-    case 'register.write':
-      await db.execute(
+    case 'register.write': {
+      const { meta } = await db.execute(
         'INSERT INTO registers (key, value) VALUES (?, ?) ON CONFLICT (key) DO UPDATE SET value = excluded.value',
         [name, invocation.value],
         { timeoutMs },
       )
-      return {}
+      return { servedBy: meta.servedBy }
+    }
     case 'register.cas': {
       const [from, to] = invocation.value
       const swap = 'UPDATE registers SET value = ? WHERE key = ? AND value = ?'
-      const { rowsAffected } = await db.execute(swap, [to, name, from], { timeoutMs })
-      return rowsAffected === 1 ? {} : OTHER_VALUE
+      const { rowsAffected, meta } = await db.execute(swap, [to, name, from], { timeoutMs })
+      return rowsAffected === 1 ? { servedBy: meta.servedBy } : OTHER_VALUE
     }
-    case 'list.append':
-      await db.execute('INSERT INTO entries (list, value) VALUES (?, ?)', [name, invocation.value], { timeoutMs })
-      return {}
+    case 'list.append': {
+      const append = 'INSERT INTO entries (list, value) VALUES (?, ?)'
+      const { meta } = await db.execute(append, [name, invocation.value], { timeoutMs })
+      return { servedBy: meta.servedBy }
+    }
     case 'bank.transfer':
       if (invocation.by === 'steps') return transferInSteps(db, name, invocation.value, timeoutMs)
       await transfer(db, name, invocation.value, timeoutMs)
       return {}
     default:
-      return { output: await read(db, name, invocation, timeoutMs) }
+      return read(db, name, invocation, timeoutMs)
   }
 }
 
@@ -90,31 +93,39 @@ const read = async (
   name: string,
   { f, level }: Extract<ClientInvocation, { level: Level }>,
   timeoutMs: number,
-): Promise<Outputs[keyof Outputs]> => {
-  const options = { consistency: level, timeoutMs }
-  const numbers = async (sql: string): Promise<readonly number[]> =>
-    (await db.query(sql, [name], options)).values.map(([value]) => Number(value))
+): Promise<Performed> => {
+  const [sql, args] = QUERIES[f](name)
+  const { values, meta } = await db.query(sql, args, { consistency: level, timeoutMs })
+  const rows = values.map((row) => row.map(Number))
+  return { output: outputOf(f, rows), servedBy: meta.servedBy }
+}
+
+type Read = Extract<ClientInvocation, { level: Level }>['f']
+
+const QUERIES: Readonly<Record<Read, (name: string) => readonly [sql: string, args: readonly string[]]>> = {
+  'register.read': (name) => ['SELECT value FROM registers WHERE key = ?', [name]],
+  'list.read': (name) => ['SELECT value FROM entries WHERE list = ? ORDER BY seq', [name]],
+  'bank.read': (name) => ['SELECT balance FROM accounts WHERE bank = ? ORDER BY account', [name]],
+  'marks.read': () => ['SELECT id, step FROM marks ORDER BY id, step', []],
+  'bank.audit': (name) => [AUDIT, [name, name]],
+}
+
+const outputOf = (f: Read, rows: readonly (readonly number[])[]): Outputs[Read] => {
   switch (f) {
     case 'register.read':
-      return (await numbers('SELECT value FROM registers WHERE key = ?'))[0] ?? null
+      return rows[0]?.[0] ?? null
     case 'list.read':
-      return numbers('SELECT value FROM entries WHERE list = ? ORDER BY seq')
     case 'bank.read':
-      return numbers('SELECT balance FROM accounts WHERE bank = ? ORDER BY account')
-    case 'marks.read': {
-      const { values } = await db.query('SELECT id, step FROM marks ORDER BY id, step', [], options)
-      return values.map(([id, step]) => [Number(id), Number(step)] as const)
-    }
-    case 'bank.audit': {
-      const { values } = await db.query(AUDIT, [name, name], options)
-      const rows = values.map((row) => row.map(Number))
+      return rows.flat()
+    case 'marks.read':
+      return rows.map(([id = 0, step = 0]) => [id, step] as const)
+    case 'bank.audit':
       return {
         balances: rows.flatMap(([id, , , amount]) => (id === 0 && amount !== undefined ? [amount] : [])),
         transfers: rows.flatMap(([id = 0, from = 0, to = 0, amount = 0]) =>
           id === 0 ? [] : [{ id, from, to, amount }],
         ),
       }
-    }
   }
 }
 

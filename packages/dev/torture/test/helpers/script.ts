@@ -1,7 +1,7 @@
 import type { HistoryEvent, Invocation } from '../../src/history/event.js'
 
 /** What became of an operation: an answer, a refusal, or nothing that anybody knows. */
-type End = { readonly ok: unknown } | { readonly fail: string } | 'open'
+type End = { readonly ok: unknown; readonly servedBy?: string } | { readonly fail: string } | 'open'
 
 const SECOND = 1_000_000
 
@@ -25,7 +25,7 @@ export class Script {
     const at = this.#tick()
     if (end === 'open') return this.add({ type: 'info', at, process, error: 'OUTCOME_UNKNOWN' })
     if ('fail' in end) return this.add({ type: 'fail', at, process, error: end.fail })
-    return this.add({ type: 'ok', at, process, output: end.ok })
+    return this.add({ type: 'ok', at, process, output: end.ok, ...(end.servedBy && { servedBy: end.servedBy }) })
   }
 
   /** Another line, at a time of its own or now. */
