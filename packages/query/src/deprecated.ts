@@ -1,8 +1,12 @@
 import { LIMITS } from '@dbcluster/protocol'
 import type { HostedReplica } from '@dbcluster/rqlite'
-import type { AdmissionLimits, LocalReplicas, QueryComponents, QueryLimits } from './components.js'
-import { QueryGates } from './gates.js'
-import { QueryService } from './service.js'
+import { Throttle } from './admin/transfers/throttle.js'
+import { checkFreeSpace } from './database/disk.js'
+import { FairScheduler } from './database/fair-scheduler.js'
+import { QueryGates } from './database/gates.js'
+import type { AdmissionLimits, LocalReplicas, QueryComponents, QueryLimits } from './server/components.js'
+import type { GrantedLease, LeaseRequest } from './server/grant-lease.js'
+import { QueryService } from './server/service.js'
 
 /** @deprecated Use `new QueryGates(replicas)`. */
 export const createQueryGates = (replicas: Pick<LocalReplicas, 'get'>): QueryGates => new QueryGates(replicas)
@@ -29,3 +33,23 @@ export const DEFAULT_ADMISSION_LIMITS: AdmissionLimits = {
   databasesPerApp: 10_000,
   importMaxBytes: 4 * 1024 ** 3,
 }
+
+/** @deprecated Use `FairScheduler`. */
+export class FairTurns extends FairScheduler {}
+
+/** @deprecated Use `Throttle`. */
+export class Pace extends Throttle {
+  /** @deprecated Use `wait`. */
+  turn(options?: { readonly overLibp2p?: boolean }): Promise<void> {
+    return this.wait(options)
+  }
+}
+
+/** @deprecated Use `checkFreeSpace`. */
+export const checkRoom = checkFreeSpace
+
+/** @deprecated Use `GrantedLease`. */
+export type Grant = GrantedLease
+
+/** @deprecated Use `LeaseRequest`. */
+export type GrantRequest = LeaseRequest

@@ -1,18 +1,23 @@
-export { FairTurns } from './admission/fair-turns.js'
-export type { AdmissionLimits, LocalReplicas, QueryComponents, QueryLimits, QueryNetwork } from './components.js'
-export { Deadline } from './deadline.js'
+export { withBytes } from './admin/transfers/part-file.js'
+export { Throttle } from './admin/transfers/throttle.js'
+export { Deadline } from './database/deadline.js'
+export { checkFreeSpace } from './database/disk.js'
+export { FairScheduler } from './database/fair-scheduler.js'
+export { type DatabaseActivity, QueryGates } from './database/gates.js'
+export { readRows } from './database/reads/read.js'
+export { readStatement } from './database/reads/read-statement.js'
 export {
+  checkRoom,
   createQueryGates,
   createQueryService,
   DEFAULT_ADMISSION_LIMITS,
   DEFAULT_QUERY_LIMITS,
+  FairTurns,
+  type Grant,
+  type GrantRequest,
   type LocalReplica,
+  Pace,
 } from './deprecated.js'
-export { type DatabaseActivity, QueryGates } from './gates.js'
-export { type Grant, type GrantRequest, monotonicMs } from './grants.js'
-export { readRows } from './reads/read-file.js'
-export { readStatement } from './reads/read-statement.js'
-export { type Answering, type IncomingRequest, QueryService } from './service.js'
-export { Pace } from './transfers/pace.js'
-export { withBytes } from './transfers/part-file.js'
-export { checkRoom } from './transfers/room.js'
+export type { AdmissionLimits, LocalReplicas, QueryComponents, QueryLimits, QueryNetwork } from './server/components.js'
+export { type GrantedLease, type LeaseRequest, monotonicMs } from './server/grant-lease.js'
+export { type Answering, type IncomingRequest, QueryService } from './server/service.js'

@@ -1,8 +1,8 @@
 import type { ClientResponse, Operation } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { Admission } from '../src/admission/admission.js'
-import { RateLimiter } from '../src/admission/rate-limiter.js'
+import { Admission } from '../src/server/admission.js'
+import { RateLimiter } from '../src/server/rate-limiter.js'
 import { createWorld, recordOf } from './support/world.js'
 
 const schema: Operation = { op: 'list' }

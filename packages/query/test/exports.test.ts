@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { LIMITS, type Operation, type TransferStatus, transferId } from '@dbcluster/protocol'
 import type { HostedReplica } from '@dbcluster/rqlite'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { copyReplica } from '../src/transfers/copy-replica.js'
+import { copyReplica } from '../src/admin/transfers/copy-replica.js'
 import { startReplica, type TestReplica } from './support/rqlited.js'
 import { createWorld, HERE, raftIdOf, recordOf, type World, type WorldInit } from './support/world.js'
 

@@ -1,6 +1,6 @@
 import type { HostedReplica } from '@dbcluster/rqlite'
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals'
-import { QueryGates } from '../src/gates.js'
+import { QueryGates } from '../src/database/gates.js'
 
 const NAME = 'app_users'
 const FOREVER = new AbortController().signal

@@ -2,9 +2,9 @@ import { DbClusterError } from '@dbcluster/protocol'
 import type { ExecuteOptions, RqliteClient, RqliteResult, RqliteStatement } from '@dbcluster/rqlite'
 import { planStatement } from '@dbcluster/sql'
 import { describe, expect, test } from '@jest/globals'
-import { Deadline } from '../src/deadline.js'
-import { GroupCommit } from '../src/writes/group-commit.js'
-import type { PlannedStatement } from '../src/writes/write-units.js'
+import { Deadline } from '../src/database/deadline.js'
+import { GroupCommit } from '../src/database/writes/group-commit.js'
+import type { PlannedStatement } from '../src/database/writes/write-units.js'
 
 const result = (over: Partial<RqliteResult> = {}): RqliteResult => ({
   columns: [],

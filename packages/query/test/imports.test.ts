@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import type { CallerRequest } from '@dbcluster/coordinator'
 import { DbClusterError, LIMITS, type Operation, type TransferStatus } from '@dbcluster/protocol'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
-import { Transfers } from '../src/transfers/transfers.js'
+import { Transfers } from '../src/admin/transfers/transfers.js'
 import { startReplica, type TestReplica } from './support/rqlited.js'
 import { createWorld, recordOf, type World } from './support/world.js'
 

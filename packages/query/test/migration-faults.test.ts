@@ -1,11 +1,11 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import { createSqlPlanner } from '@dbcluster/sql'
 import { expect, test } from '@jest/globals'
-import type { GivenStatement } from '../src/check-statements.js'
-import type { Run } from '../src/run.js'
-import { runWithoutForeignKeys } from '../src/writes/without-foreign-keys.js'
+import type { CheckedStatement } from '../src/database/check-statements.js'
+import type { Execution } from '../src/database/execution.js'
+import { runWithoutForeignKeys } from '../src/database/writes/without-foreign-keys.js'
 
-const given = [{ plan: createSqlPlanner().plan('UPDATE t SET a = 1') }] as unknown as readonly GivenStatement[]
+const given = [{ plan: createSqlPlanner().plan('UPDATE t SET a = 1') }] as unknown as readonly CheckedStatement[]
 
 test.each([
   ['SQLITE_FULL', 'OUTCOME_UNKNOWN'],
@@ -15,6 +15,6 @@ test.each([
   const error = new DbClusterError(cause, 'a reason')
   const execute = async (statements: readonly { readonly sql: string }[]) =>
     statements.map(({ sql }) => ({ rows: [], ...(sql.includes('UPDATE t') ? { error } : {}) }))
-  const run = { client: { execute }, deadline: { leftMs: () => 1_000 } } as unknown as Run
+  const run = { client: { execute }, deadline: { leftMs: () => 1_000 } } as unknown as Execution
   expect(await runWithoutForeignKeys(run, given)).toMatchObject([{ error: { code } }])
 })

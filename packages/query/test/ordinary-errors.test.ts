@@ -1,7 +1,7 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import { createSqlPlanner } from '@dbcluster/sql'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { writeUnits } from '../src/writes/write-units.js'
+import { writeUnits } from '../src/database/writes/write-units.js'
 import { startReplica, type TestReplica } from './support/rqlited.js'
 import { createWorld, recordOf, type World } from './support/world.js'
 

@@ -4,10 +4,10 @@ import { join } from 'node:path'
 import type { Operation } from '@dbcluster/protocol'
 import { createSqlPlanner } from '@dbcluster/sql'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
-import { planStatements } from '../src/check-statements.js'
-import { Deadline } from '../src/deadline.js'
-import type { Run } from '../src/run.js'
-import { Rehearsals } from '../src/writes/rehearse.js'
+import { planStatements } from '../src/database/check-statements.js'
+import { Deadline } from '../src/database/deadline.js'
+import type { Execution } from '../src/database/execution.js'
+import { Rehearsals } from '../src/database/writes/rehearse.js'
 
 let directory: string
 beforeEach(() => {
@@ -46,7 +46,7 @@ const rehearseMigration = async (bytes: number): Promise<readonly unknown[]> => 
   const deadline = new Deadline(10_000)
   const given = planStatements(createSqlPlanner(), MIGRATION.statements)
   const schemas = { of: async () => new Map() }
-  const run = { name: 'app_users', given, deadline, schemas, limits: {} } as unknown as Run
+  const run = { name: 'app_users', given, deadline, schemas, limits: {} } as unknown as Execution
   try {
     return [ran, await new Rehearsals(components).check(run, { isMigration: true, known: 0 })]
   } finally {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { DbClusterError } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
-import { Transfers } from '../src/transfers/transfers.js'
+import { Transfers } from '../src/admin/transfers/transfers.js'
 
 const FOREVER = 1_000_000
 

@@ -13,8 +13,8 @@ import {
   type ResultMeta,
   toDbClusterError,
 } from '@dbcluster/protocol'
-import type { Ask, QueryNetwork } from '../components.js'
-import { readFailure, writeFailure } from '../failures.js'
+import { readFailure, writeFailure } from '../database/failures.js'
+import type { QueryNetwork, RequestContext } from '../server/components.js'
 
 /**
  * A node that is passed a request gets this much less time than there is, so that its own answer, which knows whether
@@ -48,22 +48,22 @@ export interface ForwardOptions {
 export const forward = async (
   network: QueryNetwork,
   peerId: string,
-  ask: Ask,
-  { readOnly, operation = ask.request.operation, timeoutMs: withinMs = Number.POSITIVE_INFINITY }: ForwardOptions,
+  context: RequestContext,
+  { readOnly, operation = context.request.operation, timeoutMs: withinMs = Number.POSITIVE_INFINITY }: ForwardOptions,
 ): Promise<Forwarded> => {
-  const { signal } = ask.deadline
-  const timeoutMs = Math.max(1, Math.ceil(Math.min(ask.deadline.leftMs(), withinMs)))
-  const { credential: _, ...request }: ClientRequest = ask.request
+  const { signal } = context.deadline
+  const timeoutMs = Math.max(1, Math.ceil(Math.min(context.deadline.leftMs(), withinMs)))
+  const { credential: _, ...request }: ClientRequest = context.request
   const message: ForwardRequest = {
-    principal: ask.principal,
-    hops: ask.hops + 1,
+    principal: context.principal,
+    hops: context.hops + 1,
     request: { ...request, operation, timeoutMs: Math.max(1, timeoutMs - ANSWER_MARGIN_MS) },
   }
   let answer: Uint8Array
   try {
     answer = await network.request(peerId, FORWARD_PROTOCOL, encodeMessage(message), { signal, timeoutMs })
   } catch (thrown) {
-    throw readOnly ? readFailure(thrown, ask.deadline) : writeFailure(thrown, ask.deadline)
+    throw readOnly ? readFailure(thrown, context.deadline) : writeFailure(thrown, context.deadline)
   }
   const response = decodeMessage(answer) as ClientResponse
   if (!response.ok) throw fromErrorBody(response.error)
@@ -81,13 +81,13 @@ export const holdersOf = (record: DatabaseRecord): readonly string[] =>
 export const peerAnswers = async <T>(
   network: QueryNetwork,
   peerIds: readonly string[],
-  ask: Ask,
+  context: RequestContext,
   options: Omit<ForwardOptions, 'readOnly'> = {},
 ): Promise<ReadonlyMap<string, T>> => {
-  if (ask.hops > 0) return new Map()
+  if (context.hops > 0) return new Map()
   const asked = peerIds.map(async (peerId): Promise<readonly [string, T] | undefined> => {
     try {
-      const { result } = await forward(network, peerId, ask, {
+      const { result } = await forward(network, peerId, context, {
         readOnly: true,
         timeoutMs: STATUS_WITHIN_MS,
         ...options,
@@ -110,24 +110,24 @@ const NEXT_NODE_CODES: ReadonlySet<string> = new Set(['NOT_REPLICA', 'NODE_UNREA
  */
 export const atOneHolder = async <T>(
   network: QueryNetwork,
-  ask: Ask,
+  context: RequestContext,
   record: DatabaseRecord,
   here: () => Promise<T>,
 ): Promise<T> => {
   const placed = [...holdersOf(record)].sort()
   const connected = new Set(network.connectedPeers())
   const own = placed.filter((peerId) => peerId === network.peerId)
-  const others = ask.hops > 0 ? [] : placed.filter((peerId) => connected.has(peerId))
+  const others = context.hops > 0 ? [] : placed.filter((peerId) => connected.has(peerId))
   let last: DbClusterError | undefined
   for (const peerId of [...own, ...others]) {
-    ask.deadline.check()
+    context.deadline.check()
     try {
       if (peerId === network.peerId) return await here()
-      return (await forward(network, peerId, ask, { readOnly: true })).result as T
+      return (await forward(network, peerId, context, { readOnly: true })).result as T
     } catch (thrown) {
       last = toDbClusterError(thrown)
       // A node that was passed the request answers for itself: the first node is the one that goes on.
-      if (ask.hops > 0 || !NEXT_NODE_CODES.has(last.code)) throw last
+      if (context.hops > 0 || !NEXT_NODE_CODES.has(last.code)) throw last
     }
   }
   throw new DbClusterError(

@@ -1,16 +1,16 @@
 import { effectiveReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord, OperationResults } from '@dbcluster/protocol'
-import type { Ask, QueryNode } from '../components.js'
+import type { QueryNode, RequestContext } from '../server/components.js'
 
 /** Where a database's replicas are reached, the leader's node first where it is known. */
 export const locate = async (
   { coordinator, network, router, sessions }: QueryNode,
-  ask: Ask,
+  context: RequestContext,
   record: DatabaseRecord,
 ): Promise<OperationResults['locate']> => {
   const [leader, index] = await Promise.all([
-    sessions.leaderOf(record.name, ask.deadline),
-    ask.hops > 0 ? sessions.appliedIndex(record.name).catch(() => undefined) : undefined,
+    sessions.leaderOf(record.name, context.deadline),
+    context.hops > 0 ? sessions.appliedIndex(record.name).catch(() => undefined) : undefined,
   ])
   const remembered = router.rememberedLeader(record.name)
   const placed = effectiveReplicas(record)

@@ -1,5 +1,5 @@
 import { type DatabaseRecord, DbClusterError } from '@dbcluster/protocol'
-import type { QueryNetwork } from '../components.js'
+import type { QueryNetwork } from '../server/components.js'
 import { holdersOf } from './forwarder.js'
 
 /** Pauses between attempts while a cluster elects a leader: about its election time, then longer. */

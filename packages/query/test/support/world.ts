@@ -19,7 +19,7 @@ import { FileReader } from '@dbcluster/reader'
 import { readerProgram } from '@dbcluster/reader/test-program'
 import type { HostedReplica, RemovedReplica } from '@dbcluster/rqlite'
 import { createSqlPlanner, type SqlPlannerInit } from '@dbcluster/sql'
-import { QueryGates } from '../../src/gates.js'
+import { QueryGates } from '../../src/database/gates.js'
 import { type QueryComponents, QueryService } from '../../src/index.js'
 import { type LoggedLine, recordingLogger } from './logger.js'
 

@@ -1,0 +1,30 @@
+import { DbClusterError } from '@dbcluster/protocol'
+import type { QueryComponents, RequestContext } from '../server/components.js'
+
+const CREATED_BY =
+  'exec, query, transaction, schema and create-table create it on first access; list shows what is there'
+
+export const notFound = (database: string, hint: string = CREATED_BY): DbClusterError =>
+  new DbClusterError('DATABASE_NOT_FOUND', `there is no database ${JSON.stringify(database)}`, { hint })
+
+/** @throws DbClusterError `DATABASE_NOT_FOUND` when the credential may not create databases */
+export const checkMayCreate = ({ principal }: Pick<RequestContext, 'principal'>, database: string): void => {
+  if (principal.mayCreate !== false) return
+  throw notFound(database, 'the credential may not create it: use one that may, once')
+}
+
+/**
+ * Creations under way elsewhere are not counted: an app gets past its quota by those at most.
+ * @throws DbClusterError `QUOTA_EXCEEDED`
+ */
+export const checkQuota = (
+  { coordinator, admission }: Pick<QueryComponents, 'coordinator' | 'admission'>,
+  app: string,
+): void => {
+  const limit = admission.databasesPerApp
+  if (limit === 0 || coordinator.databases(`${app}_`).length < limit) return
+  throw new DbClusterError('QUOTA_EXCEEDED', `the app ${app} has ${limit} databases, which is its limit`, {
+    hint: 'delete a database that you do not need, or raise limits.databases_per_app on the nodes',
+    details: { limit },
+  })
+}

@@ -1,0 +1,50 @@
+import { admissionWait } from '@dbcluster/coordinator'
+import { effectiveReplicas } from '@dbcluster/metadata'
+import { compareText, FIRST_LEVEL, type NetworkStatus, type NodeStatus, readVersion } from '@dbcluster/protocol'
+import type { QueryComponents } from '../server/components.js'
+
+/** Databases that are named of a node that is being emptied. */
+const MAX_LEAVING = 100
+
+/**
+ * Every member of the network as this node sees it. The roster says who is one, so a forgotten node is gone at once,
+ * although the metadata keeps its record. Names of databases are for operators alone: they belong to any app.
+ */
+export const networkStatus = (
+  { coordinator, network }: Pick<QueryComponents, 'coordinator' | 'network'>,
+  forOperator: boolean,
+): NetworkStatus => {
+  const { level = FIRST_LEVEL } = coordinator
+  const infos = new Map(coordinator.nodes().map(({ peerId, info }) => [peerId, info.value]))
+  const nodes = (coordinator.roster?.members ?? []).map(({ peerId }): NodeStatus => {
+    // A member has no record here for some milliseconds after its admission, or longer if it stopped right then.
+    const info = infos.get(peerId)
+    const health = peerId === network.peerId ? undefined : network.health(peerId)
+    const seen = peerId === network.peerId ? new Date() : health?.lastSeenAt
+    const release = info && readVersion(info.version)
+    const isRefused = release !== undefined && release.level < level
+    return {
+      peer_id: peerId,
+      name: info?.name ?? '',
+      address: info?.address ?? '',
+      health: isRefused ? 'unhealthy' : (health?.state ?? 'healthy'),
+      last_seen: seen?.toISOString() ?? null,
+      databases: info?.databases ?? 0,
+      max_databases: info?.maxDatabases ?? 0,
+      rqlite_version: info?.rqliteVersion ?? '',
+      ...release,
+      ...(info?.draining === true ? { draining: true } : {}),
+      ...(info?.draining === true && forOperator ? { leaving: databasesOn(coordinator, peerId) } : {}),
+    }
+  })
+  if (coordinator.admitted) return { nodes, level }
+  return { nodes, level, waiting: admissionWait(coordinator.roster, network.connectedPeers()) }
+}
+
+const databasesOn = (coordinator: QueryComponents['coordinator'], peerId: string): readonly string[] =>
+  coordinator
+    .databases('')
+    .filter((record) => effectiveReplicas(record).some((replica) => replica.peerId === peerId))
+    .map(({ name }) => name)
+    .sort(compareText)
+    .slice(0, MAX_LEAVING)

@@ -1,0 +1,185 @@
+import { databaseHealth, effectiveReplicas, type ReplicaCondition, toldCondition } from '@dbcluster/metadata'
+import { databaseAwakeBecause, replicaAwakeBecause } from '@dbcluster/monitor/usage'
+import {
+  type DatabaseOverview,
+  type DatabaseRecord,
+  type DatabaseStatusResult,
+  type InventoryResult,
+  type ReplicaActivity,
+  type ReplicaAssignment,
+  type ReplicaStatus,
+  splitInternalName,
+  toDbClusterError,
+} from '@dbcluster/protocol'
+import { atOneHolder, holdersOf, peerAnswers } from '../routing/forwarder.js'
+import { majorityGone } from '../routing/retry-policy.js'
+import type { QueryNode, RequestContext } from '../server/components.js'
+
+/** One replica read through Raft, so a majority works; the others say so of themselves some milliseconds later. */
+const SETTLE = { polls: 40, pauseMs: 50 } as const
+/** How long other nodes may take to tell about all their replicas, the look at their disks included. */
+const INVENTORY_WITHIN_MS = 5_000
+
+/**
+ * What a user sees of one database: from the metadata, and from the nodes that hold its replicas, each of which is asked
+ * for its own. A node that was asked by another one tells of itself only.
+ */
+export const databaseStatus = async (
+  node: QueryNode,
+  context: RequestContext,
+  record: DatabaseRecord,
+): Promise<DatabaseStatusResult> => {
+  const { coordinator, network, sessions } = node
+  const { database } = splitInternalName(record.name)
+  const placed = effectiveReplicas(record)
+  const others = holdersOf(record).filter((peerId) => peerId !== network.peerId)
+  const [leader, own, answers] = await Promise.all([
+    sessions.leaderNow(record.name, context.deadline),
+    ownReplica(node, record),
+    peerAnswers<DatabaseStatusResult>(network, others, context, { operation: { op: 'status', database } }),
+  ])
+  const replicas = placed.map((replica): ReplicaStatus => {
+    const { peerId } = replica
+    const assigned = { ...portsOf(replica), leader: replica.raftId === leader }
+    if (peerId === network.peerId) return { ...own, ...assigned, ...portsOf(ownAddress(record, replica)) }
+    const reported = answers.get(peerId)?.replicas.find((one) => one.peer_id === peerId)
+    return { ...unreachableReplica(peerId), ...assigned, ...reported }
+  })
+  const firstNode = coordinator.nodes().find(({ peerId }) => peerId === placed[0]?.peerId)
+  return {
+    database,
+    ...overviewOf(record, replicas),
+    cluster_id: record.decree.clusterId,
+    replicas: context.hops > 0 ? replicas.filter((replica) => replica.peer_id === network.peerId) : replicas,
+    rqlite_version: firstNode?.info.value.rqliteVersion ?? '',
+  }
+}
+
+type Ports = Pick<ReplicaAssignment, 'httpPort' | 'raftPort'>
+
+const portsOf = ({ httpPort, raftPort }: Ports): Pick<ReplicaStatus, 'http_port' | 'raft_port'> => ({
+  http_port: httpPort,
+  raft_port: raftPort,
+})
+
+/** Where our replica runs, while Raft's configuration has it elsewhere. */
+const ownAddress = ({ decree, replicas }: DatabaseRecord, replica: ReplicaAssignment): Ports => {
+  const state = replicas[replica.peerId]?.value
+  return (state?.clusterId === decree.clusterId ? state.address : undefined) ?? replica
+}
+
+/** Sends a database to sleep or wakes it, through the first of its nodes that can do it, and tells its status. */
+export const sleepOrWake = async (
+  node: QueryNode,
+  context: RequestContext,
+  { record, wanted }: { readonly record: DatabaseRecord; readonly wanted: 'hibernate' | 'wake' },
+): Promise<DatabaseStatusResult> => {
+  const { coordinator, network, gates, sessions } = node
+  const { name } = record
+  const change = async (): Promise<void> => {
+    if (wanted === 'hibernate') return void (await context.deadline.wait(coordinator.ask({ kind: wanted, name })))
+    // As a query does.
+    await gates.pass(name, context.deadline.signal)
+    sessions.replica(name)
+  }
+  await atOneHolder(network, context, record, change).catch((thrown: unknown) => {
+    const error = toDbClusterError(thrown)
+    if (context.hops > 0 || error.code !== 'DATABASE_WAKING') throw error
+    throw majorityGone(network, record, error) ?? error
+  })
+  const look = (): Promise<DatabaseStatusResult> => databaseStatus(node, context, coordinator.database(name) ?? record)
+  let status = await look()
+  const settles = wanted === 'wake' && context.hops === 0
+  for (let polls = 1; settles && status.status === 'waking' && polls < SETTLE.polls; polls += 1) {
+    await context.deadline.pause(SETTLE.pauseMs)
+    status = await look()
+  }
+  return status
+}
+
+/**
+ * Every database of one app, or of all: from the metadata, and in one round from the nodes that hold replicas. A node
+ * that was asked by another one tells of its own replicas only.
+ */
+export const inventory = async (
+  node: QueryNode,
+  context: RequestContext,
+  app: string | undefined,
+): Promise<InventoryResult> => {
+  const { coordinator, network } = node
+  const records = coordinator.databases(app === undefined ? '' : `${app}_`)
+  const holders = new Set(records.flatMap(holdersOf))
+  holders.delete(network.peerId)
+  const connected = network.connectedPeers().filter((peerId) => holders.has(peerId))
+  const describeOwn = async (record: DatabaseRecord): Promise<DatabaseOverview> => ({
+    database: record.name,
+    ...overviewOf(record, [await ownReplica(node, record)]),
+  })
+  const [own, answers] = await Promise.all([
+    Promise.all(records.filter((record) => holdersOf(record).includes(network.peerId)).map(describeOwn)),
+    peerAnswers<InventoryResult>(network, connected, context, { timeoutMs: INVENTORY_WITHIN_MS }),
+  ])
+  if (context.hops > 0) return { databases: own, silent_nodes: [] }
+  const replicas = new Map<string, ReplicaActivity>()
+  for (const { database, replicas: reported } of [
+    ...own,
+    ...[...answers.values()].flatMap(({ databases }) => databases),
+  ])
+    for (const replica of reported) replicas.set(`${database} ${replica.peer_id}`, replica)
+  return {
+    databases: records.map((record) => {
+      const known = holdersOf(record).map(
+        (peerId) => replicas.get(`${record.name} ${peerId}`) ?? unreachableReplica(peerId),
+      )
+      return { database: record.name, ...overviewOf(record, known) }
+    }),
+    silent_nodes: [...holders].filter((peerId) => !answers.has(peerId)).sort(),
+  }
+}
+
+/** How this node's replica of a database does, and what it has to do. */
+const ownReplica = async (
+  { coordinator, network, sizes, gates }: QueryNode,
+  record: DatabaseRecord,
+): Promise<ReplicaActivity> => {
+  const { name } = record
+  const { inFlight, lastQueryAt, lastOperation } = gates.of(name)
+  return {
+    peer_id: network.peerId,
+    status: toldCondition(record, network.peerId),
+    size_bytes: await sizes.of(name),
+    last_query: lastQueryAt?.toISOString() ?? null,
+    last_operation: lastOperation ?? null,
+    in_flight: inFlight,
+    awake_because: replicaAwakeBecause(inFlight, coordinator.ownReplica(name).awakeBecause),
+  }
+}
+
+/** A replica whose node did not answer. */
+const unreachableReplica = (peerId: string): ReplicaActivity => ({
+  peer_id: peerId,
+  status: 'unreachable',
+  size_bytes: null,
+  last_query: null,
+  last_operation: null,
+  in_flight: null,
+  awake_because: null,
+})
+
+/** A database as a whole, from what is known of its replicas. */
+const overviewOf = <R extends ReplicaActivity>(
+  record: DatabaseRecord,
+  replicas: readonly R[],
+): Omit<DatabaseOverview, 'database'> & { readonly replicas: readonly R[] } => {
+  const conditions = new Map(replicas.map((replica) => [replica.peer_id, replica.status as ReplicaCondition]))
+  const health = databaseHealth(record, (peerId) => conditions.get(peerId) ?? toldCondition(record, peerId))
+  return {
+    status: health.status,
+    summary: health.summary,
+    replicas_up: health.replicasUp,
+    replicas_missing: health.replicasMissing,
+    replication_factor: health.replicasWanted,
+    awake_because: databaseAwakeBecause(health.status, replicas),
+    replicas,
+  }
+}

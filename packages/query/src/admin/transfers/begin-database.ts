@@ -1,0 +1,142 @@
+import { randomBytes } from 'node:crypto'
+import { mkdirSync } from 'node:fs'
+import { mkdir, rm, stat } from 'node:fs/promises'
+import { join } from 'node:path'
+import { authorize } from '@dbcluster/auth'
+import {
+  type DatabaseRecord,
+  internalName,
+  OPERATIONS,
+  type TransferStatus,
+  toDbClusterError,
+} from '@dbcluster/protocol'
+import { checkFreeSpace, checkImportSize } from '../../database/disk.js'
+import type { QueryNode, RequestContext } from '../../server/components.js'
+import { checkMayCreate, checkQuota } from '../creation-checks.js'
+import { checkEmpty, seedIfEmpty } from './empty-target.js'
+import type { Stage, TransferWork } from './transfer.js'
+import { STATUS_WAIT_MS } from './transfers.js'
+
+/** Brings the file that a database begins from to this path. @returns what to tell of it at the end */
+export type FetchSeed = (to: string, work: TransferWork) => Promise<Omit<Stage, 'phase'>>
+
+/** A database that is made from a file. */
+export interface SeededDatabase {
+  readonly op: 'import' | 'restore'
+  /** As the app knows it. */
+  readonly database: string
+  /** Whether it may take the place of one that has tables. */
+  readonly replace?: boolean
+  readonly fetchSeed: FetchSeed
+}
+
+/** How long the first answer waits for news: an import has none before its file arrives. */
+const FIRST_ANSWER_MS = { import: 0, restore: STATUS_WAIT_MS } as const
+
+/**
+ * Begins an import or a restore on behalf of a request, which it may outlive. The database is made in private: until the first
+ * replica of its cluster has all of it, nothing has changed.
+ * @throws DbClusterError `CONFLICT`, `FORBIDDEN`, `QUOTA_EXCEEDED`, `CONCURRENCY_LIMITED`
+ */
+export const beginDatabase = async (
+  node: QueryNode,
+  context: RequestContext,
+  wanted: SeededDatabase,
+): Promise<TransferStatus> => {
+  const { op, database } = wanted
+  const record = checkAccess(node, context, wanted)
+  // Saves the upload. The check that counts comes when the file is ready.
+  if (record !== undefined && wanted.replace !== true) await checkEmpty(node, context, { database, record })
+  const begin = async (work: TransferWork): Promise<Stage> => {
+    try {
+      const done = await makeDatabase(node, context, { ...wanted, work })
+      node.trail.creation(context, undefined, `${op}Database`)
+      return done
+    } catch (error) {
+      node.trail.creation(context, toDbClusterError(error).code, `${op}Database`)
+      throw error
+    }
+  }
+  return node.transfers.begin({ app: context.principal.app, database }, begin, FIRST_ANSWER_MS[op])
+}
+
+const makeDatabase = async (
+  node: QueryNode,
+  context: RequestContext,
+  { work, ...wanted }: SeededDatabase & { readonly work: TransferWork },
+): Promise<Stage> => {
+  const { coordinator, replicas, seedsDirectory } = node
+  const name = internalName(context.principal.app, wanted.database)
+  const seed = randomBytes(16).toString('hex')
+  const file = join(seedsDirectory, `${seed}.sqlite`)
+  // Without a pause: the caller may send its file as soon as it knows the transfer.
+  mkdirSync(seedsDirectory, { recursive: true, mode: 0o700 })
+  try {
+    const found = await wanted.fetchSeed(file, work)
+    const isReplaced = checkAccess(node, context, wanted) !== undefined && wanted.replace === true
+    work.signal.throwIfAborted()
+    const { bytes } = found
+    work.report(() => {
+      const progress = replicas.seeds.progress(seed)
+      return { phase: 'replicating', bytes, ...(progress === undefined ? {} : { progress }) }
+    })
+    const request = { kind: 'seed', name, seed, bytes: await replicas.seeds.bytes(seed) } as const
+    if (isReplaced) await coordinator.ask(request)
+    else await seedIfEmpty(node, context, { database: wanted.database, request })
+    return { phase: 'done', ...found }
+  } finally {
+    await rm(file, { force: true })
+  }
+}
+
+/**
+ * Checks that the caller may make a database of this name. Replacing one needs the scope that deleting it needs.
+ * @returns the database that has the name, if there is one
+ * @throws DbClusterError `FORBIDDEN`, `QUOTA_EXCEEDED`
+ */
+const checkAccess = (
+  node: QueryNode,
+  context: RequestContext,
+  { database, replace }: SeededDatabase,
+): DatabaseRecord | undefined => {
+  const { app } = context.principal
+  const record = node.coordinator.database(internalName(app, database))
+  if (record === undefined) {
+    checkMayCreate(context, database)
+    checkQuota(node, app)
+  } else if (replace === true) authorize(context.principal, OPERATIONS.delete.scope, database)
+  return record
+}
+
+/**
+ * Times that this node has the data at most: the upload and the database that is loaded from it; then, without the upload, that
+ * database beside the file and the snapshot of rqlited.
+ */
+const COPIES_MAX = 3
+
+/**
+ * Makes a database of a file that the caller sends next.
+ * @param bytes size of the file, if the caller knows it
+ * @throws DbClusterError `REQUEST_TOO_LARGE`, `DISK_FULL` before anything is sent, if the size is known
+ */
+export const receiveUpload = async (
+  { admission, copies, transfersDirectory }: QueryNode,
+  bytes = 0,
+): Promise<FetchSeed> => {
+  checkImportSize(bytes, admission.importMaxBytes)
+  await mkdir(transfersDirectory, { recursive: true, mode: 0o700 })
+  await checkFreeSpace(transfersDirectory, COPIES_MAX * bytes)
+  return async (to, { directory, signal, report, receive }) => {
+    report({ phase: 'receiving', bytes: null })
+    const from = await receive(admission.importMaxBytes)
+    const { size } = await stat(from)
+    report({ phase: 'loading', bytes: size })
+    await checkFreeSpace(directory, (COPIES_MAX - 1) * size)
+    const found = await copies.loadCopy(
+      { from, to },
+      { signal, onProgress: (progress) => report({ ...progress, bytes: size }) },
+    )
+    await rm(from)
+    return { bytes: size, ...found }
+  }
+}

@@ -1,0 +1,173 @@
+import {
+  DbClusterError,
+  isDbClusterError,
+  nodeOfTransfer,
+  type Operation,
+  type OperationResults,
+  type Principal,
+  type TransferStatus,
+} from '@dbcluster/protocol'
+import { forward } from '../../routing/forwarder.js'
+import type { QueryNode, RequestContext } from '../../server/components.js'
+import type { FilePart } from './part-file.js'
+import { Throttle } from './throttle.js'
+import {
+  Transfer,
+  type TransferInit,
+  type TransferOutcome,
+  type TransferSubject,
+  type TransferWork,
+} from './transfer.js'
+
+/** Transfers that a node has at once. */
+const TRANSFERS_MAX = 16
+/** Those of one app: a few apps leave room for the others. */
+const TRANSFERS_PER_APP = 4
+/** Results of one app that wait for their callers. Beyond that, the oldest is dropped. */
+const RESULTS_PER_APP = 256
+/** A caller that asks for nothing for so long is gone: its transfer ends, and its files are deleted. */
+const IDLE_MS = 60_000
+/** Times that idle transfers are looked for, while one of them becomes idle. */
+const IDLE_POLLS = 12
+/** How long a caller waits for the next stage before it is told how far the present one is. */
+export const STATUS_WAIT_MS = 1_000
+
+/** Settings of {@link Transfers}. */
+export interface TransfersInit extends TransferInit {
+  /** @default 60_000 */
+  readonly idleMs?: number
+}
+
+/** The transfers of a node. */
+export class Transfers {
+  readonly #init: Required<TransfersInit>
+  readonly #transfers = new Map<string, Transfer>()
+  /** Limits the parts that this node only forwards: the file is on another node. */
+  readonly forwardThrottle: Throttle
+  readonly #timer: NodeJS.Timeout
+
+  constructor(init: TransfersInit) {
+    this.#init = { idleMs: IDLE_MS, ...init }
+    this.forwardThrottle = new Throttle(init.quietMs)
+    this.#timer = setInterval(() => this.#endIdle(), this.#init.idleMs / IDLE_POLLS)
+    this.#timer.unref()
+  }
+
+  /**
+   * Begins one, and with it its work.
+   * @param waitMs how long the caller waits for news at most. A transfer that has failed by then ends, because the caller never
+   * learns its id
+   * @throws DbClusterError `CONCURRENCY_LIMITED` when there are too many; why it failed
+   */
+  async begin(
+    subject: TransferSubject,
+    work: (given: TransferWork) => Promise<TransferOutcome>,
+    waitMs = STATUS_WAIT_MS,
+  ): Promise<TransferStatus> {
+    this.#checkCount(subject)
+    this.#dropOldResults(subject)
+    const transfer = new Transfer(this.#init, subject, work)
+    this.#transfers.set(transfer.id, transfer)
+    try {
+      return await transfer.status(waitMs)
+    } catch (error) {
+      await this.end(transfer)
+      throw error
+    }
+  }
+
+  /** @throws DbClusterError `TRANSFER_NOT_FOUND`, also for one that this principal may not touch */
+  get(id: string, { app, databases }: Principal): Transfer {
+    const transfer = this.#transfers.get(id)
+    const isOwn = transfer?.subject.app === app && databases?.includes(transfer.subject.database) !== false
+    if (transfer !== undefined && isOwn) return transfer
+    throw new DbClusterError('TRANSFER_NOT_FOUND', `there is no transfer ${id}`, {
+      hint: `it was ended, or nothing was asked of it for ${this.#init.idleMs / 1_000} s: begin a new one`,
+    })
+  }
+
+  /** Stops a transfer and deletes its files. */
+  async end(transfer: Transfer): Promise<void> {
+    await transfer.end()
+    this.#transfers.delete(transfer.id)
+  }
+
+  /** Ends all. */
+  async close(): Promise<void> {
+    clearInterval(this.#timer)
+    await Promise.all([...this.#transfers.values()].map((transfer) => this.end(transfer)))
+  }
+
+  #checkCount({ app }: TransferSubject): void {
+    const working = [...this.#transfers.values()].filter(({ isDone }) => !isDone)
+    const own = working.filter(({ subject }) => subject.app === app).length
+    if (own < TRANSFERS_PER_APP && working.length < TRANSFERS_MAX) return
+    const whose =
+      own < TRANSFERS_PER_APP
+        ? `${TRANSFERS_MAX} exports and imports`
+        : `${TRANSFERS_PER_APP} exports and imports of ${app}`
+    throw new DbClusterError('CONCURRENCY_LIMITED', `this node has ${whose} in progress, which is its limit`, {
+      hint: 'wait until one of them has ended',
+      details: { retry_after: 1 },
+    })
+  }
+
+  #dropOldResults({ app }: TransferSubject): void {
+    const results = [...this.#transfers.values()].filter(({ subject, isDone }) => isDone && subject.app === app)
+    for (const transfer of results.slice(0, -RESULTS_PER_APP)) void this.end(transfer).catch(() => undefined)
+  }
+
+  #endIdle(): void {
+    for (const transfer of this.#transfers.values()) {
+      if (transfer.idleMs > this.#init.idleMs) void this.end(transfer).catch(() => undefined)
+    }
+  }
+}
+
+/** Operations on a transfer that exists. */
+type TransferOperation = Extract<Operation, { readonly transfer: string }>
+
+/**
+ * Serves an operation on a transfer, here or on the node that has its file.
+ * @throws DbClusterError `TRANSFER_NOT_FOUND`; why the transfer failed
+ */
+export const serveTransfer = async (
+  { coordinator, network, transfers }: QueryNode,
+  context: RequestContext,
+  operation: TransferOperation,
+): Promise<OperationResults[TransferOperation['op']] | { readonly part: FilePart }> => {
+  const peerId = nodeOfTransfer(operation.transfer)
+  const isMember = coordinator.roster?.members.some((member) => member.peerId === peerId) !== false
+  if (peerId !== network.peerId && isMember && context.hops === 0) {
+    const { result } = await forward(network, peerId, context, { readOnly: true }).catch((error: unknown) => {
+      throw nodeGone(error)
+    })
+    // Afterwards, so that only parts of real transfers count.
+    if (operation.op === 'readPart' || operation.op === 'writePart')
+      await transfers.forwardThrottle.wait({ overLibp2p: true })
+    return result as OperationResults[TransferOperation['op']]
+  }
+  const transfer = transfers.get(operation.transfer, context.principal)
+  const overLibp2p = context.from !== network.peerId
+  switch (operation.op) {
+    case 'transfer':
+      return transfer.status(STATUS_WAIT_MS)
+    case 'readPart':
+      return { part: await transfer.part(operation.at, overLibp2p) }
+    case 'writePart':
+      await transfer.writePart(operation.at, operation.bytes, overLibp2p)
+      return { received: true }
+    case 'endTransfer':
+      await transfers.end(transfer)
+      return { ended: true }
+  }
+}
+
+/** A transfer ends with its node. The advice to repeat the request would not help then. */
+const nodeGone = (error: unknown): unknown => {
+  if (!isDbClusterError(error) || error.code !== 'NODE_UNREACHABLE') return error
+  return new DbClusterError(error.code, `the node that works on the file cannot be reached: ${error.message}`, {
+    hint: 'begin again; after an import, see first whether the database is there',
+    cause: error,
+  })
+}

@@ -1,0 +1,141 @@
+import {
+  checkArgumentCount,
+  checkStatementCount,
+  type DataOperation,
+  DbClusterError,
+  type SqlArgs,
+  type SqlValue,
+  type Statement,
+} from '@dbcluster/protocol'
+import {
+  argumentValues,
+  type DeterminismContext,
+  dropTableStatement,
+  isRead,
+  oldestVersion,
+  planCreateTable,
+  refusingSqliteFaults,
+  requireRead,
+  type SqlPlanner,
+  type StatementPlan,
+  transactionControl,
+} from '@dbcluster/sql'
+import type { QueryComponents, QueryLimits } from '../server/components.js'
+import { atStatement } from './failures.js'
+
+/** A statement of a request, checked. */
+export interface CheckedStatement {
+  readonly plan: StatementPlan
+  readonly args?: SqlArgs | undefined
+  /** It gives no rows, but ends its transaction unless the first value of its first row is true. */
+  readonly assert?: boolean
+  /** Whether the types of the columns are wanted, too. */
+  readonly types?: boolean
+  /** Whether it certainly sets last_insert_rowid() or fails. @default false */
+  readonly setsRowid?: boolean
+  /** A query that comes before it in the same transaction, and fails if it must not run. */
+  readonly check?: string | undefined
+  /** How many rows it changed when it was tried on a copy of the database. */
+  readonly changed?: number | undefined
+  /** Its time and its random bytes, the same ones at each call. @default those of the moment in which it runs */
+  readonly moment?: () => Pick<DeterminismContext, 'nowMs' | 'randomBytes'>
+}
+
+/** What is known of an operation's statements once they are checked. */
+export interface CheckedOperation {
+  readonly given: readonly CheckedStatement[]
+  /** Whether they only read. */
+  readonly onlyReads: boolean
+  /** Whether carrying the operation out twice can change nothing. */
+  readonly readOnly: boolean
+}
+
+type Checks = { readonly planner: SqlPlanner; readonly limits: QueryLimits }
+
+/** A planner that refuses what is unsafe for the oldest SQLite of the network: any node may get a replica, and apply each write. */
+export const plannerOfNetwork = ({ planner, coordinator }: QueryComponents): SqlPlanner =>
+  refusingSqliteFaults(planner, () => {
+    const members = new Set(coordinator.roster?.members.map(({ peerId }) => peerId))
+    const nodes = coordinator.nodes().filter(({ peerId }) => members.has(peerId))
+    return oldestVersion(nodes.map(({ info }) => info.value.sqliteVersion))
+  })
+
+/**
+ * Checks every statement of an operation and its arguments before anything is done on its behalf: what is refused creates
+ * no database, and no batch is left half done.
+ * @throws DbClusterError whatever `planStatement` and `bind` refuse with, `statementIndex` set where there are several;
+ * `REQUEST_TOO_LARGE` for too many of them
+ */
+export const checkStatements = (checks: Checks, operation: DataOperation): CheckedOperation => {
+  const given = statementsOf(checks, operation)
+  const onlyReads = given.every(({ plan }) => isRead(plan))
+  const commits = operation.op === 'interact' && operation.end === 'commit'
+  return { given, onlyReads, readOnly: onlyReads && !commits }
+}
+
+const statementsOf = ({ planner, limits }: Checks, operation: DataOperation): readonly CheckedStatement[] => {
+  switch (operation.op) {
+    case 'query': {
+      const statement = operation.statement as Statement
+      requireRead(planner.plan(statement.sql))
+      return [planned(planner, statement)]
+    }
+    case 'execute':
+      return [planned(planner, operation.statement as Statement)]
+    case 'batch':
+    case 'transaction':
+      checkStatementCount(operation.statements.length, limits.statementsMax)
+      return planStatements(planner, operation.statements as readonly Statement[])
+    case 'interact': {
+      checkStatementCount(operation.statements.length, limits.statementsMax)
+      const statements = operation.statements as readonly Statement[]
+      return statements.flatMap((statement, index) =>
+        transactionControl(statement.sql) === undefined ? [plannedAt(planner, statement, index)] : [],
+      )
+    }
+    case 'createTable':
+      return [{ plan: planCreateTable(planner, operation.schema) }]
+    case 'dropTable':
+      return [{ plan: planner.plan(dropTableStatement(operation.table)) }]
+    case 'schema':
+      return []
+    case 'export':
+      checkExport(operation)
+      return []
+  }
+}
+
+const checkExport = ({ format, table }: Extract<DataOperation, { readonly op: 'export' }>): void => {
+  if ((format === 'csv') === (table !== undefined)) return
+  throw new DbClusterError(
+    'INVALID_REQUEST',
+    format === 'csv' ? 'an export as CSV needs the name of a table' : `an export as ${format} has all tables`,
+    { hint: format === 'csv' ? 'set table' : 'leave table out, or set the format to csv' },
+  )
+}
+
+/** The statements of a batch or transaction. @throws DbClusterError with `statementIndex` */
+export const planStatements = (planner: SqlPlanner, statements: readonly Statement[]): readonly CheckedStatement[] =>
+  statements.map((statement, index) => plannedAt(planner, statement, index))
+
+const plannedAt = (planner: SqlPlanner, statement: Statement, index: number): CheckedStatement =>
+  atStatement(index, () => {
+    const given = planned(planner, statement)
+    if (statement.assert !== true) return given
+    requireRead(given.plan)
+    return { ...given, assert: true }
+  })
+
+const planned = (planner: SqlPlanner, { sql, args, types }: Statement): CheckedStatement => {
+  const plan = planner.plan(sql)
+  if (Array.isArray(args)) checkArgumentCount(args.length, 'args')
+  argumentValues(plan, args)
+  return { plan, args: args as SqlArgs | undefined, ...(types && { types }) }
+}
+
+/** About how large the texts and arguments of statements are. */
+export const bytesOfStatements = (statements: readonly CheckedStatement[]): number =>
+  statements.reduce((sum, { plan, args = [] }) => Object.values(args).reduce(addValue, sum + plan.sql.length), 0)
+
+const addValue = (sum: number, value: SqlValue): number =>
+  sum + (typeof value === 'string' || value instanceof Uint8Array ? value.length : 8)

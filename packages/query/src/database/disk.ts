@@ -1,0 +1,43 @@
+import { stat, statfs } from 'node:fs/promises'
+import { DbClusterError } from '@dbcluster/protocol'
+
+/** Stays free: a node stops its replicas when its disk is full. */
+const RESERVE_BYTES = 256 * 1024 * 1024
+
+/** @throws DbClusterError `DISK_FULL` unless so many bytes fit on the disk of this directory, with some to spare */
+export const checkFreeSpace = async (directory: string, neededBytes: number): Promise<void> => {
+  const { bavail, bsize } = await statfs(directory)
+  const freeBytes = bavail * bsize
+  if (freeBytes >= neededBytes + RESERVE_BYTES) return
+  throw new DbClusterError(
+    'DISK_FULL',
+    `the disk of the node has ${freeBytes} bytes free, and this takes ${neededBytes} beside the ${RESERVE_BYTES} that stay free`,
+    { hint: 'delete files on the disk of its data_dir, or enlarge it', details: { neededBytes, freeBytes } },
+  )
+}
+
+/** @throws DbClusterError `REQUEST_TOO_LARGE` when a file to import has more bytes than the node takes */
+export const checkImportSize = (bytes: number, maxBytes: number): void => {
+  if (bytes <= maxBytes) return
+  throw new DbClusterError(
+    'REQUEST_TOO_LARGE',
+    `the file has ${bytes} bytes or more, and this node imports at most ${maxBytes}`,
+    {
+      hint: 'raise limits.import_max_size on the nodes, or split the data into several databases',
+      details: { bytes, maxBytes },
+    },
+  )
+}
+
+/** Bytes of a database's file and its write-ahead log. */
+export const sizeOf = async (file: string): Promise<number> => {
+  const sizes = await Promise.all(
+    [file, `${file}-wal`].map((path) =>
+      stat(path).then(
+        ({ size }) => size,
+        () => 0,
+      ),
+    ),
+  )
+  return sizes.reduce((sum, size) => sum + size, 0)
+}

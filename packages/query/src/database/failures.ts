@@ -1,0 +1,94 @@
+import { DbClusterError, isDbClusterError, toDbClusterError } from '@dbcluster/protocol'
+import { outcomeOf } from '@dbcluster/rqlite'
+import { lostRowsIn, type Marker, markerIn, RANDOM_ROWS_MAX } from '@dbcluster/sql'
+import type { Deadline } from './deadline.js'
+import { tooLarge } from './reads/result-size.js'
+
+/**
+ * What a failed write is to its caller. If its time ends, or the caller cancels it, rqlited or another node may have the request
+ * and carry it out: the outcome is unknown then. The network does not tell whether a cancelled request had been sent.
+ */
+export const writeFailure = (thrown: unknown, deadline: Deadline): DbClusterError => {
+  const error = toDbClusterError(thrown)
+  if (error.code === 'RESULT_TOO_LARGE') return tooLarge('too many bytes to be read', true)
+  if (error.code !== 'TIMEOUT' && error.code !== 'CANCELLED') return error
+  if (outcomeOf(error) !== 'unknown') return deadline.error ?? error
+  return new DbClusterError('OUTCOME_UNKNOWN', 'the request timed out during the write, which may have been applied', {
+    hint: 'read the data before you repeat the write, and allow more time',
+    details: { outcome: 'unknown' },
+    cause: error,
+  })
+}
+
+/** What a failed read is to its caller: the end of its time by the name that the caller knows. */
+export const readFailure = (thrown: unknown, deadline: Deadline): DbClusterError => {
+  const error = toDbClusterError(thrown)
+  return (error.code === 'TIMEOUT' || error.code === 'CANCELLED' ? deadline.error : undefined) ?? error
+}
+
+/** The same error, of the statement that the caller knows by this index. */
+export const atIndex = (error: DbClusterError, statementIndex: number): DbClusterError =>
+  withIndex(error, statementIndex)
+
+/** The same error, of the only statement there was. */
+export const withoutIndex = (error: DbClusterError): DbClusterError => withIndex(error, undefined)
+
+/** Does something for one statement of several, so that an error says which. */
+export const atStatement = <T>(index: number, work: () => T): T => {
+  try {
+    return work()
+  } catch (error) {
+    throw isDbClusterError(error) ? atIndex(error, index) : error
+  }
+}
+
+const withIndex = (error: DbClusterError, statementIndex: number | undefined): DbClusterError => {
+  const { code, message, hint, details } = error
+  return new DbClusterError(code, message, { hint, details, cause: error, statementIndex })
+}
+
+const EXPLANATIONS: Readonly<Record<Marker, { readonly message: string; readonly hint: string }>> = {
+  default: {
+    message:
+      'the statement uses a default such as CURRENT_TIMESTAMP where the node cannot insert its value, so replicas would differ',
+    hint: 'give the column a value in the statement. Triggers, ON CONFLICT REPLACE and SET DEFAULT cannot use such a default. If the table was just changed, send the statement again',
+  },
+  time: {
+    message: "a view or trigger computes a time from a column with the text 'now', so replicas would differ",
+    hint: 'store a time in that column, for instance CURRENT_TIMESTAMP',
+  },
+  rowid: {
+    message:
+      'the statement uses the largest rowid, 9223372036854775807; after it SQLite chooses rowids at random, so replicas would differ',
+    hint: 'take another number, or declare the key INTEGER PRIMARY KEY AUTOINCREMENT',
+  },
+  rows: {
+    message: `the table has a random default, and an INSERT ... SELECT can fill it in for ${RANDOM_ROWS_MAX} rows`,
+    hint: 'insert fewer rows at a time, or select a value for the column, too',
+  },
+}
+
+/** What failed so that replicas stay the same, told as what it is; any other error as it stands. */
+export const explainMarker = (error: DbClusterError): DbClusterError => {
+  const lost = lostRowsIn(error.message)
+  if (lost !== undefined) return losesRows(lost, error)
+  const marker = markerIn(error.message)
+  if (marker === undefined) return error
+  const { message, hint } = EXPLANATIONS[marker]
+  return new DbClusterError('NONDETERMINISTIC_SQL', message, {
+    hint,
+    cause: error,
+    statementIndex: error.statementIndex,
+  })
+}
+
+const losesRows = (lost: string, cause: DbClusterError): DbClusterError =>
+  new DbClusterError(
+    'SQLITE_CONSTRAINT_FOREIGNKEY',
+    `DROP TABLE would also delete or change rows of other tables that refer to this one: ${lost}`,
+    {
+      hint: 'to make the table anew, send PRAGMA foreign_keys=OFF, BEGIN, all statements and COMMIT in one batch of a libSQL client, as migrate() does; to drop it for good, delete those rows first',
+      cause,
+      statementIndex: cause.statementIndex,
+    },
+  )

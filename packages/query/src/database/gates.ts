@@ -1,0 +1,252 @@
+import { setTimeout as pause } from 'node:timers/promises'
+import { DbClusterError, LIMITS, type OperationName } from '@dbcluster/protocol'
+import type { LocalReplicas } from '../server/components.js'
+
+/** Operations that wait for one database at most; further ones are told to come again. */
+const MAX_HELD = 1_000
+/**
+ * A wake-up that takes longer is a fault, which the caller had better know of. Most take half a second; of many at once
+ * the last ones wait for their turn, on a small or busy machine for ten seconds.
+ */
+const HELD_LIMIT_MS = 20_000
+/** While operations wait, whoever can let them pass is told again this often. */
+const WAKE_REQUEST_INTERVAL_MS = 500
+
+/** A replica that leaves closes its gate for a quarter of a second at most, until nothing is under way, */
+const LEAVE_POLLS = 50
+const LEAVE_POLL_MS = 5
+/** and tries again after so long; */
+const LEAVE_PAUSE_MS = 1_000
+/** after so long it goes whatever is under way: only a transaction may take longer. */
+const LEAVE_LIMIT_MS = LIMITS.queryTimeoutMs
+
+/** What a database's replica on this node has had to do. */
+export interface DatabaseActivity {
+  readonly inFlight: number
+  /** When the last one began or ended; undefined when there was none since this node's start. */
+  readonly lastQueryAt: Date | undefined
+  readonly lastOperation: OperationName | undefined
+  /** @deprecated Use `activity()` of the gates. 0 while an operation runs. */
+  readonly idleMs: number | undefined
+}
+
+/** How an operation that waited got through. */
+export interface Passed {
+  /** The database was woken meanwhile, rather than just kept awake. */
+  readonly woke: boolean
+}
+
+interface Waiter {
+  pass(passed: Passed): void
+}
+
+interface Gate {
+  inFlight: number
+  /** When an operation last began or ended, or else the replica came up: idleness counts from here. */
+  busyAtMs: number
+  queriedAtMs: number | undefined
+  lastOperation: OperationName | undefined
+  closed: boolean
+  /** Its replica is about to leave: nobody else opens the gate. */
+  leaving: boolean
+  readonly waiters: Set<Waiter>
+  timer: NodeJS.Timeout | undefined
+}
+
+/**
+ * The gates in front of this node's replicas. Every operation enters and leaves, so that a database sleeps only when
+ * nothing is under way; at a closed gate it waits, and whoever decides about sleeping is told so.
+ */
+export class QueryGates {
+  readonly #replicas: Pick<LocalReplicas, 'get'>
+  readonly #gates = new Map<string, Gate>()
+  readonly #listeners = new Set<(name: string) => void>()
+  #lastTouchMs = Number.NEGATIVE_INFINITY
+
+  constructor(replicas: Pick<LocalReplicas, 'get'>) {
+    this.#replicas = replicas
+  }
+
+  /** Counts one operation in, unless the gate is closed. The function that it returns counts it out, once. */
+  enter(name: string, operation?: OperationName): (() => void) | undefined {
+    return this.isClosed(name) ? undefined : this.enterAsleep(name, operation)
+  }
+
+  /** The same for one that reads the file of a replica that sleeps: the gate may be closed, and stays so. */
+  enterAsleep(name: string, operation?: OperationName): () => void {
+    const gate = this.#gate(name)
+    gate.inFlight += 1
+    gate.lastOperation = operation
+    this.#touch(gate)
+    let left = false
+    return () => {
+      if (left) return
+      left = true
+      gate.inFlight -= 1
+      this.#touch(gate)
+    }
+  }
+
+  /** Milliseconds since an operation on any database here began or ended. */
+  quietMs(): number {
+    return performance.now() - this.#lastTouchMs
+  }
+
+  /** Whether operations on this database have to wait here. */
+  isClosed(name: string): boolean {
+    const gate = this.#gates.get(name)
+    return gate?.closed === true || gate?.leaving === true
+  }
+
+  /**
+   * Waits until the gate is open.
+   * @throws DbClusterError `DATABASE_WAKING` when too many wait, or for too long; the signal's reason
+   */
+  pass(name: string, signal: AbortSignal): Promise<Passed> {
+    const gate = this.#gate(name)
+    if (!this.isClosed(name)) return Promise.resolve({ woke: false })
+    if (gate.waiters.size >= MAX_HELD) return Promise.reject(crowded(name))
+    return new Promise((resolve, reject) => {
+      const end = (): void => {
+        clearTimeout(timer)
+        signal.removeEventListener('abort', onAbort)
+        gate.waiters.delete(waiter)
+        if (gate.waiters.size === 0) this.#stopNotifying(gate)
+      }
+      const waiter: Waiter = {
+        pass: (passed) => {
+          end()
+          resolve(passed)
+        },
+      }
+      const fail = (error: unknown): void => {
+        end()
+        reject(error)
+      }
+      const onAbort = (): void => fail(signal.reason)
+      const timer = setTimeout(() => fail(late(name)), HELD_LIMIT_MS)
+      gate.waiters.add(waiter)
+      if (signal.aborted) return onAbort()
+      signal.addEventListener('abort', onAbort, { once: true })
+      this.#report(name, gate)
+    })
+  }
+
+  /** {@link DatabaseActivity} of one database. */
+  of(name: string): DatabaseActivity {
+    const { inFlight = 0, queriedAtMs, lastOperation } = this.#gates.get(name) ?? {}
+    if (queriedAtMs === undefined) return { inFlight, lastQueryAt: undefined, lastOperation, idleMs: undefined }
+    const sinceMs = performance.now() - queriedAtMs
+    return { inFlight, lastQueryAt: new Date(Date.now() - sinceMs), lastOperation, idleMs: inFlight > 0 ? 0 : sinceMs }
+  }
+
+  /** Operations under way, and for how long there was none since the replica came up. */
+  activity(name: string): { readonly inFlight: number; readonly idleMs: number } {
+    const { inFlight, busyAtMs } = this.#gate(name)
+    return { inFlight, idleMs: inFlight > 0 ? 0 : performance.now() - busyAtMs }
+  }
+
+  /** Closes the gate if nothing is under way, nor was for so long. @returns whether it is closed */
+  hold(name: string, idleForMs: number): boolean {
+    const gate = this.#gate(name)
+    if (gate.inFlight > 0 || gate.waiters.size > 0) return false
+    if (gate.closed) return true
+    if (performance.now() - gate.busyAtMs < idleForMs) return false
+    gate.closed = true
+    return true
+  }
+
+  /** Closes the gate, whatever is under way. */
+  close(name: string): void {
+    this.#gate(name).closed = true
+  }
+
+  /** Opens the gate, to those who wait as well. */
+  open(name: string, passed: Passed): void {
+    const gate = this.#gate(name)
+    gate.closed = false
+    if (gate.leaving) return
+    if (passed.woke) gate.busyAtMs = performance.now()
+    for (const waiter of [...gate.waiters]) waiter.pass(passed)
+  }
+
+  /**
+   * Lets a replica go for good, when nothing is under way on it. Until then the database is served: its gate is closed for
+   * moments only, however long its slowest operation takes.
+   */
+  async leave(name: string, go: () => Promise<void>): Promise<void> {
+    const gate = this.#gate(name)
+    const untilMs = performance.now() + LEAVE_LIMIT_MS
+    for (let isOver = false; !isOver; ) {
+      gate.leaving = true
+      for (let polls = 0; gate.inFlight > 0 && polls < LEAVE_POLLS; polls += 1) await pause(LEAVE_POLL_MS)
+      isOver = gate.inFlight === 0 || performance.now() >= untilMs
+      if (isOver) await go()
+      gate.leaving = false
+      if (!gate.closed) this.open(name, { woke: false })
+      if (!isOver) await pause(LEAVE_PAUSE_MS)
+    }
+  }
+
+  /** Told of the first operation that waits at a gate, and from time to time while any does. */
+  onHeld(listener: (name: string) => void): () => void {
+    this.#listeners.add(listener)
+    return () => void this.#listeners.delete(listener)
+  }
+
+  #touch(gate: Gate): void {
+    gate.busyAtMs = performance.now()
+    gate.queriedAtMs = gate.busyAtMs
+    this.#lastTouchMs = gate.busyAtMs
+  }
+
+  #report(name: string, gate: Gate): void {
+    if (gate.timer !== undefined) return
+    const report = (): void => {
+      for (const listener of this.#listeners) listener(name)
+    }
+    gate.timer = setInterval(report, WAKE_REQUEST_INTERVAL_MS)
+    report()
+  }
+
+  #stopNotifying(gate: Gate): void {
+    clearInterval(gate.timer)
+    gate.timer = undefined
+  }
+
+  #gate(name: string): Gate {
+    const known = this.#gates.get(name)
+    if (known !== undefined) return known
+    // As many as replicas here: what is gone, with nobody at its gate, makes room.
+    for (const [other, { inFlight, closed, waiters }] of this.#gates) {
+      if (inFlight === 0 && !closed && waiters.size === 0 && this.#replicas.get(other) === undefined) {
+        this.#gates.delete(other)
+      }
+    }
+    const nowMs = performance.now()
+    const gate: Gate = {
+      inFlight: 0,
+      busyAtMs: nowMs,
+      queriedAtMs: undefined,
+      lastOperation: undefined,
+      closed: false,
+      leaving: false,
+      waiters: new Set(),
+      timer: undefined,
+    }
+    this.#gates.set(name, gate)
+    return gate
+  }
+}
+
+const crowded = (name: string): DbClusterError =>
+  new DbClusterError('DATABASE_WAKING', `${name} is waking, and ${MAX_HELD} requests wait for it here already`, {
+    hint: 'nothing was applied: send it again in a moment',
+    details: { retry_after: 1 },
+  })
+
+const late = (name: string): DbClusterError =>
+  new DbClusterError('DATABASE_WAKING', `${name} did not wake within ${HELD_LIMIT_MS} ms`, {
+    hint: 'nothing was applied. The status of the database shows its replicas; the logs of their nodes show the reason',
+    details: { retry_after: 2 },
+  })

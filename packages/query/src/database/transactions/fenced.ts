@@ -1,0 +1,68 @@
+import { DbClusterError, type JsonRows, valuesOf } from '@dbcluster/protocol'
+import type { ReadStatement, Trial } from '@dbcluster/reader'
+import type { RqliteResult, RqliteStatement } from '@dbcluster/rqlite'
+import { type Execution, execute } from '../execution.js'
+import { CHANGED_MARKER, checkVersion } from '../writes/data-version.js'
+import { AS_QUERY, type PlannedStatement, type StatementOutcome, writeUnits } from '../writes/write-units.js'
+
+/** The last statement of what is only tried: it fails, and so everything before it is undone. */
+const UNDO_MARKER = 'dbcluster only tried this'
+const UNDO: RqliteStatement = { sql: `SELECT json_extract('{}','${UNDO_MARKER}')` }
+
+/** What came of statements, up to the one that failed. */
+export interface FencedOutcome {
+  /** The version of the data that they found. */
+  readonly version: number
+  readonly outcomes: readonly StatementOutcome[]
+}
+
+/** Carries statements out as one transaction. @returns undefined where there is no answer */
+type Send = (statements: readonly RqliteStatement[]) => Promise<readonly RqliteResult[] | undefined>
+
+/**
+ * Carries statements out as one transaction, if nobody has written since. Everything that it gives is as it would be, also where
+ * nothing of it stays.
+ * @param version the data's version that they rely on; undefined for the present one
+ * @throws DbClusterError `SQLITE_BUSY_SNAPSHOT`; why rqlited did not answer, or why the commit failed
+ */
+export const runFenced = async (
+  planned: readonly PlannedStatement[],
+  version: number | undefined,
+  send: Send,
+): Promise<FencedOutcome | undefined> => {
+  const { statements, collect } = writeUnits(planned, true, true)
+  const [found, ...results] = (await send([checkVersion(version), ...statements])) ?? []
+  if (found?.error?.message.includes(CHANGED_MARKER) === true) throw changed()
+  if (found?.error !== undefined) throw found.error
+  return found && { version: Number(found.rows[0]?.[0]), outcomes: collect(results.slice(0, statements.length)) }
+}
+
+/** Through the leader's rqlited. @param keeps whether what the statements do stays */
+export const onLeader =
+  (execution: Execution, keeps: boolean): Send =>
+  (statements) =>
+    execute(execution, keeps ? statements : [...statements, UNDO], { transaction: true, returnsRows: true })
+
+/** On a copy of the database. There is no answer if a statement fails or takes too long, and then rqlited must be asked. */
+export const onCopy =
+  (copy: Trial): Send =>
+  async (statements) =>
+    (await copy.try(statements.map(asRead)))?.map(asResult)
+
+/** rqlited takes bytes as a text of hexadecimal digits, and so the statements say `unhex(?)`. */
+const asRead = ({ sql, params = [] }: RqliteStatement): ReadStatement => ({
+  sql: sql.startsWith(AS_QUERY) ? sql.slice(AS_QUERY.length) : sql,
+  params: params.map((value) => (value instanceof Uint8Array ? Buffer.from(value).toString('hex') : value)),
+})
+
+const asResult = (result: JsonRows): RqliteResult => {
+  const { columns, rows } = valuesOf(result)
+  // The rows are exact already, so nothing reads the types.
+  return { columns, types: [], rows, rowsAffected: 0, lastInsertId: 0 }
+}
+
+/** The error of a transaction after whose beginning others have written. */
+export const changed = (): DbClusterError =>
+  new DbClusterError('SQLITE_BUSY_SNAPSHOT', 'database is locked: it has changed since the transaction began to read', {
+    hint: 'nothing of the transaction was applied: run it again from its first statement, with BEGIN IMMEDIATE if it writes',
+  })

@@ -1,0 +1,294 @@
+import {
+  DbClusterError,
+  isStatementRefusal,
+  type Statement,
+  toDbClusterError,
+  type WriteResult,
+} from '@dbcluster/protocol'
+import type { DatabaseFile, Trial } from '@dbcluster/reader'
+import { isRead, type TransactionControl, transactionControl } from '@dbcluster/sql'
+import { type CheckedStatement, planStatements } from '../check-statements.js'
+import type { Execution } from '../execution.js'
+import { atIndex, atStatement } from '../failures.js'
+import type { QueryGates } from '../gates.js'
+import { readForNode } from '../reads/read.js'
+import { checkResultSize } from '../reads/result-size.js'
+import { deterministically } from '../writes/deterministic-writes.js'
+import { plainly, withExactRows } from '../writes/exact-rows.js'
+import { needsCheck, type Rehearsals } from '../writes/rehearse.js'
+import { DIFFERS_MARKER, type StatementOutcome } from '../writes/write-units.js'
+import { type FencedOutcome, onCopy, onLeader, runFenced } from './fenced.js'
+import { fixedMoment } from './fixed-moment.js'
+import { Journal } from './journal.js'
+import { readFenced } from './read-fenced.js'
+import { rollsBack } from './rolls-back.js'
+import type { WriteLocks } from './write-lock.js'
+
+/** What statements gave, up to the one that failed. */
+export interface Progress {
+  readonly results: readonly WriteResult[]
+  readonly failure?: DbClusterError
+  /** The failure has ended the transaction. */
+  readonly isOver?: boolean
+}
+
+/** What the open transactions of a node share. */
+export interface OpenTransactionComponents {
+  readonly gates: Pick<QueryGates, 'enterAsleep'>
+  readonly writeLocks: WriteLocks
+  readonly rehearsals: Pick<Rehearsals, 'check'>
+  /** Databases of which no copies are taken any more: rqlited did something else than a copy. */
+  readonly distrusted: Set<string>
+  /** Takes memory from the share of the app. @throws DbClusterError `OVERLOADED` */
+  readonly hold: (bytes: number) => () => void
+  /** Takes a place for a copy from the share of the app; undefined if it has none left. */
+  readonly takeCopyPlace: () => (() => void) | undefined
+}
+
+/**
+ * A transaction that stays open between requests. It changes nothing until its commit: each request carries out all earlier writes
+ * once more, then its own statements, and undoes it all. So a caller that goes away leaves nothing behind, and SQLite itself tells
+ * what each statement gives: on a copy of a small database, else through the leader's rqlited.
+ */
+export class OpenTransaction {
+  readonly #components: OpenTransactionComponents
+  readonly name: string
+  readonly clusterId: string
+  /** Lets the database sleep. */
+  readonly #leave: () => void
+  /** Lets others write. */
+  #unlock: (() => void) | undefined
+  /** `none` after the copy gave no answer: rqlited is asked from then on. The first write tries a new copy. */
+  #copy: Trial | 'none' | undefined
+  #leaveCopyPlace: (() => void) | undefined
+  readonly #journal: Journal
+  /** Of the data that it began with. */
+  #version: number | undefined
+  #hasEnded = false
+
+  constructor(components: OpenTransactionComponents, { name, clusterId, limits }: Execution) {
+    this.#components = components
+    this.#journal = new Journal({ statementsMax: limits.statementsMax, hold: components.hold })
+    this.name = name
+    this.clusterId = clusterId
+    this.#leave = components.gates.enterAsleep(name, 'interact')
+  }
+
+  /** Whether it keeps others from writing. */
+  get hasWriteLock(): boolean {
+    return this.#unlock !== undefined
+  }
+
+  /** Keeps others from writing from now on. @throws DbClusterError `SQLITE_BUSY`, `TIMEOUT`, `CANCELLED` */
+  async takeWriteLock({ name, deadline }: Execution): Promise<void> {
+    this.#unlock ??= await this.#components.writeLocks.pass(name, true, deadline)
+    if (this.#hasEnded) this.end()
+  }
+
+  /** Gives up what it holds. Idempotent. */
+  end(): void {
+    this.#hasEnded = true
+    this.#journal.close()
+    this.#dropCopy()
+    this.#unlock?.()
+    this.#unlock = undefined
+    this.#leave()
+  }
+
+  /**
+   * Runs statements up to the first one that fails.
+   * @param commits whether what the transaction did stays if none does
+   * @throws DbClusterError what ends the transaction: `SQLITE_BUSY`, `SQLITE_BUSY_SNAPSHOT`, and why the replica did not answer
+   */
+  async run(execution: Execution, statements: readonly Statement[], commits: boolean): Promise<Progress> {
+    const results: WriteResult[] = []
+    for (const part of partsOf(statements, commits)) {
+      const control = transactionControl(part[0]?.sql ?? '')
+      const isLast = results.length + part.length === statements.length
+      const progress =
+        control === undefined ? await this.#runPart(execution, part, commits && isLast) : this.#control(control)
+      results.push(...progress.results)
+      const { failure } = progress
+      if (failure !== undefined) return { ...progress, results, failure: atIndex(failure, results.length) }
+    }
+    return { results }
+  }
+
+  async #runPart(execution: Execution, statements: readonly Statement[], commits: boolean): Promise<Progress> {
+    try {
+      return await this.#runTogether(execution, statements, commits)
+    } catch (thrown) {
+      const error = toDbClusterError(thrown)
+      if (!isStatementRefusal(error)) throw error
+      // A deferred constraint fails the commit and no statement: all of them have results then.
+      const isOfCommit = commits && error.code === 'SQLITE_CONSTRAINT_FOREIGNKEY' && error.statementIndex === undefined
+      const count = isOfCommit ? statements.length : (error.statementIndex ?? 0)
+      const before = count === 0 ? { results: [] } : await this.#runPart(execution, statements.slice(0, count), false)
+      return { failure: error, ...before }
+    }
+  }
+
+  /** @throws DbClusterError a refusal has the index of its statement among these */
+  async #runTogether(execution: Execution, statements: readonly Statement[], commits: boolean): Promise<Progress> {
+    const added = planStatements(execution.planner, statements).map((given) => ({ ...given, moment: fixedMoment() }))
+    const before = this.#journal.writes
+    if (added.length === 0 && before.length === 0) return { results: [] }
+    for (const [index, { plan }] of added.entries()) atStatement(index, () => refusePartialFailure(plan.sql))
+    const writes = added.filter(({ plan }) => !isRead(plan))
+    if (writes.length > 0) {
+      this.#journal.reserve(writes)
+      // Others may have written since the copy was taken. On a new copy, the version check notices that.
+      if (before.length === 0) this.#dropCopy()
+      await this.takeWriteLock(execution)
+    }
+    const { outcomes: all, sent } = await this.#try(execution, [...before, ...added], commits)
+    // The commit is in the Raft log, though the replica here could not carry it out.
+    const unknown = errorsOf(all).find(({ code }) => code === 'OUTCOME_UNKNOWN')
+    if (commits && unknown !== undefined) throw unknown
+    const [undone] = errorsOf(all.slice(0, before.length))
+    if (undone !== undefined) throw this.#differs(execution, undone)
+    const outcomes = all.slice(before.length)
+    const results = outcomes.flatMap((outcome) => ('error' in outcome ? [] : [outcome.result]))
+    checkResultSize(results, execution.limits, commits && results.length === added.length)
+    const isTried = typeof this.#copy === 'object'
+    const done = added.slice(0, results.length).map((given, at) => ({
+      ...given,
+      changed: isTried && given.plan.kind === 'write' ? results[at]?.rowsAffected : undefined,
+    }))
+    const [failure] = errorsOf(outcomes)
+    const isOver = failure !== undefined && (await rollsBack(execution, sent.slice(0, all.length), failure))
+    this.#journal.add(done.filter(({ plan }) => !isRead(plan)))
+    return failure === undefined ? { results } : { results, failure, isOver }
+  }
+
+  async #try(execution: Execution, given: readonly CheckedStatement[], keeps: boolean): Promise<Tried> {
+    const earlier = this.#journal.writes.length
+    let sent = given
+    const attempt = async (rewritten: readonly CheckedStatement[]): Promise<readonly StatementOutcome[]> => {
+      sent = rewritten
+      const onlyReads = rewritten.every(({ plan }) => isRead(plan))
+      const done =
+        (keeps && !onlyReads ? undefined : await this.#tryOnCopy(execution, rewritten)) ??
+        (onlyReads
+          ? await readFenced(execution, rewritten, { version: this.#version, hasWriteLock: this.hasWriteLock })
+          : await this.#onLeader({ ...execution, given }, rewritten, keeps))
+      if (done === undefined) throw new DbClusterError('INTERNAL', 'rqlited left out all results')
+      this.#version = done.version
+      return done.outcomes
+    }
+    try {
+      return {
+        outcomes: await deterministically(execution, given, { transaction: true, repeatable: true }, attempt),
+        sent,
+      }
+    } catch (thrown) {
+      const error = toDbClusterError(thrown)
+      const { statementIndex: index } = error
+      if (index === undefined || !isStatementRefusal(error)) throw error
+      throw index < earlier ? this.#differs(execution, error) : atIndex(error, index - earlier)
+    }
+  }
+
+  /** @param run has the statements as they were given */
+  async #onLeader(
+    execution: Execution,
+    rewritten: readonly CheckedStatement[],
+    keeps: boolean,
+  ): Promise<FencedOutcome | undefined> {
+    const known = this.#journal.writes.length
+    const rehearsed = { isMigration: false, known }
+    if (needsCheck(execution.given, rehearsed)) await this.#components.rehearsals.check(execution, rehearsed)
+    const earlier = rewritten.slice(0, known)
+    const exact = await withExactRows(rewritten.slice(known), (statement) => readForNode(execution, statement), earlier)
+    return runFenced([...plainly(earlier), ...exact], this.#version, onLeader(execution, keeps))
+  }
+
+  /** Reads need a copy with all acknowledged writes. Writes do not: the commit checks the version. */
+  async #tryOnCopy(execution: Execution, rewritten: readonly CheckedStatement[]): Promise<FencedOutcome | undefined> {
+    // The rows of RETURNING come from rqlited, which will also commit them.
+    if (this.#copy === 'none' || rewritten.slice(this.#journal.writes.length).some(({ plan }) => plan.returning))
+      return undefined
+    const onlyReads = rewritten.every(({ plan }) => isRead(plan))
+    this.#copy ??= await this.#takeCopy(execution, onlyReads)
+    const tried = this.#copy && (await runFenced(plainly(rewritten), this.#version, onCopy(this.#copy)))
+    if (tried !== undefined) return tried
+    this.#dropCopy()
+    this.#copy = 'none'
+    return undefined
+  }
+
+  /** Copies the database as it is now; undefined where that is not worth it, or fails: then rqlited gets the statements. */
+  async #takeCopy(
+    { name, foreignKeys, deadline, reader, sessions }: Execution,
+    proven: boolean,
+  ): Promise<Trial | undefined> {
+    this.#leaveCopyPlace = this.#components.distrusted.has(name) ? undefined : this.#components.takeCopyPlace()
+    if (this.#leaveCopyPlace === undefined) return undefined
+    let trial: Trial | undefined
+    const copy = async ({ path }: DatabaseFile): Promise<Trial | undefined> => {
+      trial = await reader.copy(path, foreignKeys)
+      return trial
+    }
+    return sessions[proven ? 'readProven' : 'readOwn'](name, deadline, copy).catch(() => void trial?.drop())
+  }
+
+  /** rqlited and the copy do not agree on a statement: their versions of SQLite differ. */
+  #differs(execution: Execution, cause: DbClusterError): DbClusterError {
+    this.#components.distrusted.add(execution.name)
+    const why = cause.message.includes(DIFFERS_MARKER) ? 'it changes another number of rows' : cause.message
+    return new DbClusterError('SQLITE_BUSY_SNAPSHOT', `a statement does not do the same as before: ${why}`, {
+      hint: 'nothing of the transaction was applied: run it again from its first statement',
+      cause,
+    })
+  }
+
+  #dropCopy(): void {
+    if (this.#copy !== 'none') this.#copy?.drop()
+    this.#copy = undefined
+    this.#leaveCopyPlace?.()
+  }
+
+  #control(control: TransactionControl): Progress {
+    try {
+      if (!('name' in control)) throw new DbClusterError('SQL_ERROR', `cannot ${control.kind} within this request`)
+      if (control.kind === 'savepoint') this.#journal.savepoint(control.name)
+      else this.#journal.leave(control.name, control.kind)
+      return { results: [{ rowsAffected: 0, lastInsertId: 0 }] }
+    } catch (thrown) {
+      const failure = toDbClusterError(thrown)
+      if (isStatementRefusal(failure)) return { results: [], failure }
+      throw failure
+    }
+  }
+}
+
+/** What statements gave, and the form in which they ran. */
+interface Tried {
+  readonly outcomes: readonly StatementOutcome[]
+  readonly sent: readonly CheckedStatement[]
+}
+
+const errorsOf = (outcomes: readonly StatementOutcome[]): readonly DbClusterError[] =>
+  outcomes.flatMap((outcome) => ('error' in outcome ? [outcome.error] : []))
+
+/**
+ * Divides statements into parts that travel together: each SAVEPOINT and the like is one by itself. If they are to be committed, the last
+ * part can do that.
+ */
+const partsOf = (statements: readonly Statement[], commits: boolean): readonly (readonly Statement[])[] => {
+  const parts: Statement[][] = [[]]
+  for (const statement of statements) {
+    if (transactionControl(statement.sql) === undefined) parts.at(-1)?.push(statement)
+    else parts.push([statement], [])
+  }
+  const last = parts.length - 1
+  return parts.filter(({ length }, at) => length > 0 || (commits && at === last))
+}
+
+/** SQLite keeps the rows before the one that failed; here they would be undone. @throws DbClusterError `SQL_FORBIDDEN` */
+const refusePartialFailure = (sql: string): void => {
+  if (!/^(?:insert|update)\s+or\s+fail\b/i.test(sql)) return
+  throw new DbClusterError('SQL_FORBIDDEN', 'OR FAIL is not allowed in a transaction that stays open', {
+    hint: 'use OR ABORT, which undoes the whole statement, or OR IGNORE, which passes over the row',
+  })
+}

@@ -1,0 +1,123 @@
+import { randomUUID } from 'node:crypto'
+import { mkdir, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { isDbClusterError, splitInternalName } from '@dbcluster/protocol'
+import { statementError } from '@dbcluster/rqlite'
+import { withLiterals } from '@dbcluster/sql'
+import { copyReplica } from '../../admin/transfers/copy-replica.js'
+import type { QueryComponents } from '../../server/components.js'
+import type { CheckedStatement } from '../check-statements.js'
+import { sizeOf } from '../disk.js'
+import type { Execution } from '../execution.js'
+import { tooLarge } from '../reads/result-size.js'
+import { Shares } from '../shares.js'
+import { deterministically } from './deterministic-writes.js'
+import { mayTakeLong, needsEstimate } from './may-take-long.js'
+import { checkWithoutForeignKeys } from './without-foreign-keys.js'
+import type { StatementOutcome } from './write-units.js'
+
+/** In smaller databases, a migration that fails is undone within milliseconds. */
+const LARGE_BYTES = 16 * 1024 * 1024
+/** Rehearsals at once, each with a process and a copy of its database. One app gets half at most ({@link Shares}). */
+const RUNNING_MAX = 8
+const WAIT_POLL_MS = 50
+
+/** The copy is of no use afterwards. */
+const ONCE = { transaction: true, repeatable: false }
+
+type Components = Pick<QueryComponents, 'copies' | 'replicas' | 'transfersDirectory'>
+
+/** What is about to go to rqlited: the statements of a run. */
+export interface Rehearsed {
+  /** A transaction without foreign keys: tools rebuild tables that way. */
+  readonly isMigration: boolean
+  /** How many of the statements ran before, and are known to end. */
+  readonly known: number
+}
+
+/** Whether statements need {@link Rehearsals.check} at all. */
+export const needsCheck = (given: readonly CheckedStatement[], { isMigration, known }: Rehearsed): boolean =>
+  isMigration || needsEstimate(known === 0 ? given : given.slice(known))
+
+/**
+ * Runs requests with writes on a private copy first, where they hold up nobody. rqlited runs one write after the other, cannot end
+ * one, and runs it again at each start. So what may take long runs there up to its time limit, and so do migrations of large databases.
+ */
+export class Rehearsals {
+  readonly #components: Components
+  readonly #running = new Shares(RUNNING_MAX)
+
+  constructor(components: Components) {
+    this.#components = components
+  }
+
+  /**
+   * Resolves when the statements may go to rqlited.
+   * @returns the outcomes of a large database's migration up to the statement that failed; undefined if none did, and for other requests
+   * @throws DbClusterError `TIMEOUT`, `RESULT_TOO_LARGE`, `DISK_FULL`
+   */
+  async check(
+    execution: Execution,
+    { isMigration, known }: Rehearsed,
+  ): Promise<readonly StatementOutcome[] | undefined> {
+    const { given, name, deadline } = execution
+    if (isMigration) checkWithoutForeignKeys(given)
+    const fileBytes = await sizeOf(this.#components.replicas.file(name))
+    const mayNotEnd = given.slice(known).some(({ plan }) => plan.recursive)
+    // The file of a follower may be behind.
+    const failsEarly = isMigration && fileBytes >= LARGE_BYTES && !execution.viaFollower
+    const isNeeded =
+      mayNotEnd ||
+      failsEarly ||
+      (needsEstimate(given.slice(known)) && (await mayTakeLong(execution, { known, fileBytes })))
+    if (!isNeeded) return undefined
+    const { app } = splitInternalName(name)
+    let leave = this.#running.take(app)
+    for (; leave === undefined; leave = this.#running.take(app)) await deadline.pause(WAIT_POLL_MS)
+    const directory = join(this.#components.transfersDirectory, `rehearsal-${randomUUID()}`)
+    try {
+      await mkdir(directory, { recursive: true, mode: 0o700 })
+      const copy = await this.#copy(execution, directory, mayNotEnd)
+      if (copy === undefined) return undefined
+      const outcomes = await this.#rehearse(
+        { ...execution, foreignKeys: execution.foreignKeys && !isMigration },
+        copy,
+        failsEarly,
+      )
+      return failsEarly && outcomes.length > 0 ? outcomes : undefined
+    } finally {
+      leave()
+      await rm(directory, { recursive: true, force: true })
+    }
+  }
+
+  /** Undefined where the disk has no room for a copy. The writes themselves may need little, so they go ahead unless they may not end. */
+  async #copy({ name, deadline }: Execution, directory: string, mayNotEnd: boolean): Promise<string | undefined> {
+    try {
+      return await copyReplica(this.#components, name, { directory, signal: deadline.signal })
+    } catch (error) {
+      if (!mayNotEnd && isDbClusterError(error) && error.code === 'DISK_FULL') return undefined
+      throw error
+    }
+  }
+
+  #rehearse(execution: Execution, copy: string, failsEarly: boolean): Promise<readonly StatementOutcome[]> {
+    const { given, deadline, foreignKeys } = execution
+    const { resultRowsMax: rowsMax, resultBytesMax: bytesMax } = execution.limits
+    return deterministically(execution, given, ONCE, async (rewritten) => {
+      const statements = rewritten.map(({ plan, args }) => withLiterals(plan, args))
+      // A batch goes on after a failure, and rqlited's SQLite may accept what this one refuses.
+      const about = { copy, statements, foreignKeys, goesOn: !failsEarly, limits: { rowsMax, bytesMax } }
+      const { failed, isTooLarge } = await this.#components.copies.rehearse(about, { signal: deadline.signal })
+      if (isTooLarge === true) {
+        throw tooLarge(
+          `more than ${rowsMax} rows or ${bytesMax} bytes, the limits (sql.max_result_rows and sql.max_result_size of the node)`,
+          false,
+        )
+      }
+      if (failed === undefined) return []
+      const before = given.slice(0, failed.at).map(() => ({ result: { rowsAffected: 0, lastInsertId: 0 } }))
+      return [...before, { error: statementError(failed.message, 0) }]
+    })
+  }
+}

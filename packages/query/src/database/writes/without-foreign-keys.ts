@@ -1,0 +1,63 @@
+import { DbClusterError } from '@dbcluster/protocol'
+import { type RqliteStatement, SEAL_GUARD } from '@dbcluster/rqlite'
+import { CLOCK_QUERY, isRead, setClock, withLiterals } from '@dbcluster/sql'
+import type { CheckedStatement } from '../check-statements.js'
+import { type Execution, execute } from '../execution.js'
+import { raiseVersion } from './data-version.js'
+import { type StatementOutcome, writeError } from './write-units.js'
+
+/** What each statement did. Without rowids, it leaves `last_insert_rowid()` as it was. */
+const NOTES = 'temp._dbcluster_notes'
+const PREPARE: readonly RqliteStatement[] = [
+  { sql: `CREATE TEMP TABLE IF NOT EXISTS _dbcluster_notes(at INTEGER PRIMARY KEY, changes, id) WITHOUT ROWID` },
+  { sql: `DELETE FROM ${NOTES}` },
+  { sql: 'PRAGMA foreign_keys=OFF' },
+]
+
+/**
+ * Runs a transaction in which no foreign key counts, as tools ask for when they make a table anew: DROP TABLE would otherwise delete
+ * the rows that refer to it. SQLite changes that setting between transactions only, so the whole transaction is one text. All of it is one
+ * entry of the Raft log: no other write comes between, and every replica ends with the setting that it had.
+ * @returns the outcome of each, up to the one that failed. SQLite does not tell which statement of a text that was; but the clock that
+ * triggers read has another time for each, and no rollback turns it back
+ */
+export const runWithoutForeignKeys = async (
+  execution: Execution,
+  given: readonly CheckedStatement[],
+): Promise<readonly StatementOutcome[]> => {
+  const nowMs = Date.now()
+  const texts = given.map(
+    ({ plan, args }, at) =>
+      `${setClock(nowMs + at)};${withLiterals(plan, args)}\n;INSERT INTO ${NOTES} VALUES (${at}, changes(), last_insert_rowid())`,
+  )
+  const statements = [
+    ...PREPARE,
+    // rqlite looks at the first statement of a text: for one that only reads, it would run the last one alone.
+    { sql: `DELETE FROM ${NOTES};${SEAL_GUARD};BEGIN IMMEDIATE;${texts.join(';')};${raiseVersion().sql};COMMIT` },
+    { sql: 'ROLLBACK' },
+    { sql: `PRAGMA foreign_keys=${execution.foreignKeys ? 'ON' : 'OFF'}` },
+    { sql: `SELECT changes, id FROM ${NOTES} ORDER BY at` },
+    { sql: CLOCK_QUERY },
+  ]
+  const results = await execute(execution, statements, { returnsRows: true })
+  const [notes = [], clock] = results.slice(-2).map(({ rows }) => rows)
+  const error = results[PREPARE.length]?.error
+  if (error !== undefined) {
+    const before = given.slice(0, Number(clock?.[0]?.[0]) - nowMs)
+    return [...before.map(() => ({ result: { rowsAffected: 0, lastInsertId: 0 } })), { error: writeError(error) }]
+  }
+  return given.map(({ plan }, at) => {
+    const [changes, id] = (plan.kind === 'write' ? notes[at] : undefined) ?? [0, 0]
+    const rowsAffected = Number(changes)
+    const lastInsertId = plan.isInsert && rowsAffected > 0 && typeof id !== 'string' ? (id ?? 0) : 0
+    return { result: { rowsAffected, lastInsertId: lastInsertId as number | bigint } }
+  })
+}
+
+/** @throws DbClusterError `SQL_FORBIDDEN` for statements whose rows would be lost */
+export const checkWithoutForeignKeys = (given: readonly CheckedStatement[]): void => {
+  if (!given.some(({ plan }) => isRead(plan) || plan.returning)) return
+  throw new DbClusterError('SQL_FORBIDDEN', 'a transaction without foreign keys gives no rows', {
+    hint: 'leave SELECT and RETURNING out of it, or read before and afterwards',
+  })
+}

@@ -1,0 +1,143 @@
+import type { CountedStatement, UsageAccount } from '@dbcluster/monitor/usage'
+import {
+  type DatabaseRecord,
+  type DataOperation,
+  type DbClusterError,
+  type ErrorBody,
+  errorTraits,
+  type JsonRows,
+  type OperationResults,
+  type Principal,
+  type StatementResult,
+  type WriteResult,
+} from '@dbcluster/protocol'
+import { isRead, quoteIdentifier, type StatementPlan, startOfStatement, transactionControl } from '@dbcluster/sql'
+import type { CheckedStatement } from '../database/check-statements.js'
+import { isPeek } from '../routing/peek.js'
+import type { QueryComponents, RequestContext } from './components.js'
+
+type Usage = NonNullable<QueryComponents['usage']>
+type Outcome = Partial<WriteResult> | JsonRows | { readonly error: Pick<ErrorBody, 'code' | 'message'> }
+
+/** Who uses which database. @param database the app's name for it */
+export const accountOf = ({ app, subject }: Principal, database: string, { decree }: DatabaseRecord): UsageAccount => ({
+  app,
+  database,
+  clusterId: decree.clusterId,
+  subject,
+})
+
+/**
+ * Begins to count a request for a database that exists. Only the node that the client sent it to counts it, so forwarding and
+ * retries between nodes add nothing.
+ * @returns undefined if the request does not count
+ */
+export const meterOf = (
+  { usage }: Pick<QueryComponents, 'usage'>,
+  { hops, principal, request }: RequestContext,
+  { operation, record }: { readonly operation: DataOperation; readonly record: DatabaseRecord | undefined },
+): Meter | undefined => {
+  if (usage === undefined || record === undefined || hops > 0) return undefined
+  if (operation.op === 'schema' || operation.op === 'export' || isPeek(operation)) return undefined
+  return new Meter(usage, accountOf(principal, operation.database, record), { operation, timeoutMs: request.timeoutMs })
+}
+
+/** Counts one request when it ends. Call one of its methods, once. */
+export class Meter {
+  readonly #usage: Usage
+  readonly #account: UsageAccount
+  readonly #operation: DataOperation
+  readonly #timeoutMs: number
+  readonly #startedMs = performance.now()
+
+  constructor(
+    usage: Usage,
+    account: UsageAccount,
+    request: { readonly operation: DataOperation; readonly timeoutMs: number },
+  ) {
+    this.#usage = usage
+    this.#account = account
+    this.#operation = request.operation
+    this.#timeoutMs = request.timeoutMs
+  }
+
+  /** The check refused a statement, so none of the others ran. */
+  refused({ code, statementIndex }: DbClusterError): void {
+    const texts = textsOf(this.#operation)
+    const source = texts[statementIndex ?? (texts.length === 1 ? 0 : -1)]
+    if (source === undefined) return this.#count([], code)
+    const start = startOfStatement(source, 0)
+    const reads = this.#operation.op === 'query' || /^select\b/i.test(source.slice(start, start + 7))
+    this.#count([{ source, isRead: reads, rowsReturned: 0, rowsChanged: 0, code }], code)
+  }
+
+  /** The request has a result. Some of its statements may have failed. */
+  answered(given: readonly CheckedStatement[], result: unknown): void {
+    const { op } = this.#operation
+    if (op !== 'batch' && op !== 'transaction' && op !== 'interact') return this.#ran(given, [result as Outcome])
+    const { results, failure } = result as Pick<OperationResults['transaction'], 'failure'> & {
+      readonly results: readonly StatementResult[]
+    }
+    if (failure === undefined) return this.#ran(given, results)
+    // A transaction that fails has changed nothing. An open one goes on.
+    const before = op === 'interact' ? results : results.map((one) => ({ ...one, rowsAffected: 0 }))
+    this.#ran(given, [...before, { error: failure }])
+  }
+
+  /** The request failed as a whole. */
+  failed(given: readonly CheckedStatement[], { code, message, statementIndex }: DbClusterError): void {
+    // No replica took it. Clients send it again, and then its statements count.
+    if (errorTraits(code).retryable && code !== 'TIMEOUT') {
+      const durationMs = performance.now() - this.#startedMs
+      return this.#usage.countRequest(this.#account.app, { durationMs, code })
+    }
+    const failure = { error: { code, message } }
+    const { length } = textsOf(this.#operation)
+    // Without an index, nothing says which statement is at fault. Without statements, it is the commit.
+    const outcomes: Outcome[] =
+      statementIndex === undefined
+        ? new Array(Math.max(1, length)).fill(failure)
+        : [...new Array(statementIndex).fill({}), failure]
+    this.#ran(given, outcomes)
+  }
+
+  /** @param outcomes of the statements as they were sent. One more is that of the commit. */
+  #ran(given: readonly CheckedStatement[], outcomes: readonly Outcome[]): void {
+    const operation = this.#operation
+    const statements: CountedStatement[] = []
+    let planned = 0
+    for (const [at, outcome] of outcomes.entries()) {
+      const sql = operation.op === 'interact' ? operation.statements[at]?.sql : undefined
+      // Savepoints and commits have no plan. They count only if they fail.
+      const plan = sql !== undefined && transactionControl(sql) !== undefined ? undefined : given[planned++]?.plan
+      if (plan !== undefined || 'error' in outcome)
+        statements.push(statementOf(plan ?? sql ?? controlOf(operation), outcome))
+    }
+    this.#count(statements, statements.find(({ code }) => code !== undefined)?.code)
+  }
+
+  #count(statements: readonly CountedStatement[], code: string | undefined): void {
+    const durationMs = performance.now() - this.#startedMs
+    this.#usage.count(this.#account, { statements, code, durationMs, timeoutMs: this.#timeoutMs })
+  }
+}
+
+const statementOf = (source: StatementPlan | string, outcome: Outcome): CountedStatement => ({
+  source,
+  isRead: typeof source !== 'string' && isRead(source),
+  rowsReturned: 'count' in outcome ? outcome.count : (('rows' in outcome ? outcome.rows?.length : 0) ?? 0),
+  rowsChanged: ('rowsAffected' in outcome ? outcome.rowsAffected : 0) ?? 0,
+  code: 'error' in outcome ? outcome.error.code : undefined,
+  message: 'error' in outcome ? outcome.error.message : undefined,
+})
+
+/** What a request does to its transaction, apart from its statements. */
+const controlOf = (operation: DataOperation): string =>
+  operation.op === 'interact' ? (operation.end ?? 'begin').toUpperCase() : 'COMMIT'
+
+const textsOf = (operation: DataOperation): readonly string[] => {
+  if ('statement' in operation) return [operation.statement.sql]
+  if ('statements' in operation) return operation.statements.map(({ sql }) => sql)
+  if (operation.op === 'createTable') return [operation.schema]
+  return operation.op === 'dropTable' ? [`DROP TABLE ${quoteIdentifier(operation.table)}`] : []
+}

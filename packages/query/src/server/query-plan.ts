@@ -1,0 +1,29 @@
+import type { Principal, RowsResult } from '@dbcluster/protocol'
+import { Deadline } from '../database/deadline.js'
+import type { QueryNode } from './components.js'
+import { perform } from './handlers.js'
+
+/** An answer about usage waits no longer for a plan. */
+const PLAN_WITHIN_MS = 2_000
+
+/**
+ * The steps of SQLite's plan for a statement, with NULL for each parameter. It is a peek, and does not use up the principal's rate.
+ * @throws DbClusterError as a query does
+ */
+export const queryPlan = async (
+  node: QueryNode,
+  principal: Principal,
+  { database, sql }: { readonly database: string; readonly sql: string },
+): Promise<readonly string[]> => {
+  const explain = `EXPLAIN QUERY PLAN ${sql}`
+  const statement = { sql: explain, args: new Array(node.planner.plan(explain).parameters.count).fill(null) }
+  const operation = { op: 'query', database, statement, peek: true } as const
+  const request = { requestId: 'query-plan', timeoutMs: PLAN_WITHIN_MS, operation }
+  const deadline = new Deadline(PLAN_WITHIN_MS)
+  try {
+    const { result } = await perform(node, { from: node.network.peerId, hops: 0, principal, request, deadline })
+    return (result as RowsResult).rows.map((row) => String(row[3]))
+  } finally {
+    deadline.end()
+  }
+}
