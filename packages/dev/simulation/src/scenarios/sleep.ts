@@ -99,8 +99,26 @@ export const sleepingReads: Scenario = {
       world.run(random.between(2_000, 5_000))
       faults.mend()
       world.run(3_000)
+      if (round % 2 === 0) readBehindPartition(stage)
     }
   },
+}
+
+/** One replica misses the wake for a write. Only reads follow, because a write at its node would wake it too. */
+const readBehindPartition = ({ world, registers, faults }: Stage): void => {
+  const { random, network, nodes } = world
+  world.runUntil(() => nodes.every(({ machine }) => machine.running().length === 0), 15_000)
+  const { peerId: isolated } = random.pick(nodes)
+  for (const { peerId } of nodes.filter((node) => node.peerId !== isolated)) {
+    network.block(isolated, peerId)
+    network.block(peerId, isolated)
+  }
+  registers.query('app_one', 'write')
+  world.run(3_000)
+  for (let read = 0; read < 20; read += 1) registers.query('app_one', 'read')
+  world.run(3_000)
+  faults.mend()
+  world.run(3_000)
 }
 
 /** Many at once. */
