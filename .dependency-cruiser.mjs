@@ -82,6 +82,9 @@ const noNode = (name, from) =>
     to,
   }))
 
+/** The folders of `packages/query/src`, from the top down. */
+const QUERY_FOLDERS = ['server', 'admin', 'routing', 'database']
+
 export default {
   forbidden: [
     ...Object.entries(LAYERS).flatMap(layerRules),
@@ -164,6 +167,20 @@ export default {
       from: {},
       to: { circular: true, viaOnly: { dependencyTypesNot: ['type-only'] } },
     },
+    {
+      name: 'no-cycles-in-query',
+      severity: 'error',
+      comment: 'no files of query import each other in a circle, not even their types',
+      from: { path: '^packages/query/src/' },
+      to: { circular: true },
+    },
+    ...QUERY_FOLDERS.slice(1).map((folder, at) => ({
+      name: `query-${folder}-imports-down`,
+      severity: 'error',
+      comment: `imports in query point down: ${QUERY_FOLDERS.join(', ')}`,
+      from: { path: `^packages/query/src/${folder}/` },
+      to: { path: `^packages/query/src/(${QUERY_FOLDERS.slice(0, at + 1).join('|')}|index|deprecated)[/.]` },
+    })),
     {
       name: 'resolvable',
       severity: 'error',

@@ -11,8 +11,14 @@ import { openStore } from '@dbcluster/metadata'
 import { createMonitor, createNodeMetrics, LogTap, type Monitor, serveMetrics } from '@dbcluster/monitor/node'
 import type { Network } from '@dbcluster/network'
 import { createNetPortProbe, createPortAllocator, rangeSize } from '@dbcluster/ports'
-import { CLIENT_PROTOCOL, type DbClusterError, FORWARD_PROTOCOL, type Logger } from '@dbcluster/protocol'
-import { checkRoom, Pace, QueryGates, QueryService } from '@dbcluster/query'
+import {
+  CLIENT_PROTOCOL,
+  type DbClusterError,
+  FORWARD_PROTOCOL,
+  LEASE_PROTOCOL,
+  type Logger,
+} from '@dbcluster/protocol'
+import { checkFreeSpace, QueryGates, QueryService, Throttle } from '@dbcluster/query'
 import { Connection, FileReader } from '@dbcluster/reader'
 import {
   createReplicaHost,
@@ -125,7 +131,10 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     security: createReplicaSecurity(replicaSecrets(keys)),
     processes,
     releaseFile: (path) => Promise.all([reader.release(path), serving?.release(path), query.releaseFile(path)]),
-    pace: () => new Pace(() => gates.quietMs()),
+    pace: () => {
+      const throttle = new Throttle(() => gates.quietMs())
+      return { turn: () => throttle.wait() }
+    },
   })
   onStop(() => replicas.stopAll())
   onStop(keepQuarantinePurged(dataDir, { retentionMs, logger }))
@@ -165,7 +174,15 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   const copies = createCopies({ program: programs.copies, version: VERSION })
   const copyWhole: QueryService['copyWhole'] = (name, how) => query.copyWhole(name, how)
   const removedReplicas = new RemovedReplicas(dataDir)
-  const forBackups = { coordinator, copyWhole, copies, removedReplicas, checkRoom, readSecretFile, logger }
+  const forBackups = {
+    coordinator,
+    copyWhole,
+    copies,
+    removedReplicas,
+    checkRoom: checkFreeSpace,
+    readSecretFile,
+    logger,
+  }
   const backups =
     config.backup &&
     (await createNodeBackups({ dataDir, ...config.backup }, { ...forBackups, peerId: identity.peerId }))
@@ -259,10 +276,10 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   await announceStart(config.node, { coordinator, network, httpUrl, logger })
 }
 
-/** Applications bring a credential; what comes by the other protocol was vouched for by a member of the roster. */
+/** Applications bring a credential; what comes by the other protocols was vouched for by a member of the roster. */
 const serveQueries = (network: Network, coordinator: Coordinator, query: QueryService): void => {
   network.handle(CLIENT_PROTOCOL, (incoming) => query.handleClient(incoming), { audience: 'everyone' })
-  network.handle(FORWARD_PROTOCOL, (incoming) => query.handleForward(incoming), {
-    allow: (peerId) => coordinator.trusts(peerId),
-  })
+  const fromMembers = { allow: (peerId: string) => coordinator.trusts(peerId) }
+  network.handle(FORWARD_PROTOCOL, (incoming) => query.handleForward(incoming), fromMembers)
+  network.handle(LEASE_PROTOCOL, (incoming) => query.handleLease(incoming), fromMembers)
 }

@@ -69,7 +69,16 @@ export { type ForwardRequest, ForwardRequestSchema, type Principal, PrincipalSch
 export { RawJson, type WriteJsonOptions, writeJson } from './json.js'
 export { type JsonRows, valuesOf } from './json-rows.js'
 export { type KeyGrant, type KeyRecord, KeyRecordSchema } from './key-record.js'
-export { announceVersion, FIRST_LEVEL, LEVEL, MONITOR_LEVEL, readVersion, versionTooOld } from './levels.js'
+export { LEASE_PROTOCOL, type LeaseMessage, LeaseMessageSchema, type LeaseOffer, LeaseOfferSchema } from './leases.js'
+export {
+  announceVersion,
+  FIRST_LEVEL,
+  LEASE_LEVEL,
+  LEVEL,
+  MONITOR_LEVEL,
+  readVersion,
+  versionTooOld,
+} from './levels.js'
 export { LIMITS } from './limits.js'
 export type { LogFields, Logger } from './logger.js'
 export type { Accepted, DeclineReason } from './messages/creation.js'

@@ -8,12 +8,15 @@ import { DbClusterError } from './errors.js'
  * |---|---|---|
  * | 1 | 0.1.0 | |
  * | 2 | 0.2.0 | the message `NODE_LEVEL`; level marks in the store and in the files of replicas |
- * | 3 | 0.3.0 | reports of usage, health and capacity; `peek` in forwarded reads |
+ * | 3 | 0.3.0 | reports of usage, health and capacity; `peek` in forwarded reads; read leases for followers |
  */
 export const LEVEL = 3
 
 /** The level from which members ask each other for reports, and forward `peek`. */
 export const MONITOR_LEVEL = 3
+
+/** The level from which nodes acquire and revoke read leases. */
+export const LEASE_LEVEL = 3
 
 /** The level of a node that announces none, and of data without a mark. */
 export const FIRST_LEVEL = 1

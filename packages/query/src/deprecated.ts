@@ -1,10 +1,14 @@
-import { LIMITS } from '@dbcluster/protocol'
+import { type JsonRows, LIMITS } from '@dbcluster/protocol'
+import type { Caller, FileReader, ReadJob } from '@dbcluster/reader'
 import type { HostedReplica } from '@dbcluster/rqlite'
+import type { AdmissionLimits } from './admin/components.js'
 import { Throttle } from './admin/transfers/throttle.js'
+import type { LocalReplicas, QueryLimits } from './database/components.js'
 import { checkFreeSpace } from './database/disk.js'
 import { FairScheduler } from './database/fair-scheduler.js'
 import { QueryGates } from './database/gates.js'
-import type { AdmissionLimits, LocalReplicas, QueryComponents, QueryLimits } from './server/components.js'
+import { read, readOne } from './database/reads/read.js'
+import type { QueryComponents } from './server/components.js'
 import type { GrantedLease, LeaseRequest } from './server/grant-lease.js'
 import { QueryService } from './server/service.js'
 
@@ -53,3 +57,14 @@ export type Grant = GrantedLease
 
 /** @deprecated Use `LeaseRequest`. */
 export type GrantRequest = LeaseRequest
+
+/** @deprecated Use `leasedRead`, or `read` of a `FileReader`. */
+export const readRows = (
+  reader: Pick<FileReader, 'read'>,
+  { file, statement, limits: { rowsMax, bytesMax } }: ReadJob,
+  deadline: Caller,
+): Promise<JsonRows | undefined> => {
+  const context = { reader, deadline, limits: { resultRowsMax: rowsMax, resultBytesMax: bytesMax } }
+  const lease = { file, released: { aborted: false } }
+  return readOne((reads) => read(context, lease, reads), statement) as Promise<JsonRows | undefined>
+}

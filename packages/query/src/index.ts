@@ -1,10 +1,12 @@
+export { Deadline, monotonicMs } from '@dbcluster/base'
+export type { AdmissionLimits } from './admin/components.js'
 export { withBytes } from './admin/transfers/part-file.js'
 export { Throttle } from './admin/transfers/throttle.js'
-export { Deadline } from './database/deadline.js'
+export type { LocalReplicas, QueryLimits, QueryNetwork } from './database/components.js'
 export { checkFreeSpace } from './database/disk.js'
 export { FairScheduler } from './database/fair-scheduler.js'
 export { type DatabaseActivity, QueryGates } from './database/gates.js'
-export { readRows } from './database/reads/read.js'
+export type { LeaseHolder } from './database/local-database.js'
 export { readStatement } from './database/reads/read-statement.js'
 export {
   checkRoom,
@@ -17,7 +19,9 @@ export {
   type GrantRequest,
   type LocalReplica,
   Pace,
+  readRows,
 } from './deprecated.js'
-export type { AdmissionLimits, LocalReplicas, QueryComponents, QueryLimits, QueryNetwork } from './server/components.js'
-export { type GrantedLease, type LeaseRequest, monotonicMs } from './server/grant-lease.js'
+export type { QueryComponents } from './server/components.js'
+export type { GrantedLease, LeaseRequest } from './server/grant-lease.js'
+export { type LeasedRead, type LeasedReadComponents, leasedLevel, leasedRead } from './server/leased-read.js'
 export { type Answering, type IncomingRequest, QueryService } from './server/service.js'

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { LIMITS, type Operation, type TransferStatus, transferId } from '@dbcluster/protocol'
 import type { HostedReplica } from '@dbcluster/rqlite'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { copyReplica } from '../src/admin/transfers/copy-replica.js'
+import { copyFile } from '../src/database/copy-file.js'
 import { startReplica, type TestReplica } from './support/rqlited.js'
 import { createWorld, HERE, raftIdOf, recordOf, type World, type WorldInit } from './support/world.js'
 
@@ -196,11 +196,10 @@ test('a backup by a leader that still replays its log waits for the acknowledged
 
 test('a write that waits for a copy may be retried if the replica stops meanwhile', async () => {
   const { components } = worldOf({})
-  const readFile: typeof components.replicas.readFile = (_, read) => read(rqlited.replica.file, AbortSignal.abort())
-  Object.assign(components.replicas, { readFile })
   mkdirSync(components.transfersDirectory, { recursive: true })
-  const work = { directory: components.transfersDirectory, signal: new AbortController().signal }
-  await expect(copyReplica(components, 'app_users', work)).rejects.toMatchObject({ code: 'DATABASE_UNAVAILABLE' })
+  const source = { path: rqlited.replica.file, ending: AbortSignal.abort() }
+  const target = { to: join(components.transfersDirectory, 'copy.sqlite'), signal: new AbortController().signal }
+  await expect(copyFile(components.copies, source, target)).rejects.toMatchObject({ code: 'DATABASE_UNAVAILABLE' })
 })
 
 test('a backup is left to another node if the replica began to stop before its copy could start', async () => {

@@ -1,9 +1,9 @@
+import { Deadline } from '@dbcluster/base'
 import { DbClusterError } from '@dbcluster/protocol'
-import type { ExecuteOptions, RqliteClient, RqliteResult, RqliteStatement } from '@dbcluster/rqlite'
+import type { RqliteResult } from '@dbcluster/rqlite'
 import { planStatement } from '@dbcluster/sql'
 import { describe, expect, test } from '@jest/globals'
-import { Deadline } from '../src/database/deadline.js'
-import { GroupCommit } from '../src/database/writes/group-commit.js'
+import { type Commit, GroupCommit } from '../src/database/writes/group-commit.js'
 import type { PlannedStatement } from '../src/database/writes/write-units.js'
 
 const result = (over: Partial<RqliteResult> = {}): RqliteResult => ({
@@ -24,9 +24,9 @@ const update = (id: number): PlannedStatement => {
 }
 
 /** An rqlited that answers when the test says so. The result of a statement that fails says why, and ends a transaction. */
-const heldClient = () => {
-  const requests: { sqls: readonly string[]; options: ExecuteOptions; answer: (error?: Error) => void }[] = []
-  const execute = (statements: readonly RqliteStatement[], options: ExecuteOptions = {}) =>
+const heldGroup = () => {
+  const requests: { sqls: readonly string[]; options: Parameters<Commit>[1]; answer: (error?: Error) => void }[] = []
+  const commit: Commit = (statements, options) =>
     new Promise<readonly RqliteResult[]>((resolve, reject) => {
       const failing = (sql: string): Partial<RqliteResult> => {
         if (sql.endsWith(`= ${FULL}`)) return { error: new DbClusterError('SQLITE_FULL', sql) }
@@ -44,17 +44,16 @@ const heldClient = () => {
   const sent = async (count: number): Promise<void> => {
     while (requests.length < count) await new Promise((resolve) => setTimeout(resolve, 1))
   }
-  return { client: { execute } as Partial<RqliteClient> as RqliteClient, requests, sent }
+  return { group: new GroupCommit(commit), requests, sent }
 }
 
 describe('writes of one database', () => {
   test('go at once when none is under way, else together as the next request, each with its own outcome', async () => {
-    const { client, requests, sent } = heldClient()
-    const group = new GroupCommit()
+    const { group, requests, sent } = heldGroup()
     const deadline = new Deadline(5_000)
-    const first = group.write(client, update(1), deadline)
+    const first = group.write(update(1), deadline)
     await sent(1)
-    const outcomes = [first, ...[2, 13, 4].map((id) => group.write(client, update(id), deadline))]
+    const outcomes = [first, ...[2, 13, 4].map((id) => group.write(update(id), deadline))]
     expect(requests.map(({ sqls }) => sqls)).toEqual([['UPDATE t SET a = 1']])
     requests[0]?.answer()
     await sent(2)
@@ -64,22 +63,21 @@ describe('writes of one database', () => {
     await sent(3)
     // Nothing of the transaction was applied: now each by itself.
     expect(requests[2]?.sqls).toEqual(together)
-    expect(requests[2]?.options.transaction).toBeUndefined()
+    expect(requests[2]?.options.transaction).toBe(false)
     requests[2]?.answer()
     const done = { result: { rowsAffected: 1, lastInsertId: 0 } }
     const failed = { error: expect.objectContaining({ code: 'SQLITE_CONSTRAINT_CHECK' }) }
     expect(await Promise.all(outcomes)).toEqual([done, done, failed, done])
-    void group.write(client, update(5), deadline)
+    void group.write(update(5), deadline)
     await sent(4)
     requests[3]?.answer()
     deadline.end()
   })
 
   test('wait a moment for those who were just answered, and write again', async () => {
-    const { client, requests, sent } = heldClient()
-    const group = new GroupCommit()
+    const { group, requests, sent } = heldGroup()
     const deadline = new Deadline(60_000)
-    const write = (id: number): Promise<unknown> => group.write(client, update(id), deadline)
+    const write = (id: number): Promise<unknown> => group.write(update(id), deadline)
     const answered = write(1)
     await sent(1)
     void write(2)
@@ -93,10 +91,9 @@ describe('writes of one database', () => {
   })
 
   test('are not sent again after a failure that other replicas may not have had', async () => {
-    const { client, requests, sent } = heldClient()
-    const group = new GroupCommit()
+    const { group, requests, sent } = heldGroup()
     const deadline = new Deadline(5_000)
-    const outcomes = [2, FULL, 4].map((id) => group.write(client, update(id), deadline))
+    const outcomes = [2, FULL, 4].map((id) => group.write(update(id), deadline))
     await sent(1)
     requests[0]?.answer()
     const unknown = { error: expect.objectContaining({ code: 'OUTCOME_UNKNOWN' }) }
@@ -106,32 +103,30 @@ describe('writes of one database', () => {
   })
 
   test('of which the time is over: one that waits was not sent, one under way has an unknown outcome', async () => {
-    const { client, requests, sent } = heldClient()
-    const group = new GroupCommit()
+    const { group, requests, sent } = heldGroup()
     const [short, long] = [new Deadline(30), new Deadline(60_000)]
-    const underWay = group.write(client, update(1), short)
+    const underWay = group.write(update(1), short)
     await sent(1)
-    const waiting = group.write(client, update(2), short)
-    const patient = group.write(client, update(3), long)
+    const waiting = group.write(update(2), short)
+    const patient = group.write(update(3), long)
     expect(await underWay).toEqual({ error: expect.objectContaining({ code: 'OUTCOME_UNKNOWN' }) })
     expect(await waiting).toEqual({ error: expect.objectContaining({ code: 'TIMEOUT' }) })
-    await expect(group.write(client, update(4), short)).rejects.toMatchObject({ code: 'TIMEOUT' })
+    await expect(group.write(update(4), short)).rejects.toMatchObject({ code: 'TIMEOUT' })
     requests[0]?.answer()
     await sent(2)
     expect(requests[1]?.sqls).toEqual(['UPDATE t SET a = 3'])
-    expect(requests[1]?.options.timeoutMs).toBeGreaterThan(30_000)
+    expect(requests[1]?.options.deadline.leftMs()).toBeGreaterThan(30_000)
     requests[1]?.answer()
     expect(await patient).toMatchObject({ result: { rowsAffected: 1 } })
     for (const deadline of [short, long]) deadline.end()
   })
 
   test('share the failure of their request, and the next ones go on', async () => {
-    const { client, requests, sent } = heldClient()
-    const group = new GroupCommit()
+    const { group, requests, sent } = heldGroup()
     const deadline = new Deadline(5_000)
-    const first = group.write(client, update(1), deadline)
+    const first = group.write(update(1), deadline)
     await sent(1)
-    const outcomes = [first, group.write(client, update(2), deadline)]
+    const outcomes = [first, group.write(update(2), deadline)]
     requests[0]?.answer(new DbClusterError('NOT_LEADER', 'not leader', { details: { outcome: 'notApplied' } }))
     await sent(2)
     requests[1]?.answer()
@@ -143,15 +138,14 @@ describe('writes of one database', () => {
   })
 
   test('are bounded: 128 to a request, about a million characters, and so many waiting', async () => {
-    const { client, requests, sent } = heldClient()
-    const group = new GroupCommit()
+    const { group, requests, sent } = heldGroup()
     const deadline = new Deadline(5_000)
     const large = { ...update(2), bound: { sql: 'UPDATE t SET a = ?', params: ['x'.repeat(600_000)] } }
-    const first = group.write(client, update(1), deadline)
+    const first = group.write(update(1), deadline)
     await sent(1)
-    const outcomes = [first, ...[large, large, large].map((one) => group.write(client, one, deadline))]
-    for (let number = 0; number < 4_093; number += 1) outcomes.push(group.write(client, update(number), deadline))
-    await expect(group.write(client, update(0), deadline)).rejects.toMatchObject({ code: 'OVERLOADED' })
+    const outcomes = [first, ...[large, large, large].map((one) => group.write(one, deadline))]
+    for (let number = 0; number < 4_093; number += 1) outcomes.push(group.write(update(number), deadline))
+    await expect(group.write(update(0), deadline)).rejects.toMatchObject({ code: 'OVERLOADED' })
     const all = Promise.all(outcomes)
     for (let at = 0; at < 4; at += 1) {
       await sent(at + 1)

@@ -13,8 +13,8 @@ test.each([
   ['SQLITE_CONSTRAINT_UNIQUE', 'SQLITE_CONSTRAINT_UNIQUE'],
 ] as const)('a transaction without foreign keys that fails with %s reports %s', async (cause, code) => {
   const error = new DbClusterError(cause, 'a reason')
-  const execute = async (statements: readonly { readonly sql: string }[]) =>
+  const commit = async (statements: readonly { readonly sql: string }[]) =>
     statements.map(({ sql }) => ({ rows: [], ...(sql.includes('UPDATE t') ? { error } : {}) }))
-  const run = { client: { execute }, deadline: { leftMs: () => 1_000 } } as unknown as Execution
+  const run = { database: { commit } } as unknown as Execution
   expect(await runWithoutForeignKeys(run, given)).toMatchObject([{ error: { code } }])
 })

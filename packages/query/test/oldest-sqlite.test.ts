@@ -1,7 +1,7 @@
 import { createSqlPlanner } from '@dbcluster/sql'
 import { expect, test } from '@jest/globals'
-import { plannerOfNetwork } from '../src/database/check-statements.js'
 import type { QueryComponents } from '../src/server/components.js'
+import { plannerOfNetwork } from '../src/server/planner-of-network.js'
 
 const planWith = (versions: Readonly<Record<string, string | undefined>>, members: readonly string[]) => () => {
   const coordinator = {

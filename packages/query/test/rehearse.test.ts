@@ -1,11 +1,11 @@
 import { mkdtempSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { Deadline } from '@dbcluster/base'
 import type { Operation } from '@dbcluster/protocol'
 import { createSqlPlanner } from '@dbcluster/sql'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
 import { planStatements } from '../src/database/check-statements.js'
-import { Deadline } from '../src/database/deadline.js'
 import type { Execution } from '../src/database/execution.js'
 import { Rehearsals } from '../src/database/writes/rehearse.js'
 
@@ -44,9 +44,10 @@ const rehearseMigration = async (bytes: number): Promise<readonly unknown[]> => 
     transfersDirectory: directory,
   } as never
   const deadline = new Deadline(10_000)
-  const given = planStatements(createSqlPlanner(), MIGRATION.statements)
-  const schemas = { of: async () => new Map() }
-  const run = { name: 'app_users', given, deadline, schemas, limits: {} } as unknown as Execution
+  const statements = planStatements(createSqlPlanner(), MIGRATION.statements)
+  const schema = { check: () => undefined, get: async () => new Map() }
+  const database = { name: 'app_users', path: file, schema, leaseForWrite: async () => ({}) }
+  const run = { database, statements, deadline, limits: {} } as unknown as Execution
   try {
     return [ran, await new Rehearsals(components).check(run, { isMigration: true, known: 0 })]
   } finally {

@@ -1,7 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises'
+import { Deadline } from '@dbcluster/base'
 import type { HostedReplica, RaftView } from '@dbcluster/rqlite'
 import { expect, test } from '@jest/globals'
-import { ReplicaSessions, VIEW_FRESH_MS } from '../src/database/leases/running-replica.js'
+import { LEASE_MS } from '../src/database/leases/read-lease.js'
+import { RunningReplica } from '../src/database/leases/running-replica.js'
 
 test('a leader is asked for its status only when nobody knows any more that it still leads', async () => {
   let [asked, term, isLeader, stillLeads] = [0, 3, true, true]
@@ -14,10 +16,11 @@ test('a leader is asked for its status only when nobody knows any more that it s
     client: { status, readThroughRaft: async () => undefined } as unknown as HostedReplica['client'],
     stillLeads: async (of: number) => stillLeads && of === term,
   }
-  const sessions = new ReplicaSessions({ get: () => replica })
-  const leads = async (): Promise<number> => {
-    await pause(VIEW_FRESH_MS)
-    return (await sessions.leads('app_users', false)).term
+  const running = new RunningReplica('app_users', replica)
+  const deadline = new Deadline(60_000)
+  const leads = async (): Promise<number | undefined> => {
+    await pause(LEASE_MS + 2)
+    return (await running.leaderLease(deadline))?.term
   }
 
   expect([await leads(), await leads(), await leads()]).toEqual([3, 3, 3])
@@ -27,5 +30,6 @@ test('a leader is asked for its status only when nobody knows any more that it s
   expect(asked).toBe(2)
   isLeader = false
   stillLeads = false
-  await expect(leads()).rejects.toMatchObject({ code: 'NOT_LEADER' })
+  expect(await leads()).toBeUndefined()
+  deadline.end()
 })

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
+import { monotonicMs } from '@dbcluster/base'
 import type { Operation, StopRecord, TransferStatus } from '@dbcluster/protocol'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
-import { monotonicMs } from '../src/server/grant-lease.js'
 import { startReplica, type TestReplica } from './support/rqlited.js'
 import { CREDENTIAL, createWorld, HERE, recordOf, type World } from './support/world.js'
 

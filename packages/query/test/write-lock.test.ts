@@ -1,6 +1,6 @@
+import { Deadline } from '@dbcluster/base'
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals'
-import { Deadline } from '../src/database/deadline.js'
-import { WriteLocks } from '../src/database/transactions/write-lock.js'
+import { WriteLock } from '../src/database/transactions/write-lock.js'
 
 let deadline: Deadline
 beforeEach(() => {
@@ -11,12 +11,12 @@ afterEach(() => {
   deadline.end()
 })
 
-/** Those who ask for the gate, in this order: the names of transactions are in capitals. */
-const askAll = (gates: WriteLocks, names: string) => {
+/** Requests the lock in this order. The names of transactions are in capitals. */
+const askAll = (lock: WriteLock, names: string) => {
   const passed: string[] = []
   const leave = new Map<string, () => void>()
   const asking = [...names].map(async (name) => {
-    leave.set(name, await gates.pass('db', name === name.toUpperCase(), deadline))
+    leave.set(name, await lock.acquire(name === name.toUpperCase() ? 'exclusive' : 'shared', deadline))
     passed.push(name)
   })
   const afterLeaving = async (...leaving: readonly string[]): Promise<string> => {
@@ -27,9 +27,9 @@ const askAll = (gates: WriteLocks, names: string) => {
   return { asking, afterLeaving }
 }
 
-describe('the gate for writes', () => {
+describe('the write lock', () => {
   test('lets everybody through in the order of arrival, transactions one by one', async () => {
-    const { afterLeaving } = askAll(new WriteLocks(), 'abCdeFGh')
+    const { afterLeaving } = askAll(new WriteLock(), 'abCdeFGh')
     expect(await afterLeaving()).toBe('ab')
     expect(await afterLeaving('a')).toBe('')
     expect(await afterLeaving('b')).toBe('C')
@@ -39,14 +39,14 @@ describe('the gate for writes', () => {
     expect(await afterLeaving('G')).toBe('h')
   })
 
-  test('is closed for 5 s at most, and a caller that gave up delays no other', async () => {
+  test('is waited for 5 s at most, and a caller that gave up delays no other', async () => {
     jest.useFakeTimers({ doNotFake: ['setImmediate'] })
-    const gates = new WriteLocks()
-    const { asking, afterLeaving } = askAll(gates, 'aBc')
+    const lock = new WriteLock()
+    const { asking, afterLeaving } = askAll(lock, 'aBc')
     expect(await afterLeaving()).toBe('a')
     const given = Promise.allSettled(asking)
     jest.advanceTimersByTime(4_999)
-    expect(gates.isWanted('db')).toBe(true)
+    expect(lock.isWanted).toBe(true)
     jest.advanceTimersByTime(1)
     expect(await given).toMatchObject([
       { status: 'fulfilled' },

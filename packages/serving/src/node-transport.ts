@@ -1,17 +1,17 @@
 import type { OperationOf, Transport, TransportAnswer, TransportCallOptions, TransportStatus } from '@dbcluster/client'
 import { type ClientRequest, DbClusterError, fromErrorBody, type OperationName } from '@dbcluster/protocol'
 import { withBytes } from '@dbcluster/query'
-import type { GrantedReads } from './granted-reads.js'
+import type { LeasedReads } from './leased-reads.js'
 import type { NodeChannel } from './messages.js'
 
-/** Connects the HTTP API to this process's node. A read is answered in this process when the node has granted it. */
+/** Connects the HTTP API to this process's node. A read is answered in this process when that holds a lease. */
 export class NodeTransport implements Transport {
   readonly #node: NodeChannel
-  readonly #granted: GrantedReads
+  readonly #reads: LeasedReads
 
-  constructor(node: NodeChannel, granted: GrantedReads) {
+  constructor(node: NodeChannel, reads: LeasedReads) {
     this.#node = node
-    this.#granted = granted
+    this.#reads = reads
   }
 
   async connect(): Promise<void> {}
@@ -24,14 +24,14 @@ export class NodeTransport implements Transport {
   }
 
   answerNow<O extends OperationName>(operation: OperationOf<O>, options: Pick<TransportCallOptions, 'credential'>) {
-    return this.#granted.answerNow(operation, options)
+    return this.#reads.answerNow(operation, options)
   }
 
   async call<O extends OperationName>(
     operation: OperationOf<O>,
     options: TransportCallOptions,
   ): Promise<TransportAnswer<O>> {
-    const answer = (await this.#granted.answer(operation, options)) ?? (await this.#sendToNode(operation, options))
+    const answer = (await this.#reads.answer(operation, options)) ?? (await this.#sendToNode(operation, options))
     if (operation.op !== 'readPart') return answer
     return { ...answer, result: (await withBytes(answer.result)) as typeof answer.result }
   }

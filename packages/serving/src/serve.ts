@@ -5,7 +5,7 @@ import { UsageCounter } from '@dbcluster/monitor/usage'
 import type { Logger } from '@dbcluster/protocol'
 import { FileReader } from '@dbcluster/reader'
 import { createSqlPlanner, refusingSqliteFaults } from '@dbcluster/sql'
-import { GrantedReads } from './granted-reads.js'
+import { LeasedReads } from './leased-reads.js'
 import type { LogLevel, NodeChannel, NodeMethods, ServingInit, ServingMethods } from './messages.js'
 import { ServingRegistry } from './metrics.js'
 import { NodeTransport } from './node-transport.js'
@@ -19,7 +19,7 @@ export const serve = (stream: Duplex, end: () => void): void => {
   process.on('SIGINT', () => undefined)
   const registry = new ServingRegistry(async () => (await node.request('summedMetrics', undefined)) ?? '')
   let server: GatewayServer | undefined
-  let granted: GrantedReads | undefined
+  let reads: LeasedReads | undefined
   let reader: FileReader | undefined
   let usage: UsageCounter | undefined
 
@@ -30,22 +30,23 @@ export const serve = (stream: Duplex, end: () => void): void => {
       { slowQueryMs: init.slowQueryMs ?? 0 },
       { logger, deliver: (delivery) => node.notify('addUsage', delivery) },
     )
-    granted = new GrantedReads({
+    reads = new LeasedReads({
       reader,
       usage,
       // Only the node knows the versions of SQLite in the network. It gets the statements that are refused here.
       planner: refusingSqliteFaults(createSqlPlanner(init.sql), () => undefined),
-      askGrant: (request) => node.request('grant', request).catch(() => undefined),
+      requestLease: (request) => node.request('grant', request).catch(() => undefined),
     })
-    const transport = new NodeTransport(node, granted)
+    const transport = new NodeTransport(node, reads)
     server = await startApi(init.api, { transport, logger, registry })
     return server.url
   }
 
   const node: NodeChannel = new Channel<NodeMethods, ServingMethods>(streamPort(stream), {
     start,
+    revoke: (path) => reads?.revoke(path),
     release: async (path) => {
-      granted?.release()
+      reads?.revoke(path)
       await reader?.release(path)
     },
     collectMetrics: () => registry.getMetricsAsJSON(),

@@ -1,7 +1,7 @@
 import { Child, type Handlers } from '@dbcluster/base'
 import type { UsageLedger } from '@dbcluster/monitor/usage'
 import type { LogFields, Logger } from '@dbcluster/protocol'
-import type { QueryService } from '@dbcluster/query'
+import type { LeaseHolder, QueryService } from '@dbcluster/query'
 import type { NodeMethods, ServingInit, ServingMethods } from './messages.js'
 import { SummedMetrics } from './metrics.js'
 
@@ -33,13 +33,13 @@ export interface ServingProcessesComponents {
 
 interface ServingProcess {
   readonly child: Child<ServingMethods, NodeMethods>
-  /** Whether it has requested a grant. Without a grant it opens no database. */
+  /** Whether it has requested a lease. Without one it opens no database. */
   mayHaveFiles: boolean
 }
 
 /**
  * Serves the HTTP API of a node in processes that share one port. Each process parses and checks requests, and answers
- * the reads that the node has granted. The node does the rest.
+ * the reads for which the node grants it a lease. The node does the rest.
  */
 export class ServingProcesses {
   readonly #init: ServingProcessesInit
@@ -89,8 +89,10 @@ export class ServingProcesses {
 
   async #startOne(): Promise<string> {
     const { program, sql, reader, debug, api, slowQueryMs = 0 } = this.#init
-    const handlers = this.#handlers(() => {
+    const holder: LeaseHolder = { revoke: (path) => child.channel.request('revoke', path) }
+    const handlers = this.#handlers((request) => {
       serving.mayHaveFiles = true
+      return this.#components.query.grant(request, holder)
     })
     const child = new Child<ServingMethods, NodeMethods>({ kind: 'server', program, env: MALLOC_ENV }, handlers)
     const serving: ServingProcess = { child, mayHaveFiles: false }
@@ -119,7 +121,7 @@ export class ServingProcesses {
     return url
   }
 
-  #handlers(onGrantRequest: () => void): Handlers<NodeMethods> {
+  #handlers(grant: Handlers<NodeMethods>['grant']): Handlers<NodeMethods> {
     const { query, peerId, ledger, logger } = this.#components
     return {
       answer: (request, incoming) => {
@@ -127,10 +129,7 @@ export class ServingProcesses {
         incoming.onCancel = cancel
         return response
       },
-      grant: (request) => {
-        onGrantRequest()
-        return query.grant(request)
-      },
+      grant,
       summedMetrics: () => this.metrics(),
       addUsage: (delivery) => ledger?.add(delivery),
       log: ({ level, message, fields }) => logger[level](message, fields),

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import type { ClientResponse, Logger } from '@dbcluster/protocol'
-import { type Grant, monotonicMs } from '@dbcluster/query'
+import { type GrantedLease, monotonicMs } from '@dbcluster/query'
 import { buildProgram, readerProgram } from '@dbcluster/reader/test-program'
 import { afterEach, beforeAll, beforeEach, expect, it } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
@@ -27,7 +27,7 @@ let running: ServingProcesses[]
 let errors: string[]
 /** What the node answers. */
 let answer: () => Promise<ClientResponse>
-let grant: Grant | undefined
+let grant: GrantedLease | undefined
 
 const log = () => undefined
 const logger: Logger = {
@@ -226,7 +226,7 @@ const writtenFile = () => {
   return { path, close }
 }
 
-const grantFor = (path: string): Grant => ({
+const grantFor = (path: string): GrantedLease => ({
   file: { path, run: '1' },
   limits: { statementsMax: 10_000, resultRowsMax: 100_000, resultBytesMax: 16 * 1024 ** 2 },
   term: 1,

@@ -1,6 +1,6 @@
 import { parseApiKey } from '@dbcluster/auth'
 import { type AuditAction, type AuditEntry, type AuditLog, type ClientResponse, OPERATIONS } from '@dbcluster/protocol'
-import type { RequestContext } from '../server/components.js'
+import type { RequestContext } from '../routing/request-context.js'
 
 /** What is known of a request when its answer is there; absent parts could not be read. */
 export type Call = Pick<RequestContext, 'from' | 'hops'> & Partial<RequestContext>

@@ -1,7 +1,9 @@
+import { Deadline } from '@dbcluster/base'
 import { type BackupFailure, type OperationResults, splitInternalName } from '@dbcluster/protocol'
-import { Deadline } from '../database/deadline.js'
-import { holdersOf, peerAnswers } from '../routing/forwarder.js'
-import type { QueryNode, RequestContext } from '../server/components.js'
+import { holdersOf } from '../database/placement.js'
+import { peerAnswers } from '../routing/forwarder.js'
+import type { RequestContext } from '../routing/request-context.js'
+import type { AdminNode } from './components.js'
 
 /** A store that takes longer to write three bytes counts as failing. */
 const PROBE_LIMIT_MS = 15_000
@@ -11,7 +13,7 @@ const ANSWER_LIMIT_MS = PROBE_LIMIT_MS + 5_000
 type Failing = NonNullable<OperationResults['backups']['failing']>
 
 /** The databases that this node should back up and cannot, with the reasons. */
-export const failingHere = async ({ backups, coordinator }: QueryNode): Promise<Failing> => {
+export const failingHere = async ({ backups, coordinator }: AdminNode): Promise<Failing> => {
   const reason = 'its configuration has no store for backups'
   if (backups === undefined) return coordinator.databases('').map(({ name }) => ({ database: name, reason }))
   const probe = new AbortController()
@@ -26,7 +28,7 @@ export const failingHere = async ({ backups, coordinator }: QueryNode): Promise<
  * Nodes of version 0.1.0 report nothing.
  */
 export const failuresOf = async (
-  node: QueryNode,
+  node: AdminNode,
   context: RequestContext,
   name: string,
 ): Promise<readonly BackupFailure[]> => {
@@ -50,5 +52,5 @@ export const failuresOf = async (
 }
 
 /** The name that the operator gave a node, or else its peer id. */
-export const nameOfNode = ({ coordinator }: QueryNode, peerId: string): string =>
+export const nameOfNode = ({ coordinator }: AdminNode, peerId: string): string =>
   coordinator.nodes().find((node) => node.peerId === peerId)?.info.value.name ?? peerId

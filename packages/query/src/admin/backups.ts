@@ -11,11 +11,12 @@ import {
   toDbClusterError,
 } from '@dbcluster/protocol'
 import { atOneHolder } from '../routing/forwarder.js'
-import type { QueryNode, RequestContext } from '../server/components.js'
+import type { RequestContext } from '../routing/request-context.js'
 import { failingHere, failuresOf, nameOfNode } from './backup-failures.js'
+import type { AdminNode } from './components.js'
 
 /** @throws DbClusterError `BACKUPS_OFF` */
-const backupsOf = ({ backups }: QueryNode): NonNullable<QueryNode['backups']> => {
+const backupsOf = ({ backups }: AdminNode): NonNullable<AdminNode['backups']> => {
   if (backups !== undefined) return backups
   throw new DbClusterError('BACKUPS_OFF', 'this node has no store for backups', {
     hint: 'set backup.directory or backup.s3_bucket in the configuration of every node',
@@ -29,7 +30,7 @@ const backupsOf = ({ backups }: QueryNode): NonNullable<QueryNode['backups']> =>
  * @throws DbClusterError `BACKUPS_OFF`, `BACKUP_STORE_FAILED`
  */
 export const listBackups = async (
-  node: QueryNode,
+  node: AdminNode,
   { principal, deadline, hops }: RequestContext,
   app: string | undefined,
 ): Promise<OperationResults['backups']> => {
@@ -73,7 +74,7 @@ const visibleTo = (principal: Principal, wanted: string | undefined): ((name: st
  * Has a database copied by the node whose replica has everything: the leader's, or any if it sleeps. It is not woken.
  * @throws DbClusterError `BACKUPS_OFF`, `DATABASE_UNAVAILABLE`; why it failed, if it did so within a second
  */
-export const backUpNow = (node: QueryNode, context: RequestContext, record: DatabaseRecord): Promise<TransferStatus> =>
+export const backUpNow = (node: AdminNode, context: RequestContext, record: DatabaseRecord): Promise<TransferStatus> =>
   atOneHolder(node.network, context, record, async () => {
     return node.transfers.begin(splitInternalName(record.name), async ({ signal, report }) => {
       const onStored = (bytes: number): void => report({ phase: 'storing', bytes })
@@ -87,7 +88,7 @@ export const backUpNow = (node: QueryNode, context: RequestContext, record: Data
   })
 
 /** The caller does not know which node makes a backup, and a store may fail on one node only. */
-const onThisNode = (node: QueryNode, cause: unknown): DbClusterError => {
+const onThisNode = (node: AdminNode, cause: unknown): DbClusterError => {
   const { code, message, hint, details } = toDbClusterError(cause)
   const { peerId } = node.network
   return new DbClusterError(code, `node ${nameOfNode(node, peerId)}: ${message}`, {
@@ -102,7 +103,7 @@ const onThisNode = (node: QueryNode, cause: unknown): DbClusterError => {
  * @throws DbClusterError `BACKUPS_OFF`; `BACKUP_STORE_FAILED` if it failed within a second
  */
 export const checkBackups = async (
-  node: QueryNode,
+  node: AdminNode,
   context: RequestContext,
   database: string,
 ): Promise<TransferStatus> => {
@@ -130,7 +131,7 @@ export const checkBackups = async (
  * @throws DbClusterError `BACKUPS_OFF`, `BACKUP_NOT_FOUND`, `CONFLICT` when the store has several other networks, `NOT_ADMITTED`
  */
 export const restoreNetwork = async (
-  node: QueryNode,
+  node: AdminNode,
   { deadline }: RequestContext,
   wanted: string | undefined,
 ): Promise<OperationResults['restoreNetwork']> => {

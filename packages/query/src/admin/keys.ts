@@ -11,7 +11,7 @@ import {
   type OperationResults,
   type Principal,
 } from '@dbcluster/protocol'
-import type { QueryComponents } from '../server/components.js'
+import type { AdminComponents } from './components.js'
 
 /** Operations on API keys. */
 export type KeyOperation = Extract<Operation, { op: 'createKey' | 'listKeys' | 'revokeKey' }>
@@ -22,7 +22,7 @@ export type KeyOperation = Extract<Operation, { op: 'createKey' | 'listKeys' | '
  * @throws DbClusterError `FORBIDDEN`, `KEY_NOT_FOUND`, `QUOTA_EXCEEDED`, `INVALID_NAME`, `INVALID_VALUE`, `CONFLICT`
  */
 export const manageKeys = async (
-  components: QueryComponents,
+  components: AdminComponents,
   principal: Principal,
   operation: KeyOperation,
 ): Promise<OperationResults[KeyOperation['op']]> => {
@@ -43,7 +43,7 @@ export const manageKeys = async (
 }
 
 const create = async (
-  { coordinator, nowMs }: QueryComponents,
+  { coordinator, nowMs }: AdminComponents,
   principal: Principal,
   operation: Extract<KeyOperation, { op: 'createKey' }>,
 ): Promise<KeyRecord> => {
@@ -92,7 +92,7 @@ const sameGrant = (a: KeyGrant, b: KeyGrant): boolean =>
   JSON.stringify([b.app, b.scope, b.hash, b.mayCreate, b.databases, b.expiresAtMs])
 
 const list = (
-  { coordinator }: QueryComponents,
+  { coordinator }: AdminComponents,
   principal: Principal,
   app: string | undefined,
 ): readonly KeyRecord[] => {
@@ -101,7 +101,7 @@ const list = (
 }
 
 const revoke = async (
-  { coordinator, authenticator }: QueryComponents,
+  { coordinator, authenticator }: AdminComponents,
   principal: Principal,
   id: string,
 ): Promise<KeyRecord> => {

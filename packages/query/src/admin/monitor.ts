@@ -1,10 +1,10 @@
 import type { MonitorRequest } from '@dbcluster/monitor'
 import { DbClusterError, type MonitorOperation, type Principal, type WhoamiResult } from '@dbcluster/protocol'
-import type { QueryComponents } from '../server/components.js'
+import type { AdminComponents } from './components.js'
 
 /** Passes an operation to the monitor. @throws DbClusterError `INVALID_REQUEST` if the node has none */
 export const callMonitor = async (
-  { monitor }: Pick<QueryComponents, 'monitor'>,
+  { monitor }: Pick<AdminComponents, 'monitor'>,
   { principal }: MonitorRequest,
   operation: MonitorOperation,
 ): Promise<unknown> => {

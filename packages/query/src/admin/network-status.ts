@@ -1,7 +1,7 @@
 import { admissionWait } from '@dbcluster/coordinator'
 import { effectiveReplicas } from '@dbcluster/metadata'
 import { compareText, FIRST_LEVEL, type NetworkStatus, type NodeStatus, readVersion } from '@dbcluster/protocol'
-import type { QueryComponents } from '../server/components.js'
+import type { AdminComponents } from './components.js'
 
 /** Databases that are named of a node that is being emptied. */
 const MAX_LEAVING = 100
@@ -11,7 +11,7 @@ const MAX_LEAVING = 100
  * although the metadata keeps its record. Names of databases are for operators alone: they belong to any app.
  */
 export const networkStatus = (
-  { coordinator, network }: Pick<QueryComponents, 'coordinator' | 'network'>,
+  { coordinator, network }: Pick<AdminComponents, 'coordinator' | 'network'>,
   forOperator: boolean,
 ): NetworkStatus => {
   const { level = FIRST_LEVEL } = coordinator
@@ -41,7 +41,7 @@ export const networkStatus = (
   return { nodes, level, waiting: admissionWait(coordinator.roster, network.connectedPeers()) }
 }
 
-const databasesOn = (coordinator: QueryComponents['coordinator'], peerId: string): readonly string[] =>
+const databasesOn = (coordinator: AdminComponents['coordinator'], peerId: string): readonly string[] =>
   coordinator
     .databases('')
     .filter((record) => effectiveReplicas(record).some((replica) => replica.peerId === peerId))

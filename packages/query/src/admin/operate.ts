@@ -6,7 +6,8 @@ import {
   type RecoveryResult,
 } from '@dbcluster/protocol'
 import { forward } from '../routing/forwarder.js'
-import type { QueryNode, RequestContext } from '../server/components.js'
+import type { RequestContext } from '../routing/request-context.js'
+import type { AdminNode } from './components.js'
 
 /** Operations on nodes, for whoever holds the cluster key. */
 type NodeOperation = Extract<Operation, { op: 'drainNode' | 'forgetNode' | 'recoverNetwork' }>
@@ -16,7 +17,7 @@ type NodeOperation = Extract<Operation, { op: 'drainNode' | 'forgetNode' | 'reco
  * @throws DbClusterError `CONFLICT`, `NODE_UNREACHABLE`, `TIMEOUT`
  */
 export const operateNode = async (
-  { coordinator, network }: QueryNode,
+  { coordinator, network }: AdminNode,
   context: RequestContext,
   operation: NodeOperation,
 ): Promise<unknown> => {
@@ -49,7 +50,7 @@ type ReplicaOperation = Extract<Operation, { op: 'setReplication' | 'recover' }>
 
 /** Changes how many replicas a database has, or recovers one that lost its majority. */
 export const operateDatabase = async (
-  { coordinator }: QueryNode,
+  { coordinator }: AdminNode,
   name: string,
   operation: ReplicaOperation,
 ): Promise<OperationResults[ReplicaOperation['op']]> => {

@@ -9,7 +9,8 @@ import {
 } from '@dbcluster/protocol'
 import { checkFreeSpace } from '../database/disk.js'
 import { forward, peerAnswers } from '../routing/forwarder.js'
-import type { QueryNode, RequestContext } from '../server/components.js'
+import type { RequestContext } from '../routing/request-context.js'
+import type { AdminNode } from './components.js'
 import { beginDatabase, type FetchSeed } from './transfers/begin-database.js'
 
 /** How long other nodes may take to look into their quarantine. */
@@ -20,7 +21,7 @@ const ANSWER_WITHIN_MS = 5_000
  * @throws DbClusterError `BACKUP_NOT_FOUND`, `BACKUP_STORE_FAILED`, and what `beginDatabase` throws
  */
 export const restore = async (
-  node: QueryNode,
+  node: AdminNode,
   context: RequestContext,
   operation: Extract<Operation, { op: 'restore' }>,
 ): Promise<OperationResults['restore']> => {
@@ -51,7 +52,7 @@ export const restore = async (
 
 /** A network comes back as it was: a database that was empty stays empty, and does not get the rows of a deleted one. */
 const ofNetwork = async (
-  { backups }: QueryNode,
+  { backups }: AdminNode,
   { deadline }: RequestContext,
   { network, name }: { readonly network: string; readonly name: string },
 ): Promise<readonly Restorable[]> =>
@@ -61,7 +62,7 @@ const ofNetwork = async (
   })
 
 const fetchSeed =
-  (node: QueryNode, name: string, { info, stored }: Restorable): FetchSeed =>
+  (node: AdminNode, name: string, { info, stored }: Restorable): FetchSeed =>
   async (to, { directory, signal, report }) => {
     const { backups, copies, removedReplicas } = node
     report({ phase: 'fetching', bytes: info.stored_bytes })
@@ -78,7 +79,7 @@ const fetchSeed =
     return { bytes: removed.bytes, backup: info, ...(await copies.countCopy(to, { signal })) }
   }
 
-const noBackup = ({ backups }: QueryNode, database: string, first?: string): DbClusterError => {
+const noBackup = ({ backups }: AdminNode, database: string, first?: string): DbClusterError => {
   const before = first === undefined ? '' : ` from before ${first}`
   const hint =
     backups === undefined
@@ -93,7 +94,7 @@ const noBackup = ({ backups }: QueryNode, database: string, first?: string): DbC
  * @throws DbClusterError `BACKUP_STORE_FAILED`
  */
 export const restorableOf = async (
-  node: QueryNode,
+  node: AdminNode,
   context: RequestContext,
   database: string,
 ): Promise<readonly Restorable[]> => {
@@ -107,7 +108,7 @@ export const restorableOf = async (
   return restorableFrom({ stored, quarantined: [...others, ...own], network: coordinator.roster?.networkId })
 }
 
-const inQuarantine = async ({ removedReplicas, network }: QueryNode, wanted: string): Promise<readonly BackupInfo[]> =>
+const inQuarantine = async ({ removedReplicas, network }: AdminNode, wanted: string): Promise<readonly BackupInfo[]> =>
   Promise.all(
     (await removedReplicas.list())
       .filter(({ name }) => name === wanted)
@@ -123,7 +124,7 @@ const inQuarantine = async ({ removedReplicas, network }: QueryNode, wanted: str
   )
 
 const inOtherQuarantines = async (
-  { coordinator, network }: QueryNode,
+  { coordinator, network }: AdminNode,
   context: RequestContext,
   database: string,
 ): Promise<readonly BackupInfo[]> => {

@@ -11,9 +11,11 @@ import {
   splitInternalName,
   toDbClusterError,
 } from '@dbcluster/protocol'
-import { atOneHolder, holdersOf, peerAnswers } from '../routing/forwarder.js'
+import { holdersOf } from '../database/placement.js'
+import { atOneHolder, peerAnswers } from '../routing/forwarder.js'
+import type { RequestContext } from '../routing/request-context.js'
 import { majorityGone } from '../routing/retry-policy.js'
-import type { QueryNode, RequestContext } from '../server/components.js'
+import type { AdminNode } from './components.js'
 
 /** One replica read through Raft, so a majority works; the others say so of themselves some milliseconds later. */
 const SETTLE = { polls: 40, pauseMs: 50 } as const
@@ -25,22 +27,22 @@ const INVENTORY_WITHIN_MS = 5_000
  * for its own. A node that was asked by another one tells of itself only.
  */
 export const databaseStatus = async (
-  node: QueryNode,
+  node: AdminNode,
   context: RequestContext,
   record: DatabaseRecord,
 ): Promise<DatabaseStatusResult> => {
-  const { coordinator, network, sessions } = node
+  const { coordinator, network, databases } = node
   const { database } = splitInternalName(record.name)
   const placed = effectiveReplicas(record)
   const others = holdersOf(record).filter((peerId) => peerId !== network.peerId)
-  const [leader, own, answers] = await Promise.all([
-    sessions.leaderNow(record.name, context.deadline),
+  const [view, own, answers] = await Promise.all([
+    databases.running(record.name)?.viewNow(context.deadline),
     ownReplica(node, record),
     peerAnswers<DatabaseStatusResult>(network, others, context, { operation: { op: 'status', database } }),
   ])
   const replicas = placed.map((replica): ReplicaStatus => {
     const { peerId } = replica
-    const assigned = { ...portsOf(replica), leader: replica.raftId === leader }
+    const assigned = { ...portsOf(replica), leader: replica.raftId === view?.raft.leaderId }
     if (peerId === network.peerId) return { ...own, ...assigned, ...portsOf(ownAddress(record, replica)) }
     const reported = answers.get(peerId)?.replicas.find((one) => one.peer_id === peerId)
     return { ...unreachableReplica(peerId), ...assigned, ...reported }
@@ -70,29 +72,29 @@ const ownAddress = ({ decree, replicas }: DatabaseRecord, replica: ReplicaAssign
 
 /** Sends a database to sleep or wakes it, through the first of its nodes that can do it, and tells its status. */
 export const sleepOrWake = async (
-  node: QueryNode,
+  node: AdminNode,
   context: RequestContext,
   { record, wanted }: { readonly record: DatabaseRecord; readonly wanted: 'hibernate' | 'wake' },
 ): Promise<DatabaseStatusResult> => {
-  const { coordinator, network, gates, sessions } = node
+  const { coordinator, network, gates, databases } = node
   const { name } = record
   const change = async (): Promise<void> => {
     if (wanted === 'hibernate') return void (await context.deadline.wait(coordinator.ask({ kind: wanted, name })))
     // As a query does.
     await gates.pass(name, context.deadline.signal)
-    sessions.replica(name)
+    databases.get(name).requireRunning()
   }
   await atOneHolder(network, context, record, change).catch((thrown: unknown) => {
     const error = toDbClusterError(thrown)
     if (context.hops > 0 || error.code !== 'DATABASE_WAKING') throw error
     throw majorityGone(network, record, error) ?? error
   })
-  const look = (): Promise<DatabaseStatusResult> => databaseStatus(node, context, coordinator.database(name) ?? record)
-  let status = await look()
+  const poll = (): Promise<DatabaseStatusResult> => databaseStatus(node, context, coordinator.database(name) ?? record)
+  let status = await poll()
   const settles = wanted === 'wake' && context.hops === 0
   for (let polls = 1; settles && status.status === 'waking' && polls < SETTLE.polls; polls += 1) {
     await context.deadline.pause(SETTLE.pauseMs)
-    status = await look()
+    status = await poll()
   }
   return status
 }
@@ -102,7 +104,7 @@ export const sleepOrWake = async (
  * that was asked by another one tells of its own replicas only.
  */
 export const inventory = async (
-  node: QueryNode,
+  node: AdminNode,
   context: RequestContext,
   app: string | undefined,
 ): Promise<InventoryResult> => {
@@ -139,7 +141,7 @@ export const inventory = async (
 
 /** How this node's replica of a database does, and what it has to do. */
 const ownReplica = async (
-  { coordinator, network, sizes, gates }: QueryNode,
+  { coordinator, network, sizes, gates }: AdminNode,
   record: DatabaseRecord,
 ): Promise<ReplicaActivity> => {
   const { name } = record

@@ -12,15 +12,13 @@ import {
   type DeterminismContext,
   dropTableStatement,
   isRead,
-  oldestVersion,
   planCreateTable,
-  refusingSqliteFaults,
   requireRead,
   type SqlPlanner,
   type StatementPlan,
   transactionControl,
 } from '@dbcluster/sql'
-import type { QueryComponents, QueryLimits } from '../server/components.js'
+import type { QueryLimits } from './components.js'
 import { atStatement } from './failures.js'
 
 /** A statement of a request, checked. */
@@ -43,7 +41,7 @@ export interface CheckedStatement {
 
 /** What is known of an operation's statements once they are checked. */
 export interface CheckedOperation {
-  readonly given: readonly CheckedStatement[]
+  readonly statements: readonly CheckedStatement[]
   /** Whether they only read. */
   readonly onlyReads: boolean
   /** Whether carrying the operation out twice can change nothing. */
@@ -52,14 +50,6 @@ export interface CheckedOperation {
 
 type Checks = { readonly planner: SqlPlanner; readonly limits: QueryLimits }
 
-/** A planner that refuses what is unsafe for the oldest SQLite of the network: any node may get a replica, and apply each write. */
-export const plannerOfNetwork = ({ planner, coordinator }: QueryComponents): SqlPlanner =>
-  refusingSqliteFaults(planner, () => {
-    const members = new Set(coordinator.roster?.members.map(({ peerId }) => peerId))
-    const nodes = coordinator.nodes().filter(({ peerId }) => members.has(peerId))
-    return oldestVersion(nodes.map(({ info }) => info.value.sqliteVersion))
-  })
-
 /**
  * Checks every statement of an operation and its arguments before anything is done on its behalf: what is refused creates
  * no database, and no batch is left half done.
@@ -67,10 +57,10 @@ export const plannerOfNetwork = ({ planner, coordinator }: QueryComponents): Sql
  * `REQUEST_TOO_LARGE` for too many of them
  */
 export const checkStatements = (checks: Checks, operation: DataOperation): CheckedOperation => {
-  const given = statementsOf(checks, operation)
-  const onlyReads = given.every(({ plan }) => isRead(plan))
+  const statements = statementsOf(checks, operation)
+  const onlyReads = statements.every(({ plan }) => isRead(plan))
   const commits = operation.op === 'interact' && operation.end === 'commit'
-  return { given, onlyReads, readOnly: onlyReads && !commits }
+  return { statements, onlyReads, readOnly: onlyReads && !commits }
 }
 
 const statementsOf = ({ planner, limits }: Checks, operation: DataOperation): readonly CheckedStatement[] => {
@@ -120,10 +110,10 @@ export const planStatements = (planner: SqlPlanner, statements: readonly Stateme
 
 const plannedAt = (planner: SqlPlanner, statement: Statement, index: number): CheckedStatement =>
   atStatement(index, () => {
-    const given = planned(planner, statement)
-    if (statement.assert !== true) return given
-    requireRead(given.plan)
-    return { ...given, assert: true }
+    const checked = planned(planner, statement)
+    if (statement.assert !== true) return checked
+    requireRead(checked.plan)
+    return { ...checked, assert: true }
   })
 
 const planned = (planner: SqlPlanner, { sql, args, types }: Statement): CheckedStatement => {

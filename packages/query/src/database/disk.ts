@@ -1,4 +1,5 @@
-import { stat, statfs } from 'node:fs/promises'
+import { stat } from 'node:fs/promises'
+import { freeBytes as freeBytesOf } from '@dbcluster/base'
 import { DbClusterError } from '@dbcluster/protocol'
 
 /** Stays free: a node stops its replicas when its disk is full. */
@@ -6,8 +7,7 @@ const RESERVE_BYTES = 256 * 1024 * 1024
 
 /** @throws DbClusterError `DISK_FULL` unless so many bytes fit on the disk of this directory, with some to spare */
 export const checkFreeSpace = async (directory: string, neededBytes: number): Promise<void> => {
-  const { bavail, bsize } = await statfs(directory)
-  const freeBytes = bavail * bsize
+  const freeBytes = await freeBytesOf(directory)
   if (freeBytes >= neededBytes + RESERVE_BYTES) return
   throw new DbClusterError(
     'DISK_FULL',

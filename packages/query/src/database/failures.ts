@@ -1,8 +1,7 @@
+import type { Deadline } from '@dbcluster/base'
 import { DbClusterError, isDbClusterError, toDbClusterError } from '@dbcluster/protocol'
 import { outcomeOf } from '@dbcluster/rqlite'
 import { lostRowsIn, type Marker, markerIn, RANDOM_ROWS_MAX } from '@dbcluster/sql'
-import type { Deadline } from './deadline.js'
-import { tooLarge } from './reads/result-size.js'
 
 /**
  * What a failed write is to its caller. If its time ends, or the caller cancels it, rqlited or another node may have the request
@@ -92,3 +91,37 @@ const losesRows = (lost: string, cause: DbClusterError): DbClusterError =>
       statementIndex: cause.statementIndex,
     },
   )
+
+/** The error for rows beyond the limits. @param isApplied a write gave them, and its caller must know that it was applied */
+export const tooLarge = (what: string, isApplied: boolean): DbClusterError =>
+  isApplied
+    ? new DbClusterError('RESULT_TOO_LARGE', `the statements were carried out, but their rows have ${what}`, {
+        hint: 'do not send them again; let RETURNING give fewer columns, or read the rows in pages',
+        details: { applied: true },
+      })
+    : new DbClusterError('RESULT_TOO_LARGE', `the result has ${what}`, {
+        hint: 'page through it with LIMIT and a condition on the last key seen',
+      })
+
+/** The error for a request that needs the leader. The router retries it. */
+export const notLeader = (name: string): DbClusterError =>
+  new DbClusterError('NOT_LEADER', `the replica of ${name} on this node is not its leader`)
+
+/** No replica served it, and certainly nothing was applied: the next one may, or the same in a moment. */
+const ROUTE_CODES: ReadonlySet<string> = new Set([
+  'NO_LEADER',
+  'NOT_LEADER',
+  'NOT_REPLICA',
+  'NODE_UNREACHABLE',
+  'DATABASE_UNAVAILABLE',
+  'RQLITED_START_FAILED',
+  'SHUTTING_DOWN',
+  'OVERLOADED',
+])
+
+/**
+ * Whether a request may be tried again after this error: whatever reads, and a write only when it certainly was not
+ * applied.
+ */
+export const mayRetry = (error: DbClusterError, readOnly: boolean): boolean =>
+  ROUTE_CODES.has(error.code) || (readOnly && error.code === 'OUTCOME_UNKNOWN')

@@ -1,3 +1,5 @@
+import type { Principal } from '@dbcluster/protocol'
+
 /** Requests that are at work at once while several callers ask: enough for what rqlited does side by side. */
 export const SLOTS = 16
 /** A request that takes longer has had its turn, and keeps nobody waiting: it may be a costly read, or wait for a majority. */
@@ -129,3 +131,6 @@ export class FairScheduler {
     this.#timer.unref()
   }
 }
+
+/** What counts as one caller: a key, or the holders of tokens for one subject. */
+export const callerOf = ({ app, subject }: Principal): string => `${app}/${subject}`

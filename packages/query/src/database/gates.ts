@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { DbClusterError, LIMITS, type OperationName } from '@dbcluster/protocol'
-import type { LocalReplicas } from '../server/components.js'
+import type { ReplicaHost } from '@dbcluster/rqlite'
 
 /** Operations that wait for one database at most; further ones are told to come again. */
 const MAX_HELD = 1_000
@@ -58,12 +58,12 @@ interface Gate {
  * nothing is under way; at a closed gate it waits, and whoever decides about sleeping is told so.
  */
 export class QueryGates {
-  readonly #replicas: Pick<LocalReplicas, 'get'>
+  readonly #replicas: Pick<ReplicaHost, 'get'>
   readonly #gates = new Map<string, Gate>()
   readonly #listeners = new Set<(name: string) => void>()
   #lastTouchMs = Number.NEGATIVE_INFINITY
 
-  constructor(replicas: Pick<LocalReplicas, 'get'>) {
+  constructor(replicas: Pick<ReplicaHost, 'get'>) {
     this.#replicas = replicas
   }
 

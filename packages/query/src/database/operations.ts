@@ -1,95 +1,117 @@
-import {
-  type Consistency,
-  type DataOperation,
-  DbClusterError,
-  isDataOperation,
-  type JsonRows,
-  type Operation,
-  type OperationResults,
-  type RowsResult,
-  valuesOf,
-  type WriteResult,
-} from '@dbcluster/protocol'
-import { isRead } from '@dbcluster/sql'
-import type { CheckedStatement } from './check-statements.js'
+import type { Deadline } from '@dbcluster/base'
+import { type DatabaseRecord, type DataOperation, DbClusterError, type Principal } from '@dbcluster/protocol'
+import type { CheckedOperation } from './check-statements.js'
+import type { DatabaseComponents } from './components.js'
 import type { Execution } from './execution.js'
-import { asWritten } from './reads/as-written.js'
-import { readFile, readForNode } from './reads/read.js'
-import { readStatement } from './reads/read-statement.js'
-import { readTogether } from './reads/read-together.js'
-import { readSchema } from './reads/schema.js'
-import { batchResult, onlyResult, runAlone, runBatch, runTransaction, transactionResult } from './writes/run-writes.js'
-import type { StatementOutcome } from './writes/write-units.js'
+import { notLeader, readFailure } from './failures.js'
+import { callerOf, FairScheduler } from './fair-scheduler.js'
+import type { LocalDatabases } from './local-databases.js'
+import { answerRead, isReadOperation, levelOf, type ReadOperation } from './reads/answer-read.js'
+import { type ReadSource, read } from './reads/read.js'
+import { readThroughRqlited } from './reads/read-through-rqlited.js'
+import { transactionResult } from './results.js'
+import { Transactions } from './transactions/transactions.js'
+import { needsCheck, Rehearsals } from './writes/rehearse.js'
+import { runWrites } from './writes/run-writes.js'
 
-/** An operation that consists of SQL statements. */
-export type SqlOperation = Exclude<DataOperation, { readonly op: 'export' | 'interact' }>
+/** An operation on the rows or the schema of a database, with its checked statements. */
+export interface DataRequest extends Pick<CheckedOperation, 'statements' | 'readOnly'> {
+  readonly record: DatabaseRecord
+  readonly operation: DataOperation
+  readonly principal: Principal
+  readonly deadline: Deadline
+}
 
-/** Whether an operation consists of SQL statements. */
-export const isSqlOperation = (operation: Operation): operation is SqlOperation =>
-  isDataOperation(operation) && operation.op !== 'export' && operation.op !== 'interact'
+/** Runs the SQL operations of clients on the replicas of this node. */
+export class Operations {
+  readonly #components: DatabaseComponents
+  readonly #databases: LocalDatabases
+  readonly #scheduler = new FairScheduler(() => performance.now())
+  readonly #rehearsals: Rehearsals
+  readonly #transactions: Transactions
 
-/** Runs an operation on the replica of this node. @throws DbClusterError what SQLite and rqlited answer */
-export const runOperation = async (
-  execution: Execution,
-  operation: SqlOperation,
-): Promise<OperationResults[SqlOperation['op']]> => {
-  const [statement] = execution.given as readonly [CheckedStatement]
-  switch (operation.op) {
-    case 'query': {
-      const rows = await read(execution, statement, operation.consistency ?? 'weak')
-      // They stay JSON if the caller asks for that, and come as arrays only: objects would double what travels.
-      return operation.json === undefined ? valuesOf(rows) : (rows as RowsResult)
-    }
-    case 'execute':
-      return isRead(statement.plan) ? readAsWrite(execution, statement) : runAlone(execution, statement)
-    case 'batch':
-      return execution.readOnly ? batchResult(execution, await readAll(execution, false)) : runBatch(execution)
-    case 'transaction':
-      if (!execution.readOnly) return runTransaction(execution, operation)
-      return transactionResult(execution, await readAll(execution, true), operation.reportsFailure === true)
-    case 'createTable':
-      return runAlone(execution, statement)
-    case 'dropTable':
-      return runAlone(execution, statement).catch((error: DbClusterError) => {
-        throw isNoTable(error) ? noTable(operation.table) : error
-      })
-    case 'schema':
-      return { tables: await readSchema((question) => readForNode(execution, question)) }
+  constructor(components: DatabaseComponents, databases: LocalDatabases) {
+    this.#components = components
+    this.#databases = databases
+    this.#rehearsals = new Rehearsals(components)
+    this.#transactions = new Transactions({ gates: components.gates, rehearsals: this.#rehearsals })
   }
-}
 
-const isNoTable = ({ code, message }: DbClusterError): boolean =>
-  code === 'SQL_ERROR' && message.startsWith('no such table')
+  /**
+   * Answers a read from the file of a follower or of a sleeping replica.
+   * @returns undefined if the leader's rqlited is needed
+   * @throws DbClusterError SQLite's error, and why the replica cannot be used
+   */
+  async readFile(request: DataRequest): Promise<unknown> {
+    const { operation } = request
+    return isReadOperation(operation) ? this.#read(request, operation) : undefined
+  }
 
-const noTable = (table: string): DbClusterError =>
-  new DbClusterError('TABLE_NOT_FOUND', `there is no table ${JSON.stringify(table)} to drop`, {
-    hint: 'GET /v1/database/schema lists the tables',
-  })
+  /**
+   * Runs an operation on a replica whose rqlited runs.
+   * @param viaFollower the leader's node is gone, but its rqlited still leads
+   * @throws DbClusterError what SQLite and rqlited answer
+   */
+  async run(request: DataRequest, viaFollower: boolean): Promise<unknown> {
+    const { operation, readOnly, principal } = request
+    const execution = this.#execution(request, viaFollower)
+    if (operation.op === 'interact') return this.#transactions.answer(execution, operation, principal)
+    if (!readOnly || !isReadOperation(operation)) return this.#write(request, execution)
+    const result = await this.#read(request, operation, execution)
+    if (result === undefined) throw notLeader(request.record.name)
+    return result
+  }
 
-/** Rows in the form of a write's result. */
-const readAsWrite = async (execution: Execution, statement: CheckedStatement): Promise<WriteResult> => ({
-  rowsAffected: 0,
-  lastInsertId: 0,
-  ...valuesOf(await read(execution, statement, 'weak')),
-})
+  /** Rolls open transactions back. */
+  close(): void {
+    this.#transactions.close()
+  }
 
-const read = async (
-  execution: Execution,
-  given: CheckedStatement,
-  level: Consistency,
-): Promise<JsonRows | RowsResult> => {
-  const { plan, args } = given
-  const statement = readStatement(plan, args, given)
-  const own = execution.viaFollower ? undefined : await readFile(execution, statement, level)
-  if (own !== undefined) return asWritten(plan, own)
-  // This finds its way to rqlited, where the file here cannot answer.
-  const { outcomes } = await readTogether(execution, [given], { level, stopsAtFailure: true })
-  const { columns = [], rows = [] } = onlyResult(execution, outcomes)
-  return { columns, rows }
-}
+  /** @param fallback with it, rqlited answers what the file cannot */
+  async #read(request: DataRequest, operation: ReadOperation, fallback?: Execution): Promise<unknown> {
+    const { record, statements, deadline, principal } = request
+    const { reader, limits } = this.#components
+    const viaFollower = fallback?.viaFollower === true
+    const lease = viaFollower ? undefined : await this.#databases.get(record.name).lease(levelOf(operation), deadline)
+    if (lease === undefined && !viaFollower) return undefined
+    const source: ReadSource = async (reads) =>
+      (lease && (await read({ reader, limits, deadline }, lease, reads))) ??
+      (fallback && readThroughRqlited(fallback, reads))
+    const done = await this.#scheduler.take(callerOf(principal), deadline)
+    try {
+      return await answerRead(source, { operation, statements, limits })
+    } catch (error) {
+      throw readFailure(error, deadline)
+    } finally {
+      done()
+    }
+  }
 
-/** A transaction that only reads is as fresh as one that writes. */
-const readAll = async (execution: Execution, isTransaction: boolean): Promise<readonly StatementOutcome[]> => {
-  const level = isTransaction ? 'strong' : 'weak'
-  return (await readTogether(execution, execution.given, { level, stopsAtFailure: isTransaction })).outcomes
+  async #write({ operation, principal }: DataRequest, execution: Execution): Promise<unknown> {
+    if (operation.op === 'export' || operation.op === 'interact' || operation.op === 'schema')
+      throw new DbClusterError('INTERNAL', `${operation.op} is not a write`)
+    const { database, statements, deadline, limits } = execution
+    const isMigration = operation.op === 'transaction' && operation.foreignKeys === false
+    if (needsCheck(statements, { isMigration, known: 0 })) {
+      const failed = await this.#rehearsals.check(execution, { isMigration, known: 0 })
+      if (isMigration && failed !== undefined)
+        return transactionResult(failed, { limits, isApplied: false }, operation.reportsFailure === true)
+    }
+    // The lock comes first. A write that waits for a transaction must not hold the slot that the transaction needs to end.
+    const unlock = await database.writeLock.acquire('shared', deadline)
+    try {
+      const done = await this.#scheduler.take(callerOf(principal), deadline)
+      return await runWrites(execution, operation).finally(done)
+    } finally {
+      unlock()
+    }
+  }
+
+  #execution({ record, statements, deadline }: DataRequest, viaFollower: boolean): Execution {
+    const { planner, limits, reader } = this.#components
+    const { clusterId, foreignKeys } = record.decree
+    const database = this.#databases.get(record.name)
+    database.requireRunning()
+    return { planner, limits, reader, database, clusterId, foreignKeys, deadline, statements, viaFollower }
+  }
 }

@@ -1,4 +1,3 @@
-import { effectiveReplicas } from '@dbcluster/metadata'
 import {
   type ClientRequest,
   type ClientResponse,
@@ -13,8 +12,10 @@ import {
   type ResultMeta,
   toDbClusterError,
 } from '@dbcluster/protocol'
+import type { QueryNetwork } from '../database/components.js'
 import { readFailure, writeFailure } from '../database/failures.js'
-import type { QueryNetwork, RequestContext } from '../server/components.js'
+import { holdersOf } from '../database/placement.js'
+import type { RequestContext } from './request-context.js'
 
 /**
  * A node that is passed a request gets this much less time than there is, so that its own answer, which knows whether
@@ -69,10 +70,6 @@ export const forward = async (
   if (!response.ok) throw fromErrorBody(response.error)
   return response
 }
-
-/** Peer ids of the nodes that hold a database. */
-export const holdersOf = (record: DatabaseRecord): readonly string[] =>
-  effectiveReplicas(record).map(({ peerId }) => peerId)
 
 /**
  * Asks other nodes, all at once; only those that answered in time are in the result. A request that was passed on to us

@@ -1,6 +1,6 @@
 import { type DatabaseRecord, DbClusterError } from '@dbcluster/protocol'
-import type { QueryNetwork } from '../server/components.js'
-import { holdersOf } from './forwarder.js'
+import type { QueryNetwork } from '../database/components.js'
+import { holdersOf } from '../database/placement.js'
 
 /** Pauses between attempts while a cluster elects a leader: about its election time, then longer. */
 const PAUSES_MS = [20, 40, 80, 160, 250] as const
@@ -10,25 +10,6 @@ const PAUSES_MS = [20, 40, 80, 160, 250] as const
  * a majority is gone, and the caller had better know than wait for all of its time.
  */
 export const PATIENCE_MS = 10_000
-
-/** No replica served it, and certainly nothing was applied: the next one may, or the same in a moment. */
-const ROUTE_CODES: ReadonlySet<string> = new Set([
-  'NO_LEADER',
-  'NOT_LEADER',
-  'NOT_REPLICA',
-  'NODE_UNREACHABLE',
-  'DATABASE_UNAVAILABLE',
-  'RQLITED_START_FAILED',
-  'SHUTTING_DOWN',
-  'OVERLOADED',
-])
-
-/**
- * Whether a request may be tried again after this error: whatever reads, and a write only when it certainly was not
- * applied.
- */
-export const mayRetry = (error: DbClusterError, readOnly: boolean): boolean =>
-  ROUTE_CODES.has(error.code) || (readOnly && error.code === 'OUTCOME_UNKNOWN')
 
 /** The pause before the attempt after this one, which was the `attempt`th. */
 export const pauseAfterMs = (attempt: number): number => PAUSES_MS[Math.min(attempt, PAUSES_MS.length) - 1] ?? 0

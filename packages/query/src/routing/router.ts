@@ -1,186 +1,180 @@
-import { LruMap } from '@dbcluster/auth'
-import { effectiveReplicas } from '@dbcluster/metadata'
+import { LruMap } from '@dbcluster/base'
 import { type DatabaseRecord, DbClusterError, LIMITS, needsLeader, toDbClusterError } from '@dbcluster/protocol'
-import type { LocalOperations } from '../database/local-operations.js'
-import type { DataContext, QueryNode } from '../server/components.js'
-import { forward, holdersOf } from './forwarder.js'
+import type { DatabaseComponents } from '../database/components.js'
+import { mayRetry } from '../database/failures.js'
+import type { LocalDatabases } from '../database/local-databases.js'
+import type { DataRequest, Operations } from '../database/operations.js'
+import { holdersOf, nodeOf } from '../database/placement.js'
+import { forward } from './forwarder.js'
 import { cannotPeek, isAsleepRefusal, isPeek } from './peek.js'
-import { majorityGone, mayRetry, PATIENCE_MS, pauseAfterMs, unavailable } from './retry-policy.js'
+import type { RequestContext } from './request-context.js'
+import { majorityGone, PATIENCE_MS, pauseAfterMs, unavailable } from './retry-policy.js'
 
-const MAX_REMEMBERED_LEADERS = 10_000
+const REMEMBERED_LEADERS_MAX = 10_000
 
-/** What came of a request, with the node that answered. */
+/** The result of a request, and the node that produced it. */
 export interface Routed {
   readonly result: unknown
   readonly servedBy: string
   readonly attempts: number
-  /** How long it waited for the database to wake; 0 if it was awake. */
+  /** How long the request waited for the database to wake; 0 if it was awake. */
   readonly wokeMs: number
 }
 
-type RouterComponents = Omit<QueryNode, 'router'> & { readonly local: LocalOperations }
+/** What this node does with a request if its own replica can serve it. */
+export type LocalWork = Pick<Operations, 'readFile' | 'run'>
 
-/** Brings an operation to a replica that may serve it: here, or on the node of the leader. */
+/** A request for the rows or the schema of a database. */
+export interface Route extends DataRequest {
+  readonly context: RequestContext
+  readonly local: LocalWork
+}
+
+type Served = Omit<Routed, 'attempts'>
+
+/** Brings a request to a replica that may serve it: the one here, or the leader. Only the node that the client reached retries. */
 export class Router {
-  readonly #components: RouterComponents
-  readonly #leaders = new LruMap<string>(MAX_REMEMBERED_LEADERS)
+  readonly #components: Pick<DatabaseComponents, 'coordinator' | 'network' | 'gates'>
+  readonly #databases: LocalDatabases
+  readonly #leaders = new LruMap<string>(REMEMBERED_LEADERS_MAX)
 
-  constructor(components: RouterComponents) {
+  constructor(components: Pick<DatabaseComponents, 'coordinator' | 'network' | 'gates'>, databases: LocalDatabases) {
     this.#components = components
+    this.#databases = databases
   }
 
-  /** Peer id of the node that last served this database as its leader's, where it is not this one. */
+  /** The other node that last served this database. It is usually the leader's. */
   rememberedLeader(name: string): string | undefined {
     return this.#leaders.get(name)
   }
 
-  /** @throws DbClusterError what the replica answered; `NO_LEADER`, `DATABASE_UNAVAILABLE` when none could */
-  async route(first: DatabaseRecord, context: DataContext): Promise<Routed> {
-    const { name } = first
+  /** @throws DbClusterError the replica's error; `NO_LEADER` or `DATABASE_UNAVAILABLE` if no replica could serve */
+  async route(first: Route): Promise<Routed> {
+    const { deadline } = first
+    const { name } = first.record
     let wokeMs = 0
-    let since: number | undefined
+    let failingSinceMs: number | undefined
     for (let attempt = 1; ; attempt += 1) {
-      context.deadline.check()
+      deadline.check()
+      // The placement may have changed, or another database may have taken the name. The present one serves the request.
+      const record = this.#components.coordinator.database(name) ?? first.record
+      const route = record === first.record ? first : { ...first, record }
       try {
-        // Placement may have changed meanwhile; so may the database, and the next one of its name will do.
-        const record = this.#components.coordinator.database(name) ?? first
+        let served: Served | undefined
         if (this.#components.gates.isClosed(name)) {
-          const read = context.readOnly ? await this.#readAsleep(record, context) : undefined
-          if (read !== undefined) return { wokeMs, attempts: attempt, ...read }
-          if (isPeek(context.request.operation)) return await this.#peekElsewhere(record, context, attempt)
-          // Our replica must be awake before it can tell us the leader.
-          wokeMs += await this.#pass(record, context)
+          served = await this.#whileAsleep(route, attempt)
+          if (served === undefined) wokeMs += await this.#wake(route)
         }
-        const routed = await this.#try(record, context, attempt)
-        return { result: routed.result, servedBy: routed.servedBy, wokeMs: routed.wokeMs + wokeMs, attempts: attempt }
+        served ??= await this.#whileAwake(route, attempt)
+        return { result: served.result, servedBy: served.servedBy, wokeMs: served.wokeMs + wokeMs, attempts: attempt }
       } catch (thrown) {
-        const error = toDbClusterError(thrown)
-        this.#leaders.delete(name)
-        this.#components.sessions.forget(name)
-        // The file of another replica may be readable.
-        if (isAsleepRefusal(error) && context.hops === 0) {
-          if (attempt < holdersOf(first).length) continue
-          // Without a majority, the advice to wake the database would not help.
-          throw this.#majorityGone(first, error) ?? error
-        }
-        const retryable = mayRetry(error, context.readOnly)
-        // The attempt that just failed is the proof that no majority is back yet: more of them only delay the news.
-        const gone = retryable ? this.#majorityGone(first, error) : undefined
-        if (gone !== undefined && this.#isKnownGone(name, error)) throw gone
-        // A node that was passed a request answers at once: the first node is the one that tries again.
-        if (context.hops > 0) throw error
-        // One that cannot wake, with too few of its nodes up, is not waking.
-        if (error.code === 'DATABASE_WAKING') throw this.#majorityGone(first, error) ?? error
-        if (!retryable) throw error
-        since ??= performance.now()
-        const pauseMs = pauseAfterMs(attempt)
-        const sinceMs = performance.now() - since
-        const over = sinceMs >= PATIENCE_MS || context.deadline.leftMs() <= pauseMs
-        if (over) throw gone ?? unavailable(name, error, sinceMs)
-        await context.deadline.pause(pauseMs)
+        failingSinceMs ??= performance.now()
+        await this.#pauseOrThrow(route, toDbClusterError(thrown), { attempt, failingSinceMs })
       }
     }
   }
 
-  async #try(record: DatabaseRecord, context: DataContext, attempt: number): Promise<Omit<Routed, 'attempts'>> {
-    const { network, sessions } = this.#components
-    const target = await this.#target(record, context, attempt)
-    if (target === network.peerId) return this.#here(record, context, false)
-    if (this.#isOrphaned(record, target)) {
-      await sessions.proveLeader(record.name, context.deadline)
-      return this.#here(record, context, true)
-    }
-    const { result, meta } = await forward(network, target, context, { readOnly: context.readOnly })
-    if (needsLeader(context.request.operation)) this.#leaders.set(record.name, meta.servedBy)
-    return { result, servedBy: meta.servedBy, wokeMs: meta.wokeMs ?? 0 }
-  }
-
-  #majorityGone(first: DatabaseRecord, error: DbClusterError): DbClusterError | undefined {
-    const { coordinator, network } = this.#components
-    return majorityGone(network, coordinator.database(first.name) ?? first, error)
-  }
-
-  /** Whether our replica has had no leader for long, or the node that was asked says so of its own. */
-  #isKnownGone(name: string, error: DbClusterError): boolean {
-    return this.#components.coordinator.ownReplica(name).leaderless || error.details?.missing_nodes !== undefined
-  }
-
-  /** The database sleeps on. */
-  async #readAsleep(
-    record: DatabaseRecord,
-    context: DataContext,
-  ): Promise<Pick<Routed, 'result' | 'servedBy'> | undefined> {
-    const { gates, network, local } = this.#components
-    const { operation } = context.request
-    const leave = isPeek(operation) ? undefined : gates.enterAsleep(record.name, operation.op)
-    try {
-      const read = await local.readAsleep(record, context)
-      return read && { servedBy: network.peerId, ...read }
-    } finally {
-      leave?.()
-    }
-  }
-
-  /** Our replica cannot answer, and a peek must not wake it. Each attempt asks another node with a replica. */
-  async #peekElsewhere(record: DatabaseRecord, context: DataContext, attempt: number): Promise<Routed> {
-    const { network } = this.#components
+  /** @returns undefined if the database has to wake */
+  async #whileAsleep(route: Route, attempt: number): Promise<Served | undefined> {
+    const { network, gates } = this.#components
+    const { record, operation, context } = route
+    if (!route.readOnly) return undefined
+    if (!isPeek(operation)) return this.#readFile(route, gates.enterAsleep(record.name, operation.op))
+    const served = await this.#readFile(route)
+    if (served !== undefined) return served
+    // A peek must not wake the database. Each attempt tries the file of another replica.
     const connected = new Set(context.hops === 0 ? network.connectedPeers() : [])
     const others = holdersOf(record).filter((peerId) => connected.has(peerId))
     const target = others[(attempt - 1) % Math.max(1, others.length)]
     if (target === undefined) throw cannotPeek(record)
     const { result, meta } = await forward(network, target, context, { readOnly: true })
-    return { result, servedBy: meta.servedBy, wokeMs: 0, attempts: attempt }
+    return { result, servedBy: meta.servedBy, wokeMs: 0 }
   }
 
-  /** Waits at the gate of our replica. @returns how long it took to wake; 0 if it was only kept awake */
-  async #pass({ name }: DatabaseRecord, { deadline }: DataContext): Promise<number> {
-    const sinceMs = performance.now()
-    const { woke } = await this.#components.gates.pass(name, deadline.signal)
-    this.#components.sessions.forget(name)
-    return woke ? performance.now() - sinceMs : 0
-  }
-
-  /** The node died, its rqlited goes on serving and stays leader: our own follower reaches it where we cannot. */
-  #isOrphaned(record: DatabaseRecord, leader: string): boolean {
-    const { network, replicas } = this.#components
-    if (replicas.get(record.name) === undefined) return false
-    return !network.connectedPeers().includes(leader) || network.health(leader).state === 'unhealthy'
-  }
-
-  async #here(record: DatabaseRecord, context: DataContext, viaFollower: boolean): Promise<Omit<Routed, 'attempts'>> {
-    const { gates, network, local } = this.#components
-    const { op } = context.request.operation
-    let wokeMs = 0
-    if (isPeek(context.request.operation)) {
-      if (gates.isClosed(record.name)) throw cannotPeek(record)
-      return { result: await local.run(record, context, viaFollower), servedBy: network.peerId, wokeMs }
+  async #whileAwake(route: Route, attempt: number): Promise<Served> {
+    const { network, gates } = this.#components
+    const { record, operation, context, readOnly } = route
+    const target = await this.#target(route, attempt)
+    if (target === network.peerId) return this.#runHere(route, false)
+    const follower = this.#databases.running(record.name)
+    if (follower !== undefined && !this.#reaches(target)) {
+      // The leader's node is gone, but its rqlited may go on leading. The follower here still reaches that.
+      await follower.reachLeader(route.deadline)
+      return this.#runHere(route, true)
     }
-    let leave = gates.enter(record.name, op)
-    for (; leave === undefined; leave = gates.enter(record.name, op)) wokeMs += await this.#pass(record, context)
+    // A lease would keep the database awake, which a peek must not do.
+    const mayLease = follower !== undefined && readOnly && needsLeader(operation) && !isPeek(operation)
+    const leave = mayLease ? gates.enter(record.name, operation.op) : undefined
+    const served = leave && (await this.#readFile(route, leave))
+    if (served !== undefined) return served
+    const { result, meta } = await forward(network, target, context, { readOnly })
+    if (needsLeader(operation)) this.#leaders.set(record.name, meta.servedBy)
+    if (meta.servedBy !== target) follower?.forget()
+    return { result, servedBy: meta.servedBy, wokeMs: meta.wokeMs ?? 0 }
+  }
+
+  /** Reads the file of a follower or of a sleeping replica. @returns undefined if the leader has to answer */
+  async #readFile(route: Route, leaveGate?: () => void): Promise<Served | undefined> {
     try {
-      return { result: await local.run(record, context, viaFollower), servedBy: network.peerId, wokeMs }
+      const result = await route.local.readFile(route)
+      return result === undefined ? undefined : { result, servedBy: this.#components.network.peerId, wokeMs: 0 }
+    } catch (error) {
+      if (mayRetry(toDbClusterError(error), true)) return undefined
+      throw error
+    } finally {
+      leaveGate?.()
+    }
+  }
+
+  async #runHere(route: Route, viaFollower: boolean): Promise<Served> {
+    const { gates, network } = this.#components
+    const { record, operation, local } = route
+    let wokeMs = 0
+    if (isPeek(operation)) {
+      if (gates.isClosed(record.name)) throw cannotPeek(record)
+      return { result: await local.run(route, viaFollower), servedBy: network.peerId, wokeMs }
+    }
+    let leave = gates.enter(record.name, operation.op)
+    for (; leave === undefined; leave = gates.enter(record.name, operation.op)) wokeMs += await this.#wake(route)
+    try {
+      return { result: await local.run(route, viaFollower), servedBy: network.peerId, wokeMs }
     } finally {
       leave()
     }
   }
 
-  /** Where to try next: our own replica when it may serve this, else the leader's node, else any replica in turn. */
-  async #target(record: DatabaseRecord, context: DataContext, attempt: number): Promise<string> {
-    const { network, replicas } = this.#components
-    const local = replicas.get(record.name) !== undefined
-    const leader = needsLeader(context.request.operation) ? await this.#leaderOf(record, context, local) : undefined
-    const mayPassOn = context.hops < LIMITS.forwardHops
-    if (leader !== undefined && (leader === network.peerId || mayPassOn)) return leader
-    // Passed on to us, without our knowing better: our replica tells for itself why it can't serve.
-    if (local && context.hops > 0) return network.peerId
-    if (!mayPassOn || context.hops > 0) {
-      const what = `this node, to which the request was passed on, holds no running replica of ${record.name}`
-      throw new DbClusterError('NOT_REPLICA', what, { hint: 'try again: the placement of the database is changing' })
+  /** Waits at the gate of the replica here. @returns how long the wake took; 0 if the database was only kept awake */
+  async #wake({ record: { name }, deadline }: Route): Promise<number> {
+    const sinceMs = performance.now()
+    const { woke } = await this.#components.gates.pass(name, deadline.signal)
+    this.#databases.running(name)?.forget()
+    return woke ? performance.now() - sinceMs : 0
+  }
+
+  #reaches(peerId: string): boolean {
+    const { network } = this.#components
+    return network.connectedPeers().includes(peerId) && network.health(peerId).state !== 'unhealthy'
+  }
+
+  /** The node to try next: the leader's if it is known, otherwise each node with a replica in turn, starting with this one. */
+  async #target({ record, operation, deadline, context: { hops } }: Route, attempt: number): Promise<string> {
+    const { network } = this.#components
+    const replica = this.#databases.running(record.name)
+    const mayForward = hops < LIMITS.forwardHops
+    if (needsLeader(operation)) {
+      const leader = replica ? nodeOf(record, await replica.leaderId(deadline)) : this.#rememberedHolder(record)
+      if (leader !== undefined && (leader === network.peerId || mayForward)) return leader
+    }
+    // The sender knew no better, and neither does this node. The replica here will report why it cannot serve.
+    if (replica !== undefined && hops > 0) return network.peerId
+    if (hops > 0) {
+      const message = `this node, to which the request was passed on, holds no running replica of ${record.name}`
+      throw new DbClusterError('NOT_REPLICA', message, { hint: 'try again: the placement of the database is changing' })
     }
     const placed = holdersOf(record)
     const connected = new Set(network.connectedPeers())
     const others = placed.filter((peerId) => connected.has(peerId))
-    const usable = local ? [network.peerId, ...others] : others
+    const usable = replica ? [network.peerId, ...others] : others
     const chosen = usable[(attempt - 1) % Math.max(1, usable.length)]
     if (chosen !== undefined) return chosen
     throw new DbClusterError(
@@ -193,13 +187,40 @@ export class Router {
     )
   }
 
-  async #leaderOf(record: DatabaseRecord, context: DataContext, local: boolean): Promise<string | undefined> {
-    const placed = effectiveReplicas(record)
-    if (local) {
-      const raftId = await this.#components.sessions.leaderOf(record.name, context.deadline)
-      return placed.find((replica) => replica.raftId === raftId)?.peerId
-    }
+  #rememberedHolder(record: DatabaseRecord): string | undefined {
     const remembered = this.#leaders.get(record.name)
-    return placed.some((replica) => replica.peerId === remembered) ? remembered : undefined
+    return holdersOf(record).find((peerId) => peerId === remembered)
+  }
+
+  /** Resolves when the next attempt may start. @throws DbClusterError the error for the client, if there is none */
+  async #pauseOrThrow(
+    { record, readOnly, deadline, context: { hops } }: Route,
+    error: DbClusterError,
+    { attempt, failingSinceMs }: { readonly attempt: number; readonly failingSinceMs: number },
+  ): Promise<void> {
+    const { coordinator, network } = this.#components
+    const { name } = record
+    this.#leaders.delete(name)
+    this.#databases.running(name)?.forget()
+    const noMajority = (): DbClusterError | undefined =>
+      majorityGone(network, coordinator.database(name) ?? record, error)
+    if (isAsleepRefusal(error) && hops === 0) {
+      // The file of another replica may be readable.
+      if (attempt < holdersOf(record).length) return
+      // Without a majority, the advice to wake the database would not help.
+      throw noMajority() ?? error
+    }
+    const isRetryable = mayRetry(error, readOnly)
+    const gone = isRetryable ? noMajority() : undefined
+    // A replica has had no leader for long, and this attempt showed that no majority is back. More attempts would only delay the error.
+    const isKnownGone = coordinator.ownReplica(name).leaderless || error.details?.missing_nodes !== undefined
+    if (gone !== undefined && isKnownGone) throw gone
+    if (hops > 0) throw error
+    if (error.code === 'DATABASE_WAKING') throw noMajority() ?? error
+    if (!isRetryable) throw error
+    const pauseMs = pauseAfterMs(attempt)
+    const failingMs = performance.now() - failingSinceMs
+    if (failingMs >= PATIENCE_MS || deadline.leftMs() <= pauseMs) throw gone ?? unavailable(name, error, failingMs)
+    await deadline.pause(pauseMs)
   }
 }

@@ -1,6 +1,8 @@
 import { DbClusterError, type Principal, type RateState } from '@dbcluster/protocol'
+import type { AdmissionLimits } from '../admin/components.js'
+import { callerOf } from '../database/fair-scheduler.js'
 import { Shares } from '../database/shares.js'
-import type { AdmissionLimits, RequestContext } from './components.js'
+import type { RequestContext } from '../routing/request-context.js'
 import { RateLimiter } from './rate-limiter.js'
 
 /** A request that was let in. */
@@ -10,9 +12,6 @@ export interface Admitted {
   /** Counts it out, once. */
   leave(): void
 }
-
-/** What is counted as one caller: a key, or the holders of tokens for one subject. */
-export const callerOf = ({ app, subject }: Principal): string => `${app}/${subject}`
 
 /** Requests that a node works on at once. One app gets half at most ({@link Shares}), however many credentials it has. */
 export const IN_PROGRESS_MAX = 4_000

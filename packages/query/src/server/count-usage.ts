@@ -14,7 +14,8 @@ import {
 import { isRead, quoteIdentifier, type StatementPlan, startOfStatement, transactionControl } from '@dbcluster/sql'
 import type { CheckedStatement } from '../database/check-statements.js'
 import { isPeek } from '../routing/peek.js'
-import type { QueryComponents, RequestContext } from './components.js'
+import type { RequestContext } from '../routing/request-context.js'
+import type { QueryComponents } from './components.js'
 
 type Usage = NonNullable<QueryComponents['usage']>
 type Outcome = Partial<WriteResult> | JsonRows | { readonly error: Pick<ErrorBody, 'code' | 'message'> }
@@ -47,18 +48,19 @@ export class Meter {
   readonly #usage: Usage
   readonly #account: UsageAccount
   readonly #operation: DataOperation
-  readonly #timeoutMs: number
-  readonly #startedMs = performance.now()
+  readonly #timeoutMs: number | undefined
+  readonly #startedMs: number
 
   constructor(
     usage: Usage,
     account: UsageAccount,
-    request: { readonly operation: DataOperation; readonly timeoutMs: number },
+    request: { readonly operation: DataOperation; readonly timeoutMs: number | undefined; readonly startedMs?: number },
   ) {
     this.#usage = usage
     this.#account = account
     this.#operation = request.operation
     this.#timeoutMs = request.timeoutMs
+    this.#startedMs = request.startedMs ?? performance.now()
   }
 
   /** The check refused a statement, so none of the others ran. */
@@ -72,20 +74,20 @@ export class Meter {
   }
 
   /** The request has a result. Some of its statements may have failed. */
-  answered(given: readonly CheckedStatement[], result: unknown): void {
+  answered(checked: readonly CheckedStatement[], result: unknown): void {
     const { op } = this.#operation
-    if (op !== 'batch' && op !== 'transaction' && op !== 'interact') return this.#ran(given, [result as Outcome])
+    if (op !== 'batch' && op !== 'transaction' && op !== 'interact') return this.#ran(checked, [result as Outcome])
     const { results, failure } = result as Pick<OperationResults['transaction'], 'failure'> & {
       readonly results: readonly StatementResult[]
     }
-    if (failure === undefined) return this.#ran(given, results)
+    if (failure === undefined) return this.#ran(checked, results)
     // A transaction that fails has changed nothing. An open one goes on.
     const before = op === 'interact' ? results : results.map((one) => ({ ...one, rowsAffected: 0 }))
-    this.#ran(given, [...before, { error: failure }])
+    this.#ran(checked, [...before, { error: failure }])
   }
 
   /** The request failed as a whole. */
-  failed(given: readonly CheckedStatement[], { code, message, statementIndex }: DbClusterError): void {
+  failed(checked: readonly CheckedStatement[], { code, message, statementIndex }: DbClusterError): void {
     // No replica took it. Clients send it again, and then its statements count.
     if (errorTraits(code).retryable && code !== 'TIMEOUT') {
       const durationMs = performance.now() - this.#startedMs
@@ -98,18 +100,18 @@ export class Meter {
       statementIndex === undefined
         ? new Array(Math.max(1, length)).fill(failure)
         : [...new Array(statementIndex).fill({}), failure]
-    this.#ran(given, outcomes)
+    this.#ran(checked, outcomes)
   }
 
   /** @param outcomes of the statements as they were sent. One more is that of the commit. */
-  #ran(given: readonly CheckedStatement[], outcomes: readonly Outcome[]): void {
+  #ran(checked: readonly CheckedStatement[], outcomes: readonly Outcome[]): void {
     const operation = this.#operation
     const statements: CountedStatement[] = []
     let planned = 0
     for (const [at, outcome] of outcomes.entries()) {
       const sql = operation.op === 'interact' ? operation.statements[at]?.sql : undefined
       // Savepoints and commits have no plan. They count only if they fail.
-      const plan = sql !== undefined && transactionControl(sql) !== undefined ? undefined : given[planned++]?.plan
+      const plan = sql !== undefined && transactionControl(sql) !== undefined ? undefined : checked[planned++]?.plan
       if (plan !== undefined || 'error' in outcome)
         statements.push(statementOf(plan ?? sql ?? controlOf(operation), outcome))
     }

@@ -1,29 +1,25 @@
 import { authorize } from '@dbcluster/auth'
+import { Deadline, monotonicMs } from '@dbcluster/base'
 import type { UsageAccount } from '@dbcluster/monitor/usage'
-import { internalName, type RateState } from '@dbcluster/protocol'
-import type { DatabaseFile } from '@dbcluster/reader'
+import { DbClusterError, internalName, type LeaseMessage, type LeaseOffer, type RateState } from '@dbcluster/protocol'
+import type { QueryLimits } from '../database/components.js'
+import { LEASE_MS, type ReadLease } from '../database/leases/read-lease.js'
+import type { LeaseHolder } from '../database/local-database.js'
+import { hasHistory, holdersOf } from '../database/placement.js'
 import type { Admission } from './admission.js'
-import type { QueryLimits, QueryNode } from './components.js'
+import type { QueryNode } from './components.js'
 import { accountOf } from './count-usage.js'
 import { databaseFor } from './only-database.js'
 
-/** Milliseconds by a clock that never jumps, and that all processes of one machine share; `performance.now` starts anew in each. */
-export const monotonicMs = (): number => {
-  const [seconds, nanoseconds] = process.hrtime()
-  return seconds * 1_000 + nanoseconds / 1_000_000
-}
+/** The longest wait for a lease. It covers a read through Raft, and a replica that is falling asleep. */
+const GRANT_LIMIT_MS = 10_000
 
-/** Lets another process of this node read a database for one credential, until a moment that is near. */
-export interface GrantedLease {
-  readonly file: DatabaseFile
+/** A lease for a serving process. It lets the process answer the reads of one credential from one database. */
+export interface GrantedLease extends Pick<ReadLease, 'file' | 'term' | 'untilMs'> {
   readonly limits: QueryLimits
-  /** In which the replica leads, or with which its log ended. */
-  readonly term: number
-  /** {@link monotonicMs} at which it was asked for. */
+  /** When the node began to work on it, by `monotonicMs`. A later release or revocation of the file ends it. */
   readonly sinceMs: number
-  /** {@link monotonicMs} at which it ends. A read that ended later holds if the next grant is for the same file and term. */
-  readonly untilMs: number
-  /** Peer id of this node. */
+  /** The peer id of this node. */
   readonly servedBy: string
   /** What the credential has left of its rate. */
   readonly rate?: RateState
@@ -31,27 +27,25 @@ export interface GrantedLease {
   readonly account?: UsageAccount
 }
 
-/** What a grant is asked for. */
+/** A serving process's request for a lease. */
 export interface LeaseRequest {
   readonly credential: string | undefined
-  /** As the app knows it. */
+  /** The app's name for it. */
   readonly database: string
-  /** Requests that were served under the grant before: they count as if they had come here. */
+  /** Requests that the process has answered since its last request. They count for the rate limits. */
   readonly requests: number
   /** Whether a read through Raft must come first, as the levels `strong` and `linearizable` promise. */
   readonly proven: boolean
 }
 
 /**
- * Grants reads of databases that this node leads, or that sleep here. What lets a `weak` read begin holds for a moment, so it is
- * looked at once and not for each request: who asks, where the leader is, whether it has applied everything. A database that is
- * awake cannot fall asleep before the grant ends. One that sleeps may wake: then the file is released first.
- * @returns undefined where each request must come by itself
+ * Grants a lease to a serving process. The node checks credential, limits and freshness once for each lease, not for each read.
+ * @returns undefined if the process has to send each request to the node
  */
-export const grantLease = async (
-  { authenticator, coordinator, gates, network, sessions, sleepingFiles, limits }: QueryNode,
-  admission: Admission,
+export const grantToProcess = async (
+  { authenticator, coordinator, databases, gates, network, limits }: QueryNode,
   { credential, database: given, requests, proven }: LeaseRequest,
+  { admission, holder }: { readonly admission: Admission; readonly holder: LeaseHolder | undefined },
 ): Promise<GrantedLease | undefined> => {
   const principal = await authenticator.authenticate(credential)
   const database = databaseFor(principal, given)
@@ -59,19 +53,53 @@ export const grantLease = async (
   const name = internalName(principal.app, database)
   const record = coordinator.database(name)
   if (record === undefined) return undefined
-  const isAsleep = coordinator.ownReplica(name).stopped !== undefined
-  const leave = isAsleep ? gates.enterAsleep(name, 'query') : gates.enter(name, 'query')
-  if (leave === undefined) return undefined
+  const isAsleep = gates.isClosed(name)
+  // Counts as served here also if no lease follows.
+  const rate = admission.charge(principal, name, requests)
+  if (isAsleep ? coordinator.ownReplica(name).stopped === undefined : databases.running(name) === undefined)
+    return undefined
   const sinceMs = monotonicMs()
+  const lease = await insideGate(gates.enterAsleep(name, 'query'), (deadline) =>
+    databases.get(name).lend(proven ? 'strong' : 'weak', deadline, holder),
+  )
+  if (lease === undefined) return undefined
+  const { file, term, untilMs } = lease
+  const account = accountOf(principal, database, record)
+  return { file, limits, term, sinceMs, untilMs, account, servedBy: network.peerId, ...(rate && { rate }) }
+}
+
+/**
+ * Grants a lease to the node of a follower.
+ * @returns undefined if there is none now
+ * @throws DbClusterError `NOT_LEADER`, `NOT_REPLICA`: the other node should look for the leader again
+ */
+export const grantToFollower = async (
+  { coordinator, databases, gates }: QueryNode,
+  peerId: string,
+  request: Extract<LeaseMessage, { type: 'acquire' }>,
+): Promise<LeaseOffer | undefined> => {
+  const { name } = request
+  const record = coordinator.database(name)
+  if (record === undefined || !hasHistory(record, request) || !holdersOf(record).includes(peerId)) return undefined
+  if (databases.running(name) === undefined)
+    throw new DbClusterError('NOT_REPLICA', `this node holds no running replica of ${name}`)
+  const leave = gates.enter(name, 'query')
+  return leave && insideGate(leave, (deadline) => databases.get(name).grant(peerId, deadline))
+}
+
+/** Stays inside the gate of a database until the lease has expired, so that an awake database does not fall asleep under it. */
+const insideGate = async <T>(
+  leave: () => void,
+  getLease: (deadline: Deadline) => Promise<T | undefined>,
+): Promise<T | undefined> => {
+  const deadline = new Deadline(GRANT_LIMIT_MS)
+  let lease: T | undefined
   try {
-    const { file, term, forMs } = await (isAsleep ? sleepingFiles.lend(name) : sessions.leads(name, proven))
-    const untilMs = monotonicMs() + forMs
-    const rate = admission.charge(principal, name, requests)
-    setTimeout(leave, untilMs - monotonicMs())
-    const account = accountOf(principal, database, record)
-    return { file, limits, term, sinceMs, untilMs, account, servedBy: network.peerId, ...(rate && { rate }) }
-  } catch (error) {
-    leave()
-    throw error
+    lease = await getLease(deadline)
+    return lease
+  } finally {
+    deadline.end()
+    if (lease === undefined) leave()
+    else setTimeout(leave, LEASE_MS)
   }
 }

@@ -1,5 +1,5 @@
 import { DbClusterError, ONLY_DATABASE, type Principal } from '@dbcluster/protocol'
-import type { RequestContext } from './components.js'
+import type { RequestContext } from '../routing/request-context.js'
 
 /**
  * The name of the database that is meant, which a credential for only one database need not tell.

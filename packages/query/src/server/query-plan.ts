@@ -1,7 +1,7 @@
+import { Deadline } from '@dbcluster/base'
 import type { Principal, RowsResult } from '@dbcluster/protocol'
-import { Deadline } from '../database/deadline.js'
 import type { QueryNode } from './components.js'
-import { perform } from './handlers.js'
+import { handle } from './handlers.js'
 
 /** An answer about usage waits no longer for a plan. */
 const PLAN_WITHIN_MS = 2_000
@@ -21,7 +21,7 @@ export const queryPlan = async (
   const request = { requestId: 'query-plan', timeoutMs: PLAN_WITHIN_MS, operation }
   const deadline = new Deadline(PLAN_WITHIN_MS)
   try {
-    const { result } = await perform(node, { from: node.network.peerId, hops: 0, principal, request, deadline })
+    const { result } = await handle(node, { from: node.network.peerId, hops: 0, principal, request, deadline })
     return (result as RowsResult).rows.map((row) => String(row[3]))
   } finally {
     deadline.end()

@@ -1,4 +1,4 @@
-import { LruMap } from '@dbcluster/auth'
+import { LruMap } from '@dbcluster/base'
 import type { RateState } from '@dbcluster/protocol'
 
 /** Callers whose rate is remembered; at the bound the one not seen for the longest starts anew. */

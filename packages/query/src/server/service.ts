@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import { Deadline, Mutex } from '@dbcluster/base'
 import {
   type CancelSignal,
   type ClientRequest,
@@ -11,6 +12,7 @@ import {
   encodeMessage,
   type ForwardRequest,
   ForwardRequestSchema,
+  LeaseMessageSchema,
   type Principal,
   type ResultMeta,
   timeLimitMs,
@@ -18,21 +20,22 @@ import {
   toErrorBody,
 } from '@dbcluster/protocol'
 import { AuditTrail, type Call } from '../admin/audit-trail.js'
-import { type CopiedState, type CopyOptions, copyWhole } from '../admin/transfers/copy-replica.js'
+import { type CopiedState, type CopyOptions, copyWhole } from '../admin/transfers/copy-whole.js'
 import { withBytes } from '../admin/transfers/part-file.js'
 import { Transfers } from '../admin/transfers/transfers.js'
-import { plannerOfNetwork } from '../database/check-statements.js'
-import { Deadline } from '../database/deadline.js'
+import type { LocalReplicas } from '../database/components.js'
 import type { DatabaseActivity } from '../database/gates.js'
-import { ReplicaSessions } from '../database/leases/running-replica.js'
-import { SleepingFiles } from '../database/leases/sleeping-file.js'
-import { LocalOperations } from '../database/local-operations.js'
+import type { LeaseHolder } from '../database/local-database.js'
+import { LocalDatabases } from '../database/local-databases.js'
+import { Operations } from '../database/operations.js'
+import type { RequestContext } from '../routing/request-context.js'
 import { Router } from '../routing/router.js'
 import { Admission, type Admitted, IN_PROGRESS_MAX } from './admission.js'
-import type { LocalReplicas, QueryComponents, QueryNode, RequestContext } from './components.js'
-import { type GrantedLease, grantLease, type LeaseRequest } from './grant-lease.js'
-import { perform } from './handlers.js'
+import type { QueryComponents, QueryNode } from './components.js'
+import { type GrantedLease, grantToFollower, grantToProcess, type LeaseRequest } from './grant-lease.js'
+import { handle } from './handlers.js'
 import { withDatabase } from './only-database.js'
+import { plannerOfNetwork } from './planner-of-network.js'
 import { queryPlan } from './query-plan.js'
 
 /** A message from a peer, and the signal that cancels it. */
@@ -55,36 +58,38 @@ type Served = { -readonly [K in keyof Call]: Call[K] }
 /** The node's side of the client protocol. Answers always come as a `ClientResponse`; nothing is thrown. */
 export class QueryService {
   readonly #node: QueryNode
-  readonly #local: LocalOperations
   readonly #admission: Admission
   readonly #clientChecker = createChecker(ClientRequestSchema)
   readonly #forwardChecker = createChecker(ForwardRequestSchema)
+  readonly #leaseChecker = createChecker(LeaseMessageSchema)
   readonly #onIdle: (() => void)[] = []
   /** Many databases may fall asleep at once. They are hashed one after the other. */
-  #lastHash: Promise<unknown> = Promise.resolve()
+  readonly #hashing = new Mutex()
   #inFlight = 0
   #draining = false
 
   constructor(given: QueryComponents) {
     const components = { ...given, replicas: presentReplicas(given), planner: plannerOfNetwork(given) }
     const { transfersDirectory: directory, network, gates } = components
-    const node = {
+    const databases = new LocalDatabases(components)
+    this.#node = {
       ...components,
-      sessions: new ReplicaSessions(components.replicas),
-      sleepingFiles: new SleepingFiles(components),
+      databases,
+      operations: new Operations(components, databases),
+      router: new Router(components, databases),
       transfers: new Transfers({ directory, peerId: network.peerId, quietMs: () => gates.quietMs() }),
       trail: new AuditTrail(components.audit, components.nowMs),
     }
-    this.#local = new LocalOperations(node)
     this.#admission = new Admission(components.admission, () => performance.now())
-    this.#node = { ...node, router: new Router({ ...node, local: this.#local }) }
   }
 
   /** As {@link handleClient}, without encoding: for the HTTP API of this node, which gives the result `withBytes`. */
   answer(from: string, request: ClientRequest): Answering {
     const deadline = deadlineOf(request)
     return {
-      response: this.#serve({ from, hops: 0, request, deadline }, () => this.#proven(request)),
+      response: this.#serve({ from, hops: 0, request, deadline }, () =>
+        this.#node.authenticator.authenticate(request.credential),
+      ),
       cancel: deadline.cancel,
     }
   }
@@ -93,7 +98,7 @@ export class QueryService {
   handleClient(incoming: IncomingRequest): Promise<Uint8Array> {
     return this.#handle(incoming, (message) => {
       const request = this.#clientChecker.check(message) as ClientRequest
-      return { hops: 0, request, principal: this.#proven(request) }
+      return { hops: 0, request, principal: this.#node.authenticator.authenticate(request.credential) }
     })
   }
 
@@ -102,17 +107,22 @@ export class QueryService {
     return this.#handle(incoming, (message) => this.#forwardChecker.check(message) as ForwardRequest)
   }
 
-  #proven({ credential }: ClientRequest): Promise<Principal> {
-    return this.#node.authenticator.authenticate(credential)
+  /** A request on `LEASE_PROTOCOL`. Let it come from members only. @throws DbClusterError `NOT_LEADER`, `INVALID_REQUEST` */
+  async handleLease({ from, payload }: IncomingRequest): Promise<Uint8Array> {
+    const message = this.#leaseChecker.check(decodeMessage(payload))
+    if (message.type === 'revoke') await this.#node.databases.revoke(message.name)
+    const offer = message.type === 'acquire' && !this.#draining && (await grantToFollower(this.#node, from, message))
+    return encodeMessage(offer || null)
   }
 
   /**
-   * Lets another process of this node read a database by itself for a moment; undefined where it may not. The request that comes
-   * here instead is told why.
+   * Grants a serving process a lease, under which it reads a database by itself.
+   * @param holder the process. Without it, only the leader and a sleeping replica grant leases
+   * @returns undefined if there is none. The process then sends the request here, and that response says why
    */
-  async grant(request: LeaseRequest): Promise<GrantedLease | undefined> {
+  async grant(request: LeaseRequest, holder?: LeaseHolder): Promise<GrantedLease | undefined> {
     if (this.#draining) return undefined
-    return grantLease(this.#node, this.#admission, request).catch(() => undefined)
+    return grantToProcess(this.#node, request, { admission: this.#admission, holder }).catch(() => undefined)
   }
 
   /** The steps of SQLite's plan for a statement, as {@link queryPlan} gets them. */
@@ -127,19 +137,16 @@ export class QueryService {
 
   /** What the replica here of a database that sleeps holds; undefined if it wakes before that is known. */
   hashContent(name: string): Promise<ContentHash | undefined> {
-    const { copies, sleepingFiles, transfersDirectory } = this.#node
-    const hash = (): Promise<ContentHash | undefined> =>
-      sleepingFiles.use(name, 'none', ({ path }, signal) =>
-        copies.hashContent(path, join(transfersDirectory, `hash-${name}`), { signal }),
-      )
-    const hashed = this.#lastHash.then(hash, hash)
-    this.#lastHash = hashed
-    return hashed
+    const { copies, databases, transfersDirectory } = this.#node
+    const scratch = join(transfersDirectory, `hash-${name}`)
+    return this.#hashing.run(() =>
+      databases.get(name).whileAsleep('none', ({ file }, signal) => copies.hashContent(file.path, scratch, { signal })),
+    )
   }
 
   /** Resolves when the file of a replica that sleeps is not used here any more. */
   releaseFile(path: string): Promise<void> {
-    return this.#node.sleepingFiles.release(path)
+    return this.#node.databases.release(path)
   }
 
   /** @deprecated Use `of` of the gates. */
@@ -150,7 +157,7 @@ export class QueryService {
   /** Refuses what comes from now on, and resolves when everything under way was answered. Idempotent. */
   drain(): Promise<void> {
     this.#draining = true
-    this.#local.close()
+    this.#node.operations.close()
     return this.#inFlight === 0 ? Promise.resolve() : new Promise((resolve) => this.#onIdle.push(resolve))
   }
 
@@ -187,11 +194,11 @@ export class QueryService {
     let response: ClientResponse
     this.#inFlight += 1
     try {
-      this.#checkFreeSpace()
+      this.#checkCapacity()
       served.principal = await open()
       const context = withDatabase(served as RequestContext)
       admitted = this.#admission.enter(context)
-      const { result, meta } = await perform(this.#node, context)
+      const { result, meta } = await handle(this.#node, context)
       const { rate } = admitted
       const durationMs = performance.now() - startedMs
       const reported: ResultMeta = { servedBy: this.#node.network.peerId, durationMs, ...meta }
@@ -209,7 +216,7 @@ export class QueryService {
     return response
   }
 
-  #checkFreeSpace(): void {
+  #checkCapacity(): void {
     if (this.#draining)
       throw new DbClusterError('SHUTTING_DOWN', 'this node is stopping', { hint: 'send the request to another node' })
     if (this.#inFlight <= IN_PROGRESS_MAX) return

@@ -11,8 +11,9 @@ import {
   toDbClusterError,
 } from '@dbcluster/protocol'
 import { checkFreeSpace, checkImportSize } from '../../database/disk.js'
-import type { QueryNode, RequestContext } from '../../server/components.js'
-import { checkMayCreate, checkQuota } from '../creation-checks.js'
+import type { RequestContext } from '../../routing/request-context.js'
+import type { AdminNode } from '../components.js'
+import { checkMayCreate, checkQuota } from '../create-database.js'
 import { checkEmpty, seedIfEmpty } from './empty-target.js'
 import type { Stage, TransferWork } from './transfer.js'
 import { STATUS_WAIT_MS } from './transfers.js'
@@ -39,7 +40,7 @@ const FIRST_ANSWER_MS = { import: 0, restore: STATUS_WAIT_MS } as const
  * @throws DbClusterError `CONFLICT`, `FORBIDDEN`, `QUOTA_EXCEEDED`, `CONCURRENCY_LIMITED`
  */
 export const beginDatabase = async (
-  node: QueryNode,
+  node: AdminNode,
   context: RequestContext,
   wanted: SeededDatabase,
 ): Promise<TransferStatus> => {
@@ -61,7 +62,7 @@ export const beginDatabase = async (
 }
 
 const makeDatabase = async (
-  node: QueryNode,
+  node: AdminNode,
   context: RequestContext,
   { work, ...wanted }: SeededDatabase & { readonly work: TransferWork },
 ): Promise<Stage> => {
@@ -95,7 +96,7 @@ const makeDatabase = async (
  * @throws DbClusterError `FORBIDDEN`, `QUOTA_EXCEEDED`
  */
 const checkAccess = (
-  node: QueryNode,
+  node: AdminNode,
   context: RequestContext,
   { database, replace }: SeededDatabase,
 ): DatabaseRecord | undefined => {
@@ -120,7 +121,7 @@ const COPIES_MAX = 3
  * @throws DbClusterError `REQUEST_TOO_LARGE`, `DISK_FULL` before anything is sent, if the size is known
  */
 export const receiveUpload = async (
-  { admission, copies, transfersDirectory }: QueryNode,
+  { admission, copies, transfersDirectory }: AdminNode,
   bytes = 0,
 ): Promise<FetchSeed> => {
   checkImportSize(bytes, admission.importMaxBytes)

@@ -1,7 +1,6 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
-import { effectiveReplicas } from '@dbcluster/metadata'
 import {
   type DatabaseRecord,
   type DataOperation,
@@ -11,10 +10,12 @@ import {
   type TransferStatus,
   toDbClusterError,
 } from '@dbcluster/protocol'
+import { hasHistory, nodeOf } from '../../database/placement.js'
 import { forward } from '../../routing/forwarder.js'
-import { historyOf } from '../../routing/locate.js'
-import type { QueryNode, RequestContext } from '../../server/components.js'
-import { copyWhole } from './copy-replica.js'
+import type { RequestContext } from '../../routing/request-context.js'
+import type { LocalWork } from '../../routing/router.js'
+import type { AdminNode } from '../components.js'
+import { copyWhole } from './copy-whole.js'
 
 /** A replica that is further behind leaves the work to the leader's. */
 const CATCH_UP_MAX_MS = 1_000
@@ -24,13 +25,32 @@ const CERTAIN: ReadonlySet<string> = new Set(['CANCELLED', 'CONCURRENCY_LIMITED'
 
 type ExportOperation = Extract<DataOperation, { readonly op: 'export' }>
 
+/** Begins an export on this node: from the leader, from a sleeping replica, or from a follower that has caught up. */
+export const exportWork = (node: AdminNode, context: RequestContext, operation: ExportOperation): LocalWork => ({
+  async readFile({ record }) {
+    const { name } = record
+    if (!node.gates.isClosed(name)) return exportAtFollower(node, context, { record, operation })
+    const lease = await node.databases.get(name).lease('strong', context.deadline)
+    return lease && beginExport(node, context, { name, operation })
+  },
+  async run({ record: { name } }, viaFollower) {
+    if (viaFollower)
+      throw new DbClusterError(
+        'NO_LEADER',
+        `the node of the leader of ${name} cannot be reached, and only it can export`,
+      )
+    await node.databases.get(name).leaseForWrite('strong', context.deadline)
+    return beginExport(node, context, { name, operation })
+  },
+})
+
 /**
  * Begins an export from the replica on this node, which has everything that was acknowledged before the request arrived. It may
  * sleep, and sleeps on.
  * @throws DbClusterError `CONCURRENCY_LIMITED`; why it failed, if it did so within a second
  */
-export const beginExport = (
-  node: Omit<QueryNode, 'router'>,
+const beginExport = (
+  node: AdminNode,
   { principal }: RequestContext,
   { name, operation }: { readonly name: string; readonly operation: ExportOperation },
 ): Promise<TransferStatus> => {
@@ -60,50 +80,43 @@ const changedMeanwhile = (name: string): DbClusterError =>
  * @returns undefined if the leader's node has to do it: there is no such replica here, or it is behind, or it cannot be copied
  * @throws DbClusterError `CONCURRENCY_LIMITED`, `TABLE_NOT_FOUND`
  */
-export const exportFollowing = async (
-  node: QueryNode,
+const exportAtFollower = async (
+  node: AdminNode,
   context: RequestContext,
   { record, operation }: { readonly record: DatabaseRecord; readonly operation: ExportOperation },
 ): Promise<TransferStatus | undefined> => {
   const { name } = record
-  if (context.hops > 0 || node.replicas.get(name) === undefined) return undefined
-  // The database does not sleep meanwhile.
-  const leave = node.gates.enter(name, 'export')
   try {
-    if (leave === undefined || !(await hasCaughtUp(node, context, record))) return undefined
+    if (context.hops > 0 || !(await hasCaughtUp(node, context, record))) return undefined
     return await beginExport(node, context, { name, operation })
   } catch (error) {
     if (CERTAIN.has(toDbClusterError(error).code)) throw error
     return undefined
-  } finally {
-    leave?.()
   }
 }
 
 /** Whether our replica follows, and has applied everything that was acknowledged before this call. */
 const hasCaughtUp = async (
-  { network, replicas, sessions }: QueryNode,
+  { network, databases }: AdminNode,
   context: RequestContext,
   record: DatabaseRecord,
 ): Promise<boolean> => {
-  const client = replicas.get(record.name)?.client
-  const leader = await sessions.leaderOf(record.name, context.deadline)
-  const placed = effectiveReplicas(record).find(({ raftId }) => raftId === leader)
-  if (client === undefined || placed === undefined || placed.peerId === network.peerId) return false
+  const replica = databases.running(record.name)
+  const leader = nodeOf(record, await replica?.leaderId(context.deadline))
+  if (replica === undefined || leader === undefined || leader === network.peerId) return false
   const untilMs = performance.now() + CATCH_UP_MAX_MS
   const { database } = splitInternalName(record.name)
-  const { result } = await forward(network, placed.peerId, context, {
+  const { result } = await forward(network, leader, context, {
     readOnly: true,
     operation: { op: 'locate', database },
     timeoutMs: CATCH_UP_MAX_MS,
   })
   const { applied } = result as OperationResults['locate']
-  const { clusterId, recovery } = historyOf(record)
   // Its node may know of another database of this name already.
-  if (applied?.clusterId !== clusterId || applied.recovery !== recovery) return false
+  if (applied === undefined || !hasHistory(record, applied)) return false
   while (performance.now() < untilMs) {
     context.deadline.check()
-    if ((await client.status({ timeoutMs: CATCH_UP_MAX_MS })).fsmIndex >= applied.index) return true
+    if ((await replica.client.status({ timeoutMs: CATCH_UP_MAX_MS })).fsmIndex >= applied.index) return true
     await pause(POLL_MS)
   }
   return false

@@ -1,3 +1,4 @@
+import { Deadline } from '@dbcluster/base'
 import type { CallerRequest } from '@dbcluster/coordinator'
 import {
   type DatabaseRecord,
@@ -9,8 +10,8 @@ import {
 } from '@dbcluster/protocol'
 import { SEAL_STATEMENTS } from '@dbcluster/rqlite'
 import { checkStatements } from '../../database/check-statements.js'
-import { Deadline } from '../../database/deadline.js'
-import type { QueryNode, RequestContext } from '../../server/components.js'
+import type { RequestContext } from '../../routing/request-context.js'
+import type { AdminNode } from '../components.js'
 
 /** Any request creates a missing database, so another empty one may take the name before the file does. */
 const ATTEMPTS_MAX = 3
@@ -24,7 +25,7 @@ interface Target {
 
 /** @throws DbClusterError `CONFLICT` if the database has a table or a view */
 export const checkEmpty = async (
-  node: QueryNode,
+  node: AdminNode,
   context: RequestContext,
   { database, record }: Target,
 ): Promise<void> => {
@@ -38,7 +39,7 @@ export const checkEmpty = async (
  * @throws DbClusterError `CONFLICT` if there is a table; the errors of the request `seed`
  */
 export const seedIfEmpty = async (
-  node: QueryNode,
+  node: AdminNode,
   context: RequestContext,
   { database, request }: { readonly database: string; readonly request: CallerRequest<'seed'> },
 ): Promise<void> => {
@@ -68,7 +69,7 @@ export const seedIfEmpty = async (
 }
 
 /** No request can create a table in the database after this. @throws DbClusterError `CONFLICT` if it has one */
-const seal = async (node: QueryNode, context: RequestContext, { database, record }: Target): Promise<void> => {
+const seal = async (node: AdminNode, context: RequestContext, { database, record }: Target): Promise<void> => {
   try {
     await run(node, context, { record, operation: { op: 'transaction', database, statements: [...SEAL_STATEMENTS] } })
   } catch (thrown) {
@@ -83,7 +84,7 @@ const seal = async (node: QueryNode, context: RequestContext, { database, record
 }
 
 /** A node that has met the seal may have been faster. */
-const deleteSealed = async ({ coordinator }: QueryNode, name: string, generation: number): Promise<void> => {
+const deleteSealed = async ({ coordinator }: AdminNode, name: string, generation: number): Promise<void> => {
   try {
     await coordinator.ask({ kind: 'delete', name, generation })
   } catch (error) {
@@ -92,22 +93,24 @@ const deleteSealed = async ({ coordinator }: QueryNode, name: string, generation
 }
 
 /** If this fails, the next requests to the database do the same. */
-const makeEmptyAgain = (node: QueryNode, name: string, sealed: number): Promise<unknown> =>
+const makeEmptyAgain = (node: AdminNode, name: string, sealed: number): Promise<unknown> =>
   deleteSealed(node, name, sealed)
     .then(() => node.coordinator.ask({ kind: 'ensure', name }))
     .catch(() => undefined)
 
 /** Runs an operation with its own time limit: the request that began the transfer may be over. */
 const run = async (
-  node: QueryNode,
+  node: AdminNode,
   context: RequestContext,
   { record, operation }: { readonly record: DatabaseRecord; readonly operation: DataOperation },
 ): Promise<unknown> => {
-  const { given, readOnly } = checkStatements(node, operation)
+  const { statements, readOnly } = checkStatements(node, operation)
   const deadline = new Deadline(LIMITS.queryTimeoutMs)
   try {
-    const request = { ...context.request, operation }
-    return (await node.router.route(record, { ...context, request, deadline, hops: 0, given, readOnly })).result
+    const { principal } = context
+    const own = { ...context, request: { ...context.request, operation }, deadline, hops: 0 }
+    const route = { record, operation, statements, readOnly, principal, deadline, context: own, local: node.operations }
+    return (await node.router.route(route)).result
   } finally {
     deadline.end()
   }

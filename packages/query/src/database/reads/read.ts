@@ -1,121 +1,101 @@
-import {
-  type Consistency,
-  DbClusterError,
-  type JsonRows,
-  type RowsResult,
-  toDbClusterError,
-  valuesOf,
-} from '@dbcluster/protocol'
-import type { Caller, DatabaseFile, FileReader, ReadFailure, ReadJob, ReadStatement, ReadsJob } from '@dbcluster/reader'
+import { DbClusterError, type JsonRows, type RowsResult, toDbClusterError } from '@dbcluster/protocol'
+import type { Caller, FileReader, ReadFailure, ReadJob, ReadStatement, ReadsJob } from '@dbcluster/reader'
 import { statementError } from '@dbcluster/rqlite'
-import { callOptions, type Execution } from '../execution.js'
-import { explainMarker, readFailure, withoutIndex } from '../failures.js'
-import { tooLarge } from './result-size.js'
+import type { CheckedStatement } from '../check-statements.js'
+import type { QueryLimits } from '../components.js'
+import { explainMarker, tooLarge, withoutIndex } from '../failures.js'
+import type { HeldLease } from '../leases/read-lease.js'
 
-/**
- * Reads from the file of this node's replica, once the replica may answer at this level. Undefined for the few results
- * that only rqlited can give.
- * @throws DbClusterError what SQLite says; `RESULT_TOO_LARGE`; `NOT_LEADER`, `DATABASE_UNAVAILABLE` where another try may help
- */
-export const readFile = (
-  execution: Execution,
-  statement: ReadStatement,
-  level: Consistency,
-): Promise<JsonRows | undefined> =>
-  atLevel(execution, level, (file, limits) =>
-    readRows(execution.reader, { file, statement, limits }, execution.deadline),
-  )
+/** Statements that only read. They see the database at one moment, and share the limits of one result. */
+export interface Reads extends Pick<ReadsJob, 'statements' | 'stopsAtFailure'> {
+  /** The same statements as the client sent them. Absent for the node's own reads. */
+  readonly checked?: readonly CheckedStatement[]
+}
 
-/** The rows of one statement of several, or why it failed. */
+/** The rows of one statement, or SQLite's error. */
 export type RowsOutcome = JsonRows | RowsResult | { readonly error: DbClusterError }
 
-/** As {@link readFile}, for several statements in one read transaction. What SQLite says of a statement is its outcome. */
-export const readFileTogether = (
-  execution: Execution,
-  reads: Pick<ReadsJob, 'statements' | 'stopsAtFailure'>,
-  level: Consistency,
-): Promise<readonly RowsOutcome[] | undefined> =>
-  atLevel(execution, level, async (file, limits) => {
-    const reading = execution.reader.readTogether?.({ file, limits, ...reads }, execution.deadline)
-    const outcomes = reading && (await explaining(reading, limits))
-    return outcomes?.map((outcome) => ('failure' in outcome ? { error: sqliteError(outcome.failure) } : outcome))
-  })
+/** Runs reads. @returns the outcome of each, up to the one that stopped them; undefined if this source cannot give the rows */
+export type ReadSource = (reads: Reads) => Promise<readonly RowsOutcome[] | undefined>
 
-const atLevel = async <T>(
-  { sessions, name, deadline, limits }: Execution,
-  level: Consistency,
-  read: (file: DatabaseFile, limits: ReadJob['limits']) => Promise<T>,
-): Promise<T> => {
-  const ofFile = (file: DatabaseFile): Promise<T> =>
-    read(file, { rowsMax: limits.resultRowsMax, bytesMax: limits.resultBytesMax })
+/** What reads a file, for whom, and within which limits. */
+export interface ReadContext {
+  /** Each method may decline a job by returning undefined. */
+  readonly reader: {
+    read(job: ReadJob, caller: Caller): Promise<JsonRows | undefined>
+    readTogether?: FileReader['readTogether']
+  }
+  readonly limits: Pick<QueryLimits, 'resultRowsMax' | 'resultBytesMax'>
+  readonly deadline: Caller
+}
+
+/**
+ * Reads the file of a replica. This is the only way to it, in the node and in serving processes, for the leader, a follower and a
+ * sleeping replica. Reads never enter the Raft log: nothing could end them there, and each replica would run them again at each start.
+ * @returns undefined for the few results that only rqlited can give
+ * @throws DbClusterError `RESULT_TOO_LARGE`; `DATABASE_UNAVAILABLE` if a retry may help
+ */
+export const read = async (
+  { reader, limits: { resultRowsMax, resultBytesMax }, deadline }: ReadContext,
+  { file, released }: HeldLease,
+  { statements, stopsAtFailure }: Reads,
+): Promise<readonly RowsOutcome[] | undefined> => {
+  if (released.aborted) throw fileInUse('rqlited needs the file')
+  const limits = { rowsMax: resultRowsMax, bytesMax: resultBytesMax }
+  const [statement] = statements
   try {
-    if (level === 'weak') return await sessions.readLeading(name, deadline, ofFile)
-    if (level !== 'none') return await sessions.readProven(name, deadline, ofFile)
-    return await sessions.readOwn(name, deadline, ofFile)
+    if (statement !== undefined && statements.length === 1) {
+      const rows = await reader.read({ file, statement, limits }, deadline)
+      return rows && [rows]
+    }
+    const outcomes = await reader.readTogether?.({ file, statements, limits, stopsAtFailure }, deadline)
+    return outcomes?.map((outcome) => ('failure' in outcome ? { error: sqliteError(outcome.failure) } : outcome))
   } catch (error) {
-    throw readFailure(error, deadline)
+    if (!isReadFailure(error)) throw toDbClusterError(error)
+    return failedRead(error, limits)
   }
 }
 
-/**
- * Rows that the node itself needs to know, such as those of the schema, as the leader has them.
- * @throws DbClusterError as {@link readFile} does
- */
-export const readForNode = async (execution: Execution, statement: ReadStatement): Promise<RowsResult> => {
-  const own = execution.viaFollower ? undefined : await readFile(execution, statement, 'weak')
-  if (own !== undefined) return valuesOf(own)
-  // What the node asks depends on no blob: those of a caller's statement stand where only its columns are wanted.
-  const params = statement.params.map((value) => (value instanceof Uint8Array ? null : value))
-  const options = { level: 'weak', ...callOptions(execution) } as const
-  const { results } = await execution.client.query([{ sql: statement.sql, params }], options)
-  const [result] = results
-  if (result === undefined) throw new DbClusterError('INTERNAL', 'rqlited left out a result')
-  if (result.error !== undefined) throw withoutIndex(result.error)
-  return result
+/** The rows of one statement. @returns undefined if the source cannot give them. @throws DbClusterError SQLite's error */
+export const readOne = async (
+  source: ReadSource,
+  statement: ReadStatement,
+): Promise<JsonRows | RowsResult | undefined> => {
+  const [outcome] = (await source({ statements: [statement], stopsAtFailure: true })) ?? []
+  if (outcome !== undefined && 'error' in outcome) throw outcome.error
+  return outcome
 }
-
-/**
- * Reads rows from a replica's file. Undefined for the few results that only rqlited can give.
- * @throws DbClusterError what SQLite says; `RESULT_TOO_LARGE`; `DATABASE_UNAVAILABLE` where another try may help
- */
-export const readRows = (
-  reader: Pick<FileReader, 'read'>,
-  job: ReadJob,
-  caller: Caller,
-): Promise<JsonRows | undefined> => explaining(reader.read(job, caller), job.limits)
-
-const explaining = <T>(read: Promise<T>, limits: ReadJob['limits']): Promise<T | undefined> =>
-  read.catch((error: unknown) => {
-    if (!isReadFailure(error)) throw toDbClusterError(error)
-    if (error.reason === 'unsupported' || error.reason === 'damaged') return undefined
-    throw explained(error, limits)
-  })
 
 const sqliteError = (message: string): DbClusterError => explainMarker(withoutIndex(statementError(message, 0)))
 
 const isReadFailure = (error: unknown): error is ReadFailure =>
   typeof error === 'object' && error !== null && 'name' in error && error.name === 'ReadFailure'
 
-const explained = ({ reason, message }: ReadFailure, { rowsMax, bytesMax }: ReadJob['limits']): DbClusterError => {
+const failedRead = (
+  { reason, message }: ReadFailure,
+  { rowsMax, bytesMax }: ReadJob['limits'],
+): readonly RowsOutcome[] | undefined => {
   switch (reason) {
     case 'sqlite':
-      return sqliteError(message)
-    case 'rows':
-      return tooLarge(`more than ${rowsMax} rows, the limit (sql.max_result_rows of the node)`, false)
-    case 'bytes':
-      return tooLarge(`more than ${bytesMax} bytes, the limit (sql.max_result_size of the node)`, false)
-    case 'killed':
-      // Not OVERLOADED: each further attempt would end two more processes.
-      return new DbClusterError('RESULT_TOO_LARGE', `the read needs more memory than a reader may have: ${message}`, {
-        hint: 'read fewer rows at a time, and compute smaller values',
-      })
+      return [{ error: sqliteError(message) }]
     case 'unsupported':
     case 'damaged':
+      return undefined
+    case 'rows':
+      throw tooLarge(`more than ${rowsMax} rows, the limit (sql.max_result_rows of the node)`, false)
+    case 'bytes':
+      throw tooLarge(`more than ${bytesMax} bytes, the limit (sql.max_result_size of the node)`, false)
+    case 'killed':
+      // Not OVERLOADED, which is retried: each attempt would end two more processes.
+      throw new DbClusterError('RESULT_TOO_LARGE', `the read needs more memory than a reader may have: ${message}`, {
+        hint: 'read fewer rows at a time, and compute smaller values',
+      })
     case 'moved':
-      return new DbClusterError(
-        'DATABASE_UNAVAILABLE',
-        `the replica on this node is starting or stopping: ${message}`,
-        { hint: 'send it again' },
-      )
+      throw fileInUse(message)
   }
 }
+
+const fileInUse = (why: string): DbClusterError =>
+  new DbClusterError('DATABASE_UNAVAILABLE', `the replica on this node is starting or stopping: ${why}`, {
+    hint: 'send it again',
+  })

@@ -1,9 +1,10 @@
 import { DbClusterError, type JsonRows, valuesOf } from '@dbcluster/protocol'
 import type { ReadStatement, Trial } from '@dbcluster/reader'
 import type { RqliteResult, RqliteStatement } from '@dbcluster/rqlite'
-import { type Execution, execute } from '../execution.js'
+import type { Execution } from '../execution.js'
+import type { StatementOutcome } from '../results.js'
 import { CHANGED_MARKER, checkVersion } from '../writes/data-version.js'
-import { AS_QUERY, type PlannedStatement, type StatementOutcome, writeUnits } from '../writes/write-units.js'
+import { AS_QUERY, type PlannedStatement, writeUnits } from '../writes/write-units.js'
 
 /** The last statement of what is only tried: it fails, and so everything before it is undone. */
 const UNDO_MARKER = 'dbcluster only tried this'
@@ -39,9 +40,9 @@ export const runFenced = async (
 
 /** Through the leader's rqlited. @param keeps whether what the statements do stays */
 export const onLeader =
-  (execution: Execution, keeps: boolean): Send =>
+  ({ database, deadline }: Execution, keeps: boolean): Send =>
   (statements) =>
-    execute(execution, keeps ? statements : [...statements, UNDO], { transaction: true, returnsRows: true })
+    database.commit(keeps ? statements : [...statements, UNDO], { deadline, transaction: true, returnsRows: true })
 
 /** On a copy of the database. There is no answer if a statement fails or takes too long, and then rqlited must be asked. */
 export const onCopy =

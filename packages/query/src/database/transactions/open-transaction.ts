@@ -5,24 +5,24 @@ import {
   toDbClusterError,
   type WriteResult,
 } from '@dbcluster/protocol'
-import type { DatabaseFile, Trial } from '@dbcluster/reader'
+import type { Trial } from '@dbcluster/reader'
 import { isRead, type TransactionControl, transactionControl } from '@dbcluster/sql'
 import { type CheckedStatement, planStatements } from '../check-statements.js'
 import type { Execution } from '../execution.js'
 import { atIndex, atStatement } from '../failures.js'
 import type { QueryGates } from '../gates.js'
-import { readForNode } from '../reads/read.js'
-import { checkResultSize } from '../reads/result-size.js'
+import type { LocalDatabase } from '../local-database.js'
+import { checkResultSize, type StatementOutcome } from '../results.js'
 import { deterministically } from '../writes/deterministic-writes.js'
 import { plainly, withExactRows } from '../writes/exact-rows.js'
+import { lookupsOf } from '../writes/known-schema.js'
 import { needsCheck, type Rehearsals } from '../writes/rehearse.js'
-import { DIFFERS_MARKER, type StatementOutcome } from '../writes/write-units.js'
+import { DIFFERS_MARKER } from '../writes/write-units.js'
 import { type FencedOutcome, onCopy, onLeader, runFenced } from './fenced.js'
 import { fixedMoment } from './fixed-moment.js'
 import { Journal } from './journal.js'
 import { readFenced } from './read-fenced.js'
 import { rollsBack } from './rolls-back.js'
-import type { WriteLocks } from './write-lock.js'
 
 /** What statements gave, up to the one that failed. */
 export interface Progress {
@@ -35,10 +35,7 @@ export interface Progress {
 /** What the open transactions of a node share. */
 export interface OpenTransactionComponents {
   readonly gates: Pick<QueryGates, 'enterAsleep'>
-  readonly writeLocks: WriteLocks
   readonly rehearsals: Pick<Rehearsals, 'check'>
-  /** Databases of which no copies are taken any more: rqlited did something else than a copy. */
-  readonly distrusted: Set<string>
   /** Takes memory from the share of the app. @throws DbClusterError `OVERLOADED` */
   readonly hold: (bytes: number) => () => void
   /** Takes a place for a copy from the share of the app; undefined if it has none left. */
@@ -52,7 +49,7 @@ export interface OpenTransactionComponents {
  */
 export class OpenTransaction {
   readonly #components: OpenTransactionComponents
-  readonly name: string
+  readonly database: LocalDatabase
   readonly clusterId: string
   /** Lets the database sleep. */
   readonly #leave: () => void
@@ -66,12 +63,12 @@ export class OpenTransaction {
   #version: number | undefined
   #hasEnded = false
 
-  constructor(components: OpenTransactionComponents, { name, clusterId, limits }: Execution) {
+  constructor(components: OpenTransactionComponents, { database, clusterId, limits }: Execution) {
     this.#components = components
     this.#journal = new Journal({ statementsMax: limits.statementsMax, hold: components.hold })
-    this.name = name
+    this.database = database
     this.clusterId = clusterId
-    this.#leave = components.gates.enterAsleep(name, 'interact')
+    this.#leave = components.gates.enterAsleep(database.name, 'interact')
   }
 
   /** Whether it keeps others from writing. */
@@ -80,8 +77,8 @@ export class OpenTransaction {
   }
 
   /** Keeps others from writing from now on. @throws DbClusterError `SQLITE_BUSY`, `TIMEOUT`, `CANCELLED` */
-  async takeWriteLock({ name, deadline }: Execution): Promise<void> {
-    this.#unlock ??= await this.#components.writeLocks.pass(name, true, deadline)
+  async takeWriteLock({ deadline }: Execution): Promise<void> {
+    this.#unlock ??= await this.database.writeLock.acquire('exclusive', deadline)
     if (this.#hasEnded) this.end()
   }
 
@@ -130,7 +127,7 @@ export class OpenTransaction {
 
   /** @throws DbClusterError a refusal has the index of its statement among these */
   async #runTogether(execution: Execution, statements: readonly Statement[], commits: boolean): Promise<Progress> {
-    const added = planStatements(execution.planner, statements).map((given) => ({ ...given, moment: fixedMoment() }))
+    const added = planStatements(execution.planner, statements).map((one) => ({ ...one, moment: fixedMoment() }))
     const before = this.#journal.writes
     if (added.length === 0 && before.length === 0) return { results: [] }
     for (const [index, { plan }] of added.entries()) atStatement(index, () => refusePartialFailure(plan.sql))
@@ -146,14 +143,14 @@ export class OpenTransaction {
     const unknown = errorsOf(all).find(({ code }) => code === 'OUTCOME_UNKNOWN')
     if (commits && unknown !== undefined) throw unknown
     const [undone] = errorsOf(all.slice(0, before.length))
-    if (undone !== undefined) throw this.#differs(execution, undone)
+    if (undone !== undefined) throw this.#differs(undone)
     const outcomes = all.slice(before.length)
     const results = outcomes.flatMap((outcome) => ('error' in outcome ? [] : [outcome.result]))
-    checkResultSize(results, execution.limits, commits && results.length === added.length)
+    checkResultSize(results, { limits: execution.limits, isApplied: commits && results.length === added.length })
     const isTried = typeof this.#copy === 'object'
-    const done = added.slice(0, results.length).map((given, at) => ({
-      ...given,
-      changed: isTried && given.plan.kind === 'write' ? results[at]?.rowsAffected : undefined,
+    const done = added.slice(0, results.length).map((one, at) => ({
+      ...one,
+      changed: isTried && one.plan.kind === 'write' ? results[at]?.rowsAffected : undefined,
     }))
     const [failure] = errorsOf(outcomes)
     const isOver = failure !== undefined && (await rollsBack(execution, sent.slice(0, all.length), failure))
@@ -161,9 +158,9 @@ export class OpenTransaction {
     return failure === undefined ? { results } : { results, failure, isOver }
   }
 
-  async #try(execution: Execution, given: readonly CheckedStatement[], keeps: boolean): Promise<Tried> {
+  async #try(execution: Execution, statements: readonly CheckedStatement[], keeps: boolean): Promise<Tried> {
     const earlier = this.#journal.writes.length
-    let sent = given
+    let sent = statements
     const attempt = async (rewritten: readonly CheckedStatement[]): Promise<readonly StatementOutcome[]> => {
       sent = rewritten
       const onlyReads = rewritten.every(({ plan }) => isRead(plan))
@@ -171,25 +168,25 @@ export class OpenTransaction {
         (keeps && !onlyReads ? undefined : await this.#tryOnCopy(execution, rewritten)) ??
         (onlyReads
           ? await readFenced(execution, rewritten, { version: this.#version, hasWriteLock: this.hasWriteLock })
-          : await this.#onLeader({ ...execution, given }, rewritten, keeps))
+          : await this.#onLeader({ ...execution, statements }, rewritten, keeps))
       if (done === undefined) throw new DbClusterError('INTERNAL', 'rqlited left out all results')
       this.#version = done.version
       return done.outcomes
     }
     try {
       return {
-        outcomes: await deterministically(execution, given, { transaction: true, repeatable: true }, attempt),
+        outcomes: await deterministically(execution, statements, { transaction: true, repeatable: true }, attempt),
         sent,
       }
     } catch (thrown) {
       const error = toDbClusterError(thrown)
       const { statementIndex: index } = error
       if (index === undefined || !isStatementRefusal(error)) throw error
-      throw index < earlier ? this.#differs(execution, error) : atIndex(error, index - earlier)
+      throw index < earlier ? this.#differs(error) : atIndex(error, index - earlier)
     }
   }
 
-  /** @param run has the statements as they were given */
+  /** @param execution has the statements as they were given */
   async #onLeader(
     execution: Execution,
     rewritten: readonly CheckedStatement[],
@@ -197,9 +194,9 @@ export class OpenTransaction {
   ): Promise<FencedOutcome | undefined> {
     const known = this.#journal.writes.length
     const rehearsed = { isMigration: false, known }
-    if (needsCheck(execution.given, rehearsed)) await this.#components.rehearsals.check(execution, rehearsed)
+    if (needsCheck(execution.statements, rehearsed)) await this.#components.rehearsals.check(execution, rehearsed)
     const earlier = rewritten.slice(0, known)
-    const exact = await withExactRows(rewritten.slice(known), (statement) => readForNode(execution, statement), earlier)
+    const exact = await withExactRows(rewritten.slice(known), lookupsOf(execution), earlier)
     return runFenced([...plainly(earlier), ...exact], this.#version, onLeader(execution, keeps))
   }
 
@@ -218,23 +215,21 @@ export class OpenTransaction {
   }
 
   /** Copies the database as it is now; undefined where that is not worth it, or fails: then rqlited gets the statements. */
-  async #takeCopy(
-    { name, foreignKeys, deadline, reader, sessions }: Execution,
-    proven: boolean,
-  ): Promise<Trial | undefined> {
-    this.#leaveCopyPlace = this.#components.distrusted.has(name) ? undefined : this.#components.takeCopyPlace()
+  async #takeCopy({ foreignKeys, deadline, reader }: Execution, proven: boolean): Promise<Trial | undefined> {
+    const { database } = this
+    this.#leaveCopyPlace = database.trustsCopies ? this.#components.takeCopyPlace() : undefined
     if (this.#leaveCopyPlace === undefined) return undefined
-    let trial: Trial | undefined
-    const copy = async ({ path }: DatabaseFile): Promise<Trial | undefined> => {
-      trial = await reader.copy(path, foreignKeys)
-      return trial
+    try {
+      const { file } = await database.leaseForWrite(proven ? 'strong' : 'none', deadline)
+      return await reader.copy(file.path, foreignKeys)
+    } catch {
+      return undefined
     }
-    return sessions[proven ? 'readProven' : 'readOwn'](name, deadline, copy).catch(() => void trial?.drop())
   }
 
   /** rqlited and the copy do not agree on a statement: their versions of SQLite differ. */
-  #differs(execution: Execution, cause: DbClusterError): DbClusterError {
-    this.#components.distrusted.add(execution.name)
+  #differs(cause: DbClusterError): DbClusterError {
+    this.database.trustsCopies = false
     const why = cause.message.includes(DIFFERS_MARKER) ? 'it changes another number of rows' : cause.message
     return new DbClusterError('SQLITE_BUSY_SNAPSHOT', `a statement does not do the same as before: ${why}`, {
       hint: 'nothing of the transaction was applied: run it again from its first statement',

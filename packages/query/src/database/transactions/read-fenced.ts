@@ -1,31 +1,49 @@
+import { type Consistency, DbClusterError, valuesOf } from '@dbcluster/protocol'
+import { planStatement } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import type { Execution } from '../execution.js'
-import { readTogether } from '../reads/read-together.js'
+import { asResults, readChecked } from '../reads/answer-read.js'
+import { readAtLeader } from '../reads/read-for-write.js'
+import { READ_VERSION } from '../writes/data-version.js'
 import { changed, type FencedOutcome } from './fenced.js'
 
 /** What a transaction relies on. */
 interface Fence {
-  /** Of the data that it began with; undefined before its first statement. */
+  /** The version of the data that it began with; undefined before its first statement. */
   readonly version: number | undefined
-  /** Whether writes of others wait for it. */
+  /** Whether other writes wait for it. */
   readonly hasWriteLock: boolean
 }
 
-const PROVEN = { level: 'strong', stopsAtFailure: true } as const
+const VERSION: CheckedStatement = { plan: planStatement(READ_VERSION) }
 
 /**
- * Runs reads of a transaction that has not written, on the replica's file.
- * @throws DbClusterError `SQLITE_BUSY_SNAPSHOT` if others have written since it began; as {@link readTogether} does
+ * Runs the reads of a transaction that has not written, on the replica's file.
+ * @throws DbClusterError `SQLITE_BUSY_SNAPSHOT` if others have written since it began; as {@link readAtLeader} does
  */
 export const readFenced = async (
   execution: Execution,
   reads: readonly CheckedStatement[],
   { version, hasWriteLock }: Fence,
 ): Promise<FencedOutcome> => {
-  if (version === undefined) return readTogether(execution, reads, PROVEN)
-  const read = await readTogether(execution, reads, { level: 'weak', stopsAtFailure: true })
+  if (version === undefined) return readWithVersion(execution, 'strong', reads)
+  const read = await readWithVersion(execution, 'weak', reads)
   // A batch changes its rows first and the version last. After a read through Raft, any batch that was running has ended.
-  const latest = hasWriteLock ? read : await readTogether(execution, [], PROVEN)
+  const latest = hasWriteLock ? read : await readWithVersion(execution, 'strong', [])
   if (read.version !== version || latest.version !== version) throw changed()
   return read
+}
+
+const readWithVersion = async (
+  execution: Execution,
+  level: Consistency,
+  statements: readonly CheckedStatement[],
+): Promise<FencedOutcome> => {
+  const [version, ...outcomes] =
+    (await readChecked((reads) => readAtLeader(execution, level, reads), [VERSION, ...statements], {
+      stopsAtFailure: true,
+    })) ?? []
+  if (version === undefined) throw new DbClusterError('INTERNAL', 'the version of the data is missing')
+  if ('error' in version) throw version.error
+  return { version: Number(valuesOf(version).rows[0]?.[0]), outcomes: asResults(statements, outcomes) }
 }

@@ -1,8 +1,8 @@
 import type { DbClusterError } from '@dbcluster/protocol'
 import { isRead, setClock, withLiterals } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
-import { type Execution, execute } from '../execution.js'
-import { readForNode } from '../reads/read.js'
+import type { Execution } from '../execution.js'
+import { readForWrite } from '../reads/read-for-write.js'
 
 const SCHEMA_SAYS_ROLLBACK = { sql: "SELECT 1 FROM sqlite_schema WHERE sql LIKE '%rollback%' LIMIT 1", params: [] }
 
@@ -26,12 +26,14 @@ export const rollsBack = async (
   const writes = statements.filter(({ plan }) => !isRead(plan))
   const mayRollBack =
     writes.some(({ plan }) => /rollback/i.test(plan.sql)) ||
-    (await readForNode(execution, SCHEMA_SAYS_ROLLBACK)).rows.length > 0
+    (await readForWrite(execution, SCHEMA_SAYS_ROLLBACK)).rows.length > 0
   if (!mayRollBack) return false
   const texts = writes.map(
     ({ plan, args, moment }) => `${setClock(moment?.().nowMs ?? Date.now())};${withLiterals(plan, args)}\n`,
   )
   const text = `${AS_WRITE};BEGIN IMMEDIATE;${texts.join(';')}`
-  const [, rollback] = await execute(execution, [{ sql: text }, { sql: 'ROLLBACK' }], {})
+  const [, rollback] = await execution.database.commit([{ sql: text }, { sql: 'ROLLBACK' }], {
+    deadline: execution.deadline,
+  })
   return rollback?.error !== undefined
 }

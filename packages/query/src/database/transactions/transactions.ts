@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { LruMap } from '@dbcluster/auth'
+import { LruMap } from '@dbcluster/base'
 import {
   DbClusterError,
   type InteractResult,
@@ -9,9 +9,8 @@ import {
   toDbClusterError,
   toErrorBody,
 } from '@dbcluster/protocol'
-import { mayRetry } from '../../routing/retry-policy.js'
 import type { Execution } from '../execution.js'
-import { readFailure } from '../failures.js'
+import { mayRetry } from '../failures.js'
 import { Shares } from '../shares.js'
 import { OpenTransaction, type OpenTransactionComponents } from './open-transaction.js'
 
@@ -74,8 +73,8 @@ export class Transactions {
   readonly #bytes = new Shares(BYTES_MAX)
   readonly #copies = new Shares(COPIES_MAX)
 
-  constructor(components: Pick<OpenTransactionComponents, 'gates' | 'writeLocks' | 'rehearsals'>) {
-    this.#components = { ...components, distrusted: new Set() }
+  constructor(components: Pick<OpenTransactionComponents, 'gates' | 'rehearsals'>) {
+    this.#components = components
   }
 
   /**
@@ -85,12 +84,13 @@ export class Transactions {
   async answer(execution: Execution, operation: InteractOperation, { app, scope }: Principal): Promise<InteractResult> {
     const { transaction, immediate, statements, end } = operation
     if (execution.viaFollower) {
-      throw new DbClusterError('NO_LEADER', `the node of the leader of ${execution.name} can't be reached`, {
+      throw new DbClusterError('NO_LEADER', `the node of the leader of ${execution.database.name} can't be reached`, {
         hint: 'send it again when another leader is elected',
       })
     }
     // A follower that has just started knows no leader, and tries requests itself. It must not answer for the leader.
-    if (transaction === undefined || !this.#knows(transaction)) await checkLeads(execution)
+    if (transaction === undefined || !this.#knows(transaction))
+      await execution.database.leaseForWrite('weak', execution.deadline)
     const held = transaction === undefined ? this.#begin(execution, app) : this.#take(execution, transaction)
     if (held === undefined) return this.#answerFormer(transaction ?? '', statements.length === 0 ? end : undefined)
     const note = (fate: Fate): void => this.#fates.set(transaction ?? '', fate)
@@ -162,9 +162,9 @@ export class Transactions {
     return held
   }
 
-  #take({ name, clusterId }: Execution, transaction: string): Held | undefined {
+  #take({ database, clusterId }: Execution, transaction: string): Held | undefined {
     const held = this.#idle.get(transaction)
-    if (held?.open.name !== name || held.open.clusterId !== clusterId) return undefined
+    if (held?.open.database !== database || held.open.clusterId !== clusterId) return undefined
     this.#forgetName(held)
     return held
   }
@@ -175,7 +175,7 @@ export class Transactions {
     const name = randomBytes(16).toString('hex')
     const idleSinceMs = performance.now()
     const check = (): void => {
-      const isWanted = open.hasWriteLock && this.#components.writeLocks.isWanted(open.name)
+      const isWanted = open.hasWriteLock && open.database.writeLock.isWanted
       if (isWanted || performance.now() - idleSinceMs >= IDLE_MS) this.#expire(held)
       else idle.timer = setTimeout(check, IDLE_WANTED_MS / 4)
     }
@@ -199,14 +199,6 @@ export class Transactions {
     held.idle = undefined
   }
 }
-
-/** @throws DbClusterError `NOT_LEADER`, and why the replica cannot be asked */
-const checkLeads = ({ sessions, name, deadline }: Execution): Promise<void> =>
-  sessions
-    .readLeading(name, deadline, async () => undefined)
-    .catch((error: unknown) => {
-      throw readFailure(error, deadline)
-    })
 
 const notFound = (fate: Fate | 'unknown'): DbClusterError => {
   const [message, hint] = MESSAGES[fate]

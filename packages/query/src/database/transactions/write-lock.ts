@@ -1,71 +1,52 @@
+import type { Deadline } from '@dbcluster/base'
 import { DbClusterError } from '@dbcluster/protocol'
-import type { Deadline } from '../deadline.js'
 
-/** How long a write waits for a transaction that stays open. */
+/** How long a write waits for an open transaction. */
 const WAIT_LIMIT_MS = 5_000
 
-interface Waiting {
-  readonly alone: boolean
-  pass(): void
-}
+/** Requests with writes share the lock. An open transaction that writes takes it alone. */
+export type LockMode = 'shared' | 'exclusive'
 
-interface Gate {
-  /** Requests with writes that are under way. */
-  writing: number
-  /** Whether a transaction has the database to itself. */
-  taken: boolean
-  /** The first one goes next. */
-  readonly waiting: Waiting[]
+interface Waiter {
+  readonly mode: LockMode
+  admit(): void
 }
 
 /**
- * One gate for each database, which all that write on this node's replica pass. Requests pass it side by side. An open transaction
- * that writes has it alone, so that it need not fail because of others. Whoever waits is let through in the order of arrival.
+ * Keeps other writers of one database waiting while an open transaction writes, so that it need not fail because of them. Waiters are
+ * admitted in the order of their arrival.
  *
- * It only saves work: that no update is lost is the task of the data's version.
+ * The lock only saves work. The version of the data prevents lost updates (`writes/data-version.ts`).
  */
-export class WriteLocks {
-  readonly #gates = new Map<string, Gate>()
+export class WriteLock {
+  readonly #waiters: Waiter[] = []
+  #sharers = 0
+  #isExclusive = false
 
-  /** Whether anybody waits because of a transaction. */
-  isWanted(name: string): boolean {
-    return (this.#gates.get(name)?.waiting.length ?? 0) > 0
+  /** Whether a request waits for the lock. */
+  get isWanted(): boolean {
+    return this.#waiters.length > 0
   }
 
   /**
-   * Passes the gate.
-   * @param alone waits until nobody else writes, and keeps them out
-   * @returns how to leave
+   * @returns a function that unlocks. It is idempotent
    * @throws DbClusterError `SQLITE_BUSY` after {@link WAIT_LIMIT_MS}; `TIMEOUT`, `CANCELLED`
    */
-  async pass(name: string, alone: boolean, deadline: Deadline): Promise<() => void> {
+  async acquire(mode: LockMode, deadline: Deadline): Promise<() => void> {
     deadline.check()
-    const gate = this.#gates.get(name) ?? { writing: 0, taken: false, waiting: [] }
-    this.#gates.set(name, gate)
-    const isFree = !gate.taken && gate.waiting.length === 0 && (!alone || gate.writing === 0)
-    if (isFree) enter(gate, alone)
-    else await this.#wait(name, gate, { alone, deadline })
-    let left = false
+    if (!this.isWanted && this.#isFree(mode)) this.#enter(mode)
+    else await this.#wait(mode, deadline)
+    let isHeld = true
     return () => {
-      if (left) return
-      left = true
-      if (alone) gate.taken = false
-      else gate.writing -= 1
-      this.#letThrough(name, gate)
+      if (!isHeld) return
+      isHeld = false
+      if (mode === 'exclusive') this.#isExclusive = false
+      else this.#sharers -= 1
+      this.#admitWaiters()
     }
   }
 
-  /** Does what writes, side by side with others. @throws as {@link pass}, and what the work throws */
-  async during<T>(name: string, deadline: Deadline, work: () => Promise<T>): Promise<T> {
-    const leave = await this.pass(name, false, deadline)
-    return work().finally(leave)
-  }
-
-  #wait(
-    name: string,
-    gate: Gate,
-    { alone, deadline }: { readonly alone: boolean; readonly deadline: Deadline },
-  ): Promise<void> {
+  #wait(mode: LockMode, deadline: Deadline): Promise<void> {
     return new Promise((resolve, reject) => {
       const end = (): void => {
         clearTimeout(timer)
@@ -73,45 +54,43 @@ export class WriteLocks {
       }
       const giveUp = (error: DbClusterError): void => {
         end()
-        gate.waiting.splice(gate.waiting.indexOf(waiting), 1)
+        this.#waiters.splice(this.#waiters.indexOf(waiter), 1)
         reject(error)
-        // Those behind may pass side by side with those that write.
-        this.#letThrough(name, gate)
+        // The waiters behind this one may share the lock with its holders.
+        this.#admitWaiters()
       }
-      const waiting: Waiting = {
-        alone,
-        pass: () => {
-          end()
-          resolve()
-        },
+      const admit = (): void => {
+        end()
+        resolve()
       }
-      gate.waiting.push(waiting)
+      const waiter: Waiter = { mode, admit }
+      this.#waiters.push(waiter)
       const timer = setTimeout(() => giveUp(busy()), WAIT_LIMIT_MS)
       const stopListening = deadline.onOver(giveUp)
     })
   }
 
-  #letThrough(name: string, gate: Gate): void {
-    for (let [next] = gate.waiting; next !== undefined; [next] = gate.waiting) {
-      if (gate.taken || (next.alone && gate.writing > 0)) return
-      gate.waiting.shift()
-      enter(gate, next.alone)
-      next.pass()
+  #admitWaiters(): void {
+    for (let [next] = this.#waiters; next !== undefined && this.#isFree(next.mode); [next] = this.#waiters) {
+      this.#waiters.shift()
+      this.#enter(next.mode)
+      next.admit()
     }
-    if (!gate.taken && gate.writing === 0) this.#gates.delete(name)
   }
-}
 
-const enter = (gate: Gate, alone: boolean): void => {
-  if (alone) gate.taken = true
-  else gate.writing += 1
+  #isFree(mode: LockMode): boolean {
+    return !this.#isExclusive && (mode === 'shared' || this.#sharers === 0)
+  }
+
+  #enter(mode: LockMode): void {
+    if (mode === 'exclusive') this.#isExclusive = true
+    else this.#sharers += 1
+  }
 }
 
 const busy = (): DbClusterError =>
   new DbClusterError(
     'SQLITE_BUSY',
     `database is locked: a transaction has been writing for ${WAIT_LIMIT_MS / 1_000} s`,
-    {
-      hint: 'nothing was applied: send it again, and keep transactions short',
-    },
+    { hint: 'nothing was applied: send it again, and keep transactions short' },
   )

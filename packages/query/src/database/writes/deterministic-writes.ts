@@ -16,8 +16,9 @@ import {
 import type { CheckedStatement } from '../check-statements.js'
 import type { Execution } from '../execution.js'
 import { atStatement, explainMarker, readFailure } from '../failures.js'
+import type { StatementOutcome } from '../results.js'
 import { isForOtherSchema } from './did-not-compile.js'
-import type { StatementOutcome } from './write-units.js'
+import { knownSchema } from './known-schema.js'
 
 const NOTHING_KNOWN: KnownSchema = new Map()
 
@@ -41,29 +42,29 @@ export interface WriteOptions {
  */
 export const deterministically = async (
   execution: Execution,
-  given: readonly CheckedStatement[],
+  statements: readonly CheckedStatement[],
   options: WriteOptions,
-  commitWrites: (given: readonly CheckedStatement[]) => Promise<readonly StatementOutcome[]>,
+  commitWrites: (statements: readonly CheckedStatement[]) => Promise<readonly StatementOutcome[]>,
 ): Promise<readonly StatementOutcome[]> => {
-  const first = await rewritten(execution, given, options, options.repeatable ? RANDOM_ROWS : RANDOM_ROWS_MAX)
+  const first = await rewritten(execution, statements, options, options.repeatable ? RANDOM_ROWS : RANDOM_ROWS_MAX)
   const outcomes = await commitWrites(first)
   if (!options.repeatable || !outcomes.some(isStale)) return outcomes.map(explained)
-  const second = await rewritten(execution, given, options, RANDOM_ROWS_MAX)
+  const second = await rewritten(execution, statements, options, RANDOM_ROWS_MAX)
   if (second.every(({ plan }, index) => plan.sql === first[index]?.plan.sql)) return outcomes.map(explained)
   return (await commitWrites(second)).map(explained)
 }
 
 const rewritten = async (
   execution: Execution,
-  given: readonly CheckedStatement[],
+  statements: readonly CheckedStatement[],
   { transaction }: WriteOptions,
   randomRows: number,
 ): Promise<readonly CheckedStatement[]> => {
   // Nothing enters a replica's state by reads alone.
-  if (given.every(({ plan }) => isRead(plan))) return given
-  let schema = await schemaFor(execution, given)
+  if (statements.every(({ plan }) => isRead(plan))) return statements
+  let schema = await schemaFor(execution, statements)
   let past = NO_PAST
-  return given.map((statement, index) =>
+  return statements.map((statement, index) =>
     atStatement(index, () => {
       // Outside of a transaction nothing depends on whether a read fails.
       if (isRead(statement.plan) && !transaction) return statement
@@ -79,10 +80,10 @@ const rewritten = async (
   )
 }
 
-const schemaFor = async (execution: Execution, given: readonly CheckedStatement[]): Promise<KnownSchema> => {
-  if (!given.some(({ plan, args }) => needsKnownSchema(plan, args))) return NOTHING_KNOWN
+const schemaFor = async (execution: Execution, statements: readonly CheckedStatement[]): Promise<KnownSchema> => {
+  if (!statements.some(({ plan, args }) => needsKnownSchema(plan, args))) return NOTHING_KNOWN
   try {
-    return await execution.schemas.of(execution)
+    return await knownSchema(execution)
   } catch (error) {
     throw readFailure(error, execution.deadline)
   }

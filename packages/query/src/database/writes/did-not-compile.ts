@@ -1,4 +1,4 @@
-import type { StatementOutcome } from './write-units.js'
+import type { StatementOutcome } from '../results.js'
 
 /** How SQLite's errors begin when a statement names what the schema does not have. */
 const OTHER_SCHEMA = /^(?:no such (?:table|column): |table .+ has no column named |\d+ values for \d+ columns$)/

@@ -7,47 +7,53 @@ import { boundRead } from '../reads/read-statement.js'
 import { exactReturning, returnsStar } from './returning.js'
 import type { PlannedStatement } from './write-units.js'
 
-/** Looks into the schema, at the leader, before anything is written. */
-export type Look = (statement: ReadStatement) => Promise<RowsResult>
+/** Questions about the schema, which the leader answers before anything is written. */
+export interface Lookups {
+  read(statement: ReadStatement): Promise<RowsResult>
+  /** The columns that `*` stands for. Only writes need it. */
+  columnsOf?(table: string): Promise<readonly string[]>
+}
 
-const COLUMNS_OF = 'SELECT name FROM pragma_table_xinfo(?) WHERE hidden <> 1 ORDER BY cid'
+/** Whether a statement gives rows to its caller. */
+export const needsExactRows = ({ plan, assert }: CheckedStatement): boolean =>
+  assert !== true && (plan.returning || isRead(plan))
 
 /**
- * Statements as they are sent, such that their rows come as SQLite holds them: rows of RETURNING and reads among writes.
- * How many columns a read has, and which ones `RETURNING *` gives, is looked up before; what cannot be told yet, because
- * the same transaction creates or alters the table, comes as rqlite gives it.
+ * Rewrites statements so that rqlite returns their rows as SQLite holds them: the rows of RETURNING, and of reads among writes. That
+ * needs their columns. If the same transaction creates or alters the table, the columns are unknown, and rqlite may convert values.
  * @param earlier statements of the same transaction that come before these
  */
 export const withExactRows = async (
-  given: readonly CheckedStatement[],
-  look: Look,
+  statements: readonly CheckedStatement[],
+  lookups: Lookups,
   earlier: readonly CheckedStatement[] = [],
 ): Promise<readonly PlannedStatement[]> => {
-  const all = [...earlier, ...given]
+  const all = [...earlier, ...statements]
   // The file still has the old columns of such a table, and their names would give other values.
   const isRedefined = ({ target }: StatementPlan, at: number): boolean =>
     all.slice(0, earlier.length + at).some(({ plan }) => redefines(plan, target))
   const hasDefinitions = all.some(({ plan }) => plan.kind === 'ddl')
-  const questions = given.map((one, at) =>
-    hasDefinitions && returnsStar(one.plan) && isRedefined(one.plan, at) ? undefined : questionFor(one),
+  const answers = await Promise.allSettled(
+    statements.map(async (one, at) =>
+      hasDefinitions && returnsStar(one.plan) && isRedefined(one.plan, at) ? [] : columnsOf(one, lookups),
+    ),
   )
-  // What cannot be read yet is made by the same transaction.
-  const answers = await Promise.allSettled(questions.map(async (question) => question && look(question)))
+  // SQLite refuses a lookup of what the same transaction has yet to create.
   const failed = answers.find(
     (answer) => answer.status === 'rejected' && toDbClusterError(answer.reason).status !== 400,
   )
   if (failed?.status === 'rejected') throw failed.reason
-  return given.map((statement, index) => {
+  return statements.map((statement, index) => {
     const answer = answers[index]
-    return plannedExactly(statement, answer?.status === 'fulfilled' ? answer.value : undefined)
+    return plannedExactly(statement, answer?.status === 'fulfilled' ? answer.value : [])
   })
 }
 
 const redefines = ({ verb, target }: StatementPlan, table: string | undefined): boolean =>
   (verb === 'ALTER TABLE' || verb === 'DROP TABLE') && target?.toLowerCase() === table?.toLowerCase()
 
-/** Statements whose rows come as rqlite gives them. */
-export const plainly = (given: readonly CheckedStatement[]): readonly PlannedStatement[] => given.map(plain)
+/** Binds statements without a rewrite. Their rows come as rqlite gives them. */
+export const plainly = (statements: readonly CheckedStatement[]): readonly PlannedStatement[] => statements.map(plain)
 
 const plain = (statement: CheckedStatement): PlannedStatement => {
   const bound = bind(statement.plan, statement.args)
@@ -55,29 +61,26 @@ const plain = (statement: CheckedStatement): PlannedStatement => {
   return { bound: statement.assert === true ? { ...bound, sql: assertionSql(bound.sql) } : bound, ...statement }
 }
 
-const questionFor = ({ plan, args, assert }: CheckedStatement): ReadStatement | undefined => {
-  if (returnsStar(plan)) return { sql: COLUMNS_OF, params: [plan.target ?? ''] }
-  if (assert === true || plan.kind !== 'read' || plan.explain) return undefined
-  return { ...boundRead(plan, args), sql: `SELECT * FROM (${plan.sql}\n) LIMIT 0` }
+/** The columns of a read, or of the table of `RETURNING *`. Other statements need none. */
+const columnsOf = async ({ plan, args, assert }: CheckedStatement, lookups: Lookups): Promise<readonly string[]> => {
+  if (returnsStar(plan)) return (await lookups.columnsOf?.(plan.target ?? '')) ?? []
+  if (assert === true || plan.kind !== 'read' || plan.explain) return []
+  return (await lookups.read({ ...boundRead(plan, args), sql: `SELECT * FROM (${plan.sql}\n) LIMIT 0` })).columns
 }
 
-const plannedExactly = (statement: CheckedStatement, answer: RowsResult | undefined): PlannedStatement => {
-  const { plan, args, assert } = statement
-  const planned = plain(statement)
-  if (assert === true || (!plan.returning && !isRead(plan))) return planned
+const plannedExactly = (statement: CheckedStatement, columns: readonly string[]): PlannedStatement => {
+  const { plan, args } = statement
+  if (!needsExactRows(statement)) return plain(statement)
   if (plan.returning) {
-    const columns = (answer?.rows ?? []).map(([name]) => String(name))
-    const known = !returnsStar(plan) || columns.length > 0
-    const exact = known ? exactReturning(plan, columns) : undefined
-    if (exact === undefined) return planned
-    return { ...planned, bound: bind(exact.plan, args), rows: exact.decode }
+    const exact = columns.length === 0 && returnsStar(plan) ? undefined : exactReturning(plan, columns)
+    return exact === undefined ? plain(statement) : { bound: bind(exact.plan, args), rows: exact.decode, ...statement }
   }
-  const exact = wrapForExactValues(plan, answer?.columns.length ?? 0)
-  if (exact === undefined) return planned
+  const exact = wrapForExactValues(plan, columns.length)
+  if (exact === undefined) return plain(statement)
   const rows = (own: RqliteResult, wrapped: RqliteResult | undefined): RowsResult => ({
     columns: own.columns,
     // A declared type says nothing of the values: a column can hold any, and a compound has the types of its first SELECT.
     rows: (wrapped?.rows ?? []).map((row) => exact.decodeRow(row)),
   })
-  return { ...planned, exactly: bind(exact.plan, args), rows }
+  return { exactly: bind(exact.plan, args), rows, ...plain(statement) }
 }

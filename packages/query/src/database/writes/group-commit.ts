@@ -1,139 +1,174 @@
-import { DbClusterError, isDbClusterError } from '@dbcluster/protocol'
-import type { RqliteClient, RqliteParameter } from '@dbcluster/rqlite'
-import type { Deadline } from '../deadline.js'
+import { Deadline } from '@dbcluster/base'
+import { DbClusterError, isDbClusterError, toDbClusterError } from '@dbcluster/protocol'
+import type { RqliteParameter, RqliteResult, RqliteStatement } from '@dbcluster/rqlite'
 import { writeFailure } from '../failures.js'
-import { type PlannedStatement, type StatementOutcome, writeUnits } from './write-units.js'
+import type { StatementOutcome } from '../results.js'
+import { type PlannedStatement, writeUnits } from './write-units.js'
 
-/** Statements that travel in one request at most. */
+/** Statements of one group. */
 const GROUP_MAX_STATEMENTS = 128
-/** Characters of their SQL and texts, about; the last one may exceed it. */
+/** Approximate characters of their SQL and arguments. The last statement may exceed it. */
 const GROUP_MAX_CHARS = 1024 * 1024
-/** Statements that wait for one database; further ones are refused with `OVERLOADED`. */
+/** Statements that wait for one database. Further ones are refused with `OVERLOADED`. */
 const QUEUE_MAX_STATEMENTS = 4_096
 
-/** Writers that were just answered are not waited for any longer. */
+/** The longest wait for writers that were just answered. */
 const RETURN_LIMIT_MS = 10
-/** After so many misses in a row, every 64th group waits. */
+/** After this many misses in a row, only every 64th group waits. */
 const MISSES_MAX = 6
 
+/** Sends statements as one entry of the Raft log. */
+export type Commit = (
+  statements: readonly RqliteStatement[],
+  options: { readonly deadline: Deadline; readonly transaction: boolean; readonly returnsRows: boolean },
+) => Promise<readonly RqliteResult[]>
+
 /** One write, and the caller that waits for it. */
-interface Waiting {
+interface Queued {
   readonly planned: PlannedStatement
   readonly deadline: Deadline
   readonly settle: (outcome: StatementOutcome) => void
-  sent: boolean
+  isSent: boolean
 }
 
 /**
- * Collects writes of one database while a request with writes is under way, and sends them as the next one: a request
- * costs rqlite one entry of the Raft log and its disk writes, however many statements it has. The first write of an idle
- * database goes with those that have arrived in the same turn of the event loop. Between two requests it waits a moment for those
- * who were just answered. Each statement has its own result and its own failure.
+ * Collects the writes of one database while a commit is in progress, and sends them as the next one. A commit costs one entry of the
+ * Raft log and its disk writes, however many statements it has. Each statement has its own result and its own failure.
  */
 export class GroupCommit {
-  /** A line is there while a request of it is under way. */
-  readonly #lines = new Map<RqliteClient, Line>()
+  readonly #commit: Commit
+  #queue: Queued[] = []
+  #isSending = false
+  /** Ends the wait for returning writers when the queue has this length. */
+  #awaited: { readonly length: number; readonly end: () => void } | undefined
+  /** Waits in a row after which most writers had not returned. */
+  #misses = 0
+  /** Groups that will be sent without a wait. */
+  #hurried = 0
+
+  constructor(commit: Commit) {
+    this.#commit = commit
+  }
 
   /**
-   * Carries one write out that gives no rows.
-   * @throws DbClusterError what the request as a whole failed with; for this caller, whose time may be over earlier than
-   * others', `OUTCOME_UNKNOWN` once it was sent
+   * Commits one write whose result is small.
+   * @returns its outcome, or the error of the whole commit. If the caller's deadline passes after the write was sent: `OUTCOME_UNKNOWN`
+   * @throws DbClusterError `OVERLOADED`, `TIMEOUT`, `CANCELLED`
    */
-  async write(client: RqliteClient, planned: PlannedStatement, deadline: Deadline): Promise<StatementOutcome> {
+  async write(planned: PlannedStatement, deadline: Deadline): Promise<StatementOutcome> {
     deadline.check()
-    const line = this.#lines.get(client)
-    if (line !== undefined && line.length >= QUEUE_MAX_STATEMENTS) throw overloaded()
+    if (this.#queue.length >= QUEUE_MAX_STATEMENTS) throw overloaded()
     return new Promise((resolve) => {
       const settle = (outcome: StatementOutcome): void => {
         stopListening()
         resolve(outcome)
       }
-      const waiting: Waiting = { planned, deadline, settle, sent: false }
+      const queued: Queued = { planned, deadline, settle, isSent: false }
       const stopListening = deadline.onOver((error) =>
-        settle({ error: waiting.sent ? writeFailure(error, deadline) : error }),
+        settle({ error: queued.isSent ? writeFailure(error, deadline) : error }),
       )
-      if (line === undefined) void this.#run(client, waiting)
-      else line.push(waiting)
+      this.#queue.push(queued)
+      if (this.#awaited?.length === this.#queue.length) this.#awaited.end()
+      if (!this.#isSending) void this.#sendAll()
     })
   }
 
-  async #run(client: RqliteClient, first: Waiting): Promise<void> {
-    const line = new Line()
-    this.#lines.set(client, line)
-    line.push(first)
+  async #sendAll(): Promise<void> {
+    this.#isSending = true
+    // Writes that arrive in the same turn of the event loop share the first group.
     await new Promise(setImmediate)
-    for (let group = line.take(); group.length > 0; group = line.take()) {
+    for (let group = this.#take(); group.length > 0; group = this.#take()) {
       const sentAtMs = performance.now()
-      await send(client, group)
-      if (line.length > 0) await line.awaitReturn(group.length, performance.now() - sentAtMs)
+      await this.#send(group)
+      if (this.#queue.length > 0) await this.#awaitReturn(group.length, performance.now() - sentAtMs)
     }
-    this.#lines.delete(client)
-  }
-}
-
-/** Writes that wait for one database. */
-class Line {
-  #waiting: Waiting[] = []
-  #enough = Number.POSITIVE_INFINITY
-  #onEnough = (): void => undefined
-  /** How often in a row nobody came back. */
-  #misses = 0
-  /** Groups that leave without waiting for anybody. */
-  #hurried = 0
-
-  get length(): number {
-    return this.#waiting.length
+    this.#isSending = false
+    this.#misses = 0
+    this.#hurried = 0
   }
 
-  push(one: Waiting): void {
-    this.#waiting.push(one)
-    if (this.#waiting.length >= this.#enough) this.#onEnough()
-  }
-
-  /**
-   * Callers that were just answered often write again at once. A group that left without them would split the callers into two halves
-   * that wait for each other. If they do not come back, the next groups leave at once.
-   * @param answered writes that were just answered
-   * @param tookMs how long that took; waiting for longer would not pay
-   */
-  async awaitReturn(answered: number, tookMs: number): Promise<void> {
-    if (this.#hurried > 0) {
-      this.#hurried -= 1
-      return
-    }
-    const before = this.#waiting.length
-    await this.#reaches(before + answered, Math.min(tookMs, RETURN_LIMIT_MS))
-    const returned = this.#waiting.length - before
-    this.#misses = 2 * returned < answered ? Math.min(this.#misses + 1, MISSES_MAX) : 0
-    if (this.#misses > 0) this.#hurried = 2 ** this.#misses
-  }
-
-  #reaches(length: number, limitMs: number): Promise<void> {
-    return new Promise((resolve) => {
-      const end = (): void => {
-        clearTimeout(timer)
-        this.#enough = Number.POSITIVE_INFINITY
-        resolve()
-      }
-      const timer = setTimeout(end, limitMs)
-      this.#enough = length
-      this.#onEnough = end
-    })
-  }
-
-  /** Takes out what is still wanted, up to the bounds of a request. */
-  take(): readonly Waiting[] {
-    const group: Waiting[] = []
+  /** Takes the writes whose callers still wait, up to the limits of a group. */
+  #take(): readonly Queued[] {
+    const group: Queued[] = []
     let taken = 0
     for (let chars = 0; group.length < GROUP_MAX_STATEMENTS && chars < GROUP_MAX_CHARS; taken += 1) {
-      const next = this.#waiting[taken]
+      const next = this.#queue[taken]
       if (next === undefined) break
       if (next.deadline.error !== undefined) continue
       group.push(next)
       chars += charsOf(next.planned)
     }
-    this.#waiting = this.#waiting.slice(taken)
+    this.#queue = this.#queue.slice(taken)
     return group
+  }
+
+  /** A caller that cancels does not end the commit. It lasts until the latest deadline of its callers. */
+  async #send(group: readonly Queued[]): Promise<void> {
+    const deadline = new Deadline(Math.max(1, ...group.map((one) => Math.ceil(one.deadline.leftMs()))))
+    for (const one of group) one.isSent = true
+    try {
+      const planned = group.map((one) => one.planned)
+      const together = planned.length > 1 ? await this.#asTransaction(planned, deadline) : undefined
+      const outcomes = together ?? (await this.#commitUnits(planned, false, deadline))
+      for (const [index, { settle }] of group.entries()) settle(outcomes[index] as StatementOutcome)
+    } catch (error) {
+      for (const { settle } of group) settle({ error: toDbClusterError(error) })
+    } finally {
+      deadline.end()
+    }
+  }
+
+  /**
+   * One transaction takes half of SQLite's time.
+   * @returns undefined if a statement failed. Then none was applied, and each must get its own outcome
+   */
+  async #asTransaction(
+    planned: readonly PlannedStatement[],
+    deadline: Deadline,
+  ): Promise<readonly StatementOutcome[] | undefined> {
+    try {
+      const outcomes = await this.#commitUnits(planned, true, deadline)
+      const failed = outcomes.find((outcome) => 'error' in outcome)
+      if (failed === undefined) return outcomes
+      // The replicas may differ in what they applied, so nothing may be sent again.
+      return failed.error.code === 'OUTCOME_UNKNOWN' ? planned.map(() => failed) : undefined
+    } catch (error) {
+      if (isDbClusterError(error) && error.code === 'SQLITE_CONSTRAINT_FOREIGNKEY') return undefined
+      throw error
+    }
+  }
+
+  async #commitUnits(
+    planned: readonly PlannedStatement[],
+    transaction: boolean,
+    deadline: Deadline,
+  ): Promise<readonly StatementOutcome[]> {
+    const { statements, returnsRows, collect } = writeUnits(planned, transaction)
+    return collect(await this.#commit(statements, { deadline, transaction, returnsRows }))
+  }
+
+  /**
+   * Callers that were just answered often write again at once. A group without them would split the callers into two halves that wait
+   * for each other. If they do not return, the next groups are sent without a wait.
+   * @param answered the size of the last group
+   * @param tookMs how long its commit took. A longer wait would not pay
+   */
+  async #awaitReturn(answered: number, tookMs: number): Promise<void> {
+    if (this.#hurried > 0) {
+      this.#hurried -= 1
+      return
+    }
+    const before = this.#queue.length
+    let timer: NodeJS.Timeout | undefined
+    await new Promise<void>((end) => {
+      timer = setTimeout(end, Math.min(tookMs, RETURN_LIMIT_MS))
+      this.#awaited = { length: before + answered, end }
+    })
+    clearTimeout(timer)
+    this.#awaited = undefined
+    const returned = this.#queue.length - before
+    this.#misses = 2 * returned < answered ? Math.min(this.#misses + 1, MISSES_MAX) : 0
+    if (this.#misses > 0) this.#hurried = 2 ** this.#misses
   }
 }
 
@@ -144,51 +179,6 @@ const charsOfParam = (param: RqliteParameter): number => {
 
 const charsOf = ({ bound: { sql, params = [] } }: PlannedStatement): number =>
   params.reduce<number>((sum, param) => sum + charsOfParam(param), sql.length)
-
-/** One caller that cancels does not end the request. It lasts until the latest deadline of its callers. */
-const send = async (client: RqliteClient, group: readonly Waiting[]): Promise<void> => {
-  const timeoutMs = Math.max(1, ...group.map(({ deadline }) => Math.ceil(deadline.leftMs())))
-  for (const one of group) one.sent = true
-  try {
-    const planned = group.map((one) => one.planned)
-    const together = planned.length > 1 ? await allAtOnce(client, planned, timeoutMs) : undefined
-    const outcomes = together ?? (await eachByItself(client, planned, timeoutMs))
-    for (const [index, { settle }] of group.entries()) settle(outcomes[index] as StatementOutcome)
-  } catch (error) {
-    for (const { settle, deadline } of group) settle({ error: writeFailure(error, deadline) })
-  }
-}
-
-/**
- * Carries statements out as one transaction, which takes half of SQLite's time. Undefined if one of them failed: then none
- * was applied, and each must have its own outcome.
- */
-const allAtOnce = async (
-  client: RqliteClient,
-  planned: readonly PlannedStatement[],
-  timeoutMs: number,
-): Promise<readonly StatementOutcome[] | undefined> => {
-  const { statements, collect } = writeUnits(planned, true)
-  try {
-    const outcomes = collect(await client.execute(statements, { transaction: true, timeoutMs }))
-    const failed = outcomes.find((outcome) => 'error' in outcome)
-    // The replicas may differ in what they applied: nothing must be sent again.
-    if (failed === undefined) return outcomes
-    return failed.error.code === 'OUTCOME_UNKNOWN' ? planned.map(() => failed) : undefined
-  } catch (error) {
-    if (isDbClusterError(error) && error.code === 'SQLITE_CONSTRAINT_FOREIGNKEY') return undefined
-    throw error
-  }
-}
-
-const eachByItself = async (
-  client: RqliteClient,
-  planned: readonly PlannedStatement[],
-  timeoutMs: number,
-): Promise<readonly StatementOutcome[]> => {
-  const { statements, collect } = writeUnits(planned, false)
-  return collect(await client.execute(statements, { timeoutMs }))
-}
 
 const overloaded = (): DbClusterError =>
   new DbClusterError('OVERLOADED', `${QUEUE_MAX_STATEMENTS} writes wait for this database already`, {

@@ -4,7 +4,7 @@ import { assertionSql } from '@dbcluster/rqlite'
 import { isRead, type StatementPlan } from '@dbcluster/sql'
 import { bytesOfStatements, type CheckedStatement } from '../check-statements.js'
 import type { Execution } from '../execution.js'
-import { type RowsOutcome, readFileTogether } from '../reads/read.js'
+import { type ReadContext, type RowsOutcome, read } from '../reads/read.js'
 import { boundRead } from '../reads/read-statement.js'
 import { costOf, type PlanStep } from './plan-cost.js'
 
@@ -23,11 +23,11 @@ const hasQuery = ({ plan }: CheckedStatement): boolean =>
   plan.recursive ||
   (plan.kind === 'read' ? !plan.explain : HAS_QUERY.test(plan.sql) && !/^CREATE (?:VIEW|TRIGGER)$/.test(plan.verb))
 
-const mayScan = (given: CheckedStatement): boolean => hasQuery(given) || /^(?:UPDATE|DELETE)$/.test(given.plan.verb)
+const mayScan = (one: CheckedStatement): boolean => hasQuery(one) || /^(?:UPDATE|DELETE)$/.test(one.plan.verb)
 
 /** Whether statements need {@link mayTakeLong} at all. A few that each pass over one table at most do not. */
-export const needsEstimate = (given: readonly CheckedStatement[]): boolean =>
-  given.some(hasQuery) || (given.length > PASSES_MAX && given.filter(mayScan).length > PASSES_MAX)
+export const needsEstimate = (statements: readonly CheckedStatement[]): boolean =>
+  statements.some(hasQuery) || (statements.length > PASSES_MAX && statements.filter(mayScan).length > PASSES_MAX)
 
 /** What is about to go to rqlited. */
 export interface Estimated {
@@ -43,18 +43,18 @@ export interface Estimated {
  * @throws DbClusterError `TIMEOUT`; `NOT_LEADER`, `DATABASE_UNAVAILABLE` where another try may help
  */
 export const mayTakeLong = async (execution: Execution, { known, fileBytes }: Estimated): Promise<boolean> => {
-  const { given } = execution
+  const { statements } = execution
   const queriesAfter = (isDefinition: (plan: StatementPlan) => boolean): readonly CheckedStatement[] => {
-    const at = given.findIndex(({ plan }) => plan.kind === 'ddl' && isDefinition(plan))
-    return at < 0 ? [] : given.slice(Math.max(known, at + 1)).filter(hasQuery)
+    const at = statements.findIndex(({ plan }) => plan.kind === 'ddl' && isDefinition(plan))
+    return at < 0 ? [] : statements.slice(Math.max(known, at + 1)).filter(hasQuery)
   }
   // Plans are made for the schema of the file. A new table or index makes none of them worse, but other definitions can.
   if (queriesAfter(({ verb }) => /^(?:DROP|ALTER)/.test(verb)).length > 0) return true
-  const added = given.slice(known).filter(mayScan)
+  const added = statements.slice(known).filter(mayScan)
   const plans = await tryOnFile(execution, added)
   if (plans === undefined || queriesAfter(() => true).some(({ plan }) => plans.get(plan.sql) === undefined)) return true
   // Rows that the statements bring with them. A read was tried on all others.
-  let newRows = bytesOfStatements(given) / ELEMENT_MIN_BYTES
+  let newRows = bytesOfStatements(statements) / ELEMENT_MIN_BYTES
   const oldRows = fileBytes / ROW_MIN_BYTES
   const stepsMax = Math.max(STEPS_MAX, PASSES_MAX * oldRows)
   let steps = 0
@@ -69,20 +69,22 @@ export const mayTakeLong = async (execution: Execution, { known, fileBytes }: Es
 /** @returns the plans by the statements' texts, and none for those that do not compile; undefined if the reads give too much */
 const tryOnFile = async (
   execution: Execution,
-  given: readonly CheckedStatement[],
+  statements: readonly CheckedStatement[],
 ): Promise<ReadonlyMap<string, readonly PlanStep[] | undefined> | undefined> => {
-  const distinct = [...new Map(given.map((one) => [one.plan.sql, one])).values()]
+  const distinct = [...new Map(statements.map((one) => [one.plan.sql, one])).values()]
   const explained = distinct.map((one): ReadStatement => {
     const bound = boundRead(one.plan, one.args)
     return { ...bound, sql: `EXPLAIN QUERY PLAN ${bound.sql}` }
   })
-  const reads = given.filter(({ plan }) => isRead(plan))
-  const read = (statements: readonly ReadStatement[], limits = execution.limits) =>
-    readFileTogether({ ...execution, limits }, { statements, stopsAtFailure: false }, 'none')
+  const reads = statements.filter(({ plan }) => isRead(plan))
+  const { database, deadline, reader } = execution
+  const lease = await database.leaseForWrite('none', deadline)
+  const tryOut = (tried: readonly ReadStatement[], limits: ReadContext['limits']): ReturnType<typeof read> =>
+    read({ reader, limits, deadline }, lease, { statements: tried, stopsAtFailure: false })
   try {
-    const outcomes = await read(explained, { ...execution.limits, ...PLAN_LIMITS })
+    const outcomes = await tryOut(explained, PLAN_LIMITS)
     if (outcomes === undefined) return undefined
-    if (reads.length > 0) await read(reads.map(asTried))
+    if (reads.length > 0) await tryOut(reads.map(asTried), execution.limits)
     return new Map(distinct.map(({ plan }, at) => [plan.sql, stepsOf(outcomes[at])]))
   } catch (error) {
     if (toDbClusterError(error).code === 'RESULT_TOO_LARGE') return undefined

@@ -4,17 +4,17 @@ import { join } from 'node:path'
 import { isDbClusterError, splitInternalName } from '@dbcluster/protocol'
 import { statementError } from '@dbcluster/rqlite'
 import { withLiterals } from '@dbcluster/sql'
-import { copyReplica } from '../../admin/transfers/copy-replica.js'
-import type { QueryComponents } from '../../server/components.js'
 import type { CheckedStatement } from '../check-statements.js'
+import type { DatabaseComponents } from '../components.js'
+import { copyFile } from '../copy-file.js'
 import { sizeOf } from '../disk.js'
 import type { Execution } from '../execution.js'
-import { tooLarge } from '../reads/result-size.js'
+import { tooLarge } from '../failures.js'
+import type { StatementOutcome } from '../results.js'
 import { Shares } from '../shares.js'
 import { deterministically } from './deterministic-writes.js'
 import { mayTakeLong, needsEstimate } from './may-take-long.js'
 import { checkWithoutForeignKeys } from './without-foreign-keys.js'
-import type { StatementOutcome } from './write-units.js'
 
 /** In smaller databases, a migration that fails is undone within milliseconds. */
 const LARGE_BYTES = 16 * 1024 * 1024
@@ -25,7 +25,7 @@ const WAIT_POLL_MS = 50
 /** The copy is of no use afterwards. */
 const ONCE = { transaction: true, repeatable: false }
 
-type Components = Pick<QueryComponents, 'copies' | 'replicas' | 'transfersDirectory'>
+type Components = Pick<DatabaseComponents, 'copies' | 'replicas' | 'transfersDirectory'>
 
 /** What is about to go to rqlited: the statements of a run. */
 export interface Rehearsed {
@@ -36,8 +36,8 @@ export interface Rehearsed {
 }
 
 /** Whether statements need {@link Rehearsals.check} at all. */
-export const needsCheck = (given: readonly CheckedStatement[], { isMigration, known }: Rehearsed): boolean =>
-  isMigration || needsEstimate(known === 0 ? given : given.slice(known))
+export const needsCheck = (statements: readonly CheckedStatement[], { isMigration, known }: Rehearsed): boolean =>
+  isMigration || needsEstimate(known === 0 ? statements : statements.slice(known))
 
 /**
  * Runs requests with writes on a private copy first, where they hold up nobody. rqlited runs one write after the other, cannot end
@@ -60,18 +60,18 @@ export class Rehearsals {
     execution: Execution,
     { isMigration, known }: Rehearsed,
   ): Promise<readonly StatementOutcome[] | undefined> {
-    const { given, name, deadline } = execution
-    if (isMigration) checkWithoutForeignKeys(given)
-    const fileBytes = await sizeOf(this.#components.replicas.file(name))
-    const mayNotEnd = given.slice(known).some(({ plan }) => plan.recursive)
+    const { statements, deadline, database } = execution
+    if (isMigration) checkWithoutForeignKeys(statements)
+    const fileBytes = await sizeOf(database.path)
+    const mayNotEnd = statements.slice(known).some(({ plan }) => plan.recursive)
     // The file of a follower may be behind.
     const failsEarly = isMigration && fileBytes >= LARGE_BYTES && !execution.viaFollower
     const isNeeded =
       mayNotEnd ||
       failsEarly ||
-      (needsEstimate(given.slice(known)) && (await mayTakeLong(execution, { known, fileBytes })))
+      (needsEstimate(statements.slice(known)) && (await mayTakeLong(execution, { known, fileBytes })))
     if (!isNeeded) return undefined
-    const { app } = splitInternalName(name)
+    const { app } = splitInternalName(database.name)
     let leave = this.#running.take(app)
     for (; leave === undefined; leave = this.#running.take(app)) await deadline.pause(WAIT_POLL_MS)
     const directory = join(this.#components.transfersDirectory, `rehearsal-${randomUUID()}`)
@@ -92,9 +92,12 @@ export class Rehearsals {
   }
 
   /** Undefined where the disk has no room for a copy. The writes themselves may need little, so they go ahead unless they may not end. */
-  async #copy({ name, deadline }: Execution, directory: string, mayNotEnd: boolean): Promise<string | undefined> {
+  async #copy({ database, deadline }: Execution, directory: string, mayNotEnd: boolean): Promise<string | undefined> {
     try {
-      return await copyReplica(this.#components, name, { directory, signal: deadline.signal })
+      const { copies, replicas } = this.#components
+      const target = { to: join(directory, 'copy.sqlite'), signal: deadline.signal, files: 2 }
+      await replicas.readFile(database.name, (path, ending) => copyFile(copies, { path, ending }, target))
+      return target.to
     } catch (error) {
       if (!mayNotEnd && isDbClusterError(error) && error.code === 'DISK_FULL') return undefined
       throw error
@@ -102,12 +105,12 @@ export class Rehearsals {
   }
 
   #rehearse(execution: Execution, copy: string, failsEarly: boolean): Promise<readonly StatementOutcome[]> {
-    const { given, deadline, foreignKeys } = execution
+    const { statements, deadline, foreignKeys } = execution
     const { resultRowsMax: rowsMax, resultBytesMax: bytesMax } = execution.limits
-    return deterministically(execution, given, ONCE, async (rewritten) => {
-      const statements = rewritten.map(({ plan, args }) => withLiterals(plan, args))
+    return deterministically(execution, statements, ONCE, async (rewritten) => {
+      const texts = rewritten.map(({ plan, args }) => withLiterals(plan, args))
       // A batch goes on after a failure, and rqlited's SQLite may accept what this one refuses.
-      const about = { copy, statements, foreignKeys, goesOn: !failsEarly, limits: { rowsMax, bytesMax } }
+      const about = { copy, statements: texts, foreignKeys, goesOn: !failsEarly, limits: { rowsMax, bytesMax } }
       const { failed, isTooLarge } = await this.#components.copies.rehearse(about, { signal: deadline.signal })
       if (isTooLarge === true) {
         throw tooLarge(
@@ -116,7 +119,7 @@ export class Rehearsals {
         )
       }
       if (failed === undefined) return []
-      const before = given.slice(0, failed.at).map(() => ({ result: { rowsAffected: 0, lastInsertId: 0 } }))
+      const before = statements.slice(0, failed.at).map(() => ({ result: { rowsAffected: 0, lastInsertId: 0 } }))
       return [...before, { error: statementError(failed.message, 0) }]
     })
   }

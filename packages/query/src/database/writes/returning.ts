@@ -9,6 +9,7 @@ import {
   storageClasses,
   type Token,
 } from '@dbcluster/sql'
+import type { CheckedStatement } from '../check-statements.js'
 
 /** As many columns are asked for twice; beyond, values come as rqlite gives them. SQLite's bound on columns is 2000. */
 const MAX_COLUMNS = 500
@@ -22,6 +23,30 @@ export interface ExactReturning {
 /** Whether `RETURNING *` is among what a statement gives: then the columns of its table must be known. */
 export const returnsStar = (plan: StatementPlan): boolean =>
   plan.returning && returningOf(plan)?.expressions.includes('*') === true
+
+const COLUMN = /^(?:\*|(?:(?:\w+|"[^"]+"|`[^`]+`)\.)?(?:[a-z_]\w*|"[^"]+"|`[^`]+`))$/i
+/** Rows that were in the database before. Texts in quotes match too, and then the statement is sent alone. */
+const OTHER_ROWS = /\bselect\b|\bdo\s+update\b/i
+
+/**
+ * Whether an INSERT returns only columns of the rows that it brings, as ORMs ask for. Such a result is about as small as the statement.
+ * It also has no infinite REAL, which rqlite cannot send.
+ */
+export const returnsOwnRows = ({ plan, args = [] }: CheckedStatement): boolean =>
+  plan.isInsert &&
+  !OTHER_ROWS.test(plan.sql) &&
+  returningOf(plan)?.expressions.every((expression) => COLUMN.test(expression)) === true &&
+  ![...Object.values(args), ...literalsOf(plan.sql)].some(isInfinite)
+
+const literalsOf = (sql: string): readonly string[] =>
+  significantTokens(sql).flatMap(({ type, start, end }) => {
+    if (type === 'string') return sql.slice(start + 1, end - 1)
+    return type === 'number' ? sql.slice(start, end) : []
+  })
+
+/** A column with a numeric type stores the text `9e999` as infinity too. */
+const isInfinite = (value: unknown): boolean =>
+  (typeof value === 'number' || typeof value === 'string') && Math.abs(Number(value)) === Number.POSITIVE_INFINITY
 
 /**
  * Adds to what a RETURNING gives, behind its own columns, the same values in a form that rqlite does not convert. The

@@ -1,117 +1,84 @@
-import {
-  type ErrorBody,
-  type Operation,
-  type OperationResults,
-  toErrorBody,
-  type WriteResult,
-} from '@dbcluster/protocol'
+import { type DataOperation, DbClusterError, type WriteResult } from '@dbcluster/protocol'
 import type { CheckedStatement } from '../check-statements.js'
-import { type Execution, execute } from '../execution.js'
-import { atIndex, withoutIndex } from '../failures.js'
-import { readForNode } from '../reads/read.js'
-import { checkResultSize } from '../reads/result-size.js'
+import type { Execution } from '../execution.js'
+import { batchResult, onlyResult, type StatementOutcome, transactionResult } from '../results.js'
 import { deterministically, type WriteOptions } from './deterministic-writes.js'
 import { didNotCompile } from './did-not-compile.js'
-import { plainly, withExactRows } from './exact-rows.js'
+import { needsExactRows, plainly, withExactRows } from './exact-rows.js'
+import { lookupsOf } from './known-schema.js'
+import { returnsOwnRows } from './returning.js'
 import { checkWithoutForeignKeys, runWithoutForeignKeys } from './without-foreign-keys.js'
-import { type PlannedStatement, type StatementOutcome, writeUnits } from './write-units.js'
+import { type PlannedStatement, writeUnits } from './write-units.js'
 
-/** One write by itself. Writes without rows share a request with others that come at the same time. */
-export const runAlone = async (execution: Execution, given: CheckedStatement): Promise<WriteResult> => {
-  const { plan } = given
-  // VACUUM cannot be in a transaction, which a group is.
-  const isGrouped = !plan.returning && plan.verb !== 'VACUUM' && !execution.viaFollower
-  const options = { transaction: false, repeatable: true }
-  const outcomes = await (isGrouped
-    ? deterministically(execution, [given], options, (rewritten) => sendInGroup(execution, rewritten))
-    : commitWrites(execution, [given], options))
-  return onlyResult(execution, outcomes)
-}
+/** An operation that sends its writes in one request. */
+type WriteOperation = Exclude<DataOperation, { op: 'export' | 'interact' | 'schema' }>
 
-/** What a request of one statement gives. @throws DbClusterError why it failed */
-export const onlyResult = (execution: Execution, outcomes: readonly StatementOutcome[]): WriteResult => {
-  const [outcome] = outcomes as readonly [StatementOutcome]
-  if ('error' in outcome) throw withoutIndex(outcome.error)
-  checkResultSize([outcome.result], execution.limits, !execution.readOnly)
-  return outcome.result
-}
+const SINGLE: WriteOptions = { transaction: false, repeatable: true }
+const BATCH: WriteOptions = { transaction: false, repeatable: false }
+const TRANSACTION: WriteOptions = { transaction: true, repeatable: true }
 
-const sendInGroup = (execution: Execution, given: readonly CheckedStatement[]): Promise<readonly StatementOutcome[]> =>
-  Promise.all(plainly(given).map((one) => execution.writes.write(execution.client, one, execution.deadline)))
-
-/** In order, each with its own result, as one request and one entry of the Raft log. */
-export const runBatch = async (execution: Execution): Promise<OperationResults['batch']> =>
-  batchResult(execution, await commitWrites(execution, execution.given, { transaction: false, repeatable: false }))
-
-/** What a batch gives, whose statements had these outcomes. */
-export const batchResult = (execution: Execution, outcomes: readonly StatementOutcome[]): OperationResults['batch'] => {
-  const results = outcomes.map((outcome, index) =>
-    'error' in outcome ? { error: { ...toErrorBody(outcome.error), statement_index: index } } : outcome.result,
-  )
-  checkResultSize(results, execution.limits, !execution.readOnly)
-  return { results }
-}
-
-type TransactionOptions = Pick<Extract<Operation, { readonly op: 'transaction' }>, 'reportsFailure' | 'foreignKeys'>
-
-/** All or nothing, as one request and one entry of the Raft log. */
-export const runTransaction = async (
-  execution: Execution,
-  { reportsFailure = false, foreignKeys = true }: TransactionOptions,
-): Promise<OperationResults['transaction']> => {
-  const { given } = execution
-  if (!foreignKeys) checkWithoutForeignKeys(given)
-  const options = { transaction: true, repeatable: true }
-  const outcomes = foreignKeys
-    ? await commitWrites(execution, given, options)
-    : await deterministically(execution, given, options, (rewritten) => runWithoutForeignKeys(execution, rewritten))
-  return transactionResult(execution, outcomes, reportsFailure)
-}
-
-/** What a transaction gives, whose statements had these outcomes. @throws DbClusterError that of the one that failed */
-export const transactionResult = (
-  execution: Execution,
-  outcomes: readonly StatementOutcome[],
-  reportsFailure: boolean,
-): OperationResults['transaction'] => {
-  const results: WriteResult[] = []
-  let failure: ErrorBody | undefined
-  for (const [index, outcome] of outcomes.entries()) {
-    if (!('error' in outcome)) results.push(outcome.result)
-    else if (reportsFailure && outcome.error.status === 400) failure = toErrorBody(atIndex(outcome.error, index))
-    else throw atIndex(outcome.error, index)
+/** Runs an operation with writes, as one entry of the Raft log. @throws DbClusterError what SQLite and rqlited answer */
+export const runWrites = async (execution: Execution, operation: WriteOperation): Promise<unknown> => {
+  const check = { limits: execution.limits, isApplied: true }
+  switch (operation.op) {
+    case 'batch':
+      return batchResult(await write(execution, BATCH), check)
+    case 'transaction': {
+      const outcomes = await (operation.foreignKeys === false ? migrate(execution) : write(execution, TRANSACTION))
+      return transactionResult(outcomes, check, operation.reportsFailure === true)
+    }
+    case 'dropTable':
+      return dropTable(execution, operation.table)
+    default:
+      return onlyResult(await write(execution, SINGLE), check)
   }
-  checkResultSize(results, execution.limits, !execution.readOnly && failure === undefined)
-  return failure === undefined ? { results } : { results, failure }
 }
 
-const commitWrites = (
-  execution: Execution,
-  given: readonly CheckedStatement[],
-  options: WriteOptions,
-): Promise<readonly StatementOutcome[]> =>
-  deterministically(execution, given, options, (rewritten) => commitExactly(execution, rewritten, options))
+/** Rewrites the statements so that all replicas do the same and rows come back exactly, and sends them. */
+const write = (execution: Execution, options: WriteOptions): Promise<readonly StatementOutcome[]> =>
+  deterministically(execution, execution.statements, options, async (statements) => {
+    if (!statements.some(needsExactRows)) return send(execution, plainly(statements), options)
+    const exact = await withExactRows(statements, lookupsOf(execution))
+    const outcomes = await send(execution, exact, options)
+    const failed = outcomes.some(options.transaction ? isSqlError : didNotCompile)
+    const altered = exact.some(({ rows }) => rows !== undefined)
+    // The schema has changed since the lookup, or in the same transaction; or the statement is wrong in either form.
+    return failed && altered && options.repeatable ? send(execution, plainly(statements), options) : outcomes
+  })
 
-const commitExactly = async (
-  execution: Execution,
-  given: readonly CheckedStatement[],
+const send = async (
+  { database, deadline, viaFollower }: Execution,
+  planned: readonly PlannedStatement[],
   options: WriteOptions,
 ): Promise<readonly StatementOutcome[]> => {
-  const exact = await withExactRows(given, (statement) => readForNode(execution, statement))
-  const outcomes = await send(execution, exact, options)
-  const failed = outcomes.some(options.transaction ? isSqlError : didNotCompile)
-  const altered = exact.some(({ rows }) => rows !== undefined)
-  // The schema changed since it was looked at, or in the same transaction; or the statement is wrong in either form.
-  return failed && altered && options.repeatable ? send(execution, plainly(given), options) : outcomes
+  const [only] = planned
+  if (options === SINGLE && only !== undefined && !viaFollower && fitsGroup(only))
+    return [await database.group.write(only, deadline)]
+  const { transaction } = options
+  const { statements, returnsRows, collect } = writeUnits(planned, transaction)
+  return collect(await database.commit(statements, { deadline, viaFollower, transaction, returnsRows }))
+}
+
+/** A group is a transaction, which VACUUM cannot be in. And a result that rqlited cannot send would fail the whole group. */
+const fitsGroup = (statement: CheckedStatement): boolean =>
+  statement.plan.returning ? returnsOwnRows(statement) : statement.plan.verb !== 'VACUUM'
+
+const migrate = (execution: Execution): Promise<readonly StatementOutcome[]> => {
+  checkWithoutForeignKeys(execution.statements)
+  return deterministically(execution, execution.statements, TRANSACTION, (statements) =>
+    runWithoutForeignKeys(execution, statements),
+  )
+}
+
+const dropTable = async (execution: Execution, table: string): Promise<WriteResult> => {
+  const outcomes = await write(execution, SINGLE)
+  if (!outcomes.some(isNoTable)) return onlyResult(outcomes, { limits: execution.limits, isApplied: true })
+  throw new DbClusterError('TABLE_NOT_FOUND', `there is no table ${JSON.stringify(table)} to drop`, {
+    hint: 'GET /v1/database/schema lists the tables',
+  })
 }
 
 const isSqlError = (outcome: StatementOutcome): boolean => 'error' in outcome && outcome.error.code === 'SQL_ERROR'
 
-const send = async (
-  execution: Execution,
-  planned: readonly PlannedStatement[],
-  { transaction }: WriteOptions,
-): Promise<readonly StatementOutcome[]> => {
-  const { statements, returnsRows, collect } = writeUnits(planned, transaction)
-  return collect(await execute(execution, statements, { transaction, returnsRows }))
-}
+const isNoTable = (outcome: StatementOutcome): boolean =>
+  'error' in outcome && isSqlError(outcome) && outcome.error.message.startsWith('no such table')

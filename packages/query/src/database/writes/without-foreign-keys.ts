@@ -2,9 +2,10 @@ import { DbClusterError } from '@dbcluster/protocol'
 import { type RqliteStatement, SEAL_GUARD } from '@dbcluster/rqlite'
 import { CLOCK_QUERY, isRead, setClock, withLiterals } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
-import { type Execution, execute } from '../execution.js'
+import type { Execution } from '../execution.js'
+import type { StatementOutcome } from '../results.js'
 import { raiseVersion } from './data-version.js'
-import { type StatementOutcome, writeError } from './write-units.js'
+import { writeError } from './write-units.js'
 
 /** What each statement did. Without rowids, it leaves `last_insert_rowid()` as it was. */
 const NOTES = 'temp._dbcluster_notes'
@@ -22,31 +23,31 @@ const PREPARE: readonly RqliteStatement[] = [
  * triggers read has another time for each, and no rollback turns it back
  */
 export const runWithoutForeignKeys = async (
-  execution: Execution,
-  given: readonly CheckedStatement[],
+  { database, deadline, viaFollower, foreignKeys }: Execution,
+  statements: readonly CheckedStatement[],
 ): Promise<readonly StatementOutcome[]> => {
   const nowMs = Date.now()
-  const texts = given.map(
+  const texts = statements.map(
     ({ plan, args }, at) =>
       `${setClock(nowMs + at)};${withLiterals(plan, args)}\n;INSERT INTO ${NOTES} VALUES (${at}, changes(), last_insert_rowid())`,
   )
-  const statements = [
+  const sent = [
     ...PREPARE,
     // rqlite looks at the first statement of a text: for one that only reads, it would run the last one alone.
     { sql: `DELETE FROM ${NOTES};${SEAL_GUARD};BEGIN IMMEDIATE;${texts.join(';')};${raiseVersion().sql};COMMIT` },
     { sql: 'ROLLBACK' },
-    { sql: `PRAGMA foreign_keys=${execution.foreignKeys ? 'ON' : 'OFF'}` },
+    { sql: `PRAGMA foreign_keys=${foreignKeys ? 'ON' : 'OFF'}` },
     { sql: `SELECT changes, id FROM ${NOTES} ORDER BY at` },
     { sql: CLOCK_QUERY },
   ]
-  const results = await execute(execution, statements, { returnsRows: true })
+  const results = await database.commit(sent, { deadline, viaFollower, returnsRows: true })
   const [notes = [], clock] = results.slice(-2).map(({ rows }) => rows)
   const error = results[PREPARE.length]?.error
   if (error !== undefined) {
-    const before = given.slice(0, Number(clock?.[0]?.[0]) - nowMs)
+    const before = statements.slice(0, Number(clock?.[0]?.[0]) - nowMs)
     return [...before.map(() => ({ result: { rowsAffected: 0, lastInsertId: 0 } })), { error: writeError(error) }]
   }
-  return given.map(({ plan }, at) => {
+  return statements.map(({ plan }, at) => {
     const [changes, id] = (plan.kind === 'write' ? notes[at] : undefined) ?? [0, 0]
     const rowsAffected = Number(changes)
     const lastInsertId = plan.isInsert && rowsAffected > 0 && typeof id !== 'string' ? (id ?? 0) : 0
@@ -55,8 +56,8 @@ export const runWithoutForeignKeys = async (
 }
 
 /** @throws DbClusterError `SQL_FORBIDDEN` for statements whose rows would be lost */
-export const checkWithoutForeignKeys = (given: readonly CheckedStatement[]): void => {
-  if (!given.some(({ plan }) => isRead(plan) || plan.returning)) return
+export const checkWithoutForeignKeys = (statements: readonly CheckedStatement[]): void => {
+  if (!statements.some(({ plan }) => isRead(plan) || plan.returning)) return
   throw new DbClusterError('SQL_FORBIDDEN', 'a transaction without foreign keys gives no rows', {
     hint: 'leave SELECT and RETURNING out of it, or read before and afterwards',
   })

@@ -8,6 +8,7 @@ import {
 } from '@dbcluster/rqlite'
 import { isRead, setClock } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
+import type { StatementOutcome } from '../results.js'
 import { raiseVersion } from './data-version.js'
 
 /**
@@ -47,9 +48,6 @@ export interface PlannedStatement extends CheckedStatement {
   readonly exactly?: RqliteStatement | undefined
   rows?(plain: RqliteResult, exact: RqliteResult | undefined): RowsResult
 }
-
-/** What one statement did, or why it did not. */
-export type StatementOutcome = { readonly result: WriteResult } | { readonly error: DbClusterError }
 
 /** Statements as they go to rqlite in one request, and the way back. */
 export interface WriteUnits {

@@ -1,11 +1,11 @@
-import { type Grant, monotonicMs } from '@dbcluster/query'
+import { type GrantedLease, monotonicMs } from '@dbcluster/query'
 import { expect, it } from '@jest/globals'
-import { GrantTable } from '../src/grants.js'
+import { LeaseTable } from '../src/leases.js'
 
 it('uses a grant only for the key and the database that it was given for', async () => {
-  const table = new GrantTable(async ({ credential, database }) =>
+  const table = new LeaseTable(async ({ credential, database }) =>
     credential === 'key' && database === 'users'
-      ? ({ sinceMs: monotonicMs(), untilMs: Number.POSITIVE_INFINITY } as Grant)
+      ? ({ sinceMs: monotonicMs(), untilMs: Number.POSITIVE_INFINITY } as GrantedLease)
       : undefined,
   )
   expect(await table.of('key', 'users').next()).toBeDefined()

@@ -4,27 +4,27 @@ import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { OperationOf } from '@dbcluster/client'
 import type { CountedRequest } from '@dbcluster/monitor/usage'
-import { type Grant, type GrantRequest, monotonicMs } from '@dbcluster/query'
+import { type GrantedLease, type LeaseRequest, monotonicMs } from '@dbcluster/query'
 import { FileReader } from '@dbcluster/reader'
 import { readerProgram } from '@dbcluster/reader/test-program'
 import { createSqlPlanner } from '@dbcluster/sql'
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
-import { GrantedReads } from '../src/granted-reads.js'
+import { LeasedReads } from '../src/leased-reads.js'
 
 const BY_KEY = 'SELECT name FROM users WHERE id = ?'
 
 let program: string
 let directory: string
 let writer: InstanceType<typeof DatabaseSync>
-let asked: GrantRequest[]
+let asked: LeaseRequest[]
 /** What the node answers. */
-let grant: () => Grant | undefined
+let grant: () => GrantedLease | undefined
 let counted: CountedRequest[]
 let reader: FileReader
-let reads: GrantedReads
+let reads: LeasedReads
 
-const grantFor = (ms: number): Grant => ({
+const grantFor = (ms: number): GrantedLease => ({
   file: { path: join(directory, 'db.sqlite'), run: '1' },
   limits: { statementsMax: 10_000, resultRowsMax: 100_000, resultBytesMax: 16 * 1024 ** 2 },
   term: 1,
@@ -47,11 +47,11 @@ beforeEach(() => {
   counted = []
   grant = () => grantFor(60_000)
   reader = new FileReader({ program, processesMax: 1 })
-  reads = new GrantedReads({
+  reads = new LeasedReads({
     reader,
     planner: createSqlPlanner(),
-    usage: { count: (_account, request) => void counted.push(request) },
-    askGrant: async (request) => {
+    usage: { count: (_account, request) => void counted.push(request), countRequest: () => undefined },
+    requestLease: async (request) => {
       asked.push(request)
       await new Promise(setImmediate) // questions leave at the end of a turn of the event loop
       await new Promise(setImmediate) // and are answered in a later one
@@ -83,7 +83,7 @@ const rows = async (sql = BY_KEY, credential = 'key', over = {}) =>
 const ALICE = [['Alice']]
 
 describe('reads at once', () => {
-  it('begin once the node has granted them', async () => {
+  it('begin once the node has granted a lease', async () => {
     expect(await rowsNow()).toBeUndefined()
     expect(await rows()).toEqual(ALICE)
     expect(await rowsNow()).toEqual(ALICE)
@@ -94,7 +94,7 @@ describe('reads at once', () => {
     await rows()
     await rowsNow()
     await expect(rows('SELECT ? FROM nowhere')).rejects.toMatchObject({ code: 'SQL_ERROR' })
-    expect(await rows('SELECT ? FROM sqlite_schema')).toBeUndefined()
+    expect(await rows('DELETE FROM users WHERE id = ?')).toBeUndefined()
     expect(counted.flatMap(({ statements }) => statements)).toMatchObject([
       { rowsReturned: 1, code: undefined },
       { rowsReturned: 1, code: undefined },
@@ -148,12 +148,18 @@ describe('reads at once', () => {
     expect(await rowsNow(BY_KEY, 'key', { consistency: 'strong' })).toBeUndefined()
   })
 
-  it('end when a file is released, also under a grant from before that arrives later', async () => {
+  it('go on when the leases on another file are revoked', async () => {
+    await rows()
+    reads.revoke(join(directory, 'other.sqlite'))
+    expect(await rowsNow()).toEqual(ALICE)
+  })
+
+  it('end when the lease is revoked, also one from before that arrives later', async () => {
     await rows()
     const before = grantFor(60_000)
-    reads.release()
-    expect(await rowsNow()).toBeUndefined()
+    reads.revoke(join(directory, 'db.sqlite'))
     grant = () => before
+    expect(await rowsNow()).toBeUndefined()
     expect(await rows()).toBeUndefined()
   })
 })
@@ -166,7 +172,7 @@ describe('reads that may wait', () => {
 
   it('are counted when the grant is renewed', async () => {
     for (let read = 0; read < 3; read += 1) await rows()
-    reads.release()
+    reads.revoke(join(directory, 'db.sqlite'))
     await rows()
     expect(asked.at(-1)?.requests).toBe(3)
   })
@@ -184,40 +190,53 @@ describe('reads that may wait', () => {
     expect(asked.map(({ proven }) => proven)).toEqual([false, true, true])
   })
 
-  it('go to the node if it led in another term, or with another file, when they ended', async () => {
-    const grants = [grantFor(-1), { ...grantFor(60_000), term: 2 }]
-    grant = () => grants.shift()
+  it('go to the node if the lease had ended before they arrived', async () => {
+    const ended = grantFor(-1)
+    grant = () => ended
     expect(await rows()).toBeUndefined()
-    expect(await rows()).toEqual(ALICE)
   })
 
-  it('read while the node is asked for the next grant, which must be for the same file and term', async () => {
-    const later = (over: Partial<Grant> = {}) => {
-      // By then the read is over: had it waited, it would see this.
-      writer.exec(`UPDATE users SET name = name || '!'`)
-      return { ...grantFor(60_000), ...over }
-    }
-    grant = () => grantFor(20)
-    await rows()
-    await pause(30)
-    grant = () => later()
-    expect(await rows()).toEqual(ALICE)
-
-    reads.release()
-    grant = () => grantFor(20)
-    await rows()
-    await pause(30)
-    grant = () => later({ term: 2 })
-    expect(await rows()).toEqual([['Alice!!']])
-  })
-
-  it('go to the node if it grants none, if they show a schema, and if they are no reads', async () => {
-    expect(await rows('PRAGMA table_info(users)')).toBeUndefined()
+  it('do not wait for a lease after a refusal, and use the next one that is granted', async () => {
     grant = () => undefined
-    expect(await rows(BY_KEY, 'another key')).toBeUndefined()
-    const options = { credential: 'key', requestId: 'r', timeoutMs: 1_000 }
-    expect(
-      await reads.answer({ op: 'execute', database: 'users', statement: { sql: BY_KEY } }, options),
-    ).toBeUndefined()
+    expect(await rows()).toBeUndefined()
+    grant = () => grantFor(60_000)
+    expect(await rows()).toBeUndefined()
+    while ((await rows()) === undefined) await pause(10)
+    expect(asked).toHaveLength(2)
+  })
+
+  it('keep their lease when the node refuses one for a strong read, as a follower does', async () => {
+    await rows()
+    grant = () => undefined
+    expect(await rows(BY_KEY, 'key', { consistency: 'strong' })).toBeUndefined()
+    expect(await rowsNow()).toEqual(ALICE)
+  })
+
+  const options = { credential: 'key', requestId: 'r', timeoutMs: 5_000 }
+  const statements = [{ sql: BY_KEY, args: [1] }, { sql: 'SELECT missing FROM users' }, { sql: 'SELECT 2' }]
+
+  it('may be a batch, in which each statement has its own outcome', async () => {
+    const answer = await reads.answer({ op: 'batch', database: 'users', statements }, options)
+    expect(answer?.result).toMatchObject({
+      results: [{ rows: ALICE }, { error: { code: 'SQL_ERROR', statement_index: 1 } }, { rows: [[2]] }],
+    })
+    expect(asked.map(({ proven }) => proven)).toEqual([false])
+    expect(counted[0]?.statements).toHaveLength(3)
+  })
+
+  it('may be a transaction, which needs a read through Raft and ends at its first failure', async () => {
+    const answer = reads.answer({ op: 'transaction', database: 'users', statements }, options)
+    await expect(answer).rejects.toMatchObject({ code: 'SQL_ERROR', statementIndex: 1 })
+    expect(asked.map(({ proven }) => proven)).toEqual([true])
+  })
+
+  it.each([
+    ['a batch with a write', { op: 'batch', statements: [{ sql: 'SELECT 1' }, { sql: 'DELETE FROM users' }] }],
+    ['a write behind a comment', { op: 'batch', statements: [{ sql: '/**/ DELETE FROM users' }] }],
+    ['a write behind WITH', { op: 'transaction', statements: [{ sql: 'WITH a AS (SELECT 1) DELETE FROM users' }] }],
+    ['a refused statement', { op: 'batch', statements: [{ sql: "ATTACH 'a' AS b" }] }],
+    ['a SELECT by execute, which needs the scope write', { op: 'execute', statement: { sql: 'SELECT 1' } }],
+  ])('leave %s to the node', async (_, operation) => {
+    expect(await reads.answer({ database: 'users', ...operation } as OperationOf<'batch'>, options)).toBeUndefined()
   })
 })

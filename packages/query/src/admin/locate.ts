@@ -1,16 +1,19 @@
 import { effectiveReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord, OperationResults } from '@dbcluster/protocol'
-import type { QueryNode, RequestContext } from '../server/components.js'
+import { historyOf } from '../database/placement.js'
+import type { RequestContext } from '../routing/request-context.js'
+import type { AdminNode } from './components.js'
 
 /** Where a database's replicas are reached, the leader's node first where it is known. */
 export const locate = async (
-  { coordinator, network, router, sessions }: QueryNode,
+  { coordinator, network, router, databases }: AdminNode,
   context: RequestContext,
   record: DatabaseRecord,
 ): Promise<OperationResults['locate']> => {
+  const own = databases.running(record.name)
   const [leader, index] = await Promise.all([
-    sessions.leaderOf(record.name, context.deadline),
-    context.hops > 0 ? sessions.appliedIndex(record.name).catch(() => undefined) : undefined,
+    own?.leaderId(context.deadline),
+    context.hops > 0 ? own?.appliedIndex().catch(() => undefined) : undefined,
   ])
   const remembered = router.rememberedLeader(record.name)
   const placed = effectiveReplicas(record)
@@ -25,12 +28,3 @@ export const locate = async (
     })),
   }
 }
-
-/** Which cluster a database has, and how often an operator has recovered that one from a single replica. */
-export const historyOf = ({
-  decree,
-  placement,
-}: DatabaseRecord): { readonly clusterId: string; readonly recovery: number } => ({
-  clusterId: decree.clusterId,
-  recovery: placement?.recovery ?? 0,
-})

@@ -1,0 +1,57 @@
+import type { Authenticator } from '@dbcluster/auth'
+import type { Backups } from '@dbcluster/backup'
+import type { Coordinator } from '@dbcluster/coordinator'
+import type { Answers } from '@dbcluster/monitor'
+import type { RemovedReplicas, ReplicaSizes } from '@dbcluster/rqlite'
+import type { DatabaseComponents } from '../database/components.js'
+import type { LocalDatabases } from '../database/local-databases.js'
+import type { Operations } from '../database/operations.js'
+import type { Router } from '../routing/router.js'
+import type { AuditTrail } from './audit-trail.js'
+import type { Transfers } from './transfers/transfers.js'
+
+/** How much of a node one credential, and one database, may take: the section `limits` of its configuration. */
+export interface AdmissionLimits {
+  /** Requests per second of one credential on this node; 0: no limit. */
+  readonly keyRatePerSecond: number
+  /** Requests of one credential that this node works on at once. */
+  readonly keyConcurrency: number
+  /** Requests per second to one database on this node; 0: no limit. */
+  readonly databaseRatePerSecond: number
+  /** Requests to one database that this node works on at once. */
+  readonly databaseConcurrency: number
+  /** Databases of one app; 0: no limit. */
+  readonly databasesPerApp: number
+  /** Size of a file that becomes a database. */
+  readonly importMaxBytes: number
+}
+
+/** What a node needs to manage keys, nodes, backups and whole databases. */
+export interface AdminComponents extends DatabaseComponents {
+  readonly coordinator: DatabaseComponents['coordinator'] &
+    Pick<Coordinator, 'databases' | 'nodes' | 'roster' | 'admitted' | 'key' | 'keys'> &
+    Partial<Pick<Coordinator, 'requireLevel'>>
+  /** Where the coordinator finds the files that databases begin from, as `ID.sqlite`. */
+  readonly seedsDirectory: string
+  /** The disk space of the replicas here. */
+  readonly sizes: Pick<ReplicaSizes, 'of'>
+  /** Replicas in this node's quarantine whose databases were deleted or replaced, the oldest first. */
+  readonly removedReplicas: Pick<RemovedReplicas, 'list'>
+  /** Absent if the node has no store for backups. */
+  readonly backups?: Backups | undefined
+  /** Answers requests for usage, health and capacity. Without it, they are refused. */
+  readonly monitor?: Answers | undefined
+  readonly authenticator: Authenticator
+  readonly admission: AdmissionLimits
+  /** The time, in milliseconds since 1970. */
+  nowMs(): number
+}
+
+/** The components, and the state that the node keeps between requests. */
+export interface AdminNode extends AdminComponents {
+  readonly databases: LocalDatabases
+  readonly operations: Operations
+  readonly router: Router
+  readonly transfers: Transfers
+  readonly trail: AuditTrail
+}

@@ -1,0 +1,60 @@
+import type { Coordinator } from '@dbcluster/coordinator'
+import type { Copies } from '@dbcluster/copies'
+import type { FileReader } from '@dbcluster/reader'
+import type { ReplicaHost } from '@dbcluster/rqlite'
+import type { SqlPlanner } from '@dbcluster/sql'
+import type { QueryGates } from './gates.js'
+
+/** The replicas that this node hosts. */
+export type LocalReplicas = Pick<ReplicaHost, 'get' | 'file' | 'stopRecord' | 'readFile' | 'seeds'>
+
+/** What the query path needs of the network. */
+export interface QueryNetwork {
+  readonly peerId: string
+  request(
+    peerId: string,
+    protocol: string,
+    payload: Uint8Array,
+    options?: { readonly signal?: AbortSignal; readonly timeoutMs?: number },
+  ): Promise<Uint8Array>
+  multiaddrs(): readonly string[]
+  connectedPeers(): readonly string[]
+  health(peerId: string): {
+    readonly state: 'healthy' | 'suspect' | 'unhealthy'
+    readonly lastSeenAt: Date | undefined
+  }
+}
+
+/**
+ * The limits of one request and its result: the section `sql` of a node's configuration. The planner limits the length and the
+ * parameters of a statement.
+ */
+export interface QueryLimits {
+  /** Statements of one batch or transaction. */
+  readonly statementsMax: number
+  /** Rows of one result. The statements of a batch or transaction count together. */
+  readonly resultRowsMax: number
+  /** Approximate size of one encoded result, in bytes. */
+  readonly resultBytesMax: number
+}
+
+/** What the databases of a node work with. */
+export interface DatabaseComponents {
+  readonly coordinator: Pick<Coordinator, 'ask' | 'database' | 'record' | 'ownReplica'> &
+    Partial<Pick<Coordinator, 'level'>>
+  readonly network: QueryNetwork
+  readonly replicas: LocalReplicas
+  readonly copies: Copies
+  /** For files that are imported, exported or rehearsed on. */
+  readonly transfersDirectory: string
+  /**
+   * Reads the files of replicas. Without `readTogether`, rqlited runs the requests that have several reads. Without `applicationId`,
+   * only the leader's node answers `weak` reads.
+   */
+  readonly reader: Pick<FileReader, 'read' | 'schemaVersion' | 'copy'> &
+    Partial<Pick<FileReader, 'readTogether' | 'applicationId'>>
+  /** One gate in front of each replica here. */
+  readonly gates: QueryGates
+  readonly planner: SqlPlanner
+  readonly limits: QueryLimits
+}

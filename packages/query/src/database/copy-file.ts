@@ -1,0 +1,40 @@
+import { dirname } from 'node:path'
+import type { Copies } from '@dbcluster/copies'
+import { DbClusterError } from '@dbcluster/protocol'
+import { checkFreeSpace, sizeOf } from './disk.js'
+
+/** The file of a replica. */
+export interface CopySource {
+  readonly path: string
+  /** Aborted when rqlited is about to start or stop. */
+  readonly ending: AbortSignal
+  /** Whether the copy must not show half of a batch. @default false */
+  readonly betweenRequests?: boolean
+}
+
+/** Where a copy goes. */
+export interface CopyTarget {
+  /** The new file. */
+  readonly to: string
+  readonly signal: AbortSignal
+  /** Files of this size that must fit on the disk. @default 1 */
+  readonly files?: number
+}
+
+/** Copies a database as it is at one moment. @throws DbClusterError `DISK_FULL`, `DATABASE_UNAVAILABLE`, and why the copy failed */
+export const copyFile = async (
+  copies: Pick<Copies, 'copyDatabase'>,
+  { path, ending, betweenRequests = false }: CopySource,
+  { to, signal, files = 1 }: CopyTarget,
+): Promise<void> => {
+  await checkFreeSpace(dirname(to), files * (await sizeOf(path)))
+  try {
+    await copies.copyDatabase(path, to, { signal: AbortSignal.any([signal, ending]), betweenRequests })
+  } catch (cause) {
+    if (!ending.aborted || signal.aborted) throw cause
+    throw new DbClusterError('DATABASE_UNAVAILABLE', 'the replica on this node is starting or stopping', {
+      hint: 'send the request again',
+      cause,
+    })
+  }
+}

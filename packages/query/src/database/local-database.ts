@@ -1,0 +1,218 @@
+import { type Deadline, monotonicMs } from '@dbcluster/base'
+import { type Consistency, DbClusterError, type LeaseOffer } from '@dbcluster/protocol'
+import type { ExecuteOptions, RqliteResult, RqliteStatement } from '@dbcluster/rqlite'
+import type { DatabaseComponents } from './components.js'
+import { notLeader, writeFailure } from './failures.js'
+import { FollowerLease } from './leases/follower-lease.js'
+import { CLOCK_MARGIN_MS, LeaseGrantor } from './leases/lease-grantor.js'
+import { LeaseHolders, waitUntil } from './leases/lease-holders.js'
+import { type HeldLease, LEASE_MS, RENEW_MS, type ReadLease } from './leases/read-lease.js'
+import { RunningReplica } from './leases/running-replica.js'
+import { type SleepingLease, sleepingLease } from './leases/sleeping-file.js'
+import { WriteLock } from './transactions/write-lock.js'
+import { GroupCommit } from './writes/group-commit.js'
+import { SchemaCache } from './writes/schema-cache.js'
+
+/** How a request with writes is sent. */
+export interface CommitOptions extends Pick<ExecuteOptions, 'transaction' | 'returnsRows'> {
+  readonly deadline: Deadline
+  /** The leader's node is gone, but its rqlited still leads. The follower here passes the request on over the Raft port. */
+  readonly viaFollower?: boolean
+}
+
+/** Another process of this node that reads files under leases. */
+export interface LeaseHolder {
+  /** Resolves when the process starts no more reads of this file under the leases that it has or has requested. */
+  revoke(path: string): Promise<unknown>
+}
+
+/**
+ * One database of which this node holds a replica, awake or asleep. Every read of its file takes a lease here, and every write goes
+ * through {@link commit}.
+ */
+export class LocalDatabase {
+  /** The internal name, with the app in front. */
+  readonly name: string
+  /** Of the replica's SQLite file. */
+  readonly path: string
+  /** Lets an open transaction write alone. */
+  readonly writeLock = new WriteLock()
+  /** Collects single writes into one {@link commit}. */
+  readonly group = new GroupCommit((statements, options) => this.commit(statements, options))
+  readonly schema = new SchemaCache()
+  /** False after rqlited has given another result than a copy in memory. Open transactions take no copies then. */
+  trustsCopies = true
+
+  readonly #components: DatabaseComponents
+  readonly #grantor: LeaseGrantor
+  readonly #followerLease: FollowerLease
+  readonly #processes = new LeaseHolders<LeaseHolder>()
+  /** Work on the sleeping file in other processes, which {@link release} waits for. */
+  readonly #jobs = new Set<Promise<unknown>>()
+  #running: RunningReplica | undefined
+  #release = new AbortController()
+  #revocations = 0
+
+  constructor(components: DatabaseComponents, name: string) {
+    this.name = name
+    this.path = components.replicas.file(name)
+    this.#components = components
+    this.#grantor = new LeaseGrantor(components, name)
+    this.#followerLease = new FollowerLease(components, name)
+  }
+
+  /** The replica, if its rqlited runs. */
+  get running(): RunningReplica | undefined {
+    const hosted = this.#components.replicas.get(this.name)
+    if (hosted?.incarnation !== this.#running?.hosted.incarnation)
+      this.#running = hosted && new RunningReplica(this.name, hosted)
+    return this.#running
+  }
+
+  /** Whether a job still uses the file, or the replica runs. */
+  get isInUse(): boolean {
+    return this.#jobs.size > 0 || this.running !== undefined
+  }
+
+  /** @throws DbClusterError `NOT_REPLICA` unless the replica runs */
+  requireRunning(): RunningReplica {
+    const { running } = this
+    if (running !== undefined) return running
+    throw new DbClusterError('NOT_REPLICA', `this node holds no running replica of ${this.name}`, {
+      hint: 'ask a node that does: the status of the database lists them',
+    })
+  }
+
+  /**
+   * Permission to answer a client's read from the file: as the leader, as a follower, or asleep.
+   * @param minLeftMs a lease with less time left is renewed first
+   * @returns undefined if the leader's node has to answer, or if the database has to wake
+   * @throws DbClusterError `NOT_REPLICA`, `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`
+   */
+  async lease(level: Consistency, deadline: Deadline, minLeftMs = 0): Promise<(ReadLease & HeldLease) | undefined> {
+    if (this.#components.gates.isClosed(this.name)) return deadline.wait(this.#sleepingLease(level))
+    const replica = this.requireRunning()
+    if (level === 'none' || !replica.follows) {
+      const lease = await leaseOf(replica, level, { deadline, minLeftMs })
+      if (lease !== undefined) return this.#held(lease)
+    }
+    if (level !== 'weak' || !replica.follows) return undefined
+    return this.#held(await this.#followerLease.acquire(replica, deadline, minLeftMs))
+  }
+
+  /**
+   * Permission for a read that belongs to a write or to an open transaction. It needs the running replica, and the leader at any
+   * level but `none`.
+   * @throws DbClusterError as {@link lease} does
+   */
+  async leaseForWrite(level: Consistency, deadline: Deadline): Promise<HeldLease> {
+    const lease = this.#held(await leaseOf(this.requireRunning(), level, { deadline, minLeftMs: 0 }))
+    if (lease === undefined) throw notLeader(this.name)
+    return lease
+  }
+
+  /**
+   * Sends statements that write, as one entry of the Raft log. No other code sends writes.
+   * @throws DbClusterError `OUTCOME_UNKNOWN` if they may have been applied; any other error means that they were not
+   */
+  async commit(statements: readonly RqliteStatement[], options: CommitOptions): Promise<readonly RqliteResult[]> {
+    const { deadline, viaFollower = false, transaction = false, returnsRows = false } = options
+    const replica = this.requireRunning()
+    let sentAtMs: number | undefined
+    let results: readonly RqliteResult[] | undefined
+    try {
+      await this.#grantor.beginWrite(viaFollower ? undefined : replica, deadline)
+      deadline.check()
+      const { signal } = deadline
+      const timeoutMs = Math.max(1, Math.ceil(deadline.leftMs()))
+      sentAtMs = monotonicMs()
+      results = await replica.client.execute(statements, {
+        transaction,
+        returnsRows,
+        forward: viaFollower,
+        signal,
+        timeoutMs,
+      })
+    } catch (error) {
+      throw sentAtMs === undefined ? error : writeFailure(error, deadline)
+    } finally {
+      replica.appliedEntry(results === undefined || viaFollower ? undefined : sentAtMs)
+      this.#grantor.endWrite(sentAtMs === undefined || results !== undefined)
+    }
+    // The leader's node may be alive and cut off from this one. It knows nothing of this write, so its leases must expire.
+    if (viaFollower) await waitUntil(monotonicMs() + LEASE_MS + CLOCK_MARGIN_MS)
+    return results
+  }
+
+  /**
+   * A {@link lease} for another process of this node.
+   * @param holder without one, the lease cannot be revoked, so a follower lends none
+   */
+  async lend(level: Consistency, deadline: Deadline, holder?: LeaseHolder): Promise<ReadLease | undefined> {
+    const revocations = this.#revocations
+    const lease = await this.lease(level, deadline, RENEW_MS)
+    if (lease === undefined || revocations !== this.#revocations) return undefined
+    if (holder === undefined) return lease.role === 'follower' ? undefined : lease
+    this.#processes.add(holder, lease.untilMs, () => holder.revoke(this.path))
+    return lease
+  }
+
+  /** A lease for the node of a follower, if the replica here leads. */
+  grant(peerId: string, deadline: Deadline): Promise<LeaseOffer | undefined> {
+    return this.#grantor.grant(peerId, this.requireRunning(), deadline)
+  }
+
+  /** The leader's node is about to write. Resolves when no process of this node uses an earlier lease. */
+  async revoke(): Promise<void> {
+    this.#revocations += 1
+    this.#followerLease.revoke()
+    if (this.#running?.lastView?.raft.isLeader === true) this.#running.forget()
+    await this.#processes.revoke()
+  }
+
+  /**
+   * Lets a job in another process use the file while the database sleeps. A wake does not wait for the job: it aborts the signal.
+   * @returns undefined if there is no lease, or if the database began to wake. The job's result or error is dropped then
+   */
+  async whileAsleep<T>(
+    level: Consistency,
+    job: (lease: SleepingLease, released: AbortSignal) => Promise<T>,
+  ): Promise<T | undefined> {
+    const lease = await this.#sleepingLease(level)
+    if (lease === undefined) return undefined
+    const running = job(lease, lease.released)
+    this.#jobs.add(running)
+    await Promise.allSettled([running])
+    this.#jobs.delete(running)
+    const { stopped } = this.#components.coordinator.ownReplica(this.name)
+    return lease.released.aborted || stopped !== lease.stopped ? undefined : running
+  }
+
+  /** rqlited is about to open, close or replace the file. Ends all leases of this process, and resolves when no job uses the file. */
+  async release(): Promise<void> {
+    this.#release.abort()
+    this.#release = new AbortController()
+    this.schema.clear()
+    await Promise.allSettled(this.#jobs)
+  }
+
+  async #sleepingLease(level: Consistency): Promise<(SleepingLease & { readonly released: AbortSignal }) | undefined> {
+    const released = this.#release.signal
+    const lease = await sleepingLease(this.#components, this.name, level)
+    return lease === undefined || released.aborted ? undefined : { released, ...lease }
+  }
+
+  #held(lease: ReadLease | undefined): (ReadLease & HeldLease) | undefined {
+    return lease && { released: this.#release.signal, ...lease }
+  }
+}
+
+/** The lease of a replica that leads, or of any replica at the level `none`. */
+const leaseOf = (
+  replica: RunningReplica,
+  level: Consistency,
+  { deadline, minLeftMs }: { readonly deadline: Deadline; readonly minLeftMs: number },
+): Promise<ReadLease | undefined> => {
+  if (level === 'weak') return replica.leaderLease(deadline, minLeftMs)
+  return level === 'none' ? replica.staleLease(deadline) : replica.provenLease(deadline)
+}

@@ -1,0 +1,25 @@
+import { effectiveReplicas } from '@dbcluster/metadata'
+import type { DatabaseRecord } from '@dbcluster/protocol'
+
+/** Names one line of a database's Raft log: its cluster, and how often an operator has recovered that from a single replica. */
+export interface History {
+  readonly clusterId: string
+  readonly recovery: number
+}
+
+export const historyOf = ({ decree, placement }: DatabaseRecord): History => ({
+  clusterId: decree.clusterId,
+  recovery: placement?.recovery ?? 0,
+})
+
+/** Whether a database still has this history. */
+export const hasHistory = (record: DatabaseRecord | undefined, { clusterId, recovery }: History): boolean =>
+  record?.decree.clusterId === clusterId && historyOf(record).recovery === recovery
+
+/** Peer ids of the nodes that hold a database. */
+export const holdersOf = (record: DatabaseRecord): readonly string[] =>
+  effectiveReplicas(record).map(({ peerId }) => peerId)
+
+/** Peer id of the node that holds the replica with this Raft id. */
+export const nodeOf = (record: DatabaseRecord, raftId: string | undefined): string | undefined =>
+  effectiveReplicas(record).find((replica) => replica.raftId === raftId)?.peerId

@@ -1,0 +1,122 @@
+import {
+  type Consistency,
+  type DataOperation,
+  type DbClusterError,
+  type JsonRows,
+  type RowsResult,
+  type SqlValue,
+  toDbClusterError,
+  valuesOf,
+} from '@dbcluster/protocol'
+import type { ReadStatement } from '@dbcluster/reader'
+import { assertionSql } from '@dbcluster/rqlite'
+import { decodeDefault, originalDefinition } from '@dbcluster/sql'
+import type { CheckedStatement } from '../check-statements.js'
+import type { QueryLimits } from '../components.js'
+import { batchResult, type StatementOutcome, transactionResult } from '../results.js'
+import type { ReadSource, RowsOutcome } from './read.js'
+import { readStatement } from './read-statement.js'
+import { readSchema } from './schema.js'
+
+/** An operation that needs no rqlited if all its statements are reads. */
+export type ReadOperation = Extract<DataOperation, { op: 'query' | 'execute' | 'batch' | 'transaction' | 'schema' }>
+
+const READ_OPERATIONS: ReadonlySet<string> = new Set(['query', 'execute', 'batch', 'transaction', 'schema'])
+
+export const isReadOperation = (operation: DataOperation): operation is ReadOperation =>
+  READ_OPERATIONS.has(operation.op)
+
+/** How fresh the rows of an operation must be. A transaction that only reads is as fresh as one that writes. */
+export const levelOf = (operation: ReadOperation): Consistency => {
+  if (operation.op === 'query') return operation.consistency ?? 'weak'
+  return operation.op === 'transaction' ? 'strong' : 'weak'
+}
+
+/** An operation whose statements only read. */
+export interface ReadRequest {
+  readonly operation: ReadOperation
+  readonly statements: readonly CheckedStatement[]
+  readonly limits: QueryLimits
+  /** Whether SQLite also writes the rows of a query as objects. That doubles their size, so only the last hop wants it. */
+  readonly withObjects?: boolean
+}
+
+/**
+ * The result of an operation that only reads.
+ * @returns undefined if the source cannot give the rows
+ * @throws DbClusterError SQLite's error, unless the result has a place for it; what the source throws
+ */
+export const answerRead = async (source: ReadSource, request: ReadRequest): Promise<unknown> => {
+  const { operation, statements, limits, withObjects = false } = request
+  if (operation.op === 'schema') return readSchema(source)
+  const outcomes = await readChecked(source, statements, { stopsAtFailure: operation.op !== 'batch', withObjects })
+  if (outcomes === undefined) return undefined
+  const sizes = { limits, isApplied: false }
+  if (operation.op === 'batch') return batchResult(asResults(statements, outcomes), sizes)
+  if (operation.op === 'transaction')
+    return transactionResult(asResults(statements, outcomes), sizes, operation.reportsFailure === true)
+  const [rows] = outcomes as readonly [RowsOutcome]
+  if ('error' in rows) throw rows.error
+  if (operation.op === 'execute') return { rowsAffected: 0, lastInsertId: 0, ...valuesOf(rows) }
+  return operation.json === undefined ? valuesOf(rows) : rows
+}
+
+/** Runs a client's reads. @returns the outcome of each, up to the one that stopped them; undefined if the source cannot give the rows */
+export const readChecked = async (
+  source: ReadSource,
+  checked: readonly CheckedStatement[],
+  { stopsAtFailure, withObjects = false }: { readonly stopsAtFailure: boolean; readonly withObjects?: boolean },
+): Promise<readonly RowsOutcome[] | undefined> => {
+  const bound = checked.map((statement) => boundOrRefused(statement, withObjects))
+  const statements = bound.filter(isAccepted)
+  const accepted = statements.length === checked.length ? checked : checked.filter((_, at) => isAccepted(bound[at]))
+  const found = statements.length === 0 ? [] : await source({ statements, checked: accepted, stopsAtFailure })
+  if (found === undefined) return undefined
+  const outcomes: RowsOutcome[] = []
+  let next = 0
+  for (const statement of bound) {
+    const outcome = isAccepted(statement) ? asWritten(statement, found[next++]) : statement
+    if (outcome === undefined) break
+    outcomes.push(outcome)
+    if (stopsAtFailure && 'error' in outcome) break
+  }
+  return outcomes
+}
+
+/** The outcomes of reads in the form that writes have. */
+export const asResults = (
+  statements: readonly CheckedStatement[],
+  outcomes: readonly RowsOutcome[],
+): readonly StatementOutcome[] =>
+  outcomes.map((outcome, at) =>
+    'error' in outcome
+      ? outcome
+      : { result: { rowsAffected: 0, lastInsertId: 0, ...(statements[at]?.assert !== true && valuesOf(outcome)) } },
+  )
+
+type Bound = ReadStatement | { readonly error: DbClusterError }
+
+const isAccepted = (bound: Bound | undefined): bound is ReadStatement => bound !== undefined && !('error' in bound)
+
+const boundOrRefused = (checked: CheckedStatement, withObjects: boolean): Bound => {
+  try {
+    const statement = readStatement(checked.plan, checked.args, checked)
+    if (checked.assert === true) return { ...statement, sql: assertionSql(statement.sql) }
+    return withObjects ? { withObjects, ...statement } : statement
+  } catch (error) {
+    return { error: toDbClusterError(error) }
+  }
+}
+
+/** Reads whose rows may hold the text of a schema. */
+const SHOWS_SCHEMA = /pragma|sqlite_(?:schema|master)/i
+
+/** Tools that read the schema see defaults as their owner wrote them, not in their stored form. */
+const asWritten = ({ sql }: ReadStatement, outcome: RowsOutcome | undefined): RowsOutcome | undefined => {
+  if (outcome === undefined || 'error' in outcome || !SHOWS_SCHEMA.test(sql)) return outcome
+  const { rows, ...rest } = valuesOf(outcome satisfies JsonRows | RowsResult)
+  return { ...rest, rows: rows.map((row) => row.map(original)) }
+}
+
+const original = (value: SqlValue): SqlValue =>
+  typeof value === 'string' ? originalDefinition(decodeDefault(value)) : value

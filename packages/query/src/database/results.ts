@@ -1,0 +1,83 @@
+import {
+  type DbClusterError,
+  type ErrorBody,
+  type OperationResults,
+  type StatementResult,
+  toErrorBody,
+  type WriteResult,
+} from '@dbcluster/protocol'
+import type { QueryLimits } from './components.js'
+import { atIndex, tooLarge, withoutIndex } from './failures.js'
+
+/** What one statement did, or why it failed. */
+export type StatementOutcome = { readonly result: WriteResult } | { readonly error: DbClusterError }
+
+/** The limits of a result, and whether its statements have changed the database. */
+export interface ResultCheck {
+  readonly limits: QueryLimits
+  readonly isApplied: boolean
+}
+
+/** The bytes of a value beside its content, about as in CBOR. */
+const VALUE_BYTES = 9
+
+/** The result of a request with one statement. @throws DbClusterError why it failed */
+export const onlyResult = (outcomes: readonly StatementOutcome[], check: ResultCheck): WriteResult => {
+  const [outcome] = outcomes as readonly [StatementOutcome]
+  if ('error' in outcome) throw withoutIndex(outcome.error)
+  checkResultSize([outcome.result], check)
+  return outcome.result
+}
+
+/** The result of a batch. */
+export const batchResult = (outcomes: readonly StatementOutcome[], check: ResultCheck): OperationResults['batch'] => {
+  const results = outcomes.map((outcome, index) =>
+    'error' in outcome ? { error: { ...toErrorBody(outcome.error), statement_index: index } } : outcome.result,
+  )
+  checkResultSize(results, check)
+  return { results }
+}
+
+/** The result of a transaction. @throws DbClusterError that of the statement that failed, unless the result reports it */
+export const transactionResult = (
+  outcomes: readonly StatementOutcome[],
+  { limits, isApplied }: ResultCheck,
+  reportsFailure: boolean,
+): OperationResults['transaction'] => {
+  const results: WriteResult[] = []
+  let failure: ErrorBody | undefined
+  for (const [index, outcome] of outcomes.entries()) {
+    if (!('error' in outcome)) results.push(outcome.result)
+    else if (reportsFailure && outcome.error.status === 400) failure = toErrorBody(atIndex(outcome.error, index))
+    else throw atIndex(outcome.error, index)
+  }
+  checkResultSize(results, { limits, isApplied: isApplied && failure === undefined })
+  return failure === undefined ? { results } : { results, failure }
+}
+
+/**
+ * Checks results before they are encoded, so that no larger response is ever built.
+ * @throws DbClusterError `RESULT_TOO_LARGE` beyond the limits of rows or bytes
+ */
+export const checkResultSize = (results: readonly StatementResult[], { limits, isApplied }: ResultCheck): void => {
+  const { resultRowsMax, resultBytesMax } = limits
+  const found = results.map((result) => ('rows' in result && result.rows) || [])
+  const rows = found.reduce((sum, { length }) => sum + length, 0)
+  if (rows > resultRowsMax) {
+    throw tooLarge(`${rows} rows, the limit (sql.max_result_rows of the node) is ${resultRowsMax}`, isApplied)
+  }
+  let bytes = 0
+  for (const result of found) {
+    for (const row of result) {
+      for (const value of row) bytes += VALUE_BYTES + ownBytes(value)
+      if (bytes > resultBytesMax) {
+        throw tooLarge(`more than ${resultBytesMax} bytes, the limit (sql.max_result_size of the node)`, isApplied)
+      }
+    }
+  }
+}
+
+const ownBytes = (value: unknown): number => {
+  if (typeof value === 'string') return Buffer.byteLength(value)
+  return value instanceof Uint8Array ? value.length : 0
+}

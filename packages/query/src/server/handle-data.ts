@@ -1,0 +1,81 @@
+import { authorize } from '@dbcluster/auth'
+import {
+  type DatabaseRecord,
+  type DataOperation,
+  DbClusterError,
+  internalName,
+  MONITOR_LEVEL,
+  OPERATIONS,
+  type ResultMeta,
+  toDbClusterError,
+} from '@dbcluster/protocol'
+import { isRead, transactionControl } from '@dbcluster/sql'
+import { ensureDatabase, notFound } from '../admin/create-database.js'
+import { exportWork } from '../admin/transfers/begin-export.js'
+import { type CheckedOperation, checkStatements } from '../database/check-statements.js'
+import { atStatement } from '../database/failures.js'
+import { isPeek } from '../routing/peek.js'
+import type { RequestContext } from '../routing/request-context.js'
+import type { QueryNode } from './components.js'
+import { meterOf } from './count-usage.js'
+
+/** A result, and how it came about. */
+export interface Handled {
+  readonly result: unknown
+  readonly meta?: Partial<ResultMeta>
+}
+
+/** Handles an operation on the rows or the schema of a database: checks its statements, finds or creates the database, and routes it. */
+export const handleData = async (
+  node: QueryNode,
+  context: RequestContext,
+  operation: DataOperation,
+): Promise<Handled> => {
+  const { principal, deadline, hops } = context
+  // A node of an earlier release refuses the field. The first node checks the level for all others.
+  if ('peek' in operation && hops === 0) node.coordinator.requireLevel?.(MONITOR_LEVEL, 'peek')
+  const known = node.coordinator.database(internalName(principal.app, operation.database))
+  let checked: CheckedOperation
+  try {
+    checked = checkStatements(node, operation)
+  } catch (error) {
+    meterOf(node, context, { operation, record: known })?.refused(toDbClusterError(error))
+    throw error
+  }
+  const { statements, onlyReads, readOnly } = checked
+  if (!onlyReads) authorizeWrites(node, context, operation)
+  const record = known ?? (await create(node, context, operation))
+  const local = operation.op === 'export' ? exportWork(node, context, operation) : node.operations
+  const route = { record, operation, statements, readOnly, principal, deadline, context, local }
+  const meter = meterOf(node, context, { operation, record })
+  const { result, servedBy, attempts, wokeMs } = await node.router.route(route).catch((error: unknown) => {
+    meter?.failed(statements, toDbClusterError(error))
+    throw error
+  })
+  meter?.answered(statements, result)
+  const consistency = (operation.op === 'query' && operation.consistency) || 'weak'
+  const meta = readOnly ? { servedBy, attempts, consistency } : { servedBy, attempts }
+  return { result, meta: wokeMs === 0 ? meta : { ...meta, wokeMs } }
+}
+
+/** In an open transaction only the write is refused, so the error says which statement that is. */
+const authorizeWrites = ({ planner }: QueryNode, { principal }: RequestContext, operation: DataOperation): void => {
+  const check = (): void => authorize(principal, OPERATIONS[operation.op].scope)
+  if (operation.op !== 'interact') return check()
+  const isWrite = ({ sql }: { readonly sql: string }): boolean => !transactionControl(sql) && !isRead(planner.plan(sql))
+  atStatement(operation.statements.findIndex(isWrite), check)
+}
+
+/** Creates the missing database, if the operation may. */
+const create = async (node: QueryNode, context: RequestContext, operation: DataOperation): Promise<DatabaseRecord> => {
+  const { database } = operation
+  // The node that forwarded the request knows the database. This one will in a moment.
+  if (context.hops > 0)
+    throw new DbClusterError(
+      'NOT_REPLICA',
+      `this node does not know ${internalName(context.principal.app, database)} yet`,
+    )
+  if (isPeek(operation)) throw notFound(database, 'a peek creates none; list shows what is there')
+  if (OPERATIONS[operation.op].creates !== true) throw notFound(database)
+  return (await ensureDatabase(node, context, database)).record
+}

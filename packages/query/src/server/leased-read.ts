@@ -1,0 +1,102 @@
+import type { Deadline } from '@dbcluster/base'
+import {
+  type Consistency,
+  type Operation,
+  type ResultMeta,
+  type Statement,
+  toDbClusterError,
+} from '@dbcluster/protocol'
+import type { Caller, FileReader } from '@dbcluster/reader'
+import type { SqlPlanner } from '@dbcluster/sql'
+import { type CheckedStatement, checkStatements } from '../database/check-statements.js'
+import type { HeldLease } from '../database/leases/read-lease.js'
+import { answerRead, levelOf, type ReadOperation } from '../database/reads/answer-read.js'
+import { type ReadContext, read } from '../database/reads/read.js'
+import { isPeek } from '../routing/peek.js'
+import type { QueryComponents } from './components.js'
+import { Meter } from './count-usage.js'
+import type { GrantedLease } from './grant-lease.js'
+
+/** What a serving process reads with. */
+export interface LeasedReadComponents {
+  readonly reader: Pick<FileReader, 'read' | 'readCheap'> & Partial<Pick<FileReader, 'readTogether'>>
+  readonly planner: SqlPlanner
+  /** Counts the reads that are answered here. The node counts all others. */
+  readonly usage?: QueryComponents['usage']
+}
+
+/** One operation that a serving process answers under a lease. */
+export interface LeasedRead extends Pick<HeldLease, 'released'> {
+  readonly operation: Operation
+  readonly lease: GrantedLease
+  /** When the request arrived, by `performance.now`. */
+  readonly startedMs: number
+  /** Without one, only a single read that takes microseconds is answered. */
+  readonly time?: { readonly deadline: Deadline; readonly timeoutMs: number }
+}
+
+/** Saves a batch of writes from being planned twice. The planner decides what a read is. */
+const MAY_READ = /^(?!\s*(?:insert|update|delete|replace|create|drop|alter)\b)/i
+
+/** The level of an operation that a serving process may be able to answer; undefined if only the node can. */
+export const leasedLevel = (operation: Operation): Consistency | undefined => {
+  // A lease keeps the database awake, which a peek must not do.
+  if (operation.op === 'query') return isPeek(operation) ? undefined : levelOf(operation)
+  // A lease shows only that the credential may read. `execute` needs more, also for a SELECT.
+  if (operation.op !== 'batch' && operation.op !== 'transaction') return undefined
+  return (operation.statements as readonly Statement[]).every(({ sql }) => MAY_READ.test(sql))
+    ? levelOf(operation)
+    : undefined
+}
+
+const NEVER_ABORTED: Caller = { signal: new AbortController().signal }
+
+/**
+ * Answers an operation from the file, with the code that the node uses.
+ * @returns undefined if the node has to answer. It knows why, and can try another replica
+ * @throws DbClusterError SQLite's error; `RESULT_TOO_LARGE`, `TIMEOUT`, `CANCELLED`
+ */
+export const leasedRead = async (
+  components: LeasedReadComponents,
+  { operation: given, lease, released, startedMs, time }: LeasedRead,
+): Promise<{ readonly result: unknown; readonly meta: ResultMeta } | undefined> => {
+  if (leasedLevel(given) === undefined) return undefined
+  const operation = given as ReadOperation
+  const { limits, file, account, servedBy, rate } = lease
+  const { reader, planner, usage } = components
+  const statements = readsOf({ planner, limits }, operation)
+  if (statements === undefined) return undefined
+  const context: ReadContext =
+    time === undefined
+      ? { reader: { read: (job) => reader.readCheap(job) }, limits, deadline: NEVER_ABORTED }
+      : { reader, limits, deadline: time.deadline }
+  const meter = usage && account && new Meter(usage, account, { operation, timeoutMs: time?.timeoutMs, startedMs })
+  const withObjects = operation.op === 'query' && operation.json === 'arraysAndObjects'
+  try {
+    const request = { operation, statements, limits, withObjects }
+    const result = await answerRead((reads) => read(context, { file, released }, reads), request)
+    if (result === undefined) return undefined
+    meter?.answered(statements, result)
+    const consistency = (operation.op === 'query' && operation.consistency) || 'weak'
+    const durationMs = performance.now() - startedMs
+    return { result, meta: { servedBy, durationMs, attempts: 1, consistency, ...(rate && { rate }) } }
+  } catch (thrown) {
+    const error = time?.deadline.error ?? toDbClusterError(thrown)
+    if (time === undefined || (time.deadline.error === undefined && error.status >= 500)) return undefined
+    meter?.failed(statements, error)
+    throw error
+  }
+}
+
+/** The checked statements; undefined if one of them writes or is refused. */
+const readsOf = (
+  checks: Parameters<typeof checkStatements>[0],
+  operation: ReadOperation,
+): readonly CheckedStatement[] | undefined => {
+  try {
+    const { statements, readOnly } = checkStatements(checks, operation)
+    return readOnly ? statements : undefined
+  } catch {
+    return undefined
+  }
+}

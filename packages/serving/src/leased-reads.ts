@@ -1,0 +1,79 @@
+import { Deadline } from '@dbcluster/base'
+import type { OperationOf, TransportAnswer, TransportCallOptions } from '@dbcluster/client'
+import type { Consistency, Operation, OperationName } from '@dbcluster/protocol'
+import { FairScheduler, type LeasedRead, type LeasedReadComponents, leasedLevel, leasedRead } from '@dbcluster/query'
+import { type Leases, LeaseTable, type RequestLease } from './leases.js'
+
+/** What a serving process answers reads with. */
+export interface LeasedReadsComponents extends LeasedReadComponents {
+  readonly requestLease: RequestLease
+}
+
+type Answer<O extends OperationName> = TransportAnswer<O> | undefined
+
+/**
+ * Answers reads from the files of this node's replicas, without a request to the node for each. The node grants a short lease for
+ * that, and this class renews it while reads go on. Everything else goes to the node.
+ */
+export class LeasedReads {
+  readonly #components: LeasedReadsComponents
+  readonly #table: LeaseTable
+  readonly #scheduler = new FairScheduler(() => performance.now())
+
+  constructor(components: LeasedReadsComponents) {
+    this.#components = components
+    this.#table = new LeaseTable(components.requestLease)
+  }
+
+  /** The rows of a query that takes microseconds, if this process holds a lease. It needs no timer and no signal. */
+  answerNow<O extends OperationName>(
+    given: OperationOf<O>,
+    { credential }: Pick<TransportCallOptions, 'credential'>,
+  ): Promise<Answer<O>> | undefined {
+    const operation = given as Operation
+    const level = operation.op === 'query' ? leasedLevel(operation) : undefined
+    if (operation.op !== 'query' || level === undefined || needsBarrier(level)) return undefined
+    const leases = this.#table.of(credential, operation.database)
+    const lease = leases.current()
+    return lease && this.#read(leases, { operation, lease, startedMs: performance.now() })
+  }
+
+  /**
+   * The result of an operation that only reads; undefined if the node has to answer.
+   * @throws DbClusterError SQLite's error; `RESULT_TOO_LARGE`, `TIMEOUT`, `CANCELLED`
+   */
+  async answer<O extends OperationName>(given: OperationOf<O>, options: TransportCallOptions): Promise<Answer<O>> {
+    const operation = given as Operation
+    const level = leasedLevel(operation)
+    if (level === undefined || !('database' in operation)) return undefined
+    const { credential, timeoutMs, signal } = options
+    const startedMs = performance.now()
+    const leases = this.#table.of(credential, operation.database)
+    if (!needsBarrier(level) && leases.isRefused()) return undefined
+    const deadline = new Deadline(timeoutMs)
+    if (signal?.aborted === true) deadline.cancel()
+    signal?.addEventListener('abort', deadline.cancel, { once: true })
+    try {
+      const lease = await deadline.wait(needsBarrier(level) ? leases.proven() : leases.next())
+      if (lease === undefined) return undefined
+      const done = await this.#scheduler.take(credential ?? '', deadline)
+      return await this.#read<O>(leases, { operation, lease, startedMs, time: { deadline, timeoutMs } }).finally(done)
+    } finally {
+      deadline.end()
+    }
+  }
+
+  /** Starts no more reads of this file under the leases that this process has, or has requested. */
+  revoke(path: string): void {
+    this.#table.revoke(path)
+  }
+
+  async #read<O extends OperationName>(leases: Leases, read: Omit<LeasedRead, 'released'>): Promise<Answer<O>> {
+    const released = { aborted: this.#table.isRevoked(read.lease) }
+    const answer = await leasedRead(this.#components, { released, ...read })
+    if (answer !== undefined) leases.served()
+    return answer as Answer<O>
+  }
+}
+
+const needsBarrier = (level: Consistency): boolean => level === 'strong' || level === 'linearizable'
