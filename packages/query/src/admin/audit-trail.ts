@@ -2,18 +2,18 @@ import { parseApiKey } from '@dbcluster/auth'
 import { type AuditAction, type AuditEntry, type AuditLog, type ClientResponse, OPERATIONS } from '@dbcluster/protocol'
 import type { RequestContext } from '../routing/request-context.js'
 
-/** What is known of a request when its answer is there; absent parts could not be read. */
+/** What is known about a request when it ends. Parts that could not be decoded are absent. */
 export type Call = Pick<RequestContext, 'from' | 'hops'> & Partial<RequestContext>
 
-/** How a database can come to be. */
+/** The ways to create a database. */
 export type CreationAction = Extract<AuditAction, 'createDatabase' | 'importDatabase' | 'restoreDatabase'>
 
-/** Refused attempts that are told in a second; a flood of them is counted instead. */
+/** Refusals that are logged per second. Further ones are only counted. */
 const REFUSALS_PER_SECOND = 20
 
 const REFUSALS: ReadonlySet<string> = new Set(['UNAUTHENTICATED', 'FORBIDDEN'])
 
-/** Decides what of a node's requests goes into the audit log: on the node that the application asked, and only there. */
+/** Writes requests to the audit log. Only the node that the client reached does so. */
 export class AuditTrail {
   readonly #log: AuditLog
   readonly #nowMs: () => number
@@ -26,7 +26,7 @@ export class AuditTrail {
     this.#nowMs = nowMs
   }
 
-  /** A request has its answer. */
+  /** Records a request that has ended. */
   answered(call: Call, response: ClientResponse): void {
     if (call.hops > 0) return
     const action = call.request === undefined ? undefined : OPERATIONS[call.request.operation.op].audit
@@ -37,7 +37,7 @@ export class AuditTrail {
     this.#log.record({ ...aboutOf(call), action, outcome: code === undefined ? 'done' : 'failed', code, key })
   }
 
-  /** A database was made on behalf of this request, or was to be. */
+  /** Records the creation of a database, or the failed attempt. */
   creation(call: Call, code?: string, action: CreationAction = 'createDatabase'): void {
     const outcome = code === undefined ? 'done' : code === 'QUOTA_EXCEEDED' ? 'refused' : 'failed'
     this.#log.record({ ...aboutOf(call), action, outcome, code })
@@ -74,10 +74,10 @@ const aboutOf = ({ from, request, principal }: Call): About => {
   }
 }
 
-/** Longer ones are no names, and were refused. */
+/** A longer name is invalid, and its request was refused. */
 const DATABASE_MAX_CHARS = 80
 
-/** The id half of a key is no secret, and tells which one leaked or was mistyped. */
+/** The id part of a key is no secret. It shows which key has leaked or was mistyped. */
 const claimedKey = (credential: string | undefined): string | undefined => {
   const id = credential === undefined ? undefined : parseApiKey(credential)?.id
   return id === undefined ? undefined : `unproven key:${id}`

@@ -127,8 +127,8 @@ export const checkBackups = async (
 }
 
 /**
- * Takes over the API keys of a network that is gone. To do it again does no harm: a key that is known here stays as it is.
- * @throws DbClusterError `BACKUPS_OFF`, `BACKUP_NOT_FOUND`, `CONFLICT` when the store has several other networks, `NOT_ADMITTED`
+ * Takes over the API keys of a network that is gone. It can be repeated: a key that is known here stays as it is.
+ * @throws DbClusterError `BACKUPS_OFF`, `BACKUP_NOT_FOUND`, `CONFLICT` if the store has several other networks, `NOT_ADMITTED`
  */
 export const restoreNetwork = async (
   node: AdminNode,
@@ -138,7 +138,7 @@ export const restoreNetwork = async (
   const { network, takenAtMs, content } = await backupsOf(node).networks.find(wanted, deadline.signal)
   for (const { id, grant, revoked } of content.keys) {
     deadline.check()
-    // One that was revoked must not be valid for a moment, so its grant does not come back.
+    // A revoked key must not be valid even for a moment, so it is restored without its permissions.
     await node.coordinator.ask({ kind: 'putKey', id, grant: revoked ? undefined : grant })
   }
   return {

@@ -38,7 +38,7 @@ export const checkMayCreate = ({ principal }: Pick<RequestContext, 'principal'>,
 }
 
 /**
- * Creations under way elsewhere are not counted: an app gets past its quota by those at most.
+ * Creations in progress are not counted, so an app can exceed its quota by those.
  * @throws DbClusterError `QUOTA_EXCEEDED`
  */
 export const checkQuota = (

@@ -17,8 +17,8 @@ import type { AdminComponents } from './components.js'
 export type KeyOperation = Extract<Operation, { op: 'createKey' | 'listKeys' | 'revokeKey' }>
 
 /**
- * Manages API keys, for a principal whose scope was checked: those of its own app, or of any app for an operator. Nobody
- * hands out more than he has.
+ * Manages the API keys of the principal's app, or of any app for an operator. A new key cannot allow more than the credential that
+ * creates it. The caller has checked the scope.
  * @throws DbClusterError `FORBIDDEN`, `KEY_NOT_FOUND`, `QUOTA_EXCEEDED`, `INVALID_NAME`, `INVALID_VALUE`, `CONFLICT`
  */
 export const manageKeys = async (
@@ -79,7 +79,7 @@ const create = async (
     ...(expiresAtMs !== undefined && { expiresAtMs }),
   }
   const { key: record } = await coordinator.ask({ kind: 'putKey', id, grant })
-  // Asked twice, for want of an answer: the key is there as it was wanted.
+  // A client that got no response sends the request again. The same key then counts as created.
   const same = record.grant !== undefined && sameGrant(record.grant, grant)
   if (same && !record.revoked) return record
   throw new DbClusterError('CONFLICT', `an API key with this secret exists already: ${id}`, {
@@ -106,7 +106,7 @@ const revoke = async (
   id: string,
 ): Promise<KeyRecord> => {
   const app = coordinator.key(id)?.grant?.app ?? authenticator.configuredApp(id)
-  // Another app's key looks like one that isn't there.
+  // Another app's key gets the same error as a key that does not exist.
   if ((app === undefined || !manages(principal, app)) && principal.operator !== true) {
     throw new DbClusterError('KEY_NOT_FOUND', `there is no API key ${id}`, { hint: 'list the keys to see their ids' })
   }

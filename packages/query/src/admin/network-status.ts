@@ -3,7 +3,7 @@ import { effectiveReplicas } from '@dbcluster/metadata'
 import { compareText, FIRST_LEVEL, type NetworkStatus, type NodeStatus, readVersion } from '@dbcluster/protocol'
 import type { AdminComponents } from './components.js'
 
-/** Databases that are named of a node that is being emptied. */
+/** Databases that are listed for a node that is being drained. */
 const MAX_LEAVING = 100
 
 /**

@@ -9,11 +9,11 @@ import { forward } from '../routing/forwarder.js'
 import type { RequestContext } from '../routing/request-context.js'
 import type { AdminNode } from './components.js'
 
-/** Operations on nodes, for whoever holds the cluster key. */
+/** Operations on nodes. They need the cluster key. */
 type NodeOperation = Extract<Operation, { op: 'drainNode' | 'forgetNode' | 'recoverNetwork' }>
 
 /**
- * Empties a node, strikes one off the roster, or recovers a roster that lost its majority.
+ * Drains a node, removes one from the roster, or recovers a roster that has lost its majority.
  * @throws DbClusterError `CONFLICT`, `NODE_UNREACHABLE`, `TIMEOUT`
  */
 export const operateNode = async (

@@ -13,11 +13,11 @@ import type { RequestContext } from '../routing/request-context.js'
 import type { AdminNode } from './components.js'
 import { beginDatabase, type FetchSeed } from './transfers/begin-database.js'
 
-/** How long other nodes may take to look into their quarantine. */
+/** Time limit for other nodes to list their quarantine. */
 const ANSWER_WITHIN_MS = 5_000
 
 /**
- * Begins to make a database from a backup, or from what a node still has of one that was deleted or replaced: then that node does it.
+ * Begins to restore a database from a backup, or from a replica in quarantine. The node that has such a replica does the work.
  * @throws DbClusterError `BACKUP_NOT_FOUND`, `BACKUP_STORE_FAILED`, and what `beginDatabase` throws
  */
 export const restore = async (
@@ -89,8 +89,8 @@ const noBackup = ({ backups }: AdminNode, database: string, first?: string): DbC
 }
 
 /**
- * Everything that a database can be restored from, the oldest state first: its backups in the store, and replicas that nodes still have
- * since it was deleted or replaced. A node that was asked by another one tells of its own quarantine only.
+ * The copies that a database can be restored from, oldest first: backups in the store, and replicas in quarantine. For a forwarded
+ * request, a node reports only its own quarantine.
  * @throws DbClusterError `BACKUP_STORE_FAILED`
  */
 export const restorableOf = async (

@@ -17,14 +17,14 @@ import type { RequestContext } from '../routing/request-context.js'
 import { majorityGone } from '../routing/retry-policy.js'
 import type { AdminNode } from './components.js'
 
-/** One replica read through Raft, so a majority works; the others say so of themselves some milliseconds later. */
+/** After a wake, the other replicas report that they are up some milliseconds later than the first. */
 const SETTLE = { polls: 40, pauseMs: 50 } as const
-/** How long other nodes may take to tell about all their replicas, the look at their disks included. */
+/** Time limit for other nodes to report all their replicas, with their sizes on disk. */
 const INVENTORY_WITHIN_MS = 5_000
 
 /**
- * What a user sees of one database: from the metadata, and from the nodes that hold its replicas, each of which is asked
- * for its own. A node that was asked by another one tells of itself only.
+ * The status of one database, from the metadata and from the nodes that hold its replicas. For a forwarded request, a node reports
+ * only its own replica.
  */
 export const databaseStatus = async (
   node: AdminNode,
@@ -64,13 +64,13 @@ const portsOf = ({ httpPort, raftPort }: Ports): Pick<ReplicaStatus, 'http_port'
   raft_port: raftPort,
 })
 
-/** Where our replica runs, while Raft's configuration has it elsewhere. */
+/** The ports on which this node's replica runs. Raft's configuration may still have others. */
 const ownAddress = ({ decree, replicas }: DatabaseRecord, replica: ReplicaAssignment): Ports => {
   const state = replicas[replica.peerId]?.value
   return (state?.clusterId === decree.clusterId ? state.address : undefined) ?? replica
 }
 
-/** Sends a database to sleep or wakes it, through the first of its nodes that can do it, and tells its status. */
+/** Puts a database to sleep or wakes it, on the first of its nodes that can. Returns its status. */
 export const sleepOrWake = async (
   node: AdminNode,
   context: RequestContext,
@@ -80,7 +80,7 @@ export const sleepOrWake = async (
   const { name } = record
   const change = async (): Promise<void> => {
     if (wanted === 'hibernate') return void (await context.deadline.wait(coordinator.ask({ kind: wanted, name })))
-    // As a query does.
+    // Waiting at the gate wakes the database, as for a query.
     await gates.pass(name, context.deadline.signal)
     databases.get(name).requireRunning()
   }
@@ -100,8 +100,8 @@ export const sleepOrWake = async (
 }
 
 /**
- * Every database of one app, or of all: from the metadata, and in one round from the nodes that hold replicas. A node
- * that was asked by another one tells of its own replicas only.
+ * The databases of one app, or of all apps, from the metadata and from one request to each node with replicas. For a forwarded
+ * request, a node reports only its own replicas.
  */
 export const inventory = async (
   node: AdminNode,
@@ -139,7 +139,7 @@ export const inventory = async (
   }
 }
 
-/** How this node's replica of a database does, and what it has to do. */
+/** The condition and the activity of this node's replica. */
 const ownReplica = async (
   { coordinator, network, sizes, gates }: AdminNode,
   record: DatabaseRecord,

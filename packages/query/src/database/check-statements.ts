@@ -44,17 +44,17 @@ export interface CheckedOperation {
   readonly statements: readonly CheckedStatement[]
   /** Whether they only read. */
   readonly onlyReads: boolean
-  /** Whether carrying the operation out twice can change nothing. */
+  /** Whether the operation changes nothing, so that it may be repeated. */
   readonly readOnly: boolean
 }
 
 type Checks = { readonly planner: SqlPlanner; readonly limits: QueryLimits }
 
 /**
- * Checks every statement of an operation and its arguments before anything is done on its behalf: what is refused creates
- * no database, and no batch is left half done.
- * @throws DbClusterError whatever `planStatement` and `bind` refuse with, `statementIndex` set where there are several;
- * `REQUEST_TOO_LARGE` for too many of them
+ * Checks all statements of an operation and their arguments, before anything is done. So a refused request creates no database, and
+ * no batch is left half done.
+ * @throws DbClusterError the errors of `planStatement` and `bind`, with `statementIndex` if there are several statements;
+ * `REQUEST_TOO_LARGE` for too many
  */
 export const checkStatements = (checks: Checks, operation: DataOperation): CheckedOperation => {
   const statements = statementsOf(checks, operation)

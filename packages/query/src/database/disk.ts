@@ -5,7 +5,7 @@ import { DbClusterError } from '@dbcluster/protocol'
 /** Stays free: a node stops its replicas when its disk is full. */
 const RESERVE_BYTES = 256 * 1024 * 1024
 
-/** @throws DbClusterError `DISK_FULL` unless so many bytes fit on the disk of this directory, with some to spare */
+/** @throws DbClusterError `DISK_FULL` unless `neededBytes` and a reserve fit on the disk of this directory */
 export const checkFreeSpace = async (directory: string, neededBytes: number): Promise<void> => {
   const freeBytes = await freeBytesOf(directory)
   if (freeBytes >= neededBytes + RESERVE_BYTES) return

@@ -4,8 +4,8 @@ import { outcomeOf } from '@dbcluster/rqlite'
 import { lostRowsIn, type Marker, markerIn, RANDOM_ROWS_MAX } from '@dbcluster/sql'
 
 /**
- * What a failed write is to its caller. If its time ends, or the caller cancels it, rqlited or another node may have the request
- * and carry it out: the outcome is unknown then. The network does not tell whether a cancelled request had been sent.
+ * The client's error for a failed write. After a timeout or a cancellation, rqlited or another node may still apply the write, so
+ * its outcome is unknown. The network does not report whether a cancelled request had been sent.
  */
 export const writeFailure = (thrown: unknown, deadline: Deadline): DbClusterError => {
   const error = toDbClusterError(thrown)
@@ -19,7 +19,7 @@ export const writeFailure = (thrown: unknown, deadline: Deadline): DbClusterErro
   })
 }
 
-/** What a failed read is to its caller: the end of its time by the name that the caller knows. */
+/** The client's error for a failed read. A timeout is reported with the client's own time limit. */
 export const readFailure = (thrown: unknown, deadline: Deadline): DbClusterError => {
   const error = toDbClusterError(thrown)
   return (error.code === 'TIMEOUT' || error.code === 'CANCELLED' ? deadline.error : undefined) ?? error
@@ -67,7 +67,7 @@ const EXPLANATIONS: Readonly<Record<Marker, { readonly message: string; readonly
   },
 }
 
-/** What failed so that replicas stay the same, told as what it is; any other error as it stands. */
+/** Explains an error that the node has planted to keep replicas equal. Other errors stay as they are. */
 export const explainMarker = (error: DbClusterError): DbClusterError => {
   const lost = lostRowsIn(error.message)
   if (lost !== undefined) return losesRows(lost, error)
@@ -107,7 +107,7 @@ export const tooLarge = (what: string, isApplied: boolean): DbClusterError =>
 export const notLeader = (name: string): DbClusterError =>
   new DbClusterError('NOT_LEADER', `the replica of ${name} on this node is not its leader`)
 
-/** No replica served it, and certainly nothing was applied: the next one may, or the same in a moment. */
+/** Codes that mean that no replica served the request and nothing was applied. Another attempt may succeed. */
 const ROUTE_CODES: ReadonlySet<string> = new Set([
   'NO_LEADER',
   'NOT_LEADER',

@@ -1,34 +1,33 @@
 import type { Principal } from '@dbcluster/protocol'
 
-/** Requests that are at work at once while several callers ask: enough for what rqlited does side by side. */
+/** Requests that run at once while several callers are active. This keeps rqlited busy. */
 export const SLOTS = 16
-/** A request that takes longer has had its turn, and keeps nobody waiting: it may be a costly read, or wait for a majority. */
+/** A request gives up its slot after this time. It may be a slow read, or wait for a majority. */
 const BUSY_MS = 500
-/** A caller counts as being there for so long after it asked. */
+/** A caller counts as active for this long after its last request. */
 const PRESENT_MS = 1_000
 
-/** One request at work. */
-interface Turn {
+/** The slot of a running request. */
+interface Slot {
   readonly caller: string
   readonly sinceMs: number
 }
 
 /**
- * Lets requests of several callers go to this node's replicas in turn, few at a time, so that one with hundreds on their way does not
- * stand before one with a single request: everybody waits for the few that are at work and for one of each other caller.
- * A caller who asks alone is not held up, whatever it asks.
+ * Shares this node's replicas among callers, round robin. A caller with hundreds of requests does not delay a caller with one: that
+ * waits for the few that run, and for one request of each other caller. A caller that is alone never waits.
  *
- * How many wait is bounded by what is admitted.
+ * Admission limits the number of requests that wait.
  */
 export class FairScheduler {
   readonly #nowMs: () => number
-  /** At work for less than {@link BUSY_MS}, the oldest first. */
-  readonly #busy = new Set<Turn>()
-  /** Who waits, the next one first; each with those of its requests that do. */
+  /** Slots that are younger than {@link BUSY_MS}, oldest first. */
+  readonly #busy = new Set<Slot>()
+  /** The waiting requests of each caller. The first caller is next. */
   readonly #waiting = new Map<string, Set<() => void>>()
   /** The last two callers. */
-  #last: Turn | undefined
-  #lastOther: Turn | undefined
+  #last: Slot | undefined
+  #lastOther: Slot | undefined
   #timer: NodeJS.Timeout | undefined
 
   constructor(nowMs: () => number) {
@@ -36,20 +35,21 @@ export class FairScheduler {
   }
 
   /**
-   * Resolves when it is this request's turn, with how to end it.
-   * @throws the reason of the signal, which is looked at only when the request must wait
+   * Waits for a slot.
+   * @returns a function that frees it
+   * @throws the reason of the signal. It is read only if the request must wait
    */
   async take(caller: string, request: { readonly signal: AbortSignal }): Promise<() => void> {
     const isAlone = this.#notice(caller)
     this.#forgetSlow()
-    const turn = isAlone || this.#mayGo(caller) ? this.#begin(caller) : await this.#wait(caller, request.signal)
+    const slot = isAlone || this.#mayStart(caller) ? this.#begin(caller) : await this.#wait(caller, request.signal)
     return () => {
-      this.#busy.delete(turn)
-      this.#letGo()
+      this.#busy.delete(slot)
+      this.#startNext()
     }
   }
 
-  /** Whether nobody else has asked lately. */
+  /** Records a request. @returns whether no other caller is active */
   #notice(caller: string): boolean {
     const nowMs = this.#nowMs()
     if (this.#last !== undefined && this.#last.caller !== caller) this.#lastOther = this.#last
@@ -57,64 +57,64 @@ export class FairScheduler {
     return this.#lastOther === undefined || nowMs - this.#lastOther.sinceMs > PRESENT_MS
   }
 
-  #mayGo(caller: string): boolean {
+  #mayStart(caller: string): boolean {
     if (this.#waiting.has(caller)) return false
     if (this.#busy.size < SLOTS && this.#waiting.size === 0) return true
-    // Its own part is kept for a caller that has less at work, also when others fill all of it from a time when they were alone.
-    const busy = Array.from(this.#busy, (turn) => turn.caller)
+    // A caller below its share runs at once, even if others filled all slots while they were alone.
+    const busy = Array.from(this.#busy, (slot) => slot.caller)
     const callers = new Set([...busy, ...this.#waiting.keys(), caller]).size
     return busy.filter((other) => other === caller).length < Math.floor(SLOTS / callers)
   }
 
-  #wait(caller: string, signal: AbortSignal): Promise<Turn> {
+  #wait(caller: string, signal: AbortSignal): Promise<Slot> {
     signal.throwIfAborted()
     return new Promise((resolve, reject) => {
-      const those = this.#waiting.get(caller) ?? new Set()
+      const queue = this.#waiting.get(caller) ?? new Set()
       const go = (): void => {
         signal.removeEventListener('abort', onAbort)
         resolve(this.#begin(caller))
       }
       const onAbort = (): void => {
-        those.delete(go)
-        if (those.size === 0) this.#waiting.delete(caller)
+        queue.delete(go)
+        if (queue.size === 0) this.#waiting.delete(caller)
         reject(signal.reason as Error)
       }
-      those.add(go)
-      this.#waiting.set(caller, those)
+      queue.add(go)
+      this.#waiting.set(caller, queue)
       signal.addEventListener('abort', onAbort, { once: true })
       this.#watch()
     })
   }
 
-  #begin(caller: string): Turn {
-    const turn = { caller, sinceMs: this.#nowMs() }
-    this.#busy.add(turn)
-    return turn
+  #begin(caller: string): Slot {
+    const slot = { caller, sinceMs: this.#nowMs() }
+    this.#busy.add(slot)
+    return slot
   }
 
   #forgetSlow(): void {
     const before = this.#nowMs() - BUSY_MS
-    for (const turn of this.#busy) {
-      if (turn.sinceMs > before) return
-      this.#busy.delete(turn)
+    for (const slot of this.#busy) {
+      if (slot.sinceMs > before) return
+      this.#busy.delete(slot)
     }
   }
 
-  /** Whose turn it is goes to work, one of each in turn. */
-  #letGo(): void {
-    for (const [caller, those] of this.#waiting) {
+  /** Gives free slots to waiting callers, one to each. */
+  #startNext(): void {
+    for (const [caller, queue] of this.#waiting) {
       if (this.#busy.size >= SLOTS) break
-      const [go] = those
+      const [go] = queue
       this.#waiting.delete(caller)
       if (go === undefined) continue
-      those.delete(go)
-      if (those.size > 0) this.#waiting.set(caller, those)
+      queue.delete(go)
+      if (queue.size > 0) this.#waiting.set(caller, queue)
       go()
     }
     this.#watch()
   }
 
-  /** Slow ones make room also when nothing ends. */
+  /** Frees the slots of slow requests, even if no request ends. */
   #watch(): void {
     const [oldest] = this.#busy
     if (this.#timer !== undefined || this.#waiting.size === 0) return
@@ -123,11 +123,11 @@ export class FairScheduler {
       () => {
         this.#timer = undefined
         this.#forgetSlow()
-        this.#letGo()
+        this.#startNext()
       },
       Math.max(1, inMs),
     )
-    // Requests come over connections, which are what a process stays for.
+    // The connections of the requests keep the process alive.
     this.#timer.unref()
   }
 }

@@ -2,35 +2,35 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { DbClusterError, LIMITS, type OperationName } from '@dbcluster/protocol'
 import type { ReplicaHost } from '@dbcluster/rqlite'
 
-/** Operations that wait for one database at most; further ones are told to come again. */
+/** Operations that may wait for one database. Further ones are refused. */
 const MAX_HELD = 1_000
 /**
- * A wake-up that takes longer is a fault, which the caller had better know of. Most take half a second; of many at once
- * the last ones wait for their turn, on a small or busy machine for ten seconds.
+ * A wake that takes longer is reported as a fault. Most take half a second. When many databases wake at once on a busy machine,
+ * the last ones can take ten.
  */
 const HELD_LIMIT_MS = 20_000
-/** While operations wait, whoever can let them pass is told again this often. */
+/** Interval between wake requests to the coordinator. */
 const WAKE_REQUEST_INTERVAL_MS = 500
 
-/** A replica that leaves closes its gate for a quarter of a second at most, until nothing is under way, */
+/** A replica that leaves closes its gate for at most a quarter of a second, until no operation is in progress. */
 const LEAVE_POLLS = 50
 const LEAVE_POLL_MS = 5
-/** and tries again after so long; */
+/** Pause before its next attempt. */
 const LEAVE_PAUSE_MS = 1_000
-/** after so long it goes whatever is under way: only a transaction may take longer. */
+/** After this time it leaves even with operations in progress. Only a transaction can take longer. */
 const LEAVE_LIMIT_MS = LIMITS.queryTimeoutMs
 
-/** What a database's replica on this node has had to do. */
+/** The activity of a database's replica on this node. */
 export interface DatabaseActivity {
   readonly inFlight: number
-  /** When the last one began or ended; undefined when there was none since this node's start. */
+  /** When the last operation began or ended; undefined if there was none since the node started. */
   readonly lastQueryAt: Date | undefined
   readonly lastOperation: OperationName | undefined
   /** @deprecated Use `activity()` of the gates. 0 while an operation runs. */
   readonly idleMs: number | undefined
 }
 
-/** How an operation that waited got through. */
+/** Why a gate has opened. */
 export interface Passed {
   /** The database was woken meanwhile, rather than just kept awake. */
   readonly woke: boolean
@@ -47,15 +47,15 @@ interface Gate {
   queriedAtMs: number | undefined
   lastOperation: OperationName | undefined
   closed: boolean
-  /** Its replica is about to leave: nobody else opens the gate. */
+  /** Its replica is about to leave. Only {@link QueryGates.leave} opens the gate then. */
   leaving: boolean
   readonly waiters: Set<Waiter>
   timer: NodeJS.Timeout | undefined
 }
 
 /**
- * The gates in front of this node's replicas. Every operation enters and leaves, so that a database sleeps only when
- * nothing is under way; at a closed gate it waits, and whoever decides about sleeping is told so.
+ * The gates in front of this node's replicas. Every operation enters and leaves one, so a database falls asleep only when nothing is
+ * in progress. At a closed gate an operation waits, and the coordinator is notified.
  */
 export class QueryGates {
   readonly #replicas: Pick<ReplicaHost, 'get'>
@@ -67,12 +67,12 @@ export class QueryGates {
     this.#replicas = replicas
   }
 
-  /** Counts one operation in, unless the gate is closed. The function that it returns counts it out, once. */
+  /** Enters the gate. @returns an idempotent function that leaves it; undefined if the gate is closed */
   enter(name: string, operation?: OperationName): (() => void) | undefined {
     return this.isClosed(name) ? undefined : this.enterAsleep(name, operation)
   }
 
-  /** The same for one that reads the file of a replica that sleeps: the gate may be closed, and stays so. */
+  /** Enters the gate even if it is closed, and does not open it. This is for reads of a sleeping replica. */
   enterAsleep(name: string, operation?: OperationName): () => void {
     const gate = this.#gate(name)
     gate.inFlight += 1
@@ -128,7 +128,7 @@ export class QueryGates {
       gate.waiters.add(waiter)
       if (signal.aborted) return onAbort()
       signal.addEventListener('abort', onAbort, { once: true })
-      this.#report(name, gate)
+      this.#notify(name, gate)
     })
   }
 
@@ -140,13 +140,13 @@ export class QueryGates {
     return { inFlight, lastQueryAt: new Date(Date.now() - sinceMs), lastOperation, idleMs: inFlight > 0 ? 0 : sinceMs }
   }
 
-  /** Operations under way, and for how long there was none since the replica came up. */
+  /** Operations in progress, and the time since the last one or since the wake. */
   activity(name: string): { readonly inFlight: number; readonly idleMs: number } {
     const { inFlight, busyAtMs } = this.#gate(name)
     return { inFlight, idleMs: inFlight > 0 ? 0 : performance.now() - busyAtMs }
   }
 
-  /** Closes the gate if nothing is under way, nor was for so long. @returns whether it is closed */
+  /** Closes the gate if the database has been idle for `idleForMs`. @returns whether it is closed */
   hold(name: string, idleForMs: number): boolean {
     const gate = this.#gate(name)
     if (gate.inFlight > 0 || gate.waiters.size > 0) return false
@@ -156,12 +156,12 @@ export class QueryGates {
     return true
   }
 
-  /** Closes the gate, whatever is under way. */
+  /** Closes the gate, even with operations in progress. */
   close(name: string): void {
     this.#gate(name).closed = true
   }
 
-  /** Opens the gate, to those who wait as well. */
+  /** Opens the gate, and lets waiting operations pass. */
   open(name: string, passed: Passed): void {
     const gate = this.#gate(name)
     gate.closed = false
@@ -171,8 +171,8 @@ export class QueryGates {
   }
 
   /**
-   * Lets a replica go for good, when nothing is under way on it. Until then the database is served: its gate is closed for
-   * moments only, however long its slowest operation takes.
+   * Calls `go` to stop a replica when no operation is in progress. Until then the database is served: its gate closes only for
+   * moments, however long its slowest operation takes.
    */
   async leave(name: string, go: () => Promise<void>): Promise<void> {
     const gate = this.#gate(name)
@@ -188,7 +188,7 @@ export class QueryGates {
     }
   }
 
-  /** Told of the first operation that waits at a gate, and from time to time while any does. */
+  /** Calls the listener when the first operation waits at a gate, and at intervals while any does. */
   onHeld(listener: (name: string) => void): () => void {
     this.#listeners.add(listener)
     return () => void this.#listeners.delete(listener)
@@ -200,13 +200,13 @@ export class QueryGates {
     this.#lastTouchMs = gate.busyAtMs
   }
 
-  #report(name: string, gate: Gate): void {
+  #notify(name: string, gate: Gate): void {
     if (gate.timer !== undefined) return
-    const report = (): void => {
+    const notify = (): void => {
       for (const listener of this.#listeners) listener(name)
     }
-    gate.timer = setInterval(report, WAKE_REQUEST_INTERVAL_MS)
-    report()
+    gate.timer = setInterval(notify, WAKE_REQUEST_INTERVAL_MS)
+    notify()
   }
 
   #stopNotifying(gate: Gate): void {
@@ -217,7 +217,7 @@ export class QueryGates {
   #gate(name: string): Gate {
     const known = this.#gates.get(name)
     if (known !== undefined) return known
-    // As many as replicas here: what is gone, with nobody at its gate, makes room.
+    // Drops the unused gates of replicas that are gone.
     for (const [other, { inFlight, closed, waiters }] of this.#gates) {
       if (inFlight === 0 && !closed && waiters.size === 0 && this.#replicas.get(other) === undefined) {
         this.#gates.delete(other)

@@ -1,6 +1,6 @@
 /**
- * A pool that apps share: of transactions, of requests, of bytes. An app gets more only while it holds less than is free. So one app
- * alone takes half of the pool, the next one half of the rest, and a newcomer always finds room.
+ * A pool of transactions, requests or bytes that apps share. An app gets more only while it holds less than is free. So one app
+ * alone takes half of the pool, the next one half of the rest, and some is always left for another.
  */
 export class Shares {
   readonly #held = new Map<string, number>()

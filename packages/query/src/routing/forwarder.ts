@@ -17,12 +17,9 @@ import { readFailure, writeFailure } from '../database/failures.js'
 import { holdersOf } from '../database/placement.js'
 import type { RequestContext } from './request-context.js'
 
-/**
- * A node that is passed a request gets this much less time than there is, so that its own answer, which knows whether
- * anything was applied, arrives before we give up.
- */
+/** A forwarded request gets this much less time. The other node knows whether anything was applied, so its timeout should come first. */
 const ANSWER_MARGIN_MS = 20
-/** How long other nodes may take to tell about their replicas: a status that is late is worth less than none. */
+/** Time limit for other nodes to report on their replicas. A late status is of no use. */
 const STATUS_WITHIN_MS = 1_000
 
 /** What another node answered. */
@@ -31,20 +28,20 @@ export interface Forwarded {
   readonly meta: ResultMeta
 }
 
-/** How a request is passed on. */
+/** How a request is forwarded. */
 export interface ForwardOptions {
   /** Whether it can change nothing. */
   readonly readOnly: boolean
-  /** @default what was asked of this node */
+  /** @default the operation of the request */
   readonly operation?: Operation
   /** @default what is left of the request's time */
   readonly timeoutMs?: number
 }
 
 /**
- * Passes a request on to another node, for the principal that was established here.
- * @throws DbClusterError what the other node answered; `NODE_UNREACHABLE` and `OVERLOADED` when it certainly got nothing;
- * for what may change something `OUTCOME_UNKNOWN` when its answer did not come
+ * Forwards a request to another node, with the principal that this node has authenticated.
+ * @throws DbClusterError the other node's error; `NODE_UNREACHABLE` or `OVERLOADED` if it certainly received nothing;
+ * `OUTCOME_UNKNOWN` if a request that can change something got no response
  */
 export const forward = async (
   network: QueryNetwork,
@@ -71,10 +68,7 @@ export const forward = async (
   return response
 }
 
-/**
- * Asks other nodes, all at once; only those that answered in time are in the result. A request that was passed on to us
- * is not passed on further.
- */
+/** Sends a request to other nodes in parallel. The result has those that responded in time. A forwarded request goes no further. */
 export const peerAnswers = async <T>(
   network: QueryNetwork,
   peerIds: readonly string[],
@@ -91,19 +85,18 @@ export const peerAnswers = async <T>(
       })
       return [peerId, result as T]
     } catch {
-      return undefined // gone, slow, or of another mind about this database: it does not count
+      return undefined // the node is gone or slow, or has another record of the database
     }
   })
   return new Map((await Promise.all(asked)).filter((answer) => answer !== undefined))
 }
 
-/** Codes of nodes that did nothing, where another one may: its replica is lost, behind or just being taken in, or it is gone. */
+/** Errors after which another node may succeed: the replica is lost, behind or still joining, or the node is gone. */
 const NEXT_NODE_CODES: ReadonlySet<string> = new Set(['NOT_REPLICA', 'NODE_UNREACHABLE'])
 
 /**
- * Does something that needs any working replica: here if one is placed here, else, or if that one is out of order, at the
- * other nodes in turn.
- * @throws DbClusterError `DATABASE_UNAVAILABLE` if no node can do it; what a node answered
+ * Runs work that needs any working replica. It tries this node first, then the other nodes with a replica.
+ * @throws DbClusterError `DATABASE_UNAVAILABLE` if no node can do it; a node's error
  */
 export const atOneHolder = async <T>(
   network: QueryNetwork,
@@ -123,7 +116,7 @@ export const atOneHolder = async <T>(
       return (await forward(network, peerId, context, { readOnly: true })).result as T
     } catch (thrown) {
       last = toDbClusterError(thrown)
-      // A node that was passed the request answers for itself: the first node is the one that goes on.
+      // Only the node that the client reached tries another one.
       if (context.hops > 0 || !NEXT_NODE_CODES.has(last.code)) throw last
     }
   }

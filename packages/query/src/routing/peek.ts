@@ -6,7 +6,7 @@ import { type DatabaseRecord, DbClusterError, type Operation, splitInternalName 
  * asleep during a peek. The read then fails in a way that is retried, and the next attempt reads the sleeping file.
  */
 
-/** Whether an operation only looks: it creates no database, wakes none, keeps none awake, and is not counted. */
+/** Whether an operation is a peek: it creates no database, wakes none, keeps none awake, and is not counted. */
 export const isPeek = (operation: Operation): boolean => 'peek' in operation && operation.peek === true
 
 /** The error of a peek at a closed gate. It is retried unless the database sleeps. */

@@ -6,15 +6,15 @@ import { holdersOf } from '../database/placement.js'
 const PAUSES_MS = [20, 40, 80, 160, 250] as const
 
 /**
- * How long attempts go on while no replica can serve: an election takes less than 2 s, a wake-up less than 8 s, so by then
- * a majority is gone, and the caller had better know than wait for all of its time.
+ * How long the router retries while no replica can serve. An election takes less than 2 s and a wake less than 8 s. After that a
+ * majority is probably gone, and an early error helps the client more than a timeout.
  */
 export const PATIENCE_MS = 10_000
 
-/** The pause before the attempt after this one, which was the `attempt`th. */
+/** The pause after the failed attempt with this number. */
 export const pauseAfterMs = (attempt: number): number => PAUSES_MS[Math.min(attempt, PAUSES_MS.length) - 1] ?? 0
 
-/** What the caller is told when it went on for too long. */
+/** The error after the last attempt. */
 export const unavailable = (name: string, error: DbClusterError, sinceMs: number): DbClusterError => {
   if (error.code === 'OVERLOADED' || error.code === 'SHUTTING_DOWN') return error
   const code = error.code === 'NO_LEADER' || error.code === 'NOT_LEADER' ? 'NO_LEADER' : 'DATABASE_UNAVAILABLE'
@@ -29,7 +29,7 @@ export const unavailable = (name: string, error: DbClusterError, sinceMs: number
   )
 }
 
-/** Why a database could not serve, where that is so: this node reaches no majority of those that hold its replicas. */
+/** The error for a database whose majority this node cannot reach; undefined if it reaches one. */
 export const majorityGone = (
   network: QueryNetwork,
   record: DatabaseRecord,

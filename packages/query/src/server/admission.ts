@@ -5,23 +5,23 @@ import { Shares } from '../database/shares.js'
 import type { RequestContext } from '../routing/request-context.js'
 import { RateLimiter } from './rate-limiter.js'
 
-/** A request that was let in. */
+/** A request that was admitted. */
 export interface Admitted {
   /** What the credential has left. */
   readonly rate: RateState | undefined
-  /** Counts it out, once. */
+  /** Ends the request. Idempotent. */
   leave(): void
 }
 
 /** Requests that a node works on at once. One app gets half at most ({@link Shares}), however many credentials it has. */
 export const IN_PROGRESS_MAX = 4_000
 
-/** A refusal for too many at once: when to come again, in seconds. */
+/** `Retry-After` for a caller with too many requests in progress. */
 const RETRY_AT_ONCE_SECONDS = 0.1
 
 /**
- * Lets requests in while their credential and their database stay within their limits, so that a flood of one leaves room
- * for the others. What is beyond is refused at once: a queue would fill with the flood. Counted per node.
+ * Admits requests while their credential and their database stay within their limits on this node. Further requests are refused at
+ * once, because a flood would fill any queue.
  */
 export class Admission {
   readonly #limits: AdmissionLimits
@@ -39,9 +39,9 @@ export class Admission {
 
   /** @throws DbClusterError `RATE_LIMITED` or `CONCURRENCY_LIMITED`, with the figures in `details` */
   enter({ principal, hops, request: { operation } }: RequestContext): Admitted {
-    // Where the application asked, its credential is counted, and nowhere else.
+    // Only the node that the client reached counts the credential.
     const key = hops === 0 ? `key/${callerOf(principal)}` : undefined
-    // It may have any name yet: what is no name is refused a moment later.
+    // The name is not checked yet. An invalid one is refused a moment later.
     const database = 'database' in operation ? `database/${principal.app}_${operation.database}` : undefined
     if (key !== undefined) this.#checkRunning(key, this.#limits.keyConcurrency, 'credential')
     if (database !== undefined) this.#checkRunning(database, this.#limits.databaseConcurrency, 'database')

@@ -54,7 +54,7 @@ export const grantToProcess = async (
   const record = coordinator.database(name)
   if (record === undefined) return undefined
   const isAsleep = gates.isClosed(name)
-  // Counts as served here also if no lease follows.
+  // Requests that were served count even if no lease follows.
   const rate = admission.charge(principal, name, requests)
   if (isAsleep ? coordinator.ownReplica(name).stopped === undefined : databases.running(name) === undefined)
     return undefined

@@ -2,8 +2,8 @@ import { DbClusterError, ONLY_DATABASE, type Principal } from '@dbcluster/protoc
 import type { RequestContext } from '../routing/request-context.js'
 
 /**
- * The name of the database that is meant, which a credential for only one database need not tell.
- * @throws DbClusterError `INVALID_REQUEST` when the credential is for more than one
+ * The name of the database. A request may leave it out if its credential is for one database only.
+ * @throws DbClusterError `INVALID_REQUEST` if the credential is for several
  */
 export const databaseFor = ({ databases }: Principal, given: string): string => {
   if (given !== ONLY_DATABASE) return given

@@ -1,13 +1,13 @@
 import { LruMap } from '@dbcluster/base'
 import type { RateState } from '@dbcluster/protocol'
 
-/** Callers whose rate is remembered; at the bound the one not seen for the longest starts anew. */
+/** Callers whose rate is remembered. At the limit, the least recently seen caller is forgotten. */
 const CALLERS_MAX = 10_000
 
-/** What one request found. */
+/** The decision about one request. */
 export interface RateOutcome {
   readonly state: RateState
-  /** Time until it would have been let through; 0: it was. */
+  /** Time until the request would be admitted; 0 if it was. */
   readonly waitMs: number
 }
 
@@ -18,7 +18,7 @@ export interface RateOutcome {
 export class RateLimiter {
   readonly #perSecond: number
   readonly #nowMs: () => number
-  /** When each caller's burst will be whole again. */
+  /** When each caller may send a full burst again. */
   readonly #wholeAtMs = new LruMap<number>(CALLERS_MAX)
 
   /** @param perSecond requests; also the size of a burst */
@@ -33,13 +33,13 @@ export class RateLimiter {
     const next = wholeAtMs + 1_000 / this.#perSecond
     // A little more than a second: fractions of a millisecond must not cost the burst its last request.
     const waitMs = next - nowMs - 1_000.001
-    // Within the last thousandth of what one request costs it would look as if there were one left.
+    // Rounding could otherwise report one request as remaining.
     if (waitMs > 0) return { state: { ...this.#state(wholeAtMs - nowMs), remaining: 0 }, waitMs }
     this.#wholeAtMs.set(caller, next)
     return { state: this.#state(next - nowMs), waitMs: 0 }
   }
 
-  /** Counts requests that were let through without being asked about, and tells what is left. */
+  /** Counts requests that were already served, and returns what remains. */
   charge(caller: string, requests: number): RateState {
     const nowMs = this.#nowMs()
     const wholeAtMs = Math.max(this.#wholeAtMs.get(caller) ?? 0, nowMs) + (requests * 1_000) / this.#perSecond

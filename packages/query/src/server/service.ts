@@ -52,10 +52,10 @@ export interface Answering {
   readonly cancel: () => void
 }
 
-/** A request on its way; what is known of it grows. */
+/** A request in progress. Its fields are filled in as they become known. */
 type Served = { -readonly [K in keyof Call]: Call[K] }
 
-/** The node's side of the client protocol. Answers always come as a `ClientResponse`; nothing is thrown. */
+/** The server of the client protocol, and of requests between nodes. A failed request gets a `ClientResponse` with its error. */
 export class QueryService {
   readonly #node: QueryNode
   readonly #admission: Admission
@@ -102,7 +102,7 @@ export class QueryService {
     })
   }
 
-  /** A request that another node passes on, with the principal it established: let it come from members only. */
+  /** A request that another node has forwarded, with the principal that it authenticated. Accept it from members only. */
   handleForward(incoming: IncomingRequest): Promise<Uint8Array> {
     return this.#handle(incoming, (message) => this.#forwardChecker.check(message) as ForwardRequest)
   }
@@ -135,7 +135,7 @@ export class QueryService {
     return copyWhole(this.#node, name, options)
   }
 
-  /** What the replica here of a database that sleeps holds; undefined if it wakes before that is known. */
+  /** The hash of the content of a sleeping replica; undefined if the database wakes first. */
   hashContent(name: string): Promise<ContentHash | undefined> {
     const { copies, databases, transfersDirectory } = this.#node
     const scratch = join(transfersDirectory, `hash-${name}`)
@@ -144,7 +144,7 @@ export class QueryService {
     )
   }
 
-  /** Resolves when the file of a replica that sleeps is not used here any more. */
+  /** Ends the leases on a file, and resolves when no job of this node uses it. Call it before rqlited opens, closes or replaces the file. */
   releaseFile(path: string): Promise<void> {
     return this.#node.databases.release(path)
   }
@@ -154,7 +154,7 @@ export class QueryService {
     return this.#node.gates.of(name)
   }
 
-  /** Refuses what comes from now on, and resolves when everything under way was answered. Idempotent. */
+  /** Refuses new requests, and resolves when all requests in progress are answered. Idempotent. */
   drain(): Promise<void> {
     this.#draining = true
     this.#node.operations.close()
@@ -166,7 +166,7 @@ export class QueryService {
     return this.#node.transfers.close()
   }
 
-  /** @param read checks the message, and says who asks */
+  /** @param read checks the message, and returns the request and its principal */
   async #handle(
     { from, payload, signal }: IncomingRequest,
     read: (
@@ -187,7 +187,7 @@ export class QueryService {
     }
   }
 
-  /** @param open reads the request into `served`, where it is not there yet, and says who asks */
+  /** @param open fills in `served` if the request is not there yet, and returns the principal */
   async #serve(served: Served, open: () => Promise<Principal>): Promise<ClientResponse> {
     const startedMs = performance.now()
     let admitted: Admitted | undefined
@@ -244,7 +244,7 @@ export class QueryService {
     }
   }
 
-  /** Neither the credential nor the statement: both are the tenant's. */
+  /** Logs neither the credential nor the statement: both belong to the tenant. */
   #log({ request, principal, hops }: Call, response: ClientResponse, durationMs: number): void {
     const operation = request?.operation
     this.#node.logger.debug('Request answered', {
@@ -260,8 +260,8 @@ export class QueryService {
 }
 
 /**
- * The replicas here, without those of an earlier database of the same name: they run until they are removed, and their leader would
- * still answer with the rows of before, and take writes that nobody sees again.
+ * Hides the replicas of an earlier database of the same name. They run until they are removed, and their leader would still return
+ * the old rows and accept writes that are then lost.
  */
 const presentReplicas = ({ replicas, coordinator }: QueryComponents): LocalReplicas => ({
   get: (name) => {
@@ -281,7 +281,7 @@ const deadlineOf = ({ timeoutMs, operation }: ClientRequest, signal?: CancelSign
   return deadline
 }
 
-/** What went wrong inside is for the log: its text may hold paths, and stands for nobody outside. */
+/** The text of an internal error goes to the log only. It may hold paths, and does not help the client. */
 const UNEXPECTED = new DbClusterError('INTERNAL', 'the request failed inside the node', {
   hint: 'report it with this request id; the log of the node has the cause',
 })

@@ -18,7 +18,7 @@ import { checkEmpty, seedIfEmpty } from './empty-target.js'
 import type { Stage, TransferWork } from './transfer.js'
 import { STATUS_WAIT_MS } from './transfers.js'
 
-/** Brings the file that a database begins from to this path. @returns what to tell of it at the end */
+/** Writes the file that a database begins from to this path. @returns the details for the final status */
 export type FetchSeed = (to: string, work: TransferWork) => Promise<Omit<Stage, 'phase'>>
 
 /** A database that is made from a file. */
@@ -26,12 +26,12 @@ export interface SeededDatabase {
   readonly op: 'import' | 'restore'
   /** As the app knows it. */
   readonly database: string
-  /** Whether it may take the place of one that has tables. */
+  /** Whether it may replace a database that has tables. */
   readonly replace?: boolean
   readonly fetchSeed: FetchSeed
 }
 
-/** How long the first answer waits for news: an import has none before its file arrives. */
+/** How long the first response waits for progress. An import makes none before its file arrives. */
 const FIRST_ANSWER_MS = { import: 0, restore: STATUS_WAIT_MS } as const
 
 /**
@@ -110,8 +110,8 @@ const checkAccess = (
 }
 
 /**
- * Times that this node has the data at most: the upload and the database that is loaded from it; then, without the upload, that
- * database beside the file and the snapshot of rqlited.
+ * Copies of the data that this node holds at once: first the upload and the database that is loaded from it, then that database
+ * and the file and the snapshot of rqlited.
  */
 const COPIES_MAX = 3
 

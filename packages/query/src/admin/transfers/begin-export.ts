@@ -20,7 +20,7 @@ import { copyWhole } from './copy-whole.js'
 /** A replica that is further behind leaves the work to the leader's. */
 const CATCH_UP_MAX_MS = 1_000
 const POLL_MS = 20
-/** The leader's node would say the same. */
+/** Errors that the leader's node would return too. */
 const CERTAIN: ReadonlySet<string> = new Set(['CANCELLED', 'CONCURRENCY_LIMITED', 'TABLE_NOT_FOUND', 'TIMEOUT'])
 
 type ExportOperation = Extract<DataOperation, { readonly op: 'export' }>

@@ -34,8 +34,8 @@ export const checkEmpty = async (
 }
 
 /**
- * Makes a database from a file, if the name is free or its database has no tables. Programs create such a database when they open
- * a name, so nobody misses it. A table that was ever committed under the name is never removed.
+ * Creates a database from a file, if the name is free or its database has no tables. Programs create such an empty database when
+ * they open a name, so it may be replaced. A table that was ever committed under the name is never removed.
  * @throws DbClusterError `CONFLICT` if there is a table; the errors of the request `seed`
  */
 export const seedIfEmpty = async (

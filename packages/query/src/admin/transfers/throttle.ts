@@ -2,17 +2,17 @@ import { setTimeout as pause } from 'node:timers/promises'
 
 /** Time between two parts while requests use databases of this node. Parts of 1 MiB then make 20 MB/s. */
 const PART_INTERVAL_MS = 50
-/** Parts that pass over libp2p wait so many times longer: both processes copy them several times in memory. */
+/** Parts that pass over libp2p wait this many times longer, because both processes copy them several times in memory. */
 const LIBP2P_FACTOR = 5
-/** Databases count as used for so long after their last operation. */
+/** Databases count as in use for this long after their last operation. */
 const USED_MS = 500
 
-/** Lets the parts of files pass one after the other, slowly enough that databases are served as always. */
+/** Slows down the parts of a file while databases are in use, so that their requests are not delayed. */
 export class Throttle {
   readonly #quietMs: () => number
   #nextAtMs = 0
 
-  /** @param quietMs how long nobody has used a database of this node */
+  /** @param quietMs the time since the last request to a database of this node */
   constructor(quietMs: () => number) {
     this.#quietMs = quietMs
   }

@@ -9,10 +9,10 @@ import { Throttle } from './throttle.js'
 import { unpackUpload } from './unpack-upload.js'
 import { Upload } from './upload.js'
 
-/** How far a transfer is. */
+/** The progress of a transfer. */
 export type Stage = Omit<TransferStatus, 'transfer'>
 
-/** Whose database travels: only credentials for it may touch the transfer. */
+/** The database of a transfer. Only credentials for it may use the transfer. */
 export interface TransferSubject {
   readonly app: string
   /** As the app knows it. */
@@ -25,13 +25,13 @@ export interface TransferWork {
   readonly directory: string
   /** Aborted when the transfer ends. */
   readonly signal: AbortSignal
-  /** Tells the caller how far it is; a function is called whenever the caller asks. */
+  /** Sets the progress that the caller sees. A function is called for each status request. */
   report(stage: Stage | (() => Stage)): void
-  /** Receives a file of at most so many bytes from the caller, and unpacks gzip. @returns its path, once it is complete */
+  /** Receives a file of at most `maxBytes` from the caller, and unpacks gzip. @returns its path, once it is complete */
   receive(maxBytes: number): Promise<string>
 }
 
-/** What the work of a transfer ends with: the path of a file for the caller, or the last that there is to tell. */
+/** The result of a transfer's work: the path of a file for the caller, or the final progress. */
 export type TransferOutcome = string | Stage
 
 /** Where and for whom transfers work. */
@@ -40,23 +40,23 @@ export interface TransferInit {
   readonly directory: string
   /** Of this node. */
   readonly peerId: string
-  /** How long nobody has used a database of this node. */
+  /** Time since the last request to a database of this node. */
   readonly quietMs: () => number
 }
 
-/** One file on its way between this node and a caller, who asks how far it is and then reads its parts. */
+/** One file that moves between this node and a caller. The caller polls its status, and reads or writes its parts. */
 export class Transfer {
   readonly id: string
   readonly subject: TransferSubject
   readonly #directory: string
-  /** Each transfer has its own: a caller that asks too often waits for itself. */
+  /** Each transfer has its own throttle, so a caller that sends too many requests delays only itself. */
   readonly #throttle: Throttle
   readonly #ending = new AbortController()
   readonly #work: Promise<void>
   #stage: () => Stage = () => ({ phase: 'copying', bytes: null })
   /** For the caller, once it is complete. */
   #file: { readonly path: string; readonly bytes: number } | undefined
-  /** What takes the caller's file, once the work asks for it; undefined if it never does. */
+  /** Receives the caller's file, once the work expects one; undefined if it never does. */
   readonly #upload: Promise<Upload | undefined>
   #error: DbClusterError | undefined
   #touchedAtMs = performance.now()
@@ -102,7 +102,7 @@ export class Transfer {
     void this.#work.then(() => expectFile())
   }
 
-  /** How long no caller has asked for anything. Each request is served within seconds. */
+  /** Time since the last request of the caller. Each request is served within seconds. */
   get idleMs(): number {
     return performance.now() - this.#touchedAtMs
   }
@@ -113,7 +113,7 @@ export class Transfer {
   }
 
   /**
-   * How far it is, as soon as its work is done, or after this time.
+   * The progress, as soon as the work is done or after `waitMs`.
    * @throws DbClusterError why the work failed
    */
   async status(waitMs: number): Promise<TransferStatus> {

@@ -10,15 +10,15 @@ import {
 
 /** Transfers that a node has at once. */
 const TRANSFERS_MAX = 16
-/** Those of one app: a few apps leave room for the others. */
+/** Transfers of one app. The rest stay free for other apps. */
 const TRANSFERS_PER_APP = 4
 /** Results of one app that wait for their callers. Beyond that, the oldest is dropped. */
 const RESULTS_PER_APP = 256
-/** A caller that asks for nothing for so long is gone: its transfer ends, and its files are deleted. */
+/** A transfer without a request for this long ends, and its files are deleted. */
 const IDLE_MS = 60_000
-/** Times that idle transfers are looked for, while one of them becomes idle. */
+/** Checks for idle transfers within that time. */
 const IDLE_POLLS = 12
-/** How long a caller waits for the next stage before it is told how far the present one is. */
+/** How long a status request waits for the work to end before it reports the progress. */
 export const STATUS_WAIT_MS = 1_000
 
 /** Settings of {@link Transfers}. */
@@ -43,10 +43,9 @@ export class Transfers {
   }
 
   /**
-   * Begins one, and with it its work.
-   * @param waitMs how long the caller waits for news at most. A transfer that has failed by then ends, because the caller never
-   * learns its id
-   * @throws DbClusterError `CONCURRENCY_LIMITED` when there are too many; why it failed
+   * Begins a transfer and its work.
+   * @param waitMs the longest wait for the first status. A transfer that has failed by then ends, because the caller never learns its id
+   * @throws DbClusterError `CONCURRENCY_LIMITED` if there are too many; why it failed
    */
   async begin(
     subject: TransferSubject,

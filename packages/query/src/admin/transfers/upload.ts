@@ -19,7 +19,7 @@ export class Upload {
     this.#path = path
     this.#maxBytes = maxBytes
     this.#handle = open(path, 'wx', 0o600)
-    this.#handle.catch(() => undefined) // each part hears of it
+    this.#handle.catch(() => undefined) // each write reports the error
   }
 
   /** Resolves with the path when the whole file is there. @throws the signal's reason */

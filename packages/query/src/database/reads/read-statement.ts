@@ -3,8 +3,8 @@ import type { ReadStatement } from '@dbcluster/reader'
 import { argumentValues, type StatementPlan, significantTokens } from '@dbcluster/sql'
 
 /**
- * A checked read by itself, on a connection that has seen no writes.
- * @throws DbClusterError as {@link boundRead}; `NONDETERMINISTIC_SQL` where it asks what earlier writes did
+ * Binds a checked read for a connection that has seen no writes.
+ * @throws DbClusterError as {@link boundRead} does; `NONDETERMINISTIC_SQL` for functions that report on earlier writes
  */
 export const readStatement = (...read: Parameters<typeof boundRead>): ReadStatement => {
   refusePast(read[0].sql)

@@ -6,24 +6,23 @@ import type { StatementOutcome } from '../results.js'
 import { CHANGED_MARKER, checkVersion } from '../writes/data-version.js'
 import { AS_QUERY, type PlannedStatement, writeUnits } from '../writes/write-units.js'
 
-/** The last statement of what is only tried: it fails, and so everything before it is undone. */
+/** The last statement of a trial. It fails, and so rolls back everything before it. */
 const UNDO_MARKER = 'dbcluster only tried this'
 const UNDO: RqliteStatement = { sql: `SELECT json_extract('{}','${UNDO_MARKER}')` }
 
-/** What came of statements, up to the one that failed. */
+/** The outcomes of statements, up to the first failure. */
 export interface FencedOutcome {
   /** The version of the data that they found. */
   readonly version: number
   readonly outcomes: readonly StatementOutcome[]
 }
 
-/** Carries statements out as one transaction. @returns undefined where there is no answer */
+/** Runs statements as one transaction. @returns undefined if a copy cannot answer */
 type Send = (statements: readonly RqliteStatement[]) => Promise<readonly RqliteResult[] | undefined>
 
 /**
- * Carries statements out as one transaction, if nobody has written since. Everything that it gives is as it would be, also where
- * nothing of it stays.
- * @param version the data's version that they rely on; undefined for the present one
+ * Runs statements as one transaction, if the data still has this version. The results are the same whether or not it is rolled back.
+ * @param version undefined for the present one
  * @throws DbClusterError `SQLITE_BUSY_SNAPSHOT`; why rqlited did not answer, or why the commit failed
  */
 export const runFenced = async (
@@ -44,7 +43,7 @@ export const onLeader =
   (statements) =>
     database.commit(keeps ? statements : [...statements, UNDO], { deadline, transaction: true, returnsRows: true })
 
-/** On a copy of the database. There is no answer if a statement fails or takes too long, and then rqlited must be asked. */
+/** On a copy of the database. If a statement fails or takes too long there, rqlited must run it. */
 export const onCopy =
   (copy: Trial): Send =>
   async (statements) =>
@@ -62,7 +61,7 @@ const asResult = (result: JsonRows): RqliteResult => {
   return { columns, types: [], rows, rowsAffected: 0, lastInsertId: 0 }
 }
 
-/** The error of a transaction after whose beginning others have written. */
+/** The error of a transaction whose data another request has changed. */
 export const changed = (): DbClusterError =>
   new DbClusterError('SQLITE_BUSY_SNAPSHOT', 'database is locked: it has changed since the transaction began to read', {
     hint: 'nothing of the transaction was applied: run it again from its first statement, with BEGIN IMMEDIATE if it writes',

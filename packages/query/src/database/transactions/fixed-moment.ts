@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import type { CheckedStatement } from '../check-statements.js'
 
-/** The time and the random bytes of a statement that is carried out several times. */
+/** Fixes the time and the random bytes of a statement that runs several times. */
 export const fixedMoment = (): NonNullable<CheckedStatement['moment']> => {
   const nowMs = Date.now()
   const given: Buffer[] = []

@@ -6,7 +6,7 @@ const BYTES_MAX = LIMITS.requestMaxBytes
 /** What a statement or savepoint takes beside its texts. */
 const ENTRY_BYTES = 256
 
-/** Bounds of a {@link Journal}. */
+/** The limits of a {@link Journal}. */
 export interface JournalLimits {
   /** Writes, and savepoints. */
   readonly statementsMax: number
@@ -38,7 +38,7 @@ export class Journal {
   }
 
   /**
-   * Makes room for writes before they are tried.
+   * Reserves memory for writes before they are tried.
    * @throws DbClusterError `REQUEST_TOO_LARGE`, `OVERLOADED`
    */
   reserve(writes: readonly CheckedStatement[]): void {

@@ -43,9 +43,9 @@ export interface OpenTransactionComponents {
 }
 
 /**
- * A transaction that stays open between requests. It changes nothing until its commit: each request carries out all earlier writes
- * once more, then its own statements, and undoes it all. So a caller that goes away leaves nothing behind, and SQLite itself tells
- * what each statement gives: on a copy of a small database, else through the leader's rqlited.
+ * A transaction that stays open between requests. It changes nothing until its commit: each request runs all earlier writes again,
+ * then its own statements, and rolls everything back. So a client that disappears leaves nothing behind. SQLite itself computes
+ * each result: on a copy of a small database, or else in the leader's rqlited.
  */
 export class OpenTransaction {
   readonly #components: OpenTransactionComponents
@@ -55,11 +55,11 @@ export class OpenTransaction {
   readonly #leave: () => void
   /** Lets others write. */
   #unlock: (() => void) | undefined
-  /** `none` after the copy gave no answer: rqlited is asked from then on. The first write tries a new copy. */
+  /** `none` after the copy has failed: rqlited runs the statements from then on. The first write tries a new copy. */
   #copy: Trial | 'none' | undefined
   #leaveCopyPlace: (() => void) | undefined
   readonly #journal: Journal
-  /** Of the data that it began with. */
+  /** The version of the data that it began with. */
   #version: number | undefined
   #hasEnded = false
 
@@ -139,7 +139,7 @@ export class OpenTransaction {
       await this.takeWriteLock(execution)
     }
     const { outcomes: all, sent } = await this.#try(execution, [...before, ...added], commits)
-    // The commit is in the Raft log, though the replica here could not carry it out.
+    // The commit is in the Raft log, although the replica here could not apply it.
     const unknown = errorsOf(all).find(({ code }) => code === 'OUTCOME_UNKNOWN')
     if (commits && unknown !== undefined) throw unknown
     const [undone] = errorsOf(all.slice(0, before.length))

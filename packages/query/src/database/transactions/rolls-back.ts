@@ -6,13 +6,13 @@ import { readForWrite } from '../reads/read-for-write.js'
 
 const SCHEMA_SAYS_ROLLBACK = { sql: "SELECT 1 FROM sqlite_schema WHERE sql LIKE '%rollback%' LIMIT 1", params: [] }
 
-/** rqlite looks at the first statement of a text: if that only reads, it runs the last one alone. This one writes nothing that counts. */
+/** rqlite checks the first statement of a text. If that only reads, it runs the last one alone. This write has no effect. */
 const AS_WRITE = 'CREATE TEMP TABLE IF NOT EXISTS _dbcluster_insert(id INTEGER PRIMARY KEY)'
 
 /**
  * Whether SQLite ends the whole transaction when the last of these statements fails. It does so for `OR ROLLBACK` in the statement,
- * `ON CONFLICT ROLLBACK` in a table's definition and `RAISE(ROLLBACK)` in a trigger. The error does not tell, so SQLite is asked: the
- * statements run once more, and a ROLLBACK follows. That fails if no transaction is left. Nothing stays either way.
+ * `ON CONFLICT ROLLBACK` in a table's definition and `RAISE(ROLLBACK)` in a trigger. The error does not show it. So the statements
+ * run once more, followed by a ROLLBACK, which fails if no transaction is left. Nothing is applied either way.
  * @param statements as they were sent to rqlited
  * @throws DbClusterError why rqlited did not answer
  */

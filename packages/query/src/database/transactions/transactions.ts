@@ -18,11 +18,11 @@ import { OpenTransaction, type OpenTransactionComponents } from './open-transact
 const OPEN_MAX = 2_000
 const BYTES_MAX = 256 * 1024 * 1024
 const COPIES_MAX = 100
-/** A transaction of which nobody hears for so long is rolled back. */
+/** A transaction without a request for this long is rolled back. */
 const IDLE_MS = 10_000
 /** The same while others wait for it. */
 const IDLE_WANTED_MS = 2_000
-/** None stays open for longer. */
+/** The longest life of a transaction. */
 const LIFE_MS = 60_000
 
 /** Former names of transactions that are remembered. */
@@ -61,12 +61,12 @@ interface Held {
 }
 
 /**
- * The transactions that are open on this node, which leads their databases. Each answer gives a transaction another name, and the old
- * one is void: a request that comes twice is carried out once.
+ * The open transactions of the databases that this node leads. Each response gives a transaction a new name and ends the old one,
+ * so a request that arrives twice runs once.
  */
 export class Transactions {
   readonly #components: Omit<OpenTransactionComponents, 'hold' | 'takeCopyPlace'>
-  /** Under names that transactions had here: an answer may get lost, and its request come again. */
+  /** The fate of each earlier name. A response may get lost, and its request arrive again. */
   readonly #fates = new LruMap<Fate>(NAMES_MAX)
   readonly #idle = new Map<string, Held>()
   readonly #places = new Shares(OPEN_MAX)
@@ -125,8 +125,8 @@ export class Transactions {
   }
 
   /**
-   * A request under a name that no open transaction has.
-   * @param end what it asks for, if that is all; then it is answered once more
+   * Answers a request with a name that no open transaction has.
+   * @param end set if the request only commits or rolls back. A repeated one gets the same response again
    */
   #answerFormer(name: string, end: 'commit' | 'rollback' | undefined): InteractResult {
     const fate = this.#fates.get(name)

@@ -2,15 +2,15 @@ import { randomInt } from 'node:crypto'
 import type { RqliteStatement } from '@dbcluster/rqlite'
 
 /**
- * Each request with writes gives its database another number. A transaction that stays open between requests remembers the number
- * that it began with, and commits only if it is still there: nobody has written since, on whatever way and through whatever leader.
+ * Each request with writes gives its database a new random version. An open transaction commits only if the version that it began
+ * with is still there. A follower answers reads only if its file has the version that the leader's lease names.
  *
- * The number stands in the file's header, where SQLite keeps one for applications (https://sqlite.org/pragma.html#pragma_application_id).
- * It is part of the transaction, and needs no table.
+ * The version is in the file's header, in the field for applications (https://sqlite.org/pragma.html#pragma_application_id). It is
+ * part of the transaction, and needs no table.
  */
 const VERSION_MAX = 2 ** 31
 
-/** Gives the data another number. It comes last: until then, readers must not take old rows for those of this number. */
+/** Gives the data a new version. It comes last, so that a reader that sees the version also sees all rows of the request. */
 export const raiseVersion = (): RqliteStatement => ({
   sql: `PRAGMA application_id=${randomInt(1, VERSION_MAX)}`,
 })

@@ -28,7 +28,7 @@ const REWRITTEN_LIMITS = { sqlMaxBytes: 4 * LIMITS.sqlBytes }
 /** Rows of an `INSERT … SELECT` that have random values ready at first: few, since these travel with the statement. */
 const RANDOM_ROWS = 100
 
-/** How statements are carried out. */
+/** How statements are sent. */
 export interface WriteOptions {
   readonly transaction: boolean
   /** Whether all of them may be sent again in another form: they are a transaction, or there is only one. */
@@ -36,22 +36,22 @@ export interface WriteOptions {
 }
 
 /**
- * Carries statements out in a form that gives the same on every replica and at every replay. Where a statement fails
- * because the schema that it was rewritten for is not the one there, it is rewritten and tried once more.
+ * Sends statements in a form that has the same effect on every replica and at every replay. If a statement fails because the
+ * schema has changed since its rewrite, it is rewritten and sent once more.
  * @throws DbClusterError `NONDETERMINISTIC_SQL` and others, with `statementIndex`
  */
 export const deterministically = async (
   execution: Execution,
   statements: readonly CheckedStatement[],
   options: WriteOptions,
-  commitWrites: (statements: readonly CheckedStatement[]) => Promise<readonly StatementOutcome[]>,
+  send: (statements: readonly CheckedStatement[]) => Promise<readonly StatementOutcome[]>,
 ): Promise<readonly StatementOutcome[]> => {
   const first = await rewritten(execution, statements, options, options.repeatable ? RANDOM_ROWS : RANDOM_ROWS_MAX)
-  const outcomes = await commitWrites(first)
+  const outcomes = await send(first)
   if (!options.repeatable || !outcomes.some(isStale)) return outcomes.map(explained)
   const second = await rewritten(execution, statements, options, RANDOM_ROWS_MAX)
   if (second.every(({ plan }, index) => plan.sql === first[index]?.plan.sql)) return outcomes.map(explained)
-  return (await commitWrites(second)).map(explained)
+  return (await send(second)).map(explained)
 }
 
 const rewritten = async (

@@ -10,7 +10,7 @@ import { costOf, type PlanStep } from './plan-cost.js'
 
 /** Steps from row to row that SQLite makes in a few seconds. */
 const STEPS_MAX = 1e8
-/** A rehearsal copies the database, which takes about as long as so many passes over it. */
+/** A rehearsal copies the database, which takes about as long as this many scans of it. */
 const PASSES_MAX = 8
 /** No row of a table, and no element of an argument, is much smaller. */
 const ROW_MIN_BYTES = 16

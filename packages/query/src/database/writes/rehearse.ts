@@ -40,8 +40,9 @@ export const needsCheck = (statements: readonly CheckedStatement[], { isMigratio
   isMigration || needsEstimate(known === 0 ? statements : statements.slice(known))
 
 /**
- * Runs requests with writes on a private copy first, where they hold up nobody. rqlited runs one write after the other, cannot end
- * one, and runs it again at each start. So what may take long runs there up to its time limit, and so do migrations of large databases.
+ * Runs slow writes on a private copy first, where they delay no other request. rqlited runs one write after the other, cannot cancel
+ * one, and runs it again at each start. So a write that may take long must first end within its time limit on the copy. Migrations
+ * of large databases are rehearsed too.
  */
 export class Rehearsals {
   readonly #components: Components
@@ -91,7 +92,7 @@ export class Rehearsals {
     }
   }
 
-  /** Undefined where the disk has no room for a copy. The writes themselves may need little, so they go ahead unless they may not end. */
+  /** Undefined if the disk has no space for a copy. The writes may need little, so they go ahead unless they may never end. */
   async #copy({ database, deadline }: Execution, directory: string, mayNotEnd: boolean): Promise<string | undefined> {
     try {
       const { copies, replicas } = this.#components

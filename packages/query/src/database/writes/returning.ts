@@ -11,7 +11,7 @@ import {
 } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 
-/** As many columns are asked for twice; beyond, values come as rqlite gives them. SQLite's bound on columns is 2000. */
+/** With more columns, values come as rqlite converts them. Each column is returned twice, and SQLite's limit is 2,000. */
 const MAX_COLUMNS = 500
 
 /** A write whose RETURNING also gives the values as SQLite holds them. */

@@ -16,11 +16,11 @@ const PREPARE: readonly RqliteStatement[] = [
 ]
 
 /**
- * Runs a transaction in which no foreign key counts, as tools ask for when they make a table anew: DROP TABLE would otherwise delete
- * the rows that refer to it. SQLite changes that setting between transactions only, so the whole transaction is one text. All of it is one
- * entry of the Raft log: no other write comes between, and every replica ends with the setting that it had.
- * @returns the outcome of each, up to the one that failed. SQLite does not tell which statement of a text that was; but the clock that
- * triggers read has another time for each, and no rollback turns it back
+ * Runs a transaction with foreign keys off. Tools need that to rebuild a table, because DROP TABLE would delete the rows that refer
+ * to it. SQLite changes the setting only between transactions, so the whole transaction is one text, in one entry of the Raft log.
+ * No other write comes between, and every replica ends with the setting that it had.
+ * @returns the outcomes up to the first failure. SQLite does not report which statement of a text failed. But each statement sets
+ * the triggers' clock to another time, and a rollback does not undo that
  */
 export const runWithoutForeignKeys = async (
   { database, deadline, viaFollower, foreignKeys }: Execution,
@@ -33,7 +33,7 @@ export const runWithoutForeignKeys = async (
   )
   const sent = [
     ...PREPARE,
-    // rqlite looks at the first statement of a text: for one that only reads, it would run the last one alone.
+    // rqlite checks the first statement of a text. If that only reads, it runs the last one alone.
     { sql: `DELETE FROM ${NOTES};${SEAL_GUARD};BEGIN IMMEDIATE;${texts.join(';')};${raiseVersion().sql};COMMIT` },
     { sql: 'ROLLBACK' },
     { sql: `PRAGMA foreign_keys=${foreignKeys ? 'ON' : 'OFF'}` },

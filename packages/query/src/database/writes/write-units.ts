@@ -38,10 +38,10 @@ const countsOfTried = (changed: number): RqliteStatement => ({
  */
 export const AS_QUERY = 'SELECT 1;'
 
-/** Asks what the statement before did, which no statement of ours may come between. */
+/** Functions that report on the previous statement. The node must put none of its own statements in between. */
 const PAST = /last_insert_rowid|changes/i
 
-/** A statement to be carried out in order with others, and how its rows are read. */
+/** A statement in the form that rqlite gets, and the way to decode its rows. */
 export interface PlannedStatement extends CheckedStatement {
   readonly bound: RqliteStatement
   /** The same read once more, in a form that keeps values as they are. */
@@ -175,7 +175,7 @@ const failure = (result: RqliteResult | undefined): StatementOutcome => {
 export const writeError = (error: DbClusterError): DbClusterError =>
   isReplicaFault(error.code) && certaintyOf(error) === 'unknown' ? onOneReplica(error) : error
 
-/** The statement is in the Raft log: where disk and memory suffice, the other replicas have carried it out. */
+/** The statement is in the Raft log. Other replicas with enough disk and memory have applied it. */
 const onOneReplica = (cause: DbClusterError): DbClusterError =>
   new DbClusterError(
     'OUTCOME_UNKNOWN',
