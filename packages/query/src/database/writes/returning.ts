@@ -30,19 +30,18 @@ const OTHER_ROWS = /\bselect\b|\bdo\s+update\b/i
 
 /**
  * Whether an INSERT returns only columns of the rows that it brings, as ORMs ask for. Such a result is about as small as the statement.
- * It also has no infinite REAL, which rqlite cannot send.
+ * The usual ways to an infinite REAL, which rqlite cannot send, are excluded too.
  */
-export const returnsOwnRows = ({ plan, args = [] }: CheckedStatement): boolean =>
-  plan.isInsert &&
-  !OTHER_ROWS.test(plan.sql) &&
-  returningOf(plan)?.expressions.every((expression) => COLUMN.test(expression)) === true &&
-  ![...Object.values(args), ...literalsOf(plan.sql)].some(isInfinite)
-
-const literalsOf = (sql: string): readonly string[] =>
-  significantTokens(sql).flatMap(({ type, start, end }) => {
-    if (type === 'string') return sql.slice(start + 1, end - 1)
-    return type === 'number' ? sql.slice(start, end) : []
-  })
+export const returnsOwnRows = ({ plan, args = [] }: CheckedStatement): boolean => {
+  const clause = plan.isInsert && !OTHER_ROWS.test(plan.sql) ? returningOf(plan) : undefined
+  if (clause === undefined || !clause.expressions.every((expression) => COLUMN.test(expression))) return false
+  const values = plan.sql.slice(0, clause.start)
+  const mayOverflow = ({ type, start, end }: Token): boolean => {
+    const text = values.slice(start, end)
+    return text === '*' || text === '/' || isInfinite(type === 'string' ? text.slice(1, -1) : text)
+  }
+  return !Object.values(args).some(isInfinite) && !significantTokens(values).some(mayOverflow)
+}
 
 /** A column with a numeric type stores the text `9e999` as infinity too. */
 const isInfinite = (value: unknown): boolean =>
