@@ -98,9 +98,9 @@ export default {
     {
       name: 'coordinator-core-is-pure',
       severity: 'error',
-      comment: 'the core decides from protocol, metadata and its own files alone',
+      comment: 'the core decides from protocol, base, metadata and its own files alone',
       from: { path: '^packages/coordinator/src/core/' },
-      to: { pathNot: '^packages/(protocol|metadata|coordinator/src/core)/', dependencyTypesNot: ['type-only'] },
+      to: { pathNot: '^packages/(protocol|base|metadata|coordinator/src/core)/', dependencyTypesNot: ['type-only'] },
     },
     {
       name: 'client-core-is-http-only',

@@ -565,6 +565,9 @@ importers:
         specifier: 'catalog:'
         version: 6.2.17
     devDependencies:
+      '@dbcluster/base':
+        specifier: workspace:*
+        version: link:../base
       '@jest/globals':
         specifier: 'catalog:'
         version: 30.5.2
@@ -602,6 +605,9 @@ importers:
         specifier: 'catalog:'
         version: 1.0.20
     devDependencies:
+      '@dbcluster/base':
+        specifier: workspace:*
+        version: link:../base
       '@jest/globals':
         specifier: 'catalog:'
         version: 30.5.2
@@ -654,6 +660,9 @@ importers:
 
   packages/client:
     devDependencies:
+      '@dbcluster/base':
+        specifier: workspace:*
+        version: link:../base
       '@dbcluster/network':
         specifier: workspace:*
         version: link:../network
@@ -703,6 +712,9 @@ importers:
         specifier: 'catalog:'
         version: 2.9.1
     devDependencies:
+      '@dbcluster/base':
+        specifier: workspace:*
+        version: link:../base
       '@jest/globals':
         specifier: 'catalog:'
         version: 30.5.2
@@ -743,6 +755,9 @@ importers:
         specifier: workspace:*
         version: link:../rqlite
     devDependencies:
+      '@dbcluster/base':
+        specifier: workspace:*
+        version: link:../base
       '@jest/globals':
         specifier: 'catalog:'
         version: 30.5.2
@@ -1336,6 +1351,9 @@ importers:
         specifier: 'catalog:'
         version: 3.0.2
     devDependencies:
+      '@dbcluster/base':
+        specifier: workspace:*
+        version: link:../base
       '@jest/globals':
         specifier: 'catalog:'
         version: 30.5.2
@@ -1598,6 +1616,9 @@ importers:
         specifier: 'catalog:'
         version: 3.19.0
     devDependencies:
+      '@dbcluster/base':
+        specifier: workspace:*
+        version: link:../base
       '@jest/globals':
         specifier: 'catalog:'
         version: 30.5.2
@@ -1681,6 +1702,9 @@ importers:
         specifier: workspace:*
         version: link:../protocol
     devDependencies:
+      '@dbcluster/base':
+        specifier: workspace:*
+        version: link:../base
       '@jest/globals':
         specifier: 'catalog:'
         version: 30.5.2

@@ -13,12 +13,12 @@ export {
   createAuthenticator,
 } from './authenticator.js'
 export { authorize } from './authorize.js'
+export { LruMap } from './deprecated.js'
 export type { JwtIssuer } from './jwt-issuer.js'
 export { VERIFIED_TOKENS_MAX } from './jwt-verifier.js'
 export { type FetchKeySet, KEY_SET_MAX_BYTES } from './key-set.js'
 export type { JwtAlgorithm } from './key-source.js'
 export { type LoadAuthenticatorInit, loadAuthenticator } from './load-authenticator.js'
-export { LruMap } from './lru-map.js'
 export { createOperatorToken, OPERATOR_PURPOSE } from './operator-token.js'
 export { mayCreateByDefault, scopeCovers } from './scope.js'
 export type { RefusalReason } from './unauthenticated.js'

@@ -1,9 +1,9 @@
 import { createHash, type KeyObject } from 'node:crypto'
+import { LruMap } from '@dbcluster/base/portable'
 import type { DbClusterError, Principal } from '@dbcluster/protocol'
 import { decodeProtectedHeader, errors, type JWTPayload, jwtVerify } from 'jose'
 import { principalOf } from './jwt-claims.js'
 import type { TrustedIssuer } from './jwt-issuer.js'
-import { LruMap } from './lru-map.js'
 import { type RefusalReason, unauthenticated } from './unauthenticated.js'
 
 /** Verified tokens that are remembered; beyond that the one unused for the longest is verified again next time. */

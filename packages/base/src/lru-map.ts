@@ -32,6 +32,11 @@ export class LruMap<V> {
     return value
   }
 
+  /** Returns the value without marking it as used. */
+  peek(key: string): V | undefined {
+    return this.#entries.get(key)
+  }
+
   set(key: string, value: V): void {
     const { size, onEvict } = this.#init
     const sizeMax = size?.max ?? 0

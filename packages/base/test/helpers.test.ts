@@ -34,6 +34,7 @@ describe('LruMap', () => {
     map.set('a', 1)
     map.set('b', 2)
     map.get('a')
+    expect(map.peek('b')).toBe(2)
     map.set('c', 3)
     map.set('c', 4)
     expect([[...map.values()], evicted]).toEqual([[1, 4], ['b']])

@@ -1,14 +1,13 @@
+import { backoffMs as fullDelayMs, withJitter } from '@dbcluster/base/portable'
+
 /** Most attempts of one call. The pauses between them add up to about 3 s, which is longer than an election. */
 export const ATTEMPTS_MAX = 10
 
-const FIRST_PAUSE_MS = 25
-const PAUSE_MAX_MS = 500
+const BACKOFF = { firstMs: 25, maxMs: 500 }
 
 /** The pause before the next attempt. It doubles, and half of it is random, so that clients do not retry all at once. */
-export const backoffMs = (attempt: number, random: () => number): number => {
-  const full = Math.min(PAUSE_MAX_MS, FIRST_PAUSE_MS * 2 ** (attempt - 1))
-  return full / 2 + (full / 2) * random()
-}
+export const backoffMs = (attempt: number, random: () => number): number =>
+  withJitter(fullDelayMs(attempt - 1, BACKOFF), random())
 
 /**
  * Errors after which the client tries again by itself: nothing was applied, and another node, or the same node a moment

@@ -1,3 +1,4 @@
+import { Mutex } from '@dbcluster/base/portable'
 import { DbClusterError, fromErrorBody, isDbClusterError, isStatementRefusal } from '@dbcluster/protocol/client'
 import type { Caller, CallOptions } from './caller.js'
 import { type Row, type StatementOutcome, toOutcome } from './results.js'
@@ -19,7 +20,7 @@ export class Transaction {
   /** What the nodes call it; undefined before the first statement. */
   #name: string | undefined
   #isOver = false
-  #last: Promise<unknown> = Promise.resolve()
+  readonly #requests = new Mutex()
 
   /** @internal use `database.begin()` */
   constructor(caller: Caller, database: string) {
@@ -57,7 +58,7 @@ export class Transaction {
 
   /** Undoes what the transaction did. It may have ended already. */
   async rollback(options?: CallOptions): Promise<void> {
-    await this.#last
+    await this.#requests.idle()
     if (!this.#isOver) await this.#send([], 'rollback', options)
   }
 
@@ -66,9 +67,7 @@ export class Transaction {
     end: End | undefined,
     options: CallOptions | undefined,
   ): Promise<readonly StatementOutcome<T>[]> {
-    const sent = this.#last.then(() => this.#interact<T>(statements, end, options))
-    this.#last = sent.catch(() => undefined)
-    return sent
+    return this.#requests.run(() => this.#interact<T>(statements, end, options))
   }
 
   async #interact<T>(

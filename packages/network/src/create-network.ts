@@ -1,3 +1,4 @@
+import { Mutex } from '@dbcluster/base/portable'
 import { type NetworkInit, resolveConfig } from './config.js'
 import type { NetworkComponents } from './deprecated.js'
 import { startHost, stopHost } from './host/host.js'
@@ -25,16 +26,11 @@ export const createNetwork =
     }
     for (const { peerId } of config.bootstrapPeers) want(peerId, [])
     // Starts and stops follow each other, however they are called.
-    let transition = Promise.resolve()
-    const after = (change: () => Promise<void>): Promise<void> => {
-      const next = transition.then(change)
-      transition = next.catch(() => undefined)
-      return next
-    }
+    const transitions = new Mutex()
     return {
       peerId: parts.self,
-      start: () => after(() => startHost(parts)),
-      stop: () => after(() => stopHost(parts)),
+      start: () => transitions.run(() => startHost(parts)),
+      stop: () => transitions.run(() => stopHost(parts)),
       multiaddrs: () => connections.libp2p?.getMultiaddrs().map(String) ?? [],
       connectedPeers: () => connections.peers(),
       want,

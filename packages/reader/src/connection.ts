@@ -1,4 +1,5 @@
 import { statSync } from 'node:fs'
+import { LruMap } from '@dbcluster/base'
 import type { JsonRows } from '@dbcluster/protocol'
 import { DatabaseSync, type DatabaseSyncInstance, type StatementSyncInstance } from '@photostructure/sqlite'
 import { type Cheapness, cheapnessOf, isSmall } from './cheap-reads.js'
@@ -34,7 +35,7 @@ export class Connection {
   readonly #begin: StatementSyncInstance
   readonly #end: StatementSyncInstance
   readonly #statements: ExactStatements
-  readonly #prepared = new Map<string, Prepared>()
+  readonly #prepared = new LruMap<Prepared>(MAX_PREPARED)
   /** Whether tables were small a moment ago. */
   readonly #small = new Map<string, { readonly isSmall: boolean; readonly untilMs: number }>()
   #schemaVersion: unknown
@@ -144,16 +145,9 @@ export class Connection {
   #prepare(given: ReadStatement, { rowsMax }: ResultLimits): Prepared {
     const key = keyOf(given)
     const known = this.#prepared.get(key)
-    if (known?.rowsMax === rowsMax) {
-      this.#prepared.delete(key)
-      this.#prepared.set(key, known)
-      return known
-    }
+    if (known?.rowsMax === rowsMax) return known
     const prepared: Prepared = { ...this.#statements.prepare(given, rowsMax), rowsMax, cheapness: undefined }
-    if (given.sql.length > MAX_KEPT_CHARS) return prepared
-    this.#prepared.set(key, prepared)
-    const [oldest] = this.#prepared.keys()
-    if (this.#prepared.size > MAX_PREPARED && oldest !== undefined) this.#prepared.delete(oldest)
+    if (given.sql.length <= MAX_KEPT_CHARS) this.#prepared.set(key, prepared)
     return prepared
   }
 

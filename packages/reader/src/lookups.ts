@@ -1,3 +1,4 @@
+import { LruMap } from '@dbcluster/base'
 import type { JsonRows } from '@dbcluster/protocol'
 import { Connection } from './connection.js'
 import { ReadFailure } from './read-failure.js'
@@ -16,7 +17,7 @@ interface Opened {
 
 /** Reads in this process what takes microseconds: rows by key, and small tables. */
 export class Lookups {
-  readonly #connections = new Map<string, Opened>()
+  readonly #connections = new LruMap<Opened>(MAX_CONNECTIONS, { onEvict: (opened) => this.#close(opened) })
   /** Connections with an open transaction, while reads run together. */
   #together: Set<Connection> | undefined
 
@@ -59,31 +60,31 @@ export class Lookups {
 
   /** Closes a file. */
   release(path: string): void {
-    const connection = this.#connections.get(path)?.connection
-    if (connection === undefined) return
-    this.#together?.delete(connection)
-    connection.close()
+    const opened = this.#connections.peek(path)
+    if (opened !== undefined) this.#close(opened)
     this.#connections.delete(path)
   }
 
   /** Closes all files. */
   close(): void {
-    for (const path of this.#connections.keys()) this.release(path)
+    for (const opened of this.#connections.values()) this.#close(opened)
+    this.#connections.clear()
+  }
+
+  #close({ connection }: Opened): void {
+    this.#together?.delete(connection)
+    connection.close()
   }
 
   #connection(file: DatabaseFile): Connection {
     const known = this.#connections.get(file.path)
     if (known !== undefined && this.#isCurrent(known, file)) {
-      this.#connections.delete(file.path)
-      this.#connections.set(file.path, known)
       known.file = file
       return known.connection
     }
     this.release(file.path)
     const connection = new Connection(file, LOOKUP_MAX_BYTES)
     this.#connections.set(file.path, { connection, file })
-    const [oldest] = this.#connections.keys()
-    if (this.#connections.size > MAX_CONNECTIONS && oldest !== undefined) this.release(oldest)
     return connection
   }
 

@@ -1,3 +1,4 @@
+import { LruMap } from '@dbcluster/base/portable'
 import { type PlanLimits, planStatement, type StatementPlan } from './plan.js'
 
 /** Settings of a planner. */
@@ -14,43 +15,17 @@ export interface SqlPlanner {
   plan(sql: string): StatementPlan
 }
 
-interface Entry {
-  readonly plan: StatementPlan
-  readonly bytes: number
-}
-
 /** A planner with a cache by text, of which the least recently used goes first. */
 export const createSqlPlanner = (init: SqlPlannerInit = {}): SqlPlanner => {
   const { maxEntries = 1_000, maxBytes = 16 * 1024 * 1024, ...limits } = init
-  const entries = new Map<string, Entry>()
-  let totalBytes = 0
-
-  const drop = (sql: string, entry: Entry): void => {
-    entries.delete(sql)
-    totalBytes -= entry.bytes
-  }
-  const keep = (sql: string, plan: StatementPlan): void => {
-    const bytes = estimateBytes(sql, plan)
-    if (bytes > maxBytes || maxEntries < 1) return
-    entries.set(sql, { plan, bytes })
-    totalBytes += bytes
-    for (const [oldest, entry] of entries) {
-      if (entries.size <= maxEntries && totalBytes <= maxBytes) return
-      drop(oldest, entry)
-    }
-  }
+  const plans = new LruMap<StatementPlan>(maxEntries, { size: { max: maxBytes, of: estimateBytes } })
   return {
     plan: (sql) => {
-      const known = entries.get(sql)
-      if (known === undefined) {
-        const plan = planStatement(sql, limits)
-        keep(sql, plan)
-        return plan
-      }
-      // A Map keeps the order of insertion: what was used last goes to the end.
-      entries.delete(sql)
-      entries.set(sql, known)
-      return known.plan
+      const known = plans.get(sql)
+      if (known !== undefined) return known
+      const plan = planStatement(sql, limits)
+      plans.set(sql, plan)
+      return plan
     },
   }
 }
@@ -59,5 +34,5 @@ const ENTRY_BYTES = 512
 const PARAMETER_BYTES = 64
 
 /** Two bytes per character for the key and, at worst, again for the plan's own text. */
-const estimateBytes = (sql: string, plan: StatementPlan): number =>
+const estimateBytes = (plan: StatementPlan, sql: string): number =>
   ENTRY_BYTES + 2 * (sql.length + plan.sql.length) + PARAMETER_BYTES * plan.parameters.uses.length

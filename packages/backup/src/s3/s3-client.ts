@@ -1,12 +1,13 @@
 import { createHash } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
+import { backoffMs } from '@dbcluster/base/portable'
 import { AwsClient } from 'aws4fetch'
 import { withinLimit } from '../store/within-limit.js'
 import { bucketUrl, type S3Config } from './s3-config.js'
 
 /** Attempts after a dropped connection, or an answer such as "slow down"; the backup as a whole is tried again later. */
 const RETRIES = 3
-const FIRST_RETRY_MS = 200
+const RETRY_BACKOFF = { firstMs: 200, maxMs: 1_600 }
 
 /** One request to a bucket. */
 export interface S3Request {
@@ -48,7 +49,7 @@ export class S3Client {
       } catch (error) {
         if (retries === RETRIES || signal.aborted || !mayPass(error)) throw error
       }
-      await pause(Math.random() * FIRST_RETRY_MS * 2 ** retries, undefined, { signal })
+      await pause(Math.random() * backoffMs(retries, RETRY_BACKOFF), undefined, { signal })
     }
   }
 

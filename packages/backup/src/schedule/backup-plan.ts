@@ -1,3 +1,4 @@
+import { backoffMs } from '@dbcluster/base/portable'
 import type { CopyPosition } from '@dbcluster/protocol'
 import type { BackupName } from '../catalog/backup-name.js'
 
@@ -52,9 +53,8 @@ export interface PlanConfig {
 
 /** A node of the next rank begins so much later: it looks first whether there is a backup by then. */
 const RANK_MS = 10 * 60_000
-/** Between two looks at the same database. It doubles with each failure. */
-const PAUSE_MS = 30_000
-const LONGEST_PAUSE_MS = 3_600_000
+/** The delay between two checks of the same database. It doubles with each failure. */
+const CHECK_BACKOFF = { firstMs: 30_000, maxMs: 3_600_000 }
 
 /**
  * Since when the store should have another backup of a database. `Infinity`: none is due before the database changes.
@@ -67,6 +67,6 @@ export const backupDueMs = (subject: Subject, { last, sinceMs }: Remembered, { i
 /** When to try that: at once, but not again and again. */
 export const nextTryMs = (subject: Subject, known: Remembered, config: PlanConfig): number => {
   const { failures, triedAtMs } = known
-  const pauseMs = Math.min(LONGEST_PAUSE_MS, PAUSE_MS * 2 ** Math.max(0, failures - 1))
+  const pauseMs = backoffMs(Math.max(0, failures - 1), CHECK_BACKOFF)
   return Math.max(backupDueMs(subject, known, config), triedAtMs + pauseMs)
 }

@@ -1,21 +1,22 @@
+import { Mutex } from '@dbcluster/base/portable'
+
 /**
  * Runs calls that may hang one after the other. A network file system that is gone holds every thread that touches it, and
  * Node.js has four for all files of a process: with one call at a time it can hold only one of them.
  */
 export class OneAtATime {
-  #last: Promise<unknown> = Promise.resolve()
+  readonly #mutex = new Mutex()
 
   /** @throws the reason of the signal, as soon as it fires: the call itself cannot be ended */
   run<T>(call: () => Promise<T>, signal: AbortSignal): Promise<T> {
-    const turn = this.#last.then(() => {
+    const result = this.#mutex.run(() => {
       signal.throwIfAborted()
       return call()
     })
-    this.#last = turn.catch(() => undefined)
     return new Promise((resolve, reject) => {
       const onAbort = (): void => reject(signal.reason)
       signal.addEventListener('abort', onAbort, { once: true })
-      turn.then(resolve, reject).finally(() => signal.removeEventListener('abort', onAbort))
+      result.then(resolve, reject).finally(() => signal.removeEventListener('abort', onAbort))
     })
   }
 }

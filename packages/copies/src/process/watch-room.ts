@@ -1,4 +1,4 @@
-import { statfs } from 'node:fs/promises'
+import { diskSpace } from '@dbcluster/base'
 import { DbClusterError } from '@dbcluster/protocol'
 
 /** A node stops its replicas at 16 MiB. A fast disk takes about 20 MiB between two looks. */
@@ -12,8 +12,7 @@ const LOOK_EVERY_MS = 100
  */
 export const watchRoom = (directory: string, onShort: (error: DbClusterError) => void): (() => void) => {
   const look = async (): Promise<void> => {
-    const { bavail, bsize } = await statfs(directory)
-    const freeBytes = bavail * bsize
+    const { freeBytes } = await diskSpace(directory)
     if (freeBytes >= FLOOR_BYTES) return
     clearInterval(timer)
     onShort(

@@ -1,3 +1,4 @@
+import { LruMap } from '@dbcluster/base/portable'
 import { type NetworkEvent, splitInternalName } from '@dbcluster/protocol'
 import type { View } from '../view.js'
 import type { NodeNames } from './situation.js'
@@ -28,7 +29,7 @@ interface Entry extends Happening {
 export class EventLog {
   readonly #ofNodes: Entry[] = []
   /** The app with the newest event is the last. Each list has its newest event first. */
-  readonly #ofApps = new Map<string, Entry[]>()
+  readonly #ofApps = new LruMap<Entry[]>(EVENT_APPS_MAX)
   #count = 0
 
   add(happening: Happening, atMs: number): void {
@@ -42,7 +43,7 @@ export class EventLog {
     const ofApps =
       view.app === undefined
         ? [...this.#ofApps.values()].slice(-EVENTS_MAX).reverse()
-        : [this.#ofApps.get(view.app) ?? []]
+        : [this.#ofApps.peek(view.app) ?? []]
     const lists = [
       ...ofApps.map((list) => list.filter(({ name = '' }) => view.sees(name))),
       this.#ofNodes.slice(NODE_PLACES),
@@ -64,10 +65,7 @@ export class EventLog {
 
   #listOf(app: string): Entry[] {
     const list = this.#ofApps.get(app) ?? []
-    this.#ofApps.delete(app)
     this.#ofApps.set(app, list)
-    const [quietest] = this.#ofApps.keys()
-    if (this.#ofApps.size > EVENT_APPS_MAX && quietest !== undefined) this.#ofApps.delete(quietest)
     return list
   }
 }

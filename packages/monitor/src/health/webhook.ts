@@ -1,12 +1,12 @@
 import { request as httpRequest } from 'node:http'
 import { request as httpsRequest } from 'node:https'
+import { backoffMs } from '@dbcluster/base/portable'
 import type { Logger, Problem } from '@dbcluster/protocol'
 import type { Announcement } from './alerts.js'
 
 const ANSWER_WITHIN_MS = 10_000
 /** The pause after a failed call doubles from the first value to the second. */
-const RETRY_MIN_MS = 2_000
-const RETRY_MAX_MS = 300_000
+const RETRY_BACKOFF = { firstMs: 2_000, maxMs: 300_000 }
 /** After this many failures in a row, a node lets the next one try: its own URL or route may be the fault. */
 const FAILURES_BEFORE_YIELDING = 3
 
@@ -63,7 +63,7 @@ export class Webhook {
       this.#logger.info('The webhook was called', about)
       return true
     }
-    const pauseMs = Math.min(RETRY_MAX_MS, RETRY_MIN_MS * 2 ** this.#failures)
+    const pauseMs = backoffMs(this.#failures, RETRY_BACKOFF)
     this.#failures += 1
     this.#retryAtMs = this.#nowMs() + pauseMs
     if (!signal.aborted)

@@ -1,3 +1,4 @@
+import { LruMap } from '@dbcluster/base/portable'
 import type { ActivityPeriod } from '@dbcluster/protocol'
 import { emptyRequests, type RequestTally } from './tallies.js'
 
@@ -28,7 +29,7 @@ type Series = Readonly<Record<ActivityPeriod, Step[]>>
 /** The last hour and the last day of each app, and of all apps together. */
 export class ActivitySeries {
   readonly #all: Series = { hour: [], day: [] }
-  readonly #apps = new Map<string, Series>()
+  readonly #apps = new LruMap<Series>(SERIES_MAX)
 
   /** Changes the present step of both periods. @param app undefined: the series of all apps */
   update(app: string | undefined, nowMs: number, change: (step: Step) => void): void {
@@ -49,15 +50,12 @@ export class ActivitySeries {
 
   /** The steps of one period. @param app undefined: all apps */
   steps(app: string | undefined, period: ActivityPeriod): readonly Step[] {
-    return (app === undefined ? this.#all : this.#apps.get(app))?.[period] ?? []
+    return (app === undefined ? this.#all : this.#apps.peek(app))?.[period] ?? []
   }
 
   #use(app: string): Series {
     const series = this.#apps.get(app) ?? { hour: [], day: [] }
-    this.#apps.delete(app)
     this.#apps.set(app, series)
-    const [oldest] = this.#apps.keys()
-    if (this.#apps.size > SERIES_MAX && oldest !== undefined) this.#apps.delete(oldest)
     return series
   }
 }

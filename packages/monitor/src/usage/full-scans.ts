@@ -1,3 +1,4 @@
+import { LruMap } from '@dbcluster/base/portable'
 import { isDbClusterError } from '@dbcluster/protocol'
 
 /** Databases whose plans are remembered. At this bound, the cache drops its oldest entry. */
@@ -22,7 +23,7 @@ export interface PlannedSchema {
 
 /** Remembers which statements scan a table. */
 export class FullScans {
-  readonly #databases = new Map<string, Plans>()
+  readonly #databases = new LruMap<Plans>(DATABASES_MAX)
 
   /** Whether a statement scans a table. Null if `explain` fails. */
   of(schema: PlannedSchema, fingerprint: string, explain: () => Promise<readonly string[]>): Promise<boolean | null> {
@@ -43,10 +44,7 @@ export class FullScans {
     const known = this.#databases.get(clusterId)
     if (known?.definitions === definitions && performance.now() - known.atMs < FRESH_MS) return known
     const plans: Plans = { definitions, atMs: performance.now(), scans: new Map() }
-    this.#databases.delete(clusterId)
     this.#databases.set(clusterId, plans)
-    const [oldest] = this.#databases.keys()
-    if (this.#databases.size > DATABASES_MAX && oldest !== undefined) this.#databases.delete(oldest)
     return plans
   }
 }

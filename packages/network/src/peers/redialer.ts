@@ -1,3 +1,4 @@
+import { backoffMs, withJitter } from '@dbcluster/base/portable'
 import { BOUNDS } from '../bounds.js'
 import type { Parts } from '../parts.js'
 
@@ -110,6 +111,6 @@ export class Redialer {
  * @param random 0 (included) to 1 (excluded)
  */
 export const redialDelayMs = (failures: number, random: number): number => {
-  const full = Math.min(BOUNDS.redialMaxMs, BOUNDS.redialMinMs * 2 ** Math.min(failures, 16))
-  return Math.round(full / 2 + (full / 2) * random)
+  const full = backoffMs(failures, { firstMs: BOUNDS.redialMinMs, maxMs: BOUNDS.redialMaxMs })
+  return Math.round(withJitter(full, random))
 }

@@ -1,3 +1,4 @@
+import { backoffMs } from '@dbcluster/base/portable'
 import { BOUNDS } from '../bounds.js'
 import type { Parts } from '../parts.js'
 import { PeerMap } from './peer-map.js'
@@ -43,7 +44,7 @@ export class Violations {
     record.strikes += WEIGHTS[violation]
     record.lastMs = nowMs
     if (record.strikes < BOUNDS.strikes) return
-    const ms = Math.min(BOUNDS.banMinMs * 2 ** record.bans, BOUNDS.banMaxMs)
+    const ms = backoffMs(record.bans, { firstMs: BOUNDS.banMinMs, maxMs: BOUNDS.banMaxMs })
     record.strikes = 0
     record.bans++
     record.bannedUntilMs = nowMs + ms

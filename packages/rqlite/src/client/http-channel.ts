@@ -1,6 +1,6 @@
+import { Deadline } from '@dbcluster/base'
 import { DbClusterError, isDbClusterError } from '@dbcluster/protocol'
 import { Pool } from 'undici'
-import { createDeadline } from './deadline.js'
 import { connectionError, notLeaderError, type RequestKind, unknownOutcome } from './request-error.js'
 import type { CallOptions } from './types.js'
 
@@ -99,7 +99,9 @@ export const createHttpChannel = (init: HttpChannelInit): HttpChannel => {
 
   async function* stream(request: HttpRequest, options: CallOptions = {}): AsyncGenerator<Uint8Array, void, void> {
     const { timeoutMs = init.timeoutMs, signal } = options
-    const deadline = createDeadline(timeoutMs, signal)
+    const deadline = new Deadline(timeoutMs)
+    if (signal?.aborted === true) deadline.cancel()
+    signal?.addEventListener('abort', deadline.cancel)
     try {
       if (deadline.signal.aborted) throw cancelled(request, 'notSent')
       const { method, path, body = null } = request
@@ -111,12 +113,14 @@ export const createHttpChannel = (init: HttpChannelInit): HttpChannel => {
       for await (const chunk of reply.body) yield chunk as Uint8Array
       if (reply.statusCode !== 200) throw unknownOutcome(request, `status ${reply.statusCode}`)
     } catch (cause) {
-      if (isDbClusterError(cause)) throw cause
-      if (deadline.timedOut()) throw timedOut(request, timeoutMs, cause)
+      // The deadline's own error does not say whether the request was applied.
+      if (isDbClusterError(cause) && cause !== deadline.error) throw cause
+      if (deadline.error?.code === 'TIMEOUT') throw timedOut(request, timeoutMs, cause)
       if (signal?.aborted === true) throw cancelled(request, 'unknown', cause)
       throw connectionError(request, cause)
     } finally {
-      deadline.dispose()
+      signal?.removeEventListener('abort', deadline.cancel)
+      deadline.end()
     }
   }
 

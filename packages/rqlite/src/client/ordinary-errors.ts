@@ -1,4 +1,4 @@
-import { statfs } from 'node:fs/promises'
+import { freeBytes } from '@dbcluster/base'
 import { DbClusterError, type ErrorCode, type SqlValue } from '@dbcluster/protocol'
 import { isReplicaFault } from '../internals/statement-error.js'
 import type { Outcome } from './request-error.js'
@@ -85,8 +85,7 @@ const causeOf = async ({ code, message }: DbClusterError, evidence: Evidence): P
 
 const hasFreeSpace = async (directory: string | undefined): Promise<boolean> => {
   if (directory === undefined) return false
-  const { bavail, bsize } = await statfs(directory)
-  return bavail * bsize >= FREE_MIN_BYTES
+  return (await freeBytes(directory)) >= FREE_MIN_BYTES
 }
 
 /** RAISE takes its text in any of SQLite's quotes. */

@@ -1,3 +1,4 @@
+import { Mutex } from '@dbcluster/base'
 import type { Logger } from '@dbcluster/protocol'
 import { readDataLevel, writeDataLevel } from '../process/marked-files.js'
 
@@ -9,13 +10,11 @@ import { readDataLevel, writeDataLevel } from '../process/marked-files.js'
 export const openDataLevel = (dataDir: string, logger: Logger): ((level: number) => Promise<void>) => {
   readDataLevel(dataDir)
   // Two writes at once would share one temporary file.
-  let writing = Promise.resolve()
-  return (level) => {
-    writing = writing
-      .then(() => writeDataLevel(dataDir, level))
+  const writes = new Mutex()
+  return (level) =>
+    writes
+      .run(() => writeDataLevel(dataDir, level))
       .catch((error: unknown) => {
         logger.warn('Could not write the level into the data directory', { level, error: String(error) })
       })
-    return writing
-  }
 }

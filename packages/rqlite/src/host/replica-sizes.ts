@@ -1,5 +1,6 @@
 import { lstat, open, readdir } from 'node:fs/promises'
 import { join } from 'node:path'
+import { LruMap } from '@dbcluster/base'
 import { type ReplicaFiles, replicaFiles } from '../process/replica-files.js'
 
 /** How long the size of a directory is good for: what asks for many of them, asks again soon. */
@@ -40,7 +41,7 @@ class SizeCache {
   readonly #measure: (name: string) => Promise<number>
   /** The oldest first; what is no longer fresh goes. */
   readonly #recent = new Map<string, { readonly atMs: number; readonly bytes: Promise<number> }>()
-  readonly #sleeping = new Map<string, { readonly sleep: string; readonly bytes: Promise<number> }>()
+  readonly #sleeping = new LruMap<{ readonly sleep: string; readonly bytes: Promise<number> }>(SLEEPING_MAX)
 
   constructor(freshMs: number, measure: (name: string) => Promise<number>) {
     this.#freshMs = freshMs
@@ -67,8 +68,6 @@ class SizeCache {
     if (known?.sleep === sleep) return known.bytes
     const bytes = this.#measure(name)
     this.#sleeping.set(name, { sleep, bytes })
-    const [oldest] = this.#sleeping.size > SLEEPING_MAX ? this.#sleeping.keys() : []
-    if (oldest !== undefined) this.#sleeping.delete(oldest)
     return bytes
   }
 }

@@ -1,4 +1,4 @@
-import { statfs } from 'node:fs/promises'
+import { freeBytes } from '@dbcluster/base'
 import type { Logger } from '@dbcluster/protocol'
 import { purgeReplaced } from './quarantine.js'
 import type { ReplicaHostInit } from './replica-host.js'
@@ -90,10 +90,7 @@ export class RoomWatch {
   }
 
   #freeBytes(): Promise<number | undefined> {
-    return statfs(this.#init.directory).then(
-      ({ bavail, bsize }) => bavail * bsize,
-      () => undefined,
-    )
+    return freeBytes(this.#init.directory).catch(() => undefined)
   }
 
   #lookLater(): void {

@@ -1,11 +1,12 @@
 import { once } from 'node:events'
 import { createReadStream } from 'node:fs'
-import { open, rm, stat, statfs } from 'node:fs/promises'
+import { open, rm, stat } from 'node:fs/promises'
 import type { ClientRequest, IncomingMessage } from 'node:http'
 import { createServer, request as httpsRequest } from 'node:https'
 import { dirname } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { setTimeout as pause, setInterval as ticks } from 'node:timers/promises'
+import { freeBytes } from '@dbcluster/base'
 import type { ReplicaAssignment } from '@dbcluster/protocol'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import { raftTls } from '../security/raft-tls.js'
@@ -99,8 +100,7 @@ const isBrokenOff = (error: unknown): boolean =>
 const write = async (request: IncomingMessage, { file: to, pace, signal }: AwaitedSeed): Promise<void> => {
   signal.throwIfAborted()
   await rm(to, { force: true })
-  const { bavail, bsize } = await statfs(dirname(to))
-  if (bavail * bsize < COPIES * Number(request.headers['content-length'])) throw noRoom(dirname(to))
+  if ((await freeBytes(dirname(to))) < COPIES * Number(request.headers['content-length'])) throw noRoom(dirname(to))
   const file = await open(to, 'w', 0o600)
   const written = new AbortController()
   const sync = async (): Promise<void> => {

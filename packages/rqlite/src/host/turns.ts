@@ -1,45 +1,34 @@
-interface Turn {
-  readonly done: Promise<unknown>
-  /** Tells it, and those before it, that something waits for their end. */
-  readonly supersede: () => void
-}
+import { KeyedMutex } from '@dbcluster/base'
 
-/** Lets what is done with one thing happen one after the other, by the thing's name. */
+/** Runs the tasks of each replica one at a time. A later task can ask the earlier ones to end early. */
 export class Turns {
-  readonly #last = new Map<string, Turn>()
+  readonly #mutex = new KeyedMutex()
+  /** The replica's name for each task that is running or waiting. */
+  readonly #tasks = new Map<AbortController, string>()
 
   /**
-   * Does something after all that was begun with this name before.
-   * @param work its signal aborts when other work waits for its end
+   * Runs `work` after all earlier tasks of this replica, and aborts their signals.
+   * @param work its signal aborts when a later task waits for it
    */
   take<T>(name: string, work: (superseded: AbortSignal) => Promise<T>): Promise<T> {
-    this.#last.get(name)?.supersede()
+    for (const [task, replica] of [...this.#tasks]) if (replica === name) task.abort()
     return this.queue(name, work)
   }
 
-  /** The same, without telling anything under way that something waits for it. */
+  /** The same, without aborting the signals of earlier tasks. */
   queue<T>(name: string, work: (superseded: AbortSignal) => Promise<T>): Promise<T> {
-    const before = this.#last.get(name)
-    const superseded = new AbortController()
-    const done = (before?.done ?? Promise.resolve()).catch(() => undefined).then(() => work(superseded.signal))
-    const supersede = (): void => {
-      superseded.abort()
-      before?.supersede()
-    }
-    const turn: Turn = { done, supersede }
-    this.#last.set(name, turn)
-    return done.finally(() => {
-      if (this.#last.get(name) === turn) this.#last.delete(name)
-    })
+    const task = new AbortController()
+    this.#tasks.set(task, name)
+    return this.#mutex.run(name, () => work(task.signal)).finally(() => this.#tasks.delete(task))
   }
 
-  /** Tells everything under way not to wait any longer. */
+  /** Aborts the signals of all tasks. */
   supersedeAll(): void {
-    for (const turn of this.#last.values()) turn.supersede()
+    for (const task of [...this.#tasks.keys()]) task.abort()
   }
 
-  /** Resolves when nothing is under way. */
-  async ended(): Promise<void> {
-    while (this.#last.size > 0) await Promise.allSettled([...this.#last.values()].map(({ done }) => done))
+  /** Resolves when no task is running or waiting. */
+  ended(): Promise<void> {
+    return this.#mutex.idle()
   }
 }

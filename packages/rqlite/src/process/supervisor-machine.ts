@@ -1,3 +1,5 @@
+import { backoffMs } from '@dbcluster/base/portable'
+
 /** Where one replica's rqlited is in its life. */
 export type ReplicaPhase =
   /** No process, none wanted. */
@@ -229,6 +231,6 @@ const afterEnd = (
   const quickFailures = stable ? 1 : state.quickFailures + 1
   const counted = { ...state, quickFailures }
   if (quickFailures >= policy.maxQuickFailures) return to(counted, 'failed', effects)
-  const delayMs = Math.min(policy.maxMs, policy.baseMs * 2 ** (quickFailures - 1))
+  const delayMs = backoffMs(quickFailures - 1, { firstMs: policy.baseMs, maxMs: policy.maxMs })
   return to(counted, 'backoff', [...effects, { type: 'armBackoff', delayMs }])
 }

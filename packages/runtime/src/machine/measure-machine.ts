@@ -1,7 +1,8 @@
 import { statSync } from 'node:fs'
-import { stat, statfs } from 'node:fs/promises'
+import { stat } from 'node:fs/promises'
 import { availableParallelism, hostname, totalmem } from 'node:os'
 import { dirname, join } from 'node:path'
+import { diskSpace } from '@dbcluster/base'
 import { numberOf, readText } from './read-text.js'
 
 /** What this process and its children may use. Processes that report the same `pool` share that resource. */
@@ -21,11 +22,11 @@ export interface Machine {
 export const measureMachine = async (directory: string, root = '/'): Promise<Machine> => {
   // Containers on one machine have different host names, but the same boot id.
   const id = readText(join(root, 'proc/sys/kernel/random/boot_id')).trim() || hostname()
-  const [{ dev }, { bavail, bfree, blocks, bsize }] = await Promise.all([stat(directory), statfs(directory)])
+  const [{ dev }, { freeBytes, usedBytes }] = await Promise.all([stat(directory), diskSpace(directory)])
   return {
     memory: memoryOf(root, id),
     processor: processorOf(root, id),
-    disk: { pool: `${id}/${dev}`, totalBytes: (blocks - bfree + bavail) * bsize, freeBytes: bavail * bsize },
+    disk: { pool: `${id}/${dev}`, totalBytes: usedBytes + freeBytes, freeBytes },
   }
 }
 

@@ -1,8 +1,8 @@
+import { backoffMs } from '@dbcluster/base/portable'
 import { finalName } from '@dbcluster/protocol'
 import type { CoreContext } from '../context.js'
 import type { CoordinatorEvent } from '../events.js'
 import type { FoundReplica, HostAnswer } from '../host-questions.js'
-import { pauseAfter } from '../pauses.js'
 import { disownedBy, fateOf } from './disowned.js'
 import { NEVER, newReplica, vacant } from './replica.js'
 import { seekPorts, startLater } from './starting.js'
@@ -15,7 +15,7 @@ const HOPELESS_FAILURES = 6
 const HOPELESS_MS = 180_000
 
 /** An operator mends what prevents a removal. Within a minute after that, the removal goes on. */
-const REMOVAL_PAUSES_MS = { first: 1_000, longest: 60_000 } as const
+const REMOVAL_PAUSES_MS = { firstMs: 1_000, maxMs: 60_000 } as const
 /** One of so many failures is a warning in the log: that is every ten minutes. */
 const SAY_AGAIN = 10
 
@@ -55,7 +55,7 @@ export const clear = (turn: Turn): boolean => {
 /** Tries again until the removal works. Until then, the name of the replica is taken here. */
 export const onNotRemoved = (turn: Turn, error: string): void => {
   const { failures } = turn.replica
-  const pauseMs = pauseAfter(failures, REMOVAL_PAUSES_MS)
+  const pauseMs = backoffMs(failures, REMOVAL_PAUSES_MS)
   turn.become({ failures: failures + 1, actAtMs: turn.nowMs + pauseMs })
   turn.log(failures % SAY_AGAIN === 0 ? 'warn' : 'debug', 'A replica could not be removed, and is tried again', {
     error,

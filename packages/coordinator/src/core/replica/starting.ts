@@ -1,10 +1,10 @@
+import { backoffMs } from '@dbcluster/base/portable'
 import { effectiveReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord, ReplicaAssignment } from '@dbcluster/protocol'
 import type { RaftPeer, ReplicaStart } from '@dbcluster/rqlite'
 import { raftAddress, replicasKnown, wasAt } from '../database/repair/repair-facts.js'
 import type { PortOffer } from '../host-questions.js'
 import type { Room } from '../network/consensus/leases.js'
-import { pauseAfter } from '../pauses.js'
 import { disownedBy } from './disowned.js'
 import { isRecovering, NEVER } from './replica.js'
 import type { Turn } from './turn.js'
@@ -16,7 +16,7 @@ const STRANDED_MS = 6_000
 /** A replica that its database can do without waits so long for the others to serve. They come up sooner if it does not start with them. */
 const SPARE_WAITS_MS = 5_000
 /** Pauses after starts that failed. */
-const START_PAUSES_MS = { first: 500, longest: 15_000 } as const
+const START_PAUSES_MS = { firstMs: 500, maxMs: 15_000 } as const
 
 /** Starts the rqlited of a replica when its time has come, with the state that it has. Nothing is agreed upon before. */
 export const start = (turn: Turn): boolean => {
@@ -99,7 +99,7 @@ export const startLater = (turn: Turn): void => {
   const { nowMs, replica } = turn
   const { phase, failures, comesSinceMs = nowMs } = replica
   turn.become({ process: 'down', failures: failures + 1, comesSinceMs })
-  if (phase === 'up') turn.become({ actAtMs: nowMs + pauseAfter(failures, START_PAUSES_MS) })
+  if (phase === 'up') turn.become({ actAtMs: nowMs + backoffMs(failures, START_PAUSES_MS) })
 }
 
 /** Another program has its ports, or a replica of its database was at this address before: it gets others. */

@@ -1,15 +1,15 @@
+import { backoffMs } from '@dbcluster/base/portable'
 import type { DatabaseRecord, DbClusterError, Decree, NodeMessageOf } from '@dbcluster/protocol'
 import type { CallerResult } from '../../caller-requests.js'
 import type { CoreContext } from '../../context.js'
 import { isVoid } from '../../network/consensus/proposal.js'
-import { pauseAfter } from '../../pauses.js'
 import { chooseReplicas, decide } from './creation-decision.js'
 import { beingSeeded, gaveUp, tooFewNodes, tooLateToSeed, undecided } from './creation-errors.js'
 import { failedReplica, hasGathered, nextGeneration, otherSeeder } from './generations.js'
 import { Round } from './round.js'
 
 /** Pauses before a proposer asks again for room on a node that still removes an earlier replica. Most removals end within the first. */
-const BUSY_PAUSES_MS = { first: 100, longest: 1_000 } as const
+const BUSY_PAUSES_MS = { firstMs: 100, maxMs: 1_000 } as const
 
 /** How much longer than a creation the replicas may take to load a file, while all of them are at work. A busy machine is slow at that. */
 const LOADING_GRACE_MS = 10 * 60_000
@@ -163,7 +163,7 @@ export class Creation {
   /** Asks again after a pause. The last round ends before the time of the callers does, so that their error names the busy nodes. */
   #awaitRemovals(): void {
     const { nowMs, config } = this.#context
-    const againMs = nowMs + pauseAfter(this.attempt, BUSY_PAUSES_MS)
+    const againMs = nowMs + backoffMs(this.attempt, BUSY_PAUSES_MS)
     if (againMs + config.collectMs >= this.#untilMs) return this.#fail(tooFewNodes(this.#context, this))
     this.round.phase = 'waiting'
     this.#waitUntil(againMs)

@@ -1,7 +1,7 @@
+import { backoffMs } from '@dbcluster/base/portable'
 import { wantedReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
-import { pauseAfter } from '../../pauses.js'
 import type { Replica } from '../../replica/replica.js'
 import type { Turn } from '../../replica/turn.js'
 import { wake } from '../../replica/waking.js'
@@ -14,7 +14,7 @@ const LOOK_MS = 5_000
 /** How long it may take until its repair has begun; it is looked at every `repairLookMs`. One that can't be repaired sleeps then. */
 const KEPT_AWAKE_MS = 20_000
 /** Pauses between wakes that change nothing. */
-const PAUSES_MS = { first: 120_000, longest: 3_600_000 } as const
+const PAUSES_MS = { firstMs: 120_000, maxMs: 3_600_000 } as const
 
 /** A sleeping database was woken for its repair. */
 export interface RepairWake {
@@ -49,7 +49,7 @@ export const wakeForRepair = (turn: Turn): boolean => {
   if (nowMs < (before?.againMs ?? 0) || !isForUs(context, record, voters)) return true
   if (context.parts.replicas.all().some((other) => staysAwakeFor(context, other) !== undefined)) return true
   const times = before?.times ?? 0
-  const pauseMs = pauseAfter(times, PAUSES_MS)
+  const pauseMs = backoffMs(times, PAUSES_MS)
   turn.log('info', 'Waking a database to repair it', { earlier_tries: times, retry_in_ms: pauseMs })
   turn.become({ repairWake: { atMs: nowMs, againMs: nowMs + pauseMs, times: times + 1, situation } })
   wake(turn)

@@ -1,8 +1,8 @@
+import { backoffMs } from '@dbcluster/base/portable'
 import type { NodeMessageOf, ReplicaAssignment } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
 import type { HostAnswer } from '../../host-questions.js'
 import { leastLoaded, Tally } from '../../network/consensus/proposal.js'
-import { pauseAfter } from '../../pauses.js'
 import { keyOf } from '../../replica/replica.js'
 import type { Turn } from '../../replica/turn.js'
 import { majorsOf } from './repair-facts.js'
@@ -20,7 +20,7 @@ import type { Repair } from './watch.js'
 const PHASE_MS = { asking: 4_000, starting: 25_000, shortening: 5_000, joining: 30_000 } as const
 /** How often the leader's node repeats to the newcomer's node what it is to do: a message may get lost. */
 const AGAIN_MS = 1_000
-const RETRY_MS = { first: 2_000, longest: 60_000 } as const
+const RETRY_MS = { firstMs: 2_000, maxMs: 60_000 } as const
 /** The log repeats a reason after so many tries: that is every ten minutes. */
 const SAY_AGAIN = 10
 
@@ -161,7 +161,7 @@ const fail = (turn: Turn, reason: string): void => {
 
 const pause = (turn: Turn, reason: string): void => {
   const { failures, lastReason } = turn.replica.watch
-  const pauseMs = pauseAfter(failures, RETRY_MS)
+  const pauseMs = backoffMs(failures, RETRY_MS)
   turn.watch({ repair: undefined, failures: failures + 1, lastReason: reason, retryAtMs: turn.nowMs + pauseMs })
   // Tries go on for as long as a node is missing.
   const isNews = lastReason !== reason || failures % SAY_AGAIN === 0
