@@ -97,6 +97,11 @@ export class Connection {
     return this
   }
 
+  /** Whether {@link begin} has opened a transaction that has not ended. */
+  isInTransaction(): boolean {
+    return this.#database.isTransaction
+  }
+
   /** Idempotent: some errors end the transaction, too. */
   end(): void {
     if (this.#database.isTransaction) this.#end.run()

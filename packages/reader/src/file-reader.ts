@@ -5,9 +5,13 @@ import { ReaderPool, type ReaderPoolInit } from './process/reader-pool.js'
 import { ReadFailure } from './read-failure.js'
 import type { Caller, DatabaseFile, ReadJob, ReadOutcome, ReadsJob } from './types.js'
 
+/** More cheap statements than this would block the calling process for too long. */
+const INLINE_STATEMENTS_MAX = 32
+
+/** A read that waits for the end of this turn of the event loop. */
 interface Waiting {
-  readonly job: ReadJob
-  readonly resolve: (rows: JsonRows | undefined) => void
+  readonly path: string
+  readonly run: () => void
   readonly reject: (error: unknown) => void
 }
 
@@ -33,11 +37,14 @@ export class FileReader {
   }
 
   /**
-   * Runs several reads in one read transaction of a reader process.
+   * Runs several reads in one read transaction: in this process if there are at most 32 and all are cheap, otherwise in a
+   * reader process.
    * @throws ReadFailure as {@link FileReader.read} does, except `sqlite`: that is the outcome of its statement
    */
-  readTogether(job: ReadsJob, caller: Caller): Promise<readonly ReadOutcome[]> {
-    return this.#pool.read(job, caller.signal)
+  async readTogether(job: ReadsJob, caller: Caller): Promise<readonly ReadOutcome[]> {
+    const isShort = job.statements.length <= INLINE_STATEMENTS_MAX
+    const outcomes = isShort ? await this.#atEndOfTurn(job.file, () => this.#lookups.readTogether(job)) : undefined
+    return outcomes ?? this.#pool.read(job, caller.signal)
   }
 
   /**
@@ -46,8 +53,7 @@ export class FileReader {
    * @throws ReadFailure as {@link FileReader.read} does
    */
   readCheap(job: ReadJob): Promise<JsonRows | undefined> {
-    if (this.#waiting.length === 0) setImmediate(() => this.#readAll())
-    return new Promise((resolve, reject) => this.#waiting.push({ job, resolve, reject }))
+    return this.#atEndOfTurn(job.file, () => this.#lookups.read(job.file, job.statement, job.limits))
   }
 
   /** Changes with each change of the schema. @throws ReadFailure `moved` */
@@ -62,8 +68,8 @@ export class FileReader {
 
   /** Resolves when the file is closed: rqlited needs that before it stops. Reads under way fail with `moved`. */
   release(path: string): Promise<void> {
-    const moved = this.#waiting.filter(({ job }) => job.file.path === path)
-    this.#waiting = this.#waiting.filter(({ job }) => job.file.path !== path)
+    const moved = this.#waiting.filter((read) => read.path === path)
+    this.#waiting = this.#waiting.filter((read) => read.path !== path)
     for (const { reject } of moved) reject(new ReadFailure('moved', `rqlited is about to close ${path}`))
     this.#lookups.release(path)
     return Promise.all([this.#pool.release(path), this.#copies.release(path)]).then(() => undefined)
@@ -84,12 +90,17 @@ export class FileReader {
     return this.#pool.close()
   }
 
+  #atEndOfTurn<T>({ path }: DatabaseFile, read: () => T): Promise<T> {
+    if (this.#waiting.length === 0) setImmediate(() => this.#readAll())
+    return new Promise((resolve, reject) => this.#waiting.push({ path, run: () => resolve(read()), reject }))
+  }
+
   #readAll(): void {
     const all = this.#waiting
     this.#waiting = []
-    const read = ({ job, resolve, reject }: Waiting): void => {
+    const read = ({ run, reject }: Waiting): void => {
       try {
-        resolve(this.#lookups.read(job.file, job.statement, job.limits))
+        run()
       } catch (error) {
         reject(error)
       }

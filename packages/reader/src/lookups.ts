@@ -2,7 +2,8 @@ import { LruMap } from '@dbcluster/base'
 import type { JsonRows } from '@dbcluster/protocol'
 import { Connection } from './connection.js'
 import { ReadFailure } from './read-failure.js'
-import type { DatabaseFile, ReadStatement, ResultLimits } from './types.js'
+import { readTogether } from './read-together.js'
+import type { DatabaseFile, ReadOutcome, ReadStatement, ReadsJob, ResultLimits } from './types.js'
 
 /** Files that are open at a time; the one not used for longest is closed first. */
 const MAX_CONNECTIONS = 200
@@ -26,10 +27,30 @@ export class Lookups {
    * @throws ReadFailure `sqlite`, `moved`
    */
   read(file: DatabaseFile, statement: ReadStatement, limits: ResultLimits): JsonRows | undefined {
+    return this.#attempt(file, (connection) =>
+      connection.isCheap(statement, limits) ? connection.read(statement, limits) : undefined,
+    )
+  }
+
+  /**
+   * The outcomes of all statements, if all are cheap and their rows are small together; otherwise undefined.
+   * @throws ReadFailure `rows`, `unsupported`, `damaged`, `moved`
+   */
+  readTogether(job: ReadsJob): readonly ReadOutcome[] | undefined {
+    const limits = { ...job.limits, bytesMax: Math.min(job.limits.bytesMax, LOOKUP_MAX_BYTES) }
+    return this.#attempt(job.file, (connection) =>
+      job.statements.every((statement) => connection.isCheap(statement, limits))
+        ? readTogether(connection, { ...job, limits })
+        : undefined,
+    )
+  }
+
+  /** Returns undefined after a failure that a reader process may not have, or reports more exactly. */
+  #attempt<T>(file: DatabaseFile, read: (connection: Connection) => T): T | undefined {
     try {
       const connection = this.#connection(file)
       if (this.#together?.has(connection) === false) this.#together.add(connection.begin())
-      return connection.isCheap(statement, limits) ? connection.read(statement, limits) : undefined
+      return read(connection)
     } catch (error) {
       if (!(error instanceof ReadFailure) || error.reason === 'bytes') return undefined
       if (error.reason === 'moved' || error.reason === 'damaged') this.release(file.path)

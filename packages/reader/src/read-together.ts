@@ -4,7 +4,7 @@ import { ResultBudget } from './result-budget.js'
 import type { ReadOutcome, ReadsJob } from './types.js'
 
 /**
- * Runs statements in one read transaction, within the limits of one result.
+ * Runs statements in one read transaction, within the limits of one result. A transaction that is open is used, and stays open.
  * @throws ReadFailure any but `sqlite`, which is the outcome of its statement
  */
 export const readTogether = (
@@ -13,7 +13,8 @@ export const readTogether = (
 ): readonly ReadOutcome[] => {
   const budget = new ResultBudget(limits)
   const outcomes: ReadOutcome[] = []
-  connection.begin()
+  const isShared = connection.isInTransaction()
+  if (!isShared) connection.begin()
   try {
     for (const statement of statements) {
       try {
@@ -26,6 +27,6 @@ export const readTogether = (
     }
     return outcomes
   } finally {
-    connection.end()
+    if (!isShared) connection.end()
   }
 }

@@ -4,6 +4,7 @@ import { valuesOf } from '@dbcluster/protocol'
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals'
 import { FileReader, type ReadsJob } from '../src/index.js'
 import { Lookups } from '../src/lookups.js'
+import { ReaderPool } from '../src/process/reader-pool.js'
 import { readerProgram } from './support/reader-program.js'
 import { WrittenFile } from './support/written-file.js'
 
@@ -156,6 +157,39 @@ describe('several reads together', () => {
       },
       { signal: new AbortController().signal },
     )
+
+  const BY_KEY = 'SELECT name FROM t WHERE id = 1'
+  const ALL = 'SELECT * FROM t'
+  const LARGE = 'SELECT * FROM large WHERE id = 1'
+
+  it.each<[string, 'here' | 'in a process', readonly string[], Partial<ReadsJob>]>([
+    ['cheap reads', 'here', [BY_KEY, ALL], {}],
+    ['32 cheap reads', 'here', Array(32).fill(BY_KEY), {}],
+    ['reads with too many rows together', 'here', [ALL, ALL], { limits: { ...LIMITS, rowsMax: 3 } }],
+    ['a failure in the middle', 'here', [BY_KEY, `${ALL} LIMIT 'x'`, ALL], {}],
+    ['reads that stop at a failure', 'here', [BY_KEY, `${ALL} LIMIT 'x'`, ALL], { stopsAtFailure: true }],
+    ['33 cheap reads', 'in a process', Array(33).fill(BY_KEY), {}],
+    ['a cheap and a costly read', 'in a process', [BY_KEY, COUNT], {}],
+    ['a read of a missing column', 'in a process', [BY_KEY, 'SELECT missing FROM t'], {}],
+    ['rows that are large only together', 'in a process', [LARGE, LARGE], {}],
+    ['reads with too many bytes together', 'in a process', [ALL, ALL], { limits: { ...LIMITS, bytesMax: 50 } }],
+  ])('%s run %s, with the outcomes of a reader process', async (_, where, sqls, more) => {
+    written.write(
+      'CREATE TABLE large (id INTEGER PRIMARY KEY, text); INSERT INTO large VALUES (1, hex(zeroblob(100000)))',
+    )
+    const failure = (error: { readonly reason: string }): string => error.reason
+    const before = readerPids()
+    // The second read makes both share one transaction.
+    const [outcomes] = await Promise.all([together(sqls, more).catch(failure), read(BY_KEY)])
+    expect(readerPids().some((pid) => !before.includes(pid))).toBe(where === 'in a process')
+    expect(written.checkpoint()).toEqual({ busy: 0 })
+    const pool = new ReaderPool({ program, processesMax: 1 })
+    const statements = sqls.map((sql) => ({ sql, params: [] }))
+    const job = { file: written.file, statements, limits: LIMITS, stopsAtFailure: false, ...more }
+    const expected = await pool.read(job, new AbortController().signal).catch(failure)
+    await pool.close()
+    expect(JSON.stringify(outcomes)).toBe(JSON.stringify(expected))
+  })
 
   it('see the file at one moment', async () => {
     const slow = 'WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 500000) SELECT count(*) FROM n'
