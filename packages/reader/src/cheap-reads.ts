@@ -1,5 +1,5 @@
 /** Rows of a query that the connection is asked besides. */
-export type Ask = (sql: string) => readonly (readonly unknown[])[]
+export type RunQuery = (sql: string) => readonly (readonly unknown[])[]
 
 /**
  * Why a statement takes microseconds: it reads one row by its key, or it passes once over a table. The latter holds while the
@@ -22,19 +22,19 @@ const SHAPE = new RegExp(
   'i',
 )
 /** Longer statements are not tried, so that the expression above ends soon. */
-const MAX_CHARS = 2_000
+const SQL_MAX_CHARS = 2_000
 
 /** What `EXPLAIN QUERY PLAN` says of a read by key; an index is looked at further. */
 const BY_ROWID = /^SEARCH .* USING INTEGER PRIMARY KEY \(rowid=\?\)$/
 const BY_INDEX = /^SEARCH .* USING (?:COVERING )?INDEX (.+) \(([^()]+)\)$/
 
 /** Whether a statement is certain to be cheap, and why: then it may run in a process that serves others meanwhile. */
-export const cheapnessOf = (sql: string, ask: Ask): Cheapness | undefined => {
-  if (sql.length > MAX_CHARS) return undefined
+export const cheapnessOf = (sql: string, query: RunQuery): Cheapness | undefined => {
+  if (sql.length > SQL_MAX_CHARS) return undefined
   const table = SHAPE.exec(sql)?.[1]
-  if (table === undefined || !hasStoredColumnsOnly(unquoted(table), ask)) return undefined
-  const [step, ...others] = ask(`EXPLAIN QUERY PLAN ${sql}`).map((row) => String(row[3]))
-  const isLookup = step !== undefined && others.length === 0 && (BY_ROWID.test(step) || isByWholeIndex(step, ask))
+  if (table === undefined || !hasStoredColumnsOnly(unquoted(table), query)) return undefined
+  const [step, ...others] = query(`EXPLAIN QUERY PLAN ${sql}`).map((row) => String(row[3]))
+  const isLookup = step !== undefined && others.length === 0 && (BY_ROWID.test(step) || isByWholeIndex(step, query))
   return isLookup ? { kind: 'lookup' } : { kind: 'pass', table: unquoted(table) }
 }
 
@@ -43,17 +43,17 @@ const SMALL_ROWS = 2_000
 const SMALL_FILE_BYTES = 8 * 1024 * 1024
 
 /** Whether one pass over a table takes less than about a tenth of a millisecond. */
-export const isSmall = (table: string, ask: Ask): boolean => {
-  const [size] = ask('SELECT page_count * page_size FROM pragma_page_count, pragma_page_size')
+export const isSmall = (table: string, query: RunQuery): boolean => {
+  const [size] = query('SELECT page_count * page_size FROM pragma_page_count, pragma_page_size')
   if (Number(size?.[0]) > SMALL_FILE_BYTES) return false
-  const [rows] = ask(`SELECT count(*) FROM (SELECT 1 FROM "${table.replaceAll('"', '""')}" LIMIT ${SMALL_ROWS + 1})`)
+  const [rows] = query(`SELECT count(*) FROM (SELECT 1 FROM "${table.replaceAll('"', '""')}" LIMIT ${SMALL_ROWS + 1})`)
   return Number(rows?.[0]) <= SMALL_ROWS
 }
 
-const isByWholeIndex = (step: string, ask: Ask): boolean => {
+const isByWholeIndex = (step: string, query: RunQuery): boolean => {
   const [, index, terms] = BY_INDEX.exec(step) ?? []
   if (index === undefined || terms === undefined || !/^[^<>]*$/.test(terms)) return false
-  const [found] = ask(
+  const [found] = query(
     `SELECT l."unique", (SELECT count(*) FROM pragma_index_info(l.name)) FROM sqlite_schema AS s, ` +
       `pragma_index_list(s.tbl_name) AS l WHERE s.type = 'index' AND s.name = ${quoted(index)} AND l.name = s.name`,
   )
@@ -61,8 +61,8 @@ const isByWholeIndex = (step: string, ask: Ask): boolean => {
 }
 
 /** A view, a virtual table or a generated column may compute anything. */
-const hasStoredColumnsOnly = (table: string, ask: Ask): boolean => {
-  const [found] = ask(
+const hasStoredColumnsOnly = (table: string, query: RunQuery): boolean => {
+  const [found] = query(
     `SELECT (SELECT max(hidden) FROM pragma_table_xinfo(s.name)) FROM sqlite_schema AS s ` +
       `WHERE s.type = 'table' AND s.rootpage > 0 AND lower(s.name) = lower(${quoted(table)})`,
   )

@@ -9,11 +9,11 @@ import type { DatabaseFile, ReadStatement, ResultLimits } from './types.js'
 import { boundArguments } from './values.js'
 
 /** Statements that stay prepared; the one not used for longest goes first. */
-const MAX_PREPARED = 200
+const PREPARED_MAX = 200
 /** Longer texts are not kept, so that the bound above is one of memory too. */
-const MAX_KEPT_CHARS = 8_192
+const KEPT_SQL_MAX_CHARS = 8_192
 /** Reads of one statement while the schema changes each time in between. */
-const MAX_TRIES = 3
+const TRIES_MAX = 3
 /** How long a table that was small is taken for one: it cannot grow by much meanwhile. */
 const SMALL_FOR_MS = 1_000
 /** How long SQLite waits for a lock: rqlited holds one for moments, when it opens or closes the file. */
@@ -35,7 +35,7 @@ export class Connection {
   readonly #begin: StatementSyncInstance
   readonly #end: StatementSyncInstance
   readonly #statements: ExactStatements
-  readonly #prepared = new LruMap<Prepared>(MAX_PREPARED)
+  readonly #prepared = new LruMap<Prepared>(PREPARED_MAX)
   /** Whether tables were small a moment ago. */
   readonly #small = new Map<string, { readonly isSmall: boolean; readonly untilMs: number }>()
   #schemaVersion: unknown
@@ -78,7 +78,7 @@ export class Connection {
 
   /** Forgets what was learnt of statements if the schema has changed since. */
   refresh(): void {
-    if (this.#currentSchemaVersion() !== this.#schemaVersion) this.#learnSchema()
+    if (this.#currentSchemaVersion() !== this.#schemaVersion) this.#reloadSchema()
   }
 
   /** Changes with each change of the schema. */
@@ -136,8 +136,8 @@ export class Connection {
       const isSame = this.#currentSchemaVersion() === this.#schemaVersion
       if (isSame && result !== undefined) return result
       if (isSame) throw readFailure(failure)
-      if (tries === MAX_TRIES) throw movedError(this.file)
-      this.#learnSchema()
+      if (tries === TRIES_MAX) throw movedError(this.file)
+      this.#reloadSchema()
     }
   }
 
@@ -147,17 +147,17 @@ export class Connection {
     this.#database.close()
   }
 
-  #prepare(given: ReadStatement, { rowsMax }: ResultLimits): Prepared {
-    const key = keyOf(given)
+  #prepare(statement: ReadStatement, { rowsMax }: ResultLimits): Prepared {
+    const key = keyOf(statement)
     const known = this.#prepared.get(key)
     if (known?.rowsMax === rowsMax) return known
-    const prepared: Prepared = { ...this.#statements.prepare(given, rowsMax), rowsMax, cheapness: undefined }
-    if (given.sql.length <= MAX_KEPT_CHARS) this.#prepared.set(key, prepared)
+    const prepared: Prepared = { ...this.#statements.prepare(statement, rowsMax), rowsMax, cheapness: undefined }
+    if (statement.sql.length <= KEPT_SQL_MAX_CHARS) this.#prepared.set(key, prepared)
     return prepared
   }
 
   /** Reading `sqlite_schema` makes the connection notice that the schema has changed. */
-  #learnSchema(): void {
+  #reloadSchema(): void {
     this.#prepared.clear()
     this.#row('SELECT count(*) FROM sqlite_schema')
     this.#schemaVersion = this.#currentSchemaVersion()
@@ -172,7 +172,7 @@ export class Connection {
     const known = this.#small.get(table)
     if (known !== undefined && known.untilMs > nowMs) return known.isSmall
     const found = isSmall(table, this.#rows)
-    if (this.#small.size >= MAX_PREPARED) this.#small.clear()
+    if (this.#small.size >= PREPARED_MAX) this.#small.clear()
     this.#small.set(table, { isSmall: found, untilMs: nowMs + SMALL_FOR_MS })
     return found
   }

@@ -6,7 +6,7 @@ import { readTogether } from './read-together.js'
 import type { DatabaseFile, ReadOutcome, ReadStatement, ReadsJob, ResultLimits } from './types.js'
 
 /** Files that are open at a time; the one not used for longest is closed first. */
-const MAX_CONNECTIONS = 200
+const CONNECTIONS_MAX = 200
 /** Rows beyond this are read elsewhere: copying them would hold this process up. */
 const LOOKUP_MAX_BYTES = 256 * 1024
 
@@ -18,7 +18,7 @@ interface Opened {
 
 /** Reads in this process what takes microseconds: rows by key, and small tables. */
 export class Lookups {
-  readonly #connections = new LruMap<Opened>(MAX_CONNECTIONS, { onEvict: (opened) => this.#close(opened) })
+  readonly #connections = new LruMap<Opened>(CONNECTIONS_MAX, { onEvict: (opened) => this.#close(opened) })
   /** Connections with an open transaction, while reads run together. */
   #together: Set<Connection> | undefined
 

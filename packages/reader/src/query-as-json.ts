@@ -1,5 +1,5 @@
 /** SQLite's bound on arguments of a function is 1,000, and an object needs two for each column. */
-const MAX_COLUMNS = 500
+const COLUMNS_MAX = 500
 
 /** What can stand in a `WITH`. PRAGMA and EXPLAIN cannot. */
 const QUERY = /^(?:select|with|values)\b/i
@@ -36,7 +36,7 @@ export interface JsonQuery {
  * @returns undefined where that is not possible
  */
 export const queryAsJson = (sql: string, { columns, rowsMax, withObjects }: JsonQuery): string | undefined => {
-  if (!QUERY.test(sql) || columns.length === 0 || columns.length > MAX_COLUMNS) return undefined
+  if (!QUERY.test(sql) || columns.length === 0 || columns.length > COLUMNS_MAX) return undefined
   let table = '_dbc'
   while (sql.toLowerCase().includes(table)) table += '_'
   const values = columns.map((_, at) => writtenValue(`c${at}`))

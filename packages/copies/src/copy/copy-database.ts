@@ -1,10 +1,10 @@
 import { closeSync, constants, copyFileSync, existsSync, openSync, rmSync, statSync } from 'node:fs'
 import { DbClusterError } from '@dbcluster/protocol'
 import { firstValue, openDatabase } from '../open-database.js'
-import type { Jobs, Workplace } from '../process/jobs.js'
+import type { JobContext, Jobs } from '../process/jobs.js'
+import { copyChangedBlocks } from './copy-changed-blocks.js'
 import { copyLog } from './copy-log.js'
 import { endOfRequest } from './end-of-request.js'
-import { makeSame } from './make-same.js'
 
 /** Copies that are begun, while rqlited replaces its file or empties its log in the middle of each. */
 const TRIES_MAX = 5
@@ -22,7 +22,7 @@ const TIME_STEP_MS = 1_000
  * before the transaction begins, which holds only while the log is copied. That is right because SQLite writes the file at
  * checkpoints only. If there was one meanwhile, what it has changed is copied again.
  */
-export const copyDatabase = (job: Jobs['copyDatabase'], { result }: Workplace): undefined => {
+export const copyDatabase = (job: Jobs['copyDatabase'], { result }: JobContext): undefined => {
   for (let tries = 1; !copyOnce(job, result); tries++) {
     if (tries === TRIES_MAX) {
       throw new DbClusterError('DATABASE_UNAVAILABLE', `the database changed too fast to be copied, ${tries} times`, {
@@ -40,21 +40,21 @@ export const copyDatabase = (job: Jobs['copyDatabase'], { result }: Workplace): 
 const copyOnce = ({ from, betweenRequests }: Jobs['copyDatabase'], result: string): boolean => {
   const { ino, size } = statSync(from)
   const passesMax = size > LARGE_BYTES ? PASSES_MAX : 0
-  let seen = look(from)
+  let seen = observe(from)
   // By reference, where the file system can.
   copyFileSync(from, result, constants.COPYFILE_FICLONE)
   // To close the file would release the locks that SQLite has on it in this process. So that comes last.
   const original = openSync(from, 'r')
   for (let pass = 1; pass <= passesMax && hasChanged(from, seen); pass++) {
     waitUntil(statSync(from).mtimeMs + TIME_STEP_MS)
-    seen = look(from)
-    makeSame(original, result)
+    seen = observe(from)
+    copyChangedBlocks(original, result)
   }
   const database = openDatabase(from, { readOnly: true })
   try {
     database.exec('BEGIN')
     firstValue(database, 'SELECT count(*) FROM sqlite_schema')
-    if (hasChanged(from, seen)) makeSame(original, result)
+    if (hasChanged(from, seen)) copyChangedBlocks(original, result)
     rmSync(`${result}-wal`, { force: true })
     const lengthOf = betweenRequests === true ? (log: number) => endOfRequest(log, original) : undefined
     const isWhole = !existsSync(`${from}-wal`) || copyLog(`${from}-wal`, `${result}-wal`, lengthOf)
@@ -68,15 +68,15 @@ const copyOnce = ({ from, betweenRequests }: Jobs['copyDatabase'], result: strin
 }
 
 /** When a file was last written, as it was seen at some time. */
-interface Look {
+interface Observation {
   readonly atMs: number
   readonly writtenMs: number
 }
 
-const look = (path: string): Look => ({ atMs: Date.now(), writtenMs: statSync(path).mtimeMs })
+const observe = (path: string): Observation => ({ atMs: Date.now(), writtenMs: statSync(path).mtimeMs })
 
 /** Whether a file may have been written since. */
-const hasChanged = (path: string, { atMs, writtenMs }: Look): boolean =>
+const hasChanged = (path: string, { atMs, writtenMs }: Observation): boolean =>
   statSync(path).mtimeMs !== writtenMs || writtenMs > atMs - TIME_STEP_MS
 
 const waitUntil = (timeMs: number): void => {

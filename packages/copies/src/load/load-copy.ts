@@ -1,5 +1,5 @@
 import { openDatabase } from '../open-database.js'
-import type { JobResults, Jobs, Workplace } from '../process/jobs.js'
+import type { JobContext, JobResults, Jobs } from '../process/jobs.js'
 import { dropInternalTables } from '../schema/internal-tables.js'
 import { replaceTexts, schemaObjects } from '../schema/schema-objects.js'
 import { storedSchema } from '../schema/stored-schema.js'
@@ -10,7 +10,7 @@ import { loadSqlText } from './load-sql-text.js'
 import { isSqliteFile, loadSqliteFile } from './load-sqlite-file.js'
 
 /** Makes a database for replicas from a file. Runs in a process of its own. */
-export const loadCopy = ({ from }: Jobs['loadCopy'], place: Workplace): JobResults['loadCopy'] => {
+export const loadCopy = ({ from }: Jobs['loadCopy'], place: JobContext): JobResults['loadCopy'] => {
   let skipped: readonly string[] = []
   if (isSqliteFile(from)) loadSqliteFile(from, place)
   else {

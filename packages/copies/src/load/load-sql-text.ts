@@ -2,7 +2,7 @@ import { DbClusterError } from '@dbcluster/protocol'
 import { firstStatement, significantTokens, startOfStatement } from '@dbcluster/sql'
 import { failureOf } from '../failure-of.js'
 import { openDatabase } from '../open-database.js'
-import type { Workplace } from '../process/jobs.js'
+import type { JobContext } from '../process/jobs.js'
 import { DumpScript } from './text/dump-script.js'
 import { literalRowsAt } from './text/literal-rows.js'
 import { at, StatementFailure } from './text/row-batch.js'
@@ -19,7 +19,7 @@ const REPORT_BYTES = 1024 * 1024
  * @returns the names of the internal tables that it skipped
  * @throws DbClusterError with the line of the statement that failed
  */
-export const loadSqlText = (from: string, place: Workplace): readonly string[] => {
+export const loadSqlText = (from: string, place: JobContext): readonly string[] => {
   const file = new TextFile(from)
   try {
     return run(file, place)
@@ -30,7 +30,7 @@ export const loadSqlText = (from: string, place: Workplace): readonly string[] =
   }
 }
 
-const run = (file: TextFile, { result, onProgress }: Workplace): readonly string[] => {
+const run = (file: TextFile, { result, onProgress }: JobContext): readonly string[] => {
   // The texts are those of a tenant: they have passed the same checks, and could not attach a file if they had not.
   const database = openDatabase(result, { defensive: false, limits: { attach: 0 } })
   // Without this, a database without tables would be an empty file, which rqlited does not open.

@@ -1,7 +1,7 @@
 import { closeSync, openSync, readSync, statSync } from 'node:fs'
 import { DbClusterError } from '@dbcluster/protocol'
 import { firstValue, openCopy } from '../open-database.js'
-import type { Workplace } from '../process/jobs.js'
+import type { JobContext } from '../process/jobs.js'
 
 /** How each SQLite file begins (https://sqlite.org/fileformat2.html#magic_header_string). */
 const BEGINNING = 'SQLite format 3\0'
@@ -15,7 +15,7 @@ export const isSqliteFile = (path: string): boolean => {
 }
 
 /** Writes the content of a SQLite file that somebody sent anew. */
-export const loadSqliteFile = (from: string, { result }: Workplace): void => {
+export const loadSqliteFile = (from: string, { result }: JobContext): void => {
   const source = openCopy(from)
   // SQLite reads the missing end of the last page as zeros, and notices nothing.
   const { size } = statSync(from)

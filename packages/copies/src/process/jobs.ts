@@ -33,7 +33,7 @@ export const makesFile = (type: JobType): boolean =>
 export type Job = { [Type in JobType]: { readonly type: Type } & Jobs[Type] }[JobType]
 
 /** Where a process works. */
-export interface Workplace {
+export interface JobContext {
   /** A folder of its own, empty at first. */
   readonly folder: string
   /** Path of the file to make, if any, in that folder. */

@@ -13,7 +13,7 @@ import {
   makesFile,
 } from './jobs.js'
 import { memoryExceeded, memoryLimitOf } from './memory-limit.js'
-import { watchRoom } from './watch-room.js'
+import { watchFreeSpace } from './watch-free-space.js'
 
 /** Pieces of a dump pass through the heap of the process; the pages of SQLite are not part of it. */
 const HEAP_MIB = 128
@@ -70,7 +70,7 @@ const runInChild = async (
   const stop = new AbortController()
   const onAbort = (): void => stop.abort(signal.reason)
   signal.addEventListener('abort', onAbort)
-  const stopWatching = watchRoom(request.folder, (error) => stop.abort(error))
+  const stopWatching = watchFreeSpace(request.folder, (error) => stop.abort(error))
   try {
     const response = await child.channel.request('run', request, stop.signal)
     stop.signal.throwIfAborted()

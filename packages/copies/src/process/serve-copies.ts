@@ -10,7 +10,7 @@ import { loadCopy } from '../load/load-copy.js'
 import { rehearse } from '../load/rehearse.js'
 import { hashContent } from '../write/hash-content.js'
 import { writeOut } from '../write/write-out.js'
-import type { Job, JobMethods, JobParentMethods, JobResults, JobType, Workplace } from './jobs.js'
+import type { Job, JobContext, JobMethods, JobParentMethods, JobResults, JobType } from './jobs.js'
 
 /** The whole program of a process that makes one copy. Its parent ends it. */
 export const serveCopies = (stream: Duplex): void => {
@@ -34,7 +34,7 @@ export const serveCopies = (stream: Duplex): void => {
   })
 }
 
-const perform = (job: Job, place: Workplace): JobResults[JobType] => {
+const perform = (job: Job, place: JobContext): JobResults[JobType] => {
   switch (job.type) {
     case 'copyDatabase':
       return copyDatabase(job, place)

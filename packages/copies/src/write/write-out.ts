@@ -1,13 +1,13 @@
 import { statSync } from 'node:fs'
 import { openDatabase } from '../open-database.js'
-import type { JobResults, Jobs, Workplace } from '../process/jobs.js'
+import type { JobContext, JobResults, Jobs } from '../process/jobs.js'
 import { Output } from './output.js'
 import { writeCsv } from './write-csv.js'
 import { writeSqlText } from './write-sql-text.js'
 import { writeSqliteFile } from './write-sqlite-file.js'
 
 /** Writes a copy in one format. Runs in a process of its own. */
-export const writeOut = ({ copy, format, table }: Jobs['writeOut'], { result }: Workplace): JobResults['writeOut'] => {
+export const writeOut = ({ copy, format, table }: Jobs['writeOut'], { result }: JobContext): JobResults['writeOut'] => {
   if (format === 'sqlite') {
     writeSqliteFile(copy, result)
     return { bytes: statSync(result).size }

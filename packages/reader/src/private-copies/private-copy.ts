@@ -59,8 +59,8 @@ export class PrivateCopy {
     this.#database.exec('BEGIN')
     try {
       const budget = new ResultBudget(RESULT_LIMITS)
-      return statements.map((given) =>
-        budget.spend((left) => this.#statements.run(this.#prepare(given), boundArguments(given), left)),
+      return statements.map((statement) =>
+        budget.spend((left) => this.#statements.run(this.#prepare(statement), boundArguments(statement), left)),
       )
     } finally {
       if (this.#database.isTransaction) this.#database.exec('ROLLBACK')
@@ -73,11 +73,11 @@ export class PrivateCopy {
   }
 
   /** Keeps prepared statements, because each request repeats the earlier writes of its transaction. */
-  #prepare(given: ReadStatement): ExactStatement {
-    const { sql } = given
+  #prepare(statement: ReadStatement): ExactStatement {
+    const { sql } = statement
     const known = this.#prepared.get(sql)
     if (known !== undefined) return known
-    const prepared = this.#statements.prepare(given, RESULT_LIMITS.rowsMax)
+    const prepared = this.#statements.prepare(statement, RESULT_LIMITS.rowsMax)
     // The columns of `*` change when the transaction alters a table.
     if (sql.includes('*')) return prepared
     if (this.#prepared.size >= PREPARED_MAX) this.#prepared.clear()

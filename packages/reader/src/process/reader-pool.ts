@@ -4,7 +4,7 @@ import { ReadFailure } from '../read-failure.js'
 import type { DatabaseFile, ReadJob, ReadOutcome, ReadsJob } from '../types.js'
 import { type ReaderMethods, type ReadResponse, SLOW_READ_MS } from './messages.js'
 
-/** Reads that one process is given at a time. */
+/** Reads that one process is request at a time. */
 const BATCH_MAX = 16
 /** Rows pass through the heap of a process. */
 const HEAP_MIB = 256
@@ -65,9 +65,9 @@ export class ReaderPool {
   }
 
   /** @throws ReadFailure; the reason of `signal`, whose end also ends the read */
-  read(given: ReadJob, signal: AbortSignal): Promise<JsonRows>
-  read(given: ReadsJob, signal: AbortSignal): Promise<readonly ReadOutcome[]>
-  read(given: ReadJob | ReadsJob, signal: AbortSignal): Promise<Result> {
+  read(request: ReadJob, signal: AbortSignal): Promise<JsonRows>
+  read(request: ReadsJob, signal: AbortSignal): Promise<readonly ReadOutcome[]>
+  read(request: ReadJob | ReadsJob, signal: AbortSignal): Promise<Result> {
     return new Promise((resolve, reject) => {
       if (signal.aborted) return reject(signal.reason as Error)
       const onAbort = (): void => {
@@ -79,7 +79,7 @@ export class ReaderPool {
         if (outcome instanceof ReadFailure) reject(outcome)
         else resolve(outcome)
       }
-      const job: Job = { read: given, settle, lost: 0, isWanted: true }
+      const job: Job = { read: request, settle, lost: 0, isWanted: true }
       signal.addEventListener('abort', onAbort, { once: true })
       this.#enqueue([job])
       this.#dispatch()
@@ -143,7 +143,7 @@ export class ReaderPool {
       this.#send(reader, path, batch)
     }
     const isAnyToWatch = [...this.#readers].some(({ jobs }) => jobs.size > 1 || isAbandoned(jobs))
-    if (this.#waiting.size > 0 || isAnyToWatch) this.#lookAgain()
+    if (this.#waiting.size > 0 || isAnyToWatch) this.#pollLater()
   }
 
   /** The process that has the file open, when it is free; another one where it is busy for long, or there is none. */
@@ -215,7 +215,7 @@ export class ReaderPool {
     reader.sinceMs = performance.now()
     // The process can take new work only when it has none. Otherwise the timer dispatches.
     if (reader.jobs.size === 0) this.#dispatch()
-    else this.#lookAgain()
+    else this.#pollLater()
   }
 
   #onEnd(reader: Reader): void {
@@ -246,7 +246,7 @@ export class ReaderPool {
   }
 
   /** While reads wait, those behind a slow one move to another process as soon as one is free. */
-  #lookAgain(): void {
+  #pollLater(): void {
     if (this.#timer !== undefined) return
     this.#timer = setTimeout(() => {
       this.#timer = undefined
