@@ -6,7 +6,7 @@ import { runJob } from './process/run-job.js'
 export interface CopiesInit {
   /** Path of a program that calls `serveCopies`. */
   readonly program: string
-  /** Version of dbcluster: hashes tell what has made them. */
+  /** The version of dbcluster. Each hash names the version that made it. */
   readonly version: string
 }
 
@@ -17,11 +17,11 @@ export interface CopiesInit {
  */
 export type CopyFormat = 'sqlite' | 'sql' | 'csv'
 
-/** How far `loadCopy` is, for people. */
+/** The progress of `loadCopy`, for display. */
 export interface LoadProgress {
-  /** It reads the file, and then looks whether replicas can keep what was in it. */
+  /** `loading` reads the file. `checking` verifies that replicas can store its content. */
   readonly phase: 'loading' | 'checking'
-  /** How much of this phase is done, from 0 to 1. Only SQL text tells. */
+  /** How much of this phase is done, from 0 to 1. Set only for SQL text. */
   readonly progress?: number
 }
 
@@ -34,7 +34,7 @@ export interface LoadedCopy {
 }
 
 interface Cancellable {
-  /** Ends the work at once. Nothing of it stays. */
+  /** Cancels the job and removes its files. */
   readonly signal: AbortSignal
 }
 

@@ -1,4 +1,4 @@
-/** Rows of a query that the connection is asked besides. */
+/** Runs a query about the schema or a plan, and returns its rows. */
 export type RunQuery = (sql: string) => readonly (readonly unknown[])[]
 
 /**
@@ -14,21 +14,27 @@ const RESULT = `(?:(?:${NAME}\\.)?\\*|count\\(\\*\\)(?:\\s+as\\s+${NAME})?|${COL
 const CONDITION = `${COLUMN}\\s*(?:=|<>|!=|<=|>=|<|>)\\s*${VALUE}`
 const ORDER = `${COLUMN}(?:\\s+(?:asc|desc))?`
 
-/** `SELECT columns FROM table WHERE column = value AND … ORDER BY column LIMIT n`: nothing in it can be computed at length. */
+/**
+ * `SELECT columns FROM table WHERE column = value AND … ORDER BY column LIMIT n`. It has no expression that can be
+ * slow.
+ */
 const SHAPE = new RegExp(
   `^select\\s+${RESULT}(?:\\s*,\\s*${RESULT})*\\s+from\\s+(${NAME})(?:\\s+(?:as\\s+)?(?!where|order|limit)${NAME})?` +
     `(?:\\s+where\\s+\\(?\\s*${CONDITION}(?:\\s+and\\s+${CONDITION})*\\s*\\)?)?` +
     `(?:\\s+order\\s+by\\s+${ORDER}(?:\\s*,\\s*${ORDER})*)?(?:\\s+limit\\s+${VALUE}(?:\\s+offset\\s+${VALUE})?)?$`,
   'i',
 )
-/** Longer statements are not tried, so that the expression above ends soon. */
+/** Longer statements are never cheap. This limits the time of the regular expression. */
 const SQL_MAX_CHARS = 2_000
 
-/** What `EXPLAIN QUERY PLAN` says of a read by key; an index is looked at further. */
+/** What `EXPLAIN QUERY PLAN` prints for a read by key. An index must also be unique and fully used. */
 const BY_ROWID = /^SEARCH .* USING INTEGER PRIMARY KEY \(rowid=\?\)$/
 const BY_INDEX = /^SEARCH .* USING (?:COVERING )?INDEX (.+) \(([^()]+)\)$/
 
-/** Whether a statement is certain to be cheap, and why: then it may run in a process that serves others meanwhile. */
+/**
+ * Why a statement is certain to be cheap, or undefined. A cheap statement may run in a process that serves other
+ * requests.
+ */
 export const cheapnessOf = (sql: string, query: RunQuery): Cheapness | undefined => {
   if (sql.length > SQL_MAX_CHARS) return undefined
   const table = SHAPE.exec(sql)?.[1]
@@ -38,7 +44,7 @@ export const cheapnessOf = (sql: string, query: RunQuery): Cheapness | undefined
   return isLookup ? { kind: 'lookup' } : { kind: 'pass', table: unquoted(table) }
 }
 
-/** A small table has at most so many rows, in a file of at most so many bytes: a row may be large. */
+/** Limits of a small table. The file's size counts too, because one row may be large. */
 const SMALL_ROWS = 2_000
 const SMALL_FILE_BYTES = 8 * 1024 * 1024
 

@@ -8,20 +8,20 @@ import { ReadFailure } from './read-failure.js'
 import type { DatabaseFile, ReadStatement, ResultLimits } from './types.js'
 import { boundArguments } from './values.js'
 
-/** Statements that stay prepared; the one not used for longest goes first. */
+/** Prepared statements that are kept. The least recently used one is evicted first. */
 const PREPARED_MAX = 200
-/** Longer texts are not kept, so that the bound above is one of memory too. */
+/** Longer statements are not kept. This limits the memory of the cache. */
 const KEPT_SQL_MAX_CHARS = 8_192
-/** Reads of one statement while the schema changes each time in between. */
+/** How often a statement is tried while the schema keeps changing. */
 const TRIES_MAX = 3
-/** How long a table that was small is taken for one: it cannot grow by much meanwhile. */
+/** How long a small table is assumed to stay small. It cannot grow much in this time. */
 const SMALL_FOR_MS = 1_000
 /** How long SQLite waits for a lock: rqlited holds one for moments, when it opens or closes the file. */
 const BUSY_TIMEOUT_MS = 2_000
 
 interface Prepared extends ExactStatement {
   readonly rowsMax: number
-  /** Why it is cheap, or false; undefined until somebody asks. */
+  /** Why the statement is cheap, or false. Undefined until `isCheap` is called. */
   cheapness: Cheapness | false | undefined
 }
 
@@ -76,7 +76,7 @@ export class Connection {
     }
   }
 
-  /** Forgets what was learnt of statements if the schema has changed since. */
+  /** Clears the prepared statements if the schema has changed. */
   refresh(): void {
     if (this.#currentSchemaVersion() !== this.#schemaVersion) this.#reloadSchema()
   }

@@ -23,7 +23,7 @@ type Collected = readonly [count: number, arrays: string | null, objects?: strin
 /** Runs the statements of one connection such that their rows come as SQLite holds them. A result ends soon after it exceeds a limit. */
 export class ExactStatements {
   readonly #database: DatabaseSyncInstance
-  /** Of the statement that runs. */
+  /** The writer for the statement that is running. */
   #json: ExactJson | undefined
   #mayHaveRounded = false
 

@@ -16,14 +16,14 @@ interface Waiting {
 }
 
 /**
- * Reads files that rqlited writes. What takes microseconds is read in this process. Everything else goes to a reader process, which
- * ends when the time of the read is over.
+ * Reads files that rqlited writes. Cheap reads run in this process. All others run in a reader process, which is
+ * killed when the read times out.
  */
 export class FileReader {
   readonly #lookups = new Lookups()
   readonly #pool: ReaderPool
   readonly #copies: PrivateCopies
-  /** Until this turn of the event loop ends. */
+  /** Cheap reads that run at the end of this turn of the event loop. */
   #waiting: Waiting[] = []
 
   constructor(init: ReaderPoolInit) {
@@ -48,8 +48,8 @@ export class FileReader {
   }
 
   /**
-   * The rows of a read that takes microseconds; undefined for others. All that are asked for in one turn of the event loop are read
-   * when it ends, under one lock of their file: to lock it costs several times what such a read does.
+   * The rows of a cheap read, or undefined for any other read. All cheap reads of one turn of the event loop run at
+   * its end under one lock, because locking the file costs several times as much as such a read.
    * @throws ReadFailure as {@link FileReader.read} does
    */
   readCheap(job: ReadJob): Promise<JsonRows | undefined> {
@@ -66,7 +66,7 @@ export class FileReader {
     return this.#lookups.applicationId(file)
   }
 
-  /** Resolves when the file is closed: rqlited needs that before it stops. Reads under way fail with `moved`. */
+  /** Closes the file, as rqlited requires before it stops. Reads in progress fail with `moved`. */
   release(path: string): Promise<void> {
     const moved = this.#waiting.filter((read) => read.path === path)
     this.#waiting = this.#waiting.filter((read) => read.path !== path)

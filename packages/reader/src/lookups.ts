@@ -5,25 +5,25 @@ import { ReadFailure } from './read-failure.js'
 import { readTogether } from './read-together.js'
 import type { DatabaseFile, ReadOutcome, ReadStatement, ReadsJob, ResultLimits } from './types.js'
 
-/** Files that are open at a time; the one not used for longest is closed first. */
+/** Files that are open at a time. The least recently used one is closed first. */
 const CONNECTIONS_MAX = 200
-/** Rows beyond this are read elsewhere: copying them would hold this process up. */
+/** A reader process reads larger results, because copying them would block this process. */
 const LOOKUP_MAX_BYTES = 256 * 1024
 
 interface Opened {
   readonly connection: Connection
-  /** The last one that it was asked for. The same object means that nothing can have changed. */
+  /** The file of the last read. If the next read passes the same object, the file is not checked again. */
   file: DatabaseFile
 }
 
-/** Reads in this process what takes microseconds: rows by key, and small tables. */
+/** Runs cheap reads in this process: rows by key, and small tables. */
 export class Lookups {
   readonly #connections = new LruMap<Opened>(CONNECTIONS_MAX, { onEvict: (opened) => this.#close(opened) })
   /** Connections with an open transaction, while reads run together. */
   #together: Set<Connection> | undefined
 
   /**
-   * The rows at once, where the statement is certain to be cheap; undefined where it is not, or cannot be run.
+   * The rows of a cheap statement. Undefined if it is not cheap or cannot run here.
    * @throws ReadFailure `sqlite`, `moved`
    */
   read(file: DatabaseFile, statement: ReadStatement, limits: ResultLimits): JsonRows | undefined {

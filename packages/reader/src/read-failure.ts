@@ -10,7 +10,7 @@
  */
 export type ReadFailureReason = 'sqlite' | 'rows' | 'bytes' | 'killed' | 'unsupported' | 'damaged' | 'moved'
 
-/** A read that gave no rows. It crosses process borders as reason and message. */
+/** A read that failed. Between processes it travels as its reason and message. */
 export class ReadFailure extends Error {
   override readonly name = 'ReadFailure'
   readonly reason: ReadFailureReason

@@ -4,7 +4,7 @@ import type { JsonRows, SqlValue } from '@dbcluster/protocol'
 export interface DatabaseFile {
   /** Absolute path of `db.sqlite`. */
   readonly path: string
-  /** Names this run of the rqlited that writes the file. rqlited makes the file anew when it starts. */
+  /** Identifies this run of the rqlited that writes the file. rqlited recreates the file when it starts. */
   readonly run: string
   /** Whose database it is. Each tenant has a share of the reader processes. @default the same for all */
   readonly tenant?: string
@@ -13,9 +13,9 @@ export interface DatabaseFile {
 /** One statement that only reads, with its arguments. */
 export interface ReadStatement {
   readonly sql: string
-  /** Of the parameters without a name, in SQLite's order. */
+  /** Values of the unnamed parameters, in SQLite's order. */
   readonly params: readonly SqlValue[]
-  /** Of those with one, by name with its sigil. @default none */
+  /** Values of the named parameters. Each name includes its prefix. @default none */
   readonly named?: Readonly<Record<string, SqlValue>>
   /** Whether the rows are wanted as objects too. @default false */
   readonly withObjects?: boolean
@@ -23,7 +23,7 @@ export interface ReadStatement {
   readonly withTypes?: boolean
 }
 
-/** Who waits for a read. The signal is asked for only when the read does not end at once. */
+/** The caller of a read. `signal` is accessed only when the read goes to a reader process. */
 export interface Caller {
   readonly signal: AbortSignal
 }

@@ -4,7 +4,7 @@ import { Worker } from 'node:worker_threads'
 const POLL_MS = 5
 /** How often the parent is checked while the process has no work. */
 const ASLEEP_POLL_MS = 1_000
-/** Polls without work after which the thread sleeps. To wake it for each read would cost more than these polls. */
+/** Idle polls after which the thread sleeps. Waking it for each read would cost more than these polls. */
 const IDLE_POLLS_MAX = 100
 
 /** Values of the number that the two threads share. */

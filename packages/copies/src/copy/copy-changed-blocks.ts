@@ -3,7 +3,7 @@ import { writeAll } from '../write-all.js'
 
 const BLOCK_BYTES = 1024 * 1024
 
-/** Writes what differs in a copy. That is faster than to write all of it: the disk gets little to do. */
+/** Writes only the blocks that differ from the original. That is faster than writing the whole file again. */
 export const copyChangedBlocks = (original: number, path: string): void => {
   const copy = openSync(path, 'r+')
   const [wanted, found] = [Buffer.allocUnsafe(BLOCK_BYTES), Buffer.allocUnsafe(BLOCK_BYTES)]

@@ -6,13 +6,13 @@ import { copyChangedBlocks } from './copy-changed-blocks.js'
 import { copyLog } from './copy-log.js'
 import { endOfRequest } from './end-of-request.js'
 
-/** Copies that are begun, while rqlited replaces its file or empties its log in the middle of each. */
+/** How often the copy is attempted when rqlited replaces its file or empties its log during each attempt. */
 const TRIES_MAX = 5
-/** Times that a file is looked through again without a lock, because somebody has written it meanwhile. */
+/** How often a file that has changed is compared again without a lock. */
 const PASSES_MAX = 2
-/** Smaller files are looked through within the transaction at once: that takes less than a tenth of a second. */
+/** Smaller files are compared only inside the transaction. That takes less than a tenth of a second. */
 const LARGE_BYTES = 64 * 1024 * 1024
-/** Two changes of a file that are so far apart have different times, on any file system. */
+/** On any file system, two changes that are this far apart have different modification times. */
 const TIME_STEP_MS = 1_000
 
 /**
@@ -41,9 +41,9 @@ const copyOnce = ({ from, betweenRequests }: Jobs['copyDatabase'], result: strin
   const { ino, size } = statSync(from)
   const passesMax = size > LARGE_BYTES ? PASSES_MAX : 0
   let seen = observe(from)
-  // By reference, where the file system can.
+  // Uses a reflink if the file system supports it.
   copyFileSync(from, result, constants.COPYFILE_FICLONE)
-  // To close the file would release the locks that SQLite has on it in this process. So that comes last.
+  // Closing the file would release this process's SQLite locks on it, so it is closed last.
   const original = openSync(from, 'r')
   for (let pass = 1; pass <= passesMax && hasChanged(from, seen); pass++) {
     waitUntil(statSync(from).mtimeMs + TIME_STEP_MS)
@@ -67,7 +67,7 @@ const copyOnce = ({ from, betweenRequests }: Jobs['copyDatabase'], result: strin
   }
 }
 
-/** When a file was last written, as it was seen at some time. */
+/** A file's modification time, and when it was observed. */
 interface Observation {
   readonly atMs: number
   readonly writtenMs: number

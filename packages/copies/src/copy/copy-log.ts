@@ -2,13 +2,16 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { writeAll } from '../write-all.js'
 
 const BLOCK_BYTES = 1024 * 1024
-/** Its checksum, and numbers that change when SQLite begins it anew (https://sqlite.org/fileformat2.html#walformat). */
+/**
+ * The header has a checksum, and salts that change when SQLite restarts the log
+ * (https://sqlite.org/fileformat2.html#walformat).
+ */
 const HEADER_BYTES = 32
 
 /**
- * Copies a write-ahead log as long as it is now. Its last transaction may be cut off: SQLite finds out by checksums, and leaves it out.
- * @param lengthOf how many bytes of the open log to copy, if not all
- * @returns false when SQLite has begun the log anew: then the copy has the end of one and the beginning of another
+ * Copies a write-ahead log up to its current length, or `lengthOf` bytes of it. SQLite ignores a last transaction
+ * that is cut off.
+ * @returns false if SQLite restarted the log meanwhile, so that the copy mixes two logs
  */
 export const copyLog = (from: string, to: string, lengthOf?: (log: number) => number): boolean => {
   const log = openSync(from, 'r')

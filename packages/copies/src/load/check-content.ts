@@ -15,7 +15,7 @@ export const refuseDamage = (database: Database): void => {
   })
 }
 
-/** @throws DbClusterError `IMPORT_REFUSED` with all of them, and with the rows that refer to others which are not there */
+/** @throws DbClusterError `IMPORT_REFUSED` with all findings, including rows whose foreign keys have no parent */
 export const refuseFindings = (database: Database, ofSchema: readonly Finding[]): void => {
   const findings = [...ofSchema, ...danglingReferences(database)]
   if (findings.length === 0) return

@@ -1,7 +1,7 @@
 import { closeSync, openSync, readSync } from 'node:fs'
 import { DbClusterError } from '@dbcluster/protocol'
 
-/** Bytes that are looked at. */
+/** How many bytes are inspected. */
 const HEAD_BYTES = 4_096
 
 const ADVICE = 'a database is made of a SQLite file, or of SQL text as `sqlite3 FILE .dump` writes it'
@@ -17,7 +17,7 @@ const BINARIES: readonly (readonly [begins: string, what: string, hint: string])
   ['5047444d50', 'the file is a dump of PostgreSQL in a format of its own', ADVICE],
 ]
 
-/** And by what its text has. */
+/** Text files that people import by mistake, by their content. */
 const TEXTS: readonly (readonly [has: RegExp, what: string, hint: string])[] = [
   [/^\s*$/, 'the file is empty', 'make the file anew'],
   [/^-- PostgreSQL database dump/m, `the file is a dump of PostgreSQL, ${OTHER_SQL}`, ADVICE],
@@ -25,7 +25,7 @@ const TEXTS: readonly (readonly [has: RegExp, what: string, hint: string])[] = [
   [/^\s*[[{]\s*["{[]/, 'the file is JSON', ADVICE],
 ]
 
-/** Says what a file is that is neither a SQLite file nor SQL. @throws DbClusterError `FILE_INVALID` */
+/** Refuses a file that is neither a SQLite file nor SQL, and names its format. @throws DbClusterError `FILE_INVALID` */
 export const refuseForeignFile = (path: string): void => {
   const head = headOf(path)
   const digits = head.toString('hex')

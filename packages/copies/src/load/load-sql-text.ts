@@ -31,7 +31,7 @@ export const loadSqlText = (from: string, place: JobContext): readonly string[] 
 }
 
 const run = (file: TextFile, { result, onProgress }: JobContext): readonly string[] => {
-  // The texts are those of a tenant: they have passed the same checks, and could not attach a file if they had not.
+  // The statements come from a tenant and pass the usual checks. The limit on attached files is a second defence.
   const database = openDatabase(result, { defensive: false, limits: { attach: 0 } })
   // Without this, a database without tables would be an empty file, which rqlited does not open.
   database.exec(`PRAGMA cache_size = -${CACHE_KIB}; BEGIN; PRAGMA user_version = 0`)
@@ -76,7 +76,7 @@ const runStatements = (window: TextWindow, script: DumpScript): number => {
 
 const CORRECT_LINE = 'nothing was imported: correct or delete this statement in the file, and import it again'
 
-/** The line is counted only when somebody needs it. */
+/** Adds the line number to an error. Lines are counted only after a failure. */
 const withLine = ({ offset, cause }: StatementFailure, from: string): DbClusterError => {
   const { code, message, hint, details } = failureOf(cause)
   const within = details?.offset

@@ -14,7 +14,7 @@ export const isSqliteFile = (path: string): boolean => {
   return first.toString('latin1') === BEGINNING
 }
 
-/** Writes the content of a SQLite file that somebody sent anew. */
+/** Rewrites the content of an uploaded SQLite file into a new file. */
 export const loadSqliteFile = (from: string, { result }: JobContext): void => {
   const source = openCopy(from)
   // SQLite reads the missing end of the last page as zeros, and notices nothing.

@@ -13,15 +13,15 @@ export interface RehearsalInit {
   readonly limits?: { readonly rowsMax: number; readonly bytesMax: number }
 }
 
-/** How a rehearsal went. */
+/** The outcome of a rehearsal. */
 export interface Rehearsal {
   /** The first statement that failed, and what SQLite said. Absent: none did. */
   readonly failed?: { readonly at: number; readonly message: string }
-  /** It was ended, because the statements gave more than the limits allow. */
+  /** The rehearsal stopped, because the results exceeded the limits. */
   readonly isTooLarge?: true
 }
 
-/** Runs statements on a copy, which is of no use afterwards. Runs in a process of its own. */
+/** Runs statements on a copy, which must be discarded afterwards. Runs in its own process. */
 export const rehearse = ({
   copy,
   statements,
@@ -52,7 +52,7 @@ export const rehearse = ({
   }
 }
 
-/** Runs a statement, and takes its rows from what is left. */
+/** Runs a statement and subtracts its rows and bytes from `left`. @returns false when a limit is exceeded */
 const fits = (database: Database, sql: string, left: { rows: number; bytes: number }): boolean => {
   for (const row of database.prepare(sql).iterate() as Iterable<readonly unknown[]>) {
     left.rows -= 1

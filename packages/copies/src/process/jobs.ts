@@ -2,7 +2,7 @@ import type { ContentHash } from '@dbcluster/protocol'
 import type { CopyFormat, LoadedCopy, LoadProgress } from '../copies.js'
 import type { Rehearsal, RehearsalInit } from '../load/rehearse.js'
 
-/** What each kind of job is given. */
+/** The input of each kind of job. */
 export interface Jobs {
   readonly copyDatabase: { readonly from: string; readonly betweenRequests?: boolean }
   readonly writeOut: { readonly copy: string; readonly format: CopyFormat; readonly table: string | undefined }
@@ -13,7 +13,7 @@ export interface Jobs {
   readonly rehearse: RehearsalInit
 }
 
-/** What each kind of job tells when it is done, beside the file that it may make. */
+/** The result of each kind of job, in addition to the file that it may create. */
 export interface JobResults {
   readonly copyDatabase: undefined
   readonly writeOut: { readonly bytes: number }
@@ -26,13 +26,13 @@ export interface JobResults {
 
 export type JobType = keyof Jobs
 
-/** Whether a kind of job ends with a file; the others only look. */
+/** Whether a kind of job creates a file. The others only read. */
 export const makesFile = (type: JobType): boolean =>
   !['checkCopy', 'countCopy', 'hashContent', 'rehearse'].includes(type)
 
 export type Job = { [Type in JobType]: { readonly type: Type } & Jobs[Type] }[JobType]
 
-/** Where a process works. */
+/** The paths and the progress callback of a job. */
 export interface JobContext {
   /** A folder of its own, empty at first. */
   readonly folder: string

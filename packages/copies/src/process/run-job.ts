@@ -26,7 +26,7 @@ interface RunInit {
   readonly onProgress?: ((progress: LoadProgress) => void) | undefined
 }
 
-/** Runs one job in a process of its own. Its file appears under its name when it is complete; else nothing stays. */
+/** Runs one job in its own process. The file gets its name when it is complete. After a failure no file remains. */
 export const runJob = async <Type extends JobType>(
   job: Job & { readonly type: Type },
   init: RunInit,
@@ -45,7 +45,7 @@ export const runJob = async <Type extends JobType>(
   }
 }
 
-/** Nobody here ended it: the system did, or its heap was full. */
+/** The system killed the process, or its heap was full. */
 const endedEarly = (): DbClusterError =>
   new DbClusterError('OVERLOADED', 'the process that worked on the file was killed before it was done', {
     hint: 'see in the log of the system whether the memory of the node is full, and try again',

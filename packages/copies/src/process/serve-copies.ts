@@ -14,7 +14,7 @@ import type { Job, JobContext, JobMethods, JobParentMethods, JobResults, JobType
 
 /** The whole program of a process that makes one copy. Its parent ends it. */
 export const serveCopies = (stream: Duplex): void => {
-  // Queries go first. With less than this, a copy would never end on a machine that is busy.
+  // Queries have priority. With a lower priority than this, a copy would never finish on a busy machine.
   setPriority(constants.priority.PRIORITY_BELOW_NORMAL)
   const onProgress = (progress: LoadProgress): void => {
     parent.notify('progress', progress)

@@ -9,7 +9,7 @@ import {
 } from '@dbcluster/sql'
 import type { SchemaObject } from './schema-objects.js'
 
-/** What replicas cannot keep, with a way out. */
+/** Something that replicas cannot store, with advice. */
 export interface Finding {
   /** As `trigger "touch" on "notes"`. */
   readonly where: string
@@ -46,7 +46,7 @@ export const storedSchema = (objects: readonly SchemaObject[]): StoredSchema => 
 }
 
 const storedText = ({ sql }: SchemaObject, schema: KnownSchema): string => {
-  // A definition holds no values of the moment: what would need one is refused.
+  // A definition must not depend on the current time or on random values. One that does is refused.
   const context = { nowMs: 0, randomBytes: (count: number) => new Uint8Array(count), schema }
   return withPlainNumbers(makeDeterministic(planStatement(sql), undefined, context).sql)
 }

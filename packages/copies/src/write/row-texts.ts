@@ -35,7 +35,7 @@ export function* rowTexts(database: Database, table: TableShape, expression: str
   }
 }
 
-/** So many that the text stays short even if all are as long as the longest one. */
+/** How many rows fit in one text, even if all are as long as the longest one. */
 const rowsAtATime = (database: Database, { name, visible }: TableShape): number => {
   const length = visible.map((column) => `ifnull(octet_length(${quoteIdentifier(column)}), 0)`).join(' + ')
   const longest = Number(firstValue(database, `SELECT max(${length}) FROM ${quoteIdentifier(name)}`) ?? 0)

@@ -6,7 +6,7 @@ export interface TableShape {
   readonly isView: boolean
   /** Columns that hold values of their own. */
   readonly stored: readonly string[]
-  /** These and the generated ones. */
+  /** The stored and the generated columns. */
   readonly visible: readonly string[]
   /** A name by which the rowid can be read; undefined where there is none. */
   readonly rowid: string | undefined

@@ -36,7 +36,7 @@ const writeTable = (database: Database, { name, sql }: SchemaObject, output: Pic
   writeRows(database, name, output)
 }
 
-/** Their rows are those of the tables behind them. CREATE would make these tables anew. */
+/** The rows of virtual tables are in their shadow tables. CREATE would try to create those again. */
 const writeVirtualTables = (tables: readonly SchemaObject[], output: Pick<Output, 'write'>): void => {
   if (tables.length === 0) return
   output.write('PRAGMA writable_schema=ON;\n')

@@ -10,7 +10,7 @@ export const writeSqliteFile = (copy: string, to: string): void => {
   from.close()
   const written = openDatabase(to)
   dropOwnTables(written)
-  // It tells which writes the database has seen.
+  // dbcluster keeps its data version in the application id. An export must not carry it.
   written.exec('PRAGMA application_id=0')
   const objects = schemaObjects(written)
   const texts = objects.map(({ sql }) => originalDefinition(sql))

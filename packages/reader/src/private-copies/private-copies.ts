@@ -15,7 +15,7 @@ export interface Trial {
    * @returns what each gave; undefined if one failed, if they took too long, or if the process with the copies ended
    */
   try(statements: readonly ReadStatement[]): Promise<readonly JsonRows[] | undefined>
-  /** Gives the copy up. Idempotent. */
+  /** Frees the copy. Idempotent. */
   drop(): void
 }
 
@@ -24,7 +24,10 @@ interface Program {
   readonly process: Child<CopyMethods, CopyParentMethods>
 }
 
-/** Copies of small databases, in the memory of one process. To ask one takes a tenth of the time that an entry of the Raft log takes. */
+/**
+ * Copies of small databases, in the memory of one process. A request to a copy takes a tenth of the time of a Raft
+ * log entry.
+ */
 export class PrivateCopies {
   readonly #program: string
   #running: Program | undefined
@@ -33,7 +36,7 @@ export class PrivateCopies {
   #lastId = 0
   #count = 0
 
-  /** @param program path of one that calls `serveReader` */
+  /** @param program path of a program that calls `serveReader` */
   constructor(program: string) {
     this.#program = program
   }

@@ -7,12 +7,12 @@ import { boundArguments } from '../values.js'
 
 /** Larger databases take longer to copy than rqlited needs for a few statements. */
 const DATABASE_MAX_BYTES = 2 * 1024 * 1024
-/** Fails for a larger one. */
+/** This query fails for a larger database. */
 const CHECK_SIZE = `SELECT json_extract('{}', 'it is large') FROM pragma_page_count, pragma_page_size
   WHERE page_count * page_size > ${DATABASE_MAX_BYTES}`
 /** Pages that `backup` copies in one step: all. It would start again if others wrote between two steps. */
 const ALL_PAGES = 2 ** 30
-/** So that no statement makes a copy large. */
+/** Keeps statements from making a copy large. */
 const PAGES_MAX = 8_192
 const VALUE_MAX_BYTES = 16 * 1024 * 1024
 const PREPARED_MAX = 200

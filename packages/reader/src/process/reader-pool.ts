@@ -15,11 +15,11 @@ const LOST_MAX = 1
 export interface ReaderPoolInit {
   /** Path of a program that calls `serveReader`. */
   readonly program: string
-  /** Processes at most; they start when there is work for them. */
+  /** The most reader processes. They start on demand. */
   readonly processesMax: number
   /**
-   * Processes that work for one tenant at most. The others start only while several tenants read, and the last free one is kept for a
-   * tenant that has none.
+   * The most processes for one tenant. More start only while several tenants read. The last free process is reserved
+   * for a tenant that has none.
    * @default tenants have no shares
    */
   readonly processesPerTenant?: number
@@ -86,7 +86,7 @@ export class ReaderPool {
     })
   }
 
-  /** Resolves when no process has this file open. Reads under way fail with `moved`. */
+  /** Resolves when no process has this file open. Reads in progress fail with `moved`. */
   async release(path: string): Promise<void> {
     for (const job of this.#waiting.get(path) ?? []) job.settle(released(path))
     this.#waiting.delete(path)
@@ -94,7 +94,7 @@ export class ReaderPool {
     await Promise.all(readers.map((reader) => this.#close(reader)))
   }
 
-  /** Ends all processes. Reads under way fail. */
+  /** Ends all processes. Reads in progress fail. */
   async close(): Promise<void> {
     const paths = new Set([...this.#waiting.keys(), ...[...this.#readers].map(({ path = '' }) => path)])
     await Promise.all([...paths].map((path) => this.release(path)))
@@ -146,7 +146,7 @@ export class ReaderPool {
     if (this.#waiting.size > 0 || isAnyToWatch) this.#pollLater()
   }
 
-  /** The process that has the file open, when it is free; another one where it is busy for long, or there is none. */
+  /** Prefers a free process that has the file open. Takes another one if those are slow or there is none. */
   #readerFor({ path, tenant }: DatabaseFile): Reader | undefined {
     if (!this.#hasShare(tenant)) return undefined
     const own = [...this.#readers].filter((reader) => reader.path === path && reader.closing === undefined)
@@ -176,7 +176,7 @@ export class ReaderPool {
   #send(reader: Reader, path: string, batch: readonly Job[]): void {
     reader.path = path
     reader.sinceMs = performance.now()
-    // A process that has been used lately is taken for another file last.
+    // The most recently used process is the last to switch to another file.
     this.#readers.delete(reader)
     this.#readers.add(reader)
     const { channel } = reader.process
@@ -236,7 +236,7 @@ export class ReaderPool {
     reader.jobs.clear()
   }
 
-  /** The caller no longer waits. A process that is at this read is killed unless it ends in a moment. */
+  /** The caller has cancelled. A process that runs this read is killed unless the read ends soon. */
   #drop(job: Job): void {
     job.isWanted = false
     const waiting = this.#waiting.get(job.read.file.path)
@@ -267,7 +267,7 @@ export class ReaderPool {
   }
 }
 
-/** Whether a process reads what nobody wants. */
+/** Whether the process is running a read that its caller has cancelled. */
 const isAbandoned = (jobs: ReadonlyMap<number, Job>): boolean => {
   const [running] = jobs.values()
   return running?.isWanted === false

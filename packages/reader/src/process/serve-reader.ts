@@ -16,8 +16,8 @@ const GROWTH_MAX_BYTES = 200 * 1024 * 1024
 const COPIES_GROWTH_MAX_BYTES = 512 * 1024 * 1024
 
 /**
- * The whole program of a reader process: it has one file open, and reads what its parent asks for, in order. With the argument
- * `copies` it has private copies instead.
+ * The whole program of a reader process. It keeps one file open and runs its parent's reads in order. With the
+ * argument `copies` it holds private copies instead.
  */
 export const serveReader = (stream: Duplex): void => {
   const [serve, growthMaxBytes] = process.argv.includes(COPIES)

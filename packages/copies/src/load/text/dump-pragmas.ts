@@ -1,7 +1,7 @@
 import type { SqlPlanner } from '@dbcluster/sql'
 import type { Database } from '../../open-database.js'
 
-/** What dumps set for the connection that loads them. It has its own settings, and checks foreign keys at the end. */
+/** Connection settings that dumps contain. The loader ignores them, and checks foreign keys at the end. */
 const OF_THE_CONNECTION: ReadonlySet<string> = new Set([
   'auto_vacuum',
   'busy_timeout',

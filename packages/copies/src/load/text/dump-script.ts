@@ -21,7 +21,7 @@ export class DumpScript {
   readonly #planner: SqlPlanner
   readonly #batch: RowBatch
   readonly #heads = new Map<string, Head>()
-  /** Virtual tables whose content comes as that of the tables behind them. Some dumps have it twice. */
+  /** Virtual tables whose content is loaded through their shadow tables. Some dumps contain it twice. */
   readonly #virtual = new Set<string>()
   /** Triggers whose table or view comes later: D1 sorts definitions by their type. */
   readonly #early: string[] = []
@@ -111,7 +111,7 @@ export class DumpScript {
     if (name !== undefined) this.#skipped.add(name)
   }
 
-  /** Whether a virtual table has made this one to keep its content in. */
+  /** Whether this is a shadow table, in which a virtual table stores its content. */
   #isShadow(table: string | undefined): boolean {
     const sql = `SELECT 1 FROM pragma_table_list WHERE schema = 'main' AND type = 'shadow' AND lower(name) = lower(?)`
     return rowsOf(this.#database, sql, table).length > 0

@@ -1,4 +1,4 @@
-/** An INSERT whose values are all literals, as dumps consist of. Places are in the text. */
+/** An INSERT whose values are all literals, as in dumps. Offsets refer to the text. */
 export interface LiteralRows {
   /** `INSERT INTO "t"(a,b) VALUES` */
   readonly head: string
@@ -14,8 +14,8 @@ const HEAD = new RegExp(
 )
 
 /**
- * Literals, and what dumps write among them: `replace('a\nb','\n',char(10))`, `CAST(X'00' AS TEXT)`. None of it reaches
- * anything. At most so many at a time, since the expression remembers each.
+ * Literals, and the calls that dumps use among them: `replace('a\nb','\n',char(10))`, `CAST(X'00' AS TEXT)`. None of
+ * them reads a table. A match has at most 1,000 items, because the regular expression needs memory for each.
  */
 const VALUES =
   /(?:[\s,()\d.+]+|-(?!-)|'[^']*'|(?:null|x(?=')|e(?=[-+\d])|replace|char|unistr|cast|as|text|true|false)\b){1,1000}/iy

@@ -10,7 +10,7 @@ interface Row {
   readonly offset: number
 }
 
-/** Puts INSERTs that differ in their values alone together: that takes half the time. */
+/** Joins INSERTs that differ only in their values. That halves the time. */
 export class RowBatch {
   readonly #database: Database
   #head = ''
@@ -37,7 +37,7 @@ export class RowBatch {
     try {
       this.#database.exec(`${this.#head}${rows.map(({ values }) => values).join(',')}`)
     } catch (error) {
-      // Nothing of it was kept: the same once more, to find the one.
+      // SQLite undid the whole statement. Running the rows one by one finds the row that failed.
       for (const { values, offset } of rows) at(offset, () => this.#database.exec(`${this.#head}${values}`))
       throw error
     }
@@ -55,7 +55,7 @@ export class StatementFailure extends Error {
   }
 }
 
-/** Runs what belongs to the statement that begins at this place. @throws StatementFailure */
+/** Runs code for the statement at this offset, and adds the offset to its error. @throws StatementFailure */
 export const at = (offset: number, run: () => void): void => {
   try {
     run()

@@ -3,7 +3,7 @@ import { DbClusterError } from '@dbcluster/protocol'
 import { tokenAt } from '@dbcluster/sql'
 import type { TextFile } from './text-file.js'
 
-/** The longest statement. One that does not end before is an open quote. */
+/** The longest statement. A longer one is most likely an unclosed quote. */
 export const STATEMENT_MAX_BYTES = 128 * 1024 * 1024
 
 /**
@@ -28,8 +28,9 @@ export class TextWindow {
   }
 
   /**
-   * Lets go of what is before `at`, and reads on. A statement that is longer than the window makes it grow by as much as it
-   * has, so that each byte is looked at a few times at most. @returns false at the end of the text
+   * Drops the text before `at` and reads more. For a longer statement the window doubles, so each byte is scanned
+   * only a few times.
+   * @returns false at the end of the text
    */
   advance(at: number): boolean {
     const rest = this.#bytes.subarray(at)
