@@ -28,22 +28,22 @@ export type GatewayConfig = Required<GatewayInit> & { readonly dashboardDirector
 
 /** @throws DbClusterError `CONFIG_INVALID` */
 export const resolveConfig = (init: GatewayInit): GatewayConfig => ({
-  bodyMaxBytes: positive('bodyMaxBytes', init.bodyMaxBytes ?? LIMITS.requestBytes, LIMITS.requestMaxBytes),
-  queryTimeoutMs: positive('queryTimeoutMs', init.queryTimeoutMs ?? LIMITS.queryTimeoutMs, 600_000),
-  transactionTimeoutMs: positive(
+  bodyMaxBytes: checkRange('bodyMaxBytes', init.bodyMaxBytes ?? LIMITS.requestBytes, LIMITS.requestMaxBytes),
+  queryTimeoutMs: checkRange('queryTimeoutMs', init.queryTimeoutMs ?? LIMITS.queryTimeoutMs, 600_000),
+  transactionTimeoutMs: checkRange(
     'transactionTimeoutMs',
     init.transactionTimeoutMs ?? LIMITS.transactionTimeoutMs,
     600_000,
   ),
-  keyConcurrency: positive('keyConcurrency', init.keyConcurrency ?? 200, 100_000),
-  bufferedMaxBytes: positive('bufferedMaxBytes', init.bufferedMaxBytes ?? 512 * 1024 * 1024, 2 ** 40),
+  keyConcurrency: checkRange('keyConcurrency', init.keyConcurrency ?? 200, 100_000),
+  bufferedMaxBytes: checkRange('bufferedMaxBytes', init.bufferedMaxBytes ?? 512 * 1024 * 1024, 2 ** 40),
   corsOrigins: init.corsOrigins ?? [],
   databaseDomain: init.databaseDomain?.toLowerCase(),
   dashboardDirectory: init.dashboardDirectory ?? fileURLToPath(new URL('./dashboard', import.meta.url)),
   version: init.version ?? '0.0.0',
 })
 
-const positive = (name: string, value: number, max: number): number => {
+const checkRange = (name: string, value: number, max: number): number => {
   if (Number.isInteger(value) && value >= 1 && value <= max) return value
   throw new DbClusterError('CONFIG_INVALID', `${name} is ${value}`, { hint: `use a whole number from 1 to ${max}` })
 }

@@ -9,7 +9,7 @@ import { asHonoApp, type GatewayEnv } from './deprecated.js'
 import { ENDPOINTS } from './endpoints/all.js'
 import { FILE_ENDPOINTS, serveFile } from './endpoints/files.js'
 import { serveEndpoint } from './endpoints/serve-endpoint.js'
-import { Guards } from './guards/guards.js'
+import { ResourceLimiter } from './guards/resource-limiter.js'
 import { createListener } from './http/listener.js'
 import type { Route } from './http/router.js'
 import { createLibsqlRoutes } from './libsql/routes.js'
@@ -43,7 +43,7 @@ export const createGateway =
   ({ transport, logger, registry }: GatewayComponents): GatewayApp => {
     const config = resolveConfig(init)
     const metrics = createMetrics(registry)
-    const components = { transport, config, guards: new Guards(config), logger, metrics }
+    const components = { transport, config, limiter: new ResourceLimiter(config), logger, metrics }
     const routes = [
       ...ENDPOINTS.map((endpoint) => serveEndpoint(endpoint, components)),
       ...FILE_ENDPOINTS.map((endpoint) => serveFile(endpoint, components)),

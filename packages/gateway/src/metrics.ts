@@ -19,14 +19,14 @@ const METHODS: readonly string[] = ['GET', 'POST', 'DELETE', 'HEAD', 'OPTIONS']
 const BUCKETS_SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60]
 
 /** prom-client would wake a process that has nothing to do a hundred times a second, to measure how late its event loop is. */
-const EVENT_LOOP_EVERY_MS = 100
+const EVENT_LOOP_INTERVAL_MS = 100
 
 /**
  * Adds the figures of this process itself: memory, CPU, event loop. Once per process.
  * @param prefix before the names that prom-client gives them
  */
 export const addProcessMetrics = (register: Registry = new Registry(), prefix = ''): Registry => {
-  collectDefaultMetrics({ register, prefix, eventLoopMonitoringPrecision: EVENT_LOOP_EVERY_MS })
+  collectDefaultMetrics({ register, prefix, eventLoopMonitoringPrecision: EVENT_LOOP_INTERVAL_MS })
   return register
 }
 
@@ -59,8 +59,8 @@ export const createMetrics = (registry: Registry = new Registry()): GatewayMetri
     begin: () => {
       const startedAt = performance.now()
       inFlight += 1
-      return ({ route, method: given, status }) => {
-        const method = METHODS.includes(given) ? given : 'other'
+      return ({ route, method: requestMethod, status }) => {
+        const method = METHODS.includes(requestMethod) ? requestMethod : 'other'
         const durationMs = performance.now() - startedAt
         inFlight -= 1
         duration.observe({ route, method }, durationMs / 1_000)

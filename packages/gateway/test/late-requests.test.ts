@@ -2,12 +2,12 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { type AddressInfo, connect } from 'node:net'
 import { expect, test } from '@jest/globals'
-import { endIfGreedy, trackConnections } from '../src/serve/connections.js'
+import { closeIfOverLimit, trackConnections } from '../src/serve/connections.js'
 
 test('a request that arrives behind the last answer of its connection is not carried out', async () => {
   let served = 0
   const server = createServer(({ socket }, response) => {
-    if (endIfGreedy(connections, socket)) return
+    if (closeIfOverLimit(connections, socket)) return
     served += 1
     response.end()
   })

@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net'
 import { afterEach, expect, test } from '@jest/globals'
-import { RefusalPace } from '../src/guards/refusal-pace.js'
+import { RefusalThrottle } from '../src/guards/refusal-throttle.js'
 import { type GatewayServer, serveGateway } from '../src/index.js'
 import { KEY, make } from './support/make.js'
 
@@ -31,31 +31,31 @@ const exchange = async (text: string, answers = Number.POSITIVE_INFINITY): Promi
 
 test('refusals come at once, until they come too often; then no more than so many a second, whatever is asked', () => {
   let nowMs = 1_000
-  const pace = new RefusalPace(() => nowMs)
-  const delays = Array.from({ length: 250 }, () => pace.next('flood').delayMs)
+  const throttle = new RefusalThrottle(() => nowMs)
+  const delays = Array.from({ length: 250 }, () => throttle.next('flood').delayMs)
   expect(delays.slice(0, 51)).toEqual(Array(51).fill(0))
   expect(delays.at(-1)).toBe(995)
-  expect(pace.next('other').delayMs).toBe(0)
+  expect(throttle.next('other').delayMs).toBe(0)
   nowMs += 2_000
-  expect(pace.next('flood').delayMs).toBe(0)
+  expect(throttle.next('flood').delayMs).toBe(0)
 })
 
 test('a refusal is put off for a bounded time and ends its connection then; the flood is forgotten soon after', () => {
   let nowMs = 1_000
-  const pace = new RefusalPace(() => nowMs)
-  const last = Array.from({ length: 20_000 }, () => pace.next('flood')).at(-1)
-  expect(last).toEqual({ delayMs: 10_000, endsConnection: true })
+  const throttle = new RefusalThrottle(() => nowMs)
+  const last = Array.from({ length: 20_000 }, () => throttle.next('flood')).at(-1)
+  expect(last).toEqual({ delayMs: 10_000, closesConnection: true })
   nowMs += 10_500
-  expect(pace.next('flood')).toEqual({ delayMs: 0, endsConnection: false })
+  expect(throttle.next('flood')).toEqual({ delayMs: 0, closesConnection: false })
 })
 
 test('thousands of long texts in place of a credential are not kept', () => {
-  const pace = new RefusalPace(() => 0)
+  const throttle = new RefusalThrottle(() => 0)
   const before = process.memoryUsage().heapUsed
-  for (let at = 0; at < 10_000; at += 1) pace.next(Buffer.alloc(16_000, `${at},`).toString('latin1'))
+  for (let at = 0; at < 10_000; at += 1) throttle.next(Buffer.alloc(16_000, `${at},`).toString('latin1'))
   // They are 160 MB; what has not been cleaned up yet counts too.
   expect(process.memoryUsage().heapUsed - before).toBeLessThan(80 * 1024 * 1024)
-  expect(pace.next('other').delayMs).toBe(0)
+  expect(throttle.next('other').delayMs).toBe(0)
 })
 
 test('a connection that asks far ahead of its answers is ended; a few requests ahead are answered in turn', async () => {

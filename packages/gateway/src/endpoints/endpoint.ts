@@ -7,11 +7,11 @@ import {
   type OperationsWith,
 } from '@dbcluster/protocol'
 import { type Static, type TObject, type TProperties, type TSchema, Type } from '@sinclair/typebox'
-import { createInputChecker } from '../request/check.js'
+import { createInputChecker } from '../request/input-checker.js'
 import type { Fields, Format } from '../response/body.js'
 
 /** What the description of the API tells of an endpoint. */
-export interface Described {
+export interface EndpointSpec {
   readonly method: string
   /** As OpenAPI writes it: `/v1/database/{name}`. */
   readonly path: string
@@ -24,11 +24,11 @@ export interface Described {
   readonly input: TObject
   readonly output: TSchema
   /** Media types that the answer may have. */
-  readonly answers: readonly string[]
+  readonly responseTypes: readonly string[]
 }
 
 /** One row of the API: from an HTTP request to an operation, and from its result to a response. */
-export interface Endpoint extends Described {
+export interface Endpoint extends EndpointSpec {
   readonly op: OperationsWith<'http'>
   /** @throws DbClusterError when the input is not right */
   operation(input: unknown, format: Format): Operation
@@ -71,9 +71,9 @@ export const defineEndpoint = <F extends TProperties, O extends OperationsWith<'
     takesFile: hasPathValues && takesBody,
     input,
     output,
-    answers: [output.format === 'binary' ? BYTES_TYPE : JSON_TYPE],
-    operation: (given, format) => {
-      const checked = check(given)
+    responseTypes: [output.format === 'binary' ? BYTES_TYPE : JSON_TYPE],
+    operation: (raw, format) => {
+      const checked = check(raw)
       if ('database' in checked) checkDatabaseName(checked.database)
       return Object.assign(operation?.(checked as Static<TObject<F>>, format) ?? checked, { op }) as Operation
     },

@@ -1,33 +1,33 @@
 import { type AskNodes, type OperationOf, openExport, sendImport } from '@dbcluster/client'
 import { checkDatabaseName, DbClusterError, type ExportFormat } from '@dbcluster/protocol'
 import { Type } from '@sinclair/typebox'
-import type { CallComponents } from '../call.js'
+import type { CallComponents } from '../call-nodes.js'
 import type { AdmitComponents } from '../guards/admit.js'
-import type { HttpAnswer, HttpRequest } from '../http/request.js'
+import type { HttpRequest, HttpResponse } from '../http/request.js'
 import type { Route } from '../http/router.js'
 import { interrupted } from '../request/body.js'
-import { createInputChecker } from '../request/check.js'
 import { readCredential } from '../request/credential.js'
+import { createInputChecker } from '../request/input-checker.js'
 import { queryInput } from '../request/query-input.js'
-import { writeAnswer } from '../response/body.js'
-import { type Described, JSON_TYPE } from './endpoint.js'
+import { writeBody } from '../response/body.js'
+import { type EndpointSpec, JSON_TYPE } from './endpoint.js'
 import { DatabaseField } from './fields.js'
 import { BytesOutput, beginExport, LeftOutField, REPLACES } from './transfers.js'
 
 /** An endpoint whose request or answer is a file, of any size. Its input is in the query string. */
-export interface FileEndpoint extends Described {
+export interface FileEndpoint extends EndpointSpec {
   /** @param given where the steps of the transfer are asked for, and what ends it when the client goes away */
   serve(
     input: unknown,
-    given: { readonly ask: AskNodes; readonly signal: AbortSignal },
+    nodes: { readonly call: AskNodes; readonly signal: AbortSignal },
     request: HttpRequest,
-  ): Promise<HttpAnswer>
+  ): Promise<HttpResponse>
 }
 
 /** A client that sends nothing for so long is gone. */
-const STALLED_MS = 60_000
+const STALL_TIMEOUT_MS = 60_000
 
-const TYPES: Readonly<Record<ExportFormat, string>> = {
+const MEDIA_TYPES: Readonly<Record<ExportFormat, string>> = {
   sqlite: 'application/vnd.sqlite3',
   sql: 'application/sql',
   csv: 'text/csv; charset=utf-8',
@@ -53,14 +53,14 @@ export const FILE_ENDPOINTS: readonly FileEndpoint[] = [
     takesFile: false,
     input: beginExport.input,
     output: BytesOutput,
-    answers: Object.values(TYPES),
-    serve: async (input, { ask, signal }) => {
+    responseTypes: Object.values(MEDIA_TYPES),
+    serve: async (input, { call, signal }) => {
       const operation = beginExport.operation(input, 'plain') as OperationOf<'export'>
-      const { bytes, stream } = await openExport(ask, operation, { signal })
+      const { bytes, stream } = await openExport(call, operation, { signal })
       return {
         status: 200,
         headers: {
-          'content-type': TYPES[operation.format],
+          'content-type': MEDIA_TYPES[operation.format],
           'content-length': String(bytes),
           'content-disposition': `attachment; filename="${fileName(operation, new Date())}"`,
         },
@@ -77,14 +77,14 @@ export const FILE_ENDPOINTS: readonly FileEndpoint[] = [
     takesFile: true,
     input: importInput,
     output: Type.Object({ tables: Type.Integer(), rows: Type.Integer(), left_out: LeftOutField }),
-    answers: [JSON_TYPE],
-    serve: async (input, { ask, signal }, { headers, incoming }) => {
+    responseTypes: [JSON_TYPE],
+    serve: async (input, { call, signal }, { headers, incoming }) => {
       const { database, replace } = checkImport(input)
       const operation = { op: 'import', database: checkDatabaseName(database), replace: replace === 'true' } as const
       const length = headers.get('content-length')
       const bytes = length === null ? undefined : Number(length)
-      const imported = await sendImport(ask, operation, { source: piecesOf(incoming), bytes, signal })
-      return { status: 200, headers: { 'content-type': JSON_TYPE }, body: writeAnswer({ ...imported }, 'plain') }
+      const imported = await sendImport(call, operation, { source: chunksOf(incoming), bytes, signal })
+      return { status: 200, headers: { 'content-type': JSON_TYPE }, body: writeBody({ ...imported }, 'plain') }
     },
   },
 ]
@@ -93,18 +93,18 @@ export const FILE_ENDPOINTS: readonly FileEndpoint[] = [
 export const serveFile = (endpoint: FileEndpoint, components: AdmitComponents & CallComponents): Route => ({
   method: endpoint.method,
   path: endpoint.path,
-  answer: async (request) => {
+  handle: async (request) => {
     const { headers, search, requestId, outgoing, onDisconnect } = request
-    const { transport, config, guards } = components
+    const { transport, config, limiter } = components
     const credential = readCredential(headers)
     const input = queryInput(search, endpoint.input)
-    const visit = guards.enter(credential)
-    outgoing.once('close', visit.leave)
-    const gone = new AbortController()
-    onDisconnect(() => gone.abort())
+    const reservation = limiter.reserve(credential)
+    outgoing.once('close', reservation.release)
+    const disconnect = new AbortController()
+    onDisconnect(() => disconnect.abort())
     const options = { credential, requestId, timeoutMs: config.transactionTimeoutMs }
-    const ask: AskNodes = async (operation, signal) => (await transport.call(operation, { ...options, signal })).result
-    return endpoint.serve(input, { ask, signal: gone.signal }, request)
+    const call: AskNodes = async (operation, signal) => (await transport.call(operation, { ...options, signal })).result
+    return endpoint.serve(input, { call, signal: disconnect.signal }, request)
   },
 })
 
@@ -117,16 +117,19 @@ const fileName = ({ database, table, format }: OperationOf<'export'>, now: Date)
 }
 
 /** The body of a request piece by piece. @throws DbClusterError `REQUEST_TOO_SLOW` when the next one does not come */
-async function* piecesOf(incoming: HttpRequest['incoming']): AsyncGenerator<Uint8Array, void, undefined> {
+async function* chunksOf(incoming: HttpRequest['incoming']): AsyncGenerator<Uint8Array, void, undefined> {
   // Its end must not end the connection: the answer is still to come.
-  const pieces = incoming.iterator({ destroyOnReturn: false })
+  const chunks = incoming.iterator({ destroyOnReturn: false })
   for (;;) {
     let timer: NodeJS.Timeout | undefined
     const stalled = new Promise<never>((_, reject) => {
-      const error = new DbClusterError('REQUEST_TOO_SLOW', `the client has sent nothing for ${STALLED_MS / 1_000} s`)
-      timer = setTimeout(() => reject(error), STALLED_MS)
+      const error = new DbClusterError(
+        'REQUEST_TOO_SLOW',
+        `the client has sent nothing for ${STALL_TIMEOUT_MS / 1_000} s`,
+      )
+      timer = setTimeout(() => reject(error), STALL_TIMEOUT_MS)
     })
-    const next = pieces.next().catch((cause: unknown) => {
+    const next = chunks.next().catch((cause: unknown) => {
       throw interrupted(cause)
     })
     try {

@@ -107,7 +107,7 @@ export const monitorEndpoints: readonly Endpoint[] = [
     summary: 'Requests, errors, latency and wakes of this app in the last hour or day',
     input: { period: Type.Optional(oneOf(['hour', 'day'], { default: 'hour' })), app },
     output: Type.Object({ step_seconds: Type.Integer(), points: Type.Array(Point), silent_nodes }),
-    operation: (given) => ({ period: 'hour' as const, ...given }),
+    operation: (input) => ({ period: 'hour' as const, ...input }),
   }),
   defineEndpoint('overview', {
     summary: "Whether this app's databases are well: counts, problems and recent events",

@@ -1,5 +1,5 @@
 import { DbClusterError, isRepeatable, type OperationName, type ResultMeta } from '@dbcluster/protocol'
-import { askNodes, type CallComponents, timeLimitOf } from '../call.js'
+import { type CallComponents, callNodes, timeLimitOf } from '../call-nodes.js'
 import { type AdmitComponents, admit } from '../guards/admit.js'
 import type { HttpRequest } from '../http/request.js'
 import type { Route } from '../http/router.js'
@@ -7,8 +7,8 @@ import { type BodyOptions, checkContentType, readBody, readChunks } from '../req
 import { readTimeoutMs } from '../request/headers.js'
 import { parseJson } from '../request/json.js'
 import { queryInput } from '../request/query-input.js'
-import { type Fields, type Format, writeAnswer } from '../response/body.js'
-import { rateHeaders } from '../response/rate.js'
+import { type Fields, type Format, writeBody } from '../response/body.js'
+import { rateHeaders } from '../response/rate-headers.js'
 import { metaFields } from '../response/results.js'
 import { BYTES_TYPE, type Endpoint, JSON_TYPE } from './endpoint.js'
 
@@ -18,18 +18,18 @@ const TAGGED_TYPE = 'application/vnd.dbcluster+json'
 export const serveEndpoint = (endpoint: Endpoint, components: AdmitComponents & CallComponents): Route => ({
   method: endpoint.method,
   path: endpoint.path,
-  answer: (request) =>
+  handle: (request) =>
     admit(components, request, async ({ credential, body }) => {
       const { headers, requestId, onDisconnect } = request
       const timeoutMs = readTimeoutMs(headers, timeLimitOf(endpoint.op, components.config))
       const format: Format = headers.get('accept')?.includes(TAGGED_TYPE) === true ? 'tagged' : 'plain'
       const operation = endpoint.operation(await readInput(endpoint, request, body), format)
       const caller = { credential, requestId, timeoutMs, onDisconnect }
-      const { result, meta } = await askNodes<OperationName>(components, operation, caller)
-      const given = endpoint.respond(result, format)
-      const isBytes = given instanceof Uint8Array
+      const { result, meta } = await callNodes<OperationName>(components, operation, caller)
+      const output = endpoint.respond(result, format)
+      const isBytes = output instanceof Uint8Array
       const write = (fields: Fields): string =>
-        writeAnswer(format === 'tagged' ? { ...fields, meta: metaFields(meta) } : fields, format)
+        writeBody(format === 'tagged' ? { ...fields, meta: metaFields(meta) } : fields, format)
       return {
         status: 200,
         headers: {
@@ -39,7 +39,7 @@ export const serveEndpoint = (endpoint: Endpoint, components: AdmitComponents & 
           'x-served-by': meta.servedBy,
           ...rateHeaders(meta.rate),
         },
-        body: isBytes ? given : write(given),
+        body: isBytes ? output : write(output),
         isRepeatable: isRepeatable(endpoint.op),
       }
     }),

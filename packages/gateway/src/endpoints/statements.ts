@@ -61,7 +61,7 @@ export const ErrorOutput = Type.Object({
 })
 
 /** Rows go out as JSON, so the nodes may send them so. */
-const ROWS_IN = { plain: 'arraysAndObjects', tagged: 'arrays' } as const
+const JSON_ROWS_BY_FORMAT = { plain: 'arraysAndObjects', tagged: 'arrays' } as const
 
 /** Endpoints that run SQL. */
 export const statementEndpoints: readonly Endpoint[] = [
@@ -69,7 +69,7 @@ export const statementEndpoints: readonly Endpoint[] = [
     summary: 'Run one statement that changes something',
     input: { database: DatabaseField, ...statement },
     output: WriteOutput,
-    operation: ({ database, ...given }) => ({ database, statement: toStatement(given, '') }),
+    operation: ({ database, ...input }) => ({ database, statement: toStatement(input, '') }),
     respond: writeResultFields,
   }),
   defineEndpoint('query', {
@@ -84,7 +84,7 @@ export const statementEndpoints: readonly Endpoint[] = [
     operation: ({ database, consistency, peek, sql, args }, format) => ({
       database,
       statement: toStatement({ sql, args }, ''),
-      json: ROWS_IN[format],
+      json: JSON_ROWS_BY_FORMAT[format],
       ...(consistency && { consistency }),
       ...(peek && { peek }),
     }),

@@ -1,24 +1,24 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import type { GatewayConfig } from '../config.js'
-import type { HttpAnswer, HttpRequest } from '../http/request.js'
+import type { HttpRequest, HttpResponse } from '../http/request.js'
 import type { BodyOptions } from '../request/body.js'
 import { readCredential } from '../request/credential.js'
-import type { Guards, Visit } from './guards.js'
+import type { Reservation, ResourceLimiter } from './resource-limiter.js'
 
 /** What admission goes by. */
 export interface AdmitComponents {
   readonly config: GatewayConfig
-  readonly guards: Guards
+  readonly limiter: ResourceLimiter
 }
 
 /** A request that was let in. */
-export interface Admitted {
+export interface Admission {
   readonly credential: string
   readonly body: BodyOptions
 }
 
 /** The answer to it. */
-export interface Answered extends HttpAnswer {
+export interface BufferedResponse extends HttpResponse {
   readonly body: string | Uint8Array
   /** Whether the client may ask the same again if it does not get this answer. */
   readonly isRepeatable: boolean
@@ -26,25 +26,28 @@ export interface Answered extends HttpAnswer {
 
 /** Serves a request if there is room for it. Its body counts until it is answered, its answer until the client has read that. */
 export const admit = async (
-  { config, guards }: AdmitComponents,
+  { config, limiter }: AdmitComponents,
   { headers, outgoing }: HttpRequest,
-  serve: (admitted: Admitted) => Promise<Answered>,
-): Promise<HttpAnswer> => {
+  serve: (admission: Admission) => Promise<BufferedResponse>,
+): Promise<HttpResponse> => {
   const credential = readCredential(headers)
-  const visit = guards.enter(credential)
+  const reservation = limiter.reserve(credential)
   try {
-    const answer = await serve({ credential, body: { maxBytes: config.bodyMaxBytes, hold: visit.hold } })
-    outgoing.once('close', holdAnswer(visit, answer))
-    return answer
+    const response = await serve({
+      credential,
+      body: { maxBytes: config.bodyMaxBytes, reserveBody: reservation.reserveBody },
+    })
+    outgoing.once('close', reserveResponse(reservation, response))
+    return response
   } finally {
-    visit.leave()
+    reservation.release()
   }
 }
 
 /** Keeps the answer of what was done, or says that it can't be kept. */
-const holdAnswer = (visit: Visit, { body, isRepeatable }: Answered): (() => void) => {
+const reserveResponse = (reservation: Reservation, { body, isRepeatable }: BufferedResponse): (() => void) => {
   try {
-    return visit.holdAnswer(body.length)
+    return reservation.reserveResponse(body.length)
   } catch (cause) {
     if (isRepeatable) throw cause
     throw new DbClusterError(

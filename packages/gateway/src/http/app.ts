@@ -3,7 +3,7 @@ import { getRequestListener, type HttpBindings } from '@hono/node-server'
 import { RESPONSE_ALREADY_SENT } from '@hono/node-server/utils/response'
 import { type Context, Hono } from 'hono'
 import { cors } from 'hono/cors'
-import { RATE_HEADERS } from '../response/rate.js'
+import { RATE_HEADERS } from '../response/rate-headers.js'
 import { type Found, honoPath, type Route, refusingRoutes } from './router.js'
 
 /** Answers a request by itself, with these headers beside its own. */

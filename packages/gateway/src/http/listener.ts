@@ -4,9 +4,9 @@ import { DbClusterError, type Logger, toDbClusterError } from '@dbcluster/protoc
 import type { GatewayConfig } from '../config.js'
 import type { GatewayMetrics } from '../metrics.js'
 import { readRequestId } from '../request/headers.js'
-import { createRefuser } from '../response/refusal.js'
+import { createErrorResponder } from '../response/error-response.js'
 import { createApp, type Serve } from './app.js'
-import { logAnswer } from './log-answer.js'
+import { logResponse } from './log-response.js'
 import type { HttpRequest, OnDisconnect } from './request.js'
 import { createRouter, type Route } from './router.js'
 
@@ -41,7 +41,7 @@ export const createListener = (
   { config, metrics, logger }: ListenerComponents,
 ): RequestListener => {
   const find = createRouter(routes)
-  const refuse = createRefuser()
+  const refuse = createErrorResponder()
   const atEndOfTurn = createTurnEnd()
   const serve: Serve = async ({ route, search, pathValues }, { incoming, outgoing }, more) => {
     const count = metrics.begin()
@@ -51,13 +51,13 @@ export const createListener = (
     const onDisconnect = disconnectOf(outgoing)
     const request: HttpRequest = { requestId, headers, search, pathValues, incoming, outgoing, onDisconnect }
     let failure: DbClusterError | undefined
-    const answer = await route.answer(request).catch((thrown: unknown) => {
+    const response = await route.handle(request).catch((thrown: unknown) => {
       failure = toDbClusterError(thrown)
       return refuse(failure, request, route)
     })
-    const { status, headers: own, body } = answer
+    const { status, headers: own, body } = response
     const durationMs = Math.round(count({ route: route.path, method, status }) * 100) / 100
-    logAnswer(logger, { request_id: requestId, route: route.path, status, duration_ms: durationMs }, failure)
+    logResponse(logger, { request_id: requestId, route: route.path, status, duration_ms: durationMs }, failure)
     const isEncrypted = (incoming.socket as { readonly encrypted?: boolean }).encrypted === true
     // Names and values in turns, as Node.js writes them fastest.
     const all = ['x-request-id', requestId]

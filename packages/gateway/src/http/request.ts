@@ -21,7 +21,7 @@ export interface HttpRequest {
 }
 
 /** The answer to a request, before the server writes it. */
-export interface HttpAnswer {
+export interface HttpResponse {
   readonly status: number
   readonly headers: Readonly<Record<string, string>>
   /** A stream is sent while it is made. */

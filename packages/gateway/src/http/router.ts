@@ -1,7 +1,7 @@
 import { DbClusterError, type ErrorBody } from '@dbcluster/protocol'
 import { TrieRouter } from 'hono/router/trie-router'
 import { suggest } from '../request/suggest.js'
-import type { HttpAnswer, HttpRequest } from './request.js'
+import type { HttpRequest, HttpResponse } from './request.js'
 
 /** An address that is served. */
 export interface Route {
@@ -9,7 +9,7 @@ export interface Route {
   /** May have placeholders: `/v1/keys/{id}` or `/db/:database/v2`. Metrics and logs name the route by it. */
   readonly path: string
   /** @throws DbClusterError */
-  answer(request: HttpRequest): Promise<HttpAnswer>
+  handle(request: HttpRequest): Promise<HttpResponse>
   /** Writes the body of an answer that tells of an error. @default as the API documents it */
   writeError?(error: ErrorBody): string
 }
@@ -55,11 +55,11 @@ export const refusingRoutes = (
     return {
       method: 'ALL',
       path,
-      answer: ({ incoming }) => Promise.reject(methodNotAllowed(incoming.method ?? '', path, methods)),
+      handle: ({ incoming }) => Promise.reject(methodNotAllowed(incoming.method ?? '', path, methods)),
     }
   })
-  const answer: Route['answer'] = ({ incoming: { url = '' } }) => Promise.reject(routeNotFound(pathOf(url), paths))
-  return { ofPaths, other: { method: 'ALL', path: 'unknown', answer } }
+  const handle: Route['handle'] = ({ incoming: { url = '' } }) => Promise.reject(routeNotFound(pathOf(url), paths))
+  return { ofPaths, other: { method: 'ALL', path: 'unknown', handle } }
 }
 
 const methodNotAllowed = (method: string, path: string, methods: readonly string[]): DbClusterError => {
@@ -72,9 +72,9 @@ const methodNotAllowed = (method: string, path: string, methods: readonly string
 
 /** Names the path that may have been meant. */
 const routeNotFound = (path: string, known: readonly string[]): DbClusterError => {
-  const meant = suggest(path.replace(/\/+$/, ''), known) ?? suggest(`/v1/database${path}`, known)
+  const suggestion = suggest(path.replace(/\/+$/, ''), known) ?? suggest(`/v1/database${path}`, known)
   return new DbClusterError('ROUTE_NOT_FOUND', `there is nothing at ${path.slice(0, SHOWN_MAX_CHARS)}`, {
-    hint: meant === undefined ? 'see /docs for the endpoints' : `did you mean ${meant}?`,
+    hint: suggestion === undefined ? 'see /docs for the endpoints' : `did you mean ${suggestion}?`,
   })
 }
 

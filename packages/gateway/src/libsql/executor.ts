@@ -7,7 +7,7 @@ import {
   type OperationResults,
   toDbClusterError,
 } from '@dbcluster/protocol'
-import { askNodes, type CallComponents, type Caller } from '../call.js'
+import { type CallComponents, type Caller, callNodes } from '../call-nodes.js'
 
 /** Whose statements they are, and of which database. */
 export interface DatabaseCaller extends Caller {
@@ -26,55 +26,56 @@ export class NodeExecutor implements Executor {
 
   async each(statements: readonly Statement[]): Promise<readonly Outcome[]> {
     const [only, ...others] = statements
-    if (only !== undefined && others.length === 0) return [await this.#one(only)]
-    const { results } = await this.#ask({ op: 'batch', ...this.#where, statements: statements.map(sent) })
+    if (only !== undefined && others.length === 0) return [await this.#runOne(only)]
+    const { results } = await this.#call({ op: 'batch', ...this.#target, statements: statements.map(toWireStatement) })
     return results.map((result) => ('error' in result ? { error: fromErrorBody(result.error) } : result))
   }
 
   async together(statements: readonly Statement[], foreignKeys: boolean): Promise<readonly Outcome[]> {
-    const all = {
+    const operation = {
       op: 'transaction',
-      ...this.#where,
-      statements: statements.map(sent),
+      ...this.#target,
+      statements: statements.map(toWireStatement),
       reportsFailure: true,
       ...(foreignKeys ? {} : { foreignKeys }),
     } as const
-    const { results, failure } = await this.#ask(all)
+    const { results, failure } = await this.#call(operation)
     return failure === undefined ? results : [...results, { error: fromErrorBody(failure) }]
   }
 
   async interact({ statements, transaction, immediate, end }: Interaction): Promise<Interacted> {
-    const asked = {
+    const operation = {
       op: 'interact',
-      ...this.#where,
-      statements: statements.map(sent),
+      ...this.#target,
+      statements: statements.map(toWireStatement),
       ...(transaction === undefined ? { immediate } : { transaction }),
       ...(end && { end }),
     } as const
-    const { transaction: next, results, failure } = await this.#ask(asked)
+    const { transaction: next, results, failure } = await this.#call(operation)
     const outcomes = failure === undefined ? results : [...results, { error: fromErrorBody(failure) }]
     return { transaction: next, outcomes }
   }
 
-  get #where(): { readonly database: string } {
+  get #target(): { readonly database: string } {
     return { database: this.#caller.database }
   }
 
-  async #one(statement: Statement): Promise<Outcome> {
+  async #runOne(statement: Statement): Promise<Outcome> {
     try {
-      if (!statement.isRead) return await this.#ask({ op: 'execute', ...this.#where, statement: sent(statement) })
-      const rows = await this.#ask({ op: 'query', ...this.#where, statement: sent(statement) })
+      if (!statement.isRead)
+        return await this.#call({ op: 'execute', ...this.#target, statement: toWireStatement(statement) })
+      const rows = await this.#call({ op: 'query', ...this.#target, statement: toWireStatement(statement) })
       return { rowsAffected: 0, lastInsertId: 0, ...rows }
     } catch (thrown) {
       return { error: asStatementError(thrown) }
     }
   }
 
-  async #ask<O extends OperationName>(operation: OperationOf<O> & { readonly op: O }): Promise<OperationResults[O]> {
+  async #call<O extends OperationName>(operation: OperationOf<O> & { readonly op: O }): Promise<OperationResults[O]> {
     // A step of a transaction goes on when its client goes away, and so does the rollback that follows. Cancelled halfway, the
     // transaction would keep others from writing until its node misses it.
-    const stays = operation.op === 'interact' && { onDisconnect: () => () => undefined }
-    return (await askNodes<O>(this.#components, operation, { ...this.#caller, ...stays })).result
+    const ignoreDisconnect = operation.op === 'interact' && { onDisconnect: () => () => undefined }
+    return (await callNodes<O>(this.#components, operation, { ...this.#caller, ...ignoreDisconnect })).result
   }
 }
 
@@ -85,7 +86,7 @@ const asStatementError = (thrown: unknown): DbClusterError => {
   throw error
 }
 
-const sent = ({ sql, args }: Statement): OperationOf<'execute'>['statement'] => ({
+const toWireStatement = ({ sql, args }: Statement): OperationOf<'execute'>['statement'] => ({
   sql,
   args: args as unknown[] | Record<string, unknown>,
   types: true,

@@ -9,17 +9,17 @@ import {
 } from '@dbcluster/libsql'
 import { DbClusterError, type ErrorBody, fromErrorBody } from '@dbcluster/protocol'
 import { createSqlPlanner } from '@dbcluster/sql'
-import type { CallComponents } from '../call.js'
+import type { CallComponents } from '../call-nodes.js'
 import { type AdmitComponents, admit } from '../guards/admit.js'
-import type { HttpAnswer, HttpRequest } from '../http/request.js'
+import type { HttpRequest, HttpResponse } from '../http/request.js'
 import type { Route } from '../http/router.js'
 import { readBody } from '../request/body.js'
 import { parseJson } from '../request/json.js'
-import { databaseOfHost } from './database-of.js'
+import { databaseOfHost } from './database-of-host.js'
 import { NodeExecutor } from './executor.js'
 
 /** Before the path of a route, where the credential does not tell the database. */
-const DATABASE = '/db/:database'
+const DATABASE_PREFIX = '/db/:database'
 
 /** What to do with the body of a request: opens the stream of its baton, and gives the text of the answer. */
 type Perform = (open: (baton: string | null | undefined) => SqlStream, body: unknown) => Promise<string>
@@ -49,7 +49,7 @@ export const createLibsqlRoutes = (components: AdmitComponents & CallComponents)
       const body = await perform((baton) => new SqlStream({ executor, planner }, readBaton(baton)), readJson(text))
       return { status: 200, headers: { 'content-type': 'application/json' }, body, isRepeatable: false }
     })
-  const plain = (body: string) => async (): Promise<HttpAnswer> => ({
+  const plain = (body: string) => async (): Promise<HttpResponse> => ({
     status: 200,
     headers: { 'content-type': 'text/plain; charset=utf-8' },
     body,
@@ -64,11 +64,11 @@ export const createLibsqlRoutes = (components: AdmitComponents & CallComponents)
     ['GET', '/version', plain(`dbcluster ${config.version}\n`)],
   ] as const
   return [
-    ...['/db/v2/pipeline', '/db/v3/pipeline'].map((path) => ({ method: 'POST', path, answer: refuseWithoutSlash })),
-    ...handlers.flatMap(([method, path, answer]) =>
-      ['', DATABASE].map((prefix) => ({ method, path: `${prefix}${path}`, answer })),
+    ...['/db/v2/pipeline', '/db/v3/pipeline'].map((path) => ({ method: 'POST', path, handle: refuseWithoutSlash })),
+    ...handlers.flatMap(([method, path, handle]) =>
+      ['', DATABASE_PREFIX].map((prefix) => ({ method, path: `${prefix}${path}`, handle })),
     ),
-  ].map((route) => ({ ...route, writeError: inTheirWords }))
+  ].map((route) => ({ ...route, writeError: writeLibsqlError }))
 }
 
 /** A client takes the last part of its URL away, as browsers do with links: the name of the database, if no slash follows. */
@@ -79,7 +79,7 @@ const refuseWithoutSlash = async (): Promise<never> => {
 }
 
 /** An error as libSQL clients understand it. */
-const inTheirWords = (error: ErrorBody): string => {
+const writeLibsqlError = (error: ErrorBody): string => {
   const written = writeError(fromErrorBody(error))
   return JSON.stringify({ error: written.message, ...written })
 }

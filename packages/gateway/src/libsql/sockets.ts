@@ -4,11 +4,11 @@ import { SocketSession } from '@dbcluster/libsql'
 import { DbClusterError, isDbClusterError, type Logger } from '@dbcluster/protocol'
 import { createSqlPlanner } from '@dbcluster/sql'
 import { type RawData, type WebSocket, WebSocketServer } from 'ws'
-import { askNodes, type CallComponents } from '../call.js'
+import { type CallComponents, callNodes } from '../call-nodes.js'
 import type { AdmitComponents } from '../guards/admit.js'
-import type { Visit } from '../guards/guards.js'
+import type { Reservation } from '../guards/resource-limiter.js'
 import type { OnDisconnect } from '../http/request.js'
-import { databaseOfHost } from './database-of.js'
+import { databaseOfHost } from './database-of-host.js'
 import { NodeExecutor } from './executor.js'
 
 /** Versions of the protocol, the best one first (https://github.com/tursodatabase/libsql/blob/main/docs/HRANA_3_SPEC.md). */
@@ -16,9 +16,9 @@ const PROTOCOLS = ['hrana3', 'hrana2', 'hrana1']
 /** A client that has so much to read does not read. */
 const UNREAD_MAX_BYTES = 64 * 1024 * 1024
 /** Requests of one socket that are under way; further ones are read later. */
-const ANSWERING_MAX = 1_000
+const IN_FLIGHT_MAX = 1_000
 /** How often a client that says nothing is asked whether it is there. */
-const PING_MS = 30_000
+const PING_INTERVAL_MS = 30_000
 /** RFC 6455, section 7.4.1. */
 const GOING_AWAY = 1001
 const PROTOCOL_ERROR = 1002
@@ -72,24 +72,24 @@ export class LibsqlSockets {
 
   #serve(webSocket: WebSocket, { headers }: IncomingMessage, database: string): void {
     const requestId = crypto.randomUUID()
-    const gone = new Set<() => void>()
+    const disconnectListeners = new Set<() => void>()
     const onDisconnect: OnDisconnect = (listener) => {
-      gone.add(listener)
-      return () => gone.delete(listener)
+      disconnectListeners.add(listener)
+      return () => disconnectListeners.delete(listener)
     }
-    const { guards, logger } = this.#components
-    let current = ''
+    const { limiter, logger } = this.#components
+    let currentCredential = ''
     const session = new SocketSession(
       {
         planner: this.#planner,
         executorFor: (credential = '') => {
-          current = credential
+          currentCredential = credential
           return new NodeExecutor(this.#components, { credential, requestId, onDisconnect, database })
         },
         verify: async (credential = '') => {
-          await askNodes(this.#components, { op: 'list' }, { credential, requestId, onDisconnect })
+          await callNodes(this.#components, { op: 'list' }, { credential, requestId, onDisconnect })
         },
-        hold: (bytes) => visit?.holdAnswer(bytes) ?? (() => undefined),
+        hold: (bytes) => reservation?.reserveResponse(bytes) ?? (() => undefined),
         send: (message) => {
           if (webSocket.readyState === webSocket.OPEN) webSocket.send(message)
           if (webSocket.bufferedAmount > UNREAD_MAX_BYTES) webSocket.terminate()
@@ -97,36 +97,36 @@ export class LibsqlSockets {
       },
       /^bearer +(\S+) *$/i.exec(headers.authorization ?? '')?.[1],
     )
-    let visit: Visit | undefined
-    let answering = 0
+    let reservation: Reservation | undefined
+    let inFlight = 0
     const receive = async (data: RawData): Promise<void> => {
       const text = String(data)
       // The socket counts as one request in progress, however many are under way on it.
-      visit ??= guards.enter(current)
-      const free = visit.holdAnswer(text.length)
-      answering += 1
-      if (answering >= ANSWERING_MAX) webSocket.pause()
+      reservation ??= limiter.reserve(currentCredential)
+      const free = reservation.reserveResponse(text.length)
+      inFlight += 1
+      if (inFlight >= IN_FLIGHT_MAX) webSocket.pause()
       try {
         await session.receive(text)
       } finally {
         free()
-        answering -= 1
+        inFlight -= 1
         if (webSocket.isPaused) webSocket.resume()
       }
     }
     webSocket.on('message', (data) => {
       receive(data).catch((error: unknown) => {
-        const told = isDbClusterError(error) ? error : new DbClusterError('INTERNAL', String(error))
-        logger.debug('A WebSocket was closed', { request_id: requestId, code: told.code, reason: told.message })
-        webSocket.close(PROTOCOL_ERROR, told.code)
+        const reason = isDbClusterError(error) ? error : new DbClusterError('INTERNAL', String(error))
+        logger.debug('A WebSocket was closed', { request_id: requestId, code: reason.code, reason: reason.message })
+        webSocket.close(PROTOCOL_ERROR, reason.code)
       })
     })
     const stopPinging = keepAlive(webSocket)
     webSocket.on('error', () => webSocket.terminate())
     webSocket.on('close', () => {
       stopPinging()
-      visit?.leave()
-      for (const listener of gone) listener()
+      reservation?.release()
+      for (const listener of disconnectListeners) listener()
       void session.close()
     })
   }
@@ -142,7 +142,7 @@ const keepAlive = (webSocket: WebSocket): (() => void) => {
     if (!isAlive) return webSocket.terminate()
     isAlive = false
     webSocket.ping()
-  }, PING_MS)
+  }, PING_INTERVAL_MS)
   return () => clearInterval(timer)
 }
 

@@ -6,10 +6,10 @@ const JSON_TYPES: readonly string[] = ['application/json', 'application/vnd.dbcl
 
 /** @throws DbClusterError `UNSUPPORTED_MEDIA_TYPE` unless the request says that its body is JSON in UTF-8 */
 export const checkContentType = (headers: RequestHeaders): void => {
-  const given = headers.get('content-type')
+  const actual = headers.get('content-type')
   const encoding = headers.get('content-encoding')
-  if (given === 'application/json' && encoding === null) return
-  const [type = '', ...parameters] = (given ?? '')
+  if (actual === 'application/json' && encoding === null) return
+  const [type = '', ...parameters] = (actual ?? '')
     .toLowerCase()
     .split(';')
     .map((part) => part.trim())
@@ -22,7 +22,9 @@ export const checkContentType = (headers: RequestHeaders): void => {
   }
   if (!JSON_TYPES.includes(type)) {
     refuse(
-      given === null ? 'the request has no Content-Type' : `the Content-Type is ${JSON.stringify(given.slice(0, 100))}`,
+      actual === null
+        ? 'the request has no Content-Type'
+        : `the Content-Type is ${JSON.stringify(actual.slice(0, 100))}`,
       'send the header "Content-Type: application/json"',
     )
   }
@@ -38,7 +40,7 @@ export const checkContentType = (headers: RequestHeaders): void => {
 export interface BodyOptions {
   readonly maxBytes: number
   /** Told of each piece before it is kept. @throws when there is no room for it */
-  readonly hold: (bytes: number) => void
+  readonly reserveBody: (bytes: number) => void
 }
 
 /** Time that any body gets. */
@@ -46,7 +48,7 @@ const READ_GRACE_MS = 10_000
 /** A sender may be this slow beyond that: 0.5 Mbit/s. */
 const READ_MIN_BYTES_PER_MS = 64
 /** How often a body that is under way is looked at. */
-const WATCH_MS = 1_000
+const RATE_CHECK_INTERVAL_MS = 1_000
 
 /**
  * Reads a body as text, and no more of it than is allowed, whatever its Content-Length says, and from nobody who sends
@@ -59,7 +61,7 @@ export const readBody = async (request: HttpRequest, options: BodyOptions): Prom
 /** The same, as it came. */
 export const readChunks = (
   { headers, incoming }: HttpRequest,
-  { maxBytes, hold }: BodyOptions,
+  { maxBytes, reserveBody }: BodyOptions,
 ): Promise<readonly Uint8Array[]> =>
   new Promise((resolve, reject) => {
     const announced = Number(headers.get('content-length') ?? 0)
@@ -69,7 +71,7 @@ export const readChunks = (
     const startedAt = performance.now()
     const timer = setInterval(() => {
       if (performance.now() - startedAt > READ_GRACE_MS + size / READ_MIN_BYTES_PER_MS) refuse(tooSlow())
-    }, WATCH_MS)
+    }, RATE_CHECK_INTERVAL_MS)
     const refuse = (error: unknown): void => {
       clearInterval(timer)
       incoming.off('data', onData).pause()
@@ -79,7 +81,7 @@ export const readChunks = (
       size += chunk.length
       if (size > maxBytes) return refuse(tooLarge(`more than the ${maxBytes} bytes that fit`, maxBytes))
       try {
-        hold(chunk.length)
+        reserveBody(chunk.length)
         chunks.push(chunk)
       } catch (error) {
         refuse(error)
@@ -121,12 +123,12 @@ const decodeUtf8 = (chunks: readonly Uint8Array[]): string => {
 /** Some editors put it before the text. */
 const BYTE_ORDER_MARK = '\ufeff'
 
-const tooLarge = (given: string, maxBytes: number): DbClusterError => {
+const tooLarge = (actual: string, maxBytes: number): DbClusterError => {
   const raise =
     maxBytes < LIMITS.requestMaxBytes
       ? `, or raise max_body in the configuration (up to ${LIMITS.requestMaxBytes})`
       : ''
-  return new DbClusterError('REQUEST_TOO_LARGE', `the body has ${given}`, {
+  return new DbClusterError('REQUEST_TOO_LARGE', `the body has ${actual}`, {
     hint: `a blob may have up to ${blobSize(maxBytes)}, because base64 makes it a third larger. Send less at once${raise}`,
     details: { max_bytes: maxBytes },
   })

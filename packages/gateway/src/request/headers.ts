@@ -5,16 +5,16 @@ const REQUEST_ID = /^[\w.:-]{1,128}$/
 
 /** The caller's request id when it is harmless in logs and headers, a random one otherwise. */
 export const readRequestId = (headers: RequestHeaders): string => {
-  const given = headers.get('x-request-id')
-  return given !== null && REQUEST_ID.test(given) ? given : crypto.randomUUID()
+  const header = headers.get('x-request-id')
+  return header !== null && REQUEST_ID.test(header) ? header : crypto.randomUUID()
 }
 
 /** The caller's own patience (`X-Timeout-Ms`), never above ours. @throws DbClusterError `INVALID_REQUEST` */
 export const readTimeoutMs = (headers: RequestHeaders, maxMs: number): number => {
-  const given = headers.get('x-timeout-ms')
-  if (given === null) return maxMs
-  if (/^[1-9]\d{0,8}$/.test(given)) return Math.min(Number(given), maxMs)
-  throw new DbClusterError('INVALID_REQUEST', `X-Timeout-Ms is ${JSON.stringify(given.slice(0, 40))}`, {
+  const header = headers.get('x-timeout-ms')
+  if (header === null) return maxMs
+  if (/^[1-9]\d{0,8}$/.test(header)) return Math.min(Number(header), maxMs)
+  throw new DbClusterError('INVALID_REQUEST', `X-Timeout-Ms is ${JSON.stringify(header.slice(0, 40))}`, {
     hint: `send whole milliseconds from 1 to ${maxMs}`,
   })
 }

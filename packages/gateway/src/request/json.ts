@@ -11,7 +11,7 @@ export const parseJson = (text: string): unknown => {
     return parseJsonExactly(text, toInteger)
   } catch (error) {
     if (isDbClusterError(error)) throw error
-    throw invalidJson(text, text.length > LOCATED_MAX_CHARS ? error : (faultOf(text) ?? error))
+    throw invalidJson(text, text.length > LOCATED_MAX_CHARS ? error : (locateSyntaxError(text) ?? error))
   }
 }
 
@@ -19,7 +19,7 @@ export const parseJson = (text: string): unknown => {
 const LOCATED_MAX_CHARS = 1024 * 1024
 
 /** The error of a parser that says where it stopped, which JSON.parse does not always do. */
-const faultOf = (text: string): unknown => {
+const locateSyntaxError = (text: string): unknown => {
   try {
     parse(text)
     return undefined

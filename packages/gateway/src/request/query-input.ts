@@ -9,8 +9,8 @@ export const queryInput = (search: string, { properties }: TObject): Readonly<Re
   for (const name of parameters.keys()) {
     const shown = JSON.stringify(name.slice(0, 60))
     if (!known.includes(name)) {
-      const meant = suggest(name, known)
-      const message = `unknown query parameter ${shown}${meant === undefined ? '' : `; did you mean "${meant}"?`}`
+      const suggestion = suggest(name, known)
+      const message = `unknown query parameter ${shown}${suggestion === undefined ? '' : `; did you mean "${suggestion}"?`}`
       throw new DbClusterError('INVALID_REQUEST', message, {
         hint: known.length === 0 ? 'this endpoint takes none' : `it takes ${known.join(', ')}`,
       })

@@ -22,9 +22,9 @@ export interface StatementInput {
  * Turns a statement's arguments into values. `where` is its path in the request, `''` for the request itself.
  * @throws DbClusterError `INVALID_VALUE`, `INVALID_REQUEST` or `SQL_TOO_LARGE`
  */
-export const toStatement = ({ sql, args, assert }: StatementInput, where: string): WireStatement => ({
-  sql: checkSql(sql, where === '' ? 'sql' : `${where}.sql`),
-  ...(args === undefined ? {} : { args: toArgs(args, where === '' ? 'args' : `${where}.args`) }),
+export const toStatement = ({ sql, args, assert }: StatementInput, path: string): WireStatement => ({
+  sql: checkSql(sql, path === '' ? 'sql' : `${path}.sql`),
+  ...(args === undefined ? {} : { args: toArgs(args, path === '' ? 'args' : `${path}.args`) }),
   ...(assert === undefined ? {} : { assert }),
 })
 
@@ -34,30 +34,32 @@ export const toStatement = ({ sql, args, assert }: StatementInput, where: string
  */
 export const toStatements = (queries: readonly (string | StatementInput)[]): WireStatement[] => {
   checkStatementCount(queries.length, LIMITS.statementsPerRequest)
-  return queries.map((query, at) => toStatement(typeof query === 'string' ? { sql: query } : query, `queries[${at}]`))
+  return queries.map((query, index) =>
+    toStatement(typeof query === 'string' ? { sql: query } : query, `queries[${index}]`),
+  )
 }
 
 /** @throws DbClusterError `INVALID_REQUEST` when empty, `SQL_TOO_LARGE` when over the bound */
-export const checkSql = (sql: string, where: string): string => {
-  if (sql.trim() === '') throw new DbClusterError('INVALID_REQUEST', `${where} must not be empty`, { hint: 'send SQL' })
+export const checkSql = (sql: string, path: string): string => {
+  if (sql.trim() === '') throw new DbClusterError('INVALID_REQUEST', `${path} must not be empty`, { hint: 'send SQL' })
   if (Buffer.byteLength(sql) > LIMITS.sqlBytes) {
-    throw new DbClusterError('SQL_TOO_LARGE', `${where} is larger than ${LIMITS.sqlBytes} bytes`, {
+    throw new DbClusterError('SQL_TOO_LARGE', `${path} is larger than ${LIMITS.sqlBytes} bytes`, {
       hint: 'bind large values as args, or split the statement',
     })
   }
   return sql
 }
 
-const toArgs = (args: unknown, where: string): NonNullable<WireStatement['args']> => {
-  checkArgumentCount(Array.isArray(args) ? args.length : Object.keys(args as object).length, where)
-  if (Array.isArray(args)) return args.map((value, at) => fromJsonValue(value, `${where}[${at}]`))
+const toArgs = (args: unknown, path: string): NonNullable<WireStatement['args']> => {
+  checkArgumentCount(Array.isArray(args) ? args.length : Object.keys(args as object).length, path)
+  if (Array.isArray(args)) return args.map((value, index) => fromJsonValue(value, `${path}[${index}]`))
   const named = Object.entries(args as object).map(([name, value]): [string, SqlValue] => {
     if (/^[:@$]/.test(name)) {
-      throw new DbClusterError('INVALID_VALUE', `${where} has an argument named ${JSON.stringify(name.slice(0, 60))}`, {
+      throw new DbClusterError('INVALID_VALUE', `${path} has an argument named ${JSON.stringify(name.slice(0, 60))}`, {
         hint: `leave out the first character: ${JSON.stringify(name.slice(1, 60))}`,
       })
     }
-    return [name, fromJsonValue(value, `${where}.${name.slice(0, 60)}`)]
+    return [name, fromJsonValue(value, `${path}.${name.slice(0, 60)}`)]
   })
   return Object.fromEntries(named)
 }

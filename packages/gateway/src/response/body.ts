@@ -11,7 +11,7 @@ export type Format = 'plain' | 'tagged'
 export type Fields = Readonly<Record<string, unknown>>
 
 /** Writes a whole response. Plain ones end with a newline: people read them in a terminal. */
-export const writeAnswer = (fields: Fields, format: Format): string =>
+export const writeBody = (fields: Fields, format: Format): string =>
   format === 'plain' ? `${write(fields, format)}\n` : write(fields, format)
 
 /** Rows in the form of the format. A value that the answer has twice is written once, and its text is used twice. */
@@ -20,9 +20,9 @@ export const rowsFields = ({ columns, rows }: RowsResult, format: Format): Field
   const arrays = new RawJson(`[${written.map((row) => `[${row.join(',')}]`).join(',')}]`)
   if (format === 'tagged') return { columns, rows: arrays }
   // Of columns that share a name the last wins, as in an object literal.
-  const places = [...new Map(columns.map((name, at) => [name, at])).entries()]
-  const names = places.map(([name, at]) => [`${JSON.stringify(name)}:`, at] as const)
-  const items = written.map((row) => `{${names.map(([name, at]) => name + (row[at] ?? 'null')).join(',')}}`)
+  const indexes = [...new Map(columns.map((name, index) => [name, index])).entries()]
+  const names = indexes.map(([name, index]) => [`${JSON.stringify(name)}:`, index] as const)
+  const items = written.map((row) => `{${names.map(([name, index]) => name + (row[index] ?? 'null')).join(',')}}`)
   return { items: new RawJson(`[${items.join(',')}]`), columns, rows: arrays }
 }
 

@@ -11,67 +11,67 @@ export type Connections = Map<Socket, Set<ServerResponse>>
 export const trackConnections = (server: Server, event: 'connection' | 'secureConnection'): Connections => {
   const connections: Connections = new Map()
   server.on(event, (socket: Socket) => {
-    const answering = new Set<ServerResponse>()
-    connections.set(socket, answering)
+    const pending = new Set<ServerResponse>()
+    connections.set(socket, pending)
     socket.once('close', () => {
       connections.delete(socket)
       // Node.js 20 closes only the response that has the socket. Those behind it would be kept, with all that waits for their end.
       // Node.js 24 closes them in its next tick, which comes before this microtask.
       queueMicrotask(() => {
-        for (const response of answering) if (response.socket === null) response.emit('close')
+        for (const response of pending) if (response.socket === null) response.emit('close')
       })
     })
   })
   server.prependListener('request', ({ socket }, response: ServerResponse) => {
-    const answering = connections.get(socket)
-    answering?.add(response)
+    const pending = connections.get(socket)
+    pending?.add(response)
     if (!server.listening) response.setHeader('connection', 'close')
     response.once('close', () => {
-      answering?.delete(response)
-      if (!server.listening && answering?.size === 0) socket.end()
+      pending?.delete(response)
+      if (!server.listening && pending?.size === 0) socket.end()
     })
   })
   return connections
 }
 
 /** Requests that may wait for their answers on one connection: HTTP/1.1 gives answers in turn, so further ones gain nothing. */
-const UNANSWERED_MAX = 32
+const PENDING_MAX = 32
 
 /**
  * Whether a connection has asked so much more than was answered that it is ended; what it still brings is dropped. So is what
  * comes after its last answer: a client that was told that its request came too late must not find it carried out.
  */
-export const endIfGreedy = (connections: Connections, socket: Socket): boolean => {
+export const closeIfOverLimit = (connections: Connections, socket: Socket): boolean => {
   const isOpen = !socket.destroyed && !socket.writableEnded
-  if (isOpen && (connections.get(socket)?.size ?? 0) <= UNANSWERED_MAX) return false
+  if (isOpen && (connections.get(socket)?.size ?? 0) <= PENDING_MAX) return false
   socket.destroy()
   return true
 }
 
 /** How often unread answers are looked at. */
-const SWEEP_MS = 1_000
+const SWEEP_INTERVAL_MS = 1_000
 /** Time that any answer gets to be read. */
 const READ_GRACE_MS = 10_000
 /** A reader may be this slow beyond that: 0.5 Mbit/s. */
 const READ_MIN_BYTES_PER_MS = 64
 
 /** Cuts off clients that don't read their answers; what they hold is memory. Returns how to stop. */
-export const cutUnread = (connections: Connections): (() => void) => {
+export const closeSlowReaders = (connections: Connections): (() => void) => {
   const waiting = new Map<Socket, { readonly sinceMs: number; readonly bytes: number }>()
   const timer = setInterval(() => {
     const nowMs = performance.now()
     for (const socket of waiting.keys()) if (!connections.has(socket)) waiting.delete(socket)
-    for (const [socket, answering] of connections) {
-      const unread = [...answering].some((response) => response.writableEnded && !response.writableFinished)
+    for (const [socket, pending] of connections) {
+      const unread = [...pending].some((response) => response.writableEnded && !response.writableFinished)
       if (!unread) {
         waiting.delete(socket)
         continue
       }
-      const begun = waiting.get(socket) ?? { sinceMs: nowMs, bytes: socket.writableLength }
-      waiting.set(socket, begun)
-      if (nowMs - begun.sinceMs > READ_GRACE_MS + begun.bytes / READ_MIN_BYTES_PER_MS) socket.destroy()
+      const backlog = waiting.get(socket) ?? { sinceMs: nowMs, bytes: socket.writableLength }
+      waiting.set(socket, backlog)
+      if (nowMs - backlog.sinceMs > READ_GRACE_MS + backlog.bytes / READ_MIN_BYTES_PER_MS) socket.destroy()
     }
-  }, SWEEP_MS)
+  }, SWEEP_INTERVAL_MS)
   timer.unref()
   return () => clearInterval(timer)
 }

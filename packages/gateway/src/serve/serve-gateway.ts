@@ -4,8 +4,8 @@ import type { Socket } from 'node:net'
 import { DbClusterError } from '@dbcluster/protocol'
 import { listenerOf } from '../deprecated.js'
 import type { GatewayApp } from '../gateway.js'
-import { answerClientErrors } from './client-error.js'
-import { type Connections, cutUnread, endIfGreedy, trackConnections } from './connections.js'
+import { handleClientErrors } from './client-error.js'
+import { type Connections, closeIfOverLimit, closeSlowReaders, trackConnections } from './connections.js'
 
 /** Where a gateway listens. */
 export interface ServeInit {
@@ -34,7 +34,7 @@ const KEEP_ALIVE_MS = 65_000
 /** A client that sends its headers slower than this is not served. */
 const HEADERS_TIMEOUT_MS = 15_000
 /** How often that is looked at. */
-const CHECK_MS = 2_000
+const TIMEOUT_CHECK_INTERVAL_MS = 2_000
 /** Node's own default, written down: the longest credential and some. */
 const HEADERS_MAX_BYTES = 16 * 1024
 const HANDSHAKE_TIMEOUT_MS = 10_000
@@ -51,12 +51,12 @@ export const serveGateway = async (
   const { listener, sockets } = 'listener' in app ? app : { listener: listenerOf(app), sockets: undefined }
   const server = createServer((incoming, outgoing) => {
     // What a client sent ahead of its connection's end is looked at no further.
-    if (!endIfGreedy(connections, incoming.socket)) listener(incoming, outgoing)
+    if (!closeIfOverLimit(connections, incoming.socket)) listener(incoming, outgoing)
   }, tls)
   server.maxConnections = init.maxConnections ?? MAX_CONNECTIONS
-  answerClientErrors(server)
+  handleClientErrors(server)
   const connections = trackConnections(server, tls === undefined ? 'connection' : 'secureConnection')
-  const stopCutting = cutUnread(connections)
+  const stopSweeping = closeSlowReaders(connections)
   server.on('upgrade', (incoming: IncomingMessage, socket: Socket, head: Buffer) => {
     connections.delete(socket)
     if (sockets === undefined) socket.destroy()
@@ -64,13 +64,13 @@ export const serveGateway = async (
   })
   await listen(server, host, port)
   const address = server.address()
-  const taken = typeof address === 'object' && address !== null ? address.port : port
+  const boundPort = typeof address === 'object' && address !== null ? address.port : port
   let closing: Promise<void> | undefined
   return {
-    url: `${tls === undefined ? 'http' : 'https'}://${host.includes(':') ? `[${host}]` : host}:${taken}`,
+    url: `${tls === undefined ? 'http' : 'https'}://${host.includes(':') ? `[${host}]` : host}:${boundPort}`,
     close: () => {
       sockets?.close()
-      closing ??= close(server, connections, closeGraceMs).finally(stopCutting)
+      closing ??= close(server, connections, closeGraceMs).finally(stopSweeping)
       return closing
     },
   }
@@ -82,7 +82,7 @@ const createServer = (listener: RequestListener, tls: ServeInit['tls']): Server 
     // Whoever reads a body watches its pace: that of a file to import may take hours.
     requestTimeout: 0,
     keepAliveTimeout: KEEP_ALIVE_MS,
-    connectionsCheckingInterval: CHECK_MS,
+    connectionsCheckingInterval: TIMEOUT_CHECK_INTERVAL_MS,
     maxHeaderSize: HEADERS_MAX_BYTES,
   }
   if (tls === undefined) return createHttpServer(serverOptions, listener)
@@ -99,16 +99,16 @@ const createServer = (listener: RequestListener, tls: ServeInit['tls']): Server 
 
 const listen = (server: Server, host: string, port: number): Promise<void> =>
   new Promise((resolve, reject) => {
-    const failed = (cause: Error): void =>
+    const onError = (cause: Error): void =>
       reject(
         new DbClusterError('LISTEN_FAILED', `the HTTP API cannot listen on ${host}:${port}: ${cause.message}`, {
           hint: 'another program may use this port: stop it, or set another one in http.listen (of a node) or gateway.listen (of a gateway)',
           cause,
         }),
       )
-    server.once('error', failed)
+    server.once('error', onError)
     server.listen(port, host, () => {
-      server.removeListener('error', failed)
+      server.removeListener('error', onError)
       resolve()
     })
   })
@@ -120,9 +120,9 @@ const close = (server: Server, connections: Connections, graceMs: number): Promi
       clearTimeout(timer)
       resolve()
     })
-    for (const [socket, answering] of connections) {
-      if (answering.size === 0) socket.destroy()
+    for (const [socket, pending] of connections) {
+      if (pending.size === 0) socket.destroy()
       // Answers not begun yet tell their client that the connection ends with them.
-      for (const response of answering) if (!response.headersSent) response.setHeader('connection', 'close')
+      for (const response of pending) if (!response.headersSent) response.setHeader('connection', 'close')
     }
   })

@@ -3,7 +3,7 @@ import { extname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
 import { DbClusterError } from '@dbcluster/protocol'
-import type { HttpAnswer, HttpRequest } from '../http/request.js'
+import type { HttpRequest, HttpResponse } from '../http/request.js'
 import type { Route } from '../http/router.js'
 
 const INDEX = 'index.html'
@@ -39,9 +39,9 @@ interface File {
  * Serves the built dashboard: its page at `/`, and its other files at `/assets/`. The directory is read at the first request.
  * @param withoutFiles the answer for `/` if the directory has no page, as in a program that was bundled without it
  */
-export const createDashboard = (directory: string, withoutFiles: HttpAnswer): readonly Route[] => {
+export const createDashboard = (directory: string, fallback: HttpResponse): readonly Route[] => {
   let reading: Promise<ReadonlyMap<string, File>> | undefined
-  const answer = async (name: string, request: HttpRequest): Promise<HttpAnswer | undefined> => {
+  const handle = async (name: string, request: HttpRequest): Promise<HttpResponse | undefined> => {
     reading ??= readFiles(directory).catch((error: unknown) => {
       reading = undefined
       throw error
@@ -50,13 +50,13 @@ export const createDashboard = (directory: string, withoutFiles: HttpAnswer): re
     return file && send(name, file, request)
   }
   return [
-    { method: 'GET', path: '/', answer: async (request) => (await answer(INDEX, request)) ?? withoutFiles },
+    { method: 'GET', path: '/', handle: async (request) => (await handle(INDEX, request)) ?? fallback },
     {
       method: 'GET',
       path: '/assets/{file}',
-      answer: async (request) => {
+      handle: async (request) => {
         const { file = '' } = request.pathValues
-        const found = file === INDEX ? undefined : await answer(file, request)
+        const found = file === INDEX ? undefined : await handle(file, request)
         if (found !== undefined) return found
         throw new DbClusterError('ROUTE_NOT_FOUND', `the dashboard has no file ${JSON.stringify(file.slice(0, 60))}`, {
           hint: 'the server may have been upgraded: load the page again',
@@ -73,14 +73,14 @@ const readFiles = async (directory: string): Promise<ReadonlyMap<string, File>> 
     throw error
   })
   const files = new Map<string, File>()
-  for (const name of names.filter((one) => extname(one) in TYPES)) {
+  for (const name of names.filter((file) => extname(file) in TYPES)) {
     const plain = await readFile(join(directory, name))
     files.set(name, { plain, zipped: await promisify(gzip)(plain, { level: 9 }) })
   }
   return files
 }
 
-const send = (name: string, { plain, zipped }: File, { headers }: HttpRequest): HttpAnswer => {
+const send = (name: string, { plain, zipped }: File, { headers }: HttpRequest): HttpResponse => {
   const isZipped = /(?:^|,)\s*gzip(?!\s*;\s*q=0(?:\.0*)?\s*(?:,|$))/.test(headers.get('accept-encoding') ?? '')
   // Scripts and styles have the hash of their content in their names.
   const isHashed = /-[A-Z0-9]{8}\.\w+$/.test(name)

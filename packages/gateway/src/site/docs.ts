@@ -1,5 +1,5 @@
 import { ENDPOINTS } from '../endpoints/all.js'
-import type { Described } from '../endpoints/endpoint.js'
+import type { EndpointSpec } from '../endpoints/endpoint.js'
 import { FILE_ENDPOINTS } from '../endpoints/files.js'
 import { createPage, escapeHtml, type Page } from './page.js'
 
@@ -19,9 +19,9 @@ ${[...ENDPOINTS, ...FILE_ENDPOINTS].map(entry).join('\n')}
 Errors: <code>{"error":{"code","message","hint","request_id"}}</code>.</p>`,
   })
 
-const entry = ({ method, path, input, summary }: Described): string => {
+const entry = ({ method, path, input, summary }: EndpointSpec): string => {
   const required = new Set<string>(input.required)
   const fields = Object.keys(input.properties).map((name) => `<code>${name}${required.has(name) ? '' : '?'}</code>`)
-  const takes = fields.length === 0 ? '' : ` <small>${fields.join(', ')}</small>`
-  return `<dt><code>${method} ${escapeHtml(path)}</code>${takes}</dt><dd>${escapeHtml(summary)}</dd>`
+  const fieldList = fields.length === 0 ? '' : ` <small>${fields.join(', ')}</small>`
+  return `<dt><code>${method} ${escapeHtml(path)}</code>${fieldList}</dt><dd>${escapeHtml(summary)}</dd>`
 }

@@ -1,6 +1,6 @@
 import { CONSISTENCIES, ERROR_CODES } from '@dbcluster/protocol'
 import { ENDPOINTS } from '../endpoints/all.js'
-import { BYTES_TYPE, type Described, JSON_TYPE } from '../endpoints/endpoint.js'
+import { BYTES_TYPE, type EndpointSpec, JSON_TYPE } from '../endpoints/endpoint.js'
 import { FILE_ENDPOINTS } from '../endpoints/files.js'
 import { ErrorOutput } from '../endpoints/statements.js'
 import { BytesOutput } from '../endpoints/transfers.js'
@@ -66,8 +66,8 @@ export const createOpenApi = (version: string): Json => {
   }
 }
 
-const describe = (endpoint: Described): Json => {
-  const { operationId, summary, source, takesFile, input, output, answers } = endpoint
+const describe = (endpoint: EndpointSpec): Json => {
+  const { operationId, summary, source, takesFile, input, output, responseTypes } = endpoint
   const bodyType = takesFile ? BYTES_TYPE : source === 'body' ? JSON_TYPE : undefined
   const bodySchema = takesFile ? BytesOutput : input
   return {
@@ -83,7 +83,7 @@ const describe = (endpoint: Described): Json => {
     responses: {
       '200': {
         description: 'Done',
-        content: Object.fromEntries(answers.map((type) => [type, { schema: plainSchema(output) }])),
+        content: Object.fromEntries(responseTypes.map((type) => [type, { schema: plainSchema(output) }])),
       },
       ...Object.fromEntries(
         Object.keys(FAILURES).map((status) => [status, { $ref: `#/components/responses/E${status}` }]),
@@ -92,7 +92,7 @@ const describe = (endpoint: Described): Json => {
   }
 }
 
-const parametersOf = ({ source, input }: Described): readonly Json[] =>
+const parametersOf = ({ source, input }: EndpointSpec): readonly Json[] =>
   Object.entries(input.properties)
     .filter(([name]) => name !== 'bytes')
     .map(([name, schema]) => ({

@@ -1,9 +1,9 @@
 import type { Transport } from '@dbcluster/client'
 import type { GatewayConfig } from '../config.js'
-import type { HttpAnswer } from '../http/request.js'
+import type { HttpResponse } from '../http/request.js'
 import type { Route } from '../http/router.js'
 import type { GatewayMetrics } from '../metrics.js'
-import { writeAnswer } from '../response/body.js'
+import { writeBody } from '../response/body.js'
 import { createDashboard } from './dashboard.js'
 import { createDocs } from './docs.js'
 import { createOpenApi } from './openapi.js'
@@ -19,13 +19,13 @@ export interface SiteComponents {
 /** What needs no credential: the dashboard's files, health, readiness, metrics, and the API's description. */
 export const createSite = ({ transport, metrics, config }: SiteComponents): readonly Route[] => {
   const openApi = json(JSON.stringify(createOpenApi(config.version)))
-  const docs = show(createDocs(config.version))
-  const pages: Readonly<Record<string, () => HttpAnswer | Promise<HttpAnswer>>> = {
-    '/healthz': () => json(writeAnswer({ status: 'ok' }, 'plain')),
+  const docs = pageResponse(createDocs(config.version))
+  const pages: Readonly<Record<string, () => HttpResponse | Promise<HttpResponse>>> = {
+    '/healthz': () => json(writeBody({ status: 'ok' }, 'plain')),
     '/readyz': () => {
       const status = transport.status()
-      if (status.ready) return json(writeAnswer({ status: 'ready' }, 'plain'))
-      const { headers, body } = json(writeAnswer({ status: 'unavailable', reason: status.reason }, 'plain'))
+      if (status.ready) return json(writeBody({ status: 'ready' }, 'plain'))
+      const { headers, body } = json(writeBody({ status: 'unavailable', reason: status.reason }, 'plain'))
       return { status: 503, headers: { ...headers, 'retry-after': '1' }, body }
     },
     '/metrics': async () => ({
@@ -37,14 +37,14 @@ export const createSite = ({ transport, metrics, config }: SiteComponents): read
     '/docs': () => docs,
   }
   return [
-    ...Object.entries(pages).map(([path, page]) => ({ method: 'GET', path, answer: async () => page() })),
+    ...Object.entries(pages).map(([path, page]) => ({ method: 'GET', path, handle: async () => page() })),
     ...createDashboard(config.dashboardDirectory, docs),
   ]
 }
 
-const json = (body: string): HttpAnswer => ({ status: 200, headers: { 'content-type': 'application/json' }, body })
+const json = (body: string): HttpResponse => ({ status: 200, headers: { 'content-type': 'application/json' }, body })
 
-const show = ({ html, headers }: Page): HttpAnswer => ({
+const pageResponse = ({ html, headers }: Page): HttpResponse => ({
   status: 200,
   headers: { 'content-type': 'text/html; charset=UTF-8', ...headers },
   body: html,

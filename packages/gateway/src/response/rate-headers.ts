@@ -8,7 +8,7 @@ export const rateHeaders = (rate: RateState | undefined): Readonly<Record<string
   rate === undefined ? {} : toHeaders(rate.limit, rate.remaining, rate.resetSeconds)
 
 /** The headers of a refusal, from its figures. */
-export const refusedRateHeaders = ({ details }: DbClusterError): Readonly<Record<string, string>> => {
+export const errorRateHeaders = ({ details }: DbClusterError): Readonly<Record<string, string>> => {
   const { limit, remaining, reset, retry_after } = details ?? {}
   if (typeof limit !== 'number' || typeof remaining !== 'number') return {}
   const seconds = typeof reset === 'number' ? reset : typeof retry_after === 'number' ? Math.ceil(retry_after) : 1

@@ -4,7 +4,7 @@ import { Ajv2020, type ErrorObject, type ValidateFunction } from 'ajv/dist/2020.
 import { suggest } from './suggest.js'
 
 /** Faults that one answer names; more would help nobody. */
-const FAULTS_MAX = 10
+const PROBLEMS_MAX = 10
 const SHOWN_MAX_CHARS = 60
 
 /** Checks input against one schema, all faults in one go. @throws DbClusterError `INVALID_REQUEST` */
@@ -17,8 +17,8 @@ export const createInputChecker = <S extends TObject>(schema: S): InputChecker<S
   return (input) => {
     validate ??= new Ajv2020({ allErrors: true, strict: false, verbose: true }).compile(schema)
     if (validate(input)) return input as Static<S>
-    const faults = decisive(validate.errors ?? []).map(describe)
-    throw new DbClusterError('INVALID_REQUEST', [...new Set(faults)].slice(0, FAULTS_MAX).join('; '), {
+    const problems = relevantErrors(validate.errors ?? []).map(describe)
+    throw new DbClusterError('INVALID_REQUEST', [...new Set(problems)].slice(0, PROBLEMS_MAX).join('; '), {
       hint: fields.length === 0 ? 'this endpoint takes no fields' : `the fields are ${fields.join(', ')}`,
     })
   }
@@ -28,12 +28,14 @@ export const createInputChecker = <S extends TObject>(schema: S): InputChecker<S
  * Of a union's faults, those of the branch whose type was meant; one sentence for the whole union when the value has
  * the type of none.
  */
-const decisive = (errors: readonly ErrorObject[]): readonly ErrorObject[] => {
+const relevantErrors = (errors: readonly ErrorObject[]): readonly ErrorObject[] => {
   const unions = errors.filter((error) => error.keyword === 'anyOf')
   const mismatched = (union: ErrorObject, branch: string): boolean =>
     errors.some((error) => error.schemaPath === `${union.schemaPath}/${branch}/type`)
   return errors.filter((error) => {
-    const union = unions.find((one) => one !== error && error.schemaPath.startsWith(`${one.schemaPath}/`))
+    const union = unions.find(
+      (candidate) => candidate !== error && error.schemaPath.startsWith(`${candidate.schemaPath}/`),
+    )
     if (union !== undefined) {
       const [branch = ''] = error.schemaPath.slice(union.schemaPath.length + 1).split('/')
       return !mismatched(union, branch)
@@ -44,27 +46,27 @@ const decisive = (errors: readonly ErrorObject[]): readonly ErrorObject[] => {
 }
 
 const describe = (error: ErrorObject): string => {
-  const at = pathOf(error.instancePath)
-  const subject = at === '' ? 'the request' : at
+  const path = pathOf(error.instancePath)
+  const subject = path === '' ? 'the request' : path
   switch (error.keyword) {
     case 'additionalProperties': {
       const field = String(error.params.additionalProperty)
       const known = Object.keys(error.parentSchema?.properties ?? {})
-      const meant = suggest(field, known)
-      const where = at === '' ? '' : ` in ${at}`
-      return `unknown field ${show(field)}${where}${meant === undefined ? '' : `; did you mean "${meant}"?`}`
+      const suggestion = suggest(field, known)
+      const where = path === '' ? '' : ` in ${path}`
+      return `unknown field ${show(field)}${where}${suggestion === undefined ? '' : `; did you mean "${suggestion}"?`}`
     }
     case 'required': {
       const field = String(error.params.missingProperty)
-      return `${at === '' ? field : `${at}.${field}`} is missing`
+      return `${path === '' ? field : `${path}.${field}`} is missing`
     }
     case 'type':
       return `${subject} must be ${article(String(error.params.type))}, not ${kindOf(error.data)}`
     case 'enum': {
       const allowed = (error.params.allowedValues as readonly unknown[]).map(String)
-      const meant = typeof error.data === 'string' ? suggest(error.data, allowed) : undefined
-      const given = typeof error.data === 'string' ? show(error.data) : kindOf(error.data)
-      return `${subject} must be one of ${allowed.join(', ')}, not ${given}${meant === undefined ? '' : `; did you mean "${meant}"?`}`
+      const suggestion = typeof error.data === 'string' ? suggest(error.data, allowed) : undefined
+      const actual = typeof error.data === 'string' ? show(error.data) : kindOf(error.data)
+      return `${subject} must be one of ${allowed.join(', ')}, not ${actual}${suggestion === undefined ? '' : `; did you mean "${suggestion}"?`}`
     }
     case 'anyOf':
       return `${subject} must be ${String(error.parentSchema?.description ?? 'of another type')}, not ${kindOf(error.data)}`
@@ -90,7 +92,7 @@ const pathOf = (pointer: string): string =>
     .split('/')
     .slice(1)
     .map((part) => part.replaceAll('~1', '/').replaceAll('~0', '~'))
-    .map((part, at) => (/^\d+$/.test(part) ? `[${part}]` : at === 0 ? part : `.${part}`))
+    .map((part, index) => (/^\d+$/.test(part) ? `[${part}]` : index === 0 ? part : `.${part}`))
     .join('')
     .slice(0, 200)
 

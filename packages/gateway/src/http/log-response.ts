@@ -1,7 +1,7 @@
 import { type DbClusterError, errorTraits, type LogFields, type Logger } from '@dbcluster/protocol'
 
 /** Logs an answer. Only errors that are not the caller's are more than debugging. */
-export const logAnswer = (logger: Logger, fields: LogFields, failure: DbClusterError | undefined): void => {
+export const logResponse = (logger: Logger, fields: LogFields, failure: DbClusterError | undefined): void => {
   if (failure === undefined) return logger.debug('Request answered', fields)
   const withCode = { ...fields, code: failure.code }
   const { status } = errorTraits(failure.code)

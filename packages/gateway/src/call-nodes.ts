@@ -31,34 +31,34 @@ export const timeLimitOf = (op: OperationName, config: GatewayConfig): number =>
   OPERATIONS[op].long === true ? config.transactionTimeoutMs : config.queryTimeoutMs
 
 /** Asks the nodes; ends at the time limit, or when the HTTP client goes away, even if the transport does not. */
-export const askNodes = async <O extends OperationName>(
+export const callNodes = async <O extends OperationName>(
   { transport, config }: CallComponents,
   operation: OperationOf<O> & { readonly op: O },
   caller: Caller,
 ): Promise<TransportAnswer<O>> => {
-  const now = await transport.answerNow?.<O>(operation, caller)
-  if (now !== undefined) return now
+  const immediate = await transport.answerNow?.<O>(operation, caller)
+  if (immediate !== undefined) return immediate
   const { credential, requestId, onDisconnect, timeoutMs = timeLimitOf(operation.op, config) } = caller
   const signal = new Cancellation()
   return new Promise((resolve, reject) => {
     let stopListening: (() => void) | undefined
-    const leave = (): void => {
+    const cleanUp = (): void => {
       clearTimeout(timer)
       stopListening?.()
     }
-    const end = (error: DbClusterError): void => {
-      leave()
+    const fail = (error: DbClusterError): void => {
+      cleanUp()
       reject(error)
       signal.abort(error)
     }
-    const timer = setTimeout(() => end(overdue(operation.op, timeoutMs)), timeoutMs + GRACE_MS)
+    const timer = setTimeout(() => fail(timeoutError(operation.op, timeoutMs)), timeoutMs + GRACE_MS)
     stopListening = onDisconnect(() =>
-      end(new DbClusterError('CANCELLED', 'the HTTP client closed the connection', { requestId })),
+      fail(new DbClusterError('CANCELLED', 'the HTTP client closed the connection', { requestId })),
     )
     transport
       .call<O>(operation, { credential, requestId, timeoutMs, signal })
-      .finally(leave)
-      .then(resolve, (error: unknown) => reject(forHttpClient(operation.op, error)))
+      .finally(cleanUp)
+      .then(resolve, (error: unknown) => reject(withHttpHint(operation.op, error)))
   })
 }
 
@@ -66,13 +66,13 @@ const timeoutHint = (op: OperationName): string =>
   `check the status of the database, and try again; the limit is the header X-Timeout-Ms, and at most ${OPERATIONS[op].long === true ? 'transaction_timeout' : 'query_timeout'} in the configuration of the server`
 
 /** The transport advises an option of the SDK after a timeout. An HTTP client cannot set that. */
-const forHttpClient = (op: OperationName, error: unknown): unknown => {
+const withHttpHint = (op: OperationName, error: unknown): unknown => {
   if (!isDbClusterError(error) || error.code !== 'TIMEOUT' || !error.hint?.includes('timeoutMs')) return error
   const { message, details, requestId } = error
   return new DbClusterError('TIMEOUT', message, { hint: timeoutHint(op), details, requestId, cause: error })
 }
 
-const overdue = (op: OperationName, timeoutMs: number): DbClusterError =>
+const timeoutError = (op: OperationName, timeoutMs: number): DbClusterError =>
   isRepeatable(op)
     ? new DbClusterError('TIMEOUT', `${op} got no answer within ${timeoutMs} ms`, { hint: timeoutHint(op) })
     : new DbClusterError('OUTCOME_UNKNOWN', `${op} got no answer within ${timeoutMs} ms`, {

@@ -10,10 +10,10 @@ const DELAY_MAX_MS = 10_000
 const CREDENTIALS_MAX = 10_000
 
 /** When a refusal is told. */
-export interface RefusalTime {
+export interface RefusalDelay {
   readonly delayMs: number
   /** Its connection has asked too much. */
-  readonly endsConnection: boolean
+  readonly closesConnection: boolean
 }
 
 /**
@@ -21,7 +21,7 @@ export interface RefusalTime {
  * refused would otherwise keep the gateway busy with refusing, and everybody else waiting. Waiting costs nothing; how many
  * can wait is bounded by the connections and by what may be asked on each.
  */
-export class RefusalPace {
+export class RefusalThrottle {
   readonly #nowMs: () => number
   /**
    * When each credential's next refusal would be due if it had no burst, the one refused the longest ago first; by digests,
@@ -34,7 +34,7 @@ export class RefusalPace {
   }
 
   /** Counts one refusal in. */
-  next(credential: string): RefusalTime {
+  next(credential: string): RefusalDelay {
     const nowMs = this.#nowMs()
     const key = createHash('sha256').update(credential).digest('base64')
     const dueMs = Math.max(this.#dueMs.get(key) ?? 0, nowMs)
@@ -45,6 +45,6 @@ export class RefusalPace {
     this.#dueMs.set(key, wantedMs < DELAY_MAX_MS ? dueMs + 1_000 / PER_SECOND : dueMs)
     const [oldest] = this.#dueMs.keys()
     if (this.#dueMs.size > CREDENTIALS_MAX && oldest !== undefined) this.#dueMs.delete(oldest)
-    return { delayMs, endsConnection: wantedMs >= DELAY_MAX_MS }
+    return { delayMs, closesConnection: wantedMs >= DELAY_MAX_MS }
   }
 }
