@@ -5,20 +5,20 @@ import { type ErrorCode, isDbClusterError, type Logger } from '@dbcluster/protoc
 import { loadNetworkKey } from '@dbcluster/runtime'
 import { VERSION } from './version.js'
 
-/** A gateway that runs. */
+/** A running gateway. */
 export interface RunningGateway {
   readonly url: string
-  /** HTTP first, so that requests under way still have nodes to go to. Idempotent. */
+  /** Closes the HTTP server first, so that requests in progress can still reach the nodes. Idempotent. */
   stop(): Promise<void>
 }
 
-/** Builds the object graph of a gateway and starts it; nodes may come later. */
+/** Builds a gateway and starts it. The nodes may start later. */
 export const startGateway = async (config: GatewayConfig, logger: Logger): Promise<RunningGateway> => {
   const { gateway } = config
   const networkKey = await loadNetworkKey(gateway.networkKeyFile, logger)
   const transport = createLibp2pTransport({ bootstrapPeers: gateway.bootstrapPeers, networkKey, logger })
   const { bootstrapPeers: _, networkKeyFile: __, ...http } = gateway
-  // Required: a setting that an operator makes must not get lost on the way.
+  // `Required` makes the compiler report a setting that is not passed on.
   const api: Required<Omit<ApiInit, 'dashboardDirectory'>> = { ...http, version: VERSION }
   const server = await startApi(api, { transport, logger, registry: addProcessMetrics() })
   logger.info('Gateway is listening', { url: server.url })
@@ -36,7 +36,7 @@ export const startGateway = async (config: GatewayConfig, logger: Logger): Promi
 /** Errors that end when an operator starts a node, or gives the nodes our network key. */
 const TEMPORARY: ReadonlySet<ErrorCode> = new Set(['NODE_UNREACHABLE', 'NETWORK_MISMATCH'])
 
-/** Reports why no node answers, each reason once, until the first node does. The network itself dials again and again. */
+/** Logs each reason why no node responds once, until a node responds. The network layer does the redialing. */
 const keepConnecting = async (transport: Transport, logger: Logger): Promise<void> => {
   let reported = ''
   for (;;) {

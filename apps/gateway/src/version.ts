@@ -1,4 +1,4 @@
 import manifest from '../package.json' with { type: 'json' }
 
-/** Version of this build, as its package.json has it. */
+/** The version of this build, from its package.json. */
 export const VERSION: string = manifest.version

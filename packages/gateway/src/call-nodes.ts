@@ -10,27 +10,30 @@ import {
 import type { GatewayConfig } from './config.js'
 import type { HttpRequest } from './http/request.js'
 
-/** The way to the nodes. */
+/** Collaborators for calls to the nodes. */
 export interface CallComponents {
   readonly transport: Transport
   readonly config: GatewayConfig
 }
 
-/** On whose behalf the nodes are asked. */
+/** The client on whose behalf the gateway calls the nodes. */
 export interface Caller extends Pick<HttpRequest, 'requestId' | 'onDisconnect'> {
   readonly credential: string
-  /** @default the limit of the operation */
+  /** @default the time limit of the operation */
   readonly timeoutMs?: number
 }
 
-/** The transport keeps time by itself; past this it is taken to have failed at that. */
+/** The transport enforces the timeout. The gateway ends the call itself if the transport is this much late. */
 const GRACE_MS = 250
 
-/** How long an operation may take, in milliseconds. */
+/** Returns the time limit of an operation, in milliseconds. */
 export const timeLimitOf = (op: OperationName, config: GatewayConfig): number =>
   OPERATIONS[op].long === true ? config.transactionTimeoutMs : config.queryTimeoutMs
 
-/** Asks the nodes; ends at the time limit, or when the HTTP client goes away, even if the transport does not. */
+/**
+ * Sends an operation to the nodes. The call ends at the time limit or when the HTTP client disconnects, even if the
+ * transport does not respond.
+ */
 export const callNodes = async <O extends OperationName>(
   { transport, config }: CallComponents,
   operation: OperationOf<O> & { readonly op: O },
@@ -65,7 +68,7 @@ export const callNodes = async <O extends OperationName>(
 const timeoutHint = (op: OperationName): string =>
   `check the status of the database, and try again; the limit is the header X-Timeout-Ms, and at most ${OPERATIONS[op].long === true ? 'transaction_timeout' : 'query_timeout'} in the configuration of the server`
 
-/** The transport advises an option of the SDK after a timeout. An HTTP client cannot set that. */
+/** After a timeout, the transport's hint names an option of the SDK. An HTTP client needs the header instead. */
 const withHttpHint = (op: OperationName, error: unknown): unknown => {
   if (!isDbClusterError(error) || error.code !== 'TIMEOUT' || !error.hint?.includes('timeoutMs')) return error
   const { message, details, requestId } = error

@@ -5,13 +5,16 @@ import { DbClusterError, LIMITS } from '@dbcluster/protocol'
 export interface GatewayInit {
   /** Largest request body, in bytes, up to 20 MiB. @default 8388608 */
   readonly bodyMaxBytes?: number
-  /** Time an operation may take, waking included. @default 30000 */
+  /** Time limit of an operation, including the time to wake the database. @default 30000 */
   readonly queryTimeoutMs?: number
-  /** Time a transaction or batch may take. @default 60000 */
+  /** Time limit of a transaction or batch. @default 60000 */
   readonly transactionTimeoutMs?: number
-  /** Requests of one credential that are under way at once; what is beyond is a 429. @default 200 */
+  /** Concurrent requests per credential. Further requests get a 429. @default 200 */
   readonly keyConcurrency?: number
-  /** Bytes of bodies and unread answers, all together; one credential may hold a quarter. @default 536870912 */
+  /**
+   * Total bytes of request bodies and unread responses. One credential may use a quarter.
+   * @default 536870912
+   */
   readonly bufferedMaxBytes?: number
   /** Origins whose pages may call this gateway from a browser; `*` for all. @default none */
   readonly corsOrigins?: readonly string[]

@@ -19,10 +19,10 @@ import { createSite } from './site/site.js'
 
 /** Collaborators of a gateway. */
 export interface GatewayComponents {
-  /** The way to the nodes; the caller connects and closes it. */
+  /** Carries operations to the nodes. The caller connects and closes it. */
   readonly transport: Transport
   readonly logger: Logger
-  /** Where metrics are kept. @default a new one */
+  /** Registry for the gateway's metrics. @default a new registry */
   readonly registry?: Registry
 }
 

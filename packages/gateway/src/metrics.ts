@@ -1,29 +1,29 @@
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client'
 
-/** What an answered request counts as. Bounded: route templates, methods and statuses, never names or callers. */
+/** Labels of a completed request. Their values are bounded: they never contain database names or credentials. */
 export interface RequestLabels {
   readonly route: string
   readonly method: string
   readonly status: number
 }
 
-/** What a gateway counts. */
+/** The metrics of a gateway. */
 export interface GatewayMetrics {
   readonly registry: Registry
-  /** Counts one request in. The returned function counts it out, and tells how many milliseconds it took. */
+  /** Records the start of a request. The returned function records its end and returns its duration in milliseconds. */
   begin(): (labels: RequestLabels) => number
 }
 
 const METHODS: readonly string[] = ['GET', 'POST', 'DELETE', 'HEAD', 'OPTIONS']
-/** From the added latency that is promised to the time a transaction may take. */
+/** The buckets range from the latency that a gateway may add to the time limit of a transaction. */
 const BUCKETS_SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60]
 
-/** prom-client would wake a process that has nothing to do a hundred times a second, to measure how late its event loop is. */
+/** Sampling interval for event loop lag. The default of prom-client wakes an idle process 100 times per second. */
 const EVENT_LOOP_INTERVAL_MS = 100
 
 /**
- * Adds the figures of this process itself: memory, CPU, event loop. Once per process.
- * @param prefix before the names that prom-client gives them
+ * Adds the metrics of this process: memory, CPU and event loop. Call it once per process.
+ * @param prefix is put before the metric names of prom-client
  */
 export const addProcessMetrics = (register: Registry = new Registry(), prefix = ''): Registry => {
   collectDefaultMetrics({ register, prefix, eventLoopMonitoringPrecision: EVENT_LOOP_INTERVAL_MS })

@@ -6,7 +6,7 @@ import { createMemoryLogger } from './support/make.js'
 import { RecordingTransport } from './support/recording-transport.js'
 
 describeWire('HTTP, through a gateway,', async (backend, apiKey) => {
-  // The gateway's way to the nodes ends at the backend of the test.
+  // The gateway's transport calls the backend of the test.
   const transport = new RecordingTransport(async (operation, { credential, requestId, timeoutMs, signal: given }) => {
     const signal = given ?? new AbortController().signal
     const aborted = new Promise<never>((_, reject) => {

@@ -14,7 +14,7 @@ afterEach(async () => {
   server = undefined
 })
 
-/** Nodes that need a moment for a file of these bytes. */
+/** Simulates nodes that export this file after one poll. */
 const exporting =
   (file: Uint8Array) =>
   (operation: Operation): unknown => {

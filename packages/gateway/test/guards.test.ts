@@ -14,7 +14,7 @@ afterEach(async () => {
   server = undefined
 })
 
-/** More than the system's own socket buffers take. */
+/** Larger than the socket buffers of the operating system. */
 const LARGE = 'x'.repeat(7_000_000)
 
 /** A gateway on a socket, whose nodes give a large row to the credential `dbc_deaf_1` and a small one to others. */
@@ -48,7 +48,7 @@ const ask = async (key: string): Promise<Response> => {
   await response.arrayBuffer()
   return response
 }
-/** Repeats until it is so; the other side needs a moment to take in what was sent. */
+/** Polls until the check passes. The server needs a moment to process what was sent. */
 const until = async (check: () => Promise<boolean>): Promise<void> => {
   while (!(await check())) await new Promise((resolve) => setTimeout(resolve, 20))
 }
@@ -116,7 +116,7 @@ test('of large answers that come at once no more are kept than there is room for
   const seen: string[] = []
   for (let at = 0; at < 6; at++) {
     const socket = await open()
-    // The first bytes tell; the rest stays unread.
+    // The first bytes contain the status. The rest stays unread.
     socket.once('data', (data) => {
       seen.push(data.toString('latin1').slice(9, 12))
       socket.pause()

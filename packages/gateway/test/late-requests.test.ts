@@ -12,7 +12,7 @@ test('a request that arrives behind the last answer of its connection is not car
     response.end()
   })
   const connections = trackConnections(server, 'connection')
-  // As after the time limit for headers, when this process stood still and the request waits in the socket.
+  // Simulates a header timeout that fired while this process was paused and the request waited in the socket.
   server.on('connection', (socket) => void socket.end('HTTP/1.1 408 Request Timeout\r\ncontent-length: 0\r\n\r\n'))
   server.listen(0, '127.0.0.1')
   await once(server, 'listening')

@@ -14,7 +14,7 @@ afterEach(async () => {
 const BODY = '{"database":"users","sql":"SELECT 1"}'
 const REQUEST = `POST /v1/database/query HTTP/1.1\r\nhost: x\r\nx-api-key: ${KEY}\r\ncontent-type: application/json\r\ncontent-length: ${BODY.length}\r\n\r\n${BODY}`
 
-/** Sends a text and tells all that comes back until the connection ends, or so many answers came. */
+/** Sends a text, and collects data until the connection closes or the given number of responses has arrived. */
 const exchange = async (text: string, answers = Number.POSITIVE_INFINITY): Promise<string> => {
   let received = ''
   return new Promise((resolve) => {
@@ -53,14 +53,14 @@ test('thousands of long texts in place of a credential are not kept', () => {
   const throttle = new RefusalThrottle(() => 0)
   const before = process.memoryUsage().heapUsed
   for (let at = 0; at < 10_000; at += 1) throttle.next(Buffer.alloc(16_000, `${at},`).toString('latin1'))
-  // They are 160 MB; what has not been cleaned up yet counts too.
+  // The texts take 160 MB. The measurement includes garbage that has not been collected yet.
   expect(process.memoryUsage().heapUsed - before).toBeLessThan(80 * 1024 * 1024)
   expect(throttle.next('other').delayMs).toBe(0)
 })
 
 test('a connection that asks far ahead of its answers is ended; a few requests ahead are answered in turn', async () => {
   const made = make(async () => {
-    // As nodes do, it answers when others had their turn.
+    // Like a real node, it responds asynchronously.
     await new Promise((resolve) => setImmediate(resolve))
     return { columns: ['a'], rows: [[1]] }
   })
@@ -69,6 +69,6 @@ test('a connection that asks far ahead of its answers is ended; a few requests a
   expect(answers.split('HTTP/1.1 200')).toHaveLength(21)
   const called = made.transport.calls.length
   expect(await exchange(REQUEST.repeat(2_000))).not.toContain('HTTP/1.1 200')
-  // What was sent ahead did not reach the nodes, but for what came before it was too much.
+  // Only the requests below the limit reached the nodes.
   expect(made.transport.calls.length - called).toBeLessThanOrEqual(32)
 })

@@ -41,7 +41,7 @@ interface Case {
 
 const get: RequestInit = { headers: { authorization: `Bearer ${KEY}` } }
 const big = 9_007_199_254_740_993n
-/** How the rows of a query are asked for. */
+/** The form in which the gateway requests the rows of a query. */
 const AS_JSON = { json: 'arraysAndObjects' }
 
 const cases: readonly Case[] = [

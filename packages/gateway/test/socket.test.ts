@@ -28,7 +28,7 @@ const open = async (url: string): Promise<Socket> => {
 
 const HEAD = `POST /v1/database/exec HTTP/1.1\r\nHost: x\r\nX-API-Key: ${KEY}\r\nContent-Type: application/json\r\n`
 
-/** Everything that arrives until the other side ends. */
+/** Collects all data until the server closes the connection. */
 const readAll = async (socket: Socket): Promise<string> => {
   let text = ''
   socket.setEncoding('utf8')

@@ -46,7 +46,7 @@ const schema = defineEndpoint('schema', {
   respond: ({ tables }) => ({ tables: tables.map(({ name, columns, sql, type }) => ({ name, columns, sql, type })) }),
 })
 
-/** Endpoints about databases as wholes, and about the network. */
+/** Endpoints that manage databases and report the state of the network. */
 export const databaseEndpoints: readonly Endpoint[] = [
   { ...schema, method: 'GET', source: 'query' },
   { ...schema, operationId: 'postSchema' },

@@ -10,48 +10,48 @@ import { type Static, type TObject, type TProperties, type TSchema, Type } from 
 import { createInputChecker } from '../request/input-checker.js'
 import type { Fields, Format } from '../response/body.js'
 
-/** What the description of the API tells of an endpoint. */
+/** The description of an endpoint in `/openapi.json` and `/docs`. */
 export interface EndpointSpec {
   readonly method: string
-  /** As OpenAPI writes it: `/v1/database/{name}`. */
+  /** In OpenAPI syntax: `/v1/database/{name}`. */
   readonly path: string
   readonly operationId: string
   readonly summary: string
-  /** Where the input's fields come from. */
+  /** The part of the request that carries the input fields. */
   readonly source: 'body' | 'query' | 'path'
-  /** Whether the body is a file, or a part of one: the field `bytes`. */
+  /** Whether the body is a file or a part of a file. The input has it in the field `bytes`. */
   readonly takesFile: boolean
   readonly input: TObject
   readonly output: TSchema
-  /** Media types that the answer may have. */
+  /** Possible media types of the response. */
   readonly responseTypes: readonly string[]
 }
 
-/** One row of the API: from an HTTP request to an operation, and from its result to a response. */
+/** Converts an HTTP request to an operation, and the operation's result to a response. */
 export interface Endpoint extends EndpointSpec {
   readonly op: OperationsWith<'http'>
-  /** @throws DbClusterError when the input is not right */
+  /** @throws DbClusterError when the input is invalid */
   operation(input: unknown, format: Format): Operation
-  /** Fields of a JSON answer, or bytes that are the whole answer. */
+  /** Returns the fields of a JSON response, or the bytes of a binary response. */
   respond(result: unknown, format: Format): Fields | Uint8Array
 }
 
 export const JSON_TYPE = 'application/json'
 export const BYTES_TYPE = 'application/octet-stream'
 
-/** What an endpoint adds to its line in the table of operations, which has its method and path. */
+/** The definition of an endpoint. Its method and path come from `OPERATIONS`. */
 interface EndpointInit<F extends TProperties, O extends OperationsWith<'http'>> {
   readonly summary: string
   /** Fields of the request. @default none */
   readonly input?: F
   readonly output: TSchema
-  /** Fields of the operation. The name in `database` was checked. @default those of the request */
+  /** Returns the fields of the operation. `database` is already validated. @default the fields of the request */
   operation?(input: Static<TObject<F>>, format: Format): Omit<OperationOf<O>, 'op'>
   /** @default the fields of the result */
   respond?(result: OperationResults[O], format: Format): Fields | Uint8Array
 }
 
-/** Makes the endpoint of an operation. */
+/** Creates the endpoint of an operation. */
 export const defineEndpoint = <F extends TProperties, O extends OperationsWith<'http'>>(
   op: O,
   { summary, input: fields, output, operation, respond }: EndpointInit<F, O>,

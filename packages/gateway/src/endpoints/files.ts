@@ -14,9 +14,9 @@ import { type EndpointSpec, JSON_TYPE } from './endpoint.js'
 import { DatabaseField } from './fields.js'
 import { BytesOutput, beginExport, LeftOutField, REPLACES } from './transfers.js'
 
-/** An endpoint whose request or answer is a file, of any size. Its input is in the query string. */
+/** An endpoint that uploads or downloads a file of any size. Its input is in the query string. */
 export interface FileEndpoint extends EndpointSpec {
-  /** @param given where the steps of the transfer are asked for, and what ends it when the client goes away */
+  /** @param nodes `call` sends each step of the transfer, and `signal` aborts when the client disconnects */
   serve(
     input: unknown,
     nodes: { readonly call: AskNodes; readonly signal: AbortSignal },
@@ -24,7 +24,7 @@ export interface FileEndpoint extends EndpointSpec {
   ): Promise<HttpResponse>
 }
 
-/** A client that sends nothing for so long is gone. */
+/** An upload fails when the client sends nothing for this long. */
 const STALL_TIMEOUT_MS = 60_000
 
 const MEDIA_TYPES: Readonly<Record<ExportFormat, string>> = {
@@ -42,7 +42,7 @@ const importInput = Type.Object(
 )
 const checkImport = createInputChecker(importInput)
 
-/** Every endpoint that takes or gives a file. */
+/** All endpoints that upload or download a file. */
 export const FILE_ENDPOINTS: readonly FileEndpoint[] = [
   {
     method: 'GET',
@@ -108,17 +108,17 @@ export const serveFile = (endpoint: FileEndpoint, components: AdmitComponents & 
   },
 })
 
-/** `users-20260102T030405Z.sqlite`: names of exports sort by time, and say which moment they show. */
+/** Returns a name like `users-20260102T030405Z.sqlite`, so that exports sort by the time they were taken. */
 const fileName = ({ database, table, format }: OperationOf<'export'>, now: Date): string => {
   const time = now.toISOString().replaceAll(/[-:]|\.\d+/g, '')
-  // A table may have any name.
+  // A table name may contain any character.
   const content = table === undefined ? database : `${database}-${table.replaceAll(/[^\w-]+/g, '_')}`
   return `${content}-${time}.${format}`
 }
 
-/** The body of a request piece by piece. @throws DbClusterError `REQUEST_TOO_SLOW` when the next one does not come */
+/** Yields the chunks of a request body. @throws DbClusterError `REQUEST_TOO_SLOW` when the client stalls */
 async function* chunksOf(incoming: HttpRequest['incoming']): AsyncGenerator<Uint8Array, void, undefined> {
-  // Its end must not end the connection: the answer is still to come.
+  // Leaving the loop must not close the connection, because the response still has to be sent.
   const chunks = incoming.iterator({ destroyOnReturn: false })
   for (;;) {
     let timer: NodeJS.Timeout | undefined

@@ -17,7 +17,7 @@ const Key = Type.Object({
   revoked: Type.Boolean(),
 })
 
-/** Endpoints for API keys. Their secrets are made by the caller and never travel: `dbcluster keys create` does that. */
+/** Endpoints for API keys. The caller (`dbcluster keys create`) generates the secret and sends only its hash. */
 export const keyEndpoints: readonly Endpoint[] = [
   defineEndpoint('whoami', {
     summary: 'What the credential of this request may do',

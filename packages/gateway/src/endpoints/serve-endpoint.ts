@@ -45,7 +45,7 @@ export const serveEndpoint = (endpoint: Endpoint, components: AdmitComponents & 
     }),
 })
 
-/** Milliseconds to a tenth: what is finer is noise. */
+/** Formats the `Server-Timing` header. Durations are rounded to 0.1 ms, because finer digits are noise. */
 const serverTiming = ({ durationMs, wokeMs }: ResultMeta): string => {
   const part = (name: string, ms: number): string => `${name};dur=${Math.round(ms * 10) / 10}`
   return wokeMs === undefined ? part('nodes', durationMs) : `${part('nodes', durationMs)}, ${part('wake', wokeMs)}`

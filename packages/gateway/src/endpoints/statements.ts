@@ -48,7 +48,7 @@ const WriteOutput = Type.Object({
   ...Type.Partial(Type.Object(rows)).properties,
 })
 
-/** What went wrong. */
+/** The body of an error response. */
 export const ErrorOutput = Type.Object({
   error: Type.Object({
     code: Type.String({ examples: ['SQL_ERROR'] }),
@@ -60,7 +60,7 @@ export const ErrorOutput = Type.Object({
   }),
 })
 
-/** Rows go out as JSON, so the nodes may send them so. */
+/** The response is JSON, so the nodes may send the rows as JSON text that the gateway copies without parsing. */
 const JSON_ROWS_BY_FORMAT = { plain: 'arraysAndObjects', tagged: 'arrays' } as const
 
 /** Endpoints that run SQL. */

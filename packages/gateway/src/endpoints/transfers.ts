@@ -25,7 +25,7 @@ const Backup = Type.Object({
   ),
 })
 
-/** The field `left_out` of an import that is done. */
+/** The field `left_out` of a completed import. */
 export const LeftOutField = Type.Optional(
   Type.Array(Type.String(), { description: 'internal tables that the import left out; absent if there are none' }),
 )
@@ -53,10 +53,10 @@ const TransferOutput = Type.Object({
   ),
 })
 
-/** An answer that is a file, or a part of one. */
+/** A response that is a file or a part of a file. */
 export const BytesOutput = Type.Unsafe<Uint8Array>({ type: 'string', format: 'binary' })
 
-/** What the field `replace` of an import means. */
+/** The description of the field `replace` of an import. */
 export const REPLACES = 'the file takes the place of the database of this name, if there is one'
 
 const transfer = Type.String({
@@ -81,7 +81,7 @@ export const beginExport = defineEndpoint('export', {
   operation: ({ format = 'sqlite', ...rest }) => ({ format, ...rest }),
 })
 
-/** Databases as files that travel in parts, and backups. Each request is short, and can be repeated. */
+/** Endpoints for backups, and for exports and imports in parts. Each request is short and can be retried. */
 export const transferEndpoints: readonly Endpoint[] = [
   beginExport,
   defineEndpoint('transfer', {

@@ -1,31 +1,31 @@
 import { createHash } from 'node:crypto'
 
-/** Refusals that one credential gets a second once it has had a burst of them. */
+/** Refusals per second for a credential that has used up its burst. */
 const PER_SECOND = 200
-/** Refusals that come at once after some quiet: whoever heeds them never meets the pace. */
+/** Refusals that are sent without delay. A client that backs off never exceeds this. */
 const BURST = 50
-/** The longest that a refusal is put off; one that was, ends its connection. */
+/** The longest delay. The gateway closes the connection after a refusal that was delayed this long. */
 const DELAY_MAX_MS = 10_000
-/** Credentials whose pace is remembered; at the bound the one refused the longest ago starts anew. */
+/** Credentials that are tracked. At this limit, the least recently refused credential is forgotten. */
 const CREDENTIALS_MAX = 10_000
 
-/** When a refusal is told. */
+/** How to send a refusal. */
 export interface RefusalDelay {
   readonly delayMs: number
-  /** Its connection has asked too much. */
+  /** Whether the gateway closes the connection after the refusal. */
   readonly closesConnection: boolean
 }
 
 /**
- * Puts off the refusals of whoever does not heed them: a client that sends the next request as soon as the last one was
- * refused would otherwise keep the gateway busy with refusing, and everybody else waiting. Waiting costs nothing; how many
- * can wait is bounded by the connections and by what may be asked on each.
+ * Delays refusals for clients that ignore them. A client that retries at once would otherwise keep the gateway busy
+ * and slow down all other clients. The limits on connections and on pending requests per connection bound the number
+ * of delayed refusals.
  */
 export class RefusalThrottle {
   readonly #nowMs: () => number
   /**
-   * When each credential's next refusal would be due if it had no burst, the one refused the longest ago first; by digests,
-   * since whoever has no credential sends what it likes in place of one.
+   * The time at which each credential's next refusal is due, ignoring the burst. The least recently refused credential
+   * comes first. Keys are digests, because a client can send a long text as its credential.
    */
   readonly #dueMs = new Map<string, number>()
 
@@ -33,7 +33,7 @@ export class RefusalThrottle {
     this.#nowMs = nowMs
   }
 
-  /** Counts one refusal in. */
+  /** Records a refusal and returns its delay. */
   next(credential: string): RefusalDelay {
     const nowMs = this.#nowMs()
     const key = createHash('sha256').update(credential).digest('base64')
@@ -41,7 +41,7 @@ export class RefusalThrottle {
     const wantedMs = Math.max(0, dueMs - nowMs - (BURST * 1_000) / PER_SECOND)
     const delayMs = Math.min(wantedMs, DELAY_MAX_MS)
     this.#dueMs.delete(key)
-    // Not beyond what is put off: a flood that has ended is forgotten after as long.
+    // The due time stops growing at the longest delay, so a flood is forgotten that long after it ends.
     this.#dueMs.set(key, wantedMs < DELAY_MAX_MS ? dueMs + 1_000 / PER_SECOND : dueMs)
     const [oldest] = this.#dueMs.keys()
     if (this.#dueMs.size > CREDENTIALS_MAX && oldest !== undefined) this.#dueMs.delete(oldest)

@@ -1,24 +1,24 @@
 import { DbClusterError } from '@dbcluster/protocol'
 
-/** How much of a gateway the holders of one credential may take. It is not checked here: forged ones are counted too. */
+/** Limits on what clients may use. The gateway does not verify credentials, so forged credentials count too. */
 export interface ResourceLimits {
-  /** Requests of one credential that are under way at once. */
+  /** Concurrent requests per credential. */
   readonly keyConcurrency: number
-  /** Bytes of bodies and unread answers, all together. */
+  /** Total bytes of request bodies and unread responses. */
   readonly bufferedMaxBytes: number
 }
 
-/** One request while it is under way. */
+/** The resources that one request holds while it is in progress. */
 export interface Reservation {
-  /** Counts bytes of its body in. @throws DbClusterError `OVERLOADED`, `RATE_LIMITED` */
+  /** Reserves memory for a chunk of the request body. @throws DbClusterError `OVERLOADED`, `RATE_LIMITED` */
   reserveBody(bytes: number): void
   /**
-   * Counts bytes of its answer in, which is there already; the returned function counts them out. One that is not
-   * small is let go where others wait to be read and there is no room: many that come at once must not all stay.
+   * Reserves memory for a response that already exists, and returns a function that frees it. A large response is
+   * refused if it does not fit beside other unread responses.
    * @throws DbClusterError `OVERLOADED`, `RATE_LIMITED`
    */
   reserveResponse(bytes: number): () => void
-  /** Ends it, once: what `hold` counted is free. */
+  /** Ends the request and frees the memory of its body. Call it once. */
   release(): void
 }
 
@@ -27,14 +27,17 @@ interface Usage {
   bytes: number
 }
 
-/** One credential's share of the buffers: a few that never read leave room for everybody else. */
+/** One credential may use 1/SHARES of the memory, so a client that never reads cannot block the others. */
 const SHARES = 4
-/** Answers up to this size are always given: letting one go would save less than it costs to ask again. */
+/** Responses up to this size are never refused: a retry would cost more than the memory saved. */
 const SMALL_RESPONSE_BYTES = 64 * 1024
 const RETRY_CONCURRENCY_SECONDS = 0.1
 const RETRY_MEMORY_SECONDS = 1
 
-/** Keeps a gateway's memory, and one credential's part of it, within bounds. What is beyond is refused before it is read. */
+/**
+ * Limits the memory of a gateway, and each credential's memory and concurrency. It refuses a request before its body
+ * is read.
+ */
 export class ResourceLimiter {
   readonly #config: ResourceLimits
   readonly #usages = new Map<string, Usage>()
@@ -76,7 +79,7 @@ export class ResourceLimiter {
         count(bytes)
       },
       reserveResponse: (bytes) => {
-        // With nothing beside it, it may be as large as it is: otherwise a large answer could never be given.
+        // A response that is alone in memory may have any size. Otherwise a large response could never be sent.
         if (bytes > SMALL_RESPONSE_BYTES && this.#bytes > bodyBytes) this.#checkAll(bytes)
         if (bytes > SMALL_RESPONSE_BYTES && usage.bytes > bodyBytes) this.#checkShare(usage, bytes)
         count(bytes)

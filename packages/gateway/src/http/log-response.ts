@@ -1,6 +1,6 @@
 import { type DbClusterError, errorTraits, type LogFields, type Logger } from '@dbcluster/protocol'
 
-/** Logs an answer. Only errors that are not the caller's are more than debugging. */
+/** Logs a response. Server errors are warnings or errors. Everything else has the level debug. */
 export const logResponse = (logger: Logger, fields: LogFields, failure: DbClusterError | undefined): void => {
   if (failure === undefined) return logger.debug('Request answered', fields)
   const withCode = { ...fields, code: failure.code }

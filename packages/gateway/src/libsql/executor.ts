@@ -9,7 +9,7 @@ import {
 } from '@dbcluster/protocol'
 import { type CallComponents, type Caller, callNodes } from '../call-nodes.js'
 
-/** Whose statements they are, and of which database. */
+/** A caller and the database that its statements run on. */
 export interface DatabaseCaller extends Caller {
   readonly database: string
 }
@@ -72,14 +72,14 @@ export class NodeExecutor implements Executor {
   }
 
   async #call<O extends OperationName>(operation: OperationOf<O> & { readonly op: O }): Promise<OperationResults[O]> {
-    // A step of a transaction goes on when its client goes away, and so does the rollback that follows. Cancelled halfway, the
-    // transaction would keep others from writing until its node misses it.
+    // A step of a transaction and the rollback after it continue when the client disconnects. A transaction that is
+    // cancelled halfway would block other writers until it expires on its node.
     const ignoreDisconnect = operation.op === 'interact' && { onDisconnect: () => () => undefined }
     return (await callNodes<O>(this.#components, operation, { ...this.#caller, ...ignoreDisconnect })).result
   }
 }
 
-/** @throws DbClusterError an error that is not about statements */
+/** Returns an error that the statement caused. @throws DbClusterError any other error */
 const asStatementError = (thrown: unknown): DbClusterError => {
   const error = toDbClusterError(thrown)
   if (error.status === 400) return error

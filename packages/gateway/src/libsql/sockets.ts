@@ -11,24 +11,26 @@ import type { OnDisconnect } from '../http/request.js'
 import { databaseOfHost } from './database-of-host.js'
 import { NodeExecutor } from './executor.js'
 
-/** Versions of the protocol, the best one first (https://github.com/tursodatabase/libsql/blob/main/docs/HRANA_3_SPEC.md). */
+/**
+ * Protocol versions in order of preference (https://github.com/tursodatabase/libsql/blob/main/docs/HRANA_3_SPEC.md).
+ */
 const PROTOCOLS = ['hrana3', 'hrana2', 'hrana1']
-/** A client that has so much to read does not read. */
+/** The gateway closes a socket that has more unread bytes than this. */
 const UNREAD_MAX_BYTES = 64 * 1024 * 1024
-/** Requests of one socket that are under way; further ones are read later. */
+/** Concurrent requests per socket. At this limit, the gateway stops reading from the socket. */
 const IN_FLIGHT_MAX = 1_000
-/** How often a client that says nothing is asked whether it is there. */
+/** Interval between pings. A client must respond before the next ping. */
 const PING_INTERVAL_MS = 30_000
 /** RFC 6455, section 7.4.1. */
 const GOING_AWAY = 1001
 const PROTOCOL_ERROR = 1002
 
-/** What sockets are served with. */
+/** Collaborators of {@link LibsqlSockets}. */
 export interface SocketsComponents extends AdmitComponents, CallComponents {
   readonly logger: Logger
 }
 
-/** Serves libSQL clients that speak over WebSockets. */
+/** Serves libSQL clients over WebSockets. */
 export class LibsqlSockets {
   readonly #components: SocketsComponents
   readonly #planner = createSqlPlanner()
@@ -43,7 +45,7 @@ export class LibsqlSockets {
     })
   }
 
-  /** Answers a request to go on as a WebSocket. */
+  /** Handles an HTTP upgrade request. */
   upgrade(incoming: IncomingMessage, socket: Duplex, head: Buffer): void {
     const database = this.#databaseOf(incoming)
     if (database === undefined) return refuse(socket, '404 Not Found')
@@ -51,12 +53,15 @@ export class LibsqlSockets {
     this.#server.handleUpgrade(incoming, socket, head, (webSocket) => this.#serve(webSocket, incoming, database))
   }
 
-  /** Tells all clients to connect to another node. What they have open is rolled back. */
+  /** Closes all sockets, so that clients reconnect to another server. Open transactions are rolled back. */
   close(): void {
     for (const webSocket of this.#server.clients) webSocket.close(GOING_AWAY, 'this server is stopping')
   }
 
-  /** By the path, `/db/users/`, or by the host name; undefined for any other path than these and `/`. */
+  /**
+   * Returns the database from the path `/db/users/`, or from the host name if the path is `/`. Returns undefined for
+   * other paths.
+   */
   #databaseOf({ url = '', headers: { host } }: IncomingMessage): string | undefined {
     const [path = ''] = url.split('?', 1)
     if (path === '/' || path === '') return databaseOfHost(host, this.#components.config)
@@ -101,7 +106,7 @@ export class LibsqlSockets {
     let inFlight = 0
     const receive = async (data: RawData): Promise<void> => {
       const text = String(data)
-      // The socket counts as one request in progress, however many are under way on it.
+      // The socket counts as one request for the concurrency limit, however many requests it carries.
       reservation ??= limiter.reserve(currentCredential)
       const free = reservation.reserveResponse(text.length)
       inFlight += 1
@@ -132,7 +137,7 @@ export class LibsqlSockets {
   }
 }
 
-/** Ends connections whose other end has gone without a word. */
+/** Pings the client, and closes the socket when a pong is missing. Returns a function that stops the pings. */
 const keepAlive = (webSocket: WebSocket): (() => void) => {
   let isAlive = true
   webSocket.on('pong', () => {

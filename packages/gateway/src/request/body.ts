@@ -4,7 +4,7 @@ import type { HttpRequest, RequestHeaders } from '../http/request.js'
 
 const JSON_TYPES: readonly string[] = ['application/json', 'application/vnd.dbcluster+json']
 
-/** @throws DbClusterError `UNSUPPORTED_MEDIA_TYPE` unless the request says that its body is JSON in UTF-8 */
+/** @throws DbClusterError `UNSUPPORTED_MEDIA_TYPE` unless the headers declare JSON in UTF-8 */
 export const checkContentType = (headers: RequestHeaders): void => {
   const actual = headers.get('content-type')
   const encoding = headers.get('content-encoding')
@@ -36,29 +36,29 @@ export const checkContentType = (headers: RequestHeaders): void => {
   }
 }
 
-/** How a body is read. */
+/** Limits for reading a body. */
 export interface BodyOptions {
   readonly maxBytes: number
-  /** Told of each piece before it is kept. @throws when there is no room for it */
+  /** Called before each chunk is buffered. @throws when the memory limit is reached */
   readonly reserveBody: (bytes: number) => void
 }
 
-/** Time that any body gets. */
+/** Time that a client has to send a body of any size. */
 const READ_GRACE_MS = 10_000
-/** A sender may be this slow beyond that: 0.5 Mbit/s. */
+/** After the grace period, the client must keep up this rate: 0.5 Mbit/s. */
 const READ_MIN_BYTES_PER_MS = 64
-/** How often a body that is under way is looked at. */
+/** Interval between checks of that rate. */
 const RATE_CHECK_INTERVAL_MS = 1_000
 
 /**
- * Reads a body as text, and no more of it than is allowed, whatever its Content-Length says, and from nobody who sends
- * it drop by drop.
- * @throws DbClusterError `REQUEST_TOO_LARGE`, `REQUEST_TOO_SLOW`, `INVALID_JSON` when it is not UTF-8, and what `hold` throws
+ * Reads a body as text. It enforces the size limit regardless of Content-Length, and a minimum rate.
+ * @throws DbClusterError `REQUEST_TOO_LARGE`, `REQUEST_TOO_SLOW`, `INVALID_JSON` when the body is not UTF-8, and the
+ * errors of `reserveBody`
  */
 export const readBody = async (request: HttpRequest, options: BodyOptions): Promise<string> =>
   decodeUtf8(await readChunks(request, options))
 
-/** The same, as it came. */
+/** Reads a body as bytes, with the same limits as {@link readBody}. */
 export const readChunks = (
   { headers, incoming }: HttpRequest,
   { maxBytes, reserveBody }: BodyOptions,
@@ -99,11 +99,11 @@ export const readChunks = (
     else if (incoming.destroyed) onClose()
   })
 
-/** The error for a client that goes away while it sends. */
+/** The error for a client that disconnects while it sends the body. */
 export const interrupted = (cause?: unknown): DbClusterError =>
   new DbClusterError('CANCELLED', 'the connection ended before the body did', { cause })
 
-/** Its connection ends with the answer. */
+/** The gateway closes the connection after this error. */
 const tooSlow = (): DbClusterError =>
   new DbClusterError('REQUEST_TOO_SLOW', 'the request body arrived more slowly than 64 KB/s', {
     hint: 'check the connection between the application and the gateway, or send less at once',
@@ -113,14 +113,14 @@ const decodeUtf8 = (chunks: readonly Uint8Array[]): string => {
   const [only] = chunks
   const isWhole = only !== undefined && chunks.length === 1
   const bytes = isWhole ? Buffer.from(only.buffer, only.byteOffset, only.byteLength) : Buffer.concat(chunks)
-  // Most large bodies are base64. This is five times as fast as UTF-8.
+  // Most large bodies are base64. Decoding them as Latin-1 is five times as fast as UTF-8.
   if (isAscii(bytes)) return bytes.toString('latin1')
   if (!isUtf8(bytes)) throw new DbClusterError('INVALID_JSON', 'the body is not UTF-8', { hint: 'send JSON in UTF-8' })
   const text = bytes.toString()
   return text.startsWith(BYTE_ORDER_MARK) ? text.slice(1) : text
 }
 
-/** Some editors put it before the text. */
+/** Some editors write this mark at the start of a file. */
 const BYTE_ORDER_MARK = '\ufeff'
 
 const tooLarge = (actual: string, maxBytes: number): DbClusterError => {
@@ -134,7 +134,7 @@ const tooLarge = (actual: string, maxBytes: number): DbClusterError => {
   })
 }
 
-/** The largest blob that fits into a body with little else in it, rounded down. */
+/** Formats the size of the largest blob that fits into a body, rounded down. */
 const blobSize = (bodyBytes: number): string => {
   const bytes = bodyBytes * 0.75
   return bytes >= 1e6 ? `${Math.floor(bytes / 1e5) / 10} MB` : `${Math.floor(bytes / 1e3)} KB`

@@ -5,8 +5,9 @@ const CREDENTIAL = /^[\x21-\x7e]{1,8192}$/
 const HINT = 'send "Authorization: Bearer <JWT or API key>" or "X-API-Key: <API key>"'
 
 /**
- * The credential of a request, as it is: nodes decide what it is worth.
- * @throws DbClusterError `UNAUTHENTICATED` when there is none
+ * Returns the credential of a request without verifying it. The nodes do that.
+ * @throws DbClusterError `UNAUTHENTICATED` when it is missing or malformed, `INVALID_REQUEST` when two headers
+ * disagree
  */
 export const readCredential = (headers: RequestHeaders): string => {
   const authorization = headers.get('authorization')

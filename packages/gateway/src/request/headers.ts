@@ -3,13 +3,13 @@ import type { RequestHeaders } from '../http/request.js'
 
 const REQUEST_ID = /^[\w.:-]{1,128}$/
 
-/** The caller's request id when it is harmless in logs and headers, a random one otherwise. */
+/** Returns the client's request id if it is safe for logs and headers, and a random id otherwise. */
 export const readRequestId = (headers: RequestHeaders): string => {
   const header = headers.get('x-request-id')
   return header !== null && REQUEST_ID.test(header) ? header : crypto.randomUUID()
 }
 
-/** The caller's own patience (`X-Timeout-Ms`), never above ours. @throws DbClusterError `INVALID_REQUEST` */
+/** Returns the client's `X-Timeout-Ms`, capped at `maxMs`. @throws DbClusterError `INVALID_REQUEST` */
 export const readTimeoutMs = (headers: RequestHeaders, maxMs: number): number => {
   const header = headers.get('x-timeout-ms')
   if (header === null) return maxMs

@@ -3,14 +3,14 @@ import type { Static, TObject } from '@sinclair/typebox'
 import { Ajv2020, type ErrorObject, type ValidateFunction } from 'ajv/dist/2020.js'
 import { suggest } from './suggest.js'
 
-/** Faults that one answer names; more would help nobody. */
+/** The most problems that one error message lists. */
 const PROBLEMS_MAX = 10
 const SHOWN_MAX_CHARS = 60
 
-/** Checks input against one schema, all faults in one go. @throws DbClusterError `INVALID_REQUEST` */
+/** Validates input against a schema, and reports all problems at once. @throws DbClusterError `INVALID_REQUEST` */
 export type InputChecker<S extends TObject> = (input: unknown) => Static<S>
 
-/** Compiles a schema at its first use. */
+/** Creates a checker that compiles its schema on first use. */
 export const createInputChecker = <S extends TObject>(schema: S): InputChecker<S> => {
   let validate: ValidateFunction | undefined
   const fields = Object.keys(schema.properties)
@@ -25,8 +25,8 @@ export const createInputChecker = <S extends TObject>(schema: S): InputChecker<S
 }
 
 /**
- * Of a union's faults, those of the branch whose type was meant; one sentence for the whole union when the value has
- * the type of none.
+ * For a union, keeps the errors of the branch that has the value's type. If no branch has that type, keeps one error
+ * for the whole union.
  */
 const relevantErrors = (errors: readonly ErrorObject[]): readonly ErrorObject[] => {
   const unions = errors.filter((error) => error.keyword === 'anyOf')
@@ -73,7 +73,7 @@ const describe = (error: ErrorObject): string => {
     case 'minLength':
       return `${subject} must not be empty`
     case 'pattern':
-      // Without the value: people send a secret here by mistake, and errors get into logs.
+      // The message omits the value: users send secrets here by mistake, and errors end up in logs.
       return `${subject} must be ${String(error.parentSchema?.description)}`
     case 'maxLength':
       return `${subject} is longer than ${String(error.params.limit)} characters`
@@ -86,7 +86,7 @@ const describe = (error: ErrorObject): string => {
   }
 }
 
-/** `/queries/0/sql` as `queries[0].sql`. */
+/** Converts `/queries/0/sql` to `queries[0].sql`. */
 const pathOf = (pointer: string): string =>
   pointer
     .split('/')

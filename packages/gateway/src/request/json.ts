@@ -2,8 +2,8 @@ import { DbClusterError, isDbClusterError, normalizeInteger, parseJsonExactly } 
 import { parse } from 'lossless-json'
 
 /**
- * Parses a request's JSON; integers beyond ±(2^53-1) become bigints instead of being rounded.
- * @throws DbClusterError `INVALID_JSON` that says where
+ * Parses a request's JSON. Integers beyond ±(2^53-1) become bigints instead of being rounded.
+ * @throws DbClusterError `INVALID_JSON` with the position of the syntax error
  */
 export const parseJson = (text: string): unknown => {
   if (!/\S/.test(text)) throw new DbClusterError('INVALID_JSON', 'the body is empty', { hint: 'send a JSON object' })
@@ -15,10 +15,10 @@ export const parseJson = (text: string): unknown => {
   }
 }
 
-/** In a longer text the place of a fault is not looked for: that takes a second for 10 MB. */
+/** Syntax errors in longer texts are not located, because that takes a second for 10 MB. */
 const LOCATED_MAX_CHARS = 1024 * 1024
 
-/** The error of a parser that says where it stopped, which JSON.parse does not always do. */
+/** Parses the text again with a parser that always reports the position of an error. `JSON.parse` does not. */
 const locateSyntaxError = (text: string): unknown => {
   try {
     parse(text)
@@ -28,7 +28,7 @@ const locateSyntaxError = (text: string): unknown => {
   }
 }
 
-/** No 64-bit integer has more characters; BigInt() takes quadratic time in them. */
+/** No 64-bit integer has more characters. `BigInt()` takes time quadratic in the length. */
 const INTEGER_MAX_CHARS = 20
 
 const toInteger = (digits: string): number | bigint => {

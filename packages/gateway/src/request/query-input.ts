@@ -2,7 +2,7 @@ import { DbClusterError } from '@dbcluster/protocol'
 import type { TObject } from '@sinclair/typebox'
 import { suggest } from './suggest.js'
 
-/** The parameters of a query string. @throws DbClusterError `INVALID_REQUEST` for one that is not known, or there twice */
+/** Parses a query string. @throws DbClusterError `INVALID_REQUEST` for an unknown or repeated parameter */
 export const queryInput = (search: string, { properties }: TObject): Readonly<Record<string, unknown>> => {
   const known = Object.keys(properties)
   const parameters = new URLSearchParams(search)
@@ -24,7 +24,7 @@ export const queryInput = (search: string, { properties }: TObject): Readonly<Re
   return Object.fromEntries([...parameters].map(([name, text]) => [name, typed(text, properties[name]?.type)]))
 }
 
-/** A text that is not of the wanted type stays a text, and the check of the input then names it. */
+/** Converts a parameter to its schema's type. An invalid value stays a string, so that validation reports it. */
 const typed = (text: string, type: unknown): unknown => {
   if (type === 'integer' && /^-?\d{1,15}$/.test(text)) return Number(text)
   if (type === 'boolean' && (text === 'true' || text === 'false')) return text === 'true'

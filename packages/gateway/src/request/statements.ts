@@ -8,10 +8,10 @@ import {
   type SqlValue,
 } from '@dbcluster/protocol'
 
-/** A statement as it goes to the nodes. */
+/** A statement as the gateway sends it to the nodes. */
 export type WireStatement = Extract<Operation, { readonly op: 'execute' }>['statement']
 
-/** A statement as it comes in. */
+/** A statement as the client sends it. */
 export interface StatementInput {
   readonly sql: string
   readonly args?: unknown
@@ -19,7 +19,8 @@ export interface StatementInput {
 }
 
 /**
- * Turns a statement's arguments into values. `where` is its path in the request, `''` for the request itself.
+ * Converts a statement's arguments to SQL values.
+ * @param path of the statement in the request, or `''` if its fields are at the top level
  * @throws DbClusterError `INVALID_VALUE`, `INVALID_REQUEST` or `SQL_TOO_LARGE`
  */
 export const toStatement = ({ sql, args, assert }: StatementInput, path: string): WireStatement => ({
@@ -29,8 +30,8 @@ export const toStatement = ({ sql, args, assert }: StatementInput, path: string)
 })
 
 /**
- * The statements of a batch or transaction; text alone is a statement without arguments.
- * @throws DbClusterError `REQUEST_TOO_LARGE` for more than any node takes
+ * Converts the statements of a batch or transaction. A string is a statement without arguments.
+ * @throws DbClusterError `REQUEST_TOO_LARGE` when there are more statements than a node accepts
  */
 export const toStatements = (queries: readonly (string | StatementInput)[]): WireStatement[] => {
   checkStatementCount(queries.length, LIMITS.statementsPerRequest)
@@ -39,7 +40,7 @@ export const toStatements = (queries: readonly (string | StatementInput)[]): Wir
   )
 }
 
-/** @throws DbClusterError `INVALID_REQUEST` when empty, `SQL_TOO_LARGE` when over the bound */
+/** @throws DbClusterError `INVALID_REQUEST` when the SQL is empty, `SQL_TOO_LARGE` when it exceeds the limit */
 export const checkSql = (sql: string, path: string): string => {
   if (sql.trim() === '') throw new DbClusterError('INVALID_REQUEST', `${path} must not be empty`, { hint: 'send SQL' })
   if (Buffer.byteLength(sql) > LIMITS.sqlBytes) {

@@ -1,4 +1,4 @@
-/** Names that people reach for, and ours. */
+/** Field names that users often try, mapped to the names of this API. */
 const ALIASES: Readonly<Record<string, string>> = {
   params: 'args',
   parameters: 'args',

@@ -5,14 +5,14 @@ import type { Route } from '../http/router.js'
 import { writeBody } from './body.js'
 import { errorRateHeaders } from './rate-headers.js'
 
-/** Wait that a client is asked for when the node named none. */
+/** The value of `Retry-After` when the node gave none. */
 const RETRY_AFTER_SECONDS = 1
 const RETRY_AFTER_MAX_SECONDS = 3_600
 
-/** Refusals that depend on the caller and not on the request. */
+/** These statuses depend on the caller and not on the request. */
 const THROTTLED_STATUSES: readonly number[] = [401, 403, 429]
 
-/** Turns errors into answers. Callers that ignore refusals get theirs later and later. */
+/** Creates a function that converts errors to responses. It delays refusals for clients that ignore them. */
 export const createErrorResponder = () => {
   const throttle = new RefusalThrottle(() => performance.now())
   return async (
@@ -35,7 +35,8 @@ export const createErrorResponder = () => {
         })
       })
     }
-    // Not for a body that was too large: closing before the rest was read resets the connection, and the answer is lost.
+    // A 413 keeps the connection open: closing it with unread data would reset it, and the client would lose the
+    // response.
     const closes = error.code === 'CANCELLED' || status === 408 || closesConnection
     return {
       status,
@@ -57,7 +58,7 @@ const writeApiError = (error: ErrorBody): string => writeBody({ error }, 'plain'
 const challenge = (credential: string | undefined): string =>
   `Bearer realm="dbcluster"${credential === undefined ? '' : ', error="invalid_token"'}`
 
-/** What went wrong inside is for the log: its text may hold paths. */
+/** The text of an internal error may contain paths, so only the log gets it. */
 const hideInternalCause = (error: DbClusterError): DbClusterError =>
   errorTraits(error.code) === ERROR_CODES.INTERNAL
     ? new DbClusterError('INTERNAL', 'the request failed inside dbcluster', {

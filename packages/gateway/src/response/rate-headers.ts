@@ -1,13 +1,13 @@
 import type { DbClusterError, RateState } from '@dbcluster/protocol'
 
-/** Headers of draft-ietf-httpapi-ratelimit-headers-06: a burst's requests, those left, seconds until all are back. */
+/** Headers of draft-ietf-httpapi-ratelimit-headers-06: burst size, remaining requests, seconds until reset. */
 export const RATE_HEADERS = ['RateLimit-Limit', 'RateLimit-Remaining', 'RateLimit-Reset'] as const
 
-/** The headers of an answer that the node let through. */
+/** Returns the rate limit headers of a successful response. */
 export const rateHeaders = (rate: RateState | undefined): Readonly<Record<string, string>> =>
   rate === undefined ? {} : toHeaders(rate.limit, rate.remaining, rate.resetSeconds)
 
-/** The headers of a refusal, from its figures. */
+/** Returns the rate limit headers of a 429, from the details of its error. */
 export const errorRateHeaders = ({ details }: DbClusterError): Readonly<Record<string, string>> => {
   const { limit, remaining, reset, retry_after } = details ?? {}
   if (typeof limit !== 'number' || typeof remaining !== 'number') return {}

@@ -10,7 +10,7 @@ import {
 } from '@dbcluster/protocol'
 import { type Fields, type Format, rowsFields } from './body.js'
 
-/** Rows of a query. */
+/** Returns the response fields of a query. */
 export const queryFields = (result: RowsResult | JsonRows, format: Format): Fields => {
   if ('count' in result && (format === 'tagged' || result.objects !== undefined)) return jsonRowsFields(result, format)
   const values = valuesOf(result)
@@ -25,7 +25,7 @@ const jsonRowsFields = ({ columns, count, rows, objects }: JsonRows, format: For
   rows: new RawJson(format === 'tagged' ? tagLongIntegers(rows) : rows),
 })
 
-/** A write: what it changed, and the rows of RETURNING. */
+/** Returns the response fields of a write, including the rows of RETURNING. */
 export const writeResultFields = (result: WriteResult, format: Format): Fields => ({
   rows_affected: result.rowsAffected,
   last_insert_id: result.lastInsertId,
@@ -34,11 +34,11 @@ export const writeResultFields = (result: WriteResult, format: Format): Fields =
     : rowsFields({ columns: result.columns, rows: result.rows }, format)),
 })
 
-/** Results of a batch or transaction, one object each. */
+/** Returns one object for each statement of a batch or transaction. */
 export const resultList = (results: readonly StatementResult[], format: Format): readonly Fields[] =>
   results.map((result) => ('error' in result ? { error: result.error } : writeResultFields(result, format)))
 
-/** How the request was served, as the tagged format tells it. */
+/** Returns the field `meta` of the tagged format. */
 export const metaFields = (meta: ResultMeta): Fields => ({
   served_by: meta.servedBy,
   duration_ms: meta.durationMs,

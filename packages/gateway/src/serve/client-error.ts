@@ -13,7 +13,7 @@ const BAD_REQUEST: ClientError = {
   message: 'this is not HTTP as it should be',
 }
 
-/** What Node's parser gives up on (https://nodejs.org/api/http.html#event-clienterror), in our words. */
+/** Responses for the errors of Node's HTTP parser (https://nodejs.org/api/http.html#event-clienterror). */
 const CLIENT_ERRORS: Readonly<Record<string, ClientError>> = {
   HPE_HEADER_OVERFLOW: {
     status: '431 Request Header Fields Too Large',
@@ -27,7 +27,7 @@ const CLIENT_ERRORS: Readonly<Record<string, ClientError>> = {
   },
 }
 
-/** Answers what never became a request in the one shape of errors, and ends the connection. */
+/** Responds to malformed HTTP in the API's error format, and closes the connection. */
 export const handleClientErrors = (server: Server): void => {
   server.on('clientError', (error: NodeJS.ErrnoException, socket: Duplex) => {
     if (error.code === 'ECONNRESET' || !socket.writable) return void socket.destroy()

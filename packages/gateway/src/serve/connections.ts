@@ -1,11 +1,11 @@
 import type { Server, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 
-/** Open connections, each with the answers that are not finished on it. */
+/** Open connections, each with its unfinished responses. */
 export type Connections = Map<Socket, Set<ServerResponse>>
 
 /**
- * Node's own `closeIdleConnections` leaves connections alone on which nothing was asked yet, so we keep count.
+ * Tracks connections, because Node's `closeIdleConnections` skips connections that have not sent a request yet.
  * @see https://nodejs.org/api/http.html#servercloseidleconnections
  */
 export const trackConnections = (server: Server, event: 'connection' | 'secureConnection'): Connections => {
@@ -15,8 +15,8 @@ export const trackConnections = (server: Server, event: 'connection' | 'secureCo
     connections.set(socket, pending)
     socket.once('close', () => {
       connections.delete(socket)
-      // Node.js 20 closes only the response that has the socket. Those behind it would be kept, with all that waits for their end.
-      // Node.js 24 closes them in its next tick, which comes before this microtask.
+      // Node.js 20 closes only the response that owns the socket. The responses queued behind it would leak.
+      // Node.js 24 closes them in its next tick, which runs before this microtask.
       queueMicrotask(() => {
         for (const response of pending) if (response.socket === null) response.emit('close')
       })
@@ -34,12 +34,13 @@ export const trackConnections = (server: Server, event: 'connection' | 'secureCo
   return connections
 }
 
-/** Requests that may wait for their answers on one connection: HTTP/1.1 gives answers in turn, so further ones gain nothing. */
+/** Pending requests per connection. HTTP/1.1 responds in order, so a client gains nothing by sending more. */
 const PENDING_MAX = 32
 
 /**
- * Whether a connection has asked so much more than was answered that it is ended; what it still brings is dropped. So is what
- * comes after its last answer: a client that was told that its request came too late must not find it carried out.
+ * Closes a connection that has too many pending requests, or whose last response was already sent. A client that
+ * received a 408 must not find that its request ran.
+ * @returns whether the connection is closed, in which case the caller drops the request
  */
 export const closeIfOverLimit = (connections: Connections, socket: Socket): boolean => {
   const isOpen = !socket.destroyed && !socket.writableEnded
@@ -48,14 +49,17 @@ export const closeIfOverLimit = (connections: Connections, socket: Socket): bool
   return true
 }
 
-/** How often unread answers are looked at. */
+/** Interval between checks for unread responses. */
 const SWEEP_INTERVAL_MS = 1_000
-/** Time that any answer gets to be read. */
+/** Time that a client has to read a response of any size. */
 const READ_GRACE_MS = 10_000
-/** A reader may be this slow beyond that: 0.5 Mbit/s. */
+/** After the grace period, the client must keep up this rate: 0.5 Mbit/s. */
 const READ_MIN_BYTES_PER_MS = 64
 
-/** Cuts off clients that don't read their answers; what they hold is memory. Returns how to stop. */
+/**
+ * Disconnects clients that read too slowly, because their responses hold memory. Returns a function that stops the
+ * checks.
+ */
 export const closeSlowReaders = (connections: Connections): (() => void) => {
   const waiting = new Map<Socket, { readonly sinceMs: number; readonly bytes: number }>()
   const timer = setInterval(() => {

@@ -13,36 +13,39 @@ export interface ServeInit {
   readonly host?: string
   /** 0 lets the system choose. */
   readonly port: number
-  /** Time that requests under way get when the server is closed; what is left then is cut off. @default 65000 */
+  /** Time that `close` waits for requests in progress before it closes their connections. @default 65000 */
   readonly closeGraceMs?: number
-  /** Connections at most; further ones are closed at once. @default 10000 */
+  /** The most open connections. Further connections are closed at once. @default 10000 */
   readonly maxConnections?: number
-  /** Certificate chain and private key, PEM: HTTPS and nothing else. @default plain HTTP */
+  /** Certificate chain and private key in PEM format. With them, the server accepts only HTTPS. @default plain HTTP */
   readonly tls?: { readonly cert: string; readonly key: string }
 }
 
-/** A gateway that listens. */
+/** A listening gateway. */
 export interface GatewayServer {
-  /** With the port that was really taken. */
+  /** Contains the port that the server is bound to. */
   readonly url: string
-  /** Stops accepting, lets requests under way finish, closes idle connections. Idempotent. */
+  /** Stops accepting connections, closes idle connections, and waits for requests in progress. Idempotent. */
   close(): Promise<void>
 }
 
 /** Longer than load balancers and clients keep idle connections (60 s), so that they close first. */
 const KEEP_ALIVE_MS = 65_000
-/** A client that sends its headers slower than this is not served. */
+/** Time that a client has to send its headers. */
 const HEADERS_TIMEOUT_MS = 15_000
-/** How often that is looked at. */
+/** Interval at which Node.js checks that timeout. */
 const TIMEOUT_CHECK_INTERVAL_MS = 2_000
-/** Node's own default, written down: the longest credential and some. */
+/** The default of Node.js. The longest credential fits with space to spare. */
 const HEADERS_MAX_BYTES = 16 * 1024
 const HANDSHAKE_TIMEOUT_MS = 10_000
 const MAX_CONNECTIONS = 10_000
-/** A transaction's limit and some. */
+/** Slightly longer than the time limit of a transaction. */
 const CLOSE_GRACE_MS = 65_000
 
-/** Serves a gateway, or a Hono app around one, on a socket. @throws DbClusterError `LISTEN_FAILED`, `CONFIG_INVALID` for a certificate that can't be used */
+/**
+ * Serves a gateway, or a Hono app that mounts a gateway, on a TCP port.
+ * @throws DbClusterError `LISTEN_FAILED`, or `CONFIG_INVALID` for an unusable certificate
+ */
 export const serveGateway = async (
   app: Pick<GatewayApp, 'listener' | 'sockets'> | Pick<GatewayApp, 'fetch'>,
   init: ServeInit,
@@ -50,7 +53,7 @@ export const serveGateway = async (
   const { host = '127.0.0.1', port, closeGraceMs = CLOSE_GRACE_MS, tls } = init
   const { listener, sockets } = 'listener' in app ? app : { listener: listenerOf(app), sockets: undefined }
   const server = createServer((incoming, outgoing) => {
-    // What a client sent ahead of its connection's end is looked at no further.
+    // Requests that were pipelined on a closed connection are dropped.
     if (!closeIfOverLimit(connections, incoming.socket)) listener(incoming, outgoing)
   }, tls)
   server.maxConnections = init.maxConnections ?? MAX_CONNECTIONS
@@ -79,7 +82,7 @@ export const serveGateway = async (
 const createServer = (listener: RequestListener, tls: ServeInit['tls']): Server => {
   const serverOptions = {
     headersTimeout: HEADERS_TIMEOUT_MS,
-    // Whoever reads a body watches its pace: that of a file to import may take hours.
+    // Each route enforces its own minimum rate for the body. An import may take hours.
     requestTimeout: 0,
     keepAliveTimeout: KEEP_ALIVE_MS,
     connectionsCheckingInterval: TIMEOUT_CHECK_INTERVAL_MS,
@@ -122,7 +125,7 @@ const close = (server: Server, connections: Connections, graceMs: number): Promi
     })
     for (const [socket, pending] of connections) {
       if (pending.size === 0) socket.destroy()
-      // Answers not begun yet tell their client that the connection ends with them.
+      // Responses that have not started yet announce that the connection closes after them.
       for (const response of pending) if (!response.headersSent) response.setHeader('connection', 'close')
     }
   })

@@ -4,10 +4,10 @@ import type { GatewayInit } from '../config.js'
 import { createGateway, type GatewayComponents } from '../gateway.js'
 import { type GatewayServer, type ServeInit, serveGateway } from './serve-gateway.js'
 
-/** How the HTTP API is served, as the configurations of gateways and nodes have it. */
+/** Settings of the HTTP API, in the form that the configurations of gateways and nodes use. */
 export interface ApiInit extends GatewayInit, Pick<ServeInit, 'maxConnections'> {
   readonly listen: { readonly host: string; readonly port: number }
-  /** Paths of PEM files; absent: plain HTTP. */
+  /** Paths of PEM files. Without them, the server uses plain HTTP. */
   readonly tls: { readonly certFile: string; readonly keyFile: string } | undefined
 }
 

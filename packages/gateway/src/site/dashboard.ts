@@ -16,7 +16,7 @@ const TYPES: Readonly<Record<string, string>> = {
   '.txt': 'text/plain; charset=UTF-8',
 }
 
-/** The pages run only their own files, speak only to this server, and cannot turn text into markup. */
+/** The pages may load only their own files, connect only to this server, and never parse strings as HTML. */
 const POLICY = [
   "default-src 'none'",
   "script-src 'self'",
@@ -36,8 +36,9 @@ interface File {
 }
 
 /**
- * Serves the built dashboard: its page at `/`, and its other files at `/assets/`. The directory is read at the first request.
- * @param withoutFiles the answer for `/` if the directory has no page, as in a program that was bundled without it
+ * Serves the built dashboard: its page at `/`, and its other files at `/assets/`. The first request reads the
+ * directory.
+ * @param fallback the response for `/` if the directory has no page, as in a program that was bundled without it
  */
 export const createDashboard = (directory: string, fallback: HttpResponse): readonly Route[] => {
   let reading: Promise<ReadonlyMap<string, File>> | undefined
@@ -66,7 +67,7 @@ export const createDashboard = (directory: string, fallback: HttpResponse): read
   ]
 }
 
-/** Requests choose among these names, so no request reaches the file system. */
+/** Reads all files into memory, so that no path from a request reaches the file system. */
 const readFiles = async (directory: string): Promise<ReadonlyMap<string, File>> => {
   const names = await readdir(directory).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return []

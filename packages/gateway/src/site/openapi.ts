@@ -7,7 +7,7 @@ import { BytesOutput } from '../endpoints/transfers.js'
 
 type Json = Readonly<Record<string, unknown>>
 
-/** Statuses with which any endpoint may answer, beside its own 200. */
+/** Error statuses that any endpoint may return. */
 const FAILURES: Readonly<Record<string, string>> = {
   '400': 'Bad input or SQL error',
   '401': 'No credential, or not a valid one',
@@ -75,7 +75,7 @@ const describe = (endpoint: EndpointSpec): Json => {
     summary,
     parameters: [
       ...(source === 'body' ? [] : parametersOf(endpoint)),
-      // A file takes as long as it takes.
+      // File transfers have no time limit.
       ...('op' in endpoint ? [{ $ref: '#/components/parameters/timeout' }] : []),
       { $ref: '#/components/parameters/requestId' },
     ],
@@ -102,5 +102,5 @@ const parametersOf = ({ source, input }: EndpointSpec): readonly Json[] =>
       schema: plainSchema(schema),
     }))
 
-/** Schemas carry symbols of the library that made them; JSON does not. */
+/** Removes the symbols that TypeBox adds to a schema. */
 const plainSchema = (schema: unknown): unknown => JSON.parse(JSON.stringify(schema))

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto'
 
-/** What a page consists of. */
+/** The content of a page. */
 export interface PageInit {
   readonly title: string
-  /** HTML; whatever is not ours in it has gone through {@link escapeHtml}. */
+  /** HTML. The caller must escape untrusted text with {@link escapeHtml}. */
   readonly body: string
 }
 
@@ -13,7 +13,7 @@ export interface Page {
   readonly headers: Readonly<Record<string, string>>
 }
 
-/** A page that loads nothing, runs no code, and sends nothing. */
+/** Creates a page whose security policy forbids scripts, external resources and forms. */
 export const createPage = ({ title, body }: PageInit): Page => {
   const policy = [
     "default-src 'none'",

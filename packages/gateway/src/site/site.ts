@@ -9,14 +9,14 @@ import { createDocs } from './docs.js'
 import { createOpenApi } from './openapi.js'
 import type { Page } from './page.js'
 
-/** What the pages beside the API show. */
+/** Collaborators of the public routes. */
 export interface SiteComponents {
   readonly transport: Transport
   readonly metrics: GatewayMetrics
   readonly config: GatewayConfig
 }
 
-/** What needs no credential: the dashboard's files, health, readiness, metrics, and the API's description. */
+/** Creates the routes that need no credential: dashboard, health, readiness, metrics and API documentation. */
 export const createSite = ({ transport, metrics, config }: SiteComponents): readonly Route[] => {
   const openApi = json(JSON.stringify(createOpenApi(config.version)))
   const docs = pageResponse(createDocs(config.version))

@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { make } from '../support/make.js'
 
-/** To see a failure again: DBCLUSTER_TEST_SEED=… as it was printed. */
+/** To reproduce a failure, set DBCLUSTER_TEST_SEED to the printed seed. */
 const seed = Number(process.env.DBCLUSTER_TEST_SEED ?? Date.now() % 2 ** 31)
 
 const PATHS = [
@@ -66,7 +66,7 @@ const right = fc.constantFrom<string[]>(
   '{"database":"users","queries":["SELECT 1",{"sql":"SELECT 2","args":{"a":1}}]}',
   `{"hash":"sha256:${'a'.repeat(64)}","scope":"read","expires_at":"2030-01-01T00:00:00Z"}`,
 )
-/** A text with some of its characters struck out, doubled or replaced. */
+/** A text with some characters deleted, doubled or replaced. */
 const damaged = fc
   .tuple(right, fc.array(fc.tuple(fc.nat(120), fc.string({ unit: 'binary', maxLength: 3 })), { maxLength: 5 }))
   .map(([text, edits]) =>
@@ -101,11 +101,11 @@ const request = fc.record({
   type,
 })
 
-/** Random HTTP requests; `runs` says how many. */
+/** Sends `runs` random HTTP requests. */
 export const describeFuzz = ({ runs }: { readonly runs: number }): void =>
   test(`${runs} random requests get an answer that the API describes (seed ${seed})`, async () => {
     const { app, lines } = make((operation) => {
-      // What reaches the nodes was checked: it is an operation, whatever it was made of.
+      // Only valid operations reach the nodes, whatever the input was.
       expect(typeof operation.op).toBe('string')
       return {
         columns: [],

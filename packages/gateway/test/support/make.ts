@@ -9,7 +9,7 @@ export interface LoggedLine {
   readonly fields: LogFields
 }
 
-/** A logger that keeps its lines. */
+/** A logger that records its entries. */
 export const createMemoryLogger = (): { readonly lines: LoggedLine[]; readonly logger: Logger } => {
   const lines: LoggedLine[] = []
   const at =
@@ -29,7 +29,7 @@ export const createMemoryLogger = (): { readonly lines: LoggedLine[]; readonly l
 
 export interface Made {
   readonly app: Pick<GatewayApp, 'routes' | 'listener' | 'sockets'> & {
-    /** Sends a request to the app, which listens from the first one until the test ends. */
+    /** Sends a request over a socket. The first request starts the server, which closes when the test ends. */
     request(url: string, init?: RequestInit): Promise<Response>
   }
   readonly transport: RecordingTransport

@@ -10,7 +10,7 @@ export interface RecordedCall {
 
 export type Answer = (operation: Operation, options: TransportCallOptions) => unknown
 
-/** A transport that notes what it is asked and answers what the test says. */
+/** A transport that records its calls and returns the results that the test provides. */
 export class RecordingTransport implements Transport {
   readonly calls: RecordedCall[] = []
   meta: ResultMeta = META
