@@ -5,13 +5,17 @@ import type { Hono } from 'hono'
 import type { RouterRoute } from 'hono/types'
 import type { Registry } from 'prom-client'
 import { type GatewayInit, resolveConfig } from './config.js'
-import { asHonoApp, type GatewayEnv } from './deprecated.js'
+import { listOpenApiPaths } from './deprecated.js'
 import { ENDPOINTS } from './endpoints/all.js'
 import { FILE_ENDPOINTS, serveFile } from './endpoints/files.js'
 import { serveEndpoint } from './endpoints/serve-endpoint.js'
 import { ResourceLimiter } from './guards/resource-limiter.js'
+import { createApp } from './http/app.js'
+import type { GatewayEnv } from './http/hono-exchange.js'
 import { createListener } from './http/listener.js'
-import type { Route } from './http/router.js'
+import { createResponder } from './http/responder.js'
+import type { Route } from './http/route.js'
+import { withShortcut } from './http/shortcut.js'
 import { createLibsqlRoutes } from './libsql/routes.js'
 import { LibsqlSockets } from './libsql/sockets.js'
 import { createMetrics } from './metrics.js'
@@ -26,16 +30,17 @@ export interface GatewayComponents {
   readonly registry?: Registry
 }
 
-/** A gateway, for `serveGateway`. It is a Hono app too, whose `fetch` and `request` are slower than its `listener`. */
+/** A gateway: a Hono app with all routes. Pass it to `serveGateway`, or mount it in another Hono app. */
 export interface GatewayApp extends Hono<GatewayEnv> {
   routes: (Pick<Route, 'method' | 'path'> & RouterRoute)[]
+  /** Serves the app to the HTTP server of Node.js. The hot routes take a shortcut past Hono. */
   readonly listener: RequestListener
-  /** For connections that go on as WebSockets. */
+  /** Serves libSQL clients over WebSockets. */
   readonly sockets: Pick<LibsqlSockets, 'upgrade' | 'close'>
 }
 
 /**
- * The HTTP API over a transport. It decides nothing about credentials: nodes do.
+ * Creates the HTTP API over a transport. The gateway does not verify credentials. The nodes do that.
  * @throws DbClusterError `CONFIG_INVALID`
  */
 export const createGateway =
@@ -50,9 +55,9 @@ export const createGateway =
       ...createLibsqlRoutes(components),
       ...createSite(components),
     ]
-    const app = asHonoApp(routes, {
-      listener: createListener(routes, components),
-      isShared: config.corsOrigins.length > 0,
-    })
-    return Object.assign(app, { sockets: new LibsqlSockets(components) })
+    const respond = createResponder(components)
+    const app = createApp(routes, { config, respond, logger })
+    listOpenApiPaths(app, routes)
+    const listener = withShortcut(createListener(app), routes, respond)
+    return Object.assign(app, { listener, sockets: new LibsqlSockets(components) })
   }

@@ -1,6 +1,7 @@
 export type { GatewayInit } from './config.js'
-export { createProcessRegistry, type GatewayEnv } from './deprecated.js'
+export { createProcessRegistry } from './deprecated.js'
 export { createGateway, type GatewayApp, type GatewayComponents } from './gateway.js'
+export type { GatewayEnv } from './http/hono-exchange.js'
 export { addProcessMetrics } from './metrics.js'
 export { type GatewayServer, type ServeInit, serveGateway } from './serve/serve-gateway.js'
 export { type ApiInit, startApi } from './serve/start-api.js'

@@ -82,6 +82,14 @@ test('a client that goes away ends the export', async () => {
   await end
 })
 
+test('HEAD gives the length of an export, and ends its transfer', async () => {
+  const { url, ended } = await start(exporting(new Uint8Array(64 * LIMITS.partBytes)))
+  const end = ended()
+  const response = await fetch(`${url}${EXPORT}`, { method: 'HEAD', headers })
+  expect([response.status, response.headers.get('content-length')]).toEqual([200, String(64 * LIMITS.partBytes)])
+  await end
+})
+
 test('what is wrong with a request is said before anything begins', async () => {
   const { url, transport } = await start(() => ({}))
   const codes = ['', '&format=xml', '&tabel=users', '&format=csv&format=sql'].map(async (more) => {

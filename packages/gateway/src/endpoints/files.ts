@@ -1,12 +1,12 @@
+import type { Readable } from 'node:stream'
 import { type AskNodes, type OperationOf, openExport, sendImport } from '@dbcluster/client'
 import { checkDatabaseName, DbClusterError, type ExportFormat } from '@dbcluster/protocol'
 import { Type } from '@sinclair/typebox'
 import type { CallComponents } from '../call-nodes.js'
-import type { AdmitComponents } from '../guards/admit.js'
+import { createStreamingGuard, type GuardComponents } from '../guards/guards.js'
 import type { HttpRequest, HttpResponse } from '../http/request.js'
-import type { Route } from '../http/router.js'
+import type { GuardedRoute } from '../http/route.js'
 import { interrupted } from '../request/body.js'
-import { readCredential } from '../request/credential.js'
 import { createInputChecker } from '../request/input-checker.js'
 import { queryInput } from '../request/query-input.js'
 import { writeBody } from '../response/body.js'
@@ -78,28 +78,26 @@ export const FILE_ENDPOINTS: readonly FileEndpoint[] = [
     input: importInput,
     output: Type.Object({ tables: Type.Integer(), rows: Type.Integer(), left_out: LeftOutField }),
     responseTypes: [JSON_TYPE],
-    serve: async (input, { call, signal }, { headers, incoming }) => {
+    serve: async (input, { call, signal }, { headers, openBody }) => {
       const { database, replace } = checkImport(input)
       const operation = { op: 'import', database: checkDatabaseName(database), replace: replace === 'true' } as const
       const length = headers.get('content-length')
       const bytes = length === null ? undefined : Number(length)
-      const imported = await sendImport(call, operation, { source: chunksOf(incoming), bytes, signal })
+      const imported = await sendImport(call, operation, { source: chunksOf(openBody()), bytes, signal })
       return { status: 200, headers: { 'content-type': JSON_TYPE }, body: writeBody({ ...imported }, 'plain') }
     },
   },
 ]
 
-/** Serves an endpoint for files. Its request counts as one in progress until the client has the whole answer. */
-export const serveFile = (endpoint: FileEndpoint, components: AdmitComponents & CallComponents): Route => ({
+/** Creates the route of an endpoint for files. */
+export const serveFile = (endpoint: FileEndpoint, components: GuardComponents & CallComponents): GuardedRoute => ({
   method: endpoint.method,
   path: endpoint.path,
-  handle: async (request) => {
-    const { headers, search, requestId, outgoing, onDisconnect } = request
-    const { transport, config, limiter } = components
-    const credential = readCredential(headers)
+  guard: createStreamingGuard(components),
+  handle: async (request, { credential }) => {
+    const { search, requestId, onDisconnect } = request
+    const { transport, config } = components
     const input = queryInput(search, endpoint.input)
-    const reservation = limiter.reserve(credential)
-    outgoing.once('close', reservation.release)
     const disconnect = new AbortController()
     onDisconnect(() => disconnect.abort())
     const options = { credential, requestId, timeoutMs: config.transactionTimeoutMs }
@@ -117,9 +115,9 @@ const fileName = ({ database, table, format }: OperationOf<'export'>, now: Date)
 }
 
 /** Yields the chunks of a request body. @throws DbClusterError `REQUEST_TOO_SLOW` when the client stalls */
-async function* chunksOf(incoming: HttpRequest['incoming']): AsyncGenerator<Uint8Array, void, undefined> {
+async function* chunksOf(body: Readable): AsyncGenerator<Uint8Array, void, undefined> {
   // Leaving the loop must not close the connection, because the response still has to be sent.
-  const chunks = incoming.iterator({ destroyOnReturn: false })
+  const chunks = body.iterator({ destroyOnReturn: false })
   for (;;) {
     let timer: NodeJS.Timeout | undefined
     const stalled = new Promise<never>((_, reject) => {

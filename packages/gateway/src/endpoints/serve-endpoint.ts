@@ -1,8 +1,8 @@
 import { DbClusterError, isRepeatable, type OperationName, type ResultMeta } from '@dbcluster/protocol'
 import { type CallComponents, callNodes, timeLimitOf } from '../call-nodes.js'
-import { type AdmitComponents, admit } from '../guards/admit.js'
-import type { HttpRequest } from '../http/request.js'
-import type { Route } from '../http/router.js'
+import { createBufferedGuard, type GuardComponents } from '../guards/guards.js'
+import type { HttpRequest, HttpResponse } from '../http/request.js'
+import type { GuardedRoute } from '../http/route.js'
 import { type BodyOptions, checkContentType, readBody, readChunks } from '../request/body.js'
 import { readTimeoutMs } from '../request/headers.js'
 import { parseJson } from '../request/json.js'
@@ -14,36 +14,39 @@ import { BYTES_TYPE, type Endpoint, JSON_TYPE } from './endpoint.js'
 
 const TAGGED_TYPE = 'application/vnd.dbcluster+json'
 
-/** Serves an endpoint: credential, room, input, operation, answer. */
-export const serveEndpoint = (endpoint: Endpoint, components: AdmitComponents & CallComponents): Route => ({
+/** Creates the route of an endpoint. It reads the input, sends the operation to the nodes, and serializes the result. */
+export const serveEndpoint = (endpoint: Endpoint, components: GuardComponents & CallComponents): GuardedRoute => ({
   method: endpoint.method,
   path: endpoint.path,
-  handle: (request) =>
-    admit(components, request, async ({ credential, body }) => {
-      const { headers, requestId, onDisconnect } = request
-      const timeoutMs = readTimeoutMs(headers, timeLimitOf(endpoint.op, components.config))
-      const format: Format = headers.get('accept')?.includes(TAGGED_TYPE) === true ? 'tagged' : 'plain'
-      const operation = endpoint.operation(await readInput(endpoint, request, body), format)
-      const caller = { credential, requestId, timeoutMs, onDisconnect }
-      const { result, meta } = await callNodes<OperationName>(components, operation, caller)
-      const output = endpoint.respond(result, format)
-      const isBytes = output instanceof Uint8Array
-      const write = (fields: Fields): string =>
-        writeBody(format === 'tagged' ? { ...fields, meta: metaFields(meta) } : fields, format)
-      return {
-        status: 200,
-        headers: {
-          'content-type': isBytes ? BYTES_TYPE : format === 'tagged' ? TAGGED_TYPE : JSON_TYPE,
-          vary: 'Accept',
-          'server-timing': serverTiming(meta),
-          'x-served-by': meta.servedBy,
-          ...rateHeaders(meta.rate),
-        },
-        body: isBytes ? output : write(output),
-        isRepeatable: isRepeatable(endpoint.op),
-      }
-    }),
+  guard: createBufferedGuard(components, isRepeatable(endpoint.op)),
+  handle: async (request, admission) => {
+    const { headers, requestId, onDisconnect } = request
+    const timeoutMs = readTimeoutMs(headers, timeLimitOf(endpoint.op, components.config))
+    const format: Format = headers.get('accept')?.includes(TAGGED_TYPE) === true ? 'tagged' : 'plain'
+    const operation = endpoint.operation(await readInput(endpoint, request, admission), format)
+    const caller = { credential: admission.credential, requestId, timeoutMs, onDisconnect }
+    const { result, meta } = await callNodes<OperationName>(components, operation, caller)
+    return toResponse(endpoint.respond(result, format), meta, format)
+  },
 })
+
+const toResponse = (output: Fields | Uint8Array, meta: ResultMeta, format: Format): HttpResponse => {
+  const isBytes = output instanceof Uint8Array
+  const isTagged = format === 'tagged'
+  return {
+    status: 200,
+    headers: {
+      'content-type': isBytes ? BYTES_TYPE : isTagged ? TAGGED_TYPE : JSON_TYPE,
+      vary: 'Accept',
+      'server-timing': serverTiming(meta),
+      'x-served-by': meta.servedBy,
+      ...rateHeaders(meta.rate),
+    },
+    body: isBytes
+      ? output
+      : writeBody(isTagged ? Object.assign({}, output, { meta: metaFields(meta) }) : output, format),
+  }
+}
 
 /** Formats the `Server-Timing` header. Durations are rounded to 0.1 ms, because finer digits are noise. */
 const serverTiming = ({ durationMs, wokeMs }: ResultMeta): string => {

@@ -1,49 +1,95 @@
-import type { RequestListener } from 'node:http'
-import { getRequestListener, type HttpBindings } from '@hono/node-server'
-import { RESPONSE_ALREADY_SENT } from '@hono/node-server/utils/response'
-import { type Context, Hono } from 'hono'
+import { DbClusterError, type Logger } from '@dbcluster/protocol'
+import { type Context, Hono, type MiddlewareHandler, type Next } from 'hono'
 import { cors } from 'hono/cors'
+import type { GatewayConfig } from '../config.js'
 import { RATE_HEADERS } from '../response/rate-headers.js'
-import { type Found, honoPath, type Route, refusingRoutes } from './router.js'
+import { createNotFoundRoute, createWrongMethodRoutes } from './fallback-routes.js'
+import { type GatewayEnv, HonoExchange } from './hono-exchange.js'
+import type { HttpResponse } from './request.js'
+import type { Responder } from './responder.js'
+import { type Guard, honoPath, type Route } from './route.js'
 
-/** Answers a request by itself, with these headers beside its own. */
-export type Serve = (found: Found, bindings: HttpBindings, headers: Readonly<Record<string, string>>) => Promise<void>
-
-type Env = { Bindings: HttpBindings }
-
-/** Paths that pages of other origins may call. */
-const SHARED = ['/v1/*', '/v2/*', '/v3/*', '/db/*']
-const EXPOSED = ['X-Request-Id', 'Retry-After', 'X-Served-By', 'Server-Timing', ...RATE_HEADERS]
-
-/** All routes as a Hono app, which knows about pages of other origins and about addresses that are not served. */
-export const createApp = (
-  routes: readonly Route[],
-  { corsOrigins }: { readonly corsOrigins: readonly string[] },
-  serve: Serve,
-): RequestListener => {
-  const app = new Hono<Env>()
-  const isForAll = corsOrigins.includes('*')
-  if (corsOrigins.length > 0) {
-    const origin = isForAll ? '*' : [...corsOrigins]
-    const allow = cors({ origin, allowMethods: ['GET', 'POST', 'DELETE'], exposeHeaders: EXPOSED, maxAge: 600 })
-    for (const path of SHARED) app.use(path, allow)
-  }
-  const handle =
-    (route: Route) =>
-    async ({ env, req, res }: Context<Env>): Promise<Response> => {
-      const found = {
-        route,
-        search: new URL(req.url).search,
-        pathValues: req.param() as Readonly<Record<string, string>>,
-      }
-      const vary = corsOrigins.length > 0 && !isForAll ? { vary: 'Origin' } : {}
-      await serve(found, env, { ...Object.fromEntries(res.headers), ...vary })
-      return RESPONSE_ALREADY_SENT
-    }
-  const { ofPaths, other } = refusingRoutes(routes)
-  for (const route of routes) app.on(route.method, honoPath(route), handle(route))
-  for (const route of ofPaths) app.all(route.path, handle(route))
-  app.notFound(handle(other))
-  // Answers are written here, and so is what is left of a body taken care of.
-  return getRequestListener(app.fetch, { overrideGlobalObjects: false, autoCleanupIncoming: false }) as RequestListener
+/** Collaborators of the Hono app. */
+export interface AppComponents {
+  readonly config: Pick<GatewayConfig, 'corsOrigins'>
+  readonly respond: Responder
+  readonly logger: Logger
 }
+
+/** The context variable that holds the {@link HonoExchange}. */
+const EXCHANGE = 'dbclusterExchange'
+/** Paths that pages of other origins may call. */
+const CORS_PATHS = ['/v1/*', '/v2/*', '/v3/*', '/db/*']
+const EXPOSED_HEADERS = ['X-Request-Id', 'Retry-After', 'X-Served-By', 'Server-Timing', ...RATE_HEADERS]
+
+/** Creates the Hono app. A request passes CORS, the responder and the guard of its route, and then reaches the handler. */
+export const createApp = (routes: readonly Route[], components: AppComponents): Hono<GatewayEnv> => {
+  const { config, respond, logger } = components
+  const app = new Hono<GatewayEnv>()
+  if (config.corsOrigins.length > 0) for (const path of CORS_PATHS) app.use(path, corsMiddleware(config.corsOrigins))
+  for (const route of [...routes, ...createWrongMethodRoutes(routes)]) {
+    const guards = route.guard === undefined ? [] : [guardMiddleware(route.guard)]
+    app.on(route.method, [honoPath(route)], responderMiddleware(route, components), ...guards, handlerOf(route))
+  }
+  const notFound = createNotFoundRoute(routes)
+  return app.notFound(async (context) => {
+    const exchange = new HonoExchange(context)
+    const { request } = exchange
+    return exchange.toWebResponse(await respond(notFound, request, () => notFound.handle(request)), logger)
+  })
+}
+
+const corsMiddleware = (origins: readonly string[]): MiddlewareHandler => {
+  const allow = cors({
+    origin: origins.includes('*') ? '*' : [...origins],
+    allowMethods: ['GET', 'POST', 'DELETE'],
+    exposeHeaders: EXPOSED_HEADERS,
+    maxAge: 600,
+  })
+  // Only browsers need these headers. No response on these paths may be cached, so `Vary` is not needed either.
+  return (context, next) =>
+    context.req.header('origin') === undefined && context.req.method !== 'OPTIONS' ? next() : allow(context, next)
+}
+
+const responderMiddleware =
+  (route: Route, { respond, logger }: AppComponents): MiddlewareHandler =>
+  async (context, next) => {
+    const exchange = new HonoExchange(context)
+    context.set(EXCHANGE, exchange)
+    const response = await respond(route, exchange.request, () => runNext(exchange, next))
+    context.res = exchange.toWebResponse(response, logger)
+  }
+
+const guardMiddleware =
+  (guard: Guard): MiddlewareHandler =>
+  async (context, next) => {
+    const exchange = exchangeOf(context)
+    const response = guard(exchange.request, (admission) => {
+      exchange.admission = admission
+      return runNext(exchange, next)
+    })
+    // The responder handles a rejection.
+    await response.catch(() => undefined)
+    exchange.response = response
+  }
+
+const handlerOf =
+  (route: Route): MiddlewareHandler =>
+  async (context) => {
+    const exchange = exchangeOf(context)
+    const { request, admission } = exchange
+    if (route.guard === undefined) exchange.response = route.handle(request)
+    else if (admission !== undefined) exchange.response = route.handle(request, admission)
+  }
+
+/**
+ * Runs the rest of the route. Errors travel in the exchange and not through Hono, because Hono would pass them to the
+ * `onError` of an app that mounts the gateway.
+ */
+const runNext = async (exchange: HonoExchange, next: Next): Promise<HttpResponse> => {
+  await next()
+  if (exchange.response === undefined) throw new DbClusterError('INTERNAL', 'the route produced no response')
+  return exchange.response
+}
+
+const exchangeOf = (context: Context): HonoExchange => context.get(EXCHANGE)

@@ -1,29 +1,40 @@
-import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { Readable } from 'node:stream'
 
 /** Reads a header by its name in lower case. */
 export type RequestHeaders = Pick<Headers, 'get'>
 
-/** Calls the listener when the client goes away before it has its answer. Returns a function that stops listening. */
+/** Calls the listener if the client disconnects before it has the response. Returns a function that stops listening. */
 export type OnDisconnect = (listener: () => void) => () => void
 
-/** One request to the API. */
+/** A request as guards and handlers see it, whether it came through Hono or through the shortcut. */
 export interface HttpRequest {
   readonly requestId: string
-  readonly headers: RequestHeaders
-  /** The query string with its `?`, or an empty text. */
+  readonly method: string
+  readonly path: string
+  /** The query string with its `?`, or an empty string. */
   readonly search: string
-  /** Values of the placeholders in the path. */
+  /** Values of the placeholders in the route's path. */
   readonly pathValues: Readonly<Record<string, string>>
-  readonly incoming: IncomingMessage
-  /** For its event `close`, which comes when the client has the whole answer or has gone away. */
-  readonly outgoing: ServerResponse
+  readonly headers: RequestHeaders
+  /** Whether it arrived over TLS. */
+  readonly isEncrypted: boolean
+  /** Returns the body. Call it once. */
+  openBody(): Readable
   readonly onDisconnect: OnDisconnect
+  /** Calls the listener once, when the response has been sent or the client has disconnected. */
+  onClose(listener: () => void): void
 }
 
-/** The answer to a request, before the server writes it. */
+/** The response of a handler. */
 export interface HttpResponse {
   readonly status: number
   readonly headers: Readonly<Record<string, string>>
-  /** A stream is sent while it is made. */
+  /** A stream is sent while it is produced. */
   readonly body: string | Uint8Array | ReadableStream<Uint8Array>
+}
+
+/** A response that is ready to be sent. */
+export interface FinalResponse extends Pick<HttpResponse, 'status' | 'body'> {
+  /** All headers, as alternating names and values. Node.js writes this form fastest. */
+  readonly headers: string[]
 }

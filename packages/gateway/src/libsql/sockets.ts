@@ -5,7 +5,7 @@ import { DbClusterError, isDbClusterError, type Logger } from '@dbcluster/protoc
 import { createSqlPlanner } from '@dbcluster/sql'
 import { type RawData, type WebSocket, WebSocketServer } from 'ws'
 import { type CallComponents, callNodes } from '../call-nodes.js'
-import type { AdmitComponents } from '../guards/admit.js'
+import type { GuardComponents } from '../guards/guards.js'
 import type { Reservation } from '../guards/resource-limiter.js'
 import type { OnDisconnect } from '../http/request.js'
 import { databaseOfHost } from './database-of-host.js'
@@ -26,7 +26,7 @@ const GOING_AWAY = 1001
 const PROTOCOL_ERROR = 1002
 
 /** Collaborators of {@link LibsqlSockets}. */
-export interface SocketsComponents extends AdmitComponents, CallComponents {
+export interface SocketsComponents extends GuardComponents, CallComponents {
   readonly logger: Logger
 }
 

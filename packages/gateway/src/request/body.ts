@@ -60,12 +60,13 @@ export const readBody = async (request: HttpRequest, options: BodyOptions): Prom
 
 /** Reads a body as bytes, with the same limits as {@link readBody}. */
 export const readChunks = (
-  { headers, incoming }: HttpRequest,
+  { headers, openBody }: HttpRequest,
   { maxBytes, reserveBody }: BodyOptions,
 ): Promise<readonly Uint8Array[]> =>
   new Promise((resolve, reject) => {
     const announced = Number(headers.get('content-length') ?? 0)
     if (announced > maxBytes) throw tooLarge(`${announced} bytes, at most ${maxBytes} fit`, maxBytes)
+    const body = openBody()
     const chunks: Uint8Array[] = []
     let size = 0
     const startedAt = performance.now()
@@ -74,7 +75,7 @@ export const readChunks = (
     }, RATE_CHECK_INTERVAL_MS)
     const refuse = (error: unknown): void => {
       clearInterval(timer)
-      incoming.off('data', onData).pause()
+      body.off('data', onData).pause()
       reject(error)
     }
     const onData = (chunk: Uint8Array): void => {
@@ -92,11 +93,11 @@ export const readChunks = (
       resolve(chunks)
     }
     const onClose = (): void => {
-      if (!incoming.complete) refuse(interrupted())
+      if (!body.readableEnded) refuse(interrupted())
     }
-    incoming.on('data', onData).on('end', onEnd).on('close', onClose)
-    if (incoming.readableEnded) onEnd()
-    else if (incoming.destroyed) onClose()
+    body.on('data', onData).on('end', onEnd).on('close', onClose)
+    if (body.readableEnded) onEnd()
+    else if (body.destroyed) onClose()
   })
 
 /** The error for a client that disconnects while it sends the body. */

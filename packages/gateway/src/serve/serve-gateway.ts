@@ -2,8 +2,8 @@ import { createServer as createHttpServer, type IncomingMessage, type RequestLis
 import { createServer as createTlsServer } from 'node:https'
 import type { Socket } from 'node:net'
 import { DbClusterError } from '@dbcluster/protocol'
-import { listenerOf } from '../deprecated.js'
 import type { GatewayApp } from '../gateway.js'
+import { createListener } from '../http/listener.js'
 import { handleClientErrors } from './client-error.js'
 import { type Connections, closeIfOverLimit, closeSlowReaders, trackConnections } from './connections.js'
 
@@ -51,7 +51,7 @@ export const serveGateway = async (
   init: ServeInit,
 ): Promise<GatewayServer> => {
   const { host = '127.0.0.1', port, closeGraceMs = CLOSE_GRACE_MS, tls } = init
-  const { listener, sockets } = 'listener' in app ? app : { listener: listenerOf(app), sockets: undefined }
+  const { listener, sockets } = 'listener' in app ? app : { listener: createListener(app), sockets: undefined }
   const server = createServer((incoming, outgoing) => {
     // Requests that were pipelined on a closed connection are dropped.
     if (!closeIfOverLimit(connections, incoming.socket)) listener(incoming, outgoing)

@@ -4,7 +4,7 @@ import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
 import { DbClusterError } from '@dbcluster/protocol'
 import type { HttpRequest, HttpResponse } from '../http/request.js'
-import type { Route } from '../http/router.js'
+import type { PublicRoute } from '../http/route.js'
 
 const INDEX = 'index.html'
 
@@ -40,7 +40,7 @@ interface File {
  * directory.
  * @param fallback the response for `/` if the directory has no page, as in a program that was bundled without it
  */
-export const createDashboard = (directory: string, fallback: HttpResponse): readonly Route[] => {
+export const createDashboard = (directory: string, fallback: HttpResponse): readonly PublicRoute[] => {
   let reading: Promise<ReadonlyMap<string, File>> | undefined
   const handle = async (name: string, request: HttpRequest): Promise<HttpResponse | undefined> => {
     reading ??= readFiles(directory).catch((error: unknown) => {

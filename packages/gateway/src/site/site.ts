@@ -1,7 +1,7 @@
 import type { Transport } from '@dbcluster/client'
 import type { GatewayConfig } from '../config.js'
 import type { HttpResponse } from '../http/request.js'
-import type { Route } from '../http/router.js'
+import type { Route } from '../http/route.js'
 import type { GatewayMetrics } from '../metrics.js'
 import { writeBody } from '../response/body.js'
 import { createDashboard } from './dashboard.js'

@@ -43,8 +43,10 @@ const SILENT: Logger = { error: nothing, warn: nothing, info: nothing, debug: no
 const routesOfGateway = (): readonly string[] =>
   createGateway()({ transport: {} as never, logger: SILENT })
     .routes // Hono's own spelling of the paths of the API, which are listed with braces too.
-    .filter(({ path }) => !/^\/v1\/.*:/.test(path))
+    .filter(({ method, path }) => method !== 'ALL' && !/^\/v1\/.*:/.test(path))
     .map(({ method, path }) => `${method} ${path}`)
+    // Hono lists a route once for each of its middleware.
+    .filter((route, index, all) => all.indexOf(route) === index)
 
 /** The routes of a gateway, each with a request. @throws Error when a route has no sample: it would not be attacked */
 export const httpRows = (baseUrl: string, database: string): readonly AttackRow[] => {

@@ -1,4 +1,6 @@
-/** A gateway as programs of the first release use it: as a Hono app. */
+/** A gateway used as a Hono app. */
+import { connect } from 'node:net'
+import { text } from 'node:stream/consumers'
 import { afterEach, expect, test } from '@jest/globals'
 import { Hono } from 'hono'
 import {
@@ -68,6 +70,56 @@ test('another app mounts it under a prefix, behind its own middleware, and serve
   expect([answer.headers.get('x-outer'), await answer.json()]).toEqual(['yes', { deleted: true }])
   const preflight = await fetch(url, { method: 'OPTIONS', headers: { origin: 'https://app.example.com' } })
   expect(preflight.headers.get('access-control-allow-origin')).toBe('https://app.example.com')
+})
+
+test('middleware of the outer app sees every request and its status, under a prefix with a placeholder', async () => {
+  const { app } = make((operation) => (operation.op === 'query' ? { columns: [], rows: [] } : { deleted: true }))
+  const seen: string[] = []
+  const outer = new Hono<GatewayEnv>().onError((_, context) => context.text('outer', 500))
+  outer.use(async (context, next) => {
+    await next()
+    seen.push(`${context.req.path} ${context.res.status}`)
+  })
+  server = await serveGateway(outer.route('/tenants/:database', app), { port: 0 })
+  const requests: readonly (readonly [string, RequestInit, number])[] = [
+    ['/v1/database/query', post(QUERY), 200],
+    ['/v1/database/query', { method: 'POST' }, 401],
+    ['/v1/database/query', {}, 405],
+    ['/v1/database/users', { method: 'DELETE', headers: { 'x-api-key': KEY } }, 200],
+    ['/db/users/v2/pipeline', post({ requests: [{ type: 'execute', stmt: { sql: 'SELECT 1' } }] }), 200],
+    ...['/healthz', '/metrics', '/docs'].map((path) => [path, {}, 200] as const),
+  ]
+  for (const [path, init] of requests) await (await fetch(`${server.url}/tenants/a${path}`, init)).arrayBuffer()
+  expect(seen).toEqual(requests.map(([path, , status]) => `/tenants/a${path} ${status}`))
+})
+
+test('middleware may read the body, set the credential and replace the response', async () => {
+  const { app, transport } = make(() => ({ columns: ['one'], rows: [[1]] }))
+  const outer = new Hono<GatewayEnv>().use(async (context, next) => {
+    const { database } = await context.req.json()
+    context.req.raw.headers.set('x-api-key', `dbc_${database}_secret`)
+    await next()
+    const { rows } = (await context.res.json()) as { rows: unknown }
+    context.res = undefined
+    context.res = Response.json(rows)
+  })
+  server = await serveGateway(outer.route('/', app), { port: 0 })
+  expect(await (await fetch(`${server.url}/v1/database/query`, post(QUERY))).json()).toEqual([[1]])
+  expect(transport.calls[0]?.options.credential).toBe('dbc_users_secret')
+})
+
+test('without a socket, a response frees its memory although the caller never reads it', async () => {
+  const { app } = make(answerQuery, { bufferedMaxBytes: 1_000_000 })
+  for (let count = 0; count < 3; count += 1) {
+    expect((await app.request('/v1/database/query', post(QUERY))).status).toBe(200)
+  }
+})
+
+test('a health check over HTTP/1.0 needs no Host header', async () => {
+  server = await serveGateway(make().app, { port: 0 })
+  const socket = connect(Number(new URL(server.url).port), '127.0.0.1')
+  socket.write('GET /healthz HTTP/1.0\r\n\r\n')
+  expect(await text(socket)).toMatch(/^HTTP\/1.1 200 /)
 })
 
 test('what a program adds with use() and route() is served beside the API', async () => {

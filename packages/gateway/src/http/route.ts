@@ -1,0 +1,42 @@
+import type { ErrorBody } from '@dbcluster/protocol'
+import type { BodyOptions } from '../request/body.js'
+import type { HttpRequest, HttpResponse } from './request.js'
+
+/** What a guard passes to the handler of a request that it admitted. */
+export interface Admission extends BodyOptions {
+  readonly credential: string
+}
+
+/** Runs before a handler, and calls `next` if it admits the request. @throws DbClusterError if it refuses */
+export type Guard = (
+  request: HttpRequest,
+  next: (admission: Admission) => Promise<HttpResponse>,
+) => Promise<HttpResponse>
+
+interface RouteBase {
+  readonly method: string
+  /** May have placeholders: `/v1/keys/{id}` or `/db/:database/v2`. It is the route's name in metrics and logs. */
+  readonly path: string
+  /** Serializes an error. @default the error format of the API */
+  writeError?(error: ErrorBody): string
+}
+
+/** A route that needs no credential. */
+export interface PublicRoute extends RouteBase {
+  readonly guard?: undefined
+  /** @throws DbClusterError */
+  handle(request: HttpRequest): Promise<HttpResponse>
+}
+
+/** A route that needs a credential. */
+export interface GuardedRoute extends RouteBase {
+  readonly guard: Guard
+  /** @throws DbClusterError */
+  handle(request: HttpRequest, admission: Admission): Promise<HttpResponse>
+}
+
+/** A method and path that the gateway serves. */
+export type Route = PublicRoute | GuardedRoute
+
+/** Returns the path of a route in Hono's syntax. */
+export const honoPath = ({ path }: Route): string => path.replaceAll(/\{(\w+)\}/g, ':$1')
