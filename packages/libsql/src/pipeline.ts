@@ -55,7 +55,9 @@ export const answerPipeline = async (stream: SqlStream, requests: readonly WireR
   const results: unknown[] = []
   const budget = new AnswerBudget()
   for (const request of requests) results.push(await answerRequest(stream, request, budget))
-  return { baton: writeBaton(await stream.suspend()), base_url: null, results }
+  // A closed stream has no state to keep.
+  const baton = requests.at(-1)?.type === 'close' ? null : writeBaton(await stream.suspend())
+  return { baton, base_url: null, results }
 }
 
 const answerRequest = async (stream: SqlStream, request: WireRequest, budget: AnswerBudget): Promise<unknown> => {

@@ -26,19 +26,19 @@ export const stepOf = (
   given: WireStatement,
   condition?: WireCondition | null,
 ): Step => {
-  const about = { condition, wantsRows: given.want_rows !== false }
+  const wantsRows = given.want_rows !== false
   const control = transactionControl(sql)
   if (control !== undefined) {
-    if (!('name' in control)) return { ...about, ...control }
-    return { ...about, kind: 'savepoint', statement: { sql, args: [], isRead: true } }
+    if (!('name' in control)) return { condition, wantsRows, ...control }
+    return { condition, wantsRows, kind: 'savepoint', statement: { sql, args: [], isRead: true } }
   }
   const [, value] = FOREIGN_KEYS.exec(sql) ?? []
-  if (value !== undefined) return { ...about, kind: 'foreignKeys', on: /^(?:on|yes|true|1)$/i.test(value) }
+  if (value !== undefined) return { condition, wantsRows, kind: 'foreignKeys', on: /^(?:on|yes|true|1)$/i.test(value) }
   try {
     const statement = { sql, args: readArguments(given), isRead: isRead(planner.plan(sql)) }
-    return { ...about, kind: 'statement', statement }
+    return { condition, wantsRows, kind: 'statement', statement }
   } catch (error) {
     if (!isDbClusterError(error)) throw error
-    return { ...about, kind: 'fault', error }
+    return { condition, wantsRows, kind: 'fault', error }
   }
 }

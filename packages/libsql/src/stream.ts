@@ -44,7 +44,9 @@ export class SqlStream {
    */
   async answer(request: WireRequest, budget = new AnswerBudget()): Promise<Response> {
     this.#executor.use(budget)
-    return { type: request.type, ...(await this.#perform(this.#texts.resolve(request))) }
+    const resolved = this.#texts.resolve(request)
+    if (resolved.type === 'execute') return { type: 'execute', result: await this.#execute(resolved.stmt) }
+    return { type: request.type, ...(await this.#perform(resolved)) }
   }
 
   /** Runs a batch. @throws DbClusterError as {@link answer} does */
@@ -78,10 +80,8 @@ export class SqlStream {
     )
   }
 
-  async #perform(request: WireRequest): Promise<Response | undefined> {
+  async #perform(request: Exclude<WireRequest, { type: 'execute' }>): Promise<Response | undefined> {
     switch (request.type) {
-      case 'execute':
-        return { result: await this.#execute(request.stmt) }
       case 'batch': {
         const { batch } = request
         return { result: writeBatch(await this.#run(batch), (step) => batch.steps[step]?.stmt.want_rows !== false) }
@@ -106,7 +106,11 @@ export class SqlStream {
   }
 
   async #execute(statement: WireStatement): Promise<unknown> {
-    const [outcome] = await this.#run({ steps: [{ stmt: statement }] })
+    const step = stepOf(this.#planner, statement.sql ?? '', statement)
+    const { autocommit, foreignKeys } = this.#connection
+    // Most requests are one plain statement outside a transaction. It needs none of the planning of a batch.
+    const isPlain = step.kind === 'statement' && autocommit && foreignKeys
+    const [outcome] = await (isPlain ? this.#executor.each([step.statement]) : runSteps(this.#connection, [step]))
     if (outcome === undefined) throw new DbClusterError('INTERNAL', 'the statement was skipped')
     if (hasFailed(outcome)) throw outcome.error
     return writeResult(outcome, statement.want_rows !== false)

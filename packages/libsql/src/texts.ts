@@ -41,9 +41,9 @@ export class StoredTexts {
   resolve(request: WireRequest): WireRequest {
     switch (request.type) {
       case 'execute':
-        return { ...request, stmt: this.#resolved(request.stmt) }
+        return { type: 'execute', stmt: this.#resolved(request.stmt) }
       case 'batch':
-        return { ...request, batch: this.resolveBatch(request.batch) }
+        return { type: 'batch', batch: this.resolveBatch(request.batch) }
       case 'sequence':
       case 'describe':
         return this.#resolved(request)
@@ -54,7 +54,7 @@ export class StoredTexts {
 
   /** The same for a batch. @throws DbClusterError `INVALID_VALUE` */
   resolveBatch({ steps }: WireBatch): WireBatch {
-    return { steps: steps.map((step) => ({ ...step, stmt: this.#resolved(step.stmt) })) }
+    return { steps: steps.map(({ condition = null, stmt }) => ({ condition, stmt: this.#resolved(stmt) })) }
   }
 
   #resolved<T extends Pick<WireStatement, 'sql' | 'sql_id'>>(given: T): T {

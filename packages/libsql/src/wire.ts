@@ -41,16 +41,16 @@ const BatchSchema = Type.Object({
   steps: Type.Array(Type.Object({ condition: nullable(ConditionSchema), stmt: StatementSchema })),
 })
 
-/** One request on a stream. */
+/** One request on a stream. The most frequent types come first, because the validator tries them in order. */
 export const RequestSchema = Type.Union([
   Type.Object({ type: Type.Literal('execute'), stmt: StatementSchema }),
+  Type.Object({ type: Type.Literal('close') }),
   Type.Object({ type: Type.Literal('batch'), batch: BatchSchema }),
   Type.Object({ type: Type.Literal('sequence'), ...sqlText }),
   Type.Object({ type: Type.Literal('describe'), ...sqlText }),
   Type.Object({ type: Type.Literal('store_sql'), sql_id: Type.Integer(), sql: Type.String() }),
   Type.Object({ type: Type.Literal('close_sql'), sql_id: Type.Integer() }),
   Type.Object({ type: Type.Literal('get_autocommit') }),
-  Type.Object({ type: Type.Literal('close') }),
 ])
 
 /** Body of `POST /v2/pipeline` and `POST /v3/pipeline`. */

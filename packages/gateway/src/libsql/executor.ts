@@ -5,7 +5,9 @@ import {
   fromErrorBody,
   type OperationName,
   type OperationResults,
+  type RowsResult,
   toDbClusterError,
+  type WriteResult,
 } from '@dbcluster/protocol'
 import { type CallComponents, type Caller, callNodes } from '../call-nodes.js'
 
@@ -25,16 +27,20 @@ export class NodeExecutor implements Executor {
   }
 
   async each(statements: readonly Statement[]): Promise<readonly Outcome[]> {
-    const [only, ...others] = statements
-    if (only !== undefined && others.length === 0) return [await this.#runOne(only)]
-    const { results } = await this.#call({ op: 'batch', ...this.#target, statements: statements.map(toWireStatement) })
+    const [only] = statements
+    if (only !== undefined && statements.length === 1) return [await this.#runOne(only)]
+    const { results } = await this.#call({
+      op: 'batch',
+      database: this.#caller.database,
+      statements: statements.map(toWireStatement),
+    })
     return results.map((result) => ('error' in result ? { error: fromErrorBody(result.error) } : result))
   }
 
   async together(statements: readonly Statement[], foreignKeys: boolean): Promise<readonly Outcome[]> {
     const operation = {
       op: 'transaction',
-      ...this.#target,
+      database: this.#caller.database,
       statements: statements.map(toWireStatement),
       reportsFailure: true,
       ...(foreignKeys ? {} : { foreignKeys }),
@@ -46,7 +52,7 @@ export class NodeExecutor implements Executor {
   async interact({ statements, transaction, immediate, end }: Interaction): Promise<Interacted> {
     const operation = {
       op: 'interact',
-      ...this.#target,
+      database: this.#caller.database,
       statements: statements.map(toWireStatement),
       ...(transaction === undefined ? { immediate } : { transaction }),
       ...(end && { end }),
@@ -56,16 +62,12 @@ export class NodeExecutor implements Executor {
     return { transaction: next, outcomes }
   }
 
-  get #target(): { readonly database: string } {
-    return { database: this.#caller.database }
-  }
-
   async #runOne(statement: Statement): Promise<Outcome> {
+    const op = statement.isRead ? 'query' : 'execute'
+    const operation = { op, database: this.#caller.database, statement: toWireStatement(statement) } as const
     try {
-      if (!statement.isRead)
-        return await this.#call({ op: 'execute', ...this.#target, statement: toWireStatement(statement) })
-      const rows = await this.#call({ op: 'query', ...this.#target, statement: toWireStatement(statement) })
-      return { rowsAffected: 0, lastInsertId: 0, ...rows }
+      const { result } = await callNodes<typeof op>(this.#components, operation, this.#caller)
+      return { rowsAffected: 0, lastInsertId: 0, ...(result as RowsResult | WriteResult) }
     } catch (thrown) {
       return { error: asStatementError(thrown) }
     }
@@ -74,10 +76,12 @@ export class NodeExecutor implements Executor {
   async #call<O extends OperationName>(operation: OperationOf<O> & { readonly op: O }): Promise<OperationResults[O]> {
     // A step of a transaction and the rollback after it continue when the client disconnects. A transaction that is
     // cancelled halfway would block other writers until it expires on its node.
-    const ignoreDisconnect = operation.op === 'interact' && { onDisconnect: () => () => undefined }
-    return (await callNodes<O>(this.#components, operation, { ...this.#caller, ...ignoreDisconnect })).result
+    const caller = operation.op === 'interact' ? { ...this.#caller, onDisconnect: ignoreDisconnect } : this.#caller
+    return (await callNodes<O>(this.#components, operation, caller)).result
   }
 }
+
+const ignoreDisconnect: Caller['onDisconnect'] = () => () => undefined
 
 /** Returns an error that the statement caused. @throws DbClusterError any other error */
 const asStatementError = (thrown: unknown): DbClusterError => {
