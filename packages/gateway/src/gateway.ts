@@ -58,6 +58,6 @@ export const createGateway =
     const respond = createResponder(components)
     const app = createApp(routes, { config, respond, logger })
     listOpenApiPaths(app, routes)
-    const listener = withShortcut(createListener(app), routes, respond)
+    const listener = withShortcut(createListener(app, { isUnmounted: true }), routes, respond)
     return Object.assign(app, { listener, sockets: new LibsqlSockets(components) })
   }

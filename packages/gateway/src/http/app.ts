@@ -35,7 +35,7 @@ export const createApp = (routes: readonly Route[], components: AppComponents): 
   return app.notFound(async (context) => {
     const exchange = new HonoExchange(context)
     const { request } = exchange
-    return exchange.toWebResponse(await respond(notFound, request, () => notFound.handle(request)), logger)
+    return exchange.toWebResponse(await respond(notFound, request, () => notFound.handle(request)), logger, true)
   })
 }
 
@@ -57,7 +57,7 @@ const responderMiddleware =
     const exchange = new HonoExchange(context)
     context.set(EXCHANGE, exchange)
     const response = await respond(route, exchange.request, () => runNext(exchange, next))
-    context.res = exchange.toWebResponse(response, logger)
+    context.res = exchange.toWebResponse(response, logger, context.env?.isUnmounted !== true)
   }
 
 const guardMiddleware =

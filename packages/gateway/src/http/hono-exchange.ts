@@ -20,8 +20,13 @@ export interface GatewayEnv {
 export interface ListenerBindings extends Required<GatewayEnv['Bindings']> {
   /** The web request that wraps `incoming`. Middleware may replace it. */
   readonly original: Request
-  /** The body of the gateway's web response, and what it was made from. Middleware may replace the body. */
-  sent?: { readonly stream: ReadableStream | null; readonly source: FinalResponse['body'] }
+  /** Whether the app is the gateway itself. Then only CORS runs around a route, and nothing reads the web response. */
+  readonly isUnmounted: boolean
+  /**
+   * Set by the gateway: its body, and the headers that the web response lacks. They are valid as long as the web response
+   * still has the body `stream`.
+   */
+  sent?: { readonly stream: ReadableStream | null} & Omit<FinalResponse, 'status'>
 }
 
 /** The state that the middleware and the handler of a route share. It converts from and to Hono's request and response. */
@@ -41,31 +46,36 @@ export class HonoExchange {
     this.#bindings = context.env ?? {}
     const { incoming, outgoing } = this.#bindings
     const { raw, url, method, path } = context.req
-    const { host, search, protocol } = new URL(url)
-    const headers = { get: (name: string) => raw.headers.get(name) ?? (name === 'host' ? host : null) }
+    const queryStart = url.indexOf('?')
+    const headers = { get: (name: string) => raw.headers.get(name) ?? (name === 'host' ? new URL(url).host : null) }
     this.request = {
       requestId: readRequestId(headers),
       method,
       path,
-      search,
+      search: queryStart < 0 ? '' : new URL(url).search,
       pathValues: ownPathValues(context),
       headers,
-      isEncrypted: incoming === undefined ? protocol === 'https:' : isEncrypted(incoming),
+      isEncrypted: incoming === undefined ? url.startsWith('https:') : isEncrypted(incoming),
       openBody: () => this.#openBody(),
       onDisconnect: outgoing === undefined ? onAbortOf(raw.signal) : onDisconnectOf(outgoing),
       onClose: outgoing === undefined ? (listener) => void this.#closeListeners.push(listener) : onCloseOf(outgoing),
     }
   }
 
-  /** Converts the final response to a web response. */
-  toWebResponse({ status, headers, body }: FinalResponse, logger: Logger): Response {
+  /**
+   * Converts the final response to a web response.
+   * @param isVisible whether middleware may read it. If not, it stays empty, because web streams are slow to create.
+   */
+  toWebResponse({ status, headers, body }: FinalResponse, logger: Logger, isVisible: boolean): Response {
     const source = body instanceof ReadableStream ? this.#watch(body, logger) : body
     if (!(source instanceof ReadableStream)) this.#close()
-    const record: Record<string, string> = {}
-    for (let index = 0; index < headers.length; index += 2) record[headers[index] ?? ''] = headers[index + 1] ?? ''
-    const response = this.#context.newResponse(source as string | ReadableStream, status as StatusCode, record)
-    if (this.#bindings.original !== undefined) this.#bindings.sent = { stream: response.body, source }
-    return response
+    const web = isVisible
+      ? this.#context.newResponse(source as string | ReadableStream, status as StatusCode, toRecord(headers))
+      : new Response(null, { status })
+    if (this.#bindings.original !== undefined) {
+      this.#bindings.sent = { stream: web.body, headers: isVisible ? [] : headers, body: source }
+    }
+    return web
   }
 
   #openBody(): Readable {
@@ -102,6 +112,12 @@ export class HonoExchange {
   }
 }
 
+const toRecord = (headers: FinalResponse['headers']): Record<string, string> => {
+  const record: Record<string, string> = {}
+  for (let index = 0; index < headers.length; index += 2) record[headers[index] ?? ''] = headers[index + 1] ?? ''
+  return record
+}
+
 const cachedBody = ({ req }: Context): ReadableStream<Uint8Array> =>
   new ReadableStream({
     start: async (controller) => {
@@ -113,7 +129,9 @@ const cachedBody = ({ req }: Context): ReadableStream<Uint8Array> =>
 /** Leaves out the placeholders of the prefix under which the gateway is mounted. */
 const ownPathValues = (context: Context): HttpRequest['pathValues'] => {
   const values: Record<string, string> = context.req.param()
-  const ownPath = routePath(context).slice(baseRoutePath(context).length).split('/')
+  const prefix = baseRoutePath(context)
+  if (!prefix.includes(':')) return values
+  const ownPath = routePath(context).slice(prefix.length).split('/')
   return Object.fromEntries(Object.entries(values).filter(([name]) => ownPath.includes(`:${name}`)))
 }
 

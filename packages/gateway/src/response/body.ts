@@ -10,6 +10,8 @@ export type Format = 'plain' | 'tagged'
 /** The fields of a response, in order. Fields that are `undefined` are omitted. */
 export type Fields = Readonly<Record<string, unknown>>
 
+const WRITE_OPTIONS = { plain: { bigIntegers: 'digits' }, tagged: { bigIntegers: 'tagged' } } as const
+
 /** Serializes a response. A plain response ends with a newline, because people read it in a terminal. */
 export const writeBody = (fields: Fields, format: Format): string =>
   format === 'plain' ? `${write(fields, format)}\n` : write(fields, format)
@@ -26,5 +28,4 @@ export const rowsFields = ({ columns, rows }: RowsResult, format: Format): Field
   return { items: new RawJson(`[${items.join(',')}]`), columns, rows: arrays }
 }
 
-const write = (value: unknown, format: Format): string =>
-  writeJson(value, { bigIntegers: format === 'tagged' ? 'tagged' : 'digits' })
+const write = (value: unknown, format: Format): string => writeJson(value, WRITE_OPTIONS[format])
