@@ -1186,6 +1186,9 @@ importers:
         specifier: 'catalog:'
         version: 0.34.52
     devDependencies:
+      '@dbcluster/base':
+        specifier: workspace:*
+        version: link:../base
       '@jest/globals':
         specifier: 'catalog:'
         version: 30.5.2

@@ -58,10 +58,16 @@ export const callNodes = async <O extends OperationName>(
     stopListening = onDisconnect(() =>
       fail(new DbClusterError('CANCELLED', 'the HTTP client closed the connection', { requestId })),
     )
-    transport
-      .call<O>(operation, { credential, requestId, timeoutMs, signal })
-      .finally(cleanUp)
-      .then(resolve, (error: unknown) => reject(withHttpHint(operation.op, error)))
+    transport.call<O>(operation, { credential, requestId, timeoutMs, signal }).then(
+      (answer) => {
+        cleanUp()
+        resolve(answer)
+      },
+      (error: unknown) => {
+        cleanUp()
+        reject(withHttpHint(operation.op, error))
+      },
+    )
   })
 }
 

@@ -19,6 +19,8 @@ import { withShortcut } from './http/shortcut.js'
 import { createLibsqlRoutes } from './libsql/routes.js'
 import { LibsqlSockets } from './libsql/sockets.js'
 import { createMetrics } from './metrics.js'
+import { RATE_CHECK_INTERVAL_MS } from './request/body.js'
+import { SharedInterval } from './request/shared-interval.js'
 import { createSite } from './site/site.js'
 
 /** Collaborators of a gateway. */
@@ -48,7 +50,8 @@ export const createGateway =
   ({ transport, logger, registry }: GatewayComponents): GatewayApp => {
     const config = resolveConfig(init)
     const metrics = createMetrics(registry)
-    const components = { transport, config, limiter: new ResourceLimiter(config), logger, metrics }
+    const rateChecks = new SharedInterval(RATE_CHECK_INTERVAL_MS)
+    const components = { transport, config, limiter: new ResourceLimiter(config), rateChecks, logger, metrics }
     const routes = [
       ...ENDPOINTS.map((endpoint) => serveEndpoint(endpoint, components)),
       ...FILE_ENDPOINTS.map((endpoint) => serveFile(endpoint, components)),

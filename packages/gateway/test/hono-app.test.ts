@@ -132,7 +132,9 @@ test('what a program adds with use() and route() is served beside the API', asyn
     '/own',
     new Hono().get('/hello', (context) => context.text('hello')),
   )
+  app.get('/own/health', (context) => app.request('/healthz', {}, context.env))
   server = await serveGateway(app, { port: 0 })
+  expect(await (await fetch(`${server.url}/own/health`)).json()).toEqual({ status: 'ok' })
   const own = await fetch(`${server.url}/own/hello`)
   expect([own.headers.get('x-own'), await own.text()]).toEqual(['yes', 'hello'])
   expect(await (await fetch(`${server.url}/v1/database/query`, post(QUERY))).json()).toMatchObject({ count: 1 })

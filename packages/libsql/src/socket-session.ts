@@ -1,3 +1,4 @@
+import { Mutex } from '@dbcluster/base/portable'
 import { createChecker, DbClusterError, toDbClusterError } from '@dbcluster/protocol'
 import type { SqlPlanner } from '@dbcluster/sql'
 import { AnswerBudget, type Hold } from './answer-budget.js'
@@ -28,8 +29,8 @@ export interface SocketSessionComponents {
 
 interface OpenStream {
   readonly stream: SqlStream
-  /** Ends with the last request so far. */
-  queue: Promise<unknown>
+  /** Runs the requests of the stream in order. */
+  readonly queue: Mutex
 }
 
 /** Rows that count for the budget until they are freed. */
@@ -148,7 +149,7 @@ export class SocketSession {
     }
     checkRoom(this.#streams, 'streams')
     const stream = new SqlStream({ executor: this.#executor, planner: this.#components.planner })
-    this.#streams.set(id, { stream, queue: Promise.resolve() })
+    this.#streams.set(id, { stream, queue: new Mutex() })
   }
 
   async #closeStream(id: number): Promise<undefined> {
@@ -191,13 +192,14 @@ export class SocketSession {
     const open = this.#streams.get(id)
     if (open === undefined) throw new DbClusterError('INVALID_VALUE', `there is no stream ${id}`)
     const { stream } = open
-    const result = open.queue.then(async () => ({ value: await work(stream), free: stream.takeCharges() }))
-    // The queue must not keep the rows.
-    open.queue = result.then(
-      () => undefined,
-      () => stream.takeCharges()(),
-    )
-    return result
+    return open.queue.run(async () => {
+      try {
+        return { value: await work(stream), free: stream.takeCharges() }
+      } catch (error) {
+        stream.takeCharges()()
+        throw error
+      }
+    })
   }
 
   #send(message: object): void {

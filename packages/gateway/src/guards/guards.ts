@@ -3,12 +3,14 @@ import type { GatewayConfig } from '../config.js'
 import type { HttpResponse } from '../http/request.js'
 import type { Guard } from '../http/route.js'
 import { readCredential } from '../request/credential.js'
+import type { SharedInterval } from '../request/shared-interval.js'
 import type { Reservation, ResourceLimiter } from './resource-limiter.js'
 
 /** Collaborators of the guards. */
 export interface GuardComponents {
   readonly config: GatewayConfig
   readonly limiter: ResourceLimiter
+  readonly rateChecks: SharedInterval
 }
 
 /**
@@ -17,12 +19,17 @@ export interface GuardComponents {
  * @param isRepeatable whether the client may retry the request if the response is dropped
  */
 export const createBufferedGuard =
-  ({ config, limiter }: GuardComponents, isRepeatable: boolean): Guard =>
+  ({ config, limiter, rateChecks }: GuardComponents, isRepeatable: boolean): Guard =>
   async (request, next) => {
     const credential = readCredential(request.headers)
     const reservation = limiter.reserve(credential)
     try {
-      const response = await next({ credential, maxBytes: config.bodyMaxBytes, reserveBody: reservation.reserveBody })
+      const response = await next({
+        credential,
+        maxBytes: config.bodyMaxBytes,
+        rateChecks,
+        reserveBody: reservation.reserveBody,
+      })
       request.onClose(reserveResponse(reservation, response, isRepeatable))
       return response
     } finally {
@@ -32,12 +39,12 @@ export const createBufferedGuard =
 
 /** Guards a route that streams a file. The request counts as in progress until the client has the whole response. */
 export const createStreamingGuard =
-  ({ config, limiter }: GuardComponents): Guard =>
+  ({ config, limiter, rateChecks }: GuardComponents): Guard =>
   async (request, next) => {
     const credential = readCredential(request.headers)
     const { reserveBody, release } = limiter.reserve(credential)
     request.onClose(release)
-    return next({ credential, maxBytes: config.bodyMaxBytes, reserveBody })
+    return next({ credential, maxBytes: config.bodyMaxBytes, rateChecks, reserveBody })
   }
 
 const reserveResponse = (reservation: Reservation, { body }: HttpResponse, isRepeatable: boolean): (() => void) => {

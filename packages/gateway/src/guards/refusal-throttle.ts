@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto'
+import { LruMap } from '@dbcluster/base'
 
 /** Refusals per second for a credential that has used up its burst. */
 const PER_SECOND = 200
@@ -24,10 +25,10 @@ export interface RefusalDelay {
 export class RefusalThrottle {
   readonly #nowMs: () => number
   /**
-   * The time at which each credential's next refusal is due, ignoring the burst. The least recently refused credential
-   * comes first. Keys are digests, because a client can send a long text as its credential.
+   * The time at which each credential's next refusal is due, ignoring the burst. Keys are digests, because a client can
+   * send a long text as its credential.
    */
-  readonly #dueMs = new Map<string, number>()
+  readonly #dueMs = new LruMap<number>(CREDENTIALS_MAX)
 
   constructor(nowMs: () => number) {
     this.#nowMs = nowMs
@@ -40,11 +41,8 @@ export class RefusalThrottle {
     const dueMs = Math.max(this.#dueMs.get(key) ?? 0, nowMs)
     const wantedMs = Math.max(0, dueMs - nowMs - (BURST * 1_000) / PER_SECOND)
     const delayMs = Math.min(wantedMs, DELAY_MAX_MS)
-    this.#dueMs.delete(key)
     // The due time stops growing at the longest delay, so a flood is forgotten that long after it ends.
     this.#dueMs.set(key, wantedMs < DELAY_MAX_MS ? dueMs + 1_000 / PER_SECOND : dueMs)
-    const [oldest] = this.#dueMs.keys()
-    if (this.#dueMs.size > CREDENTIALS_MAX && oldest !== undefined) this.#dueMs.delete(oldest)
     return { delayMs, closesConnection: wantedMs >= DELAY_MAX_MS }
   }
 }

@@ -57,7 +57,9 @@ const responderMiddleware =
     const exchange = new HonoExchange(context)
     context.set(EXCHANGE, exchange)
     const response = await respond(route, exchange.request, () => runNext(exchange, next))
-    context.res = exchange.toWebResponse(response, logger, context.env?.isUnmounted !== true)
+    // A route that a program added may call the app with a request of its own.
+    const isVisible = context.env?.isUnmounted !== true || context.env.original !== context.req.raw
+    context.res = exchange.toWebResponse(response, logger, isVisible)
   }
 
 const guardMiddleware =

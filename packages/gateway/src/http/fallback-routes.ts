@@ -1,5 +1,5 @@
+import { suggest } from '@dbcluster/base'
 import { DbClusterError } from '@dbcluster/protocol'
-import { suggest } from '../request/suggest.js'
 import { honoPath, type PublicRoute, type Route } from './route.js'
 
 const SHOWN_MAX_CHARS = 120

@@ -26,7 +26,7 @@ export interface ListenerBindings extends Required<GatewayEnv['Bindings']> {
    * Set by the gateway: its body, and the headers that the web response lacks. They are valid as long as the web response
    * still has the body `stream`.
    */
-  sent?: { readonly stream: ReadableStream | null} & Omit<FinalResponse, 'status'>
+  sent?: { readonly stream: ReadableStream | null } & Omit<FinalResponse, 'status'>
 }
 
 /** The state that the middleware and the handler of a route share. It converts from and to Hono's request and response. */

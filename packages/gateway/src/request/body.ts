@@ -1,6 +1,7 @@
 import { isAscii, isUtf8 } from 'node:buffer'
 import { DbClusterError, LIMITS } from '@dbcluster/protocol'
 import type { HttpRequest, RequestHeaders } from '../http/request.js'
+import type { SharedInterval } from './shared-interval.js'
 
 const JSON_TYPES: readonly string[] = ['application/json', 'application/vnd.dbcluster+json']
 
@@ -41,6 +42,8 @@ export interface BodyOptions {
   readonly maxBytes: number
   /** Called before each chunk is buffered. @throws when the memory limit is reached */
   readonly reserveBody: (bytes: number) => void
+  /** Runs the checks of the minimum rate. */
+  readonly rateChecks: SharedInterval
 }
 
 /** Time that a client has to send a body of any size. */
@@ -48,7 +51,7 @@ const READ_GRACE_MS = 10_000
 /** After the grace period, the client must keep up this rate: 0.5 Mbit/s. */
 const READ_MIN_BYTES_PER_MS = 64
 /** Interval between checks of that rate. */
-const RATE_CHECK_INTERVAL_MS = 1_000
+export const RATE_CHECK_INTERVAL_MS = 1_000
 
 /**
  * Reads a body as text. It enforces the size limit regardless of Content-Length, and a minimum rate.
@@ -61,7 +64,7 @@ export const readBody = async (request: HttpRequest, options: BodyOptions): Prom
 /** Reads a body as bytes, with the same limits as {@link readBody}. */
 export const readChunks = (
   { headers, openBody }: HttpRequest,
-  { maxBytes, reserveBody }: BodyOptions,
+  { maxBytes, reserveBody, rateChecks }: BodyOptions,
 ): Promise<readonly Uint8Array[]> =>
   new Promise((resolve, reject) => {
     const announced = Number(headers.get('content-length') ?? 0)
@@ -70,11 +73,12 @@ export const readChunks = (
     const chunks: Uint8Array[] = []
     let size = 0
     const startedAt = performance.now()
-    const timer = setInterval(() => {
+    const checkRate = (): void => {
       if (performance.now() - startedAt > READ_GRACE_MS + size / READ_MIN_BYTES_PER_MS) refuse(tooSlow())
-    }, RATE_CHECK_INTERVAL_MS)
+    }
+    rateChecks.add(checkRate)
     const refuse = (error: unknown): void => {
-      clearInterval(timer)
+      rateChecks.delete(checkRate)
       body.off('data', onData).pause()
       reject(error)
     }
@@ -89,7 +93,7 @@ export const readChunks = (
       }
     }
     const onEnd = (): void => {
-      clearInterval(timer)
+      rateChecks.delete(checkRate)
       resolve(chunks)
     }
     const onClose = (): void => {

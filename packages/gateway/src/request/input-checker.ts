@@ -1,7 +1,7 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import type { Static, TObject } from '@sinclair/typebox'
 import { Ajv2020, type ErrorObject, type ValidateFunction } from 'ajv/dist/2020.js'
-import { suggest } from './suggest.js'
+import { suggestField } from './suggest-field.js'
 
 /** The most problems that one error message lists. */
 const PROBLEMS_MAX = 10
@@ -52,7 +52,7 @@ const describe = (error: ErrorObject): string => {
     case 'additionalProperties': {
       const field = String(error.params.additionalProperty)
       const known = Object.keys(error.parentSchema?.properties ?? {})
-      const suggestion = suggest(field, known)
+      const suggestion = suggestField(field, known)
       const where = path === '' ? '' : ` in ${path}`
       return `unknown field ${show(field)}${where}${suggestion === undefined ? '' : `; did you mean "${suggestion}"?`}`
     }
@@ -64,7 +64,7 @@ const describe = (error: ErrorObject): string => {
       return `${subject} must be ${article(String(error.params.type))}, not ${kindOf(error.data)}`
     case 'enum': {
       const allowed = (error.params.allowedValues as readonly unknown[]).map(String)
-      const suggestion = typeof error.data === 'string' ? suggest(error.data, allowed) : undefined
+      const suggestion = typeof error.data === 'string' ? suggestField(error.data, allowed) : undefined
       const actual = typeof error.data === 'string' ? show(error.data) : kindOf(error.data)
       return `${subject} must be one of ${allowed.join(', ')}, not ${actual}${suggestion === undefined ? '' : `; did you mean "${suggestion}"?`}`
     }

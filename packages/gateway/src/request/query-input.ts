@@ -1,6 +1,6 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import type { TObject } from '@sinclair/typebox'
-import { suggest } from './suggest.js'
+import { suggestField } from './suggest-field.js'
 
 /** Parses a query string. @throws DbClusterError `INVALID_REQUEST` for an unknown or repeated parameter */
 export const queryInput = (search: string, { properties }: TObject): Readonly<Record<string, unknown>> => {
@@ -9,7 +9,7 @@ export const queryInput = (search: string, { properties }: TObject): Readonly<Re
   for (const name of parameters.keys()) {
     const shown = JSON.stringify(name.slice(0, 60))
     if (!known.includes(name)) {
-      const suggestion = suggest(name, known)
+      const suggestion = suggestField(name, known)
       const message = `unknown query parameter ${shown}${suggestion === undefined ? '' : `; did you mean "${suggestion}"?`}`
       throw new DbClusterError('INVALID_REQUEST', message, {
         hint: known.length === 0 ? 'this endpoint takes none' : `it takes ${known.join(', ')}`,
