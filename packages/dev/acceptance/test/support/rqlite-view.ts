@@ -58,3 +58,9 @@ export const pastNode = async (
   })
   return ((await response.json()) as { readonly results: readonly unknown[] }).results
 }
+
+/** The Raft term of this replica, and whether it leads. */
+export const raftStateOf = async (rqlited: RqlitedRef): Promise<{ readonly term: number; readonly leads: boolean }> => {
+  const { raft } = (await ask(rqlited, '/status?key=store')) as { readonly raft: { term: number; state: string } }
+  return { term: Number(raft.term), leads: raft.state === 'Leader' }
+}

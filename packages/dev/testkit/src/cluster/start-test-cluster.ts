@@ -51,10 +51,11 @@ const build = async (init: TestClusterInit, { directory, onStop, stop }: Surroun
   const own = createApiKey({ app: APP, scope: 'admin' })
   const created = Object.entries(init.keys ?? {}).map(([name, key]) => [name, createApiKey(key)] as const)
   const [control, ...ranges] = await findRanges(count, 2 * (init.databasesMax ?? MAX_DATABASES))
+  const libp2pPorts = Array.from({ length: count }, (_, index) => control.start + index)
   const nodes = Array.from({ length: count }, (_, index) => {
     const dataDir = join(directory, `node-${index}`)
     const configFile = join(directory, `node-${index}.yaml`)
-    const launcher = init.launcher?.(index) ?? []
+    const launcher = init.launcher?.(index, libp2pPorts) ?? []
     return new TestNode({ index, directory, dataDir, configFile, sets: init.sets ?? [], launcher })
   })
   const startNode = async (node: TestNode, bootstrapPeers: readonly string[]): Promise<void> => {
@@ -100,7 +101,7 @@ const build = async (init: TestClusterInit, { directory, onStop, stop }: Surroun
           bootstrapPeers: peers,
           networkKeyFile,
           sets: init.gatewaySets ?? [],
-          launcher: init.launcher?.(count) ?? [],
+          launcher: init.launcher?.(count, libp2pPorts) ?? [],
         })
   await gateway?.start()
   const theGateway = (): TestGateway => {
@@ -128,6 +129,7 @@ const build = async (init: TestClusterInit, { directory, onStop, stop }: Surroun
     },
     httpClient: () => keep(createClient({ url: theGateway().url, apiKey: own.key })),
     ask: (node, operation, options) => line.ask(nodes[node]?.peerId ?? '', operation, options),
+    answer: (node, operation) => line.answer(nodes[node]?.peerId ?? '', operation),
     settled,
     rqliteds: () => nodes.flatMap((node) => node.rqliteds().map((rqlited) => ({ ...rqlited, node: node.index }))),
     stop,

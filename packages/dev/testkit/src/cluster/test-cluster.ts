@@ -1,6 +1,6 @@
 import type { ApiKeyInit } from '@dbcluster/auth'
 import type { Client } from '@dbcluster/client'
-import type { OperationName, OperationResults } from '@dbcluster/protocol'
+import type { OperationName, OperationResults, ResultMeta } from '@dbcluster/protocol'
 import type { AskOptions, OperationOf } from './direct-line.js'
 import type { HttpHelper } from './http-helper.js'
 import type { TestGateway } from './test-gateway.js'
@@ -17,7 +17,7 @@ export interface TestClusterInit {
   /** Overrides for every node, as its `--set` takes them: `database.replication_factor=1`. */
   readonly sets?: readonly string[]
   /** A command that becomes the node after it, such as `['env', 'TZ=UTC0']`; the gateway has the last index. @default none */
-  readonly launcher?: (index: number) => readonly string[]
+  readonly launcher?: (index: number, libp2pPorts: readonly number[]) => readonly string[]
   /** Programs to start, such as those of an earlier release. @default as built in this repository */
   readonly programs?: { readonly node?: string; readonly gateway?: string }
   /** Overrides for the gateway. */
@@ -55,6 +55,11 @@ export interface TestCluster extends AsyncDisposable {
     operation: OperationOf<O>,
     options?: AskOptions,
   ): Promise<OperationResults[O]>
+  /** The same, with how it was served. @throws DbClusterError */
+  answer<O extends OperationName>(
+    node: number,
+    operation: OperationOf<O>,
+  ): Promise<{ readonly result: OperationResults[O]; readonly meta: ResultMeta }>
   /** Resolves when every running node is admitted and sees all running ones as healthy. */
   settled(): Promise<void>
   /** Living rqlited processes of all nodes, also of those that were killed. */
