@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events'
 import { setTimeout as pause } from 'node:timers/promises'
 import { DbClusterError } from '@dbcluster/protocol'
 
-type Listener = (error: DbClusterError) => void
+type DeadlineListener = (error: DbClusterError) => void
 
 /**
  * The time limit of one request. It also expires when the caller cancels the request. The `AbortSignal` is created on
@@ -12,7 +12,7 @@ export class Deadline {
   readonly #timeoutMs: number
   readonly #startedMs = performance.now()
   readonly #timer: NodeJS.Timeout
-  readonly #listeners = new Set<Listener>()
+  readonly #listeners = new Set<DeadlineListener>()
   #controller: AbortController | undefined
   #error: DbClusterError | undefined
 
@@ -55,7 +55,7 @@ export class Deadline {
   }
 
   /** Calls the listener when the deadline expires, or at once if it has expired. Returns a function that stops listening. */
-  onOver(listener: Listener): () => void {
+  onOver(listener: DeadlineListener): () => void {
     if (this.#error !== undefined) listener(this.#error)
     else this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)

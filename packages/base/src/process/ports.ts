@@ -13,7 +13,7 @@ export type Port = (events: PortEvents) => (batch: readonly unknown[]) => void
 
 /** One end of Node.js's IPC channel: `process` in the child, the `ChildProcess` in the parent. */
 export interface IpcEnd {
-  send?(message: object, callback: (error: Error | null) => void): unknown
+  send?(message: readonly unknown[], callback: (error: Error | null) => void): unknown
   on(event: 'message', listener: (message: unknown) => void): unknown
   on(event: 'disconnect', listener: () => void): unknown
 }
@@ -27,11 +27,11 @@ export const streamPort =
     return (batch) => batches.send(batch)
   }
 
-/** A connection over Node.js's IPC channel. It carries only what JSON can, and an undefined argument or result arrives as null. */
+/** A connection over Node.js's IPC channel. It carries only what JSON can, and an undefined argument or result arrives as null. Messages that are not arrays are left to other listeners. */
 export const ipcPort =
   (end: IpcEnd): Port =>
   ({ onBatch, onEnd }) => {
-    end.on('message', (batch) => onBatch(batch as readonly unknown[]))
+    end.on('message', (message) => Array.isArray(message) && onBatch(message))
     end.on('disconnect', () => onEnd())
     return (batch) => void end.send?.(batch, (error) => error !== null && onEnd(error))
   }

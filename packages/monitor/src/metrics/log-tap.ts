@@ -1,16 +1,16 @@
 import type { LogFields, Logger } from '@dbcluster/protocol'
 
-type Listener = (fields: LogFields) => void
+type LogListener = (fields: LogFields) => void
 
 /**
  * Lets metrics and the monitor follow what is logged, whatever the log's level. The messages of life-cycle events are fixed
  * (docs/troubleshooting.md), so the log and the graphs show the same events.
  */
 export class LogTap {
-  readonly #listeners = new Map<string, Listener[]>()
+  readonly #listeners = new Map<string, LogListener[]>()
 
   /** Calls the listener with the fields of each line that has this message. */
-  on(message: string, listener: Listener): void {
+  on(message: string, listener: LogListener): void {
     this.#listeners.set(message, [...(this.#listeners.get(message) ?? []), listener])
   }
 

@@ -4,7 +4,7 @@ import { ReadFailure } from '../read-failure.js'
 import type { DatabaseFile, ReadJob, ReadOutcome, ReadsJob } from '../types.js'
 import { type ReaderMethods, type ReadResponse, SLOW_READ_MS } from './messages.js'
 
-/** Reads that one process is request at a time. */
+/** The most reads in one batch for a process. */
 const BATCH_MAX = 16
 /** Rows pass through the heap of a process. */
 const HEAP_MIB = 256

@@ -1,12 +1,14 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import { Channel, ipcPort, type NoMethods } from '@dbcluster/base'
+import { Channel, type Handlers, type IpcEnd, ipcPort, type NoMethods } from '@dbcluster/base'
 import { createNodeProcessHost } from '../node-process-host.js'
 import type { ProcessExit, RunningProcess } from '../process-host.js'
+import { type EarlierReply, serveEarlierNode } from './serve-earlier-node.js'
 import type { SpawnerMethods } from './spawner-messages.js'
 
 /** The side of a Node.js IPC channel that a child process has: `process` itself. */
 export interface SpawnerChannel {
-  send?(message: object): unknown
+  /** A node that sends batches gets batches back. They are opaque JSON, and must be passed on unchanged. */
+  send?(message: EarlierReply): unknown
   on(event: 'message', listener: (message: unknown) => void): unknown
   on(event: 'disconnect', listener: () => void): unknown
 }
@@ -34,7 +36,7 @@ export const serveSpawner = (channel: SpawnerChannel, { end, isNodeThere, orphan
   const running = new Map<number, RunningProcess>()
   const exits = new Map<number, Promise<ProcessExit>>()
 
-  const node = new Channel<NoMethods, SpawnerMethods>(ipcPort(channel), {
+  const handlers: Handlers<SpawnerMethods> = {
     spawn: async ({ id, command }) => {
       const process = await host.spawn(command)
       running.set(id, process)
@@ -46,6 +48,11 @@ export const serveSpawner = (channel: SpawnerChannel, { end, isNodeThere, orphan
     },
     wait: async (id) => (await exits.get(id)?.finally(() => exits.delete(id))) ?? {},
     signal: ({ id, name }) => void running.get(id)?.signal(name),
+  }
+  const node = new Channel<NoMethods, SpawnerMethods>(ipcPort(channel as unknown as IpcEnd), handlers)
+  channel.on('message', (message) => {
+    if (!Array.isArray(message))
+      void serveEarlierNode(message, handlers, (reply) => node.isClosed || channel.send?.(reply))
   })
 
   const endOrphans = async (): Promise<void> => {
