@@ -7,6 +7,7 @@ import { type Answer, RecordingTransport } from './support/recording-transport.j
 
 const ORIGIN = 'https://app.example.com'
 const httpBody = (sql: string) => ({ database: 'users', sql })
+const batchBody = (sql: string) => ({ database: 'users', statements: [{ sql }] })
 const libsqlBody = (sql: string) => ({ requests: [{ type: 'execute', stmt: { sql } }, { type: 'close' }] })
 
 const answer: Answer = (operation) => {
@@ -48,6 +49,8 @@ const observe = async (way: 'shortcut' | 'hono', path: string, init: RequestInit
 describe.each([
   ['/v1/database/query', httpBody],
   ['/v1/database/exec', httpBody],
+  ['/v1/database/batch', batchBody],
+  ['/v1/database/transaction', batchBody],
   ['/v2/pipeline', libsqlBody],
   ['/v3/pipeline', libsqlBody],
   ['/db/users/v2/pipeline', libsqlBody],

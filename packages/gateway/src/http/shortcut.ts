@@ -7,6 +7,8 @@ import type { Route } from './route.js'
 const HOT_PATHS = [
   '/v1/database/query',
   '/v1/database/exec',
+  '/v1/database/batch',
+  '/v1/database/transaction',
   '/v2/pipeline',
   '/v3/pipeline',
   '/db/:database/v2/pipeline',
