@@ -7,15 +7,18 @@ import { type Answer, RecordingTransport } from './support/recording-transport.j
 
 const ORIGIN = 'https://app.example.com'
 const httpBody = (sql: string) => ({ database: 'users', sql })
-const batchBody = (sql: string) => ({ database: 'users', statements: [{ sql }] })
+const batchBody = (sql: string) => ({ database: 'users', queries: [{ sql }] })
 const libsqlBody = (sql: string) => ({ requests: [{ type: 'execute', stmt: { sql } }, { type: 'close' }] })
 
 const answer: Answer = (operation) => {
-  const sql = 'statement' in operation ? operation.statement.sql : ''
+  const [{ sql } = { sql: '' }] =
+    'statements' in operation ? operation.statements : 'statement' in operation ? [operation.statement] : []
   if (sql.includes('busy'))
     throw new DbClusterError('RATE_LIMITED', 'too many', { details: { limit: 5, remaining: 0 } })
   if (sql.includes('bug')) throw new Error('a bug')
-  return { columns: ['a'], rows: [[sql.includes('large') ? 'é'.repeat(100_000) : 1]], rowsAffected: 0, lastInsertId: 0 }
+  const rows = [[sql.includes('large') ? 'é'.repeat(100_000) : 1]]
+  const result = { columns: ['a'], rows, rowsAffected: 0, lastInsertId: 0 }
+  return 'statements' in operation ? { results: [result] } : result
 }
 
 const servers: GatewayServer[] = []

@@ -40,7 +40,13 @@ const twoNodes = ({ term = 2, level = 3 } = {}) => {
         return statements.map(() => ({ columns: [], rows: [], rowsAffected: 1, lastInsertId: 0 }))
       },
     }
-    const replica = { client, file: `/${peerId}`, raftId: raftIdOf(peerId), clusterId: 'c'.repeat(32), incarnation: '1' }
+    const replica = {
+      client,
+      file: `/${peerId}`,
+      raftId: raftIdOf(peerId),
+      clusterId: 'c'.repeat(32),
+      incarnation: '1',
+    }
     const world = createWorld({
       records: [recordOf(NAME, NODES)],
       replicas: { [NAME]: replica as unknown as HostedReplica },
@@ -153,6 +159,18 @@ describe('a follower', () => {
     const second = read()
     arrival.resolve()
     expect([await first, await second, await read()]).toEqual(['leader 2', 'leader 2', 'leader 2'])
+  })
+
+  test('does not open its file for a lease that arrives after the file was released', async () => {
+    const { read, follower, faults } = twoNodes()
+    const opened = jest.spyOn(follower.components.reader, 'applicationId')
+    const arrival = deferred()
+    faults.deliver = () => arrival.promise
+    const answer = read()
+    await settle()
+    await follower.service.releaseFile('/follower')
+    arrival.resolve()
+    expect([await answer, opened.mock.calls]).toEqual(['leader 1', []])
   })
 
   test("keeps the database awake on the leader's node while its lease lasts", async () => {

@@ -96,6 +96,27 @@ test.each([
   expect(other).toMatchObject({ rows: [['a']] })
 })
 
+test('a computed value, which may be of any size, is sent alone', async () => {
+  await together(execute('INSERT INTO t (name) VALUES (zeroblob(9)) RETURNING name'), execute('DELETE FROM t WHERE 0'))
+  expect(commits).toBe(2)
+})
+
+test('RETURNING * gives the value of a column that is renamed at the same moment', async () => {
+  const [, inserted] = await together(
+    execute('ALTER TABLE t RENAME COLUMN name TO title'),
+    execute("INSERT INTO t VALUES (5, 'a', NULL, NULL) RETURNING *"),
+  )
+  expect(inserted).toMatchObject({ rows: [[5, 'a', null, null]] })
+})
+
+test('a transaction whose rows are too large to be read does not claim to be applied', async () => {
+  const statements = [
+    { sql: 'INSERT INTO t (name) VALUES (zeroblob(20000000)) RETURNING name' },
+    { sql: "INSERT INTO t (name) VALUES ('first')" },
+  ]
+  expect(await together({ op: 'transaction', database: 'users', statements })).toEqual(['OUTCOME_UNKNOWN'])
+})
+
 test('RETURNING * has a column that was just added', async () => {
   await world.result(execute('ALTER TABLE t ADD COLUMN day DATE'))
   const [result] = await together(execute("INSERT INTO t (day) VALUES ('next week') RETURNING *"))

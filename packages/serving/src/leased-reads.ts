@@ -70,9 +70,15 @@ export class LeasedReads {
 
   async #read<O extends OperationName>(leases: Leases, read: Omit<LeasedRead, 'released'>): Promise<Answer<O>> {
     const released = { aborted: this.#table.isRevoked(read.lease) }
-    const answer = await leasedRead(this.#components, { released, ...read })
-    if (answer !== undefined) leases.served()
-    return answer as Answer<O>
+    let isLeftToNode = false
+    try {
+      const answer = await leasedRead(this.#components, { released, ...read })
+      isLeftToNode = answer === undefined
+      return answer as Answer<O>
+    } finally {
+      // A read that fails here counts for the rate limits too.
+      if (!isLeftToNode) leases.served()
+    }
   }
 }
 

@@ -171,7 +171,8 @@ describe('reads that may wait', () => {
   })
 
   it('are counted when the grant is renewed', async () => {
-    for (let read = 0; read < 3; read += 1) await rows()
+    for (let read = 0; read < 2; read += 1) await rows()
+    await expect(rows('SELECT ? FROM nowhere')).rejects.toMatchObject({ code: 'SQL_ERROR' })
     reads.revoke(join(directory, 'db.sqlite'))
     await rows()
     expect(asked.at(-1)?.requests).toBe(3)

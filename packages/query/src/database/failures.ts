@@ -7,9 +7,10 @@ import { lostRowsIn, type Marker, markerIn, RANDOM_ROWS_MAX } from '@dbcluster/s
  * The client's error for a failed write. After a timeout or a cancellation, rqlited or another node may still apply the write, so
  * its outcome is unknown. The network does not report whether a cancelled request had been sent.
  */
-export const writeFailure = (thrown: unknown, deadline: Deadline): DbClusterError => {
+export const writeFailure = (thrown: unknown, deadline: Deadline, isTransaction = false): DbClusterError => {
   const error = toDbClusterError(thrown)
-  if (error.code === 'RESULT_TOO_LARGE') return tooLarge('too many bytes to be read', true)
+  if (error.code === 'RESULT_TOO_LARGE')
+    return isTransaction ? unreadResult(error) : tooLarge('too many bytes to be read', true)
   if (error.code !== 'TIMEOUT' && error.code !== 'CANCELLED') return error
   if (outcomeOf(error) !== 'unknown') return deadline.error ?? error
   return new DbClusterError('OUTCOME_UNKNOWN', 'the request timed out during the write, which may have been applied', {
@@ -18,6 +19,18 @@ export const writeFailure = (thrown: unknown, deadline: Deadline): DbClusterErro
     cause: error,
   })
 }
+
+/** The part of the response that was not read may hold an error, which would have rolled the transaction back. */
+const unreadResult = (cause: DbClusterError): DbClusterError =>
+  new DbClusterError(
+    'OUTCOME_UNKNOWN',
+    'the rows of the transaction are too large to be read, so it may have been applied or not',
+    {
+      hint: 'read the data before you repeat the write, and let RETURNING give fewer or smaller columns',
+      details: { outcome: 'unknown' },
+      cause,
+    },
+  )
 
 /** The client's error for a failed read. A timeout is reported with the client's own time limit. */
 export const readFailure = (thrown: unknown, deadline: Deadline): DbClusterError => {

@@ -92,12 +92,12 @@ export class LocalDatabase {
   async lease(level: Consistency, deadline: Deadline, minLeftMs = 0): Promise<(ReadLease & HeldLease) | undefined> {
     if (this.#components.gates.isClosed(this.name)) return deadline.wait(this.#sleepingLease(level))
     const replica = this.requireRunning()
-    if (level === 'none' || !replica.follows) {
-      const lease = await leaseOf(replica, level, { deadline, minLeftMs })
-      if (lease !== undefined) return this.#held(lease)
-    }
-    if (level !== 'weak' || !replica.follows) return undefined
-    return this.#held(await this.#followerLease.acquire(replica, deadline, minLeftMs))
+    const released = this.#release.signal
+    let lease: ReadLease | undefined
+    if (level === 'none' || !replica.follows) lease = await leaseOf(replica, level, { deadline, minLeftMs })
+    if (lease === undefined && level === 'weak' && replica.follows)
+      lease = await this.#followerLease.acquire(replica, deadline, minLeftMs)
+    return lease && { released, ...lease }
   }
 
   /**
@@ -106,42 +106,40 @@ export class LocalDatabase {
    * @throws DbClusterError as {@link lease} does
    */
   async leaseForWrite(level: Consistency, deadline: Deadline): Promise<HeldLease> {
-    const lease = this.#held(await leaseOf(this.requireRunning(), level, { deadline, minLeftMs: 0 }))
+    const released = this.#release.signal
+    const lease = await leaseOf(this.requireRunning(), level, { deadline, minLeftMs: 0 })
     if (lease === undefined) throw notLeader(this.name)
-    return lease
+    return { file: lease.file, released }
   }
 
   /**
-   * Sends statements that write, as one entry of the Raft log. No other code sends writes.
-   * @throws DbClusterError `OUTCOME_UNKNOWN` if they may have been applied; any other error means that they were not
+   * Sends statements that write, as one entry of the Raft log. No other code sends writes. If a result of a transaction has an
+   * error, nothing was applied: open transactions try their statements that way.
+   * @throws DbClusterError `OUTCOME_UNKNOWN` if they may have been applied; `RESULT_TOO_LARGE` if they were
    */
   async commit(statements: readonly RqliteStatement[], options: CommitOptions): Promise<readonly RqliteResult[]> {
     const { deadline, viaFollower = false, transaction = false, returnsRows = false } = options
     const replica = this.requireRunning()
     let sentAtMs: number | undefined
-    let results: readonly RqliteResult[] | undefined
+    let hasSucceeded = false
     try {
       await this.#grantor.beginWrite(viaFollower ? undefined : replica, deadline)
       deadline.check()
       const { signal } = deadline
       const timeoutMs = Math.max(1, Math.ceil(deadline.leftMs()))
       sentAtMs = monotonicMs()
-      results = await replica.client.execute(statements, {
-        transaction,
-        returnsRows,
-        forward: viaFollower,
-        signal,
-        timeoutMs,
-      })
+      const call = { transaction, returnsRows, forward: viaFollower, signal, timeoutMs }
+      const results = await replica.client.execute(statements, call)
+      hasSucceeded = true
+      return results
     } catch (error) {
-      throw sentAtMs === undefined ? error : writeFailure(error, deadline)
+      throw sentAtMs === undefined ? error : writeFailure(error, deadline, transaction)
     } finally {
-      replica.appliedEntry(results === undefined || viaFollower ? undefined : sentAtMs)
-      this.#grantor.endWrite(sentAtMs === undefined || results !== undefined)
+      replica.appliedEntry(hasSucceeded && !viaFollower ? sentAtMs : undefined)
+      this.#grantor.endWrite(hasSucceeded || sentAtMs === undefined)
+      // The leader's node may be alive and cut off from this one. It knows nothing of this write, so its leases must expire.
+      if (viaFollower && sentAtMs !== undefined) await waitUntil(monotonicMs() + LEASE_MS + CLOCK_MARGIN_MS)
     }
-    // The leader's node may be alive and cut off from this one. It knows nothing of this write, so its leases must expire.
-    if (viaFollower) await waitUntil(monotonicMs() + LEASE_MS + CLOCK_MARGIN_MS)
-    return results
   }
 
   /**
@@ -151,7 +149,7 @@ export class LocalDatabase {
   async lend(level: Consistency, deadline: Deadline, holder?: LeaseHolder): Promise<ReadLease | undefined> {
     const revocations = this.#revocations
     const lease = await this.lease(level, deadline, RENEW_MS)
-    if (lease === undefined || revocations !== this.#revocations) return undefined
+    if (lease === undefined || lease.released.aborted || revocations !== this.#revocations) return undefined
     if (holder === undefined) return lease.role === 'follower' ? undefined : lease
     this.#processes.add(holder, lease.untilMs, () => holder.revoke(this.path))
     return lease
@@ -159,7 +157,7 @@ export class LocalDatabase {
 
   /** A lease for the node of a follower, if the replica here leads. */
   grant(peerId: string, deadline: Deadline): Promise<LeaseOffer | undefined> {
-    return this.#grantor.grant(peerId, this.requireRunning(), deadline)
+    return this.#grantor.grant(peerId, this.requireRunning(), { deadline, released: this.#release.signal })
   }
 
   /** The leader's node is about to write. Resolves when no process of this node uses an earlier lease. */
@@ -188,10 +186,12 @@ export class LocalDatabase {
     return lease.released.aborted || stopped !== lease.stopped ? undefined : running
   }
 
-  /** rqlited is about to open, close or replace the file. Ends all leases of this process, and resolves when no job uses the file. */
+  /** rqlited is about to open, close or replace the file. Ends its leases, and resolves when no job uses the file. */
   async release(): Promise<void> {
     this.#release.abort()
     this.#release = new AbortController()
+    this.#followerLease.revoke()
+    this.#grantor.revokeSoon()
     this.schema.clear()
     await Promise.allSettled(this.#jobs)
   }
@@ -200,10 +200,6 @@ export class LocalDatabase {
     const released = this.#release.signal
     const lease = await sleepingLease(this.#components, this.name, level)
     return lease === undefined || released.aborted ? undefined : { released, ...lease }
-  }
-
-  #held(lease: ReadLease | undefined): (ReadLease & HeldLease) | undefined {
-    return lease && { released: this.#release.signal, ...lease }
   }
 }
 

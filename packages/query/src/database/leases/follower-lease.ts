@@ -1,5 +1,5 @@
 import { type Deadline, monotonicMs } from '@dbcluster/base'
-import { createChecker, LeaseOfferSchema, toDbClusterError } from '@dbcluster/protocol'
+import { createChecker, type LeaseOffer, LeaseOfferSchema, toDbClusterError } from '@dbcluster/protocol'
 import type { DatabaseComponents } from '../components.js'
 import { historyOf, nodeOf } from '../placement.js'
 import { hasLeases, QUIET_MS, sendLeaseMessage, versionOf } from './lease-messages.js'
@@ -58,29 +58,30 @@ export class FollowerLease {
 
   async #renew(replica: RunningReplica): Promise<void> {
     const revocations = this.#revocations
-    const lease = await this.#request(replica).catch((error: unknown) => {
+    const requestedAtMs = monotonicMs()
+    const offer = await this.#request(replica).catch((error: unknown) => {
       if (NOT_THE_LEADER.has(toDbClusterError(error).code)) replica.forget()
-      return undefined
     })
     this.#renewal = undefined
+    // After a release, the file must not even be opened.
     if (revocations !== this.#revocations) return
-    this.#lease = lease
-    this.#retryAtMs = lease === undefined ? monotonicMs() + RETRY_MS : undefined
+    this.#lease = offers.is(offer) ? this.#accept(replica, offer, requestedAtMs) : undefined
+    this.#retryAtMs = this.#lease === undefined ? monotonicMs() + RETRY_MS : undefined
   }
 
-  async #request(replica: RunningReplica): Promise<ReadLease | undefined> {
+  async #request(replica: RunningReplica): Promise<unknown> {
     const { coordinator, network } = this.#components
     const record = coordinator.database(this.#name)
     const leader = record && nodeOf(record, replica.lastView?.raft.leaderId)
     if (record === undefined || leader === undefined || !network.connectedPeers().includes(leader)) return undefined
-    // An empty file has the version 0, like a database that was never written to. So the version alone is not enough.
     void replica.catchUp()
-    const requestedAtMs = monotonicMs()
-    const message = { type: 'acquire', name: this.#name, ...historyOf(record) } as const
-    const offer = await sendLeaseMessage(this.#components, leader, message)
-    if (!offers.is(offer) || !replica.hasCaughtUp) return undefined
+    return sendLeaseMessage(this.#components, leader, { type: 'acquire', name: this.#name, ...historyOf(record) })
+  }
+
+  #accept(replica: RunningReplica, { term, version, forMs }: LeaseOffer, requestedAtMs: number): ReadLease | undefined {
     const file = replica.followerFile()
-    if (versionOf(this.#components, file) !== offer.version) return undefined
-    return { role: 'follower', file, term: offer.term, untilMs: requestedAtMs + Math.min(offer.forMs, LEASE_MS) }
+    // An empty file has the version 0, like a database that was never written to. So the version alone is not enough.
+    if (!replica.hasCaughtUp || versionOf(this.#components, file) !== version) return undefined
+    return { role: 'follower', file, term, untilMs: requestedAtMs + Math.min(forMs, LEASE_MS) }
   }
 }

@@ -5,7 +5,7 @@ import { notLeader } from '../failures.js'
 import { holdersOf } from '../placement.js'
 import { LeaseHolders } from './lease-holders.js'
 import { hasLeases, QUIET_MS, sendLeaseMessage, versionOf } from './lease-messages.js'
-import { LEASE_MS, RENEW_MS } from './read-lease.js'
+import { type HeldLease, LEASE_MS, RENEW_MS } from './read-lease.js'
 import type { RunningReplica } from './running-replica.js'
 
 /** The leader's node waits this much longer for a lease to expire, because the follower's clock may run slower. */
@@ -38,7 +38,11 @@ export class LeaseGrantor {
    * @returns undefined if the database was written to a moment ago
    * @throws DbClusterError `NOT_LEADER`, and why the replica does not answer
    */
-  async grant(peerId: string, replica: RunningReplica, deadline: Deadline): Promise<LeaseOffer | undefined> {
+  async grant(
+    peerId: string,
+    replica: RunningReplica,
+    { deadline, released }: { readonly deadline: Deadline } & Pick<HeldLease, 'released'>,
+  ): Promise<LeaseOffer | undefined> {
     if (!this.#isQuiet()) return undefined
     const failedWrites = this.#failedWrites
     if (this.#settledWrites < failedWrites) {
@@ -48,7 +52,7 @@ export class LeaseGrantor {
     const lease = await replica.leaderLease(deadline, RENEW_MS)
     if (lease === undefined) throw notLeader(this.#name)
     // No write can begin between this check and the end of the function.
-    if (!this.#isQuiet() || this.#settledWrites < this.#failedWrites) return undefined
+    if (released.aborted || !this.#isQuiet() || this.#settledWrites < this.#failedWrites) return undefined
     const version = versionOf(this.#components, lease.file)
     if (version === undefined) return undefined
     this.#addFollower(peerId, lease.untilMs)
@@ -61,12 +65,19 @@ export class LeaseGrantor {
    */
   async beginWrite(replica: RunningReplica | undefined, deadline: Deadline): Promise<void> {
     this.#writesInFlight += 1
-    const view = replica?.lastView?.raft.isLeader === true ? replica.lastView : await replica?.viewNow(deadline)
+    // The replica may have been elected since it was last seen following.
+    if (replica?.lastView?.raft.isLeader === false) replica.forget()
+    const view = replica?.lastView ?? (await replica?.viewNow(deadline))
     if (view?.raft.isLeader === true && view.raft.term !== this.#term) {
       this.#term = view.raft.term
       if (view.raft.term > FIRST_TERM) this.#inheritLeases(view.sinceMs + LEASE_MS)
     }
     await this.#followers.revoke()
+  }
+
+  /** Revokes the leases without waiting for it. The replica stops, perhaps because its database was deleted or replaced. */
+  revokeSoon(): void {
+    void this.#followers.revoke()
   }
 
   /** @param isSettled false if the write may still be applied */

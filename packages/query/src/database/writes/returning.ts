@@ -3,7 +3,6 @@ import type { RqliteResult } from '@dbcluster/rqlite'
 import {
   decodeExactRow,
   exactValue,
-  quoteIdentifier,
   type StatementPlan,
   significantTokens,
   storageClasses,
@@ -28,6 +27,11 @@ const COLUMN = /^(?:\*|(?:(?:\w+|"[^"]+"|`[^`]+`)\.)?(?:[a-z_]\w*|"[^"]+"|`[^`]+
 /** Rows that were in the database before. Texts in quotes match too, and then the statement is sent alone. */
 const OTHER_ROWS = /\bselect\b|\bdo\s+update\b/i
 
+/** Words before a parenthesis that make no large or infinite value. */
+const SMALL_FUNCTIONS: ReadonlySet<string> = new Set(
+  'conflict date datetime julianday json lower strftime time unixepoch upper'.split(' '),
+)
+
 /**
  * Whether an INSERT returns only columns of the rows that it brings, as ORMs ask for. Such a result is about as small as the statement.
  * The usual ways to an infinite REAL, which rqlite cannot send, are excluded too.
@@ -35,12 +39,17 @@ const OTHER_ROWS = /\bselect\b|\bdo\s+update\b/i
 export const returnsOwnRows = ({ plan, args = [] }: CheckedStatement): boolean => {
   const clause = plan.isInsert && !OTHER_ROWS.test(plan.sql) ? returningOf(plan) : undefined
   if (clause === undefined || !clause.expressions.every((expression) => COLUMN.test(expression))) return false
-  const values = plan.sql.slice(0, clause.start)
-  const mayOverflow = ({ type, start, end }: Token): boolean => {
-    const text = values.slice(start, end)
-    return text === '*' || text === '/' || isInfinite(type === 'string' ? text.slice(1, -1) : text)
+  const tokens = significantTokens(plan.sql.slice(0, clause.start))
+  const texts = tokens.map(({ type, start, end }) =>
+    type === 'string' ? plan.sql.slice(start + 1, end - 1) : plan.sql.slice(start, end).toLowerCase(),
+  )
+  const valuesAt = texts.indexOf('values')
+  const computes = ({ type }: Token, at: number): boolean => {
+    const text = texts[at] ?? ''
+    const isCall = at > valuesAt && (type === 'word' || type === 'quoted') && tokens[at + 1]?.type === 'lparen'
+    return isCall ? !SMALL_FUNCTIONS.has(text) : text === '*' || text === '/'
   }
-  return !Object.values(args).some(isInfinite) && !significantTokens(values).some(mayOverflow)
+  return !tokens.some(computes) && ![...texts, ...Object.values(args)].some(isInfinite)
 }
 
 /** A column with a numeric type stores the text `9e999` as infinity too. */
@@ -57,7 +66,7 @@ export const exactReturning = (plan: StatementPlan, columns: readonly string[]):
   const clause = returningOf(plan)
   if (clause === undefined || plan.parameters.uses.some(({ start }) => start > clause.start)) return undefined
   const expressions = clause.expressions.flatMap((expression) =>
-    expression === '*' ? columns.map(quoteIdentifier) : [`(${expression})`],
+    expression === '*' ? columns.map(asColumn) : [`(${expression})`],
   )
   const { length } = expressions
   if (length === 0 || length > MAX_COLUMNS) return undefined
@@ -73,6 +82,9 @@ export const exactReturning = (plan: StatementPlan, columns: readonly string[]):
   }
   return { plan: { ...plan, sql: `${plan.sql}\n,${[...values, storageClasses(expressions)].join(',')}` }, decode }
 }
+
+/** If the column has just been renamed, SQLite refuses a name in backticks. It would take one in double quotes for a text. */
+const asColumn = (name: string): string => `\`${name.replaceAll('`', '``')}\``
 
 /**
  * What RETURNING gives, one text per column, aliases left out. It is a reserved word: outside of parentheses it can only be the clause,
