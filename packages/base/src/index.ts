@@ -1,4 +1,5 @@
 export { type Backoff, backoffMs, withJitter } from './backoff.js'
+export { BurstDetector } from './burst-detector.js'
 export { Deadline } from './deadline.js'
 export { type DiskSpace, diskSpace, freeBytes } from './disk-space.js'
 export { LruMap, type LruMapInit } from './lru-map.js'

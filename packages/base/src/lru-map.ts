@@ -17,6 +17,8 @@ export class LruMap<V> {
   readonly #entriesMax: number
   readonly #init: LruMapInit<V>
   #totalSize = 0
+  /** Moving an entry makes V8 rebuild a small map, so the last one stays where it is. */
+  #newest: string | undefined
 
   constructor(entriesMax: number, init: LruMapInit<V> = {}) {
     this.#entriesMax = entriesMax
@@ -26,9 +28,10 @@ export class LruMap<V> {
   /** Returns the value and marks it as the most recently used. */
   get(key: string): V | undefined {
     const value = this.#entries.get(key)
-    if (value === undefined) return undefined
+    if (value === undefined || key === this.#newest) return value
     this.#entries.delete(key)
     this.#entries.set(key, value)
+    this.#newest = key
     return value
   }
 
@@ -44,6 +47,7 @@ export class LruMap<V> {
     this.delete(key)
     if (added > sizeMax) return
     this.#entries.set(key, value)
+    this.#newest = key
     this.#totalSize += added
     while (this.#entries.size > this.#entriesMax || this.#totalSize > sizeMax) {
       const [oldest] = this.#entries

@@ -2,7 +2,7 @@ import { Deadline, monotonicMs } from '@dbcluster/base'
 import { DbClusterError, LEASE_PROTOCOL, type Operation } from '@dbcluster/protocol'
 import type { HostedReplica, RaftView } from '@dbcluster/rqlite'
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals'
-import { LEASE_MS } from '../src/database/leases/read-lease.js'
+import { BUSY_READS, LEASE_MS } from '../src/database/leases/read-lease.js'
 import { LocalDatabase } from '../src/database/local-database.js'
 import { CREDENTIAL, createWorld, raftIdOf, recordOf } from './support/world.js'
 
@@ -76,10 +76,16 @@ const twoNodes = ({ term = 2, level = 3 } = {}) => {
   }
   const nodes = { leader: node('leader'), follower: node('follower') }
   /** The node that answers a read at the follower's node, and the value. */
-  const read = async (operation: Operation = READ): Promise<string> => {
+  const readOnce = async (operation: Operation = READ): Promise<string> => {
     const response = await nodes.follower.ask(operation)
     if (!response.ok) throw response.error
     return `${response.meta.servedBy} ${(response.result as { rows: number[][] }).rows[0]?.[0]}`
+  }
+  /** The same while the database is busy. */
+  const read = async (operation?: Operation): Promise<string> => {
+    const stale = { ...READ, consistency: 'none' } as Operation
+    for (let count = 0; count < BUSY_READS; count += 1) await nodes.follower.ask(stale, { hops: 1 })
+    return readOnce(operation)
   }
   /** Starts a write at the leader's node. */
   const write = () => {
@@ -89,7 +95,7 @@ const twoNodes = ({ term = 2, level = 3 } = {}) => {
     })
     return state
   }
-  return { ...nodes, files, events, faults, read, write }
+  return { ...nodes, files, events, faults, read, readOnce, write }
 }
 
 const deferred = () => {
@@ -108,6 +114,15 @@ describe('a follower', () => {
     expect(await Promise.all([read(), read(), read()])).toEqual(['follower 1', 'follower 1', 'follower 1'])
     expect(await read()).toBe('follower 1')
     expect(events.filter((event) => event === 'acquire')).toHaveLength(1)
+  })
+
+  test('forwards occasional reads, for which a lease would not pay', async () => {
+    const { readOnce, events } = twoNodes()
+    for (let count = 0; count < 2 * BUSY_READS; count += 1) {
+      expect(await readOnce()).toBe('leader 1')
+      await elapse(LEASE_MS / 2)
+    }
+    expect(events).not.toContain('acquire')
   })
 
   test.each<[string, Partial<Operation>]>([
@@ -142,9 +157,10 @@ describe('a follower', () => {
   })
 
   test('forwards reads until it has applied its log, because an empty file can have the same version', async () => {
-    const { read, faults } = twoNodes()
+    const { readOnce, faults, events } = twoNodes()
     faults.isReady = false
-    expect(await read()).toBe('leader 1')
+    for (let count = 0; count <= BUSY_READS; count += 1) expect(await readOnce()).toBe('leader 1')
+    expect(events).toContain('acquire')
   })
 
   test('drops a lease that arrives after its revocation', async () => {

@@ -7,6 +7,8 @@ import { type Leases, LeaseTable, type RequestLease } from './leases.js'
 /** What a serving process answers reads with. */
 export interface LeasedReadsComponents extends LeasedReadComponents {
   readonly requestLease: RequestLease
+  /** Reads within 100 ms that go to the node before a lease is requested. @default 3 */
+  readonly busyReads?: number
 }
 
 type Answer<O extends OperationName> = TransportAnswer<O> | undefined
@@ -22,7 +24,7 @@ export class LeasedReads {
 
   constructor(components: LeasedReadsComponents) {
     this.#components = components
-    this.#table = new LeaseTable(components.requestLease)
+    this.#table = new LeaseTable(components.requestLease, components.busyReads)
   }
 
   /** The rows of a query that takes microseconds, if this process holds a lease. It needs no timer and no signal. */
@@ -49,7 +51,7 @@ export class LeasedReads {
     const { credential, timeoutMs, signal } = options
     const startedMs = performance.now()
     const leases = this.#table.of(credential, operation.database)
-    if (!needsBarrier(level) && leases.isRefused()) return undefined
+    if (!needsBarrier(level) && !leases.isAvailable()) return undefined
     const deadline = new Deadline(timeoutMs)
     if (signal?.aborted === true) deadline.cancel()
     signal?.addEventListener('abort', deadline.cancel, { once: true })

@@ -1,4 +1,4 @@
-import { LruMap, monotonicMs } from '@dbcluster/base'
+import { BurstDetector, LruMap, monotonicMs } from '@dbcluster/base'
 import type { GrantedLease, LeaseRequest } from '@dbcluster/query'
 
 /** Pairs of credential and database whose leases are kept. The least recently used one is dropped first. */
@@ -12,19 +12,24 @@ const RETRY_MS = 100
 /** The same for `strong` reads. Only the leader's node grants those, and leaders change seldom. */
 const PROVEN_RETRY_MS = 500
 
+/** A lease pays after this many reads within this time. Fewer reads are cheaper to send to the node. */
+const BUSY = { reads: 3, withinMs: 100 } as const
+
 /** Requests a lease from the node. Never rejects. */
 export type RequestLease = (request: LeaseRequest) => Promise<GrantedLease | undefined>
 
 /** The leases of this process. */
 export class LeaseTable {
   readonly request: RequestLease
+  readonly busyReads: number
   readonly #leases = new LruMap<Leases>(LEASES_MAX)
   /** When the leases on each file were last revoked, by `monotonicMs`. */
   readonly #revokedAtMs = new LruMap<number>(FILES_MAX)
   #lastRevokedAtMs = Number.NEGATIVE_INFINITY
 
-  constructor(request: RequestLease) {
+  constructor(request: RequestLease, busyReads: number = BUSY.reads) {
     this.request = request
+    this.busyReads = busyReads
   }
 
   of(credential: string | undefined, database: string): Leases {
@@ -43,7 +48,9 @@ export class LeaseTable {
   }
 
   isRevoked({ file, sinceMs }: GrantedLease): boolean {
-    return sinceMs <= this.#lastRevokedAtMs && sinceMs <= (this.#revokedAtMs.get(file.path) ?? Number.NEGATIVE_INFINITY)
+    return (
+      sinceMs <= this.#lastRevokedAtMs && sinceMs <= (this.#revokedAtMs.peek(file.path) ?? Number.NEGATIVE_INFINITY)
+    )
   }
 }
 
@@ -51,6 +58,7 @@ export class LeaseTable {
 export class Leases {
   readonly #table: LeaseTable
   readonly #subject: Pick<LeaseRequest, 'credential' | 'database'>
+  readonly #reads: BurstDetector
   #lease: GrantedLease | undefined
   /** Requests that were answered here, and that the node has not counted yet. */
   #served = 0
@@ -63,18 +71,23 @@ export class Leases {
   constructor(table: LeaseTable, subject: Pick<LeaseRequest, 'credential' | 'database'>) {
     this.#table = table
     this.#subject = subject
+    this.#reads = new BurstDetector(table.busyReads, BUSY.withinMs)
   }
 
-  /** The lease for a read that arrives now, if there is one. Starts its renewal in time, so that later reads need not wait. */
+  /** The lease for a read that arrives now, if there is one. While reads come often, this requests the next lease in time. */
   current(nowMs = monotonicMs()): GrantedLease | undefined {
     const lease = this.#validAt(nowMs)
-    if ((lease?.untilMs ?? 0) - nowMs < RENEW_MS && (this.#retryAtMs ?? nowMs) <= nowMs) this.#renewal ??= this.#renew()
+    const isDue = (lease?.untilMs ?? 0) - nowMs < RENEW_MS && (this.#retryAtMs ?? nowMs) <= nowMs
+    if (isDue && this.#reads.isBurst(nowMs)) this.#renewal ??= this.#renew()
     return lease
   }
 
-  /** Whether the node has refused the last request. A read should then not wait for the next one, which this call may send. */
-  isRefused(): boolean {
-    return this.current() === undefined && this.#retryAtMs !== undefined
+  /** Whether a read has a lease, or should wait for one. If not, it goes to the node, and counts as a reason for the next lease. */
+  isAvailable(): boolean {
+    const nowMs = monotonicMs()
+    if (this.current(nowMs) !== undefined || (this.#renewal !== undefined && this.#retryAtMs === undefined)) return true
+    this.#reads.record(nowMs)
+    return false
   }
 
   /** The current lease, or else the next one. */
@@ -93,6 +106,7 @@ export class Leases {
 
   served(): void {
     this.#served += 1
+    this.#reads.record(monotonicMs())
   }
 
   #validAt(atMs: number): GrantedLease | undefined {

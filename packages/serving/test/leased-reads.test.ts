@@ -8,7 +8,7 @@ import { type GrantedLease, type LeaseRequest, monotonicMs } from '@dbcluster/qu
 import { FileReader } from '@dbcluster/reader'
 import { readerProgram } from '@dbcluster/reader/test-program'
 import { createSqlPlanner } from '@dbcluster/sql'
-import { afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals'
+import { afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
 import { LeasedReads } from '../src/leased-reads.js'
 
@@ -49,6 +49,7 @@ beforeEach(() => {
   reader = new FileReader({ program, processesMax: 1 })
   reads = new LeasedReads({
     reader,
+    busyReads: 0,
     planner: createSqlPlanner(),
     usage: { count: (_account, request) => void counted.push(request), countRequest: () => undefined },
     requestLease: async (request) => {
@@ -61,6 +62,7 @@ beforeEach(() => {
 })
 
 afterEach(async () => {
+  jest.useRealTimers()
   await reader.close()
   writer.close()
   rmSync(directory, { recursive: true, force: true })
@@ -162,6 +164,18 @@ describe('reads at once', () => {
     expect(await rowsNow()).toBeUndefined()
     expect(await rows()).toBeUndefined()
   })
+})
+
+it('sends occasional reads to the node, and requests a lease when they come often', async () => {
+  jest.useFakeTimers({ doNotFake: ['setImmediate', 'nextTick'] })
+  const requestLease = jest.fn(async () => grant())
+  reads = new LeasedReads({ reader, planner: createSqlPlanner(), requestLease })
+  for (let read = 0; read < 5; read += 1) {
+    jest.advanceTimersByTime(60)
+    expect(await rows()).toBeUndefined()
+  }
+  expect(requestLease).not.toHaveBeenCalled()
+  expect([await rows(), await rows()]).toEqual([undefined, ALICE])
 })
 
 describe('reads that may wait', () => {

@@ -182,6 +182,7 @@ it('has ended the reads of a file when release resolves, and answers them by way
   const serving = create(1)
   const url = await serving.start()
   grant = grantFor(path)
+  await untilLeased(url)
   const name = ask(url, ENDLESS)
   const readers = () => pids().flatMap(childrenOf)
   await until(() => readers().some((pid) => hasOpen(pid, path)))
@@ -197,7 +198,7 @@ it('kills a process that hangs when a file must be released', async () => {
   const serving = create(1)
   const url = await serving.start()
   grant = grantFor(path)
-  await until(async () => (await ask(url)) === 'from the file')
+  await untilLeased(url)
   const [hanging = 0] = pids()
   process.kill(hanging, 'SIGSTOP')
   await serving.release(path)
@@ -212,6 +213,10 @@ const connectTo = (url: string): Promise<string | undefined> =>
     socket.once('error', ({ code }: NodeJS.ErrnoException) => resolve(code))
     socket.once('close', () => resolve(undefined))
   })
+
+/** A process requests a lease only when reads come often. */
+const untilLeased = (url: string) =>
+  until(async () => (await Promise.all([1, 2, 3, 4].map(() => ask(url)))).includes('from the file'))
 
 const writtenFile = () => {
   const directory = mkdtempSync(join(tmpdir(), 'dbcluster-serving-'))
@@ -251,6 +256,7 @@ it('leaves no reader at an endless read when the process that asked for it is ki
   const { path, close } = writtenFile()
   const url = await create(1).start()
   grant = grantFor(path)
+  await untilLeased(url)
   ask(url, ENDLESS).catch(() => undefined)
   const readers = () => pids().flatMap(childrenOf)
   await until(() => readers().some((pid) => hasOpen(pid, path)))

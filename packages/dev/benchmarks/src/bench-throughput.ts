@@ -13,8 +13,8 @@ import { MANY_DATABASES } from './throughput/workloads.js'
 
 /** How often the short check repeats all rounds while a ratio is far below its goal: something else may have used the machine. */
 const MEASURED_AGAIN = 2
-/** Programs in JavaScript are compiled while they run: a node that has served for a few seconds takes half the time. */
-const WARM_UP = { connections: 64, seconds: 3, bareSeconds: 0.3 } as const
+/** V8 compiles the code of a workload while it runs. On two cores that takes up to 10 s, and throughput doubles meanwhile. */
+const WARM_UP = { connections: 64, seconds: 2, turnsMax: 6, riseMin: 1.1, bareSeconds: 0.3 } as const
 /** Each of the many databases gets only a small share of a turn's requests. */
 const MANY_TIMES_LONGER = 4
 
@@ -53,8 +53,7 @@ const measure = async (
   const runWarm = async (cell: Cell): Promise<TurnReport> => {
     const [name, load] = [clusterOf(cell.target), `${cell.workload} ${cell.target}`]
     if ((await clusters.switchTo(name)) || !warm.has(load)) {
-      const warmUpSeconds = name === 'ours' || cell.workload === 'many' ? WARM_UP.seconds : WARM_UP.bareSeconds
-      await run({ ...cell, connections: WARM_UP.connections }, warmUpSeconds)
+      await warmUp((seconds) => run({ ...cell, connections: WARM_UP.connections }, seconds), cell)
       warm.add(load)
     }
     return run(cell, cell.workload === 'many' ? MANY_TIMES_LONGER * seconds : seconds)
@@ -73,6 +72,16 @@ const measure = async (
     if (rows !== inserted[name]) throw new Error(`${name}: ${inserted[name]} acknowledged inserts, but ${rows} rows`)
   }
   return all
+}
+
+/** Runs the load until its rate stops rising. */
+const warmUp = async (run: (seconds: number) => Promise<TurnReport>, { target, workload }: Cell): Promise<void> => {
+  if (clusterOf(target) !== 'ours') return void (await run(workload === 'many' ? WARM_UP.seconds : WARM_UP.bareSeconds))
+  for (let turn = 0, last = 0; turn < WARM_UP.turnsMax; turn += 1) {
+    const { perSecond } = await run(WARM_UP.seconds)
+    if (perSecond < last * WARM_UP.riseMin) return
+    last = perSecond
+  }
 }
 
 /** A process writes its profile when it ends by itself. */

@@ -1,4 +1,4 @@
-import { type Deadline, monotonicMs } from '@dbcluster/base'
+import { BurstDetector, type Deadline, monotonicMs } from '@dbcluster/base'
 import { type Consistency, DbClusterError, type LeaseOffer } from '@dbcluster/protocol'
 import type { ExecuteOptions, RqliteResult, RqliteStatement } from '@dbcluster/rqlite'
 import type { DatabaseComponents } from './components.js'
@@ -6,7 +6,7 @@ import { notLeader, writeFailure } from './failures.js'
 import { FollowerLease } from './leases/follower-lease.js'
 import { CLOCK_MARGIN_MS, LeaseGrantor } from './leases/lease-grantor.js'
 import { LeaseHolders, waitUntil } from './leases/lease-holders.js'
-import { type HeldLease, LEASE_MS, RENEW_MS, type ReadLease } from './leases/read-lease.js'
+import { BUSY_READS, type HeldLease, LEASE_MS, RENEW_MS, type ReadLease } from './leases/read-lease.js'
 import { RunningReplica } from './leases/running-replica.js'
 import { type SleepingLease, sleepingLease } from './leases/sleeping-file.js'
 import { WriteLock } from './transactions/write-lock.js'
@@ -49,6 +49,7 @@ export class LocalDatabase {
   readonly #processes = new LeaseHolders<LeaseHolder>()
   /** Work on the sleeping file in other processes, which {@link release} waits for. */
   readonly #jobs = new Set<Promise<unknown>>()
+  readonly #reads = new BurstDetector(BUSY_READS, LEASE_MS)
   #running: RunningReplica | undefined
   #release = new AbortController()
   #revocations = 0
@@ -84,7 +85,7 @@ export class LocalDatabase {
   }
 
   /**
-   * Permission to answer a client's read from the file: as the leader, as a follower, or asleep.
+   * Permission to answer a client's read from the file: as the leader, as the follower of a busy database, or asleep.
    * @param minLeftMs a lease with less time left is renewed first
    * @returns undefined if the leader's node has to answer, or if the database has to wake
    * @throws DbClusterError `NOT_REPLICA`, `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`
@@ -93,9 +94,13 @@ export class LocalDatabase {
     if (this.#components.gates.isClosed(this.name)) return deadline.wait(this.#sleepingLease(level))
     const replica = this.requireRunning()
     const released = this.#release.signal
+    const nowMs = monotonicMs()
+    const isBusy = minLeftMs > 0 || this.#reads.isBurst(nowMs)
+    this.#reads.record(nowMs)
     let lease: ReadLease | undefined
     if (level === 'none' || !replica.follows) lease = await leaseOf(replica, level, { deadline, minLeftMs })
-    if (lease === undefined && level === 'weak' && replica.follows)
+    if (level === 'weak' && isBusy && lease !== undefined) replica.renewInTime()
+    else if (level === 'weak' && isBusy && replica.follows)
       lease = await this.#followerLease.acquire(replica, deadline, minLeftMs)
     return lease && { released, ...lease }
   }

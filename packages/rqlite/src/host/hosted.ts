@@ -27,9 +27,8 @@ export interface Hosted {
 }
 
 /** What the query path may know of it. */
-export const replicaOf = ({ process, ordinal, file, raftId, clusterId, stillLeads }: Hosted): HostedReplica => ({
-  ...{ file, raftId, clusterId, stillLeads },
-  client: process.client,
-  pid: process.state.pid,
-  incarnation: `${ordinal}.${process.state.launches}`,
-})
+export const replicaOf = ({ process, ordinal, file, raftId, clusterId, stillLeads }: Hosted): HostedReplica => {
+  const { pid, launches } = process.state
+  // Each request calls this several times. A spread would make it ten times slower.
+  return { file, raftId, clusterId, stillLeads, client: process.client, pid, incarnation: `${ordinal}.${launches}` }
+}

@@ -10,6 +10,13 @@ import { raftTls } from '../security/raft-tls.js'
 const LIMIT_MS = 1_000
 /** A database that is asked about again within this time gets a connection. When nobody needed that for so long, it is closed. */
 const BUSY_MS = 10_000
+/**
+ * Two confirmations this close together need no check of the term. Another leader in between could have acknowledged only writes that a
+ * `weak` read may miss after a change of leader: this is the shortest lease of a Raft leader.
+ */
+const GAP_MAX_MS = 250
+/** The term is checked this often all the same. */
+const TERM_CHECK_MS = 1_000
 
 /**
  * Makes the question whether a replica that was seen leading in a term still does. False also when that is not known: then its status tells,
@@ -21,12 +28,18 @@ export const stillLeads = (
   signal: AbortSignal,
 ): ((term: number) => Promise<boolean>) => {
   const line = new RaftLine(spec, signal)
+  let last = { term: 0, confirmedMs: 0, termCheckedMs: 0 }
   return async (term) => {
     if (!line.isOpen()) return false
+    const nowMs = performance.now()
+    const isRecent = term === last.term && nowMs - last.termCheckedMs < TERM_CHECK_MS
     try {
       // Should it be deposed and elected again between the two answers, it still has all that was acknowledged before the question.
       const leads = client.query([{ sql: 'SELECT 1' }], { level: 'weak', timeoutMs: LIMIT_MS })
-      const [present] = await Promise.all([line.term(), leads])
+      let [present] = await Promise.all([isRecent ? term : line.term(), leads])
+      const isGap = isRecent && performance.now() - last.confirmedMs > GAP_MAX_MS
+      if (isGap) present = await line.term()
+      last = { term: present, confirmedMs: nowMs, termCheckedMs: isRecent && !isGap ? last.termCheckedMs : nowMs }
       return present === term
     } catch {
       return false

@@ -6,6 +6,10 @@ import { nodeAt } from './placement.js'
 import { raftStateOf, replicasOf } from './rqlite-view.js'
 
 const READ_EVERY_MS = 30
+/** Only a busy database gets leases, so reads come in bursts of this size. */
+const BURST = 4
+/** No lease is granted so soon after a write. */
+const QUIET_MS = 160
 /** A round goes on without a lease after this time. */
 const LEASE_WAIT_MS = 2_000
 /** Longer than a lease, so that writes meet leases of every age, and renewed ones. */
@@ -70,7 +74,7 @@ export class CounterRounds {
       this.follower = nodeAt(this.#cluster, follower)
       const writer = chance.happens(0.5) ? this.leader : nodeAt(this.#cluster, third)
       const roles = `leader ${this.leader.index}, follower ${follower}, ${write} at node ${writer.index}`
-      await this.#round({ read, write, writer, holdMs: chance.integer(0, HOLD_MAX_MS) })
+      await this.#round({ read, write, writer, holdMs: chance.happens(0.3) ? chance.integer(0, HOLD_MAX_MS) : 0 })
       const stale = this.#stale.splice(0)
       if (stale.length === 0) continue
       const report = `${this.database} (${roles}): ${stale.join('; ')}. Last faults: ${describeFaults()}`
@@ -97,9 +101,9 @@ export class CounterRounds {
 
   /** Reads at the follower's node. @returns whether that node served the read from its own file */
   async isLeased(way: ReadWay): Promise<boolean> {
-    const reading = await this.read(way, this.follower, 'before the write')
-    if (reading !== undefined && reading.servedBy === undefined) return this.isLeased('query')
-    return reading?.servedBy === this.follower.peerId
+    const ways = Array.from({ length: BURST }, (_, at) => (at === 0 ? way : 'query'))
+    const readings = await Promise.all(ways.map((one) => this.read(one, this.follower, 'before the write')))
+    return readings.some((reading) => reading?.servedBy === this.follower.peerId)
   }
 
   /** Raises the number. @returns the new number; undefined if the write failed */
@@ -147,12 +151,13 @@ export class CounterRounds {
 
   /** Reads until the follower's node serves by itself, and then for `holdMs`. @returns whether it served the last read */
   async #holdLease(way: ReadWay, holdMs: number): Promise<boolean> {
+    await pause(QUIET_MS)
     const limitMs = performance.now() + LEASE_WAIT_MS
     let sinceMs: number | undefined
     while (performance.now() < limitMs) {
       if (await this.isLeased(way)) {
         sinceMs ??= performance.now()
-        if (performance.now() - sinceMs >= holdMs - READ_EVERY_MS) return true
+        if (performance.now() - sinceMs >= holdMs) return true
       }
       await pause(READ_EVERY_MS)
     }

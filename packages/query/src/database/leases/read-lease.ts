@@ -22,6 +22,9 @@ export const LEASE_MS = 100
 /** A lease with less time left is renewed in the background, so that the reads of a busy database never wait for one. */
 export const RENEW_MS = LEASE_MS / 2
 
+/** A database is busy after this many reads within {@link LEASE_MS}. With fewer, keeping a lease costs more than forwarding the reads. */
+export const BUSY_READS = 3
+
 /** Permission to read the file of one replica. */
 export interface ReadLease {
   /** `stale` promises nothing about recent writes. It is for the level `none`. */

@@ -96,6 +96,12 @@ export class RunningReplica {
     return { role: 'leader', file: this.#file, term: raft.term, untilMs: requestedAtMs + LEASE_MS }
   }
 
+  /** Renews the view in the background if it ends soon, so that the next reads need not wait. */
+  renewInTime(): void {
+    const leftMs = (this.#view?.requestedAtMs ?? 0) + LEASE_MS - monotonicMs()
+    if (leftMs < RENEW_MS && this.#polling === undefined) this.#poll().catch(() => undefined)
+  }
+
   /** A lease for `strong` reads that arrived before this call. @throws DbClusterError as {@link readBarrier} does; `TIMEOUT` */
   async provenLease(deadline: Deadline): Promise<ReadLease> {
     const untilMs = monotonicMs()
@@ -179,7 +185,6 @@ export class RunningReplica {
     let view = this.#view
     // A poll that is in progress may be too old already. The one after it is not.
     while (view === undefined || leftMs(view) <= minLeftMs) view = await deadline.wait(this.#poll())
-    if (leftMs(view) < RENEW_MS && this.#polling === undefined) this.#poll().catch(() => undefined)
     return view
   }
 
