@@ -65,8 +65,9 @@ export class LocalDatabase {
   /** The replica, if its rqlited runs. */
   get running(): RunningReplica | undefined {
     const hosted = this.#components.replicas.get(this.name)
-    if (hosted?.incarnation !== this.#running?.hosted.incarnation)
-      this.#running = hosted && new RunningReplica(this.name, hosted)
+    if (hosted === undefined) this.#running = undefined
+    else if (this.#running === undefined || this.#running.hosted.incarnation !== hosted.incarnation)
+      this.#running = new RunningReplica(this.name, hosted)
     return this.#running
   }
 
