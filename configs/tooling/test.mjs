@@ -13,17 +13,8 @@ import { say } from './bootstrap/say.mjs'
 import { runLongTests } from './long-tests.mjs'
 import { describeFailures, withTally } from './tally.mjs'
 
-/**
- * The quick tests run in three lanes of about equal length, one package at a time in each. The first lane has the packages that keep
- * several processes busy, so that they never run together. Those of the second mostly wait for timers and elections, so two cores
- * are enough. The third lane has all others.
- */
-const BUSY = ['@dbcluster/acceptance', '@dbcluster/query', 'dbcluster']
-const WAITING = ['@dbcluster/rqlite', '@dbcluster/network', '@dbcluster/serving', '@dbcluster/reader', 'node']
-const LANES = [BUSY, WAITING, [...BUSY, ...WAITING].map((name) => `!${name}`)].map((names) => [
-  '--concurrency=1',
-  ...names.map((name) => `--filter=${name}`),
-])
+/** Packages whose tests run at the same time: each starts processes of its own, and small machines have two cores. */
+const CONCURRENCY = 2
 
 /** The runner ends the quick tests after this time, so that a hanging test cannot block CI. */
 const LIMIT_MS = 60 * 60_000
@@ -35,9 +26,8 @@ const valuesOf = (option) => words.filter((word) => word.startsWith(option)).map
 
 const runQuickTests = (env) =>
   withTally(env, async (tallyEnv, countsOf) => {
-    const options = ['--only', '--force', '--continue', '--ui=stream', '--log-order=grouped']
-    const lanes = selection.length === 0 ? LANES : [['--concurrency=2', ...selection]]
-    const codes = await Promise.all(lanes.map((lane) => turbo(['test', ...options, ...lane], tallyEnv, LIMIT_MS)))
+    const options = ['--only', '--force', '--continue', `--concurrency=${CONCURRENCY}`, '--ui=stream']
+    const code = await turbo(['test', ...options, '--log-order=grouped', ...selection], tallyEnv, LIMIT_MS)
     let [passed, failed] = [0, 0]
     for (const folder of workspaceFolders()) {
       const { scripts: own = {}, name } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
@@ -49,8 +39,8 @@ const runQuickTests = (env) =>
       passed += counts.passed
       failed += counts.failed
     }
-    if (codes.includes(124)) process.stdout.write(`the tests were ended after ${LIMIT_MS / 60_000} min\n`)
-    return { passed, failed: codes.every((code) => code === 0) ? failed : Math.max(1, failed), skipped: 0 }
+    if (code === 124) process.stdout.write(`the tests were ended after ${LIMIT_MS / 60_000} min\n`)
+    return { passed, failed: code === 0 ? failed : Math.max(1, failed), skipped: 0 }
   })
 
 const env = await pnpmEnvironment()
