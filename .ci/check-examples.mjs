@@ -31,9 +31,10 @@ const programsOf = (page) => {
   return programs
 }
 
-/** Where the imports of the examples lead: every entry point of our packages, and the libSQL client. */
+/** Where the imports of the examples lead: every entry point of our packages, the libSQL client, and Hono. */
 const importPaths = () => ({
   '@libsql/client': [join(ROOT, 'packages/dev/acceptance/node_modules/@libsql/client/lib-esm/node.d.ts')],
+  hono: [join(ROOT, 'packages/gateway/node_modules/hono/dist/types/index.d.ts')],
   ...Object.fromEntries(
     packages.flatMap(({ path, manifest }) =>
       Object.entries(manifest.exports ?? {}).flatMap(([entry, { '@dbcluster/source': source }]) =>
