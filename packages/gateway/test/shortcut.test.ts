@@ -83,3 +83,12 @@ describe.each([
     expect([short.reachedHono, long.reachedHono]).toEqual([init.method !== 'POST' || name.endsWith('origin'), true])
   })
 })
+
+test.each<readonly [string, RequestInit, number]>([
+  ['/db/:database/v2', {}, 200],
+  ['/assets/:file', {}, 404],
+  ['/db/:database/v2/pipeline', post(libsqlBody('SELECT 1')), 200],
+])('%s, a path that spells out its placeholder, is served once', async (path, init, status) => {
+  const { observed } = await observe('hono', path, init)
+  expect([observed.status, observed.logs.length]).toEqual([status, 1])
+})

@@ -54,6 +54,8 @@ const corsMiddleware = (origins: readonly string[]): MiddlewareHandler => {
 const responderMiddleware =
   (route: Route, { respond, logger }: AppComponents): MiddlewareHandler =>
   async (context, next) => {
+    // For a path that spells out a placeholder, such as `/assets/:file`, Hono runs each middleware twice.
+    if (context.get(EXCHANGE) !== undefined) return void (await next())
     const exchange = new HonoExchange(context)
     context.set(EXCHANGE, exchange)
     const response = await respond(route, exchange.request, () => runNext(exchange, next))
@@ -66,6 +68,7 @@ const guardMiddleware =
   (guard: Guard): MiddlewareHandler =>
   async (context, next) => {
     const exchange = exchangeOf(context)
+    if (exchange.admission !== undefined) return void (await next())
     const response = guard(exchange.request, (admission) => {
       exchange.admission = admission
       return runNext(exchange, next)
