@@ -49,7 +49,7 @@ export class FollowerLease {
     return leftMs() > 0 ? this.#lease : undefined
   }
 
-  /** Gives up the lease, and also one that is still on its way here. */
+  /** Drops the lease. The response to a pending request is dropped too. */
   revoke(): void {
     this.#revocations += 1
     this.#lease = undefined

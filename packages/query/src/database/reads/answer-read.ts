@@ -26,7 +26,7 @@ const READ_OPERATIONS: ReadonlySet<string> = new Set(['query', 'execute', 'batch
 export const isReadOperation = (operation: DataOperation): operation is ReadOperation =>
   READ_OPERATIONS.has(operation.op)
 
-/** How fresh the rows of an operation must be. A transaction that only reads is as fresh as one that writes. */
+/** How fresh the rows of an operation must be. Every transaction is `strong`, even if it only reads. */
 export const levelOf = (operation: ReadOperation): Consistency => {
   if (operation.op === 'query') return operation.consistency ?? 'weak'
   return operation.op === 'transaction' ? 'strong' : 'weak'
