@@ -23,10 +23,11 @@ const IMPATIENT_SHARE = 0.05
 const READ_PHASE_MS = 4_000
 /** A follower gets a lease 100 ms after a write, and needs up to 100 ms to apply that write. */
 const RARE_WRITE_PAUSE_MS = [250, 600] as const
-const READERS = 3
-const READER_PAUSE_MS = [20, 70] as const
-/** A reader stays at one node for so many reads, so that the node keeps its lease. */
-const READS_PER_NODE = 20
+const READERS = 2
+/** A node requests a lease only while reads come often. So a reader sends bursts, each to one node. */
+const BURST_READS = 16
+const PAUSE_IN_BURST_MS = [1, 10] as const
+const PAUSE_AFTER_BURST_MS = [100, 400] as const
 
 /** Settings of a load. */
 export interface LoadInit {
@@ -51,7 +52,7 @@ export interface Load {
   /** Lets a database rest for a while. */
   rest(database: string): void
   resume(database: string): void
-  /** Whether no operation on a database is under way. */
+  /** Whether no operation on a database is in flight. */
   isIdle(database: string): boolean
   /** Stops, and resolves when every operation has ended. */
   stop(): Promise<void>
@@ -79,7 +80,7 @@ export const startLoad = (init: LoadInit, handles: Handles): Load => {
   const stopping = new AbortController()
   const resting = new Set<string>()
   /** The database of each process that waits for an answer. */
-  const underWay = new Map<number, string>()
+  const inFlight = new Map<number, string>()
   let nextProcess = 0
   const newProcess = (): number => {
     nextProcess += 1
@@ -93,12 +94,12 @@ export const startLoad = (init: LoadInit, handles: Handles): Load => {
   /** Sends one operation after the other. @param choose returns undefined to leave one out */
   const repeat = async (
     random: Random,
-    pauseMs: readonly [number, number],
+    pauseMs: () => readonly [number, number],
     choose: () => Choice | undefined,
   ): Promise<void> => {
     let process = newProcess()
     while (!stopping.signal.aborted) {
-      await pause(random.integer(...pauseMs))
+      await pause(random.integer(...pauseMs()))
       const choice = choose()
       const timeoutMs = random.chance(IMPATIENT_SHARE) ? IMPATIENT_TIMEOUT_MS : TIMEOUT_MS
       if (choice === undefined) continue
@@ -106,32 +107,41 @@ export const startLoad = (init: LoadInit, handles: Handles): Load => {
       const db = handles.get(via)?.get(database)
       if (db === undefined || resting.has(database)) continue
       history.add({ type: 'invoke', process, via, ...invocation })
-      underWay.set(process, database)
+      inFlight.set(process, database)
       const outcome = await carryOut(db, invocation, { process, timeoutMs })
-      underWay.delete(process)
+      inFlight.delete(process)
       if (outcome === 'info') process = newProcess()
     }
   }
 
   const work = (random: Random): Promise<void> =>
-    repeat(random, [1, PAUSE_MAX_MS], () => {
-      const database = random.pick(init.databases)
-      const { via } = random.pick(clients)
-      const invocation = choices.next(random, database)
-      return database === mostlyRead() && !('level' in invocation) ? undefined : { database, via, invocation }
-    })
+    repeat(
+      random,
+      () => [1, PAUSE_MAX_MS],
+      () => {
+        const database = random.pick(init.databases)
+        const { via } = random.pick(clients)
+        const invocation = choices.next(random, database)
+        return database === mostlyRead() && !('level' in invocation) ? undefined : { database, via, invocation }
+      },
+    )
 
   const writeRarely = (random: Random): Promise<void> =>
-    repeat(random, RARE_WRITE_PAUSE_MS, () => {
-      const [database, { via }] = [mostlyRead(), random.pick(clients)]
-      return database === undefined ? undefined : { database, via, invocation: choices.rareWrite(random, database) }
-    })
+    repeat(
+      random,
+      () => RARE_WRITE_PAUSE_MS,
+      () => {
+        const [database, { via }] = [mostlyRead(), random.pick(clients)]
+        return database === undefined ? undefined : { database, via, invocation: choices.rareWrite(random, database) }
+      },
+    )
 
   const readOften = (random: Random): Promise<void> => {
     const atNodes = clients.filter(({ via }) => via.startsWith('http-'))
     let [via, reads] = ['', 0]
-    return repeat(random, READER_PAUSE_MS, () => {
-      if (reads % READS_PER_NODE === 0) via = random.pick(atNodes).via
+    const pauseMs = () => (reads % BURST_READS === 0 ? PAUSE_AFTER_BURST_MS : PAUSE_IN_BURST_MS)
+    return repeat(random, pauseMs, () => {
+      if (reads % BURST_READS === 0) via = random.pick(atNodes).via
       reads += 1
       const database = mostlyRead()
       return database === undefined ? undefined : { database, via, invocation: choices.weakRead(random, database) }
@@ -148,9 +158,9 @@ export const startLoad = (init: LoadInit, handles: Handles): Load => {
       const plan = planTransaction(random, database, process)
       if (resting.has(database) || database === mostlyRead()) continue
       history.add({ type: 'invoke', process, via: endpoint.via, ...plan })
-      underWay.set(process, database)
+      inFlight.set(process, database)
       history.add({ process, ...(await runTransaction(endpoint, plan)) })
-      underWay.delete(process)
+      inFlight.delete(process)
     }
   }
 
@@ -185,7 +195,7 @@ export const startLoad = (init: LoadInit, handles: Handles): Load => {
   return {
     rest: (database) => void resting.add(database),
     resume: (database) => void resting.delete(database),
-    isIdle: (database) => ![...underWay.values()].includes(database),
+    isIdle: (database) => ![...inFlight.values()].includes(database),
     stop: async () => {
       stopping.abort()
       await Promise.all(working)
