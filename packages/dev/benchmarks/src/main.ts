@@ -56,7 +56,7 @@ ${Object.entries(BENCHMARKS)
   --runs N      other than so many creations, requests, wake-ups, lost leaders or rounds (--rounds N is the same)
 
 Of throughput:
-  --goals           the cells that have a goal, each with its baselines, in five minutes; the options below narrow it
+  --goals           the cells that have a goal, each with its baselines, in eight minutes; the options below narrow it
   --quick           reads by key and inserts at a node, in a minute; exits with 1 when a ratio stays at half of its goal
   --seconds N       the measured time of each turn
   --connections 1,64,256
