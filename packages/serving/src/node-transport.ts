@@ -1,5 +1,11 @@
 import type { OperationOf, Transport, TransportAnswer, TransportCallOptions, TransportStatus } from '@dbcluster/client'
-import { type ClientRequest, DbClusterError, fromErrorBody, type OperationName } from '@dbcluster/protocol'
+import {
+  type ClientRequest,
+  DbClusterError,
+  fromErrorBody,
+  isRepeatable,
+  type OperationName,
+} from '@dbcluster/protocol'
 import { withBytes } from '@dbcluster/query'
 import type { LeasedReads } from './leased-reads.js'
 import type { NodeChannel } from './messages.js'
@@ -42,8 +48,19 @@ export class NodeTransport implements Transport {
   ): Promise<TransportAnswer<O>> {
     const request = { operation, ...options } as ClientRequest
     const response = await this.#node.request('answer', request, signal)
-    if (response === undefined) throw new DbClusterError('CANCELLED', 'the caller cancelled the request')
+    if (response === undefined)
+      throw signal?.aborted
+        ? new DbClusterError('CANCELLED', 'the caller cancelled the request')
+        : nodeEnded(operation.op)
     if (!response.ok) throw fromErrorBody(response.error)
     return response as TransportAnswer<O> & typeof response
   }
 }
+
+/** This process outlives a killed node for a moment. */
+const nodeEnded = (op: OperationName): DbClusterError =>
+  isRepeatable(op)
+    ? new DbClusterError('NODE_UNREACHABLE', 'the node ended before it answered', { hint: 'send it to another node' })
+    : new DbClusterError('OUTCOME_UNKNOWN', 'the node ended before it answered', {
+        hint: 'the write may have been applied: read the data before you repeat it',
+      })
