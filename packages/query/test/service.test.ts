@@ -230,6 +230,12 @@ describe.each(['wake', 'hibernate'] as const)('to %s a database', (op) => {
     expect(asked).toEqual([HERE, 'nodeA', 'nodeB'])
   })
 
+  test('goes on to the next node where the one before has no record of it yet', async () => {
+    const { ask, asked } = refusing({ [HERE]: notReplica, nodeA: new DbClusterError('DATABASE_NOT_FOUND', 'unknown') })
+    expect(await ask({ op, database })).toMatchObject({ ok: true })
+    expect(asked).toEqual([HERE, 'nodeA', 'nodeB'])
+  })
+
   test('asks each node once, and says that none could', async () => {
     const { ask, asked } = refusing({ [HERE]: notReplica, nodeA: notReplica, nodeB: notReplica })
     const error = { code: 'DATABASE_UNAVAILABLE', message: expect.stringContaining('working replica of app_users') }

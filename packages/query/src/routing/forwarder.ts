@@ -116,8 +116,10 @@ export const atOneHolder = async <T>(
       return (await forward(network, peerId, context, { readOnly: true })).result as T
     } catch (thrown) {
       last = toDbClusterError(thrown)
+      // A node that has just joined may have no record of the database yet.
+      const isBehind = peerId !== network.peerId && last.code === 'DATABASE_NOT_FOUND'
       // Only the node that the client reached tries another one.
-      if (context.hops > 0 || !NEXT_NODE_CODES.has(last.code)) throw last
+      if (context.hops > 0 || !(isBehind || NEXT_NODE_CODES.has(last.code))) throw last
     }
   }
   throw new DbClusterError(
