@@ -46,10 +46,13 @@ export class ServingProcesses {
   readonly #components: ServingProcessesComponents
   readonly #serving = new Set<ServingProcess>()
   readonly #metrics = new SummedMetrics()
+  #api: ServingProcessesInit['api']
+  #boundPort: number | undefined
   #isStopping = false
 
   constructor(init: ServingProcessesInit, components: ServingProcessesComponents) {
     this.#init = init
+    this.#api = init.api
     this.#components = components
   }
 
@@ -57,6 +60,7 @@ export class ServingProcesses {
   async start(): Promise<string> {
     // The first process binds the port. The others share it, even when the system has chosen it.
     const url = await this.#startOne()
+    if (this.#api.listen.port === 0) this.#boundPort = Number(new URL(url).port)
     await Promise.all(Array.from({ length: this.#init.processes - 1 }, () => this.#startOne()))
     return url
   }
@@ -88,7 +92,10 @@ export class ServingProcesses {
   }
 
   async #startOne(): Promise<string> {
-    const { program, sql, reader, debug, api, slowQueryMs = 0 } = this.#init
+    const { program, sql, reader, debug, slowQueryMs = 0 } = this.#init
+    // Port 0 means the same port only while a process listens on it. After that, the system would choose another one.
+    if (this.#serving.size === 0 && this.#boundPort !== undefined)
+      this.#api = { ...this.#api, listen: { ...this.#api.listen, port: this.#boundPort } }
     const holder: LeaseHolder = { revoke: (path) => child.channel.request('revoke', path) }
     const handlers = this.#handlers((request) => {
       serving.mayHaveFiles = true
@@ -105,7 +112,7 @@ export class ServingProcesses {
       removeMetrics()
     })
     const url = await child.channel
-      .request('start', { sql, reader, debug, api, slowQueryMs })
+      .request('start', { sql, reader, debug, api: this.#api, slowQueryMs })
       .catch((error: unknown) => {
         child.kill()
         throw error

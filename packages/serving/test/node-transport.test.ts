@@ -5,6 +5,7 @@ import type { NodeChannel } from '../src/messages.js'
 import { NodeTransport } from '../src/node-transport.js'
 
 const statement = { sql: 'SELECT 1' }
+const OPTIONS = { requestId: 'one', timeoutMs: 1_000 }
 const withoutLease = { answer: async () => undefined } as unknown as LeasedReads
 
 /** @param onRequest runs when the node has received a request. It never answers */
@@ -22,13 +23,13 @@ it.each([
   ['query', 'NODE_UNREACHABLE'],
   ['execute', 'OUTCOME_UNKNOWN'],
 ] as const)('fails %s with %s when its node is killed', async (op, code) => {
-  const call = transportTo((endNode) => endNode()).call({ op, database: 'users', statement }, { timeoutMs: 1_000 })
+  const call = transportTo((endNode) => endNode()).call({ op, database: 'users', statement }, OPTIONS)
   await expect(call).rejects.toMatchObject({ code })
 })
 
 it('reports a cancellation only when the caller cancelled', async () => {
   const caller = new AbortController()
-  const options = { timeoutMs: 1_000, signal: caller.signal }
+  const options = { ...OPTIONS, signal: caller.signal }
   const call = transportTo(() => caller.abort()).call({ op: 'execute', database: 'users', statement }, options)
   await expect(call).rejects.toMatchObject({ code: 'CANCELLED' })
 })

@@ -121,6 +121,14 @@ it('replaces a process that dies, while the other one answers', async () => {
   expect(errors).toEqual(['A process that serves HTTP ended; another one takes its place (SIGKILL)'])
 })
 
+it('keeps the port that the system chose when all processes die', async () => {
+  const url = await create(2).start()
+  for (const pid of pids()) process.kill(pid, 'SIGKILL')
+  await until(() => errors.length === 2)
+  await until(() => ask(url).catch(() => false))
+  expect(await ask(url)).toBe('from the node')
+})
+
 it('serves again after another program had its port', async () => {
   const other = createServer()
   const { port } = await new Promise<AddressInfo>((resolve) => {
