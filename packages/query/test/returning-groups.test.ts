@@ -90,10 +90,18 @@ test.each([
   ['a literal', execute('INSERT INTO t (price) VALUES (9e999) RETURNING price')],
   ['a text', execute('INSERT INTO t (price) VALUES (?) RETURNING *', '-9e999')],
   ['an expression', execute('INSERT INTO t (price) VALUES (1e308) RETURNING price * 10')],
+  ['a sum', execute('INSERT INTO t (price) VALUES (1e308 + 1e308) RETURNING price')],
   ['a product', execute('INSERT INTO t (price) VALUES (? * 10) RETURNING price', 1e308)],
 ])('a row that rqlite cannot send, because %s is infinite, fails no other write', async (_, infinite) => {
   const [, other] = await together(infinite, execute("INSERT INTO t (name) VALUES ('a') RETURNING name"))
   expect(other).toMatchObject({ rows: [['a']] })
+})
+
+test('an upsert that updates has no id of another insert, whatever words it contains', async () => {
+  const upsert =
+    "INSERT INTO t (name) VALUES ('first') ON CONFLICT (name) DO UPDATE SET flag = length('exchanges, changes')"
+  const [, updated] = await together(execute("INSERT INTO t (name) VALUES ('other')"), execute(upsert))
+  expect(updated).toEqual({ rowsAffected: 1, lastInsertId: 0 })
 })
 
 test('a computed value, which may be of any size, is sent alone', async () => {

@@ -47,7 +47,7 @@ export const returnsOwnRows = ({ plan, args = [] }: CheckedStatement): boolean =
   const computes = ({ type }: Token, at: number): boolean => {
     const text = texts[at] ?? ''
     const isCall = at > valuesAt && (type === 'word' || type === 'quoted') && tokens[at + 1]?.type === 'lparen'
-    return isCall ? !SMALL_FUNCTIONS.has(text) : text === '*' || text === '/'
+    return isCall ? !SMALL_FUNCTIONS.has(text) : ['*', '/', '+', '-'].includes(text)
   }
   return !tokens.some(computes) && ![...texts, ...Object.values(args)].some(isInfinite)
 }

@@ -39,7 +39,7 @@ const countsOfTried = (changed: number): RqliteStatement => ({
 export const AS_QUERY = 'SELECT 1;'
 
 /** Functions that report on the previous statement. The node must put none of its own statements in between. */
-const PAST = /last_insert_rowid|changes/i
+const PAST = /\b(?:last_insert_rowid|changes)["`\]]?\s*[(/-]/i
 
 /** A statement in the form that rqlite gets, and the way to decode its rows. */
 export interface PlannedStatement extends CheckedStatement {
