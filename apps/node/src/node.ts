@@ -7,7 +7,7 @@ import type { NodeConfig } from '@dbcluster/config'
 import { admissionWait, type Coordinator, createCoordinator, followRoster } from '@dbcluster/coordinator'
 import { createCopies } from '@dbcluster/copies'
 import { addProcessMetrics } from '@dbcluster/gateway'
-import { openStore } from '@dbcluster/metadata'
+import { hasStoreAside, openStore } from '@dbcluster/metadata'
 import { createMonitor, createNodeMetrics, LogTap, type Monitor, serveMetrics } from '@dbcluster/monitor/node'
 import type { Network } from '@dbcluster/network'
 import { createNetPortProbe, createPortAllocator, rangeSize } from '@dbcluster/ports'
@@ -253,7 +253,8 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
       },
       { query, ledger: monitor.ledger, peerId: network.peerId, logger },
     )
-  await coordinator.start({ founder: others.length === 0 })
+  // The first node has no bootstrap peers. If it has given its store up, it waits for the others to connect.
+  await coordinator.start({ founder: others.length === 0 && !(await hasStoreAside(metadataOf(dataDir))) })
   onStop(() => coordinator.stop())
   await markDataLevel(coordinator.level)
   await network.start()

@@ -57,6 +57,9 @@ export const setStoreAside = async (directory: string): Promise<void> => {
   await syncDirectory(resolve(directory))
 }
 
+/** Whether a store was set aside in this directory. Its node has been a member of a network, so it must not found another one. */
+export const hasStoreAside = (directory: string): Promise<boolean> => exists(join(resolve(directory), ASIDE))
+
 const syncDirectory = async (directory: string): Promise<void> => {
   const handle = await open(directory, 'r')
   try {
@@ -102,7 +105,7 @@ const describeFailure = (path: string, error: unknown): DbClusterError => {
   }
   return new DbClusterError('STORE_CORRUPT', `the metadata store ${path} cannot be read: ${reasonOf(error)}`, {
     hint:
-      `check the disk and the directory's permissions first; if the store is lost, move ${path} aside (keep it) and ` +
+      `check the disk and the directory's permissions first; if the store is lost, move ${path} aside as ${ASIDE} and ` +
       'start again: the node is admitted to the network again and copies its metadata from the other nodes',
     details: { directory: path },
     cause: error,

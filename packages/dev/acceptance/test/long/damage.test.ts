@@ -145,4 +145,25 @@ describe('a whole machine', () => {
     await victim().start()
     await isAddedAnew(database, before, [1, 2])
   })
+
+  test('that founded the network joins it again too, although it has no bootstrap peers', async () => {
+    const [database, founder] = ['founder', nodeAt(cluster, 0)]
+    await make(database)
+    const copy = join(cluster.directory, 'founder-copy')
+    await founder.kill('SIGTERM')
+    cpSync(founder.dataDir, copy, { recursive: true })
+    await founder.start()
+    await cluster.settled()
+    await writeSoon(cluster, 0, database, 2)
+    await allActive(cluster, 0, database)
+    await pause(2 * HEALTH_CHECK_MS)
+    await founder.kill('SIGTERM')
+    rmSync(founder.dataDir, { recursive: true })
+    cpSync(copy, founder.dataDir, { recursive: true })
+    const logged = founder.output.length
+    await founder.start()
+    await eventually('it is admitted again', () => founder.output.includes('Admitted to the network', logged))
+    expect(founder.output.slice(logged)).not.toContain('Founded a network')
+    await eventually('it has every row', async () => String(await rowsAt(cluster, 0, database, 'strong')) === '1,2')
+  })
 })
