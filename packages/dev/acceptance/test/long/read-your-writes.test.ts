@@ -25,6 +25,9 @@ const BUSY_DATABASES = 6
 const ROUNDS = Number(process.env.DBCLUSTER_TEST_ROUNDS ?? 200 * REPEAT)
 const SEED = Number(process.env.DBCLUSTER_TEST_SEED ?? Math.floor(Math.random() * 2 ** 31))
 const ROUNDS_LIMIT_MS = 120_000 + 200 * ROUNDS
+/** Idle replicas use half of two cores. In a long run, a database plays so many times in a row, and then sleeps until its next turn. */
+const PLAYS_AWAKE = 25
+const IS_LONG = ROUNDS > 1_000
 const LEASE_MS = 100
 /** Shorter and longer than a lease, but too short for an election with the timing `lan`. */
 const FAULT_MS = [20, 400] as const
@@ -56,7 +59,12 @@ beforeAll(async () => {
     await eventually(`${database} exists`, () => cluster.ask(0, { op: 'transaction', database, statements }))
   }
   for (let at = 0; at < DATABASES; at += 5) await Promise.all(counters.slice(at, at + 5).map(create))
+  await Promise.all(counters.slice(BUSY_DATABASES).map((counter) => inLongRun('hibernate', counter)))
 })
+
+const inLongRun = async (op: 'hibernate' | 'wake', { database }: CounterRounds): Promise<void> => {
+  if (IS_LONG) await eventually(`${op} ${database}`, () => cluster.ask(0, { op, database }))
+}
 
 afterAll(async () => {
   await cluster?.stop()
@@ -105,11 +113,14 @@ const torment = async (chance: Chance, isOver: () => boolean, log: string[]): Pr
     for (const [name, strike] of Object.entries(FAULTS)) {
       if (name === LOSS && performance.now() < nextLossMs) continue
       await pause(chance.integer(...PEACE_MS))
-      const counter = busy[chance.integer(0, BUSY_DATABASES - 1)] as CounterRounds
       const ms = chance.integer(...FAULT_MS)
-      log.push(`node ${counter.follower.index} (${counter.database}): ${name} for ${ms} ms`)
-      // Two nodes may still be dialling after they lost their connection.
-      await eventually(name, () => strike(counter, ms).then(() => true))
+      // Two nodes may still be dialling after they lost their connection, and the database may just have gone to sleep.
+      await eventually(name, async () => {
+        if (isOver()) return true
+        const counter = busy[chance.integer(0, BUSY_DATABASES - 1)] as CounterRounds
+        log.push(`node ${counter.follower.index} (${counter.database}): ${name} for ${ms} ms`)
+        return strike(counter, ms).then(() => true)
+      })
       if (name === LOSS) nextLossMs = performance.now() + LOSS_EVERY_MS
     }
   }
@@ -127,8 +138,12 @@ test(
       const chance = chanceFrom(SEED + place + 1)
       while (!isOver()) {
         const counter = waiting.shift() as CounterRounds
+        busy[place] ??= counter
+        await inLongRun('wake', counter)
         busy[place] = counter
-        await counter.play(chance, isOver, () => faults.slice(-2).join(', '))
+        for (let play = 0; play < (IS_LONG ? PLAYS_AWAKE : 1) && !isOver(); play += 1)
+          await counter.play(chance, isOver, () => faults.slice(-2).join(', '))
+        await inLongRun('hibernate', counter)
         waiting.push(counter)
       }
     }
@@ -148,6 +163,7 @@ test(
 
 test("a follower's node that does not answer neither blocks a write, nor delays each later one", async () => {
   const counter = counters[0] as CounterRounds
+  await inLongRun('wake', counter)
   await counter.findLeader()
   const { leader, follower } = counter
   await eventually("the follower's node has a lease", () => counter.isLeased('query'))
