@@ -1,4 +1,6 @@
 export { argumentValues, type BoundStatement, type WireParameter } from './bind.js'
+export { type ConnectionCall, connectionCalls } from './connection-calls.js'
+export { foreignKeysPragma } from './connection-pragmas.js'
 export type { DataVerb } from './data-statement.js'
 export type { DefinitionVerb } from './definition.js'
 export { type BindEncoding, bind, type CreateTablePlan, planCreateTable, restoreDefaults } from './deprecated.js'

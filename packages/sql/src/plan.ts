@@ -1,4 +1,5 @@
 import { DbClusterError, hasLoneSurrogate, LIMITS } from '@dbcluster/protocol'
+import { pragmaStandIn } from './connection-pragmas.js'
 import { Cursor } from './cursor.js'
 import { beginsDataStatement, type DataVerb, readDataStatement } from './data-statement.js'
 import {
@@ -21,6 +22,7 @@ import { isRecursive } from './recursion.js'
 import { refusal, syntaxError } from './refusals.js'
 import { spanOf, splitTokens, type TokenRange } from './split.js'
 import type { Token } from './token.js'
+import { readControl } from './transaction-control.js'
 import { exceedsUtf8Bytes } from './utf8.js'
 
 /** `read` and `pragma-read` change nothing; `write` changes rows; `ddl` the schema, or the file as a whole. */
@@ -76,6 +78,8 @@ export const planStatement = (sql: string, limits: PlanLimits = {}): StatementPl
   checkText(sql, sqlMaxBytes)
   const tokens = significantTokens(sql)
   const range = onlyStatement(sql, tokens)
+  const standIn = pragmaStandIn(new Cursor(sql, tokens, range.from, range.end))
+  if (standIn !== undefined) return planStatement(standIn)
   const plan = classify(sql, tokens, range, parametersMax)
   if (plan.kind === 'ddl' && plan.parameters.count > 0 && !plan.fromSelect) {
     const hint = 'write the value into the statement'
@@ -217,6 +221,7 @@ const refusedVerb = (keyword: string, cursor: Cursor): DbClusterError => {
     case 'ROLLBACK':
     case 'SAVEPOINT':
     case 'RELEASE': {
+      readControl(cursor)
       return refusal('SQL_FORBIDDEN', `${keyword} is not a statement of its own here`, TRANSACTION_HINT, offset)
     }
     case 'ATTACH':

@@ -1,17 +1,20 @@
+import { NO_EFFECT } from './connection-pragmas.js'
 import type { Cursor } from './cursor.js'
 import { asciiLower } from './identifier.js'
+import { parsePragma } from './pragma-syntax.js'
 import { refusal } from './refusals.js'
 
-/** What may follow the name of an allowed PRAGMA: nothing, or one argument (`(x)` and `= x` are the same to SQLite). */
+/** What may follow the name of an allowed PRAGMA: nothing, or one argument. */
 type ArgumentShape = 'none' | 'optional' | 'sets'
 
 /**
- * The PRAGMAs that work here (https://sqlite.org/pragma.html). Those of shape `none` would set something if they had an
+ * The PRAGMAs that SQLite runs (https://sqlite.org/pragma.html). Those of shape `none` would set something if they had an
  * argument, and those of shape `sets` may do so: what they set belongs to the database or to a transaction, and is the same on every
  * replica. `database_list` is not here: it shows paths of the host.
  */
 const ALLOWED: ReadonlyMap<string, ArgumentShape> = new Map<string, ArgumentShape>([
   ['application_id', 'none'],
+  ['auto_vacuum', 'none'],
   ['collation_list', 'none'],
   ['compile_options', 'none'],
   ['defer_foreign_keys', 'sets'],
@@ -38,20 +41,15 @@ const ALLOWED: ReadonlyMap<string, ArgumentShape> = new Map<string, ArgumentShap
   ['user_version', 'sets'],
 ])
 
-const HINT = `these PRAGMAs work here: ${[...ALLOWED.keys()].join(', ')}`
+const HINT = `these PRAGMAs work here: ${[...ALLOWED.keys()].join(', ')}. Those that only tune a connection are accepted, and have no effect`
 
-const FOREIGN_KEYS_HINT =
-  'to make a table anew, send PRAGMA foreign_keys=OFF, BEGIN, all statements and COMMIT in one batch of a libSQL client, as migrate() does'
-
-/** For what people are used to set with a PRAGMA: another way. */
+/** For PRAGMAs that people are used to: another way. */
 const OTHER_WAYS: ReadonlyMap<string, string> = new Map([
-  ['foreign_keys', FOREIGN_KEYS_HINT],
-  ['journal_mode', 'dbcluster sets it: leave this PRAGMA out'],
-  ['synchronous', 'dbcluster sets it: leave this PRAGMA out'],
-  ['busy_timeout', 'writes wait for each other by themselves: leave this PRAGMA out'],
+  ['data_version', 'it compares connections, and clients share them here: keep a counter in a table'],
+  ['database_list', 'it shows paths of the host. There is one database, and its name is main'],
+  ['max_page_count', 'the limit would hold for one replica only: leave this PRAGMA out'],
+  ['schema_version', 'SQLite sets it. Keep your own number in PRAGMA user_version'],
 ])
-
-const hintFor = (name: string): string => OTHER_WAYS.get(asciiLower(name)) ?? HINT
 
 /**
  * Whether the table-valued function `pragma_…` of this name only looks. It takes its argument as data and never sets
@@ -65,32 +63,14 @@ export const isAllowedPragmaFunction = (name: string): boolean => ALLOWED.has(as
  * @throws DbClusterError `SQL_FORBIDDEN`, `SQL_ERROR`
  */
 export const readPragma = (cursor: Cursor): boolean => {
-  const { schema, name, offset } = cursor.qualifiedName()
-  const shape = ALLOWED.get(asciiLower(name))
-  if (shape === undefined) {
-    throw refusal('SQL_FORBIDDEN', `PRAGMA ${name.slice(0, 64)} is not allowed`, hintFor(name), offset)
-  }
-  if (schema !== undefined && asciiLower(schema) !== 'main') {
+  const { schema, name, argument, offset } = parsePragma(cursor)
+  const shape = name === NO_EFFECT ? 'none' : ALLOWED.get(name)
+  const hint = OTHER_WAYS.get(name) ?? HINT
+  if (schema !== 'main') {
     throw refusal('SQL_FORBIDDEN', 'a PRAGMA may only name the schema main', 'leave the schema out', offset)
   }
-  if (cursor.done) return false
-  if (shape === 'none') {
-    throw refusal('SQL_FORBIDDEN', `PRAGMA ${name.slice(0, 64)} can be read here, not set`, hintFor(name), offset)
-  }
-  readArgument(cursor)
-  if (!cursor.done) throw cursor.unexpected('a PRAGMA ends after its argument')
+  if (shape === undefined) throw refusal('SQL_FORBIDDEN', `PRAGMA ${name.slice(0, 64)} is not allowed`, hint, offset)
+  if (argument === undefined) return false
+  if (shape === 'none') throw refusal('SQL_FORBIDDEN', `PRAGMA ${name} can be read here, not set`, hint, offset)
   return shape === 'sets'
-}
-
-const readArgument = (cursor: Cursor): void => {
-  const parenthesized = cursor.isType('lparen')
-  const assigned = cursor.isType('operator') && cursor.text() === '='
-  if (!parenthesized && !assigned) throw cursor.unexpected('a PRAGMA takes one argument: (name)')
-  cursor.advance()
-  if (cursor.isType('operator') && ['-', '+'].includes(cursor.text())) cursor.advance()
-  if (cursor.isType('number')) cursor.advance()
-  else cursor.name()
-  if (!parenthesized) return
-  if (!cursor.isType('rparen')) throw cursor.unexpected('expected ")"')
-  cursor.advance()
 }

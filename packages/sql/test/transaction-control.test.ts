@@ -5,7 +5,9 @@ test.each([
   ['BEGIN', { kind: 'begin', immediate: false }],
   ['begin /* now */ immediate transaction;', { kind: 'begin', immediate: true }],
   ['BEGIN EXCLUSIVE', { kind: 'begin', immediate: true }],
-  ['BEGIN TRANSACTION READONLY', { kind: 'begin', immediate: false }],
+  ['BEGIN TRANSACTION READONLY', { kind: 'begin', immediate: false, readOnly: true }],
+  ['BEGIN READONLY', { kind: 'begin', immediate: false, readOnly: true }],
+  ['BEGIN TRANSACTION migration', { kind: 'begin', immediate: false }],
   ['-- done\nCOMMIT', { kind: 'commit' }],
   ['END TRANSACTION', { kind: 'commit' }],
   ['ROLLBACK', { kind: 'rollback' }],
@@ -16,6 +18,8 @@ test.each([
   ['BEGIN; SELECT 1', undefined],
   ['COMMIT nothing', undefined],
   ['SAVEPOINT', undefined],
+  ['SAVEPOINT 1', undefined],
+  ['ROLLBACK; TO one', undefined],
   ['', undefined],
 ])('%j', (sql, control) => {
   expect(transactionControl(sql)).toEqual(control)

@@ -1,6 +1,6 @@
 import type { Database, StatementOutcome, Transaction } from '@dbcluster/client'
 import { DbClusterError } from '@dbcluster/protocol'
-import { planStatement, type StatementKind, transactionControl } from '@dbcluster/sql'
+import { foreignKeysPragma, planStatement, type StatementKind, transactionControl } from '@dbcluster/sql'
 import { formatCount } from '../commands/units.js'
 import type { Rows } from './modes.js'
 
@@ -14,7 +14,7 @@ export interface Outcome {
 
 /** Runs one statement. @throws DbClusterError */
 export const perform = async (database: Database, sql: string, signal: AbortSignal): Promise<Outcome> => {
-  if (/^PRAGMA\s+foreign_keys\s*=/i.test(sql)) throw looksLikeDump()
+  if (foreignKeysPragma(sql)?.on === false) throw looksLikeDump()
   const kind = kindOf(sql)
   if (kind !== 'read') return describe(kind, await database.execute(sql, [], { signal }))
   const { columns, values } = await database.query(sql, [], { signal })
@@ -54,7 +54,7 @@ const describe = (
   kind: StatementKind,
   { columns, values, rowsAffected = 0 }: Partial<Pick<StatementOutcome, 'columns' | 'values' | 'rowsAffected'>>,
 ): Outcome => ({
-  rows: columns === undefined || values === undefined ? undefined : { columns, rows: values },
+  rows: columns === undefined || columns.length === 0 || values === undefined ? undefined : { columns, rows: values },
   summary:
     kind === 'read'
       ? formatCount(values?.length ?? 0, 'row')

@@ -37,7 +37,9 @@ export const unsafeDisagreement = (
 ): string | undefined => {
   const plan = planOf(sql)
   if (typeof plan === 'string') return undefined
-  for (const text of [sql, plan.sql]) {
+  // A PRAGMA about the connection never runs: the plan has a statement that stands in for it.
+  const isReplaced = /pragma/i.test(sql) && !sql.includes(plan.sql)
+  for (const text of isReplaced ? [plan.sql] : [sql, plan.sql]) {
     const { statements, actions, error } = judge.compile(text)
     if (statements.length > 1) return `SQLite sees ${statements.length} statements`
     if (error !== undefined && statements.length > 0) return 'SQLite compiles a first statement and then fails'

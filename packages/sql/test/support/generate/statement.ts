@@ -241,7 +241,7 @@ class Writer {
       ['BEGIN', 'IMMEDIATE'],
       ['SAVEPOINT', 'x'],
       ['PRAGMA', 'writable_schema', '=', '1'],
-      ['PRAGMA', 'journal_mode'],
+      ['PRAGMA', 'database_list'],
       ['CREATE', 'TEMP', 'TABLE', 'made', '(', 'a', ')'],
       ['DELETE', 'FROM', spellName(this.random, '_dbcluster_meta')],
       ['UPDATE', spellName(this.random, 'sqlite_master'), 'SET', 'sql', '=', '1'],
