@@ -72,6 +72,7 @@ export const operations = Type.Union([
       ...database,
       transaction: Type.Optional(Type.String({ maxLength: 64 })),
       immediate: Type.Optional(Type.Boolean()),
+      foreignKeys: Type.Optional(Type.Boolean()),
       statements: Type.Array(StatementSchema),
       end: Type.Optional(Type.Union([Type.Literal('commit'), Type.Literal('rollback')])),
     },

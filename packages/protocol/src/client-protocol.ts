@@ -62,6 +62,8 @@ export type Operation =
       readonly transaction?: string
       /** Whether a new transaction waits until no other one writes, as after BEGIN IMMEDIATE. @default false */
       readonly immediate?: boolean
+      /** Whether foreign keys count in a new transaction. Needs level 3. @default true, where the database has them */
+      readonly foreignKeys?: boolean
       readonly statements: SentStatement[]
       /** What to do when all statements have succeeded. @default the transaction stays open */
       readonly end?: 'commit' | 'rollback'

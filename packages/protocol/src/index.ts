@@ -75,6 +75,7 @@ export {
   FIRST_LEVEL,
   LEASE_LEVEL,
   LEVEL,
+  MIGRATION_LEVEL,
   MONITOR_LEVEL,
   readVersion,
   versionTooOld,

@@ -7,8 +7,10 @@ import type { LocalDatabase } from './local-database.js'
 export interface Execution extends Pick<DatabaseComponents, 'planner' | 'limits' | 'reader'> {
   readonly database: LocalDatabase
   readonly clusterId: string
-  /** Whether the database enforces them. Its creation decided that. */
+  /** Whether they are enforced. The creation of the database decided that, unless they are suspended. */
   readonly foreignKeys: boolean
+  /** The database enforces foreign keys, but this open transaction does without them. @default false */
+  readonly suspendsForeignKeys?: boolean
   readonly deadline: Deadline
   readonly statements: readonly CheckedStatement[]
   /** The leader's node is gone, but its rqlited still leads. The follower here passes requests on over the Raft port. */

@@ -4,6 +4,7 @@ import {
   type DataOperation,
   DbClusterError,
   internalName,
+  MIGRATION_LEVEL,
   MONITOR_LEVEL,
   OPERATIONS,
   type ResultMeta,
@@ -34,6 +35,8 @@ export const handleData = async (
   const { principal, deadline, hops } = context
   // A node of an earlier release refuses the field. The first node checks the level for all others.
   if ('peek' in operation && hops === 0) node.coordinator.requireLevel?.(MONITOR_LEVEL, 'peek')
+  if (operation.op === 'interact' && 'foreignKeys' in operation && hops === 0)
+    node.coordinator.requireLevel?.(MIGRATION_LEVEL, 'a transaction without foreign keys that reads or stays open')
   const known = node.coordinator.database(internalName(principal.app, operation.database))
   let checked: CheckedOperation
   try {

@@ -1,9 +1,11 @@
 import { DbClusterError, type JsonRows, valuesOf } from '@dbcluster/protocol'
 import type { ReadStatement, Trial } from '@dbcluster/reader'
 import type { RqliteResult, RqliteStatement } from '@dbcluster/rqlite'
+import type { CheckedStatement } from '../check-statements.js'
 import type { Execution } from '../execution.js'
 import type { StatementOutcome } from '../results.js'
 import { CHANGED_MARKER, checkVersion } from '../writes/data-version.js'
+import { runWithoutForeignKeys, tryWithoutForeignKeys } from '../writes/without-foreign-keys.js'
 import { AS_QUERY, type PlannedStatement, writeUnits } from '../writes/write-units.js'
 
 /** The last statement of a trial. It fails, and so rolls back everything before it. */
@@ -37,11 +39,34 @@ export const runFenced = async (
   return found && { version: Number(found.rows[0]?.[0]), outcomes: collect(results.slice(0, statements.length)) }
 }
 
-/** Through the leader's rqlited. @param keeps whether what the statements do stays */
+/** Through the leader's rqlited. @param keeps whether what the statements do stays. Without foreign keys it never does */
 export const onLeader =
-  ({ database, deadline }: Execution, keeps: boolean): Send =>
-  (statements) =>
-    database.commit(keeps ? statements : [...statements, UNDO], { deadline, transaction: true, returnsRows: true })
+  (execution: Execution, keeps: boolean): Send =>
+  (statements) => {
+    const { database, deadline, suspendsForeignKeys } = execution
+    if (suspendsForeignKeys === true) return tryWithoutForeignKeys(execution, statements)
+    return database.commit(keeps ? statements : [...statements, UNDO], {
+      deadline,
+      transaction: true,
+      returnsRows: true,
+    })
+  }
+
+/**
+ * Commits writes that were tried without foreign keys, if the data still has this version.
+ * @throws DbClusterError as {@link runFenced} does
+ */
+export const commitWithoutForeignKeys = async (
+  execution: Execution,
+  writes: readonly CheckedStatement[],
+  version: number | undefined,
+): Promise<FencedOutcome> => {
+  if (version === undefined) throw new DbClusterError('INTERNAL', 'the writes were not tried before their commit')
+  const outcomes = await runWithoutForeignKeys(execution, writes, checkVersion(version).sql)
+  const last = outcomes.at(-1)
+  if (last !== undefined && 'error' in last && last.error.message.includes(CHANGED_MARKER)) throw changed()
+  return { version, outcomes }
+}
 
 /** On a copy of the database. If a statement fails or takes too long there, rqlited must run it. */
 export const onCopy =

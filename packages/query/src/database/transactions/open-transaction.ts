@@ -18,9 +18,10 @@ import { plainly, withExactRows } from '../writes/exact-rows.js'
 import { lookupsOf } from '../writes/known-schema.js'
 import { needsCheck, type Rehearsals } from '../writes/rehearse.js'
 import { DIFFERS_MARKER } from '../writes/write-units.js'
-import { type FencedOutcome, onCopy, onLeader, runFenced } from './fenced.js'
+import { commitWithoutForeignKeys, type FencedOutcome, onCopy, onLeader, runFenced } from './fenced.js'
 import { fixedMoment } from './fixed-moment.js'
 import { Journal } from './journal.js'
+import { partsOf, refusePartialFailure } from './parts.js'
 import { readFenced } from './read-fenced.js'
 import { rollsBack } from './rolls-back.js'
 
@@ -62,8 +63,12 @@ export class OpenTransaction {
   /** The version of the data that it began with. */
   #version: number | undefined
   #hasEnded = false
+  readonly #suspendsForeignKeys: boolean
 
-  constructor(components: OpenTransactionComponents, { database, clusterId, limits }: Execution) {
+  /** @param foreignKeys whether they count, if the database has them */
+  constructor(components: OpenTransactionComponents, execution: Execution, foreignKeys: boolean) {
+    const { database, clusterId, limits } = execution
+    this.#suspendsForeignKeys = execution.foreignKeys && !foreignKeys
     this.#components = components
     this.#journal = new Journal({ statementsMax: limits.statementsMax, hold: components.hold })
     this.database = database
@@ -97,13 +102,15 @@ export class OpenTransaction {
    * @param commits whether what the transaction did stays if none does
    * @throws DbClusterError what ends the transaction: `SQLITE_BUSY`, `SQLITE_BUSY_SNAPSHOT`, and why the replica did not answer
    */
-  async run(execution: Execution, statements: readonly Statement[], commits: boolean): Promise<Progress> {
+  async run(given: Execution, statements: readonly Statement[], commits: boolean): Promise<Progress> {
+    const suspends = this.#suspendsForeignKeys
+    const execution = suspends ? { ...given, foreignKeys: false, suspendsForeignKeys: true } : given
     const results: WriteResult[] = []
-    for (const part of partsOf(statements, commits)) {
-      const control = transactionControl(part[0]?.sql ?? '')
-      const isLast = results.length + part.length === statements.length
+    // A commit without foreign keys gives no rows, so the statements are tried before it.
+    for (const part of partsOf(statements, commits ? (suspends ? 'after' : 'with') : undefined)) {
+      const control = transactionControl(part.statements[0]?.sql ?? '')
       const progress =
-        control === undefined ? await this.#runPart(execution, part, commits && isLast) : this.#control(control)
+        control === undefined ? await this.#runPart(execution, part.statements, part.commits) : this.#control(control)
       results.push(...progress.results)
       const { failure } = progress
       if (failure !== undefined) return { ...progress, results, failure: atIndex(failure, results.length) }
@@ -192,6 +199,7 @@ export class OpenTransaction {
     rewritten: readonly CheckedStatement[],
     keeps: boolean,
   ): Promise<FencedOutcome | undefined> {
+    if (keeps && this.#suspendsForeignKeys) return commitWithoutForeignKeys(execution, rewritten, this.#version)
     const known = this.#journal.writes.length
     const rehearsed = { isMigration: false, known }
     if (needsCheck(execution.statements, rehearsed)) await this.#components.rehearsals.check(execution, rehearsed)
@@ -265,25 +273,3 @@ interface Tried {
 
 const errorsOf = (outcomes: readonly StatementOutcome[]): readonly DbClusterError[] =>
   outcomes.flatMap((outcome) => ('error' in outcome ? [outcome.error] : []))
-
-/**
- * Divides statements into parts that travel together: each SAVEPOINT and the like is one by itself. If they are to be committed, the last
- * part can do that.
- */
-const partsOf = (statements: readonly Statement[], commits: boolean): readonly (readonly Statement[])[] => {
-  const parts: Statement[][] = [[]]
-  for (const statement of statements) {
-    if (transactionControl(statement.sql) === undefined) parts.at(-1)?.push(statement)
-    else parts.push([statement], [])
-  }
-  const last = parts.length - 1
-  return parts.filter(({ length }, at) => length > 0 || (commits && at === last))
-}
-
-/** SQLite keeps the rows before the one that failed; here they would be undone. @throws DbClusterError `SQL_FORBIDDEN` */
-const refusePartialFailure = (sql: string): void => {
-  if (!/^(?:insert|update)\s+or\s+fail\b/i.test(sql)) return
-  throw new DbClusterError('SQL_FORBIDDEN', 'OR FAIL is not allowed in a transaction that stays open', {
-    hint: 'use OR ABORT, which undoes the whole statement, or OR IGNORE, which passes over the row',
-  })
-}

@@ -3,6 +3,7 @@ import { isRead, setClock, withLiterals } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import type { Execution } from '../execution.js'
 import { readForWrite } from '../reads/read-for-write.js'
+import { withForeignKeysOff } from '../writes/without-foreign-keys.js'
 
 const SCHEMA_SAYS_ROLLBACK = { sql: "SELECT 1 FROM sqlite_schema WHERE sql LIKE '%rollback%' LIMIT 1", params: [] }
 
@@ -32,8 +33,10 @@ export const rollsBack = async (
     ({ plan, args, moment }) => `${setClock(moment?.().nowMs ?? Date.now())};${withLiterals(plan, args)}\n`,
   )
   const text = `${AS_WRITE};BEGIN IMMEDIATE;${texts.join(';')}`
-  const [, rollback] = await execution.database.commit([{ sql: text }, { sql: 'ROLLBACK' }], {
-    deadline: execution.deadline,
-  })
+  const { database, deadline, suspendsForeignKeys } = execution
+  const sent = [{ sql: text }, { sql: 'ROLLBACK' }]
+  const [, rollback] = await (suspendsForeignKeys === true
+    ? withForeignKeysOff(execution, sent)
+    : database.commit(sent, { deadline }))
   return rollback?.error !== undefined
 }

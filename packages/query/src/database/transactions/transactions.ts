@@ -82,7 +82,7 @@ export class Transactions {
    * @throws DbClusterError `TRANSACTION_NOT_FOUND`, `OVERLOADED`, and what ended the transaction
    */
   async answer(execution: Execution, operation: InteractOperation, { app, scope }: Principal): Promise<InteractResult> {
-    const { transaction, immediate, statements, end } = operation
+    const { transaction, immediate, foreignKeys = true, statements, end } = operation
     if (execution.viaFollower) {
       throw new DbClusterError('NO_LEADER', `the node of the leader of ${execution.database.name} can't be reached`, {
         hint: 'send it again when another leader is elected',
@@ -91,7 +91,8 @@ export class Transactions {
     // A follower that has just started knows no leader, and tries requests itself. It must not answer for the leader.
     if (transaction === undefined || !this.#knows(transaction))
       await execution.database.leaseForWrite('weak', execution.deadline)
-    const held = transaction === undefined ? this.#begin(execution, app) : this.#take(execution, transaction)
+    const held =
+      transaction === undefined ? this.#begin(execution, app, foreignKeys) : this.#take(execution, transaction)
     if (held === undefined) return this.#answerFormer(transaction ?? '', statements.length === 0 ? end : undefined)
     const note = (fate: Fate): void => this.#fates.set(transaction ?? '', fate)
     note('renamed')
@@ -139,7 +140,7 @@ export class Transactions {
     return this.#idle.has(transaction) || this.#fates.get(transaction) !== undefined
   }
 
-  #begin(execution: Execution, app: string): Held {
+  #begin(execution: Execution, app: string, foreignKeys: boolean): Held {
     const leave = this.#places.take(app)
     if (leave === undefined) throw overloaded(`${this.#places.of(app)} open transactions`)
     const hold = (bytes: number): (() => void) => {
@@ -150,6 +151,7 @@ export class Transactions {
     const open = new OpenTransaction(
       { hold, takeCopyPlace: () => this.#copies.take(app), ...this.#components },
       execution,
+      foreignKeys,
     )
     // It also fires in the middle of a request, so that no request can keep writers waiting for longer.
     const life = setTimeout(() => this.#expire(held), LIFE_MS)

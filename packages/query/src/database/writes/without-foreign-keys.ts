@@ -1,52 +1,87 @@
 import { DbClusterError } from '@dbcluster/protocol'
-import { type RqliteStatement, SEAL_GUARD } from '@dbcluster/rqlite'
+import { type RqliteResult, type RqliteStatement, SEAL_GUARD } from '@dbcluster/rqlite'
 import { CLOCK_QUERY, isRead, setClock, withLiterals } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import type { Execution } from '../execution.js'
 import type { StatementOutcome } from '../results.js'
 import { raiseVersion } from './data-version.js'
-import { writeError } from './write-units.js'
+import { DIFFERS_MARKER, writeError } from './write-units.js'
 
 /** What each statement did. Without rowids, it leaves `last_insert_rowid()` as it was. */
 const NOTES = 'temp._dbcluster_notes'
-const PREPARE: readonly RqliteStatement[] = [
-  { sql: `CREATE TEMP TABLE IF NOT EXISTS _dbcluster_notes(at INTEGER PRIMARY KEY, changes, id) WITHOUT ROWID` },
-  { sql: `DELETE FROM ${NOTES}` },
-  { sql: 'PRAGMA foreign_keys=OFF' },
-]
+/** As a write, it also keeps rqlite from taking the request for a read. */
+const CREATE_NOTES: RqliteStatement = {
+  sql: 'CREATE TEMP TABLE IF NOT EXISTS _dbcluster_notes(at INTEGER PRIMARY KEY, changes, id) WITHOUT ROWID',
+}
+const BEGIN_WRITE: RqliteStatement = { sql: 'BEGIN IMMEDIATE' }
+/** It takes no lock, so it fails only within a transaction. */
+const BEGIN: RqliteStatement = { sql: 'BEGIN' }
+const ROLLBACK: RqliteStatement = { sql: 'ROLLBACK' }
 
 /**
- * Runs a transaction with foreign keys off. Tools need that to rebuild a table, because DROP TABLE would delete the rows that refer
- * to it. SQLite changes the setting only between transactions, so the whole transaction is one text, in one entry of the Raft log.
- * No other write comes between, and every replica ends with the setting that it had.
+ * Sends statements with foreign keys off. SQLite changes the setting only between transactions, so the statements must begin and end
+ * their own. All of it is one entry of the Raft log: no other write comes between, and every replica ends with the setting that it had.
+ * @returns a result for each statement. A failure stops none of the others
+ */
+export const withForeignKeysOff = async (
+  { database, deadline, viaFollower, foreignKeys, suspendsForeignKeys }: Execution,
+  statements: readonly RqliteStatement[],
+): Promise<readonly RqliteResult[]> => {
+  const before = [CREATE_NOTES, { sql: `DELETE FROM ${NOTES}` }, { sql: 'PRAGMA foreign_keys=OFF' }]
+  const after = { sql: `PRAGMA foreign_keys=${foreignKeys || suspendsForeignKeys === true ? 'ON' : 'OFF'}` }
+  const results = await database.commit([...before, ...statements, after], { deadline, viaFollower, returnsRows: true })
+  return results.slice(before.length, before.length + statements.length)
+}
+
+/**
+ * Runs statements as one transaction with foreign keys off, and rolls it back.
+ * @returns their results with rows, up to the first failure
+ */
+export const tryWithoutForeignKeys = async (
+  execution: Execution,
+  statements: readonly RqliteStatement[],
+): Promise<readonly RqliteResult[]> => {
+  // rqlite goes on after a failure, which may have ended the transaction. BEGIN keeps the next statement from committing itself
+  // then. Otherwise it fails, and has no effect.
+  const guarded = statements.flatMap((statement) => [BEGIN, statement])
+  const [, ...all] = await withForeignKeysOff(execution, [BEGIN_WRITE, ...guarded, ROLLBACK])
+  const results = all.filter((_, at) => at % 2 === 1)
+  const failed = results.findIndex(({ error }) => error !== undefined)
+  return failed < 0 ? results : results.slice(0, failed + 1)
+}
+
+/**
+ * Commits a transaction with foreign keys off. Tools need that to rebuild a table, because DROP TABLE would delete the rows that refer
+ * to it. The whole transaction is one text, which ends at its first failure.
+ * @param check a query that comes first, and fails if the transaction must not run
  * @returns the outcomes up to the first failure. SQLite does not report which statement of a text failed. But each statement sets
  * the triggers' clock to another time, and a rollback does not undo that
  */
 export const runWithoutForeignKeys = async (
-  { database, deadline, viaFollower, foreignKeys }: Execution,
+  execution: Execution,
   statements: readonly CheckedStatement[],
+  check = 'SELECT 1',
 ): Promise<readonly StatementOutcome[]> => {
   const nowMs = Date.now()
+  // A statement that was tried before keeps its time.
+  const clocks = statements.map(({ moment }, at) => moment?.().nowMs ?? nowMs + at)
   const texts = statements.map(
-    ({ plan, args }, at) =>
-      `${setClock(nowMs + at)};${withLiterals(plan, args)}\n;INSERT INTO ${NOTES} VALUES (${at}, changes(), last_insert_rowid())`,
+    ({ plan, args, changed }, at) =>
+      `${setClock(clocks[at] ?? nowMs)};${withLiterals(plan, args)}\n;INSERT INTO ${NOTES} VALUES (${at}, ${changesOf(changed)}, last_insert_rowid())`,
   )
-  const sent = [
-    ...PREPARE,
-    // rqlite checks the first statement of a text. If that only reads, it runs the last one alone.
-    { sql: `DELETE FROM ${NOTES};${SEAL_GUARD};BEGIN IMMEDIATE;${texts.join(';')};${raiseVersion().sql};COMMIT` },
-    { sql: 'ROLLBACK' },
-    { sql: `PRAGMA foreign_keys=${foreignKeys ? 'ON' : 'OFF'}` },
+  // rqlite checks the first statement of a text. If that only reads, it runs the last one alone.
+  const first = `DELETE FROM ${NOTES};${SEAL_GUARD};${BEGIN_WRITE.sql};${check}`
+  const [text, , noted, clock] = await withForeignKeysOff(execution, [
+    { sql: `${first};${texts.join(';')};${raiseVersion().sql};COMMIT` },
+    ROLLBACK,
     { sql: `SELECT changes, id FROM ${NOTES} ORDER BY at` },
     { sql: CLOCK_QUERY },
-  ]
-  const results = await database.commit(sent, { deadline, viaFollower, returnsRows: true })
-  const [notes = [], clock] = results.slice(-2).map(({ rows }) => rows)
-  const error = results[PREPARE.length]?.error
-  if (error !== undefined) {
-    const before = statements.slice(0, Number(clock?.[0]?.[0]) - nowMs)
-    return [...before.map(() => ({ result: { rowsAffected: 0, lastInsertId: 0 } })), { error: writeError(error) }]
+  ])
+  if (text?.error !== undefined) {
+    const before = statements.slice(0, Math.max(0, clocks.indexOf(Number(clock?.rows[0]?.[0]))))
+    return [...before.map(() => ({ result: { rowsAffected: 0, lastInsertId: 0 } })), { error: writeError(text.error) }]
   }
+  const notes = noted?.rows ?? []
   return statements.map(({ plan }, at) => {
     const [changes, id] = (plan.kind === 'write' ? notes[at] : undefined) ?? [0, 0]
     const rowsAffected = Number(changes)
@@ -55,10 +90,16 @@ export const runWithoutForeignKeys = async (
   })
 }
 
+/** `changes()`. It fails if the statement has changed another number of rows when it was tried. */
+const changesOf = (changed: number | undefined): string =>
+  changed === undefined
+    ? 'changes()'
+    : `CASE changes() WHEN ${changed} THEN ${changed} ELSE json_extract('{}','${DIFFERS_MARKER}') END`
+
 /** @throws DbClusterError `SQL_FORBIDDEN` for statements whose rows would be lost */
 export const checkWithoutForeignKeys = (statements: readonly CheckedStatement[]): void => {
   if (!statements.some(({ plan }) => isRead(plan) || plan.returning)) return
   throw new DbClusterError('SQL_FORBIDDEN', 'a transaction without foreign keys gives no rows', {
-    hint: 'leave SELECT and RETURNING out of it, or read before and afterwards',
+    hint: 'leave SELECT and RETURNING out of it, or use a transaction that stays open',
   })
 }
