@@ -6,10 +6,16 @@ export interface StreamState {
   readonly transaction?: string | undefined
   /** The server has ended the transaction, and the next statement fails with this error. */
   readonly ended?: Pick<ErrorBody, 'code' | 'message'> | undefined
+  /** Whether the transaction must not write. @default false */
+  readonly readOnly?: boolean | undefined
+  /** The savepoints of the transaction, if the first of them began it. */
+  readonly savepoints?: readonly string[] | undefined
   /** Texts that were stored, by their numbers. */
   readonly stored?: readonly (readonly [number, string])[]
   /** Whether they count. @default true */
   readonly foreignKeys?: boolean
+  /** `last_insert_rowid()` in decimal digits, and `changes()`. Absent before the first write. */
+  readonly past?: readonly [string, number] | undefined
 }
 
 /** Servers of earlier releases ignore `ended`. With this name they fail the stream's statements too, instead of committing them. */
@@ -18,26 +24,26 @@ const NO_SUCH_TRANSACTION = 'ended'
 /**
  * Writes the state of a stream as a text that its client sends back. So the next request may go to any node or gateway. A client could
  * write one itself: the texts are its own, and the name of a transaction is a secret that the nodes check.
- * @param always also when there is nothing to keep
  */
-export const writeBaton = (state: StreamState, always = false): string | null => {
-  const { ended, stored = [], foreignKeys = true } = state
-  const transaction = ended === undefined ? state.transaction : NO_SUCH_TRANSACTION
-  if (!always && transaction === undefined && stored.length === 0 && foreignKeys) return null
-  return Buffer.from(JSON.stringify({ transaction, ended, stored, foreignKeys })).toString('base64url')
+export const writeBaton = (state: StreamState): string => {
+  const transaction = state.ended === undefined ? state.transaction : NO_SUCH_TRANSACTION
+  return Buffer.from(JSON.stringify({ stored: [], ...state, transaction })).toString('base64url')
 }
 
 /** @throws DbClusterError `INVALID_REQUEST` for a text that is no baton */
 export const readBaton = (baton: string | null | undefined): StreamState => {
   if (baton === undefined || baton === null) return {}
   try {
-    const text = Buffer.from(baton, 'base64url').toString()
-    const { transaction, ended, stored, foreignKeys } = JSON.parse(text) as StreamState
+    const given = JSON.parse(Buffer.from(baton, 'base64url').toString()) as StreamState
+    const { transaction, ended, readOnly, savepoints, stored, foreignKeys, past } = given
     const isState =
       (transaction === undefined || typeof transaction === 'string') &&
       (ended === undefined || (typeof ended.message === 'string' && errorTraits(ended.code).status === 400)) &&
+      (savepoints === undefined || savepoints.every((name) => typeof name === 'string')) &&
+      (past === undefined || (/^-?\d{1,19}$/.test(past[0]) && Number.isSafeInteger(past[1]))) &&
       stored?.every(([id, sql]) => Number.isInteger(id) && typeof sql === 'string') === true
-    if (isState) return { transaction, ended, stored, foreignKeys: foreignKeys !== false }
+    const switches = { readOnly: readOnly === true, foreignKeys: foreignKeys !== false }
+    if (isState) return { transaction, ended, savepoints, stored, past, ...switches }
   } catch {}
   throw new DbClusterError('INVALID_REQUEST', 'the baton is not one that was given here', {
     hint: 'send the baton of the last response, or null for a new stream',

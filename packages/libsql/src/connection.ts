@@ -1,6 +1,7 @@
 import { DbClusterError, fromErrorBody, isStatementRefusal, toDbClusterError } from '@dbcluster/protocol'
 import type { StreamState } from './baton.js'
 import { type Executor, hasFailed, type Outcome, type Statement } from './executor.js'
+import type { Session } from './session.js'
 
 /** What a connection keeps between two requests. */
 type ConnectionState = Omit<StreamState, 'stored'>
@@ -23,14 +24,15 @@ const AUTOCOMMIT: State = { kind: 'autocommit' }
  */
 export class Connection {
   readonly executor: Executor
-  /** Whether foreign keys count in what begins from now on. */
-  foreignKeys: boolean
+  readonly session: Session
   #state = AUTOCOMMIT
 
   /** @param state at the end of an earlier request */
-  constructor(executor: Executor, { transaction, ended, foreignKeys = true }: ConnectionState = {}) {
+  constructor(executor: Executor, state: ConnectionState = {}) {
+    const { transaction, ended, foreignKeys = true, readOnly = false, savepoints } = state
+    const past = state.past && { last_insert_rowid: BigInt(state.past[0]), changes: state.past[1] }
     this.executor = executor
-    this.foreignKeys = foreignKeys
+    this.session = { foreignKeys, past, readOnly, savepoints }
     if (ended !== undefined) this.#state = { kind: 'ended', error: fromErrorBody(ended) }
     else if (transaction !== undefined) this.#state = { kind: 'open', name: transaction, immediate: false }
   }
@@ -47,6 +49,23 @@ export class Connection {
   /** Runs one statement, in the open transaction if there is one. */
   async ask(statement: Statement): Promise<Outcome | undefined> {
     return (this.autocommit ? await this.executor.each([statement]) : await this.run([statement]))[0]
+  }
+
+  /** Runs all statements or none, while no transaction is open. Where one fails, its outcome is the last. */
+  async together(statements: readonly Statement[]): Promise<readonly Outcome[]> {
+    const { executor } = this
+    if (this.session.foreignKeys || statements.every(({ isRead }) => isRead)) return executor.together(statements, true)
+    if (!statements.some(({ isRead, returning }) => isRead || returning)) return executor.together(statements, false)
+    // Without foreign keys, only a transaction that stays open gives rows.
+    const { transaction, outcomes } = await executor.interact({
+      transaction: undefined,
+      immediate: true,
+      foreignKeys: false,
+      statements,
+      end: 'commit',
+    })
+    await this.#rollBack(transaction)
+    return outcomes
   }
 
   /**
@@ -79,9 +98,11 @@ export class Connection {
       if (outcome !== undefined && hasFailed(outcome)) this.#state = { kind: 'ended', error: outcome.error }
     }
     const state = this.#state
-    const { foreignKeys } = this
-    if (state.kind === 'ended') return { foreignKeys, ended: { code: state.error.code, message: state.error.message } }
-    return { foreignKeys, transaction: state.kind === 'open' ? state.name : undefined }
+    const { foreignKeys, past, readOnly, savepoints } = this.session
+    const kept = { foreignKeys, past: past && ([String(past.last_insert_rowid), Number(past.changes)] as const) }
+    if (state.kind === 'autocommit') return kept
+    if (state.kind === 'open') return { transaction: state.name, readOnly, savepoints, ...kept }
+    return { ended: { code: state.error.code, message: state.error.message }, ...kept }
   }
 
   /** Ends the transaction for the client. @throws DbClusterError `TRANSACTION_NOT_FOUND` if it was committed already */
@@ -104,6 +125,7 @@ export class Connection {
             transaction: name,
             immediate: immediate && name === undefined,
             statements,
+            ...(name === undefined && !this.session.foreignKeys && { foreignKeys: false }),
             ...(end && { end }),
           })
     const failure = outcomes.find(hasFailed)?.error
@@ -123,9 +145,13 @@ export class Connection {
   async #leave(next: State): Promise<void> {
     const state = this.#state
     this.#state = next
-    if (state.kind !== 'open' || state.name === undefined) return
+    if (state.kind === 'open') await this.#rollBack(state.name)
+  }
+
+  async #rollBack(transaction: string | undefined): Promise<void> {
+    if (transaction === undefined) return
     try {
-      await this.executor.interact({ transaction: state.name, immediate: false, statements: [], end: 'rollback' })
+      await this.executor.interact({ transaction, immediate: false, statements: [], end: 'rollback' })
     } catch (error) {
       // Only a commit applies anything, and a node that this request did not reach lets the transaction expire.
       if (toDbClusterError(error).details?.fate === 'committed') throw error

@@ -6,6 +6,8 @@ export interface Statement {
   readonly args: SqlArgs
   /** Whether it changes nothing. */
   readonly isRead: boolean
+  /** Whether it writes and gives rows. @default false */
+  readonly returning?: boolean
 }
 
 /** What one statement did, or why it did not. */
@@ -20,6 +22,8 @@ export interface Interaction {
   readonly transaction: string | undefined
   /** Whether a new one keeps others from writing from the start. */
   readonly immediate: boolean
+  /** Whether foreign keys count in a new one. @default true */
+  readonly foreignKeys?: boolean
   readonly statements: readonly Statement[]
   /** What to do if all of them succeed. */
   readonly end?: 'commit' | 'rollback'
@@ -42,7 +46,7 @@ export interface Executor {
   each(statements: readonly Statement[]): Promise<readonly Outcome[]>
   /**
    * Runs all or none. Where one fails, its outcome is the last.
-   * @param foreignKeys whether they count
+   * @param foreignKeys whether they count. If not, no statement gives rows
    */
   together(statements: readonly Statement[], foreignKeys: boolean): Promise<readonly Outcome[]>
   /**

@@ -55,7 +55,7 @@ export const answerPipeline = async (stream: SqlStream, requests: readonly WireR
   const results: unknown[] = []
   const budget = new AnswerBudget()
   for (const request of requests) results.push(await answerRequest(stream, request, budget))
-  // A closed stream has no state to keep.
+  // Clients take a response without a baton for the end of the stream, so an open one has a baton even with nothing to keep.
   const baton = requests.at(-1)?.type === 'close' ? null : writeBaton(await stream.suspend())
   return { baton, base_url: null, results }
 }
@@ -73,12 +73,12 @@ const answerRequest = async (stream: SqlStream, request: WireRequest, budget: An
 }
 
 /**
- * Runs a batch and tells what it gave in lines of JSON. The first one has the baton, which a cursor always needs.
+ * Runs a batch and tells what it gave in lines of JSON. The first one has the baton.
  * @throws DbClusterError why the batch could not be run
  */
 export const answerCursor = async (stream: SqlStream, batch: WireBatch): Promise<string> => {
   const entries = cursorEntries(batch, await stream.run(batch))
-  const first = { baton: writeBaton(await stream.suspend(), true), base_url: null }
+  const first = { baton: writeBaton(await stream.suspend()), base_url: null }
   const last = { type: 'replication_index', replication_index: null }
   return [first, ...entries, last].map((line) => `${JSON.stringify(line)}\n`).join('')
 }

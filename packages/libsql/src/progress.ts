@@ -1,6 +1,8 @@
+import type { ConnectionCall } from '@dbcluster/sql'
 import { holds, type StepState } from './conditions.js'
 import { hasFailed, type Outcome, type Statement } from './executor.js'
-import type { Step } from './steps.js'
+import { commits, type Past, remember, type Session, savepointsAfter, statementIn } from './session.js'
+import type { StatementAction, Step } from './steps.js'
 
 /** What a step gave; undefined for one that was skipped. */
 export type StepOutcome = Outcome | undefined
@@ -8,14 +10,19 @@ export type StepOutcome = Outcome | undefined
 /** What BEGIN, COMMIT and others give that change no rows. */
 export const DONE: Outcome = { rowsAffected: 0, lastInsertId: 0 }
 
-/** What comes next if no statement fails. */
+/** What comes next if no statement fails, as far as it can travel in one request. */
 export interface Ahead {
-  /** The next steps, and whether they run. Each that runs has a statement, or does nothing. */
-  readonly steps: readonly { readonly step: Step; readonly runs: boolean }[]
-  /** The statements of those that run. */
+  /** The next steps. Each is skipped, does nothing, or sends a statement. */
+  readonly steps: readonly { readonly step: Step; readonly does: 'skip' | 'nothing' | 'send' }[]
   readonly statements: readonly Statement[]
-  /** The one behind them that runs and has none. */
-  readonly end: Step | undefined
+  /** Whether the step behind them commits. */
+  readonly commits: boolean
+}
+
+/** A place in a batch, outside of a transaction. */
+export interface Mark {
+  readonly step: number
+  readonly past: Past | undefined
 }
 
 /** How far a batch is. */
@@ -25,10 +32,13 @@ export class Progress {
   readonly states: StepState[] = []
   /** Whether no transaction is open. */
   autocommit: boolean
+  readonly #session: Session
 
-  constructor(steps: readonly Step[], autocommit: boolean) {
+  /** @param connection its session learns what the steps do */
+  constructor(steps: readonly Step[], connection: { readonly autocommit: boolean; readonly session: Session }) {
     this.steps = steps
-    this.autocommit = autocommit
+    this.autocommit = connection.autocommit
+    this.#session = connection.session
   }
 
   /** The step whose turn it is. */
@@ -43,52 +53,86 @@ export class Progress {
 
   /** Ends the step whose turn it is. */
   push(outcome: StepOutcome): void {
-    this.outcomes.push(outcome)
+    const step = this.next
+    this.outcomes.push(step && outcome && remember(this.#session, step, outcome))
     this.states.push(outcome === undefined ? 'skipped' : hasFailed(outcome) ? 'failed' : 'ok')
   }
 
   /** Ends the next steps, up to the first one without an outcome. @param stops also behind the first one that failed */
   pushAll({ steps }: Ahead, outcomes: readonly Outcome[], stops: boolean): void {
     const left = [...outcomes].reverse()
-    for (const { step, runs } of steps) {
-      if (runs && step.kind === 'foreignKeys') {
-        this.push(DONE)
-        continue
-      }
-      const outcome = runs ? left.pop() : undefined
-      if (runs && outcome === undefined) return
+    for (const { does } of steps) {
+      const outcome = does === 'send' ? left.pop() : does === 'nothing' ? DONE : undefined
+      if (does === 'send' && outcome === undefined) return
       this.push(outcome)
       if (stops && outcome !== undefined && hasFailed(outcome)) return
     }
   }
 
-  /** Takes back what has happened from this step on. */
-  rewind(step: number, autocommit: boolean): void {
-    this.outcomes.length = step
-    this.states.length = step
-    this.autocommit = autocommit
+  mark(): Mark {
+    return { step: this.states.length, past: this.#session.past }
   }
 
-  /** Looks ahead. @param begins whether the step whose turn it is begins a transaction */
+  /** Takes back what has happened since a mark. */
+  rewind({ step, past }: Mark): void {
+    this.outcomes.length = step
+    this.states.length = step
+    this.autocommit = true
+    this.#session.past = past
+  }
+
+  /** Looks ahead. @param begins whether the step whose turn it is begins a transaction that does not stay open */
   ahead(begins = false): Ahead {
     const states: StepState[] = begins ? [...this.states, 'ok'] : [...this.states]
-    const situation = { states, autocommit: this.autocommit && !begins }
-    const steps: { step: Step; runs: boolean }[] = []
-    const statements: Statement[] = []
+    const autocommit = this.autocommit && !begins
+    const steps: Ahead['steps'][number][] = []
+    const request = new Request(this.#session, autocommit)
+    const { statements } = request
+    let { savepoints } = this.#session
     for (const step of this.steps.slice(states.length)) {
-      const runs = holds(step.condition, situation)
-      const statement = statementOf(step, situation.autocommit || begins)
-      // SQLite ignores this pragma within a transaction.
-      const doesNothing = step.kind === 'foreignKeys' && !situation.autocommit
-      if (runs && statement === undefined && !doesNothing) return { steps, statements, end: step }
-      if (runs && statement !== undefined) statements.push(statement)
-      steps.push({ step, runs })
+      // The condition of the first step was checked before a SAVEPOINT began its transaction.
+      const runs = states.length === this.states.length || holds(step.condition, { states, autocommit })
+      // SQLite ignores this PRAGMA within a transaction.
+      const doesNothing = step.kind === 'blank' || (step.kind === 'foreignKeys' && !autocommit)
+      if (runs && !doesNothing) {
+        if (!autocommit && commits(savepoints, step)) return { steps, statements, commits: true }
+        // Savepoints are for transactions that stay open.
+        if ('name' in step && !this.autocommit) statements.push(step.statement)
+        else if (step.kind !== 'statement' || !request.add(step)) break
+        savepoints = savepointsAfter(savepoints, step)
+      }
+      steps.push({ step, does: runs ? (doesNothing ? 'nothing' : 'send') : 'skip' })
       states.push(runs ? 'ok' : 'skipped')
     }
-    return { steps, statements, end: undefined }
+    return { steps, statements, commits: false }
   }
 }
 
-/** Savepoints are for transactions that stay open. */
-const statementOf = (step: Step, isPlain: boolean): Statement | undefined =>
-  step.kind === 'statement' || (step.kind === 'savepoint' && !isPlain) ? step.statement : undefined
+/** Collects the statements of one request. */
+class Request {
+  readonly statements: Statement[] = []
+  readonly #session: Session
+  readonly #autocommit: boolean
+  /** The functions whose values these statements may set, and those that they certainly set. */
+  readonly #outdated = new Set<ConnectionCall['name']>()
+  readonly #certain = new Set<ConnectionCall['name']>()
+
+  constructor(session: Session, autocommit: boolean) {
+    this.#session = session
+    this.#autocommit = autocommit
+  }
+
+  /** @returns false if the statement must wait for the results of the others */
+  add(step: StatementAction): boolean {
+    const { plan, calls, statement } = step
+    const autocommit = this.#autocommit
+    if (autocommit ? plan.verb === 'VACUUM' : this.#session.readOnly && !statement.isRead) return false
+    // A node knows these values only within one transaction.
+    if (calls.some(({ name }) => this.#outdated.has(name) && (autocommit || !this.#certain.has(name)))) return false
+    this.statements.push(statementIn(this.#session, step, this.#outdated))
+    if (plan.kind === 'write') for (const names of [this.#outdated, this.#certain]) names.add('changes')
+    if (plan.isInsert) this.#outdated.add('last_insert_rowid')
+    if (plan.insertsEachRow) this.#certain.add('last_insert_rowid')
+    return true
+  }
+}

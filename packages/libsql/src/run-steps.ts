@@ -1,8 +1,10 @@
 import { DbClusterError, isDbClusterError, isStatementRefusal, toDbClusterError } from '@dbcluster/protocol'
+import { untilFailure, untilRefusal } from './autocommit.js'
 import { refersTo } from './conditions.js'
 import type { Connection } from './connection.js'
-import { type Executor, hasFailed, type Outcome, type Statement } from './executor.js'
+import { hasFailed, type Outcome, type Statement } from './executor.js'
 import { type Ahead, DONE, Progress, type StepOutcome } from './progress.js'
+import { commits, type Session, savepointsAfter } from './session.js'
 import type { Step } from './steps.js'
 
 /**
@@ -11,7 +13,7 @@ import type { Step } from './steps.js'
  * @throws DbClusterError as the functions of `Executor` do
  */
 export const runSteps = async (connection: Connection, steps: readonly Step[]): Promise<readonly StepOutcome[]> => {
-  const progress = new Progress(steps, connection.autocommit)
+  const progress = new Progress(steps, connection)
   try {
     for (let step = progress.next; step !== undefined; step = progress.next) await runStep(connection, progress, step)
     return progress.outcomes
@@ -25,72 +27,62 @@ export const runSteps = async (connection: Connection, steps: readonly Step[]): 
 const runStep = async (connection: Connection, progress: Progress, step: Step): Promise<void> => {
   if (!progress.runs(step)) progress.push(undefined)
   else if (step.kind === 'fault') progress.push({ error: step.error })
+  else if (step.kind === 'blank') progress.push(DONE)
   else if (step.kind === 'foreignKeys') {
     // SQLite, too, ignores it within a transaction.
-    if (progress.autocommit) connection.foreignKeys = step.on
+    if (progress.autocommit) connection.session.foreignKeys = step.on
     progress.push(DONE)
-  } else if (step.kind === 'begin' && progress.autocommit) await begin(connection, progress, step.immediate)
-  else if (step.kind === 'statement' && progress.autocommit) await runStatements(connection, progress)
-  else if (step.kind === 'begin' || progress.autocommit) progress.push({ error: outOfPlace(step) })
-  else await goOn(connection, progress, step)
+  } else await (progress.autocommit ? runOutside : runWithin)(connection, progress, step)
 }
 
 /** Whether steps begin a transaction that they do not commit. */
-const leavesOpen = (steps: readonly Step[]): boolean =>
-  steps.findLast(({ kind }) => kind === 'begin' || kind === 'commit')?.kind === 'begin'
+const leavesOpen = (steps: readonly Step[]): boolean => {
+  let isOpen = false
+  let savepoints: Session['savepoints']
+  for (const step of steps) {
+    if (!isOpen) savepoints = step.kind === 'savepoint' ? [] : undefined
+    isOpen = isOpen ? !commits(savepoints, step) : step.kind === 'begin' || step.kind === 'savepoint'
+    savepoints = savepointsAfter(savepoints, step)
+  }
+  return isOpen
+}
+
+/** Runs a step while no transaction is open. Errors are in SQLite's words. */
+const runOutside = async (connection: Connection, progress: Progress, step: Step): Promise<void> => {
+  switch (step.kind) {
+    case 'begin':
+      Object.assign(connection.session, { readOnly: step.readOnly === true, savepoints: undefined })
+      return begin(connection, progress, step.immediate)
+    case 'savepoint':
+      // It begins a transaction, and is its first statement.
+      Object.assign(connection.session, { readOnly: false, savepoints: [] })
+      connection.begin(false)
+      progress.autocommit = false
+      return runWithin(connection, progress, step)
+    case 'statement':
+      if (step.plan.verb !== 'VACUUM') return runStatements(connection, progress)
+      // Statements that travel together may be a transaction, which VACUUM cannot be in.
+      return progress.push((await connection.executor.each([step.statement]))[0])
+    case 'release':
+    case 'rollbackTo':
+      return progress.push(sqlError(`no such savepoint: ${step.name}`))
+    default:
+      return progress.push(sqlError(`cannot ${step.kind} - no transaction is active`))
+  }
+}
 
 /** Runs the next statement, and with it those that follow if it succeeds. */
-const runStatements = async ({ executor, foreignKeys }: Connection, progress: Progress): Promise<void> => {
+const runStatements = async (connection: Connection, progress: Progress): Promise<void> => {
   const ahead = progress.ahead()
-  const [first] = ahead.statements
-  if (!foreignKeys && first?.isRead === false) {
-    const [outcome] = await executor.together([first], false)
-    return progress.push(outcome)
-  }
   const from = progress.states.length
   const isChain = ahead.steps.some(({ step }) => refersTo(step.condition, from))
-  const outcomes = isChain
-    ? await untilFailure(executor, ahead.statements)
-    : await untilRefusal(executor, ahead.statements)
-  progress.pushAll(ahead, outcomes, isChain)
-}
-
-/** Runs each statement by itself, up to one that a node refuses. */
-const untilRefusal = async (executor: Executor, statements: readonly Statement[]): Promise<readonly Outcome[]> => {
-  try {
-    return await executor.each(statements)
-  } catch (thrown) {
-    const { at, error } = refusalIn(thrown)
-    const before = at === 0 ? [] : await untilRefusal(executor, statements.slice(0, at))
-    return before.length < at ? before : [...before, { error }]
-  }
-}
-
-/** A node runs nothing of a request in which it refuses one statement. @throws any other error */
-const refusalIn = (thrown: unknown): { readonly at: number; readonly error: DbClusterError } => {
-  if (!isDbClusterError(thrown) || !isStatementRefusal(thrown) || thrown.statementIndex === undefined) throw thrown
-  return { at: thrown.statementIndex, error: thrown }
-}
-
-/** Runs statements in order, up to the one that fails. */
-const untilFailure = async (executor: Executor, statements: readonly Statement[]): Promise<readonly Outcome[]> => {
-  if (statements.length === 1) return executor.each(statements)
-  const outcomes = await executor.together(statements, true).catch((thrown: unknown) => {
-    const { at, error } = refusalIn(thrown)
-    return [...statements.slice(0, at).map(() => DONE), { error }]
-  })
-  const last = outcomes.at(-1)
-  if (last === undefined || !hasFailed(last) || outcomes.length === 1) return outcomes
-  // The failure has undone those before it. They run once more without it, and others may have written meanwhile.
-  const before = await untilFailure(executor, statements.slice(0, outcomes.length - 1))
-  return before.some(hasFailed) ? before : [...before, last]
+  progress.pushAll(ahead, await (isChain ? untilFailure : untilRefusal)(connection, ahead.statements), isChain)
 }
 
 /** Begins a transaction. If it ends in the same batch, it need not stay open. */
 const begin = async (connection: Connection, progress: Progress, immediate: boolean): Promise<void> => {
   const ahead = progress.ahead(true)
-  if (ahead.end?.kind === 'commit' && (await isSettledAtOnce(connection, progress, ahead))) return
-  if (!connection.foreignKeys) return progress.push({ error: unsupportedWithoutForeignKeys() })
+  if (ahead.commits && (await isSettledAtOnce(connection, progress, ahead))) return
   connection.begin(immediate)
   progress.push(DONE)
   progress.autocommit = false
@@ -98,65 +90,62 @@ const begin = async (connection: Connection, progress: Progress, immediate: bool
 
 /** Runs a whole transaction as one request. @returns whether what comes next agrees with what has become of it */
 const isSettledAtOnce = async (connection: Connection, progress: Progress, ahead: Ahead): Promise<boolean> => {
-  const from = progress.states.length
+  const mark = progress.mark()
   const outcomes = await outcomesOf(connection, ahead.statements)
   if (outcomes === undefined) return false
   progress.push(DONE)
   progress.pushAll(ahead, outcomes, true)
-  if (!outcomes.some(hasFailed)) {
+  const failure = outcomes.find(hasFailed)
+  if (failure === undefined) {
     progress.push(DONE)
     return true
   }
   // Nothing of it is there. That is right if the client rolls it back now; any other step wants what came before the failure.
   progress.autocommit = false
   while (progress.next !== undefined && !progress.runs(progress.next)) progress.push(undefined)
-  if (progress.next?.kind === 'rollback') {
-    connection.begin(false)
-    return true
+  if (progress.next?.kind === 'rollback') connection.begin(false)
+  // A migration may copy large tables. It does not run once more only for the client to close the stream.
+  else if (progress.next === undefined && !connection.session.foreignKeys) await connection.abort(failure.error)
+  else {
+    progress.rewind(mark)
+    return false
   }
-  progress.rewind(from, true)
-  return false
+  return true
 }
 
 /** Undefined where the commit failed, or a node refused a statement: only an open transaction shows what the others give. */
 const outcomesOf = async (
-  { executor, foreignKeys }: Connection,
+  connection: Connection,
   statements: readonly Statement[],
 ): Promise<readonly Outcome[] | undefined> => {
   if (statements.length === 0) return []
   try {
-    return await executor.together(statements, foreignKeys)
+    return await connection.together(statements)
   } catch (error) {
-    if (!isDbClusterError(error)) throw error
-    if (error.code === 'SQLITE_CONSTRAINT_FOREIGNKEY' || (foreignKeys && isStatementRefusal(error))) return undefined
+    if (isDbClusterError(error) && isStatementRefusal(error)) return undefined
     throw error
   }
 }
 
 /** Goes on in the open transaction: with statements, its end, or both. */
-const goOn = async (connection: Connection, progress: Progress, step: Step): Promise<void> => {
+const runWithin = async (connection: Connection, progress: Progress, step: Step): Promise<void> => {
+  if (step.kind === 'begin') return progress.push(sqlError('cannot start a transaction within a transaction'))
+  if (step.kind === 'statement' && !step.statement.isRead && connection.session.readOnly) {
+    const message = 'attempt to write a readonly database: the transaction has the mode read'
+    return progress.push({ error: new DbClusterError('SQLITE_READONLY', message) })
+  }
   if (step.kind === 'rollback') {
     await connection.rollback()
     progress.push(DONE)
   } else {
     const ahead = progress.ahead()
-    const commits = ahead.end?.kind === 'commit'
-    const outcomes = await connection.run(ahead.statements, commits ? 'commit' : undefined)
+    const outcomes = await connection.run(ahead.statements, ahead.commits ? 'commit' : undefined)
     progress.pushAll(ahead, outcomes, true)
-    if (commits && !outcomes.slice(0, ahead.statements.length).some(hasFailed)) {
+    if (ahead.commits && !outcomes.slice(0, ahead.statements.length).some(hasFailed)) {
       progress.push(outcomes[ahead.statements.length] ?? DONE)
     }
   }
   progress.autocommit = connection.autocommit
 }
 
-const unsupportedWithoutForeignKeys = (): DbClusterError =>
-  new DbClusterError('SQL_FORBIDDEN', 'without foreign keys, a transaction must begin and end in the same batch', {
-    hint: 'send PRAGMA foreign_keys=OFF with BEGIN, all statements and COMMIT, as migrate() of libSQL clients does',
-  })
-
-/** In SQLite's words. */
-const outOfPlace = ({ kind }: Step): DbClusterError => {
-  if (kind === 'begin') return new DbClusterError('SQL_ERROR', 'cannot start a transaction within a transaction')
-  return new DbClusterError('SQL_ERROR', `cannot ${kind} - no transaction is active`)
-}
+const sqlError = (message: string): Outcome => ({ error: new DbClusterError('SQL_ERROR', message) })

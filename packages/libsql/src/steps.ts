@@ -1,23 +1,44 @@
 import { type DbClusterError, isDbClusterError } from '@dbcluster/protocol'
-import { isRead, type SqlPlanner, transactionControl } from '@dbcluster/sql'
+import {
+  type ConnectionCall,
+  connectionCalls,
+  foreignKeysPragma,
+  isRead,
+  type SqlPlanner,
+  type StatementPlan,
+  splitStatements,
+  transactionControl,
+} from '@dbcluster/sql'
 import type { Statement } from './executor.js'
 import { readArguments } from './values.js'
 import type { WireCondition, WireStatement } from './wire.js'
 
-/** One statement of a batch, and when it runs. */
-export type Step = { readonly condition: WireCondition | null | undefined; readonly wantsRows: boolean } & (
-  | { readonly kind: 'statement'; readonly statement: Statement }
-  /** SAVEPOINT, RELEASE or ROLLBACK TO: a statement where a transaction is open. */
-  | { readonly kind: 'savepoint'; readonly statement: Statement }
-  | { readonly kind: 'begin'; readonly immediate: boolean }
+/** A statement that reads or writes. */
+export interface StatementAction {
+  readonly kind: 'statement'
+  readonly statement: Statement
+  readonly plan: StatementPlan
+  /** Where it uses what the connection remembers. */
+  readonly calls: readonly ConnectionCall[]
+  /** It reads `PRAGMA foreign_keys`. */
+  readonly readsForeignKeys: boolean
+}
+
+/** What the text of a step does. */
+type Action =
+  | StatementAction
+  | { readonly kind: 'savepoint' | 'release' | 'rollbackTo'; readonly name: string; readonly statement: Statement }
+  | { readonly kind: 'begin'; readonly immediate: boolean; readonly readOnly?: boolean }
   | { readonly kind: 'commit' | 'rollback' }
   /** PRAGMA foreign_keys = OFF or ON. */
   | { readonly kind: 'foreignKeys'; readonly on: boolean }
+  /** Only white space, comments and semicolons. Tools that split a file send such pieces. */
+  | { readonly kind: 'blank' }
   /** It is refused before it is sent. */
   | { readonly kind: 'fault'; readonly error: DbClusterError }
-)
 
-const FOREIGN_KEYS = /^\s*pragma\s+foreign_keys\s*[=(]\s*(on|yes|true|1|off|no|false|0)\s*\)?\s*;?\s*$/i
+/** One statement of a batch, and when it runs. */
+export type Step = Action & { readonly condition: WireCondition | null | undefined }
 
 /** Makes a step of a statement and its text. */
 export const stepOf = (
@@ -26,19 +47,24 @@ export const stepOf = (
   given: WireStatement,
   condition?: WireCondition | null,
 ): Step => {
-  const wantsRows = given.want_rows !== false
-  const control = transactionControl(sql)
-  if (control !== undefined) {
-    if (!('name' in control)) return { condition, wantsRows, ...control }
-    return { condition, wantsRows, kind: 'savepoint', statement: { sql, args: [], isRead: true } }
-  }
-  const [, value] = FOREIGN_KEYS.exec(sql) ?? []
-  if (value !== undefined) return { condition, wantsRows, kind: 'foreignKeys', on: /^(?:on|yes|true|1)$/i.test(value) }
   try {
-    const statement = { sql, args: readArguments(given), isRead: isRead(planner.plan(sql)) }
-    return { condition, wantsRows, kind: 'statement', statement }
+    return { condition, ...actionOf(planner, sql, given) }
   } catch (error) {
     if (!isDbClusterError(error)) throw error
-    return { condition, wantsRows, kind: 'fault', error }
+    const isBlank = error.code === 'SQL_ERROR' && splitStatements(sql).length === 0
+    return isBlank ? { condition, kind: 'blank' } : { condition, kind: 'fault', error }
   }
+}
+
+const actionOf = (planner: SqlPlanner, sql: string, given: WireStatement): Action => {
+  const control = transactionControl(sql)
+  if (control !== undefined)
+    return 'name' in control ? { statement: { sql, args: [], isRead: true }, ...control } : control
+  const pragma = foreignKeysPragma(sql)
+  if (pragma?.on !== undefined) return { kind: 'foreignKeys', on: pragma.on }
+  const args = readArguments(given)
+  const plan = planner.plan(sql)
+  const statement = { sql, args, isRead: isRead(plan), returning: plan.returning }
+  const calls = connectionCalls(sql, plan)
+  return { kind: 'statement', statement, plan, calls, readsForeignKeys: pragma !== undefined }
 }

@@ -9,6 +9,7 @@ import { type Executor, hasFailed } from './executor.js'
 import type { StepOutcome } from './progress.js'
 import { writeBatch, writeResult } from './results.js'
 import { runSteps } from './run-steps.js'
+import { nameAsWritten, remember, statementIn } from './session.js'
 import { stepOf } from './steps.js'
 import { StoredTexts } from './texts.js'
 import type { WireBatch, WireRequest, WireStatement } from './wire.js'
@@ -68,7 +69,7 @@ export class SqlStream {
   /** Rolls back what is open. */
   async close(): Promise<void> {
     this.#texts.clear()
-    this.#connection.foreignKeys = true
+    Object.assign(this.#connection.session, { foreignKeys: true, past: undefined })
     await this.#connection.rollback()
   }
 
@@ -90,7 +91,7 @@ export class SqlStream {
         await this.#sequence(request.sql ?? '')
         return undefined
       case 'describe':
-        return { result: await describe(this.#connection, this.#planner.plan(request.sql ?? '')) }
+        return { result: await this.#describe(request.sql ?? '') }
       case 'store_sql':
         this.#texts.store(request.sql_id, request.sql)
         return undefined
@@ -107,13 +108,27 @@ export class SqlStream {
 
   async #execute(statement: WireStatement): Promise<unknown> {
     const step = stepOf(this.#planner, statement.sql ?? '', statement)
-    const { autocommit, foreignKeys } = this.#connection
+    const { autocommit, session } = this.#connection
     // Most requests are one plain statement outside a transaction. It needs none of the planning of a batch.
-    const isPlain = step.kind === 'statement' && autocommit && foreignKeys
-    const [outcome] = await (isPlain ? this.#executor.each([step.statement]) : runSteps(this.#connection, [step]))
-    if (outcome === undefined) throw new DbClusterError('INTERNAL', 'the statement was skipped')
+    const isPlain = step.kind === 'statement' && autocommit && session.foreignKeys
+    const [given] = await (isPlain
+      ? this.#executor.each([statementIn(session, step)])
+      : runSteps(this.#connection, [step]))
+    if (given === undefined) throw new DbClusterError('INTERNAL', 'the statement was skipped')
+    const outcome = isPlain ? remember(session, step, given) : given
     if (hasFailed(outcome)) throw outcome.error
     return writeResult(outcome, statement.want_rows !== false)
+  }
+
+  /** The clients for Rust and Python describe each statement before they run it, also BEGIN and its kin. */
+  async #describe(sql: string): Promise<Response> {
+    const step = stepOf(this.#planner, sql, {})
+    if (step.kind === 'fault') throw step.error
+    if (step.kind !== 'statement') return { params: [], cols: [], is_explain: false, is_readonly: true }
+    const plan = this.#planner.plan(statementIn(this.#connection.session, step).sql)
+    const described = await describe(this.#connection, plan)
+    const cols = described.cols as readonly { readonly name: string }[]
+    return { ...described, cols: cols.map((column) => ({ ...column, name: nameAsWritten(step, column.name) })) }
   }
 
   /** Runs the statements of a text up to the first one that fails. */

@@ -52,7 +52,7 @@ test.each([BUSY, UNAVAILABLE])(
     ])
     expect(await send('INSERT INTO t VALUES (4)', 'COMMIT', 'SELECT 1')).toEqual(Array(3).fill('TRANSACTION_CLOSED'))
     expect(await send('ROLLBACK', 'INSERT INTO t VALUES (5)')).toEqual(['ok', 'ok'])
-    expect([baton, rows()]).toEqual([null, [[5]]])
+    expect([readBaton(baton).transaction, rows()]).toEqual([undefined, [[5]]])
   },
 )
 
@@ -111,7 +111,8 @@ test('a refused statement between BEGIN and COMMIT does not hide what the batch 
     readPipeline({ requests: [{ type: 'batch', batch: { steps } }] }).requests,
   )
   const step_errors = [null, null, { code: 'BLOCKED' }, null, null]
-  expect(answer).toMatchObject({ baton: null, results: [{ response: { result: { step_errors } } }] })
+  expect(answer).toMatchObject({ results: [{ response: { result: { step_errors } } }] })
+  expect(await stream.answer({ type: 'get_autocommit' })).toMatchObject({ is_autocommit: true })
   expect(rows()).toEqual([[1]])
 })
 

@@ -3,25 +3,29 @@ import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { Connection } from '../src/connection.js'
 import { hasFailed, type Statement } from '../src/executor.js'
-import { Progress, type StepOutcome } from '../src/progress.js'
+import { DONE, Progress, type StepOutcome } from '../src/progress.js'
 import { runSteps } from '../src/run-steps.js'
 import { type Step, stepOf } from '../src/steps.js'
 import type { WireCondition } from '../src/wire.js'
 import { SqliteExecutor } from './support/sqlite-executor.js'
 
 const planner = createSqlPlanner()
-const TABLE: Statement = { sql: 'CREATE TABLE t (a UNIQUE)', args: [], isRead: false }
+const TABLES = ['CREATE TABLE t (a UNIQUE)', 'CREATE TABLE c (a REFERENCES t(a) ON DELETE CASCADE)']
+/** A stream knows `changes()` and `last_insert_rowid()` from its first write on. */
+const FIRST = 'INSERT INTO t (rowid, a) VALUES (7, 0)'
 
 /** What SQLite does by itself: one connection, one step after the other. */
 const runInTurn = (sqlite: SqliteExecutor, sqls: readonly string[], steps: readonly Step[]): readonly StepOutcome[] => {
-  const progress = new Progress(steps, true)
+  const progress = new Progress(steps, new Connection(sqlite))
   for (const [at, step] of steps.entries()) {
     if (!progress.runs(step)) {
       progress.push(undefined)
       continue
     }
     const sql = sqls[at] ?? ''
-    progress.push(sqlite.run({ sql, args: [], isRead: sql.startsWith('SELECT') }))
+    progress.push(
+      step.kind === 'blank' ? DONE : sqlite.run({ sql, args: [], isRead: /^SELECT|foreign_keys$/.test(sql) }),
+    )
     progress.autocommit = !sqlite.isInTransaction
   }
   return progress.outcomes
@@ -39,6 +43,17 @@ const SQL = fc.constantFrom(
   'DELETE FROM t WHERE a = 1',
   'SELECT missing FROM t',
   'PRAGMA foreign_keys=ON;',
+  '/* tool */ pragma main."foreign_keys"(0)',
+  'PRAGMA foreign_keys',
+  'SAVEPOINT a',
+  'SAVEPOINT b',
+  'RELEASE a',
+  'ROLLBACK TO a',
+  'VACUUM',
+  '-- nothing',
+  'INSERT INTO c VALUES (1)',
+  'INSERT OR IGNORE INTO t VALUES (last_insert_rowid() % 3)',
+  'SELECT last_insert_rowid(), changes() + 1',
 )
 
 /** Conditions of the step at this place. */
@@ -65,22 +80,27 @@ const BATCH = fc
 
 const told = (outcome: StepOutcome): unknown => {
   if (outcome === undefined) return 'skipped'
-  return hasFailed(outcome) ? 'failed' : (outcome.rows ?? 'done')
+  if (hasFailed(outcome)) return 'failed'
+  return outcome.columns?.length ? [outcome.columns, outcome.rows] : 'done'
 }
 
 test('a batch gives what SQLite gives step by step, however few requests it takes', async () => {
   const property = fc.asyncProperty(BATCH, async ([sqls, conditions]) => {
     const steps = sqls.map((sql, at) => stepOf(planner, sql, {}, conditions[at]))
     const [alone, together] = [new SqliteExecutor(), new SqliteExecutor()]
-    for (const sqlite of [alone, together]) sqlite.run(TABLE)
     const connection = new Connection(together)
+    for (const sql of [...TABLES, FIRST]) {
+      alone.run({ sql, args: [], isRead: false })
+      await runSteps(connection, [stepOf(planner, sql, {})])
+    }
     const outcomes = await runSteps(connection, steps)
     expect(outcomes.map(told)).toEqual(runInTurn(alone, sqls, steps).map(told))
     expect(connection.autocommit).toBe(!alone.isInTransaction)
-    // What stays open holds the same rows.
-    const all: Statement = { sql: 'SELECT a FROM t ORDER BY a', args: [], isRead: true }
+    // What stays open holds the same rows. A migration that has failed as a whole does not stay open.
+    if (!connection.autocommit && !together.isInTransaction && outcomes.map(told).includes('failed')) return
+    const all: Statement = { sql: 'SELECT a FROM t UNION ALL SELECT -a FROM c ORDER BY 1', args: [], isRead: true }
     expect(told(await connection.ask(all))).toEqual(told(alone.run(all)))
     await connection.rollback()
   })
-  await fc.assert(property, { numRuns: 500 })
+  await fc.assert(property, { numRuns: 500, seed: Number(process.env.DBCLUSTER_TEST_SEED ?? 1) })
 })

@@ -49,12 +49,13 @@ export class NodeExecutor implements Executor {
     return failure === undefined ? results : [...results, { error: fromErrorBody(failure) }]
   }
 
-  async interact({ statements, transaction, immediate, end }: Interaction): Promise<Interacted> {
+  async interact({ statements, transaction, immediate, foreignKeys, end }: Interaction): Promise<Interacted> {
     const operation = {
       op: 'interact',
       database: this.#caller.database,
       statements: statements.map(toWireStatement),
       ...(transaction === undefined ? { immediate } : { transaction }),
+      ...(foreignKeys === false && { foreignKeys }),
       ...(end && { end }),
     } as const
     const { transaction: next, results, failure } = await this.#call(operation)

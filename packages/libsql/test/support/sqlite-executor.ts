@@ -16,23 +16,33 @@ export class SqliteExecutor implements Executor {
 
   async each(statements: readonly Statement[]): Promise<readonly Outcome[]> {
     this.requests.push(`each ${statements.length}`)
-    return statements.map((statement) => this.run(statement))
+    return statements.map((statement) => {
+      this.#prepareFor(true)
+      return this.run(statement)
+    })
   }
 
-  async together(statements: readonly Statement[], _foreignKeys: boolean): Promise<readonly Outcome[]> {
+  async together(statements: readonly Statement[], foreignKeys: boolean): Promise<readonly Outcome[]> {
     this.requests.push(`together ${statements.length}`)
+    if (!foreignKeys && statements.some(({ isRead, returning }) => isRead || returning))
+      throw new Error('a transaction without foreign keys gives no rows')
+    this.#prepareFor(foreignKeys)
     this.#database.exec('BEGIN')
     const outcomes = this.#untilFailure(statements)
-    this.#database.exec(outcomes.some(hasFailed) ? 'ROLLBACK' : 'COMMIT')
+    const failure = outcomes.some(hasFailed) ? undefined : this.#end('commit')
+    if (this.isInTransaction) this.#database.exec('ROLLBACK')
+    if (failure !== undefined) throw failure
     return outcomes
   }
 
-  async interact({ transaction, statements, end }: Interaction): Promise<Interacted> {
+  async interact({ transaction, foreignKeys = true, statements, end }: Interaction): Promise<Interacted> {
     this.requests.push(`interact ${statements.length}${end === undefined ? '' : ` ${end}`}`)
+    this.#prepareFor(foreignKeys)
     if (transaction === undefined) this.#database.exec('BEGIN')
     const outcomes = this.#untilFailure(statements)
-    if (end !== undefined && !outcomes.some(hasFailed)) this.#database.exec(end)
-    return { transaction: this.#database.isTransaction ? 'open' : undefined, outcomes }
+    const error = end === undefined || outcomes.some(hasFailed) ? undefined : this.#end(end)
+    const all = error === undefined ? outcomes : [...outcomes, { error }]
+    return { transaction: this.#database.isTransaction ? 'open' : undefined, outcomes: all }
   }
 
   get isInTransaction(): boolean {
@@ -56,12 +66,25 @@ export class SqliteExecutor implements Executor {
         return { columns, types, rows, rowsAffected: 0, lastInsertId: 0 }
       }
       const { changes, lastInsertRowid } = statement.run(...bound)
-      return { rowsAffected: Number(changes), lastInsertId: lastInsertRowid } satisfies WriteResult
+      const lastInsertId = /^INSERT/.test(sql) && changes > 0 ? lastInsertRowid : 0
+      return { rowsAffected: Number(changes), lastInsertId } satisfies WriteResult
     } catch (error) {
       const { message } = error as Error
-      const isUnique = message.startsWith('UNIQUE')
-      return { error: new DbClusterError(isUnique ? 'SQLITE_CONSTRAINT_UNIQUE' : 'SQL_ERROR', message) }
+      const [kind] = /^(?:UNIQUE|FOREIGN KEY)/.exec(message) ?? []
+      return { error: new DbClusterError(kind ? `SQLITE_CONSTRAINT_${kind.replace(' ', '')}` : 'SQL_ERROR', message) }
     }
+  }
+
+  /** Clients share the connection of a node: another one has written on it since the last request. */
+  #prepareFor(foreignKeys: boolean): void {
+    this.#database.exec(`PRAGMA foreign_keys=${foreignKeys};
+      CREATE TEMP TABLE IF NOT EXISTS others (id INTEGER PRIMARY KEY); REPLACE INTO others VALUES (97), (98), (99)`)
+  }
+
+  /** @returns why the commit failed */
+  #end(end: 'commit' | 'rollback'): DbClusterError | undefined {
+    const outcome = this.run({ sql: end, args: [], isRead: false })
+    return hasFailed(outcome) ? outcome.error : undefined
   }
 
   #untilFailure(statements: readonly Statement[]): readonly Outcome[] {

@@ -153,6 +153,29 @@ test.each([
   },
 )
 
+test("a script may be SQLite's recipe for rebuilding a table, with a driver's PRAGMAs, a savepoint and VACUUM", async () => {
+  const db = shop()
+  await db.executeMultiple(`
+    PRAGMA journal_mode=WAL; PRAGMA synchronous=NORMAL; PRAGMA busy_timeout=100;
+    CREATE TABLE shelves (id INTEGER PRIMARY KEY); CREATE TABLE books (shelf REFERENCES shelves(id) ON DELETE CASCADE);
+    SAVEPOINT a; INSERT INTO shelves VALUES (4); RELEASE a;
+    VACUUM;
+    INSERT INTO books VALUES (last_insert_rowid());
+    /* tool */ PRAGMA main.foreign_keys(OFF);
+    BEGIN;
+    CREATE TABLE new_shelves (id INTEGER PRIMARY KEY, room);
+    INSERT INTO new_shelves SELECT id, 'hall' FROM shelves;
+    DROP TABLE shelves;
+    ALTER TABLE new_shelves RENAME TO shelves;
+    PRAGMA foreign_key_check;
+    COMMIT;
+    PRAGMA foreign_keys=ON;
+    PRAGMA optimize;`)
+  const [, joined] = await db.migrate(['-- nothing', 'SELECT shelf, room FROM books JOIN shelves ON id = shelf'])
+  expect(joined?.rows).toEqual([{ shelf: 4, room: 'hall' }])
+  await expect(db.batch(['DELETE FROM books'], 'read')).rejects.toMatchObject({ code: 'SQLITE_READONLY' })
+})
+
 describe('transactions stay open between requests', () => {
   beforeAll(async () => {
     await shop().batch([

@@ -1,0 +1,54 @@
+import { type DbClusterError, isDbClusterError, isStatementRefusal } from '@dbcluster/protocol'
+import type { Connection } from './connection.js'
+import { hasFailed, type Outcome, type Statement } from './executor.js'
+import { DONE } from './progress.js'
+
+/*
+ * Statements outside of a transaction, in as few requests as possible. Both functions may stop early, but not before the first
+ * statement: the caller goes on with those that have no outcome.
+ */
+
+/** Runs each statement by itself, up to one that a node refuses. */
+export const untilRefusal = async (
+  connection: Connection,
+  statements: readonly Statement[],
+): Promise<readonly Outcome[]> => {
+  try {
+    // Only a transaction can do without foreign keys.
+    const isPlain = connection.session.foreignKeys || statements.every(({ isRead }) => isRead)
+    return await (isPlain ? connection.executor.each(statements) : connection.together(statements.slice(0, 1)))
+  } catch (thrown) {
+    const { at, error } = refusalIn(thrown)
+    const before = at === 0 ? [] : await untilRefusal(connection, statements.slice(0, at))
+    return before.length < at ? before : [...before, { error }]
+  }
+}
+
+/** Runs statements in order, up to the one that fails. */
+export const untilFailure = async (
+  connection: Connection,
+  statements: readonly Statement[],
+): Promise<readonly Outcome[]> => {
+  if (statements.length === 1) return untilRefusal(connection, statements)
+  const outcomes = await connection.together(statements).catch((thrown: unknown) => {
+    if (isOfCommit(thrown)) return undefined
+    const { at, error } = refusalIn(thrown)
+    return [...statements.slice(0, at).map(() => DONE), { error }]
+  })
+  if (outcomes === undefined) return untilFailure(connection, statements.slice(0, statements.length >> 1))
+  const last = outcomes.at(-1)
+  if (last === undefined || !hasFailed(last) || outcomes.length === 1) return outcomes
+  // The failure has undone those before it. They run once more without it, and others may have written meanwhile.
+  const before = await untilFailure(connection, statements.slice(0, outcomes.length - 1))
+  return before.some(hasFailed) || before.length < outcomes.length - 1 ? before : [...before, last]
+}
+
+/** A deferred foreign key fails the commit. The error does not say which statement is at fault. */
+const isOfCommit = (thrown: unknown): boolean =>
+  isDbClusterError(thrown) && thrown.code === 'SQLITE_CONSTRAINT_FOREIGNKEY' && thrown.statementIndex === undefined
+
+/** A node runs nothing of a request in which it refuses one statement. @throws any other error */
+const refusalIn = (thrown: unknown): { readonly at: number; readonly error: DbClusterError } => {
+  if (!isDbClusterError(thrown) || !isStatementRefusal(thrown) || thrown.statementIndex === undefined) throw thrown
+  return { at: thrown.statementIndex, error: thrown }
+}
