@@ -326,9 +326,6 @@ importers:
       commander:
         specifier: 'catalog:'
         version: 14.0.3
-      csv-parse:
-        specifier: 'catalog:'
-        version: 7.0.3
       esbuild:
         specifier: 'catalog:'
         version: 0.28.1
@@ -813,6 +810,9 @@ importers:
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
+      csv-parse:
+        specifier: 'catalog:'
+        version: 7.0.3
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2

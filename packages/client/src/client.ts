@@ -4,6 +4,8 @@ import {
   checkDatabaseName,
   type DatabasePage,
   type DatabasePageRequest,
+  type ImportSettings,
+  importSettingsOf,
   type NodeStatus,
   type OverviewResult,
   type ReplicaMap,
@@ -17,7 +19,7 @@ import { type ImportResult, type SendImportOptions, sendImport } from './transfe
 import type { Transport } from './transport.js'
 
 /** Settings of an import. */
-export interface ImportOptions extends SendImportOptions, Pick<CallOptions, 'requestId'> {
+export interface ImportOptions extends SendImportOptions, ImportSettings, Pick<CallOptions, 'requestId'> {
   /**
    * The file takes the place of the database of this name, once all its replicas have it. Takes an `admin` key.
    * @default false: a database that has tables is left as it is
@@ -43,7 +45,7 @@ export interface Client extends AsyncDisposable {
     /** One page of this app's databases, with health, size and usage. It wakes none of them. */
     page(request?: DatabasePageRequest, options?: CallOptions): Promise<DatabasePage>
     /**
-     * Makes a database from a SQLite file, in any form: a `Blob`, a stream, bytes. All of it arrives, or nothing.
+     * Makes a database from a SQLite file, SQL text or CSV, in any form: a `Blob`, a stream, bytes. All of it arrives, or nothing.
      * @throws DbClusterError `CONFLICT` when there is a database of this name with tables and `replace` is not set, `FILE_INVALID`, `IMPORT_REFUSED`, `DISK_FULL`
      */
     import(name: string, source: FileSource, options?: ImportOptions): Promise<ImportResult>
@@ -84,7 +86,7 @@ export const createClientOver = (transport: Transport, credential?: string): Cli
       import: (name, source, { requestId, replace = false, ...options } = {}) =>
         sendImport(
           caller.steps(requestId),
-          { op: 'import', database: checkDatabaseName(name), replace },
+          { op: 'import', database: checkDatabaseName(name), replace, ...importSettingsOf(options) },
           { source, ...options },
         ),
       delete: async (name, options) => {

@@ -48,6 +48,8 @@ export interface ExportOptions extends OpenExportOptions, Pick<CallOptions, 'req
   readonly format?: ExportFormat
   /** The table to write as CSV. */
   readonly table?: string
+  /** CSV for a spreadsheet: a text such as `=1+1` or `007` gets an apostrophe before it, and stays a text. @default false */
+  readonly spreadsheet?: boolean
 }
 
 /** What the statements of a transaction did. */
@@ -208,10 +210,17 @@ export class Database {
   async export({
     format = 'sqlite',
     table,
+    spreadsheet,
     requestId,
     ...options
   }: ExportOptions = {}): Promise<ReadableStream<Uint8Array<ArrayBuffer>>> {
-    const operation = { op: 'export', database: this.name, format, ...(table === undefined ? {} : { table }) } as const
+    const operation = {
+      op: 'export',
+      database: this.name,
+      format,
+      ...(table === undefined ? {} : { table }),
+      ...(spreadsheet && { spreadsheet }),
+    } as const
     const { stream } = await openExport(this.#caller.steps(requestId), operation, options)
     return stream
   }

@@ -13,6 +13,7 @@ export {
   DbClusterError,
   type ErrorCode,
   type ExportFormat,
+  type ImportSettings,
   isDbClusterError,
   type NetworkEvent,
   type NodeStatus,

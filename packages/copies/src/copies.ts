@@ -1,4 +1,4 @@
-import type { ContentHash } from '@dbcluster/protocol'
+import type { ContentHash, ImportReport, ImportSettings } from '@dbcluster/protocol'
 import type { Rehearsal, RehearsalInit } from './load/rehearse.js'
 import { runJob } from './process/run-job.js'
 
@@ -21,16 +21,14 @@ export type CopyFormat = 'sqlite' | 'sql' | 'csv'
 export interface LoadProgress {
   /** `loading` reads the file. `checking` verifies that replicas can store its content. */
   readonly phase: 'loading' | 'checking'
-  /** How much of this phase is done, from 0 to 1. Set only for SQL text. */
+  /** How much of this phase is done, from 0 to 1. Set only for SQL text and CSV. */
   readonly progress?: number
 }
 
 /** What `loadCopy` has found in a file. */
-export interface LoadedCopy {
+export interface LoadedCopy extends ImportReport {
   readonly tables: number
   readonly rows: number
-  /** Sorted names of the internal tables that `loadCopy` left out. Absent if there are none. */
-  readonly left_out?: readonly string[]
 }
 
 interface Cancellable {
@@ -56,7 +54,13 @@ export interface Copies {
    * @throws DbClusterError `DISK_FULL`, `TABLE_NOT_FOUND`; the signal's reason
    */
   writeOut(
-    about: { readonly copy: string; readonly to: string; readonly format: CopyFormat; readonly table?: string },
+    about: {
+      readonly copy: string
+      readonly to: string
+      readonly format: CopyFormat
+      readonly table?: string
+      readonly spreadsheet?: boolean
+    },
     options: Cancellable,
   ): Promise<{ readonly bytes: number }>
   /**
@@ -64,7 +68,13 @@ export interface Copies {
    * @throws DbClusterError `FILE_INVALID`, `IMPORT_REFUSED`, `DISK_FULL`; the signal's reason
    */
   loadCopy(
-    about: { readonly from: string; readonly to: string },
+    about: {
+      readonly from: string
+      readonly to: string
+      readonly settings?: ImportSettings
+      /** The table of a CSV file, unless the settings name it. @default 'data' */
+      readonly defaultTable?: string
+    },
     options: Cancellable & { readonly onProgress?: (progress: LoadProgress) => void },
   ): Promise<LoadedCopy>
   /**
@@ -92,10 +102,10 @@ export interface Copies {
 export const createCopies = ({ program, version }: CopiesInit): Copies => ({
   copyDatabase: (from, to, { signal, betweenRequests = false }) =>
     runJob({ type: 'copyDatabase', from, betweenRequests }, { program, to, signal }),
-  writeOut: ({ copy, to, format, table }, { signal }) =>
-    runJob({ type: 'writeOut', copy, format, table }, { program, to, signal }),
-  loadCopy: ({ from, to }, { signal, onProgress }) =>
-    runJob({ type: 'loadCopy', from }, { program, to, signal, onProgress }),
+  writeOut: ({ copy, to, format, table, spreadsheet = false }, { signal }) =>
+    runJob({ type: 'writeOut', copy, format, table, spreadsheet }, { program, to, signal }),
+  loadCopy: ({ from, to, settings = {}, defaultTable = 'data' }, { signal, onProgress }) =>
+    runJob({ type: 'loadCopy', from, settings, defaultTable }, { program, to, signal, onProgress }),
   rehearse: (about, { signal }) => runJob({ type: 'rehearse', ...about }, { program, to: about.copy, signal }),
   hashContent: async (file, workplace, { signal }) => {
     const { hash, madeBy } = await runJob({ type: 'hashContent', file }, { program, to: workplace, signal })

@@ -7,7 +7,7 @@ export type Database = DatabaseSyncInstance
 const BUSY_TIMEOUT_MS = 5_000
 
 /**
- * Opens a database for one job. Foreign keys are not enforced while it is loaded: they are checked at the end. SQLite does not sync
+ * Opens a database for one job. Foreign keys are off, as in the program `sqlite3`. SQLite does not sync
  * the file: no copy is needed after its node stops, and a sync would delay the writes of all other databases.
  */
 export const openDatabase = (path: string, options: DatabaseSyncOptions = {}): Database => {

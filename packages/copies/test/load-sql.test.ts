@@ -156,7 +156,9 @@ describe('texts that sqlite3 loads, too', () => {
 
   test('numbers that the application keeps', () => {
     const { path } = load("PRAGMA user_version=7; PRAGMA application_id('-3'); PRAGMA main.foreign_keys=OFF;")
-    expect(bench.rows(path, 'SELECT * FROM pragma_user_version, pragma_application_id')).toEqual([[7n, -3n]])
+    expect(bench.rows(bench.write(path, 'sqlite'), 'SELECT * FROM pragma_user_version, pragma_application_id')).toEqual(
+      [[7n, -3n]],
+    )
   })
 })
 

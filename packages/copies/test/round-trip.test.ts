@@ -49,7 +49,6 @@ it('lists all that replicas could not keep, and makes no file', async () => {
   const from = workshop.database(
     'from.sqlite',
     `${NOTES}
-    INSERT INTO notes VALUES (3, 7, 'never');
     CREATE TRIGGER touch AFTER UPDATE ON notes BEGIN UPDATE notes SET at = random() WHERE id = NEW.id; END;
     CREATE VIEW recent AS SELECT * FROM notes WHERE at > date('now');`,
   )
@@ -61,11 +60,7 @@ it('lists all that replicas could not keep, and makes no file', async () => {
   expect(failure).toMatchObject({
     code: 'IMPORT_REFUSED',
     details: {
-      findings: [
-        { where: 'trigger "touch" on "notes"' },
-        { where: 'view "recent"' },
-        { where: 'row 3 of "notes"', message: 'its foreign key names a row of "users" that does not exist' },
-      ],
+      findings: [{ where: 'trigger "touch" on "notes"' }, { where: 'view "recent"' }],
     },
   })
   expect(workshop.files()).toEqual(['from.sqlite'])

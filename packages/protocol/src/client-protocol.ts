@@ -5,7 +5,7 @@ import type { DatabaseStatusResult, InventoryResult } from './database-status.js
 import type { ErrorBody } from './errors.js'
 import type { MonitorOperation, MonitorResults } from './monitor-operations.js'
 import type { RecoveryResult } from './recovery-result.js'
-import type { ExportFormat, TransferStatus } from './transfer.js'
+import type { ExportFormat, ImportSettings, TransferStatus } from './transfer.js'
 import type { SqlValue } from './values.js'
 
 /** libp2p protocol on which applications and gateways speak to nodes. */
@@ -107,16 +107,23 @@ export type Operation =
       readonly expiresAtMs?: number
     }
   /** Makes a file of what the database holds now. {@link TransferStatus} tells when its parts can be read. */
-  | { readonly op: 'export'; readonly database: string; readonly format: ExportFormat; readonly table?: string }
-  /** Makes a database from a file, whose parts come next. */
   | {
+      readonly op: 'export'
+      readonly database: string
+      readonly format: ExportFormat
+      readonly table?: string
+      /** CSV in which a spreadsheet keeps each text as a text. */
+      readonly spreadsheet?: boolean
+    }
+  /** Makes a database from a file, whose parts come next. */
+  | (ImportSettings & {
       readonly op: 'import'
       readonly database: string
       /** The file takes the place of the database of this name. Absent or false: there is none, or it has no tables. */
       readonly replace?: boolean
       /** Size of the file, where it is known: one that is too large is refused before it is sent. */
       readonly bytes?: number
-    }
+    })
   /** How far a transfer is. Answers when it can go on, or after a second. */
   | { readonly op: 'transfer'; readonly transfer: string }
   /** The part of a file that begins at this byte: `LIMITS.partBytes`, or what is left. */

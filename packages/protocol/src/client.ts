@@ -43,8 +43,17 @@ export type { Logger } from './logger.js'
 export { checkAppName, checkDatabaseName } from './names.js'
 export { isRepeatable, levelFor, needsLeader, OPERATIONS, type OperationsWith, timeLimitMs } from './operations.js'
 export type { NetworkEvent, NodeReplicas, OverviewResult, Problem, ReplicaMap } from './overview.js'
+export { needsApostrophe } from './spreadsheet.js'
 export { isStatementRefusal } from './statement-refusal.js'
-export { type ExportFormat, nodeOfTransfer, type TransferStatus } from './transfer.js'
+export {
+  type ExportFormat,
+  type ImportReport,
+  type ImportSettings,
+  importSettingsOf,
+  nodeOfTransfer,
+  settingsOfFileName,
+  type TransferStatus,
+} from './transfer.js'
 export {
   type ActivityPeriod,
   type ActivityPoint,

@@ -72,6 +72,7 @@ export { type KeyGrant, type KeyRecord, KeyRecordSchema } from './key-record.js'
 export { LEASE_PROTOCOL, type LeaseMessage, LeaseMessageSchema, type LeaseOffer, LeaseOfferSchema } from './leases.js'
 export {
   announceVersion,
+  FILES_LEVEL,
   FIRST_LEVEL,
   LEASE_LEVEL,
   LEVEL,
@@ -140,9 +141,22 @@ export {
   type Stamped,
 } from './records.js'
 export type { RecoveryResult } from './recovery-result.js'
+export { isFormula, needsApostrophe } from './spreadsheet.js'
 export { checkArgumentCount, checkStatementCount } from './statement-count.js'
 export { isStatementRefusal } from './statement-refusal.js'
-export { type ExportFormat, nodeOfTransfer, TRANSFER_PHASES, type TransferStatus, transferId } from './transfer.js'
+export {
+  type ExportFormat,
+  type ImportFormat,
+  type ImportReport,
+  type ImportSettings,
+  importSettingsOf,
+  nodeOfTransfer,
+  type OrphanRows,
+  settingsOfFileName,
+  TRANSFER_PHASES,
+  type TransferStatus,
+  transferId,
+} from './transfer.js'
 export {
   type ActivityPeriod,
   type ActivityPoint,

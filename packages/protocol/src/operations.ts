@@ -1,7 +1,8 @@
 import type { Operation, OperationName } from './client-protocol.js'
 import type { Scope } from './credential-info.js'
-import { FIRST_LEVEL, MONITOR_LEVEL } from './levels.js'
+import { FILES_LEVEL, FIRST_LEVEL, MONITOR_LEVEL } from './levels.js'
 import { LIMITS } from './limits.js'
+import { importSettingsOf } from './transfer.js'
 
 /** What an operation needs, and what may be done with it. What is absent is not so. */
 export interface OperationTraits {
@@ -122,4 +123,11 @@ export const timeLimitMs = (op: OperationName): number =>
 
 /** The level that a node must know to understand an operation. */
 export const levelFor = (operation: Operation): number =>
-  'peek' in operation ? MONITOR_LEVEL : (OPERATIONS[operation.op].level ?? FIRST_LEVEL)
+  'peek' in operation
+    ? MONITOR_LEVEL
+    : hasFileSettings(operation)
+      ? FILES_LEVEL
+      : (OPERATIONS[operation.op].level ?? FIRST_LEVEL)
+
+const hasFileSettings = (operation: Operation): boolean =>
+  operation.op === 'import' ? Object.keys(importSettingsOf(operation)).length > 0 : 'spreadsheet' in operation

@@ -3,8 +3,63 @@ import type { BackupFailure, BackupInfo, DamagedBackup } from './backup-info.js'
 /** How a database is written into a file: as a SQLite database, as SQL text, or one table as CSV. */
 export type ExportFormat = 'sqlite' | 'sql' | 'csv'
 
+/** What a text file is. A SQLite file is known by its first bytes. */
+export type ImportFormat = 'sql' | 'csv'
+
+/** How a text file is read. The import guesses what is absent, and reports each guess in `notes`. */
+export interface ImportSettings {
+  /** @default found from the content */
+  readonly format?: ImportFormat | undefined
+  /** Such as `utf-8`, `utf-16le`, `windows-1252` or `shift_jis`. @default a byte order mark, else UTF-8, else windows-1252 */
+  readonly encoding?: string | undefined
+  /** CSV: the name of the table. @default the name of the database */
+  readonly table?: string | undefined
+  /** CSV: one character, or `tab`. @default a comma, semicolon, tab or `|`, whichever fits */
+  readonly separator?: string | undefined
+  /** CSV: how many lines stand above the header. @default the titles that are found */
+  readonly skip?: number | undefined
+  /** CSV: the character before the fraction of a number. @default found for each column */
+  readonly decimal?: '.' | ',' | undefined
+}
+
+const IMPORT_SETTINGS = ['format', 'encoding', 'table', 'separator', 'skip', 'decimal'] as const
+
+/** The settings that are given. A node of an earlier release refuses the field of any other one, even without a value. */
+export const importSettingsOf = (given: ImportSettings): ImportSettings =>
+  Object.fromEntries(IMPORT_SETTINGS.flatMap((name) => (given[name] === undefined ? [] : [[name, given[name]]])))
+
+/** What the name of a file says: `Sales 2024.csv.gz` is CSV for the table `Sales_2024`. */
+export const settingsOfFileName = (name: string): ImportSettings => {
+  const [, stem] = /([^/\\]*)\.(?:csv|tsv)(?:\.gz)?$/i.exec(name) ?? []
+  if (stem === undefined) return {}
+  const table = stem
+    .normalize()
+    .match(/[\p{L}\p{N}]+/gu)
+    ?.join('_')
+  // SQLite keeps names that begin with sqlite_ for itself.
+  return { format: 'csv', table: /^sqlite_/i.test(table ?? '') ? undefined : table }
+}
+
+/** Rows of one table whose foreign key names a row that does not exist. */
+export interface OrphanRows {
+  readonly table: string
+  /** The table that they refer to. */
+  readonly parent: string
+  readonly rows: number
+}
+
+/** What a user should know of an import. Each list is absent if it is empty. */
+export interface ImportReport {
+  /** Internal tables of the file that the import left out, such as `_cf_KV`. */
+  readonly left_out?: readonly string[]
+  /** The import has kept these rows, as SQLite does. */
+  readonly orphans?: readonly OrphanRows[]
+  /** One line for each guess about a text file, and for each kind of value that may surprise. */
+  readonly notes?: readonly string[]
+}
+
 /** Work on a node that takes as long as it takes: a file with a database on its way, or backups. */
-export interface TransferStatus {
+export interface TransferStatus extends ImportReport {
   /** Names the transfer and its node. */
   readonly transfer: string
   readonly phase: TransferPhase
@@ -15,8 +70,6 @@ export interface TransferStatus {
   /** What an import or a restore has brought, once it is `done`. */
   readonly tables?: number
   readonly rows?: number
-  /** Internal tables of the file that an import left out, once it is `done`. Absent if there are none. */
-  readonly left_out?: readonly string[]
   /** The backup that was made or restored, or the last one that was checked, once that is `done`. */
   readonly backup?: BackupInfo
   /** False when the last backup held the very same already. */

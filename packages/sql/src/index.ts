@@ -1,3 +1,9 @@
+export {
+  APPLICATION_ID_TABLE,
+  applicationIdWrites,
+  OWNERS_APPLICATION_ID,
+  storeApplicationId,
+} from './application-id.js'
 export { argumentValues, type BoundStatement, type WireParameter } from './bind.js'
 export { type ConnectionCall, connectionCalls } from './connection-calls.js'
 export { foreignKeysPragma } from './connection-pragmas.js'

@@ -63,7 +63,7 @@ const SHAPES: { readonly [O in OperationsWith<'http'>]?: Shape<OperationOf<O>> }
       expires_at: expiresAtMs === undefined ? undefined : new Date(expiresAtMs).toISOString(),
     }),
   },
-  import: { fields: ({ database, replace }) => ({ database, replace }) },
+  import: { fields: ({ op: _, bytes: __, ...rest }) => rest },
   restore: {
     fields: ({ database, as, atMs, replace, network }) => ({
       database,

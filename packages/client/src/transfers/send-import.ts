@@ -1,4 +1,4 @@
-import type { TransferStatus } from '@dbcluster/protocol/client'
+import type { ImportReport, TransferStatus } from '@dbcluster/protocol/client'
 import type { OperationOf } from '../transport.js'
 import type { AskNodes } from './ask-nodes.js'
 import { type FileSource, partsOf, sizeOf } from './parts-of.js'
@@ -20,11 +20,9 @@ export interface SendImportOptions {
 }
 
 /** What an import has brought. */
-export interface ImportResult {
+export interface ImportResult extends ImportReport {
   readonly tables: number
   readonly rows: number
-  /** Internal tables of the file that the import left out, such as `_cf_KV`. Absent if there are none. */
-  readonly left_out?: readonly string[]
 }
 
 /**
@@ -47,8 +45,8 @@ export const sendImport = async (
     for (;;) {
       status = await ask<'transfer'>({ op: 'transfer', transfer }, signal)
       if (status.phase === 'done') {
-        const { tables = 0, rows = 0, left_out } = status
-        return { tables, rows, ...(left_out === undefined ? {} : { left_out }) }
+        const { tables = 0, rows = 0, left_out, orphans, notes } = status
+        return { tables, rows, ...(left_out && { left_out }), ...(orphans && { orphans }), ...(notes && { notes }) }
       }
       onProgress?.(status)
     }

@@ -32,7 +32,8 @@ export const copyDatabase = (job: Jobs['copyDatabase'], { result }: JobContext):
   }
   // SQLite puts the log into the file when it opens it, and deletes it when it is not needed any more.
   const copy = openDatabase(result)
-  copy.exec('PRAGMA journal_mode = DELETE')
+  // An import of the copy must not take the data version for the owner's application id.
+  copy.exec('PRAGMA journal_mode = DELETE; PRAGMA application_id = 0')
   copy.close()
 }
 

@@ -1,5 +1,4 @@
 import { DbClusterError } from '@dbcluster/protocol'
-import { messageOf } from '../failure-of.js'
 import { type Database, rowsOf } from '../open-database.js'
 import type { Finding } from '../schema/stored-schema.js'
 
@@ -15,9 +14,8 @@ export const refuseDamage = (database: Database): void => {
   })
 }
 
-/** @throws DbClusterError `IMPORT_REFUSED` with all findings, including rows whose foreign keys have no parent */
-export const refuseFindings = (database: Database, ofSchema: readonly Finding[]): void => {
-  const findings = [...ofSchema, ...danglingReferences(database)]
+/** @throws DbClusterError `IMPORT_REFUSED` with all findings */
+export const refuseFindings = (findings: readonly Finding[]): void => {
   if (findings.length === 0) return
   const lines = findings.map(
     ({ where, message, hint }) => `${where}: ${message}${hint === undefined ? '' : `. ${hint}`}`,
@@ -26,19 +24,4 @@ export const refuseFindings = (database: Database, ofSchema: readonly Finding[])
     hint: 'correct this in the database that the file came from, and make the file anew',
     details: { findings },
   })
-}
-
-const danglingReferences = (database: Database): readonly Finding[] => {
-  try {
-    const rows = rowsOf<[string, bigint | null, string]>(
-      database,
-      `SELECT "table", rowid, parent FROM pragma_foreign_key_check LIMIT ${ROWS_MAX}`,
-    )
-    return rows.map(([table, rowid, parent]) => ({
-      where: rowid === null ? `a row of "${table}"` : `row ${rowid} of "${table}"`,
-      message: `its foreign key names a row of "${parent}" that does not exist`,
-    }))
-  } catch (error) {
-    return [{ where: 'foreign keys', message: messageOf(error) }]
-  }
 }

@@ -1,33 +1,53 @@
 import { openDatabase } from '../open-database.js'
 import type { JobContext, JobResults, Jobs } from '../process/jobs.js'
+import { importedApplicationId, keepApplicationId } from '../schema/application-id.js'
 import { dropInternalTables } from '../schema/internal-tables.js'
 import { replaceTexts, schemaObjects } from '../schema/schema-objects.js'
 import { storedSchema } from '../schema/stored-schema.js'
+import { sqlSource } from '../text/sql-source.js'
 import { refuseDamage, refuseFindings } from './check-content.js'
 import { countRows } from './count-rows.js'
-import { refuseForeignFile } from './foreign-file.js'
+import { loadCsv } from './load-csv.js'
 import { loadSqlText } from './load-sql-text.js'
 import { isSqliteFile, loadSqliteFile } from './load-sqlite-file.js'
+import { orphanRows } from './orphan-rows.js'
+import { textFormat } from './text-format.js'
+
+/** Notes that a result lists. A file with many columns can have one for each. */
+const NOTES_MAX = 100
 
 /** Makes a database for replicas from a file. Runs in a process of its own. */
-export const loadCopy = ({ from }: Jobs['loadCopy'], place: JobContext): JobResults['loadCopy'] => {
+export const loadCopy = (
+  { from, settings = {}, defaultTable }: Jobs['loadCopy'],
+  place: JobContext,
+): JobResults['loadCopy'] => {
+  const notes: string[] = []
+  const onNote = (note: string): void => void notes.push(note)
   let skipped: readonly string[] = []
   if (isSqliteFile(from)) loadSqliteFile(from, place)
-  else {
-    refuseForeignFile(from)
-    skipped = loadSqlText(from, place)
-  }
+  else if (textFormat(from, settings) === 'csv')
+    loadCsv(from, { table: defaultTable, ...settings }, { ...place, onNote })
+  else skipped = loadSqlText(sqlSource(from, settings.encoding, onNote), place)
   place.onProgress({ phase: 'checking' })
   const database = openDatabase(place.result, { defensive: true })
   // Triggers and views of the file must not call functions with side effects.
   database.exec('PRAGMA trusted_schema = OFF')
+  const applicationId = importedApplicationId(database)
   const leftOut = [...new Set([...skipped, ...dropInternalTables(database)])].sort()
   refuseDamage(database)
   const objects = schemaObjects(database)
   const { texts, findings } = storedSchema(objects)
-  refuseFindings(database, findings)
+  refuseFindings(findings)
+  const orphans = orphanRows(database, onNote)
   const found = countRows(database)
   replaceTexts(database, objects, texts)
+  keepApplicationId(database, applicationId)
   database.close()
-  return leftOut.length === 0 ? found : { ...found, left_out: leftOut }
+  if (notes.length > NOTES_MAX) notes.push(`and ${notes.splice(NOTES_MAX).length} more`)
+  return {
+    ...found,
+    ...(leftOut.length > 0 && { left_out: leftOut }),
+    ...(orphans.length > 0 && { orphans }),
+    ...(notes.length > 0 && { notes }),
+  }
 }

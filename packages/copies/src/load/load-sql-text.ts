@@ -3,10 +3,10 @@ import { firstStatement, significantTokens, startOfStatement } from '@dbcluster/
 import { failureOf } from '../failure-of.js'
 import { openDatabase } from '../open-database.js'
 import type { JobContext } from '../process/jobs.js'
+import { lineAt, TextFile, type TextSource } from '../text/text-file.js'
 import { DumpScript } from './text/dump-script.js'
 import { literalRowsAt } from './text/literal-rows.js'
 import { at, StatementFailure } from './text/row-batch.js'
-import { TextFile } from './text/text-file.js'
 import { STATEMENT_MAX_BYTES, TextWindow } from './text/text-window.js'
 
 /** Memory for pages. Rows in the order of their keys need none of it; unique keys in no order touch many pages. */
@@ -19,7 +19,7 @@ const REPORT_BYTES = 1024 * 1024
  * @returns the names of the internal tables that it skipped
  * @throws DbClusterError with the line of the statement that failed
  */
-export const loadSqlText = (from: string, place: JobContext): readonly string[] => {
+export const loadSqlText = (from: TextSource, place: JobContext): readonly string[] => {
   const file = new TextFile(from)
   try {
     return run(file, place)
@@ -46,8 +46,8 @@ const run = (file: TextFile, { result, onProgress }: JobContext): readonly strin
   at(window.offsetOf(0), () => {
     const hasRest = significantTokens(window.text).length > 0
     script.finish(hasRest ? window.sql(0, window.text.length).trim() : '')
+    database.exec('COMMIT')
   })
-  database.exec('COMMIT')
   database.close()
   return script.skippedTables
 }
@@ -77,7 +77,7 @@ const runStatements = (window: TextWindow, script: DumpScript): number => {
 const CORRECT_LINE = 'nothing was imported: correct or delete this statement in the file, and import it again'
 
 /** Adds the line number to an error. Lines are counted only after a failure. */
-const withLine = ({ offset, cause }: StatementFailure, from: string): DbClusterError => {
+const withLine = ({ offset, cause }: StatementFailure, from: TextSource): DbClusterError => {
   const { code, message, hint, details } = failureOf(cause)
   const within = details?.offset
   const line = lineAt(from, offset + (typeof within === 'number' ? within : 0))
@@ -89,16 +89,4 @@ const withLine = ({ offset, cause }: StatementFailure, from: string): DbClusterE
     hint: isAboutSql ? CORRECT_LINE : hint,
     details: { line },
   })
-}
-
-const lineAt = (path: string, offset: number): number => {
-  const file = new TextFile(path)
-  let line = 1
-  let before = 0
-  for (let piece = file.next(); piece !== undefined && before < offset; piece = file.next()) {
-    for (const byte of piece.subarray(0, offset - before)) if (byte === 10) line += 1
-    before += piece.length
-  }
-  file.close()
-  return line
 }

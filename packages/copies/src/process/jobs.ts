@@ -1,12 +1,17 @@
-import type { ContentHash } from '@dbcluster/protocol'
+import type { ContentHash, ImportSettings } from '@dbcluster/protocol'
 import type { CopyFormat, LoadedCopy, LoadProgress } from '../copies.js'
 import type { Rehearsal, RehearsalInit } from '../load/rehearse.js'
 
 /** The input of each kind of job. */
 export interface Jobs {
   readonly copyDatabase: { readonly from: string; readonly betweenRequests?: boolean }
-  readonly writeOut: { readonly copy: string; readonly format: CopyFormat; readonly table: string | undefined }
-  readonly loadCopy: { readonly from: string }
+  readonly writeOut: {
+    readonly copy: string
+    readonly format: CopyFormat
+    readonly table: string | undefined
+    readonly spreadsheet?: boolean
+  }
+  readonly loadCopy: { readonly from: string; readonly settings?: ImportSettings; readonly defaultTable?: string }
   readonly checkCopy: { readonly file: string }
   readonly countCopy: { readonly file: string }
   readonly hashContent: { readonly file: string }

@@ -1,4 +1,4 @@
-import { quoteIdentifier } from '@dbcluster/sql'
+import { APPLICATION_ID_TABLE, quoteIdentifier } from '@dbcluster/sql'
 import type { Database } from '../open-database.js'
 import { schemaObjects } from './schema-objects.js'
 
@@ -24,10 +24,10 @@ export const isOwnTable = (name: string): boolean => OWN.test(name)
 /** Drops the tables that an export leaves out. */
 export const dropOwnTables = (database: Database): void => void dropTables(database, isOwnTable)
 
-/** Drops the tables that an import leaves out. @returns their names, without SQLite's statistics */
+/** Drops the tables that an import leaves out. @returns their names, without SQLite's statistics and the application id */
 export const dropInternalTables = (database: Database): readonly string[] =>
   dropTables(database, (name) => isOwnTable(name) || OF_OTHER_SYSTEMS.has(name.toLowerCase())).filter(
-    (name) => !/^sqlite_/i.test(name),
+    (name) => !/^sqlite_/i.test(name) && name !== APPLICATION_ID_TABLE,
   )
 
 const dropTables = (database: Database, isDropped: (name: string) => boolean): readonly string[] => {

@@ -7,7 +7,10 @@ import { writeSqlText } from './write-sql-text.js'
 import { writeSqliteFile } from './write-sqlite-file.js'
 
 /** Writes a copy in one format. Runs in a process of its own. */
-export const writeOut = ({ copy, format, table }: Jobs['writeOut'], { result }: JobContext): JobResults['writeOut'] => {
+export const writeOut = (
+  { copy, format, table, spreadsheet = false }: Jobs['writeOut'],
+  { result }: JobContext,
+): JobResults['writeOut'] => {
   if (format === 'sqlite') {
     writeSqliteFile(copy, result)
     return { bytes: statSync(result).size }
@@ -15,7 +18,7 @@ export const writeOut = ({ copy, format, table }: Jobs['writeOut'], { result }: 
   const database = openDatabase(copy, { readOnly: true })
   const output = new Output(result)
   if (format === 'sql') writeSqlText(database, output)
-  else writeCsv(database, table, output)
+  else writeCsv(database, { table, spreadsheet }, output)
   output.close()
   database.close()
   return { bytes: output.bytes }

@@ -1,12 +1,15 @@
+import { isUtf8 } from 'node:buffer'
 import { originalDefinition, quoteIdentifier } from '@dbcluster/sql'
+import { withBytesOfStrings } from '../load/text/text-window.js'
 import { type Database, firstValue, rowsOf } from '../open-database.js'
+import { ownersApplicationId } from '../schema/application-id.js'
 import { isOwnTable } from '../schema/internal-tables.js'
 import { type SchemaObject, schemaObjects } from '../schema/schema-objects.js'
 import type { Output } from './output.js'
 import { rowTexts } from './row-texts.js'
 import { type TableShape, tableShape } from './table-shape.js'
 
-/** Writes a database as `sqlite3 FILE .dump` does, and besides the version that applications keep in a PRAGMA. */
+/** Writes a database as `sqlite3 FILE .dump` does, and besides the two numbers that applications keep in PRAGMAs. */
 export const writeSqlText = (database: Database, output: Pick<Output, 'write'>): void => {
   const objects = schemaObjects(database)
     .filter(({ table }) => !isOwnTable(table))
@@ -14,9 +17,10 @@ export const writeSqlText = (database: Database, output: Pick<Output, 'write'>):
   const tables = objects.filter(({ type }) => type === 'table')
   const isOwn = ({ name }: SchemaObject): boolean => name.startsWith('sqlite_')
   output.write('PRAGMA foreign_keys=OFF;\nBEGIN TRANSACTION;\n')
-  // The other number in a file's header, `application_id`, is dbcluster's own.
   const version = firstValue(database, 'PRAGMA user_version')
   if (version !== 0n) output.write(`PRAGMA user_version=${version};\n`)
+  const applicationId = ownersApplicationId(database)
+  if (applicationId !== 0) output.write(`PRAGMA application_id=${applicationId};\n`)
   const ordinary = tables.filter((table) => !isVirtualTable(table))
   for (const table of ordinary) if (!isOwn(table)) writeTable(database, table, output)
   writeVirtualTables(tables.filter(isVirtualTable), output)
@@ -63,7 +67,10 @@ const writeRows = (database: Database, name: string, output: Pick<Output, 'write
   const list = isPartial ? `(${[...rowid, ...columns].join(',')})` : ''
   const head = quoteText(`INSERT INTO ${quoteIdentifier(shape.name)}${list} VALUES(`)
   const values = [...rowid, ...columns.map(literalOf)].join(`||','||`)
-  for (const text of rowTexts(database, shape, `${head}||${values}||');'||char(10)`)) output.write(text)
+  for (const text of rowTexts(database, shape, `${head}||${values}||');'||char(10)`)) {
+    // An import would take a file with other bytes than UTF-8 for windows-1252.
+    output.write(isUtf8(text) ? text : withBytesOfStrings(Buffer.from(text)))
+  }
 }
 
 /** SQLite would number the rows from 1. Full-text tables, for one, refer to rows by these numbers. */

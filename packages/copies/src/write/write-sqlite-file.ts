@@ -1,5 +1,6 @@
 import { originalDefinition } from '@dbcluster/sql'
 import { openDatabase } from '../open-database.js'
+import { ownersApplicationId } from '../schema/application-id.js'
 import { dropOwnTables } from '../schema/internal-tables.js'
 import { replaceTexts, schemaObjects } from '../schema/schema-objects.js'
 
@@ -9,9 +10,8 @@ export const writeSqliteFile = (copy: string, to: string): void => {
   from.prepare('VACUUM INTO ?').run(to)
   from.close()
   const written = openDatabase(to)
+  written.exec(`PRAGMA application_id=${ownersApplicationId(written)}`)
   dropOwnTables(written)
-  // dbcluster keeps its data version in the application id. An export must not carry it.
-  written.exec('PRAGMA application_id=0')
   const objects = schemaObjects(written)
   const texts = objects.map(({ sql }) => originalDefinition(sql))
   replaceTexts(written, objects, texts)

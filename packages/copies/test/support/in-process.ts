@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import type { ImportSettings } from '@dbcluster/protocol'
 import { loadCopy } from '../../src/load/load-copy.js'
 import { openDatabase, rowsOf } from '../../src/open-database.js'
 import type { JobResults } from '../../src/process/jobs.js'
@@ -27,14 +28,17 @@ export class Bench {
     return path
   }
 
-  load(from: string): { readonly path: string; readonly found: JobResults['loadCopy'] } {
+  load(from: string, settings: ImportSettings = {}): { readonly path: string; readonly found: JobResults['loadCopy'] } {
     const path = this.#path()
-    return { path, found: loadCopy({ from }, { result: path, folder: this.folder, onProgress: () => undefined }) }
+    return {
+      path,
+      found: loadCopy({ from, settings }, { result: path, folder: this.folder, onProgress: () => undefined }),
+    }
   }
 
-  write(copy: string, format: 'sqlite' | 'sql' | 'csv', table?: string): string {
+  write(copy: string, format: 'sqlite' | 'sql' | 'csv', table?: string, spreadsheet = false): string {
     const path = this.#path()
-    writeOut({ copy, format, table }, { result: path, folder: this.folder, onProgress: () => undefined })
+    writeOut({ copy, format, table, spreadsheet }, { result: path, folder: this.folder, onProgress: () => undefined })
     return path
   }
 

@@ -12,7 +12,7 @@ import { queryInput } from '../request/query-input.js'
 import { writeBody } from '../response/body.js'
 import { type EndpointSpec, JSON_TYPE } from './endpoint.js'
 import { DatabaseField } from './fields.js'
-import { BytesOutput, beginExport, LeftOutField, REPLACES } from './transfers.js'
+import { BytesOutput, beginExport, ImportReportFields, ImportSettingsFields, REPLACES } from './transfers.js'
 
 /** An endpoint that uploads or downloads a file of any size. Its input is in the query string. */
 export interface FileEndpoint extends EndpointSpec {
@@ -37,6 +37,7 @@ const importInput = Type.Object(
   {
     database: DatabaseField,
     replace: Type.Optional(Type.Union([Type.Literal('true'), Type.Literal('false')], { description: REPLACES })),
+    ...ImportSettingsFields,
   },
   { additionalProperties: false },
 )
@@ -72,15 +73,20 @@ export const FILE_ENDPOINTS: readonly FileEndpoint[] = [
     method: 'POST',
     path: '/v1/database/import',
     operationId: 'importFile',
-    summary: 'Make a database from a SQLite file',
+    summary: 'Make a database from a SQLite file, SQL text or CSV',
     source: 'query',
     takesFile: true,
     input: importInput,
-    output: Type.Object({ tables: Type.Integer(), rows: Type.Integer(), left_out: LeftOutField }),
+    output: Type.Object({ tables: Type.Integer(), rows: Type.Integer(), ...ImportReportFields }),
     responseTypes: [JSON_TYPE],
     serve: async (input, { call, signal }, { headers, openBody }) => {
-      const { database, replace } = checkImport(input)
-      const operation = { op: 'import', database: checkDatabaseName(database), replace: replace === 'true' } as const
+      const { database, replace, ...settings } = checkImport(input)
+      const operation = {
+        op: 'import',
+        database: checkDatabaseName(database),
+        replace: replace === 'true',
+        ...settings,
+      } as const
       const length = headers.get('content-length')
       const bytes = length === null ? undefined : Number(length)
       const imported = await sendImport(call, operation, { source: chunksOf(openBody()), bytes, signal })

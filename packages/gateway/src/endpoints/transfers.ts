@@ -25,10 +25,40 @@ const Backup = Type.Object({
   ),
 })
 
-/** The field `left_out` of a completed import. */
-export const LeftOutField = Type.Optional(
-  Type.Array(Type.String(), { description: 'internal tables that the import left out; absent if there are none' }),
-)
+/** The fields in which a completed import reports. Each is absent if it is empty. */
+export const ImportReportFields = {
+  left_out: Type.Optional(
+    Type.Array(Type.String(), { description: 'internal tables that the import left out; absent if there are none' }),
+  ),
+  orphans: Type.Optional(
+    Type.Array(Type.Object({ table: Type.String(), parent: Type.String(), rows: Type.Integer() }), {
+      description: 'imported rows whose foreign key names a row that does not exist',
+    }),
+  ),
+  notes: Type.Optional(
+    Type.Array(Type.String(), {
+      description: 'what the import has guessed about a text file, and values that may surprise',
+    }),
+  ),
+}
+
+/** The fields that say how an import reads a text file. */
+export const ImportSettingsFields = {
+  format: Type.Optional(oneOf(['sql', 'csv'], { description: 'of a text file; default: found from its content' })),
+  encoding: Type.Optional(
+    Type.String({ maxLength: 64, description: 'such as utf-8, utf-16le, windows-1252 or shift_jis' }),
+  ),
+  table: Type.Optional(
+    Type.String({
+      minLength: 1,
+      maxLength: 1_024,
+      description: 'csv: the name of the table; default: that of the database',
+    }),
+  ),
+  separator: Type.Optional(Type.String({ maxLength: 64, description: 'csv: one character, or tab' })),
+  skip: Type.Optional(Type.Integer({ minimum: 0, description: 'csv: how many lines stand above the header' })),
+  decimal: Type.Optional(oneOf(['.', ','], { description: 'csv: the character before the fraction of a number' })),
+}
 
 const TransferOutput = Type.Object({
   transfer: Type.String({ description: 'its id' }),
@@ -41,7 +71,7 @@ const TransferOutput = Type.Object({
   ),
   tables: Type.Optional(Type.Integer({ description: 'of an import or a restore that is done' })),
   rows: Type.Optional(Type.Integer()),
-  left_out: LeftOutField,
+  ...ImportReportFields,
   backup: Type.Optional(Backup),
   is_new: Type.Optional(Type.Boolean({ description: 'false when the last backup held the very same already' })),
   checked: Type.Optional(Type.Integer({ description: 'backups that were read' })),
@@ -76,9 +106,16 @@ export const beginExport = defineEndpoint('export', {
     database: DatabaseField,
     format: Type.Optional(oneOf(['sqlite', 'sql', 'csv'], { default: 'sqlite' })),
     table: Type.Optional(Type.String({ minLength: 1, maxLength: 1_024, description: 'the table to write as csv' })),
+    spreadsheet: Type.Optional(
+      Type.Boolean({ description: 'csv in which a spreadsheet keeps each text as a text, also =1+1 and 007' }),
+    ),
   },
   output: TransferOutput,
-  operation: ({ format = 'sqlite', ...rest }) => ({ format, ...rest }),
+  operation: ({ format = 'sqlite', spreadsheet, ...rest }) => ({
+    format,
+    ...rest,
+    ...(spreadsheet && { spreadsheet }),
+  }),
 })
 
 /** Endpoints for backups, and for exports and imports in parts. Each request is short and can be retried. */
@@ -107,6 +144,7 @@ export const transferEndpoints: readonly Endpoint[] = [
           description: 'size of the file: one that is too large is refused before it is sent',
         }),
       ),
+      ...ImportSettingsFields,
     },
     output: TransferOutput,
   }),

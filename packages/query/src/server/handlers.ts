@@ -17,6 +17,7 @@ import { operateDatabase, operateNode } from '../admin/operate.js'
 import { restorableOf, restore } from '../admin/restore.js'
 import { databaseStatus, inventory, sleepOrWake } from '../admin/status.js'
 import { beginDatabase, receiveUpload } from '../admin/transfers/begin-database.js'
+import { checkSpreadsheet } from '../admin/transfers/begin-export.js'
 import { serveTransfer } from '../admin/transfers/serve-transfer.js'
 import type { RequestContext } from '../routing/request-context.js'
 import type { QueryNode } from './components.js'
@@ -99,7 +100,10 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
   schema: handleData,
   createTable: handleData,
   dropTable: handleData,
-  export: handleData,
+  export: (node, context, operation) => {
+    checkSpreadsheet(node, context, operation)
+    return handleData(node, context, operation)
+  },
 
   // A database as a whole.
   open: untimed(open),
@@ -114,7 +118,7 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
 
   // Files and backups.
   import: untimed(async (node, context, operation) =>
-    beginDatabase(node, context, { ...operation, fetchSeed: await receiveUpload(node, operation.bytes) }),
+    beginDatabase(node, context, { ...operation, fetchSeed: await receiveUpload(node, operation) }),
   ),
   transfer: timed<'transfer'>(serveTransfer),
   readPart: timed<'readPart'>(serveTransfer),

@@ -11,7 +11,7 @@ import type { RqliteResult } from './types.js'
 const SEALED_VERSION = -1_684_169_587
 const SEALED_MARKER = 'dbcluster sealed database'
 
-const IS_EMPTY = `NOT EXISTS (SELECT 1 FROM sqlite_schema WHERE type IN ('table', 'view') AND name NOT GLOB 'sqlite_*')`
+const IS_EMPTY = `NOT EXISTS (SELECT 1 FROM sqlite_schema WHERE type IN ('table', 'view') AND name NOT GLOB 'sqlite_*' AND name NOT GLOB '_dbcluster*')`
 const IF_SEALED = `FROM pragma_user_version WHERE user_version = ${SEALED_VERSION} AND ${IS_EMPTY}`
 
 /** Seals a database, as the statements of a caller's transaction. It fails with `ASSERTION_FAILED` if there is a table or a view. */

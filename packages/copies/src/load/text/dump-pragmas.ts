@@ -1,31 +1,95 @@
-import type { SqlPlanner } from '@dbcluster/sql'
-import type { Database } from '../../open-database.js'
+import { type SqlPlanner, significantTokens } from '@dbcluster/sql'
+import { messageOf } from '../../failure-of.js'
+import { type Database, firstValue } from '../../open-database.js'
 
-/** Connection settings that dumps contain. The loader ignores them, and checks foreign keys at the end. */
-const OF_THE_CONNECTION: ReadonlySet<string> = new Set([
+/** Settings that dumps contain, and that do not change which rows a script leaves. */
+const IGNORED: ReadonlySet<string> = new Set([
   'auto_vacuum',
   'busy_timeout',
   'cache_size',
-  'defer_foreign_keys',
   'encoding',
-  'foreign_keys',
   'journal_mode',
-  'legacy_alter_table',
   'locking_mode',
   'page_size',
-  'recursive_triggers',
   'synchronous',
   'temp_store',
   'writable_schema',
 ])
 
-/** Numbers that an application keeps in its database. */
-const OF_THE_DATABASE = /^PRAGMA\s+(user_version|application_id)\s*(?:=\s*'?(-?\d+)'?|\(\s*'?(-?\d+)'?\s*\))$/i
+/** Numbers that an application keeps in its database, and settings that change what statements do. */
+const APPLIED: ReadonlySet<string> = new Set([
+  'application_id',
+  'defer_foreign_keys',
+  'foreign_keys',
+  'legacy_alter_table',
+  'recursive_triggers',
+  'user_version',
+])
 
-/** Runs a PRAGMA of a dump. @throws DbClusterError `SQL_FORBIDDEN` for one that neither dumps nor applications use */
-export const readPragma = (sql: string, database: Database, planner: SqlPlanner): void => {
-  const [, number, assigned, called] = OF_THE_DATABASE.exec(sql) ?? []
-  if (number !== undefined) return database.exec(`PRAGMA ${number} = ${assigned ?? called}`)
-  const name = /^PRAGMA\s+(?:main\s*\.\s*)?(\w+)/i.exec(sql)?.[1]?.toLowerCase()
-  if (name === undefined || !OF_THE_CONNECTION.has(name)) planner.plan(sql)
+/** How an INSERT fails that comes before its parent row, or before the parent's table or unique index. */
+const NO_PARENT = /^(?:FOREIGN KEY constraint failed|foreign key mismatch|no such table: main\.)/
+
+/**
+ * The PRAGMAs and the transactions of a script. The whole script runs in one transaction of the loader, and SQLite switches
+ * foreign keys only between transactions. So the loader commits for each switch.
+ */
+export class DumpPragmas {
+  readonly #database: Database
+  readonly #planner: SqlPlanner
+  #hasForeignKeys = false
+  #isInTransaction = false
+
+  constructor(database: Database, planner: SqlPlanner) {
+    this.#database = database
+    this.#planner = planner
+  }
+
+  /** Whether the script has sent BEGIN, and no COMMIT since. */
+  get isInTransaction(): boolean {
+    return this.#isInTransaction
+  }
+
+  begin(): void {
+    this.#isInTransaction = true
+  }
+
+  /** SQLite checks deferred foreign keys now. */
+  commit(): void {
+    this.#isInTransaction = false
+    if (this.#hasForeignKeys) this.#database.exec('COMMIT; BEGIN')
+  }
+
+  /** @throws DbClusterError `SQL_FORBIDDEN` for a PRAGMA that neither dumps nor applications use */
+  run(sql: string): void {
+    const words = significantTokens(sql).map(({ start, end }) => sql.slice(start, end))
+    const [quoted = '', ...rest] = words.slice(/^\W?main\W?$/i.test(words[1] ?? '') && words[2] === '.' ? 3 : 1)
+    const name = quoted.replace(/^["'`[]|["'`\]]$/g, '').toLowerCase()
+    // Only such a value is written into the statement below.
+    const [, value] = /^[=(](-?\+?\w+|'-?\w+'|"-?\w+")\)?$/.exec(rest.join('')) ?? []
+    if (IGNORED.has(name)) return
+    if (!APPLIED.has(name) || value === undefined) return void this.#planner.plan(sql)
+    if (name !== 'foreign_keys') return this.#database.exec(`PRAGMA ${name} = ${value}`)
+    // SQLite ignores it inside a transaction.
+    if (!this.#isInTransaction) this.#switchForeignKeys(value)
+  }
+
+  /** Runs an INSERT. A dump may have rows before their parents, or without any. An import takes them, whatever the script says. */
+  insert(sql: string): void {
+    try {
+      this.#database.exec(sql)
+    } catch (error) {
+      if (!this.#hasForeignKeys || !NO_PARENT.test(messageOf(error))) throw error
+      this.#switchForeignKeys('OFF')
+      try {
+        this.#database.exec(sql)
+      } finally {
+        this.#switchForeignKeys('ON')
+      }
+    }
+  }
+
+  #switchForeignKeys(value: string): void {
+    this.#database.exec(`COMMIT; PRAGMA foreign_keys = ${value}; BEGIN`)
+    this.#hasForeignKeys = firstValue(this.#database, 'PRAGMA foreign_keys') === 1n
+  }
 }

@@ -2,7 +2,7 @@ import { DbClusterError } from '@dbcluster/protocol'
 import { createSqlPlanner, isRead, originalDefinition, quoteIdentifier, type SqlPlanner } from '@dbcluster/sql'
 import { messageOf } from '../../failure-of.js'
 import { type Database, rowsOf } from '../../open-database.js'
-import { readPragma } from './dump-pragmas.js'
+import { DumpPragmas } from './dump-pragmas.js'
 import { RowBatch } from './row-batch.js'
 import { ownTableOf, type SystemTable, systemTableOf } from './system-tables.js'
 
@@ -26,12 +26,13 @@ export class DumpScript {
   /** Triggers whose table or view comes later: D1 sorts definitions by their type. */
   readonly #early: string[] = []
   readonly #skipped = new Set<string>()
-  #isInTransaction = false
+  readonly #pragmas: DumpPragmas
 
   constructor(database: Database, sqlMaxBytes: number) {
     this.#database = database
     this.#planner = createSqlPlanner({ sqlMaxBytes })
-    this.#batch = new RowBatch(database)
+    this.#pragmas = new DumpPragmas(database, this.#planner)
+    this.#batch = new RowBatch((sql) => this.#pragmas.insert(sql))
   }
 
   /** Tables of dbcluster and rqlite whose definitions or rows were skipped. */
@@ -53,16 +54,14 @@ export class DumpScript {
     const sql = text.replace(/^\.dbconfig [^\n]*\n\s*/, '')
     switch (/^\w+/.exec(sql)?.[0].toUpperCase()) {
       case 'BEGIN':
-        this.#isInTransaction = true
-        return
+        return this.#pragmas.begin()
       case 'COMMIT':
       case 'END':
-        this.#isInTransaction = false
-        return
+        return this.#pragmas.commit()
       case 'ROLLBACK':
         throw incomplete('it ends with ROLLBACK, as sqlite3 writes it when it could not read all')
       case 'PRAGMA':
-        return readPragma(sql, this.#database, this.#planner)
+        return this.#pragmas.run(sql)
       default:
         return this.#run(sql)
     }
@@ -70,11 +69,11 @@ export class DumpScript {
 
   /** Ends the text. @param rest what stands behind the last semicolon */
   finish(rest: string): void {
-    const isCut = this.#isInTransaction && rest !== '' && !/^(?:COMMIT|END)\b/i.test(rest)
+    const isCut = this.#pragmas.isInTransaction && rest !== '' && !/^(?:COMMIT|END)\b/i.test(rest)
     if (isCut) throw incomplete('it ends in the middle of a statement')
     if (rest !== '') this.statement(rest)
     this.#batch.flush()
-    if (this.#isInTransaction) throw incomplete('its transaction has no COMMIT')
+    if (this.#pragmas.isInTransaction) throw incomplete('its transaction has no COMMIT')
     for (const trigger of this.#early) this.#database.exec(trigger)
   }
 
@@ -98,6 +97,7 @@ export class DumpScript {
     }
     if (isRead(plan) || plan.verb === 'VACUUM') return
     if (plan.verb === 'CREATE TABLE' && this.#isShadow(plan.target)) return this.#emptyShadow(plan.target ?? '')
+    if (plan.isInsert) return this.#pragmas.insert(plan.sql)
     try {
       this.#database.exec(plan.sql)
     } catch (error) {

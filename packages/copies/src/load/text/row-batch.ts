@@ -1,5 +1,3 @@
-import type { Database } from '../../open-database.js'
-
 /** Rows that one INSERT takes: the more, the less SQLite has to compile. */
 const ROWS_MAX = 100
 /** A batch with this many bytes is full. */
@@ -12,13 +10,13 @@ interface Row {
 
 /** Joins INSERTs that differ only in their values. That halves the time. */
 export class RowBatch {
-  readonly #database: Database
+  readonly #insert: (sql: string) => void
   #head = ''
   #rows: Row[] = []
   #chars = 0
 
-  constructor(database: Database) {
-    this.#database = database
+  constructor(insert: (sql: string) => void) {
+    this.#insert = insert
   }
 
   add(head: string, row: Row): void {
@@ -35,10 +33,10 @@ export class RowBatch {
     this.#chars = 0
     if (rows.length === 0) return
     try {
-      this.#database.exec(`${this.#head}${rows.map(({ values }) => values).join(',')}`)
+      this.#insert(`${this.#head}${rows.map(({ values }) => values).join(',')}`)
     } catch (error) {
       // SQLite undid the whole statement. Running the rows one by one finds the row that failed.
-      for (const { values, offset } of rows) at(offset, () => this.#database.exec(`${this.#head}${values}`))
+      for (const { values, offset } of rows) at(offset, () => this.#insert(`${this.#head}${values}`))
       throw error
     }
   }

@@ -1,7 +1,7 @@
 import { isAscii, isUtf8 } from 'node:buffer'
 import { DbClusterError } from '@dbcluster/protocol'
 import { tokenAt } from '@dbcluster/sql'
-import type { TextFile } from './text-file.js'
+import type { TextFile } from '../../text/text-file.js'
 
 /** The longest statement. A longer one is most likely an unclosed quote. */
 export const STATEMENT_MAX_BYTES = 128 * 1024 * 1024
@@ -63,7 +63,8 @@ export class TextWindow {
   }
 }
 
-const withBytesOfStrings = (bytes: Buffer): string => {
+/** SQL in which each string that is not UTF-8 is written as its bytes. */
+export const withBytesOfStrings = (bytes: Buffer): string => {
   const text = bytes.toString('latin1')
   const pieces: string[] = []
   for (let start = 0; start < text.length; ) {

@@ -5,6 +5,8 @@ import { join } from 'node:path'
 import { authorize } from '@dbcluster/auth'
 import {
   type DatabaseRecord,
+  type ImportSettings,
+  importSettingsOf,
   internalName,
   OPERATIONS,
   type TransferStatus,
@@ -117,12 +119,11 @@ const COPIES_MAX = 3
 
 /**
  * Makes a database of a file that the caller sends next.
- * @param bytes size of the file, if the caller knows it
  * @throws DbClusterError `REQUEST_TOO_LARGE`, `DISK_FULL` before anything is sent, if the size is known
  */
 export const receiveUpload = async (
   { admission, copies, transfersDirectory }: AdminNode,
-  bytes = 0,
+  { database, bytes = 0, ...given }: ImportSettings & { readonly database: string; readonly bytes?: number },
 ): Promise<FetchSeed> => {
   checkImportSize(bytes, admission.importMaxBytes)
   await mkdir(transfersDirectory, { recursive: true, mode: 0o700 })
@@ -134,7 +135,7 @@ export const receiveUpload = async (
     report({ phase: 'loading', bytes: size })
     await checkFreeSpace(directory, (COPIES_MAX - 1) * size)
     const found = await copies.loadCopy(
-      { from, to },
+      { from, to, settings: importSettingsOf(given), defaultTable: database },
       { signal, onProgress: (progress) => report({ ...progress, bytes: size }) },
     )
     await rm(from)

@@ -5,6 +5,7 @@ import {
   type DatabaseRecord,
   type DataOperation,
   DbClusterError,
+  FILES_LEVEL,
   type OperationResults,
   splitInternalName,
   type TransferStatus,
@@ -24,6 +25,23 @@ const POLL_MS = 20
 const CERTAIN: ReadonlySet<string> = new Set(['CANCELLED', 'CONCURRENCY_LIMITED', 'TABLE_NOT_FOUND', 'TIMEOUT'])
 
 type ExportOperation = Extract<DataOperation, { readonly op: 'export' }>
+
+/**
+ * Checks the form for spreadsheets. A node of an earlier release refuses its field, so the first node checks the level for all others.
+ * @throws DbClusterError `INVALID_REQUEST`, `UPGRADE_REQUIRED`
+ */
+export const checkSpreadsheet = (
+  { coordinator }: AdminNode,
+  { hops }: RequestContext,
+  operation: ExportOperation,
+): void => {
+  if (operation.spreadsheet === true && operation.format !== 'csv') {
+    throw new DbClusterError('INVALID_REQUEST', `an export as ${operation.format} has no form for spreadsheets`, {
+      hint: 'leave spreadsheet out, or set the format to csv and name a table',
+    })
+  }
+  if ('spreadsheet' in operation && hops === 0) coordinator.requireLevel?.(FILES_LEVEL, 'CSV for spreadsheets')
+}
 
 /** Begins an export on this node: from the leader, from a sleeping replica, or from a follower that has caught up. */
 export const exportWork = (node: AdminNode, context: RequestContext, operation: ExportOperation): LocalWork => ({
@@ -55,7 +73,7 @@ const beginExport = (
   { name, operation }: { readonly name: string; readonly operation: ExportOperation },
 ): Promise<TransferStatus> => {
   const { copies, gates, transfers } = node
-  const { database, format, table } = operation
+  const { database, format, table, spreadsheet = false } = operation
   return transfers.begin({ app: principal.app, database }, async ({ directory, signal, report }) => {
     const [copy, to] = [join(directory, 'copy.sqlite'), join(directory, `export.${format}`)]
     // The database does not fall asleep before it is copied.
@@ -64,7 +82,7 @@ const beginExport = (
     if (copied === undefined) throw changedMeanwhile(name)
     report({ phase: 'writing', bytes: null })
     // With the schema as its owner wrote it.
-    await copies.writeOut({ copy, to, format, ...(table === undefined ? {} : { table }) }, { signal })
+    await copies.writeOut({ copy, to, format, spreadsheet, ...(table === undefined ? {} : { table }) }, { signal })
     await rm(copy)
     return to
   })

@@ -118,5 +118,5 @@ const run = async (
 
 const notEmpty = (database: string): DbClusterError =>
   new DbClusterError('CONFLICT', `there is a database ${JSON.stringify(database)} already, and it is not empty`, {
-    hint: 'choose a new name, or say that this database is replaced: replace=true, --replace',
+    hint: 'choose a new name, or say that this database is replaced: replace=true, --replace. `.import` of the shell adds CSV to a database that has tables',
   })

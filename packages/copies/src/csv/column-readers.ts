@@ -1,0 +1,187 @@
+import type { SqlValue } from '@dbcluster/protocol'
+import { lineError, type OnNote, shown } from '../text/line-error.js'
+import { BLOB_LITERAL, type ColumnSurvey, isExportedNumber, isHex, MISSING, type Sample } from './column-survey.js'
+import type { TableColumn } from './find-header.js'
+import { type DecimalMark, MARKS, numberValue, readNumber } from './numbers.js'
+
+/** How the fields of one column become values. */
+export interface ColumnReader {
+  /** The type that a new column gets; empty if its values have several. */
+  readonly type: string
+  /** An INTEGER is a bigint, and a REAL is a number. */
+  read(field: string, isQuoted: boolean): SqlValue
+}
+
+/** What holds for all columns of a file. */
+export interface FileTraits {
+  /** Exactly the texts stand in quotes, as in an export. */
+  readonly quotesTexts: boolean
+  /** An empty field without quotes is NULL among texts too. */
+  readonly hasNulls: boolean
+  /** The mark that the user has named. */
+  readonly decimal: DecimalMark | undefined
+  /** The mark that the separator and the other columns suggest. */
+  readonly likelyDecimal: DecimalMark | undefined
+  readonly onNote: OnNote
+}
+
+/** One column of a file. */
+export interface SurveyedColumn {
+  readonly name: string
+  readonly survey: ColumnSurvey
+}
+
+/** Chooses the type of a new column. It is a number only if that damages none of its values. */
+export const readerOfNew = (column: SurveyedColumn, file: FileTraits): ColumnReader => {
+  const { numbers, texts, blobs, first, forms, readings } = column.survey
+  if (file.quotesTexts && (forms.has('hex') || !forms.has('digits'))) return exportedReader(column, file, false)
+  const asText = (sample: Sample | undefined, why: string): ColumnReader => {
+    if (sample !== undefined) file.onNote(`${about(column, sample)} ${why}, so the column is TEXT`)
+    return textReader(column, file, 'TEXT')
+  }
+  if (first.value === undefined) return textReader(column, { ...file, hasNulls: true }, 'TEXT')
+  if (blobs > 0) return textReader(column, file, numbers + texts === 0 ? 'BLOB' : '')
+  if (numbers === 0 || texts > 0) return asText(numbers >= texts ? first.text : undefined, 'is not a number')
+  if (first.code !== undefined) return asText(first.code, 'would change as a number')
+  const mark = markOf(column.survey, file)
+  if (mark === undefined) return asText(undecided(column.survey, file), 'has no certain decimal mark (--decimal)')
+  const { fraction, grouped } = readings[mark]
+  // Without a fraction, such digits may be a telephone number or an address.
+  if (grouped !== undefined && fraction === undefined && file.decimal === undefined)
+    return asText(grouped, 'may be a number with thousands, or not (--decimal)')
+  return numberReader(column, file, { mark, type: fraction === undefined ? 'INTEGER' : 'REAL' })
+}
+
+const INTEGER_TYPE = /^(?:UNSIGNED )?(?:BIG ?|SMALL|TINY|MEDIUM)?INT(?:EGER|\d+)?\b|^NUM|^DEC|MONEY/i
+const REAL_TYPE = /REAL|FLOA|DOUB/i
+
+/** Reads values for a column that exists. @throws DbClusterError `FILE_INVALID` for a value that it would change or misread */
+export const readerOfExisting = (column: SurveyedColumn, target: TableColumn, file: FileTraits): ColumnReader => {
+  const { survey } = column
+  const { type, needsValue, isNotNull } = target
+  const { empty, text, leadingZero, beyondReal, beyondInteger } = survey.first
+  const refuse = ({ line, text }: Sample, cause: string, hint: string): Error =>
+    lineError(line, `${shown(text)} in the column ${shown(column.name)} ${cause}`, hint)
+  if (needsValue && empty !== undefined && !file.hasNulls)
+    throw refuse(empty, 'is no key', 'give the row a key. SQLite assigns only an INTEGER PRIMARY KEY, or a default')
+  const asText = (kind: string): ColumnReader =>
+    textReader(column, { ...file, hasNulls: file.hasNulls && !isNotNull }, kind)
+  if (/CHAR|CLOB|TEXT/i.test(type)) return asText(file.quotesTexts ? '' : 'TEXT')
+  if (/^$|BLOB|^ANY$/i.test(type))
+    return file.quotesTexts ? exportedReader(column, file, /BLOB/i.test(type)) : asText('')
+  const rounded = REAL_TYPE.test(type) ? beyondReal : beyondInteger
+  if (rounded !== undefined) throw refuse(rounded, `has more digits than ${type} keeps`, 'declare the column as TEXT')
+  const isStrict = INTEGER_TYPE.test(type) || REAL_TYPE.test(type)
+  if (isStrict && text !== undefined) {
+    if (!file.quotesTexts || survey.forms.has('hex'))
+      throw refuse(text, 'is not a number', 'correct or empty the field, or declare the column as TEXT')
+    file.onNote(`${about(column, text)} is not a number, and was stored as text`)
+  }
+  if (leadingZero !== undefined)
+    file.onNote(`${about(column, leadingZero)} loses its leading zeros, because the column is ${type} and not TEXT`)
+  const mark = markOf(survey, file)
+  if (mark !== undefined && (isStrict || text === undefined)) return numberReader(column, file, { mark, type })
+  const unclear = undecided(survey, file)
+  if (isStrict && unclear !== undefined)
+    throw refuse(
+      unclear,
+      'has no certain decimal mark',
+      'write all numbers alike, and name their mark, "." or "," (--decimal)',
+    )
+  return textReader(column, { ...file, hasNulls: true }, '')
+}
+
+const about = ({ name }: SurveyedColumn, { line, text }: Sample): string =>
+  `line ${line}: ${shown(text)} in the column ${shown(name)}`
+
+/** The decimal mark that all numbers of a column fit, if it is certain. */
+const markOf = ({ readings, first }: ColumnSurvey, { decimal, likelyDecimal }: FileTraits): DecimalMark | undefined => {
+  const fitting = (decimal === undefined ? MARKS : [decimal]).filter((mark) => readings[mark].misfit === undefined)
+  if (fitting.length < 2 || first.ambiguous === undefined) return fitting[0]
+  // In a file with decimal points, `1,234` may still be from a spreadsheet that writes a decimal comma.
+  return likelyDecimal !== undefined && first.ambiguous.text.includes(likelyDecimal) ? likelyDecimal : undefined
+}
+
+/** The number for which {@link markOf} has found no mark. */
+const undecided = ({ readings, first }: ColumnSurvey, { decimal }: FileTraits): Sample | undefined => {
+  const misfits = (decimal === undefined ? MARKS : [decimal]).flatMap((mark) => readings[mark].misfit ?? [])
+  return misfits.sort((one, other) => other.line - one.line)[0] ?? first.ambiguous
+}
+
+const numberReader = (
+  column: SurveyedColumn,
+  { decimal, onNote }: FileTraits,
+  { mark, type }: { readonly mark: DecimalMark; readonly type: string },
+): ColumnReader => {
+  const { readings, first } = column.survey
+  const guess = readings[mark].grouped ?? (mark === ',' ? readings[mark].fraction : undefined)
+  if (guess !== undefined && decimal === undefined)
+    onNote(`${about(column, guess)} was read as ${Number(readNumber(guess.text, mark)?.plain)} (--decimal)`)
+  if (first.missing !== undefined) onNote(`${about(column, first.missing)} was read as NULL`)
+  return {
+    type,
+    read: (field, isQuoted) => {
+      const text = field.trim()
+      const number = readNumber(text, mark)
+      if (number !== undefined) return numberValue(number)
+      return text === '' || MISSING.test(text) ? null : (blobOf(text, isQuoted) ?? field)
+    },
+  }
+}
+
+/** Values that people take for dates or numbers, and SQLite does not. */
+const LOOKALIKES: readonly (readonly [pattern: RegExp, advice: string])[] = [
+  [
+    /^(?:\d{1,2}[./-]\d{1,2}[./-](?:\d\d){1,2}|\d{4}[./]\d{1,2}[./]\d{1,2}|\d{1,2}[ -]\p{L}{3,9}[ -]\d{2,4}|\p{L}{3,9} \d{1,2}, \d{4})(?: \d\d?:.*)?$/u,
+    "SQLite's date functions need a date such as 2024-03-15",
+  ],
+  [
+    /^-?[$€£¥]\s?-?\d[\d.,]*$|^-?\d[\d.,]*(?:\s?[$€£¥%]|\s\p{L}{1,3})$/u,
+    'SQLite cannot calculate with a number that has a unit',
+  ],
+]
+
+/** @param type but for `TEXT`, a blob in the syntax of SQL is a blob */
+const textReader = (column: SurveyedColumn, { hasNulls, onNote }: FileTraits, type: string): ColumnReader => {
+  const { value, invisible } = column.survey.first
+  const [, advice] = LOOKALIKES.find(([pattern]) => pattern.test(value?.text ?? '')) ?? []
+  if (value !== undefined && advice !== undefined) onNote(`${about(column, value)} was kept as text; ${advice}`)
+  if (invisible !== undefined)
+    onNote(`${about(column, invisible)} was kept with its outer spaces, no-break spaces or separate accents`)
+  return {
+    type,
+    read: (field, isQuoted) => {
+      if (field === '') return !isQuoted && (hasNulls || type === 'BLOB') ? null : field
+      return (type === 'TEXT' ? undefined : blobOf(field, isQuoted)) ?? field
+    },
+  }
+}
+
+const blobOf = (text: string, isQuoted: boolean): Uint8Array | undefined =>
+  !isQuoted && text.length % 2 === 1 && BLOB_LITERAL.test(text) ? Buffer.from(text.slice(2, -1), 'hex') : undefined
+
+/** Each value has the type that its form shows. Only the digits of a blob can look like an integer: then the column decides. */
+const exportedReader = (column: SurveyedColumn, { onNote }: FileTraits, isDeclaredBlob: boolean): ColumnReader => {
+  const { forms, first } = column.survey
+  const areBlobs = (isDeclaredBlob || forms.has('hex')) && !forms.has('notHex') && !forms.has('quoted')
+  if (forms.has('hex') && !isDeclaredBlob && first.text !== undefined)
+    onNote(
+      `line ${first.text.line}: hexadecimal digits without quotes in the column ${shown(column.name)} were read as blobs`,
+    )
+  const types = Object.entries({
+    TEXT: forms.has('quoted') || forms.has('quotedEmpty'),
+    INTEGER: forms.has('integer'),
+    REAL: forms.has('real'),
+    BLOB: forms.has('hex') || forms.has('literal'),
+  }).flatMap(([type, isThere]) => (isThere ? [type] : []))
+  const hasHex = isDeclaredBlob || forms.has('hex')
+  return {
+    type: areBlobs ? 'BLOB' : types.length > 1 ? '' : (types[0] ?? ''),
+    read: (field, isQuoted) => {
+      if (isQuoted) return areBlobs ? new Uint8Array() : field
+      if (field === '') return null
+      if (!areBlobs && isExportedNumber(field)) return field.includes('.') ? Number(field) : BigInt(field)
+      return hasHex && isHex(field) ? Buffer.from(field, 'hex') : (blobOf(field, false) ?? field)
+    },
+  }
+}

@@ -1,0 +1,96 @@
+import { afterAll, expect, test } from '@jest/globals'
+import { type CsvInit, readCsv } from '../src/files.js'
+import { Bench } from './support/in-process.js'
+
+const bench = new Bench()
+afterAll(() => bench.remove())
+
+/** @param definition such as `id INTEGER, sum INTEGER generated` */
+const read = (content: string, definition: string, settings: Partial<CsvInit> = {}) => {
+  const columns = definition.split(', ').map((column) => {
+    const [name = '', type = '', trait] = column.split(' ')
+    return { name, type, isGenerated: trait === 'generated', needsValue: trait === 'key', isNotNull: false }
+  })
+  const notes: string[] = []
+  const csv = readCsv(bench.file(content), {
+    ...settings,
+    into: { name: 't', columns },
+    onNote: (note) => notes.push(note),
+  })
+  const rows = [...csv.rows()].map(({ values }) =>
+    Object.fromEntries(csv.columns.map(({ name }, at) => [name, values[at]])),
+  )
+  return { rows, notes: notes.join('\n') }
+}
+
+const CONTACT = [{ name: 'Ann', email: 'ann@example.com' }]
+
+test.each<[string, string, Partial<CsvInit>, string]>([
+  ['in another spelling', 'Name,E-Mail\r\nAnn,ann@example.com\r\n', {}, '"E-Mail" was taken for the column "email"'],
+  ['in another order', 'EMAIL ,name\nann@example.com,Ann\n', {}, ''],
+  ['below a title', 'Name\n\nname;email\nAnn;ann@example.com\n', {}, 'the header is in line 3'],
+  ['without a header', 'Ann,ann@example.com\n', {}, ''],
+  ['whose header is skipped', 'Vorname,Post\nAnn,ann@example.com\n', { skip: 1 }, ''],
+  ['whose first rows are skipped', 'email,name\nx,y\nann@example.com,Ann\n', { skip: 2 }, ''],
+])('a file %s finds its columns', (_, content, settings, note) => {
+  expect(read(content, 'name, email', settings)).toEqual({
+    rows: CONTACT,
+    notes: note === '' ? '' : expect.stringContaining(note),
+  })
+})
+
+test.each([
+  ['name,phone\nAnn,x\n', 'line 1: the header names "phone", and t has the columns: "name", "email"'],
+  ['Full name,Mail address\nAnn,x\n', 'line 1: the header names "Full name", "Mail address"'],
+  ['Wer,Post\nAnn,ann@example.com\n', 'line 1: the header names "Wer", "Post"'],
+  ['name,Name\nAnn,x\n', 'names a column twice'],
+  ['name,email,\nAnn,x,\nBob,y,z\n', 'line 3: "z" is in field 3'],
+  ['1,2,3\n', 'the file has 3 fields in a row, and t has 2 columns'],
+])('%j is refused', (content, message) => expect(() => read(content, 'name, email')).toThrow(message))
+
+test('a first row that may be a header is reported', () => {
+  expect(read('Ann,Bonn\n', 'name, city').notes).toContain('line 1 does not name the columns of t, so it is a row')
+})
+
+test.each<[string, string, unknown]>([
+  ['INTEGER', '', null],
+  ['TEXT', '', ''],
+  ['DATE', '', null],
+  ['DATE', '15.03.2024', '15.03.2024'],
+  ['REAL', '1234,50', 1234.5],
+  ['DECIMAL(9,2)', '1 234,5', 1234.5],
+  ['TEXT', '1234,50', '1234,50'],
+  ['TEXT', '007', '007'],
+  ['', '007', '007'],
+  ['INTEGER', '9223372036854775807', 9223372036854775807n],
+])('a column of the type %j reads %j', (type, field, value) => {
+  expect(read(`a;b\nx;${field}\n`, `a TEXT, b ${type}`).rows).toEqual([{ a: 'x', b: value }])
+})
+
+test.each([
+  ['REAL', 'n/a', 'is not a number'],
+  ['REAL', '1,234', 'has no certain decimal mark'],
+  ['REAL', '9007199254740993', 'has more digits than REAL keeps'],
+  ['NUMERIC', '12345678901234567890', 'has more digits than NUMERIC keeps'],
+  ['TEXT key', '', 'is no key'],
+])('a column of the type %j refuses %j', (type, field, cause) => {
+  expect(() => read(`a;b\nx;5\ny;${field}\n`, `a TEXT, b ${type}`)).toThrow(
+    `line 3: "${field}" in the column "b" ${cause}`,
+  )
+})
+
+test('another column settles the decimal mark, and a leading zero that is lost is reported', () => {
+  expect(read('a;b;c\n1,234;0,5;01\n', 'a REAL, b REAL, c INT')).toEqual({
+    rows: [{ a: 1.234, b: 0.5, c: 1n }],
+    notes: expect.stringContaining('"01" in the column "c" loses its leading zeros'),
+  })
+})
+
+test('an export comes back equal, without its generated columns', () => {
+  const content = '"t","n","b","g"\r\n"",-5.0,1234,1\r\n,,"",2\r\n"007","x",,3\r\n'
+  expect(read(content, 't TEXT, n REAL, b BLOB, g INT generated').rows).toEqual([
+    { t: '', n: -5, b: Buffer.of(0x12, 0x34) },
+    { t: null, n: null, b: new Uint8Array() },
+    { t: '007', n: 'x', b: null },
+  ])
+})

@@ -1,0 +1,75 @@
+import { asciiLower, nameOf } from './identifier.js'
+import { significantTokens } from './lexer.js'
+import { type PlanLimits, planStatement, type StatementPlan } from './plan.js'
+import type { Token } from './token.js'
+
+/*
+ * The header's `application_id` holds the data version, which nodes of all releases check. The number that the owner sets is the name of
+ * the only column of an empty table. So it is part of transactions, snapshots and backups, and a query for it also works where the
+ * table does not exist.
+ */
+
+/** The table that holds the owner's number. A database has it only while that number is not 0. */
+export const APPLICATION_ID_TABLE = '_dbcluster_application_id'
+
+/** Reads the owner's number. */
+export const OWNERS_APPLICATION_ID = `SELECT coalesce((SELECT CAST(name AS INTEGER) FROM pragma_table_info('${APPLICATION_ID_TABLE}')), 0) AS application_id`
+
+const FUNCTION = 'pragma_application_id'
+/** A common table takes the place of a table of the same name. */
+const COMMON_TABLE = `${FUNCTION} AS (${OWNERS_APPLICATION_ID})`
+
+/** The statements that store the owner's number. */
+export const storeApplicationId = (id: number): readonly string[] => [
+  `DROP TABLE IF EXISTS ${APPLICATION_ID_TABLE}`,
+  ...(id === 0 ? [] : [`CREATE TABLE ${APPLICATION_ID_TABLE}("${id}")`]),
+]
+
+/** The statements that replicas run for `PRAGMA application_id = N`; undefined for every other plan. */
+export const applicationIdWrites = ({ sql, verb, kind }: StatementPlan): readonly string[] | undefined => {
+  const argument = verb === 'PRAGMA' && kind === 'ddl' ? argumentOf(sql) : undefined
+  return argument === undefined ? undefined : storeApplicationId(int32Of(argument))
+}
+
+/** The plan of a statement that reads the owner's number wherever the given one would read the header. */
+export const readingOwnersApplicationId = (plan: StatementPlan, limits: PlanLimits): StatementPlan => {
+  const { sql } = plan
+  if (plan.kind === 'ddl' || plan.explain || !/application_id/i.test(sql) || sql.includes(COMMON_TABLE)) return plan
+  if (plan.verb === 'PRAGMA') return argumentOf(sql) === undefined ? plan : planStatement(OWNERS_APPLICATION_ID, limits)
+  const tokens = significantTokens(sql)
+  const uses = [...tokens.keys()].filter((at) => nameAt(sql, tokens[at]) === FUNCTION)
+  if (uses.length === 0) return plan
+  // A common table has no schema and takes no arguments.
+  const dropped = uses.flatMap((at) => [
+    ...(tokens[at - 1]?.type === 'dot' && nameAt(sql, tokens[at - 2]) === 'main' ? [at - 2, at - 1] : []),
+    ...(tokens[at + 1]?.type === 'lparen' && tokens[at + 2]?.type === 'rparen' ? [at + 1, at + 2] : []),
+  ])
+  let text = sql
+  for (const token of dropped.reverse().flatMap((at) => tokens[at] ?? []))
+    text = `${text.slice(0, token.start)} ${text.slice(token.end)}`
+  if (nameAt(sql, tokens[0]) !== 'with') return planStatement(`WITH ${COMMON_TABLE} ${text}`, limits)
+  const end = tokens[nameAt(sql, tokens[1]) === 'recursive' ? 1 : 0]?.end
+  return planStatement(`${text.slice(0, end)} ${COMMON_TABLE},${text.slice(end)}`, limits)
+}
+
+const nameAt = (sql: string, token: Token | undefined): string | undefined =>
+  token?.type === 'word' || token?.type === 'quoted' || token?.type === 'string'
+    ? asciiLower(nameOf(sql, token))
+    : undefined
+
+/** The argument of `PRAGMA application_id`, empty if it has none; undefined for another PRAGMA. */
+const argumentOf = (sql: string): string | undefined => {
+  const tokens = significantTokens(sql)
+  const at = tokens[2]?.type === 'dot' ? 3 : 1
+  if (nameAt(sql, tokens[at]) !== 'application_id') return undefined
+  return tokens
+    .slice(at + 2)
+    .map((token) => nameAt(sql, token) ?? sql.slice(token.start, token.end))
+    .join('')
+}
+
+/** As SQLite reads the argument (`sqlite3GetInt32`): its first digits, or 0 if they do not fit 32 bits. */
+const int32Of = (text: string): number => {
+  const number = Number(/^\+?(0x[\da-f]+)|^([-+]?\d+)/i.exec(text)?.slice(1).join('') ?? 0)
+  return number === (number | 0) ? number | 0 : 0
+}
