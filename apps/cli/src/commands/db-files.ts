@@ -3,12 +3,14 @@ import { type FileHandle, open, rename, rm, stat } from 'node:fs/promises'
 import { extname, resolve } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import type { ExportFormat } from '@dbcluster/client'
-import { DbClusterError } from '@dbcluster/protocol'
+import { DbClusterError, type ImportSettings, importSettingsOf, settingsOfFileName } from '@dbcluster/protocol'
 import { type Command, Option } from 'commander'
 import { openDatabase } from '../shell/open-database.js'
 import { withDatabase } from './database-connection.js'
+import { FormulaFinder } from './formula-finder.js'
+import { describeOrphans, inFile, printNotes } from './import-report.js'
 import type { ConnectionOptions, ProcessInit } from './key-connection.js'
-import { databaseOptions } from './options.js'
+import { databaseOptions, integerOption } from './options.js'
 import { ProgressLine } from './progress-line.js'
 import { formatBytes, formatCount } from './units.js'
 
@@ -31,9 +33,10 @@ interface FileOptions extends ConnectionOptions {
 interface ExportOptions extends FileOptions {
   readonly format?: ExportFormat
   readonly table?: string
+  readonly spreadsheet?: true
 }
 
-interface ImportOptions extends FileOptions {
+interface ImportOptions extends FileOptions, ImportSettings {
   readonly replace?: true
 }
 
@@ -53,6 +56,7 @@ export const addFileCommands = (db: Command, init: ProcessInit): void => {
       ).choices(['sqlite', 'sql', 'csv']),
     )
     .option('--table <name>', 'the table to write as csv')
+    .option('--spreadsheet', 'csv for a spreadsheet: a text such as =1+1 or 007 gets an apostrophe, and stays a text')
     .option('--json', 'print the result as JSON')
     .action((name: string, file: string, options: ExportOptions) => exportFile(name, file, { ...init, ...options }))
 
@@ -61,11 +65,27 @@ export const addFileCommands = (db: Command, init: ProcessInit): void => {
     .argument('<name>', 'name of the database, such as users')
     .argument(
       '<file>',
-      `a SQLite file, a backup, or SQL text such as a dump, also compressed with gzip; "${STANDARD}" is standard input`,
+      `a SQLite file, a backup, SQL text such as a dump, or CSV, also compressed with gzip; "${STANDARD}" is standard input`,
     )
     .option(
       '--replace',
       'the file takes the place of the database of this name, if there is one; what others write to that during the import is lost',
+    )
+    .addOption(
+      new Option('--format <format>', 'of a text file (default: by its ending and its content)').choices([
+        'sql',
+        'csv',
+      ]),
+    )
+    .option('--encoding <name>', 'of a text file, such as utf-8, windows-1251 or shift_jis (default: found)')
+    .option('--table <name>', 'csv: the name of the table (default: that of the file)')
+    .option('--separator <character>', 'csv: what stands between two fields, such as ";" or tab (default: found)')
+    .option('--skip <lines>', 'csv: how many lines stand above the header (default: found)', integerOption(0, 2 ** 31))
+    .addOption(
+      new Option('--decimal <mark>', 'csv: what stands before the fraction of a number (default: found)').choices([
+        '.',
+        ',',
+      ]),
     )
     .option('--json', 'print the result as JSON')
     .action((name: string, file: string, options: ImportOptions) => importFile(name, file, { ...init, ...options }))
@@ -73,7 +93,7 @@ export const addFileCommands = (db: Command, init: ProcessInit): void => {
 
 const exportFile = (given: string, file: string, init: ProcessInit & ExportOptions): Promise<void> =>
   withDatabase(given, init, async ({ client, name }) => {
-    const { format = FORMATS[extname(file)] ?? 'sqlite', table, json } = init
+    const { format = FORMATS[extname(file).toLowerCase()] ?? 'sqlite', table, spreadsheet = false, json } = init
     const database = await openDatabase(client, name)
     const progress = new ProgressLine(process.stderr)
     const path = resolve(init.directory, file)
@@ -82,9 +102,11 @@ const exportFile = (given: string, file: string, init: ProcessInit & ExportOptio
     const part = file === STANDARD ? undefined : await openPart(path)
     let bytes = 0
     let total = 0
+    const formulas = format === 'csv' && !spreadsheet ? new FormulaFinder() : undefined
     try {
       const stream = await database.export({
         format,
+        spreadsheet,
         ...(table === undefined ? {} : { table }),
         onProgress: (status) => {
           total = status.bytes ?? 0
@@ -95,6 +117,7 @@ const exportFile = (given: string, file: string, init: ProcessInit & ExportOptio
         for await (const part of stream) {
           yield part
           bytes += part.length
+          formulas?.add(part)
           progress.showStatus(name, { phase: 'receiving', bytes, progress: bytes / total })
         }
       }
@@ -103,6 +126,8 @@ const exportFile = (given: string, file: string, init: ProcessInit & ExportOptio
       await rename(partOf(path), path)
     } finally {
       progress.clear()
+      if (formulas?.first !== undefined)
+        printNotes(process.stderr, file === STANDARD ? 'standard output' : file, [describeFormulas(formulas)])
       await part?.close()
       if (part !== undefined) await rm(partOf(path), { force: true })
     }
@@ -110,6 +135,9 @@ const exportFile = (given: string, file: string, init: ProcessInit & ExportOptio
       json === true ? JSON.stringify({ database: name, file, bytes }) : `${name} is in ${file}, ${formatBytes(bytes)}`
     process.stdout.write(`${text}\n`)
   })
+
+const describeFormulas = ({ count, first }: FormulaFinder): string =>
+  `a spreadsheet would compute ${formatCount(count, 'text')} as a formula, such as ${JSON.stringify(first)}; --spreadsheet writes a file in which texts stay texts`
 
 /** The file appears under its name when it is complete; until then it has another. */
 const partOf = (path: string): string => `${path}.part`
@@ -134,25 +162,28 @@ const importFile = (given: string, file: string, init: ProcessInit & ImportOptio
     const path = resolve(init.directory, file)
     const size = file === STANDARD ? undefined : await sizeOf(path)
     const progress = new ProgressLine(process.stderr)
+    const shown = file === STANDARD ? 'standard input' : file
     try {
-      const { tables, rows, left_out } = await client.databases.import(
-        name,
-        size === undefined ? process.stdin : createReadStream(path),
-        {
-          replace: init.replace === true,
-          bytes: size,
-          onProgress: (status) =>
-            progress.showStatus(name, status.phase === 'receiving' ? { ...status, phase: 'sending' } : status),
-        },
-      )
+      const result = await client.databases.import(name, size === undefined ? process.stdin : createReadStream(path), {
+        ...(init.format !== 'sql' && settingsOfFileName(file)),
+        ...importSettingsOf(init),
+        replace: init.replace === true,
+        bytes: size,
+        onProgress: (status) =>
+          progress.showStatus(name, status.phase === 'receiving' ? { ...status, phase: 'sending' } : status),
+      })
       progress.clear()
+      const { tables, rows, left_out, orphans = [], notes = [] } = result
+      if (init.json !== true) printNotes(process.stderr, shown, [...notes, ...orphans.map(describeOrphans)])
       const text =
         init.json === true
-          ? JSON.stringify({ database: name, tables, rows, left_out })
+          ? JSON.stringify({ database: name, ...result })
           : `${name} was made: ${formatCount(rows, 'row')} in ${formatCount(tables, 'table')}`
       process.stdout.write(`${text}\n`)
       if (init.json !== true && left_out !== undefined)
         process.stdout.write(`internal tables left out: ${left_out.join(', ')}\n`)
+    } catch (thrown) {
+      throw inFile(shown, thrown)
     } finally {
       progress.clear()
     }
@@ -183,7 +214,7 @@ const readHead = async (path: string): Promise<Uint8Array> => {
 }
 
 const sizeOf = async (path: string): Promise<number> => {
-  const hint = 'name a SQLite file, or a file with SQL text'
+  const hint = 'name a SQLite file, or a file with SQL text or CSV'
   const found = await stat(path).catch((cause: unknown) => {
     throw new DbClusterError('INVALID_REQUEST', `${path} cannot be read`, { hint, cause })
   })

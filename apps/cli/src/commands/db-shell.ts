@@ -1,12 +1,12 @@
+import { fstatSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
-import { Readable } from 'node:stream'
 import type { Database } from '@dbcluster/client'
 import { isDbClusterError } from '@dbcluster/protocol'
 import { type Command, Option } from 'commander'
 import { History } from '../shell/history.js'
 import { runInteractive } from '../shell/interactive.js'
-import { linesOf } from '../shell/lines-of.js'
+import { linesOf, linesOfFile } from '../shell/lines-of.js'
 import { MODE_NAMES, type ModeName } from '../shell/modes.js'
 import { openDatabase } from '../shell/open-database.js'
 import { Results } from '../shell/results.js'
@@ -84,11 +84,15 @@ const converse = async (shell: Shell): Promise<boolean> => {
 const runAll = async (shell: Shell, sql: readonly string[]): Promise<boolean> => {
   const { signal } = new AbortController()
   if (sql.length === 0) {
-    return await new SessionInput(shell, 'standard input').takeAll(linesOf(process.stdin.setEncoding('utf8')), signal)
+    const name = 'standard input'
+    // The encoding of a file is found first. The statements of a pipe run as they arrive.
+    const lines = fstatSync(0).isFile() ? linesOfFile('/dev/stdin', name, shell.notes) : linesOf(process.stdin, name)
+    return await new SessionInput(shell, name).takeAll(lines, signal)
   }
   let succeeded = true
   for (const text of sql) {
-    succeeded = (await new SessionInput(shell).takeAll(linesOf(Readable.from([text])), signal)) && succeeded
+    succeeded =
+      (await new SessionInput(shell).takeAll(linesOf([Buffer.from(text)], 'the argument'), signal)) && succeeded
     if (shell.isOver || (!succeeded && shell.bail)) break
   }
   return succeeded

@@ -39,8 +39,8 @@ export const COMMANDS: Readonly<Record<string, DotCommand>> = {
     },
   },
   import: {
-    usage: '[--skip N] FILE TABLE',
-    help: 'add the rows of a CSV file to a table, which is created if it is missing',
+    usage: '[OPTIONS] FILE TABLE',
+    help: 'add the rows of a CSV file to a table, or create it: --skip, --separator, --encoding, --decimal',
     run: importCsv,
   },
   read: {

@@ -1,46 +1,34 @@
 import type { Database } from '@dbcluster/client'
-import { DbClusterError } from '@dbcluster/protocol'
-import { quoteIdentifier } from '@dbcluster/sql'
+import type { TableColumn, TargetTable } from '@dbcluster/copies/files'
 
 /** The table that gets the rows of a CSV file. */
-export interface ImportTarget {
-  /** Inserts any number of rows, given as one JSON array of arrays. */
-  readonly insert: string
-  /** Whether the first row of the file names columns, and is not to be inserted. */
-  readonly hasHeader: boolean
+export interface ImportTarget extends TargetTable {
+  readonly columns: readonly (TableColumn & {
+    /** Whether it is the whole primary key. */
+    readonly isKey: boolean
+    /** The expression of its default, if it has one. */
+    readonly fallback: string | undefined
+  })[]
 }
 
-/**
- * Finds out which field belongs to which column. If the first row names columns of the table, it decides; otherwise there
- * is a field for each column. A missing table is created, with the first row as the names of its columns.
- * @throws DbClusterError `INVALID_VALUE` if the fields do not fit the columns
- */
+/** The columns of a table or view. @returns undefined if there is none of this name */
 export const findImportTarget = async (
-  database: Database,
+  database: Pick<Database, 'query'>,
   table: string,
-  first: readonly string[],
-): Promise<ImportTarget> => {
-  const { values } = await database.query('SELECT name FROM pragma_table_info(?)', [table])
-  const columns = values.map(([name]) => String(name))
-  const quoted = first.map(quoteIdentifier)
-  if (columns.length === 0) {
-    await database.createTable(
-      `CREATE TABLE ${quoteIdentifier(table)}(${quoted.map((name) => `${name} TEXT`).join(', ')})`,
-    )
-  }
-  const known = new Set(columns.map((name) => name.toLowerCase()))
-  const hasHeader = columns.length === 0 || first.every((name) => known.has(name.toLowerCase()))
-  if (!hasHeader && first.length !== columns.length) {
-    throw new DbClusterError(
-      'INVALID_VALUE',
-      `the file has ${first.length} fields in a row, and ${table} has ${columns.length} columns`,
-      { hint: 'write the names of the columns into the first line of the file' },
-    )
-  }
-  const into = hasHeader ? quoted : columns.map(quoteIdentifier)
-  const fields = first.map((_, at) => `value->>${at}`)
-  return {
-    insert: `INSERT INTO ${quoteIdentifier(table)}(${into.join(', ')}) SELECT ${fields.join(', ')} FROM json_each(?)`,
-    hasHeader,
-  }
+): Promise<ImportTarget | undefined> => {
+  // Hidden is 1 for arguments of virtual tables, 2 and 3 for generated columns.
+  const sql = 'SELECT name, type, "notnull", dflt_value, pk, hidden FROM pragma_table_xinfo(?) WHERE hidden <> 1'
+  const { values } = await database.query(sql, [table])
+  if (values.length === 0) return undefined
+  const keys = values.filter(([, , , , pk]) => pk !== 0).length
+  const columns = values.map(([name, type, notNull, fallback, pk, hidden]) => ({
+    name: String(name),
+    type: String(type),
+    isGenerated: hidden !== 0,
+    isNotNull: notNull === 1,
+    isKey: pk === 1 && keys === 1,
+    needsValue: pk === 1 && keys === 1 && fallback === null && String(type).toUpperCase() !== 'INTEGER',
+    fallback: fallback === null ? undefined : String(fallback),
+  }))
+  return { name: table, columns }
 }

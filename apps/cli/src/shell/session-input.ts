@@ -1,8 +1,8 @@
-import { createReadStream } from 'node:fs'
 import { DbClusterError, toDbClusterError } from '@dbcluster/protocol'
 import { runCommand } from './commands.js'
 import { describeFailure } from './describe-failure.js'
-import { linesOf } from './lines-of.js'
+import { linesOfFile } from './lines-of.js'
+import { withPlainFile } from './plain-file.js'
 import type { Shell } from './shell.js'
 import { StatementLines, type TypedStatement } from './statement-lines.js'
 
@@ -107,8 +107,10 @@ export class SessionInput {
     if (this.#depth === DEPTH_MAX) {
       throw new DbClusterError('INVALID_REQUEST', `${file} is the file number ${DEPTH_MAX + 1} that reads another one`)
     }
-    const lines = linesOf(createReadStream(file, 'utf8'))
-    const succeeded = await new SessionInput(this.#shell, file, this.#depth + 1).takeAll(lines, signal)
+    const input = new SessionInput(this.#shell, file, this.#depth + 1)
+    const succeeded = await withPlainFile(file, (path) =>
+      input.takeAll(linesOfFile(path, file, this.#shell.notes), signal),
+    )
     if (succeeded) return
     const message = this.#shell.bail ? `the rest of ${file} was not run` : `not all statements of ${file} succeeded`
     throw new DbClusterError('INVALID_REQUEST', message)

@@ -29,7 +29,7 @@ export const SETTING_COMMANDS: Readonly<Record<string, DotCommand>> = {
   },
   separator: {
     usage: 'TEXT',
-    help: 'what list, tabs and csv write between two columns',
+    help: 'what list, tabs and csv write between two columns, and what .import expects there',
     run: ({ shell }, [text]) => {
       shell.results.settings.separator = text
     },

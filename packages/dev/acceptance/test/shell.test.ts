@@ -125,20 +125,16 @@ describe('a database', () => {
   })
 })
 
-test('a CSV file is imported up to the first row that the table refuses, which is named', async () => {
-  const rows = Array.from({ length: 12_000 }, (_, at) => `${at},"name, ${at === 7_000 ? 5 : at}"`)
+test('a CSV file adds no row if the table refuses one, which is named', async () => {
+  const rows = Array.from({ length: 3_000 }, (_, at) => `${at},"name, ${at === 2_500 ? 5 : at}"`)
   writeFileSync(join(cluster.directory, 'names.csv'), `id,name\n${rows.join('\n')}\n`)
   const { code, stderr } = await shell([
     'CREATE TABLE names (name UNIQUE, id INT, at DEFAULT 1)',
     '.import names.csv names',
   ])
-  expect([code, stderr]).toEqual([1, expect.stringContaining('row 7002 of names.csv: UNIQUE constraint failed')])
-  expect(stderr).toContain('7,000 rows were added; go on with .import --skip 7001')
-  const rest = await shell([
-    '.import --skip 7002 names.csv names',
-    'SELECT count(*), sum(id), min(name), sum(at) FROM names',
-  ])
-  expect(rest).toEqual({ code: 0, stdout: `11999|${(12_000 * 11_999) / 2 - 7_000}|name, 0|11999\n`, stderr: '' })
+  expect([code, stderr]).toEqual([1, expect.stringContaining('names.csv, line 2502: UNIQUE constraint failed')])
+  const rest = await shell(['.import --skip 2502 names.csv names', 'SELECT count(*), min(id), sum(at) FROM names'])
+  expect(rest).toEqual({ code: 0, stdout: '499|2501|499\n', stderr: '' })
 })
 
 test('a terminal has a prompt, completion and history, and Ctrl-C drops what is typed or runs', async () => {

@@ -1,0 +1,28 @@
+import { expect, test } from '@jest/globals'
+import { FormulaFinder } from '../src/commands/formula-finder.js'
+import { linesOf } from '../src/shell/lines-of.js'
+
+test.each([1, 3, 1_000])('formulas of an export are found in parts of %i bytes', (size) => {
+  const csv = Buffer.from('"a","b"\r\n-5,"＝1"\r\n"x""=y",""\r\n"""-"," @z""q"\r\n')
+  const finder = new FormulaFinder()
+  for (let at = 0; at < csv.length; at += size) finder.add(csv.subarray(at, at + size))
+  expect(finder).toMatchObject({ count: 2, first: '＝1' })
+})
+
+const lines = async (...parts: readonly string[]): Promise<readonly string[]> => {
+  const found: string[] = []
+  for await (const line of linesOf(
+    parts.map((part) => Buffer.from(part, 'latin1')),
+    'pipe',
+  ))
+    found.push(line)
+  return found
+}
+
+test('a pipe keeps carriage returns, unless its lines end with them', async () => {
+  expect(await lines('a;\r\n\xc3', '\xa9\r', '\nb')).toEqual(['a;', 'é', 'b'])
+  expect(await lines('a;\nb\r\n')).toEqual(['a;', 'b\r'])
+})
+
+test('a pipe that is not UTF-8 ends at that line', () =>
+  expect(lines('a\nZo\xeb\n')).rejects.toMatchObject({ message: 'pipe, line 2: the text is not UTF-8' }))

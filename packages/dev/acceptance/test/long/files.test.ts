@@ -1,0 +1,136 @@
+import { readFileSync, writeFileSync } from 'node:fs'
+import { mkdtemp, readdir, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { gzipSync } from 'node:zlib'
+import { startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { runCommand } from '../support/command.js'
+
+let folder: string
+let cluster: TestCluster
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'dbcluster-files-'))
+  cluster = await startTestCluster({ databasesMax: 12, sets: [`backup.directory=${join(folder, 'store')}`] })
+})
+afterAll(async () => {
+  await cluster?.stop()
+  await rm(folder, { recursive: true })
+})
+
+const dbcluster = (...args: readonly string[]) =>
+  runCommand({ directory: folder, variables: { DBCLUSTER_API_KEY: cluster.key } }, [
+    ...args,
+    '--url',
+    cluster.gateway.url,
+  ])
+const shell = (...lines: readonly string[]) => dbcluster('db', 'shell', 'work', '--create', '--mode', 'quote', ...lines)
+const file = (name: string, content: string | Uint8Array): void => writeFileSync(join(folder, name), content)
+const rowsOf = async (name: string, sql: string): Promise<unknown> =>
+  (await (await cluster.client().database(name)).query(sql)).values
+
+const EXCEL = Buffer.from('Preise;;\r\n;;\r\nplz;name;preis\r\n01067;Zoë;1.234,50\r\n', 'latin1')
+
+test('CSV from Excel gives the same table through the command, the shell, HTTP and the SDK', async () => {
+  file('Preise 2024.csv.gz', gzipSync(EXCEL))
+  const command = await dbcluster('db', 'import', 'command', 'Preise 2024.csv.gz')
+  const added = await shell(".import 'Preise 2024.csv.gz' t")
+  const init = { method: 'POST', headers: { 'x-api-key': cluster.key }, body: EXCEL }
+  const http = await (await fetch(`${cluster.gateway.url}/v1/database/import?database=http`, init)).json()
+  const sdk = await cluster
+    .client()
+    .databases.import('sdk', EXCEL, { table: 't', skip: 2, encoding: 'latin1', separator: ';', decimal: ',' })
+  expect(sdk).toEqual({ tables: 1, rows: 1, notes: [expect.stringContaining('"01067"')] })
+  const { notes } = http as { notes: readonly string[] }
+  expect(notes).toHaveLength(5)
+  const stderr = notes.map((note) => `Preise 2024.csv.gz: ${note}\n`).join('')
+  for (const outcome of [command, added]) expect(outcome).toMatchObject({ code: 0, stderr })
+  for (const [name, table] of Object.entries({ command: 'Preise_2024', work: 't', http: 'http', sdk: 't' }))
+    expect(await rowsOf(name, `SELECT * FROM ${table}`)).toEqual([['01067', 'Zoë', 1234.5]])
+})
+
+test('a file with a bad line imports nothing, and the error has file, line and cause', async () => {
+  file('bad.csv', 'a,b\n1,2\n3\n')
+  for (const outcome of [await dbcluster('db', 'import', 'bad', 'bad.csv'), await shell('.import bad.csv bad')])
+    expect(outcome).toMatchObject({ code: 1, stderr: expect.stringMatching(/^bad\.csv, line 3: .* has 1 field/) })
+  expect(await cluster.client().databases.list()).not.toContain('bad')
+  expect(await rowsOf('work', `SELECT name FROM sqlite_schema WHERE name = 'bad'`)).toEqual([])
+})
+
+test('a file that needs many requests arrives whole or not at all, and empty keys are assigned', async () => {
+  const csv = (twice: number): string =>
+    `ID;Name;uuid\n${Array.from({ length: 60_000 }, (_, at) => `;name ${at === twice ? 5 : at};`).join('\n')}`
+  file('twice.csv', csv(51_234))
+  file('once.csv', csv(-1))
+  const create = 'CREATE TABLE many (id INTEGER PRIMARY KEY, name UNIQUE, uuid INT NOT NULL DEFAULT 7)'
+  const refused = await shell(create, '.import twice.csv many')
+  expect(refused).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('twice.csv, line 51236: UNIQUE constraint failed: many.name'),
+  })
+  const added = await shell(
+    '.separator ;',
+    '.import once.csv many',
+    'SELECT count(*), max(id), min(uuid) FROM many',
+    '.tables import%',
+  )
+  expect(added).toEqual({ code: 0, stdout: '60000,60000,7\n', stderr: '' })
+})
+
+test('both forms of an export come back equal, and the plain one warns of formulas', async () => {
+  const columns = '(id INTEGER PRIMARY KEY, t TEXT, n REAL, b BLOB, any)'
+  const values = `(1, '=1+1', -5, x'00ff', 2.0), (2, '007', NULL, x'', 1e20), (3, '', 9e999, NULL, 9007199254740993), (4, NULL, 0.1, x'12', 'x')`
+  await shell(`CREATE TABLE notes ${columns}`, `INSERT INTO notes VALUES ${values}`)
+  const plain = await dbcluster('db', 'export', 'work', 'plain.csv', '--table', 'notes')
+  expect(plain.stderr).toContain('plain.csv: a spreadsheet would compute 1 text as a formula, such as "=1+1"')
+  expect((await dbcluster('db', 'export', 'work', 'sheet.csv', '--table', 'notes', '--spreadsheet')).stderr).toBe('')
+  const url = `${cluster.gateway.url}/v1/database/export?database=work&format=csv&table=notes&spreadsheet=true`
+  const sheet = Buffer.from(await (await fetch(url, { headers: { 'x-api-key': cluster.key } })).arrayBuffer())
+  expect(sheet).toEqual(readFileSync(join(folder, 'sheet.csv')))
+  expect(sheet.toString()).toContain(`1,"'=1+1",-5.0,x'00FF',2.0`)
+  const exact = (table: string) => rowsOf('work', `SELECT id, quote(t), quote(n), quote(b), quote(any) FROM ${table}`)
+  for (const form of ['plain', 'sheet']) {
+    const imports = [`.import ${form}.csv ${form}`, `.import ${form}.csv ${form}_new`]
+    expect(await shell(`CREATE TABLE ${form} ${columns}`, ...imports)).toMatchObject({ code: 0 })
+    for (const table of [form, `${form}_new`]) expect(await exact(table)).toEqual(await exact('notes'))
+  }
+})
+
+test('the shell reads a script in windows-1252', async () => {
+  file('old.sql', Buffer.from("SELECT 'Zoë\r\n\x80';\r\n", 'latin1'))
+  expect(await shell('.read old.sql')).toEqual({
+    code: 0,
+    stdout: "'Zoë\n€'\n",
+    stderr: expect.stringContaining('read as windows-1252'),
+  })
+})
+
+test('orphan rows and the application id stay through writes, sleep, a backup and its import', async () => {
+  file(
+    'old.sql',
+    'PRAGMA application_id=1196444487; CREATE TABLE p (id INTEGER PRIMARY KEY); CREATE TABLE c (p REFERENCES p, n); INSERT INTO c VALUES (5, 0);',
+  )
+  expect((await dbcluster('db', 'import', 'old', 'old.sql')).stderr).toContain(
+    '1 orphan row kept in c, without a parent row in p',
+  )
+  const client = cluster.client()
+  const old = await client.database('old')
+  await old.execute('UPDATE c SET n = 1')
+  await expect(old.execute('INSERT INTO c VALUES (6, 0)')).rejects.toMatchObject({
+    code: 'SQLITE_CONSTRAINT_FOREIGNKEY',
+  })
+  await old.hibernate()
+  for (const name of ['old', 'work']) expect(await dbcluster('backup', 'now', name)).toMatchObject({ code: 0 })
+  expect(await dbcluster('db', 'restore', 'old', '--as', 'restored')).toMatchObject({ code: 0 })
+  const stored = await readdir(join(folder, 'store'), { recursive: true })
+  for (const name of ['old', 'work']) {
+    const backups = stored.filter((path) => path.includes(`_${name}`) && path.endsWith('.sqlite.gz'))
+    await client.databases.import(`${name}-file`, readFileSync(join(folder, 'store', backups.sort().at(-1) ?? '')))
+  }
+  const exported = await client.databases.import('exported', await old.export())
+  expect(exported).toEqual({ tables: 2, rows: 1, orphans: [{ table: 'c', parent: 'p', rows: 1 }] })
+  const sql = 'SELECT application_id, p, (SELECT count(*) FROM sqlite_schema) FROM pragma_application_id, c'
+  for (const name of ['old', 'restored', 'old-file', 'exported'])
+    expect(await rowsOf(name, sql)).toEqual([[1196444487, 5, 2]])
+  for (const name of ['work', 'work-file']) expect(await rowsOf(name, 'PRAGMA application_id')).toEqual([[0]])
+})
