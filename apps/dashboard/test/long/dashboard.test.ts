@@ -171,6 +171,29 @@ withChromium('the dashboard over real nodes', () => {
     expect(await valuesOf('notes', 'SELECT DISTINCT large FROM notes')).toEqual([[1]])
   })
 
+  test('the import of a CSV file shows what it has guessed, and the export is for spreadsheets', async () => {
+    const tab = await openTab(`${url}/#/databases`, cluster.key)
+    await tab.shows('notes')
+    await tab.page.evaluate(() => {
+      const dataTransfer = new DataTransfer()
+      dataTransfer.items.add(new File(['Prices\nname;price\n=1+1;2,5\n'], 'Prices.csv'))
+      document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }))
+    })
+    await tab.page.getByText('How to read a text file').click()
+    await tab.page.getByLabel('Skip').fill('1')
+    await tab.check('import-settings')
+    await tab.button('Import').click()
+    await tab.shows('"2,5" in the column "price" was read as 2.5')
+    await tab.check('import-report')
+    await tab.button('Open the database').click()
+    await tab.button('Edit row 1').waitFor()
+    await tab.button('Export').click()
+    await tab.page.getByLabel('Format').selectOption('csv')
+    const [saved] = await Promise.all([tab.page.waitForEvent('download'), tab.button('Download').click()])
+    expect(readFileSync(await saved.path(), 'utf8')).toBe(`\ufeff"name","price"\r\n"'=1+1",2.5\r\n`)
+    await client.databases.delete('prices')
+  })
+
   test('a dropped file becomes a database; HTML in its names, cells, SQL and errors stays text; it is exported again', async () => {
     const path = join(cluster.directory, 'My Shop.sqlite')
     const file = new DatabaseSync(path)

@@ -41,7 +41,7 @@ export const ExportDialog = ({
       format,
       signal,
       onProgress,
-      ...(format === 'csv' && { table }),
+      ...(format === 'csv' && { table, spreadsheet: true }),
     })
     const parts: Blob[] = []
     const reader = stream.getReader()
@@ -73,8 +73,7 @@ export const ExportDialog = ({
         <>
           <Select label="Table" options={tables.map(({ name }) => [name, name])} value={table} onChange={setChosen} />
           <p class="dim">
-            The file has the exact values, for programs. For a spreadsheet, download the result of a SELECT in the tab
-            SQL: there a text cannot become a formula.
+            The file is for spreadsheets: a text such as =1+1 or 007 gets an apostrophe before it, and stays a text.
           </p>
         </>
       )}

@@ -13,7 +13,8 @@ import { Empty, Loaded, Page, SilentNodes } from '../../ui/page.js'
 import { type Column, Pager, Table } from '../../ui/table.js'
 import { DatabaseLink } from '../names.js'
 import { DeletedDatabases } from './deleted.js'
-import { CreateDialog, ImportDialog, useDroppedFile } from './new-database.js'
+import { ImportDialog, useDroppedFile } from './import-database.js'
+import { CreateDialog } from './new-database.js'
 
 const PAGE_SIZE = 50
 /** Typing asks the nodes after a pause of this length. */
@@ -70,7 +71,7 @@ export const DatabasesPage = ({ query }: { readonly query: URLSearchParams }): J
       ) : (
         <List query={query} hrefWith={hrefWith} mayCreate={mayCreate} />
       )}
-      {dropped.isOver && <div class="drop">Drop a SQLite file or a SQL dump to import it</div>}
+      {dropped.isOver && <div class="drop">Drop a SQLite file, a SQL dump or CSV to import it</div>}
       {dialog === 'create' && <CreateDialog onClose={close} />}
       {dialog === 'import' && <ImportDialog dropped={dropped.file} onClose={close} />}
     </Page>
