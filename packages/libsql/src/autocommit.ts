@@ -37,10 +37,14 @@ export const untilFailure = async (
   })
   if (outcomes === undefined) return untilFailure(connection, statements.slice(0, statements.length >> 1))
   const last = outcomes.at(-1)
-  if (last === undefined || !hasFailed(last) || outcomes.length === 1) return outcomes
+  if (last === undefined || !hasFailed(last)) return outcomes
+  const at = outcomes.length - 1
   // The failure has undone those before it. They run once more without it, and others may have written meanwhile.
-  const before = await untilFailure(connection, statements.slice(0, outcomes.length - 1))
-  return before.some(hasFailed) || before.length < outcomes.length - 1 ? before : [...before, last]
+  const before = at === 0 ? [] : await untilFailure(connection, statements.slice(0, at))
+  if (before.some(hasFailed) || before.length < at) return before
+  // By itself, a read may use what is refused among writes, such as sqlite_version().
+  const failed = statements.slice(at, at + 1)
+  return [...before, ...(failed[0]?.isRead === true ? await untilRefusal(connection, failed) : [last])]
 }
 
 /** A deferred foreign key fails the commit. The error does not say which statement is at fault. */

@@ -99,6 +99,12 @@ test('a statement that a node refuses fails alone, and those before it run', asy
   expect(rows()).toEqual([[1], [3], [4]])
 })
 
+test('a read of a script that is refused among its writes runs by itself', async () => {
+  failNext('together', new DbClusterError('NONDETERMINISTIC_SQL', 'replicas would differ', { statementIndex: 1 }))
+  const sql = 'INSERT INTO t VALUES (1); SELECT sqlite_version(); INSERT INTO t VALUES (2)'
+  expect([await send({ type: 'sequence', sql }), rows()]).toEqual([['ok'], [[1], [2]]])
+})
+
 test('a refused statement between BEGIN and COMMIT does not hide what the batch committed before', async () => {
   const refusal = new DbClusterError('NONDETERMINISTIC_SQL', 'replicas would differ', { statementIndex: 0 })
   failNext('together', refusal)
