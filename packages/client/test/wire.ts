@@ -364,16 +364,7 @@ export const describeWire = (
     })
 
     test('bad input never leaves', async () => {
-      const bad: unknown[] = [
-        Number.NaN,
-        Number.POSITIVE_INFINITY,
-        2n ** 63n,
-        {},
-        [],
-        new Date(0),
-        Symbol('x'),
-        () => 1,
-      ]
+      const bad: unknown[] = [Number.NaN, 2n ** 63n, {}, [], new Date(0), Symbol('x'), () => 1]
       for (const value of bad) {
         await expect(db.execute('I', [value as never])).rejects.toMatchObject({ code: 'INVALID_VALUE' })
         await expect(db.query('S', { v: value as never })).rejects.toMatchObject({ code: 'INVALID_VALUE' })

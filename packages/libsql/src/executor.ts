@@ -10,8 +10,14 @@ export interface Statement {
   readonly returning?: boolean
 }
 
+/** What one statement did. */
+export interface Success extends WriteResult {
+  /** The time inside the nodes. Statements that ran in one request have equal shares of it. */
+  readonly durationMs?: number
+}
+
 /** What one statement did, or why it did not. */
-export type Outcome = WriteResult | { readonly error: DbClusterError }
+export type Outcome = Success | { readonly error: DbClusterError }
 
 /** Whether a statement failed. */
 export const hasFailed = (outcome: Outcome): outcome is { readonly error: DbClusterError } => 'error' in outcome

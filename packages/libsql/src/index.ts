@@ -12,3 +12,4 @@ export {
 export { answerCursor, answerPipeline, readCursor, readPipeline } from './pipeline.js'
 export { SocketSession, type SocketSessionComponents } from './socket-session.js'
 export { SqlStream, type StreamComponents } from './stream.js'
+export { writeMessage } from './values.js'

@@ -6,6 +6,7 @@ import { checkBatch, checkRequest } from './check-request.js'
 import { cursorEntries } from './cursor.js'
 import { isAboutRequest, writeError } from './errors.js'
 import type { SqlStream } from './stream.js'
+import { writeMessage } from './values.js'
 import { CursorSchema, PipelineSchema, type WireBatch, type WireRequest } from './wire.js'
 
 const pipelines = createChecker(PipelineSchema)
@@ -80,5 +81,5 @@ export const answerCursor = async (stream: SqlStream, batch: WireBatch): Promise
   const entries = cursorEntries(batch, await stream.run(batch))
   const first = { baton: writeBaton(await stream.suspend()), base_url: null }
   const last = { type: 'replication_index', replication_index: null }
-  return [first, ...entries, last].map((line) => `${JSON.stringify(line)}\n`).join('')
+  return [first, ...entries, last].map((line) => `${writeMessage(line)}\n`).join('')
 }

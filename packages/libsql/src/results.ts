@@ -1,6 +1,6 @@
 import type { WriteResult } from '@dbcluster/protocol'
 import { writeError } from './errors.js'
-import { hasFailed } from './executor.js'
+import { hasFailed, type Success } from './executor.js'
 import type { StepOutcome } from './progress.js'
 import { isRealColumn, writeValue } from './values.js'
 
@@ -14,17 +14,24 @@ export const writeColumns = ({ columns = [], types }: Pick<WriteResult, 'columns
 export const writeRows = ({
   rows = [],
   types,
-}: Pick<WriteResult, 'rows' | 'types'>): readonly (readonly Fields[])[] => {
-  const isReal = types?.map(isRealColumn)
-  return rows.map((row) => row.map((value, at) => writeValue(value, isReal?.[at] === true)))
+  reals,
+}: Pick<WriteResult, 'rows' | 'types' | 'reals'>): readonly (readonly Fields[])[] => {
+  const byType = reals === undefined ? types?.map(isRealColumn) : undefined
+  const marked = reals && new Set(reals)
+  return rows.map((row, rowAt) =>
+    row.map((value, at) => writeValue(value, marked?.has(rowAt * row.length + at) ?? byType?.[at] === true)),
+  )
 }
 
-/** The result of one statement. */
-export const writeResult = (result: WriteResult, wantsRows: boolean): Fields => ({
+/** The result of one statement. SQLite does not report the rows that it only looked at, so `rows_read` counts those returned. */
+export const writeResult = (result: Success, wantsRows: boolean): Fields => ({
   cols: writeColumns(result),
   rows: wantsRows ? writeRows(result) : [],
   affected_row_count: result.rowsAffected,
   last_insert_rowid: writeRowid(result),
+  rows_read: result.rows?.length ?? 0,
+  rows_written: result.rowsAffected,
+  query_duration_ms: result.durationMs ?? 0,
 })
 
 /** A statement that inserted nothing has none. */

@@ -8,6 +8,7 @@ import { writeError } from './errors.js'
 import type { Executor } from './executor.js'
 import { SqlStream } from './stream.js'
 import { StoredTexts } from './texts.js'
+import { writeMessage } from './values.js'
 import { RequestSchema, SocketMessageSchema, type SocketRequest, type WireRequest } from './wire.js'
 
 /** Streams of one socket, and its cursors. */
@@ -203,7 +204,7 @@ export class SocketSession {
   }
 
   #send(message: object): void {
-    this.#components.send(JSON.stringify(message))
+    this.#components.send(writeMessage(message))
   }
 }
 

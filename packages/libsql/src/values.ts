@@ -1,11 +1,15 @@
 import {
+  asReal,
   checkSqlValue,
   DbClusterError,
   fromBase64,
+  isWhole,
   normalizeInteger,
   type SqlArgs,
+  type SqlArgument,
   type SqlValue,
   toBase64,
+  writeJson,
 } from '@dbcluster/protocol'
 import type { WireStatement, WireValue } from './wire.js'
 
@@ -24,14 +28,14 @@ export const readArguments = ({ args, named_args: named }: WireStatement): SqlAr
   return Object.fromEntries(named.map(({ name, value }) => [name.replace(/^[:@$]/, ''), readValue(value)]))
 }
 
-const readValue = (value: WireValue): SqlValue => {
+const readValue = (value: WireValue): SqlArgument => {
   switch (value.type) {
     case 'null':
       return null
     case 'integer':
       return normalizeInteger(BigInt(value.value))
     case 'float':
-      return value.value
+      return asReal(value.value)
     case 'text':
       // On the way to a node, half of a surrogate pair would become U+FFFD.
       return checkSqlValue(value.value, 'an argument')
@@ -52,23 +56,37 @@ const readBlob = (base64: string): Uint8Array => {
 /** SQLite's rule for columns that store whole numbers as REAL too (https://sqlite.org/datatype3.html). */
 const REAL_COLUMN = /real|floa|doub/i
 
-/** Whether numbers in a column of this declared type are never integers. */
+/** Whether numbers in a column of this declared type are never integers. Nodes of earlier releases do not report `reals`. */
 export const isRealColumn = (type: string | null | undefined): boolean =>
   typeof type === 'string' && REAL_COLUMN.test(type) && !/int|char|clob|text|blob/i.test(type)
 
-/** Writes a value. @param isReal the column has no integers */
-export const writeValue = (value: SqlValue, isReal: boolean): WireValue | { type: 'float'; value: null } => {
+/** Writes a value for {@link writeMessage}. @param isReal a whole number is a REAL */
+export const writeValue = (value: SqlValue, isReal: boolean): WireValue | { type: 'float'; value: string } => {
   switch (typeof value) {
     case 'string':
       return { type: 'text', value }
     case 'bigint':
       return { type: 'integer', value: value.toString() }
     case 'number':
-      if (Number.isSafeInteger(value) && !isReal) return { type: 'integer', value: String(value) }
-      // JSON has no infinities.
-      return { type: 'float', value: Number.isFinite(value) ? value : null }
+      if (isWhole(value) && !isReal) return { type: 'integer', value: String(value) }
+      return Number.isFinite(value) && !Object.is(value, -0)
+        ? { type: 'float', value }
+        : { type: 'float', value: writeJson(value) }
     case 'object':
       if (value === null) return { type: 'null' }
       return { type: 'blob', base64: toBase64(value).replace(/=+$/, '') }
   }
+}
+
+/** No text of a tenant looks like this, because its quotes have backslashes. */
+const QUOTED_FLOAT = '{"type":"float","value":"'
+const QUOTED_FLOATS = /(\{"type":"float","value":)"([^"]+)"/g
+
+/**
+ * Writes a message as JSON. `JSON.stringify` would write null for an infinity, and 0 for -0. They become `1e999` and `-0.0`, which
+ * clients in JavaScript read exactly.
+ */
+export const writeMessage = (message: unknown): string => {
+  const text = JSON.stringify(message)
+  return text.includes(QUOTED_FLOAT) ? text.replace(QUOTED_FLOATS, '$1$2') : text
 }

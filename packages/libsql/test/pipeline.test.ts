@@ -140,6 +140,24 @@ test('a statement is described without being run', async () => {
   ])
 })
 
+test('a description has the columns of RETURNING, and the error of a write that SQLite cannot compile', async () => {
+  const { send } = open()
+  await send(execute('CREATE TABLE t (id INTEGER, day DATE)'), execute('BEGIN'), execute('CREATE TABLE u (a TEXT)'))
+  const texts = [
+    'INSERT INTO t VALUES (?, ?) RETURNING day, id + ?',
+    'DELETE FROM u RETURNING *',
+    'SELECT id, id FROM t',
+    'DELETE FROM nowhere',
+  ]
+  const { results } = await send(...texts.map((sql) => ({ type: 'describe', sql })))
+  expect(results).toMatchObject([
+    { response: { result: { cols: [{ name: 'day', decltype: 'DATE' }, { name: 'id + ?' }] } } },
+    { response: { result: { cols: [{ name: 'a', decltype: 'TEXT' }] } } },
+    { response: { result: { cols: [{ name: 'id' }, { name: 'id' }] } } },
+    { error: { code: 'SQLITE_ERROR', message: 'no such table: nowhere' } },
+  ])
+})
+
 test.each([
   ['no object', []],
   ['an unknown request', { requests: [{ type: 'dance' }] }],

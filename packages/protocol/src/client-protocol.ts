@@ -6,7 +6,7 @@ import type { ErrorBody } from './errors.js'
 import type { MonitorOperation, MonitorResults } from './monitor-operations.js'
 import type { RecoveryResult } from './recovery-result.js'
 import type { ExportFormat, ImportSettings, TransferStatus } from './transfer.js'
-import type { SqlValue } from './values.js'
+import type { SqlArgs, SqlValue } from './values.js'
 
 /** libp2p protocol on which applications and gateways speak to nodes. */
 export const CLIENT_PROTOCOL = '/dbcluster/client/1'
@@ -14,10 +14,10 @@ export const CLIENT_PROTOCOL = '/dbcluster/client/1'
 /** One statement; `args` are positional, or by name. */
 export interface Statement {
   readonly sql: string
-  readonly args?: readonly SqlValue[] | Readonly<Record<string, SqlValue>>
+  readonly args?: SqlArgs
   /** In a transaction: a read whose first value must be true, or everything is rolled back. */
   readonly assert?: boolean
-  /** Whether the declared types of the columns are wanted too. @default false */
+  /** Whether `types` and `reals` are wanted with the rows. @default false */
   readonly types?: boolean
 }
 
@@ -166,6 +166,8 @@ export interface RowsResult {
   readonly rows: readonly (readonly SqlValue[])[]
   /** Declared types of the columns, where they are wanted: `VARCHAR(20)`; null for an expression. */
   readonly types?: readonly (string | null)[]
+  /** With `types`: the numbers that are REALs although they have no fraction, each as `row * columns.length + column`. Releases before 0.3.0 leave it out. */
+  readonly reals?: readonly number[]
 }
 
 /** Result of a write. `rowsAffected` is 0 for DDL; `lastInsertId` is 0 unless this statement inserted. */

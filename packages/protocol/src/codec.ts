@@ -1,21 +1,32 @@
 import type { Static, TSchema } from '@sinclair/typebox'
 import { Ajv2020, type ErrorObject, type ValidateFunction } from 'ajv/dist/2020.js'
-import { decode, encode, Token, Tokenizer, Type } from 'cborg'
+import { decode, type EncodeOptions, encode, Token, Tokenizer, Type } from 'cborg'
 import { DbClusterError } from './errors.js'
+import { asReal, isWholeReal } from './values.js'
+
+/** A `WholeReal` travels as a float of CBOR. Releases that do not know the mark read that as the plain number. */
+const ENCODE_OPTIONS: EncodeOptions = {
+  ignoreUndefinedProperties: true,
+  typeEncoders: {
+    number: (value: number) => (Object.is(value, -0) ? new Token(Type.float, value) : null),
+    Object: (value: object) => (isWholeReal(value) ? new Token(Type.float, value.$real) : null),
+  },
+}
 
 /** Encodes a message as CBOR (RFC 8949): bytes and 64-bit integers have forms of their own there. */
-export const encodeMessage = (message: unknown): Uint8Array => encode(message, { ignoreUndefinedProperties: true })
+export const encodeMessage = (message: unknown): Uint8Array => encode(message, ENCODE_OPTIONS)
 
 /** The defaults of cborg, which it does not pass to a tokenizer of ours. */
 const TOKENIZER_OPTIONS = { allowIndefinite: true, allowUndefined: true, allowBigInt: true }
 
 const UTF8 = new TextDecoder('utf-8', { ignoreBOM: true })
 
-/** Keeps U+FEFF at the beginning of a text or key. cborg takes it for a byte order mark, and drops it. */
-class WholeTexts extends Tokenizer {
+/** Keeps what cborg would drop: U+FEFF at the beginning of a text or key, and that a whole number came as a float. */
+class ExactTokens extends Tokenizer {
   override next(): Token {
     const head = this.pos()
     const token = super.next()
+    if (token.type === Type.float) return new Token(Type.float, asReal(token.value), token.encodedLength)
     if (token.type !== Type.string) return token
     const { data } = this
     // Lengths from 24 on follow the first byte, in 1, 2, 4 or 8 bytes (RFC 8949, section 3).
@@ -31,7 +42,7 @@ export const decodeMessage = (bytes: Uint8Array): unknown => {
   try {
     // Blobs are slices of this array, and a slice of a Buffer would be no copy.
     const data = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length)
-    return decode(data, { tokenizer: new WholeTexts(data, TOKENIZER_OPTIONS) })
+    return decode(data, { tokenizer: new ExactTokens(data, TOKENIZER_OPTIONS) })
   } catch (cause) {
     throw new DbClusterError('INVALID_REQUEST', `a message of ${bytes.length} bytes is not CBOR`, { cause })
   }

@@ -173,14 +173,20 @@ export {
   type UsageResult,
 } from './usage.js'
 export {
+  asReal,
   checkSqlValue,
+  fromJsonArgument,
   fromJsonValue,
   hasLoneSurrogate,
   isInt64,
+  isWhole,
+  isWholeReal,
   type JsonSqlValue,
   normalizeInteger,
   type SqlArgs,
+  type SqlArgument,
   type SqlStatement,
   type SqlValue,
   toJsonValue,
+  type WholeReal,
 } from './values.js'

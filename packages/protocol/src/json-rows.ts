@@ -10,6 +10,8 @@ export interface JsonRows {
   readonly columns: readonly string[]
   /** Declared types of the columns, where a statement asks for them; null for an expression. */
   readonly types?: readonly (string | null)[]
+  /** As in {@link RowsResult}. */
+  readonly reals?: readonly number[]
   readonly count: number
   /** An array of arrays. */
   readonly rows: string
@@ -20,12 +22,12 @@ export interface JsonRows {
 /** The values of a result, in whichever form it came. */
 export const valuesOf = (result: JsonRows | RowsResult): RowsResult => {
   if (!('count' in result)) return result
-  const { columns, types, rows } = result
+  const { columns, types, reals, rows } = result
   const parsed = parseJsonExactly(rows, (digits) => normalizeInteger(BigInt(digits))) as unknown[][]
   // A text has no quote of its own in JSON: this can only be a blob.
   const hasBlobs = rows.includes('{"$blob":"')
   const values = (hasBlobs ? parsed.map((row) => row.map(withBytes)) : parsed) as SqlValue[][]
-  return { columns, rows: values, ...(types && { types }) }
+  return { columns, rows: values, ...(types && { types }), ...(reals && { reals }) }
 }
 
 const withBytes = (value: unknown): unknown =>

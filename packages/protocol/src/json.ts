@@ -1,6 +1,6 @@
 import { toBase64 } from './base64.js'
 
-/** How {@link writeJson} writes integers that a double cannot hold. */
+/** How {@link writeJson} writes numbers that not all readers of JSON can take. */
 export interface WriteJsonOptions {
   /**
    * `digits`: as plain JSON numbers of any length, for readers that parse them exactly. `tagged`: as
@@ -8,6 +8,11 @@ export interface WriteJsonOptions {
    * @default 'digits'
    */
   readonly bigIntegers?: 'digits' | 'tagged'
+  /**
+   * `overflow`: as `1e999`, which JavaScript reads as infinity, and Go and Rust refuse. `tagged`: as `{"$real":"Infinity"}`.
+   * @default 'overflow'
+   */
+  readonly infinities?: 'overflow' | 'tagged'
 }
 
 /** JSON that is written already. {@link writeJson} puts it in as it is. */
@@ -21,8 +26,8 @@ export class RawJson {
 
 /**
  * Writes JSON with SQL values in it, losing nothing: bigints as the options say, bytes as `{"$blob":"<base64>"}`.
- * A *real* number beyond ±2^53 is written with an exponent, so that no reader takes it for an integer; infinities
- * become `1e999`, which every JSON reader turns back into one. Properties that are `undefined` are left out.
+ * A *real* number beyond ±2^53 is written with an exponent, so that no reader takes it for an integer.
+ * Properties that are `undefined` are left out.
  */
 export const writeJson = (value: unknown, options: WriteJsonOptions = {}): string => {
   const tagged = options.bigIntegers === 'tagged'
@@ -31,7 +36,7 @@ export const writeJson = (value: unknown, options: WriteJsonOptions = {}): strin
       case 'string':
         return JSON.stringify(part)
       case 'number':
-        return writeNumber(part)
+        return Math.abs(part) > Number.MAX_VALUE ? writeInfinity(part, options) : writeNumber(part)
       case 'bigint':
         return tagged ? `{"$int":"${part}"}` : part.toString()
       case 'boolean':
@@ -57,11 +62,11 @@ export const writeJson = (value: unknown, options: WriteJsonOptions = {}): strin
   return write(value)
 }
 
+const writeInfinity = (value: number, { infinities }: WriteJsonOptions): string =>
+  infinities === 'tagged' ? `{"$real":"${value}"}` : `${value < 0 ? '-' : ''}1e999`
+
 const writeNumber = (value: number): string => {
-  if (Number.isSafeInteger(value) || !Number.isInteger(value)) {
-    if (value === Number.POSITIVE_INFINITY) return '1e999'
-    if (value === Number.NEGATIVE_INFINITY) return '-1e999'
-    return Number.isNaN(value) ? 'null' : String(value)
-  }
-  return value.toExponential()
+  if (Object.is(value, -0)) return '-0.0'
+  if (Number.isNaN(value)) return 'null'
+  return Number.isSafeInteger(value) || !Number.isInteger(value) ? String(value) : value.toExponential()
 }

@@ -7,8 +7,26 @@ import { DbClusterError } from './errors.js'
  */
 export type SqlValue = null | number | bigint | string | Uint8Array
 
+/** An argument that is bound as a REAL although it has no fraction. A plain number without one is bound as an INTEGER. */
+export interface WholeReal {
+  readonly $real: number
+}
+
+/** The value of a parameter. */
+export type SqlArgument = SqlValue | WholeReal
+
+/** The argument that binds a number as a REAL. -0 needs no mark, because no integer has that value. */
+export const asReal = (value: number): number | WholeReal => (isWhole(value) ? { $real: value } : value)
+
+/** Whether a number stands for an INTEGER, unless it is marked as a REAL. */
+export const isWhole = (value: unknown): value is number => Number.isSafeInteger(value) && !Object.is(value, -0)
+
+/** Whether a value is a {@link WholeReal}. */
+export const isWholeReal = (value: unknown): value is WholeReal =>
+  typeof value === 'object' && value !== null && isWhole((value as WholeReal).$real) && Object.keys(value).length === 1
+
 /** Arguments of a statement: positional for `?` and `?NNN`, or by name (without the sigil) for `:n`, `@n` and `$n`. */
-export type SqlArgs = readonly SqlValue[] | Readonly<Record<string, SqlValue>>
+export type SqlArgs = readonly SqlArgument[] | Readonly<Record<string, SqlArgument>>
 
 /** One statement and its arguments. */
 export interface SqlStatement {
@@ -33,7 +51,7 @@ export const normalizeInteger = (value: bigint): number | bigint =>
 
 /**
  * Checks and normalises one value from a caller.
- * @throws DbClusterError `INVALID_VALUE` for `undefined`, NaN, infinities, integers over 64 bits, halves of surrogate
+ * @throws DbClusterError `INVALID_VALUE` for `undefined`, NaN, integers over 64 bits, halves of surrogate
  * pairs, and other types
  */
 export const checkSqlValue = (value: unknown, where: string): SqlValue => {
@@ -51,8 +69,8 @@ export const checkSqlValue = (value: unknown, where: string): SqlValue => {
       return value ? 1 : 0
     case 'number':
       // A number without a fraction is an integer, and integers have no -0.
-      if (Number.isFinite(value)) return value === 0 ? 0 : value
-      return refuse(String(value), 'SQLite stores neither NaN nor infinities; pass null or a text')
+      if (!Number.isNaN(value)) return value === 0 ? 0 : value
+      return refuse('NaN', 'SQLite does not store it; pass null or a text')
     case 'bigint':
       if (isInt64(value)) return normalizeInteger(value)
       return refuse(`${value}, outside 64 bits`, 'SQLite integers have 64 bits; pass a text')
@@ -72,31 +90,53 @@ export const checkSqlValue = (value: unknown, where: string): SqlValue => {
 }
 
 /** A value as JSON has it: tagged where JSON has no form of its own. */
-export type JsonSqlValue = null | number | string | boolean | { readonly $int: string } | { readonly $blob: string }
+export type JsonSqlValue =
+  | null
+  | number
+  | string
+  | boolean
+  | { readonly $int: string }
+  | { readonly $blob: string }
+  | { readonly $real: string }
 
-/** Encodes one value for JSON: bigints as `{"$int":"…"}`, blobs as `{"$blob":"<base64>"}`. */
+/** Encodes one value for JSON: bigints as `{"$int":"…"}`, blobs as `{"$blob":"<base64>"}`, infinities as `{"$real":"Infinity"}`. */
 export const toJsonValue = (value: SqlValue): JsonSqlValue => {
   if (typeof value === 'bigint') return { $int: value.toString() }
   if (value instanceof Uint8Array) return { $blob: toBase64(value) }
-  return value
+  return isInfinite(value) ? { $real: String(value) } : value
 }
 
+const isInfinite = (value: unknown): boolean => typeof value === 'number' && Math.abs(value) > Number.MAX_VALUE
+
 const INT = /^-?\d{1,20}$/
+const REAL = /^-?(?:Infinity|\d+(?:\.\d+)?(?:[eE][+-]?\d+)?)$/
 
 /**
  * Decodes one JSON value.
- * @throws DbClusterError `INVALID_VALUE` when a tag's content is malformed or the value is none of ours
+ * @throws DbClusterError `INVALID_VALUE` when a tag's content is malformed, a number is too large, or the value is none of ours
  */
 export const fromJsonValue = (value: unknown, where: string): SqlValue => {
+  if (isInfinite(value)) {
+    throw new DbClusterError('INVALID_VALUE', `${where} is ${value}`, { hint: `write {"$real":"${value}"}` })
+  }
   if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return checkSqlValue(value, where)
   const entries = Object.entries(value)
   const [tag, content] = entries[0] ?? []
   if (entries.length === 1 && typeof content === 'string') {
     if (tag === '$int' && INT.test(content)) return checkSqlValue(BigInt(content), where)
+    if (tag === '$real' && REAL.test(content)) return Number(content)
     const bytes = tag === '$blob' ? fromBase64(content) : undefined
     if (bytes !== undefined) return bytes
   }
   throw new DbClusterError('INVALID_VALUE', `${where} is an object, which SQLite cannot store`, {
-    hint: 'use {"$int":"123"} for a large integer, {"$blob":"<base64>"} for bytes, or JSON text as a string',
+    hint: 'use {"$int":"123"} for a large integer, {"$real":"5"} for a REAL, {"$blob":"<base64>"} for bytes, or JSON text as a string',
   })
+}
+
+/** Decodes one argument. Unlike a value, `{"$real":"5"}` stays a REAL. @throws DbClusterError as {@link fromJsonValue} does */
+export const fromJsonArgument = (value: unknown, where: string): SqlArgument => {
+  const decoded = fromJsonValue(value, where)
+  return typeof decoded === 'number' && typeof value === 'object' && '$real' in (value ?? {})
+    ? asReal(decoded)
+    : decoded
 }

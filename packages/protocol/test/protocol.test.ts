@@ -1,11 +1,14 @@
 import { describe, expect, test } from '@jest/globals'
+import { decode } from 'cborg'
 import {
+  asReal,
   checkSqlValue,
   createChecker,
   createNodeMessageChecker,
   DbClusterError,
   decodeMessage,
   encodeMessage,
+  fromJsonArgument,
   fromJsonValue,
   internalName,
   isInternalName,
@@ -17,13 +20,34 @@ import {
 import { InternalNameSchema } from '../src/internal-name-schema.js'
 
 describe('values', () => {
-  const values: SqlValue[] = [null, 0, -1, 1.5, 2n ** 63n - 1n, -(2n ** 63n), '', "x'00'", new Uint8Array([0, 255])]
+  const values: SqlValue[] = [
+    null,
+    0,
+    -1,
+    1.5,
+    -Infinity,
+    5e-324,
+    2n ** 63n - 1n,
+    -(2n ** 63n),
+    '',
+    "x'00'",
+    new Uint8Array([0, 255]),
+  ]
   test.each(values.map((value) => [value]))('%p survives JSON and CBOR', (value) => {
     expect(fromJsonValue(JSON.parse(JSON.stringify(toJsonValue(value))), 'v')).toEqual(value)
     expect(checkSqlValue(decodeMessage(encodeMessage(value)), 'v')).toEqual(value)
   })
   test.each([undefined, Number.NaN, Number.POSITIVE_INFINITY, 2n ** 63n, {}, [], () => 1])('%p is refused', (value) => {
     expect(() => fromJsonValue(value, 'args[0]')).toThrow(DbClusterError)
+  })
+
+  test('a real without a fraction keeps its mark in CBOR, where an earlier release reads the number', () => {
+    const args = [asReal(5), 5, -0, 1e20]
+    expect(decodeMessage(encodeMessage(args))).toEqual([{ $real: 5 }, 5, -0, 1e20])
+    expect(decode(encodeMessage(args))).toEqual([5, 5, -0, 1e20])
+  })
+  test.each(['NaN', '', '0x10', '1 ', 5])('a $real of %j is refused', ($real) => {
+    expect(() => fromJsonArgument({ $real }, 'args[0]')).toThrow(/args\[0\]/)
   })
 
   test('a Date is refused with the way to store it', () => {

@@ -30,7 +30,7 @@ afterAll(async () => {
 
 test.each([
   ['counted', 'SQLITE_FULL'],
-  ['guarded', 'SQL_ERROR'],
+  ['guarded', 'SQLITE_CONSTRAINT_TRIGGER'],
 ])('an insert into %s fails with %s, and not with an unknown outcome', async (table, code) => {
   const sql = `INSERT INTO ${table} (v) VALUES (1)`
   const statements = [{ sql: 'INSERT INTO plain VALUES (1)' }, { sql }]

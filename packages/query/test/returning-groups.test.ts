@@ -33,6 +33,8 @@ beforeEach(async () => {
   await world.result(execute('CREATE TABLE t (id INTEGER PRIMARY KEY, name TEXT UNIQUE, flag BOOLEAN, price REAL)'))
   // Fills the cache of the schema, so that all writes of a test reach the group in the same turn.
   await world.result(execute("INSERT INTO t (name) VALUES ('first') RETURNING *"))
+  await world.ask(execute('INSERT INTO t (name) VALUES (\'first\') RETURNING id, "flag"'))
+  await world.result(execute("INSERT OR IGNORE INTO t (name) VALUES ('first') RETURNING id"))
   commits = 0
 })
 afterAll(async () => {
@@ -92,8 +94,9 @@ test.each([
   ['an expression', execute('INSERT INTO t (price) VALUES (1e308) RETURNING price * 10')],
   ['a sum', execute('INSERT INTO t (price) VALUES (1e308 + 1e308) RETURNING price')],
   ['a product', execute('INSERT INTO t (price) VALUES (? * 10) RETURNING price', 1e308)],
-])('a row that rqlite cannot send, because %s is infinite, fails no other write', async (_, infinite) => {
-  const [, other] = await together(infinite, execute("INSERT INTO t (name) VALUES ('a') RETURNING name"))
+])('a row is returned although %s is infinite, and fails no other write', async (_, infinite) => {
+  const [own, other] = await together(infinite, execute("INSERT INTO t (name) VALUES ('a') RETURNING name"))
+  expect(Math.abs(Number((own as WriteResult).rows?.[0]?.at(-1)))).toBe(Number.POSITIVE_INFINITY)
   expect(other).toMatchObject({ rows: [['a']] })
 })
 
@@ -119,7 +122,7 @@ test('RETURNING * gives the value of a column that is renamed at the same moment
 
 test('a transaction whose rows are too large to be read does not claim to be applied', async () => {
   const statements = [
-    { sql: 'INSERT INTO t (name) VALUES (zeroblob(20000000)) RETURNING name' },
+    { sql: 'INSERT INTO t (name) VALUES (zeroblob(34000000)) RETURNING name' },
     { sql: "INSERT INTO t (name) VALUES ('first')" },
   ]
   expect(await together({ op: 'transaction', database: 'users', statements })).toEqual(['OUTCOME_UNKNOWN'])

@@ -3,7 +3,7 @@ import { LruMap } from '@dbcluster/base'
 import type { JsonRows } from '@dbcluster/protocol'
 import { DatabaseSync, type DatabaseSyncInstance, type StatementSyncInstance } from '@photostructure/sqlite'
 import { type Cheapness, cheapnessOf, isSmall } from './cheap-reads.js'
-import { type ExactStatement, ExactStatements } from './exact-statements.js'
+import { type ExactStatement, ExactStatements, keyOf } from './exact-statements.js'
 import { ReadFailure } from './read-failure.js'
 import type { DatabaseFile, ReadStatement, ResultLimits } from './types.js'
 import { boundArguments } from './values.js'
@@ -39,6 +39,8 @@ export class Connection {
   /** Whether tables were small a moment ago. */
   readonly #small = new Map<string, { readonly isSmall: boolean; readonly untilMs: number }>()
   #schemaVersion: unknown
+  /** Whether the transaction of {@link begin} has found that version. It cannot see another one. */
+  #isSchemaChecked = false
 
   /**
    * Opens the file. Its rqlited must have answered a query before: until then it may still replace the file.
@@ -94,6 +96,7 @@ export class Connection {
   /** Reads see the database as it is at the first of them, until {@link end}. */
   begin(): this {
     this.#begin.run()
+    this.#isSchemaChecked = false
     return this
   }
 
@@ -123,17 +126,18 @@ export class Connection {
       let failure: unknown
       let result: JsonRows | undefined
       try {
-        const prepared = this.#prepare(statement, limits)
-        result = this.#statements.run(prepared, bound, own)
-        if (statement.withTypes === true) result = { ...result, types: prepared.types }
-        // No change of the schema gives these columns other names.
-        if (prepared.cheapness && !statement.sql.includes('*')) return result
+        result =
+          statement.describesOnly === true
+            ? this.#statements.describe(statement.sql)
+            : this.#statements.run(this.#prepare(statement, limits), bound, own)
+        if (this.#isSchemaChecked && this.#database.isTransaction) return result
       } catch (error) {
         failure = error
       }
       // Column names are those of the schema that the statement was prepared for, and PRAGMAs answer from the schema that
       // the connection remembers. Both hold if the schema is still the same after the read.
       const isSame = this.#currentSchemaVersion() === this.#schemaVersion
+      this.#isSchemaChecked = isSame
       if (isSame && result !== undefined) return result
       if (isSame) throw readFailure(failure)
       if (tries === TRIES_MAX) throw movedError(this.file)
@@ -210,8 +214,6 @@ const inodeOf = (path: string): number => {
   }
 }
 
-const keyOf = ({ sql, withObjects }: ReadStatement): string => (withObjects === true ? `{}${sql}` : sql)
-
 /** By shape and not `instanceof`: the binding's errors may come from another realm. */
 const messageOf = (error: unknown): string =>
   typeof error === 'object' && error !== null && 'message' in error ? String(error.message) : String(error)
@@ -219,7 +221,8 @@ const messageOf = (error: unknown): string =>
 /** What SQLite says when the file under an open connection was replaced or cut. */
 const FILE_IS_GONE = /^(?:disk I\/O error|unable to open database file|locking protocol)/
 
-const readFailure = (error: unknown): ReadFailure => {
+/** SQLite's error as a failure of a read. */
+export const readFailure = (error: unknown): ReadFailure => {
   if (error instanceof ReadFailure) return error
   const message = messageOf(error)
   if (message === 'string or blob too big') return new ReadFailure('bytes', message)

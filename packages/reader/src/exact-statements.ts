@@ -1,4 +1,4 @@
-import type { JsonRows } from '@dbcluster/protocol'
+import { isWhole, type JsonRows } from '@dbcluster/protocol'
 import type { DatabaseSyncInstance, StatementSyncInstance } from '@photostructure/sqlite'
 import { ExactJson } from './exact-json.js'
 import { FUNCTIONS, fieldsOf, mayBeRoundedInteger, queryAsJson } from './query-as-json.js'
@@ -13,8 +13,8 @@ export interface ExactStatement {
   readonly asJson: StatementSyncInstance | undefined
   readonly withObjects: boolean
   readonly columns: readonly string[]
-  /** Declared types of the columns. */
-  readonly types: readonly (string | null)[]
+  /** Declared types of the columns, if they are wanted. */
+  readonly types: readonly (string | null)[] | undefined
 }
 
 /** The number of rows, and their arrays and objects as JSON, without the outer brackets. */
@@ -45,20 +45,25 @@ export class ExactStatements {
   }
 
   /** @throws what SQLite says */
-  prepare({ sql, withObjects = false }: ReadStatement, rowsMax: number): ExactStatement {
+  prepare({ sql, writtenSql = sql, withObjects = false, withTypes }: ReadStatement, rowsMax: number): ExactStatement {
     const plain = this.#database.prepare(sql)
-    const described = plain.columns()
-    const columns = described.map((column) => String(column.name))
-    const types = described.map(({ type }) => type ?? null)
+    const { columns, types } = columnsOf(writtenSql === sql ? plain : this.#database.prepare(writtenSql))
     plain.setReadBigInts(true)
+    // Only the plain statement shows which whole numbers are reals.
+    if (withTypes === true) return { plain, asJson: undefined, withObjects, columns, types }
     const wrapped = queryAsJson(sql, { columns, rowsMax, withObjects })
     const asJson = wrapped === undefined ? undefined : this.#database.prepare(wrapped)
-    return { plain, asJson, withObjects, columns, types }
+    return { plain, asJson, withObjects, columns, types: undefined }
+  }
+
+  /** The columns of a statement, which does not run. @throws what SQLite says */
+  describe(sql: string): JsonRows {
+    return { count: 0, rows: '[]', ...columnsOf(this.#database.prepare(sql)) }
   }
 
   /** @throws ReadFailure `rows`, `bytes`, and what SQLite says */
   run(prepared: ExactStatement, bound: readonly unknown[], { rowsMax, bytesMax }: ResultLimits): JsonRows {
-    const { asJson, withObjects, columns } = prepared
+    const { asJson, withObjects, columns, types } = prepared
     const resultOf = ([count, arrays, objects]: Collected, json: ExactJson): JsonRows => {
       if (count > rowsMax) throw new ReadFailure('rows', `more than ${rowsMax} rows`)
       const rows = json.finish(`[${arrays ?? ''}]`)
@@ -71,7 +76,9 @@ export class ExactStatements {
       if (collected !== undefined) return resultOf(collected, json)
     }
     const json = new ExactJson(bytesMax)
-    return resultOf(collect(prepared, bound, { json, rowsMax }), json)
+    const reals: number[] = []
+    const result = resultOf(collect(prepared, bound, { json, rowsMax, reals }), json)
+    return types === undefined ? result : { types, reals, ...result }
   }
 
   /** @returns undefined if the rows may differ from those of the plain statement */
@@ -87,17 +94,28 @@ export class ExactStatements {
   }
 }
 
+const columnsOf = (statement: StatementSyncInstance): Required<Pick<JsonRows, 'columns' | 'types'>> => {
+  const described = statement.columns()
+  return { columns: described.map(({ name }) => String(name)), types: described.map(({ type }) => type ?? null) }
+}
+
+/** What makes two statements differ once they are prepared. */
+export const keyOf = ({ sql, writtenSql = sql, withObjects, withTypes }: ReadStatement): string => {
+  const text = writtenSql === sql ? sql : `${sql}\0${writtenSql}`
+  return withObjects === true || withTypes === true ? `\0${withObjects}${withTypes}${text}` : text
+}
+
 /** A tenant can call these functions too, and must not get a larger limit that way. */
 const sizeOf = (value: unknown): number => (typeof value === 'number' && value > 0 ? value : 0)
 
 /** The names in objects do not count for the limit of a result, but they must not grow without end. */
 const NAMES_MAX_CHARS = 48 * 1024 * 1024
 
-/** Reads rows one at a time, up to the first one beyond the limit. */
+/** Reads rows one at a time, up to the first one beyond the limit. It adds the positions of whole reals to `reals`. */
 const collect = (
   { plain, columns, withObjects }: ExactStatement,
   bound: readonly unknown[],
-  { json, rowsMax }: { readonly json: ExactJson; readonly rowsMax: number },
+  { json, rowsMax, reals }: { readonly json: ExactJson; readonly rowsMax: number; readonly reals: number[] },
 ): Collected => {
   const fields = withObjects ? fieldsOf(columns).map(([name, at]) => [`${JSON.stringify(name)}:`, at] as const) : []
   const nameChars = fields.reduce((sum, [name]) => sum + name.length, 0)
@@ -105,7 +123,9 @@ const collect = (
   const objects: string[] = []
   for (const row of plain.iterate(...bound) as Iterable<readonly unknown[]>) {
     if (arrays.length === rowsMax) return [rowsMax + 1, null]
-    const values = row.map((value) => {
+    const values = row.map((value, at) => {
+      // The binding gives integers as bigints.
+      if (isWhole(value)) reals.push(arrays.length * row.length + at)
       const written = json.write(value)
       json.chargeRow(written.length + 1)
       return written

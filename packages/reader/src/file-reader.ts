@@ -42,7 +42,7 @@ export class FileReader {
    * @throws ReadFailure as {@link FileReader.read} does, except `sqlite`: that is the outcome of its statement
    */
   async readTogether(job: ReadsJob, caller: Caller): Promise<readonly ReadOutcome[]> {
-    const isShort = job.statements.length <= INLINE_STATEMENTS_MAX
+    const isShort = job.statements.length <= INLINE_STATEMENTS_MAX && job.schema === undefined
     const outcomes = isShort ? await this.#atEndOfTurn(job.file, () => this.#lookups.readTogether(job)) : undefined
     return outcomes ?? this.#pool.read(job, caller.signal)
   }

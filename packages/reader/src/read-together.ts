@@ -8,7 +8,7 @@ import type { ReadOutcome, ReadsJob } from './types.js'
  * @throws ReadFailure any but `sqlite`, which is the outcome of its statement
  */
 export const readTogether = (
-  connection: Connection,
+  connection: Pick<Connection, 'read' | 'isInTransaction' | 'end'> & { begin(): unknown },
   { statements, limits, stopsAtFailure }: ReadsJob,
 ): readonly ReadOutcome[] => {
   const budget = new ResultBudget(limits)

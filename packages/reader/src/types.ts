@@ -1,4 +1,4 @@
-import type { JsonRows, SqlValue } from '@dbcluster/protocol'
+import type { JsonRows, SqlArgument } from '@dbcluster/protocol'
 
 /** The SQLite file of one run of an rqlited. */
 export interface DatabaseFile {
@@ -14,13 +14,17 @@ export interface DatabaseFile {
 export interface ReadStatement {
   readonly sql: string
   /** Values of the unnamed parameters, in SQLite's order. */
-  readonly params: readonly SqlValue[]
+  readonly params: readonly SqlArgument[]
   /** Values of the named parameters. Each name includes its prefix. @default none */
-  readonly named?: Readonly<Record<string, SqlValue>>
+  readonly named?: Readonly<Record<string, SqlArgument>>
   /** Whether the rows are wanted as objects too. @default false */
   readonly withObjects?: boolean
-  /** Whether the declared types of the columns are wanted too. @default false */
+  /** Whether `types` and `reals` are wanted with the rows. @default false */
   readonly withTypes?: boolean
+  /** The statement before a rewrite. The columns get their names and types from it. @default `sql` */
+  readonly writtenSql?: string
+  /** Whether the statement is only compiled. Its result has the names and types of its columns, and no rows. @default false */
+  readonly describesOnly?: boolean
 }
 
 /** The caller of a read. `signal` is accessed only when the read goes to a reader process. */
@@ -49,6 +53,8 @@ export interface ReadsJob {
   readonly limits: ResultLimits
   /** Whether the statements after a failed one are left out. */
   readonly stopsAtFailure: boolean
+  /** The texts of `sqlite_schema`. With them, the statements run on an empty database in memory, and may change its schema. @default the file is read */
+  readonly schema?: readonly string[]
 }
 
 /** The rows of one statement of a {@link ReadsJob}, or SQLite's error. */

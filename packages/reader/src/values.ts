@@ -1,4 +1,4 @@
-import type { SqlValue } from '@dbcluster/protocol'
+import { isWhole, isWholeReal, type SqlArgument } from '@dbcluster/protocol'
 import { ReadFailure } from './read-failure.js'
 import type { ReadStatement } from './types.js'
 
@@ -9,12 +9,12 @@ type BoundValue = null | number | bigint | string | Uint8Array
  * A value as the binding must be given it. It binds every number as a REAL, so whole numbers go as bigints: `5 / 2` is 2.
  * Whole numbers beyond 2^53 are bigints in our API, so such a number is a REAL; and so is -0.
  */
-const toBound = (value: SqlValue): BoundValue => {
+const toBound = (value: SqlArgument): BoundValue => {
   if (typeof value === 'string' && value.includes('\0')) {
     throw new ReadFailure('unsupported', 'an argument holds the character U+0000')
   }
-  if (typeof value !== 'number') return value
-  return Number.isSafeInteger(value) && !Object.is(value, -0) ? BigInt(value) : value
+  if (isWhole(value)) return BigInt(value)
+  return isWholeReal(value) ? value.$real : value
 }
 
 /**

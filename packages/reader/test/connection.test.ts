@@ -100,6 +100,24 @@ describe('a connection to the file of a running rqlited', () => {
     expect(read(`SELECT name FROM pragma_table_info('t')`).rows).toEqual([['a'], ['b'], ['c']])
   })
 
+  it.each([[false], [true]])(
+    'gives a cheap read the names and types of a new table (in a transaction: %s)',
+    (begins) => {
+      const statement = { sql: 'SELECT name FROM t WHERE id = 1', params: [], withTypes: true }
+      const readCheap = (): unknown => {
+        if (begins) connection.begin()
+        expect(connection.isCheap(statement, LIMITS)).toBe(true)
+        const result = connection.read(statement, LIMITS)
+        connection.end()
+        return result
+      }
+      written.write('CREATE TABLE t (id INTEGER PRIMARY KEY, name TEXT)')
+      expect(readCheap()).toMatchObject({ columns: ['name'], types: ['TEXT'] })
+      written.write('DROP TABLE t; CREATE TABLE t (id INTEGER PRIMARY KEY, Name DATE)')
+      expect(readCheap()).toMatchObject({ columns: ['Name'], types: ['DATE'] })
+    },
+  )
+
   it('ends a result at its limits', () => {
     const many = 'WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT i FROM n'
     expect(reasonOf(() => read(many))).toBe('rows')

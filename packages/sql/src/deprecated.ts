@@ -1,6 +1,7 @@
-import type { SqlArgs } from '@dbcluster/protocol'
+import type { SqlArgs, SqlValue } from '@dbcluster/protocol'
 import { type BoundStatement, bind as bindValues } from './bind.js'
 import { restoreDefaults as withoutMarkers } from './determinism/marker.js'
+import { decodeExactRows, exactColumn } from './exact-values.js'
 import type { StatementPlan } from './plan.js'
 import type { SqlPlanner } from './planner.js'
 import { planCreateTable as planTable } from './tables.js'
@@ -42,3 +43,17 @@ export const planCreateTable = (planner: SqlPlanner, sql: string): StatementPlan
 
 /** @deprecated Use `originalDefinition`, which also removes what else replicas store in a definition. */
 export const restoreDefaults = withoutMarkers
+
+/** @deprecated Use `wrapForExactValues` or `exactReturning`. */
+export const exactValue = (column: string): string => exactColumn(column)
+
+/** @deprecated An expression for the first letters of the columns' storage classes. {@link exactValue} needs none. */
+export const storageClasses = (columns: readonly string[]): string => {
+  if (columns.length <= 1) return `substr(typeof(${columns[0]}),1,1)`
+  const middle = columns.length >> 1
+  return `(${storageClasses(columns.slice(0, middle))}||${storageClasses(columns.slice(middle))})`
+}
+
+/** @deprecated Use `decodeExactRows`. This takes a row of {@link exactValue}s with {@link storageClasses} in the last place. */
+export const decodeExactRow = (row: readonly unknown[], columnCount: number): SqlValue[] =>
+  decodeExactRows([row.slice(0, -1)], columnCount).rows[0] as SqlValue[]

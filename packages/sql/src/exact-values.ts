@@ -1,14 +1,14 @@
-import { normalizeInteger, type SqlValue } from '@dbcluster/protocol'
+import { isWhole, normalizeInteger, type RowsResult, type SqlValue } from '@dbcluster/protocol'
 import { applyEdits } from './determinism/edits.js'
 import { sourceOf } from './determinism/source.js'
 import { fromHex } from './hex.js'
 import { unusedName } from './identifier.js'
 import type { StatementPlan } from './plan.js'
-import { withoutAffinity } from './without-affinity.js'
+import { plainSubqueries, withoutAffinity } from './without-affinity.js'
 
 /** A read whose values arrive as SQLite holds them. */
 export interface ExactRead {
-  /** The wrapped statement, with the parameters of the original. Its columns are the original's, and one more. */
+  /** The wrapped statement, with the parameters of the original. */
   readonly plan: StatementPlan
   /**
    * The original row behind a row of the wrapped statement, integers in it as numbers or bigints.
@@ -17,28 +17,31 @@ export interface ExactRead {
   decodeRow(row: readonly unknown[]): SqlValue[]
 }
 
-/** SQLite's bound on columns (SQLITE_MAX_COLUMN), less the one that the wrapper adds. */
-const COLUMNS_MAX = 1_999
+/** SQLite's bound on columns (SQLITE_MAX_COLUMN). */
+const COLUMNS_MAX = 2_000
 
 /**
  * Wraps a plain read so that rqlite does not convert its values: not by declared type (BOOLEAN, DATE, DATETIME and
  * TIMESTAMP columns come as JSON booleans and RFC 3339 texts), blobs not into text, and infinities not into an error for
- * the whole response. Each column becomes an expression, which has no declared type; blobs and integers come as texts; one more
- * column tells each value's storage class by its first letter. Rows, their order and duplicates stay.
+ * the whole response. Each column becomes an {@link exactColumn}. Rows, their order and duplicates stay.
  *
- * Columns are named `c0`, `c1`, …: take the names from an unwrapped run, and the count too (a wrong one is SQLite's
+ * Columns are named `c0`, `c1`, …: take the names and their count from elsewhere (a wrong one is SQLite's
  * error `table _dbc has N values for M columns`, never wrong values). Undefined for what cannot be wrapped: PRAGMA,
- * EXPLAIN, writes with RETURNING, no columns, or more than 1999.
+ * EXPLAIN, writes with RETURNING, no columns, or more than 2,000.
  */
 export const wrapForExactValues = (plan: StatementPlan, columnCount: number): ExactRead | undefined => {
   if (plan.kind !== 'read' || plan.explain || columnCount < 1 || columnCount > COLUMNS_MAX) return undefined
   const columns = Array.from({ length: columnCount }, (_, at) => `c${at}`)
   const table = unusedName(plan.sql)
   const prefix = `WITH ${table}(${columns.join(',')}) AS (`
-  const values = columns.map((column) => `${exactValue(column)} AS ${column}`)
+  const values = columns.map((column) => `${exactColumn(column)} AS ${column}`)
+  // SQLite would compute an expression again wherever its column stands. With an OFFSET it does not.
+  const rows = /random/i.test(plan.sql) ? `(SELECT * FROM ${table} LIMIT -1 OFFSET 0)` : table
   const source = sourceOf(plan.sql)
-  const edits = withoutAffinity(source, { from: 0, end: source.tokens.length }, columnCount)
-  const sql = `${prefix}${applyEdits(plan.sql, edits)}) SELECT ${values.join(',')},${storageClasses(columns)} FROM ${table}`
+  const whole = { from: 0, end: source.tokens.length }
+  // At most one of the two has edits.
+  const edits = [...withoutAffinity(source, whole, columnCount), ...plainSubqueries(source, whole)]
+  const sql = `${prefix}${applyEdits(plan.sql, edits)}) SELECT ${values.join(',')} FROM ${rows}`
   // Uses and edits are both in the order of their places.
   let shift = prefix.length
   let passed = 0
@@ -50,53 +53,53 @@ export const wrapForExactValues = (plan: StatementPlan, columnCount: number): Ex
   })
   return {
     plan: { ...plan, sql, parameters: { ...plan.parameters, uses } },
-    decodeRow: (row) => decodeExactRow(row, columnCount),
+    decodeRow: (row) => decodeExactRows([row], columnCount).rows[0] as SqlValue[],
   }
 }
 
 /**
- * An expression for a column's value as rqlite does not convert it. `c-c` is NULL for infinities only. Integers come as texts: rqlite
- * reports the type of the first row for the whole column, and a large integer would be taken for a real.
+ * An expression for a value in a form that rqlite does not convert. A finite real stays a number, and a text gets a `t` at its end.
+ * All others come as SQL literals. `c-c` is NULL for infinities only. `quote` alone would round reals, and cut a text at U+0000.
  */
-export const exactValue = (column: string): string =>
-  `CASE typeof(${column}) WHEN 'blob' THEN hex(${column}) WHEN 'integer' THEN ${column}||'' ` +
-  `WHEN 'real' THEN CASE WHEN ${column}-${column} IS NULL THEN ${column}||'' ELSE ${column} END ELSE ${column} END`
+export const exactColumn = (value: string): string =>
+  `CASE typeof(${value})WHEN'text'THEN ${value}||'t'WHEN'real'THEN iif(${value}-${value}=0,${value},${value}||'')ELSE quote(${value})END`
+
+/** The same for a value that is never a number. Every replica compiles each statement, and this takes half the time. */
+export const exactTextColumn = (value: string): string => `iif(${value}<x'',${value}||'t',quote(${value}))`
+
+/** The same for a value that is always an integer. */
+export const exactIntegerColumn = (value: string): string => `${value}||''`
 
 /**
- * An expression for the storage classes of columns, one letter each. Put together as a balanced tree: a plain chain of `||` would
- * be as deep as there are columns (bound 1000).
+ * The values behind rows of {@link exactColumn}s.
+ * @throws RangeError when a row has another shape
  */
-export const storageClasses = (columns: readonly string[]): string => {
-  if (columns.length === 1) return `substr(typeof(${columns[0]}),1,1)`
-  const middle = columns.length >> 1
-  return `(${storageClasses(columns.slice(0, middle))}||${storageClasses(columns.slice(middle))})`
-}
-
-/**
- * The values behind a row of {@link exactValue}s with {@link storageClasses} in the last place.
- * @throws RangeError when the row has another shape
- */
-export const decodeExactRow = (row: readonly unknown[], columnCount: number): SqlValue[] => {
-  const classes = row[columnCount]
-  if (row.length !== columnCount + 1 || typeof classes !== 'string' || classes.length !== columnCount) {
-    throw new RangeError(`expected ${columnCount} values and their storage classes, got ${row.length} values`)
-  }
-  return Array.from(classes, (storageClass, at) => decodeValue(row[at], storageClass))
+export const decodeExactRows = (
+  encoded: readonly (readonly unknown[])[],
+  columnCount: number,
+): Required<Pick<RowsResult, 'rows' | 'reals'>> => {
+  const reals: number[] = []
+  const rows = encoded.map((row, at) => {
+    if (row.length !== columnCount) throw new RangeError(`expected ${columnCount} values, got ${row.length}`)
+    return row.map((value, column) => {
+      if (isWhole(value)) reals.push(at * columnCount + column)
+      return decodeValue(value)
+    })
+  })
+  return { rows, reals }
 }
 
 const INTEGER = /^-?\d+$/
 
-const decodeValue = (value: unknown, storageClass: string): SqlValue => {
-  if (storageClass === 'n') return null
-  if (storageClass === 't' && typeof value === 'string') return value
-  if (storageClass === 'b' && typeof value === 'string') return fromHex(value)
-  if (storageClass === 'i' && INTEGER.test(String(value))) return normalizeInteger(BigInt(String(value)))
-  if (storageClass === 'r' && ['number', 'bigint', 'string'].includes(typeof value)) return toReal(value)
-  throw new RangeError(`a value of storage class ${JSON.stringify(storageClass)} came as a ${typeof value}`)
-}
-
-const toReal = (value: unknown): number => {
-  if (value === 'Inf') return Number.POSITIVE_INFINITY
-  if (value === '-Inf') return Number.NEGATIVE_INFINITY
-  return Number(value)
+const decodeValue = (value: unknown): SqlValue => {
+  // Go writes a real below 1e21 without a point, so it may have been read as a bigint.
+  if (typeof value === 'number' || typeof value === 'bigint') return Number(value)
+  if (typeof value === 'string') {
+    if (value.endsWith('t')) return value.slice(0, -1)
+    if (INTEGER.test(value)) return normalizeInteger(BigInt(value))
+    if (value === 'NULL') return null
+    if (value.startsWith("X'")) return fromHex(value.slice(2, -1))
+    if (value === 'Inf' || value === '-Inf') return Number(`${value}inity`)
+  }
+  throw new RangeError(`a ${typeof value} is not the exact form of a value`)
 }

@@ -4,12 +4,21 @@ export {
   OWNERS_APPLICATION_ID,
   storeApplicationId,
 } from './application-id.js'
-export { argumentValues, type BoundStatement, type WireParameter } from './bind.js'
+export { argumentValues, type BoundStatement, typedArguments, type WireParameter } from './bind.js'
 export { type ConnectionCall, connectionCalls } from './connection-calls.js'
 export { foreignKeysPragma } from './connection-pragmas.js'
 export type { DataVerb } from './data-statement.js'
 export type { DefinitionVerb } from './definition.js'
-export { type BindEncoding, bind, type CreateTablePlan, planCreateTable, restoreDefaults } from './deprecated.js'
+export {
+  type BindEncoding,
+  bind,
+  type CreateTablePlan,
+  decodeExactRow,
+  exactValue,
+  planCreateTable,
+  restoreDefaults,
+  storageClasses,
+} from './deprecated.js'
 export { CLOCK_QUERY, setClock } from './determinism/clock.js'
 export { checkReferences, lostRowsIn } from './determinism/dropped-references.js'
 export {
@@ -35,13 +44,20 @@ export {
   NO_PAST,
   RANDOM_BLOB_MAX_BYTES,
 } from './determinism/write-policy.js'
-export { decodeExactRow, type ExactRead, exactValue, storageClasses, wrapForExactValues } from './exact-values.js'
+export { decodeExactRows, type ExactRead, wrapForExactValues } from './exact-values.js'
 export { quoteIdentifier } from './identifier.js'
 export { significantTokens, tokenAt, tokenize } from './lexer.js'
 export type { PlaceholderUse, StatementParameters } from './parameters.js'
 export { type PlanLimits, planStatement, type StatementKind, type StatementPlan, type Verb } from './plan.js'
 export { createSqlPlanner, type SqlPlanner, type SqlPlannerInit } from './planner.js'
 export { isRead, requireRead } from './read.js'
+export {
+  exactReturning,
+  type ReturnedColumns,
+  returningAsQuery,
+  returnsOwnRows,
+  withoutReturning,
+} from './returning.js'
 export {
   type FinishedStatements,
   firstStatement,

@@ -1,5 +1,5 @@
-import type { SqlArgs, SqlValue } from '@dbcluster/protocol'
-import { argumentValues } from './bind.js'
+import { isWhole, type SqlArgs, type SqlArgument } from '@dbcluster/protocol'
+import { typedArguments } from './bind.js'
 import { toHex } from './hex.js'
 import { quoteString } from './identifier.js'
 import type { StatementPlan } from './plan.js'
@@ -9,7 +9,7 @@ import type { StatementPlan } from './plan.js'
  * @throws DbClusterError `INVALID_VALUE` for arguments that do not fit
  */
 export const withLiterals = (plan: StatementPlan, args: SqlArgs | undefined): string => {
-  const values = argumentValues(plan, args)
+  const values = typedArguments(plan, args)
   let sql = ''
   let from = 0
   for (const { start, end, parameter } of plan.parameters.uses) {
@@ -19,14 +19,15 @@ export const withLiterals = (plan: StatementPlan, args: SqlArgs | undefined): st
   return sql + plan.sql.slice(from)
 }
 
-const literalOf = (value: SqlValue): string => {
+const literalOf = (value: SqlArgument): string => {
   if (value === null) return 'NULL'
   if (value instanceof Uint8Array) return `x'${toHex(value)}'`
   // SQLite's parser ends at this character. Unlike CAST, `||` brings no affinity along.
   if (typeof value === 'string' && value.includes('\0')) return `(x'${toHex(new TextEncoder().encode(value))}'||'')`
   if (typeof value === 'string') return quoteString(value)
+  if (typeof value === 'object') return `(${exactReal(value.$real)})`
   // Two minus signs would begin a comment.
-  return `(${typeof value === 'bigint' || Number.isSafeInteger(value) ? value : exactReal(value)})`
+  return `(${typeof value === 'bigint' || isWhole(value) ? value : exactReal(value)})`
 }
 
 /** The largest power of two that is an integer of SQLite. */
@@ -34,6 +35,8 @@ const POWER_MAX = 62
 
 /** A real as an integer times powers of two, which SQLite computes exactly. Its parser can miss the last bit of a decimal number. */
 const exactReal = (value: number): string => {
+  if (!Number.isFinite(value)) return value < 0 ? '-9e999' : '9e999'
+  if (Object.is(value, -0)) return '-0.0'
   let whole = value
   let exponent = 0
   for (; !Number.isInteger(whole); exponent -= 1) whole *= 2

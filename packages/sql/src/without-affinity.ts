@@ -30,6 +30,30 @@ export const withoutAffinity = (source: Source, range: TokenRange, columnCount: 
   return [insertion(source.tokens[body.from]?.start ?? 0, emptySelect(columnCount)), ...plainValues(source, body)]
 }
 
+/**
+ * For a simple SELECT with ORDER BY, which takes no other SELECT before it: a unary plus takes the affinity from each result column
+ * that is a compound subquery. A column keeps it if its alias stands elsewhere, because a comparison with it could change.
+ */
+export const plainSubqueries = (source: Source, range: TokenRange): readonly Edit[] => {
+  const words = outerWords(source, range)
+  const [order, select] = [words.get('ORDER'), words.get('SELECT')]
+  if (order === undefined || select === undefined || [...OPERATORS, 'UNION ALL'].some((word) => words.has(word)))
+    return []
+  const first = ['DISTINCT', 'ALL'].includes(source.keyword(select + 1)) ? select + 2 : select + 1
+  const listEnd = Math.min(words.get('FROM') ?? order, words.get('WHERE') ?? order)
+  const some = (from: number, end: number, test: (at: number) => boolean): boolean =>
+    source.tokens.slice(from, end).some((_, at) => test(from + at))
+  let laterNames: ReadonlySet<string> | undefined
+  return splitAtCommas(source, { from: first, end: listEnd }).flatMap(({ from, end }) => {
+    const close = source.type(from) === 'lparen' ? source.close(from) : from
+    if (!some(from, close, (at) => MIXES.includes(source.keyword(at)))) return []
+    const hasAlias = end - close === 2 || (end - close === 3 && source.keyword(close + 1) === 'AS')
+    laterNames ??= new Set(source.tokens.slice(listEnd, order).map((_, at) => source.name(listEnd + at)))
+    const isAlone = end - close === 1 || (hasAlias && !laterNames.has(source.name(end - 1)))
+    return isAlone ? [insertion(source.tokens[from]?.start ?? 0, '+')] : []
+  })
+}
+
 /** A query without the SELECT that {@link withoutAffinity} has put first. */
 export const withoutEmptySelect = (query: string): string => {
   const source = sourceOf(query)

@@ -1,4 +1,4 @@
-import type { SqlArgs, SqlValue } from '@dbcluster/protocol'
+import { asReal, type SqlArgs, type SqlValue } from '@dbcluster/protocol'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { bind, planStatement, withLiterals, wrapForExactValues } from '../src/index.js'
 import { type Rqlited, startRqlited } from './support/rqlited.js'
@@ -89,6 +89,8 @@ const READS: readonly (readonly [sql: string, args?: SqlArgs])[] = [
   ['WITH c AS (SELECT ?, x FROM counts) SELECT ?, x FROM prices UNION ALL SELECT * FROM c', [BYTES, BYTES]],
   ['VALUES (?, (SELECT x FROM prices)), (CAST(? AS BLOB), 9007199254740993)', [BYTES, BYTES]],
   ['SELECT (SELECT x FROM counts UNION ALL SELECT x FROM prices)'],
+  ['SELECT DISTINCT (SELECT x FROM counts UNION ALL SELECT x FROM prices) AS k, ? FROM e ORDER BY k, id', [BYTES]],
+  ["SELECT (SELECT x FROM prices UNION SELECT x FROM prices) k FROM e WHERE k = '1.5' ORDER BY id"],
   ['SELECT id AS k FROM e UNION SELECT 9 ORDER BY k COLLATE BINARY DESC'],
   ['SELECT t FROM e WHERE id IN (SELECT 1 UNION SELECT 3) ORDER BY id DESC'],
   ["SELECT value FROM json_each('[1.5, 9007199254740993]')"],
@@ -116,8 +118,13 @@ describe('a wrapped read gives what SQLite holds', () => {
     expect(rows).toEqual(trueRows(sql))
   })
 
+  test('of an expression that has another type at each call', async () => {
+    const sql = "SELECT iif(random() > 0, 1, '2') FROM e, o, e AS again"
+    expect(new Set((await exactRows(sql)).flat())).toEqual(new Set([1, '2']))
+  })
+
   test('of very many columns', async () => {
-    const sql = `SELECT ${Array.from({ length: 1_999 }, (_, at) => at).join(',')}`
+    const sql = `SELECT ${Array.from({ length: 2_000 }, (_, at) => at).join(',')}`
     expect(await exactRows(sql)).toEqual(trueRows(sql))
   })
 
@@ -142,6 +149,11 @@ describe('an argument that is written into the text', () => {
     expect((await exactRows(sql)).flat()).toEqual(reals)
   })
 
+  test('is a real also where it is infinite or has no fraction', async () => {
+    const sql = withLiterals(planStatement('SELECT ?, 1-?, ?, ?/2, ?'), [Infinity, -Infinity, -0, asReal(5), 1e20])
+    expect(await exactRows(sql)).toEqual([[Infinity, Infinity, -0, 2.5, 1e20]])
+  })
+
   test('has no affinity, as a parameter has none', async () => {
     const sql = withLiterals(planStatement('SELECT ? > 9, ? = ?, ? < ?'), ['1\0', 0.5, '0.5', 1e300, '1'])
     expect(await exactRows(sql)).toEqual([[1, 0, 1]])
@@ -155,14 +167,13 @@ describe('what cannot be wrapped is not', () => {
   )
   test('no columns, or too many', () => {
     expect(wrapForExactValues(planStatement('SELECT 1'), 0)).toBeUndefined()
-    expect(wrapForExactValues(planStatement('SELECT 1'), 2_000)).toBeUndefined()
+    expect(wrapForExactValues(planStatement('SELECT 1'), 2_001)).toBeUndefined()
   })
 })
 
 describe('a row of another shape', () => {
   const exact = wrapForExactValues(planStatement('SELECT 1'), 1)
-  test.each([[[]], [[1]], [[1, 'ii']], [[1, 'i', 2]], [['a', 'i']], [[true, 'i']], [[1, 'q']], [[1, 'b']]])(
-    '%j',
-    (row) => expect(() => exact?.decodeRow(row)).toThrow(RangeError),
+  test.each([[[]], [[1, 2]], [['a']], [[true]], [[null]]])('%j', (row) =>
+    expect(() => exact?.decodeRow(row)).toThrow(RangeError),
   )
 })

@@ -95,7 +95,8 @@ export const requestOf = (operation: Operation): HttpCall => {
     return value
   })
   if (fields.bytes instanceof Uint8Array) return { method, path, body: fields.bytes as Uint8Array<ArrayBuffer> }
-  if (method === 'POST') return { method, path, body: writeJson(fields, { bigIntegers: 'tagged' }) }
+  if (method === 'POST')
+    return { method, path, body: writeJson(fields, { bigIntegers: 'tagged', infinities: 'tagged' }) }
   if (method === 'DELETE') return { method, path }
   const query = Object.entries(fields).filter(([, value]) => value !== undefined)
   return { method, path: query.length === 0 ? path : `${path}?${new URLSearchParams(query as [string, string][])}` }

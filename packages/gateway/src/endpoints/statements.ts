@@ -31,7 +31,7 @@ const queries = (fields: TProperties) =>
 
 const Value = Type.Unknown({
   description:
-    'null, a number, a text, or {"$blob":"<base64>"}; integers of any size are exact numbers, and {"$int":"…"} when application/vnd.dbcluster+json is accepted',
+    'null, a number, a text, {"$blob":"<base64>"} or {"$real":"Infinity"}; integers of any size are exact numbers, and {"$int":"…"} when application/vnd.dbcluster+json is accepted',
 })
 const rows = {
   items: Type.Array(Type.Record(Type.String(), Value), {

@@ -67,8 +67,8 @@ export class NodeExecutor implements Executor {
     const op = statement.isRead ? 'query' : 'execute'
     const operation = { op, database: this.#caller.database, statement: toWireStatement(statement) } as const
     try {
-      const { result } = await callNodes<typeof op>(this.#components, operation, this.#caller)
-      return { rowsAffected: 0, lastInsertId: 0, ...(result as RowsResult | WriteResult) }
+      const { result, meta } = await callNodes<typeof op>(this.#components, operation, this.#caller)
+      return { rowsAffected: 0, lastInsertId: 0, durationMs: meta.durationMs, ...(result as RowsResult | WriteResult) }
     } catch (thrown) {
       return { error: asStatementError(thrown) }
     }
@@ -78,7 +78,10 @@ export class NodeExecutor implements Executor {
     // A step of a transaction and the rollback after it continue when the client disconnects. A transaction that is
     // cancelled halfway would block other writers until it expires on its node.
     const caller = operation.op === 'interact' ? { ...this.#caller, onDisconnect: ignoreDisconnect } : this.#caller
-    return (await callNodes<O>(this.#components, operation, caller)).result
+    const { result, meta } = await callNodes<O>(this.#components, operation, caller)
+    const { results } = result as OperationResults['batch']
+    const durationMs = meta.durationMs / results.length
+    return { ...result, results: results.map((one) => ({ durationMs, ...one })) }
   }
 }
 

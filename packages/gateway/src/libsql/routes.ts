@@ -6,6 +6,7 @@ import {
   readPipeline,
   SqlStream,
   writeError,
+  writeMessage,
 } from '@dbcluster/libsql'
 import { DbClusterError, type ErrorBody, fromErrorBody } from '@dbcluster/protocol'
 import { createSqlPlanner } from '@dbcluster/sql'
@@ -26,7 +27,7 @@ type Perform = (open: (baton: string | null | undefined) => SqlStream, body: unk
 /** Runs a list of requests. */
 const pipeline: Perform = async (open, body) => {
   const { baton, requests } = readPipeline(body)
-  return JSON.stringify(await answerPipeline(open(baton), requests))
+  return writeMessage(await answerPipeline(open(baton), requests))
 }
 
 /** Runs a batch, and returns its rows as lines of JSON. */

@@ -1,4 +1,4 @@
-import { DbClusterError, isDbClusterError, normalizeInteger, parseJsonExactly } from '@dbcluster/protocol'
+import { DbClusterError, isDbClusterError, isInt64, normalizeInteger, parseJsonExactly } from '@dbcluster/protocol'
 import { parse } from 'lossless-json'
 
 /**
@@ -32,10 +32,20 @@ const locateSyntaxError = (text: string): unknown => {
 const INTEGER_MAX_CHARS = 20
 
 const toInteger = (digits: string): number | bigint => {
-  if (digits.length <= INTEGER_MAX_CHARS) return normalizeInteger(BigInt(digits))
+  const whole = digits.length <= INTEGER_MAX_CHARS ? BigInt(digits) : undefined
+  if (whole !== undefined && isInt64(whole)) return normalizeInteger(whole)
+  if (isWrittenDouble(digits)) return Number(digits)
+  // The check of the argument names its place.
+  if (whole !== undefined) return whole
   throw new DbClusterError('INVALID_VALUE', `an integer of ${digits.length} characters has more than 64 bits`, {
-    hint: 'SQLite integers have 64 bits; send a text',
+    hint: 'SQLite integers have 64 bits; send a text, or write the number with an exponent to round it to a REAL',
   })
+}
+
+/** JavaScript and Go write a double below 1e21 without an exponent. Other integers beyond 64 bits would lose digits as a REAL. */
+const isWrittenDouble = (digits: string): boolean => {
+  const [mantissa = '', exponent] = Number(digits).toExponential().replace('.', '').split('e')
+  return exponent !== undefined && mantissa.padEnd(digits.length, '0') === digits
 }
 
 const invalidJson = (text: string, error: unknown): DbClusterError => {

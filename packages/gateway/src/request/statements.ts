@@ -2,10 +2,10 @@ import {
   checkArgumentCount,
   checkStatementCount,
   DbClusterError,
-  fromJsonValue,
+  fromJsonArgument,
   LIMITS,
   type Operation,
-  type SqlValue,
+  type SqlArgument,
 } from '@dbcluster/protocol'
 
 /** A statement as the gateway sends it to the nodes. */
@@ -53,14 +53,14 @@ export const checkSql = (sql: string, path: string): string => {
 
 const toArgs = (args: unknown, path: string): NonNullable<WireStatement['args']> => {
   checkArgumentCount(Array.isArray(args) ? args.length : Object.keys(args as object).length, path)
-  if (Array.isArray(args)) return args.map((value, index) => fromJsonValue(value, `${path}[${index}]`))
-  const named = Object.entries(args as object).map(([name, value]): [string, SqlValue] => {
+  if (Array.isArray(args)) return args.map((value, index) => fromJsonArgument(value, `${path}[${index}]`))
+  const named = Object.entries(args as object).map(([name, value]): [string, SqlArgument] => {
     if (/^[:@$]/.test(name)) {
       throw new DbClusterError('INVALID_VALUE', `${path} has an argument named ${JSON.stringify(name.slice(0, 60))}`, {
         hint: `leave out the first character: ${JSON.stringify(name.slice(1, 60))}`,
       })
     }
-    return [name, fromJsonValue(value, `${path}.${name.slice(0, 60)}`)]
+    return [name, fromJsonArgument(value, `${path}.${name.slice(0, 60)}`)]
   })
   return Object.fromEntries(named)
 }

@@ -3,6 +3,7 @@ import { RawJson, type RowsResult, writeJson } from '@dbcluster/protocol'
 /**
  * The format of a response.
  * - `plain` is the default. Rows are both objects (`items`) and arrays (`rows`), and all integers are JSON numbers.
+ *   Infinities are tagged, because many parsers refuse `1e999`.
  * - `tagged` is for the SDK. Rows are only arrays, large integers are tagged, and `meta` is included.
  */
 export type Format = 'plain' | 'tagged'
@@ -10,7 +11,10 @@ export type Format = 'plain' | 'tagged'
 /** The fields of a response, in order. Fields that are `undefined` are omitted. */
 export type Fields = Readonly<Record<string, unknown>>
 
-const WRITE_OPTIONS = { plain: { bigIntegers: 'digits' }, tagged: { bigIntegers: 'tagged' } } as const
+const WRITE_OPTIONS = {
+  plain: { bigIntegers: 'digits', infinities: 'tagged' },
+  tagged: { bigIntegers: 'tagged' },
+} as const
 
 /** Serializes a response. A plain response ends with a newline, because people read it in a terminal. */
 export const writeBody = (fields: Fields, format: Format): string =>

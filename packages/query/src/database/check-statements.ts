@@ -4,7 +4,7 @@ import {
   type DataOperation,
   DbClusterError,
   type SqlArgs,
-  type SqlValue,
+  type SqlArgument,
   type Statement,
 } from '@dbcluster/protocol'
 import {
@@ -127,5 +127,5 @@ const planned = (planner: SqlPlanner, { sql, args, types }: Statement): CheckedS
 export const bytesOfStatements = (statements: readonly CheckedStatement[]): number =>
   statements.reduce((sum, { plan, args = [] }) => Object.values(args).reduce(addValue, sum + plan.sql.length), 0)
 
-const addValue = (sum: number, value: SqlValue): number =>
+const addValue = (sum: number, value: SqlArgument): number =>
   sum + (typeof value === 'string' || value instanceof Uint8Array ? value.length : 8)

@@ -11,6 +11,7 @@ import { type ReadSource, read } from './reads/read.js'
 import { readThroughRqlited } from './reads/read-through-rqlited.js'
 import { transactionResult } from './results.js'
 import { Transactions } from './transactions/transactions.js'
+import { withExactCodes } from './writes/exact-codes.js'
 import { needsCheck, Rehearsals } from './writes/rehearse.js'
 import { runWrites } from './writes/run-writes.js'
 
@@ -95,7 +96,11 @@ export class Operations {
     if (needsCheck(statements, { isMigration, known: 0 })) {
       const failed = await this.#rehearsals.check(execution, { isMigration, known: 0 })
       if (isMigration && failed !== undefined)
-        return transactionResult(failed, { limits, isApplied: false }, operation.reportsFailure === true)
+        return transactionResult(
+          await withExactCodes(execution, failed, true),
+          { limits, isApplied: false },
+          operation.reportsFailure === true,
+        )
     }
     // The lock comes first. A write that waits for a transaction must not hold the slot that the transaction needs to end.
     const unlock = await database.writeLock.acquire('shared', deadline)

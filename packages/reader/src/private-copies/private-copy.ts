@@ -1,6 +1,6 @@
 import { type JsonRows, LIMITS } from '@dbcluster/protocol'
 import { backup, DatabaseSync, type DatabaseSyncInstance } from '@photostructure/sqlite'
-import { type ExactStatement, ExactStatements } from '../exact-statements.js'
+import { type ExactStatement, ExactStatements, keyOf } from '../exact-statements.js'
 import { ResultBudget } from '../result-budget.js'
 import type { ReadStatement } from '../types.js'
 import { boundArguments } from '../values.js'
@@ -16,6 +16,7 @@ const ALL_PAGES = 2 ** 30
 const PAGES_MAX = 8_192
 const VALUE_MAX_BYTES = 16 * 1024 * 1024
 const PREPARED_MAX = 200
+const DEFINITION = /^(?:CREATE(?! TEMP)|ALTER|DROP)\b/i
 const RESULT_LIMITS = { rowsMax: LIMITS.resultRows, bytesMax: LIMITS.resultBytes }
 
 /** A copy of a database in the memory of this process, on which statements are tried. */
@@ -56,11 +57,13 @@ export class PrivateCopy {
 
   /** Runs statements as one transaction, and undoes it. @throws what SQLite says to the first one that fails */
   try(statements: readonly ReadStatement[]): readonly JsonRows[] {
+    // The columns of a statement may differ before and after a definition.
+    const isKept = !statements.some(({ sql }) => DEFINITION.test(sql))
     this.#database.exec('BEGIN')
     try {
       const budget = new ResultBudget(RESULT_LIMITS)
       return statements.map((statement) =>
-        budget.spend((left) => this.#statements.run(this.#prepare(statement), boundArguments(statement), left)),
+        budget.spend((left) => this.#statements.run(this.#prepare(statement, isKept), boundArguments(statement), left)),
       )
     } finally {
       if (this.#database.isTransaction) this.#database.exec('ROLLBACK')
@@ -73,15 +76,14 @@ export class PrivateCopy {
   }
 
   /** Keeps prepared statements, because each request repeats the earlier writes of its transaction. */
-  #prepare(statement: ReadStatement): ExactStatement {
-    const { sql } = statement
-    const known = this.#prepared.get(sql)
+  #prepare(statement: ReadStatement, isKept: boolean): ExactStatement {
+    const key = keyOf(statement)
+    const known = isKept ? this.#prepared.get(key) : undefined
     if (known !== undefined) return known
     const prepared = this.#statements.prepare(statement, RESULT_LIMITS.rowsMax)
-    // The columns of `*` change when the transaction alters a table.
-    if (sql.includes('*')) return prepared
+    if (!isKept) return prepared
     if (this.#prepared.size >= PREPARED_MAX) this.#prepared.clear()
-    this.#prepared.set(sql, prepared)
+    this.#prepared.set(key, prepared)
     return prepared
   }
 }

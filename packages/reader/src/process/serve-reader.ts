@@ -4,6 +4,7 @@ import { Connection } from '../connection.js'
 import { COPIES } from '../private-copies/messages.js'
 import { serveCopies } from '../private-copies/serve-copies.js'
 import { ReadFailure } from '../read-failure.js'
+import { readSchemaCopy } from '../read-schema-copy.js'
 import { readTogether } from '../read-together.js'
 import type { DatabaseFile, ReadJob, ReadsJob } from '../types.js'
 import { type ReaderMethods, type ReadResponse, SLOW_READ_MS } from './messages.js'
@@ -43,6 +44,7 @@ const serveReads = (stream: Duplex, watched: Watched): void => {
 
   const read = (job: ReadJob | ReadsJob): ReadResponse => {
     try {
+      if ('schema' in job) return { type: 'result', result: watched(() => readSchemaCopy(job)) }
       const open = connected(job.file)
       const result = watched(() =>
         'statements' in job ? readTogether(open, job) : open.read(job.statement, job.limits),

@@ -19,6 +19,7 @@ const encodeValue = (value: Exclude<RqliteParameter, Uint8Array>): string => {
   if (value === null) return 'null'
   if (typeof value === 'bigint') return value.toString()
   if (typeof value === 'string') return JSON.stringify(value)
+  if (typeof value === 'object') return `${value.$real}.0`
   if (Object.is(value, -0)) return '-0.0'
   // Integers beyond 2^53 are bigints here, so such a number is a REAL; an exponent makes rqlite see that too.
   return Number.isInteger(value) && !Number.isSafeInteger(value) ? value.toExponential() : String(value)

@@ -1,11 +1,11 @@
-import type { Consistency, DbClusterError, SqlValue } from '@dbcluster/protocol'
+import type { Consistency, DbClusterError, SqlValue, WholeReal } from '@dbcluster/protocol'
 
 /**
  * What every rqlited takes. Bytes arrive there as a text of hexadecimal digits, so the statement must say `unhex(?)`:
  * versions before 8.31 have no form for blobs, newer ones parse arrays of bytes at 3 MB/s. A text such as `x'00'` becomes a
  * blob from 8.31 on.
  */
-export type RqliteParameter = null | number | bigint | string | Uint8Array
+export type RqliteParameter = null | number | bigint | string | Uint8Array | WholeReal
 
 /** One statement with positional parameters. */
 export interface RqliteStatement {

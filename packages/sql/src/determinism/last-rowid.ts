@@ -1,4 +1,4 @@
-import type { SqlArgs, SqlValue } from '@dbcluster/protocol'
+import type { SqlArgs, SqlArgument, SqlValue } from '@dbcluster/protocol'
 import { asciiLower, nameOf, unusedName } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
 import type { TokenRange } from '../split.js'
@@ -20,7 +20,7 @@ const LAST = 9_223_372_036_854_775_807n
 /** How it can stand in a text. */
 const LAST_TEXT = /9_?2_?2_?3_?3_?7_?2_?0_?3_?6_?8_?5_?4_?7_?7_?5_?8_?0_?7|0x0*7(?:_?f){15}/i
 
-const isLast = (value: SqlValue): boolean => value === LAST || (typeof value === 'string' && LAST_TEXT.test(value))
+const isLast = (value: SqlArgument): boolean => value === LAST || (typeof value === 'string' && LAST_TEXT.test(value))
 
 /** Whether the largest rowid there is occurs in a statement or its arguments at all. */
 export const mentionsLastRowid = ({ sql }: StatementPlan, args: SqlArgs | undefined): boolean =>

@@ -1,6 +1,6 @@
-import { DbClusterError, type SqlArgs, type SqlValue, type Statement } from '@dbcluster/protocol'
+import { DbClusterError, type SqlArgs, type SqlArgument, type Statement } from '@dbcluster/protocol'
 import type { ReadStatement } from '@dbcluster/reader'
-import { argumentValues, type StatementPlan, significantTokens } from '@dbcluster/sql'
+import { type StatementPlan, significantTokens, typedArguments } from '@dbcluster/sql'
 
 /**
  * Binds a checked read for a connection that has seen no writes.
@@ -20,22 +20,23 @@ export const boundRead = (
   args: SqlArgs | undefined,
   { types: withTypes = false }: Pick<Statement, 'types'> = {},
 ): ReadStatement => {
-  const { sql, values } = withWholeTexts(plan, argumentValues(plan, args))
+  const { sql, values } = withWholeTexts(plan, typedArguments(plan, args))
+  const written = sql === plan.sql ? undefined : { writtenSql: plan.sql }
   const { names } = plan.parameters
-  if (names.size === 0) return { sql, params: values, withTypes }
+  if (names.size === 0) return { sql, params: values, withTypes, ...written }
   const named = Object.fromEntries([...names].map(([name, number]) => [name, values[number - 1] ?? null]))
   const taken = new Set(names.values())
-  const params: readonly SqlValue[] = values.filter((_, at) => !taken.has(at + 1))
-  return { sql, params, named, withTypes }
+  const params: readonly SqlArgument[] = values.filter((_, at) => !taken.has(at + 1))
+  return { sql, params, named, withTypes, ...written }
 }
 
-const hasNul = (value: SqlValue | undefined): value is string => typeof value === 'string' && value.includes('\0')
+const hasNul = (value: SqlArgument | undefined): value is string => typeof value === 'string' && value.includes('\0')
 
 /** The reader's binding cuts an argument off at U+0000. Such a text is bound as bytes, and SQLite makes a text of them. */
 const withWholeTexts = (
   plan: StatementPlan,
-  values: readonly SqlValue[],
-): { readonly sql: string; readonly values: readonly SqlValue[] } => {
+  values: readonly SqlArgument[],
+): { readonly sql: string; readonly values: readonly SqlArgument[] } => {
   if (!values.some(hasNul)) return { sql: plan.sql, values }
   let sql = ''
   let from = 0

@@ -1,4 +1,4 @@
-import { DbClusterError, type RowsResult, valuesOf } from '@dbcluster/protocol'
+import { DbClusterError } from '@dbcluster/protocol'
 import type { ReadStatement } from '@dbcluster/reader'
 import { isReplicaFault, type RqliteResult, type RqliteStatement } from '@dbcluster/rqlite'
 import type { CheckedStatement } from '../check-statements.js'
@@ -6,6 +6,7 @@ import type { Execution } from '../execution.js'
 import { readFailure, withoutIndex } from '../failures.js'
 import { READ_VERSION } from '../writes/data-version.js'
 import { withExactRows } from '../writes/exact-rows.js'
+import { describe, needsColumns, onSchemaCopy, SCHEMA_TEXTS } from './describe.js'
 import type { Reads, RowsOutcome } from './read.js'
 
 /**
@@ -21,34 +22,40 @@ export const readThroughRqlited = (
 
 /** The node's own reads are about names and texts, which rqlite does not convert. */
 const readPlain = async (execution: Execution, statements: readonly ReadStatement[]): Promise<RowsOutcome[]> => {
-  // They depend on no blob. A client's blobs stand only in statements whose columns are wanted.
-  const sent = statements.map(({ sql, params }) => ({
-    sql,
-    params: params.map((value) => (value instanceof Uint8Array ? null : value)),
-  }))
-  return (await query(execution, sent)).map(({ error, columns, rows }) =>
+  return (await query(execution, statements)).map(({ error, columns, rows }) =>
     error === undefined ? { columns, rows } : { error: withoutIndex(error) },
   )
 }
 
-/** rqlited runs each statement by itself. The version of the data, before and after them, shows that they saw one state. */
+/**
+ * rqlited runs each statement by itself. The version of the data, before and after them, shows that they saw one state. The schema
+ * after them shows that they had the columns that its copy gave.
+ */
 const readExact = async (execution: Execution, checked: readonly CheckedStatement[]): Promise<RowsOutcome[]> => {
-  const lookUp = async (statement: ReadStatement): Promise<RowsResult> => {
-    const [outcome] = (await readPlain(execution, [statement])) as [RowsOutcome]
-    if ('error' in outcome) throw outcome.error
-    return valuesOf(outcome)
-  }
-  const planned = await withExactRows(checked, { read: lookUp })
+  const [texts] = await query(execution, [SCHEMA_TEXTS])
+  if (texts === undefined || texts.error !== undefined) throw unavailable('the schema could not be read')
+  const plans = checked.filter(needsColumns).map(({ plan }) => plan)
+  const found = await describe(onSchemaCopy(execution, texts.rows), plans)
+  let next = 0
+  const planned = withExactRows(
+    checked,
+    checked.map((statement) => (needsColumns(statement) ? found[next++] : undefined)),
+  )
   const version = { sql: READ_VERSION }
-  const twice = planned.flatMap(({ bound, exactly }) => [bound, exactly ?? { sql: 'SELECT 0' }])
-  const [first, ...results] = await query(execution, [version, ...twice, version])
-  if (first === undefined || (checked.length > 1 && first.rows[0]?.[0] !== results.at(-1)?.rows[0]?.[0]))
+  const [first, ...results] = await query(execution, [
+    version,
+    ...planned.map(({ bound }) => bound),
+    version,
+    SCHEMA_TEXTS,
+  ])
+  const [last, textsAfter] = results.slice(-2)
+  if (checked.length > 1 && first?.rows[0]?.[0] !== last?.rows[0]?.[0])
     throw unavailable('the data changed between two statements')
-  return planned.map(({ rows }, at): RowsOutcome => {
-    const [plain = first, exact] = results.slice(2 * at, 2 * at + 2)
-    const error = plain.error ?? exact?.error
-    if (error !== undefined) return { error: withoutIndex(error) }
-    return rows?.(plain, exact) ?? { columns: plain.columns, rows: plain.rows }
+  if (String(texts.rows) !== String(textsAfter?.rows)) throw unavailable('the schema changed during the read')
+  return planned.map(({ rows, explain }, at): RowsOutcome => {
+    const result = results[at] as RqliteResult
+    if (result.error !== undefined) return { error: withoutIndex(explain?.(result.error) ?? result.error) }
+    return rows?.(result) ?? { columns: result.columns, rows: result.rows }
   })
 }
 

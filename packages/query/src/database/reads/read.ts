@@ -7,7 +7,7 @@ import { explainMarker, tooLarge, withoutIndex } from '../failures.js'
 import type { HeldLease } from '../leases/read-lease.js'
 
 /** Statements that only read. They see the database at one moment, and share the limits of one result. */
-export interface Reads extends Pick<ReadsJob, 'statements' | 'stopsAtFailure'> {
+export interface Reads extends Pick<ReadsJob, 'statements' | 'stopsAtFailure' | 'schema'> {
   /** The same statements as the client sent them. Absent for the node's own reads. */
   readonly checked?: readonly CheckedStatement[]
 }
@@ -38,17 +38,18 @@ export interface ReadContext {
 export const read = async (
   { reader, limits: { resultRowsMax, resultBytesMax }, deadline }: ReadContext,
   { file, released }: HeldLease,
-  { statements, stopsAtFailure }: Reads,
+  { statements, stopsAtFailure, schema }: Reads,
 ): Promise<readonly RowsOutcome[] | undefined> => {
   if (released.aborted) throw fileInUse('rqlited needs the file')
   const limits = { rowsMax: resultRowsMax, bytesMax: resultBytesMax }
   const [statement] = statements
   try {
-    if (statement !== undefined && statements.length === 1) {
+    if (statement !== undefined && statements.length === 1 && schema === undefined) {
       const rows = await reader.read({ file, statement, limits }, deadline)
       return rows && [rows]
     }
-    const outcomes = await reader.readTogether?.({ file, statements, limits, stopsAtFailure }, deadline)
+    const job = { file, statements, limits, stopsAtFailure }
+    const outcomes = await reader.readTogether?.(schema === undefined ? job : { schema, ...job }, deadline)
     return outcomes?.map((outcome) => ('failure' in outcome ? { error: sqliteError(outcome.failure) } : outcome))
   } catch (error) {
     if (!isReadFailure(error)) throw toDbClusterError(error)

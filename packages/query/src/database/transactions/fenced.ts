@@ -1,12 +1,18 @@
 import { DbClusterError, type JsonRows, valuesOf } from '@dbcluster/protocol'
 import type { ReadStatement, Trial } from '@dbcluster/reader'
-import type { RqliteResult, RqliteStatement } from '@dbcluster/rqlite'
+import type { RqliteStatement } from '@dbcluster/rqlite'
 import type { CheckedStatement } from '../check-statements.js'
 import type { Execution } from '../execution.js'
 import type { StatementOutcome } from '../results.js'
 import { CHANGED_MARKER, checkVersion } from '../writes/data-version.js'
 import { runWithoutForeignKeys, tryWithoutForeignKeys } from '../writes/without-foreign-keys.js'
-import { AS_QUERY, type PlannedStatement, writeUnits } from '../writes/write-units.js'
+import {
+  AS_QUERY,
+  type PlannedStatement,
+  type SentResult,
+  type SentStatement,
+  writeUnits,
+} from '../writes/write-units.js'
 
 /** The last statement of a trial. It fails, and so rolls back everything before it. */
 const UNDO_MARKER = 'dbcluster only tried this'
@@ -20,7 +26,7 @@ export interface FencedOutcome {
 }
 
 /** Runs statements as one transaction. @returns undefined if a copy cannot answer */
-type Send = (statements: readonly RqliteStatement[]) => Promise<readonly RqliteResult[] | undefined>
+type Send = (statements: readonly SentStatement[]) => Promise<readonly SentResult[] | undefined>
 
 /**
  * Runs statements as one transaction, if the data still has this version. The results are the same whether or not it is rolled back.
@@ -75,15 +81,15 @@ export const onCopy =
     (await copy.try(statements.map(asRead)))?.map(asResult)
 
 /** rqlited takes bytes as a text of hexadecimal digits, and so the statements say `unhex(?)`. */
-const asRead = ({ sql, params = [] }: RqliteStatement): ReadStatement => ({
+const asRead = ({ sql, params = [], ...options }: SentStatement): ReadStatement => ({
+  ...options,
   sql: sql.startsWith(AS_QUERY) ? sql.slice(AS_QUERY.length) : sql,
   params: params.map((value) => (value instanceof Uint8Array ? Buffer.from(value).toString('hex') : value)),
 })
 
-const asResult = (result: JsonRows): RqliteResult => {
-  const { columns, rows } = valuesOf(result)
-  // The rows are exact already, so nothing reads the types.
-  return { columns, types: [], rows, rowsAffected: 0, lastInsertId: 0 }
+const asResult = (result: JsonRows): SentResult => {
+  const exact = valuesOf(result)
+  return { columns: exact.columns, types: [], rows: exact.rows, rowsAffected: 0, lastInsertId: 0, exact }
 }
 
 /** The error of a transaction whose data another request has changed. */

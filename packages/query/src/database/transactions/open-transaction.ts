@@ -14,9 +14,10 @@ import type { QueryGates } from '../gates.js'
 import type { LocalDatabase } from '../local-database.js'
 import { checkResultSize, type StatementOutcome } from '../results.js'
 import { deterministically } from '../writes/deterministic-writes.js'
+import { withExactCodes } from '../writes/exact-codes.js'
 import { plainly, withExactRows } from '../writes/exact-rows.js'
-import { lookupsOf } from '../writes/known-schema.js'
 import { needsCheck, type Rehearsals } from '../writes/rehearse.js'
+import { resultColumns } from '../writes/result-columns.js'
 import { DIFFERS_MARKER } from '../writes/write-units.js'
 import { commitWithoutForeignKeys, type FencedOutcome, onCopy, onLeader, runFenced } from './fenced.js'
 import { fixedMoment } from './fixed-moment.js'
@@ -178,7 +179,7 @@ export class OpenTransaction {
           : await this.#onLeader({ ...execution, statements }, rewritten, keeps))
       if (done === undefined) throw new DbClusterError('INTERNAL', 'rqlited left out all results')
       this.#version = done.version
-      return done.outcomes
+      return withExactCodes({ ...execution, statements }, done.outcomes, true)
     }
     try {
       return {
@@ -203,9 +204,8 @@ export class OpenTransaction {
     const known = this.#journal.writes.length
     const rehearsed = { isMigration: false, known }
     if (needsCheck(execution.statements, rehearsed)) await this.#components.rehearsals.check(execution, rehearsed)
-    const earlier = rewritten.slice(0, known)
-    const exact = await withExactRows(rewritten.slice(known), lookupsOf(execution), earlier)
-    return runFenced([...plainly(earlier), ...exact], this.#version, onLeader(execution, keeps))
+    const exact = withExactRows(rewritten, await resultColumns(execution, known))
+    return runFenced(exact, this.#version, onLeader(execution, keeps))
   }
 
   /** Reads need a copy with all acknowledged writes. Writes do not: the commit checks the version. */

@@ -22,6 +22,12 @@ export class WriteLock {
   readonly #waiters: Waiter[] = []
   #sharers = 0
   #isExclusive = false
+  readonly #waitLimitMs: number
+
+  /** @param waitLimitMs @default 5,000 */
+  constructor(waitLimitMs = WAIT_LIMIT_MS) {
+    this.#waitLimitMs = waitLimitMs
+  }
 
   /** Whether a request waits for the lock. */
   get isWanted(): boolean {
@@ -65,7 +71,7 @@ export class WriteLock {
       }
       const waiter: Waiter = { mode, admit }
       this.#waiters.push(waiter)
-      const timer = setTimeout(() => giveUp(busy()), WAIT_LIMIT_MS)
+      const timer = setTimeout(() => giveUp(busy()), this.#waitLimitMs)
       const stopListening = deadline.onOver(giveUp)
     })
   }

@@ -1,86 +1,122 @@
-import { type RowsResult, toDbClusterError } from '@dbcluster/protocol'
-import type { ReadStatement } from '@dbcluster/reader'
+import { DbClusterError, type RowsResult, type SqlValue } from '@dbcluster/protocol'
 import { assertionSql, type RqliteResult } from '@dbcluster/rqlite'
-import { bind, isRead, type StatementPlan, wrapForExactValues } from '@dbcluster/sql'
+import {
+  bind,
+  decodeExactRows,
+  exactReturning,
+  type ReturnedColumns,
+  withoutReturning,
+  wrapForExactValues,
+} from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
-import { boundRead } from '../reads/read-statement.js'
-import { exactReturning, returnsStar } from './returning.js'
+import { type Description, needsColumns } from '../reads/describe.js'
+import type { StatementOutcome } from '../results.js'
 import type { PlannedStatement } from './write-units.js'
 
-/** Questions about the schema, which the leader answers before anything is written. */
-export interface Lookups {
-  read(statement: ReadStatement): Promise<RowsResult>
-  /** The columns that `*` stands for. Only writes need it. */
-  columnsOf?(table: string): Promise<readonly string[]>
-}
+/** Stands in for a statement that SQLite cannot compile. It fails, so that a transaction ends at the same place. */
+const REFUSED_MARKER = 'dbcluster refused this statement'
+const REFUSED = { sql: `SELECT json_extract('{}','${REFUSED_MARKER}')` }
 
-/** Whether a statement gives rows to its caller. */
-export const needsExactRows = ({ plan, assert }: CheckedStatement): boolean =>
-  assert !== true && (plan.returning || isRead(plan))
+/** SQLite's error for an exact form that has another number of columns than the statement. */
+const OTHER_COLUMNS = /^table _dbc\d* has \d+ values for/
 
 /**
- * Rewrites statements so that rqlite returns their rows as SQLite holds them: the rows of RETURNING, and of reads among writes. That
- * needs their columns. If the same transaction creates or alters the table, the columns are unknown, and rqlite may convert values.
- * @param earlier statements of the same transaction that come before these
+ * Rewrites statements so that rqlite returns their rows as SQLite holds them: the rows of RETURNING, and of reads.
+ * @param descriptions by index. A statement without one is only bound, and loses its RETURNING
  */
-export const withExactRows = async (
+export const withExactRows = (
   statements: readonly CheckedStatement[],
-  lookups: Lookups,
-  earlier: readonly CheckedStatement[] = [],
-): Promise<readonly PlannedStatement[]> => {
-  const all = [...earlier, ...statements]
-  // The file still has the old columns of such a table, and their names would give other values.
-  const isRedefined = ({ target }: StatementPlan, at: number): boolean =>
-    all.slice(0, earlier.length + at).some(({ plan }) => redefines(plan, target))
-  const hasDefinitions = all.some(({ plan }) => plan.kind === 'ddl')
-  const answers = await Promise.allSettled(
-    statements.map(async (one, at) =>
-      hasDefinitions && returnsStar(one.plan) && isRedefined(one.plan, at) ? [] : columnsOf(one, lookups),
-    ),
-  )
-  // SQLite refuses a lookup of what the same transaction has yet to create.
-  const failed = answers.find(
-    (answer) => answer.status === 'rejected' && toDbClusterError(answer.reason).status !== 400,
-  )
-  if (failed?.status === 'rejected') throw failed.reason
-  return statements.map((statement, index) => {
-    const answer = answers[index]
-    return plannedExactly(statement, answer?.status === 'fulfilled' ? answer.value : [])
+  descriptions: readonly (Description | undefined)[],
+): readonly PlannedStatement[] =>
+  statements.map((statement, at) => {
+    const description = descriptions[at]
+    if (description === undefined || !needsColumns(statement)) return plain(statement)
+    if ('error' in description) return refused(statement, description.error)
+    return statement.plan.returning ? exactWrite(statement, description) : exactRead(statement, description)
   })
-}
 
-const redefines = ({ verb, target }: StatementPlan, table: string | undefined): boolean =>
-  (verb === 'ALTER TABLE' || verb === 'DROP TABLE') && target?.toLowerCase() === table?.toLowerCase()
-
-/** Binds statements without a rewrite. Their rows come as rqlite gives them. */
+/** Binds statements whose rows do not come from rqlite. A RETURNING is left out, because rqlite cannot send all values. */
 export const plainly = (statements: readonly CheckedStatement[]): readonly PlannedStatement[] => statements.map(plain)
 
+// Each spread stands last: V8 takes microseconds for each property behind one.
+
 const plain = (statement: CheckedStatement): PlannedStatement => {
-  const bound = bind(statement.plan, statement.args)
-  // The spread stands last: V8 takes microseconds for each property behind one.
-  return { bound: statement.assert === true ? { ...bound, sql: assertionSql(bound.sql) } : bound, ...statement }
-}
-
-/** The columns of a read, or of the table of `RETURNING *`. Other statements need none. */
-const columnsOf = async ({ plan, args, assert }: CheckedStatement, lookups: Lookups): Promise<readonly string[]> => {
-  if (returnsStar(plan)) return (await lookups.columnsOf?.(plan.target ?? '')) ?? []
-  if (assert === true || plan.kind !== 'read' || plan.explain) return []
-  return (await lookups.read({ ...boundRead(plan, args), sql: `SELECT * FROM (${plan.sql}\n) LIMIT 0` })).columns
-}
-
-const plannedExactly = (statement: CheckedStatement, columns: readonly string[]): PlannedStatement => {
-  const { plan, args } = statement
-  if (!needsExactRows(statement)) return plain(statement)
+  const { plan, args, assert, types: withTypes = false } = statement
   if (plan.returning) {
-    const exact = columns.length === 0 && returnsStar(plan) ? undefined : exactReturning(plan, columns)
-    return exact === undefined ? plain(statement) : { bound: bind(exact.plan, args), rows: exact.decode, ...statement }
+    const shortened = withoutReturning(plan)
+    const { sql, params } = bind(shortened.plan, args)
+    return { bound: { sql, params: params.slice(0, shortened.count) }, ...statement }
   }
-  const exact = wrapForExactValues(plan, columns.length)
-  if (exact === undefined) return plain(statement)
-  const rows = (own: RqliteResult, wrapped: RqliteResult | undefined): RowsResult => ({
-    columns: own.columns,
-    // A declared type says nothing of the values: a column can hold any, and a compound has the types of its first SELECT.
-    rows: (wrapped?.rows ?? []).map((row) => exact.decodeRow(row)),
+  const bound = bind(plan, args)
+  if (assert === true) return { bound: { ...bound, sql: assertionSql(bound.sql) }, ...statement }
+  return { bound: plan.kind === 'read' ? { writtenSql: plan.sql, withTypes, ...bound } : bound, ...statement }
+}
+
+const refused = (statement: CheckedStatement, error: DbClusterError): PlannedStatement => ({
+  bound: REFUSED,
+  explain: (cause) => (cause.message.includes(REFUSED_MARKER) ? error : cause),
+  ...statement,
+})
+
+const exactRead = (statement: CheckedStatement, described: ReturnedColumns): PlannedStatement => {
+  const { length } = described.columns
+  const exact = wrapForExactValues(statement.plan, length)
+  if (exact === undefined) throw new DbClusterError('INTERNAL', `a read with ${length} columns has no exact form`)
+  const rows = (result: RqliteResult): RowsResult => rowsOf(statement, described, result.rows)
+  return { bound: bind(exact.plan, statement.args), rows, explain, ...statement }
+}
+
+const exactWrite = (statement: CheckedStatement, described: ReturnedColumns): PlannedStatement => {
+  const { plan, rowidAt } = exactReturning(statement.plan, described)
+  const hasExtra = rowidAt === described.columns.length
+  const rows = (result: RqliteResult): RowsResult =>
+    rowsOf(statement, described, hasExtra ? result.rows.map((row) => row.slice(0, -1)) : result.rows)
+  // Each row was inserted, so a second statement need not ask for the counts.
+  const hasCounts = rowidAt !== undefined && statement.setsRowid === true && statement.changed === undefined
+  const counts = (result: RqliteResult): Pick<RqliteResult, 'rowsAffected' | 'lastInsertId'> => {
+    const [id] = decodeExactRows([[result.rows.at(-1)?.[rowidAt ?? 0] ?? '0']], 1).rows[0] as [number | bigint]
+    return { rowsAffected: result.rows.length, lastInsertId: id }
+  }
+  return { bound: bind(plan, statement.args), rows, counts: hasCounts ? counts : undefined, explain, ...statement }
+}
+
+const rowsOf = (
+  statement: CheckedStatement,
+  { columns, types }: ReturnedColumns,
+  encoded: readonly (readonly SqlValue[])[],
+): RowsResult => {
+  const { rows, reals } = decodeExactRows(encoded, columns.length)
+  return statement.types === true ? { columns, types, reals, rows } : { columns, rows }
+}
+
+const explain = (error: DbClusterError): DbClusterError => (OTHER_COLUMNS.test(error.message) ? otherColumns() : error)
+
+const otherColumns = (): DbClusterError =>
+  new DbClusterError('SQLITE_SCHEMA', 'the columns of the statement are not those that the node expected', {
+    hint: 'an earlier definition in the batch has failed, or another request has changed the table. Nothing of this statement was applied: send it again',
   })
-  return { exactly: bind(exact.plan, args), rows, ...plain(statement) }
+
+/** A `*` that is not that of `count(*)`. */
+const STAR = /(?<!\()\*/
+
+/**
+ * A batch goes on after a failure. If a definition failed although it worked on the empty copy, the descriptions behind it may be
+ * wrong. The statements whose rows or errors rest on them are refused.
+ */
+export const afterFailedDefinition = (
+  outcomes: readonly StatementOutcome[],
+  statements: readonly CheckedStatement[],
+  descriptions: readonly (Description | undefined)[],
+): readonly StatementOutcome[] => {
+  const hasFailed = (entry: object | undefined): boolean => entry !== undefined && 'error' in entry
+  const failedAt = statements.findIndex(
+    ({ plan }, at) => /TABLE|VIEW/.test(plan.verb) && hasFailed(outcomes[at]) && !hasFailed(descriptions[at]),
+  )
+  if (failedAt < 0) return outcomes
+  return outcomes.map((outcome, at) => {
+    const statement = statements[at]
+    if (at <= failedAt || statement === undefined || !needsColumns(statement)) return outcome
+    const isStarRead = !statement.plan.returning && STAR.test(statement.plan.sql)
+    return isStarRead || hasFailed(descriptions[at]) ? { error: otherColumns() } : outcome
+  })
 }

@@ -4,14 +4,12 @@ import type { ReadStatement } from '@dbcluster/reader'
 import { type KnownSchema, knownSchemaOf } from '@dbcluster/sql'
 import type { Execution } from '../execution.js'
 import { readForWrite } from '../reads/read-for-write.js'
-import type { Lookups } from './exact-rows.js'
 
 /** Time limit of one lookup. */
 const READ_LIMIT_MS = 5_000
 
 const TABLES_AND_TRIGGERS = `SELECT type, name, tbl_name, sql FROM sqlite_schema
   WHERE type IN ('table', 'trigger') AND sql IS NOT NULL`
-const COLUMNS_OF = 'SELECT name FROM pragma_table_xinfo(?) WHERE hidden <> 1 ORDER BY cid'
 
 /** The tables and triggers, as the leader has them. @throws DbClusterError `NOT_LEADER`, and why the schema cannot be read */
 export const knownSchema = (execution: Execution): Promise<KnownSchema> =>
@@ -20,21 +18,13 @@ export const knownSchema = (execution: Execution): Promise<KnownSchema> =>
     return knownSchemaOf(texts.map(([type = '', name = '', table = '', sql = '']) => ({ type, name, table, sql })))
   })
 
-/** Lookups at the leader. The columns of tables are cached with the schema. */
-export const lookupsOf = (execution: Execution): Lookups => ({
-  read: (statement) => readForWrite(execution, statement),
-  columnsOf: (table) =>
-    lookUp(execution, { sql: COLUMNS_OF, params: [table] }, ({ rows }) => rows.map(([name]) => String(name))),
-})
-
 const lookUp = async <T>(execution: Execution, query: ReadStatement, parse: (rows: RowsResult) => T): Promise<T> => {
   const { database, deadline, reader, viaFollower } = execution
   // The file of a follower may be behind, so its schema version says nothing.
   if (viaFollower) return parse(await readForWrite(execution, query))
   const { file } = await database.leaseForWrite('weak', deadline)
   database.schema.check(file, () => reader.schemaVersion(file))
-  const key = query.params.length === 0 ? '' : `columns of ${query.params[0]}`
-  return deadline.wait(database.schema.get(key, () => readForAll(execution, query).then(parse)))
+  return deadline.wait(database.schema.get('', () => readForAll(execution, query).then(parse)))
 }
 
 /** Has its own deadline, because other requests wait for the same answer. */

@@ -1,12 +1,12 @@
 import { type DataOperation, DbClusterError, type WriteResult } from '@dbcluster/protocol'
-import type { CheckedStatement } from '../check-statements.js'
+import { returnsOwnRows, type StatementPlan } from '@dbcluster/sql'
 import type { Execution } from '../execution.js'
+import { needsColumns } from '../reads/describe.js'
 import { batchResult, onlyResult, type StatementOutcome, transactionResult } from '../results.js'
 import { deterministically, type WriteOptions } from './deterministic-writes.js'
-import { didNotCompile } from './did-not-compile.js'
-import { needsExactRows, plainly, withExactRows } from './exact-rows.js'
-import { lookupsOf } from './known-schema.js'
-import { returnsOwnRows } from './returning.js'
+import { withExactCodes } from './exact-codes.js'
+import { afterFailedDefinition, withExactRows } from './exact-rows.js'
+import { resultColumns } from './result-columns.js'
 import { checkWithoutForeignKeys, runWithoutForeignKeys } from './without-foreign-keys.js'
 import { type PlannedStatement, writeUnits } from './write-units.js'
 
@@ -35,39 +35,54 @@ export const runWrites = async (execution: Execution, operation: WriteOperation)
 }
 
 /** Rewrites the statements so that all replicas do the same and rows come back exactly, and sends them. */
-const write = (execution: Execution, options: WriteOptions): Promise<readonly StatementOutcome[]> =>
-  deterministically(execution, execution.statements, options, async (statements) => {
-    if (!statements.some(needsExactRows)) return send(execution, plainly(statements), options)
-    const exact = await withExactRows(statements, lookupsOf(execution))
-    const outcomes = await send(execution, exact, options)
-    const failed = outcomes.some(options.transaction ? isSqlError : didNotCompile)
-    const altered = exact.some(({ rows }) => rows !== undefined)
-    // The schema has changed since the lookup, or in the same transaction; or the statement is wrong in either form.
-    return failed && altered && options.repeatable ? send(execution, plainly(statements), options) : outcomes
-  })
+const write = async (execution: Execution, options: WriteOptions): Promise<readonly StatementOutcome[]> => {
+  const outcomes = await withStableColumns(execution, () =>
+    deterministically(execution, execution.statements, options, async (statements) => {
+      const descriptions = statements.some(needsColumns) ? await resultColumns(execution) : []
+      const sent = await send(execution, withExactRows(statements, descriptions), options)
+      return options === BATCH ? afterFailedDefinition(sent, statements, descriptions) : sent
+    }),
+  )
+  return outcomes.some((outcome) => 'error' in outcome)
+    ? withExactCodes(execution, outcomes, options.transaction)
+    : outcomes
+}
+
+/** Keeps other requests of this node from changing the columns of a statement between their lookup and its commit. */
+const withStableColumns = <T>({ statements, database, deadline }: Execution, run: () => Promise<T>): Promise<T> => {
+  const changesColumns = statements.some(
+    ({ plan }) => plan.kind === 'ddl' && /^(?:ALTER|DROP (?:TABLE|VIEW))/.test(plan.verb),
+  )
+  if (!changesColumns && !statements.some(needsColumns)) return run()
+  return database.schema.lock
+    .acquire(changesColumns ? 'exclusive' : 'shared', deadline)
+    .then((unlock) => run().finally(unlock))
+}
 
 const send = async (
-  { database, deadline, viaFollower }: Execution,
+  { database, deadline, viaFollower, statements: [written] }: Execution,
   planned: readonly PlannedStatement[],
   options: WriteOptions,
 ): Promise<readonly StatementOutcome[]> => {
   const [only] = planned
-  if (options === SINGLE && only !== undefined && !viaFollower && fitsGroup(only))
+  if (options === SINGLE && only !== undefined && !viaFollower && fitsGroup((written ?? only).plan))
     return [await database.group.write(only, deadline)]
   const { transaction } = options
   const { statements, returnsRows, collect } = writeUnits(planned, transaction)
   return collect(await database.commit(statements, { deadline, viaFollower, transaction, returnsRows }))
 }
 
-/** A group is a transaction, which VACUUM cannot be in. And a result that rqlited cannot send would fail the whole group. */
-const fitsGroup = (statement: CheckedStatement): boolean =>
-  statement.plan.returning ? returnsOwnRows(statement) : statement.plan.verb !== 'VACUUM'
+/** A group is a transaction, which VACUUM cannot be in. And a result that is too large would fail the whole group. */
+const fitsGroup = (plan: StatementPlan): boolean => (plan.returning ? returnsOwnRows(plan) : plan.verb !== 'VACUUM')
 
-const migrate = (execution: Execution): Promise<readonly StatementOutcome[]> => {
+const migrate = async (execution: Execution): Promise<readonly StatementOutcome[]> => {
   checkWithoutForeignKeys(execution.statements)
-  return deterministically(execution, execution.statements, TRANSACTION, (statements) =>
-    runWithoutForeignKeys(execution, statements),
+  const outcomes = await withStableColumns(execution, () =>
+    deterministically(execution, execution.statements, TRANSACTION, (statements) =>
+      runWithoutForeignKeys(execution, statements),
+    ),
   )
+  return withExactCodes(execution, outcomes, true)
 }
 
 const dropTable = async (execution: Execution, table: string): Promise<WriteResult> => {

@@ -1,10 +1,15 @@
 import type { DatabaseFile } from '@dbcluster/reader'
+import { WriteLock } from '../transactions/write-lock.js'
 
 /** Answers for one database. At the limit, the cache starts empty again. */
 const ANSWERS_MAX = 1_000
+/** No request has a longer time limit, so its own one ends the wait. */
+const LOCK_WAIT_MS = 600_000
 
 /** What writes have looked up in the schema of one database. SQLite numbers the versions of a schema, and a new number empties the cache. */
 export class SchemaCache {
+  /** Writes that return rows share it from the lookup of their columns to their commit. Those that can change columns take it alone. */
+  readonly lock = new WriteLock(LOCK_WAIT_MS)
   readonly #answers = new Map<string, Promise<unknown>>()
   /** Each commit gives leases a new file object, so the number is read only once between two commits. */
   #checkedFile: DatabaseFile | undefined

@@ -1,4 +1,5 @@
 import { DbClusterError, type RowsResult, type WriteResult } from '@dbcluster/protocol'
+import type { ReadStatement } from '@dbcluster/reader'
 import {
   outcomeOf as certaintyOf,
   isReplicaFault,
@@ -43,11 +44,24 @@ const PAST = /\b(?:last_insert_rowid|changes)["`\]]?\s*[(/-]/i
 
 /** A statement in the form that rqlite gets, and the way to decode its rows. */
 export interface PlannedStatement extends CheckedStatement {
-  readonly bound: RqliteStatement
-  /** The same read once more, in a form that keeps values as they are. */
-  readonly exactly?: RqliteStatement | undefined
-  rows?(plain: RqliteResult, exact: RqliteResult | undefined): RowsResult
+  readonly bound: SentStatement
+  /** Decodes its rows. @default they are exact as they come */
+  rows?(result: RqliteResult): RowsResult
+  /** Takes its counts from its rows. @default rqlite reports them, or a second statement does */
+  readonly counts?: ((result: RqliteResult) => Counts) | undefined
+  /** Turns an error about its rewritten form into one for the caller. */
+  explain?(error: DbClusterError): DbClusterError
 }
+
+/** A statement for rqlited. A copy of the database that runs it instead also uses the other fields. */
+export type SentStatement = RqliteStatement & Pick<ReadStatement, 'writtenSql' | 'withTypes'>
+
+/** What a statement gave. A copy of the database has the rows with their types. */
+export interface SentResult extends RqliteResult {
+  readonly exact?: RowsResult
+}
+
+type Counts = Pick<WriteResult, 'rowsAffected' | 'lastInsertId'>
 
 /** Statements as they go to rqlite in one request, and the way back. */
 export interface WriteUnits {
@@ -55,14 +69,13 @@ export interface WriteUnits {
   /** They must go to rqlite's endpoint that gives rows. */
   readonly returnsRows: boolean
   /** What each did; in a transaction up to the one that failed. @throws DbClusterError `OUTCOME_UNKNOWN` */
-  collect(results: readonly RqliteResult[]): readonly StatementOutcome[]
+  collect(results: readonly SentResult[]): readonly StatementOutcome[]
 }
 
 interface Unit {
   readonly planned: PlannedStatement
   /** Where its own result is, counted from the first of all. */
   readonly at: number
-  readonly exactAt: number | undefined
   readonly countsAt: number | undefined
   readonly end: number
 }
@@ -89,7 +102,7 @@ export const writeUnits = (
     clock = sql
   }
   const units = planned.map((one): Unit => {
-    const { plan, bound, exactly } = one
+    const { plan, bound } = one
     const check = checkOf(one)
     const asQuery = returnsRows && (transaction || plan.returning)
     const as = (statement: RqliteStatement): RqliteStatement =>
@@ -100,12 +113,11 @@ export const writeUnits = (
     // Outside of a transaction, only statements of the same text stop with one that fails.
     const isOneText = check !== undefined && !transaction
     const at = push(isOneText ? { ...bound, sql: `${CHECK} ${check};${bound.sql}` } : as(bound))
-    const exactAt = exactly === undefined ? undefined : push(as(exactly))
     const countsAt =
-      asQuery && plan.kind === 'write'
+      asQuery && plan.kind === 'write' && one.counts === undefined
         ? push(one.changed === undefined ? COUNTS : countsOfTried(one.changed))
         : undefined
-    return { planned: one, at, exactAt, countsAt, end: statements.length }
+    return { planned: one, at, countsAt, end: statements.length }
   })
   if (planned.some(({ plan }) => !isRead(plan))) push(raiseVersion())
   return {
@@ -136,39 +148,38 @@ const untilFailed = (units: readonly Unit[], results: readonly RqliteResult[]): 
   }
   // The statement that raises the version belongs to no unit. Its failure counts for the last one.
   const index = units.findIndex(({ end }, at) => failed < end || at === units.length - 1)
-  return units.slice(0, index + 1).map((unit, at) => (at < index ? outcomeOf(unit, results) : failure(results[failed])))
+  return units
+    .slice(0, index + 1)
+    .map((unit, at) => (at < index ? outcomeOf(unit, results) : failure(unit.planned, results[failed])))
 }
 
-const outcomeOf = ({ planned, at, exactAt, countsAt }: Unit, results: readonly RqliteResult[]): StatementOutcome => {
+const outcomeOf = ({ planned, at, countsAt }: Unit, results: readonly SentResult[]): StatementOutcome => {
   const result = results[at]
-  const exact = exactAt === undefined ? undefined : results[exactAt]
-  if (result === undefined || result.error !== undefined) return failure(result)
-  if (exact?.error !== undefined) return failure(exact)
+  if (result === undefined || result.error !== undefined) return failure(planned, result)
   const { plan, assert, rows } = planned
   const counts =
-    plan.kind !== 'write' ? NOTHING : countsOf(result, countsAt === undefined ? undefined : results[countsAt])
+    plan.kind !== 'write'
+      ? NOTHING
+      : (planned.counts?.(result) ?? countsOf(result, countsAt === undefined ? undefined : results[countsAt]))
   const { rowsAffected } = counts
   const written = { rowsAffected, lastInsertId: plan.isInsert && rowsAffected > 0 ? counts.lastInsertId : 0 }
   if (assert === true || (!plan.returning && !isRead(plan))) return { result: written }
-  const read = rows?.(result, exact) ?? { columns: result.columns, rows: result.rows }
+  const read = rows?.(result) ?? result.exact ?? { columns: result.columns, rows: result.rows }
   return { result: { ...written, ...read } }
 }
 
 const NOTHING = { rowsAffected: 0, lastInsertId: 0 } as const
 
-const countsOf = (
-  own: RqliteResult,
-  asked: RqliteResult | undefined,
-): Pick<WriteResult, 'rowsAffected' | 'lastInsertId'> => {
+const countsOf = (own: RqliteResult, asked: RqliteResult | undefined): Counts => {
   if (asked === undefined) return own
   const [changes, id] = asked.rows[0] ?? []
   return { rowsAffected: Number(changes ?? 0), lastInsertId: typeof id === 'bigint' ? id : Number(id ?? 0) }
 }
 
-const failure = (result: RqliteResult | undefined): StatementOutcome => {
+const failure = ({ explain }: PlannedStatement, result: RqliteResult | undefined): StatementOutcome => {
   const error =
     result?.error ?? new DbClusterError('INTERNAL', 'rqlited left out a result', { details: { outcome: 'unknown' } })
-  return { error: writeError(error) }
+  return { error: writeError(explain?.(error) ?? error) }
 }
 
 /** The error that the caller gets for a failed statement: `OUTCOME_UNKNOWN` if the replica itself was at fault. */

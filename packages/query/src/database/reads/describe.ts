@@ -1,0 +1,90 @@
+import { DbClusterError, type RowsResult, splitInternalName } from '@dbcluster/protocol'
+import type { ReadStatement } from '@dbcluster/reader'
+import {
+  quoteIdentifier,
+  type ReturnedColumns,
+  returningAsQuery,
+  type StatementPlan,
+  significantTokens,
+} from '@dbcluster/sql'
+import type { CheckedStatement } from '../check-statements.js'
+import type { Execution } from '../execution.js'
+import { type RowsOutcome, read } from './read.js'
+
+/** The names and declared types of a statement's columns, or why SQLite cannot compile it. */
+export type Description = ReturnedColumns | { readonly error: DbClusterError }
+
+/** Runs statements that are only about the schema. @returns the outcome of each */
+export type SchemaSource = (statements: readonly ReadStatement[]) => Promise<readonly RowsOutcome[]>
+
+/** Gives the texts that {@link onSchemaCopy} takes. */
+export const SCHEMA_TEXTS: ReadStatement = {
+  sql: 'SELECT sql FROM sqlite_schema WHERE sql IS NOT NULL ORDER BY rowid',
+  params: [],
+}
+
+/** The limits for results of applications do not apply to what the node reads about a schema. */
+export const SCHEMA_LIMITS = { resultRowsMax: 100_000, resultBytesMax: 32 * 1024 * 1024 }
+
+/** Whether rqlite could convert the rows of a statement. PRAGMA and EXPLAIN give only integers and texts, without declared types. */
+export const needsColumns = ({ plan, assert }: CheckedStatement): boolean =>
+  plan.returning || (plan.kind === 'read' && !plan.explain && assert !== true)
+
+/** Whether a statement can change what later statements find in the schema. */
+export const isDefinition = ({ kind, verb }: StatementPlan): boolean =>
+  kind === 'ddl' && /^(?:CREATE|ALTER|DROP|ANALYZE)/.test(verb)
+
+/** An empty database in the memory of a reader process, with the schema of these texts. Its statements may be definitions. */
+export const onSchemaCopy =
+  ({ database, deadline, reader }: Execution, texts: RowsResult['rows']): SchemaSource =>
+  async (statements) => {
+    const file = { path: database.path, run: '', tenant: splitInternalName(database.name).app }
+    const reads = { statements, stopsAtFailure: false, schema: texts.map(([sql]) => String(sql)) }
+    const outcomes = await read(
+      { reader, deadline, limits: SCHEMA_LIMITS },
+      { file, released: { aborted: false } },
+      reads,
+    )
+    if (outcomes !== undefined) return outcomes
+    throw new DbClusterError('INTERNAL', 'the reader of this node cannot copy a schema')
+  }
+
+/** A definition as it runs on the copy. The query of CREATE TABLE … AS gives its columns, but need not run. */
+export const asDefinition = ({ sql, verb }: StatementPlan): ReadStatement => {
+  const next =
+    verb === 'CREATE TABLE'
+      ? significantTokens(sql).find(({ type, start, end }) => type === 'lparen' || /^as$/i.test(sql.slice(start, end)))
+      : undefined
+  if (next?.type !== 'word') return { sql, params: [] }
+  return { sql: `${sql.slice(0, next.end)} SELECT * FROM (${sql.slice(next.end)}\n) LIMIT 0`, params: [] }
+}
+
+/** The text that has the columns of a statement. Statements that differ only before their RETURNING share it. */
+export const describedSql = (plan: StatementPlan): string => (plan.returning ? returningAsQuery(plan) : plan.sql)
+
+/**
+ * Lets SQLite compile the statements that have rows, and run the definitions among them.
+ * @returns an entry for each plan. That of a definition has no columns
+ */
+export const describe = async (
+  source: SchemaSource,
+  plans: readonly StatementPlan[],
+): Promise<readonly Description[]> => {
+  const compiled = (sql: string): ReadStatement => ({ sql, params: [], describesOnly: true })
+  const outcomes = await source(
+    plans.flatMap((plan) => {
+      if (isDefinition(plan)) return [asDefinition(plan)]
+      const own = compiled(describedSql(plan))
+      return plan.insertsEachRow ? [own, compiled(`SELECT _rowid_ FROM ${quoteIdentifier(plan.target ?? '')}`)] : [own]
+    }),
+  )
+  let next = 0
+  return plans.map(({ insertsEachRow }): Description => {
+    const outcome = outcomes[next++] as RowsOutcome
+    const key = insertsEachRow ? outcomes[next++] : undefined
+    if ('error' in outcome) return outcome
+    const { columns, types = [] } = outcome
+    const rowid = key === undefined || 'error' in key ? undefined : key.columns[0]
+    return rowid === undefined ? { columns, types } : { columns, types, rowid }
+  })
+}

@@ -1,0 +1,4 @@
+import { testCases, testLookups } from './suites/exact-rows.js'
+
+testCases(1)
+testLookups()

@@ -1,0 +1,3 @@
+import { testCases } from '../suites/exact-rows.js'
+
+testCases(Number.POSITIVE_INFINITY)
