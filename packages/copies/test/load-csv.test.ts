@@ -134,6 +134,7 @@ test.each<[string, string, unknown, string]>([
   ['a column without a name gets one', ',a,a\n0,x,y\n', [[0n, 'x', 'y']], '"column_1"'],
   ['a separator in one value does not split a single column', 'a\nx;y\nz\n', [['x;y'], ['z']], ''],
   ['dates stay as they are', 'a;b\n1;15.03.2024\n', [[1n, '15.03.2024']], 'kept as text'],
+  ['so do numbers for days', 'a,joined\n1,45366\n', [[1n, 45366n]], 'number for a day'],
   ['so do spaces', 'a,b\n 1 , x\n', [[1n, ' x']], 'outer spaces'],
   [
     'a Total that is no sum is a row',

@@ -108,6 +108,15 @@ const undecided = ({ readings, first }: ColumnSurvey, { decimal }: FileTraits): 
   return misfits.sort((one, other) => other.line - one.line)[0] ?? first.ambiguous
 }
 
+/** Names and types of columns that hold dates: `birthday`, `joined`, `paid_at`, `DATETIME`. */
+const DATE_NAME = /dat[eu]|day|time|since|until|(?:ed|[_ ]at|[_ ]on)\b/i
+
+/** A spreadsheet writes a date without a format as the days since 1899. These are the years from 1927 to 2064. */
+const areDayNumbers = ({ numbers, readings, first }: ColumnSurvey, mark: DecimalMark): boolean =>
+  [readings[mark].sum / numbers, Number.parseInt(first.value?.text ?? '', 10)].every(
+    (days) => days >= 10_000 && days < 60_000,
+  )
+
 const numberReader = (
   column: SurveyedColumn,
   { decimal, onNote }: FileTraits,
@@ -117,6 +126,10 @@ const numberReader = (
   const guess = readings[mark].grouped ?? (mark === ',' ? readings[mark].fraction : undefined)
   if (guess !== undefined && decimal === undefined)
     onNote(`${about(column, guess)} was read as ${Number(readNumber(guess.text, mark)?.plain)} (--decimal)`)
+  if (first.value !== undefined && DATE_NAME.test(`${column.name} ${type}`) && areDayNumbers(column.survey, mark))
+    onNote(
+      `${about(column, first.value)} may be a spreadsheet's number for a day; date('1899-12-30', n || ' days') converts it`,
+    )
   if (first.missing !== undefined) onNote(`${about(column, first.missing)} was read as NULL`)
   return {
     type,

@@ -46,7 +46,8 @@ export const utf16Of = (head: Buffer): string | undefined => {
   const zeros = (side: number): number => head.filter((byte, at) => byte === 0 && at % 2 === side).length
   if (!head.includes(0)) return undefined
   const [even, odd] = [zeros(0), zeros(1)]
-  if (Math.max(even, odd) < Math.max(3, head.length / 8) || Math.min(even, odd) > Math.max(even, odd) / 8) return undefined
+  if (Math.max(even, odd) < Math.max(3, head.length / 8) || Math.min(even, odd) > Math.max(even, odd) / 8)
+    return undefined
   return even > odd ? 'utf-16be' : 'utf-16le'
 }
 
