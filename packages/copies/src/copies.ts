@@ -74,6 +74,8 @@ export interface Copies {
       readonly settings?: ImportSettings
       /** The table of a CSV file, unless the settings name it. @default 'data' */
       readonly defaultTable?: string
+      /** The level of the network, whose nodes must be able to use the result. @default the newest */
+      readonly level?: number | undefined
     },
     options: Cancellable & { readonly onProgress?: (progress: LoadProgress) => void },
   ): Promise<LoadedCopy>
@@ -104,8 +106,8 @@ export const createCopies = ({ program, version }: CopiesInit): Copies => ({
     runJob({ type: 'copyDatabase', from, betweenRequests }, { program, to, signal }),
   writeOut: ({ copy, to, format, table, spreadsheet = false }, { signal }) =>
     runJob({ type: 'writeOut', copy, format, table, spreadsheet }, { program, to, signal }),
-  loadCopy: ({ from, to, settings = {}, defaultTable = 'data' }, { signal, onProgress }) =>
-    runJob({ type: 'loadCopy', from, settings, defaultTable }, { program, to, signal, onProgress }),
+  loadCopy: ({ from, to, settings = {}, defaultTable = 'data', level }, { signal, onProgress }) =>
+    runJob({ type: 'loadCopy', from, settings, defaultTable, level }, { program, to, signal, onProgress }),
   rehearse: (about, { signal }) => runJob({ type: 'rehearse', ...about }, { program, to: about.copy, signal }),
   hashContent: async (file, workplace, { signal }) => {
     const { hash, madeBy } = await runJob({ type: 'hashContent', file }, { program, to: workplace, signal })

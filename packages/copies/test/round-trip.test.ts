@@ -45,12 +45,30 @@ it('loads a SQLite file in the form that replicas store, and writes it out as it
   expect(workshop.files()).toEqual(['from.sqlite', 'loaded.sqlite', 'out.sqlite'])
 })
 
+it('loads a view with the current time once all nodes can use it, and writes it out as it was written', async () => {
+  const { copies, signal } = workshop
+  const view = "CREATE VIEW dated AS SELECT name, date('now') > '2020' AS late FROM users"
+  const from = workshop.database('from.sqlite', `${NOTES} ${view}`)
+  const copy = workshop.path('loaded.sqlite')
+  await expect(copies.loadCopy({ from, to: copy, level: 2 }, { signal })).rejects.toMatchObject({
+    details: { findings: [{ where: 'view "dated"', message: expect.stringContaining('all nodes') }] },
+  })
+  await copies.loadCopy({ from, to: copy }, { signal })
+  const written = async (format: 'csv' | 'sql'): Promise<string> => {
+    const to = workshop.path(`out.${format}`)
+    await copies.writeOut({ copy, to, format, ...(format === 'csv' && { table: 'dated' }) }, { signal })
+    return readFileSync(to, 'utf8')
+  }
+  expect(await written('csv')).toBe('"name","late"\r\n"Ada",1\r\n"Bob",1\r\n')
+  expect(await written('sql')).toContain(`${view};`)
+})
+
 it('lists all that replicas could not keep, and makes no file', async () => {
   const from = workshop.database(
     'from.sqlite',
     `${NOTES}
     CREATE TRIGGER touch AFTER UPDATE ON notes BEGIN UPDATE notes SET at = random() WHERE id = NEW.id; END;
-    CREATE VIEW recent AS SELECT * FROM notes WHERE at > date('now');`,
+    CREATE VIEW recent AS SELECT * FROM notes ORDER BY random();`,
   )
   const loading = workshop.copies.loadCopy({ from, to: workshop.path('loaded.sqlite') }, { signal: workshop.signal })
   const failure = await loading.then(

@@ -79,6 +79,7 @@ export {
   MIGRATION_LEVEL,
   MONITOR_LEVEL,
   readVersion,
+  VIEW_CLOCK_LEVEL,
   versionTooOld,
 } from './levels.js'
 export { LIMITS } from './limits.js'

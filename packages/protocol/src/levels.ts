@@ -8,7 +8,7 @@ import { DbClusterError } from './errors.js'
  * |---|---|---|
  * | 1 | 0.1.0 | |
  * | 2 | 0.2.0 | the message `NODE_LEVEL`; level marks in the store and in the files of replicas |
- * | 3 | 0.3.0 | reports of usage, health and capacity; `peek` in forwarded reads; read leases for followers; open transactions without foreign keys; settings of imports, and `spreadsheet` in exports |
+ * | 3 | 0.3.0 | reports of usage, health and capacity; `peek` in forwarded reads; read leases for followers; open transactions without foreign keys; settings of imports, and `spreadsheet` in exports; views that read the clock |
  */
 export const LEVEL = 3
 
@@ -23,6 +23,9 @@ export const MIGRATION_LEVEL = 3
 
 /** The level from which imports take settings, and exports have a form for spreadsheets. */
 export const FILES_LEVEL = 3
+
+/** The level from which nodes set the connection's clock for every statement, so that views can read it. */
+export const VIEW_CLOCK_LEVEL = 3
 
 /** The level of a node that announces none, and of data without a mark. */
 export const FIRST_LEVEL = 1

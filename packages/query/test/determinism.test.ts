@@ -68,6 +68,9 @@ describe('every construct that differs by time or replica', () => {
     )
     await execute('UPDATE young SET v = v WHERE id < 5')
     await execute('INSERT INTO every(m) SELECT at FROM young')
+    await execute('UPDATE every SET i = hex(randomblob(4)) || random() WHERE random() > 0')
+    await execute("CREATE VIEW aged AS SELECT julianday('now') - julianday(at) AS days FROM young ORDER BY id")
+    await execute('CREATE TABLE ages AS SELECT days, random() FROM aged ORDER BY random()')
 
     const before = await replicas.dumps()
     expect(new Set(before.map(hash)).size).toBe(1)
@@ -189,9 +192,9 @@ describe('a schema that changed behind the back of the node', () => {
 
 describe('what cannot be made the same everywhere is refused', () => {
   test.each([
-    'UPDATE every SET m = random()',
+    'UPDATE every SET m = randomblob(id)',
     'INSERT INTO young(v) VALUES (last_insert_rowid())',
-    'CREATE VIEW v AS SELECT CURRENT_TIMESTAMP',
+    'CREATE VIEW v AS SELECT random()',
     'CREATE TRIGGER tr AFTER UPDATE ON young BEGIN INSERT INTO every(m) VALUES (1); END',
     'INSERT OR REPLACE INTO every(id, b) VALUES (1, NULL)',
     'INSERT INTO young(id, v) SELECT 9223372036854775806 + 1, 1',
@@ -200,21 +203,10 @@ describe('what cannot be made the same everywhere is refused', () => {
     await expect(execute(sql)).rejects.toMatchObject({ code: 'NONDETERMINISTIC_SQL' })
   })
 
-  test('and told as such where a view meets the text of now in a column, in a read and in a write', async () => {
-    await execute('CREATE TABLE told (at)')
-    await execute('CREATE VIEW days AS SELECT date(at) FROM told')
-    await execute('INSERT INTO told VALUES (?)', ['2020-01-01 10:00'])
-    expect(await rows('SELECT * FROM days')).toEqual([['2020-01-01']])
-    await execute('INSERT INTO told VALUES (?)', ['now'])
-    const refused = { code: 'NONDETERMINISTIC_SQL', message: expect.stringContaining("the text 'now'") }
-    await expect(rows('SELECT * FROM days')).rejects.toMatchObject(refused)
-    // Asked for the first time, and so in another form.
-    await expect(rows('SELECT * FROM days WHERE true')).rejects.toMatchObject(refused)
-    await expect(execute('INSERT INTO young(v) SELECT * FROM days')).rejects.toMatchObject(refused)
-  })
-
   test("with the statement's index, and reads may do what they like", async () => {
-    await expect(transaction('DELETE FROM young WHERE 0', 'UPDATE every SET m = random()')).rejects.toMatchObject({
+    await expect(
+      transaction('DELETE FROM young WHERE 0', 'UPDATE every SET m = total_changes()'),
+    ).rejects.toMatchObject({
       code: 'NONDETERMINISTIC_SQL',
       statement_index: 1,
     })

@@ -123,7 +123,7 @@ describe.each([
 
   test('so does a statement that is refused, and those before it have run', async () => {
     const one = open()
-    const answer = await one.send([PAY, 'SAVEPOINT a', 'UPDATE accounts SET amount = random()'])
+    const answer = await one.send([PAY, 'SAVEPOINT a', 'UPDATE accounts SET amount = total_changes()'])
     expect(answer.failure).toMatchObject({ code: 'NONDETERMINISTIC_SQL', statement_index: 2 })
     await one.commit(RECEIVE)
     expect(await read(AMOUNTS)).toEqual([[70], [30]])

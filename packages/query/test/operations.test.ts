@@ -310,10 +310,10 @@ describe('what cannot be answered', () => {
     })
   })
 
-  test('random values for several rows', async () => {
-    const sql = 'UPDATE t SET any = random() RETURNING id'
+  test('values that differ between replicas', async () => {
+    const sql = 'UPDATE t SET any = total_changes() RETURNING id'
     await expect(execute(sql)).rejects.toMatchObject({ code: 'NONDETERMINISTIC_SQL' })
-    await expect(transaction('SELECT 1', 'UPDATE t SET any = randomblob(4)')).rejects.toMatchObject({
+    await expect(transaction('SELECT 1', 'UPDATE t SET any = sqlite_version()')).rejects.toMatchObject({
       code: 'NONDETERMINISTIC_SQL',
       statement_index: 1,
     })

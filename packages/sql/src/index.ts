@@ -19,25 +19,32 @@ export {
   restoreDefaults,
   storageClasses,
 } from './deprecated.js'
+export {
+  REWRITTEN_TEXTS_QUERY,
+  readsCatalog,
+  usesCatalogTexts,
+  withOriginalTexts,
+} from './determinism/catalog-texts.js'
 export { CLOCK_QUERY, setClock } from './determinism/clock.js'
 export { checkReferences, lostRowsIn } from './determinism/dropped-references.js'
+export { afterDefinition, redefine } from './determinism/known-definitions.js'
 export {
-  afterDefinition,
   type KnownSchema,
   type KnownTable,
   knownSchemaOf,
-  type SchemaRow,
   type VolatileDefault,
 } from './determinism/known-schema.js'
 export {
+  deterministicStatement,
   makeDeterministic,
   needsKnownSchema,
   pastAfter,
-  RANDOM_ROWS_MAX,
   surelyInserts,
 } from './determinism/make-deterministic.js'
-export { decodeDefault, type Marker, markerIn } from './determinism/marker.js'
+export { decodeDefault, type Marker, markerIn, otherTriggersIn, shortageIn } from './determinism/marker.js'
 export { originalDefinition } from './determinism/original-definition.js'
+export { RANDOM_ROWS_MAX, RANDOM_ROWS_MAX_BYTES } from './determinism/random-per-row.js'
+export type { SchemaRow } from './determinism/table-definition.js'
 export {
   type ConnectionPast,
   type DeterminismContext,

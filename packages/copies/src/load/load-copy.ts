@@ -18,7 +18,7 @@ const NOTES_MAX = 100
 
 /** Makes a database for replicas from a file. Runs in a process of its own. */
 export const loadCopy = (
-  { from, settings = {}, defaultTable }: Jobs['loadCopy'],
+  { from, settings = {}, defaultTable, level }: Jobs['loadCopy'],
   place: JobContext,
 ): JobResults['loadCopy'] => {
   const notes: string[] = []
@@ -36,7 +36,7 @@ export const loadCopy = (
   const leftOut = [...new Set([...skipped, ...dropInternalTables(database)])].sort()
   refuseDamage(database)
   const objects = schemaObjects(database)
-  const { texts, findings } = storedSchema(objects)
+  const { texts, findings } = storedSchema(objects, level)
   refuseFindings(findings)
   const orphans = orphanRows(database, onNote)
   const found = countRows(database)

@@ -11,7 +11,12 @@ export interface Jobs {
     readonly table: string | undefined
     readonly spreadsheet?: boolean
   }
-  readonly loadCopy: { readonly from: string; readonly settings?: ImportSettings; readonly defaultTable?: string }
+  readonly loadCopy: {
+    readonly from: string
+    readonly settings?: ImportSettings
+    readonly defaultTable?: string
+    readonly level?: number | undefined
+  }
   readonly checkCopy: { readonly file: string }
   readonly countCopy: { readonly file: string }
   readonly hashContent: { readonly file: string }

@@ -26,15 +26,18 @@ export interface StoredSchema {
 /** SQLite's own tables, which it makes when it needs them. */
 const OWN_TABLE = /^sqlite_(?:sequence|stat\d)$/i
 
-/** Checks each definition as if its owner sent it now, and gives it the form that replicas store. */
-export const storedSchema = (objects: readonly SchemaObject[]): StoredSchema => {
+/**
+ * Checks each definition as if its owner sent it now, and gives it the form that replicas store.
+ * @param level of the network; the newest if it is absent
+ */
+export const storedSchema = (objects: readonly SchemaObject[], level?: number): StoredSchema => {
   const originals = objects.map((object) => ({ ...object, sql: originalDefinition(object.sql) }))
   const known = knownSchemaOf(originals)
   const findings: Finding[] = []
   const texts = originals.map((object) => {
     if (OWN_TABLE.test(object.name)) return object.sql
     try {
-      return storedText(object, known)
+      return storedText(object, known, level)
     } catch (error) {
       if (!isDbClusterError(error)) throw error
       const { message, hint } = error
@@ -45,9 +48,9 @@ export const storedSchema = (objects: readonly SchemaObject[]): StoredSchema => 
   return { texts, findings }
 }
 
-const storedText = ({ sql }: SchemaObject, schema: KnownSchema): string => {
-  // A definition must not depend on the current time or on random values. One that does is refused.
-  const context = { nowMs: 0, randomBytes: (count: number) => new Uint8Array(count), schema }
+const storedText = ({ sql }: SchemaObject, schema: KnownSchema, level: number | undefined): string => {
+  // A stored definition holds neither the time of its creation nor random values.
+  const context = { nowMs: 0, randomBytes: (count: number) => new Uint8Array(count), schema, level }
   return withPlainNumbers(makeDeterministic(planStatement(sql), undefined, context).sql)
 }
 

@@ -22,6 +22,8 @@ export const writeCsv = (
   if (table === undefined) {
     throw new DbClusterError('INVALID_VALUE', 'CSV holds one table, and none is named', { hint: 'name a table' })
   }
+  // A view may read the clock through a PRAGMA function. The reader runs the same views, and trusts them too.
+  database.exec('PRAGMA trusted_schema = ON')
   const shape = isOwnTable(table) ? undefined : tableShape(database, table)
   if (shape === undefined) {
     throw new DbClusterError('TABLE_NOT_FOUND', `there is no table ${JSON.stringify(table)}`, {

@@ -20,6 +20,7 @@ import {
 } from '@dbcluster/sql'
 import type { QueryLimits } from './components.js'
 import { atStatement } from './failures.js'
+import type { Lessons } from './writes/lessons.js'
 
 /** A statement of a request, checked. */
 export interface CheckedStatement {
@@ -33,10 +34,14 @@ export interface CheckedStatement {
   readonly setsRowid?: boolean
   /** A query that comes before it in the same transaction, and fails if it must not run. */
   readonly check?: string | undefined
+  /** Statements that follow it in the same transaction, to keep triggers in step with a definition. */
+  readonly after?: readonly string[] | undefined
+  /** The size of the random values for its rows. It fails if it has more rows than values. */
+  readonly drawnBytes?: number
   /** How many rows it changed when it was tried on a copy of the database. */
   readonly changed?: number | undefined
-  /** Its time and its random bytes, the same ones at each call. @default those of the moment in which it runs */
-  readonly moment?: () => Pick<DeterminismContext, 'nowMs' | 'randomBytes'>
+  /** Its time, its random bytes and what its attempts have shown, the same at each call. @default those of the moment in which it runs */
+  readonly moment?: () => Pick<DeterminismContext, 'nowMs' | 'randomBytes'> & { readonly lessons?: Lessons }
 }
 
 /** What is known of an operation's statements once they are checked. */

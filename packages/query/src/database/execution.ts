@@ -11,6 +11,8 @@ export interface Execution extends Pick<DatabaseComponents, 'planner' | 'limits'
   readonly foreignKeys: boolean
   /** The database enforces foreign keys, but this open transaction does without them. @default false */
   readonly suspendsForeignKeys?: boolean
+  /** The level of the network. @default the newest */
+  readonly level?: number | undefined
   readonly deadline: Deadline
   readonly statements: readonly CheckedStatement[]
   /** The leader's node is gone, but its rqlited still leads. The follower here passes requests on over the Raft port. */

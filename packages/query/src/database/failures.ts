@@ -1,7 +1,7 @@
 import type { Deadline } from '@dbcluster/base'
 import { DbClusterError, isDbClusterError, toDbClusterError } from '@dbcluster/protocol'
 import { outcomeOf } from '@dbcluster/rqlite'
-import { lostRowsIn, type Marker, markerIn, RANDOM_ROWS_MAX } from '@dbcluster/sql'
+import { lostRowsIn, type Marker, markerIn, RANDOM_ROWS_MAX_BYTES } from '@dbcluster/sql'
 
 /**
  * The client's error for a failed write. After a timeout or a cancellation, rqlited or another node may still apply the write, so
@@ -63,11 +63,11 @@ const EXPLANATIONS: Readonly<Record<Marker, { readonly message: string; readonly
   default: {
     message:
       'the statement uses a default such as CURRENT_TIMESTAMP where the node cannot insert its value, so replicas would differ',
-    hint: 'give the column a value in the statement. Triggers, ON CONFLICT REPLACE and SET DEFAULT cannot use such a default. If the table was just changed, send the statement again',
+    hint: 'give the column a value in the statement. ON CONFLICT REPLACE and SET DEFAULT cannot use such a default. If a trigger of an earlier release inserts the row, drop the trigger and create it again',
   },
   time: {
-    message: "a view or trigger computes a time from a column with the text 'now', so replicas would differ",
-    hint: 'store a time in that column, for instance CURRENT_TIMESTAMP',
+    message: "a view or trigger of an earlier release computes a time from the text 'now', so replicas would differ",
+    hint: 'when all nodes are upgraded, drop the view or trigger and create it again',
   },
   rowid: {
     message:
@@ -75,8 +75,16 @@ const EXPLANATIONS: Readonly<Record<Marker, { readonly message: string; readonly
     hint: 'take another number, or declare the key INTEGER PRIMARY KEY AUTOINCREMENT',
   },
   rows: {
-    message: `the table has a random default, and an INSERT ... SELECT can fill it in for ${RANDOM_ROWS_MAX} rows`,
-    hint: 'insert fewer rows at a time, or select a value for the column, too',
+    message: `the statement has too many rows for a random value in each: the limit is ${RANDOM_ROWS_MAX_BYTES / 2 ** 20} MiB of values, and random() counts 20 bytes`,
+    hint: 'divide the rows among several statements, with a condition such as id BETWEEN 1 AND 100000',
+  },
+  unnumbered: {
+    message: 'a random value for each row is not possible for rows that depend on changes of the same statement',
+    hint: 'in an upsert, name inserted columns behind ON CONFLICT. In an UPDATE, select the keys first, and update the rows by key',
+  },
+  triggers: {
+    message: 'another request has changed the triggers that depend on this table',
+    hint: 'nothing of the statement was applied: send it again',
   },
 }
 

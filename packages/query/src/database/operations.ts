@@ -113,10 +113,11 @@ export class Operations {
   }
 
   #execution({ record, statements, deadline }: DataRequest, viaFollower: boolean): Execution {
-    const { planner, limits, reader } = this.#components
+    const { planner, limits, reader, coordinator } = this.#components
+    const { level } = coordinator
     const { clusterId, foreignKeys } = record.decree
     const database = this.#databases.get(record.name)
     database.requireRunning()
-    return { planner, limits, reader, database, clusterId, foreignKeys, deadline, statements, viaFollower }
+    return { planner, limits, reader, database, clusterId, foreignKeys, level, deadline, statements, viaFollower }
   }
 }

@@ -1,14 +1,13 @@
 import { asciiUpper, quoteIdentifier } from '../identifier.js'
-import type { Source } from './source.js'
 
 /*
- * Triggers read the time when they run, and replicas run them at different times. So each request with writes tells the connection its
- * time, which the request to the Raft log contains, and triggers read it there. It stands in a setting that keeps nothing but a number of
+ * Triggers and views read the time when they run, and replicas run them at different times. So each request with writes tells the connection its
+ * time, which the request to the Raft log contains, and they read it there. It stands in a setting that keeps nothing but a number of
  * 64 bits: the size to which SQLite shortens a log that is longer, and none is as long as the milliseconds since 1970.
  */
 const SETTING = 'journal_size_limit'
 
-/** Tells the connection the time for the triggers that fire from now on, in milliseconds of Unix time. */
+/** Tells the connection the time for the triggers and views that run from now on, in milliseconds of Unix time. */
 export const setClock = (nowMs: number): string => `PRAGMA ${SETTING}=${Math.trunc(nowMs)}`
 
 /** Reads what {@link setClock} told the connection last. */
@@ -16,7 +15,7 @@ export const CLOCK_QUERY = `SELECT ${SETTING} FROM pragma_${SETTING}`
 
 const SECONDS = `${SETTING}/1000.0,'unixepoch'`
 
-/** What stands for the time in a trigger, by what it replaces. */
+/** What stands for the time, by what it replaces. */
 const READINGS: Readonly<Record<string, string>> = {
   now: `strftime('%Y-%m-%d %H:%M:%fZ',${SECONDS})`,
   current_date: `date(${SECONDS})`,
@@ -24,24 +23,41 @@ const READINGS: Readonly<Record<string, string>> = {
   current_timestamp: `datetime(${SECONDS})`,
 }
 
+/** Views also run in reads. Their connections have no clock, and a setting far below this. There, SQLite's own time counts. */
+const IS_SET = `${SETTING}>1e11`
+
+const plainly = (keyword: string): string => (keyword === 'now' ? `'now'` : asciiUpper(keyword))
+
+const readingOf = (where: 'trigger' | 'view', keyword: string): string =>
+  where === 'trigger' ? (READINGS[keyword] ?? '') : `iif(${IS_SET},${READINGS[keyword]},${plainly(keyword)})`
+
 /**
- * Reads the clock in a trigger. The name of the column tells what stood there.
+ * Reads the clock. The name of the column keeps what stood there.
  * @param keyword `now` or CURRENT_TIMESTAMP and its like, in lower case
- * @param offset where it is in the source
+ * @param written the token that it replaces
  */
-export const readClock = (source: Source, keyword: string, offset: number): string => {
-  const at = source.tokens.findIndex(({ start }) => start === offset)
-  const text = source.text(at)
-  const isItself = [keyword, `'${keyword}'`].includes(text.toLowerCase()) && source.type(at + 1) !== 'lparen'
-  const original = isItself ? text : keyword === 'now' ? `'now'` : asciiUpper(keyword)
-  return `(SELECT ${READINGS[keyword]}AS ${quoteIdentifier(original)} FROM pragma_${SETTING})`
+export const readClock = (where: 'trigger' | 'view', keyword: string, written = ''): string => {
+  const isItself = keyword === 'now' ? /^'(?:now|subsec|subsecond)'$/i.test(written) : written.toLowerCase() === keyword
+  const original = quoteIdentifier(isItself ? written : plainly(keyword))
+  return `(SELECT ${readingOf(where, keyword)}AS ${original} FROM pragma_${SETTING})`
 }
 
 const escaped = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')
-const CLOCKS = new RegExp(
-  `\\(SELECT (?:${Object.values(READINGS).map(escaped).join('|')})AS "([^"]*)" FROM pragma_${SETTING}\\)`,
-  'g',
-)
+const ALL_READINGS = Object.keys(READINGS).flatMap((keyword) => [
+  readingOf('trigger', keyword),
+  readingOf('view', keyword),
+])
+const CLOCK = `\\(SELECT (?:${ALL_READINGS.map(escaped).join('|')})AS "([^"]*)" FROM pragma_${SETTING}\\)`
 
-/** The text of a trigger as it was before it read the clock that way. */
-export const withoutClock = (sql: string): string => sql.replace(CLOCKS, '$1')
+/** If a text reads the clock at this offset: what stood there, and the length of the reading. */
+export const clockAt = (
+  sql: string,
+  offset: number,
+): { readonly original: string; readonly length: number } | undefined => {
+  if (!sql.startsWith('(SELECT ', offset)) return undefined
+  const [reading, original] = Object.assign(new RegExp(CLOCK, 'y'), { lastIndex: offset }).exec(sql) ?? []
+  return reading === undefined || original === undefined ? undefined : { original, length: reading.length }
+}
+
+/** Whether a text may read the clock. */
+export const mentionsClock = (sql: string): boolean => sql.includes(SETTING)

@@ -4,28 +4,22 @@ import { withoutAffinity } from '../without-affinity.js'
 import type { Edit } from './edits.js'
 import { type InsertShape, insertShapeOf } from './insert-shape.js'
 import type { KnownSchema, VolatileDefault } from './known-schema.js'
-import { type RowRandomness, randomPerRow } from './random-per-row.js'
 import type { Source } from './source.js'
 
 /** An INSERT or REPLACE, and what is known of its table. */
 export interface Incomplete {
   readonly source: Source
   readonly schema: KnownSchema
-  /** For the rows of a SELECT. @default random values are left as they are written */
-  readonly randomness?: RowRandomness
 }
 
 /**
  * Names the columns that an INSERT or REPLACE omits and whose default differs by time or call, and writes their defaults'
  * expressions into each row. Parameters keep their numbers. No edits when there is nothing to add.
  */
-export const completeInsert = ({ source, schema, randomness }: Incomplete, range: TokenRange): readonly Edit[] => {
+export const completeInsert = ({ source, schema }: Incomplete, range: TokenRange): readonly Edit[] => {
   const shape = insertShapeOf(source, range)
   const missing = shape === undefined ? [] : omittedDefaults(shape, schema)
-  if (shape === undefined || missing.length === 0) return []
-  if (shape.rows.kind !== 'select' || randomness === undefined) return completed(source, shape, missing)
-  const perRow = missing.map((one) => ({ ...one, expression: randomPerRow(one.expression, randomness) }))
-  return completed(source, shape, perRow)
+  return shape === undefined || missing.length === 0 ? [] : completed(source, shape, missing)
 }
 
 /** The defaults that an INSERT leaves to SQLite. */

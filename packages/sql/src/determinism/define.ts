@@ -1,25 +1,28 @@
+import { VIEW_CLOCK_LEVEL } from '@dbcluster/protocol'
 import type { StatementPlan } from '../plan.js'
-import type { TokenRange } from '../split.js'
 import { readClock } from './clock.js'
-import { completeInsert } from './complete-insert.js'
-import { applyEdits } from './edits.js'
-import { insertShapeOf } from './insert-shape.js'
-import { alterActionOf, type KnownSchema } from './known-schema.js'
-import { guardRowids } from './last-rowid.js'
+import { added } from './guards.js'
 import { encodeDefault, markerSql } from './marker.js'
+import { nowFormOf } from './now.js'
+import type { Policy } from './policy.js'
 import { resultColumnsOf } from './result-columns.js'
 import { rewrite } from './rewrite.js'
-import { type Source, sourceOf } from './source.js'
-import { type ColumnDefinition, columnsOf, readColumn, readTableDefinition } from './table-definition.js'
+import { type Source, textAt } from './source.js'
+import { storedTrigger } from './stored-trigger.js'
+import { alterActionOf, type ColumnDefinition, columnsOf, readColumn, readTableDefinition } from './table-definition.js'
 import { refuse, strictPolicy, volatileDefaultOf } from './volatile.js'
+import type { DeterminismContext } from './write-policy.js'
 
 /**
- * A definition as it may be stored: defaults that differ by time or call as markers, time values and
- * rowids in triggers, and time values in views, guarded.
+ * A definition as it may be stored: defaults that differ by time or call are markers, and triggers and views read the connection's clock.
  * The text itself when there is nothing to change.
  * @throws DbClusterError `NONDETERMINISTIC_SQL` for such constructs elsewhere
  */
-export const defineDeterministically = (source: Source, plan: StatementPlan, schema: KnownSchema): string => {
+export const defineDeterministically = (
+  source: Source,
+  plan: StatementPlan,
+  { schema, level = VIEW_CLOCK_LEVEL }: DeterminismContext,
+): string => {
   const whole = { from: 0, end: source.tokens.length }
   switch (plan.verb) {
     case 'CREATE TABLE': {
@@ -31,28 +34,43 @@ export const defineDeterministically = (source: Source, plan: StatementPlan, sch
       const { keyword, at } = alterActionOf(source)
       return withDefaults(source, keyword === 'ADD' ? [readColumn(source, { from: at, end: whole.end })] : [])
     }
-    case 'CREATE TRIGGER': {
-      // Refuses what the owner wrote. After that, random values can only come from defaults of other tables.
-      rewrite(source, triggerPolicy(source), whole)
-      const completed = withOmittedDefaults(source, schema)
-      const policy = { ...triggerPolicy(completed), random: refuseRandomDefault, randomBlob: refuseRandomDefault }
-      return withGuardedRowids(rewrite(completed, policy, { from: 0, end: completed.tokens.length }), schema)
-    }
+    case 'CREATE TRIGGER':
+      return storedTrigger(source.sql, schema)
     case 'CREATE INDEX':
       rewrite(source, strictPolicy('an index', INDEX_HINT), whole)
       return source.sql
     case 'CREATE VIEW': {
-      const policy = strictPolicy('a view', VIEW_HINT)
-      rewrite(source, policy, whole)
-      return rewrite(source, { ...policy, lateNow: () => markerSql('time') }, whole, resultColumnsOf(source, false))
+      const policy = level >= VIEW_CLOCK_LEVEL ? viewPolicy(source) : clocklessViewPolicy(source)
+      return rewrite(source, policy, whole, resultColumnsOf(source, false))
     }
     default:
       return source.sql
   }
 }
 
-const VIEW_HINT = 'write the condition on the time into the queries that read the view'
+const VIEW_HINT = 'call it in the queries that read the view'
 const INDEX_HINT = 'index only expressions of the columns'
+
+const viewPolicy = (source: Source): Policy =>
+  strictPolicy('a view', VIEW_HINT, {
+    now: (keyword, offset) => readClock('view', keyword, textAt(source, offset)),
+    lateNow: () => readClock('view', 'now'),
+    added,
+  })
+
+/** Older nodes do not set the clock for all statements that can read a view. So a time value that turns out to be now fails. */
+const clocklessViewPolicy = (source: Source): Policy => {
+  const now = (_: string, offset?: number): never =>
+    refuse(
+      'a view can use the current time only when all nodes run release 0.3.0 or a newer one',
+      'upgrade the other nodes, or write the condition on the time into the queries that read the view',
+      offset,
+    )
+  const namesNow = source.tokens.some(
+    (_, at) => nowFormOf(source.text(at).slice(1, -1)) === 'now' && /^['"]/.test(source.text(at)),
+  )
+  return strictPolicy('a view', VIEW_HINT, { now, lateNow: () => (namesNow ? now('now') : markerSql('time')) })
+}
 
 /** Everything between defaults must be deterministic; those that are not become markers. */
 const withDefaults = (source: Source, columns: readonly ColumnDefinition[]): string => {
@@ -75,72 +93,4 @@ const withDefaults = (source: Source, columns: readonly ColumnDefinition[]): str
   }
   copy(source.tokens.length)
   return pieces.join('')
-}
-
-const TRIGGER_HINT = 'write the value in the statement that fires the trigger, which can read it as NEW.column'
-
-const triggerPolicy = (source: Source): ReturnType<typeof strictPolicy> =>
-  strictPolicy('a trigger', TRIGGER_HINT, {
-    now: (keyword, offset) => readClock(source, keyword, offset),
-    lateNow: () => markerSql('time'),
-    connection: (name, token, offset) => {
-      if (followsWrite(source, token, name)) return
-      const hint = 'use NEW.rowid, or let it follow an INSERT … VALUES in the trigger itself'
-      refuse(`${name}() depends on earlier statements of the connection`, hint, offset)
-    },
-  })
-
-const refuseRandomDefault = (): never =>
-  refuse(
-    'the trigger inserts into a table without a value for a column whose DEFAULT is random',
-    'name that column in the INSERT of the trigger, and give it a value, such as one of NEW',
-  )
-
-/** The row's own rowid is safe to pass on: whoever gave it to the row was looked at. */
-const withGuardedRowids = (sql: string, schema: KnownSchema): string => {
-  const source = sourceOf(sql)
-  const own = schema.get(triggerTable(source))?.rowidNames ?? []
-  const isSafe = ({ from, end }: TokenRange): boolean =>
-    end - from === 3 && ['new', 'old'].includes(source.name(from)) && own.includes(source.name(from + 2))
-  return guardRowids({ source, schema, isSafe }, bodyOf(source))
-}
-
-const triggerTable = (source: Source): string => {
-  const on = source.tokens.findIndex((_, at) => source.keyword(at) === 'ON')
-  return source.name(on + 1)
-}
-
-/** Whether a statement of the trigger's body before this token surely sets what the function tells. */
-const followsWrite = (source: Source, token: number, name: string): boolean =>
-  bodyOf(source).some((range) => {
-    if (range.end > token) return false
-    const shape = insertShapeOf(source, range)
-    if (name === 'changes') return shape !== undefined || ['UPDATE', 'DELETE'].includes(source.keyword(range.from))
-    return shape !== undefined && shape.orClause === '' && !shape.upsert && shape.rows.kind !== 'select'
-  })
-
-/** The statements between BEGIN and END. */
-const bodyOf = (source: Source): readonly TokenRange[] => {
-  const ranges: TokenRange[] = []
-  let from = 0
-  // The trigger itself may be called begin.
-  while (from < source.tokens.length && source.keyword(from) !== 'ON') from++
-  while (from < source.tokens.length && !isBodyBegin(source, from)) from++
-  from += 1
-  for (let at = from; at < source.tokens.length; at++) {
-    if (source.type(at) !== 'semicolon') continue
-    ranges.push({ from, end: at })
-    from = at + 1
-  }
-  return ranges
-}
-
-const isBodyBegin = (source: Source, at: number): boolean =>
-  source.keyword(at) === 'BEGIN' &&
-  ['SELECT', 'VALUES', 'INSERT', 'REPLACE', 'UPDATE', 'DELETE', 'WITH'].includes(source.keyword(at + 1))
-
-/** Replicas cannot evaluate defaults that differ by time. Within a trigger they can: there they read the clock. */
-const withOmittedDefaults = (source: Source, schema: KnownSchema): Source => {
-  const edits = bodyOf(source).flatMap((range) => completeInsert({ source, schema }, range))
-  return edits.length === 0 ? source : sourceOf(applyEdits(source.sql, edits))
 }

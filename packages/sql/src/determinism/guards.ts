@@ -1,5 +1,7 @@
 import { nameOf } from '../identifier.js'
+import { tokenize } from '../lexer.js'
 import { withoutEmptySelect } from '../without-affinity.js'
+import { clockAt, mentionsClock, readClock } from './clock.js'
 import { markerSql } from './marker.js'
 import { meansNowSql } from './now.js'
 import { type Source, sourceOf } from './source.js'
@@ -27,15 +29,39 @@ export const guardedSelect = (select: string, isRowid: readonly boolean[], name:
   return `WITH ${name}(${names.join(',')}) AS (${select}) SELECT ${results.join(',')} FROM ${name} WHERE true`
 }
 
+const ADDED_BEGIN = '/*dbcluster+*/'
+const ADDED_END = '/*dbcluster-*/'
+
+/** Marks a piece that the owner did not write. SQLite keeps comments, also when it renames what is between them. */
+export const added = (text: string): string => `${ADDED_BEGIN}${text}${ADDED_END}`
+
+const withoutAdded = (sql: string): string => {
+  if (!sql.includes(ADDED_BEGIN)) return sql
+  let restored = ''
+  let from = 0
+  let begin = 0
+  let depth = 0
+  for (const { start, end } of tokenize(sql)) {
+    const text = sql.slice(start, end)
+    if (text === ADDED_BEGIN && depth++ === 0) begin = start
+    if (text !== ADDED_END || depth === 0 || --depth > 0) continue
+    restored += sql.slice(from, begin)
+    from = end
+  }
+  return restored + sql.slice(from)
+}
+
 /** The CAST lends its affinity to the comparison, so that a text of the number is found as well. */
 const look = (column: string): string =>
   `CASE ${column} WHEN CAST(9223372036854775807 AS INTEGER) THEN ${markerSql('rowid')} ELSE ${column} END`
 
 /** The text of a trigger or view as it was before it was guarded, also if tables or columns in it got other names since. */
-export const withoutGuards = (sql: string): string => {
-  if (!sql.includes(markerSql('time')) && !sql.includes(markerSql('rowid'))) return sql
+export const withoutGuards = (stored: string): string => {
+  const sql = withoutAdded(stored)
+  if (!mentionsClock(sql) && !sql.includes(markerSql('time')) && !sql.includes(markerSql('rowid'))) return sql
   const source = sourceOf(sql)
-  const isView = source.keyword(1) === 'VIEW'
+  // Views without the clock have no marks around the aliases that were added.
+  const isView = source.keyword(1) === 'VIEW' && !mentionsClock(sql)
   let restored = ''
   let from = 0
   /** Where the last expression without its guard ends in `restored`. */
@@ -68,7 +94,8 @@ interface Guarded {
 
 /** What a guard is written around, in a text that is looked through for it. */
 const HOLE = '\0'
-const GUARDS = [(text: string) => guardedTime(text, markerSql('time')), guardedRowid].map((guard) => {
+const LATE_TIMES = [markerSql('time'), readClock('trigger', 'now'), readClock('view', 'now')]
+const GUARDS = [...LATE_TIMES.map((now) => (text: string) => guardedTime(text, now)), guardedRowid].map((guard) => {
   const head = guard(HOLE).split(HOLE, 1)[0] ?? ''
   return { guard, head, tokens: sourceOf(head).tokens.length }
 })
@@ -82,7 +109,7 @@ const guardAt = (source: Source, at: number): Guarded | undefined => {
     const whole = guard(original)
     if (sql.startsWith(whole, start)) return { original, length: whole.length }
   }
-  return source.keyword(at) === 'WITH' ? guardedSelectAt(source, at) : undefined
+  return source.keyword(at) === 'WITH' ? guardedSelectAt(source, at) : clockAt(sql, start)
 }
 
 /** `WITH name(c0,…) AS (select) SELECT c0,CASE c1 …` */

@@ -2,7 +2,6 @@ import { Cursor } from '../cursor.js'
 import { asciiLower, nameOf } from '../identifier.js'
 import type { TokenRange } from '../split.js'
 import { skipConflictClause } from '../targets.js'
-import { isConflictClause } from './once.js'
 import type { Source } from './source.js'
 
 /** How an INSERT or REPLACE is built. Indexes are of tokens. */
@@ -86,3 +85,9 @@ const rowsOf = (source: Source, range: TokenRange): InsertShape['rows'] => {
   }
   return { kind: 'values', rows }
 }
+
+/** `ON CONFLICT (` or `ON CONFLICT DO`; a join's condition may begin with a column of that name. */
+export const isConflictClause = (source: Source, at: number): boolean =>
+  source.keyword(at) === 'ON' &&
+  source.keyword(at + 1) === 'CONFLICT' &&
+  (source.type(at + 2) === 'lparen' || source.keyword(at + 2) === 'DO')

@@ -2,11 +2,13 @@ import { asciiLower, nameOf } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
 import { type Source, sourceOf } from './source.js'
 import {
+  alterActionOf,
   columnsOf,
   type Reference,
   readColumn,
   readTableDefinition,
   referencesOf,
+  type SchemaRow,
   sameName,
 } from './table-definition.js'
 import { volatileDefaultOf } from './volatile.js'
@@ -27,34 +29,39 @@ export interface KnownTable {
   readonly columns: readonly string[]
   /** Names under which rowids are written that SQLite chooses itself where they are left out, in lower case. */
   readonly rowidNames: readonly string[]
+  /** The primary key of a table without rowids, in lower case. */
+  readonly key?: readonly string[] | undefined
+  /** The declared type of each column, by its name in lower case; empty if it has none. */
+  readonly types?: ReadonlyMap<string, string>
   /** Its foreign keys that change its rows when those that they refer to are deleted. */
   readonly references: readonly Reference[]
 }
 
 /** A database's tables, by name in lower case. */
-export type KnownSchema = ReadonlyMap<string, KnownTable>
-
-/** One row of sqlite_schema. */
-export interface SchemaRow {
-  readonly type: string
-  readonly name: string
-  /** The table that a trigger or index is on. */
-  readonly table: string
-  readonly sql: string
+export type KnownSchema = ReadonlyMap<string, KnownTable> & {
+  /** The rows of `sqlite_schema`, in its order. After an ALTER TABLE in the same request, their texts are only estimates. */
+  readonly definitions?: readonly SchemaRow[]
 }
 
-/** What the rows of sqlite_schema tell; only tables and triggers matter. */
+/** The same tables with other definitions. */
+export const withDefinitions = (
+  tables: Iterable<readonly [string, KnownTable]>,
+  definitions: readonly SchemaRow[],
+): KnownSchema => Object.assign(new Map(tables), { definitions })
+
+/** What the rows of sqlite_schema tell. */
 export const knownSchemaOf = (rows: readonly SchemaRow[]): KnownSchema => {
   const ignoring = new Set(
     rows.filter(({ type, sql }) => type === 'trigger' && /\bIGNORE\b/i.test(sql)).map(({ table }) => asciiLower(table)),
   )
   const tables = rows.filter(({ type }) => type === 'table')
-  return new Map(
+  return withDefinitions(
     tables.map(({ name, sql }) => {
       const table = knownTableOf(sql)
       const key = asciiLower(name)
       return [key, ignoring.has(key) ? { ...table, surelyInserts: false } : table] as const
     }),
+    rows,
   )
 }
 
@@ -73,7 +80,7 @@ export const knownTableOf = (sql: string): KnownTable => {
   const open = columnsOf(source)
   // A virtual table: FTS keeps its rows under rowids that it lets SQLite choose.
   if (open === undefined) return VIRTUAL_TABLE
-  const { columns, references, options } = readTableDefinition(source, open)
+  const { columns, references, primaryKey, options } = readTableDefinition(source, open)
   const defaults = columns.flatMap(({ name, defaults: ranges }) => {
     const last = ranges.at(-1)
     const expression = last === undefined ? undefined : volatileDefaultOf(source, last)
@@ -88,20 +95,22 @@ export const knownTableOf = (sql: string): KnownTable => {
     surelyInserts: hasRowid && !/\bIGNORE\b/i.test(sql),
     columns: columns.filter(({ generated }) => !generated).map(({ name }) => asciiLower(name)),
     rowidNames: chosen ? [...ROWID_NAMES, ...keys] : [],
+    key: hasRowid ? undefined : primaryKey,
+    types: new Map(columns.map(({ name, type }) => [asciiLower(name), type])),
     references,
   }
 }
 
-/** The schema after a definition, for the statements behind it in the same request. */
-export const afterDefinition = (schema: KnownSchema, plan: StatementPlan): KnownSchema => {
+/** The tables after a definition. */
+export const tablesAfter = (schema: KnownSchema, plan: StatementPlan): KnownSchema => {
   if (plan.kind !== 'ddl' || plan.target === undefined) return schema
   const name = asciiLower(plan.target)
   const known = schema.get(name)
   const next = new Map(schema)
   switch (plan.verb) {
     case 'CREATE TABLE':
-      if (plan.conditional && known !== undefined) return schema
-      return next.set(name, knownTableOf(plan.sql))
+    case 'CREATE VIRTUAL TABLE':
+      return known === undefined ? next.set(name, knownTableOf(plan.sql)) : schema
     case 'DROP TABLE':
       next.delete(name)
       return next
@@ -122,16 +131,29 @@ const afterAlter = (next: Map<string, KnownTable>, name: string, known: KnownTab
   const without = known.defaults.filter((one) => !sameName(one.column, column))
   switch (keyword) {
     case 'ADD': {
-      const { defaults, generated } = readColumn(source, { from: at, end: source.tokens.length })
+      const { defaults, generated, type } = readColumn(source, { from: at, end: source.tokens.length })
       const last = defaults.at(-1)
       const expression = last === undefined ? undefined : volatileDefaultOf(source, last)
       const columns = generated ? known.columns : [...known.columns, lower]
       const added = expression === undefined ? without : [...without, { column, expression }]
       const references = [...known.references, ...referencesOf(source, { from: at, end: source.tokens.length })]
-      return next.set(name, { ...known, columns, defaults: added, references })
+      return next.set(name, {
+        ...known,
+        columns,
+        defaults: added,
+        references,
+        types: new Map(known.types).set(lower, type),
+      })
     }
-    case 'DROP':
-      return next.set(name, { ...known, defaults: without, columns: known.columns.filter((one) => one !== lower) })
+    case 'DROP': {
+      const types = new Map([...(known.types ?? [])].filter(([one]) => one !== lower))
+      return next.set(name, {
+        ...known,
+        defaults: without,
+        types,
+        columns: known.columns.filter((one) => one !== lower),
+      })
+    }
     case 'RENAME': {
       if (source.keyword(at - 1) === 'TO') {
         next.delete(name)
@@ -145,7 +167,8 @@ const afterAlter = (next: Map<string, KnownTable>, name: string, known: KnownTab
         ...one,
         columns: one.columns.map((own) => (sameName(own, column) ? renamed : own)),
       }))
-      return next.set(name, { ...known, defaults, columns, rowidNames, references })
+      const types = new Map([...(known.types ?? [])].map(([one, type]) => [rename(one), type]))
+      return next.set(name, { ...known, defaults, columns, rowidNames, references, types, key: known.key?.map(rename) })
     }
     default:
       return next
@@ -160,13 +183,6 @@ const withNewName = (schema: KnownSchema, from: string, to: string): KnownSchema
       return [name, { ...table, references }]
     }),
   )
-
-/** ADD, DROP or RENAME of an ALTER TABLE, and the token of the name that follows. */
-export const alterActionOf = (source: Source): { readonly keyword: string; readonly at: number } => {
-  const action = source.type(3) === 'dot' ? 5 : 3
-  const next = ['COLUMN', 'TO'].includes(source.keyword(action + 1)) && source.tokens.length > action + 2
-  return { keyword: source.keyword(action), at: action + (next ? 2 : 1) }
-}
 
 const nameAt = (source: Source, at: number): string => {
   const token = source.tokens[at]

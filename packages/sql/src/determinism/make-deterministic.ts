@@ -9,6 +9,7 @@ import { defineDeterministically } from './define.js'
 import { applyEdits } from './edits.js'
 import type { KnownSchema } from './known-schema.js'
 import { guardRowids, mayComputeRowid, mentionsLastRowid, refuseLastRowid } from './last-rowid.js'
+import { withRandomRows } from './random-per-row.js'
 import { resultColumnsOf } from './result-columns.js'
 import { rewrite } from './rewrite.js'
 import { sourceOf } from './source.js'
@@ -26,19 +27,60 @@ export const makeDeterministic = (
   plan: StatementPlan,
   args: SqlArgs | undefined,
   context: DeterminismContext,
-): StatementPlan => {
-  if (plan.explain || plan.kind === 'pragma-read') return plan
-  if (plan.kind === 'write' && mentionsLastRowid(plan, args)) checkLastRowid(plan, args, context)
-  const completed = plan.isInsert ? withOmittedDefaults(plan, context) : plan
-  const settled = mayBeVolatile(completed) ? withoutVolatile(completed, args, context) : completed.sql
-  const sql = mayComputeRowid(plan, context.schema) ? withGuardedRowids(settled, context) : settled
-  return sql === plan.sql ? plan : checkedAgain(plan, sql, context)
+): StatementPlan => rewritten({ plan, args }, context, true).plan
+
+/** A statement with its arguments. */
+interface Statement {
+  readonly plan: StatementPlan
+  readonly args: SqlArgs | undefined
 }
 
-const withoutVolatile = (plan: StatementPlan, args: SqlArgs | undefined, context: DeterminismContext): string => {
+/** A statement as replicas may run it. */
+export interface DeterministicStatement extends Statement {
+  /** The size of the random values for its rows, which are further arguments. It fails if it has more rows than values. */
+  readonly randomBytes: number
+}
+
+/**
+ * As {@link makeDeterministic}, but random values for rows are arguments, which rqlited handles much faster than literals.
+ * @throws DbClusterError as {@link makeDeterministic} does
+ */
+export const deterministicStatement = (
+  plan: StatementPlan,
+  args: SqlArgs | undefined,
+  context: DeterminismContext,
+): DeterministicStatement => rewritten({ plan, args }, context, false)
+
+const rewritten = (
+  { plan, args }: Statement,
+  context: DeterminismContext,
+  asLiterals: boolean,
+): DeterministicStatement => {
+  if (plan.explain || plan.kind === 'pragma-read') return { plan, args, randomBytes: 0 }
+  if (plan.kind === 'write' && mentionsLastRowid(plan, args)) checkLastRowid(plan, args, context)
+  const completed = plan.isInsert ? withOmittedDefaults(plan, context) : plan
+  const isVolatile = mayBeVolatile(completed)
+  const draws = isVolatile && context.keepsRandom !== true && /random/i.test(completed.sql) && hasRows(completed)
+  const drawn = draws ? withRandomRows({ plan: completed, args }, context, asLiterals) : undefined
+  const ready =
+    drawn === undefined ? { plan: completed, args } : { plan: withText(completed, drawn.sql), args: drawn.args }
+  const settled = isVolatile ? withoutVolatile(ready, context) : completed.sql
+  const sql = mayComputeRowid(plan, context.schema) ? withGuardedRowids(settled, context) : settled
+  const count = plan.parameters.count + ready.plan.parameters.count - completed.parameters.count
+  return {
+    plan: sql === plan.sql ? plan : checkedAgain(plan, { sql, count }, context),
+    args: ready.args,
+    randomBytes: drawn?.bytes ?? 0,
+  }
+}
+
+/** Whether a statement runs a query now, as `CREATE TABLE … AS` does too. Other definitions are stored. */
+const hasRows = ({ kind, verb, sql }: StatementPlan): boolean =>
+  kind !== 'ddl' || (verb === 'CREATE TABLE' && columnsOf(sourceOf(sql)) === undefined)
+
+const withoutVolatile = ({ plan, args }: Statement, context: DeterminismContext): string => {
   const source = sourceOf(plan.sql)
-  const isTableFromSelect = plan.verb === 'CREATE TABLE' && columnsOf(source) === undefined
-  if (plan.kind === 'ddl' && !isTableFromSelect) return defineDeterministically(source, plan, context.schema)
+  if (!hasRows(plan)) return defineDeterministically(source, plan, context)
   const whole = { from: 0, end: source.tokens.length }
   return rewrite(source, writePolicy(source, plan, args, context), whole, resultColumnsOf(source, plan.isInsert))
 }
@@ -47,6 +89,7 @@ const withoutVolatile = (plan: StatementPlan, args: SqlArgs | undefined, context
 export const needsKnownSchema = (plan: StatementPlan, args: SqlArgs | undefined): boolean =>
   plan.isInsert ||
   plan.kind === 'ddl' ||
+  /random/i.test(plan.sql) ||
   (plan.verb === 'UPDATE' && (plan.computed.length > 0 || mentionsLastRowid(plan, args)))
 
 const withGuardedRowids = (sql: string, { schema }: DeterminismContext): string => {
@@ -77,28 +120,28 @@ const mayBeVolatile = ({ kind, sql }: StatementPlan): boolean =>
 
 const VOLATILE = /current_|random|(?<!up)date|time|julianday|unixepoch|changes|last_insert|sqlite_|pragma_|fts5_source/i
 
-/** Rows of one `INSERT … SELECT` that can have random values. */
-export const RANDOM_ROWS_MAX = 10_000
-
-/** For what is rewritten next only; the result is checked as a whole. */
-const withOmittedDefaults = (plan: StatementPlan, context: DeterminismContext): StatementPlan => {
-  const { schema, randomBytes, randomRows = RANDOM_ROWS_MAX } = context
+const withOmittedDefaults = (plan: StatementPlan, { schema }: DeterminismContext): StatementPlan => {
   if ((schema.get(asciiLower(plan.target ?? ''))?.defaults ?? []).length === 0) return plan
   const source = sourceOf(plan.sql)
-  const insert = { source, schema, randomness: { rows: randomRows, randomBytes } }
-  const edits = completeInsert(insert, { from: 0, end: source.tokens.length })
-  if (edits.length === 0) return plan
-  const sql = applyEdits(plan.sql, edits)
+  const edits = completeInsert({ source, schema }, { from: 0, end: source.tokens.length })
+  return edits.length === 0 ? plan : withText(plan, applyEdits(plan.sql, edits))
+}
+
+/** For what is rewritten next only; the result is checked as a whole. */
+const withText = (plan: StatementPlan, sql: string): StatementPlan => {
   const tokens = significantTokens(sql)
   const parameters = numberParameters(sql, tokens, { from: 0, end: tokens.length }, LIMITS.parameters)
   return { ...plan, sql, parameters }
 }
 
 /** The new text goes through every check again: a stored default is a text of the tenant's too. */
-const checkedAgain = (before: StatementPlan, sql: string, { limits }: DeterminismContext): StatementPlan => {
+const checkedAgain = (
+  before: StatementPlan,
+  { sql, count }: { readonly sql: string; readonly count: number },
+  { limits }: DeterminismContext,
+): StatementPlan => {
   const plan = planStatement(sql, limits)
-  const isSame =
-    plan.verb === before.verb && plan.target === before.target && plan.parameters.count === before.parameters.count
+  const isSame = plan.verb === before.verb && plan.target === before.target && plan.parameters.count === count
   if (isSame) return plan
   throw new DbClusterError(
     'NONDETERMINISTIC_SQL',

@@ -1,6 +1,7 @@
 import { asciiLower, nameOf, quoteString } from '../identifier.js'
 import { significantTokens } from '../lexer.js'
 import type { Token } from '../token.js'
+import type { SchemaRow } from './table-definition.js'
 
 /*
  * What may not be evaluated by a replica is stored as an expression that always fails, with a text that carries the
@@ -13,11 +14,14 @@ const PATHS = {
   time: 'dbcluster volatile time value',
   rowid: 'dbcluster largest rowid',
   rows: 'dbcluster too many rows',
+  unnumbered: 'dbcluster row without a number',
+  triggers: 'dbcluster other triggers',
 } as const
 
 /**
  * What a marker stands for: a default that differs by time or call, a time value that turned out to be `'now'` inside of a
- * trigger or view, a computed rowid that turned out to be the largest there is, more rows than there are random values for.
+ * trigger or view, a computed rowid that turned out to be the largest there is, more rows than there are random values for, a
+ * row that was not numbered for its random value, other triggers than the node expected.
  */
 export type Marker = keyof typeof PATHS
 
@@ -27,6 +31,35 @@ export const markerSql = (marker: Exclude<Marker, 'default'>): string => `json_e
 /** The marker that was evaluated, as an error of SQLite tells; undefined when none was. */
 export const markerIn = (message: string): Marker | undefined =>
   (Object.keys(PATHS) as Marker[]).find((marker) => message.includes(PATHS[marker]))
+
+/** Fails because a numbering has more rows than random values. @param rows an expression: how many the next attempt should bring */
+export const shortageSql = (numbering: number, rows: string): string =>
+  `json_extract('{}','${PATHS.rows} ${numbering} '||${rows})`
+
+/** What {@link shortageSql} failed with. */
+export const shortageIn = (message: string): { readonly numbering: number; readonly rows: number } | undefined => {
+  const [, numbering, rows] = new RegExp(`${PATHS.rows} (\\d+) (\\d+)`).exec(message) ?? []
+  return rows === undefined ? undefined : { numbering: Number(numbering), rows: Number(rows) }
+}
+
+/** Fails with some rows of `sqlite_schema`. They are in hexadecimal digits, which every SQLite quotes alike. */
+export const otherTriggersSql = (rows: string): string =>
+  `json_extract('{}','${PATHS.triggers} '||(SELECT ifnull(group_concat(hex(name)||'.'||hex(tbl_name)||'.'||hex(sql)),'')FROM ${rows}))`
+
+/** The triggers that {@link otherTriggersSql} failed with. */
+export const otherTriggersIn = (message: string): readonly SchemaRow[] | undefined => {
+  const rows = new RegExp(`${PATHS.triggers} ([0-9A-F.,]*)`).exec(message)?.[1]?.split(',')
+  return rows?.filter(Boolean).map((row) => {
+    const [name = '', table = '', sql = ''] = row.split('.').map(textOf)
+    return { type: 'trigger', name, table, sql }
+  })
+}
+
+const textOf = (hex: string): string =>
+  new TextDecoder().decode(Uint8Array.from(hex.match(/../g) ?? [], (byte) => Number.parseInt(byte, 16)))
+
+/** A stored default up to its original, as `dflt_value` shows it. */
+export const DEFAULT_HEAD = `json_extract('{}','${PATHS.default}`
 
 /** The stored form of a default; `original` as it stands behind DEFAULT, parentheses included. */
 export const encodeDefault = (original: string): string =>

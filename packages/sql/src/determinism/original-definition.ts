@@ -1,6 +1,5 @@
-import { withoutClock } from './clock.js'
 import { withoutGuards } from './guards.js'
 import { restoreDefaults } from './marker.js'
 
 /** The text of a definition as its owner wrote it, from the form that replicas store. */
-export const originalDefinition = (sql: string): string => withoutGuards(restoreDefaults(withoutClock(sql)))
+export const originalDefinition = (sql: string): string => withoutGuards(restoreDefaults(sql))

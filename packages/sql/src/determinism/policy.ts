@@ -6,6 +6,8 @@ export interface Policy {
   now(keyword: string, offset: number): string
   /** What replaces a time value that turns out to mean now, or undefined to leave such time values alone. */
   lateNow(): string | undefined
+  /** Marks a piece that stands for nothing in the original, in a text that is stored. */
+  added?(text: string): string
   /** `random()`, as SQL. */
   random(token: number, offset: number): string
   /** `randomblob(n)`, as SQL; `size` undefined when it is not known before it runs. */

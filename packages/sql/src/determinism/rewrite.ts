@@ -3,8 +3,8 @@ import { refusal } from '../refusals.js'
 import type { TokenRange } from '../split.js'
 import { type Call, callAt } from './calls.js'
 import { guardedTime } from './guards.js'
+import { isConflictClause } from './insert-shape.js'
 import { type NowForm, nowFormOf } from './now.js'
-import { isConflictClause } from './once.js'
 import type { Policy } from './policy.js'
 import type { Source } from './source.js'
 import {
@@ -75,23 +75,19 @@ class Rewriter {
       if (place === TOP) begun.set(at, pieces.length)
       const piece = this.#piece(at, end, place)
       pieces.push(piece.sql)
-      if (place === TOP) {
-        const isChanged = piece.sql !== this.#source.slice({ from: at, end: piece.next })
-        pieces.push(this.#alias(piece.next, isChanged, (column) => pieces.slice(begun.get(column)).join('')))
-      }
+      if (place === TOP) pieces.push(this.#alias(piece.next, (column) => pieces.slice(begun.get(column)).join('')))
       at = piece.next
     }
     return pieces.join('')
   }
 
-  /** The name that a result column had by its text, where that changed and nothing else names it. */
-  #alias(end: number, isChanged: boolean, textFrom: (column: number) => string): string {
+  /** The name that a result column had by its text, where that changed. */
+  #alias(end: number, textFrom: (column: number) => string): string {
     const column = this.#columns.get(end)
     if (column === undefined) return ''
     const text = this.#source.slice({ from: column, end })
-    // What ends with a parenthesis has no name of its own.
-    const isCall = this.#source.type(end - 1) === 'rparen' && textFrom(column) !== text
-    return isChanged || isCall ? ` AS ${quoteIdentifier(text)}` : ''
+    const alias = ` AS ${quoteIdentifier(text)}`
+    return textFrom(column) === text ? '' : (this.#policy.added?.(alias) ?? alias)
   }
 
   #piece(at: number, end: number, place: Place): Piece {
@@ -176,21 +172,25 @@ class Rewriter {
   /** The call with other arguments, and all that is between them as it was. */
   #written({ args, close }: Call, at: number, texts: readonly string[]): string {
     const { sql, tokens } = this.#source
-    const added = texts.slice(args.length)
-    if (args.length === 0) return `${this.#source.text(at)}(${added.join(', ')})`
+    const more = texts
+      .slice(args.length)
+      .map((text, index) => (index + args.length === 0 ? text : `, ${text}`))
+      .join('')
+    const added = more === '' ? '' : (this.#policy.added?.(more) ?? more)
+    if (args.length === 0) return `${this.#source.text(at)}(${added})`
     let written = ''
     let from = tokens[at]?.start ?? 0
     for (const [index, arg] of args.entries()) {
       written += sql.slice(from, tokens[arg.from]?.start) + texts[index]
       from = tokens[arg.end - 1]?.end ?? from
     }
-    return `${[written + sql.slice(from, tokens[close]?.start), ...added].join(', ')})`
+    return `${written}${sql.slice(from, tokens[close]?.start)}${added})`
   }
 
   #timeValue(arg: TokenRange, place: Place): string {
     const source = this.#source
-    const offset = source.tokens[arg.from]?.start ?? 0
     const bare = withoutParentheses(source, arg)
+    const offset = source.tokens[bare.from]?.start ?? 0
     const surely = this.#surely(bare)
     if (surely === 'never') return this.range(arg, place)
     if (surely !== 'perhaps') {

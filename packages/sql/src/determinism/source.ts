@@ -1,5 +1,5 @@
 import { asciiLower, asciiUpper, nameOf } from '../identifier.js'
-import { significantTokens } from '../lexer.js'
+import { significantTokens, tokenAt } from '../lexer.js'
 import type { TokenRange } from '../split.js'
 import type { Token, TokenType } from '../token.js'
 
@@ -69,3 +69,6 @@ export const splitAtCommas = (source: Source, { from, end }: TokenRange): readon
   parts.push({ from: start, end })
   return parts
 }
+
+/** The text of the token that begins at an offset. */
+export const textAt = ({ sql }: Source, offset: number): string => sql.slice(offset, tokenAt(sql, offset).end)

@@ -2,12 +2,23 @@ import { asciiLower, nameOf } from '../identifier.js'
 import type { TokenRange } from '../split.js'
 import { type Source, splitAtCommas } from './source.js'
 
+/** One row of sqlite_schema. */
+export interface SchemaRow {
+  readonly type: string
+  readonly name: string
+  /** The table that a trigger or index is on. */
+  readonly table: string
+  readonly sql: string
+}
+
 /** One column as CREATE TABLE or ALTER TABLE ADD defines it. */
 export interface ColumnDefinition {
   /** Unquoted, as it is written. */
   readonly name: string
   /** The expression behind each DEFAULT (the last one counts), its parentheses included. */
   readonly defaults: readonly TokenRange[]
+  /** Its declared type as it is written; empty if it has none. */
+  readonly type: string
   /** Computed from others: no INSERT gives it a value. */
   readonly generated: boolean
   /** Another name of the rowid. */
@@ -26,6 +37,8 @@ export interface Reference {
 export interface TableDefinition {
   readonly columns: readonly ColumnDefinition[]
   readonly references: readonly Reference[]
+  /** The columns of its PRIMARY KEY, in lower case. */
+  readonly primaryKey: readonly string[]
   /** What follows the closing parenthesis. */
   readonly options: TokenRange
 }
@@ -37,15 +50,15 @@ export const readTableDefinition = (source: Source, open: number): TableDefiniti
   const close = source.close(open)
   const items = splitAtCommas(source, { from: open + 1, end: close })
   const columns = items.filter(({ from }) => !TABLE_CONSTRAINTS.has(source.keyword(from)))
-  const keys = items.filter(({ from }) => TABLE_CONSTRAINTS.has(source.keyword(from)))
-  const keyed = keys.map((item) => keyColumnOf(source, item))
+  const primaryKey = items.flatMap((item) => keyColumnsOf(source, item))
   return {
     columns: columns.map((item) => {
       const column = readColumn(source, item)
-      const isKey = isInteger(source, item) && keyed.includes(asciiLower(column.name))
+      const isKey = isInteger(source, item) && primaryKey.length === 1 && primaryKey[0] === asciiLower(column.name)
       return { ...column, integerKey: column.integerKey || isKey }
     }),
     references: items.flatMap((item) => referencesOf(source, item)),
+    primaryKey,
     options: { from: close + 1, end: source.tokens.length },
   }
 }
@@ -97,20 +110,34 @@ export const readColumn = (source: Source, { from, end }: TokenRange): ColumnDef
     at = last
   }
   const name = token === undefined ? '' : nameOf(source.sql, token)
-  return { name, defaults, generated, integerKey: key && isInteger(source, { from, end }) }
+  return {
+    name,
+    type: typeOf(source, { from, end }),
+    defaults,
+    generated,
+    integerKey: key && isInteger(source, { from, end }),
+  }
+}
+
+const BEGINS_CONSTRAINT = /^(?:CONSTRAINT|PRIMARY|NOT|NULL|UNIQUE|CHECK|DEFAULT|COLLATE|REFERENCES|GENERATED|AS)$/
+
+const typeOf = (source: Source, { from, end }: TokenRange): string => {
+  let at = from + 1
+  while (at < end && !BEGINS_CONSTRAINT.test(source.keyword(at))) at += 1
+  return at === from + 1 ? '' : source.slice({ from: from + 1, end: at })
 }
 
 /** Only the type INTEGER itself makes a primary key the rowid. */
 const isInteger = (source: Source, { from }: TokenRange): boolean => source.name(from + 1) === 'integer'
 
-/** The column of a table's PRIMARY KEY (column), in lower case; undefined for other constraints. */
-const keyColumnOf = (source: Source, { from, end }: TokenRange): string | undefined => {
+/** The columns that a column's definition or a constraint makes the primary key, in lower case. */
+const keyColumnsOf = (source: Source, { from, end }: TokenRange): readonly string[] => {
   for (let at = from; at < end; at++) {
     if (source.keyword(at) !== 'PRIMARY' || source.keyword(at + 1) !== 'KEY') continue
-    const [column, second] = splitAtCommas(source, { from: at + 3, end: source.close(at + 2) })
-    return second === undefined && column !== undefined ? source.name(column.from) : undefined
+    if (source.type(at + 2) !== 'lparen') return [source.name(from)]
+    return splitAtCommas(source, { from: at + 3, end: source.close(at + 2) }).map((column) => source.name(column.from))
   }
-  return undefined
+  return []
 }
 
 const isSign = (source: Source, at: number): boolean => ['-', '+'].includes(source.text(at))
@@ -121,6 +148,13 @@ export const columnsOf = (source: Source): number | undefined => {
   if (source.keyword(at) === 'IF') at += 3
   if (source.type(at + 1) === 'dot') at += 2
   return source.type(at + 1) === 'lparen' ? at + 1 : undefined
+}
+
+/** ADD, DROP or RENAME of an ALTER TABLE, and the token of the name that follows. */
+export const alterActionOf = (source: Source): { readonly keyword: string; readonly at: number } => {
+  const action = source.type(3) === 'dot' ? 5 : 3
+  const next = ['COLUMN', 'TO'].includes(source.keyword(action + 1)) && source.tokens.length > action + 2
+  return { keyword: source.keyword(action), at: action + (next ? 2 : 1) }
 }
 
 /** Whether two names are the same to SQLite. */

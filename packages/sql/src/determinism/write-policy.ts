@@ -4,7 +4,6 @@ import { toHex } from '../hex.js'
 import type { PlanLimits, StatementPlan } from '../plan.js'
 import type { KnownSchema } from './known-schema.js'
 import { momentOf, nowFormOf } from './now.js'
-import { evaluatedOnce } from './once.js'
 import type { Policy } from './policy.js'
 import type { Source } from './source.js'
 import { refuse } from './volatile.js'
@@ -30,30 +29,37 @@ export interface DeterminismContext {
   readonly past?: ConnectionPast
   /** Bounds for the statement after it was rewritten. */
   readonly limits?: PlanLimits
-  /** Rows of an `INSERT … SELECT` that get random values where the table has such defaults. @default 10,000 */
+  /** Rows that get random values where each row needs its own. A statement with more rows fails. @default 10,000 */
   readonly randomRows?: number
+  /** Instead of `randomRows`: as many rows as have values of this size together. */
+  readonly randomGuessBytes?: number | undefined
+  /** More rows for some parts of the statement, by the numbering that `shortageIn` has named. */
+  readonly randomNeeds?: ReadonlyMap<number, number> | undefined
+  /** Leaves `random()` and `randomblob()` to SQLite, for a statement that runs on a copy only. @default false */
+  readonly keepsRandom?: boolean | undefined
+  /** The level of the network: older nodes must be able to use what is stored. @default the newest */
+  readonly level?: number | undefined
 }
 
 /** Largest sum of bytes that `randomblob` calls of one statement are replaced by: they travel as literals. */
 export const RANDOM_BLOB_MAX_BYTES = 64 * 1024
 
-/** The policy for a write, and for reads that stand among writes: one moment, one random value at each place. */
+/** The policy for a write, and for reads that stand among writes: one moment, one random value at each place. Calls that run for
+ * several rows must be gone already. */
 export const writePolicy = (
   source: Source,
   plan: StatementPlan,
   args: SqlArgs | undefined,
-  { nowMs, randomBytes, past = NO_PAST }: DeterminismContext,
+  { nowMs, randomBytes, past = NO_PAST, keepsRandom = false }: DeterminismContext,
 ): Policy => {
   const moment = momentOf(nowMs)
   const values = lazily(() => argumentValues(plan, args))
-  const isOnce = lazily(() => evaluatedOnce(source, plan.verb))
   const parameters = new Map(plan.parameters.uses.map(({ start, parameter }) => [start, parameter]))
   const parameterAt = (token: number): number => parameters.get(source.tokens[token]?.start ?? -1) ?? 0
   const valueAt = (token: number): SqlValue => values()[parameterAt(token) - 1] ?? null
   const written = new Map<number, string>()
   let blobBytes = 0
-  const perCall = (token: number, offset: number, value: () => string): string => {
-    if (!isOnce()(token)) refuse('random values for several rows', RANDOM_HINT, offset)
+  const perCall = (token: number, value: () => string): string => {
     const sql = written.get(token) ?? value()
     written.set(token, sql)
     return sql
@@ -62,10 +68,12 @@ export const writePolicy = (
     now: (keyword) => moment.keywords.get(keyword) ?? moment.timeValue,
     lateNow: () => moment.timeValue,
     // The sum keeps ORDER BY from taking it for a column's number.
-    random: (token, offset) => perCall(token, offset, () => `(0+${integerSql(randomInteger(randomBytes(8)))})`),
+    random: (token) =>
+      keepsRandom ? 'random()' : perCall(token, () => `(0+${integerSql(randomInteger(randomBytes(8)))})`),
     randomBlob: (token, size, offset) =>
-      perCall(token, offset, () => {
+      perCall(token, () => {
         if (size === undefined) return refuse('randomblob() of a size that is no plain number', BLOB_HINT, offset)
+        if (keepsRandom) return `randomblob(${size})`
         const bytes = Math.max(1, size)
         blobBytes += bytes
         if (blobBytes > RANDOM_BLOB_MAX_BYTES) return refuse('randomblob() is too large', BLOB_HINT, offset)
@@ -86,7 +94,6 @@ export const writePolicy = (
   }
 }
 
-const RANDOM_HINT = 'pass random values as parameters, one statement per row; INSERT … VALUES may call random() itself'
 const BLOB_HINT = `write randomblob(16), at most ${RANDOM_BLOB_MAX_BYTES} bytes in a statement, or pass a parameter`
 const CONNECTION_HINT =
   'use it in a transaction behind INSERT … VALUES without OR IGNORE and ON CONFLICT, or take the id from RETURNING'

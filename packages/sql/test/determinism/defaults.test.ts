@@ -275,8 +275,6 @@ describe('elsewhere in a schema such constructs are refused', () => {
     'CREATE TABLE t(a DEFAULT (randomblob(1 + 1)))',
     "CREATE INDEX i ON s(a) WHERE a < date('now')",
     'CREATE INDEX i ON s(a + random())',
-    "CREATE VIEW v AS SELECT datetime('now')",
-    'CREATE VIEW v AS SELECT datetime("now")',
     'CREATE VIEW v AS SELECT random() AS r',
     'CREATE VIEW v AS SELECT changes()',
     'CREATE VIEW v AS SELECT * FROM pragma_page_count',
@@ -285,7 +283,6 @@ describe('elsewhere in a schema such constructs are refused', () => {
     'CREATE TRIGGER r AFTER UPDATE ON s BEGIN UPDATE s SET a = changes(); END',
     'CREATE TRIGGER r AFTER INSERT ON s BEGIN INSERT INTO drawn(a) VALUES (1); END',
     'CREATE TRIGGER r AFTER INSERT ON s BEGIN INSERT INTO drawn(a) SELECT 1 FROM s; END',
-    'CREATE TABLE made AS SELECT random() FROM s',
   ])('%s', (sql) => {
     run('CREATE TABLE s(a, at)')
     run('CREATE TABLE drawn(a, at DEFAULT (random()))')
@@ -313,14 +310,6 @@ describe('elsewhere in a schema such constructs are refused', () => {
     run('DELETE FROM s')
     expect(judge.rows('SELECT * FROM log')).toEqual(plainSqlite.rows('SELECT * FROM log'))
     expect(() => judge.rows("INSERT INTO s VALUES (1, 'now')")).toThrow(/non-deterministic|dbcluster/)
-  })
-
-  test('a time that turns out to be now in a trigger fails, alike everywhere', () => {
-    run('CREATE TABLE s(a)')
-    run('CREATE TABLE log(a)')
-    run('CREATE TRIGGER r AFTER INSERT ON s BEGIN INSERT INTO log VALUES (datetime(NEW.a)); END')
-    expect(() => judge.rows(fixed("INSERT INTO s VALUES ('now')"))).toThrow(/dbcluster volatile/)
-    expect(judge.rows('SELECT * FROM s')).toEqual([])
   })
 })
 

@@ -56,7 +56,7 @@ const shown = (sqlite: Judge): string => String(sqlite.rows("SELECT sql FROM sql
 describe('a trigger or view with guards', () => {
   test.each(DEFINITIONS)('is shown as it was written: %s', (sql) => {
     const text = stored(sql)
-    expect(text).toContain('dbcluster')
+    expect(text).not.toBe(sql)
     expect(originalDefinition(text)).toBe(sql)
     judge.rows(text)
     plainSqlite.rows(sql)
@@ -71,7 +71,7 @@ describe('a trigger or view with guards', () => {
       sqlite.rows('ALTER TABLE "other table" RENAME COLUMN n TO "new column"')
       sqlite.rows('ALTER TABLE log RENAME COLUMN at TO since')
     }
-    expect(shown(judge)).toContain('dbcluster')
+    expect(shown(judge)).not.toBe(shown(plainSqlite))
     expect(originalDefinition(shown(judge))).toBe(shown(plainSqlite))
   })
 

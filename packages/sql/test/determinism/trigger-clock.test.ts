@@ -66,7 +66,8 @@ describe('a trigger reads the clock as SQLite would', () => {
   })
 
   test('also for defaults of the tables that it writes', () => {
-    const text = stored(after('INSERT INTO log (what) VALUES (OLD.text); INSERT INTO log (what) SELECT NEW.text'))
+    const sql = after('INSERT INTO log (what) VALUES (OLD.text); INSERT INTO log (what) SELECT NEW.text')
+    const text = stored(sql)
     replica.rows(text)
     replica.rows(setClock(NOW_MS))
     replica.rows("UPDATE notes SET text = 'b'")
@@ -75,6 +76,6 @@ describe('a trigger reads the clock as SQLite would', () => {
       ['a', at],
       ['b', at],
     ])
-    expect(originalDefinition(text)).toContain('INSERT INTO log (what, "at") VALUES (OLD.text, CURRENT_TIMESTAMP)')
+    expect(originalDefinition(text)).toBe(sql)
   })
 })

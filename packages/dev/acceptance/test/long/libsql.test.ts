@@ -305,7 +305,7 @@ describe.each([
   })
 
   test.each([
-    ['UPDATE purses SET amount = random()', 'BLOCKED'],
+    ['UPDATE purses SET amount = total_changes()', 'BLOCKED'],
     ['UPDATE purses SET amount = ?', 'SQL_INPUT_ERROR'],
     ['UPDATE OR FAIL purses SET amount = 1', 'BLOCKED'],
   ])('when the application goes on after %s', async (refused, code) => {

@@ -88,6 +88,12 @@ export const writeEverything = async (cluster: TestCluster, database: string): P
       'CREATE TRIGGER audit AFTER UPDATE ON later BEGIN INSERT INTO log(what, at) VALUES (NEW.v, datetime(NEW.made)); END',
     ],
     ['UPDATE later SET v = abs(v) + 1'],
+    ['INSERT INTO r(v) SELECT hex(randomblob(4)) FROM r ORDER BY random()'],
+    ['UPDATE r SET w = random() WHERE random() > 0'],
+    ['INSERT INTO d(v) VALUES (3), (5) ON CONFLICT (v) DO UPDATE SET c3 = random()'],
+    ["CREATE VIEW clock AS SELECT datetime('now', 'subsec') AS at"],
+    ['CREATE TABLE drawn AS SELECT random() AS v, clock.at FROM r, clock'],
+    ['DELETE FROM drawn WHERE random() > 0'],
     ["DELETE FROM log WHERE at > datetime('now', '+1 day') RETURNING datetime('now')"],
   ])
   await cluster.ask(next(), {
@@ -110,14 +116,6 @@ export const writeEverything = async (cluster: TestCluster, database: string): P
 
 /** What no single value can stand for: refused, with what is done before it. */
 export const REFUSED: readonly string[] = [
-  'INSERT INTO r(v) SELECT random() FROM s',
-  'INSERT INTO r(v) SELECT id FROM s ORDER BY random() LIMIT 1',
-  'INSERT INTO r(v) SELECT hex(randomblob(4)) FROM s',
-  'UPDATE r SET w = random()',
-  'UPDATE r SET w = randomblob(4) WHERE id = 1',
-  'DELETE FROM r WHERE random() > 0',
-  'INSERT INTO d(v) VALUES (6), (7) ON CONFLICT (v) DO UPDATE SET c0 = random()',
-  'CREATE TABLE n AS SELECT random() AS v FROM s',
   'INSERT INTO r(v) VALUES (randomblob(abs(4)))',
   'INSERT INTO r(v) VALUES (randomblob(1000000))',
   'INSERT INTO r(v) VALUES (last_insert_rowid())',
@@ -135,7 +133,7 @@ export const REFUSED: readonly string[] = [
   'INSERT INTO r(v) SELECT * FROM pragma_freelist_count',
   'INSERT INTO r(id) VALUES (9223372036854775807)',
   'UPDATE r SET id = 0x7fffffffffffffff WHERE id = 1',
-  "CREATE VIEW n AS SELECT datetime('now')",
+  'UPDATE r SET w = 1 RETURNING random()',
   'CREATE VIEW n AS SELECT random()',
   'CREATE TRIGGER n AFTER DELETE ON r BEGIN INSERT INTO log(at) VALUES (random()); END',
   'CREATE TRIGGER n AFTER DELETE ON r BEGIN INSERT INTO log(at) VALUES (changes()); END',

@@ -90,7 +90,7 @@ const statementOf = (step: Step, id: number, at: number): InStatement => {
     case 'violate':
       return { sql: 'INSERT INTO marks (id, step) VALUES (?, ?), (?, NULL)', args: [id, at, id] }
     case 'refused':
-      return 'UPDATE marks SET step = random()'
+      return 'UPDATE marks SET step = total_changes()'
     case 'abort':
       return { sql: 'INSERT OR ROLLBACK INTO marks (id, step) VALUES (?, NULL)', args: [id] }
   }

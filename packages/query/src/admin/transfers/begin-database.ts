@@ -122,7 +122,7 @@ const COPIES_MAX = 3
  * @throws DbClusterError `REQUEST_TOO_LARGE`, `DISK_FULL` before anything is sent, if the size is known
  */
 export const receiveUpload = async (
-  { admission, copies, transfersDirectory }: AdminNode,
+  { admission, copies, coordinator, transfersDirectory }: AdminNode,
   { database, bytes = 0, ...given }: ImportSettings & { readonly database: string; readonly bytes?: number },
 ): Promise<FetchSeed> => {
   checkImportSize(bytes, admission.importMaxBytes)
@@ -135,7 +135,7 @@ export const receiveUpload = async (
     report({ phase: 'loading', bytes: size })
     await checkFreeSpace(directory, (COPIES_MAX - 1) * size)
     const found = await copies.loadCopy(
-      { from, to, settings: importSettingsOf(given), defaultTable: database },
+      { from, to, settings: importSettingsOf(given), defaultTable: database, level: coordinator.level },
       { signal, onProgress: (progress) => report({ ...progress, bytes: size }) },
     )
     await rm(from)

@@ -2,18 +2,16 @@ import {
   type Consistency,
   type DataOperation,
   type DbClusterError,
-  type JsonRows,
-  type RowsResult,
-  type SqlValue,
   toDbClusterError,
   valuesOf,
 } from '@dbcluster/protocol'
 import type { ReadStatement } from '@dbcluster/reader'
 import { assertionSql } from '@dbcluster/rqlite'
-import { decodeDefault, originalDefinition } from '@dbcluster/sql'
+import { readsCatalog } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import type { QueryLimits } from '../components.js'
 import { batchResult, type StatementOutcome, transactionResult } from '../results.js'
+import { asWritten, withCatalogAsWritten } from './as-written.js'
 import type { ReadSource, RowsOutcome } from './read.js'
 import { readStatement } from './read-statement.js'
 import { readSchema } from './schema.js'
@@ -62,7 +60,22 @@ export const answerRead = async (source: ReadSource, request: ReadRequest): Prom
 }
 
 /** Runs a client's reads. @returns the outcome of each, up to the one that stopped them; undefined if the source cannot give the rows */
-export const readChecked = async (
+export const readChecked: typeof readStored = (source, checked, options) =>
+  (checked.some(({ plan }) => readsCatalog(plan)) ? readCatalog : readStored)(source, checked, options)
+
+/** Tools that read the schema see it as its owner wrote it. */
+const readCatalog: typeof readStored = async (source, checked, options) => {
+  const statements = await withCatalogAsWritten(source, checked)
+  const outcomes = statements && (await readStored(source, statements, options))
+  return outcomes?.map((outcome, at) => {
+    const plan = checked[at]?.plan
+    if ('error' in outcome || plan === undefined || !readsCatalog(plan)) return outcome
+    const { rows, ...rest } = valuesOf(outcome)
+    return { ...rest, rows: asWritten(rows) }
+  })
+}
+
+const readStored = async (
   source: ReadSource,
   checked: readonly CheckedStatement[],
   { stopsAtFailure, withObjects = false }: { readonly stopsAtFailure: boolean; readonly withObjects?: boolean },
@@ -75,7 +88,7 @@ export const readChecked = async (
   const outcomes: RowsOutcome[] = []
   let next = 0
   for (const statement of bound) {
-    const outcome = isAccepted(statement) ? asWritten(statement, found[next++]) : statement
+    const outcome = isAccepted(statement) ? found[next++] : statement
     if (outcome === undefined) break
     outcomes.push(outcome)
     if (stopsAtFailure && 'error' in outcome) break
@@ -107,16 +120,3 @@ const boundOrRefused = (checked: CheckedStatement, withObjects: boolean): Bound 
     return { error: toDbClusterError(error) }
   }
 }
-
-/** Reads whose rows may hold the text of a schema. */
-const SHOWS_SCHEMA = /pragma|sqlite_(?:schema|master)/i
-
-/** Tools that read the schema see defaults as their owner wrote them, not in their stored form. */
-const asWritten = ({ sql }: ReadStatement, outcome: RowsOutcome | undefined): RowsOutcome | undefined => {
-  if (outcome === undefined || 'error' in outcome || !SHOWS_SCHEMA.test(sql)) return outcome
-  const { rows, ...rest } = valuesOf(outcome satisfies JsonRows | RowsResult)
-  return { ...rest, rows: rows.map((row) => row.map(original)) }
-}
-
-const original = (value: SqlValue): SqlValue =>
-  typeof value === 'string' ? originalDefinition(decodeDefault(value)) : value

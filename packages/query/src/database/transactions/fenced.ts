@@ -11,12 +11,9 @@ import {
   type PlannedStatement,
   type SentResult,
   type SentStatement,
+  UNDO,
   writeUnits,
 } from '../writes/write-units.js'
-
-/** The last statement of a trial. It fails, and so rolls back everything before it. */
-const UNDO_MARKER = 'dbcluster only tried this'
-const UNDO: RqliteStatement = { sql: `SELECT json_extract('{}','${UNDO_MARKER}')` }
 
 /** The outcomes of statements, up to the first failure. */
 export interface FencedOutcome {

@@ -1,43 +1,23 @@
-import { randomBytes } from 'node:crypto'
-import { LIMITS } from '@dbcluster/protocol'
-import {
-  afterDefinition,
-  checkReferences,
-  isRead,
-  type KnownSchema,
-  makeDeterministic,
-  markerIn,
-  NO_PAST,
-  needsKnownSchema,
-  pastAfter,
-  RANDOM_ROWS_MAX,
-  surelyInserts,
-} from '@dbcluster/sql'
+import type { DbClusterError } from '@dbcluster/protocol'
+import { isRead, markerIn, readsCatalog } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import type { Execution } from '../execution.js'
-import { atStatement, explainMarker, readFailure } from '../failures.js'
+import { explainMarker } from '../failures.js'
+import { asWritten } from '../reads/as-written.js'
 import type { StatementOutcome } from '../results.js'
 import { isForOtherSchema } from './did-not-compile.js'
-import { knownSchema } from './known-schema.js'
+import { plainly } from './exact-rows.js'
+import { Rewriter, type WriteOptions } from './rewriter.js'
+import { UNDO, writeUnits } from './write-units.js'
 
-const NOTHING_KNOWN: KnownSchema = new Map()
+export type { WriteOptions } from './rewriter.js'
 
-/** What a statement may grow to when values are written into it: an `INSERT` of many rows gets one for each. */
-const REWRITTEN_LIMITS = { sqlMaxBytes: 4 * LIMITS.sqlBytes }
-
-/** Rows of an `INSERT … SELECT` that have random values ready at first: few, since these travel with the statement. */
-const RANDOM_ROWS = 100
-
-/** How statements are sent. */
-export interface WriteOptions {
-  readonly transaction: boolean
-  /** Whether all of them may be sent again in another form: they are a transaction, or there is only one. */
-  readonly repeatable: boolean
-}
+/** Attempts of one request. Each gets further than the one before; a few are usual for thousands of random values. */
+const ATTEMPTS_MAX = 100
 
 /**
  * Sends statements in a form that has the same effect on every replica and at every replay. If a statement fails because the
- * schema has changed since its rewrite, it is rewritten and sent once more.
+ * schema has changed since its rewrite, or because it needs more random values, it is rewritten and sent again.
  * @throws DbClusterError `NONDETERMINISTIC_SQL` and others, with `statementIndex`
  */
 export const deterministically = async (
@@ -46,52 +26,73 @@ export const deterministically = async (
   options: WriteOptions,
   send: (statements: readonly CheckedStatement[]) => Promise<readonly StatementOutcome[]>,
 ): Promise<readonly StatementOutcome[]> => {
-  const first = await rewritten(execution, statements, options, options.repeatable ? RANDOM_ROWS : RANDOM_ROWS_MAX)
-  const outcomes = await send(first)
-  if (!options.repeatable || !outcomes.some(isStale)) return outcomes.map(explained)
-  const second = await rewritten(execution, statements, options, RANDOM_ROWS_MAX)
-  if (second.every(({ plan }, index) => plan.sql === first[index]?.plan.sql)) return outcomes.map(explained)
-  return (await send(second)).map(explained)
-}
-
-const rewritten = async (
-  execution: Execution,
-  statements: readonly CheckedStatement[],
-  { transaction }: WriteOptions,
-  randomRows: number,
-): Promise<readonly CheckedStatement[]> => {
-  // Nothing enters a replica's state by reads alone.
-  if (statements.every(({ plan }) => isRead(plan))) return statements
-  let schema = await schemaFor(execution, statements)
-  let past = NO_PAST
-  return statements.map((statement, index) =>
-    atStatement(index, () => {
-      // Outside of a transaction nothing depends on whether a read fails.
-      if (isRead(statement.plan) && !transaction) return statement
-      const moment = statement.moment?.() ?? { nowMs: Date.now(), randomBytes }
-      const context = { schema, past, limits: REWRITTEN_LIMITS, randomRows, ...moment }
-      const plan = makeDeterministic(statement.plan, statement.args, context)
-      if (transaction) past = pastAfter(past, plan, schema)
-      const setsRowid = surelyInserts(plan, schema)
-      const check = execution.foreignKeys ? checkReferences(plan, schema) : undefined
-      schema = afterDefinition(schema, plan)
-      return Object.assign({}, statement, { plan, setsRowid, check })
-    }),
-  )
-}
-
-const schemaFor = async (execution: Execution, statements: readonly CheckedStatement[]): Promise<KnownSchema> => {
-  if (!statements.some(({ plan, args }) => needsKnownSchema(plan, args))) return NOTHING_KNOWN
-  try {
-    return await knownSchema(execution)
-  } catch (error) {
-    throw readFailure(error, execution.deadline)
+  const rewriter = new Rewriter(execution, statements, options)
+  let sent = await rewriter.rewrite()
+  if (!options.repeatable && options.onCopy !== true && sent.some(isGuess))
+    sent = await tried(execution, rewriter, sent)
+  let outcomes = await send(sent)
+  for (let attempts = 1; options.repeatable && attempts < ATTEMPTS_MAX; attempts += 1) {
+    const failure = firstFailure(outcomes)
+    if (failure === undefined) break
+    const { at, error } = failure
+    const hasLearned = isGuess(sent[at]) && rewriter.learn(at, error)
+    if (!hasLearned && (attempts > 1 || !isStale(error))) break
+    const next = await rewriter.rewrite()
+    if (next.every((one, index) => isSame(one, sent[index]))) break
+    sent = next
+    outcomes = await send(sent)
   }
+  return outcomes.map((outcome, at) => shown(outcome, statements[at]))
 }
 
-const isStale = (outcome: StatementOutcome): boolean =>
-  isForOtherSchema(outcome) ||
-  ('error' in outcome && ['default', 'rows'].includes(markerIn(outcome.error.message) ?? ''))
+/**
+ * A batch cannot be sent again. So its guesses are checked first, in a transaction that is rolled back.
+ * @returns the statements with better guesses
+ */
+const tried = async (
+  { database, deadline, viaFollower }: Execution,
+  rewriter: Rewriter,
+  first: readonly CheckedStatement[],
+): Promise<readonly CheckedStatement[]> => {
+  let statements = first
+  /** The writes up to the last guess, except those that fail for reasons of their own. */
+  let indexes = [...first.keys()]
+    .slice(0, first.findLastIndex(isGuess) + 1)
+    .filter((at) => !isRead((first[at] as CheckedStatement).plan))
+  for (let attempts = 0; attempts < ATTEMPTS_MAX && indexes.some((at) => isGuess(statements[at])); attempts += 1) {
+    const units = writeUnits(plainly(indexes.flatMap((at) => statements[at] ?? [])), true, true)
+    const call = { deadline, viaFollower, transaction: true, returnsRows: true }
+    const results = await database.commit([...units.statements, UNDO], call)
+    const failure = firstFailure(units.collect(results.slice(0, units.statements.length)))
+    if (failure === undefined) break
+    const at = indexes[failure.at] ?? 0
+    if (isGuess(statements[at]) && rewriter.learn(at, failure.error)) statements = await rewriter.rewrite()
+    else indexes = indexes.filter((index) => index !== at)
+  }
+  return statements
+}
 
-const explained = (outcome: StatementOutcome): StatementOutcome =>
-  'error' in outcome ? { error: explainMarker(outcome.error) } : outcome
+/** Whether a statement fails if the node has guessed wrong. */
+const isGuess = (statement: CheckedStatement | undefined): boolean =>
+  (statement?.drawnBytes ?? 0) > 0 || (statement?.after?.length ?? 0) > 0
+
+const isSame = (one: CheckedStatement, other: CheckedStatement | undefined): boolean =>
+  one.plan.sql === other?.plan.sql && one.after?.join() === other.after?.join()
+
+const firstFailure = (
+  outcomes: readonly StatementOutcome[],
+): { readonly at: number; readonly error: DbClusterError } | undefined => {
+  const at = outcomes.findIndex((outcome) => 'error' in outcome)
+  const outcome = outcomes[at]
+  return outcome !== undefined && 'error' in outcome ? { at, error: outcome.error } : undefined
+}
+
+const isStale = (error: DbClusterError): boolean => isForOtherSchema({ error }) || markerIn(error.message) === 'default'
+
+/** Takes the node's own texts out of errors and rows. */
+const shown = (outcome: StatementOutcome, statement: CheckedStatement | undefined): StatementOutcome => {
+  if ('error' in outcome) return { error: explainMarker(outcome.error) }
+  const { rows } = outcome.result
+  if (rows === undefined || statement === undefined || !readsCatalog(statement.plan)) return outcome
+  return { result: { ...outcome.result, rows: asWritten(rows) } }
+}

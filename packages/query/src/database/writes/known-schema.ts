@@ -8,12 +8,11 @@ import { readForWrite } from '../reads/read-for-write.js'
 /** Time limit of one lookup. */
 const READ_LIMIT_MS = 5_000
 
-const TABLES_AND_TRIGGERS = `SELECT type, name, tbl_name, sql FROM sqlite_schema
-  WHERE type IN ('table', 'trigger') AND sql IS NOT NULL`
+const DEFINITIONS = 'SELECT type, name, tbl_name, sql FROM sqlite_schema WHERE sql IS NOT NULL ORDER BY rowid'
 
-/** The tables and triggers, as the leader has them. @throws DbClusterError `NOT_LEADER`, and why the schema cannot be read */
+/** The schema, as the leader has it. @throws DbClusterError `NOT_LEADER`, and why the schema cannot be read */
 export const knownSchema = (execution: Execution): Promise<KnownSchema> =>
-  lookUp(execution, { sql: TABLES_AND_TRIGGERS, params: [] }, ({ rows }) => {
+  lookUp(execution, { sql: DEFINITIONS, params: [] }, ({ rows }) => {
     const texts = rows.map((row) => row.map(String))
     return knownSchemaOf(texts.map(([type = '', name = '', table = '', sql = '']) => ({ type, name, table, sql })))
   })

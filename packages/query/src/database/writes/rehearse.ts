@@ -3,7 +3,7 @@ import { mkdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { isDbClusterError, splitInternalName } from '@dbcluster/protocol'
 import { statementError } from '@dbcluster/rqlite'
-import { withLiterals } from '@dbcluster/sql'
+import { markerIn, withLiterals } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import type { DatabaseComponents } from '../components.js'
 import { copyFile } from '../copy-file.js'
@@ -23,7 +23,7 @@ const RUNNING_MAX = 8
 const WAIT_POLL_MS = 50
 
 /** The copy is of no use afterwards. */
-const ONCE = { transaction: true, repeatable: false }
+const ONCE = { transaction: true, repeatable: false, onCopy: true }
 
 type Components = Pick<DatabaseComponents, 'copies' | 'replicas' | 'transfersDirectory'>
 
@@ -109,7 +109,8 @@ export class Rehearsals {
     const { statements, deadline, foreignKeys } = execution
     const { resultRowsMax: rowsMax, resultBytesMax: bytesMax } = execution.limits
     return deterministically(execution, statements, ONCE, async (rewritten) => {
-      const texts = rewritten.map(({ plan, args }) => withLiterals(plan, args))
+      const parts = rewritten.map(({ plan, args, after = [] }) => [withLiterals(plan, args), ...after])
+      const texts = parts.flat()
       // A batch goes on after a failure, and rqlited's SQLite may accept what this one refuses.
       const about = { copy, statements: texts, foreignKeys, goesOn: !failsEarly, limits: { rowsMax, bytesMax } }
       const { failed, isTooLarge } = await this.#components.copies.rehearse(about, { signal: deadline.signal })
@@ -119,8 +120,10 @@ export class Rehearsals {
           false,
         )
       }
-      if (failed === undefined) return []
-      const before = statements.slice(0, failed.at).map(() => ({ result: { rowsAffected: 0, lastInsertId: 0 } }))
+      // A wrong guess about triggers is corrected when the statements go to rqlited.
+      if (failed === undefined || markerIn(failed.message) === 'triggers') return []
+      const index = parts.flatMap((part, at) => part.map(() => at))[failed.at]
+      const before = statements.slice(0, index).map(() => ({ result: { rowsAffected: 0, lastInsertId: 0 } }))
       return [...before, { error: statementError(failed.message, 0) }]
     })
   }

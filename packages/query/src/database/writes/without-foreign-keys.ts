@@ -66,8 +66,8 @@ export const runWithoutForeignKeys = async (
   // A statement that was tried before keeps its time.
   const clocks = statements.map(({ moment }, at) => moment?.().nowMs ?? nowMs + at)
   const texts = statements.map(
-    ({ plan, args, changed }, at) =>
-      `${setClock(clocks[at] ?? nowMs)};${withLiterals(plan, args)}\n;INSERT INTO ${NOTES} VALUES (${at}, ${changesOf(changed)}, last_insert_rowid())`,
+    ({ plan, args, changed, after = [] }, at) =>
+      `${setClock(clocks[at] ?? nowMs)};${[withLiterals(plan, args), ...after].join('\n;')}\n;INSERT INTO ${NOTES} VALUES (${at}, ${changesOf(changed)}, last_insert_rowid())`,
   )
   // rqlite checks the first statement of a text. If that only reads, it runs the last one alone.
   const first = `DELETE FROM ${NOTES};${SEAL_GUARD};${BEGIN_WRITE.sql};${check}`

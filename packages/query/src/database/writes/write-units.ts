@@ -23,6 +23,9 @@ const FORGET_ID: RqliteStatement = { sql: 'REPLACE INTO temp._dbcluster_insert V
 const CHECK = 'REPLACE INTO temp._dbcluster_insert'
 const COUNTS: RqliteStatement = { sql: 'SELECT changes(), last_insert_rowid()' }
 
+/** The last statement of a trial. It fails, and so rolls back everything before it. */
+export const UNDO: RqliteStatement = { sql: "SELECT json_extract('{}','dbcluster only tried this')" }
+
 /** What a transaction fails with when a statement changes more or fewer rows than when it was tried; SQLite quotes it back. */
 export const DIFFERS_MARKER = 'dbcluster tried it with another result'
 
@@ -94,25 +97,27 @@ export const writeUnits = (
   const push = (statement: RqliteStatement): number => statements.push(statement) - 1
   const beganAtMs = Date.now()
   let clock = ''
-  /** For triggers. */
-  const setTime = ({ plan, moment }: PlannedStatement): void => {
-    if (plan.kind !== 'write') return
+  /** For triggers and views. */
+  const setTime = ({ moment }: PlannedStatement): void => {
     const sql = setClock(moment?.().nowMs ?? beganAtMs)
     if (sql !== clock) push({ sql })
     clock = sql
   }
-  const units = planned.map((one): Unit => {
+  const forgets = forgetsId(planned)
+  const units = planned.map((one, index): Unit => {
     const { plan, bound } = one
     const check = checkOf(one)
     const asQuery = returnsRows && (transaction || plan.returning)
     const as = (statement: RqliteStatement): RqliteStatement =>
       asQuery ? { ...statement, sql: `${AS_QUERY}${statement.sql}` } : statement
     setTime(one)
-    if (mayKeepOldId(one)) push(FORGET_ID)
+    if (forgets(index)) push(FORGET_ID)
     if (check !== undefined && transaction) push(as({ sql: check }))
-    // Outside of a transaction, only statements of the same text stop with one that fails.
-    const isOneText = check !== undefined && !transaction
-    const at = push(isOneText ? { ...bound, sql: `${CHECK} ${check};${bound.sql}` } : as(bound))
+    const after = one.after ?? []
+    const isOneText = !transaction && (check !== undefined || after.length > 0)
+    const at = push(isOneText ? { ...bound, sql: oneText(check, bound.sql, after) } : as(bound))
+    // ROLLBACK has an effect only if the text has failed.
+    for (const sql of isOneText && after.length > 0 ? ['ROLLBACK'] : after) push(as({ sql }))
     const countsAt =
       asQuery && plan.kind === 'write' && one.counts === undefined
         ? push(one.changed === undefined ? COUNTS : countsOfTried(one.changed))
@@ -125,6 +130,24 @@ export const writeUnits = (
     returnsRows,
     collect: (results) => (transaction ? untilFailed(units, results) : units.map((unit) => outcomeOf(unit, results))),
   }
+}
+
+/** Outside of a transaction, only statements of the same text stop with one that fails. */
+const oneText = (check: string | undefined, sql: string, after: readonly string[]): string => {
+  const first = check === undefined ? TEMPORARY.sql : `${CHECK} ${check}`
+  return after.length === 0 ? `${first};${sql}` : `${first};BEGIN IMMEDIATE;${sql}\n;${after.join(';')};COMMIT`
+}
+
+/**
+ * Whether the statement at an index gets {@link FORGET_ID}. An id of the same request stays if a later statement asks for it: in
+ * SQLite, an insert that adds no row leaves last_insert_rowid() as it is.
+ */
+const forgetsId = (planned: readonly PlannedStatement[]): ((index: number) => boolean) => {
+  const first = planned.findIndex(
+    ({ plan, setsRowid }) => setsRowid === true || (plan.isInsert && !PAST.test(plan.sql)),
+  )
+  const lastUse = planned.length > 2 ? planned.findLastIndex(({ plan }) => /last_insert_rowid/i.test(plan.sql)) : -1
+  return (index) => mayKeepOldId(planned[index] as PlannedStatement) && (index <= first || index > lastUse)
 }
 
 /** The query that comes before a statement, and fails if the statement must not run. */

@@ -25,7 +25,7 @@ export const DUMP = `SELECT json_array(
 export const REFUSED = [
   "ATTACH 'other' AS other",
   'UPDATE accounts SET amount = ?',
-  'UPDATE accounts SET amount = abs(random()) % 10',
+  'UPDATE accounts SET amount = total_changes()',
 ]
 
 /** The ways into the cluster. */

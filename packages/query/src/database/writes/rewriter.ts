@@ -1,0 +1,128 @@
+import { randomBytes } from 'node:crypto'
+import { DbClusterError, LIMITS } from '@dbcluster/protocol'
+import {
+  checkReferences,
+  deterministicStatement,
+  isRead,
+  type KnownSchema,
+  NO_PAST,
+  needsKnownSchema,
+  pastAfter,
+  RANDOM_ROWS_MAX_BYTES,
+  redefine,
+  type StatementPlan,
+  surelyInserts,
+  usesCatalogTexts,
+  withOriginalTexts,
+} from '@dbcluster/sql'
+import type { CheckedStatement } from '../check-statements.js'
+import type { Execution } from '../execution.js'
+import { atStatement, readFailure } from '../failures.js'
+import { knownSchema } from './known-schema.js'
+import { Lessons } from './lessons.js'
+
+const NOTHING_KNOWN: KnownSchema = new Map()
+
+/** What a statement may grow to when values are written into it: an `INSERT` of many rows gets one for each. */
+const limits = { sqlMaxBytes: 4 * LIMITS.sqlBytes }
+
+/** Random values for the rows of all statements of a request. They are part of its entry in the Raft log. */
+const REQUEST_RANDOM_MAX_BYTES = 2 * RANDOM_ROWS_MAX_BYTES
+
+/** How statements are sent. */
+export interface WriteOptions {
+  readonly transaction: boolean
+  /** Whether all of them may be sent again in another form: they are a transaction, or there is only one. */
+  readonly repeatable: boolean
+  /** They run on a copy only, which may draw its own random values. @default false */
+  readonly onCopy?: boolean
+}
+
+/** Gives the statements of one request the form that has the same effect on every replica and at every replay. */
+export class Rewriter {
+  readonly #execution: Execution
+  readonly #statements: readonly CheckedStatement[]
+  readonly #options: WriteOptions
+  /** By index. Most statements never need any. */
+  readonly #lessons: Lessons[] = []
+  #failures = 0
+
+  constructor(execution: Execution, statements: readonly CheckedStatement[], options: WriteOptions) {
+    this.#execution = execution
+    this.#statements = statements
+    this.#options = options
+  }
+
+  /** @returns whether the failure of a statement has shown how to rewrite it better */
+  learn(index: number, error: DbClusterError): boolean {
+    const isNew = this.#lessonsOf(index).learn(error)
+    if (isNew) this.#failures += 1
+    return isNew
+  }
+
+  /** One statement for each of the request. @throws DbClusterError `NONDETERMINISTIC_SQL` and others, with `statementIndex` */
+  async rewrite(): Promise<readonly CheckedStatement[]> {
+    const statements = this.#statements
+    const { transaction, onCopy: keepsRandom } = this.#options
+    const { level, foreignKeys } = this.#execution
+    // Nothing enters a replica's state by reads alone. Outside of a transaction, nothing depends on whether a read fails.
+    const fixesReads = transaction && statements.some(({ plan }) => !isRead(plan))
+    const isFixed = ({ plan }: CheckedStatement): boolean => fixesReads || !isRead(plan)
+    const needsSchema = (one: CheckedStatement): boolean =>
+      (isFixed(one) && needsKnownSchema(one.plan, one.args)) || usesCatalogTexts(one.plan)
+    let schema = statements.some(needsSchema) ? await this.#schema() : NOTHING_KNOWN
+    let past = NO_PAST
+    let drawn = 0
+    const drawing = statements.filter(({ plan }) => mayDraw(plan)).length
+    return statements.map((statement, index) =>
+      atStatement(index, () => {
+        const shown = (plan: StatementPlan): StatementPlan =>
+          usesCatalogTexts(plan)
+            ? withOriginalTexts(plan, schema.definitions?.map(({ sql }) => sql) ?? [], limits)
+            : plan
+        if (!isFixed(statement)) return Object.assign({}, statement, { plan: shown(statement.plan) })
+        const lessons = mayDraw(statement.plan) ? this.#lessonsOf(index) : undefined
+        lessons?.guess(this.#failures, drawing)
+        const { randomNeeds, randomGuessBytes, triggers } = lessons ?? {}
+        const moment = statement.moment?.() ?? { nowMs: Date.now(), randomBytes }
+        const context = { schema, past, limits, level, keepsRandom, randomNeeds, randomGuessBytes, ...moment }
+        const made = deterministicStatement(statement.plan, statement.args, context)
+        drawn += made.randomBytes
+        if (drawn > REQUEST_RANDOM_MAX_BYTES) throw tooRandom()
+        const plan = shown(made.plan)
+        if (transaction) past = pastAfter(past, plan, schema)
+        const setsRowid = surelyInserts(plan, schema)
+        const check = foreignKeys ? checkReferences(plan, schema) : undefined
+        const redefined = plan.kind === 'ddl' ? redefine(schema, plan, { triggers, limits }) : undefined
+        schema = redefined?.schema ?? schema
+        const after = redefined?.after
+        const { args, randomBytes: drawnBytes } = made
+        return Object.assign({}, statement, { plan, args, setsRowid, check, after, drawnBytes })
+      }),
+    )
+  }
+
+  #lessonsOf(index: number): Lessons {
+    this.#lessons[index] ??= this.#statements[index]?.moment?.().lessons ?? new Lessons()
+    return this.#lessons[index]
+  }
+
+  async #schema(): Promise<KnownSchema> {
+    try {
+      return await knownSchema(this.#execution)
+    } catch (error) {
+      throw readFailure(error, this.#execution.deadline)
+    }
+  }
+}
+
+/** False for the usual writes, which need no guess. An `INSERT … SELECT` may omit a column with a random default. */
+const mayDraw = ({ kind, isInsert, computed, sql }: StatementPlan): boolean =>
+  kind === 'ddl' || (isInsert && computed.length > 0) || /random/i.test(sql)
+
+const tooRandom = (): DbClusterError =>
+  new DbClusterError(
+    'NONDETERMINISTIC_SQL',
+    `the rows of the request need more than ${REQUEST_RANDOM_MAX_BYTES / 2 ** 20} MiB of random values`,
+    { hint: 'divide its statements among several requests' },
+  )

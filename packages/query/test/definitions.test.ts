@@ -1,0 +1,199 @@
+import { setTimeout as pause } from 'node:timers/promises'
+import type { InteractResult, RowsResult, SqlValue, StatementResult, WriteResult } from '@dbcluster/protocol'
+import type { Trial } from '@dbcluster/reader'
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
+import { startReplica, type TestReplica } from './support/rqlited.js'
+import { createWorld, recordOf, testReader, type World } from './support/world.js'
+
+let rqlited: TestReplica
+let world: World
+beforeAll(async () => {
+  rqlited = await startReplica()
+  const reader = testReader()
+  // The process for copies must have started.
+  for (let trial: Trial | undefined; trial === undefined; trial?.drop()) {
+    trial = await reader.copy(rqlited.replica.file, true)
+    await pause(20)
+  }
+  world = createWorld({ replicas: { app_users: rqlited.replica }, records: [recordOf('app_users')], reader })
+})
+afterAll(async () => {
+  await world.service.drain()
+  await rqlited.stop()
+})
+beforeEach(async () => {
+  const objects = await read("SELECT type, name FROM sqlite_schema WHERE type IN ('table', 'view')")
+  await transaction(
+    ...objects.map(([type, name]) => `DROP ${type} ${name}`),
+    'CREATE TABLE t(id INTEGER PRIMARY KEY, v)',
+  )
+})
+
+const database = 'users'
+const statementsOf = (texts: readonly string[]) => texts.map((sql) => ({ sql }))
+const execute = (sql: string, args: SqlValue[] = []): Promise<WriteResult> =>
+  world.result({ op: 'execute', database, statement: { sql, args } })
+const read = async (sql: string): Promise<RowsResult['rows']> =>
+  (await world.result<RowsResult>({ op: 'query', database, statement: { sql } })).rows
+const together = async (operation: object, texts: readonly string[]): Promise<readonly StatementResult[]> =>
+  (
+    await world.result<{ results: StatementResult[] }>({
+      database,
+      statements: statementsOf(texts),
+      ...operation,
+    } as never)
+  ).results
+const transaction = (...texts: string[]) => together({ op: 'transaction' }, texts)
+
+type Way = (...texts: string[]) => Promise<readonly StatementResult[]>
+
+const alone: Way = async (...texts) => {
+  const results: WriteResult[] = []
+  for (const sql of texts) results.push(await execute(sql))
+  return results
+}
+const batch: Way = async (...texts) => {
+  const results = await together({ op: 'batch' }, texts)
+  for (const result of results) if ('error' in result) throw result.error
+  return results
+}
+/** One request for each statement, and one for the commit. */
+const open: Way = async (...texts) => {
+  const results: WriteResult[] = []
+  let answer: InteractResult | undefined
+  for (const statements of [...statementsOf(texts).map((one) => [one]), []]) {
+    const own = {
+      ...(answer && { transaction: answer.transaction }),
+      ...(statements.length === 0 && { end: 'commit' }),
+    }
+    answer = await world.result<InteractResult>({ op: 'interact', database, statements, ...own } as never)
+    if (answer.failure !== undefined) throw answer.failure
+    results.push(...answer.results)
+  }
+  return results
+}
+const migration: Way = (...texts) => together({ op: 'transaction', foreignKeys: false }, texts)
+
+const WITH_ROWS = Object.entries({ alone, batch, transaction, open })
+const WAYS = [...WITH_ROWS, ['migration', migration] as [string, Way]]
+
+const lastRows = (results: readonly StatementResult[]): unknown => (results.at(-1) as WriteResult).rows
+const fill = (rows: number): string =>
+  `INSERT INTO t(id) SELECT 3 * key FROM json_each('[' || replace(hex(zeroblob(${rows - 1})), '00', '0,') || '0]')`
+
+describe.each(WAYS)('%s', (_, send) => {
+  test('each row gets its own random value, however many there are', async () => {
+    await send(
+      'UPDATE t SET v = randomblob(16)',
+      fill(700),
+      "UPDATE t SET v = hex(randomblob(6)) || substr('89ab', abs(random()) % 4 + 1, 1)",
+      'CREATE TABLE made AS SELECT id, random() AS v FROM t ORDER BY random() LIMIT 500',
+      'INSERT INTO t(id) SELECT id FROM made WHERE true ON CONFLICT (id) DO UPDATE SET v = randomblob(8)',
+    )
+    expect(await read('SELECT typeof(v), count(DISTINCT v) FROM t GROUP BY 1')).toEqual([
+      ['blob', 500],
+      ['text', 200],
+    ])
+    expect(await read('SELECT count(DISTINCT v) FROM made')).toEqual([[500]])
+  })
+
+  test('a trigger follows the defaults of the table that it writes', async () => {
+    await send(
+      'CREATE TRIGGER g AFTER INSERT ON t BEGIN INSERT INTO audit(v) VALUES (new.v); END',
+      'CREATE TABLE audit(v, at DEFAULT CURRENT_TIMESTAMP)',
+      // Only SQLite knows which v of the trigger this renames.
+      'ALTER TABLE t RENAME v TO w',
+      'DROP TABLE audit',
+      'CREATE TABLE audit(v, at INTEGER DEFAULT (unixepoch()))',
+      'INSERT INTO t(w) VALUES (7)',
+    )
+    expect(await read('SELECT v, typeof(at), abs(at - unixepoch()) < 600 FROM audit')).toEqual([[7, 'integer', 1]])
+    expect(await read("SELECT sql FROM sqlite_schema WHERE name = 'g'")).toEqual([
+      ['CREATE TRIGGER g AFTER INSERT ON t BEGIN INSERT INTO audit(v) VALUES (new.w); END'],
+    ])
+  })
+
+  test('writes read the time of their request in a view, and reads their own', async () => {
+    await execute("CREATE VIEW clock AS SELECT unixepoch('now', 'subsec') AS now")
+    await rqlited.replica.client.execute([{ sql: 'PRAGMA journal_size_limit=1000000000000' }])
+    await send('CREATE TABLE made AS SELECT now FROM clock', 'INSERT INTO made SELECT now FROM clock')
+    expect(await read('SELECT clock.now - made.now BETWEEN 0 AND 600 FROM made, clock')).toEqual([[1], [1]])
+  })
+})
+
+describe.each(WITH_ROWS)('%s', (_, send) => {
+  const TABLE = "CREATE TABLE s(a DEFAULT (datetime('now')))"
+  const TRIGGER = 'CREATE TRIGGER g AFTER DELETE ON t BEGIN INSERT INTO t(v) VALUES (date(old.v)); END'
+
+  test('the stored form does not show', async () => {
+    const results = await send(
+      TABLE,
+      TRIGGER,
+      "SELECT sql, length(sql) FROM sqlite_master WHERE name <> 't'",
+      "SELECT json_group_array(dflt_value) FROM pragma_table_info('s')",
+      'PRAGMA table_info(s)',
+    )
+    expect(results.slice(2).map((result) => (result as WriteResult).rows)).toEqual([
+      [TABLE, TRIGGER].map((sql) => [sql, sql.length]),
+      [[`["datetime('now')"]`]],
+      [[0, 'a', '', 0, "datetime('now')", 0]],
+    ])
+    const like = "SELECT name FROM sqlite_schema WHERE sql LIKE '%(date(old.v))%' OR sql LIKE '%(datetime(''now''))%'"
+    expect(lastRows(await send(like))).toEqual([['s'], ['g']])
+  })
+
+  test('a read among writes can be in a random order', async () => {
+    const rows = lastRows(await send(fill(300), 'SELECT id FROM t ORDER BY random()')) as number[][]
+    const sorted = await read('SELECT id FROM t ORDER BY id')
+    expect(rows).not.toEqual(sorted)
+    expect(rows.toSorted(([one = 0], [other = 0]) => one - other)).toEqual(sorted)
+  })
+})
+
+test.each(WITH_ROWS.slice(1))('last_insert_rowid() outlasts an upsert that updates: %s', async (_, send) => {
+  const upsert = "INSERT INTO t VALUES (6, 'b') ON CONFLICT (id) DO UPDATE SET v = excluded.v"
+  expect(lastRows(await send("INSERT INTO t VALUES (6, 'a')", upsert, 'SELECT last_insert_rowid()'))).toEqual([[6]])
+})
+
+test('an open transaction commits the random values that it has seen', async () => {
+  const all = 'SELECT v FROM t ORDER BY id'
+  await execute(fill(20))
+  const [, few, , , many] = await open(
+    'UPDATE t SET v = random()',
+    all,
+    fill(900).replace('3 *', '1 + 3 *'),
+    'UPDATE t SET v = random() WHERE v IS NULL',
+    all,
+  )
+  expect(await read(all)).toEqual((many as WriteResult).rows)
+  expect(await read('SELECT v FROM t WHERE id % 3 = 0 ORDER BY id')).toEqual((few as WriteResult).rows)
+})
+
+test('a batch goes on after a failure, and still has enough random values', async () => {
+  const texts = ['INSERT INTO absent VALUES (1)', fill(300), 'UPDATE t SET v = random()']
+  expect(await together({ op: 'batch' }, texts)).toMatchObject([
+    { error: {} },
+    { rowsAffected: 300 },
+    { rowsAffected: 300 },
+  ])
+})
+
+test('a definition that fails in a batch leaves the triggers as they were', async () => {
+  await batch(
+    'CREATE TABLE audit(v)',
+    'CREATE TRIGGER g AFTER INSERT ON t BEGIN INSERT INTO audit(v) VALUES (1); END',
+    fill(1),
+  )
+  const texts = ['ALTER TABLE audit ADD at DEFAULT CURRENT_TIME', 'INSERT INTO t(v) VALUES (2)']
+  expect(await together({ op: 'batch' }, texts)).toMatchObject([{ error: { code: 'SQL_ERROR' } }, { rowsAffected: 1 }])
+  expect(await read('SELECT * FROM audit')).toEqual([[1], [1]])
+})
+
+test('too many rows for their random values are refused with the limit', async () => {
+  await execute(fill(3))
+  await expect(execute('UPDATE t SET v = randomblob(?)', [4_200_000])).rejects.toMatchObject({
+    code: 'NONDETERMINISTIC_SQL',
+    message: expect.stringContaining('the limit is 8 MiB'),
+  })
+  expect(await read('SELECT count(v) FROM t')).toEqual([[0]])
+})

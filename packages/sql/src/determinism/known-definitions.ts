@@ -1,0 +1,120 @@
+import { asciiLower, nameOf, quoteIdentifier, quoteString } from '../identifier.js'
+import { type PlanLimits, planStatement, type StatementPlan } from '../plan.js'
+import { applyEdits } from './edits.js'
+import { type KnownSchema, tablesAfter, withDefinitions } from './known-schema.js'
+import { otherTriggersSql } from './marker.js'
+import { type Source, sourceOf } from './source.js'
+import { definedName, storedTrigger, tableOfTrigger } from './stored-trigger.js'
+import { alterActionOf, type SchemaRow } from './table-definition.js'
+import { refuse } from './volatile.js'
+
+/** What a definition leads to. */
+export interface Redefinition {
+  /** For the statements behind it in the same request. */
+  readonly schema: KnownSchema
+  /** Statements that store triggers again whose tables have changed. They must run with the definition, as one transaction. */
+  readonly after: readonly string[]
+}
+
+/** The schema after a definition, for the statements behind it in the same request. */
+export const afterDefinition = (schema: KnownSchema, plan: StatementPlan): KnownSchema =>
+  plan.kind !== 'ddl' || plan.target === undefined
+    ? schema
+    : withDefinitions(tablesAfter(schema, plan), definitionsAfter(schema.definitions ?? [], plan))
+
+/**
+ * As {@link afterDefinition}, and keeps triggers in step with the tables that they write.
+ * @param triggers all triggers after the definition, if an earlier attempt has found others than expected
+ * @throws DbClusterError `NONDETERMINISTIC_SQL` if a trigger could no longer fire
+ */
+export const redefine = (
+  before: KnownSchema,
+  plan: StatementPlan,
+  { triggers, limits }: { readonly triggers?: readonly SchemaRow[] | undefined; readonly limits?: PlanLimits } = {},
+): Redefinition => {
+  const expected = afterDefinition(before, plan)
+  const changed = changedTable(plan)
+  if (changed === undefined) return { schema: expected, after: [] }
+  const others = (expected.definitions ?? []).filter((one) => !isTrigger(one))
+  const found = triggers ?? (expected.definitions ?? []).filter(isTrigger)
+  const renewed = found.map((trigger) => {
+    const sql = mentions(trigger, changed) ? storedTrigger(trigger.sql, expected) : trigger.sql
+    return sql === trigger.sql ? trigger : { ...trigger, sql }
+  })
+  // Triggers fire in an order that follows from their creation. So the later ones of the same table are created again too.
+  const tables = new Set<string>()
+  const moved = renewed.filter((trigger, at) => {
+    if (trigger !== found[at]) tables.add(asciiLower(trigger.table))
+    return tables.has(asciiLower(trigger.table))
+  })
+  const schema = withDefinitions(expected, [...others, ...renewed.filter((one) => !moved.includes(one)), ...moved])
+  if (moved.length === 0) return { schema, after: [] }
+  // Defaults and errors are texts of the tenant's too, so each trigger goes through every check again.
+  const replacements = moved.flatMap(({ name, sql }) => {
+    const checked = planStatement(sql, limits)
+    if (checked.verb !== 'CREATE TRIGGER') refuse(`the trigger ${name} cannot be stored again`, 'drop it first')
+    return [`DROP TRIGGER ${quoteIdentifier(name)}`, checked.sql]
+  })
+  return { schema, after: [checkTriggers(found, tables), ...replacements] }
+}
+
+/** Fails unless these tables have exactly these triggers. The error has all triggers that there are. */
+const checkTriggers = (triggers: readonly SchemaRow[], tables: ReadonlySet<string>): string => {
+  const texts = triggers.filter(({ table }) => tables.has(asciiLower(table))).map(({ sql }) => sql)
+  const all = "(SELECT * FROM sqlite_schema WHERE type='trigger' ORDER BY rowid)"
+  const found = `SELECT group_concat(sql,';')FROM ${all}WHERE lower(tbl_name)IN(${[...tables].map(quoteString)})`
+  return `SELECT CASE(${found})WHEN ${quoteString(texts.join(';'))}THEN 0 ELSE ${otherTriggersSql(all)}END`
+}
+
+/** The name under which triggers find other columns or defaults than before. A renamed column changes in them too. */
+const changedTable = ({ kind, verb, target, sql }: StatementPlan): string | undefined => {
+  if (kind !== 'ddl' || target === undefined) return undefined
+  if (verb !== 'ALTER TABLE') return /^CREATE (?:TABLE|VIEW|VIRTUAL)/.test(verb) ? asciiLower(target) : undefined
+  const source = sourceOf(sql)
+  const { keyword, at } = alterActionOf(source)
+  if (keyword !== 'RENAME') return asciiLower(target)
+  return source.keyword(at - 1) === 'TO' ? source.name(at) : undefined
+}
+
+const definitionsAfter = (known: readonly SchemaRow[], plan: StatementPlan): readonly SchemaRow[] => {
+  const { verb, target: name = '', sql } = plan
+  const type = verb.split(' ').at(-1)?.toLowerCase() ?? ''
+  const isIt = (one: SchemaRow): boolean => one.type === type && asciiLower(one.name) === asciiLower(name)
+  if (verb === 'ALTER TABLE') return afterRename(known, asciiLower(name), sourceOf(sql))
+  const isOnIt = (one: SchemaRow): boolean =>
+    ['table', 'view'].includes(type) && asciiLower(one.table) === asciiLower(name)
+  if (verb.startsWith('DROP')) return known.filter((one) => !isIt(one) && !isOnIt(one))
+  if (known.some(isIt)) return known
+  if (type !== 'trigger' && type !== 'view') return [...known, { type, name, table: name, sql }]
+  // SQLite stores the text from the name on.
+  const source = sourceOf(sql)
+  const stored = `${verb} ${sql.slice(source.tokens[definedName(source)]?.start)}`
+  return [...known, { type, name, table: type === 'view' ? name : tableOfTrigger(source), sql: stored }]
+}
+
+/** Renames every token with the old name. SQLite knows which of them are meant, so this is only what is to be expected. */
+const afterRename = (known: readonly SchemaRow[], table: string, alter: Source): readonly SchemaRow[] => {
+  const { keyword, at } = alterActionOf(alter)
+  const isTable = alter.keyword(at - 1) === 'TO'
+  const to = alter.tokens[isTable ? at : at + 2]
+  if (keyword !== 'RENAME' || to === undefined) return known
+  const old = isTable ? table : alter.name(at)
+  const name = nameOf(alter.sql, to)
+  return known.map((one) => {
+    if (!mentions(one, table)) return one
+    const source = sourceOf(one.sql)
+    const edits = source.tokens.flatMap(({ type, start, end }, token) => {
+      const isBare = !isTable && type === 'word' && to.type === 'word'
+      return source.name(token) === old ? [{ start, end, text: isBare ? name : quoteIdentifier(name) }] : []
+    })
+    const renamed = (own: string): string => (isTable && asciiLower(own) === table ? name : own)
+    const names = { name: one.type === 'table' ? renamed(one.name) : one.name, table: renamed(one.table) }
+    return { type: one.type, sql: applyEdits(one.sql, edits), ...names }
+  })
+}
+
+const isTrigger = ({ type }: SchemaRow): boolean => type === 'trigger'
+
+/** A cheap test, which also finds the name within others. Quotes within a name may be doubled in the text. */
+const mentions = ({ sql }: SchemaRow, name: string): boolean =>
+  sql.toLowerCase().includes(name.toLowerCase().split(/["'`]/, 1)[0] ?? '')
