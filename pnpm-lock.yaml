@@ -1711,6 +1711,9 @@ importers:
       '@jest/globals':
         specifier: 'catalog:'
         version: 30.5.2
+      '@photostructure/sqlite':
+        specifier: 'catalog:'
+        version: 2.6.0
       '@sqlite.org/sqlite-wasm':
         specifier: 'catalog:'
         version: 3.50.4-build1

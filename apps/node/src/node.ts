@@ -30,6 +30,7 @@ import {
   RemovedReplicas,
   ReplicaSizes,
   selectRqlited,
+  sqliteOptionsOf,
 } from '@dbcluster/rqlite'
 import {
   createAuditLog,
@@ -125,6 +126,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   const readers = { program: programs.reader, processesPerTenant, processesMax: 2 * processesPerTenant + 4 }
   const reader = new FileReader(readers)
   onStop(() => reader.close())
+  const sqliteOptions = await sqliteOptionsOf(binary.path)
   const replicas = createReplicaHost({ dataDir, binary, timing: config.rqlite.timing })({
     logger,
     ports,
@@ -162,7 +164,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     logger,
     randomHex,
     incarnation: store.incarnation,
-    describeSelf: () => describeSelf(config, network, binary),
+    describeSelf: () => describeSelf(config, network, { ...binary, sqliteOptions }),
     onStoreFailed: init.onFatal,
     onDiskIsOld: init.onDiskIsOld,
     onLevelRose: (level) => void markDataLevel(level),

@@ -1,4 +1,5 @@
 import type { ContentHash, ImportReport, ImportSettings } from '@dbcluster/protocol'
+import type { Engine } from '@dbcluster/sql'
 import type { Rehearsal, RehearsalInit } from './load/rehearse.js'
 import { runJob } from './process/run-job.js'
 
@@ -29,6 +30,8 @@ export interface LoadProgress {
 export interface LoadedCopy extends ImportReport {
   readonly tables: number
   readonly rows: number
+  /** Indexes whose entries rqlited's SQLite may compute differently, so that it must compute them again. Absent if there are none. */
+  readonly computedIndexes?: readonly string[]
 }
 
 interface Cancellable {
@@ -76,6 +79,8 @@ export interface Copies {
       readonly defaultTable?: string
       /** The level of the network, whose nodes must be able to use the result. @default the newest */
       readonly level?: number | undefined
+      /** What all of its rqliteds can do. @default what every supported rqlited can */
+      readonly engine?: Engine | undefined
     },
     options: Cancellable & { readonly onProgress?: (progress: LoadProgress) => void },
   ): Promise<LoadedCopy>
@@ -106,8 +111,8 @@ export const createCopies = ({ program, version }: CopiesInit): Copies => ({
     runJob({ type: 'copyDatabase', from, betweenRequests }, { program, to, signal }),
   writeOut: ({ copy, to, format, table, spreadsheet = false }, { signal }) =>
     runJob({ type: 'writeOut', copy, format, table, spreadsheet }, { program, to, signal }),
-  loadCopy: ({ from, to, settings = {}, defaultTable = 'data', level }, { signal, onProgress }) =>
-    runJob({ type: 'loadCopy', from, settings, defaultTable, level }, { program, to, signal, onProgress }),
+  loadCopy: ({ from, to, settings = {}, defaultTable = 'data', level, engine }, { signal, onProgress }) =>
+    runJob({ type: 'loadCopy', from, settings, defaultTable, level, engine }, { program, to, signal, onProgress }),
   rehearse: (about, { signal }) => runJob({ type: 'rehearse', ...about }, { program, to: about.copy, signal }),
   hashContent: async (file, workplace, { signal }) => {
     const { hash, madeBy } = await runJob({ type: 'hashContent', file }, { program, to: workplace, signal })

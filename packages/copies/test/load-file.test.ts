@@ -111,7 +111,7 @@ test('numbers are stored as every version of SQLite reads them', () => {
     bench.database('CREATE TABLE t (a_1 DEFAULT 1_000, b DEFAULT (0x1_0 + 2), c DEFAULT "1_0")'),
   )
   const sql = 'CREATE TABLE t (a_1 DEFAULT 1000, b DEFAULT (0x10 + 2), c DEFAULT "1_0")'
-  expect(bench.rows(path, 'SELECT sql FROM sqlite_schema')).toEqual([[sql]])
+  expect(String(bench.rows(path, 'SELECT sql FROM sqlite_schema')).replace(/\/\*.*?\*\//g, '')).toBe(sql)
 })
 
 test('a file comes out as it went in', () => {

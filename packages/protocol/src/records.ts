@@ -126,6 +126,7 @@ export const NodeInfoSchema = Type.Object(
     maxDatabases: Type.Integer({ minimum: 0 }),
     /** Replicas placed here, asleep ones and reservations included. */
     databases: Type.Integer({ minimum: 0 }),
+    /** With the optional functions of its SQLite, if it has any: `8.43.4+math`. See `readBuild` of `@dbcluster/sql`. */
     rqliteVersion: Type.String({ maxLength: 64 }),
     rqliteMajor: Type.Integer({ minimum: 0 }),
     /** Version of the SQLite in its rqlited. Absent: it does not say. */

@@ -254,11 +254,11 @@ describe.each([
   })
 
   test('a statement that rqlited carries out in another way is not committed, and works the second time', async () => {
-    // The SQLite of the copy does not compare blobs with LIKE.
-    await execute("INSERT INTO notes (id, text) VALUES (7, x'7831')")
+    // The SQLite of the copy writes a REAL with more digits.
+    await execute("INSERT INTO notes (id, text) VALUES (7, '0.3')")
     const attempt = async (): Promise<unknown> => {
       const one = open()
-      await one.rows("DELETE FROM notes WHERE text LIKE 'x%'")
+      await one.rows("DELETE FROM notes WHERE text = (0.1 + 0.2) || ''")
       return one.commit()
     }
     if (copies) await expect(attempt()).rejects.toMatchObject({ code: 'SQLITE_BUSY_SNAPSHOT' })

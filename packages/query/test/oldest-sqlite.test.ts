@@ -7,7 +7,10 @@ const planWith = (versions: Readonly<Record<string, string | undefined>>, member
   const coordinator = {
     roster: { members: members.map((peerId) => ({ peerId })) },
     nodes: () =>
-      Object.entries(versions).map(([peerId, sqliteVersion]) => ({ peerId, info: { value: { sqliteVersion } } })),
+      Object.entries(versions).map(([peerId, sqliteVersion]) => ({
+        peerId,
+        info: { value: { sqliteVersion, rqliteVersion: '8' } },
+      })),
   }
   const components = { planner: createSqlPlanner(), coordinator } as unknown as QueryComponents
   return plannerOfNetwork(components).plan('INSERT INTO t VALUES (concat_ws(?, 1, 2))')

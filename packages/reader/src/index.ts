@@ -1,5 +1,6 @@
 export { Connection } from './connection.js'
 export { ChildProgram, endWithParent, MessageStream, startWatchdog, type Watched } from './deprecated.js'
+export { createEvaluator } from './evaluate.js'
 export { FileReader } from './file-reader.js'
 export type { Trial } from './private-copies/private-copies.js'
 export type { ReaderPoolInit } from './process/reader-pool.js'

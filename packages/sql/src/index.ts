@@ -51,6 +51,18 @@ export {
   NO_PAST,
   RANDOM_BLOB_MAX_BYTES,
 } from './determinism/write-policy.js'
+export { type BoundPlan, Dialect, type DialectInit } from './dialect/dialect.js'
+export {
+  announceBuild,
+  commonEngine,
+  type Engine,
+  isOlder,
+  OLDEST_ENGINE,
+  oldestVersion,
+  READER_ENGINE,
+  readBuild,
+} from './dialect/engine.js'
+export { explainDialect } from './dialect/errors.js'
 export { decodeExactRows, type ExactRead, wrapForExactValues } from './exact-values.js'
 export { quoteIdentifier } from './identifier.js'
 export { significantTokens, tokenAt, tokenize } from './lexer.js'
@@ -73,7 +85,7 @@ export {
   splitStatements,
   startOfStatement,
 } from './split.js'
-export { oldestVersion, refusingSqliteFaults } from './sqlite-faults.js'
+export { refusingSqliteFaults } from './sqlite-faults.js'
 export { dropTableStatement, TABLE_NAME_MAX_CHARS } from './tables.js'
 export type { Token, TokenType } from './token.js'
 export { type TransactionControl, transactionControl } from './transaction-control.js'

@@ -1,3 +1,4 @@
+import { isOlder } from './dialect/engine.js'
 import { asciiLower, nameOf } from './identifier.js'
 import { significantTokens } from './lexer.js'
 import type { StatementPlan } from './plan.js'
@@ -94,7 +95,7 @@ export const refusingSqliteFaults = (planner: SqlPlanner, oldestSqlite: () => st
       }
       for (const { fault, offset } of reached) {
         const version = oldestSqlite()
-        if (version !== undefined && compareVersions(version, fault.fixedIn) >= 0) continue
+        if (!isOlder(version, fault.fixedIn)) continue
         const message = `${fault.what} is not allowed while a node runs SQLite ${version ?? 'of an unknown version'} (${fault.advisories})`
         const hint = `${fault.instead}; or have the operator upgrade rqlite to one with SQLite ${fault.fixedIn} or newer`
         throw refusal('SQL_FORBIDDEN', message, hint, offset)
@@ -103,10 +104,6 @@ export const refusingSqliteFaults = (planner: SqlPlanner, oldestSqlite: () => st
     },
   }
 }
-
-/** The oldest of several versions of SQLite; undefined if one of them is unknown, or there is none. */
-export const oldestVersion = (versions: readonly (string | undefined)[]): string | undefined =>
-  versions.every((version) => version !== undefined) ? [...versions].sort(compareVersions)[0] : undefined
 
 interface Reached {
   readonly fault: SqliteFault
@@ -118,5 +115,3 @@ const faultsIn = (sql: string): readonly Reached[] =>
     const token = fault.mayReach(sql) ? fault.find(sql, significantTokens(sql)) : undefined
     return token === undefined ? [] : [{ fault, offset: token.start }]
   })
-
-const compareVersions = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true })

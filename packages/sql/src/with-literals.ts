@@ -19,7 +19,8 @@ export const withLiterals = (plan: StatementPlan, args: SqlArgs | undefined): st
   return sql + plan.sql.slice(from)
 }
 
-const literalOf = (value: SqlArgument): string => {
+/** A value as SQL that gives exactly that value. */
+export const literalOf = (value: SqlArgument): string => {
   if (value === null) return 'NULL'
   if (value instanceof Uint8Array) return `x'${toHex(value)}'`
   // SQLite's parser ends at this character. Unlike CAST, `||` brings no affinity along.

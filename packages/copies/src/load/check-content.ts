@@ -1,14 +1,33 @@
 import { DbClusterError } from '@dbcluster/protocol'
-import { type Database, rowsOf } from '../open-database.js'
+import type { Database } from '../open-database.js'
+import { computedIndexes } from '../schema/computed-indexes.js'
 import type { Finding } from '../schema/stored-schema.js'
 
 /** Broken rows that the error lists; it counts the others. */
 const ROWS_MAX = 10
 
-/** @throws DbClusterError `FILE_INVALID` when tables and indexes contradict each other */
-export const refuseDamage = (database: Database): void => {
-  const damage = rowsOf<[string]>(database, `PRAGMA integrity_check(${ROWS_MAX})`).flat()
-  if (damage[0] === 'ok') return
+/** What the check says of an index whose entries are not those that it computes. */
+const OTHER_ENTRIES =
+  /^(?:(?:row \d+ missing from|row \d+ values differ from|wrong # of entries in|non-unique entry in) index (.+)|index (.+) stores an imprecise floating-point value for row \d+)$/s
+
+/**
+ * Checks the pages of a database, and its indexes against its tables. What another version of SQLite may have computed differently
+ * is no damage: CHECK constraints, and the entries of {@link computedIndexes}.
+ * @returns those of these indexes that have other entries than this SQLite computes
+ * @throws DbClusterError `FILE_INVALID` when tables and indexes contradict each other
+ */
+export const refuseDamage = (database: Database): readonly string[] => {
+  const computed = new Set(computedIndexes(database))
+  const stale = new Set<string>()
+  const damage: string[] = []
+  database.exec('PRAGMA ignore_check_constraints = ON')
+  const check = database.prepare(`PRAGMA integrity_check(${computed.size === 0 ? ROWS_MAX : 2 ** 31 - 1})`)
+  for (const [line] of check.iterate() as Iterable<readonly [string]>) {
+    const [, first, index = first] = OTHER_ENTRIES.exec(line) ?? []
+    if (index !== undefined && computed.has(index)) stale.add(index)
+    else if (line !== 'ok' && damage.push(line) === ROWS_MAX) break
+  }
+  if (damage.length === 0) return [...stale]
   throw new DbClusterError('FILE_INVALID', `the database is damaged: ${damage.join('; ')}`, {
     hint: 'let `sqlite3 FILE .recover` write what is left as SQL, and import that',
   })

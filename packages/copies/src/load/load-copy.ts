@@ -1,11 +1,14 @@
+import { isOlder, OLDEST_ENGINE } from '@dbcluster/sql'
 import { openDatabase } from '../open-database.js'
 import type { JobContext, JobResults, Jobs } from '../process/jobs.js'
 import { importedApplicationId, keepApplicationId } from '../schema/application-id.js'
+import { computedIndexes, computedIndexesOf } from '../schema/computed-indexes.js'
 import { dropInternalTables } from '../schema/internal-tables.js'
 import { replaceTexts, schemaObjects } from '../schema/schema-objects.js'
 import { storedSchema } from '../schema/stored-schema.js'
 import { sqlSource } from '../text/sql-source.js'
 import { refuseDamage, refuseFindings } from './check-content.js'
+import { rebuildIndexes, unreadableDefinitions } from './check-for-rqlited.js'
 import { countRows } from './count-rows.js'
 import { loadCsv } from './load-csv.js'
 import { loadSqlText } from './load-sql-text.js'
@@ -18,7 +21,7 @@ const NOTES_MAX = 100
 
 /** Makes a database for replicas from a file. Runs in a process of its own. */
 export const loadCopy = (
-  { from, settings = {}, defaultTable, level }: Jobs['loadCopy'],
+  { from, settings = {}, defaultTable, level, engine = OLDEST_ENGINE }: Jobs['loadCopy'],
   place: JobContext,
 ): JobResults['loadCopy'] => {
   const notes: string[] = []
@@ -34,18 +37,23 @@ export const loadCopy = (
   database.exec('PRAGMA trusted_schema = OFF')
   const applicationId = importedApplicationId(database)
   const leftOut = [...new Set([...skipped, ...dropInternalTables(database)])].sort()
-  refuseDamage(database)
+  const stale = refuseDamage(database)
   const objects = schemaObjects(database)
-  const { texts, findings } = storedSchema(objects, level)
+  const { texts, findings } = storedSchema(objects, { level, engine })
   refuseFindings(findings)
   const orphans = orphanRows(database, onNote)
   const found = countRows(database)
   replaceTexts(database, objects, texts)
+  refuseFindings(unreadableDefinitions(database, engine))
+  const changed = objects.filter(({ sql }, at) => sql !== texts[at])
+  refuseFindings(rebuildIndexes(database, [...stale, ...computedIndexesOf(database, changed)]))
+  const computed = isOlder(engine.version, '3.53.0') ? computedIndexes(database) : []
   keepApplicationId(database, applicationId)
   database.close()
   if (notes.length > NOTES_MAX) notes.push(`and ${notes.splice(NOTES_MAX).length} more`)
   return {
     ...found,
+    ...(computed.length > 0 && { computedIndexes: computed }),
     ...(leftOut.length > 0 && { left_out: leftOut }),
     ...(orphans.length > 0 && { orphans }),
     ...(notes.length > 0 && { notes }),

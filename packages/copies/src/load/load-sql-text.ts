@@ -1,5 +1,5 @@
 import { DbClusterError } from '@dbcluster/protocol'
-import { firstStatement, significantTokens, startOfStatement } from '@dbcluster/sql'
+import { firstStatement, originalDefinition, significantTokens, startOfStatement } from '@dbcluster/sql'
 import { failureOf } from '../failure-of.js'
 import { openDatabase } from '../open-database.js'
 import type { JobContext } from '../process/jobs.js'
@@ -82,7 +82,7 @@ const withLine = ({ offset, cause }: StatementFailure, from: TextSource): DbClus
   const within = details?.offset
   const line = lineAt(from, offset + (typeof within === 'number' ? within : 0))
   // The place in the statement is part of the line.
-  const text = `line ${line}: ${message.replace(/ \(at character \d+\)$/, '')}`
+  const text = `line ${line}: ${originalDefinition(message).replace(/ \(at character \d+\)$/, '')}`
   // The advice for a query does not help with a file.
   const isAboutSql = code === 'INTERNAL' || code.startsWith('SQL')
   return new DbClusterError(code === 'INTERNAL' ? 'SQL_ERROR' : code, text, {

@@ -1,4 +1,5 @@
 import type { ContentHash, ImportSettings } from '@dbcluster/protocol'
+import type { Engine } from '@dbcluster/sql'
 import type { CopyFormat, LoadedCopy, LoadProgress } from '../copies.js'
 import type { Rehearsal, RehearsalInit } from '../load/rehearse.js'
 
@@ -16,6 +17,7 @@ export interface Jobs {
     readonly settings?: ImportSettings
     readonly defaultTable?: string
     readonly level?: number | undefined
+    readonly engine?: Engine | undefined
   }
   readonly checkCopy: { readonly file: string }
   readonly countCopy: { readonly file: string }

@@ -19,7 +19,7 @@ export const schemaObjects = (database: Database): readonly SchemaObject[] =>
 
 /**
  * Gives objects other texts. Only what SQLite does not store rows by may differ: defaults, bodies of triggers and views
- * (https://sqlite.org/lang_altertable.html#otheralter).
+ * (https://sqlite.org/lang_altertable.html#otheralter). An index whose expressions differ must be computed again.
  */
 export const replaceTexts = (database: Database, objects: readonly SchemaObject[], texts: readonly string[]): void => {
   database.enableDefensive(false)

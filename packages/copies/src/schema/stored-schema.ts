@@ -1,12 +1,13 @@
 import { isDbClusterError } from '@dbcluster/protocol'
 import {
-  type KnownSchema,
+  Dialect,
+  type Engine,
   knownSchemaOf,
   makeDeterministic,
   originalDefinition,
   planStatement,
-  tokenize,
 } from '@dbcluster/sql'
+import { firstValue, openDatabase } from '../open-database.js'
 import type { SchemaObject } from './schema-objects.js'
 
 /** Something that replicas cannot store, with advice. */
@@ -28,16 +29,23 @@ const OWN_TABLE = /^sqlite_(?:sequence|stat\d)$/i
 
 /**
  * Checks each definition as if its owner sent it now, and gives it the form that replicas store.
- * @param level of the network; the newest if it is absent
+ * @param network its level, the newest if that is absent; and what its rqliteds can do
  */
-export const storedSchema = (objects: readonly SchemaObject[], level?: number): StoredSchema => {
+export const storedSchema = (
+  objects: readonly SchemaObject[],
+  { level, engine }: { readonly level?: number | undefined; readonly engine: Engine },
+): StoredSchema => {
   const originals = objects.map((object) => ({ ...object, sql: originalDefinition(object.sql) }))
-  const known = knownSchemaOf(originals)
+  const schema = knownSchemaOf(originals)
+  const dialect = dialectOf(engine)
+  // A stored definition holds neither the time of its creation nor random values.
+  const context = { nowMs: 0, randomBytes: (count: number) => new Uint8Array(count), schema, level }
   const findings: Finding[] = []
   const texts = originals.map((object) => {
     if (OWN_TABLE.test(object.name)) return object.sql
     try {
-      return storedText(object, known, level)
+      const { plan } = dialect.rewrite({ plan: planStatement(object.sql) }, schema)
+      return makeDeterministic(plan, undefined, context).sql
     } catch (error) {
       if (!isDbClusterError(error)) throw error
       const { message, hint } = error
@@ -48,20 +56,11 @@ export const storedSchema = (objects: readonly SchemaObject[], level?: number): 
   return { texts, findings }
 }
 
-const storedText = ({ sql }: SchemaObject, schema: KnownSchema, level: number | undefined): string => {
-  // A stored definition holds neither the time of its creation nor random values.
-  const context = { nowMs: 0, randomBytes: (count: number) => new Uint8Array(count), schema, level }
-  return withPlainNumbers(makeDeterministic(planStatement(sql), undefined, context).sql)
+/** Gives definitions the form that rqliteds with this engine need. */
+export const dialectOf = (engine: Engine): Dialect => {
+  const empty = openDatabase(':memory:')
+  return new Dialect({ engine: () => engine, evaluate: (query) => firstValue(empty, query) })
 }
-
-/** `1_000` as `1000`: one such default, and an rqlited with SQLite before 3.46 can no longer open the database. */
-const withPlainNumbers = (sql: string): string =>
-  tokenize(sql)
-    .map(({ type, start, end }) => {
-      const text = sql.slice(start, end)
-      return type === 'number' ? text.replaceAll('_', '') : text
-    })
-    .join('')
 
 const placeOf = ({ type, name, table }: SchemaObject): string =>
   type === 'table' || type === 'view' ? `${type} "${name}"` : `${type} "${name}" on "${table}"`

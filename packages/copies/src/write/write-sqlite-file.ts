@@ -1,6 +1,8 @@
 import { originalDefinition } from '@dbcluster/sql'
+import { rebuildIndexes } from '../load/check-for-rqlited.js'
 import { openDatabase } from '../open-database.js'
 import { ownersApplicationId } from '../schema/application-id.js'
+import { computedIndexes } from '../schema/computed-indexes.js'
 import { dropOwnTables } from '../schema/internal-tables.js'
 import { replaceTexts, schemaObjects } from '../schema/schema-objects.js'
 
@@ -15,5 +17,7 @@ export const writeSqliteFile = (copy: string, to: string): void => {
   const objects = schemaObjects(written)
   const texts = objects.map(({ sql }) => originalDefinition(sql))
   replaceTexts(written, objects, texts)
+  // Their entries are those of the stored form and of rqlited's SQLite. An index that cannot be computed again stays as it is.
+  rebuildIndexes(written, computedIndexes(written))
   written.close()
 }

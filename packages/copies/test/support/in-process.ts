@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { ImportSettings } from '@dbcluster/protocol'
+import type { Engine } from '@dbcluster/sql'
 import { loadCopy } from '../../src/load/load-copy.js'
 import { openDatabase, rowsOf } from '../../src/open-database.js'
 import type { JobResults } from '../../src/process/jobs.js'
@@ -28,11 +29,15 @@ export class Bench {
     return path
   }
 
-  load(from: string, settings: ImportSettings = {}): { readonly path: string; readonly found: JobResults['loadCopy'] } {
+  load(
+    from: string,
+    settings: ImportSettings = {},
+    engine?: Engine,
+  ): { readonly path: string; readonly found: JobResults['loadCopy'] } {
     const path = this.#path()
     return {
       path,
-      found: loadCopy({ from, settings }, { result: path, folder: this.folder, onProgress: () => undefined }),
+      found: loadCopy({ from, settings, engine }, { result: path, folder: this.folder, onProgress: () => undefined }),
     }
   }
 

@@ -3,6 +3,7 @@ import type { Backups } from '@dbcluster/backup'
 import type { Coordinator } from '@dbcluster/coordinator'
 import type { Answers } from '@dbcluster/monitor'
 import type { RemovedReplicas, ReplicaSizes } from '@dbcluster/rqlite'
+import type { Dialect } from '@dbcluster/sql'
 import type { DatabaseComponents } from '../database/components.js'
 import type { LocalDatabases } from '../database/local-databases.js'
 import type { Operations } from '../database/operations.js'
@@ -50,6 +51,7 @@ export interface AdminComponents extends DatabaseComponents {
 /** The components, and the state that the node keeps between requests. */
 export interface AdminNode extends AdminComponents {
   readonly databases: LocalDatabases
+  readonly dialect: Dialect
   readonly operations: Operations
   readonly router: Router
   readonly transfers: Transfers

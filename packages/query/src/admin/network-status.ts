@@ -1,6 +1,7 @@
 import { admissionWait } from '@dbcluster/coordinator'
 import { effectiveReplicas } from '@dbcluster/metadata'
 import { compareText, FIRST_LEVEL, type NetworkStatus, type NodeStatus, readVersion } from '@dbcluster/protocol'
+import { readBuild } from '@dbcluster/sql'
 import type { AdminComponents } from './components.js'
 
 /** Databases that are listed for a node that is being drained. */
@@ -31,7 +32,7 @@ export const networkStatus = (
       last_seen: seen?.toISOString() ?? null,
       databases: info?.databases ?? 0,
       max_databases: info?.maxDatabases ?? 0,
-      rqlite_version: info?.rqliteVersion ?? '',
+      rqlite_version: readBuild(info?.rqliteVersion ?? '').version,
       ...release,
       ...(info?.draining === true ? { draining: true } : {}),
       ...(info?.draining === true && forOperator ? { leaving: databasesOn(coordinator, peerId) } : {}),

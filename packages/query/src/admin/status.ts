@@ -11,6 +11,7 @@ import {
   splitInternalName,
   toDbClusterError,
 } from '@dbcluster/protocol'
+import { readBuild } from '@dbcluster/sql'
 import { holdersOf } from '../database/placement.js'
 import { atOneHolder, peerAnswers } from '../routing/forwarder.js'
 import type { RequestContext } from '../routing/request-context.js'
@@ -53,7 +54,7 @@ export const databaseStatus = async (
     ...overviewOf(record, replicas),
     cluster_id: record.decree.clusterId,
     replicas: context.hops > 0 ? replicas.filter((replica) => replica.peer_id === network.peerId) : replicas,
-    rqlite_version: firstNode?.info.value.rqliteVersion ?? '',
+    rqlite_version: readBuild(firstNode?.info.value.rqliteVersion ?? '').version,
   }
 }
 

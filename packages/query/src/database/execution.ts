@@ -1,10 +1,13 @@
 import type { Deadline } from '@dbcluster/base'
+import type { Dialect } from '@dbcluster/sql'
 import type { CheckedStatement } from './check-statements.js'
 import type { DatabaseComponents } from './components.js'
 import type { LocalDatabase } from './local-database.js'
 
 /** One operation on the replica of this node. */
 export interface Execution extends Pick<DatabaseComponents, 'planner' | 'limits' | 'reader'> {
+  /** Every statement that may go to rqlited passes it. */
+  readonly dialect: Dialect
   readonly database: LocalDatabase
   readonly clusterId: string
   /** Whether they are enforced. The creation of the database decided that, unless they are suspended. */

@@ -1,7 +1,7 @@
 import type { Deadline } from '@dbcluster/base'
 import { DbClusterError, isDbClusterError, toDbClusterError } from '@dbcluster/protocol'
 import { outcomeOf } from '@dbcluster/rqlite'
-import { lostRowsIn, type Marker, markerIn, RANDOM_ROWS_MAX_BYTES } from '@dbcluster/sql'
+import { explainDialect, lostRowsIn, type Marker, markerIn, RANDOM_ROWS_MAX_BYTES } from '@dbcluster/sql'
 
 /**
  * The client's error for a failed write. After a timeout or a cancellation, rqlited or another node may still apply the write, so
@@ -93,7 +93,7 @@ export const explainMarker = (error: DbClusterError): DbClusterError => {
   const lost = lostRowsIn(error.message)
   if (lost !== undefined) return losesRows(lost, error)
   const marker = markerIn(error.message)
-  if (marker === undefined) return error
+  if (marker === undefined) return explainDialect(error)
   const { message, hint } = EXPLANATIONS[marker]
   return new DbClusterError('NONDETERMINISTIC_SQL', message, {
     hint,

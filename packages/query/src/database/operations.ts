@@ -1,5 +1,6 @@
 import type { Deadline } from '@dbcluster/base'
 import { type DatabaseRecord, type DataOperation, DbClusterError, type Principal } from '@dbcluster/protocol'
+import type { Dialect } from '@dbcluster/sql'
 import type { CheckedOperation } from './check-statements.js'
 import type { DatabaseComponents } from './components.js'
 import type { Execution } from './execution.js'
@@ -27,13 +28,15 @@ export interface DataRequest extends Pick<CheckedOperation, 'statements' | 'read
 export class Operations {
   readonly #components: DatabaseComponents
   readonly #databases: LocalDatabases
+  readonly #dialect: Dialect
   readonly #scheduler = new FairScheduler(() => performance.now())
   readonly #rehearsals: Rehearsals
   readonly #transactions: Transactions
 
-  constructor(components: DatabaseComponents, databases: LocalDatabases) {
+  constructor(components: DatabaseComponents, databases: LocalDatabases, dialect: Dialect) {
     this.#components = components
     this.#databases = databases
+    this.#dialect = dialect
     this.#rehearsals = new Rehearsals(components)
     this.#transactions = new Transactions({ gates: components.gates, rehearsals: this.#rehearsals })
   }
@@ -118,6 +121,19 @@ export class Operations {
     const { clusterId, foreignKeys } = record.decree
     const database = this.#databases.get(record.name)
     database.requireRunning()
-    return { planner, limits, reader, database, clusterId, foreignKeys, level, deadline, statements, viaFollower }
+    const dialect = this.#dialect
+    return {
+      planner,
+      dialect,
+      limits,
+      reader,
+      database,
+      clusterId,
+      foreignKeys,
+      level,
+      deadline,
+      statements,
+      viaFollower,
+    }
   }
 }

@@ -35,7 +35,7 @@ import type { QueryComponents, QueryNode } from './components.js'
 import { type GrantedLease, grantToFollower, grantToProcess, type LeaseRequest } from './grant-lease.js'
 import { handle } from './handlers.js'
 import { withDatabase } from './only-database.js'
-import { plannerOfNetwork } from './planner-of-network.js'
+import { dialectOfNetwork, plannerOfNetwork } from './planner-of-network.js'
 import { queryPlan } from './query-plan.js'
 
 /** A message from a peer, and the signal that cancels it. */
@@ -72,10 +72,12 @@ export class QueryService {
     const components = { ...given, replicas: presentReplicas(given), planner: plannerOfNetwork(given) }
     const { transfersDirectory: directory, network, gates } = components
     const databases = new LocalDatabases(components)
+    const dialect = dialectOfNetwork(given)
     this.#node = {
       ...components,
       databases,
-      operations: new Operations(components, databases),
+      dialect,
+      operations: new Operations(components, databases, dialect),
       router: new Router(components, databases),
       transfers: new Transfers({ directory, peerId: network.peerId, quietMs: () => gates.quietMs() }),
       trail: new AuditTrail(components.audit, components.nowMs),

@@ -1,3 +1,4 @@
+import { withoutRewrites } from '../dialect/stored-form.js'
 import { asciiLower, nameOf, quoteString } from '../identifier.js'
 import { significantTokens } from '../lexer.js'
 import type { Token } from '../token.js'
@@ -75,8 +76,8 @@ export const originalDefault = (stored: string): string | undefined => {
 /** The original of a default as `PRAGMA table_xinfo` would show it; what is no marker comes back as it is. */
 export const decodeDefault = (stored: string): string => {
   const original = originalDefault(stored)
-  if (original === undefined) return stored
-  return original.startsWith('(') ? original.slice(1, -1).trim() : original
+  if (original === undefined) return withoutRewrites(stored)
+  return withoutRewrites(original.startsWith('(') ? original.slice(1, -1).trim() : original)
 }
 
 /** A schema's text as it was written, before its defaults were encoded. */

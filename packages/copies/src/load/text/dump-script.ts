@@ -1,7 +1,15 @@
 import { DbClusterError } from '@dbcluster/protocol'
-import { createSqlPlanner, isRead, originalDefinition, quoteIdentifier, type SqlPlanner } from '@dbcluster/sql'
+import {
+  createSqlPlanner,
+  isRead,
+  originalDefinition,
+  quoteIdentifier,
+  READER_ENGINE,
+  type SqlPlanner,
+} from '@dbcluster/sql'
 import { messageOf } from '../../failure-of.js'
 import { type Database, rowsOf } from '../../open-database.js'
+import { dialectOf } from '../../schema/stored-schema.js'
 import { DumpPragmas } from './dump-pragmas.js'
 import { RowBatch } from './row-batch.js'
 import { ownTableOf, type SystemTable, systemTableOf } from './system-tables.js'
@@ -19,6 +27,7 @@ interface Head {
 export class DumpScript {
   readonly #database: Database
   readonly #planner: SqlPlanner
+  readonly #dialect = dialectOf(READER_ENGINE)
   readonly #batch: RowBatch
   readonly #heads = new Map<string, Head>()
   /** Virtual tables whose content is loaded through their shadow tables. Some dumps contain it twice. */
@@ -99,7 +108,8 @@ export class DumpScript {
     if (plan.verb === 'CREATE TABLE' && this.#isShadow(plan.target)) return this.#emptyShadow(plan.target ?? '')
     if (plan.isInsert) return this.#pragmas.insert(plan.sql)
     try {
-      this.#database.exec(plan.sql)
+      // The rows of an export have passed their CHECK constraints with the digits that replicas give a REAL.
+      this.#database.exec(plan.verb === 'CREATE TABLE' ? this.#dialect.rewrite({ plan }).plan.sql : plan.sql)
     } catch (error) {
       if (plan.verb !== 'CREATE TRIGGER' || !messageOf(error).startsWith('no such table')) throw error
       this.#early.push(plan.sql)

@@ -3,6 +3,7 @@ import { mkdirSync } from 'node:fs'
 import { mkdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { authorize } from '@dbcluster/auth'
+import type { LoadedCopy } from '@dbcluster/copies'
 import {
   type DatabaseRecord,
   type ImportSettings,
@@ -12,16 +13,20 @@ import {
   type TransferStatus,
   toDbClusterError,
 } from '@dbcluster/protocol'
+import { quoteIdentifier } from '@dbcluster/sql'
 import { checkFreeSpace, checkImportSize } from '../../database/disk.js'
 import type { RequestContext } from '../../routing/request-context.js'
 import type { AdminNode } from '../components.js'
 import { checkMayCreate, checkQuota } from '../create-database.js'
-import { checkEmpty, seedIfEmpty } from './empty-target.js'
+import { checkEmpty, runOwn, seedIfEmpty } from './empty-target.js'
 import type { Stage, TransferWork } from './transfer.js'
 import { STATUS_WAIT_MS } from './transfers.js'
 
 /** Writes the file that a database begins from to this path. @returns the details for the final status */
-export type FetchSeed = (to: string, work: TransferWork) => Promise<Omit<Stage, 'phase'>>
+export type FetchSeed = (
+  to: string,
+  work: TransferWork,
+) => Promise<Omit<Stage, 'phase'> & Pick<LoadedCopy, 'computedIndexes'>>
 
 /** A database that is made from a file. */
 export interface SeededDatabase {
@@ -75,7 +80,7 @@ const makeDatabase = async (
   // Without a pause: the caller may send its file as soon as it knows the transfer.
   mkdirSync(seedsDirectory, { recursive: true, mode: 0o700 })
   try {
-    const found = await wanted.fetchSeed(file, work)
+    const { computedIndexes = [], ...found } = await wanted.fetchSeed(file, work)
     const isReplaced = checkAccess(node, context, wanted) !== undefined && wanted.replace === true
     work.signal.throwIfAborted()
     const { bytes } = found
@@ -86,10 +91,35 @@ const makeDatabase = async (
     const request = { kind: 'seed', name, seed, bytes: await replicas.seeds.bytes(seed) } as const
     if (isReplaced) await coordinator.ask(request)
     else await seedIfEmpty(node, context, { database: wanted.database, request })
-    return { phase: 'done', ...found }
+    const failures = await reindex(node, context, { database: wanted.database, indexes: computedIndexes })
+    return { phase: 'done', ...found, ...(failures.length > 0 && { notes: [...(found.notes ?? []), ...failures] }) }
   } finally {
     await rm(file, { force: true })
   }
+}
+
+/**
+ * Lets rqlited compute indexes of a new database again. It could not change a row whose entry another SQLite has computed differently.
+ * @returns a note for each index that failed. The import is complete without it
+ */
+const reindex = async (
+  node: AdminNode,
+  context: RequestContext,
+  { database, indexes }: { readonly database: string; readonly indexes: readonly string[] },
+): Promise<readonly string[]> => {
+  const record = node.coordinator.database(internalName(context.principal.app, database))
+  if (record === undefined) return []
+  const notes: string[] = []
+  for (const index of indexes) {
+    const sql = `REINDEX main.${quoteIdentifier(index)}`
+    await runOwn(node, context, { record, operation: { op: 'execute', database, statement: { sql } } }).catch(
+      (error: unknown) =>
+        notes.push(
+          `${sql} failed: ${toDbClusterError(error).message}. Run it yourself, because rqlited's SQLite may compute other entries`,
+        ),
+    )
+  }
+  return notes
 }
 
 /**
@@ -122,7 +152,7 @@ const COPIES_MAX = 3
  * @throws DbClusterError `REQUEST_TOO_LARGE`, `DISK_FULL` before anything is sent, if the size is known
  */
 export const receiveUpload = async (
-  { admission, copies, coordinator, transfersDirectory }: AdminNode,
+  { admission, copies, coordinator, dialect, transfersDirectory }: AdminNode,
   { database, bytes = 0, ...given }: ImportSettings & { readonly database: string; readonly bytes?: number },
 ): Promise<FetchSeed> => {
   checkImportSize(bytes, admission.importMaxBytes)
@@ -135,7 +165,14 @@ export const receiveUpload = async (
     report({ phase: 'loading', bytes: size })
     await checkFreeSpace(directory, (COPIES_MAX - 1) * size)
     const found = await copies.loadCopy(
-      { from, to, settings: importSettingsOf(given), defaultTable: database, level: coordinator.level },
+      {
+        from,
+        to,
+        settings: importSettingsOf(given),
+        defaultTable: database,
+        level: coordinator.level,
+        engine: dialect.engine(),
+      },
       { signal, onProgress: (progress) => report({ ...progress, bytes: size }) },
     )
     await rm(from)

@@ -29,7 +29,7 @@ export const checkEmpty = async (
   context: RequestContext,
   { database, record }: Target,
 ): Promise<void> => {
-  const result = await run(node, context, { record, operation: { op: 'schema', database } })
+  const result = await runOwn(node, context, { record, operation: { op: 'schema', database } })
   if ((result as OperationResults['schema']).tables.length > 0) throw notEmpty(database)
 }
 
@@ -71,7 +71,10 @@ export const seedIfEmpty = async (
 /** No request can create a table in the database after this. @throws DbClusterError `CONFLICT` if it has one */
 const seal = async (node: AdminNode, context: RequestContext, { database, record }: Target): Promise<void> => {
   try {
-    await run(node, context, { record, operation: { op: 'transaction', database, statements: [...SEAL_STATEMENTS] } })
+    await runOwn(node, context, {
+      record,
+      operation: { op: 'transaction', database, statements: [...SEAL_STATEMENTS] },
+    })
   } catch (thrown) {
     const { code, message } = toDbClusterError(thrown)
     if (code === 'ASSERTION_FAILED') throw notEmpty(database)
@@ -99,7 +102,7 @@ const makeEmptyAgain = (node: AdminNode, name: string, sealed: number): Promise<
     .catch(() => undefined)
 
 /** Runs an operation with its own time limit: the request that began the transfer may be over. */
-const run = async (
+export const runOwn = async (
   node: AdminNode,
   context: RequestContext,
   { record, operation }: { readonly record: DatabaseRecord; readonly operation: DataOperation },

@@ -1,4 +1,4 @@
-import { DbClusterError } from '@dbcluster/protocol'
+import { DbClusterError, toDbClusterError } from '@dbcluster/protocol'
 import type { ReadStatement } from '@dbcluster/reader'
 import { isReplicaFault, type RqliteResult, type RqliteStatement } from '@dbcluster/rqlite'
 import type { CheckedStatement } from '../check-statements.js'
@@ -38,7 +38,7 @@ const readExact = async (execution: Execution, checked: readonly CheckedStatemen
   const found = await describe(onSchemaCopy(execution, texts.rows), plans)
   let next = 0
   const planned = withExactRows(
-    checked,
+    checked.map((statement) => forRqlited(execution, statement)),
     checked.map((statement) => (needsColumns(statement) ? found[next++] : undefined)),
   )
   const version = { sql: READ_VERSION }
@@ -57,6 +57,16 @@ const readExact = async (execution: Execution, checked: readonly CheckedStatemen
     if (result.error !== undefined) return { error: withoutIndex(explain?.(result.error) ?? result.error) }
     return rows?.(result) ?? { columns: result.columns, rows: result.rows }
   })
+}
+
+/** The file can answer what rqlited cannot, once a node leads again. */
+const forRqlited = ({ dialect }: Execution, statement: CheckedStatement): CheckedStatement => {
+  try {
+    return dialect.rewrite(statement)
+  } catch (thrown) {
+    const error = toDbClusterError(thrown)
+    throw error.code === 'SQL_FORBIDDEN' ? unavailable(`only rqlited can read at the moment: ${error.message}`) : error
+  }
 }
 
 const query = async (

@@ -16,6 +16,7 @@ import { checkResultSize, type StatementOutcome } from '../results.js'
 import { deterministically } from '../writes/deterministic-writes.js'
 import { withExactCodes } from '../writes/exact-codes.js'
 import { plainly, withExactRows } from '../writes/exact-rows.js'
+import { knownSchema } from '../writes/known-schema.js'
 import { needsCheck, type Rehearsals } from '../writes/rehearse.js'
 import { resultColumns } from '../writes/result-columns.js'
 import { DIFFERS_MARKER } from '../writes/write-units.js'
@@ -214,6 +215,9 @@ export class OpenTransaction {
     if (this.#copy === 'none' || rewritten.slice(this.#journal.writes.length).some(({ plan }) => plan.returning))
       return undefined
     const onlyReads = rewritten.every(({ plan }) => isRead(plan))
+    // Such a write would succeed on the copy, and fail only at the commit.
+    const writes = rewritten.slice(this.#journal.writes.length).flatMap(({ plan }) => (isRead(plan) ? [] : [plan]))
+    if (writes.length > 0 && execution.dialect.mayNotCompile(writes, await knownSchema(execution))) return undefined
     this.#copy ??= await this.#takeCopy(execution, onlyReads)
     const tried = this.#copy && (await runFenced(plainly(rewritten), this.#version, onCopy(this.#copy)))
     if (tried !== undefined) return tried

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { DbClusterError, LIMITS } from '@dbcluster/protocol'
 import {
+  type BoundPlan,
   checkReferences,
   deterministicStatement,
   isRead,
@@ -64,9 +65,11 @@ export class Rewriter {
   async rewrite(): Promise<readonly CheckedStatement[]> {
     const statements = this.#statements
     const { transaction, onCopy: keepsRandom } = this.#options
-    const { level, foreignKeys } = this.#execution
+    const { level, foreignKeys, dialect } = this.#execution
+    const hasWrites = statements.some(({ plan }) => !isRead(plan))
+    const goesToRqlited = hasWrites && keepsRandom !== true
     // Nothing enters a replica's state by reads alone. Outside of a transaction, nothing depends on whether a read fails.
-    const fixesReads = transaction && statements.some(({ plan }) => !isRead(plan))
+    const fixesReads = transaction && hasWrites
     const isFixed = ({ plan }: CheckedStatement): boolean => fixesReads || !isRead(plan)
     const needsSchema = (one: CheckedStatement): boolean =>
       (isFixed(one) && needsKnownSchema(one.plan, one.args)) || usesCatalogTexts(one.plan)
@@ -80,13 +83,17 @@ export class Rewriter {
           usesCatalogTexts(plan)
             ? withOriginalTexts(plan, schema.definitions?.map(({ sql }) => sql) ?? [], limits)
             : plan
-        if (!isFixed(statement)) return Object.assign({}, statement, { plan: shown(statement.plan) })
+        if (!isFixed(statement)) {
+          const { plan, args } = goesToRqlited ? dialect.rewrite(statement, schema) : statement
+          return Object.assign({}, statement, { plan: shown(plan), args })
+        }
         const lessons = mayDraw(statement.plan) ? this.#lessonsOf(index) : undefined
         lessons?.guess(this.#failures, drawing)
         const { randomNeeds, randomGuessBytes, triggers } = lessons ?? {}
         const moment = statement.moment?.() ?? { nowMs: Date.now(), randomBytes }
         const context = { schema, past, limits, level, keepsRandom, randomNeeds, randomGuessBytes, ...moment }
-        const made = deterministicStatement(statement.plan, statement.args, context)
+        const fix = ({ plan, args }: BoundPlan) => deterministicStatement(plan, args, context)
+        const made = goesToRqlited ? dialect.rewriteAndFix(statement, schema, fix) : fix(statement)
         drawn += made.randomBytes
         if (drawn > REQUEST_RANDOM_MAX_BYTES) throw tooRandom()
         const plan = shown(made.plan)

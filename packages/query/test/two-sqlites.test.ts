@@ -1,0 +1,120 @@
+import type { InteractResult, RowsResult, SqlValue, TransferStatus, WriteResult } from '@dbcluster/protocol'
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { startReplica, type TestReplica } from './support/rqlited.js'
+import { createWorld, recordOf, type World } from './support/world.js'
+
+/* The reader and a real rqlited have different versions of SQLite. The tests of `@dbcluster/sql` compare each rewrite. */
+
+let rqlited: TestReplica
+let world: World
+const database = 'users'
+const execute = (sql: string, args: readonly SqlValue[] = []): Promise<WriteResult> =>
+  world.result({ op: 'execute', database, statement: { sql, args: [...args] } })
+const query = (sql: string, args: readonly SqlValue[] = []): Promise<RowsResult> =>
+  world.result({ op: 'query', database, statement: { sql, args: [...args] } })
+const rows = async (sql: string): Promise<RowsResult['rows']> => (await query(sql)).rows
+/** One request of a transaction that is rolled back. */
+const tryOut = (...statements: readonly { sql: string; args?: SqlValue[] }[]): Promise<InteractResult> =>
+  world.result({ op: 'interact', database, statements: [...statements], end: 'rollback' })
+
+beforeAll(async () => {
+  rqlited = await startReplica()
+  world = createWorld({ replicas: { app_users: rqlited.replica }, records: [recordOf('app_users')] })
+  await execute('CREATE TABLE t (n, price REAL, j TEXT, day TEXT, bytes BLOB)')
+  await execute(`INSERT INTO t VALUES (-1, 0.1 + 0.2, '{"2024":[4,5]}', '2024-12-31', x'6162')`)
+})
+afterAll(async () => {
+  await world?.service.close()
+  await rqlited?.stop()
+})
+
+const REFUSED = { code: 'SQL_FORBIDDEN', message: expect.stringContaining('sqrt()') }
+
+test.each<readonly [string, SqlValue, ...SqlValue[]]>([
+  ["j -> '2024' ->> n", 5],
+  ['j -> ? ->> ?', 5, '2024', -1],
+  ["strftime('%G-%V', day)", '2025-01'],
+  ["date(day, '+2 months', 'floor')", '2025-02-28'],
+  ["bytes LIKE 'a%'", 0],
+  ['floor(price * 25) + mod(7, n * 4)', 10],
+  ['sqrt(?) + 1_000', 1004, 16],
+  ['if(n > 0, \'yes\', "no")', 'no'],
+  ["strftime('%V', 'now') = strftime('%V', CURRENT_TIMESTAMP, '+0 days')", 1],
+])(
+  '%s has one name and one value in a read, a write, a batch and an open transaction',
+  async (expression, value, ...args) => {
+    const read = { sql: `SELECT ${expression} FROM t`, args }
+    const write = { sql: `UPDATE t SET n = n RETURNING ${expression}`, args }
+    const touch = { sql: 'UPDATE t SET n = n' }
+    const expected = { columns: [expression], rows: [[value]] }
+    expect(await query(read.sql, args)).toMatchObject(expected)
+    expect(await execute(write.sql, args)).toMatchObject(expected)
+    expect(await world.result({ op: 'batch', database, statements: [touch, read] })).toMatchObject({
+      results: [{}, expected],
+    })
+    expect(await tryOut(touch, read, write)).toMatchObject({ results: [{}, expected, expected] })
+  },
+)
+
+test('floor() of a random value gives each row its own whole number', async () => {
+  await execute('CREATE TABLE dice AS SELECT value AS n FROM json_each(?)', [JSON.stringify(Array(40).fill(0))])
+  await execute('UPDATE dice SET n = floor(abs(random() / 1e15))')
+  expect(await rows('SELECT min(n = round(n)), count(DISTINCT n) > 20 FROM dice')).toEqual([[1, 1]])
+})
+
+describe('a function that rqlited lacks', () => {
+  test('is refused at its statement in an open transaction, and works in a read before the first write', async () => {
+    const read = { sql: 'SELECT sqrt(n * -4) FROM t' }
+    expect(await tryOut(read)).toMatchObject({ results: [{ rows: [[2]] }] })
+    expect(await tryOut({ sql: 'UPDATE t SET n = n' }, read)).toMatchObject({ results: [{}], failure: REFUSED })
+    expect(await tryOut({ sql: 'UPDATE t SET n = sqrt(price)' })).toMatchObject({ results: [], failure: REFUSED })
+  })
+
+  test('can be read through a view, which a write cannot use', async () => {
+    await execute('CREATE VIEW roots AS SELECT sqrt(n * -9) AS root FROM t')
+    expect(await rows('SELECT * FROM roots')).toEqual([[3]])
+    const sql = 'UPDATE t SET n = (SELECT root FROM t AS other, roots)'
+    await expect(execute(sql)).rejects.toMatchObject(REFUSED)
+    expect(await tryOut({ sql })).toMatchObject({ results: [], failure: REFUSED })
+    await execute('DROP VIEW roots')
+  })
+})
+
+test('a format that only the row shows is refused, and changes nothing', async () => {
+  const write = execute("UPDATE t SET day = strftime('%' || char(86 + 0 * n), day)")
+  await expect(write).rejects.toMatchObject({ code: 'SQL_FORBIDDEN', message: expect.stringContaining('%V') })
+})
+
+test('a definition works, and shows as it was written', async () => {
+  const table = `CREATE TABLE prices (price REAL, code CHECK (code GLOB 'a*'), tens AS (floor(price / 10)), n DEFAULT (ceil(1.5)))`
+  await execute(table)
+  await execute("INSERT INTO prices(price, code) VALUES (25.5, 'a')")
+  expect(await rows('SELECT tens, n FROM prices')).toEqual([[2, 2]])
+  expect(await rows("SELECT sql, length(sql) FROM sqlite_schema WHERE name = 'prices'")).toEqual([
+    [table, table.length],
+  ])
+  expect(await rows("SELECT dflt_value FROM pragma_table_info('prices') WHERE name = 'n'")).toEqual([['ceil(1.5)']])
+  await expect(execute("INSERT INTO prices(code) VALUES (x'61')")).rejects.toMatchObject({
+    code: 'SQLITE_CONSTRAINT_CHECK',
+    message: expect.stringMatching(/: code GLOB 'a\*'$/),
+  })
+})
+
+test('a read finds its row although an index has the REAL as a text', async () => {
+  await execute("CREATE INDEX as_text ON t (price || '')")
+  expect(await rows("SELECT n FROM t WHERE price || '' = (0.1 + 0.2) || ''")).toEqual([[-1]])
+  expect(await rows('PRAGMA integrity_check')).toEqual([['ok']])
+})
+
+test('an import lets rqlited compute its indexes on expressions again', async () => {
+  const { transfer } = await world.result<TransferStatus>({ op: 'import', database, replace: true })
+  // The double of the coordinator keeps the replica, which has the first index and lacks the second.
+  const sql = "CREATE TABLE t (j); CREATE INDEX as_text ON t (j ->> 'a'); CREATE INDEX other ON t (j ->> 'b');"
+  await world.result({ op: 'writePart', transfer, at: 0, bytes: Buffer.from(sql) })
+  let status: TransferStatus
+  do status = await world.result({ op: 'transfer', transfer })
+  while (status.phase !== 'done')
+  await world.result({ op: 'endTransfer', transfer })
+  expect(status).toMatchObject({ notes: [expect.stringContaining('REINDEX main."other" failed')] })
+  expect(status).not.toHaveProperty('computedIndexes')
+})

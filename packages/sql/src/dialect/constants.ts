@@ -1,0 +1,80 @@
+import { asReal, DbClusterError } from '@dbcluster/protocol'
+import type { Source } from '../determinism/source.js'
+import { refusal } from '../refusals.js'
+import { literalOf } from '../with-literals.js'
+import type { Expression } from './expressions.js'
+import { MATH_FUNCTION } from './missing-functions.js'
+import type { Statement } from './statement.js'
+
+/** Functions that the node computes. They depend on their arguments only, and take time in proportion to their size. */
+const OUTERMOST = /^(?:jsonb?_array_insert|json_pretty|soundex|unistr|unistr_quote)$/
+const INNER = /^(?:abs|cast|coalesce|ifnull|json|json_array|json_object|length|nullif|round|sign)$/
+
+const isCall = (source: Source, at: number): boolean => source.type(at + 1) === 'lparen' && source.name(at) !== ''
+/** Each can double the length of a text. */
+const isJsonBuilder = (source: Source, at: number): boolean => /^json_(?:array|object)$/.test(source.name(at))
+
+const isVariable = (source: Source, at: number): boolean => {
+  const name = source.name(at)
+  if (isCall(source, at)) return !INNER.test(name) && !MATH_FUNCTION.test(name)
+  const isType = source.keyword(at - 1) === 'AS'
+  return source.type(at) === 'dot' || (name !== '' && !isType && !['NULL', 'AS'].includes(source.keyword(at)))
+}
+
+/**
+ * Replaces a call whose arguments are literals and parameters by its value, which the SQLite that answers reads computes.
+ * @returns false if the call is not of that kind
+ * @throws DbClusterError `SQL_ERROR` with SQLite's message; `SQL_TOO_LARGE`
+ */
+export const foldConstant = (statement: Statement, call: Expression): boolean => {
+  const { source } = statement
+  if (!OUTERMOST.test(call.name) && !MATH_FUNCTION.test(call.name)) return false
+  if (statement.count({ from: call.from + 1, end: call.end }, isVariable) > 0) return false
+  const workPerChar = statement.count(call, isCall) * 2 ** statement.count(call, isJsonBuilder)
+  let expression = ''
+  let isComplete = true
+  for (let at = call.from; at < call.end; at++) {
+    const value = source.type(at) === 'variable' ? statement.argument(at, () => true) : undefined
+    const text = value === undefined ? source.text(at) : literalOf(value)
+    isComplete &&= value !== undefined || source.type(at) !== 'variable'
+    spend(statement, text.length * workPerChar)
+    expression += `${text} `
+  }
+  if (!isComplete) return true
+  const literal = literalFor(statement, call, expression)
+  spend(statement, literal.length)
+  // The result of this function counts as JSON, and not as a text, for other JSON functions.
+  statement.replace(call, [call.name === 'json_array_insert' ? `(json(${literal}))` : `(${literal})`])
+  return true
+}
+
+const literalFor = (statement: Statement, call: Expression, expression: string): string => {
+  // A text comes as bytes, because it may hold U+0000 or invalid UTF-8.
+  const literal = `CASE typeof(v) WHEN 'real' THEN v WHEN 'text' THEN quote(CAST(v AS BLOB))||'||''''' ELSE quote(v) END`
+  try {
+    const value = statement.evaluate(`SELECT ${literal} FROM (SELECT ${expression} AS v)`)
+    if (typeof value === 'number') return literalOf(asReal(value))
+    // ORDER BY would take an integer for the number of a column.
+    return /^-?\d/.test(String(value)) ? `0+ ${value}` : String(value)
+  } catch (error) {
+    const message = String((error as Error).message)
+    throw refusal(
+      'SQL_ERROR',
+      message,
+      `check the arguments of ${call.name}()`,
+      statement.source.tokens[call.from]?.start,
+    )
+  }
+}
+
+const spend = (statement: Statement, chars: number): void => {
+  statement.workLeft -= chars
+  if (statement.workLeft >= 0) return
+  throw new DbClusterError(
+    'SQL_TOO_LARGE',
+    "the statement has too much to compute with functions that rqlited's SQLite lacks",
+    {
+      hint: 'split it into several statements, or compute the values in the application',
+    },
+  )
+}

@@ -1,0 +1,38 @@
+import { DbClusterError } from '@dbcluster/protocol'
+import { OLDEST_ENGINE } from './engine.js'
+import { missingFunction } from './missing-functions.js'
+import { withoutRewrites } from './stored-form.js'
+
+/** The words of each refusal. @param since the version of SQLite that has it */
+export const unsupported = (what: string, instead: string, since?: string): { message: string; hint: string } => ({
+  message: `rqlited's SQLite does not support ${what}, and it runs writes and the reads beside them`,
+  hint:
+    since === undefined
+      ? instead
+      : `${instead}; or have the operator upgrade to an rqlite with SQLite ${since} or newer`,
+})
+
+const FAILURE = 'dbcluster unsupported: '
+const PLANTED = new RegExp(`${FAILURE}([^']+)'`)
+
+/** An expression that fails when it is evaluated, for what only a value at run time shows. */
+export const failure = (what: string): string => `json_extract('{}','${FAILURE}${what}')`
+
+/** Explains an error of SQLite that a rewrite or a missing function has caused. Other errors stay as they are. */
+export const explainDialect = (cause: DbClusterError): DbClusterError => {
+  const { code, message, hint, details, statementIndex } = cause
+  const refused = (words: { message: string; hint: string }): DbClusterError =>
+    new DbClusterError('SQL_FORBIDDEN', words.message, { hint: words.hint, cause, statementIndex })
+  const planted = PLANTED.exec(message)?.[1]
+  if (planted !== undefined)
+    return refused(unsupported(planted, 'read the value with a SELECT, and pass it as an argument'))
+  const name = /\b(?:no such|unknown) function: (\w+)/.exec(message)?.[1]?.toLowerCase() ?? ''
+  const missing = missingFunction(OLDEST_ENGINE, name)
+  if (missing !== undefined) {
+    const instead = `drop the view, trigger, index or column that calls it (${message}). In a statement, ${missing.instead}`
+    return refused(unsupported(`${name}() in a stored definition`, instead, missing.since))
+  }
+  // SQLite quotes the stored text of a CHECK constraint.
+  const written = code === 'SQLITE_CONSTRAINT_CHECK' ? withoutRewrites(message) : message
+  return written === message ? cause : new DbClusterError(code, written, { hint, details, cause, statementIndex })
+}

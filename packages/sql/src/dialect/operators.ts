@@ -1,0 +1,79 @@
+import { isWhole, type SqlArgument } from '@dbcluster/protocol'
+import type { Expression } from './expressions.js'
+import { isIndexed, type Place } from './places.js'
+import { joined, sql } from './rewrites.js'
+import type { Statement } from './statement.js'
+
+/** Functions whose result is never a blob or a REAL. */
+export const GIVES_TEXT =
+  /^(?:char|concat|concat_ws|date|datetime|format|hex|instr|length|lower|[lr]?trim|printf|quote|replace|strftime|time|typeof|upper)$/
+
+/** In the SQLite that answers reads, LIKE and GLOB are false if an operand is a blob. In rqlited, they compare its bytes as a text. */
+export const rewriteLike = (statement: Statement, like: Expression, place: Place): void => {
+  if (place.kind === 'unique' || statement.isRandom(like)) return
+  const blobs = like.operands.slice(0, 2).filter((operand) => mayBeBlob(statement, operand))
+  if (blobs.length === 0) return
+  const isBlob = joined(
+    blobs.map((operand) => sql`typeof(${operand})='blob'`),
+    ' OR ',
+  )
+  // A partial index takes the blobs too. SQLite still uses it for a query with the LIKE alone, and tests that for each row.
+  const isTrueForBlobs =
+    like.name.startsWith('NOT') || (place.kind === 'index' && isTermOfWhere(statement, like, place))
+  statement.replace(like, isTrueForBlobs ? sql`(${like} OR ${isBlob})` : sql`(${like} AND NOT(${isBlob}))`)
+}
+
+const mayBeBlob = (statement: Statement, operand: Expression): boolean => {
+  const { kind, name, operands } = operand
+  if (statement.isKnown(operand)) return statement.value(operand, (value) => value instanceof Uint8Array) !== undefined
+  if (kind === 'operation') return name === 'COLLATE' || (name === '+' && operands.length === 1)
+  if (kind === 'cast') return name.includes('blob')
+  return kind !== 'call' || !GIVES_TEXT.test(name)
+}
+
+const isTermOfWhere = ({ source }: Statement, { from, end }: Expression, place: Place): boolean => {
+  const joins = (at: number): boolean => ['WHERE', 'AND', 'OR'].includes(source.keyword(at))
+  let at = place.from
+  while (at < from) at = source.type(at) === 'lparen' ? source.close(at) + 1 : at + 1
+  return at === from && joins(from - 1) && (end === place.end || joins(end))
+}
+
+/** The largest number that an older SQLite takes as an index or a length. It cuts larger ones to 32 bits. */
+export const INDEX_MAX = 2 ** 31 - 1
+
+/**
+ * Before SQLite 3.47, the right operand of `->` and `->>` is an index if it consists of digits, and a label otherwise. Since then its
+ * type decides, and a negative index counts from the end. A path means the same to all versions.
+ */
+export const rewriteArrow = (statement: Statement, arrow: Expression, place: Place): void => {
+  const [, key] = arrow.operands
+  // Since then, versions differ only in indexes beyond 32 bits. That is not worth an index which reads cannot use.
+  if (key === undefined || !statement.isBefore(isIndexed(place) ? '3.47.0' : '3.53.0')) return
+  refuseEscapedQuote(statement, key)
+  if (statement.isKnown(key)) {
+    const value = statement.value(key, (one) => pathOf(one) !== undefined)
+    if (value !== undefined) statement.replace(key, [`'${pathOf(value)}'`])
+    return
+  }
+  const [start] = key.name === '||' ? key.operands : []
+  const isPath = start?.kind === 'literal' && statement.text(start, /^\$/) !== undefined
+  const isLabel = isIndexed(place) && /\D/.test(statement.doubleQuoted(key) ?? '')
+  if (isPath || isLabel) return
+  const index = sql`iif(${key}<0,'$[#','$[')||max(-${String(INDEX_MAX)},min(${key},${String(INDEX_MAX)}))||']'`
+  const label = sql`WHEN ltrim(${key},'0123456789')='' THEN '$.'||${key}`
+  statement.replace(key, sql`(CASE WHEN typeof(${key})='integer' THEN ${index} ${label} ELSE ${key} END)`)
+}
+
+/** The path for a key that the versions read differently. */
+const pathOf = (key: SqlArgument): string | undefined => {
+  if (typeof key === 'string') return /^\d*$/.test(key) ? `$.${key}` : undefined
+  if (typeof key !== 'bigint' && !isWhole(key)) return undefined
+  if (key < 0) return `$[#${Math.max(-INDEX_MAX, Number(key))}]`
+  return key > INDEX_MAX ? `$[${INDEX_MAX}]` : undefined
+}
+
+/** An older SQLite ends a label at each quote. @throws DbClusterError `SQL_FORBIDDEN` */
+export const refuseEscapedQuote = (statement: Statement, path: Expression): void => {
+  if (!statement.isBefore('3.50.4') || statement.text(path, /(?<!\\)(?:\\\\)*\\"/) === undefined) return
+  throw statement.refusal(path.from, '\\" in a JSON path', 'write the quote as \\u0022', '3.50.4')
+}

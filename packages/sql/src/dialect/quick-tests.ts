@@ -1,0 +1,38 @@
+import type { StatementPlan } from '../plan.js'
+import { ARGUMENTS_MAX, FUNCTION_RULES } from './functions.js'
+import { OPTIONAL_FUNCTIONS } from './missing-functions.js'
+
+/* Tests of a text that need no tokens. They also match within strings and comments, which costs only time. */
+
+/** A call of one of these functions. Its name may be quoted, and a comment may follow. */
+const callsOf = (names: readonly RegExp[]): string =>
+  String.raw`\b(?:${names.map(({ source }) => source.slice(1, -1)).join('|')})["\x60\]]?\s*[(/-]`
+
+const OPTIONAL = callsOf(OPTIONAL_FUNCTIONS.map(({ names }) => names))
+const NUMBERS = String.raw`\b\d[\da-fx.]{0,40}_|\.\d{3}|[\d.]e[-+]?\d{1,3}\b`
+const MAY_DIFFER = new RegExp(
+  `${OPTIONAL}|${callsOf(FUNCTION_RULES.map(([names]) => names))}|${NUMBERS}|like|glob|->`,
+  'i',
+)
+
+/** Matches a text that may call a function which some engine lacks. */
+export const MAY_LACK = new RegExp(OPTIONAL, 'i')
+
+/** Whether any rule could apply to a read or a write. */
+export const mayDiffer = ({ kind, explain, sql }: StatementPlan): boolean =>
+  kind !== 'pragma-read' && !explain && (MAY_DIFFER.test(sql) || shapeOf(sql).items > ARGUMENTS_MAX)
+
+/** How deep the parentheses of a text are nested, and how many items the longest list in parentheses has. */
+export const shapeOf = (sql: string): { readonly depth: number; readonly items: number } => {
+  const outer: number[] = []
+  let [depth, items, current] = [0, 0, 1]
+  for (let at = 0; at < sql.length; at++) {
+    const char = sql[at]
+    if (char === '(') {
+      depth = Math.max(depth, outer.push(current))
+      current = 1
+    } else if (char === ')') current = outer.pop() ?? 1
+    else if (char === ',' && outer.length > 0) items = Math.max(items, ++current)
+  }
+  return { depth, items }
+}

@@ -1,0 +1,74 @@
+import type { Expression } from './expressions.js'
+import { GIVES_TEXT } from './operators.js'
+import type { Place } from './places.js'
+import { sql } from './rewrites.js'
+import type { Statement } from './statement.js'
+
+/*
+ * SQLite 3.53 writes a REAL as a text with up to 17 digits, older versions with 15. An index that holds such texts would be wrong
+ * for one of them. So indexes, generated columns and CHECK constraints are stored with 15 digits for all versions.
+ */
+
+/** Types of columns that are meant for REALs. A DATETIME or JSON column has the affinity NUMERIC too, but holds texts. */
+const REAL_TYPE = /real|floa|doub|num|dec|money/i
+const TEXT_TYPE = /char|clob|text/i
+
+/** What people apply to numbers on purpose. The other functions that take a text are mostly applied to texts. */
+const JOINS_TEXTS = /^(?:\|\||concat|concat_ws)$/
+const TAKES_TEXTS =
+  /^(?:(?:NOT )?(?:LIKE|GLOB)|hex|instr|length|lower|[lr]?trim|octet_length|replace|substr|substring|upper)$/
+const TAKES_JSON = /^jsonb?_(?:array|insert|object|quote|replace|set)$/
+
+/** Makes the REALs that an expression of a definition turns into texts have 15 digits. */
+export class RealDigits {
+  readonly #statement: Statement
+  readonly #isReal: (source: Statement['source'], at: number) => boolean
+  readonly #mayBeReal: (source: Statement['source'], at: number) => boolean
+
+  /** @param types the declared types of the table's columns, by their names in lower case */
+  constructor(statement: Statement, types: ReadonlyMap<string, string>) {
+    this.#statement = statement
+    this.#isReal = (source, at) =>
+      source.type(at) === 'number'
+        ? /^[\d_]*[.e]/i.test(source.text(at))
+        : /^(?:julianday|round)$/.test(source.name(at)) ||
+          REAL_TYPE.test(source.keyword(at - 1) === 'AS' ? source.name(at) : (types.get(source.name(at)) ?? ''))
+    this.#mayBeReal = (source, at) =>
+      /^(?:|any)$/i.test(types.get(source.name(at)) ?? 'none') ||
+      source.text(at) === '->>' ||
+      source.name(at) === 'json_extract'
+  }
+
+  /** Looks at the operands of one expression. */
+  visit({ kind, name, operands }: Expression, place: Place): void {
+    const joins = kind === 'cast' ? TEXT_TYPE.test(name) : JOINS_TEXTS.test(name)
+    const isFormat = /^(?:printf|format)$/.test(name)
+    const format =
+      isFormat && operands[0] ? this.#statement.text(operands[0], /^(?:[^%]|%[-\d.]{0,20}[sqQw%])*$/) : undefined
+    const texts = /^substr/.test(name) ? operands.slice(0, 1) : operands
+    if (!joins && format === undefined && !TAKES_TEXTS.test(name) && !TAKES_JSON.test(name)) return
+    // An upsert must name a unique index by its exact expression, so that stays as it is unless it surely has REALs.
+    const isStrict = joins && place.kind !== 'unique'
+    for (const operand of texts) this.#fix(operand, isStrict, TAKES_JSON.test(name))
+  }
+
+  /** The affinity of a generated column makes a text of its value. */
+  visitValue(value: Expression, { type = '' }: Place): void {
+    if (TEXT_TYPE.test(type)) this.#fix(value, true, false)
+  }
+
+  #fix(value: Expression, isStrict: boolean, isJson: boolean): void {
+    const statement = this.#statement
+    const { kind, name } = value
+    const isNoReal =
+      kind === 'cast'
+        ? !REAL_TYPE.test(name)
+        : name === '||' ||
+          (kind === 'call' && (GIVES_TEXT.test(name) || TAKES_TEXTS.test(name) || TAKES_JSON.test(name)))
+    const count = statement.count(value, this.#isReal) + (isStrict ? statement.count(value, this.#mayBeReal) : 0)
+    if (isNoReal || count === 0) return
+    const digits = sql`printf('%!.15g',${value})`
+    const text = isJson ? sql`json(replace(${digits},'Inf','9.0e+999'))` : digits
+    statement.replace(value, sql`(iif(typeof(${value})='real',${text},${value}))`)
+  }
+}

@@ -1,0 +1,83 @@
+import { LIMITS } from '@dbcluster/protocol'
+import type { KnownSchema } from '../determinism/known-schema.js'
+import { type Source, sourceOf } from '../determinism/source.js'
+import { columnsOf } from '../determinism/table-definition.js'
+import { asciiLower, quoteIdentifier } from '../identifier.js'
+import { planStatement, type StatementPlan } from '../plan.js'
+import { type Expression, visitExpressions } from './expressions.js'
+import { rewriteCall } from './functions.js'
+import { rewriteNumber } from './numbers.js'
+import { rewriteArrow, rewriteLike } from './operators.js'
+import { definedTypes, type Place, placesOf } from './places.js'
+import { RealDigits } from './real-digits.js'
+import { type ArgumentTest, Statement, type StatementInit } from './statement.js'
+import { withoutRewrites } from './stored-form.js'
+import { rewriteSyntax } from './syntax.js'
+
+/** A statement in the form that an engine needs. Its placeholders are numbered, unless it is the original plan. */
+export interface Rewritten {
+  readonly plan: StatementPlan
+  /** The form holds for all arguments that pass none of these. */
+  readonly argumentTests: readonly ArgumentTest[]
+}
+
+/** What a statement may grow to. */
+const LIMIT = { sqlMaxBytes: 4 * LIMITS.sqlBytes }
+
+/** Applies all rules to one statement. @throws DbClusterError `SQL_FORBIDDEN`, `SQL_TOO_LARGE`, `SQL_ERROR` */
+export const rewriteStatement = (
+  given: StatementPlan,
+  init: Pick<StatementInit, 'engine' | 'evaluate' | 'values'>,
+  schema?: KnownSchema,
+): Rewritten => {
+  // A definition may have been copied from the stored form.
+  const written = given.kind === 'ddl' ? withoutRewrites(given.sql) : given.sql
+  const plan = written === given.sql ? given : planStatement(written, LIMIT)
+  const source = sourceOf(plan.sql)
+  const statement = new Statement({ plan, source, charsMax: LIMIT.sqlMaxBytes, ...init })
+  const { rewrites, argumentTests } = statement
+  for (let at = 0; at < source.tokens.length; at++) {
+    // A rewrite may repeat a placeholder, or leave it out.
+    if (source.type(at) === 'variable') rewrites.add({ from: at, end: at + 1 }, [`?${statement.parameterAt(at)} `])
+    if (source.type(at) === 'number') rewriteNumber(statement, at)
+  }
+  rewriteSyntax(statement, plan)
+  const aliases = rewriteExpressions(statement, plan, schema)
+  if (rewrites.count === plan.parameters.uses.length + aliases) return { plan, argumentTests }
+  return { plan: planStatement(rewrites.text(isStored(source, plan)), LIMIT), argumentTests }
+}
+
+/** @returns how many result columns got an alias */
+const rewriteExpressions = (statement: Statement, plan: StatementPlan, schema: KnownSchema | undefined): number => {
+  const { source, rewrites } = statement
+  const digits = plan.kind === 'ddl' ? new RealDigits(statement, typesOf(source, plan, schema)) : undefined
+  let aliases = 0
+  const visit = (found: Expression, place: Place): void => {
+    const { kind, name } = found
+    if (kind !== 'result' && place.kind !== 'statement' && place.kind !== 'view') digits?.visit(found, place)
+    if (kind === 'call' || kind === 'table') rewriteCall(statement, found, place)
+    else if (kind === 'operation' && name.startsWith('->')) rewriteArrow(statement, found, place)
+    else if (kind === 'operation' && /LIKE|GLOB/.test(name)) rewriteLike(statement, found, place)
+    else if (kind === 'result' && rewrites.touches(found)) {
+      rewrites.add(found, [found, ` AS ${quoteIdentifier(source.slice(found))}`])
+      aliases += 1
+    }
+  }
+  for (const place of placesOf(source, plan)) {
+    const whole = visitExpressions(source, place, (found) => visit(found, place))
+    digits?.visitValue(whole, place)
+  }
+  return aliases
+}
+
+const typesOf = (source: Source, plan: StatementPlan, schema: KnownSchema | undefined): ReadonlyMap<string, string> => {
+  const on = source.tokens.findIndex((_, at) => source.keyword(at) === 'ON')
+  const table = plan.verb === 'CREATE INDEX' ? source.name(on + 1) : asciiLower(plan.target ?? '')
+  return new Map([...(schema?.get(table)?.types ?? []), ...definedTypes(source)])
+}
+
+/** Whether SQLite keeps the text. A module would take a comment for a part of its arguments. */
+const isStored = (source: Source, { verb }: StatementPlan): boolean =>
+  verb === 'CREATE TABLE'
+    ? columnsOf(source) !== undefined
+    : /^(?:ALTER TABLE|CREATE (?:INDEX|VIEW|TRIGGER))$/.test(verb)
