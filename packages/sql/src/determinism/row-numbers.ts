@@ -4,7 +4,7 @@ import type { Edit } from './edits.js'
 import { type InsertShape, insertShapeOf } from './insert-shape.js'
 import { markerSql, shortageSql } from './marker.js'
 import type { Core, Place } from './queries.js'
-import { resultsOf } from './result-columns.js'
+import { aliasOf, resultsOf } from './result-columns.js'
 import type { Scopes, TableUse } from './scopes.js'
 import type { Source } from './source.js'
 import { conflictKeysOf, hasOneRow, UPSERT_ROWS } from './upsert-rows.js'
@@ -159,15 +159,18 @@ export class RowNumbers {
     return `FROM ${tables.join(',')} WHERE ${conditions.join('AND') || '1'}`
   }
 
-  /** SQLite copies a result column to where its alias stands, and a window function may not stand in these clauses. */
+  /** SQLite copies a result column to where its alias or its number stands, and a window function may not stand in these clauses. */
   #usesAliases(core: Core): boolean {
     const source = this.#source
-    const isUsed = (column: TokenRange): boolean =>
-      this.#hasCall(column) &&
-      this.#scopes.aliasesOf(core).has(source.name(column.end - 1)) &&
-      (['where', 'group', 'having'] as const).some((clause) =>
-        someToken(core.clauses.get(clause), (at) => source.name(at) === source.name(column.end - 1)),
+    const isUsed = (column: TokenRange, index: number): boolean => {
+      if (!this.#hasCall(column)) return false
+      const alias = source.name(aliasOf(source, column) ?? -1)
+      const isAlias = (at: number): boolean => alias !== '' && source.name(at) === alias
+      return (
+        (['where', 'group', 'having'] as const).some((clause) => someToken(core.clauses.get(clause), isAlias)) ||
+        someToken(core.clauses.get('group'), (at) => source.text(at) === String(index + 1))
       )
+    }
     const uses = this.#aliasUses.get(core) ?? resultsOf(source, core).some(isUsed)
     this.#aliasUses.set(core, uses)
     return uses

@@ -154,7 +154,7 @@ export class Scopes {
 }
 
 /** The tables of a FROM clause, also those of joins in parentheses. */
-export const tablesIn = (source: Source, { from, end }: TokenRange): readonly TableUse[] => {
+const tablesIn = (source: Source, { from, end }: TokenRange): readonly TableUse[] => {
   const tables: TableUse[] = []
   let isDue = true
   for (let at = from; at < end; at++) {

@@ -118,6 +118,21 @@ describe('the current time', () => {
   })
 })
 
+test('what release 0.2.0 has stored works, shows as it was written, and follows its tables', () => {
+  const guarded = (time: string): string =>
+    `CASE WHEN lower(printf('%s',(${time})))IN('now','subsec','subsecond')THEN json_extract('{}','dbcluster volatile time value') ELSE ${time} END`
+  const clock = `(SELECT date(journal_size_limit/1000.0,'unixepoch')AS "CURRENT_DATE" FROM pragma_journal_size_limit)`
+  const trigger = (first: string, second: string): string =>
+    `CREATE TRIGGER g AFTER INSERT ON t BEGIN INSERT INTO log(a, b) VALUES (date(${first}), ${second}); END`
+  both('CREATE TABLE t(d)', 'CREATE TABLE log(a, b)')
+  replica.rows(trigger(guarded('new.d'), clock))
+  replica.rows(`CREATE VIEW v AS SELECT date(${guarded('d')}) AS "date(d)" FROM t`)
+  plainSqlite.rows(trigger('new.d', 'CURRENT_DATE'))
+  plainSqlite.rows('CREATE VIEW v AS SELECT date(d) FROM t')
+  both("INSERT INTO t VALUES ('2020-01-01 10:00')", 'SELECT * FROM log, v', SCHEMA, 'DELETE FROM log')
+  both('ALTER TABLE log ADD at DEFAULT CURRENT_TIME', "INSERT INTO t VALUES ('now')", 'SELECT * FROM log', SCHEMA)
+})
+
 describe('expressions over the catalog see what was written', () => {
   beforeEach(() =>
     both(

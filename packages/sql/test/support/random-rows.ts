@@ -48,6 +48,7 @@ export const RANDOM_WRITES: readonly RandomWrite[] = [
   ],
   ['INSERT INTO o SELECT DISTINCT random(), 1 FROM t, w WHERE t.n <= 2', 'o', 120, 120],
   ['INSERT INTO o SELECT random(), count(*) FROM w GROUP BY a', 'o', 7, 7],
+  ['INSERT INTO o SELECT random(), count(*) FROM w GROUP BY 1', 'o', 60, 60],
   ['INSERT INTO o SELECT max(random()), a FROM w GROUP BY a', 'o', 7, 7],
   [
     'INSERT INTO o SELECT sum(random() / 100), t.n FROM t LEFT JOIN w ON w.n < t.n AND w.n < 3 GROUP BY t.n',
