@@ -5,7 +5,7 @@ import type { DatabaseStatusResult, InventoryResult } from './database-status.js
 import type { ErrorBody } from './errors.js'
 import type { MonitorOperation, MonitorResults } from './monitor-operations.js'
 import type { RecoveryResult } from './recovery-result.js'
-import type { ExportFormat, ImportSettings, TransferStatus } from './transfer.js'
+import type { ExportFormat, SentImportSettings, TransferStatus } from './transfer.js'
 import type { SqlArgs, SqlValue } from './values.js'
 
 /** libp2p protocol on which applications and gateways speak to nodes. */
@@ -116,7 +116,7 @@ export type Operation =
       readonly spreadsheet?: boolean
     }
   /** Makes a database from a file, whose parts come next. */
-  | (ImportSettings & {
+  | (SentImportSettings & {
       readonly op: 'import'
       readonly database: string
       /** The file takes the place of the database of this name. Absent or false: there is none, or it has no tables. */

@@ -22,10 +22,13 @@ export interface ImportSettings {
   readonly decimal?: '.' | ',' | undefined
 }
 
+/** {@link ImportSettings} as they travel: a field has a value, or is absent. */
+export type SentImportSettings = { [Name in keyof ImportSettings]?: Exclude<ImportSettings[Name], undefined> }
+
 const IMPORT_SETTINGS = ['format', 'encoding', 'table', 'separator', 'skip', 'decimal'] as const
 
 /** The settings that are given. A node of an earlier release refuses the field of any other one, even without a value. */
-export const importSettingsOf = (given: ImportSettings): ImportSettings =>
+export const importSettingsOf = (given: ImportSettings): SentImportSettings =>
   Object.fromEntries(IMPORT_SETTINGS.flatMap((name) => (given[name] === undefined ? [] : [[name, given[name]]])))
 
 /** What the name of a file says: `Sales 2024.csv.gz` is CSV for the table `Sales_2024`. */
