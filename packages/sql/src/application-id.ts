@@ -1,6 +1,7 @@
 import { asciiLower, nameOf } from './identifier.js'
 import { significantTokens } from './lexer.js'
 import { type PlanLimits, planStatement, type StatementPlan } from './plan.js'
+import { pragmaOf } from './pragma-syntax.js'
 import type { Token } from './token.js'
 
 /*
@@ -27,15 +28,16 @@ export const storeApplicationId = (id: number): readonly string[] => [
 
 /** The statements that replicas run for `PRAGMA application_id = N`; undefined for every other plan. */
 export const applicationIdWrites = ({ sql, verb, kind }: StatementPlan): readonly string[] | undefined => {
-  const argument = verb === 'PRAGMA' && kind === 'ddl' ? argumentOf(sql) : undefined
-  return argument === undefined ? undefined : storeApplicationId(int32Of(argument))
+  const pragma = verb === 'PRAGMA' && kind === 'ddl' ? pragmaOf(sql) : undefined
+  return pragma?.name === 'application_id' ? storeApplicationId(int32Of(pragma.argument ?? '')) : undefined
 }
 
 /** The plan of a statement that reads the owner's number wherever the given one would read the header. */
 export const readingOwnersApplicationId = (plan: StatementPlan, limits: PlanLimits): StatementPlan => {
   const { sql } = plan
   if (plan.kind === 'ddl' || plan.explain || !/application_id/i.test(sql) || sql.includes(COMMON_TABLE)) return plan
-  if (plan.verb === 'PRAGMA') return argumentOf(sql) === undefined ? plan : planStatement(OWNERS_APPLICATION_ID, limits)
+  if (plan.verb === 'PRAGMA')
+    return pragmaOf(sql)?.name !== 'application_id' ? plan : planStatement(OWNERS_APPLICATION_ID, limits)
   const tokens = significantTokens(sql)
   const uses = [...tokens.keys()].filter((at) => nameAt(sql, tokens[at]) === FUNCTION)
   if (uses.length === 0) return plan
@@ -52,21 +54,14 @@ export const readingOwnersApplicationId = (plan: StatementPlan, limits: PlanLimi
   return planStatement(`${text.slice(0, end)} ${COMMON_TABLE},${text.slice(end)}`, limits)
 }
 
+/** Whether a name stands for the owner's number in a statement that {@link readingOwnersApplicationId} has rewritten. */
+export const isOwnersApplicationId = (name: string, sql: string): boolean =>
+  name === FUNCTION && sql.includes(COMMON_TABLE)
+
 const nameAt = (sql: string, token: Token | undefined): string | undefined =>
   token?.type === 'word' || token?.type === 'quoted' || token?.type === 'string'
     ? asciiLower(nameOf(sql, token))
     : undefined
-
-/** The argument of `PRAGMA application_id`, empty if it has none; undefined for another PRAGMA. */
-const argumentOf = (sql: string): string | undefined => {
-  const tokens = significantTokens(sql)
-  const at = tokens[2]?.type === 'dot' ? 3 : 1
-  if (nameAt(sql, tokens[at]) !== 'application_id') return undefined
-  return tokens
-    .slice(at + 2)
-    .map((token) => nameAt(sql, token) ?? sql.slice(token.start, token.end))
-    .join('')
-}
 
 /** As SQLite reads the argument (`sqlite3GetInt32`): its first digits, or 0 if they do not fit 32 bits. */
 const int32Of = (text: string): number => {

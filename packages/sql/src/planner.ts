@@ -1,4 +1,5 @@
 import { LruMap } from '@dbcluster/base/portable'
+import { readingOwnersApplicationId } from './application-id.js'
 import { type PlanLimits, planStatement, type StatementPlan } from './plan.js'
 
 /** Settings of a planner. */
@@ -23,7 +24,7 @@ export const createSqlPlanner = (init: SqlPlannerInit = {}): SqlPlanner => {
     plan: (sql) => {
       const known = plans.get(sql)
       if (known !== undefined) return known
-      const plan = planStatement(sql, limits)
+      const plan = readingOwnersApplicationId(planStatement(sql, limits), limits)
       plans.set(sql, plan)
       return plan
     },

@@ -1,5 +1,6 @@
-import type { Cursor } from './cursor.js'
+import { Cursor } from './cursor.js'
 import { asciiLower } from './identifier.js'
+import { significantTokens } from './lexer.js'
 import { refusal, shown } from './refusals.js'
 
 /** A PRAGMA as it was written. Names are unquoted and in lower case. */
@@ -19,6 +20,12 @@ export const parsePragma = (cursor: Cursor): Pragma => {
   const argument = cursor.done ? undefined : readArgument(cursor)
   if (!cursor.done) throw cursor.unexpected('a PRAGMA ends after its argument')
   return { schema: asciiLower(schema), name: asciiLower(name), argument, offset }
+}
+
+/** The PRAGMA that the text of a plan is; undefined for another statement. */
+export const pragmaOf = (sql: string): Pragma | undefined => {
+  const cursor = new Cursor(sql, significantTokens(sql))
+  return cursor.accept('PRAGMA') ? parsePragma(cursor) : undefined
 }
 
 const readArgument = (cursor: Cursor): string => {

@@ -13,7 +13,7 @@ type ArgumentShape = 'none' | 'optional' | 'sets'
  * replica. `database_list` is not here: it shows paths of the host.
  */
 const ALLOWED: ReadonlyMap<string, ArgumentShape> = new Map<string, ArgumentShape>([
-  ['application_id', 'none'],
+  ['application_id', 'sets'],
   ['auto_vacuum', 'none'],
   ['collation_list', 'none'],
   ['compile_options', 'none'],

@@ -1,3 +1,4 @@
+import { isOwnersApplicationId } from '../application-id.js'
 import { nameOf, quoteIdentifier } from '../identifier.js'
 import { refusal } from '../refusals.js'
 import type { TokenRange } from '../split.js'
@@ -100,7 +101,8 @@ class Rewriter {
     if (!isVolatileName(name)) return asItIs
     const offset = source.tokens[at]?.start ?? 0
     if (name.startsWith('pragma_')) {
-      if (!SCHEMA_PRAGMA_FUNCTIONS.has(name)) this.#policy.replica(name, offset)
+      if (!SCHEMA_PRAGMA_FUNCTIONS.has(name) && !isOwnersApplicationId(name, source.sql))
+        this.#policy.replica(name, offset)
       return asItIs
     }
     if (source.type(at) === 'string') return asItIs

@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs'
-import { mkdtemp, readdir, rm } from 'node:fs/promises'
+import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
@@ -11,6 +11,7 @@ let folder: string
 let cluster: TestCluster
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'dbcluster-files-'))
+  await mkdir(join(folder, 'store'))
   cluster = await startTestCluster({ databasesMax: 12, sets: [`backup.directory=${join(folder, 'store')}`] })
 })
 afterAll(async () => {
@@ -120,7 +121,8 @@ test('orphan rows and the application id stay through writes, sleep, a backup an
     code: 'SQLITE_CONSTRAINT_FOREIGNKEY',
   })
   await old.hibernate()
-  for (const name of ['old', 'work']) expect(await dbcluster('backup', 'now', name)).toMatchObject({ code: 0 })
+  for (const name of ['old', 'work'])
+    expect(await dbcluster('backup', 'now', name)).toEqual({ code: 0, stdout: expect.any(String), stderr: '' })
   expect(await dbcluster('db', 'restore', 'old', '--as', 'restored')).toMatchObject({ code: 0 })
   const stored = await readdir(join(folder, 'store'), { recursive: true })
   for (const name of ['old', 'work']) {

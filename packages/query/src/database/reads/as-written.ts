@@ -1,10 +1,13 @@
 import { type RowsResult, valuesOf } from '@dbcluster/protocol'
 import {
+  APPLICATION_ID_TABLE,
   decodeDefault,
+  listsTables,
   originalDefinition,
   REWRITTEN_TEXTS_QUERY,
   usesCatalogTexts,
   withOriginalTexts,
+  withoutHiddenTable,
 } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import { type ReadSource, readOne } from './read.js'
@@ -14,15 +17,22 @@ export const asWritten = (rows: RowsResult['rows']): RowsResult['rows'] =>
   rows.map((row) => row.map((value) => (typeof value === 'string' ? originalDefinition(decodeDefault(value)) : value)))
 
 /**
- * Reads whose expressions see those texts too, as in `length(sql)`.
+ * Reads whose expressions see those texts too, as in `length(sql)`, and that do not see the table of the application id.
  * @returns undefined if the source cannot give the schema
  */
 export const withCatalogAsWritten = async (
   source: ReadSource,
   statements: readonly CheckedStatement[],
 ): Promise<readonly CheckedStatement[] | undefined> => {
-  if (!statements.some(({ plan }) => usesCatalogTexts(plan))) return statements
+  if (!statements.some(({ plan }) => usesCatalogTexts(plan) || listsTables(plan))) return statements
   const found = await readOne(source, { sql: REWRITTEN_TEXTS_QUERY, params: [] })
   const stored = found && valuesOf(found).rows.map(([sql]) => String(sql))
-  return stored && statements.map((one) => ({ ...one, plan: withOriginalTexts(one.plan, stored) }))
+  const hides = stored?.some((sql) => sql.includes(APPLICATION_ID_TABLE)) === true
+  return (
+    stored &&
+    statements.map((one) => ({
+      ...one,
+      plan: withOriginalTexts(hides ? withoutHiddenTable(one.plan) : one.plan, stored),
+    }))
+  )
 }

@@ -1,11 +1,14 @@
 import { randomBytes } from 'node:crypto'
 import { DbClusterError, LIMITS } from '@dbcluster/protocol'
 import {
+  APPLICATION_ID_TABLE,
+  applicationIdWrites,
   type BoundPlan,
   checkReferences,
   deterministicStatement,
   isRead,
   type KnownSchema,
+  listsTables,
   NO_PAST,
   needsKnownSchema,
   pastAfter,
@@ -15,6 +18,7 @@ import {
   surelyInserts,
   usesCatalogTexts,
   withOriginalTexts,
+  withoutHiddenTable,
 } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import type { Execution } from '../execution.js'
@@ -72,17 +76,26 @@ export class Rewriter {
     const fixesReads = transaction && hasWrites
     const isFixed = ({ plan }: CheckedStatement): boolean => fixesReads || !isRead(plan)
     const needsSchema = (one: CheckedStatement): boolean =>
-      (isFixed(one) && needsKnownSchema(one.plan, one.args)) || usesCatalogTexts(one.plan)
+      (isFixed(one) && needsKnownSchema(one.plan, one.args)) || usesCatalogTexts(one.plan) || listsTables(one.plan)
     let schema = statements.some(needsSchema) ? await this.#schema() : NOTHING_KNOWN
+    let hides = schema.has(APPLICATION_ID_TABLE)
     let past = NO_PAST
     let drawn = 0
     const drawing = statements.filter(({ plan }) => mayDraw(plan)).length
     return statements.map((statement, index) =>
       atStatement(index, () => {
-        const shown = (plan: StatementPlan): StatementPlan =>
-          usesCatalogTexts(plan)
+        const shown = (given: StatementPlan): StatementPlan => {
+          const plan = hides ? withoutHiddenTable(given, limits) : given
+          return usesCatalogTexts(plan)
             ? withOriginalTexts(plan, schema.definitions?.map(({ sql }) => sql) ?? [], limits)
             : plan
+        }
+        const idWrites = applicationIdWrites(statement.plan)
+        if (idWrites !== undefined) {
+          hides = true
+          const [sql = '', ...after] = idWrites
+          return Object.assign({}, statement, { plan: { ...statement.plan, sql }, after })
+        }
         if (!isFixed(statement)) {
           const { plan, args } = goesToRqlited ? dialect.rewrite(statement, schema) : statement
           return Object.assign({}, statement, { plan: shown(plan), args })
