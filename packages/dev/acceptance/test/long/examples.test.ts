@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { eventually, REPOSITORY, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
@@ -6,7 +6,9 @@ import { chromium } from 'playwright-core'
 import { Example } from '../support/example.js'
 import { killAll, leaderOf, nodeAt } from '../support/placement.js'
 
-const NAMES = readdirSync(join(REPOSITORY, 'docs/examples')).filter((name) => !name.endsWith('.md'))
+const EXAMPLES = join(REPOSITORY, 'docs/examples')
+/** Those in JavaScript. other-languages.test.ts runs the rest. */
+const NAMES = readdirSync(EXAMPLES).filter((name) => existsSync(join(EXAMPLES, name, 'package.json')))
 
 let cluster: TestCluster
 const examples = new Map<string, Example>()
