@@ -161,6 +161,17 @@ describe.each([
   })
 })
 
+test('a migration stores the text of an index as it was written', async () => {
+  const index = 'CREATE INDEX by_parent ON c (p)'
+  await world.result({
+    op: 'transaction',
+    database,
+    statements: statementsOf([`${index} -- last`]),
+    foreignKeys: false,
+  })
+  expect(await read("SELECT sql FROM sqlite_schema WHERE name = 'by_parent'")).toEqual([[index]])
+})
+
 test('the field waits until all members know it', async () => {
   const requireLevel = (): never => {
     throw new DbClusterError('UPGRADE_REQUIRED', 'a node is older')

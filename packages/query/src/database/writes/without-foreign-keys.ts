@@ -67,7 +67,7 @@ export const runWithoutForeignKeys = async (
   const clocks = statements.map(({ moment }, at) => moment?.().nowMs ?? nowMs + at)
   const texts = statements.map(
     ({ plan, args, changed, after = [] }, at) =>
-      `${setClock(clocks[at] ?? nowMs)};${[withLiterals(plan, args), ...after].join('\n;')}\n;INSERT INTO ${NOTES} VALUES (${at}, ${changesOf(changed)}, last_insert_rowid())`,
+      `${setClock(clocks[at] ?? nowMs)};${withLiterals(plan, args)};${after.map((sql) => `${sql}\n;`).join('')}INSERT INTO ${NOTES} VALUES (${at}, ${changesOf(changed)}, last_insert_rowid())`,
   )
   // rqlite checks the first statement of a text. If that only reads, it runs the last one alone.
   const first = `DELETE FROM ${NOTES};${SEAL_GUARD};${BEGIN_WRITE.sql};${check}`
