@@ -100,6 +100,32 @@ test('a definition works, and shows as it was written', async () => {
   })
 })
 
+test('triggers, views and defaults have both forms, and show as written after a rename', async () => {
+  const definitions = (day: string): readonly string[] => [
+    `CREATE TABLE bills (id INTEGER PRIMARY KEY, ${day}, due, week DEFAULT (strftime('%G-%V', 'now')))`,
+    `CREATE VIEW late AS SELECT mod(id, 0.75), date(${day}, '+1 month', 'floor') AS next FROM bills WHERE date(${day}) < date('now')`,
+    `CREATE TRIGGER bill AFTER INSERT ON bills WHEN NEW.${day} LIKE '2%' BEGIN
+      INSERT INTO bills (id, due) VALUES (floor(NEW.id * 2.5), (SELECT strftime('%V', next, id || ' months', 'floor') FROM late, bills)); END`,
+  ]
+  for (const sql of definitions('day')) await execute(sql)
+  await execute('ALTER TABLE bills RENAME day TO issued')
+  await execute("ALTER TABLE bills ADD note DEFAULT 'x'")
+  await execute('ALTER TABLE bills DROP note')
+  await execute("INSERT INTO bills (id, issued) VALUES (1, '2024-01-31')")
+  expect(await rows("SELECT id, due, week GLOB '2???-??' FROM bills")).toEqual([
+    [1, null, 1],
+    [2, '13', 1],
+  ])
+  expect(await query('SELECT * FROM late')).toMatchObject({
+    columns: ['mod(id, 0.75)', 'next'],
+    rows: [[0.25, '2024-02-29']],
+  })
+  const shown = await rows(
+    "SELECT sql FROM sqlite_schema WHERE name IN ('bills', 'late', 'bill') ORDER BY type = 'trigger', type",
+  )
+  expect(shown.flat()).toEqual(definitions('issued'))
+})
+
 test('a read finds its row although an index has the REAL as a text', async () => {
   await execute("CREATE INDEX as_text ON t (price || '')")
   expect(await rows("SELECT n FROM t WHERE price || '' = (0.1 + 0.2) || ''")).toEqual([[-1]])

@@ -162,6 +162,9 @@ class Reader {
     if (isString || type === 'number' || type === 'blob' || keyword === 'NULL') return this.#found('literal', '', one)
     if (type !== 'word' && type !== 'quoted' && type !== 'string') return undefined
     if (keyword === 'CASE') return this.#case(from, end)
+    if (keyword === 'EXISTS' && from + 1 < end && source.type(from + 1) === 'lparen') {
+      return this.#found('operation', keyword, { from, end: this.#group(from + 1, end).end })
+    }
     let at = from
     while (at + 2 < end && source.type(at + 1) === 'dot') at += 2
     const column = { kind: 'column', name: source.name(at), at, from, end: at + 1, operands: [] } as const
@@ -185,7 +188,7 @@ class Reader {
   #call(from: number, end: number, kind: 'call' | 'table'): Expression | undefined {
     const source = this.#source
     const call = callAt(source, from, end)
-    if (call === undefined || call.name === 'exists') return undefined
+    if (call === undefined) return undefined
     const range = { from, end: call.close + 1 }
     if (source.keyword(from) === 'CAST') {
       const operand = this.#expression(from + 2, call.close, 0)

@@ -50,7 +50,7 @@ export const rewriteArrow = (statement: Statement, arrow: Expression, place: Pla
   // Since then, versions differ only in indexes beyond 32 bits. That is not worth an index which reads cannot use.
   if (key === undefined || !statement.isBefore(isIndexed(place) ? '3.47.0' : '3.53.0')) return
   refuseEscapedQuote(statement, key)
-  if (statement.isKnown(key)) {
+  if (statement.isKnown(key) && !mayBeBlob(statement, key)) {
     const value = statement.value(key, (one) => pathOf(one) !== undefined)
     if (value !== undefined) statement.replace(key, [`'${pathOf(value)}'`])
     return

@@ -14,7 +14,7 @@ import { type ReadSource, readOne } from './read.js'
 
 /** Rows of the catalog, with definitions and defaults as their owner wrote them, not in their stored form. */
 export const asWritten = (rows: RowsResult['rows']): RowsResult['rows'] =>
-  rows.map((row) => row.map((value) => (typeof value === 'string' ? originalDefinition(decodeDefault(value)) : value)))
+  rows.map((row) => row.map((value) => (typeof value === 'string' ? decodeDefault(originalDefinition(value)) : value)))
 
 /**
  * Reads whose expressions see those texts too, as in `length(sql)`, and that do not see the table of the application id.
