@@ -113,7 +113,7 @@ test('definitions are as their owner wrote them, also from a copy in the form th
     CREATE VIEW ages AS SELECT id, julianday(at) - julianday( day ) FROM notes;
     CREATE TRIGGER count AFTER INSERT ON notes BEGIN INSERT INTO days (id, day) VALUES (NEW.id + 1, date(NEW.at)); END`)
   const stored = bench.load(from).path
-  expect(JSON.stringify(contentOf(stored))).toMatch(/volatile default.*volatile time value.*largest rowid/)
+  expect(JSON.stringify(contentOf(stored))).toMatch(/volatile default.*journal_size_limit.*largest rowid/)
   for (const copy of [stored, bench.load(stored).path]) {
     expect(contentOf(bench.write(copy, 'sqlite'))).toEqual(contentOf(from))
     expect(written(copy, 'sql')).toBe(written(from, 'sql'))

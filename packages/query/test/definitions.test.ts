@@ -122,7 +122,7 @@ describe.each(WAYS)('%s', (_, send) => {
 })
 
 describe.each(WITH_ROWS)('%s', (_, send) => {
-  const TABLE = "CREATE TABLE s(a DEFAULT (datetime('now')))"
+  const TABLE = "CREATE TABLE s(a DEFAULT (datetime('now')), b DEFAULT (floor(unixepoch() / 60.0)))"
   const TRIGGER = 'CREATE TRIGGER g AFTER DELETE ON t BEGIN INSERT INTO t(v) VALUES (date(old.v)); END'
 
   test('the stored form does not show', async () => {
@@ -135,8 +135,11 @@ describe.each(WITH_ROWS)('%s', (_, send) => {
     )
     expect(results.slice(2).map((result) => (result as WriteResult).rows)).toEqual([
       [TABLE, TRIGGER].map((sql) => [sql, sql.length]),
-      [[`["datetime('now')"]`]],
-      [[0, 'a', '', 0, "datetime('now')", 0]],
+      [[`["datetime('now')","floor(unixepoch() / 60.0)"]`]],
+      [
+        [0, 'a', '', 0, "datetime('now')", 0],
+        [1, 'b', '', 0, 'floor(unixepoch() / 60.0)', 0],
+      ],
     ])
     const like = "SELECT name FROM sqlite_schema WHERE sql LIKE '%(date(old.v))%' OR sql LIKE '%(datetime(''now''))%'"
     expect(lastRows(await send(like))).toEqual([['s'], ['g']])

@@ -3,7 +3,7 @@ import { quoteIdentifier, quoteString } from '../identifier.js'
 import { type PlanLimits, planStatement, type StatementPlan } from '../plan.js'
 import type { TokenRange } from '../split.js'
 import { applyEdits, type Edit } from './edits.js'
-import { DEFAULT_HEAD, restoreDefaults } from './marker.js'
+import { DEFAULT_HEAD, decodeDefault, restoreDefaults } from './marker.js'
 import { originalDefinition } from './original-definition.js'
 import { beginsQuery, type Core } from './queries.js'
 import { precedesOperand, resultColumnsOf, resultsOf } from './result-columns.js'
@@ -54,9 +54,11 @@ const editsOf = (plan: StatementPlan, stored: readonly string[]): readonly Edit[
   const scopes = new Scopes(sourceOf(plan.sql), new Map())
   const { source, outline } = scopes
   if (!outline.cores.some((core) => scopes.tablesOf(core).some(({ name }) => CATALOG.has(name)))) return []
-  const cases = casesOf(stored)
+  const rewritten = stored.filter(isRewritten)
+  const cases = casesOf(rewritten, originalDefinition)
+  const defaultCases = casesOf(rewritten.flatMap(defaultsOf), decodeDefault)
   const restored = (column: string, name: string): string =>
-    `(${RESTORED}${name === 'sql' ? originalSql(column, cases) : originalDefaultSql(column)})`
+    `(${RESTORED}${name === 'sql' ? listed(column, cases, originalSql(column)) : listed(column, defaultCases, originalDefaultSql(column))})`
   // The rows of these go to the caller as they are.
   const isFinal = ({ query }: Core): boolean => plan.kind === 'read' && query.role === 'statement'
   const final = new Set(outline.cores.filter(isFinal).flatMap((core) => resultsOf(source, core).map(keyOf)))
@@ -125,23 +127,39 @@ const starEdits = (scopes: Scopes, core: Core, restored: (column: string, name: 
   })
 }
 
-/** Guards are too involved to be taken away in SQL, so texts that have them are listed. */
-const casesOf = (stored: readonly string[]): string =>
-  stored
-    .map((text) => ({ text, original: originalDefinition(text) }))
-    .filter(({ text, original }) => original !== restoreDefaults(text))
-    .map(({ text, original }) => `WHEN ${quoteString(text)}THEN ${quoteString(original)}`)
-    .join('')
+/** SQL decodes only stored defaults. Guards and other rewrites are too involved, so texts that have them are listed. */
+const casesOf = (stored: readonly string[], original: (text: string) => string): string =>
+  stored.map((text) => `WHEN ${quoteString(text)}THEN ${quoteString(original(text))}`).join('')
+
+const isRewritten = (text: string): boolean => originalDefinition(text) !== restoreDefaults(text)
+
+const listed = (column: string, cases: string, otherwise: string): string =>
+  cases === '' ? otherwise : `CASE ${column} ${cases}ELSE ${otherwise} END`
+
+/** The defaults in parentheses of a table, as `dflt_value` has them. */
+const defaultsOf = (sql: string): readonly string[] => {
+  if (!sql.startsWith('CREATE TABLE')) return []
+  const source = sourceOf(sql)
+  return source.tokens.flatMap((_, at) =>
+    source.keyword(at - 1) === 'DEFAULT' && source.type(at) === 'lparen'
+      ? [
+          source
+            .slice({ from: at, end: source.close(at) + 1 })
+            .slice(1, -1)
+            .trim(),
+        ]
+      : [],
+  )
+}
 
 const HEAD = quoteString(`(${DEFAULT_HEAD}`)
 
 /** Splits the text where stored defaults begin. In each further part, the first quote that is not doubled ends the original. */
-const originalSql = (column: string, cases: string): string => {
+const originalSql = (column: string): string => {
   const end = `instr(replace(value,'''''','..'),'''')`
   const part = `iif(key=0,value,replace(substr(value,1,${end}-1),'''''','''')||substr(value,${end}+3))`
   const parts = `json_each('['||replace(json_quote(${column}),${HEAD},'","')||']')`
-  const withDefaults = `iif(instr(${column},${HEAD}),(SELECT group_concat(${part},'')FROM ${parts}),${column})`
-  return cases === '' ? withDefaults : `CASE ${column} ${cases}ELSE ${withDefaults}END`
+  return `iif(instr(${column},${HEAD}),(SELECT group_concat(${part},'')FROM ${parts}),${column})`
 }
 
 /** As `decodeDefault`. */
