@@ -173,7 +173,7 @@ withChromium('the dashboard over real nodes', () => {
 
   test('the import of a CSV file shows what it has guessed, and the export is for spreadsheets', async () => {
     const tab = await openTab(`${url}/#/databases`, cluster.key)
-    await tab.shows('notes')
+    await tab.shows('Create database')
     await tab.page.evaluate(() => {
       const dataTransfer = new DataTransfer()
       dataTransfer.items.add(new File(['Prices\nname;price\n=1+1;2,5\n'], 'Prices.csv'))

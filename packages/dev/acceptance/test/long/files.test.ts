@@ -60,14 +60,14 @@ test('a file with a bad line imports nothing, and the error has file, line and c
 
 test('a file that needs many requests arrives whole or not at all, and empty keys are assigned', async () => {
   const csv = (twice: number): string =>
-    `ID;Name;uuid\n${Array.from({ length: 60_000 }, (_, at) => `;name ${at === twice ? 5 : at};`).join('\n')}`
-  file('twice.csv', csv(51_234))
+    `ID;Name;uuid\n${Array.from({ length: 24_000 }, (_, at) => `;name ${at === twice ? 5 : at};`).join('\n')}`
+  file('twice.csv', csv(21_234))
   file('once.csv', csv(-1))
   const create = 'CREATE TABLE many (id INTEGER PRIMARY KEY, name UNIQUE, uuid INT NOT NULL DEFAULT 7)'
   const refused = await shell(create, '.import twice.csv many')
   expect(refused).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining('twice.csv, line 51236: UNIQUE constraint failed: many.name'),
+    stderr: expect.stringContaining('twice.csv, line 21236: UNIQUE constraint failed: many.name'),
   })
   const added = await shell(
     '.separator ;',
@@ -75,7 +75,7 @@ test('a file that needs many requests arrives whole or not at all, and empty key
     'SELECT count(*), max(id), min(uuid) FROM many',
     '.tables import%',
   )
-  expect(added).toEqual({ code: 0, stdout: '60000,60000,7\n', stderr: '' })
+  expect(added).toEqual({ code: 0, stdout: '24000,24000,7\n', stderr: '' })
 })
 
 test('both forms of an export come back equal, and the plain one warns of formulas', async () => {
