@@ -14,18 +14,18 @@ import {
 import type { WireStatement, WireValue } from './wire.js'
 
 /**
- * The arguments of a statement.
+ * The arguments of a statement. A float without a fraction is a `WholeReal`, which executors pass on to the nodes as it is.
  * @throws DbClusterError `INVALID_VALUE` for positional and named ones together, for invalid Unicode, and for what is no base64
  */
 export const readArguments = ({ args, named_args: named }: WireStatement): SqlArgs => {
-  const positional = (args ?? []).map(readValue)
+  const positional = (args ?? []).map(readValue) as SqlValue[]
   if (named === undefined || named === null || named.length === 0) return positional
   if (positional.length > 0) {
     throw new DbClusterError('INVALID_VALUE', 'the statement has positional and named arguments', {
       hint: 'send either args or named_args',
     })
   }
-  return Object.fromEntries(named.map(({ name, value }) => [name.replace(/^[:@$]/, ''), readValue(value)]))
+  return Object.fromEntries(named.map(({ name, value }) => [name.replace(/^[:@$]/, ''), readValue(value) as SqlValue]))
 }
 
 const readValue = (value: WireValue): SqlArgument => {

@@ -1,5 +1,6 @@
 // The part that the SDK holds in its bundle: nothing here leads to a dependency.
 export type { BackupInfo, BackupSummary } from './backup-info.js'
+export { fromBase64 } from './base64.js'
 export { Cancellation, type CancelSignal } from './cancellation.js'
 export {
   type CapacityBasis,

@@ -188,6 +188,7 @@ export {
   type SqlArgument,
   type SqlStatement,
   type SqlValue,
+  type TypedArgs,
   toJsonValue,
   type WholeReal,
 } from './values.js'

@@ -26,7 +26,10 @@ export const isWholeReal = (value: unknown): value is WholeReal =>
   typeof value === 'object' && value !== null && isWhole((value as WholeReal).$real) && Object.keys(value).length === 1
 
 /** Arguments of a statement: positional for `?` and `?NNN`, or by name (without the sigil) for `:n`, `@n` and `$n`. */
-export type SqlArgs = readonly SqlArgument[] | Readonly<Record<string, SqlArgument>>
+export type SqlArgs = readonly SqlValue[] | Readonly<Record<string, SqlValue>>
+
+/** {@link SqlArgs} that may mark numbers as REALs. The arguments of any request may, so read them with `argumentValues` of `@dbcluster/sql`. */
+export type TypedArgs = readonly SqlArgument[] | Readonly<Record<string, SqlArgument>>
 
 /** One statement and its arguments. */
 export interface SqlStatement {

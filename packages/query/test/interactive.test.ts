@@ -114,7 +114,7 @@ describe.each([
     const answer = await one.send([PAY, "INSERT INTO accounts VALUES ('eve', 1), ('bob', 1)", RECEIVE])
     expect(answer).toMatchObject({
       results: [{ rowsAffected: 1 }],
-      failure: { code: 'SQLITE_CONSTRAINT_UNIQUE', statement_index: 1 },
+      failure: { code: 'SQLITE_CONSTRAINT_PRIMARYKEY', statement_index: 1 },
     })
     expect(await one.rows(AMOUNTS)).toEqual([[70], [0]])
     await one.commit(RECEIVE)

@@ -33,6 +33,7 @@ export class FileReader {
 
   /** @throws ReadFailure `sqlite`, `rows`, `bytes`, `unsupported`, `moved`; the reason of the caller's signal when it is aborted */
   async read(job: ReadJob, caller: Caller): Promise<JsonRows> {
+    if (job.schema !== undefined) return this.#pool.read(job, caller.signal)
     return (await this.readCheap(job)) ?? this.#pool.read(job, caller.signal)
   }
 

@@ -1,16 +1,17 @@
+import type { JsonRows } from '@dbcluster/protocol'
 import { DatabaseSync, type DatabaseSyncInstance } from '@photostructure/sqlite'
 import { readFailure } from './connection.js'
 import { ExactStatements } from './exact-statements.js'
 import { readTogether } from './read-together.js'
-import type { ReadOutcome, ReadsJob } from './types.js'
+import type { ReadJob, ReadOutcome, ReadsJob } from './types.js'
 import { boundArguments } from './values.js'
 
 /**
  * Runs statements on an empty database with the job's schema. It shows the columns of a statement after definitions that no
  * file has yet, and at a replica whose file cannot be used.
- * @throws ReadFailure `rows`, `bytes`
+ * @throws ReadFailure `rows`, `bytes`; `sqlite` for a job of one statement
  */
-export const readSchemaCopy = (job: ReadsJob): readonly ReadOutcome[] => {
+export const readSchemaCopy = (job: ReadJob | ReadsJob): JsonRows | readonly ReadOutcome[] => {
   const database = new DatabaseSync(':memory:', {
     returnArrays: true,
     enableForeignKeyConstraints: false,
@@ -28,6 +29,7 @@ export const readSchemaCopy = (job: ReadsJob): readonly ReadOutcome[] => {
         throw readFailure(error)
       }
     }
+    if ('statement' in job) return read(job.statement, job.limits)
     // No other connection writes here, so the statements need no transaction.
     return readTogether({ read, isInTransaction: () => true, begin: () => undefined, end: () => undefined }, job)
   } finally {

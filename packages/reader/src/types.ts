@@ -43,6 +43,8 @@ export interface ResultLimits {
 export interface ReadJob {
   readonly file: DatabaseFile
   readonly statement: ReadStatement
+  /** As in {@link ReadsJob}. */
+  readonly schema?: readonly string[]
   readonly limits: ResultLimits
 }
 

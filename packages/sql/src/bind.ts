@@ -2,14 +2,14 @@ import {
   checkSqlValue,
   DbClusterError,
   isWholeReal,
-  type SqlArgs,
   type SqlArgument,
   type SqlValue,
+  type TypedArgs,
 } from '@dbcluster/protocol'
 import type { StatementPlan } from './plan.js'
 
 /** A parameter as it goes to rqlite in JSON: bigints as exact JSON numbers, bytes as a text of hexadecimal digits. */
-export type WireParameter = SqlArgument
+export type WireParameter = SqlValue
 
 /** A statement ready to be sent. */
 export interface BoundStatement {
@@ -25,7 +25,10 @@ export interface BoundStatement {
  * @throws DbClusterError `INVALID_VALUE` for too few, too many, missing or unused arguments, and for values that SQLite
  * cannot hold
  */
-export const bind = (plan: StatementPlan, args: SqlArgs | undefined): BoundStatement => {
+export const bindTyped = (
+  plan: StatementPlan,
+  args: TypedArgs | undefined,
+): { readonly sql: string; readonly params: readonly SqlArgument[] } => {
   const values = typedArguments(plan, args)
   if (!values.some(needsDetour)) return { sql: plan.sql, params: values }
   let sql = ''
@@ -40,12 +43,12 @@ export const bind = (plan: StatementPlan, args: SqlArgs | undefined): BoundState
   return { sql: sql + plan.sql.slice(from), params: values.map(toWire) }
 }
 
-/** The checked value of each parameter, by its number less one. @throws DbClusterError `INVALID_VALUE` as {@link bind} does */
-export const argumentValues = (plan: StatementPlan, args?: SqlArgs): readonly SqlValue[] =>
+/** The checked value of each parameter, by its number less one. @throws DbClusterError `INVALID_VALUE` as {@link bindTyped} does */
+export const argumentValues = (plan: StatementPlan, args?: TypedArgs): readonly SqlValue[] =>
   typedArguments(plan, args).map((value) => (isWholeReal(value) ? value.$real : value))
 
 /** As {@link argumentValues}, but a REAL without a fraction keeps its mark. */
-export const typedArguments = (plan: StatementPlan, args: SqlArgs = []): readonly SqlArgument[] => {
+export const typedArguments = (plan: StatementPlan, args: TypedArgs = []): readonly SqlArgument[] => {
   const { parameters } = plan
   if (!isPositional(args)) return valuesByName(plan, args)
   if (args.length !== parameters.count) {
@@ -62,7 +65,7 @@ export const typedArguments = (plan: StatementPlan, args: SqlArgs = []): readonl
 const checkArgument = (value: unknown, where: string): SqlArgument =>
   value === 0 || isWholeReal(value) ? value : checkSqlValue(value, where)
 
-const isPositional = (args: SqlArgs): args is readonly SqlArgument[] => Array.isArray(args)
+const isPositional = (args: TypedArgs): args is readonly SqlArgument[] => Array.isArray(args)
 
 const valuesByName = (plan: StatementPlan, args: Readonly<Record<string, SqlArgument>>): readonly SqlArgument[] => {
   const { count, names, uses } = plan.parameters
@@ -104,7 +107,7 @@ const needsDetour = (value: SqlArgument): boolean => {
   return typeof value === 'string' ? HEX_SHAPED.test(value) : value instanceof Uint8Array
 }
 
-const toWire = (value: SqlArgument): WireParameter => {
+const toWire = (value: SqlArgument): SqlArgument => {
   if (!needsDetour(value)) return value
   if (typeof value === 'number') return Math.sign(value)
   return typeof value === 'string' ? new TextEncoder().encode(value) : value

@@ -1,5 +1,5 @@
 import type { SqlArgs, SqlValue } from '@dbcluster/protocol'
-import { type BoundStatement, bind as bindValues } from './bind.js'
+import { type BoundStatement, bindTyped } from './bind.js'
 import { restoreDefaults as withoutMarkers } from './determinism/marker.js'
 import { decodeExactRows, exactColumn } from './exact-values.js'
 import type { StatementPlan } from './plan.js'
@@ -18,7 +18,8 @@ export interface BindEncoding {
  * @throws DbClusterError `INVALID_VALUE` for arguments that do not fit the statement, or that SQLite cannot hold
  */
 export const bind = (plan: StatementPlan, args: SqlArgs | undefined, encoding?: BindEncoding): BoundStatement => {
-  const bound = bindValues(plan, args)
+  // Plain arguments give plain parameters.
+  const bound = bindTyped(plan, args) as BoundStatement
   if (encoding === undefined) return bound
   return { sql: bound.sql, params: bound.params.map((value) => (value instanceof Uint8Array ? toHex(value) : value)) }
 }

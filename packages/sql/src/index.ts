@@ -4,7 +4,7 @@ export {
   OWNERS_APPLICATION_ID,
   storeApplicationId,
 } from './application-id.js'
-export { argumentValues, type BoundStatement, typedArguments, type WireParameter } from './bind.js'
+export { argumentValues, type BoundStatement, bindTyped, typedArguments, type WireParameter } from './bind.js'
 export { type ConnectionCall, connectionCalls } from './connection-calls.js'
 export { foreignKeysPragma } from './connection-pragmas.js'
 export type { DataVerb } from './data-statement.js'

@@ -1,4 +1,4 @@
-import { isWhole, type SqlArgs, type SqlArgument } from '@dbcluster/protocol'
+import { isWhole, type SqlArgument, type TypedArgs } from '@dbcluster/protocol'
 import { typedArguments } from './bind.js'
 import { toHex } from './hex.js'
 import { quoteString } from './identifier.js'
@@ -8,7 +8,7 @@ import type { StatementPlan } from './plan.js'
  * The text of a statement with its arguments written into it, for texts of several statements, which take none.
  * @throws DbClusterError `INVALID_VALUE` for arguments that do not fit
  */
-export const withLiterals = (plan: StatementPlan, args: SqlArgs | undefined): string => {
+export const withLiterals = (plan: StatementPlan, args: TypedArgs | undefined): string => {
   const values = typedArguments(plan, args)
   let sql = ''
   let from = 0

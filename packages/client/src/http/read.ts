@@ -1,8 +1,8 @@
 import {
   type DbClusterError,
   type ErrorBody,
+  fromBase64,
   fromErrorBody,
-  fromJsonValue,
   type ResultMeta,
   type RowsResult,
   type SqlValue,
@@ -54,5 +54,8 @@ export const readWrite = (answer: Json): WriteResult => ({
 })
 
 // Only an object is a tag. A string that looks like a tag is a string.
-const readValue = (value: unknown): SqlValue =>
-  typeof value === 'object' && value !== null ? fromJsonValue(value, 'a value of the answer') : (value as SqlValue)
+const readValue = (value: unknown): SqlValue => {
+  if (typeof value !== 'object' || value === null) return value as SqlValue
+  const { $int, $blob } = value as { readonly $int?: string; readonly $blob: string }
+  return $int === undefined ? (fromBase64($blob) as Uint8Array) : BigInt($int)
+}

@@ -4,9 +4,9 @@ import {
   type ErrorBody,
   type InteractResult,
   type Operation,
-  type SqlArgs,
   type Statement,
   type StatementResult,
+  type TypedArgs,
   type WriteResult,
 } from '@dbcluster/protocol'
 import { ReadFailure } from '@dbcluster/reader'
@@ -100,7 +100,7 @@ const WAYS: Readonly<Record<string, Way>> = {
 let tables = 0
 
 /** Each run has tables of its own: `#` stands for their prefix. */
-const withTables = (setup: readonly string[], sql: string, args: SqlArgs = []): readonly [Sent[], Sent] => {
+const withTables = (setup: readonly string[], sql: string, args: TypedArgs = []): readonly [Sent[], Sent] => {
   tables += 1
   const named = (text: string): string => text.replaceAll('#', `t${tables}`)
   return [setup.map((text) => ({ sql: named(text) })), { sql: named(sql), args, types: true } as Sent]
@@ -120,7 +120,7 @@ const failsWith = (code: string, message = /./): object => ({
   error: { code, message: expect.stringMatching(message) },
 })
 
-const CASES: readonly (readonly [setup: readonly string[], sql: string, args: SqlArgs, expected: object])[] = [
+const CASES: readonly (readonly [setup: readonly string[], sql: string, args: TypedArgs, expected: object])[] = [
   [
     DATES,
     'UPDATE # SET ok = ok + ? RETURNING DUE, ok < ?, ? b, (ok) "and", ?',

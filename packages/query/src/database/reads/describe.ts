@@ -39,14 +39,21 @@ export const onSchemaCopy =
   ({ database, deadline, reader }: Execution, texts: RowsResult['rows']): SchemaSource =>
   async (statements) => {
     const file = { path: database.path, run: '', tenant: splitInternalName(database.name).app }
-    const reads = { statements, stopsAtFailure: false, schema: texts.map(([sql]) => String(sql)) }
-    const outcomes = await read(
-      { reader, deadline, limits: SCHEMA_LIMITS },
-      { file, released: { aborted: false } },
-      reads,
-    )
-    if (outcomes !== undefined) return outcomes
-    throw new DbClusterError('INTERNAL', 'the reader of this node cannot copy a schema')
+    const lease = { file, released: { aborted: false } }
+    const run = (some: readonly ReadStatement[], schema: readonly string[]): ReturnType<typeof read> =>
+      read({ reader, deadline, limits: SCHEMA_LIMITS }, lease, { statements: some, stopsAtFailure: false, schema })
+    const schema = texts.map(([sql]) => String(sql))
+    const together = await run(statements, schema)
+    if (together !== undefined) return together
+    // A reader without `readTogether` makes a copy for each statement.
+    const outcomes: RowsOutcome[] = []
+    for (const statement of statements) {
+      const [outcome] = (await run([statement], schema)) ?? []
+      if (outcome === undefined) throw new DbClusterError('INTERNAL', 'the reader of this node cannot copy a schema')
+      outcomes.push(outcome)
+      if (statement.describesOnly !== true) schema.push(statement.sql)
+    }
+    return outcomes
   }
 
 /** A definition as it runs on the copy. The query of CREATE TABLE … AS gives its columns, but need not run. */

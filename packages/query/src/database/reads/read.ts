@@ -44,8 +44,11 @@ export const read = async (
   const limits = { rowsMax: resultRowsMax, bytesMax: resultBytesMax }
   const [statement] = statements
   try {
-    if (statement !== undefined && statements.length === 1 && schema === undefined) {
-      const rows = await reader.read({ file, statement, limits }, deadline)
+    if (statement !== undefined && statements.length === 1) {
+      const rows = await reader.read(
+        schema === undefined ? { file, statement, limits } : { schema, file, statement, limits },
+        deadline,
+      )
       return rows && [rows]
     }
     const job = { file, statements, limits, stopsAtFailure }

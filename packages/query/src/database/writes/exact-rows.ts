@@ -1,7 +1,7 @@
 import { DbClusterError, type RowsResult, type SqlValue } from '@dbcluster/protocol'
 import { assertionSql, type RqliteResult } from '@dbcluster/rqlite'
 import {
-  bind,
+  bindTyped,
   decodeExactRows,
   exactReturning,
   type ReturnedColumns,
@@ -44,10 +44,10 @@ const plain = (statement: CheckedStatement): PlannedStatement => {
   const { plan, args, assert, types: withTypes = false } = statement
   if (plan.returning) {
     const shortened = withoutReturning(plan)
-    const { sql, params } = bind(shortened.plan, args)
+    const { sql, params } = bindTyped(shortened.plan, args)
     return { bound: { sql, params: params.slice(0, shortened.count) }, ...statement }
   }
-  const bound = bind(plan, args)
+  const bound = bindTyped(plan, args)
   if (assert === true) return { bound: { ...bound, sql: assertionSql(bound.sql) }, ...statement }
   return { bound: plan.kind === 'read' ? { writtenSql: plan.sql, withTypes, ...bound } : bound, ...statement }
 }
@@ -63,7 +63,7 @@ const exactRead = (statement: CheckedStatement, described: ReturnedColumns): Pla
   const exact = wrapForExactValues(statement.plan, length)
   if (exact === undefined) throw new DbClusterError('INTERNAL', `a read with ${length} columns has no exact form`)
   const rows = (result: RqliteResult): RowsResult => rowsOf(statement, described, result.rows)
-  return { bound: bind(exact.plan, statement.args), rows, explain, ...statement }
+  return { bound: bindTyped(exact.plan, statement.args), rows, explain, ...statement }
 }
 
 const exactWrite = (statement: CheckedStatement, described: ReturnedColumns): PlannedStatement => {
@@ -77,7 +77,7 @@ const exactWrite = (statement: CheckedStatement, described: ReturnedColumns): Pl
     const [id] = decodeExactRows([[result.rows.at(-1)?.[rowidAt ?? 0] ?? '0']], 1).rows[0] as [number | bigint]
     return { rowsAffected: result.rows.length, lastInsertId: id }
   }
-  return { bound: bind(plan, statement.args), rows, counts: hasCounts ? counts : undefined, explain, ...statement }
+  return { bound: bindTyped(plan, statement.args), rows, counts: hasCounts ? counts : undefined, explain, ...statement }
 }
 
 const rowsOf = (
