@@ -36,7 +36,7 @@ export const writeJson = (value: unknown, options: WriteJsonOptions = {}): strin
       case 'string':
         return JSON.stringify(part)
       case 'number':
-        return Math.abs(part) > Number.MAX_VALUE ? writeInfinity(part, options) : writeNumber(part)
+        return writeNumber(part, options)
       case 'bigint':
         return tagged ? `{"$int":"${part}"}` : part.toString()
       case 'boolean':
@@ -62,11 +62,9 @@ export const writeJson = (value: unknown, options: WriteJsonOptions = {}): strin
   return write(value)
 }
 
-const writeInfinity = (value: number, { infinities }: WriteJsonOptions): string =>
-  infinities === 'tagged' ? `{"$real":"${value}"}` : `${value < 0 ? '-' : ''}1e999`
-
-const writeNumber = (value: number): string => {
-  if (Object.is(value, -0)) return '-0.0'
+const writeNumber = (value: number, { infinities }: WriteJsonOptions): string => {
   if (Number.isNaN(value)) return 'null'
+  if (!Number.isFinite(value)) return infinities === 'tagged' ? `{"$real":"${value}"}` : `${Math.sign(value)}e999`
+  if (Object.is(value, -0)) return '-0.0'
   return Number.isSafeInteger(value) || !Number.isInteger(value) ? String(value) : value.toExponential()
 }

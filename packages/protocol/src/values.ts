@@ -73,7 +73,7 @@ export const checkSqlValue = (value: unknown, where: string): SqlValue => {
     case 'number':
       // A number without a fraction is an integer, and integers have no -0.
       if (!Number.isNaN(value)) return value === 0 ? 0 : value
-      return refuse('NaN', 'SQLite does not store it; pass null or a text')
+      return refuse('NaN', 'pass null for NULL')
     case 'bigint':
       if (isInt64(value)) return normalizeInteger(value)
       return refuse(`${value}, outside 64 bits`, 'SQLite integers have 64 bits; pass a text')
@@ -83,7 +83,7 @@ export const checkSqlValue = (value: unknown, where: string): SqlValue => {
       if (value instanceof Date) return refuse('a Date', 'SQLite has no type for dates; pass its toISOString()')
       return refuse(
         'an object',
-        'pass a string, number, bigint, Uint8Array or null ; pass an object as JSON.stringify(object)',
+        'pass a string, number, bigint, Uint8Array or null; pass an object as JSON.stringify(object)',
       )
     case 'undefined':
       return refuse('undefined', 'pass null for NULL')

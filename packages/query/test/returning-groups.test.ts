@@ -112,6 +112,27 @@ test('a computed value, which may be of any size, is sent alone', async () => {
   expect(commits).toBe(2)
 })
 
+test.each([
+  ['is generated', 'AS (zeroblob(id))'],
+  ['has a computed default', 'DEFAULT (zeroblob(9))'],
+])('a returned column that %s may be of any size, so its insert is sent alone', async (_, definition) => {
+  await world.result(execute('DROP TABLE IF EXISTS wide'))
+  await world.result(execute(`CREATE TABLE wide (id INTEGER PRIMARY KEY, body ${definition})`))
+  const insert = execute('INSERT INTO wide (id) VALUES (NULL) RETURNING *')
+  await world.result(insert)
+  commits = 0
+  await together(insert, insert)
+  expect(commits).toBe(2)
+})
+
+test("an upsert into a table with the name of a function does not report another caller's id", async () => {
+  await world.result(execute('CREATE TABLE changes (tag UNIQUE, exchanges)'))
+  const upsert = execute("INSERT INTO changes(tag) VALUES ('changes()') ON CONFLICT (tag) DO UPDATE SET exchanges = 1")
+  expect(await world.result(upsert)).toEqual({ rowsAffected: 1, lastInsertId: 1 })
+  await world.result(execute("INSERT INTO t (name) VALUES ('other')"))
+  expect(await world.result(upsert)).toEqual({ rowsAffected: 1, lastInsertId: 0 })
+})
+
 test('RETURNING * gives the value of a column that is renamed at the same moment', async () => {
   const [, inserted] = await together(
     execute('ALTER TABLE t RENAME COLUMN name TO title'),

@@ -1,4 +1,4 @@
-import type { JsonRows, SqlArgument } from '@dbcluster/protocol'
+import type { JsonRows, SqlArgument, SqlValue } from '@dbcluster/protocol'
 
 /** The SQLite file of one run of an rqlited. */
 export interface DatabaseFile {
@@ -15,8 +15,8 @@ export interface ReadStatement {
   readonly sql: string
   /** Values of the unnamed parameters, in SQLite's order. */
   readonly params: readonly SqlArgument[]
-  /** Values of the named parameters. Each name includes its prefix. @default none */
-  readonly named?: Readonly<Record<string, SqlArgument>>
+  /** Values of the named parameters. Each name includes its prefix. A `WholeReal` works here too. @default none */
+  readonly named?: Readonly<Record<string, SqlValue>>
   /** Whether the rows are wanted as objects too. @default false */
   readonly withObjects?: boolean
   /** Whether `types` and `reals` are wanted with the rows. @default false */

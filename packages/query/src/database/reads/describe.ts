@@ -1,4 +1,4 @@
-import { DbClusterError, type RowsResult, splitInternalName } from '@dbcluster/protocol'
+import { DbClusterError, type RowsResult, splitInternalName, valuesOf } from '@dbcluster/protocol'
 import type { ReadStatement } from '@dbcluster/reader'
 import {
   quoteIdentifier,
@@ -12,7 +12,13 @@ import type { Execution } from '../execution.js'
 import { type RowsOutcome, read } from './read.js'
 
 /** The names and declared types of a statement's columns, or why SQLite cannot compile it. */
-export type Description = ReturnedColumns | { readonly error: DbClusterError }
+export type Description = Columns | { readonly error: DbClusterError }
+
+/** The columns of a statement. */
+export interface Columns extends ReturnedColumns {
+  /** For an insert: whether the table itself may compute a large value for one of them. */
+  readonly mayBeLarge?: boolean
+}
 
 /** Runs statements that are only about the schema. @returns the outcome of each */
 export type SchemaSource = (statements: readonly ReadStatement[]) => Promise<readonly RowsOutcome[]>
@@ -69,6 +75,11 @@ export const asDefinition = ({ sql, verb }: StatementPlan): ReadStatement => {
 /** The text that has the columns of a statement. Statements that differ only before their RETURNING share it. */
 export const describedSql = (plan: StatementPlan): string => (plan.returning ? returningAsQuery(plan) : plan.sql)
 
+/** Generated columns, and those whose default is long or has a function that can make much of little. */
+const LARGE_COLUMNS = `SELECT name FROM (SELECT name, hidden, lower(dflt_value) AS d FROM pragma_table_xinfo(?))
+  WHERE hidden > 1 OR length(d) > 1000 OR d GLOB '*randomblob*[0-9][0-9][0-9][0-9]*'
+    OR instr(d, 'zeroblob') OR instr(d, 'printf') OR instr(d, 'format') OR instr(d, 'replace')`
+
 /**
  * Lets SQLite compile the statements that have rows, and run the definitions among them.
  * @returns an entry for each plan. That of a definition has no columns
@@ -82,16 +93,20 @@ export const describe = async (
     plans.flatMap((plan) => {
       if (isDefinition(plan)) return [asDefinition(plan)]
       const own = compiled(describedSql(plan))
-      return plan.insertsEachRow ? [own, compiled(`SELECT _rowid_ FROM ${quoteIdentifier(plan.target ?? '')}`)] : [own]
+      if (!plan.isInsert) return [own]
+      const { target = '' } = plan
+      return [own, compiled(`SELECT _rowid_ FROM ${quoteIdentifier(target)}`), { sql: LARGE_COLUMNS, params: [target] }]
     }),
   )
   let next = 0
-  return plans.map(({ insertsEachRow }): Description => {
-    const outcome = outcomes[next++] as RowsOutcome
-    const key = insertsEachRow ? outcomes[next++] : undefined
+  return plans.map(({ isInsert, insertsEachRow }): Description => {
+    const [outcome, key, large] = outcomes.slice(next, next + (isInsert ? 3 : 1)) as [RowsOutcome, ...RowsOutcome[]]
+    next += isInsert ? 3 : 1
     if ('error' in outcome) return outcome
     const { columns, types = [] } = outcome
-    const rowid = key === undefined || 'error' in key ? undefined : key.columns[0]
-    return rowid === undefined ? { columns, types } : { columns, types, rowid }
+    if (key === undefined || large === undefined) return { columns, types }
+    const mayBeLarge = 'error' in large || valuesOf(large).rows.some(([name]) => columns.includes(String(name)))
+    const rowid = insertsEachRow && !('error' in key) ? key.columns[0] : undefined
+    return rowid === undefined ? { columns, types, mayBeLarge } : { columns, types, mayBeLarge, rowid }
   })
 }

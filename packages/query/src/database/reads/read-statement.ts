@@ -1,4 +1,4 @@
-import { DbClusterError, type SqlArgs, type SqlArgument, type Statement } from '@dbcluster/protocol'
+import { DbClusterError, type SqlArgs, type SqlArgument, type SqlValue, type Statement } from '@dbcluster/protocol'
 import type { ReadStatement } from '@dbcluster/reader'
 import { type StatementPlan, significantTokens, typedArguments } from '@dbcluster/sql'
 
@@ -24,7 +24,7 @@ export const boundRead = (
   const written = sql === plan.sql ? undefined : { writtenSql: plan.sql }
   const { names } = plan.parameters
   if (names.size === 0) return { sql, params: values, withTypes, ...written }
-  const named = Object.fromEntries([...names].map(([name, number]) => [name, values[number - 1] ?? null]))
+  const named = Object.fromEntries([...names].map(([name, number]) => [name, (values[number - 1] ?? null) as SqlValue]))
   const taken = new Set(names.values())
   const params: readonly SqlArgument[] = values.filter((_, at) => !taken.has(at + 1))
   return { sql, params, named, withTypes, ...written }

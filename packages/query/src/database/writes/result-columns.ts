@@ -1,9 +1,10 @@
 import { LruMap } from '@dbcluster/base'
-import type { ReturnedColumns, StatementPlan } from '@dbcluster/sql'
+import type { StatementPlan } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import type { Execution } from '../execution.js'
 import { readFailure } from '../failures.js'
 import {
+  type Columns,
   type Description,
   describe,
   describedSql,
@@ -77,12 +78,13 @@ export const resultColumns = async (execution: Execution, from = 0): Promise<rea
   }
 }
 
-const createCache = async (): Promise<LruMap<ReturnedColumns>> =>
-  new LruMap<ReturnedColumns>(KEPT_MAX, {
+const createCache = async (): Promise<LruMap<Columns>> =>
+  new LruMap<Columns>(KEPT_MAX, {
     size: { max: KEPT_MAX_CHARS, of: ({ columns }, key) => key.length + COLUMN_CHARS * columns.length },
   })
 
-const keyOf = (plan: StatementPlan): string => (plan.insertsEachRow ? `+${describedSql(plan)}` : describedSql(plan))
+const keyOf = (plan: StatementPlan): string =>
+  `${Number(plan.isInsert) + Number(plan.insertsEachRow)}${describedSql(plan)}`
 
 const fromCache = async (
   execution: Execution,

@@ -1,7 +1,7 @@
 import { type DataOperation, DbClusterError, type WriteResult } from '@dbcluster/protocol'
-import { returnsOwnRows, type StatementPlan } from '@dbcluster/sql'
+import { returnsOwnRows } from '@dbcluster/sql'
 import type { Execution } from '../execution.js'
-import { needsColumns } from '../reads/describe.js'
+import { type Description, needsColumns } from '../reads/describe.js'
 import { batchResult, onlyResult, type StatementOutcome, transactionResult } from '../results.js'
 import { deterministically, type WriteOptions } from './deterministic-writes.js'
 import { withExactCodes } from './exact-codes.js'
@@ -39,7 +39,11 @@ const write = async (execution: Execution, options: WriteOptions): Promise<reado
   const outcomes = await withStableColumns(execution, () =>
     deterministically(execution, execution.statements, options, async (statements) => {
       const descriptions = statements.some(needsColumns) ? await resultColumns(execution) : []
-      const sent = await send(execution, withExactRows(statements, descriptions), options)
+      const planned = withExactRows(statements, descriptions)
+      const [only] = planned
+      if (options === SINGLE && only !== undefined && fitsGroup(execution, descriptions[0]))
+        return [await execution.database.group.write(only, execution.deadline)]
+      const sent = await send(execution, planned, options)
       return options === BATCH ? afterFailedDefinition(sent, statements, descriptions) : sent
     }),
   )
@@ -60,20 +64,23 @@ const withStableColumns = <T>({ statements, database, deadline }: Execution, run
 }
 
 const send = async (
-  { database, deadline, viaFollower, statements: [written] }: Execution,
+  { database, deadline, viaFollower }: Execution,
   planned: readonly PlannedStatement[],
-  options: WriteOptions,
+  { transaction }: WriteOptions,
 ): Promise<readonly StatementOutcome[]> => {
-  const [only] = planned
-  if (options === SINGLE && only !== undefined && !viaFollower && fitsGroup((written ?? only).plan))
-    return [await database.group.write(only, deadline)]
-  const { transaction } = options
   const { statements, returnsRows, collect } = writeUnits(planned, transaction)
   return collect(await database.commit(statements, { deadline, viaFollower, transaction, returnsRows }))
 }
 
 /** A group is a transaction, which VACUUM cannot be in. And a result that is too large would fail the whole group. */
-const fitsGroup = (plan: StatementPlan): boolean => (plan.returning ? returnsOwnRows(plan) : plan.verb !== 'VACUUM')
+const fitsGroup = (
+  { viaFollower, statements: [written] }: Execution,
+  description: Description | undefined,
+): boolean => {
+  if (viaFollower || written === undefined) return false
+  if (description === undefined) return written.plan.verb !== 'VACUUM'
+  return 'mayBeLarge' in description && description.mayBeLarge === false && returnsOwnRows(written.plan)
+}
 
 const migrate = async (execution: Execution): Promise<readonly StatementOutcome[]> => {
   checkWithoutForeignKeys(execution.statements)

@@ -7,7 +7,7 @@ import {
   type RqliteStatement,
   SEAL_GUARD,
 } from '@dbcluster/rqlite'
-import { isRead, setClock } from '@dbcluster/sql'
+import { isRead, setClock, significantTokens } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import type { StatementOutcome } from '../results.js'
 import { raiseVersion } from './data-version.js'
@@ -43,7 +43,18 @@ const countsOfTried = (changed: number): RqliteStatement => ({
 export const AS_QUERY = 'SELECT 1;'
 
 /** Functions that report on the previous statement. The node must put none of its own statements in between. */
-const PAST = /\b(?:last_insert_rowid|changes)["`\]]?\s*[(/-]/i
+const PAST = /^["`[]?(?:last_insert_rowid|changes)["`\]]?$/i
+const MAY_CALL_PAST = /last_insert_rowid|changes/i
+
+/** A table, a column or a text may have the same letters. */
+const callsPast = (sql: string): boolean =>
+  MAY_CALL_PAST.test(sql) &&
+  significantTokens(sql).some(
+    ({ start, end }, at, tokens) =>
+      tokens[at + 1]?.type === 'lparen' &&
+      (tokens[at + 2]?.type === 'rparen' || sql[tokens[at + 2]?.start ?? 0] === '*') &&
+      PAST.test(sql.slice(start, end)),
+  )
 
 /** A statement in the form that rqlite gets, and the way to decode its rows. */
 export interface PlannedStatement extends CheckedStatement {
@@ -144,7 +155,7 @@ const oneText = (check: string | undefined, sql: string, after: readonly string[
  */
 const forgetsId = (planned: readonly PlannedStatement[]): ((index: number) => boolean) => {
   const first = planned.findIndex(
-    ({ plan, setsRowid }) => setsRowid === true || (plan.isInsert && !PAST.test(plan.sql)),
+    ({ plan, setsRowid }) => setsRowid === true || (plan.isInsert && !callsPast(plan.sql)),
   )
   const lastUse = planned.length > 2 ? planned.findLastIndex(({ plan }) => /last_insert_rowid/i.test(plan.sql)) : -1
   return (index) => mayKeepOldId(planned[index] as PlannedStatement) && (index <= first || index > lastUse)
@@ -155,7 +166,7 @@ const checkOf = ({ plan, check }: PlannedStatement): string | undefined =>
   check ?? (plan.kind === 'ddl' && plan.verb.startsWith('CREATE') ? SEAL_GUARD : undefined)
 
 const mayKeepOldId = ({ plan, setsRowid }: PlannedStatement): boolean =>
-  plan.isInsert && setsRowid !== true && !PAST.test(plan.sql)
+  plan.isInsert && setsRowid !== true && !callsPast(plan.sql)
 
 const untilFailed = (units: readonly Unit[], results: readonly RqliteResult[]): readonly StatementOutcome[] => {
   const failed = results.findIndex((result) => result.error !== undefined)
