@@ -1,6 +1,5 @@
 import { DbClusterError, type JsonRows, valuesOf } from '@dbcluster/protocol'
 import type { ReadStatement, Trial } from '@dbcluster/reader'
-import type { RqliteStatement } from '@dbcluster/rqlite'
 import type { CheckedStatement } from '../check-statements.js'
 import type { Execution } from '../execution.js'
 import type { StatementOutcome } from '../results.js'
