@@ -34,7 +34,7 @@ beforeAll(async () => {
     replicas: { app_users: rqlited.replica },
     records: [recordOf('app_users')],
     reader: {
-      read: async (job, caller) => checkFile() ?? reader.read(job, caller),
+      read: async (job, caller) => (job.schema ? undefined : checkFile()) ?? reader.read(job, caller),
       readTogether: async (job, caller) => (job.schema ? undefined : checkFile()) ?? reader.readTogether(job, caller),
       schemaVersion: (file) => reader.schemaVersion(file),
       copy: async (...source) => {
