@@ -4,7 +4,7 @@ import { withoutAffinity } from '../without-affinity.js'
 import type { Edit } from './edits.js'
 import { type InsertShape, insertShapeOf } from './insert-shape.js'
 import type { KnownSchema, VolatileDefault } from './known-schema.js'
-import type { Source } from './source.js'
+import { type Source, splitAtCommas } from './source.js'
 
 /** An INSERT or REPLACE, and what is known of its table. */
 export interface Incomplete {
@@ -19,7 +19,15 @@ export interface Incomplete {
 export const completeInsert = ({ source, schema }: Incomplete, range: TokenRange): readonly Edit[] => {
   const shape = insertShapeOf(source, range)
   const missing = shape === undefined ? [] : omittedDefaults(shape, schema)
-  return shape === undefined || missing.length === 0 ? [] : completed(source, shape, missing)
+  if (shape === undefined || missing.length === 0 || hasWrongCount(source, shape)) return []
+  return completed(source, shape, missing)
+}
+
+/** SQLite refuses such an INSERT, and its error must have the numbers of columns and values as they were written. */
+const hasWrongCount = (source: Source, { columns, rows }: InsertShape): boolean => {
+  const [first] = rows.kind === 'values' ? rows.rows : []
+  if (first === undefined) return false
+  return splitAtCommas(source, { from: first.open + 1, end: first.close }).length !== columns?.names.length
 }
 
 /** The defaults that an INSERT leaves to SQLite. */

@@ -117,6 +117,11 @@ describe('a default that differs by time', () => {
     expect(() => judge.rows('INSERT INTO t(id) VALUES (999)')).toThrow(/dbcluster volatile/)
   })
 
+  test('does not count in the error for a wrong number of values', () => {
+    run(table('t', 'CURRENT_TIMESTAMP'))
+    expect(() => judge.rows(fixed('INSERT INTO t(id) VALUES (1, 2)'))).toThrow('2 values for 1 columns')
+  })
+
   test.each(DEFAULTS)('is shown as it was written: DEFAULT %s', (value) => {
     run(table('t', value))
     const sql = 'SELECT sql FROM sqlite_schema'
