@@ -1,13 +1,13 @@
 import type { ExportFormat } from '@dbcluster/client'
-import { writeJson } from '@dbcluster/protocol'
+import { normalizeInteger, writeJson } from '@dbcluster/protocol'
 import type { TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { hibernate } from '../support/asleep.js'
-import { type Chance, chanceFrom } from '../support/chance.js'
+import { type Chance, chanceFrom, pick } from '../support/chance.js'
 import { leaderOf } from '../support/placement.js'
-import { type Api, type Entry, OTHER_TABLE, openEntry } from '../support/values/apis.js'
-import { pick } from '../support/values/edge-values.js'
-import { openPlainSqlite, type PlainSqlite, type Rows } from '../support/values/plain-sqlite.js'
+import { loadPlainSqlite, type PlainSqlite } from '../support/sql/plain-sqlite.js'
+import { isFailure } from '../support/sql/statement.js'
+import { type Api, type Entry, OTHER_TABLE, openEntry, type Rows } from '../support/values/apis.js'
 import { SCHEMA, type Step, scenarioOf, TABLES } from '../support/values/scenario.js'
 
 const DATABASE = 'edge-values'
@@ -35,8 +35,8 @@ export const describeValuesModel = (of: () => TestCluster, size: { rounds: numbe
 
     beforeAll(async () => {
       const cluster = of()
-      plain = await openPlainSqlite()
-      for (const sql of SCHEMA) plain.run({ sql })
+      plain = (await loadPlainSqlite())()
+      for (const sql of SCHEMA) runPlain(plain, { sql })
       await (await cluster.httpClient().database(DATABASE)).transaction([...SCHEMA, OTHER_TABLE])
       gateway = await openEntry(cluster, DATABASE)
       nodes = await Promise.all(cluster.nodes.map((_, node) => openEntry(cluster, DATABASE, node)))
@@ -49,7 +49,7 @@ export const describeValuesModel = (of: () => TestCluster, size: { rounds: numbe
     /** Runs a statement on both sides. @returns how the answers differ */
     const differenceOf = async (step: Step, api: Pick<Api, 'run'>): Promise<string | undefined> => {
       const answer = await api.run(step).catch((error: unknown) => `an error: ${String(error)}`)
-      if (step.kind !== 'refused') return describeDifference(answer, plain.run(step))
+      if (step.kind !== 'refused') return describeDifference(answer, runPlain(plain, step))
       return typeof answer === 'string' && /surrogate/.test(answer) ? undefined : `not refused, got ${show(answer)}`
     }
 
@@ -76,7 +76,7 @@ export const describeValuesModel = (of: () => TestCluster, size: { rounds: numbe
     const playRound = async (first: number, format: ExportFormat): Promise<readonly string[]> => {
       const cluster = of()
       const deletes = TABLES.map((table) => `DELETE FROM ${table}`)
-      for (const sql of deletes) plain.run({ sql })
+      for (const sql of deletes) runPlain(plain, { sql })
       await (await cluster.httpClient().database(DATABASE)).transaction(deletes)
       const leader = await leaderOf(cluster, 0, DATABASE)
       // After its first failure, the rows of a seed may differ for good.
@@ -112,6 +112,14 @@ export const describeValuesModel = (of: () => TestCluster, size: { rounds: numbe
       ROUND_LIMIT_MS,
     )
   })
+
+const runPlain = (plain: PlainSqlite, { sql, args = [] }: Omit<Step, 'kind'>): Rows => {
+  // The API takes a number without a fraction for an integer, also -0. The generator lists names in the order of their first use.
+  const typed = Object.values(args).map((value) => (Number.isSafeInteger(value) ? BigInt(value as number) : value))
+  const outcome = plain.run({ sql, args: typed })
+  if (isFailure(outcome)) throw new Error(outcome.message)
+  return outcome.rows.map((row) => row.map((value) => (typeof value === 'bigint' ? normalizeInteger(value) : value)))
+}
 
 /** JSON shows the storage class of a value. SQLite's -0 and 0 are equal. */
 const describeDifference = (answer: Rows | string, expected: Rows): string | undefined => {

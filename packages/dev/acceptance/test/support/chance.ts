@@ -18,3 +18,6 @@ export const chanceFrom = (seed: number): Chance => {
   }
   return { integer: (low, high) => low + Math.floor(next() * (high - low + 1)), happens: (share) => next() < share }
 }
+
+/** One of a list. */
+export const pick = <T>(chance: Chance, list: readonly T[]): T => list[chance.integer(0, list.length - 1)] as T

@@ -3,8 +3,10 @@ import { fromJsonValue, normalizeInteger, parseJsonExactly, type SqlValue, write
 import type { TestCluster } from '@dbcluster/testkit'
 import { createClient as createHttpClient, type InStatement, type ResultSet } from '@libsql/client/http'
 import { createClient as createWebSocketClient } from '@libsql/client/ws'
-import type { Rows } from './plain-sqlite.js'
 import type { Step } from './scenario.js'
+
+/** The rows of one statement. */
+export type Rows = readonly (readonly SqlValue[])[]
 
 /** One way to send a statement. */
 export interface Api {

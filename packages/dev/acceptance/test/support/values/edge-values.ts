@@ -1,8 +1,5 @@
 import type { SqlValue } from '@dbcluster/protocol'
-import type { Chance } from '../chance.js'
-
-/** One of a list. */
-export const pick = <T>(chance: Chance, list: readonly T[]): T => list[chance.integer(0, list.length - 1)] as T
+import { type Chance, pick } from '../chance.js'
 
 /** Texts are made of these. */
 const PIECES = [

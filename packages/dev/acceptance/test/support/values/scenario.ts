@@ -1,6 +1,6 @@
-import type { SqlStatement, SqlValue } from '@dbcluster/protocol'
-import type { Chance } from '../chance.js'
-import { brokenText, edgeText, edgeValue, pick } from './edge-values.js'
+import type { SqlValue } from '@dbcluster/protocol'
+import { type Chance, pick } from '../chance.js'
+import { brokenText, edgeText, edgeValue } from './edge-values.js'
 
 /** Each column with its declared type. One name begins with a byte order mark. */
 const TYPES = {
@@ -32,7 +32,9 @@ export const SCHEMA: readonly string[] = Object.entries(EXTRA_COLUMNS).map(
 )
 
 /** One statement of a seed. */
-export interface Step extends SqlStatement {
+export interface Step {
+  readonly sql: string
+  readonly args?: readonly SqlValue[] | Readonly<Record<string, SqlValue>>
   readonly kind: 'read' | 'write' | 'returning' | 'refused'
 }
 

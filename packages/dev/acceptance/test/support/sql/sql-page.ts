@@ -1,0 +1,65 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { REPOSITORY } from '@dbcluster/testkit'
+import type { Failure } from './statement.js'
+
+/** A row of a table of refusals. */
+export interface Refusal {
+  /** Statements, of which the last one is refused. */
+  readonly example: string
+  readonly needsOpenTransaction: boolean
+  readonly code: string
+  /** A part of the error's message. */
+  readonly says: string
+  /** The statements that the row suggests instead. */
+  readonly instead: readonly string[]
+}
+
+/** A line of a block of SQL. */
+export interface ExampleLine {
+  readonly sql: string
+  /** Its rows as literals, with `|` between two rows. Undefined if the page does not show them. */
+  readonly rows: string | undefined
+}
+
+/** What `docs/sql.md` states. */
+export interface SqlPage {
+  /** The first block makes the schema for all others. */
+  readonly blocks: readonly (readonly ExampleLine[])[]
+  readonly refusals: readonly Refusal[]
+}
+
+/** Reads the page. @throws Error for a row of refusals that has another form */
+export const readSqlPage = (): SqlPage => {
+  const page = readFileSync(join(REPOSITORY, 'docs/sql.md'), 'utf8')
+  const linesOf = (pattern: RegExp): string[][] =>
+    [...page.matchAll(pattern)].map(([, lines = '']) => lines.trim().split('\n'))
+  return {
+    blocks: linesOf(/^```sql\n(.*?)^```$/gms).map((lines) => lines.map(toExampleLine)),
+    refusals: linesOf(/^\| refused .*\n.*\n((?:\|.*\n)+)/gm).flatMap((rows) => rows.map(toRefusal)),
+  }
+}
+
+/** Whether an error is this refusal. libSQL clients get `BLOCKED` for most of ours. */
+export const isRefusal = ({ code, message }: Failure, refusal: Refusal): boolean =>
+  (code === refusal.code || code === 'BLOCKED') && message.includes(refusal.says)
+
+const toExampleLine = (line: string): ExampleLine => {
+  const [sql = '', rows] = line.split(/;(?: -- |$)/)
+  return { sql, rows }
+}
+
+const toRefusal = (row: string): Refusal => {
+  const [, example, code, says, advice] = /`([^`]+)` \| `([A-Z_]+)` "([^"]+)" \| (.+) \|$/.exec(row) ?? []
+  if (!example || !code || !says || !advice)
+    throw new Error(`this row has no example, code, message and advice: ${row}`)
+  return {
+    example: example.replaceAll('\\|', '|'),
+    needsOpenTransaction: row.startsWith('| in an open transaction'),
+    code,
+    says,
+    instead: advice
+      .split('`')
+      .filter((text, at) => at % 2 === 1 && /^(?:SELECT|WITH|INSERT|UPDATE|PRAGMA) /.test(text)),
+  }
+}
