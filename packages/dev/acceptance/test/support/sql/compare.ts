@@ -21,50 +21,38 @@ export const compare = (
   { carried }: Pick<Connection, 'carried'>,
 ): readonly Mismatch[] => {
   const writes = !/^(?:SELECT|VALUES|PRAGMA|WITH(?!.* INTO ))/s.test(sql)
-  const found: Mismatch[] = []
-  const check = (aspect: string, show: (outcome: Outcome) => string, splits = false): void => {
-    const [ours, theirs] = [show(got), show(expected)]
-    if (ours !== theirs) found.push({ aspect, got: visible(ours), expected: visible(theirs), splits: splits && writes })
-  }
   if (isFailure(got) || isFailure(expected)) {
     const aspect = `${generalized(got)} instead of ${generalized(expected)}`
-    check(aspect, showEnd, isFailure(got) !== isFailure(expected))
-    return found
+    return mismatchOf(aspect, [showEnd(got), showEnd(expected)], writes && isFailure(got) !== isFailure(expected))
   }
-  const of = (show: (result: Result) => unknown) => (outcome: Outcome) => String(show(outcome as Result))
-  const rowsOf = ({ rows }: Result): readonly string[] =>
-    rows.map((row) => `(${row.map((value, at) => comparable(carried(value), expected.columns[at] ?? '')).join(', ')})`)
+  const cellOf = (value: Value, at: number): string => {
+    // In RETURNING, SQLite passes the whole REAL of a column through `ifnull` and its like as an INTEGER.
+    const isEither = writes && expected.types?.[at] === null && Number.isSafeInteger(value)
+    return comparable(isEither ? BigInt(value as number) : carried(value), expected.columns[at] ?? '')
+  }
   // SQLite defines the order of rows only for a query with ORDER BY.
   const isOrdered = !writes && /\bORDER BY [^()]*$/.test(sql)
-  check(
-    'column names',
-    of(({ columns }) => JSON.stringify(columns)),
-  )
-  if (got.types !== undefined)
-    check(
-      'declared types',
-      of(({ types }) => JSON.stringify(types)),
-    )
-  check(
-    'values',
-    of((result) => (isOrdered ? rowsOf(result) : [...rowsOf(result)].sort()).join(' ')),
-    true,
-  )
-  check(
-    'changed rows',
-    of(({ changes }) => changes),
-    true,
-  )
-  check(
-    'inserted rowid',
-    of(({ rowid }) => rowid),
-  )
-  return found
+  const rowsOf = ({ rows }: Result): string => {
+    const texts = rows.map((row) => `(${row.map(cellOf).join(', ')})`)
+    return (isOrdered ? texts : texts.sort()).join(' ')
+  }
+  return [
+    ...mismatchOf('column names', [JSON.stringify(got.columns), JSON.stringify(expected.columns)]),
+    ...mismatchOf('declared types', [JSON.stringify(got.types ?? expected.types), JSON.stringify(expected.types)]),
+    ...mismatchOf('values', [rowsOf(got), rowsOf(expected)], writes),
+    ...mismatchOf('changed rows', [String(got.changes), String(expected.changes)], writes),
+    ...mismatchOf('inserted rowid', [String(got.rowid), String(expected.rowid)]),
+  ]
 }
+
+const mismatchOf = (aspect: string, [got, expected]: readonly [string, string], splits = false): readonly Mismatch[] =>
+  got === expected ? [] : [{ aspect, got: visible(got), expected: visible(expected), splits }]
 
 const showEnd = (outcome: Outcome): string => {
   if (!isFailure(outcome)) return 'success'
-  return `${GENERAL_ERRORS.has(outcome.code) ? 'SQLITE_ERROR' : outcome.code}: ${outcome.message}`
+  // If an INSERT names a missing column twice, the error can be about either place.
+  const message = outcome.message.replace(/^table \S+ has no column named /, 'no such column: ')
+  return `${GENERAL_ERRORS.has(outcome.code) ? 'SQLITE_ERROR' : outcome.code}: ${message}`
 }
 
 const generalized = (outcome: Outcome): string =>
