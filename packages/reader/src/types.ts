@@ -1,4 +1,4 @@
-import type { JsonRows, SqlArgument, SqlValue } from '@dbcluster/protocol'
+import type { JsonRows, SqlValue } from '@dbcluster/protocol'
 
 /** The SQLite file of one run of an rqlited. */
 export interface DatabaseFile {
@@ -13,8 +13,8 @@ export interface DatabaseFile {
 /** One statement that only reads, with its arguments. */
 export interface ReadStatement {
   readonly sql: string
-  /** Values of the unnamed parameters, in SQLite's order. */
-  readonly params: readonly SqlArgument[]
+  /** Values of the unnamed parameters, in SQLite's order. A `WholeReal` is bound as a REAL. */
+  readonly params: readonly SqlValue[]
   /** Values of the named parameters. Each name includes its prefix. A `WholeReal` works here too. @default none */
   readonly named?: Readonly<Record<string, SqlValue>>
   /** Whether the rows are wanted as objects too. @default false */

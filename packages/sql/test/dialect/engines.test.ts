@@ -1,4 +1,4 @@
-import type { SqlArgument } from '@dbcluster/protocol'
+import type { SqlArgs, SqlArgument } from '@dbcluster/protocol'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { missingFunction } from '../../src/dialect/missing-functions.js'
 import { type Dialect, OLDEST_ENGINE, planStatement, withLiterals } from '../../src/index.js'
@@ -30,7 +30,7 @@ const exactly = (select: string): string =>
   `SELECT typeof(r), CASE WHEN typeof(r) <> 'real' THEN hex(r) WHEN abs(r) > 1e15 THEN printf('%.13e', r) ELSE r END FROM (${select})`
 
 const rewritten = (dialect: Dialect, sql: string, given: readonly SqlArgument[] = []): string => {
-  const { plan, args } = dialect.rewrite({ plan: planStatement(sql), args: given })
+  const { plan, args } = dialect.rewrite({ plan: planStatement(sql), args: given as SqlArgs })
   return withLiterals(plan, args)
 }
 

@@ -20,13 +20,15 @@ export const boundRead = (
   args: SqlArgs | undefined,
   { types: withTypes = false }: Pick<Statement, 'types'> = {},
 ): ReadStatement => {
-  const { sql, values } = withWholeTexts(plan, typedArguments(plan, args))
+  const { sql, values: typed } = withWholeTexts(plan, typedArguments(plan, args))
+  // The reader takes whole REALs too. Its public type cannot say so without breaking programs that read the values.
+  const values = typed as readonly SqlValue[]
   const written = sql === plan.sql ? undefined : { writtenSql: plan.sql }
   const { names } = plan.parameters
   if (names.size === 0) return { sql, params: values, withTypes, ...written }
-  const named = Object.fromEntries([...names].map(([name, number]) => [name, (values[number - 1] ?? null) as SqlValue]))
+  const named = Object.fromEntries([...names].map(([name, number]) => [name, values[number - 1] ?? null]))
   const taken = new Set(names.values())
-  const params: readonly SqlArgument[] = values.filter((_, at) => !taken.has(at + 1))
+  const params = values.filter((_, at) => !taken.has(at + 1))
   return { sql, params, named, withTypes, ...written }
 }
 
