@@ -1,4 +1,4 @@
-import { DbClusterError, type JsonRows, valuesOf } from '@dbcluster/protocol'
+import { DbClusterError, type JsonRows, type SqlValue, valuesOf } from '@dbcluster/protocol'
 import type { ReadStatement, Trial } from '@dbcluster/reader'
 import type { CheckedStatement } from '../check-statements.js'
 import type { Execution } from '../execution.js'
@@ -80,7 +80,9 @@ export const onCopy =
 const asRead = ({ sql, params = [], ...options }: SentStatement): ReadStatement => ({
   ...options,
   sql: sql.startsWith(AS_QUERY) ? sql.slice(AS_QUERY.length) : sql,
-  params: params.map((value) => (value instanceof Uint8Array ? Buffer.from(value).toString('hex') : value)),
+  params: params.map((value) =>
+    value instanceof Uint8Array ? Buffer.from(value).toString('hex') : (value as SqlValue),
+  ),
 })
 
 const asResult = (result: JsonRows): SentResult => {
