@@ -1,6 +1,8 @@
 import { LruMap } from '@dbcluster/base/portable'
 import { readingOwnersApplicationId } from './application-id.js'
+import { originalDefinition } from './determinism/original-definition.js'
 import { type PlanLimits, planStatement, type StatementPlan } from './plan.js'
+import { refusal } from './refusals.js'
 
 /** Settings of a planner. */
 export interface SqlPlannerInit extends PlanLimits {
@@ -24,11 +26,27 @@ export const createSqlPlanner = (init: SqlPlannerInit = {}): SqlPlanner => {
     plan: (sql) => {
       const known = plans.get(sql)
       if (known !== undefined) return known
-      const plan = readingOwnersApplicationId(planStatement(sql, limits), limits)
+      const plan = readingOwnersApplicationId(planAsWritten(sql, limits), limits)
       plans.set(sql, plan)
       return plan
     },
   }
+}
+
+/**
+ * Later steps take the stored form out of a definition. A forged one could turn comments into SQL there, so all checks get the
+ * text without it.
+ */
+const planAsWritten = (sql: string, limits: PlanLimits): StatementPlan => {
+  const plan = planStatement(sql, limits)
+  const written = plan.kind === 'ddl' ? originalDefinition(plan.sql) : plan.sql
+  if (written === plan.sql) return plan
+  if (originalDefinition(written) === written) return planStatement(written, limits)
+  throw refusal(
+    'SQL_FORBIDDEN',
+    'the definition has marks of the form in which dbcluster stores definitions',
+    'remove the comments that begin with "dbcluster", or take the definition from sqlite_schema',
+  )
 }
 
 const ENTRY_BYTES = 512

@@ -1,3 +1,4 @@
+import { originalDefinition } from './determinism/original-definition.js'
 import { isOlder } from './dialect/engine.js'
 import { asciiLower, nameOf } from './identifier.js'
 import { significantTokens } from './lexer.js'
@@ -90,7 +91,7 @@ export const refusingSqliteFaults = (planner: SqlPlanner, oldestSqlite: () => st
       const plan = planner.plan(sql)
       let reached = known.get(plan)
       if (reached === undefined) {
-        reached = faultsIn(sql)
+        reached = faultsIn(plan.kind === 'ddl' ? originalDefinition(sql) : sql)
         known.set(plan, reached)
       }
       for (const { fault, offset } of reached) {

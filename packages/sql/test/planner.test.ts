@@ -1,6 +1,27 @@
 import { describe, expect, test } from '@jest/globals'
-import { createSqlPlanner } from '../src/index.js'
+import { createSqlPlanner, refusingSqliteFaults } from '../src/index.js'
 import { withCode } from './support/with-code.js'
+
+describe('a forged stored form', () => {
+  const planner = refusingSqliteFaults(createSqlPlanner(), () => '3.45.1')
+
+  test('hides no recursion', () => {
+    const hidden = '/*dbcluster 0 WITH RECURSIVE c(n) AS (SELECT 1 UNION ALL SELECT n+1 FROM c) */'
+    expect(planner.plan(`CREATE TABLE x AS ${hidden} SELECT count(*) FROM c`).recursive).toBe(true)
+  })
+
+  test('does not write the data version', () => {
+    expect(planner.plan('PRAGMA /*dbcluster 3 application_id=5*/user_version=1').sql).not.toContain('/*')
+  })
+
+  test.each([
+    ['a function with a memory fault', 'concat/*dbcluster+*//*dbcluster-*/_ws(new.v, 1, 2)'],
+    ['another stored form', '/*dbcluster 0 \\/*dbcluster+*\\/1\\/*dbcluster-*\\/*/ 1'],
+  ])('is refused if it hides %s', (_, expression) => {
+    const trigger = `CREATE TRIGGER g AFTER INSERT ON t BEGIN SELECT ${expression}; END`
+    expect(() => planner.plan(trigger)).toThrow(withCode('SQL_FORBIDDEN'))
+  })
+})
 
 describe('the plan cache', () => {
   test('gives the same plan for the same text', () => {
