@@ -37,10 +37,11 @@ export const redefine = (
   if (changed === undefined) return { schema: expected, after: [] }
   const others = (expected.definitions ?? []).filter((one) => !isTrigger(one))
   const found = triggers ?? (expected.definitions ?? []).filter(isTrigger)
-  const renewed = found.map((trigger) => {
-    const sql = mentions(trigger, changed) ? storedTrigger(trigger.sql, expected) : trigger.sql
-    return sql === trigger.sql ? trigger : { ...trigger, sql }
-  })
+  const renewed = found.flatMap((trigger) =>
+    mentions(trigger, changed) ? (renew(trigger, before, expected) ?? []) : trigger,
+  )
+  // This fails, and its error has the real texts.
+  if (renewed.length < found.length) return { schema: expected, after: [`SELECT ${otherTriggersSql(ALL_TRIGGERS)}`] }
   // Triggers fire in an order that follows from their creation. So the later ones of the same table are created again too.
   const tables = new Set<string>()
   const moved = renewed.filter((trigger, at) => {
@@ -58,12 +59,35 @@ export const redefine = (
   return { schema, after: [checkTriggers(found, tables), ...replacements] }
 }
 
+/** A trigger in its form for the new tables; undefined if only its real text can show whether it has one. */
+const renew = (trigger: SchemaRow, before: KnownSchema, after: KnownSchema): SchemaRow | undefined => {
+  try {
+    const sql = storedTrigger(trigger.sql, after)
+    return sql === trigger.sql ? trigger : { ...trigger, sql }
+  } catch (error) {
+    if (trigger.isEstimate === true) return undefined
+    if (canBeStored(trigger, before)) throw error
+    // An earlier release accepted it. That is no fault of this definition.
+    return trigger
+  }
+}
+
+const canBeStored = ({ sql }: SchemaRow, schema: KnownSchema): boolean => {
+  try {
+    storedTrigger(sql, schema)
+    return true
+  } catch {
+    return false
+  }
+}
+
+const ALL_TRIGGERS = "(SELECT * FROM sqlite_schema WHERE type='trigger' ORDER BY rowid)"
+
 /** Fails unless these tables have exactly these triggers. The error has all triggers that there are. */
 const checkTriggers = (triggers: readonly SchemaRow[], tables: ReadonlySet<string>): string => {
   const texts = triggers.filter(({ table }) => tables.has(asciiLower(table))).map(({ sql }) => sql)
-  const all = "(SELECT * FROM sqlite_schema WHERE type='trigger' ORDER BY rowid)"
-  const found = `SELECT group_concat(sql,';')FROM ${all}WHERE lower(tbl_name)IN(${[...tables].map(quoteString)})`
-  return `SELECT CASE(${found})WHEN ${quoteString(texts.join(';'))}THEN 0 ELSE ${otherTriggersSql(all)}END`
+  const found = `SELECT group_concat(sql,';')FROM ${ALL_TRIGGERS}WHERE lower(tbl_name)IN(${[...tables].map(quoteString)})`
+  return `SELECT CASE(${found})WHEN ${quoteString(texts.join(';'))}THEN 0 ELSE ${otherTriggersSql(ALL_TRIGGERS)}END`
 }
 
 /** The name under which triggers find other columns or defaults than before. A renamed column changes in them too. */
@@ -85,6 +109,7 @@ const definitionsAfter = (known: readonly SchemaRow[], plan: StatementPlan): rea
     ['table', 'view'].includes(type) && asciiLower(one.table) === asciiLower(name)
   if (verb.startsWith('DROP')) return known.filter((one) => !isIt(one) && !isOnIt(one))
   if (known.some(isIt)) return known
+  if (type === 'index') return [...known, { type, name, table: tableOfTrigger(sourceOf(sql)), sql }]
   if (type !== 'trigger' && type !== 'view') return [...known, { type, name, table: name, sql }]
   // SQLite stores the text from the name on.
   const source = sourceOf(sql)
@@ -109,7 +134,7 @@ const afterRename = (known: readonly SchemaRow[], table: string, alter: Source):
     })
     const renamed = (own: string): string => (isTable && asciiLower(own) === table ? name : own)
     const names = { name: one.type === 'table' ? renamed(one.name) : one.name, table: renamed(one.table) }
-    return { type: one.type, sql: applyEdits(one.sql, edits), ...names }
+    return { type: one.type, sql: applyEdits(one.sql, edits), isEstimate: true, ...names }
   })
 }
 

@@ -31,7 +31,7 @@ export const storedTrigger = (sql: string, schema: KnownSchema): string => {
   return withGuardedRowids(rewrite(completed, policy, { from: 0, end: completed.tokens.length }), schema)
 }
 
-/** The table or view that a trigger is on, in lower case. */
+/** The table or view that a trigger or an index is on, in lower case. */
 export const tableOfTrigger = (source: Source): string => {
   const on = source.tokens.findIndex((_, at) => source.keyword(at) === 'ON')
   return source.name(source.type(on + 2) === 'dot' ? on + 3 : on + 1)

@@ -9,6 +9,8 @@ export interface SchemaRow {
   /** The table that a trigger or index is on. */
   readonly table: string
   readonly sql: string
+  /** The text is what the node expects after a RENAME of the same request. SQLite may have changed it differently. */
+  readonly isEstimate?: boolean
 }
 
 /** One column as CREATE TABLE or ALTER TABLE ADD defines it. */
