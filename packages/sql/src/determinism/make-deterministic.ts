@@ -1,5 +1,6 @@
 import { DbClusterError, LIMITS, type SqlArgs } from '@dbcluster/protocol'
 import { argumentValues } from '../bind.js'
+import { withStoredTargets } from '../dialect/conflict-targets.js'
 import { asciiLower } from '../identifier.js'
 import { significantTokens } from '../lexer.js'
 import { numberParameters } from '../parameters.js'
@@ -65,7 +66,8 @@ const rewritten = (
   const ready =
     drawn === undefined ? { plan: completed, args } : { plan: withText(completed, drawn.sql), args: drawn.args }
   const settled = isVolatile ? withoutVolatile(ready, context) : completed.sql
-  const sql = mayComputeRowid(plan, context.schema) ? withGuardedRowids(settled, context) : settled
+  const guarded = mayComputeRowid(plan, context.schema) ? withGuardedRowids(settled, context) : settled
+  const sql = plan.isInsert ? withStoredTargets(guarded, plan, context.schema) : guarded
   const count = plan.parameters.count + ready.plan.parameters.count - completed.parameters.count
   return {
     plan: sql === plan.sql ? plan : checkedAgain(plan, { sql, count }, context),

@@ -7,12 +7,15 @@ import type { TokenRange } from '../split.js'
  * A part of a statement that has expressions.
  * - `column`: a CHECK or a generated column
  * - `index`: SQLite uses an index only for a query that has the same expression, so as little as possible is rewritten there
- * - `unique`: a unique index, or the conflict target of an upsert. Those must be equal, also if an earlier release made the index
+ * - `unique`: a unique index
+ * - `target`: the conflict target of an upsert, which must be equal to such an index
  */
 export interface Place extends TokenRange {
-  readonly kind: 'statement' | 'view' | 'column' | 'index' | 'unique'
+  readonly kind: 'statement' | 'view' | 'column' | 'index' | 'unique' | 'target'
   /** The declared type of a generated column. */
   readonly type?: string
+  /** The table of a conflict target, in lower case. */
+  readonly table?: string
 }
 
 /** Whether an index has to stay usable for the expressions of a place. */
@@ -79,12 +82,14 @@ const aroundConflictTargets = (source: Source, start: number): readonly Place[] 
   const places: Place[] = []
   const count = source.tokens.length
   let from = start
+  let table = ''
   for (let at = start; at < count; at++) {
+    if (source.keyword(at) === 'INTO') table = source.name(at + 1)
     if (source.type(at + 2) !== 'lparen' || source.keyword(at) !== 'ON' || source.keyword(at + 1) !== 'CONFLICT')
       continue
     let end = source.close(at + 2)
     while (end < count && source.keyword(end) !== 'DO') end++
-    places.push({ kind: 'statement', from, end: at }, { kind: 'unique', from: at + 2, end })
+    places.push({ kind: 'statement', from, end: at }, { kind: 'target', table, from: at + 2, end })
     from = at = end
   }
   return [...places, { kind: 'statement', from, end: count }]

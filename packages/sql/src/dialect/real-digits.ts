@@ -10,7 +10,7 @@ import type { Statement } from './statement.js'
  */
 
 /** Types of columns that are meant for REALs. A DATETIME or JSON column has the affinity NUMERIC too, but holds texts. */
-const REAL_TYPE = /real|floa|doub|num|dec|money/i
+const REAL_TYPE = /real|floa|doub|\bnum|\bdec|money/i
 const TEXT_TYPE = /char|clob|text/i
 
 /** What people apply to numbers on purpose. The other functions that take a text are mostly applied to texts. */
@@ -19,22 +19,30 @@ const TAKES_TEXTS =
   /^(?:(?:NOT )?(?:LIKE|GLOB)|hex|instr|length|lower|[lr]?trim|octet_length|replace|substr|substring|upper)$/
 const TAKES_JSON = /^jsonb?_(?:array|insert|object|quote|replace|set)$/
 
+/** The declared type of the column that a token names. */
+export type ColumnTypes = (at: number) => string | undefined
+
+/** In `first || ' ' || last`, columns without a type hold words. */
+const isBesideSpace = ({ text }: Statement['source'], at: number): boolean =>
+  [-1, 1].some((side) => text(at + side) === '||' && /^',? '$/.test(text(at + 2 * side)))
+
 /** Makes the REALs that an expression of a definition turns into texts have 15 digits. */
 export class RealDigits {
   readonly #statement: Statement
   readonly #isReal: (source: Statement['source'], at: number) => boolean
   readonly #mayBeReal: (source: Statement['source'], at: number) => boolean
 
-  /** @param types the declared types of the table's columns, by their names in lower case */
-  constructor(statement: Statement, types: ReadonlyMap<string, string>) {
+  constructor(statement: Statement, typeAt: ColumnTypes) {
     this.#statement = statement
     this.#isReal = (source, at) =>
       source.type(at) === 'number'
         ? /^[\d_]*[.e]/i.test(source.text(at))
         : /^(?:julianday|round)$/.test(source.name(at)) ||
-          REAL_TYPE.test(source.keyword(at - 1) === 'AS' ? source.name(at) : (types.get(source.name(at)) ?? ''))
+          REAL_TYPE.test(source.keyword(at - 1) === 'AS' ? source.name(at) : (typeAt(at) ?? ''))
+    // Reads cannot use an index that is rewritten.
+    const isIndex = statement.source.keyword(1) === 'INDEX'
     this.#mayBeReal = (source, at) =>
-      /^(?:|any)$/i.test(types.get(source.name(at)) ?? 'none') ||
+      (/^(?:|any)$/i.test(typeAt(at) ?? 'none') && !(isIndex && isBesideSpace(source, at))) ||
       source.text(at) === '->>' ||
       source.name(at) === 'json_extract'
   }

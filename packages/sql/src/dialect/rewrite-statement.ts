@@ -4,12 +4,13 @@ import { type Source, sourceOf } from '../determinism/source.js'
 import { columnsOf } from '../determinism/table-definition.js'
 import { asciiLower, quoteIdentifier } from '../identifier.js'
 import { planStatement, type StatementPlan } from '../plan.js'
+import { namesPlainIndex } from './conflict-targets.js'
 import { type Expression, visitExpressions } from './expressions.js'
 import { rewriteCall } from './functions.js'
 import { rewriteNumber } from './numbers.js'
 import { rewriteArrow, rewriteLike } from './operators.js'
 import { definedTypes, type Place, placesOf } from './places.js'
-import { RealDigits } from './real-digits.js'
+import { type ColumnTypes, RealDigits } from './real-digits.js'
 import { type ArgumentTest, Statement, type StatementInit } from './statement.js'
 import { withoutRewrites } from './stored-form.js'
 import { rewriteSyntax } from './syntax.js'
@@ -36,21 +37,47 @@ export const rewriteStatement = (
   const source = sourceOf(plan.sql)
   const statement = new Statement({ plan, source, charsMax: LIMIT.sqlMaxBytes, ...init })
   const { rewrites, argumentTests } = statement
+  const places = withTargetsResolved(source, plan, schema)
+  const kept = new Uint8Array(source.tokens.length)
+  for (const { kind, from, end } of places) if (kind === 'target') kept.fill(1, from, end)
   for (let at = 0; at < source.tokens.length; at++) {
     // A rewrite may repeat a placeholder, or leave it out.
     if (source.type(at) === 'variable') rewrites.add({ from: at, end: at + 1 }, [`?${statement.parameterAt(at)} `])
-    if (source.type(at) === 'number') rewriteNumber(statement, at)
+    if (source.type(at) === 'number' && kept[at] === 0) rewriteNumber(statement, at)
   }
   rewriteSyntax(statement, plan)
-  const aliases = rewriteExpressions(statement, plan, schema)
+  const rewritten = places.filter(({ kind }) => kind !== 'target')
+  const types = plan.kind === 'ddl' ? typesOf(source, plan, { schema, places }) : undefined
+  const aliases = rewriteExpressions(statement, rewritten, types)
   if (rewrites.count === plan.parameters.uses.length + aliases) return { plan, argumentTests }
   return { plan: planStatement(rewrites.text(isStored(source, plan)), LIMIT), argumentTests }
 }
 
+/**
+ * The places of a statement. Conflict targets stay as they are, until `withStoredTargets` finds their index. But a trigger must keep
+ * its owner's names, and its index may come later. So its target is rewritten as that index is, unless the index is stored as written.
+ */
+const withTargetsResolved = (
+  source: Source,
+  plan: StatementPlan,
+  schema: KnownSchema = new Map(),
+): readonly Place[] => {
+  const places = placesOf(source, plan)
+  if (plan.kind !== 'ddl') return places
+  const tests = new Map<string, ReturnType<typeof namesPlainIndex>>()
+  return places.map((place) => {
+    const { table } = place
+    if (table === undefined) return place
+    const isPlain = tests.get(table) ?? namesPlainIndex(schema, table)
+    tests.set(table, isPlain)
+    return isPlain({ source, ...place }) ? place : { ...place, kind: 'unique' }
+  })
+}
+
 /** @returns how many result columns got an alias */
-const rewriteExpressions = (statement: Statement, plan: StatementPlan, schema: KnownSchema | undefined): number => {
+const rewriteExpressions = (statement: Statement, places: readonly Place[], types: ColumnTypes | undefined): number => {
   const { source, rewrites } = statement
-  const digits = plan.kind === 'ddl' ? new RealDigits(statement, typesOf(source, plan, schema)) : undefined
+  const digits = types && new RealDigits(statement, types)
   let aliases = 0
   const visit = (found: Expression, place: Place): void => {
     const { kind, name } = found
@@ -63,17 +90,27 @@ const rewriteExpressions = (statement: Statement, plan: StatementPlan, schema: K
       aliases += 1
     }
   }
-  for (const place of placesOf(source, plan)) {
+  for (const place of places) {
     const whole = visitExpressions(source, place, (found) => visit(found, place))
     digits?.visitValue(whole, place)
   }
   return aliases
 }
 
-const typesOf = (source: Source, plan: StatementPlan, schema: KnownSchema | undefined): ReadonlyMap<string, string> => {
+const typesOf = (
+  source: Source,
+  plan: StatementPlan,
+  { schema, places }: { readonly schema: KnownSchema | undefined; readonly places: readonly Place[] },
+): ColumnTypes => {
+  if (plan.verb === 'CREATE TRIGGER') {
+    const tables = new Array<string>(source.tokens.length)
+    for (const { table = '', from, end } of places) tables.fill(table, from, end)
+    return (at) => schema?.get(tables[at] ?? '')?.types?.get(source.name(at))
+  }
   const on = source.tokens.findIndex((_, at) => source.keyword(at) === 'ON')
   const table = plan.verb === 'CREATE INDEX' ? source.name(on + 1) : asciiLower(plan.target ?? '')
-  return new Map([...(schema?.get(table)?.types ?? []), ...definedTypes(source)])
+  const types = new Map([...(schema?.get(table)?.types ?? []), ...definedTypes(source)])
+  return (at) => types.get(source.name(at))
 }
 
 /** Whether SQLite keeps the text. A module would take a comment for a part of its arguments. */

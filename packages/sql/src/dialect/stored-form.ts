@@ -12,9 +12,12 @@ const MARK = /^\/\*dbcluster (\d{1,9}) (.*)\*\/$/s
 export const storedPiece = (piece: string, replaced: string): string =>
   `${OPENING}${significantTokens(piece).length} ${replaced.replace(/[\\/]/g, '\\$&')}*/${piece}`
 
+/** Whether a definition may have been rewritten. */
+export const hasRewrites = (sql: string): boolean => sql.includes(OPENING)
+
 /** A definition, or a part of one, as it was before it was rewritten for rqlited's SQLite. */
 export const withoutRewrites = (sql: string): string => {
-  if (!sql.includes(OPENING)) return sql
+  if (!hasRewrites(sql)) return sql
   let original = ''
   /** Tokens of the current piece that are still to be left out. */
   let left = 0

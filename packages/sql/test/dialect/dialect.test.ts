@@ -132,6 +132,26 @@ describe('a definition', () => {
     expect(rows('SELECT a, b, c, d FROM u')).toEqual([['0.30.333333333333333', '0.3', '[0.3]', '0.3']])
   })
 
+  test.each([
+    "first || ' ' || last",
+    "lower(last || ', ' || first)",
+    "email || ':' || kind",
+    'lower(email)',
+    'upper(kind)',
+    "j ->> 'a'",
+    "json_extract(j, '$.a')",
+    'date(at)',
+    "strftime('%Y', at)",
+    'substr(first, 1, 2)',
+  ])('of an index on %s still serves the query', (expression) => {
+    const table = 'CREATE TABLE p (first, last, email VARCHAR(80), kind ENUM, j, at DATETIME)'
+    const rows = openReader()
+    for (const sql of [table, `CREATE INDEX i ON p (${expression})`]) rows(rewrite(sql, oldest, schemaOf(table)))
+    expect(String(rows(`EXPLAIN QUERY PLAN SELECT * FROM p WHERE ${expression} = 'a'`))).toContain(
+      'SEARCH p USING INDEX i',
+    )
+  })
+
   test('of a partial index with LIKE still serves the query', () => {
     const rows = openReader()
     for (const sql of [TABLE, "CREATE INDEX i ON t (n) WHERE name LIKE 'a%'"]) rows(rewrite(sql))
