@@ -113,6 +113,47 @@ describe.each(WAYS)('%s', (_, send) => {
     ])
   })
 
+  test('a rename is not refused for a column with the same name in a trigger', async () => {
+    await execute('CREATE TABLE audit(t DEFAULT (random()), v DEFAULT (random()))')
+    await execute('CREATE TRIGGER g AFTER INSERT ON t BEGIN INSERT INTO audit(t, v) VALUES (1, new.v); END')
+    await send(
+      'ALTER TABLE t RENAME TO tt',
+      'ALTER TABLE tt RENAME v TO w',
+      'ALTER TABLE tt ADD z',
+      'INSERT INTO tt(w) VALUES (7)',
+    )
+    expect(await read('SELECT t, v FROM audit')).toEqual([[1, 7]])
+  })
+
+  test('an upsert names an index that is stored in another form', async () => {
+    const upsert = (target: string): string =>
+      `INSERT INTO p AS q VALUES (1.5, 'b', '{"7":1}', 0) ON CONFLICT ${target} DO UPDATE SET n = n + 1`
+    await send(
+      'CREATE TABLE p(a REAL, b TEXT, j, n)',
+      "CREATE UNIQUE INDEX i ON p (a || '-' || b DESC, b COLLATE nocase)",
+      upsert(`(b, ((Q."a" || '-') || b))`),
+      upsert("(a||'-'||b, b) WHERE n >= 0"),
+      "CREATE TRIGGER g AFTER INSERT ON t BEGIN INSERT INTO p VALUES (1.5, 'b', 0, 0) ON CONFLICT (a || '-' || b, b) DO UPDATE SET n = n + 10; END",
+      'INSERT INTO t(v) VALUES (1)',
+      'DROP TRIGGER g',
+      'DROP INDEX i',
+      "CREATE UNIQUE INDEX i ON p (j ->> '7') WHERE lower(p.a) != 'x' AND n < 1_000",
+      upsert("(j ->> '7') WHERE lower(a) <> 'x' AND n < 1_000"),
+    )
+    expect(await read('SELECT n FROM p')).toEqual([[12]])
+  })
+
+  test('an upsert names an index that an earlier release has stored', async () => {
+    const target = "(j ->> b, a || 1.5) WHERE lower(a) <> 'x'"
+    const upsert = `INSERT INTO p VALUES (1.5, 'b', '{"b":1}', 0) ON CONFLICT ${target} DO UPDATE SET n = n + 1`
+    await rqlited.replica.client.execute(
+      statementsOf(['CREATE TABLE p(a REAL, b, j, n)', `CREATE UNIQUE INDEX i ON p ${target}`]),
+    )
+    await execute(upsert)
+    await send(upsert, `CREATE TRIGGER g AFTER INSERT ON t BEGIN ${upsert}; END`, 'INSERT INTO t(v) VALUES (1)')
+    expect(await read('SELECT n FROM p')).toEqual([[2]])
+  })
+
   test('writes read the time of their request in a view, and reads their own', async () => {
     await execute("CREATE VIEW clock AS SELECT unixepoch('now', 'subsec') AS now")
     await rqlited.replica.client.execute([{ sql: 'PRAGMA journal_size_limit=1000000000000' }])
@@ -179,6 +220,60 @@ test('a batch goes on after a failure, and still has enough random values', asyn
     { rowsAffected: 300 },
     { rowsAffected: 300 },
   ])
+})
+
+test('a batch with many failures still has enough random values', async () => {
+  const failing = Array<string>(120).fill('INSERT INTO t(id) VALUES (0)')
+  const results = await together({ op: 'batch' }, [fill(300), ...failing, 'UPDATE t SET v = random()'])
+  expect(results.slice(-2)).toMatchObject([{ error: { code: 'SQLITE_CONSTRAINT_PRIMARYKEY' } }, { rowsAffected: 300 }])
+})
+
+test('a failure in a batch has the code of the constraint that a later statement renames or drops', async () => {
+  await batch(fill(1), "CREATE TRIGGER g BEFORE DELETE ON t BEGIN SELECT RAISE(ABORT, 'no'); END")
+  const again = ['CREATE TABLE t(id UNIQUE)', fill(1), fill(1)]
+  const results = await together({ op: 'batch' }, [
+    fill(1),
+    'DELETE FROM t',
+    'ALTER TABLE t RENAME TO u',
+    'DROP TRIGGER g',
+    ...again,
+  ])
+  expect(results.flatMap((result) => ('error' in result ? result.error.code : []))).toEqual([
+    'SQLITE_CONSTRAINT_PRIMARYKEY',
+    'SQLITE_CONSTRAINT_TRIGGER',
+    'SQLITE_CONSTRAINT_UNIQUE',
+  ])
+})
+
+test('a read after a write of an open transaction can use what rqlited lacks', async () => {
+  await execute('CREATE VIEW roots AS SELECT sqrt(v) FROM t')
+  const results = await open(
+    'INSERT INTO t(v) VALUES (16)',
+    'SELECT sqrt(v), mod(v * 1e30, 0.5) FROM t',
+    'SELECT * FROM roots',
+  )
+  expect(results.slice(1)).toMatchObject([{ rows: [[4, 0]] }, { rows: [[4]] }])
+})
+
+test.each(['SELECT sqrt(v) FROM t', 'UPDATE t SET v = sqrt(v)', 'CREATE INDEX i ON t (sqrt(v))'])(
+  'a batch goes on behind what rqlited lacks: %s',
+  async (sql) => {
+    expect(await together({ op: 'batch' }, [fill(2), sql, 'DELETE FROM t'])).toMatchObject([
+      { rowsAffected: 2 },
+      { error: { code: 'SQL_FORBIDDEN', message: expect.stringContaining('sqrt()') } },
+      { rowsAffected: 2 },
+    ])
+  },
+)
+
+test('a random default that a trigger would need is refused also behind a rename', async () => {
+  await batch('CREATE TABLE audit(v)')
+  await execute('CREATE TRIGGER g AFTER INSERT ON t BEGIN INSERT INTO audit(v) VALUES (new.v); END')
+  const rename = transaction('ALTER TABLE t RENAME v TO w', 'ALTER TABLE audit ADD tag DEFAULT (random())')
+  await expect(rename).rejects.toMatchObject({
+    code: 'NONDETERMINISTIC_SQL',
+    message: expect.stringContaining('trigger g'),
+  })
 })
 
 test('a definition that fails in a batch leaves the triggers as they were', async () => {

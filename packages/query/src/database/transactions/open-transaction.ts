@@ -13,7 +13,7 @@ import { atIndex, atStatement } from '../failures.js'
 import type { QueryGates } from '../gates.js'
 import type { LocalDatabase } from '../local-database.js'
 import { checkResultSize, type StatementOutcome } from '../results.js'
-import { deterministically } from '../writes/deterministic-writes.js'
+import { deterministically, type Send } from '../writes/deterministic-writes.js'
 import { withExactCodes } from '../writes/exact-codes.js'
 import { plainly, withExactRows } from '../writes/exact-rows.js'
 import { knownSchema } from '../writes/known-schema.js'
@@ -26,6 +26,8 @@ import { Journal } from './journal.js'
 import { partsOf, refusePartialFailure } from './parts.js'
 import { readFenced } from './read-fenced.js'
 import { rollsBack } from './rolls-back.js'
+
+const TRIAL = { transaction: true, repeatable: true, readsOnCopy: true }
 
 /** What statements gave, up to the one that failed. */
 export interface Progress {
@@ -169,22 +171,23 @@ export class OpenTransaction {
 
   async #try(execution: Execution, statements: readonly CheckedStatement[], keeps: boolean): Promise<Tried> {
     const earlier = this.#journal.writes.length
+    const hasReads = statements.some(({ plan }) => isRead(plan))
     let sent = statements
-    const attempt = async (rewritten: readonly CheckedStatement[]): Promise<readonly StatementOutcome[]> => {
+    const attempt: Send = async (rewritten, forRqlited) => {
       sent = rewritten
       const onlyReads = rewritten.every(({ plan }) => isRead(plan))
       const done =
         (keeps && !onlyReads ? undefined : await this.#tryOnCopy(execution, rewritten)) ??
         (onlyReads
           ? await readFenced(execution, rewritten, { version: this.#version, hasWriteLock: this.hasWriteLock })
-          : await this.#onLeader({ ...execution, statements }, rewritten, keeps))
+          : await this.#onLeader({ ...execution, statements }, hasReads ? await forRqlited() : rewritten, keeps))
       if (done === undefined) throw new DbClusterError('INTERNAL', 'rqlited left out all results')
       this.#version = done.version
       return withExactCodes({ ...execution, statements }, done.outcomes, true)
     }
     try {
       return {
-        outcomes: await deterministically(execution, statements, { transaction: true, repeatable: true }, attempt),
+        outcomes: await deterministically(execution, statements, TRIAL, attempt),
         sent,
       }
     } catch (thrown) {

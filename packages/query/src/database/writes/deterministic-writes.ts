@@ -14,6 +14,14 @@ export type { WriteOptions } from './rewriter.js'
 
 /** Attempts of one request. Each gets further than the one before; a few are usual for thousands of random values. */
 const ATTEMPTS_MAX = 100
+/** Each statement of a batch that fails for a reason of its own costs a trial. After so many, the trials get shorter; after twice as many, they end. */
+const OWN_FAILURES_MAX = 8
+
+/** Runs rewritten statements. @param forRqlited gives them with the form that rqlited needs for their reads too */
+export type Send = (
+  statements: readonly CheckedStatement[],
+  forRqlited: () => Promise<readonly CheckedStatement[]>,
+) => Promise<readonly StatementOutcome[]>
 
 /**
  * Sends statements in a form that has the same effect on every replica and at every replay. If a statement fails because the
@@ -24,13 +32,14 @@ export const deterministically = async (
   execution: Execution,
   statements: readonly CheckedStatement[],
   options: WriteOptions,
-  send: (statements: readonly CheckedStatement[]) => Promise<readonly StatementOutcome[]>,
+  send: Send,
 ): Promise<readonly StatementOutcome[]> => {
   const rewriter = new Rewriter(execution, statements, options)
   let sent = await rewriter.rewrite()
   if (!options.repeatable && options.onCopy !== true && sent.some(isGuess))
     sent = await tried(execution, rewriter, sent)
-  let outcomes = await send(sent)
+  const forRqlited = (): Promise<readonly CheckedStatement[]> => rewriter.rewrite(false)
+  let outcomes = await send(sent, forRqlited)
   for (let attempts = 1; options.repeatable && attempts < ATTEMPTS_MAX; attempts += 1) {
     const failure = firstFailure(outcomes)
     if (failure === undefined) break
@@ -40,7 +49,7 @@ export const deterministically = async (
     const next = await rewriter.rewrite()
     if (next.every((one, index) => isSame(one, sent[index]))) break
     sent = next
-    outcomes = await send(sent)
+    outcomes = await send(sent, forRqlited)
   }
   return outcomes.map((outcome, at) => shown(outcome, statements[at]))
 }
@@ -58,7 +67,8 @@ const tried = async (
   /** The writes up to the last guess, except those that fail for reasons of their own. */
   let indexes = [...first.keys()]
     .slice(0, first.findLastIndex(isGuess) + 1)
-    .filter((at) => !isRead((first[at] as CheckedStatement).plan))
+    .filter((at) => !isRead((first[at] as CheckedStatement).plan) && first[at]?.refusal === undefined)
+  let ownFailures = 0
   for (let attempts = 0; attempts < ATTEMPTS_MAX && indexes.some((at) => isGuess(statements[at])); attempts += 1) {
     const units = writeUnits(plainly(indexes.flatMap((at) => statements[at] ?? [])), true, true)
     const call = { deadline, viaFollower, transaction: true, returnsRows: true }
@@ -66,8 +76,18 @@ const tried = async (
     const failure = firstFailure(units.collect(results.slice(0, units.statements.length)))
     if (failure === undefined) break
     const at = indexes[failure.at] ?? 0
-    if (isGuess(statements[at]) && rewriter.learn(at, failure.error)) statements = await rewriter.rewrite()
-    else indexes = indexes.filter((index) => index !== at)
+    if (isGuess(statements[at]) && rewriter.learn(at, failure.error)) {
+      statements = await rewriter.rewrite()
+      continue
+    }
+    indexes = indexes.filter((index) => index !== at)
+    ownFailures += 1
+    if (ownFailures === 2 * OWN_FAILURES_MAX) break
+    if (ownFailures !== OWN_FAILURES_MAX) continue
+    // Further trials leave the ordinary writes out. A high guess covers the rows that those add.
+    indexes = indexes.filter((index) => isGuess(statements[index]) || statements[index]?.plan.kind === 'ddl')
+    rewriter.guessHigh()
+    statements = await rewriter.rewrite()
   }
   return statements
 }

@@ -1,7 +1,17 @@
-import { DbClusterError, type ErrorCode, valuesOf } from '@dbcluster/protocol'
+import { DbClusterError, type ErrorCode, type RowsResult, valuesOf } from '@dbcluster/protocol'
+import type { ReadStatement } from '@dbcluster/reader'
 import { type StatementPlan, significantTokens } from '@dbcluster/sql'
 import type { Execution } from '../execution.js'
-import { asDefinition, isDefinition } from '../reads/describe.js'
+import {
+  asDefinition,
+  isDefinition,
+  onSchemaCopy,
+  SCHEMA_LIMITS,
+  SCHEMA_TEXTS,
+  type SchemaSource,
+} from '../reads/describe.js'
+import type { RowsOutcome } from '../reads/read.js'
+import { readForWrite } from '../reads/read-for-write.js'
 import type { StatementOutcome } from '../results.js'
 import { keptWithSchema, schemaAtLeader } from './result-columns.js'
 
@@ -34,36 +44,76 @@ interface Constraints {
 const mayBeConstraint = ({ code }: DbClusterError): boolean =>
   code === 'SQL_ERROR' || code.startsWith('SQLITE_CONSTRAINT')
 
-/** Gives the failures of writes the extended codes that SQLite has for a duplicate primary key and for RAISE. */
+/** The texts of a schema, as `SCHEMA_TEXTS` gives them. */
+type SchemaTexts = RowsResult['rows']
+
+/** Foreign keys make DROP TABLE run the triggers of other tables. */
+const changesRows = ({ kind, verb }: StatementPlan): boolean => kind === 'write' || verb === 'DROP TABLE'
+
+/** The schema before a batch, if a definition in it may rename or drop what an earlier write has failed on. */
+export const schemaToKeep = async (execution: Execution): Promise<SchemaTexts | undefined> => {
+  const plans = execution.statements.map(({ plan }) => plan)
+  const first = plans.findIndex(changesRows)
+  if (first < 0 || first >= plans.findLastIndex(({ verb }) => /^(?:ALTER|DROP)/.test(verb))) return undefined
+  const limits = { ...execution.limits, ...SCHEMA_LIMITS }
+  return (await readForWrite({ ...execution, limits }, SCHEMA_TEXTS).catch(() => undefined))?.rows
+}
+
+/**
+ * Gives the failures of writes the extended codes that SQLite has for a duplicate primary key and for RAISE.
+ * @param ran whether they were a transaction, or the result of {@link schemaToKeep} for a batch
+ */
 export const withExactCodes = async (
   execution: Execution,
   outcomes: readonly StatementOutcome[],
-  isTransaction: boolean,
+  ran: boolean | SchemaTexts,
 ): Promise<readonly StatementOutcome[]> => {
-  const errorAt = (at: number): DbClusterError | undefined => {
-    const outcome = outcomes[at]
-    const { kind, verb } = execution.statements[at]?.plan ?? {}
-    // Foreign keys make DROP TABLE run the triggers of other tables.
-    const writes = kind === 'write' || verb === 'DROP TABLE'
-    return writes && outcome !== undefined && 'error' in outcome && mayBeConstraint(outcome.error)
-      ? outcome.error
-      : undefined
-  }
-  if (!outcomes.some((_, at) => errorAt(at) !== undefined)) return outcomes
-  const undone = isTransaction
-    ? execution.statements
-        .slice(0, outcomes.length)
-        .map(({ plan }) => plan)
-        .filter(isDefinition)
-    : []
+  const steps = execution.statements.slice(0, outcomes.length).map(({ plan }, at): Step => {
+    const outcome = outcomes[at] as StatementOutcome
+    const error = 'error' in outcome ? outcome.error : undefined
+    return {
+      plan,
+      hasRun: error === undefined,
+      error: error && changesRows(plan) && mayBeConstraint(error) ? error : undefined,
+    }
+  })
+  if (steps.every(({ error }) => error === undefined)) return outcomes
+  const undone = ran === true ? steps.map(({ plan }) => plan).filter(isDefinition) : []
+  const found =
+    typeof ran === 'object'
+      ? constraintsAtEach(onSchemaCopy(execution, ran), steps)
+      : constraintsAfter(execution, undone).then((one) => steps.map(() => one))
   // The writes have run. Their outcomes must reach the caller even if the schema cannot be read now.
-  const constraints = await constraintsAfter(execution, undone).catch(() => undefined)
+  const constraints = await found.catch(() => undefined)
   return outcomes.map((outcome, at) => {
-    const error = errorAt(at)
-    const code = error && constraints && codeOf(error.message, constraints)
+    const [error, own] = [steps[at]?.error, constraints?.[at]]
+    const code = error && own && codeOf(error.message, own)
     if (error === undefined || code === undefined || code === error.code) return outcome
     return { error: new DbClusterError(code, error.message, { statementIndex: error.statementIndex, cause: error }) }
   })
+}
+
+interface Step {
+  readonly plan: StatementPlan
+  readonly hasRun: boolean
+  /** Its failure, if that may need another code. */
+  readonly error: DbClusterError | undefined
+}
+
+/** Repeats the definitions of a batch on a copy of the schema before it, and reads the constraints where a write has failed. */
+const constraintsAtEach = async (
+  copy: SchemaSource,
+  steps: readonly Step[],
+): Promise<readonly (Constraints | undefined)[]> => {
+  const statements: ReadStatement[] = []
+  const places = steps.map(({ plan, hasRun, error }) => {
+    if (hasRun && isDefinition(plan)) statements.push(asDefinition(plan))
+    if (error !== undefined && statements.at(-1) !== KEYS_AND_TRIGGERS) statements.push(KEYS_AND_TRIGGERS)
+    return statements.length - 1
+  })
+  const outcomes = await copy(statements)
+  const found = statements.map((one, at) => (one === KEYS_AND_TRIGGERS ? constraintsOf(outcomes[at]) : undefined))
+  return places.map((at) => found[at])
 }
 
 const codeOf = (message: string, { byMessage, raisedParts }: Constraints): ErrorCode | undefined => {
@@ -78,19 +128,17 @@ const codeOf = (message: string, { byMessage, raisedParts }: Constraints): Error
 /** @param undone definitions of a transaction that failed, which are in no file */
 const constraintsAfter = (execution: Execution, undone: readonly StatementPlan[]): Promise<Constraints> => {
   const load = async (): Promise<Constraints> => {
-    const outcome = (
-      await schemaAtLeader(execution, undone.length > 0)([...undone.map(asDefinition), KEYS_AND_TRIGGERS])
-    ).at(-1)
-    if (outcome === undefined || 'error' in outcome) throw outcome?.error
-    return constraintsOf(valuesOf(outcome).rows.map(([kind, text]) => [String(kind), String(text)]))
+    const source = schemaAtLeader(execution, undone.length > 0)
+    return constraintsOf((await source([...undone.map(asDefinition), KEYS_AND_TRIGGERS])).at(-1))
   }
   return undone.length > 0 ? load() : keptWithSchema(execution, 'constraints', load)
 }
 
-const constraintsOf = (rows: readonly (readonly [kind: string, text: string])[]): Constraints => {
+const constraintsOf = (outcome: RowsOutcome | undefined): Constraints => {
+  if (outcome === undefined || 'error' in outcome) throw outcome?.error
   const byMessage = new Map<string, ErrorCode>()
   const raisedParts: (readonly string[])[] = []
-  for (const [kind, text] of rows) {
+  for (const [kind, text = ''] of valuesOf(outcome).rows.map((row) => row.map(String))) {
     if (kind === 'trigger') {
       for (const { parts, isWhole } of raisedBy(text)) {
         if (isWhole) byMessage.set(parts.join(''), 'SQLITE_CONSTRAINT_TRIGGER')

@@ -30,6 +30,7 @@ export const withExactRows = (
 ): readonly PlannedStatement[] =>
   statements.map((statement, at) => {
     const description = descriptions[at]
+    if (statement.refusal !== undefined) return refused(statement, statement.refusal)
     if (description === undefined || !needsColumns(statement)) return plain(statement)
     if ('error' in description) return refused(statement, description.error)
     return statement.plan.returning ? exactWrite(statement, description) : exactRead(statement, description)

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { DbClusterError, LIMITS } from '@dbcluster/protocol'
+import { DbClusterError, isDbClusterError, LIMITS } from '@dbcluster/protocol'
 import {
   APPLICATION_ID_TABLE,
   applicationIdWrites,
@@ -34,6 +34,9 @@ const limits = { sqlMaxBytes: 4 * LIMITS.sqlBytes }
 /** Random values for the rows of all statements of a request. They are part of its entry in the Raft log. */
 const REQUEST_RANDOM_MAX_BYTES = 2 * RANDOM_ROWS_MAX_BYTES
 
+/** The codes for what rqlited's SQLite cannot compile or compute. A batch goes on behind these, as behind SQLite's own errors. */
+const FAILS_ALONE: ReadonlySet<string> = new Set(['SQL_FORBIDDEN', 'SQL_ERROR'])
+
 /** How statements are sent. */
 export interface WriteOptions {
   readonly transaction: boolean
@@ -41,6 +44,8 @@ export interface WriteOptions {
   readonly repeatable: boolean
   /** They run on a copy only, which may draw its own random values. @default false */
   readonly onCopy?: boolean
+  /** A copy answers their reads, unless the sender asks for the form that rqlited needs. @default false */
+  readonly readsOnCopy?: boolean
 }
 
 /** Gives the statements of one request the form that has the same effect on every replica and at every replay. */
@@ -51,6 +56,8 @@ export class Rewriter {
   /** By index. Most statements never need any. */
   readonly #lessons: Lessons[] = []
   #failures = 0
+  /** How many statements got random values for their rows at the last rewrite. */
+  #drawing: number | undefined
 
   constructor(execution: Execution, statements: readonly CheckedStatement[], options: WriteOptions) {
     this.#execution = execution
@@ -65,13 +72,19 @@ export class Rewriter {
     return isNew
   }
 
+  /** From now on, gives the statements as many random values as a guess may. */
+  guessHigh(): void {
+    this.#failures = Number.POSITIVE_INFINITY
+  }
+
   /** One statement for each of the request. @throws DbClusterError `NONDETERMINISTIC_SQL` and others, with `statementIndex` */
-  async rewrite(): Promise<readonly CheckedStatement[]> {
+  async rewrite(readsOnCopy = this.#options.readsOnCopy === true): Promise<readonly CheckedStatement[]> {
     const statements = this.#statements
-    const { transaction, onCopy: keepsRandom } = this.#options
+    const { transaction, repeatable, onCopy: keepsRandom } = this.#options
     const { level, foreignKeys, dialect } = this.#execution
     const hasWrites = statements.some(({ plan }) => !isRead(plan))
-    const goesToRqlited = hasWrites && keepsRandom !== true
+    const goesToRqlited = ({ plan }: CheckedStatement): boolean =>
+      hasWrites && keepsRandom !== true && !(readsOnCopy && isRead(plan))
     // Nothing enters a replica's state by reads alone. Outside of a transaction, nothing depends on whether a read fails.
     const fixesReads = transaction && hasWrites
     const isFixed = ({ plan }: CheckedStatement): boolean => fixesReads || !isRead(plan)
@@ -81,45 +94,56 @@ export class Rewriter {
     let hides = schema.has(APPLICATION_ID_TABLE)
     let past = NO_PAST
     let drawn = 0
-    const drawing = statements.filter(({ plan }) => mayDraw(plan)).length
-    return statements.map((statement, index) =>
+    const drawing = this.#drawing ?? statements.filter(({ plan }) => mayDraw(plan)).length
+    const rewriteOne = (statement: CheckedStatement, index: number): CheckedStatement => {
+      const shown = (given: StatementPlan): StatementPlan => {
+        const plan = hides ? withoutHiddenTable(given, limits) : given
+        return usesCatalogTexts(plan)
+          ? withOriginalTexts(plan, schema.definitions?.map(({ sql }) => sql) ?? [], limits)
+          : plan
+      }
+      const idWrites = applicationIdWrites(statement.plan)
+      if (idWrites !== undefined) {
+        hides = true
+        const [sql = '', ...after] = idWrites
+        return Object.assign({}, statement, { plan: { ...statement.plan, sql }, after })
+      }
+      if (!isFixed(statement)) {
+        const { plan, args } = goesToRqlited(statement) ? dialect.rewrite(statement, schema) : statement
+        return Object.assign({}, statement, { plan: shown(plan), args })
+      }
+      const lessons = mayDraw(statement.plan) ? this.#lessonsOf(index) : undefined
+      lessons?.guess(this.#failures, drawing)
+      const { randomNeeds, randomGuessBytes, triggers } = lessons ?? {}
+      const moment = statement.moment?.() ?? { nowMs: Date.now(), randomBytes }
+      const context = { schema, past, limits, level, keepsRandom, randomNeeds, randomGuessBytes, ...moment }
+      const fix = ({ plan, args }: BoundPlan) => deterministicStatement(plan, args, context)
+      const made = goesToRqlited(statement) ? dialect.rewriteAndFix(statement, schema, fix) : fix(statement)
+      drawn += made.randomBytes
+      if (drawn > REQUEST_RANDOM_MAX_BYTES) throw tooRandom()
+      const plan = shown(made.plan)
+      if (transaction) past = pastAfter(past, plan, schema)
+      const setsRowid = surelyInserts(plan, schema)
+      const check = foreignKeys ? checkReferences(plan, schema) : undefined
+      const redefined = plan.kind === 'ddl' ? redefine(schema, plan, { triggers, limits }) : undefined
+      schema = redefined?.schema ?? schema
+      const after = redefined?.after
+      const { args, randomBytes: drawnBytes } = made
+      return Object.assign({}, statement, { plan, args, setsRowid, check, after, drawnBytes })
+    }
+    const isBatch = !transaction && !repeatable
+    const rewritten = statements.map((statement, index) =>
       atStatement(index, () => {
-        const shown = (given: StatementPlan): StatementPlan => {
-          const plan = hides ? withoutHiddenTable(given, limits) : given
-          return usesCatalogTexts(plan)
-            ? withOriginalTexts(plan, schema.definitions?.map(({ sql }) => sql) ?? [], limits)
-            : plan
+        try {
+          return rewriteOne(statement, index)
+        } catch (error) {
+          if (!isBatch || !isDbClusterError(error) || !FAILS_ALONE.has(error.code)) throw error
+          return Object.assign({}, statement, { refusal: error })
         }
-        const idWrites = applicationIdWrites(statement.plan)
-        if (idWrites !== undefined) {
-          hides = true
-          const [sql = '', ...after] = idWrites
-          return Object.assign({}, statement, { plan: { ...statement.plan, sql }, after })
-        }
-        if (!isFixed(statement)) {
-          const { plan, args } = goesToRqlited ? dialect.rewrite(statement, schema) : statement
-          return Object.assign({}, statement, { plan: shown(plan), args })
-        }
-        const lessons = mayDraw(statement.plan) ? this.#lessonsOf(index) : undefined
-        lessons?.guess(this.#failures, drawing)
-        const { randomNeeds, randomGuessBytes, triggers } = lessons ?? {}
-        const moment = statement.moment?.() ?? { nowMs: Date.now(), randomBytes }
-        const context = { schema, past, limits, level, keepsRandom, randomNeeds, randomGuessBytes, ...moment }
-        const fix = ({ plan, args }: BoundPlan) => deterministicStatement(plan, args, context)
-        const made = goesToRqlited ? dialect.rewriteAndFix(statement, schema, fix) : fix(statement)
-        drawn += made.randomBytes
-        if (drawn > REQUEST_RANDOM_MAX_BYTES) throw tooRandom()
-        const plan = shown(made.plan)
-        if (transaction) past = pastAfter(past, plan, schema)
-        const setsRowid = surelyInserts(plan, schema)
-        const check = foreignKeys ? checkReferences(plan, schema) : undefined
-        const redefined = plan.kind === 'ddl' ? redefine(schema, plan, { triggers, limits }) : undefined
-        schema = redefined?.schema ?? schema
-        const after = redefined?.after
-        const { args, randomBytes: drawnBytes } = made
-        return Object.assign({}, statement, { plan, args, setsRowid, check, after, drawnBytes })
       }),
     )
+    if (drawn > 0) this.#drawing = rewritten.filter(({ drawnBytes = 0 }) => drawnBytes > 0).length
+    return rewritten
   }
 
   #lessonsOf(index: number): Lessons {

@@ -4,7 +4,7 @@ import type { Execution } from '../execution.js'
 import { type Description, needsColumns } from '../reads/describe.js'
 import { batchResult, onlyResult, type StatementOutcome, transactionResult } from '../results.js'
 import { deterministically, type WriteOptions } from './deterministic-writes.js'
-import { withExactCodes } from './exact-codes.js'
+import { schemaToKeep, withExactCodes } from './exact-codes.js'
 import { afterFailedDefinition, withExactRows } from './exact-rows.js'
 import { resultColumns } from './result-columns.js'
 import { checkWithoutForeignKeys, runWithoutForeignKeys } from './without-foreign-keys.js'
@@ -36,6 +36,7 @@ export const runWrites = async (execution: Execution, operation: WriteOperation)
 
 /** Rewrites the statements so that all replicas do the same and rows come back exactly, and sends them. */
 const write = async (execution: Execution, options: WriteOptions): Promise<readonly StatementOutcome[]> => {
+  const before = options === BATCH ? await schemaToKeep(execution) : undefined
   const outcomes = await withStableColumns(execution, () =>
     deterministically(execution, execution.statements, options, async (statements) => {
       const descriptions = statements.some(needsColumns) ? await resultColumns(execution) : []
@@ -48,7 +49,7 @@ const write = async (execution: Execution, options: WriteOptions): Promise<reado
     }),
   )
   return outcomes.some((outcome) => 'error' in outcome)
-    ? withExactCodes(execution, outcomes, options.transaction)
+    ? withExactCodes(execution, outcomes, before ?? options.transaction)
     : outcomes
 }
 
