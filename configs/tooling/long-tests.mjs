@@ -16,19 +16,19 @@ import { describeFailures, withTally } from './tally.mjs'
 const JEST = ['--experimental-vm-modules', '--no-warnings', join(ROOT, 'node_modules', 'jest', 'bin', 'jest.js')]
 /** A file that hangs is ended after this time, for each repetition. */
 const FILE_LIMIT_MS = 30 * 60_000 * Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1)
-/** These run however little time there is. They guard against lost data, or are the only tests of their subject. */
-const ALWAYS = [
-  'transactions',
-  'steady',
-  'backup-model',
-  'failures',
-  'tenants',
-  'upgrade',
-  'dashboard',
-  'libsql',
-  'peers',
-  'security-change',
-]
+/** These files run however little time there is, by package. They guard against lost data, or are the only tests of their subject. */
+const ALWAYS = {
+  acceptance: ['transactions', 'steady', 'failures', 'tenants', 'upgrade', 'libsql', 'shell', 'sql', 'files'],
+  backup: ['backup-model'],
+  cli: ['commands'],
+  dashboard: ['dashboard'],
+  network: ['peers'],
+  node: ['seeds'],
+  query: ['tenants', 'exports', 'definitions', 'two-sqlites'],
+  rqlite: ['security', 'security-change', 'seeds', 'recovered-history', 'replica-host', 'other-versions'],
+  serving: ['serving-processes'],
+  sql: ['differential', 'engines'],
+}
 
 /**
  * Long tests kill processes and count seconds on machines that others use too. So a file that failed runs once more, alone, and is
@@ -68,7 +68,7 @@ const longFiles = (packages) =>
       .map((file) => ({
         folder,
         path: relative(ROOT, join(long, file)),
-        isAlways: ALWAYS.includes(basename(file, '.test.ts')),
+        isAlways: ALWAYS[basename(folder)]?.includes(basename(file, '.test.ts')) ?? false,
       }))
   })
 

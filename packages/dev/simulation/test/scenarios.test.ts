@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals'
 import { createSimulator, SCENARIOS } from '../src/index.js'
 import { describeScenarios } from './suites/scenarios.js'
 
-describeScenarios({ first: 1, last: 2 })
+describeScenarios({ first: 1, last: 1 })
 
 describe('a run', () => {
   test('depends on nothing but its seed', () => {

@@ -1,3 +1,3 @@
 import { describeScenarios } from '../suites/scenarios.js'
 
-describeScenarios({ first: 3, last: 15 * Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1) })
+describeScenarios({ first: 2, last: 15 * Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1) })

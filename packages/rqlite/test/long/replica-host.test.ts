@@ -1,10 +1,10 @@
 import { cp, mkdir, rename, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
-import { RemovedReplicas, type RqliteBinary, type RqliteClient } from '../src/index.js'
-import { eventually } from './support/eventually.js'
-import { addressOf, createHostBench, type HostBench, NAME, type TestHost } from './support/host-bench.js'
-import { binaryUnderTest } from './support/rqlited.js'
+import { RemovedReplicas, type RqliteBinary, type RqliteClient } from '../../src/index.js'
+import { eventually } from '../support/eventually.js'
+import { addressOf, createHostBench, type HostBench, NAME, type TestHost } from '../support/host-bench.js'
+import { binaryUnderTest } from '../support/rqlited.js'
 
 let binary: RqliteBinary
 let bench: HostBench

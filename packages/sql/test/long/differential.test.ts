@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { planStatement, type StatementPlan, splitStatements } from '../src/index.js'
-import { CORPUS, corpusCases, SCHEMA } from './support/corpus.js'
-import { planOrCode } from './support/describe-plan.js'
-import { splitDisagreement, unsafeDisagreement } from './support/disagreement.js'
-import { createRandom } from './support/generate/random.js'
-import { generateStatement } from './support/generate/statement.js'
-import { type Judge, openJudge } from './support/sqlite.js'
+import { planStatement, type StatementPlan, splitStatements } from '../../src/index.js'
+import { CORPUS, corpusCases, SCHEMA } from '../support/corpus.js'
+import { planOrCode } from '../support/describe-plan.js'
+import { splitDisagreement, unsafeDisagreement } from '../support/disagreement.js'
+import { createRandom } from '../support/generate/random.js'
+import { generateStatement } from '../support/generate/statement.js'
+import { type Judge, openJudge } from '../support/sqlite.js'
 
 let judge: Judge
 beforeAll(async () => {

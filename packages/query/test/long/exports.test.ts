@@ -3,9 +3,9 @@ import { join } from 'node:path'
 import { LIMITS, type Operation, type TransferStatus, transferId } from '@dbcluster/protocol'
 import type { HostedReplica } from '@dbcluster/rqlite'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { copyFile } from '../src/database/copy-file.js'
-import { startReplica, type TestReplica } from './support/rqlited.js'
-import { createWorld, HERE, raftIdOf, recordOf, type World, type WorldInit } from './support/world.js'
+import { copyFile } from '../../src/database/copy-file.js'
+import { startReplica, type TestReplica } from '../support/rqlited.js'
+import { createWorld, HERE, raftIdOf, recordOf, type World, type WorldInit } from '../support/world.js'
 
 let rqlited: TestReplica
 let world: World

@@ -2,7 +2,7 @@ import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { CommandTerminal, runCommand } from './support/command.js'
+import { CommandTerminal, runCommand } from '../support/command.js'
 
 let cluster: TestCluster
 beforeAll(async () => {

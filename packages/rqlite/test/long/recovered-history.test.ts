@@ -1,12 +1,12 @@
 import { rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
-import { hostAndPort, type ReplicaSpec, type RqliteBinary } from '../src/index.js'
-import { keepVoter, votersOnDisk } from '../src/internals/voters-on-disk.js'
-import { eventually } from './support/eventually.js'
-import { addressOf, createHostBench, type HostBench, NAME, type TestHost } from './support/host-bench.js'
-import { createReplicaBench, type Replica, type ReplicaBench } from './support/replica-bench.js'
-import { binaryUnderTest } from './support/rqlited.js'
+import { hostAndPort, type ReplicaSpec, type RqliteBinary } from '../../src/index.js'
+import { keepVoter, votersOnDisk } from '../../src/internals/voters-on-disk.js'
+import { eventually } from '../support/eventually.js'
+import { addressOf, createHostBench, type HostBench, NAME, type TestHost } from '../support/host-bench.js'
+import { createReplicaBench, type Replica, type ReplicaBench } from '../support/replica-bench.js'
+import { binaryUnderTest } from '../support/rqlited.js'
 
 let binary: RqliteBinary
 let bench: ReplicaBench

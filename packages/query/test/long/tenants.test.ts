@@ -1,8 +1,8 @@
 import type { InteractResult, Operation, OperationResults } from '@dbcluster/protocol'
 import type { RqliteClient } from '@dbcluster/rqlite'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
-import { startReplica, type TestReplica } from './support/rqlited.js'
-import { createWorld, recordOf, type World } from './support/world.js'
+import { startReplica, type TestReplica } from '../support/rqlited.js'
+import { createWorld, recordOf, type World } from '../support/world.js'
 
 let rqlited: TestReplica
 let world: World

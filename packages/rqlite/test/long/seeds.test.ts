@@ -2,10 +2,10 @@ import { mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises'
 import { request } from 'node:https'
 import { join } from 'node:path'
 import { afterEach, beforeAll, beforeEach, expect, test } from '@jest/globals'
-import type { RqliteBinary } from '../src/index.js'
-import { eventually } from './support/eventually.js'
-import { addressOf, createHostBench, type HostBench, NAME, type TestHost } from './support/host-bench.js'
-import { binaryUnderTest } from './support/rqlited.js'
+import type { RqliteBinary } from '../../src/index.js'
+import { eventually } from '../support/eventually.js'
+import { addressOf, createHostBench, type HostBench, NAME, type TestHost } from '../support/host-bench.js'
+import { binaryUnderTest } from '../support/rqlited.js'
 
 const SEED = '5eed'.repeat(8)
 

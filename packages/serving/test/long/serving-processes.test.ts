@@ -11,7 +11,7 @@ import { type GrantedLease, monotonicMs } from '@dbcluster/query'
 import { buildProgram, readerProgram } from '@dbcluster/reader/test-program'
 import { afterEach, beforeAll, beforeEach, expect, it } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
-import { ServingProcesses } from '../src/serving-processes.js'
+import { ServingProcesses } from '../../src/serving-processes.js'
 
 const BY_KEY = 'SELECT name FROM users WHERE id = 1'
 const ENDLESS = 'WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT max(i) AS name FROM n, users'
@@ -40,9 +40,9 @@ const logger: Logger = {
 
 beforeAll(() => {
   const contents = `import { Socket } from 'node:net'
-import { serve } from './src/serve.js'
+import { serve } from '../src/serve.js'
 serve(new Socket({ fd: 4, readable: true, writable: true }), () => process.exit(0))`
-  const folder = fileURLToPath(new URL('../', import.meta.url))
+  const folder = fileURLToPath(new URL('../..', import.meta.url))
   programs = { serving: buildProgram('serving', folder, contents), reader: readerProgram() }
 })
 beforeEach(() => {

@@ -1,14 +1,14 @@
 import { mkdir, readdir, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { hostAndPort, type ReplicaProcess, type ReplicaSpec, type RqliteBinary } from '../src/index.js'
-import { raftServerName } from '../src/security/raft-authority.js'
-import { basicAuthorization } from '../src/security/replica-credential.js'
-import { eventually } from './support/eventually.js'
-import { createReplicaBench, type Replica, type ReplicaBench } from './support/replica-bench.js'
-import { binaryUnderTest } from './support/rqlited.js'
-import { askAsNode, ENDPOINTS, knock, NODE_REQUESTS } from './support/stranger.js'
-import { testSecurity } from './support/test-security.js'
+import { hostAndPort, type ReplicaProcess, type ReplicaSpec, type RqliteBinary } from '../../src/index.js'
+import { raftServerName } from '../../src/security/raft-authority.js'
+import { basicAuthorization } from '../../src/security/replica-credential.js'
+import { eventually } from '../support/eventually.js'
+import { createReplicaBench, type Replica, type ReplicaBench } from '../support/replica-bench.js'
+import { binaryUnderTest } from '../support/rqlited.js'
+import { askAsNode, ENDPOINTS, knock, NODE_REQUESTS } from '../support/stranger.js'
+import { testSecurity } from '../support/test-security.js'
 
 let binary: RqliteBinary
 let bench: ReplicaBench
