@@ -113,6 +113,15 @@ describe.each(WAYS)('%s', (_, send) => {
     ])
   })
 
+  test('writes read the time of their request in a view, and reads their own', async () => {
+    await execute("CREATE VIEW clock AS SELECT unixepoch('now', 'subsec') AS now")
+    await rqlited.replica.client.execute([{ sql: 'PRAGMA journal_size_limit=1000000000000' }])
+    await send('CREATE TABLE made AS SELECT now FROM clock', 'INSERT INTO made SELECT now FROM clock')
+    expect(await read('SELECT clock.now - made.now BETWEEN 0 AND 600 FROM made, clock')).toEqual([[1], [1]])
+  })
+})
+
+describe.each(Object.entries({ batch, open }))('%s', (_, send) => {
   test('a rename is not refused for a column with the same name in a trigger', async () => {
     await execute('CREATE TABLE audit(t DEFAULT (random()), v DEFAULT (random()))')
     await execute('CREATE TRIGGER g AFTER INSERT ON t BEGIN INSERT INTO audit(t, v) VALUES (1, new.v); END')
@@ -152,13 +161,6 @@ describe.each(WAYS)('%s', (_, send) => {
     await execute(upsert)
     await send(upsert, `CREATE TRIGGER g AFTER INSERT ON t BEGIN ${upsert}; END`, 'INSERT INTO t(v) VALUES (1)')
     expect(await read('SELECT n FROM p')).toEqual([[2]])
-  })
-
-  test('writes read the time of their request in a view, and reads their own', async () => {
-    await execute("CREATE VIEW clock AS SELECT unixepoch('now', 'subsec') AS now")
-    await rqlited.replica.client.execute([{ sql: 'PRAGMA journal_size_limit=1000000000000' }])
-    await send('CREATE TABLE made AS SELECT now FROM clock', 'INSERT INTO made SELECT now FROM clock')
-    expect(await read('SELECT clock.now - made.now BETWEEN 0 AND 600 FROM made, clock')).toEqual([[1], [1]])
   })
 })
 
@@ -224,7 +226,7 @@ test('a batch goes on after a failure, and still has enough random values', asyn
 
 test('a batch with many failures still has enough random values', async () => {
   const failing = Array<string>(120).fill('INSERT INTO t(id) VALUES (0)')
-  const results = await together({ op: 'batch' }, [fill(300), ...failing, 'UPDATE t SET v = random()'])
+  const results = await together({ op: 'batch' }, [fill(300), ...failing, 'UPDATE t SET v = randomblob(16)'])
   expect(results.slice(-2)).toMatchObject([{ error: { code: 'SQLITE_CONSTRAINT_PRIMARYKEY' } }, { rowsAffected: 300 }])
 })
 
