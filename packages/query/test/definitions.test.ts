@@ -224,6 +224,15 @@ test('a batch goes on after a failure, and still has enough random values', asyn
   ])
 })
 
+test('a column of the catalog keeps its type behind a common table', async () => {
+  const statement = { sql: 'WITH l AS (SELECT sql FROM sqlite_master) SELECT l.sql FROM l', types: true }
+  expect(await world.result({ op: 'query', database, statement })).toMatchObject({ types: ['TEXT'] })
+  const statements = [{ sql: fill(1) }, statement]
+  expect(await world.result({ op: 'interact', database, statements, end: 'rollback' })).toMatchObject({
+    results: [{}, { types: ['TEXT'] }],
+  })
+})
+
 test('a batch with many failures still has enough random values', async () => {
   const failing = Array<string>(120).fill('INSERT INTO t(id) VALUES (0)')
   const results = await together({ op: 'batch' }, [fill(300), ...failing, 'UPDATE t SET v = randomblob(16)'])

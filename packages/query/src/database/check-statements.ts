@@ -36,6 +36,8 @@ export interface CheckedStatement {
   readonly check?: string | undefined
   /** Statements that follow it in the same transaction, to keep triggers in step with a definition. */
   readonly after?: readonly string[] | undefined
+  /** A read before its rewrite. Its columns get their names and types from this. @default the text of the plan */
+  readonly writtenSql?: string
   /** Why rqlited cannot run it. It fails with this, and its batch goes on. */
   readonly refusal?: DbClusterError
   /** The size of the random values for its rows. It fails if it has more rows than values. */

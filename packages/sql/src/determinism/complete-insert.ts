@@ -2,7 +2,7 @@ import { asciiLower, quoteIdentifier } from '../identifier.js'
 import type { TokenRange } from '../split.js'
 import { withoutAffinity } from '../without-affinity.js'
 import type { Edit } from './edits.js'
-import { type InsertShape, insertShapeOf } from './insert-shape.js'
+import { type InsertShape, insertShapeOf, verbOf } from './insert-shape.js'
 import type { KnownSchema, VolatileDefault } from './known-schema.js'
 import { type Source, splitAtCommas } from './source.js'
 
@@ -25,10 +25,28 @@ export const completeInsert = ({ source, schema }: Incomplete, range: TokenRange
 
 /** SQLite refuses such an INSERT, and its error must have the numbers of columns and values as they were written. */
 const hasWrongCount = (source: Source, { columns, rows }: InsertShape): boolean => {
-  const [first] = rows.kind === 'values' ? rows.rows : []
-  if (first === undefined) return false
-  return splitAtCommas(source, { from: first.open + 1, end: first.close }).length !== columns?.names.length
+  const values = firstRow(source, rows)
+  const hasStar = values.some(({ end }) => source.text(end - 1) === '*')
+  return values.length > 0 && !hasStar && values.length !== columns?.names.length
 }
+
+const firstRow = (source: Source, rows: InsertShape['rows']): readonly TokenRange[] => {
+  if (rows.kind === 'values')
+    return rows.rows.slice(0, 1).flatMap(({ open, close }) => splitAtCommas(source, { from: open + 1, end: close }))
+  const select = verbOf(source, rows.range)
+  if (source.keyword(select) !== 'SELECT') return []
+  let end = select + 1
+  // IS DISTINCT FROM is an operator, and WINDOW may be a name.
+  const endsResults = (at: number): boolean =>
+    AFTER_RESULTS.test(source.keyword(at)) && source.keyword(at - 1) !== 'DISTINCT'
+  while (end < rows.range.end && !endsResults(end)) {
+    if (source.keyword(end) === 'WINDOW') return []
+    end = source.type(end) === 'lparen' ? source.close(end) + 1 : end + 1
+  }
+  return splitAtCommas(source, { from: select + 1, end: Math.min(end, rows.range.end) })
+}
+
+const AFTER_RESULTS = /^(?:FROM|WHERE|GROUP|HAVING|ORDER|LIMIT|UNION|INTERSECT|EXCEPT)$/
 
 /** The defaults that an INSERT leaves to SQLite. */
 const omittedDefaults = (shape: InsertShape, schema: KnownSchema): readonly VolatileDefault[] => {

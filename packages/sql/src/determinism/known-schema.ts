@@ -81,12 +81,16 @@ export const knownTableOf = (sql: string): KnownTable => {
   // A virtual table: FTS keeps its rows under rowids that it lets SQLite choose.
   if (open === undefined) return VIRTUAL_TABLE
   const { columns, references, primaryKey, options } = readTableDefinition(source, open)
-  const defaults = columns.flatMap(({ name, defaults: ranges }) => {
-    const last = ranges.at(-1)
+  const hasRowid = !/\bROWID\b/i.test(source.slice(options))
+  // With DESC behind PRIMARY KEY, the column is an ordinary one (https://sqlite.org/lang_createtable.html#rowid).
+  const mayNameRowid =
+    hasRowid && !source.tokens.some((_, at) => source.keyword(at) === 'DESC' && source.keyword(at - 1) === 'KEY')
+  const defaults = columns.flatMap(({ name, type, integerKey, defaults: ranges }) => {
+    // SQLite ignores the default of the rowid.
+    const last = mayNameRowid && integerKey && /^\W?integer\W?$/i.test(type) ? undefined : ranges.at(-1)
     const expression = last === undefined ? undefined : volatileDefaultOf(source, last)
     return expression === undefined ? [] : [{ column: name, expression }]
   })
-  const hasRowid = !/\bROWID\b/i.test(source.slice(options))
   const keys = columns.filter(({ integerKey }) => integerKey).map(({ name }) => asciiLower(name))
   // With AUTOINCREMENT the largest rowid is an error for what comes after it.
   const chosen = hasRowid && !/\bAUTOINCREMENT\b/i.test(sql)

@@ -2,6 +2,8 @@ import { withoutRewrites } from '../dialect/stored-form.js'
 import { asciiLower, nameOf, quoteString } from '../identifier.js'
 import { significantTokens } from '../lexer.js'
 import type { Token } from '../token.js'
+import { applyEdits } from './edits.js'
+import { sourceOf } from './source.js'
 import type { SchemaRow } from './table-definition.js'
 
 /*
@@ -107,5 +109,17 @@ const originalAt = (sql: string, tokens: readonly Token[], at: number): string |
     return undefined
   }
   const value = nameOf(sql, text)
-  return value.startsWith(PATHS.default) ? value.slice(PATHS.default.length) : undefined
+  return value.startsWith(PATHS.default) ? withSingleQuotes(value.slice(PATHS.default.length)) : undefined
+}
+
+/** Earlier releases accepted `DEFAULT (datetime("now"))`. SQLite would not open an export with that. */
+const withSingleQuotes = (original: string): string => {
+  if (!original.includes('"')) return original
+  const { tokens, text, type, keyword } = sourceOf(original)
+  const isText = (at: number): boolean =>
+    text(at).startsWith('"') && type(at + 1) !== 'lparen' && !/^(?:AS|COLLATE)$/.test(keyword(at - 1))
+  return applyEdits(
+    original,
+    tokens.flatMap((token, at) => (isText(at) ? { ...token, text: quoteString(nameOf(original, token)) } : [])),
+  )
 }

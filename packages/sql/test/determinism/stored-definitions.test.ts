@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals'
+import { encodeDefault } from '../../src/determinism/marker.js'
 import { originalDefinition, setClock } from '../../src/index.js'
 import { dropAll, runRewritten } from '../support/replica.js'
 import { type Judge, openJudge } from '../support/sqlite.js'
@@ -71,6 +72,38 @@ describe('a trigger uses the defaults that its table has when it fires', () => {
     both(T, 'CREATE TRIGGER g AFTER INSERT ON t BEGIN INSERT INTO late VALUES (new.v + 1); END')
     both('CREATE TABLE late(id INTEGER PRIMARY KEY)', 'INSERT INTO t(v) VALUES (1)', SCHEMA)
     expect(() => both('INSERT INTO t(v) VALUES (9223372036854775806)')).toThrow('largest rowid')
+  })
+})
+
+describe('a default that the node writes in', () => {
+  test.each([
+    '(id INTEGER PRIMARY KEY DEFAULT (unixepoch()), v)',
+    '(id integer DEFAULT (unixepoch()), v, PRIMARY KEY (id DESC AUTOINCREMENT))',
+    '(id INTEGER PRIMARY KEY DESC DEFAULT (unixepoch()), v)',
+    '(id INTEGER(8) PRIMARY KEY DEFAULT (unixepoch()), v)',
+    '(id INTEGER PRIMARY KEY DEFAULT (unixepoch()), v) WITHOUT ROWID',
+  ])('is ignored only for the rowid: %s', (columns) =>
+    both(`CREATE TABLE r ${columns}`, 'INSERT INTO r(v) VALUES (1) RETURNING id'),
+  )
+
+  test('leaves the numbers in the error for a wrong count of values', () => {
+    both(
+      'CREATE TABLE s(k, v, at DEFAULT CURRENT_DATE)',
+      'INSERT INTO s(k, v) SELECT 1 IS DISTINCT FROM 2, max(1, 2) ORDER BY 1, 2',
+    )
+    both('INSERT INTO s(k, v) SELECT * FROM (SELECT 1, 2)', 'SELECT * FROM s')
+    expect(() => both('INSERT INTO s(k, v) SELECT 1')).toThrow('1 values for 2 columns')
+  })
+
+  test.each(['(datetime("now"))', '(random() + a)', '((SELECT unixepoch()))'])('must be constant: %s', (value) => {
+    for (const run of [(sql: string) => runRewritten(replica, sql), plainSqlite.rows])
+      expect(() => run(`CREATE TABLE z(a, t DEFAULT ${value})`)).toThrow('default value of column [t] is not constant')
+  })
+
+  test('shows a text of an earlier release in the quotes that SQLite needs', () => {
+    replica.rows(`CREATE TABLE z(t DEFAULT ${encodeDefault('(datetime("now"))')})`)
+    plainSqlite.rows(originalDefinition(String(replica.rows(SCHEMA).at(-1))))
+    both('CREATE TABLE IF NOT EXISTS z(t DEFAULT (datetime("now")))', 'INSERT INTO z DEFAULT VALUES RETURNING t')
   })
 })
 

@@ -113,8 +113,10 @@ const isAccepted = (bound: Bound | undefined): bound is ReadStatement => bound !
 
 const boundOrRefused = (checked: CheckedStatement, withObjects: boolean): Bound => {
   try {
-    const statement = readStatement(checked.plan, checked.args, checked)
-    if (checked.assert === true) return { ...statement, sql: assertionSql(statement.sql) }
+    const bound = readStatement(checked.plan, checked.args, checked)
+    if (checked.assert === true) return { ...bound, sql: assertionSql(bound.sql) }
+    const { writtenSql } = checked
+    const statement = writtenSql === undefined ? bound : { ...bound, writtenSql }
     return withObjects ? { withObjects, ...statement } : statement
   } catch (error) {
     return { error: toDbClusterError(error) }

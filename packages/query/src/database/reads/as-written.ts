@@ -32,6 +32,7 @@ export const withCatalogAsWritten = async (
     stored &&
     statements.map((one) => ({
       ...one,
+      writtenSql: one.plan.sql,
       plan: withOriginalTexts(hides ? withoutHiddenTable(one.plan) : one.plan, stored),
     }))
   )

@@ -102,6 +102,7 @@ export class Rewriter {
           ? withOriginalTexts(plan, schema.definitions?.map(({ sql }) => sql) ?? [], limits)
           : plan
       }
+      const writtenSql = statement.plan.sql
       const idWrites = applicationIdWrites(statement.plan)
       if (idWrites !== undefined) {
         hides = true
@@ -110,7 +111,7 @@ export class Rewriter {
       }
       if (!isFixed(statement)) {
         const { plan, args } = goesToRqlited(statement) ? dialect.rewrite(statement, schema) : statement
-        return Object.assign({}, statement, { plan: shown(plan), args })
+        return Object.assign({}, statement, { plan: shown(plan), args, writtenSql })
       }
       const lessons = mayDraw(statement.plan) ? this.#lessonsOf(index) : undefined
       lessons?.guess(this.#failures, drawing)
@@ -129,7 +130,7 @@ export class Rewriter {
       schema = redefined?.schema ?? schema
       const after = redefined?.after
       const { args, randomBytes: drawnBytes } = made
-      return Object.assign({}, statement, { plan, args, setsRowid, check, after, drawnBytes })
+      return Object.assign({}, statement, { plan, args, setsRowid, check, after, drawnBytes, writtenSql })
     }
     const isBatch = !transaction && !repeatable
     const rewritten = statements.map((statement, index) =>
