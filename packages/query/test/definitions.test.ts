@@ -188,6 +188,11 @@ describe.each(WITH_ROWS)('%s', (_, send) => {
     expect(lastRows(await send(like))).toEqual([['s'], ['g']])
   })
 
+  test('a read among writes can list the tables', async () => {
+    const list = "SELECT name, user_version FROM pragma_table_list, pragma_user_version WHERE name NOT LIKE 'sqlite%'"
+    expect(lastRows(await send(fill(1), list))).toEqual([['t', 0]])
+  })
+
   test('a read among writes can be in a random order', async () => {
     const rows = lastRows(await send(fill(300), 'SELECT id FROM t ORDER BY random()')) as number[][]
     const sorted = await read('SELECT id FROM t ORDER BY id')

@@ -196,7 +196,7 @@ describe('what cannot be made the same everywhere is refused', () => {
     'INSERT INTO young(v) VALUES (last_insert_rowid())',
     'CREATE VIEW v AS SELECT random()',
     'CREATE TRIGGER tr AFTER UPDATE ON young BEGIN INSERT INTO every(m) VALUES (1); END',
-    'INSERT OR REPLACE INTO every(id, b) VALUES (1, NULL)',
+    'INSERT OR REPLACE INTO every(id, b) SELECT 1, NULL',
     'INSERT INTO young(id, v) SELECT 9223372036854775806 + 1, 1',
     'UPDATE young SET id = 9223372036854775806 + id WHERE id = 1',
   ])('%s', async (sql) => {

@@ -1,21 +1,21 @@
 import { LIMITS } from '@dbcluster/protocol'
-import { APPLICATION_ID_TABLE } from './application-id.js'
 import { applyEdits, type Edit } from './determinism/edits.js'
 import { Scopes } from './determinism/scopes.js'
 import { sourceOf } from './determinism/source.js'
-import { quoteIdentifier, quoteString } from './identifier.js'
+import { quoteIdentifier } from './identifier.js'
 import { type PlanLimits, planStatement, type StatementPlan } from './plan.js'
 import { pragmaOf } from './pragma-syntax.js'
 
 const LISTS = /^(?:sqlite_schema|sqlite_master|pragma_table_list)$/
-const IS_SHOWN = `name IS NOT ${quoteString(APPLICATION_ID_TABLE)}`
+/** The table of the owner's application id has this prefix, and so do the temporary tables of rqlited's connection. */
+const isShown = (name: string): string => `(${name} GLOB '_dbcluster_*') IS NOT 1`
 
 /** Whether a statement may list the tables of its database. */
 export const listsTables = ({ sql, kind, explain }: StatementPlan): boolean =>
   kind !== 'ddl' && !explain && /sqlite_(?:schema|master)|table_list/i.test(sql)
 
 /**
- * A statement that does not find the table of the owner's application id, which migration tools would try to drop. Each query over
+ * A statement that does not find the node's own tables, which migration tools would try to drop. Each query over
  * the catalog gets one more condition: a subquery in place of `sqlite_schema` would have no rowid.
  */
 export const withoutHiddenTable = (
@@ -26,7 +26,7 @@ export const withoutHiddenTable = (
   if (plan.verb === 'PRAGMA') {
     const { name, argument } = pragmaOf(plan.sql) ?? {}
     const isWhole = name === 'table_list' && argument === undefined
-    return isWhole ? planStatement(`SELECT * FROM pragma_table_list WHERE ${IS_SHOWN}`) : plan
+    return isWhole ? planStatement(`SELECT * FROM pragma_table_list WHERE ${isShown('name')}`) : plan
   }
   const scopes = new Scopes(sourceOf(plan.sql), new Map())
   const { tokens } = scopes.source
@@ -35,7 +35,7 @@ export const withoutHiddenTable = (
     const lists = scopes.tablesOf(core).filter(({ name }) => LISTS.test(name))
     const [from, where] = [core.clauses.get('from'), core.clauses.get('where')]
     if (lists.length === 0 || from === undefined) return []
-    const condition = lists.map(({ alias }) => `${quoteIdentifier(alias)}.${IS_SHOWN}`).join(' AND ')
+    const condition = lists.map(({ alias }) => isShown(`${quoteIdentifier(alias)}.name`)).join(' AND ')
     if (where === undefined) return [insert(tokens[from.end - 1]?.end, ` WHERE ${condition} `)]
     return [insert(tokens[where.from]?.start, ` ${condition} AND(`), insert(tokens[where.end - 1]?.end, ')')]
   })

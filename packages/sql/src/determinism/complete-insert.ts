@@ -10,17 +10,45 @@ import { type Source, splitAtCommas } from './source.js'
 export interface Incomplete {
   readonly source: Source
   readonly schema: KnownSchema
+  /** Whether the placeholder at this token has another value than NULL. @default none has */
+  readonly hasValue?: (token: number) => boolean
 }
 
 /**
  * Names the columns that an INSERT or REPLACE omits and whose default differs by time or call, and writes their defaults'
  * expressions into each row. Parameters keep their numbers. No edits when there is nothing to add.
  */
-export const completeInsert = ({ source, schema }: Incomplete, range: TokenRange): readonly Edit[] => {
+export const completeInsert = (incomplete: Incomplete, range: TokenRange): readonly Edit[] => {
+  const { source, schema } = incomplete
   const shape = insertShapeOf(source, range)
-  const missing = shape === undefined ? [] : omittedDefaults(shape, schema)
-  if (shape === undefined || missing.length === 0 || hasWrongCount(source, shape)) return []
-  return completed(source, shape, missing)
+  if (shape === undefined) return []
+  const missing = omittedDefaults(shape, schema)
+  const edits = missing.length === 0 || hasWrongCount(source, shape) ? [] : completed(source, shape, missing)
+  return shape.replaces ? [...insteadOfNull(incomplete, shape), ...edits].sort((a, b) => a.start - b.start) : edits
+}
+
+/** REPLACE gives a NOT NULL column its default in the place of NULL. Random defaults stay out, because a trigger cannot have them. */
+const insteadOfNull = (
+  { source, schema, hasValue }: Incomplete,
+  { table, columns, rows }: InsertShape,
+): readonly Edit[] => {
+  const known = schema.get(table)
+  const defaults =
+    known?.defaults.filter(({ notNull, expression }) => notNull === true && !/random/i.test(expression)) ?? []
+  if (rows.kind !== 'values' || defaults.length === 0) return []
+  const names = columns?.names ?? known?.columns ?? []
+  const expressions = names.map((name) => defaults.find(({ column }) => asciiLower(column) === name)?.expression)
+  const isValue = (at: number): boolean => /^(?:string|number)$/.test(source.type(at) ?? '') || hasValue?.(at) === true
+  return rows.rows.flatMap(({ open, close }) =>
+    splitAtCommas(source, { from: open + 1, end: close }).flatMap(({ from, end }, at) => {
+      if (expressions[at] === undefined || end === from || (end - from === 1 && isValue(from))) return []
+      const [start, last] = [source.tokens[from]?.start ?? 0, source.tokens[end - 1]?.end ?? 0]
+      return [
+        { start, end: start, text: 'ifnull(' },
+        { start: last, end: last, text: `,${expressions[at]})` },
+      ]
+    }),
+  )
 }
 
 /** SQLite refuses such an INSERT, and its error must have the numbers of columns and values as they were written. */

@@ -1,8 +1,5 @@
 import { VIEW_CLOCK_LEVEL } from '@dbcluster/protocol'
-import { type Expression, visitExpressions } from '../dialect/expressions.js'
-import { asciiLower } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
-import { refusal } from '../refusals.js'
 import { readClock } from './clock.js'
 import { added } from './guards.js'
 import { encodeDefault, markerSql } from './marker.js'
@@ -13,7 +10,7 @@ import { rewrite } from './rewrite.js'
 import { type Source, textAt } from './source.js'
 import { storedTrigger } from './stored-trigger.js'
 import { alterActionOf, type ColumnDefinition, columnsOf, readColumn, readTableDefinition } from './table-definition.js'
-import { isVolatileDefault, refuse, strictPolicy, volatileDefaultOf } from './volatile.js'
+import { refuse, strictPolicy, volatileDefaultOf } from './volatile.js'
 import type { DeterminismContext } from './write-policy.js'
 
 /**
@@ -31,16 +28,11 @@ export const defineDeterministically = (
     case 'CREATE TABLE': {
       const open = columnsOf(source)
       const columns = open === undefined ? [] : readTableDefinition(source, open).columns
-      // SQLite does not look at the columns of a table that exists.
-      if (!schema.has(asciiLower(plan.target ?? '')))
-        for (const column of columns) refuseVariableDefault(source, column)
       return withDefaults(source, columns)
     }
     case 'ALTER TABLE': {
       const { keyword, at } = alterActionOf(source)
-      const columns = keyword === 'ADD' ? [readColumn(source, { from: at, end: whole.end })] : []
-      for (const column of columns) refuseVariableDefault(source, column)
-      return withDefaults(source, columns)
+      return withDefaults(source, keyword === 'ADD' ? [readColumn(source, { from: at, end: whole.end })] : [])
     }
     case 'CREATE TRIGGER':
       return storedTrigger(source.sql, schema)
@@ -79,25 +71,6 @@ const clocklessViewPolicy = (source: Source): Policy => {
   )
   return strictPolicy('a view', VIEW_HINT, { now, lateNow: () => (namesNow ? now('now') : markerSql('time')) })
 }
-
-/** SQLite cannot check what is within a marker. It would not open an export with a default that has a column or a subquery. */
-const refuseVariableDefault = (source: Source, { name, defaults }: ColumnDefinition): void => {
-  for (const range of defaults) {
-    if (source.type(range.from) !== 'lparen' || !isVolatileDefault(source, range)) continue
-    let isVariable = source.tokens
-      .slice(range.from, range.end)
-      .some((_, at) => source.keyword(range.from + at) === 'SELECT')
-    const isColumn = ({ kind, at }: Expression): boolean => kind === 'column' && !CONSTANT_WORD.test(source.keyword(at))
-    visitExpressions(source, range, ({ operands }) => {
-      isVariable ||= operands.some(isColumn)
-    })
-    if (!isVariable) continue
-    const hint = "a default cannot use columns or subqueries. Write a text in single quotes, as in datetime('now')"
-    throw refusal('SQL_ERROR', `default value of column [${name}] is not constant`, hint)
-  }
-}
-
-const CONSTANT_WORD = /^(?:TRUE|FALSE|CURRENT_(?:DATE|TIME|TIMESTAMP))$/
 
 /** Everything between defaults must be deterministic; those that are not become markers. */
 const withDefaults = (source: Source, columns: readonly ColumnDefinition[]): string => {

@@ -10,6 +10,8 @@ export interface InsertShape {
   readonly table: string
   /** OR IGNORE and its like. */
   readonly orClause: string
+  /** REPLACE, or INSERT OR REPLACE. */
+  readonly replaces: boolean
   /** Column names in lower case, and the parenthesis behind them; undefined without a list. */
   readonly columns: { readonly names: readonly string[]; readonly close: number } | undefined
   /** `DEFAULT VALUES`, the parentheses around each row of VALUES, or the SELECT as a range. */
@@ -28,6 +30,7 @@ export const insertShapeOf = (source: Source, range: TokenRange): InsertShape | 
   if ((verb !== 'INSERT' && verb !== 'REPLACE') || !isVerb(source, cursor.index)) return undefined
   cursor.advance()
   const orClause = cursor.keyword() === 'OR' ? cursor.keyword(1) : ''
+  const replaces = verb === 'REPLACE' || orClause === 'REPLACE'
   if (verb === 'INSERT') skipConflictClause(cursor)
   cursor.expect('INTO')
   const table = asciiLower(cursor.qualifiedName().name)
@@ -36,7 +39,7 @@ export const insertShapeOf = (source: Source, range: TokenRange): InsertShape | 
   const from = cursor.index
   const end = endOfRows(source, from, range.end)
   const upsert = isConflictClause(source, end)
-  return { table, orClause, columns, rows: rowsOf(source, { from, end }), upsert }
+  return { table, orClause, replaces, columns, rows: rowsOf(source, { from, end }), upsert }
 }
 
 /** The token of a statement's verb: behind the common tables of a WITH clause. */

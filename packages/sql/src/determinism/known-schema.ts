@@ -18,6 +18,8 @@ export interface VolatileDefault {
   readonly column: string
   /** The default's expression as it was written. */
   readonly expression: string
+  /** Whether REPLACE uses it in the place of NULL too. @default false */
+  readonly notNull?: boolean
 }
 
 /** What is known of a table. */
@@ -85,11 +87,11 @@ export const knownTableOf = (sql: string): KnownTable => {
   // With DESC behind PRIMARY KEY, the column is an ordinary one (https://sqlite.org/lang_createtable.html#rowid).
   const mayNameRowid =
     hasRowid && !source.tokens.some((_, at) => source.keyword(at) === 'DESC' && source.keyword(at - 1) === 'KEY')
-  const defaults = columns.flatMap(({ name, type, integerKey, defaults: ranges }) => {
+  const defaults = columns.flatMap(({ name, type, integerKey, notNull, defaults: ranges }) => {
     // SQLite ignores the default of the rowid.
     const last = mayNameRowid && integerKey && /^\W?integer\W?$/i.test(type) ? undefined : ranges.at(-1)
     const expression = last === undefined ? undefined : volatileDefaultOf(source, last)
-    return expression === undefined ? [] : [{ column: name, expression }]
+    return expression === undefined ? [] : [{ column: name, expression, ...(notNull && { notNull }) }]
   })
   const keys = columns.filter(({ integerKey }) => integerKey).map(({ name }) => asciiLower(name))
   // With AUTOINCREMENT the largest rowid is an error for what comes after it.
@@ -135,11 +137,12 @@ const afterAlter = (next: Map<string, KnownTable>, name: string, known: KnownTab
   const without = known.defaults.filter((one) => !sameName(one.column, column))
   switch (keyword) {
     case 'ADD': {
-      const { defaults, generated, type } = readColumn(source, { from: at, end: source.tokens.length })
+      const { defaults, generated, type, notNull } = readColumn(source, { from: at, end: source.tokens.length })
       const last = defaults.at(-1)
       const expression = last === undefined ? undefined : volatileDefaultOf(source, last)
       const columns = generated ? known.columns : [...known.columns, lower]
-      const added = expression === undefined ? without : [...without, { column, expression }]
+      const added =
+        expression === undefined ? without : [...without, { column, expression, ...(notNull && { notNull }) }]
       const references = [...known.references, ...referencesOf(source, { from: at, end: source.tokens.length })]
       return next.set(name, {
         ...known,

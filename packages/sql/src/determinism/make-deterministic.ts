@@ -59,7 +59,7 @@ const rewritten = (
 ): DeterministicStatement => {
   if (plan.explain || plan.kind === 'pragma-read') return { plan, args, randomBytes: 0 }
   if (plan.kind === 'write' && mentionsLastRowid(plan, args)) checkLastRowid(plan, args, context)
-  const completed = plan.isInsert ? withOmittedDefaults(plan, context) : plan
+  const completed = plan.isInsert ? withOmittedDefaults({ plan, args }, context) : plan
   const isVolatile = mayBeVolatile(completed)
   const draws = isVolatile && context.keepsRandom !== true && /random/i.test(completed.sql) && hasRows(completed)
   const drawn = draws ? withRandomRows({ plan: completed, args }, context, asLiterals) : undefined
@@ -122,11 +122,24 @@ const mayBeVolatile = ({ kind, sql }: StatementPlan): boolean =>
 
 const VOLATILE = /current_|random|(?<!up)date|time|julianday|unixepoch|changes|last_insert|sqlite_|pragma_|fts5_source/i
 
-const withOmittedDefaults = (plan: StatementPlan, { schema }: DeterminismContext): StatementPlan => {
+const withOmittedDefaults = ({ plan, args }: Statement, { schema }: DeterminismContext): StatementPlan => {
   if ((schema.get(asciiLower(plan.target ?? ''))?.defaults ?? []).length === 0) return plan
   const source = sourceOf(plan.sql)
-  const edits = completeInsert({ source, schema }, { from: 0, end: source.tokens.length })
+  let given: ReadonlySet<number> | undefined
+  const hasValue = (token: number): boolean => {
+    given ??= offsetsWithValues(plan, args)
+    return given.has(source.tokens[token]?.start ?? -1)
+  }
+  const edits = completeInsert({ source, schema, hasValue }, { from: 0, end: source.tokens.length })
   return edits.length === 0 ? plan : withText(plan, applyEdits(plan.sql, edits))
+}
+
+/** Where the placeholders stand whose arguments are not NULL. */
+const offsetsWithValues = (plan: StatementPlan, args: SqlArgs | undefined): ReadonlySet<number> => {
+  const values = argumentValues(plan, args)
+  return new Set(
+    plan.parameters.uses.filter(({ parameter }) => values[parameter - 1] !== null).map(({ start }) => start),
+  )
 }
 
 /** For what is rewritten next only; the result is checked as a whole. */

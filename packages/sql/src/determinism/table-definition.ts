@@ -23,6 +23,7 @@ export interface ColumnDefinition {
   readonly type: string
   /** Computed from others: no INSERT gives it a value. */
   readonly generated: boolean
+  readonly notNull: boolean
   /** Another name of the rowid. */
   readonly integerKey: boolean
 }
@@ -97,9 +98,11 @@ export const readColumn = (source: Source, { from, end }: TokenRange): ColumnDef
   const defaults: TokenRange[] = []
   let generated = false
   let key = false
+  let notNull = false
   for (let at = from + 1; at < end; at++) {
     if (source.keyword(at) === 'AS' && source.type(at + 1) === 'lparen') generated = true
     if (source.keyword(at) === 'PRIMARY' && source.keyword(at + 1) === 'KEY') key = true
+    if (source.keyword(at) === 'NOT' && source.keyword(at + 1) === 'NULL') notNull = true
     if (source.type(at) === 'lparen') {
       at = source.close(at)
       continue
@@ -117,6 +120,7 @@ export const readColumn = (source: Source, { from, end }: TokenRange): ColumnDef
     type: typeOf(source, { from, end }),
     defaults,
     generated,
+    notNull,
     integerKey: key && isInteger(source, { from, end }),
   }
 }

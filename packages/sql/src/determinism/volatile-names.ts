@@ -34,7 +34,7 @@ export const REPLICA_FUNCTIONS: ReadonlySet<string> = new Set([
   'total_changes',
 ])
 
-/** The table-valued PRAGMA functions whose rows follow from the schema alone. */
+/** The table-valued PRAGMA functions whose rows follow from the schema and the file's header alone. */
 export const SCHEMA_PRAGMA_FUNCTIONS: ReadonlySet<string> = new Set([
   'pragma_foreign_key_list',
   'pragma_index_info',
@@ -42,6 +42,7 @@ export const SCHEMA_PRAGMA_FUNCTIONS: ReadonlySet<string> = new Set([
   'pragma_index_xinfo',
   'pragma_table_info',
   'pragma_table_xinfo',
+  'pragma_user_version',
 ])
 
 /** Whether a name (in lower case) is one of those this folder deals with, called or not. */

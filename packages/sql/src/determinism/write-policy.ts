@@ -83,8 +83,11 @@ export const writePolicy = (
       if (name === 'changes' ? past.changes : past.lastInsertRowid) return
       refuse(`${name}() depends on earlier statements of the replica's connection`, CONNECTION_HINT, offset)
     },
-    replica: (name, offset) =>
-      refuse(`${name} differs between replicas`, 'read it in a query, and pass the value as a parameter', offset),
+    replica: (name, offset) => {
+      // Only the order of its rows differs, which would decide the rowids of a write.
+      if (name === 'pragma_table_list' && plan.kind === 'read' && source.sql[offset] !== "'") return
+      refuse(`${name} differs between replicas`, 'read it in a query, and pass the value as a parameter', offset)
+    },
     parameterForm: (token) => nowFormOf(valueAt(token)),
     parameterInteger: (token) => {
       const value = valueAt(token)

@@ -8,6 +8,7 @@ import type { StatementPlan } from '../plan.js'
 import { refusal } from '../refusals.js'
 import { type Engine, isOlder, OLDEST_ENGINE } from './engine.js'
 import { unsupported } from './errors.js'
+import { checkHiddenDefaults } from './hidden-defaults.js'
 import { MAY_LACK, mayDiffer, shapeOf } from './quick-tests.js'
 import { type Rewritten, rewriteStatement } from './rewrite-statement.js'
 import type { Evaluate } from './statement.js'
@@ -56,7 +57,10 @@ export class Dialect {
   rewrite<Given extends BoundPlan>(given: Given, schema?: KnownSchema): Given {
     const { plan, args } = given
     if (schema?.definitions !== undefined) this.#refuseUnusableViews(plan, schema.definitions)
-    if (plan.kind === 'ddl') return withPlan(given, this.#rewritten(plan, typedArguments(plan, args), schema).plan)
+    if (plan.kind === 'ddl') {
+      checkHiddenDefaults(plan, schema, this.#init.evaluate)
+      return withPlan(given, this.#rewritten(plan, typedArguments(plan, args), schema).plan)
+    }
     const cached = this.#cached(plan)
     if (cached === 'plain') return given
     const values = cached.argumentTests.length === 0 ? [] : typedArguments(plan, args)

@@ -225,7 +225,7 @@ describe('a default that differs by time', () => {
 
   test('in an upsert that replaces NULL by it fails closed', () => {
     run('CREATE TABLE t(id INTEGER PRIMARY KEY, c NOT NULL DEFAULT CURRENT_DATE)')
-    const sql = fixed('INSERT OR REPLACE INTO t VALUES (1, NULL)')
+    const sql = fixed('INSERT OR REPLACE INTO t SELECT 1, NULL')
     let message = ''
     try {
       judge.rows(sql)

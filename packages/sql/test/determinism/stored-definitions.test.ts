@@ -95,15 +95,28 @@ describe('a default that the node writes in', () => {
     expect(() => both('INSERT INTO s(k, v) SELECT 1')).toThrow('1 values for 2 columns')
   })
 
-  test.each(['(datetime("now"))', '(random() + a)', '((SELECT unixepoch()))'])('must be constant: %s', (value) => {
-    for (const run of [(sql: string) => runRewritten(replica, sql), plainSqlite.rows])
-      expect(() => run(`CREATE TABLE z(a, t DEFAULT ${value})`)).toThrow('default value of column [t] is not constant')
+  test('takes the place of NULL in a REPLACE, if the column is NOT NULL', () => {
+    both('CREATE TABLE s(k PRIMARY KEY, at NOT NULL DEFAULT CURRENT_DATE, other DEFAULT CURRENT_TIME)')
+    both("REPLACE INTO s VALUES (1, NULL, NULL), (2, 'kept', NULL)", 'CREATE TABLE t(k)')
+    const keep = (k: string): string =>
+      `INSERT OR REPLACE INTO s(k, at) VALUES (${k}, (SELECT at FROM s WHERE k = ${k}))`
+    both(
+      keep('2'),
+      keep('3'),
+      `CREATE TRIGGER g AFTER INSERT ON t BEGIN ${keep('new.k')}; END`,
+      'INSERT INTO t VALUES (4)',
+    )
+    both('SELECT * FROM s ORDER BY k', SCHEMA)
+    const args = [5, null]
+    expect(runRewritten(replica, 'REPLACE INTO s(k, at) VALUES (?, ?) RETURNING at', { args, nowMs: NOW_MS })).toEqual([
+      ['2026-02-28'],
+    ])
   })
 
   test('shows a text of an earlier release in the quotes that SQLite needs', () => {
     replica.rows(`CREATE TABLE z(t DEFAULT ${encodeDefault('(datetime("now"))')})`)
     plainSqlite.rows(originalDefinition(String(replica.rows(SCHEMA).at(-1))))
-    both('CREATE TABLE IF NOT EXISTS z(t DEFAULT (datetime("now")))', 'INSERT INTO z DEFAULT VALUES RETURNING t')
+    both('INSERT INTO z DEFAULT VALUES RETURNING t')
   })
 })
 

@@ -121,6 +121,17 @@ describe('a definition', () => {
     expect(storedAfter((sql) => rewrite(sql)).map(withoutRewrites)).toEqual(storedAfter((sql) => sql))
   })
 
+  test.each([
+    ['(datetime("now"))', 'default value of column [b] is not constant'],
+    ['(CASE WHEN n THEN random() END)', 'is not constant'],
+    ['((SELECT unixepoch()))', 'is not constant'],
+    ["(datetime('now') +)", 'syntax error'],
+  ])('is refused with a default that SQLite would not take: %s', (value, message) => {
+    expect(() => rewrite(`CREATE TABLE u (n, b DEFAULT ${value})`)).toThrow(message)
+    expect(() => rewrite(`ALTER TABLE t ADD b DEFAULT ${value}`)).toThrow(message)
+    expect(() => rewrite(`CREATE TABLE IF NOT EXISTS t (b DEFAULT ${value})`)).not.toThrow()
+  })
+
   test('makes a text of 15 digits from a REAL', () => {
     const rows = openReader()
     rows(

@@ -97,7 +97,8 @@ export class Rewriter {
     const drawing = this.#drawing ?? statements.filter(({ plan }) => mayDraw(plan)).length
     const rewriteOne = (statement: CheckedStatement, index: number): CheckedStatement => {
       const shown = (given: StatementPlan): StatementPlan => {
-        const plan = hides ? withoutHiddenTable(given, limits) : given
+        const mayFindOwn = hides || (isRead(given) && /table_list/i.test(given.sql))
+        const plan = mayFindOwn ? withoutHiddenTable(given, limits) : given
         return usesCatalogTexts(plan)
           ? withOriginalTexts(plan, schema.definitions?.map(({ sql }) => sql) ?? [], limits)
           : plan
