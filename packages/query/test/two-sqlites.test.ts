@@ -135,6 +135,23 @@ test('a read finds its row although an index has the REAL as a text', async () =
   expect(await rows('PRAGMA integrity_check')).toEqual([['ok']])
 })
 
+test('REINDEX gives the indexes of an earlier release the form that reads can rely on', async () => {
+  const definitions = [
+    'CREATE TABLE old (r REAL, j TEXT)',
+    "CREATE UNIQUE INDEX old_r ON old (r || '')",
+    "CREATE INDEX old_j ON old (j ->> '2024')",
+  ]
+  const insert = `INSERT INTO old VALUES (0.1 + 0.2, '{"2024":5}') ON CONFLICT (r || '') DO NOTHING`
+  await rqlited.replica.client.execute(definitions.map((sql) => ({ sql })))
+  await execute(insert)
+  await execute('REINDEX old_j')
+  expect(await rows("SELECT count(*) FROM old WHERE j ->> '2024' = 5")).toEqual([[1]])
+  await world.result({ op: 'transaction', database, statements: [{ sql: 'REINDEX' }, { sql: insert }] })
+  expect(await rows("SELECT count(*) FROM old WHERE r || '' = (0.1 + 0.2) || ''")).toEqual([[1]])
+  expect(await rows('PRAGMA integrity_check')).toEqual([['ok']])
+  expect((await rows("SELECT sql FROM sqlite_schema WHERE tbl_name = 'old'")).flat().sort()).toEqual(definitions.sort())
+})
+
 test('an import lets rqlited compute its indexes on expressions again', async () => {
   const { transfer } = await world.result<TransferStatus>({ op: 'import', database, replace: true })
   // The double of the coordinator keeps the replica, which has the first index and lacks the second.

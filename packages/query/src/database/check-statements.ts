@@ -34,7 +34,7 @@ export interface CheckedStatement {
   readonly setsRowid?: boolean
   /** A query that comes before it in the same transaction, and fails if it must not run. */
   readonly check?: string | undefined
-  /** Statements that follow it in the same transaction, to keep triggers in step with a definition. */
+  /** Statements that follow it in the same transaction, to store triggers or indexes again. */
   readonly after?: readonly string[] | undefined
   /** A read before its rewrite. Its columns get their names and types from this. @default the text of the plan */
   readonly writtenSql?: string

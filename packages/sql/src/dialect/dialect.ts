@@ -11,6 +11,7 @@ import { unsupported } from './errors.js'
 import { checkHiddenDefaults } from './hidden-defaults.js'
 import { MAY_LACK, mayDiffer, shapeOf } from './quick-tests.js'
 import { type Rewritten, rewriteStatement } from './rewrite-statement.js'
+import { renewIndexes } from './stale-indexes.js'
 import type { Evaluate } from './statement.js'
 import { missingCall, unusableViews, usedView } from './unusable-definitions.js'
 
@@ -86,6 +87,11 @@ export class Dialect {
       return this.rewrite(fix(given), schema)
     }
     return fix(rewritten)
+  }
+
+  /** What must follow a REINDEX in its transaction: it stores indexes again that an earlier release or rqlited gave another form. */
+  afterReindex(plan: StatementPlan, schema: KnownSchema): readonly StatementPlan[] {
+    return renewIndexes(plan, schema, (index) => this.#rewritten(index, [], schema).plan)
   }
 
   /** Whether rqlited may fail to compile these writes, although the SQLite that answers reads would run them. */

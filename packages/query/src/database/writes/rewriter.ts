@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { DbClusterError, isDbClusterError, LIMITS } from '@dbcluster/protocol'
 import {
   APPLICATION_ID_TABLE,
+  afterDefinition,
   applicationIdWrites,
   type BoundPlan,
   checkReferences,
@@ -128,8 +129,10 @@ export class Rewriter {
       const setsRowid = surelyInserts(plan, schema)
       const check = foreignKeys ? checkReferences(plan, schema) : undefined
       const redefined = plan.kind === 'ddl' ? redefine(schema, plan, { triggers, limits }) : undefined
-      schema = redefined?.schema ?? schema
-      const after = redefined?.after
+      const renewed =
+        plan.verb === 'REINDEX' && goesToRqlited(statement) ? dialect.afterReindex(plan, schema) : undefined
+      schema = renewed?.reduce(afterDefinition, schema) ?? redefined?.schema ?? schema
+      const after = renewed?.map(({ sql }) => sql) ?? redefined?.after
       const { args, randomBytes: drawnBytes } = made
       return Object.assign({}, statement, { plan, args, setsRowid, check, after, drawnBytes, writtenSql })
     }

@@ -1,0 +1,38 @@
+import { isDbClusterError } from '@dbcluster/protocol'
+import type { KnownSchema } from '../determinism/known-schema.js'
+import { sourceOf } from '../determinism/source.js'
+import type { SchemaRow } from '../determinism/table-definition.js'
+import { asciiLower, quoteIdentifier } from '../identifier.js'
+import { planStatement, type StatementPlan } from '../plan.js'
+
+/**
+ * The statements that store the indexes of a REINDEX again, if their form is not the one that they would get now.
+ * @param rewrite gives a definition that form
+ */
+export const renewIndexes = (
+  reindex: StatementPlan,
+  { definitions = [] }: KnownSchema,
+  rewrite: (plan: StatementPlan) => StatementPlan,
+): readonly StatementPlan[] => {
+  const source = sourceOf(reindex.sql)
+  const named = source.tokens.length === 1 ? undefined : source.name(source.tokens.length - 1)
+  const isMeant = ({ type, name, table }: SchemaRow): boolean =>
+    type === 'index' && (named === undefined || [name, table].some((one) => asciiLower(one) === named))
+  // The upsert of a trigger names a unique index by its present form.
+  const upserts = definitions.filter(({ type, sql }) => type === 'trigger' && /conflict/i.test(sql))
+  const mayBeTarget = ({ table, sql }: SchemaRow): boolean =>
+    sql.startsWith('CREATE UNIQUE') && upserts.some((one) => asciiLower(one.sql).includes(asciiLower(table)))
+  return definitions
+    .filter((index) => isMeant(index) && !mayBeTarget(index))
+    .flatMap(({ name, sql }) => {
+      try {
+        const stored = planStatement(sql)
+        const renewed = rewrite(stored)
+        return renewed.sql === stored.sql ? [] : [planStatement(`DROP INDEX ${quoteIdentifier(name)}`), renewed]
+      } catch (error) {
+        // An index that would be refused now stays as it is.
+        if (isDbClusterError(error)) return []
+        throw error
+      }
+    })
+}
