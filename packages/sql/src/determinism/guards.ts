@@ -48,7 +48,8 @@ const withoutAdded = (sql: string): string => {
     restored += sql.slice(from, begin)
     from = end
   }
-  return restored + sql.slice(from)
+  // A view that ends with an added alias has lost the last mark, as it would any comment at its end.
+  return restored + sql.slice(from, depth > 0 && sql.startsWith(`${ADDED_BEGIN} AS "`, begin) ? begin : undefined)
 }
 
 /** The CAST lends its affinity to the comparison, so that a text of the number is found as well. */

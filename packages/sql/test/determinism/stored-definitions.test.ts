@@ -149,6 +149,9 @@ describe('the current time', () => {
     expect(replica.rows('SELECT * FROM v')).toEqual(plainSqlite.rows('SELECT * FROM v'))
   })
 
+  test('at the end of a view shows as it was written', () =>
+    both("CREATE VIEW v AS SELECT date('now')", 'CREATE VIEW w AS SELECT 1, CURRENT_TIME', SCHEMA))
+
   test.each(["date('now')", "date(coalesce(d, 'now'))", 'date("now")', 'CURRENT_DATE'])(
     'is refused in a view while older nodes run: %s',
     (value) => {
