@@ -70,4 +70,4 @@ export {
   type UsageCounts,
   type UsageResult,
 } from './usage.js'
-export { checkSqlValue, fromJsonValue, hasLoneSurrogate, type SqlValue } from './values.js'
+export { checkSqlValue, fromJsonValue, hasLoneSurrogate, normalizeInteger, type SqlValue } from './values.js'
