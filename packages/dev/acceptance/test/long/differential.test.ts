@@ -8,14 +8,14 @@ import { loadPlainSqlite } from '../support/sql/plain-sqlite.js'
 import { type Group, groupsOf, type Way } from '../support/sql/play.js'
 import { isRefusal, readSqlPage } from '../support/sql/sql-page.js'
 
-/** Statements to send. Each generated one counts three times: alone, in a batch or transaction, and in an open transaction. */
-const STATEMENTS = Number(process.env.DBCLUSTER_TEST_STATEMENTS ?? 5_000 * REPEAT)
+/** Statements to generate. Each is sent three times: alone, in a batch or transaction, and in an open transaction. */
+const STATEMENTS = Number(process.env.DBCLUSTER_TEST_STATEMENTS ?? 1_700 * REPEAT)
 /** `DBCLUSTER_TEST_SEED=17 DBCLUSTER_TEST_STATEMENTS=1` repeats one scenario. */
 const FIRST_SEED = Number(process.env.DBCLUSTER_TEST_SEED ?? 1)
 /** After this many scenarios, the replicas are compared. The rows that are kept for it stay below 2 MiB. */
 const SEEDS_PER_ROUND = 200
 const SHRINK_LIMIT_MS = 120_000
-const LIMIT_MS = 900_000 + STATEMENTS * 100
+const LIMIT_MS = 900_000 + STATEMENTS * 300
 
 const DATABASES = ['large', 'small-1', 'small-2', 'small-3']
 /** Open transactions take much longer in the large database, so it gets few seeds. */
@@ -61,7 +61,7 @@ test(
       const round: { readonly seed: number; readonly groups: readonly Group[] }[] = []
       for (; generated < STATEMENTS && round.length < SEEDS_PER_ROUND; nextSeed += 1) {
         const statements = scenarioOf(nextSeed)
-        generated += 3 * statements.length
+        generated += statements.length
         round.push({ seed: nextSeed, groups: groupsOf(statements, nextSeed) })
       }
       const playRound = async (lane: Lane): Promise<void> => {
@@ -72,17 +72,20 @@ test(
         if (nodes > 1 || rqliteds > 1) unequal.push(`${lane.database}, in the round before seed ${nextSeed}`)
       }
       await Promise.all(lanes.map(playRound))
+      const seconds = Math.round((Date.now() - beganAtMs) / 1_000)
+      const counts = `${generated} statements, ${findings.count()} answers compared, ${findings.count('different')} different`
+      process.stdout.write(
+        `seeds ${FIRST_SEED} to ${nextSeed - 1}: ${counts}, ${unequal.length} unequal replicas, ${seconds} s\n`,
+      )
     }
-    const seconds = Math.round((Date.now() - beganAtMs) / 1_000)
-    const summary = `seeds ${FIRST_SEED} to ${nextSeed - 1}: ${generated / 3} statements, ${findings.count()} answers compared, ${seconds} s`
-    process.stdout.write(`${summary}\n${findings.table()}\n`)
+    process.stdout.write(`${findings.table()}\n`)
     const reports = await findings.reports(Date.now() + SHRINK_LIMIT_MS)
     process.stdout.write(reports.map((report) => `\n${report}\n`).join(''))
 
     expect(reports.map((report) => report.split('\n')[0])).toEqual([])
     expect(unequal).toEqual([])
     // A product that refuses much, or a generator that makes mostly wrong statements, would pass without these.
-    if (generated < 3_000) return
+    if (generated < 1_000) return
     expect(findings.count('refused') / findings.count()).toBeLessThan(0.05)
     expect(findings.count('same result') / findings.count()).toBeGreaterThan(0.7)
   },

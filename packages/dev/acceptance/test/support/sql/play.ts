@@ -67,7 +67,7 @@ export const play = async (groups: readonly Group[], way: Way, stage: Stage): Pr
   // After a statement that was undone, SQLite's `last_insert_rowid()` can name a row that never existed.
   let isStateDefined = true
 
-  const judge = ({ statement, outcome }: Exchange, group: Group): string | undefined => {
+  const judge = ({ statement, outcome }: Exchange): string | undefined => {
     const refusal = isFailure(outcome) ? stage.refusalOf(outcome) : undefined
     if (refusal !== undefined) return `refused: ${refusal}`
     if (USES_STATE.test(statement.sql) && !isStateDefined) return undefined
@@ -77,7 +77,8 @@ export const play = async (groups: readonly Group[], way: Way, stage: Stage): Pr
     else if (expected.rowid !== 0n) [isStateDefined, lastRowid] = [true, expected.rowid]
     if (outcome === undefined) return undefined
     const hasSameMessage = isFailure(outcome) && isFailure(expected) && outcome.message === expected.message
-    if (hasSameMessage && mayHaveOtherCode(statement, way.mode === 'batch' ? group : [])) return 'same error'
+    // `docs/sql.md` states that the code can differ for an ALTER TABLE that fails on existing rows.
+    if (hasSameMessage && sql.startsWith('ALTER')) return 'same error'
     // For a statement that inserts no row, an API reports 0 or, as SQLite does, the rowid of an earlier insert.
     const hasOldRowid =
       !isFailure(expected) && expected.rowid === 0n && !isFailure(outcome) && outcome.rowid === lastRowid
@@ -90,18 +91,13 @@ export const play = async (groups: readonly Group[], way: Way, stage: Stage): Pr
   for (const group of groups) {
     const sendable = group.filter(({ sql }) => connection.keepsState || !USES_STATE.test(sql))
     for (const exchange of await send(connection, sendable, way)) {
-      const verdict = judge(exchange, group)
+      const verdict = judge(exchange)
       if (verdict !== undefined && !CONTROL.test(exchange.statement.sql)) verdicts.set(exchange.statement, verdict)
       if (differences.some(({ splits }) => splits)) return { verdicts, differences }
     }
   }
   return { verdicts, differences }
 }
-
-/** `docs/sql.md` states where the code of an error can differ: for ALTER TABLE, and before a schema change of the same batch. */
-const mayHaveOtherCode = (statement: Statement, batch: Group): boolean =>
-  statement.sql.startsWith('ALTER') ||
-  batch.slice(batch.indexOf(statement) + 1).some(({ sql }) => /^(?:ALTER|DROP)/.test(sql))
 
 const send = async (connection: Connection, group: Group, { mode }: Way): Promise<readonly Exchange[]> => {
   if (group.length === 0) return []
