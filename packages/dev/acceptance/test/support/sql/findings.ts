@@ -22,7 +22,7 @@ export class Findings {
   readonly #refusals = new Map<string, number>()
   readonly #kinds = new Map<string, Finding>()
 
-  /** Adds what one play has found. It prints each new kind at once, since a run can be long. */
+  /** Adds what one play has found. It prints each difference at once, since a run can be long. */
   add({ verdicts, differences }: Played, play: Omit<Finding, 'difference' | 'count'>): void {
     const counts = this.#byWay.get(showWay(play.way)) ?? new Map<string, number>()
     this.#byWay.set(showWay(play.way), counts)
@@ -33,7 +33,8 @@ export class Findings {
     for (const difference of differences) {
       const kind = `${difference.aspect}, ${verbOf(difference.statement)}`
       const known = this.#kinds.get(kind) ?? { ...play, difference, count: 0 }
-      if (known.count === 0) process.stdout.write(`seed ${play.seed}, ${showWay(play.way)}: ${kind}\n`)
+      const where = `seed ${play.seed}, ${showWay(play.way)}, in ${play.lane.database}: ${kind}`
+      process.stdout.write(`${where}\n  ${showStatement(difference.statement)}\n${showAnswers(difference)}\n`)
       this.#kinds.set(kind, known)
       known.count += 1
     }
@@ -84,6 +85,9 @@ const countUp = (counts: Map<string, number>, key: string): void => void counts.
 
 const showWay = ({ api, node, mode }: Way): string => `${mode}, ${api}, ${node}`
 
+const showAnswers = ({ got, expected }: Difference): string =>
+  `  got:    ${got.slice(0, 600)}\n  SQLite: ${expected.slice(0, 600)}`
+
 const verbOf = ({ sql }: Statement): string => /^(?:CREATE )?\w+/.exec(sql)?.[0] ?? ''
 
 const report = async ({ seed, way, lane, groups, difference, count }: Finding, untilMs: number): Promise<string> => {
@@ -105,7 +109,6 @@ const report = async ({ seed, way, lane, groups, difference, count }: Finding, u
     small
       .map((group) => group.map((statement) => `  ${showStatement(statement)}`).join('\n'))
       .join('\n  -- next group\n'),
-    `  got:    ${shown.got.slice(0, 600)}`,
-    `  SQLite: ${shown.expected.slice(0, 600)}`,
+    showAnswers(shown),
   ].join('\n')
 }
