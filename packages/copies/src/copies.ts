@@ -81,6 +81,8 @@ export interface Copies {
       readonly level?: number | undefined
       /** What all of its rqliteds can do. @default what every supported rqlited can */
       readonly engine?: Engine | undefined
+      /** The file was compressed as backups are. @default false */
+      readonly mayBeBackup?: boolean
     },
     options: Cancellable & { readonly onProgress?: (progress: LoadProgress) => void },
   ): Promise<LoadedCopy>
@@ -111,8 +113,8 @@ export const createCopies = ({ program, version }: CopiesInit): Copies => ({
     runJob({ type: 'copyDatabase', from, betweenRequests }, { program, to, signal }),
   writeOut: ({ copy, to, format, table, spreadsheet = false }, { signal }) =>
     runJob({ type: 'writeOut', copy, format, table, spreadsheet }, { program, to, signal }),
-  loadCopy: ({ from, to, settings = {}, defaultTable = 'data', level, engine }, { signal, onProgress }) =>
-    runJob({ type: 'loadCopy', from, settings, defaultTable, level, engine }, { program, to, signal, onProgress }),
+  loadCopy: ({ to, settings = {}, defaultTable = 'data', ...about }, { signal, onProgress }) =>
+    runJob({ type: 'loadCopy', ...about, settings, defaultTable }, { program, to, signal, onProgress }),
   rehearse: (about, { signal }) => runJob({ type: 'rehearse', ...about }, { program, to: about.copy, signal }),
   hashContent: async (file, workplace, { signal }) => {
     const { hash, madeBy } = await runJob({ type: 'hashContent', file }, { program, to: workplace, signal })

@@ -1,4 +1,4 @@
-import { isOlder, OLDEST_ENGINE } from '@dbcluster/sql'
+import { isOlder, OLDEST_ENGINE, originalDefinition } from '@dbcluster/sql'
 import { openDatabase } from '../open-database.js'
 import type { JobContext, JobResults, Jobs } from '../process/jobs.js'
 import { importedApplicationId, keepApplicationId } from '../schema/application-id.js'
@@ -21,7 +21,7 @@ const NOTES_MAX = 100
 
 /** Makes a database for replicas from a file. Runs in a process of its own. */
 export const loadCopy = (
-  { from, settings = {}, defaultTable, level, engine = OLDEST_ENGINE }: Jobs['loadCopy'],
+  { from, settings = {}, defaultTable, level, engine = OLDEST_ENGINE, mayBeBackup = false }: Jobs['loadCopy'],
   place: JobContext,
 ): JobResults['loadCopy'] => {
   const notes: string[] = []
@@ -35,7 +35,7 @@ export const loadCopy = (
   const database = openDatabase(place.result, { defensive: true })
   // Triggers and views of the file must not call functions with side effects.
   database.exec('PRAGMA trusted_schema = OFF')
-  const applicationId = importedApplicationId(database)
+  const applicationId = importedApplicationId(database, { from, engine, mayBeBackup, onNote })
   const leftOut = [...new Set([...skipped, ...dropInternalTables(database)])].sort()
   const stale = refuseDamage(database)
   const objects = schemaObjects(database)
@@ -47,6 +47,8 @@ export const loadCopy = (
   refuseFindings(unreadableDefinitions(database, engine))
   const changed = objects.filter(({ sql }, at) => sql !== texts[at])
   refuseFindings(rebuildIndexes(database, [...stale, ...computedIndexesOf(database, changed)]))
+  // A forged stored form can stand for other columns or keys than the file has.
+  if (changed.some(({ sql }) => originalDefinition(sql) !== sql)) refuseDamage(database)
   const computed = isOlder(engine.version, '3.53.0') ? computedIndexes(database) : []
   keepApplicationId(database, applicationId)
   database.close()

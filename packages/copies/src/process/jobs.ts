@@ -18,6 +18,7 @@ export interface Jobs {
     readonly defaultTable?: string
     readonly level?: number | undefined
     readonly engine?: Engine | undefined
+    readonly mayBeBackup?: boolean
   }
   readonly checkCopy: { readonly file: string }
   readonly countCopy: { readonly file: string }

@@ -1,12 +1,53 @@
-import { OWNERS_APPLICATION_ID, storeApplicationId } from '@dbcluster/sql'
+import { type Engine, OWNERS_APPLICATION_ID, originalDefinition, storeApplicationId } from '@dbcluster/sql'
 import { type Database, firstValue } from '../open-database.js'
+import type { OnNote } from '../text/line-error.js'
+import { headOf } from '../text/text-file.js'
+import { schemaObjects } from './schema-objects.js'
+
+/** The SQLite of the rqlited that comes with dbcluster. */
+const WRITER_OF_REPLICAS = '3.45.1'
+/** The SQLite that last wrote each backup of release 0.2.0. Later backups have no data version. */
+const WRITER_OF_BACKUPS = /^3\.53\./
+
+/** Where an imported database came from. */
+export interface Origin {
+  /** Path of the file as it arrived, but without gzip. */
+  readonly from: string
+  readonly engine: Engine
+  /** It was compressed as backups are. */
+  readonly mayBeBackup: boolean
+  readonly onNote: OnNote
+}
 
 /** The `application_id` that the owner of a stored database has set, or 0. */
 export const ownersApplicationId = (database: Database): number => Number(firstValue(database, OWNERS_APPLICATION_ID))
 
-/** The `application_id` of an imported file. If the file is a backup, the number is in its stored form already. */
-export const importedApplicationId = (database: Database): number =>
-  ownersApplicationId(database) || Number(firstValue(database, 'PRAGMA application_id'))
+/**
+ * The owner's `application_id` of an imported file. A replica's file and an old backup have the data version in their header, and
+ * the owner's number in its stored form, if there is one.
+ */
+export const importedApplicationId = (database: Database, origin: Origin): number => {
+  const stored = ownersApplicationId(database)
+  const id = stored || Number(firstValue(database, 'PRAGMA application_id'))
+  if (stored !== 0 || id <= 0 || !hasDataVersion(database, origin)) return id
+  origin.onNote(
+    `the file seems to be a replica or a backup of dbcluster, so its application_id was left out; PRAGMA application_id = ${id} sets it`,
+  )
+  return 0
+}
+
+/** Nothing marks such a file, so this goes by its traces (https://sqlite.org/fileformat2.html#the_database_header). */
+const hasDataVersion = (database: Database, { from, engine, mayBeBackup }: Origin): boolean => {
+  const head = headOf({ path: from, encoding: 'utf-8', start: 0 })
+  if (head.toString('latin1', 0, 16) !== 'SQLite format 3\0') return false
+  if (schemaObjects(database).some(({ sql }) => originalDefinition(sql) !== sql)) return true
+  // People choose small numbers, or letters such as GPKG. One in 70 data versions looks like that.
+  if (head[68] === 0 || /^\w{4}$/.test(head.toString('latin1', 68, 72))) return false
+  const number = head.readUInt32BE(96)
+  const writer = [1e6, 1e3, 1].map((unit) => Math.floor(number / unit) % 1e3).join('.')
+  const usesLog = head[18] === 2
+  return usesLog ? [WRITER_OF_REPLICAS, engine.version].includes(writer) : mayBeBackup && WRITER_OF_BACKUPS.test(writer)
+}
 
 /** Stores the owner's number as replicas do, and leaves the header to the data version. */
 export const keepApplicationId = (database: Database, id: number): void =>

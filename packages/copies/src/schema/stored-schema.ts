@@ -1,11 +1,13 @@
-import { isDbClusterError } from '@dbcluster/protocol'
+import { DbClusterError, isDbClusterError } from '@dbcluster/protocol'
 import {
+  createSqlPlanner,
   Dialect,
   type Engine,
   knownSchemaOf,
   makeDeterministic,
   originalDefinition,
-  planStatement,
+  refusingSqliteFaults,
+  tokenize,
 } from '@dbcluster/sql'
 import { firstValue, openDatabase } from '../open-database.js'
 import type { SchemaObject } from './schema-objects.js'
@@ -24,8 +26,10 @@ export interface StoredSchema {
   readonly findings: readonly Finding[]
 }
 
-/** SQLite's own tables, which it makes when it needs them. */
-const OWN_TABLE = /^sqlite_(?:sequence|stat\d)$/i
+/** SQLite's own tables, which it makes when it needs them. A file can give their names to anything else. */
+const OWN_TABLE = /^CREATE TABLE \W?sqlite_(?:sequence|stat\d)\W?\s*\([\w\s,"`[\]]*\)$/i
+/** The comments of the stored form. */
+const MARK = /^\/\*dbcluster(?:[+-]\*\/| \d)/
 
 /**
  * Checks each definition as if its owner sent it now, and gives it the form that replicas store.
@@ -36,15 +40,18 @@ export const storedSchema = (
   { level, engine }: { readonly level?: number | undefined; readonly engine: Engine },
 ): StoredSchema => {
   const originals = objects.map((object) => ({ ...object, sql: originalDefinition(object.sql) }))
-  const schema = knownSchemaOf(originals)
+  // The indexes get their stored form too, so the upserts of triggers must not go by their present texts.
+  const schema = knownSchemaOf(originals.filter(({ type }) => type !== 'index'))
   const dialect = dialectOf(engine)
+  const planner = refusingSqliteFaults(createSqlPlanner(), () => engine.version)
   // A stored definition holds neither the time of its creation nor random values.
   const context = { nowMs: 0, randomBytes: (count: number) => new Uint8Array(count), schema, level }
   const findings: Finding[] = []
   const texts = originals.map((object) => {
-    if (OWN_TABLE.test(object.name)) return object.sql
+    if (OWN_TABLE.test(object.sql)) return object.sql
     try {
-      const { plan } = dialect.rewrite({ plan: planStatement(object.sql) }, schema)
+      refuseMarks(object.sql)
+      const { plan } = dialect.rewrite({ plan: planner.plan(object.sql) }, schema)
       return makeDeterministic(plan, undefined, context).sql
     } catch (error) {
       if (!isDbClusterError(error)) throw error
@@ -54,6 +61,21 @@ export const storedSchema = (
     }
   })
   return { texts, findings }
+}
+
+/** A stored form inside a stored form is forged. Replicas would turn its comments into SQL that no check has seen. */
+const refuseMarks = (original: string): void => {
+  const hasMark =
+    original.includes('/*dbcluster') &&
+    tokenize(original).some(({ start, end }) => MARK.test(original.slice(start, end)))
+  if (!hasMark && originalDefinition(original) === original) return
+  throw new DbClusterError(
+    'SQL_FORBIDDEN',
+    'the definition has marks of the form in which dbcluster stores definitions',
+    {
+      hint: 'remove the comments that begin with "dbcluster"',
+    },
+  )
 }
 
 /** Gives definitions the form that rqliteds with this engine need. */

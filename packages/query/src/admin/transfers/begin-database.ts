@@ -21,6 +21,7 @@ import { checkMayCreate, checkQuota } from '../create-database.js'
 import { checkEmpty, runOwn, seedIfEmpty } from './empty-target.js'
 import type { Stage, TransferWork } from './transfer.js'
 import { STATUS_WAIT_MS } from './transfers.js'
+import { unpackUpload } from './unpack-upload.js'
 
 /** Writes the file that a database begins from to this path. @returns the details for the final status */
 export type FetchSeed = (
@@ -161,6 +162,7 @@ export const receiveUpload = async (
   return async (to, { directory, signal, report, receive }) => {
     report({ phase: 'receiving', bytes: null })
     const from = await receive(admission.importMaxBytes)
+    const mayBeBackup = await unpackUpload(from, admission.importMaxBytes, signal)
     const { size } = await stat(from)
     report({ phase: 'loading', bytes: size })
     await checkFreeSpace(directory, (COPIES_MAX - 1) * size)
@@ -172,6 +174,7 @@ export const receiveUpload = async (
         defaultTable: database,
         level: coordinator.level,
         engine: dialect.engine(),
+        mayBeBackup,
       },
       { signal, onProgress: (progress) => report({ ...progress, bytes: size }) },
     )

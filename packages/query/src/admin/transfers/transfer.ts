@@ -6,7 +6,6 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { DbClusterError, LIMITS, type TransferStatus, toDbClusterError, transferId } from '@dbcluster/protocol'
 import type { FilePart } from './part-file.js'
 import { Throttle } from './throttle.js'
-import { unpackUpload } from './unpack-upload.js'
 import { Upload } from './upload.js'
 
 /** The progress of a transfer. */
@@ -27,7 +26,7 @@ export interface TransferWork {
   readonly signal: AbortSignal
   /** Sets the progress that the caller sees. A function is called for each status request. */
   report(stage: Stage | (() => Stage)): void
-  /** Receives a file of at most `maxBytes` from the caller, and unpacks gzip. @returns its path, once it is complete */
+  /** Receives a file of at most `maxBytes` from the caller. @returns its path, once it is complete */
   receive(maxBytes: number): Promise<string>
 }
 
@@ -86,9 +85,7 @@ export class Transfer {
     const receive = async (maxBytes: number): Promise<string> => {
       const upload = new Upload(join(directory, 'upload'), maxBytes)
       expectFile(upload)
-      const path = await upload.complete(signal)
-      await unpackUpload(path, maxBytes, signal)
-      return path
+      return await upload.complete(signal)
     }
     const finish = async (): Promise<void> => {
       const outcome = await work({ directory, signal, report, receive })

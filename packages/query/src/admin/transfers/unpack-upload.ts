@@ -8,17 +8,20 @@ import { checkFreeSpace, checkImportSize } from '../../database/disk.js'
 
 /** How a file begins that is compressed with gzip (RFC 1952). */
 const GZIP = 0x1f8b
+/** How a backup begins: the fastest level, and neither a name nor a time. */
+const BACKUP_HEADER = '1f8b08000000000004'
 const CHUNK_BYTES = 1024 * 1024
 
 /**
  * Replaces a file that is compressed with gzip, such as a backup, by its content. Other files stay as they are.
  * @param maxBytes the limit of an import applies to the content
+ * @returns whether it was compressed as backups are
  * @throws DbClusterError `FILE_INVALID`, `REQUEST_TOO_LARGE`, `DISK_FULL`
  */
-export const unpackUpload = async (path: string, maxBytes: number, signal: AbortSignal): Promise<void> => {
+export const unpackUpload = async (path: string, maxBytes: number, signal: AbortSignal): Promise<boolean> => {
   const file = await open(path)
-  const { buffer } = await file.read(Buffer.alloc(2), 0, 2, 0).finally(() => file.close())
-  if (buffer.readUInt16BE() !== GZIP) return
+  const { buffer } = await file.read(Buffer.alloc(9), 0, 9, 0).finally(() => file.close())
+  if (buffer.readUInt16BE() !== GZIP) return false
   const bounded = async function* (chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     let bytes = 0
     for await (const chunk of chunks) {
@@ -41,4 +44,5 @@ export const unpackUpload = async (path: string, maxBytes: number, signal: Abort
     })
   }
   await rename(unpacked, path)
+  return buffer.toString('hex') === BACKUP_HEADER
 }
