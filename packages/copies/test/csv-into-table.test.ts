@@ -31,6 +31,10 @@ test.each<[string, string, Partial<CsvInit>, string]>([
   ['below a title', 'Name\n\nname;email\nAnn;ann@example.com\n', {}, 'the header is in line 3'],
   ['without a header', 'Ann,ann@example.com\n', {}, ''],
   ['whose header is skipped', 'Vorname,Post\nAnn,ann@example.com\n', { skip: 1 }, ''],
+  ['whose skipped rows have several lines', 'email,name\nx,"y\nz,w"\nann@example.com,Ann\n', { skip: 2 }, ''],
+  ['with the separator of the shell', 'name:email\nAnn:ann@example.com\n', { likelySeparator: ':' }, ''],
+  ['with another separator', 'name,email\nAnn,ann@example.com\n', { likelySeparator: '|' }, 'separated by ","'],
+  ['after a long separator', 'name,email\nAnn,ann@example.com\n', { likelySeparator: ' | ' }, ''],
   ['whose first rows are skipped', 'email,name\nx,y\nann@example.com,Ann\n', { skip: 2 }, ''],
 ])('a file %s finds its columns', (_, content, settings, note) => {
   expect(read(content, 'name, email', settings)).toEqual({
@@ -48,6 +52,32 @@ test.each([
   ['1,2,3\n', 'the file has 3 fields in a row, and t has 2 columns'],
 ])('%j is refused', (content, message) => expect(() => read(content, 'name, email')).toThrow(message))
 
+test('the values of the only column may have a separator', () => {
+  expect(read('tags\na;b\nc;d\n', 'tags')).toEqual({ rows: [{ tags: 'a;b' }, { tags: 'c;d' }], notes: '' })
+})
+
+test.each([
+  [
+    'a,b\n1,x\n2,y\n',
+    1,
+    [
+      [1n, 'x'],
+      [2n, 'y'],
+    ],
+  ],
+  ['a,b\nv,"w\nw"\nx,y\n', 2, [['x', 'y']]],
+  ['Sales,Shop\na,b\n1,x\n', 1, [[1n, 'x']]],
+  ['Sales,\na,b\nx,y\n', 1, [['x', 'y']]],
+])('a new table of the shell has the names of %j with --skip %i', (content, skip, rows) => {
+  const csv = readCsv(bench.file(content), { skip, mayResume: true, onNote: () => undefined })
+  expect(csv.columns.map(({ name }) => name)).toEqual(['a', 'b'])
+  expect([...csv.rows()].map(({ values }) => values)).toEqual(rows)
+})
+
+test('a number for a day is reported in a column of texts too', () => {
+  expect(read('joined\n45366\n', 'joined TEXT').notes).toContain('number for a day')
+})
+
 test('a first row that may be a header is reported', () => {
   expect(read('Ann,Bonn\n', 'name, city').notes).toContain('line 1 does not name the columns of t, so it is a row')
 })
@@ -59,6 +89,9 @@ test.each<[string, string, unknown]>([
   ['DATE', '15.03.2024', '15.03.2024'],
   ['REAL', '1234,50', 1234.5],
   ['DECIMAL(9,2)', '1 234,5', 1234.5],
+  ['REAL', '5.', 5],
+  ['INTEGER', 'true', 'true'],
+  ['NUMERIC', '2024-03-15', '2024-03-15'],
   ['TEXT', '1234,50', '1234,50'],
   ['TEXT', '007', '007'],
   ['', '007', '007'],
@@ -77,6 +110,10 @@ test.each([
   expect(() => read(`a;b\nx;5\ny;${field}\n`, `a TEXT, b ${type}`)).toThrow(
     `line 3: "${field}" in the column "b" ${cause}`,
   )
+})
+
+test.each(['$5', 'EUR 5,20', '(5)', '5 kg'])('a column for numbers refuses %j also as its only value', (field) => {
+  expect(() => read(`a;b\nx;${field}\n`, 'a TEXT, b REAL')).toThrow('is not a number')
 })
 
 test('another column settles the decimal mark, and a leading zero that is lost is reported', () => {

@@ -3,6 +3,7 @@ import type { ImportSettings } from '@dbcluster/protocol'
 import { afterAll, describe, expect, test } from '@jest/globals'
 import { parse } from 'csv-parse/sync'
 import fc from 'fast-check'
+import { readCsv } from '../src/csv/read-csv.js'
 import { recordsOf } from '../src/csv/records.js'
 import { Bench } from './support/in-process.js'
 
@@ -48,6 +49,7 @@ describe('the same table', () => {
     ['below comments', `# Exported: today, by me\n# Source: shop\n${CLEAN}`, 'the header is in line 3'],
     ['below names of groups', `Details,,Values\n${CLEAN}`, 'the header is in line 2'],
     ['above its sums', `${CLEAN}Total,,1234.75\n`, 'line 4 has the sums'],
+    ['from two files with byte order marks', `\ufeff${CLEAN.replace('\n2', `\n\ufeff${HEADER}\n2`)}`, 'line 3 repeats'],
     ['from two files', CLEAN.replace('\n2', `\n${HEADER}\n2`), 'line 3 repeats the header'],
   ])('%s', (_, content, note) => {
     const { rows, schema, notes } = load(content, {})
@@ -78,6 +80,7 @@ test.each([
   ['4111111111111111', 'would change'],
   ['123456789012345678901234', 'would change'],
   ['12E3', 'would change'],
+  ['3.', 'would change'],
   ['0.12345678901234567890', 'would change'],
   ['1,234', 'no certain decimal mark'],
   ['192.168.100.200', 'thousands'],
@@ -133,6 +136,13 @@ test.each<[string, string, unknown, string]>([
   ['years are names', 'land,2023,2024\nx,1,2\n', [['x', 1n, 2n]], ''],
   ['a column without a name gets one', ',a,a\n0,x,y\n', [[0n, 'x', 'y']], '"column_1"'],
   ['a separator in one value does not split a single column', 'a\nx;y\nz\n', [['x;y'], ['z']], ''],
+  ['nor does one in each value', 'tags\na;b\nc;d\n', [['a;b'], ['c;d']], '--skip 1 takes the first row for a title'],
+  ['a word above a clear header is a title', 'Sales\na;b\nx;1\n', [['x', 1n]], 'the header is in line 2'],
+  ['of two separators, the one between numbers wins', '1,a;b\n', [[1n, 'a;b']], 'so it is a row'],
+  ['ranges are names, if a word stands above numbers', 'id,0-17\n1,5\n', [[1n, 5n]], 'taken for the header'],
+  ['so are the numbers in the header of an export', '"1","2"\r\n3,4\r\n', [[3n, 4n]], 'taken for the header'],
+  ['"" is a value of a single column', 'a\nx\n""\n', [['x'], ['']], ''],
+  ['an empty line among its values is reported', 'a\nx\n\ny\n', [['x'], ['y']], 'line 3 is empty'],
   ['dates stay as they are', 'a;b\n1;15.03.2024\n', [[1n, '15.03.2024']], 'kept as text'],
   ['so do numbers for days', 'a,joined\n1,45366\n', [[1n, 45366n]], 'number for a day'],
   ['so do spaces', 'a,b\n 1 , x\n', [[1n, ' x']], 'outer spaces'],
@@ -172,6 +182,13 @@ test.each<[string, string | Uint8Array, string]>([
     Buffer.from('a,b\n1,\xcf\xf0\xe8\xe2\xe5\xf2', 'latin1'),
     'line 2: the text is neither UTF-8 nor',
   ],
+  [
+    'letters of Central Europe',
+    Buffer.from('a,b\n1,Wa\xb3\xeasa\n2,Bia\xb3a', 'latin1'),
+    'line 2: the text is neither',
+  ],
+  ['letters of a Mac', Buffer.from('a,b\n1,Gr\x9fn', 'latin1'), 'line 2: the text is neither'],
+  ['letters of DOS', Buffer.from('a,b\n1,K\x84se', 'latin1'), 'line 2: the text is neither'],
   ['two encodings', Buffer.from('a,b\n1,\xc3\xa9\n2,Zo\xeb\n', 'latin1'), 'line 3: "Zo\ufffd" is not UTF-8'],
   ['UTF-16 that was cut off', utf16('\ufeffa,b\n1,xy').subarray(0, -1), 'line 2: the text is not utf-16le'],
   ['only separators', ',,\n,,\n', 'the file has no row'],
@@ -195,12 +212,31 @@ test('a mistyped statement is not taken for CSV, nor a column named like one for
   expect(load('Create date;Begin\n1;"x\nCREATE TABLE t (a);"\n', {}).rows).toEqual([[1n, 'x\nCREATE TABLE t (a);']])
 })
 
+test.each([
+  ['name\nAnn\n', [['Ann']]],
+  ['Select one,b\n1,2\n', [[1n, 2n]]],
+  ['BEGIN; CREATE TABLE data (a, b); INSERT INTO data VALUES (1, 2); COMMIT;\n', [[1n, 2n]]],
+  ['create table[data](a,\nb); insert into data\nselect 1, 2', [[1n, 2n]]],
+])('the format of %j is found', (content, rows) => expect(load(content, {}).rows).toEqual(rows))
+
+test('a header of values is reported, if lines above it were skipped', () => {
+  expect(load('a,b\n1,2\n3,4\n', { skip: 1 }).notes).toContain('line 2 was taken for the header')
+})
+
+test('the first pass reports its progress', () => {
+  const shares: number[] = []
+  const path = bench.file(`a,b\n${`1,${'x'.repeat(1_021)}\n`.repeat(2_047)}`)
+  readCsv(path, { onNote: () => undefined, onProgress: (share) => shares.push(share) })
+  expect(shares).toEqual([expect.closeTo(0.5)])
+})
+
 describe.each([false, true])('an export (for spreadsheets: %s)', (spreadsheet) => {
   const dump = (path: string): string => readFileSync(bench.write(path, 'sql'), 'utf8').replace(/^CREATE.*$/m, '')
   test.each([
     `(1, '=1+1', -5.0, x'00ff'), (2, '007', NULL, NULL), (3, '', 1e20, x''), (4, NULL, 0.1 + 0.2, x'1234')`,
     `(9223372036854775807, ' 12 ', 9e999, x'ab'), (NULL, NULL, NULL, NULL), (-1, '''=x', 1, 'a' || char(0, 13, 10) || '"')`,
     `('1', '2', 3, NULL), ('NULL', '1,5', 4, NULL), ('Total', '"=', 7, NULL)`,
+    `('x', 1, 2, 3), ('y', 1, 2, 3), ('Total', 2, 4, 6)`,
   ])('of %s comes back equal', (rows) => {
     const from = bench.database(`CREATE TABLE data (a, "=b", c, d); INSERT INTO data VALUES ${rows}`)
     const { path } = bench.load(bench.write(from, 'csv', 'data', spreadsheet))

@@ -1,3 +1,4 @@
+import type { Screen } from '../shell/results.js'
 import { formatBytes } from './units.js'
 
 /** How far work is that takes a while. */
@@ -10,12 +11,12 @@ export interface ShownStatus {
 
 /** One line of a terminal that says how far something is. Shows nothing where there is no terminal. */
 export class ProgressLine {
-  readonly #stream: NodeJS.WriteStream
+  readonly #stream: Screen
   #shown = ''
   #phase = ''
   #phaseSinceMs = 0
 
-  constructor(stream: NodeJS.WriteStream) {
+  constructor(stream: Screen) {
     this.#stream = stream
   }
 

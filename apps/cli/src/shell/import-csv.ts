@@ -1,7 +1,9 @@
+import { statSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { createTableFor, readCsv } from '@dbcluster/copies/files'
 import { DbClusterError, type ImportSettings } from '@dbcluster/protocol'
 import { inFile, printNotes } from '../commands/import-report.js'
+import { ProgressLine } from '../commands/progress-line.js'
 import { formatCount } from '../commands/units.js'
 import { addRows } from './add-rows.js'
 import type { CommandContext } from './dot-command.js'
@@ -23,24 +25,34 @@ export const importCsv = async ({ shell, signal }: CommandContext, args: readonl
     })
   }
   const into = await findImportTarget(database, table)
-  const separator = settings.separator ?? shell.results.settings.separator
+  const likelySeparator = shell.results.settings.separator
   const notes: string[] = []
-  let isShowing = false
-  const onProgress = (rows: number): void => {
-    isShowing = screen.isTTY === true
-    if (isShowing) screen.write(`\r${formatCount(rows, 'row')} sent`)
-  }
+  const onNote = (note: string): void => void notes.push(note)
+  const progress = new ProgressLine(screen)
   try {
-    const rows = await withPlainFile(file, (path) => {
-      const csv = readCsv(path, { ...settings, separator, into, onNote: (note) => notes.push(note) })
+    const rows = await withPlainFile(file, async (path) => {
+      // Many programs write no header for a query without rows.
+      if (statSync(path).size === 0) {
+        onNote('the file is empty')
+        return 0
+      }
+      const onChecked = (share: number): void => progress.show(`${file}: checking, ${Math.floor(100 * share)} %`)
+      const csv = readCsv(path, { ...settings, likelySeparator, into, mayResume: true, onNote, onProgress: onChecked })
       const create = into === undefined ? createTableFor(table, csv) : undefined
-      return addRows(csv, { database, table, create, target: into, signal, onProgress })
+      const all = formatCount(csv.rowCount, 'row')
+      const onProgress = (sent: number): void =>
+        progress.show(
+          sent < csv.rowCount
+            ? `${file}: sending ${all}, ${Math.floor((100 * sent) / csv.rowCount)} %`
+            : `${file}: adding ${all} to ${table}`,
+        )
+      return await addRows(csv, { database, table, create, target: into, signal, onProgress })
     })
     if (shell.interactive) notes.push(`${formatCount(rows, 'row')} added to ${table}`)
   } catch (thrown) {
     throw inFile(file, thrown)
   } finally {
-    if (isShowing) screen.write('\n')
+    progress.clear()
     printNotes(screen, file, notes)
   }
 }

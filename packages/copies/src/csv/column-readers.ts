@@ -54,6 +54,8 @@ export const readerOfNew = (column: SurveyedColumn, file: FileTraits): ColumnRea
 
 const INTEGER_TYPE = /^(?:UNSIGNED )?(?:BIG ?|SMALL|TINY|MEDIUM)?INT(?:EGER|\d+)?\b|^NUM|^DEC|MONEY/i
 const REAL_TYPE = /REAL|FLOA|DOUB/i
+/** A number with a currency, a unit or other signs around it: `$5`, `EUR 5,20`, `(5)`, `5 kg`. */
+const DISGUISED_NUMBER = /^\P{Nd}{0,4}\p{Nd}[\p{Nd}.,．'’\s]*\P{Nd}{0,8}$/u
 
 /** Reads values for a column that exists. @throws DbClusterError `FILE_INVALID` for a value that it would change or misread */
 export const readerOfExisting = (column: SurveyedColumn, target: TableColumn, file: FileTraits): ColumnReader => {
@@ -73,7 +75,9 @@ export const readerOfExisting = (column: SurveyedColumn, target: TableColumn, fi
   if (rounded !== undefined) throw refuse(rounded, `has more digits than ${type} keeps`, 'declare the column as TEXT')
   const isStrict = INTEGER_TYPE.test(type) || REAL_TYPE.test(type)
   if (isStrict && text !== undefined) {
-    if (!file.quotesTexts || survey.forms.has('hex'))
+    // SQLite lets such a column hold dates or words. Among numbers, a text is a mistake.
+    const holdsTexts = survey.numbers === 0 && !DISGUISED_NUMBER.test(text.text)
+    if (file.quotesTexts ? survey.forms.has('hex') : !holdsTexts)
       throw refuse(text, 'is not a number', 'correct or empty the field, or declare the column as TEXT')
     file.onNote(`${about(column, text)} is not a number, and was stored as text`)
   }
@@ -112,10 +116,16 @@ const undecided = ({ readings, first }: ColumnSurvey, { decimal }: FileTraits): 
 const DATE_NAME = /dat[eu]|day|time|since|until|(?:ed|[_ ]at|[_ ]on)\b/i
 
 /** A spreadsheet writes a date without a format as the days since 1899. These are the years from 1927 to 2064. */
-const areDayNumbers = ({ numbers, readings, first }: ColumnSurvey, mark: DecimalMark): boolean =>
-  [readings[mark].sum / numbers, Number.parseInt(first.value?.text ?? '', 10)].every(
-    (days) => days >= 10_000 && days < 60_000,
-  )
+const noteDayNumbers = (column: SurveyedColumn, type: string, onNote: OnNote): void => {
+  const { numbers, texts, readings, first } = column.survey
+  if (first.value === undefined || texts > 0 || !DATE_NAME.test(`${column.name} ${type}`)) return
+  const means = MARKS.filter((mark) => readings[mark].misfit === undefined).map((mark) => readings[mark].sum / numbers)
+  const isDay = (days: number): boolean => days >= 10_000 && days < 60_000
+  if (means.some(isDay) && isDay(Number.parseInt(first.value.text, 10)))
+    onNote(
+      `${about(column, first.value)} may be a spreadsheet's number for a day; date('1899-12-30', n || ' days') converts it`,
+    )
+}
 
 const numberReader = (
   column: SurveyedColumn,
@@ -126,10 +136,7 @@ const numberReader = (
   const guess = readings[mark].grouped ?? (mark === ',' ? readings[mark].fraction : undefined)
   if (guess !== undefined && decimal === undefined)
     onNote(`${about(column, guess)} was read as ${Number(readNumber(guess.text, mark)?.plain)} (--decimal)`)
-  if (first.value !== undefined && DATE_NAME.test(`${column.name} ${type}`) && areDayNumbers(column.survey, mark))
-    onNote(
-      `${about(column, first.value)} may be a spreadsheet's number for a day; date('1899-12-30', n || ' days') converts it`,
-    )
+  noteDayNumbers(column, type, onNote)
   if (first.missing !== undefined) onNote(`${about(column, first.missing)} was read as NULL`)
   return {
     type,
@@ -159,6 +166,7 @@ const textReader = (column: SurveyedColumn, { hasNulls, onNote }: FileTraits, ty
   const { value, invisible } = column.survey.first
   const [, advice] = LOOKALIKES.find(([pattern]) => pattern.test(value?.text ?? '')) ?? []
   if (value !== undefined && advice !== undefined) onNote(`${about(column, value)} was kept as text; ${advice}`)
+  noteDayNumbers(column, type, onNote)
   if (invisible !== undefined)
     onNote(`${about(column, invisible)} was kept with its outer spaces, no-break spaces or separate accents`)
   return {

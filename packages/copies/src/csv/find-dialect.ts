@@ -1,28 +1,55 @@
 import { DbClusterError, type ImportSettings, isDbClusterError } from '@dbcluster/protocol'
 import { type OnNote, shown } from '../text/line-error.js'
 import { headOf, type TextSource } from '../text/text-file.js'
+import { namesColumns, type TargetTable } from './find-header.js'
 import { type CsvRecord, type Dialect, isBlank, recordsOf } from './records.js'
+import { isClearHeader, isValue, usualWidth } from './row-shapes.js'
+
+/** How a CSV file is read. */
+export interface CsvInit extends Omit<ImportSettings, 'format' | 'table'> {
+  /** The table that gets the rows. Without it, the file decides the columns and their types. */
+  readonly into?: TargetTable | undefined
+  /** A separator that was not set for this file alone. It holds unless another one fits better. */
+  readonly likelySeparator?: string | undefined
+  /** Whether `skip` may also count the header and rows below it. @default true with `into` */
+  readonly mayResume?: boolean | undefined
+  readonly onNote: OnNote
+  /** Gets the share of the file that the first pass has read, now and then. */
+  readonly onProgress?: ((share: number) => void) | undefined
+}
 
 /** Guesses look at the first rows: at most so many, with so many characters. */
 const SAMPLE_ROWS = 100
 const SAMPLE_CHARS = 1024 * 1024
 
-/** If two fit equally well, the earlier one wins: values have commas more often than the others. */
+/** Of two that divide as many rows, the one that leaves more numbers wins, and then the earlier one: texts often have commas. */
 const SEPARATORS = ['\t', ';', '|', ',']
 
 /** Excel takes the separator from such a first line. */
 const SEPARATOR_LINE = /^"?sep=([^\r\n])"?[,;\t]*[\r\n]/i
 
 /** Finds the separator of a file, unless the user or the file names it. @throws DbClusterError `INVALID_VALUE` */
-export const findDialect = (source: TextSource, settings: ImportSettings, onNote: OnNote): Dialect => {
+export const findDialect = (source: TextSource, init: CsvInit): Dialect => {
   const [, declared] = SEPARATOR_LINE.exec(headOf(source).toString()) ?? []
-  const skip = Math.max(settings.skip ?? 0, declared === undefined ? 0 : 1)
-  const given = settings.separator ?? declared
+  const skip = Math.max(init.skip ?? 0, declared === undefined ? 0 : 1)
+  const given = init.separator ?? declared
   if (given !== undefined) return { separator: checkSeparator(given), skip }
-  const scores = SEPARATORS.map((separator) => scoreOf(sampleOf(source, { separator, skip })))
-  const best = Math.max(...scores)
-  const separator = best === 0 ? ',' : (SEPARATORS[scores.indexOf(best)] ?? ',')
-  if (separator !== ',') onNote(`the fields are separated by ${shown(separator)} (--separator)`)
+  const likely = separatorOf(init.likelySeparator ?? '')
+  const fits = [...new Set([likely ?? [], SEPARATORS].flat())].map((separator) => {
+    const sample = sampleOf(source, { separator, skip })
+    const values = sample.flatMap(({ fields }) => fields).filter((field) => field[0] !== ' ' && isValue(field)).length
+    const isLikely = Number(separator === likely)
+    return { separator, sample, isLikely, values, rows: evenRows(sample, init.into) }
+  })
+  const [best] = fits.toSorted((a, b) => b.rows - a.rows || b.isLikely - a.isLikely || b.values - a.values)
+  const usual = likely ?? ','
+  const separator = best === undefined || best.rows === 0 ? usual : best.separator
+  if (separator !== usual) init.onNote(`the fields are separated by ${shown(separator)} (--separator)`)
+  const doubt = fits.find((fit) => fit.separator !== usual && fit.sample.slice(1).every(isDivided) && fit.sample[2])
+  if (best?.rows === 0 && doubt !== undefined && init.into === undefined)
+    init.onNote(
+      `each row but the first has ${shown(doubt.separator)}, which was kept in the values; --skip ${doubt.sample[0]?.line} takes the first row for a title`,
+    )
   return { separator, skip }
 }
 
@@ -42,26 +69,32 @@ export const sampleOf = (source: TextSource, dialect: Dialect): readonly CsvReco
   return sample
 }
 
-/** The number of fields that most of these rows have; of two such numbers, the larger. */
-export const usualWidth = (records: readonly CsvRecord[]): number => {
-  const widths = records.map(({ fields }) => fields.length)
-  const count = (width: number): number => widths.filter((other) => other === width).length
-  return [...new Set(widths)].sort((one, other) => count(other) - count(one) || other - one)[0] ?? 0
-}
+const isDivided = ({ fields }: CsvRecord): boolean => fields.length > 1
 
 /** How many rows a separator divides into the same number of fields. */
-const scoreOf = (sample: readonly CsvRecord[]): number => {
-  const divided = sample.filter(({ fields }) => fields.length > 1)
-  // A file with one column may have the character in some of its values.
-  const rest = sample.slice(sample.indexOf(divided[0] as CsvRecord))
-  if (divided[0] !== sample[0] && (divided.length < 2 || divided.length <= rest.length / 2)) return 0
+const evenRows = (sample: readonly CsvRecord[], into: TargetTable | undefined): number => {
+  const divided = sample.filter(isDivided)
+  const [[first], [header, ...below]] = [sample, divided]
+  if (first === undefined || header === undefined) return 0
+  if (header !== first) {
+    // A file with one column may have the character in its values.
+    if (divided.length < 2 || divided.length <= (sample.length - sample.indexOf(header)) / 2) return 0
+    const isName =
+      into === undefined
+        ? /^[\p{L}_]+$/u.test(first.fields[0] ?? '') && sample[1]?.line === first.line + 1
+        : into.columns.length === 1 || namesColumns(first, into)
+    if (isName && !(into === undefined ? isClearHeader(header, below) : namesColumns(header, into))) return 0
+  }
   const width = usualWidth(divided)
   return divided.filter(({ fields }) => fields.length === width).length
 }
 
+const separatorOf = (given: string): string | undefined =>
+  /^(?:\\t|tab)$/i.test(given) ? '\t' : /^[^"\r\n]$/.exec(given)?.[0]
+
 const checkSeparator = (given: string): string => {
-  const separator = /^(?:\\t|tab)$/i.test(given) ? '\t' : given
-  if (/^[^"\r\n]$/.test(separator)) return separator
+  const separator = separatorOf(given)
+  if (separator !== undefined) return separator
   throw new DbClusterError('INVALID_VALUE', `${shown(given)} cannot separate the fields of a CSV file`, {
     hint: 'name one character, such as ";" or "|", or the word tab',
   })

@@ -1,7 +1,15 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import { lineError, type OnNote, shown } from '../text/line-error.js'
-import { usualWidth } from './find-dialect.js'
 import type { CsvRecord } from './records.js'
+import {
+  isClearHeader,
+  isExportHeader,
+  looksLikeNames,
+  standsAboveValues,
+  usualWidth,
+  VALUE_SIGN,
+  valuesOf,
+} from './row-shapes.js'
 
 /** Rows that may stand above the names of the columns. */
 const TITLE_ROWS_MAX = 30
@@ -46,7 +54,15 @@ export const findHeader = ({ sample, isPlaced, onNote }: HeaderSearch): Header =
   const [first] = sample
   const record = isPlaced ? first : belowTitles(sample)
   if (record !== first) noteTitles(first, record, onNote)
-  if (isPlaced || looksLikeNames(record)) return { record, names: record.fields.map((name) => name.trim()) }
+  const header = { record, names: record.fields.map((name) => name.trim()) }
+  if (isPlaced || looksLikeNames(record)) return header
+  // Columns may have numbers or dates for names. An export has no quotes around its numbers.
+  const below = sample.slice(1)
+  const hasBareValue = ({ fields, quoted }: CsvRecord): boolean => fields.some((one, at) => one !== '' && !quoted[at])
+  if (standsAboveValues(first, below) || (isExportHeader(first) && below.some(hasBareValue))) {
+    onNote(`line ${first.line} was taken for the header, although it has values`)
+    return header
+  }
   onNote(
     `line ${first.line} has values and no names, so it is a row (--skip ${first.line - 1} takes it for the header)`,
   )
@@ -60,7 +76,7 @@ const belowTitles = (sample: HeaderSearch['sample']): CsvRecord => {
   const fullAt = top.findIndex((record) => isFull(record, width))
   if (fullAt === 0) return first
   const full = top[fullAt]
-  if (full !== undefined && looksLikeNames(full) && standsAboveValues(full, sample.slice(fullAt + 1))) return full
+  if (full !== undefined && isClearHeader(full, sample.slice(fullAt + 1))) return full
   const wide = top.find((record) => isFull(record, width) || !isTitle(record, width))
   if (wide === first || (wide !== undefined && wide !== sample.at(-1) && looksLikeNames(wide))) return wide
   throw lineError(
@@ -162,8 +178,6 @@ const resemblesColumns = (record: CsvRecord, table: TargetTable): boolean => {
   return values.some((value) => columnOf(value, table) !== undefined) || near.length * 2 >= values.length
 }
 
-const valuesOf = ({ fields }: CsvRecord): readonly string[] => fields.filter((field) => field.trim() !== '')
-
 const listOf = (texts: readonly string[]): string =>
   `${texts.slice(0, 20).map(shown).join(', ')}${texts.length > 20 ? ', …' : ''}`
 
@@ -179,23 +193,6 @@ const isFull = (record: CsvRecord, width: number): boolean =>
 
 const isTitle = (record: CsvRecord, width: number): boolean =>
   valuesOf(record).length * 2 <= width || (record.fields.length < width && /^\s*#/.test(record.fields[0] ?? ''))
-
-/** Numbers, dates and mail addresses have these characters, and most names do not. */
-const VALUE_SIGN = /[\d@]/
-const VALUE = /^[-+]?[\d.,:/ -]*\d$|^\S+@\S+\.\w+$/
-/** Tables often have a column for each year or month. */
-const PERIOD = /^(?:19|20)\d\d(?:-\d\d)?$/
-
-const looksLikeNames = ({ fields }: CsvRecord): boolean =>
-  !fields.some((field, at) => VALUE.test(field.trim()) && !(at > 0 && PERIOD.test(field.trim())))
-
-const standsAboveValues = ({ fields }: CsvRecord, below: readonly CsvRecord[]): boolean =>
-  fields.some((field, at) => {
-    const values = below.map((record) => record.fields[at]?.trim() ?? '').filter((value) => value !== '')
-    return (
-      /\p{L}/u.test(field) && !VALUE_SIGN.test(field) && values.length > 0 && values.every((value) => VALUE.test(value))
-    )
-  })
 
 const noteTitles = (first: CsvRecord, { line }: CsvRecord, onNote: OnNote): void =>
   onNote(

@@ -15,7 +15,7 @@ export interface WrittenNumber {
 
 const pattern = (mark: string, other: string): RegExp =>
   new RegExp(
-    `^([-+−]?)(\\d*|[1-9]\\d{0,2}([${other}'’ \\u00a0\\u202f])\\d{3}(?:\\3\\d{3})*)(?:[${mark}](\\d+))?([eE][-+]?\\d+)?$`,
+    `^([-+−]?)(\\d*|[1-9]\\d{0,2}([${other}'’ \\u00a0\\u202f])\\d{3}(?:\\3\\d{3})*)(?:[${mark}](\\d${mark === '.' ? '*' : '+'}))?([eE][-+]?\\d+)?$`,
   )
 const PATTERNS: Readonly<Record<DecimalMark, RegExp>> = { '.': pattern('.', ','), ',': pattern(',', '.') }
 
@@ -27,7 +27,7 @@ export const readNumber = (text: string, mark: DecimalMark): WrittenNumber | und
   const found = text.length > NUMBER_MAX_CHARS ? null : PATTERNS[mark].exec(text)
   if (found === null) return undefined
   const [, sign, whole = '', group, fraction, exponent = ''] = found
-  if (whole === '' && fraction === undefined) return undefined
+  if (whole === '' && !fraction) return undefined
   const digits = group === undefined ? whole : whole.replaceAll(group, '')
   return {
     plain: `${sign === '' || sign === '+' ? '' : '-'}${digits}${fraction === undefined ? '' : `.${fraction}`}${exponent}`,
@@ -46,9 +46,9 @@ export const numberValue = ({ plain, isWhole }: WrittenNumber): bigint | number 
 
 /**
  * Whether digits are rather a code than a number: a postal code with a leading zero, a telephone number, an id with more digits
- * than spreadsheets and JavaScript keep, or `12E3`.
+ * than spreadsheets and JavaScript keep, `12E3`, or the rank `3.`.
  */
 export const isCode = (text: string, { plain, isWhole }: WrittenNumber): boolean =>
-  /^-?0\d|^\+[\d ]+$|^\d+e\d+$/i.test(text) ||
+  /^-?0\d|^\+[\d ]+$|^\d+e\d+$|\.$/i.test(text) ||
   plain.replace(/e.*|^[-0.]+|\./gi, '').length > (isWhole ? 15 : 17) ||
   !Number.isFinite(Number(plain))

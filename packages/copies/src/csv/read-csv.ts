@@ -1,25 +1,21 @@
-import { DbClusterError, type ImportSettings, needsApostrophe, type SqlValue } from '@dbcluster/protocol'
+import { statSync } from 'node:fs'
+import { needsApostrophe, type SqlValue } from '@dbcluster/protocol'
 import { quoteIdentifier } from '@dbcluster/sql'
 import { findEncoding } from '../text/find-encoding.js'
 import { refuseForeignFile } from '../text/foreign-file.js'
-import { lineError, type OnNote, shown } from '../text/line-error.js'
-import type { TextSource } from '../text/text-file.js'
+import { lineError, shown } from '../text/line-error.js'
 import { type FileTraits, readerOfExisting, readerOfNew } from './column-readers.js'
-import { findDialect, sampleOf } from './find-dialect.js'
-import { findHeader, type Header, headerOf, matchHeader, namesColumns, type TargetTable } from './find-header.js'
+import type { CsvInit } from './find-dialect.js'
+import type { Header } from './find-header.js'
+import { locateRows } from './locate-rows.js'
 import { type DecimalMark, MARKS } from './numbers.js'
-import { type CsvRecord, type Dialect, isBlank, recordsOf } from './records.js'
-import { refuseUnitsRow, repeatsHeader, type Survey, surveyRows } from './survey-rows.js'
+import { type CsvRecord, type Dialect, recordsOf } from './records.js'
+import { isEmptyRow, refuseUnitsRow, repeatsHeader, type Survey, surveyRows } from './survey-rows.js'
 
 /** SQLite's limit (https://sqlite.org/limits.html#max_column). */
 const COLUMNS_MAX = 2_000
-
-/** How a CSV file is read. */
-export interface CsvInit extends Omit<ImportSettings, 'format' | 'table'> {
-  /** The table that gets the rows. Without it, the file decides the columns and their types. */
-  readonly into?: TargetTable | undefined
-  readonly onNote: OnNote
-}
+/** Characters between two reports of progress. */
+const REPORT_CHARS = 1024 * 1024
 
 /** One row for the table. An INTEGER is a bigint, and a REAL is a number. */
 export interface CsvRow {
@@ -44,10 +40,9 @@ export const readCsv = (path: string, init: CsvInit): CsvTable => {
   const { into, onNote } = init
   refuseForeignFile(path)
   const source = findEncoding(path, { encoding: init.encoding, keepsBytes: false, onNote })
-  const dialect = findDialect(source, init, onNote)
-  const header = locateHeader(source, dialect, init)
+  const { dialect, header } = locateRows(source, init)
   const records = (): Iterable<CsvRecord> => rowsBelow(recordsOf(source, dialect), header)
-  const survey = surveyRows(records(), header, onNote)
+  const survey = surveyRows(withProgress(records(), statSync(path).size, init), header, onNote)
   const { isExport, ...file } = traitsOf(survey, { header, dialect, init })
   if (into === undefined && !file.quotesTexts) refuseUnitsRow(survey, header)
   const unguard = isExport && source.start === 3 ? withoutApostrophe : (field: string) => field
@@ -60,13 +55,15 @@ export const readCsv = (path: string, init: CsvInit): CsvTable => {
   // An export writes a row of NULLs as a spreadsheet writes an empty row.
   const keepsEmptyRows = isExport && header.record?.endsWithCrlf === true && survey.emptyRowLine !== undefined
   if (keepsEmptyRows) onNote(`line ${survey.emptyRowLine} has no values; such lines are rows, as in an export`)
+  else if (header.names.length === 1 && survey.hasGap)
+    onNote(`line ${survey.emptyRowLine} is empty; such lines were left out, and "" would be an empty value`)
   return {
     columns: columns.map(({ name, type, hasEmpty }) => ({ name, type, hasEmpty })),
     rowCount: survey.rows,
     *rows() {
       for (const record of records()) {
         const { line, fields, quoted } = record
-        const isKept = isBlank(record)
+        const isKept = isEmptyRow(record, header)
           ? keepsEmptyRows && fields.length === header.names.length
           : line !== survey.totalsLine && !repeatsHeader(record, header)
         if (isKept)
@@ -80,27 +77,17 @@ export const readCsv = (path: string, init: CsvInit): CsvTable => {
 export const createTableFor = (table: string, { columns }: CsvTable): string =>
   `CREATE TABLE ${quoteIdentifier(table)}(${columns.map(({ name, type }) => `${quoteIdentifier(name)} ${type}`.trim()).join(', ')})`
 
-const locateHeader = (source: TextSource, dialect: Dialect, { into, skip, onNote }: CsvInit): Header => {
-  const [first, ...others] = sampleOf(source, dialect)
-  // A user may skip rows that the table has already. The names at the top of the file still hold then.
-  const [top] = into !== undefined && dialect.skip > 0 ? sampleOf(source, { ...dialect, skip: 0 }) : []
-  const isTitle = first !== undefined && into !== undefined && namesColumns(first, into)
-  if (top !== undefined && into !== undefined && !isTitle && namesColumns(top, into) && !hasGaps(top, first))
-    return headerOf(top, into, onNote)
-  if (first === undefined) {
-    // The sample ends silently at a line that is not CSV. This throws its error.
-    for (const record of recordsOf(source, dialect)) if (!isBlank(record)) break
-    throw new DbClusterError('FILE_INVALID', `the file has no row${skip ? ` below line ${skip}` : ''}`, {
-      hint: skip ? 'skip fewer lines' : 'make the file anew',
-    })
+/** It takes a character for a byte, which is near enough for display. */
+function* withProgress(records: Iterable<CsvRecord>, bytes: number, { onProgress }: CsvInit): Generator<CsvRecord> {
+  let [chars, reported] = [0, 0]
+  for (const record of records) {
+    yield record
+    for (const { length } of record.fields) chars += length + 1
+    if (chars - reported < REPORT_CHARS) continue
+    reported = chars
+    onProgress?.(Math.min(1, chars / bytes))
   }
-  const search = { sample: [first, ...others], isPlaced: skip !== undefined, onNote } as const
-  return into === undefined ? findHeader(search) : matchHeader(search, into)
 }
-
-/** Whether a row has values for which the names have no column. */
-const hasGaps = (names: CsvRecord, row: CsvRecord | undefined): boolean =>
-  row?.fields.some((field, at) => field !== '' && !names.fields[at]) === true
 
 /** The rows below the header. If the header has a space after each separator, that space belongs to no value. */
 function* rowsBelow(records: Iterable<CsvRecord>, { record: header }: Header): Generator<CsvRecord, void, undefined> {

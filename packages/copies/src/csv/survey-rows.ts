@@ -3,6 +3,7 @@ import { ColumnSurvey } from './column-survey.js'
 import type { Header } from './find-header.js'
 import { MARKS, readNumber } from './numbers.js'
 import { type CsvRecord, isBlank } from './records.js'
+import { isExportHeader } from './row-shapes.js'
 
 /** What a first pass over the rows has found. */
 export interface Survey {
@@ -14,13 +15,21 @@ export interface Survey {
   readonly totalsLine: number | undefined
   /** The first line that has as many fields as the header, all of them empty. */
   readonly emptyRowLine: number | undefined
+  /** Whether a row with a value follows that line. */
+  readonly hasGap: boolean
 }
 
 const TOTALS = /^(?:(?:grand |sub)?totals?|totale|totaal|sum(?:me|a)?|somme|gesamt\w*|итого|合计|合計)\s*:?$/i
 
-/** Whether a row repeats the header, as in files that were joined. */
+/** Whether a row has no value. In a file with one column, `""` is one. */
+export const isEmptyRow = (record: CsvRecord, { names }: Header): boolean =>
+  isBlank(record) && !(names.length === 1 && record.fields.length === 1 && record.quoted[0] === true)
+
+/** Whether a row repeats the header, as in files that were joined. Each of them may have had a byte order mark. */
 export const repeatsHeader = ({ fields }: CsvRecord, { record }: Header): boolean =>
-  record !== undefined && fields.length > 1 && fields.every((field, at) => field === record.fields[at])
+  record !== undefined &&
+  fields.length > 1 &&
+  fields.every((field, at) => field.replace(/^\ufeff"(.*)"$/, '$1').trim() === record.fields[at]?.trim())
 
 /** Checks the number of fields in each row, and finds out what the columns hold. @throws DbClusterError `FILE_INVALID` */
 export const surveyRows = (records: Iterable<CsvRecord>, header: Header, onNote: OnNote): Survey => {
@@ -33,7 +42,7 @@ export const surveyRows = (records: Iterable<CsvRecord>, header: Header, onNote:
     for (const [at, column] of columns.entries()) column.add(fields[at] ?? '', quoted[at] === true, line)
   }
   for (const record of records) {
-    if (isBlank(record)) {
+    if (isEmptyRow(record, header)) {
       if (record.fields.length === columns.length) emptyRowLine ??= record.line
     } else if (repeatsHeader(record, header)) repeatedLine ??= record.line
     else {
@@ -43,13 +52,15 @@ export const surveyRows = (records: Iterable<CsvRecord>, header: Header, onNote:
       last = record
     }
   }
-  const totalsLine = last !== undefined && hasTotals(last, columns) ? last.line : undefined
+  // All rows of an export are rows of its table.
+  const isExported = isExportHeader(header.record) && last?.fields.some((one, at) => one !== '' && !last.quoted[at])
+  const totalsLine = last !== undefined && !isExported && hasTotals(last, columns) ? last.line : undefined
   if (last !== undefined && totalsLine === undefined) add(last)
   if (totalsLine !== undefined) onNote(`line ${totalsLine} has the sums of the rows above it, and was left out`)
   if (repeatedLine !== undefined) onNote(`line ${repeatedLine} repeats the header; such lines were left out`)
   if (firstRow !== undefined && firstRow.fields.length > columns.length)
     onNote(`each row ends with an empty field that has no column, which was left out`)
-  return { columns, rows, firstRow, totalsLine, emptyRowLine }
+  return { columns, rows, firstRow, totalsLine, emptyRowLine, hasGap: (emptyRowLine ?? Infinity) < (last?.line ?? 0) }
 }
 
 /** Fields beyond the header must be empty, and be in every row. In a single row they mean that a value was split. */

@@ -14,7 +14,9 @@ export const loadCsv = (
   { table = 'data', ...settings }: ImportSettings,
   { result, onProgress, onNote }: JobContext & { readonly onNote: OnNote },
 ): void => {
-  const csv = readCsv(from, { ...settings, onNote })
+  // Each of the two passes is half of the work.
+  const report = (passes: number): void => onProgress({ phase: 'loading', progress: Math.min(1, passes / 2) })
+  const csv = readCsv(from, { ...settings, onNote, onProgress: report })
   const database = openDatabase(result)
   database.exec(`BEGIN; ${planStatement(createTableFor(table, csv)).sql}`)
   const insertOf = (values: readonly string[]) =>
@@ -22,7 +24,7 @@ export const loadCsv = (
   const insert = insertOf(csv.columns.map(() => '?'))
   let count = 0
   for (const { values } of csv.rows()) {
-    if (count++ % REPORT_ROWS === 0) onProgress({ phase: 'loading', progress: Math.min(1, count / (csv.rowCount + 1)) })
+    if (count++ % REPORT_ROWS === 0) report(1 + count / (csv.rowCount + 1))
     if (!values.some(hasNul)) insert.run(...values)
     else {
       const bound = values.map((value) => (hasNul(value) ? Buffer.from(value) : value))

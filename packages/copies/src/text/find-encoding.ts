@@ -14,7 +14,8 @@ export interface EncodingInit {
 
 /** What Excel and other programs for Windows write in Western Europe and America. */
 const WINDOWS = 'windows-1252'
-const NAME_IT = 'save the file as UTF-8, or name its encoding, such as windows-1251, shift_jis or gbk (--encoding)'
+const NAME_IT =
+  'save the file as UTF-8, or name its encoding, such as windows-1250, windows-1251, macintosh, shift_jis or gbk (--encoding)'
 
 /** Finds out how a text file is encoded. @throws DbClusterError `FILE_INVALID` where a guess would be wrong; `INVALID_VALUE` */
 export const findEncoding = (path: string, init: EncodingInit): TextSource => {
@@ -83,6 +84,10 @@ interface ByteCounts {
 /** Western words have few letters with accents in a row, and windows-1252 leaves five bytes unused. */
 const NOT_WESTERN = /[\x80-\xff]{4}|[\x81\x8d\x8f\x90\x9d]/
 
+/** Signs of windows-1252 that no word has between its letters. They are letters in DOS, on a Mac, or in Central Europe. */
+const SIGN_IN_WORD =
+  /^[A-Za-z][\x82-\x84\x86-\x89\x8b\x98\x9b\xa1-\xa6\xaf\xb1\xb3\xb6\xb9\xbe\xbf][a-z]|^[a-z][\x8a\x8c\x8e\x94\x9f][a-z]/
+
 const countBytes = (source: TextSource): ByteCounts => {
   const counts: ByteCounts = { valid: 0, invalid: 0, notWestern: 0 }
   let rest: Buffer = Buffer.alloc(0)
@@ -110,7 +115,7 @@ const countRuns = (bytes: Buffer, before: number, counts: ByteCounts): void => {
       continue
     }
     counts.invalid += run.length
-    if (NOT_WESTERN.test(run)) counts.notWestern += run.length
+    if (NOT_WESTERN.test(run) || SIGN_IN_WORD.test(text.slice(index - 1, index + 2))) counts.notWestern += run.length
     if (counts.first !== undefined) continue
     const start = index - (/\w*$/.exec(text.slice(Math.max(0, index - 20), index))?.[0].length ?? 0)
     const word = /^[\w \x80-\xff]*/.exec(text.slice(start, index + 40))?.[0] ?? run
