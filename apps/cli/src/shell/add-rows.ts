@@ -1,16 +1,15 @@
 import { randomBytes } from 'node:crypto'
-import type { Database, SqlValue, StatementInput } from '@dbcluster/client'
+import type { Database, StatementInput } from '@dbcluster/client'
 import type { CsvRow, CsvTable } from '@dbcluster/copies/files'
 import { DbClusterError, toDbClusterError } from '@dbcluster/protocol'
 import { quoteIdentifier } from '@dbcluster/sql'
 import type { ImportTarget } from './import-target.js'
+import { rowStatements } from './row-statements.js'
 
-/** Values of one INSERT. SQLite allows 32,766, but needs quadratic time for numbered parameters. */
-const VALUES_MAX = 2_000
 /** Characters of the values of one request. As JSON they may take several times as many bytes. */
 const REQUEST_CHARS = 1_000_000
-/** Rows that one statement moves from the staging table. */
-const MOVED_ROWS = 5_000
+/** Rows that one statement adds. */
+const STATEMENT_ROWS = 5_000
 /** The last transaction must end within 60 s, and has at most 10,000 statements. */
 const ROWS_MAX = 10_000_000
 
@@ -46,12 +45,14 @@ export const addRows = async (csv: CsvTable, init: AddInit): Promise<number> => 
   }
   const [first = [], second] = requestsOf(csv)
   if (second !== undefined) return await addStaged(csv, init)
-  const insert = (rows: readonly CsvRow[]): Step => ({
-    statement: withValues(`${headOf(csv, init)} VALUES`, rows, (values) => filled(values, csv, init)),
-    line: rows[0]?.line ?? 0,
-    split: async () => rows.map((row) => insert([row])),
-  })
-  await commit(first.map(insert), init)
+  const shape = { head: headOf(csv, init), wrap: (values: readonly string[]) => filled(values, csv, init) }
+  const stepsOf = (some: readonly CsvRow[]): readonly Step[] =>
+    rowStatements(some, shape).map(({ statement, rows }) => ({
+      statement,
+      line: rows[0]?.line ?? 0,
+      split: async () => rows.flatMap((row) => stepsOf([row])),
+    }))
+  await commit(first.flatMap(stepsOf), init)
   return first.flat().length
 }
 
@@ -76,15 +77,17 @@ const addStaged = async (csv: CsvTable, init: AddInit): Promise<number> => {
     await database.transaction([`CREATE TABLE ${staging}(${columns.join()})`], { signal })
     for (const request of requestsOf(csv)) {
       // The rowid of a staged row is its line.
-      const head = `INSERT INTO ${staging}(rowid,${columns.join()}) VALUES`
+      const head = `INSERT INTO ${staging}(rowid,${columns.join()})`
       const numbered = request.map((rows) =>
         rows.map(({ line, values }) => ({ line, values: [BigInt(line), ...values] })),
       )
       await database.transaction(
-        numbered.map((rows) => withValues(head, rows, (values) => values)),
+        numbered
+          .flatMap((rows) => rowStatements(rows, { head, wrap: (values) => values }))
+          .map(({ statement }) => statement),
         { signal },
       )
-      for (const { line } of request.flat()) if (count++ % MOVED_ROWS === 0) starts.push(line)
+      for (const { line } of request.flat()) if (count++ % STATEMENT_ROWS === 0) starts.push(line)
       onProgress(count)
     }
     await commit(
@@ -132,12 +135,11 @@ const commit = async (steps: readonly Step[], { database, create, target, signal
 
 /** The rows of each statement of each request. */
 function* requestsOf(csv: CsvTable): Generator<readonly (readonly CsvRow[])[], void, undefined> {
-  const rowsMax = Math.ceil(VALUES_MAX / csv.columns.length)
   let request: CsvRow[][] = []
   let chars = 0
   for (const row of csv.rows()) {
     const last = request.at(-1)
-    if (last === undefined || last.length === rowsMax) request.push([row])
+    if (last === undefined || last.length === STATEMENT_ROWS) request.push([row])
     else last.push(row)
     for (const value of row.values)
       chars += 8 + (typeof value === 'string' || value instanceof Uint8Array ? value.length : 8)
@@ -159,22 +161,3 @@ const filled = (values: readonly string[], { columns }: CsvTable, { target }: Ad
     if (column?.fallback === undefined || !(column.isKey || column.isNotNull)) return value
     return `coalesce(${column.isKey ? `nullif(${value},'')` : value},(${column.fallback}))`
   })
-
-const withValues = (
-  head: string,
-  rows: readonly CsvRow[],
-  wrap: (values: readonly string[]) => readonly string[],
-): StatementInput => [
-  `${head} ${rows.map(({ values }) => `(${wrap(values.map(placeholderOf)).join()})`).join()}`,
-  rows.flatMap(({ values }) => values.map(argumentOf)),
-]
-
-/** A whole number arrives as an INTEGER. One beyond 2^53, or infinity, is no argument at all, so it travels as a text. */
-const isWholeReal = (value: SqlValue): value is number => typeof value === 'number' && Math.floor(value) === value
-
-const placeholderOf = (value: SqlValue): string => (isWholeReal(value) ? 'CAST(? AS REAL)' : '?')
-
-const argumentOf = (value: SqlValue): SqlValue => {
-  if (isWholeReal(value) && !Number.isSafeInteger(value)) return String(value).replace('Infinity', '9e999')
-  return typeof value === 'bigint' && Number.isSafeInteger(Number(value)) ? Number(value) : value
-}
