@@ -174,11 +174,16 @@ withChromium('the dashboard over real nodes', () => {
   test('the import of a CSV file shows what it has guessed, and the export is for spreadsheets', async () => {
     const tab = await openTab(`${url}/#/databases`, cluster.key)
     await tab.shows('Create database')
-    await tab.page.evaluate(() => {
-      const dataTransfer = new DataTransfer()
-      dataTransfer.items.add(new File(['Prices\nname;price\n=1+1;2,5\n'], 'Prices.csv'))
-      document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }))
-    })
+    const drop = (content: string): Promise<void> =>
+      tab.page.evaluate((text) => {
+        const dataTransfer = new DataTransfer()
+        dataTransfer.items.add(new File([text], 'Prices.csv'))
+        document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }))
+      }, content)
+    await drop('name;price\nx;1\ny\n')
+    await tab.button('Import').click()
+    await tab.shows('3: the row that begins with "y" has 1 field')
+    await drop('Prices\nname;price\n=1+1;2,5\n')
     await tab.page.getByText('How to read a text file').click()
     await tab.page.getByLabel('Skip').fill('1')
     await tab.check('import-settings')

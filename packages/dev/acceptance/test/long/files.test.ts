@@ -1,18 +1,22 @@
+import { createHash } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { gzipSync } from 'node:zlib'
+import { gunzipSync, gzipSync } from 'node:zlib'
+import type { Client } from '@dbcluster/client'
 import { startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { runCommand } from '../support/command.js'
 
 let folder: string
 let cluster: TestCluster
+let client: Client
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'dbcluster-files-'))
   await mkdir(join(folder, 'store'))
   cluster = await startTestCluster({ databasesMax: 12, sets: [`backup.directory=${join(folder, 'store')}`] })
+  client = cluster.client()
 })
 afterAll(async () => {
   await cluster?.stop()
@@ -28,7 +32,7 @@ const dbcluster = (...args: readonly string[]) =>
 const shell = (...lines: readonly string[]) => dbcluster('db', 'shell', 'work', '--create', '--mode', 'quote', ...lines)
 const file = (name: string, content: string | Uint8Array): void => writeFileSync(join(folder, name), content)
 const rowsOf = async (name: string, sql: string): Promise<unknown> =>
-  (await (await cluster.client().database(name)).query(sql)).values
+  (await (await client.database(name)).query(sql)).values
 
 const EXCEL = Buffer.from('Preise;;\r\n;;\r\nplz;name;preis\r\n01067;Zoë;1.234,50\r\n', 'latin1')
 
@@ -38,9 +42,13 @@ test('CSV from Excel gives the same table through the command, the shell, HTTP a
   const added = await shell(".import 'Preise 2024.csv.gz' t")
   const init = { method: 'POST', headers: { 'x-api-key': cluster.key }, body: EXCEL }
   const http = await (await fetch(`${cluster.gateway.url}/v1/database/import?database=http`, init)).json()
-  const sdk = await cluster
-    .client()
-    .databases.import('sdk', EXCEL, { table: 't', skip: 2, encoding: 'latin1', separator: ';', decimal: ',' })
+  const sdk = await client.databases.import('sdk', EXCEL, {
+    table: 't',
+    skip: 2,
+    encoding: 'latin1',
+    separator: ';',
+    decimal: ',',
+  })
   expect(sdk).toEqual({ tables: 1, rows: 1, notes: [expect.stringContaining('"01067"')] })
   const { notes } = http as { notes: readonly string[] }
   expect(notes).toHaveLength(5)
@@ -50,11 +58,105 @@ test('CSV from Excel gives the same table through the command, the shell, HTTP a
     expect(await rowsOf(name, `SELECT * FROM ${table}`)).toEqual([['01067', 'Zoë', 1234.5]])
 })
 
+const PLAIN = 'id,name,price\n1,Zoë,20.25\n2,Bob,7.5\n'
+const ROWS = [
+  [1, 'Zoë', 20.25],
+  [2, 'Bob', 7.5],
+]
+const DUMP = `CREATE TABLE t (id, name, price);\nINSERT INTO t VALUES (1, 'Zoë', 20.25), (2, 'Bob', 7.5);\n`
+
+test.each<[string, string | Uint8Array, string]>([
+  ['plain.csv', PLAIN, ''],
+  ['windows.csv', Buffer.from(PLAIN, 'latin1'), 'read as windows-1252'],
+  [
+    'semicolons.csv',
+    PLAIN.replaceAll(',', ';').replaceAll('.', ','),
+    '"20,25" in the column "price" was read as 20.25',
+  ],
+  ['tabs.csv', PLAIN.replaceAll(',', '\t'), 'separated by "\\t"'],
+  ['ends.csv', `${PLAIN.replace('\n', '\r\n')}\r\n`, ''],
+  ['title.csv', `Report,,\n,,\n${PLAIN}`, 'the header is in line 3'],
+  ['windows.sql', Buffer.from(DUMP, 'latin1'), 'read as windows-1252'],
+  ['dump.sql.gz', gzipSync(DUMP), ''],
+])('%s gives the same rows in a new database, a new table and a table that exists', async (name, content, note) => {
+  file(name, content)
+  const stem = name.split('.')[0] ?? ''
+  const isCsv = name.endsWith('.csv')
+  const outcomes = [await dbcluster('db', 'import', 'each', name)]
+  expect(await rowsOf('each', `SELECT * FROM ${isCsv ? stem : 't'}`)).toEqual(ROWS)
+  await client.databases.delete('each')
+  if (isCsv) {
+    const create = `CREATE TABLE old_${stem} (id INTEGER PRIMARY KEY, name TEXT, price REAL)`
+    outcomes.push(await shell(`.import ${name} new_${stem}`, create, `.import ${name} old_${stem}`))
+    for (const table of [`new_${stem}`, `old_${stem}`])
+      expect(await rowsOf('work', `SELECT * FROM ${table}`)).toEqual(ROWS)
+  }
+  for (const outcome of outcomes)
+    expect(outcome).toMatchObject({ code: 0, stderr: note === '' ? '' : expect.stringContaining(note) })
+})
+
+test('the shell matches a header in another spelling, assigns an empty key, and names one that is no number', async () => {
+  file('contacts.csv', 'ID,Name,E-Mail\r\n,Ann,ann@example.com\r\n')
+  file('key.csv', 'id,name\nseven,Bob\n')
+  const create = 'CREATE TABLE contacts (id INTEGER PRIMARY KEY, name, email)'
+  expect(
+    await shell(create, '.import contacts.csv contacts', 'SELECT * FROM contacts', '.import key.csv contacts'),
+  ).toEqual({
+    code: 1,
+    stdout: "1,'Ann','ann@example.com'\n",
+    stderr: expect.stringMatching(/"E-Mail" was taken for the column "email".*key\.csv, line 2: .*column "id"/s),
+  })
+})
+
+test('scripts may skip a header, set a separator for their output, and import an empty file', async () => {
+  file('places.csv', 'name,city\nAnn,Bonn\n')
+  file('nothing.csv', '')
+  const imports = ['.import --skip 1 places.csv places', '.import places.csv places', '.import nothing.csv places']
+  expect(await shell('.mode list', ".separator ' | '", ...imports, 'SELECT name, city FROM places')).toMatchObject({
+    code: 0,
+    stdout: 'Ann | Bonn\nAnn | Bonn\n',
+    stderr: expect.stringContaining('nothing.csv: the file is empty'),
+  })
+})
+
+test('an imported trigger finds the index of its upsert', async () => {
+  const index = "CREATE TABLE p (x REAL); CREATE UNIQUE INDEX i ON p (x || ''); CREATE TABLE t (v);"
+  const upsert = "INSERT INTO p VALUES (new.v) ON CONFLICT (x || '') DO NOTHING"
+  await client.databases.import('upsert', `${index} CREATE TRIGGER g AFTER INSERT ON t BEGIN ${upsert}; END;`)
+  await (await client.database('upsert')).execute('INSERT INTO t VALUES (1.5), (1.5)')
+  expect(await rowsOf('upsert', 'SELECT x FROM p')).toEqual([[1.5]])
+  await client.databases.delete('upsert')
+})
+
+test('the data version in a backup of an earlier release is no application id, after a restore or an import', async () => {
+  await client.databases.import('early', DUMP)
+  expect(await dbcluster('backup', 'now', 'early')).toMatchObject({ code: 0 })
+  const stored = await readdir(join(folder, 'store'), { recursive: true })
+  const [name = ''] = stored
+    .filter((path) => path.includes('_early') && path.endsWith('.sqlite.gz'))
+    .sort()
+    .reverse()
+  const [path, recordPath] = [join('store', name), join('store', name.replace('.sqlite.gz', '.json'))]
+  const content = gunzipSync(readFileSync(join(folder, path)))
+  content.writeUInt32BE(1_656_869_061, 68)
+  const packed = gzipSync(content, { level: 1 })
+  const record = JSON.parse(readFileSync(join(folder, recordPath), 'utf8')) as object
+  const sha256 = createHash('sha256').update(content).digest('hex')
+  file(path, packed)
+  file(recordPath, JSON.stringify({ ...record, sha256, stored_bytes: packed.length }))
+  expect(await dbcluster('db', 'restore', 'early', '--as', 'early-restored')).toMatchObject({ code: 0 })
+  expect((await client.databases.import('early-file', packed)).notes).toEqual([expect.stringContaining('1656869061')])
+  for (const database of ['early-restored', 'early-file']) {
+    expect(await rowsOf(database, 'SELECT application_id, count(*) FROM pragma_application_id, t')).toEqual([[0, 2]])
+    await client.databases.delete(database)
+  }
+})
+
 test('a file with a bad line imports nothing, and the error has file, line and cause', async () => {
   file('bad.csv', 'a,b\n1,2\n3\n')
   for (const outcome of [await dbcluster('db', 'import', 'bad', 'bad.csv'), await shell('.import bad.csv bad')])
     expect(outcome).toMatchObject({ code: 1, stderr: expect.stringMatching(/^bad\.csv, line 3: .* has 1 field/) })
-  expect(await cluster.client().databases.list()).not.toContain('bad')
+  expect(await client.databases.list()).not.toContain('bad')
   expect(await rowsOf('work', `SELECT name FROM sqlite_schema WHERE name = 'bad'`)).toEqual([])
 })
 
@@ -76,6 +178,17 @@ test('a file that needs many requests arrives whole or not at all, and empty key
     '.tables import%',
   )
   expect(added).toEqual({ code: 0, stdout: '24000,24000,7\n', stderr: '' })
+})
+
+test('each REAL and text of a file arrives exactly, and each empty key gets a random default', async () => {
+  const reals = Array.from({ length: 12_000 }, (_, at) => Math.sin(at + 1) * 10 ** ((at % 30) - 15))
+  const rows = [...reals, 5e-324].map((real, at) => [real, `"\\u0041\t😀 ${at}`] as const)
+  const create = 'CREATE TABLE exact (id PRIMARY KEY DEFAULT (hex(randomblob(8))), x REAL, t TEXT)'
+  for (const some of [rows.slice(0, 100), rows]) {
+    file('exact.csv', `id,x,t\n${some.map(([real, text]) => `,${real},""${text}"\n`).join('')}`)
+    expect(await shell('DROP TABLE IF EXISTS exact', create, '.import exact.csv exact')).toMatchObject({ code: 0 })
+    expect(await rowsOf('work', 'SELECT x, t FROM exact WHERE length(id) = 16 ORDER BY rowid')).toEqual(some)
+  }
 })
 
 test('both forms of an export come back equal, and the plain one warns of formulas', async () => {
@@ -114,7 +227,6 @@ test('orphan rows and the application id stay through writes, sleep, a backup an
   expect((await dbcluster('db', 'import', 'old', 'old.sql')).stderr).toContain(
     '1 orphan row kept in c, without a parent row in p',
   )
-  const client = cluster.client()
   const old = await client.database('old')
   await old.execute('UPDATE c SET n = 1')
   await expect(old.execute('INSERT INTO c VALUES (6, 0)')).rejects.toMatchObject({
