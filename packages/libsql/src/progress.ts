@@ -86,7 +86,7 @@ export class Progress {
     const states: StepState[] = begins ? [...this.states, 'ok'] : [...this.states]
     const autocommit = this.autocommit && !begins
     const steps: Ahead['steps'][number][] = []
-    const request = new Request(this.#session, autocommit)
+    const request = new Request(this.#session, autocommit, begins)
     const { statements } = request
     let { savepoints } = this.#session
     for (const step of this.steps.slice(states.length)) {
@@ -116,8 +116,11 @@ class Request {
   /** The functions whose values these statements may set, and those that they certainly set. */
   readonly #outdated = new Set<ConnectionCall['name']>()
   readonly #certain = new Set<ConnectionCall['name']>()
+  readonly #isWhole: boolean
 
-  constructor(session: Session, autocommit: boolean) {
+  /** @param isWhole whether they are a whole transaction. If a node refuses that, it is sent again as one that stays open */
+  constructor(session: Session, autocommit: boolean, isWhole: boolean) {
+    this.#isWhole = isWhole
     this.#session = session
     this.#autocommit = autocommit
   }
@@ -132,7 +135,8 @@ class Request {
     this.statements.push(statementIn(this.#session, step, this.#outdated))
     if (plan.kind === 'write') for (const names of [this.#outdated, this.#certain]) names.add('changes')
     if (plan.isInsert) this.#outdated.add('last_insert_rowid')
-    if (plan.insertsEachRow) this.#certain.add('last_insert_rowid')
+    // Only the node knows whether the table has rowids.
+    if (plan.insertsEachRow && this.#isWhole) this.#certain.add('last_insert_rowid')
     return true
   }
 }

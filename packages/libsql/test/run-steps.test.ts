@@ -104,3 +104,11 @@ test('a batch gives what SQLite gives step by step, however few requests it take
   })
   await fc.assert(property, { numRuns: 500, seed: Number(process.env.DBCLUSTER_TEST_SEED ?? 1) })
 })
+
+test('an open transaction does not ask a node for last_insert_rowid() behind an insert, whose table may have no rowids', async () => {
+  const sqlite = new SqliteExecutor()
+  const sqls = ['CREATE TABLE t (a)', FIRST, 'BEGIN', 'INSERT INTO t VALUES (1)', 'SELECT last_insert_rowid()']
+  const steps = sqls.map((sql) => stepOf(planner, sql, {}))
+  expect((await runSteps(new Connection(sqlite), steps)).at(-1)).toMatchObject({ rows: [[8]] })
+  expect(sqlite.requests.slice(-2)).toEqual(['interact 1', 'interact 1'])
+})

@@ -25,9 +25,13 @@ export const compare = (
     const aspect = `${generalized(got)} instead of ${generalized(expected)}`
     return mismatchOf(aspect, [showEnd(got), showEnd(expected)], writes && isFailure(got) !== isFailure(expected))
   }
+  // `docs/sql.md` states that SQLite's sorter makes an INTEGER of the whole REAL of a virtual column.
+  const sortsOneQuery = /\b(?:ORDER|GROUP) BY\b/.test(sql) && !/\b(?:UNION|INTERSECT|EXCEPT)\b/.test(sql)
+  const hasLostReal = (at: number): boolean =>
+    sortsOneQuery && expected.types?.[at] === 'REAL' && expected.rows.some((row) => typeof row[at] === 'bigint')
   const cellOf = (value: Value, at: number): string => {
     // In RETURNING, SQLite passes the whole REAL of a column through `ifnull` and its like as an INTEGER.
-    const isEither = writes && expected.types?.[at] === null && Number.isSafeInteger(value)
+    const isEither = ((writes && expected.types?.[at] === null) || hasLostReal(at)) && Number.isSafeInteger(value)
     return comparable(isEither ? BigInt(value as number) : carried(value), expected.columns[at] ?? '')
   }
   // SQLite defines the order of rows only for a query with ORDER BY.
