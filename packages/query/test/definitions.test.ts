@@ -238,6 +238,17 @@ test('a column of the catalog keeps its type behind a common table', async () =>
   })
 })
 
+test('the inserts of a batch get the defaults that their table has after a definition has failed', async () => {
+  await batch(fill(1), 'CREATE TABLE s(v, at DEFAULT CURRENT_TIME)')
+  const failing = ['ALTER TABLE t ADD at DEFAULT CURRENT_TIME', 'ALTER TABLE s RENAME TO t']
+  const results = await together({ op: 'batch' }, [
+    ...failing,
+    'INSERT INTO t(v) VALUES (1)',
+    'INSERT INTO s(v) VALUES (1)',
+  ])
+  expect(results).toMatchObject([{ error: {} }, { error: {} }, { rowsAffected: 1 }, { rowsAffected: 1 }])
+})
+
 test('a batch with many failures still has enough random values', async () => {
   const failing = Array<string>(120).fill('INSERT INTO t(id) VALUES (0)')
   const results = await together({ op: 'batch' }, [fill(300), ...failing, 'UPDATE t SET v = randomblob(16)'])

@@ -81,6 +81,10 @@ const tried = async (
       continue
     }
     indexes = indexes.filter((index) => index !== at)
+    if (statements[at]?.plan.kind === 'ddl') {
+      rewriter.expectFailure(at)
+      statements = await rewriter.rewrite()
+    }
     ownFailures += 1
     if (ownFailures === 2 * OWN_FAILURES_MAX) break
     if (ownFailures !== OWN_FAILURES_MAX) continue
@@ -92,9 +96,9 @@ const tried = async (
   return statements
 }
 
-/** Whether a statement fails if the node has guessed wrong. */
+/** Whether this statement or a later one fails if the node has guessed wrong. */
 const isGuess = (statement: CheckedStatement | undefined): boolean =>
-  (statement?.drawnBytes ?? 0) > 0 || (statement?.after?.length ?? 0) > 0
+  (statement?.drawnBytes ?? 0) > 0 || (statement?.after?.length ?? 0) > 0 || statement?.changesDefaults === true
 
 const isSame = (one: CheckedStatement, other: CheckedStatement | undefined): boolean =>
   one.plan.sql === other?.plan.sql && one.after?.join() === other.after?.join()

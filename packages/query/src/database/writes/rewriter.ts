@@ -56,6 +56,8 @@ export class Rewriter {
   readonly #options: WriteOptions
   /** By index. Most statements never need any. */
   readonly #lessons: Lessons[] = []
+  /** The definitions of a batch that fail, by index. */
+  readonly #failing = new Set<number>()
   #failures = 0
   /** How many statements got random values for their rows at the last rewrite. */
   #drawing: number | undefined
@@ -71,6 +73,11 @@ export class Rewriter {
     const isNew = this.#lessonsOf(index).learn(error)
     if (isNew) this.#failures += 1
     return isNew
+  }
+
+  /** From now on, the statements behind this definition find the schema without it. */
+  expectFailure(index: number): void {
+    this.#failing.add(index)
   }
 
   /** From now on, gives the statements as many random values as a guess may. */
@@ -96,6 +103,10 @@ export class Rewriter {
     let past = NO_PAST
     let drawn = 0
     const drawing = this.#drawing ?? statements.filter(({ plan }) => mayDraw(plan)).length
+    const isBatch = !transaction && !repeatable
+    const lastInsert = isBatch
+      ? statements.findLastIndex(({ plan }) => plan.isInsert || plan.verb === 'CREATE TRIGGER')
+      : -1
     const rewriteOne = (statement: CheckedStatement, index: number): CheckedStatement => {
       const shown = (given: StatementPlan): StatementPlan => {
         const mayFindOwn = hides || (isRead(given) && /table_list/i.test(given.sql))
@@ -131,12 +142,21 @@ export class Rewriter {
       const redefined = plan.kind === 'ddl' ? redefine(schema, plan, { triggers, limits }) : undefined
       const renewed =
         plan.verb === 'REINDEX' && goesToRqlited(statement) ? dialect.afterReindex(plan, schema) : undefined
-      schema = renewed?.reduce(afterDefinition, schema) ?? redefined?.schema ?? schema
+      const changesDefaults = index < lastInsert && movesDefaults(plan, schema, redefined?.schema)
+      if (!this.#failing.has(index)) schema = renewed?.reduce(afterDefinition, schema) ?? redefined?.schema ?? schema
       const after = renewed?.map(({ sql }) => sql) ?? redefined?.after
       const { args, randomBytes: drawnBytes } = made
-      return Object.assign({}, statement, { plan, args, setsRowid, check, after, drawnBytes, writtenSql })
+      return Object.assign({}, statement, {
+        plan,
+        args,
+        setsRowid,
+        check,
+        after,
+        drawnBytes,
+        writtenSql,
+        changesDefaults,
+      })
     }
-    const isBatch = !transaction && !repeatable
     const rewritten = statements.map((statement, index) =>
       atStatement(index, () => {
         try {
@@ -168,6 +188,13 @@ export class Rewriter {
 /** False for the usual writes, which need no guess. An `INSERT … SELECT` may omit a column with a random default. */
 const mayDraw = ({ kind, isInsert, computed, sql }: StatementPlan): boolean =>
   kind === 'ddl' || (isInsert && computed.length > 0) || /random/i.test(sql)
+
+/** Whether a definition changes or takes away the defaults that the node writes into the inserts of a table. */
+const movesDefaults = ({ verb }: StatementPlan, before: KnownSchema, after = before): boolean => {
+  const listOf = (schema: KnownSchema): string =>
+    JSON.stringify([...schema].flatMap(([name, { defaults }]) => (defaults.length === 0 ? [] : [name, defaults])))
+  return (verb === 'ALTER TABLE' || verb === 'DROP TABLE') && listOf(before) !== listOf(after)
+}
 
 const tooRandom = (): DbClusterError =>
   new DbClusterError(
