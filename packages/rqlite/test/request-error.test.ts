@@ -79,3 +79,8 @@ describe('a reply', () => {
     expect(() => decodeReply(body)).toThrow(expect.objectContaining({ code: 'INTERNAL' }))
   })
 })
+
+test('a deferred foreign key fails the commit in the words of SQLite', () => {
+  const message = 'FOREIGN KEY constraint failed'
+  expect(requestError({ what: 'execute', writes: true }, 200, message)).toMatchObject({ message })
+})

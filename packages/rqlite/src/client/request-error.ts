@@ -60,7 +60,11 @@ export const unknownOutcome = (kind: RequestKind, said: string, cause?: unknown)
 }
 
 const certain = (kind: RequestKind, code: ErrorCode, outcome: Outcome, said: string, hint: string): DbClusterError =>
-  new DbClusterError(code, `${kind.what}: ${said}`, { hint, details: { outcome } })
+  // Programs compare the text of a failed constraint with SQLite's.
+  new DbClusterError(code, code.startsWith('SQLITE_CONSTRAINT') ? said : `${kind.what}: ${said}`, {
+    hint,
+    details: { outcome },
+  })
 
 /** Undici's and the system's codes that mean: no connection was made, so nothing was sent. */
 const NOT_SENT: ReadonlySet<unknown> = new Set([
