@@ -183,7 +183,7 @@ const importFile = (given: string, file: string, init: ProcessInit & ImportOptio
       if (init.json !== true && left_out !== undefined)
         process.stdout.write(`internal tables left out: ${left_out.join(', ')}\n`)
     } catch (thrown) {
-      throw inFile(shown, thrown)
+      throw inFile(shown, thrown, 'last')
     } finally {
       progress.clear()
     }

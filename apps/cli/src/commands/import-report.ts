@@ -11,14 +11,15 @@ export const printNotes = (screen: { write(text: string): unknown }, file: strin
 export const describeOrphans = ({ table, parent, rows }: OrphanRows): string =>
   `${formatCount(rows, 'orphan row')} kept in ${table}, without a parent row in ${parent}; PRAGMA foreign_key_check lists them`
 
-/** Adds the name of a file to an error about its content. Nodes do not know the name. */
-export const inFile = (file: string, thrown: unknown): unknown => {
+/**
+ * Adds the name of a file to an error about its content. Nodes do not know the name.
+ * @param place `last` keeps the beginning of the message, which scripts around `db import` match
+ */
+export const inFile = (file: string, thrown: unknown, place: 'first' | 'last' = 'first'): unknown => {
   if (!isDbClusterError(thrown) || thrown.message.includes(file)) return thrown
   const { code, message, hint, details } = thrown
   if (details?.line === undefined && code !== 'FILE_INVALID') return thrown
-  return new DbClusterError(code, `${file}${details?.line === undefined ? ':' : ','} ${message}`, {
-    hint,
-    details,
-    cause: thrown,
-  })
+  const text =
+    place === 'last' ? `${message} (in ${file})` : `${file}${details?.line === undefined ? ':' : ','} ${message}`
+  return new DbClusterError(code, text, { hint, details, cause: thrown })
 }

@@ -154,8 +154,10 @@ test('the data version in a backup of an earlier release is no application id, a
 
 test('a file with a bad line imports nothing, and the error has file, line and cause', async () => {
   file('bad.csv', 'a,b\n1,2\n3\n')
-  for (const outcome of [await dbcluster('db', 'import', 'bad', 'bad.csv'), await shell('.import bad.csv bad')])
-    expect(outcome).toMatchObject({ code: 1, stderr: expect.stringMatching(/^bad\.csv, line 3: .* has 1 field/) })
+  expect([await dbcluster('db', 'import', 'bad', 'bad.csv'), await shell('.import bad.csv bad')]).toMatchObject([
+    { code: 1, stderr: expect.stringMatching(/^line 3: .* has 1 field.* \(in bad\.csv\)\n/) },
+    { code: 1, stderr: expect.stringMatching(/^bad\.csv, line 3: .* has 1 field/) },
+  ])
   expect(await client.databases.list()).not.toContain('bad')
   expect(await rowsOf('work', `SELECT name FROM sqlite_schema WHERE name = 'bad'`)).toEqual([])
 })
