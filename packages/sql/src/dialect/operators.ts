@@ -77,3 +77,17 @@ export const refuseEscapedQuote = (statement: Statement, path: Expression): void
   if (!statement.isBefore('3.50.4') || statement.text(path, /(?<!\\)(?:\\\\)*\\"/) === undefined) return
   throw statement.refusal(path.from, '\\" in a JSON path', 'write the quote as \\u0022', '3.50.4')
 }
+
+/**
+ * Since SQLite 3.46, `5 IS TRUE` means `5 IS 1` in the later rows of VALUES. Replicas with different versions would store different
+ * values, so all get the documented meaning.
+ */
+export const rewriteTruthTest = (statement: Statement, test: Expression): void => {
+  const { source } = statement
+  const [value, truth] = test.operands
+  const word = truth?.kind === 'column' && source.type(truth.at - 1) !== 'dot' ? source.keyword(truth.at) : ''
+  if (value === undefined || (word !== 'TRUE' && word !== 'FALSE') || !statement.isInLaterRow(test.from)) return
+  const words = [1, 2].map((offset) => source.keyword(value.end + offset))
+  const results = words.includes('NOT') === words.includes('DISTINCT') ? '1,0' : '0,1'
+  statement.replace(test, sql`(iif(${word === 'TRUE' ? '' : 'NOT'}${value},${results}))`)
+}

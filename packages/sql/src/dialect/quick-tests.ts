@@ -10,8 +10,9 @@ const callsOf = (names: readonly RegExp[]): string =>
 
 const OPTIONAL = callsOf(OPTIONAL_FUNCTIONS.map(({ names }) => names))
 const NUMBERS = String.raw`\b\d[\da-fx.]{0,40}_|\.\d{3}|[\d.]e[-+]?\d{1,3}\b`
+const TRUTH_TEST = String.raw`\bis[\s(][\w\s(]{0,40}(?:true|false)\b`
 const MAY_DIFFER = new RegExp(
-  `${OPTIONAL}|${callsOf(FUNCTION_RULES.map(([names]) => names))}|${NUMBERS}|like|glob|->`,
+  `${OPTIONAL}|${callsOf(FUNCTION_RULES.map(([names]) => names))}|${NUMBERS}|${TRUTH_TEST}|like|glob|->`,
   'i',
 )
 

@@ -8,7 +8,7 @@ import { namesPlainIndex } from './conflict-targets.js'
 import { type Expression, visitExpressions } from './expressions.js'
 import { rewriteCall } from './functions.js'
 import { rewriteNumber } from './numbers.js'
-import { rewriteArrow, rewriteLike } from './operators.js'
+import { rewriteArrow, rewriteLike, rewriteTruthTest } from './operators.js'
 import { definedTypes, type Place, placesOf } from './places.js'
 import { type ColumnTypes, RealDigits } from './real-digits.js'
 import { type ArgumentTest, Statement, type StatementInit } from './statement.js'
@@ -85,6 +85,7 @@ const rewriteExpressions = (statement: Statement, places: readonly Place[], type
     if (kind === 'call' || kind === 'table') rewriteCall(statement, found, place)
     else if (kind === 'operation' && name.startsWith('->')) rewriteArrow(statement, found, place)
     else if (kind === 'operation' && /LIKE|GLOB/.test(name)) rewriteLike(statement, found, place)
+    else if (kind === 'operation' && name === 'IS') rewriteTruthTest(statement, found)
     else if (kind === 'result' && rewrites.touches(found)) {
       rewrites.add(found, [found, ` AS ${quoteIdentifier(source.slice(found))}`])
       aliases += 1

@@ -33,6 +33,18 @@ const RANDOM = new Set(['random', 'randomblob'])
 const isRandomCall = (source: Source, at: number): boolean =>
   source.type(at + 1) === 'lparen' && RANDOM.has(source.name(at))
 
+const laterRowsOf = (source: Source): Uint8Array => {
+  const marks = new Uint8Array(source.tokens.length)
+  for (let at = 0; at < marks.length; at++) {
+    if (marks[at] === 1 || source.keyword(at) !== 'VALUES') continue
+    const first = source.close(at + 1)
+    let last = first
+    while (source.type(last + 1) === 'comma' && source.type(last + 2) === 'lparen') last = source.close(last + 2)
+    marks.fill(1, first, last)
+  }
+  return marks
+}
+
 /** One statement while it is rewritten. */
 export class Statement {
   readonly source: Source
@@ -46,6 +58,7 @@ export class Statement {
   /** By the offset of the placeholder. */
   readonly #parameters: ReadonlyMap<number, number>
   readonly #counts = new Map<unknown, Uint32Array>()
+  #laterRows: Uint8Array | undefined
 
   constructor({ plan, source, engine, evaluate, values, charsMax }: StatementInit) {
     this.source = source
@@ -109,6 +122,12 @@ export class Statement {
       this.#counts.set(test, sums)
     }
     return (sums[end] ?? 0) - (sums[from] ?? 0)
+  }
+
+  /** Whether a token stands in a row of VALUES behind the first. */
+  isInLaterRow(at: number): boolean {
+    this.#laterRows ??= laterRowsOf(this.source)
+    return this.#laterRows[at] === 1
   }
 
   /** Whether two copies of an expression would have different values. */

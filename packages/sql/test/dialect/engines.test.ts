@@ -64,6 +64,22 @@ describe.each(CASES.map(([expression, a = [null], b = [null]]) => ({ expression,
   },
 )
 
+test('IS TRUE means the same on each SQLite in all rows of VALUES', async () => {
+  const tests = [
+    '5 IS TRUE',
+    '5 IS NOT (true)',
+    "'x' IS FALSE",
+    'NULL IS NOT FALSE',
+    '5 IS DISTINCT FROM TRUE',
+    '5 IS NOT DISTINCT FROM TRUE',
+  ]
+  const sql = rewritten(oldest, `VALUES (7), ${tests.map((one) => `(${one})`)}`)
+  const expected = reader(`SELECT 7, ${tests}`)
+    .flat()
+    .map((value) => [value])
+  expect([await inRqlited(sql), reader(sql), wasm.rows(sql)]).toEqual([expected, expected, expected])
+})
+
 describe('numbers that a seed gives', () => {
   let state = 20_240_131
   const random = (): number => {

@@ -22,6 +22,12 @@ const WRITE = /^(?:WITH\b.*\) )?(?:INSERT|REPLACE|UPDATE|DELETE)\b/s
 /** No test inserts this rowid. */
 const NO_ROWID = -77_777_777n
 
+/** `docs/sql.md` states SQLite's bug with `IS TRUE` in the later rows of VALUES. A row with a subquery does not have it. */
+const withTrueTests = (sql: string): string =>
+  WRITE.test(sql)
+    ? sql.replace(/ VALUES .*?(?= RETURNING |$)/s, (rows) => rows.replaceAll(' IS TRUE)', ' IS TRUE OR (SELECT 0))'))
+    : sql
+
 /** Loads the library. @returns a function that opens an empty database */
 export const loadPlainSqlite = async (): Promise<() => PlainSqlite> => {
   const library = await sqlite3InitModule({ print: () => undefined, printErr: () => undefined })
@@ -51,7 +57,7 @@ const open = (library: Library, functions: readonly (readonly [string, number])[
     if (marks) exports.sqlite3_set_last_insert_rowid(handle, NO_ROWID)
     let prepared: ReturnType<typeof database.prepare> | undefined
     try {
-      prepared = database.prepare(sql)
+      prepared = database.prepare(withTrueTests(sql))
       const statement = prepared.pointer as number
       for (const [at, value] of args.entries()) database.checkRc(bind(library, statement, [at + 1, value]))
       // ALTER TABLE reports the columns of the queries with which it checks the rows.
