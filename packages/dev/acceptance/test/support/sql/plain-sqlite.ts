@@ -32,7 +32,8 @@ const withTrueTests = (sql: string): string =>
 export const loadPlainSqlite = async (): Promise<() => PlainSqlite> => {
   const library = await sqlite3InitModule({ print: () => undefined, printErr: () => undefined })
   const functions = (['like', 'glob'] as const).map((name) => [name, patternFunction(library, name)] as const)
-  return () => open(library, functions)
+  const all = [...functions, ['concat_ws', concatFunction(library)] as const]
+  return () => open(library, all)
 }
 
 const open = (library: Library, functions: readonly (readonly [string, number])[]): PlainSqlite => {
@@ -46,7 +47,8 @@ const open = (library: Library, functions: readonly (readonly [string, number])[
   }
   const flags = (capi.SQLITE_UTF8 | capi.SQLITE_DETERMINISTIC | capi.SQLITE_INNOCUOUS) as 1
   for (const [name, pointer] of functions) {
-    for (const count of [2, 3]) capi.sqlite3_create_function(handle, name, count, flags, 0, pointer, 0, 0)
+    for (const count of name === 'concat_ws' ? [-1] : [2, 3])
+      capi.sqlite3_create_function(handle, name, count, flags, 0, pointer, 0, 0)
   }
   const exports = library.wasm.exports as Exports
 
@@ -109,6 +111,27 @@ const patternFunction = ({ capi, wasm }: Library, name: 'like' | 'glob'): number
     const [pattern = 0, text = 0, escaper] = values.map((value) => textOf(value))
     const code = name === 'glob' ? glob(pattern, text) : like(pattern, text, escaper ? wasm.peek8(escaper) : 0)
     capi.sqlite3_result_int(context, code === 0 ? 1 : 0)
+  }
+  return wasm.installFunction('v(iii)', call)
+}
+
+/**
+ * `concat_ws()` as SQLite documents it, and as 3.53 has it. This version leaves out the empty texts at the beginning.
+ * @returns a pointer to the function
+ */
+const concatFunction = ({ capi, wasm }: Library): number => {
+  const bytesOf = (value: number): Uint8Array | undefined => {
+    if (capi.sqlite3_value_type(value) === capi.SQLITE_NULL) return undefined
+    const start = (wasm.exports as Exports).sqlite3_value_text(value)
+    return wasm.heap8u().slice(start, start + capi.sqlite3_value_bytes(value))
+  }
+  const call = (context: number, count: number, list: number): void => {
+    const [separator, ...values] = Array.from({ length: count }, (_, at) => bytesOf(wasm.peekPtr(list + at * 4)))
+    if (separator === undefined) return capi.sqlite3_result_null(context)
+    const text = Buffer.concat(values.flatMap((value) => (value === undefined ? [] : [separator, value])).slice(1))
+    const memory = wasm.alloc(text.length + 1)
+    wasm.heap8u().set(text, memory)
+    capi.sqlite3_result_text(context, memory, text.length, capi.SQLITE_WASM_DEALLOC)
   }
   return wasm.installFunction('v(iii)', call)
 }
