@@ -3,10 +3,10 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { missingFunction } from '../../src/dialect/missing-functions.js'
 import { type Dialect, OLDEST_ENGINE, planStatement, withLiterals } from '../../src/index.js'
 import { literalOf } from '../../src/with-literals.js'
+import { CASES } from '../dialect/cases.js'
+import { dialectOf, openReader } from '../dialect/reader.js'
 import { type Rqlited, startRqlited } from '../support/rqlited.js'
 import { type Judge, openJudge } from '../support/sqlite.js'
-import { CASES } from './cases.js'
-import { dialectOf, openReader } from './reader.js'
 
 /* Three SQLites: that of reads, that of a real rqlited, and 3.50.4 as WebAssembly, which rqlite 8.43 has. */
 

@@ -16,7 +16,7 @@ beforeAll(async () => {
   main = join(home, 'dist/main.mjs')
   // The command as one file, made from the sources: these tests need no earlier build.
   await build({
-    entryPoints: [fileURLToPath(new URL('../src/main.ts', import.meta.url))],
+    entryPoints: [fileURLToPath(new URL('../../src/main.ts', import.meta.url))],
     outfile: main,
     bundle: true,
     platform: 'node',
@@ -152,13 +152,13 @@ describe('a command for a node that does not run', () => {
 })
 
 describe('dbcluster in a clone', () => {
-  const script = fileURLToPath(new URL('../../../configs/tooling/dbcluster.mjs', import.meta.url))
+  const script = fileURLToPath(new URL('../../../../configs/tooling/dbcluster.mjs', import.meta.url))
   const inClone = (...args: readonly string[]): string =>
     spawnSync(process.execPath, [script, ...args], { encoding: 'utf8', env: { PATH: '/nowhere' } }).stdout
   const optionsIn = (help: string): readonly string[] => [...new Set(help.match(/--[a-z-]+/g))].sort()
 
   test('tells its version, without an install or build too', () => {
-    const { version } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'))
+    const { version } = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'))
     const told = `${version}\n`
     expect([dbcluster('--version').stdout, inClone('--version'), inClone('dev', '--version')]).toEqual([
       told,

@@ -1,7 +1,7 @@
 import type { InteractResult, RowsResult, SqlValue, TransferStatus, WriteResult } from '@dbcluster/protocol'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { startReplica, type TestReplica } from './support/rqlited.js'
-import { createWorld, recordOf, type World } from './support/world.js'
+import { startReplica, type TestReplica } from '../support/rqlited.js'
+import { createWorld, recordOf, type World } from '../support/world.js'
 
 /* The reader and a real rqlited have different versions of SQLite. The tests of `@dbcluster/sql` compare each rewrite. */
 

@@ -2,8 +2,8 @@ import { setTimeout as pause } from 'node:timers/promises'
 import type { InteractResult, RowsResult, SqlValue, StatementResult, WriteResult } from '@dbcluster/protocol'
 import type { Trial } from '@dbcluster/reader'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
-import { startReplica, type TestReplica } from './support/rqlited.js'
-import { createWorld, recordOf, testReader, type World } from './support/world.js'
+import { startReplica, type TestReplica } from '../support/rqlited.js'
+import { createWorld, recordOf, testReader, type World } from '../support/world.js'
 
 let rqlited: TestReplica
 let world: World
