@@ -43,7 +43,9 @@ export interface CheckedStatement {
   /** The size of the random values for its rows. It fails if it has more rows than values. */
   readonly drawnBytes?: number
   /** The form of later statements in its batch is right only if it succeeds. */
-  readonly changesDefaults?: boolean
+  readonly isReliedOn?: boolean
+  /** A definition of a batch that has failed in a trial. */
+  readonly willFail?: boolean
   /** How many rows it changed when it was tried on a copy of the database. */
   readonly changed?: number | undefined
   /** Its time, its random bytes and what its attempts have shown, the same at each call. @default those of the moment in which it runs */

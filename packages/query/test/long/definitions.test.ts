@@ -249,6 +249,23 @@ test('the inserts of a batch get the defaults that their table has after a defin
   expect(results).toMatchObject([{ error: {} }, { error: {} }, { rowsAffected: 1 }, { rowsAffected: 1 }])
 })
 
+test('a SELECT * of a batch has the columns that its table has after a definition has failed', async () => {
+  const texts = [
+    fill(1),
+    'ALTER TABLE t ADD w NOT NULL',
+    'ALTER TABLE t ADD CHECK (v)',
+    'ALTER TABLE t ADD x',
+    'SELECT * FROM t',
+  ]
+  expect(await together({ op: 'batch' }, texts)).toMatchObject([
+    {},
+    { error: {} },
+    { error: {} },
+    {},
+    { columns: ['id', 'v', 'x'] },
+  ])
+})
+
 test('a batch with many failures still has enough random values', async () => {
   const failing = Array<string>(120).fill('INSERT INTO t(id) VALUES (0)')
   const results = await together({ op: 'batch' }, [fill(300), ...failing, 'UPDATE t SET v = randomblob(16)'])

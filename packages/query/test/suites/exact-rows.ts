@@ -274,12 +274,16 @@ export const testLookups = (): void => {
     for (const result of results) expect(result).toMatchObject({ rows: [(result as WriteResult).columns] })
   })
 
-  test('behind a definition that fails only because of the rows, a batch refuses what rests on it', async () => {
+  test('behind a definition that fails only because of the rows, a batch has the columns without it', async () => {
     const [setup, last] = withTables(DATES, 'ALTER TABLE # ADD x NOT NULL')
     await apply(setup)
     const later = ['SELECT * FROM #', 'SELECT due FROM #'].map((sql) => ({ sql: sql.replace('#', `t${tables}`) }))
     expect(await world.result({ op: 'batch', database, statements: [last, ...later] })).toMatchObject({
-      results: [failsWith('SQL_ERROR'), failsWith('SQLITE_SCHEMA'), { rows: [['next week']] }],
+      results: [
+        failsWith('SQL_ERROR'),
+        { columns: expect.not.arrayContaining(['x']), rows: [expect.arrayContaining(['next week'])] },
+        { rows: [['next week']] },
+      ],
     })
   })
 

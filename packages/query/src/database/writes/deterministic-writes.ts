@@ -98,7 +98,7 @@ const tried = async (
 
 /** Whether this statement or a later one fails if the node has guessed wrong. */
 const isGuess = (statement: CheckedStatement | undefined): boolean =>
-  (statement?.drawnBytes ?? 0) > 0 || (statement?.after?.length ?? 0) > 0 || statement?.changesDefaults === true
+  (statement?.drawnBytes ?? 0) > 0 || (statement?.after?.length ?? 0) > 0 || statement?.isReliedOn === true
 
 const isSame = (one: CheckedStatement, other: CheckedStatement | undefined): boolean =>
   one.plan.sql === other?.plan.sql && one.after?.join() === other.after?.join()

@@ -97,8 +97,12 @@ const otherColumns = (): DbClusterError =>
     hint: 'an earlier definition in the batch has failed, or another request has changed the table. Nothing of this statement was applied: send it again',
   })
 
+/** Whether the statements behind this one in its batch find the schema without it. */
+export const isKnownToFail = ({ willFail, refusal }: CheckedStatement): boolean =>
+  willFail === true || refusal !== undefined
+
 /** A `*` that is not that of `count(*)`. */
-const STAR = /(?<!\()\*/
+export const STAR = /(?<!\()\*/
 
 /**
  * A batch goes on after a failure. If a definition failed although it worked on the empty copy, the descriptions behind it may be
@@ -111,7 +115,11 @@ export const afterFailedDefinition = (
 ): readonly StatementOutcome[] => {
   const hasFailed = (entry: object | undefined): boolean => entry !== undefined && 'error' in entry
   const failedAt = statements.findIndex(
-    ({ plan }, at) => /TABLE|VIEW/.test(plan.verb) && hasFailed(outcomes[at]) && !hasFailed(descriptions[at]),
+    (one, at) =>
+      /TABLE|VIEW/.test(one.plan.verb) &&
+      !isKnownToFail(one) &&
+      hasFailed(outcomes[at]) &&
+      !hasFailed(descriptions[at]),
   )
   if (failedAt < 0) return outcomes
   return outcomes.map((outcome, at) => {

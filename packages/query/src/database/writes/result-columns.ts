@@ -54,17 +54,22 @@ export const keptWithSchema = async <T>(execution: Execution, key: string, load:
 /**
  * The columns that the statements of a request will have in rqlited, each after the definitions before it.
  * @param from statements before this index need none
+ * @param fails whether the definition at an index is known to fail
  * @returns by index. A definition has an entry if later columns depend on it
  * @throws DbClusterError `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`
  */
-export const resultColumns = async (execution: Execution, from = 0): Promise<readonly (Description | undefined)[]> => {
+export const resultColumns = async (
+  execution: Execution,
+  from = 0,
+  fails?: (at: number) => boolean,
+): Promise<readonly (Description | undefined)[]> => {
   const { statements, deadline } = execution
   const isWanted = (statement: CheckedStatement, at: number): boolean => at >= from && needsColumns(statement)
   const last = statements.findLastIndex(isWanted)
   if (last < 0) return []
   const needed = statements
     .slice(0, last + 1)
-    .map((one, at) => (isWanted(one, at) || isDefinition(one.plan) ? one.plan : undefined))
+    .map((one, at) => (isWanted(one, at) || (isDefinition(one.plan) && fails?.(at) !== true) ? one.plan : undefined))
   try {
     if (!needed.some((plan) => plan !== undefined && isDefinition(plan))) return await fromCache(execution, needed)
     const found = await describe(

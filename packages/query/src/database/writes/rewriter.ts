@@ -24,6 +24,8 @@ import {
 import type { CheckedStatement } from '../check-statements.js'
 import type { Execution } from '../execution.js'
 import { atStatement, readFailure } from '../failures.js'
+import { needsColumns } from '../reads/describe.js'
+import { STAR } from './exact-rows.js'
 import { knownSchema } from './known-schema.js'
 import { Lessons } from './lessons.js'
 
@@ -37,6 +39,9 @@ const REQUEST_RANDOM_MAX_BYTES = 2 * RANDOM_ROWS_MAX_BYTES
 
 /** The codes for what rqlited's SQLite cannot compile or compute. A batch goes on behind these, as behind SQLite's own errors. */
 const FAILS_ALONE: ReadonlySet<string> = new Set(['SQL_FORBIDDEN', 'SQL_ERROR'])
+
+/** Definitions that change what `*` stands for, and that can fail although they work on an empty copy. */
+const MAY_FAIL_ON_ROWS = /^(?:ALTER|DROP) TABLE$/
 
 /** How statements are sent. */
 export interface WriteOptions {
@@ -107,6 +112,7 @@ export class Rewriter {
     const lastInsert = isBatch
       ? statements.findLastIndex(({ plan }) => plan.isInsert || plan.verb === 'CREATE TRIGGER')
       : -1
+    const lastStar = isBatch ? statements.findLastIndex((one) => needsColumns(one) && STAR.test(one.plan.sql)) : -1
     const rewriteOne = (statement: CheckedStatement, index: number): CheckedStatement => {
       const shown = (given: StatementPlan): StatementPlan => {
         const mayFindOwn = hides || (isRead(given) && /table_list/i.test(given.sql))
@@ -142,8 +148,11 @@ export class Rewriter {
       const redefined = plan.kind === 'ddl' ? redefine(schema, plan, { triggers, limits }) : undefined
       const renewed =
         plan.verb === 'REINDEX' && goesToRqlited(statement) ? dialect.afterReindex(plan, schema) : undefined
-      const changesDefaults = index < lastInsert && movesDefaults(plan, schema, redefined?.schema)
-      if (!this.#failing.has(index)) schema = renewed?.reduce(afterDefinition, schema) ?? redefined?.schema ?? schema
+      const isReliedOn =
+        (index < lastInsert && movesDefaults(plan, schema, redefined?.schema)) ||
+        (index < lastStar && MAY_FAIL_ON_ROWS.test(plan.verb))
+      const willFail = this.#failing.has(index)
+      if (!willFail) schema = renewed?.reduce(afterDefinition, schema) ?? redefined?.schema ?? schema
       const after = renewed?.map(({ sql }) => sql) ?? redefined?.after
       const { args, randomBytes: drawnBytes } = made
       return Object.assign({}, statement, {
@@ -154,7 +163,8 @@ export class Rewriter {
         after,
         drawnBytes,
         writtenSql,
-        changesDefaults,
+        isReliedOn,
+        willFail,
       })
     }
     const rewritten = statements.map((statement, index) =>

@@ -1,11 +1,12 @@
 import { type DataOperation, DbClusterError, type WriteResult } from '@dbcluster/protocol'
 import { returnsOwnRows } from '@dbcluster/sql'
+import type { CheckedStatement } from '../check-statements.js'
 import type { Execution } from '../execution.js'
 import { type Description, needsColumns } from '../reads/describe.js'
 import { batchResult, onlyResult, type StatementOutcome, transactionResult } from '../results.js'
 import { deterministically, type WriteOptions } from './deterministic-writes.js'
 import { schemaToKeep, withExactCodes } from './exact-codes.js'
-import { afterFailedDefinition, withExactRows } from './exact-rows.js'
+import { afterFailedDefinition, isKnownToFail, withExactRows } from './exact-rows.js'
 import { resultColumns } from './result-columns.js'
 import { checkWithoutForeignKeys, runWithoutForeignKeys } from './without-foreign-keys.js'
 import { type PlannedStatement, writeUnits } from './write-units.js'
@@ -39,7 +40,9 @@ const write = async (execution: Execution, options: WriteOptions): Promise<reado
   const before = options === BATCH ? await schemaToKeep(execution) : undefined
   const outcomes = await withStableColumns(execution, () =>
     deterministically(execution, execution.statements, options, async (statements) => {
-      const descriptions = statements.some(needsColumns) ? await resultColumns(execution) : []
+      const descriptions = statements.some(needsColumns)
+        ? await resultColumns(execution, 0, (at) => isKnownToFail(statements[at] as CheckedStatement))
+        : []
       const planned = withExactRows(statements, descriptions)
       const [only] = planned
       if (options === SINGLE && only !== undefined && fitsGroup(execution, descriptions[0]))
