@@ -24,8 +24,8 @@ const NO_ROWID = -77_777_777n
 
 /** `docs/sql.md` states SQLite's bug with `IS TRUE` in the later rows of VALUES. A row with a subquery does not have it. */
 const withTrueTests = (sql: string): string =>
-  WRITE.test(sql)
-    ? sql.replace(/ VALUES .*?(?= RETURNING |$)/s, (rows) => rows.replaceAll(' IS TRUE)', ' IS TRUE OR (SELECT 0))'))
+  WRITE.test(sql) || sql.startsWith('VALUES')
+    ? sql.replace(/\bVALUES .*?(?= RETURNING |$)/s, (rows) => rows.replaceAll(' IS TRUE)', ' IS TRUE OR (SELECT 0))'))
     : sql
 
 /** Loads the library. @returns a function that opens an empty database */
