@@ -266,6 +266,16 @@ test('a SELECT * of a batch has the columns that its table has after a definitio
   ])
 })
 
+test('a SELECT * of a batch works although a deferred foreign key has kept another table from being dropped', async () => {
+  await batch(
+    'CREATE TABLE parent(id INTEGER PRIMARY KEY)',
+    'CREATE TABLE child(p REFERENCES parent DEFERRABLE INITIALLY DEFERRED)',
+  )
+  await batch('INSERT INTO parent VALUES (1)', 'INSERT INTO child VALUES (1)')
+  const results = await together({ op: 'batch' }, ['DROP TABLE parent', 'SELECT * FROM child', 'SELECT * FROM parent'])
+  expect(results).toMatchObject([{ error: {} }, { rows: [[1]] }, { error: { code: 'SQLITE_SCHEMA' } }])
+})
+
 test('a batch with many failures still has enough random values', async () => {
   const failing = Array<string>(120).fill('INSERT INTO t(id) VALUES (0)')
   const results = await together({ op: 'batch' }, [fill(300), ...failing, 'UPDATE t SET v = randomblob(16)'])

@@ -4,6 +4,7 @@ import {
   bindTyped,
   decodeExactRows,
   exactReturning,
+  type KnownSchema,
   type ReturnedColumns,
   withoutReturning,
   wrapForExactValues,
@@ -108,24 +109,43 @@ export const STAR = /(?<!\()\*/
  * A batch goes on after a failure. If a definition failed although it worked on the empty copy, the descriptions behind it may be
  * wrong. The statements whose rows or errors rest on them are refused.
  */
-export const afterFailedDefinition = (
+export const afterFailedDefinition = async (
   outcomes: readonly StatementOutcome[],
-  statements: readonly CheckedStatement[],
-  descriptions: readonly (Description | undefined)[],
-): readonly StatementOutcome[] => {
+  {
+    statements,
+    descriptions,
+  }: { readonly statements: readonly CheckedStatement[]; readonly descriptions: readonly (Description | undefined)[] },
+  schema: () => Promise<KnownSchema>,
+): Promise<readonly StatementOutcome[]> => {
   const hasFailed = (entry: object | undefined): boolean => entry !== undefined && 'error' in entry
-  const failedAt = statements.findIndex(
-    (one, at) =>
-      /TABLE|VIEW/.test(one.plan.verb) &&
-      !isKnownToFail(one) &&
-      hasFailed(outcomes[at]) &&
-      !hasFailed(descriptions[at]),
+  const isSurprise = (one: CheckedStatement, at: number): boolean =>
+    /TABLE|VIEW/.test(one.plan.verb) && !isKnownToFail(one) && hasFailed(outcomes[at]) && !hasFailed(descriptions[at])
+  const failedAt = statements.findIndex(isSurprise)
+  if (failedAt < 0 || !statements.slice(failedAt).some(needsColumns)) return outcomes
+  const names = await schema().then(
+    (known) => doubtfulNames(statements.slice(failedAt), known),
+    () => [''],
   )
-  if (failedAt < 0) return outcomes
   return outcomes.map((outcome, at) => {
     const statement = statements[at]
     if (at <= failedAt || statement === undefined || !needsColumns(statement)) return outcome
-    const isStarRead = !statement.plan.returning && STAR.test(statement.plan.sql)
+    const { returning, sql } = statement.plan
+    const isStarRead = !returning && STAR.test(sql) && names.some((name) => sql.toLowerCase().includes(name))
     return isStarRead || hasFailed(descriptions[at]) ? { error: otherColumns() } : outcome
   })
+}
+
+/** What may have other columns than expected behind a failed definition: all views, and what it and later ones define. */
+const doubtfulNames = (
+  statements: readonly CheckedStatement[],
+  { definitions = [] }: KnownSchema,
+): readonly string[] => {
+  const plans = statements.map(({ plan }) => plan).filter(({ verb }) => /TABLE|VIEW/.test(verb))
+  // A table may get any name.
+  if (plans.some(({ verb, sql }) => verb === 'ALTER TABLE' && /rename/i.test(sql))) return ['']
+  const views = definitions.filter(({ type }) => type === 'view').map(({ name }) => name)
+  // Quotes within a name may be doubled in the text.
+  return [...views, ...plans.map(({ target = '' }) => target)].map(
+    (name) => name.toLowerCase().split(/["'`]/, 1)[0] ?? '',
+  )
 }

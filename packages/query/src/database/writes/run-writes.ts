@@ -7,6 +7,7 @@ import { batchResult, onlyResult, type StatementOutcome, transactionResult } fro
 import { deterministically, type WriteOptions } from './deterministic-writes.js'
 import { schemaToKeep, withExactCodes } from './exact-codes.js'
 import { afterFailedDefinition, isKnownToFail, withExactRows } from './exact-rows.js'
+import { knownSchema } from './known-schema.js'
 import { resultColumns } from './result-columns.js'
 import { checkWithoutForeignKeys, runWithoutForeignKeys } from './without-foreign-keys.js'
 import { type PlannedStatement, writeUnits } from './write-units.js'
@@ -48,7 +49,9 @@ const write = async (execution: Execution, options: WriteOptions): Promise<reado
       if (options === SINGLE && only !== undefined && fitsGroup(execution, descriptions[0]))
         return [await execution.database.group.write(only, execution.deadline)]
       const sent = await send(execution, planned, options)
-      return options === BATCH ? afterFailedDefinition(sent, statements, descriptions) : sent
+      return options === BATCH
+        ? afterFailedDefinition(sent, { statements, descriptions }, () => knownSchema(execution))
+        : sent
     }),
   )
   return outcomes.some((outcome) => 'error' in outcome)
