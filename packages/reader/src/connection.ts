@@ -62,7 +62,7 @@ export class Connection {
       this.#begin = this.#database.prepare('BEGIN')
       // COMMIT would fail after a read that met a damaged page.
       this.#end = this.#database.prepare('ROLLBACK')
-      this.#schemaVersion = this.#currentSchemaVersion()
+      this.#reloadSchema()
     } catch (error) {
       this.#database.close()
       throw error
@@ -160,11 +160,15 @@ export class Connection {
     return prepared
   }
 
-  /** Reading `sqlite_schema` makes the connection notice that the schema has changed. */
+  /**
+   * Reading `sqlite_schema` makes the connection notice that the schema has changed. The version is read first, so that a change
+   * between the two reads causes another reload.
+   */
   #reloadSchema(): void {
     this.#prepared.clear()
+    const version = this.#currentSchemaVersion()
     this.#row('SELECT count(*) FROM sqlite_schema')
-    this.#schemaVersion = this.#currentSchemaVersion()
+    this.#schemaVersion = version
   }
 
   #currentSchemaVersion(): unknown {
