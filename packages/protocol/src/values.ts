@@ -81,10 +81,7 @@ export const checkSqlValue = (value: unknown, where: string): SqlValue => {
       if (value === null || value instanceof Uint8Array) return value
       if (value instanceof ArrayBuffer) return new Uint8Array(value)
       if (value instanceof Date) return refuse('a Date', 'SQLite has no type for dates; pass its toISOString()')
-      return refuse(
-        'an object',
-        'pass a string, number, bigint, Uint8Array or null; pass an object as JSON.stringify(object)',
-      )
+      return refuse('an object', 'pass it as a text, with JSON.stringify(object)')
     case 'undefined':
       return refuse('undefined', 'pass null for NULL')
     default:

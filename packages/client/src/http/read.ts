@@ -58,5 +58,5 @@ export const readWrite = (answer: Json): WriteResult => ({
 const readValue = (value: unknown): SqlValue => {
   if (typeof value !== 'object' || value === null) return value as SqlValue
   const { $int, $blob } = value as { readonly $int?: string; readonly $blob: string }
-  return $int === undefined ? (fromBase64($blob) as Uint8Array) : normalizeInteger(BigInt($int))
+  return $int ? normalizeInteger(BigInt($int)) : (fromBase64($blob) as Uint8Array)
 }
