@@ -23,7 +23,7 @@ export const locateRows = (source: TextSource, init: CsvInit): Layout => {
     // The sample ends silently at a line that is not CSV. This throws its error.
     for (const record of recordsOf(source, dialect)) if (!isBlank(record)) break
     throw new DbClusterError('FILE_INVALID', `the file has no row${skip ? ` below line ${skip}` : ''}`, {
-      hint: skip ? 'skip fewer lines' : 'make the file anew',
+      hint: skip ? 'skip fewer lines' : 'save or export the file again',
     })
   }
   const search = { sample: [first, ...others], isPlaced: skip !== undefined, onNote } as const

@@ -40,7 +40,7 @@ export const refuseFindings = (findings: readonly Finding[]): void => {
     ({ where, message, hint }) => `${where}: ${message}${hint === undefined ? '' : `. ${hint}`}`,
   )
   throw new DbClusterError('IMPORT_REFUSED', `replicas cannot keep all of this file:\n${lines.join('\n')}`, {
-    hint: 'correct this in the database that the file came from, and make the file anew',
+    hint: 'correct this in the database that the file came from, and save or export the file again',
     details: { findings },
   })
 }

@@ -23,7 +23,7 @@ const BINARIES: readonly (readonly [begins: string, what: string, hint: string])
 
 /** Text files that people import by mistake, by their content. */
 const TEXTS: readonly (readonly [has: RegExp, what: string, hint: string])[] = [
-  [/^\s*$/, 'the file is empty', 'make the file anew'],
+  [/^\s*$/, 'the file is empty', 'save or export the file again'],
   [/^-- PostgreSQL database dump/m, `the file is a dump of PostgreSQL, ${OTHER_SQL}`, ADVICE],
   [/^-- (?:MySQL|MariaDB) dump/m, `the file is a dump of MySQL, ${OTHER_SQL}`, ADVICE],
   [/^\s*[[{]\s*["{[]/, 'the file is JSON', ADVICE],

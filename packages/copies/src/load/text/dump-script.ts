@@ -157,4 +157,4 @@ const MAKE_SEQUENCE =
   'CREATE TABLE _dbcluster_counted (id INTEGER PRIMARY KEY AUTOINCREMENT); DROP TABLE _dbcluster_counted'
 
 const incomplete = (why: string): DbClusterError =>
-  new DbClusterError('FILE_INVALID', `the SQL is incomplete: ${why}`, { hint: 'make the file anew' })
+  new DbClusterError('FILE_INVALID', `the SQL is incomplete: ${why}`, { hint: 'save or export the file again' })
