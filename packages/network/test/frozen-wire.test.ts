@@ -69,6 +69,13 @@ describe.each([
     expect(Buffer.from(cipher.apply(received().subarray(nonce.length))).toString()).toBe(HELLO)
   })
 
+  test('a node does not suspect the key of a peer that is too slow', async () => {
+    const { node, socket } = await openSocket()
+    socket.write(nonce)
+    await until(() => socket.closed)
+    expect(node.logger.lines.map(({ message }) => message)).not.toContain('Network key mismatch suspected')
+  })
+
   test('a node with another key sends nothing but its nonce, and suspects the key', async () => {
     const { node, socket, received } = await openSocket(filled(32, 8))
     socket.write(nonce)

@@ -82,7 +82,8 @@ class Handshake {
       () => undefined,
     )
     if (key === undefined) {
-      if (this.#connection.status === 'open') this.#onMismatch()
+      // A peer that was only too slow has sent no wrong byte.
+      if (this.#connection.status === 'open' && this.#findKey(scheme) === undefined) this.#onMismatch()
       throw new Error('network key mismatch suspected: the other side did not begin as libp2p does')
     }
     if (isFirst) this.#init.onFirstRelease?.(this.#connection)
