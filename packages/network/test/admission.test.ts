@@ -6,7 +6,9 @@ import { lpStream } from '@libp2p/utils'
 import { yamux } from '@libp2p/yamux'
 import { multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p } from 'libp2p'
-import { ADMISSION_PROTOCOL } from '../src/admission/handshake.js'
+import { ADMISSION_PROTOCOL, proveAsDialer } from '../src/admission/handshake.js'
+import { toMemberKey } from '../src/admission/member-keys.js'
+import { RUN_BYTES } from '../src/admission/proof.js'
 import { privateNetwork } from '../src/pnet/private-network.js'
 import { Hosts, MEMBER_KEY, NETWORK_KEY, string, type TestHost, text, until } from './helpers/hosts.js'
 
@@ -106,6 +108,32 @@ describe('a peer with the network key but without the cluster key', () => {
     await until(() => connection.status !== 'open')
     expect(node.connectedPeers()).toEqual([])
   })
+})
+
+test('a member that proves itself after a request has stopped waiting for that gets the next messages', async () => {
+  const node = await hosts.start()
+  const peer = await startRaw()
+  const self = peer.peerId.toString()
+  let isReached = false
+  await peer.handle(ECHO, () => {
+    isReached = true
+  })
+  const connection = await connectTo(peer, node)
+  await until(() => node.stats().connections === 1)
+  await expect(node.request(self, ECHO, text('early'))).rejects.toThrow('no proof of membership came')
+
+  await proveAsDialer({
+    stream: await connection.newStream(ADMISSION_PROTOCOL),
+    keys: [toMemberKey(MEMBER_KEY)],
+    self,
+    remote: node.peerId,
+    run: new Uint8Array(RUN_BYTES),
+    signal: new AbortController().signal,
+  })
+  await until(() => node.connectedPeers().includes(self))
+  node.notify(self, ECHO, text('late'))
+  await until(() => isReached || node.stats().messagesDropped > 0)
+  expect(isReached).toBe(true)
 })
 
 describe('nodes with different cluster keys', () => {

@@ -57,11 +57,25 @@ export class Admission {
     return this.#entries.get(connection.id)?.ready === true
   }
 
-  /** Resolves once both sides have proven themselves. @throws Error when that fails or takes too long */
+  /** Calls the listener once both sides have proven themselves, however long that takes. */
+  onReady(connection: Connection, listener: () => unknown): void {
+    this.#entries
+      .get(connection.id)
+      ?.settled.then(listener)
+      .catch(() => undefined)
+  }
+
+  /**
+   * Waits until both sides have proven themselves. The time limit ends only this wait, because a busy member may prove itself later.
+   * @throws Error when the proof fails or takes too long
+   */
   async ready(connection: Connection): Promise<void> {
     const entry = this.#entries.get(connection.id)
     if (entry === undefined) throw new Error('the connection is closed')
-    await entry.settled
+    await new Promise<void>((resolve, reject) => {
+      const timer = setTimeout(() => reject(new Error('no proof of membership came')), BOUNDS.admissionTimeoutMs)
+      void entry.settled.then(resolve, reject).finally(() => clearTimeout(timer))
+    })
   }
 
   #opened(connection: Connection, memberKeys: MemberKeys | undefined): void {
@@ -71,9 +85,8 @@ export class Admission {
       resolve = fulfil
       reject = fail
     })
-    const timer = setTimeout(() => reject(new Error('no proof of membership came')), BOUNDS.admissionTimeoutMs)
     // Most connections of applications never prove anything, and nobody waits for them.
-    void settled.catch(() => undefined).finally(() => clearTimeout(timer))
+    settled.catch(() => undefined)
     const entry: Entry = { connection, proven: false, ready: false, settled, resolve, reject }
     this.#entries.set(connection.id, entry)
     if (memberKeys === undefined) this.#admit(entry)

@@ -27,12 +27,7 @@ export const membersOnly = <C extends object>(components: C & Components, parts:
       register: (protocol: string, { filter: _, onConnect, ...topology }: Topology) =>
         registrar.register(protocol, {
           ...topology,
-          onConnect: (peerId, connection) => {
-            parts.admission
-              .ready(connection)
-              .then(() => onConnect?.(peerId, connection))
-              .catch(() => undefined)
-          },
+          onConnect: (peerId, connection) => parts.admission.onReady(connection, () => onConnect?.(peerId, connection)),
         }),
     }),
     connectionManager: override(connectionManager, {

@@ -28,10 +28,7 @@ export const createNode = async (options: Libp2pOptions, parts: Parts): Promise<
   libp2p.addEventListener('start', () => gossip.attach(libp2p.services.pubsub))
   // A node learns from members only: of other peers nothing is kept beyond their connections.
   libp2p.addEventListener('peer:identify', ({ detail: { peerId, connection, listenAddrs } }) => {
-    admission.ready(connection).then(
-      () => addresses.learn(peerId.toString(), listenAddrs.map(bareAddress)),
-      () => undefined,
-    )
+    admission.onReady(connection, () => addresses.learn(peerId.toString(), listenAddrs.map(bareAddress)))
   })
   libp2p.addEventListener('peer:discovery', ({ detail: { id, multiaddrs } }) => {
     const peer = id.toString()
