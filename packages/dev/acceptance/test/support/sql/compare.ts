@@ -54,8 +54,11 @@ const mismatchOf = (aspect: string, [got, expected]: readonly [string, string], 
 
 const showEnd = (outcome: Outcome): string => {
   if (!isFailure(outcome)) return 'success'
-  // If an INSERT names a missing column twice, the error can be about either place.
-  const message = outcome.message.replace(/^table \S+ has no column named /, 'no such column: ')
+  const message = outcome.message
+    // If a statement names a missing column twice, the error can be about either place.
+    .replace(/^(?:table \S+ has no column named |no such column: \w+\.)/, 'no such column: ')
+    // Newer versions of SQLite add this advice to the same error.
+    .replace(/"(.*)" - should this be a string literal in single-quotes\?$/, '$1')
   return `${GENERAL_ERRORS.has(outcome.code) ? 'SQLITE_ERROR' : outcome.code}: ${message}`
 }
 
