@@ -1,3 +1,4 @@
+import { definedTypes } from './places.js'
 import type { Statement } from './statement.js'
 
 /** Rewrites a number that an older SQLite refuses, or reads as another value. */
@@ -15,6 +16,27 @@ export const rewriteNumber = (statement: Statement, at: number): void => {
     text = Number(text.replaceAll('_', '')).toExponential(EXACT_DIGITS - 1)
   }
   if (text !== written) statement.replace({ from: at, end: at + 1 }, [text])
+}
+
+/**
+ * The rows that a table had before ADD COLUMN get its default when they are read. If the column has no affinity, SQLite before 3.46
+ * gives them the INTEGER 1 for the default `1.0`, and stores that with their next update.
+ */
+export const rewriteAddedDefault = (statement: Statement): void => {
+  const { source } = statement
+  const [type] = definedTypes(source).values()
+  const from = source.tokens.findIndex((_, at) => source.keyword(at - 1) === 'DEFAULT')
+  if (type === undefined || !/^(?:|any|.*blob.*)$/.test(type) || from < 0) return
+  let at = from
+  while (/^[-+(]$/.test(source.text(at))) at++
+  const text = source.type(at) === 'number' ? source.text(at).replaceAll('_', '') : ''
+  if (!/^\d*[.e]/i.test(text) || !Number.isInteger(Number(text))) return
+  const isEnclosed = source.type(from) === 'lparen'
+  const value = isEnclosed ? { from: from + 1, end: source.close(from) } : { from, end: at + 1 }
+  // Rows cannot get a longer expression, so SQLite refuses it or never needs it.
+  for (let behind = at + 1; behind < value.end; behind++) if (source.type(behind) !== 'rparen') return
+  statement.replace(value, ['CAST(', value, ' AS REAL)'])
+  if (!isEnclosed) statement.replace(value, ['(', value, ')'])
 }
 
 /** With so many digits, a decimal is far from the middle between two REALs. SQLite reads no more than 19. */

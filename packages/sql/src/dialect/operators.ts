@@ -10,7 +10,7 @@ export const GIVES_TEXT =
 
 /** In the SQLite that answers reads, LIKE and GLOB are false if an operand is a blob. In rqlited, they compare its bytes as a text. */
 export const rewriteLike = (statement: Statement, like: Expression, place: Place): void => {
-  if (place.kind === 'unique' || statement.isRandom(like)) return
+  if (statement.isRandom(like)) return
   const blobs = like.operands.slice(0, 2).filter((operand) => mayBeBlob(statement, operand))
   if (blobs.length === 0) return
   const isBlob = joined(
@@ -18,6 +18,7 @@ export const rewriteLike = (statement: Statement, like: Expression, place: Place
     ' OR ',
   )
   // A partial index takes the blobs too. SQLite still uses it for a query with the LIKE alone, and tests that for each row.
+  // A unique index cannot, because it would refuse rows that SQLite accepts.
   const isTrueForBlobs =
     like.name.startsWith('NOT') || (place.kind === 'index' && isTermOfWhere(statement, like, place))
   statement.replace(like, isTrueForBlobs ? sql`(${like} OR ${isBlob})` : sql`(${like} AND NOT(${isBlob}))`)

@@ -1,4 +1,5 @@
 import type { StatementPlan } from '../plan.js'
+import { rewriteAddedDefault } from './numbers.js'
 import { alterActionAt } from './places.js'
 import type { Statement } from './statement.js'
 
@@ -14,6 +15,7 @@ export const rewriteSyntax = (statement: Statement, { verb }: StatementPlan): vo
     statement.replace({ from: 0, end: 2 }, ['REINDEX'])
   }
   if (verb === 'ALTER TABLE' && statement.isBefore('3.53.0')) refuseConstraintChange(statement)
+  if (verb === 'ALTER TABLE' && statement.isBefore('3.46.0')) rewriteAddedDefault(statement)
   if (verb === 'CREATE TRIGGER' && statement.isBefore('3.47.0')) refuseComputedMessage(statement)
   if (verb === 'CREATE VIRTUAL TABLE' && statement.isBefore('3.47.0')) refuseNewOptions(statement)
 }

@@ -36,7 +36,9 @@ describe('a statement that all versions run alike', () => {
     'ALTER TABLE t ADD COLUMN glob TEXT',
     'CREATE VIEW log(n) AS SELECT sqrt(price) FROM t',
     "CREATE INDEX i ON t (date(at), substr(at, 1, n), lower(j), name || ':' || n, j ->> 'a')",
-    "CREATE UNIQUE INDEX i ON t (j || name) WHERE name LIKE 'a%'",
+    "CREATE UNIQUE INDEX i ON t (j || name) WHERE lower(name) LIKE 'a%'",
+    'ALTER TABLE t ADD COLUMN x TEXT DEFAULT 1e2',
+    'ALTER TABLE t ADD COLUMN x DEFAULT 1.5',
     "INSERT INTO t(n) VALUES (1) ON CONFLICT (date(at)) WHERE name LIKE 'a%' DO NOTHING",
     "CREATE TRIGGER r AFTER INSERT ON t BEGIN SELECT RAISE(ABORT, 'no'); INSERT INTO log(n) VALUES (1); END",
   ])('stays as it is: %s', (sql) => expect(rewrite(sql)).toBe(sql))

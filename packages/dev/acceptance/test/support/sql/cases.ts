@@ -40,6 +40,52 @@ export const SQL_CASES: readonly SqlCase[] = [
     expected: [['0001']],
   },
   {
+    name: 'old rows keep the whole REAL of an added default when they are updated',
+    how: 'HTTP',
+    setup: [
+      'CREATE TABLE t(n)',
+      'INSERT INTO t VALUES(1)',
+      'ALTER TABLE t ADD COLUMN a DEFAULT (0.0)',
+      'ALTER TABLE t ADD b BLOB NOT NULL DEFAULT -1e2',
+      'ALTER TABLE t ADD c TEXT DEFAULT 1e2',
+    ],
+    sql: 'UPDATE t SET n = 2',
+    check: `SELECT quote(a), quote(b), c, (SELECT group_concat(dflt_value, ' ') FROM pragma_table_info('t')), sql FROM t, sqlite_schema WHERE name = 't'`,
+    expected: [
+      [
+        '0.0',
+        '-100.0',
+        '1e2',
+        '0.0 -1e2 1e2',
+        'CREATE TABLE t(n, a DEFAULT (0.0), b BLOB NOT NULL DEFAULT -1e2, c TEXT DEFAULT 1e2)',
+      ],
+    ],
+  },
+  {
+    name: 'a unique index with GLOB leaves blobs out, and an upsert finds it',
+    how: 'HTTP',
+    setup: [
+      'CREATE TABLE t(k, name, n DEFAULT 0)',
+      "INSERT INTO t(k, name) VALUES(1, 'a'), (1, x'61')",
+      "CREATE UNIQUE INDEX i ON t(k) WHERE name GLOB 'a*'",
+    ],
+    sql: "INSERT INTO t(k, name) VALUES(1, 'ab'), (1, x'6162') ON CONFLICT(k) WHERE name GLOB 'a*' DO UPDATE SET n = n + 1",
+    check: 'SELECT quote(name), n FROM t ORDER BY rowid',
+    expected: [
+      ["'a'", 1],
+      ["X'61'", 0],
+      ["X'6162'", 0],
+    ],
+  },
+  {
+    name: 'a read finds a blob through a unique index with NOT LIKE',
+    how: 'HTTP',
+    setup: ['CREATE TABLE t(k, name)', "CREATE UNIQUE INDEX i ON t(k) WHERE name NOT LIKE 'a%'"],
+    sql: "INSERT INTO t VALUES(1, x'61')",
+    check: "SELECT k FROM t INDEXED BY i WHERE k = 1 AND name NOT LIKE 'a%'",
+    expected: [[1]],
+  },
+  {
     name: 'an argument keeps its byte order mark',
     how: 'HTTP',
     setup: ['CREATE TABLE t(id INTEGER PRIMARY KEY, v)'],
