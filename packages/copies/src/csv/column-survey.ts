@@ -49,8 +49,9 @@ export class ColumnSurvey {
     ambiguous?: Sample
     code?: Sample
     leadingZero?: Sample
-    /** An integer that no REAL holds exactly, and one that no INTEGER does. */
+    /** An integer that a REAL would round. */
     beyondReal?: Sample
+    /** An integer with more than 64 bits. */
     beyondInteger?: Sample
     invisible?: Sample
   } = {}

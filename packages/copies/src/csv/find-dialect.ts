@@ -22,7 +22,7 @@ export interface CsvInit extends Omit<ImportSettings, 'format' | 'table'> {
 const SAMPLE_ROWS = 100
 const SAMPLE_CHARS = 1024 * 1024
 
-/** Of two that divide as many rows, the one that leaves more numbers wins, and then the earlier one: texts often have commas. */
+/** In a tie, the separator that yields more numbers wins. After that, this order decides, because texts often contain commas. */
 const SEPARATORS = ['\t', ';', '|', ',']
 
 /** Excel takes the separator from such a first line. */

@@ -36,7 +36,7 @@ export interface Address {
 /** BEGIN, COMMIT or ROLLBACK. */
 export const control = (sql: string, outcome?: Outcome): Exchange => ({ statement: { sql }, outcome })
 
-/** Ends idle connections before a node does, so that no request meets one that is being closed. */
+/** Ends idle connections before a node does, so that no request is sent on a closing connection. */
 const agent = new Agent({ keepAlive: true, timeout: 2_000 })
 
 /** Posts JSON and parses the answer, whatever its status. `fetch` would take a third of the test's processor time. */

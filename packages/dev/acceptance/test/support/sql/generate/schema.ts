@@ -31,7 +31,7 @@ export interface Table {
 }
 
 /**
- * What a scenario has defined so far. It assumes that each definition succeeds. After one that fails, later statements fail on
+ * What a scenario has defined so far. It assumes that each definition succeeds. If a definition fails, later statements fail on
  * both sides alike.
  */
 export interface Schema {
