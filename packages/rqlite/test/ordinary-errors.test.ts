@@ -112,6 +112,22 @@ describe.each([[false], [true]])('an error that the application causes (in a tra
     expect(faults).toEqual([])
   })
 
+  test.each([
+    ['an added REAL default', ['ALTER TABLE t ADD score REAL NOT NULL DEFAULT 0.5']],
+    [
+      'a row that breaks a CHECK',
+      [
+        'PRAGMA ignore_check_constraints=1',
+        'ALTER TABLE t ADD n DEFAULT 0 CHECK (n)',
+        'PRAGMA ignore_check_constraints=0',
+      ],
+    ],
+  ])('is no fault when such a table also has %s', async (_, change) => {
+    expect(await errorOf([...DAMAGED_INDEX.slice(0, -1), ...change])).toBeUndefined()
+    expect(await errorOf(DAMAGED_INDEX.slice(-1), { transaction })).toMatchObject({ code: 'SQLITE_CORRUPT_VTAB' })
+    expect(faults).toEqual([])
+  })
+
   test('is no fault when a value is too big', async () => {
     const error = await errorOf([COUNTED, 'INSERT INTO t (v) VALUES (zeroblob(2000000000))'], { transaction })
     expect(error).toMatchObject({ code: 'SQLITE_TOOBIG' })

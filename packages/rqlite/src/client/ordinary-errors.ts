@@ -108,12 +108,16 @@ const hasNoKeyLeft = async ({ statements, read }: Evidence): Promise<boolean> =>
   return false
 }
 
-/** Findings of `integrity_check` about the content of a virtual table. All others are about the pages of the file. */
-const ABOUT_VIRTUAL_TABLE = /^(?:malformed inverted index for|unable to validate the inverted index for|In RTree )/
+/** Findings of `integrity_check` about the content of a virtual table. */
+const ABOUT_VIRTUAL_TABLE = /^(?:(?:malformed|unable to validate the) inverted index for|fts5:|In RTree) /
+/** A value that breaks a constraint never makes a statement report damage. SQLite 3.45 also finds NULLs that are not there. */
+const ABOUT_VALUE = /^(?:[\w-]+ value in|CHECK constraint failed in) /
+/** Each row can have such a finding, and the check ends after this many. */
+const FINDINGS_MAX = 100_000
 
 const isFileIntact = async ({ read }: Evidence): Promise<boolean> => {
   const [size] = await read('SELECT page_count * page_size FROM pragma_page_count, pragma_page_size')
   if (Number(size?.[0]) > CHECKED_MAX_BYTES) return false
-  const findings = await read('SELECT * FROM pragma_integrity_check')
-  return findings.every(([text]) => text === 'ok' || ABOUT_VIRTUAL_TABLE.test(String(text)))
+  const findings = (await read(`PRAGMA integrity_check(${FINDINGS_MAX})`)).map(([text]) => String(text))
+  return findings.every((text) => text === 'ok' || ABOUT_VIRTUAL_TABLE.test(text) || ABOUT_VALUE.test(text))
 }
