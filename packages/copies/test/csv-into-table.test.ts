@@ -131,3 +131,17 @@ test('an export comes back equal, without its generated columns', () => {
     { t: '007', n: 'x', b: null },
   ])
 })
+
+test('a BOOLEAN column takes TRUE and FALSE as numbers, except from an export', () => {
+  expect(read('id,on\n1,TRUE\n2,false\n3,\n', 'id INTEGER, on BOOLEAN')).toEqual({
+    rows: [1n, 0n, null].map((on, at) => ({ id: BigInt(at + 1), on })),
+    notes: expect.stringContaining('TRUE was read as 1'),
+  })
+  expect(read('"id","on"\r\n1,"TRUE"\r\n', 'id INTEGER, on BOOLEAN').rows).toEqual([{ id: 1n, on: 'TRUE' }])
+})
+
+test.each(['+4930123', '12E3'])('%s in a column for numbers is reported', (code) => {
+  expect(read(`id,n\n1,${code}\n`, 'id INTEGER, n BIGINT').notes).toContain(
+    `"${code}" in the column "n" becomes a number`,
+  )
+})

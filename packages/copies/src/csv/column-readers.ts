@@ -1,6 +1,14 @@
 import type { SqlValue } from '@dbcluster/protocol'
 import { lineError, type OnNote, shown } from '../text/line-error.js'
-import { BLOB_LITERAL, type ColumnSurvey, isExportedNumber, isHex, MISSING, type Sample } from './column-survey.js'
+import {
+  BLOB_LITERAL,
+  type ColumnSurvey,
+  isExportedNumber,
+  isHex,
+  MISSING,
+  type Sample,
+  TRUTH,
+} from './column-survey.js'
 import type { TableColumn } from './find-header.js'
 import { type DecimalMark, MARKS, numberValue, readNumber } from './numbers.js'
 
@@ -61,7 +69,7 @@ const DISGUISED_NUMBER = /^\P{Nd}{0,4}\p{Nd}[\p{Nd}.,．'’\s]*\P{Nd}{0,8}$/u
 export const readerOfExisting = (column: SurveyedColumn, target: TableColumn, file: FileTraits): ColumnReader => {
   const { survey } = column
   const { type, needsValue, isNotNull } = target
-  const { empty, text, leadingZero, beyondReal, beyondInteger } = survey.first
+  const { empty, text, leadingZero, respelled, truth, beyondReal, beyondInteger } = survey.first
   const refuse = ({ line, text }: Sample, cause: string, hint: string): Error =>
     lineError(line, `${shown(text)} in the column ${shown(column.name)} ${cause}`, hint)
   if (needsValue && empty !== undefined && !file.hasNulls)
@@ -83,6 +91,9 @@ export const readerOfExisting = (column: SurveyedColumn, target: TableColumn, fi
   }
   if (leadingZero !== undefined)
     file.onNote(`${about(column, leadingZero)} loses its leading zeros, because the column is ${type} and not TEXT`)
+  if (respelled !== undefined)
+    file.onNote(`${about(column, respelled)} becomes a number, because the column is ${type} and not TEXT`)
+  if (truth !== undefined && /^BOOL/i.test(type) && !file.quotesTexts) return truthReader(column, truth, file)
   const mark = markOf(survey, file)
   if (mark !== undefined && (isStrict || text === undefined)) return numberReader(column, file, { mark, type })
   const unclear = undecided(survey, file)
@@ -138,6 +149,8 @@ const numberReader = (
     onNote(`${about(column, guess)} was read as ${Number(readNumber(guess.text, mark)?.plain)} (--decimal)`)
   noteDayNumbers(column, type, onNote)
   if (first.missing !== undefined) onNote(`${about(column, first.missing)} was read as NULL`)
+  if (first.shortened !== undefined)
+    onNote(`${about(column, first.shortened)} may be a long number whose last digits a spreadsheet has cut off`)
   return {
     type,
     read: (field, isQuoted) => {
@@ -146,6 +159,16 @@ const numberReader = (
       if (number !== undefined) return numberValue(number)
       return text === '' || MISSING.test(text) ? null : (blobOf(text, isQuoted) ?? field)
     },
+  }
+}
+
+/** The text `TRUE` would be false in a condition. */
+const truthReader = (column: SurveyedColumn, sample: Sample, file: FileTraits): ColumnReader => {
+  file.onNote(`${about(column, sample)} is a boolean; TRUE was read as 1, and FALSE as 0`)
+  const { type, read } = textReader(column, { ...file, hasNulls: true }, '')
+  return {
+    type,
+    read: (field, isQuoted) => (TRUTH.test(field.trim()) ? BigInt(/t/i.test(field)) : read(field, isQuoted)),
   }
 }
 

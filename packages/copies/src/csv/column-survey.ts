@@ -19,6 +19,8 @@ interface Reading {
 
 /** How MySQL, PostgreSQL and R write NULL. Among texts, these are texts. */
 export const MISSING = /^(?:NULL|\\N|NA)$/
+/** How spreadsheets write a boolean. */
+export const TRUTH = /^(?:true|false)$/i
 /** A blob as SQL has it. The shell and the form for spreadsheets write it so. */
 export const BLOB_LITERAL = /^[xX]'[\da-fA-F]*'$/
 /** A blob as a plain export has it, if the number of its digits is even. */
@@ -49,6 +51,12 @@ export class ColumnSurvey {
     ambiguous?: Sample
     code?: Sample
     leadingZero?: Sample
+    /** A code such as `+4930123` or `12E3`, whose number has another spelling. */
+    respelled?: Sample
+    /** As `4.00638E+12`, which a spreadsheet makes of a long number. */
+    shortened?: Sample
+    /** TRUE or FALSE. */
+    truth?: Sample
     /** An integer that a REAL would round. */
     beyondReal?: Sample
     /** An integer with more than 64 bits. */
@@ -76,6 +84,7 @@ export class ColumnSurvey {
     else if (!this.#addNumber({ line, text })) {
       this.texts += 1
       this.first.text ??= { line, text }
+      if (TRUTH.test(text)) this.first.truth ??= { line, text }
       if (this.first.invisible === undefined && INVISIBLE.test(field)) this.first.invisible = { line, text: field }
     }
   }
@@ -106,9 +115,11 @@ export class ColumnSurvey {
     }
     const { first } = this
     if (point !== undefined && comma !== undefined && point.plain !== comma.plain) first.ambiguous ??= sample
+    if (/^\d[.,]\d{1,5}E\+1[1-9]$/.test(text)) first.shortened ??= sample
     if (!isCode(text, number)) return true
     first.code ??= sample
     if (/^0\d/.test(text)) first.leadingZero ??= sample
+    else if (/^\+|^\d+e/i.test(text)) first.respelled ??= sample
     if (!number.isWhole) return true
     if (!Number.isSafeInteger(Number(number.plain))) first.beyondReal ??= sample
     if (!fitsInteger(number.plain)) first.beyondInteger ??= sample

@@ -27,11 +27,14 @@ const SEPARATORS = ['\t', ';', '|', ',']
 
 /** Excel takes the separator from such a first line. */
 const SEPARATOR_LINE = /^"?sep=([^\r\n])"?[,;\t]*[\r\n]/i
+/** Windows PowerShell begins its files with the name of a class. */
+const TYPE_LINE = /^#TYPE \w+\.[^\s,]+[\r\n]/
 
 /** Finds the separator of a file, unless the user or the file names it. @throws DbClusterError `INVALID_VALUE` */
 export const findDialect = (source: TextSource, init: CsvInit): Dialect => {
-  const [, declared] = SEPARATOR_LINE.exec(headOf(source).toString()) ?? []
-  const skip = Math.max(init.skip ?? 0, declared === undefined ? 0 : 1)
+  const head = headOf(source).toString()
+  const [, declared] = SEPARATOR_LINE.exec(head) ?? []
+  const skip = Math.max(init.skip ?? 0, declared !== undefined || TYPE_LINE.test(head) ? 1 : 0)
   const given = init.separator ?? declared
   if (given !== undefined) return { separator: checkSeparator(given), skip }
   const likely = separatorOf(init.likelySeparator ?? '')

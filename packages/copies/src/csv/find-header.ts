@@ -73,7 +73,7 @@ const belowTitles = (sample: HeaderSearch['sample']): CsvRecord => {
   const [first] = sample
   const width = widthOf(sample)
   const top = sample.slice(0, TITLE_ROWS_MAX + 1)
-  const fullAt = top.findIndex((record) => isFull(record, width))
+  const fullAt = top.findIndex((record) => isFull(record, width) && !isLabelled(record))
   if (fullAt === 0) return first
   const full = top[fullAt]
   if (full !== undefined && isClearHeader(full, sample.slice(fullAt + 1))) return full
@@ -193,6 +193,9 @@ const isFull = (record: CsvRecord, width: number): boolean =>
 
 const isTitle = (record: CsvRecord, width: number): boolean =>
   valuesOf(record).length * 2 <= width || (record.fields.length < width && /^\s*#/.test(record.fields[0] ?? ''))
+
+/** As `Account:,Main`, which reports have above their table. */
+const isLabelled = ({ fields }: CsvRecord): boolean => fields.findLastIndex((field) => /:\s*$/.test(field)) === 0
 
 const noteTitles = (first: CsvRecord, { line }: CsvRecord, onNote: OnNote): void =>
   onNote(
