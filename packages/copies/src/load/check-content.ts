@@ -10,13 +10,18 @@ const ROWS_MAX = 10
 const OTHER_ENTRIES =
   /^(?:(?:row \d+ missing from|row \d+ values differ from|wrong # of entries in|non-unique entry in) index (.+)|index (.+) stores an imprecise floating-point value for row \d+)$/s
 
+/** What the check says of a virtual table whose index does not match its rows. Ordinary statements can cause that. */
+const OTHER_CONTENT = /^(?:(?:malformed|unable to validate the) inverted index for|fts5:|In RTree) /
+const KEPT = "It is kept as it is. For full-text search, run INSERT INTO name(name) VALUES ('rebuild')"
+
 /**
  * Checks the pages of a database, and its indexes against its tables. What another version of SQLite may have computed differently
  * is no damage: CHECK constraints, and the entries of {@link computedIndexes}.
+ * @param onNote is told of each virtual table whose index does not match its rows
  * @returns those of these indexes that have other entries than this SQLite computes
  * @throws DbClusterError `FILE_INVALID` when tables and indexes contradict each other
  */
-export const refuseDamage = (database: Database): readonly string[] => {
+export const refuseDamage = (database: Database, onNote?: (note: string) => void): readonly string[] => {
   const computed = new Set(computedIndexes(database))
   const stale = new Set<string>()
   const damage: string[] = []
@@ -25,6 +30,7 @@ export const refuseDamage = (database: Database): readonly string[] => {
   for (const [line] of check.iterate() as Iterable<readonly [string]>) {
     const [, first, index = first] = OTHER_ENTRIES.exec(line) ?? []
     if (index !== undefined && computed.has(index)) stale.add(index)
+    else if (OTHER_CONTENT.test(line)) onNote?.(`${line.split('\n')[0]}. ${KEPT}`)
     else if (line !== 'ok' && damage.push(line) === ROWS_MAX) break
   }
   if (damage.length === 0) return [...stale]

@@ -37,7 +37,7 @@ export const loadCopy = (
   database.exec('PRAGMA trusted_schema = OFF')
   const applicationId = importedApplicationId(database, { from, engine, mayBeBackup, onNote })
   const leftOut = [...new Set([...skipped, ...dropInternalTables(database)])].sort()
-  const stale = refuseDamage(database)
+  const stale = refuseDamage(database, onNote)
   const objects = schemaObjects(database)
   const { texts, findings } = storedSchema(objects, { level, engine })
   refuseFindings(findings)
