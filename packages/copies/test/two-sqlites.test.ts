@@ -33,6 +33,14 @@ describe.each([
     expect(bench.rows(path, 'SELECT * FROM v')).toEqual([[5]])
   })
 
+  test('gets a default that is a REAL in all versions, also for rows that are older than its column', () => {
+    const { path } = bench.load(fileOf(`${TABLE} ALTER TABLE t ADD y DEFAULT 1.0;`))
+    const defaultOf = (file: string): string =>
+      String(bench.rows(file, "SELECT dflt_value FROM pragma_table_info('t') WHERE name = 'y'"))
+    expect(defaultOf(path).replace(/\/\*.*?\*\//g, '')).toBe('CAST(1.0 AS REAL)')
+    expect(defaultOf(bench.write(path, 'sqlite'))).toBe('1.0')
+  })
+
   test('gets indexes that are right for all versions, and comes back as it was written', () => {
     const index = "CREATE INDEX i ON t (x || '', floor(x))"
     const { path, found } = bench.load(fileOf(`${TABLE} ${index}; CREATE INDEX plain ON t (x) WHERE x IS NOT NULL;`))
@@ -70,5 +78,29 @@ describe('a file that an older SQLite wrote', () => {
     expect(() => checkCopy({ file: written(`${OLDER}; CREATE INDEX plain ON t (round(x, 14))`) })).toThrow(
       'index plain',
     )
+  })
+})
+
+describe.each([
+  ['FTS4', "CREATE VIRTUAL TABLE f USING fts4(content='n', t)"],
+  ['FTS5', "CREATE VIRTUAL TABLE f USING fts5(t); INSERT INTO f VALUES ('old'); UPDATE f_content SET c0 = 'new'"],
+])('a database whose %s index does not match its rows', (module, index) => {
+  const written = (): string => {
+    const path = bench.database("CREATE TABLE n (id INTEGER PRIMARY KEY, t TEXT); INSERT INTO n VALUES (1, 'old')")
+    const database = openDatabase(path, { defensive: false })
+    database.exec(index)
+    database.close()
+    return path
+  }
+
+  test('is not damaged', () => expect(() => checkCopy({ file: written() })).not.toThrow())
+
+  test.each(['sqlite', 'sql'] as const)('can be exported as %s, and imported again', (format) => {
+    const { path } = bench.load(bench.write(written(), format))
+    expect(bench.rows(path, 'SELECT t FROM n')).toEqual([['old']])
+  })
+
+  test('is imported with a note', () => {
+    expect(bench.load(written()).found.notes).toEqual([expect.stringMatching(new RegExp(`${module}.*'rebuild'`, 'i'))])
   })
 })

@@ -1,7 +1,14 @@
 import type { Deadline } from '@dbcluster/base'
 import { DbClusterError, isDbClusterError, toDbClusterError } from '@dbcluster/protocol'
 import { outcomeOf } from '@dbcluster/rqlite'
-import { explainDialect, lostRowsIn, type Marker, markerIn, RANDOM_ROWS_MAX_BYTES } from '@dbcluster/sql'
+import {
+  explainDialect,
+  lostRowsIn,
+  type Marker,
+  markerIn,
+  RANDOM_ROWS_MAX_BYTES,
+  type StatementPlan,
+} from '@dbcluster/sql'
 
 /**
  * The client's error for a failed write. After a timeout or a cancellation, rqlited or another node may still apply the write, so
@@ -89,11 +96,11 @@ const EXPLANATIONS: Readonly<Record<Marker, { readonly message: string; readonly
 }
 
 /** Explains an error that the node has planted to keep replicas equal. Other errors stay as they are. */
-export const explainMarker = (error: DbClusterError): DbClusterError => {
+export const explainMarker = (error: DbClusterError, plan?: StatementPlan): DbClusterError => {
   const lost = lostRowsIn(error.message)
   if (lost !== undefined) return losesRows(lost, error)
   const marker = markerIn(error.message)
-  if (marker === undefined) return explainDialect(error)
+  if (marker === undefined) return explainDialect(error, plan)
   const { message, hint } = EXPLANATIONS[marker]
   return new DbClusterError('NONDETERMINISTIC_SQL', message, {
     hint,

@@ -62,6 +62,24 @@ test('floor() of a random value gives each row its own whole number', async () =
   expect(await rows('SELECT min(n = round(n)), count(DISTINCT n) > 20 FROM dice')).toEqual([[1, 1]])
 })
 
+test('ADD COLUMN with a CHECK after an added REAL default works, or says what to do first', async () => {
+  await execute('CREATE TABLE scores AS SELECT 1 AS id')
+  await execute('ALTER TABLE scores ADD x REAL NOT NULL DEFAULT 0.5')
+  const add = { sql: 'ALTER TABLE scores ADD flag NOT NULL DEFAULT 0 CHECK (flag IN (0, 1))' }
+  const { failure } = await tryOut(add)
+  if (failure !== undefined) {
+    const refused = { code: 'SQL_FORBIDDEN', hint: expect.stringContaining('UPDATE t SET x = x') }
+    expect(failure).toMatchObject(refused)
+    await expect(execute(add.sql)).rejects.toMatchObject(refused)
+    await execute('UPDATE scores SET x = x')
+  }
+  await execute(add.sql)
+  expect(await rows('SELECT * FROM scores')).toEqual([[1, 0.5, 0]])
+  await expect(execute('ALTER TABLE scores ADD g AS (nullif(id, 1)) NOT NULL')).rejects.toMatchObject({
+    code: 'SQLITE_CONSTRAINT_NOTNULL',
+  })
+})
+
 describe('a function that rqlited lacks', () => {
   test('is refused at its statement in an open transaction, and works in a read before the first write', async () => {
     const read = { sql: 'SELECT sqrt(n * -4) FROM t' }

@@ -1,4 +1,5 @@
 import { DbClusterError } from '@dbcluster/protocol'
+import type { StatementPlan } from '../plan.js'
 import { OLDEST_ENGINE } from './engine.js'
 import { missingFunction } from './missing-functions.js'
 import { withoutRewrites } from './stored-form.js'
@@ -18,11 +19,30 @@ const PLANTED = new RegExp(`${FAILURE}([^']+)'`)
 /** An expression that fails when it is evaluated, for what only a value at run time shows. */
 export const failure = (what: string): string => `json_extract('{}','${FAILURE}${what}')`
 
-/** Explains an error of SQLite that a rewrite or a missing function has caused. Other errors stay as they are. */
-export const explainDialect = (cause: DbClusterError): DbClusterError => {
+/**
+ * Some forms of ADD COLUMN check all rows. SQLite 3.45 then takes the REAL default of a row that is older than its column for NULL.
+ * Only a generated column can really be NULL in that check.
+ */
+const isFalseNull = (message: string, { verb, sql }: StatementPlan): boolean =>
+  message === 'NOT NULL constraint failed' &&
+  verb === 'ALTER TABLE' &&
+  !(/\bAS\s*\(/i.test(sql) && /\bNOT\s+NULL\b/i.test(sql))
+
+const FALSE_NULL = unsupported(
+  'this ADD COLUMN in a table whose older rows get the REAL default of a NOT NULL column',
+  'if that column was added earlier, store its default first: UPDATE t SET x = x. If it is the new column, make a new table, copy the rows, drop the old table, and rename the new one',
+  '3.46',
+)
+
+/**
+ * Explains an error of SQLite that a rewrite, a missing function or a known bug has caused. Other errors stay as they are.
+ * @param plan the statement that failed
+ */
+export const explainDialect = (cause: DbClusterError, plan?: StatementPlan): DbClusterError => {
   const { code, message, hint, details, statementIndex } = cause
   const refused = (words: { message: string; hint: string }): DbClusterError =>
     new DbClusterError('SQL_FORBIDDEN', words.message, { hint: words.hint, cause, statementIndex })
+  if (plan !== undefined && isFalseNull(message, plan)) return refused(FALSE_NULL)
   const planted = PLANTED.exec(message)?.[1]
   if (planted !== undefined)
     return refused(unsupported(planted, 'read the value with a SELECT, and pass it as an argument'))

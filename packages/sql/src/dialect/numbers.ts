@@ -1,4 +1,5 @@
-import { definedTypes } from './places.js'
+import type { TokenRange } from '../split.js'
+import { definitionsOf, typeOf } from './places.js'
 import type { Statement } from './statement.js'
 
 /** Rewrites a number that an older SQLite refuses, or reads as another value. */
@@ -20,13 +21,19 @@ export const rewriteNumber = (statement: Statement, at: number): void => {
 
 /**
  * The rows that a table had before ADD COLUMN get its default when they are read. If the column has no affinity, SQLite before 3.46
- * gives them the INTEGER 1 for the default `1.0`, and stores that with their next update.
+ * gives them the INTEGER 1 for the default `1.0`, and stores that with their next update. An imported table may have such rows too.
  */
-export const rewriteAddedDefault = (statement: Statement): void => {
+export const rewriteWholeDefaults = (statement: Statement): void => {
   const { source } = statement
-  const [type] = definedTypes(source).values()
-  const from = source.tokens.findIndex((_, at) => source.keyword(at - 1) === 'DEFAULT')
-  if (type === undefined || !/^(?:|any|.*blob.*)$/.test(type) || from < 0) return
+  for (const column of definitionsOf(source)) {
+    if (/^(?:|any|.*blob.*)$/.test(typeOf(source, column))) rewriteWholeDefault(statement, column)
+  }
+}
+
+const rewriteWholeDefault = (statement: Statement, column: TokenRange): void => {
+  const { source } = statement
+  let from = column.from + 1
+  while (from < column.end && source.keyword(from - 1) !== 'DEFAULT') from++
   let at = from
   while (/^[-+(]$/.test(source.text(at))) at++
   const text = source.type(at) === 'number' ? source.text(at).replaceAll('_', '') : ''

@@ -44,7 +44,7 @@ export const placesOf = (source: Source, { kind, verb }: StatementPlan): readonl
 }
 
 /** The columns and constraints of CREATE TABLE, or the column that ALTER TABLE adds. */
-const definitionsOf = (source: Source): readonly TokenRange[] => {
+export const definitionsOf = (source: Source): readonly TokenRange[] => {
   const open = columnsOf(source)
   if (open !== undefined) return splitAtCommas(source, { from: open + 1, end: source.close(open) })
   const action = alterActionAt(source)
@@ -57,7 +57,8 @@ export const alterActionAt = (source: Source): number => (source.type(3) === 'do
 
 const NO_TYPE = /^(?:constraint|primary|not|null|unique|check|default|collate|references|generated|as)$/
 
-const typeOf = (source: Source, { from, end }: TokenRange): string =>
+/** The first word of a column's type, in lower case. */
+export const typeOf = (source: Source, { from, end }: TokenRange): string =>
   from + 1 >= end || NO_TYPE.test(source.name(from + 1)) ? '' : source.name(from + 1)
 
 /** The first word of the type of each column that a statement defines; both in lower case. */

@@ -1,5 +1,5 @@
 import type { StatementPlan } from '../plan.js'
-import { rewriteAddedDefault } from './numbers.js'
+import { rewriteWholeDefaults } from './numbers.js'
 import { alterActionAt } from './places.js'
 import type { Statement } from './statement.js'
 
@@ -15,7 +15,7 @@ export const rewriteSyntax = (statement: Statement, { verb }: StatementPlan): vo
     statement.replace({ from: 0, end: 2 }, ['REINDEX'])
   }
   if (verb === 'ALTER TABLE' && statement.isBefore('3.53.0')) refuseConstraintChange(statement)
-  if (verb === 'ALTER TABLE' && statement.isBefore('3.46.0')) rewriteAddedDefault(statement)
+  if (/^(?:ALTER|CREATE) TABLE$/.test(verb) && statement.isBefore('3.46.0')) rewriteWholeDefaults(statement)
   if (verb === 'CREATE TRIGGER' && statement.isBefore('3.47.0')) refuseComputedMessage(statement)
   if (verb === 'CREATE VIRTUAL TABLE' && statement.isBefore('3.47.0')) refuseNewOptions(statement)
 }

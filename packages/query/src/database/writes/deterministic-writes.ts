@@ -115,7 +115,7 @@ const isStale = (error: DbClusterError): boolean => isForOtherSchema({ error }) 
 
 /** Takes the node's own texts out of errors and rows. */
 const shown = (outcome: StatementOutcome, statement: CheckedStatement | undefined): StatementOutcome => {
-  if ('error' in outcome) return { error: explainMarker(outcome.error) }
+  if ('error' in outcome) return { error: explainMarker(outcome.error, statement?.plan) }
   const { rows } = outcome.result
   if (rows === undefined || statement === undefined || !readsCatalog(statement.plan)) return outcome
   return { result: { ...outcome.result, rows: asWritten(rows) } }
