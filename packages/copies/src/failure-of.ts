@@ -4,6 +4,8 @@ import { DbClusterError, type ErrorCode, isDbClusterError } from '@dbcluster/pro
 const DISK_FULL = /database or disk is full|ENOSPC|EDQUOT/
 /** What SQLite says of a file that is no database, or a damaged one. */
 const DAMAGED = /file is not a database|malformed|file is encrypted/
+/** What SQLite says when it reads a row of a STRICT table that an older version has accepted. */
+const WRONG_TYPE = /^cannot store \w+ value in /
 
 /** An error of SQLite or of the file system as one of ours. */
 export const failureOf = (error: unknown): DbClusterError => {
@@ -16,6 +18,12 @@ export const failureOf = (error: unknown): DbClusterError => {
   if (DAMAGED.test(message)) {
     return make('FILE_INVALID', `the file is damaged: ${message}`, 'see what `PRAGMA integrity_check` says of it')
   }
+  if (WRONG_TYPE.test(message))
+    return make(
+      'SQLITE_CONSTRAINT_DATATYPE',
+      message,
+      'correct or delete the rows that give this generated column such a value',
+    )
   return new DbClusterError('INTERNAL', message, { cause: error })
 }
 

@@ -80,6 +80,27 @@ test('ADD COLUMN with a CHECK after an added REAL default works, or says what to
   })
 })
 
+test.each([
+  ['virtual', ["CREATE TABLE typed (j TEXT, n INTEGER AS (j ->> 'n')) STRICT"]],
+  ['stored', ["CREATE TABLE typed (j TEXT, n INTEGER AS (j ->> 'n') STORED) STRICT"]],
+  ['added', ['CREATE TABLE typed (j TEXT) STRICT', "ALTER TABLE typed ADD n INTEGER AS (j ->> 'n');"]],
+])('a STRICT table checks the type of its %s generated column', async (_, definitions) => {
+  for (const sql of ['DROP TABLE IF EXISTS typed', ...definitions]) await execute(sql)
+  await execute(`INSERT INTO typed VALUES ('{"n":1}'), ('{"n":"2"}'), ('{"n":3.0}'), ('{}')`)
+  const wrong = (type: string) => ({
+    code: 'SQLITE_CONSTRAINT_DATATYPE',
+    message: expect.stringContaining(`cannot store ${type} value in INTEGER column`),
+  })
+  await expect(execute(`INSERT OR IGNORE INTO typed VALUES ('{"n":1.5}')`)).rejects.toMatchObject(wrong('REAL'))
+  await expect(execute(`UPDATE typed SET j = '{"n":"a"}'`)).rejects.toMatchObject(wrong('TEXT'))
+  expect(await tryOut({ sql: `UPDATE typed SET j = '{"n":"a"}'` })).toMatchObject({ failure: wrong('TEXT') })
+  expect(await rows('SELECT n FROM typed')).toEqual([[1], [2], [3], [null]])
+  expect(String(await rows("SELECT sql FROM sqlite_schema WHERE name = 'typed'"))).not.toContain('CHECK')
+  await execute('ALTER TABLE typed ADD r REAL AS (n * 2)')
+  await execute(`INSERT INTO typed VALUES ('{"n":4}')`)
+  await execute('ALTER TABLE typed DROP r')
+})
+
 describe('a function that rqlited lacks', () => {
   test('is refused at its statement in an open transaction, and works in a read before the first write', async () => {
     const read = { sql: 'SELECT sqrt(n * -4) FROM t' }

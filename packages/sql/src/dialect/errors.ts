@@ -3,6 +3,7 @@ import type { StatementPlan } from '../plan.js'
 import { OLDEST_ENGINE } from './engine.js'
 import { missingFunction } from './missing-functions.js'
 import { withoutRewrites } from './stored-form.js'
+import { wrongTypeIn } from './strict-types.js'
 
 /** The words of each refusal. @param since the version of SQLite that has it */
 export const unsupported = (what: string, instead: string, since?: string): { message: string; hint: string } => ({
@@ -43,6 +44,9 @@ export const explainDialect = (cause: DbClusterError, plan?: StatementPlan): DbC
   const refused = (words: { message: string; hint: string }): DbClusterError =>
     new DbClusterError('SQL_FORBIDDEN', words.message, { hint: words.hint, cause, statementIndex })
   if (plan !== undefined && isFalseNull(message, plan)) return refused(FALSE_NULL)
+  const wrongType = wrongTypeIn(message)
+  if (wrongType !== undefined)
+    return new DbClusterError('SQLITE_CONSTRAINT_DATATYPE', wrongType, { cause, statementIndex })
   const planted = PLANTED.exec(message)?.[1]
   if (planted !== undefined)
     return refused(unsupported(planted, 'read the value with a SELECT, and pass it as an argument'))

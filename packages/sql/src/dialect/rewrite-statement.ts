@@ -13,6 +13,7 @@ import { definedTypes, type Place, placesOf } from './places.js'
 import { type ColumnTypes, RealDigits } from './real-digits.js'
 import { type ArgumentTest, Statement, type StatementInit } from './statement.js'
 import { withoutRewrites } from './stored-form.js'
+import { checkGeneratedTypes } from './strict-types.js'
 import { rewriteSyntax } from './syntax.js'
 
 /** A statement in the form that an engine needs. Its placeholders are numbered, unless it is the original plan. */
@@ -49,6 +50,7 @@ export const rewriteStatement = (
   const rewritten = places.filter(({ kind }) => kind !== 'target')
   const types = plan.kind === 'ddl' ? typesOf(source, plan, { schema, places }) : undefined
   const aliases = rewriteExpressions(statement, rewritten, types)
+  checkGeneratedTypes(statement, plan, schema)
   if (rewrites.count === plan.parameters.uses.length + aliases) return { plan, argumentTests }
   return { plan: planStatement(rewrites.text(isStored(source, plan)), LIMIT), argumentTests }
 }

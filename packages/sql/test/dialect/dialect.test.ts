@@ -94,6 +94,7 @@ describe('a definition', () => {
   const DEFINITIONS = [
     `CREATE TABLE u (price REAL CHECK (price NOT LIKE '*/%' /* why */), m DEFAULT 1_000, r DEFAULT (sqrt( 2 )),
       g AS (FLOOR( price )-mod(price,0.5)), label TEXT AS (price * 2), CHECK (if(price, 1, m)))`,
+    'CREATE TABLE typed (j TEXT, n INTEGER AS (floor(j)), "it\'s" TEXT AS (j) STORED NOT NULL, a ANY AS (j)) STRICT',
     "CREATE INDEX i ON t (floor(price), price || '', j ->> -1) WHERE name LIKE 'a%'",
     "CREATE VIEW v AS SELECT ceil(price), strftime('%G\\%V', at) w, (SELECT concat_ws('/', price, n)) FROM t",
     `CREATE TRIGGER r AFTER UPDATE ON t WHEN NEW.name GLOB OLD.name BEGIN
@@ -105,6 +106,7 @@ describe('a definition', () => {
     for (const change of [
       't RENAME price TO "the cost"',
       'u RENAME price TO p',
+      'typed RENAME n TO m',
       't RENAME at TO since',
       't RENAME TO s',
     ])
