@@ -86,7 +86,8 @@ const open = (library: Library, functions: readonly (readonly [string, number])[
     } finally {
       prepared?.finalize()
       // After a DROP COLUMN has failed in a transaction, SQLite can keep the schema without that column in its memory.
-      if (sql.startsWith('ALTER')) database.exec('PRAGMA writable_schema = RESET')
+      // After this reset, a rollback no longer reads the schema again by itself.
+      if (/^(?:ALTER|ROLLBACK)/.test(sql)) database.exec('PRAGMA writable_schema = RESET')
       const isUnchanged = BigInt(capi.sqlite3_last_insert_rowid(handle)) === NO_ROWID
       if (isUnchanged) exports.sqlite3_set_last_insert_rowid(handle, before)
     }
