@@ -8,13 +8,13 @@ let afterSchema: (() => void) | undefined
 // The methods of the binding are read-only, so only a subclass can put a write between two reads.
 jest.unstable_mockModule('@photostructure/sqlite', () => ({
   DatabaseSync: class extends DatabaseSync {
-    prepare(sql: string) {
+    override prepare(sql: string) {
       const statement = super.prepare(sql)
       if (afterSchema === undefined || !sql.includes('sqlite_schema')) return statement
       const rows = statement.all()
       afterSchema()
       afterSchema = undefined
-      return { all: () => rows }
+      return { all: () => rows } as typeof statement
     }
   },
 }))
