@@ -17,7 +17,7 @@ const KEPT = "It is kept as it is. For full-text search, run INSERT INTO name(na
 /**
  * Checks the pages of a database, and its indexes against its tables. What another version of SQLite may have computed differently
  * is no damage: CHECK constraints, and the entries of {@link computedIndexes}.
- * @param onNote is told of each virtual table whose index does not match its rows
+ * @param onNote gets a note for each virtual table whose index does not match its rows
  * @returns those of these indexes that have other entries than this SQLite computes
  * @throws DbClusterError `FILE_INVALID` when tables and indexes contradict each other
  */
