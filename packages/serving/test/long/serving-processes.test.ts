@@ -40,7 +40,7 @@ const logger: Logger = {
 
 beforeAll(() => {
   const contents = `import { Socket } from 'node:net'
-import { serve } from '../src/serve.js'
+import { serve } from './src/serve.js'
 serve(new Socket({ fd: 4, readable: true, writable: true }), () => process.exit(0))`
   const folder = fileURLToPath(new URL('../..', import.meta.url))
   programs = { serving: buildProgram('serving', folder, contents), reader: readerProgram() }
