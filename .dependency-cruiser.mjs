@@ -168,10 +168,10 @@ export default {
       to: { circular: true, viaOnly: { dependencyTypesNot: ['type-only'] } },
     },
     {
-      name: 'no-cycles-in-query',
+      name: 'no-cycles-of-types',
       severity: 'error',
-      comment: 'no files of query import each other in a circle, not even their types',
-      from: { path: '^packages/query/src/' },
+      comment: "no files of query or of the coordinator's core import each other in a circle, not even their types",
+      from: { path: '^packages/(query/src|coordinator/src/core)/' },
       to: { circular: true },
     },
     ...QUERY_FOLDERS.slice(1).map((folder, at) => ({

@@ -21,7 +21,7 @@ const start = (cluster: LocalCluster, peerId: string, version: string): void => 
 }
 
 const levels = (cluster: LocalCluster): number[] =>
-  [...cluster.nodes.keys()].sort().map((peerId) => cluster.node(peerId).core.parts.levels.current)
+  [...cluster.nodes.keys()].sort().map((peerId) => cluster.node(peerId).core.level)
 
 const refusals = (cluster: LocalCluster, peerId: string): unknown[] =>
   cluster

@@ -18,7 +18,8 @@ const conditionOf = (voter: string, placed: string, told: Partial<ReplicaState>)
     placement: { epoch: 99, replicas: [{ peerId: 'NodeC', ...addressOf(placed) }] },
     replicas: { NodeC: { value: { clusterId, status: 'starting', ...told }, clock: { 'NodeC/1': 9 } } },
   }
-  return standingsOf(cluster.node('NodeA').core, known, [voter])[0]?.condition
+  const { core } = cluster.node('NodeA')
+  return standingsOf({ context: core, health: core.parts.health }, known, [voter])[0]?.condition
 }
 
 test('a voter is dead as soon as its node tells of a later replica', () => {

@@ -40,7 +40,7 @@ export interface CallerRequests {
   delete(about: Named & { readonly generation?: number }): { readonly record: DatabaseRecord }
   /**
    * Sends a database of which this node holds a replica to sleep; answered when all its replicas are stopped. `CONFLICT` while queries
-   * are under way, `DATABASE_NOT_FOUND`, `TIMEOUT`
+   * are in progress, `DATABASE_NOT_FOUND`, `TIMEOUT`
    */
   hibernate(about: Named): object
   /**
@@ -49,7 +49,7 @@ export interface CallerRequests {
    */
   proveAsleep(about: Named): { readonly proof: StopRecord | undefined }
   /**
-   * Writes an API key, or ends it where no grant is given. The answer tells what is known of it then: an id that was there keeps its
+   * Writes an API key, or revokes it if no grant is given. The answer is the key's record: an id that was there keeps its
    * grant, one that was revoked stays so. It is on disk here and on its way to all nodes. `NOT_ADMITTED`
    */
   putKey(about: { readonly id: string; readonly grant?: KeyGrant | undefined }): { readonly key: KeyRecord }
@@ -61,7 +61,7 @@ export interface CallerRequests {
   recoverNetwork(about: object): OperatorAnswer
   /** Changes how many replicas a database has. */
   setReplication(about: Named & { readonly replicationFactor: number }): OperatorAnswer
-  /** Goes on from one surviving replica; without `confirmed` only tells what is left. */
+  /** Continues from one surviving replica. Without `confirmed`, it only reports the survivors. */
   recover(about: Named & { readonly confirmed: boolean }): OperatorAnswer
 }
 

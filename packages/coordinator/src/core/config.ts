@@ -16,9 +16,9 @@ const DEFAULTS = {
   spreadMs: 100,
   /** How long the replicas of a decree may take to gather before another decree supersedes it. */
   gatherMs: 6_000,
-  /** How long ports stay leased for an offer that nobody takes up; shorter than the port source's own limit. */
+  /** How long ports stay leased for an offer that is not taken. Shorter than the port source's own limit. */
   offerMs: 20_000,
-  /** How long a replica may run whose cluster nobody establishes before this node ends the matter. */
+  /** How long a replica of a cluster that is not established may run, before this node ends the creation. */
   abandonMs: 15_000,
   /** How often one peer's digests are compared with ours. */
   antiEntropyMs: 5_000,

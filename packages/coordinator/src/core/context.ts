@@ -3,6 +3,7 @@ import {
   type AcceptorEntry,
   type DatabaseRecord,
   DbClusterError,
+  FIRST_LEVEL,
   type MetadataRecord,
   type NodeInfo,
   type NodeMessage,
@@ -13,7 +14,6 @@ import {
 } from '@dbcluster/protocol'
 import type { CoordinatorConfig } from './config.js'
 import type { CoordinatorEffect, LogEffect } from './events.js'
-import type { Parts } from './parts.js'
 
 /** Records in one gossip or direct message. */
 const RECORDS_PER_MESSAGE = 100
@@ -21,8 +21,8 @@ const RECORDS_PER_MESSAGE = 100
 /** Who a core is. */
 export type ContextInit = Pick<CoreContext, 'config' | 'self' | 'host'>
 
-/** What the parts of the core share: this node's memory, the input of the current step, and the effects it yields. */
-export class CoreContext {
+/** The state that all parts of the core share, the input of the current step, and its effects. It knows none of the parts. */
+export abstract class CoreContext {
   readonly config: CoordinatorConfig
   readonly self: RosterMember
   /** Where other nodes reach replicas here: a name or an address. */
@@ -30,10 +30,12 @@ export class CoreContext {
   readonly table: MetadataTable
   readonly acceptors = new Map<string, AcceptorEntry>()
   readonly connected = new Set<string>()
-  /** Made last, by the core. @internal */
-  parts!: Parts
+  /** The level that each connected node has announced. */
+  readonly announcedLevels = new Map<string, number>()
+  /** The level of the network. It is on disk before this node sends anything that depends on it. */
+  level: number = FIRST_LEVEL
   roster: Roster | undefined
-  /** What this node says of itself. */
+  /** What this node publishes about itself. */
   info: NodeInfo | undefined
   /** An operator empties this node. */
   isDraining = false
@@ -45,9 +47,9 @@ export class CoreContext {
   mayStart = false
   /** The time of this step. */
   nowMs = 0
-  /** The earliest time that somebody waits for. */
+  /** The earliest deadline of any part. */
   nextMs = Number.POSITIVE_INFINITY
-  /** 32 hex characters nobody can guess, fresh with each step; {@link freshId} makes ids of them. */
+  /** 32 unguessable hex characters, new in each step. {@link freshId} makes ids of them. */
   entropy = ''
   /** What the current step has yielded so far. */
   protected effects: CoordinatorEffect[] = []
@@ -66,7 +68,7 @@ export class CoreContext {
     return this.nowMs >= atMs
   }
 
-  /** 32 hex characters nobody can guess, other ones each time within a step. */
+  /** 32 unguessable hex characters, different for each call. */
   freshId(): string {
     const tail = (Number.parseInt(this.entropy.slice(24), 16) + this.freshIds) % 2 ** 32
     this.freshIds += 1
@@ -88,7 +90,12 @@ export class CoreContext {
 
   /** To one node, ourselves included: the shell brings a message to ourselves back as an event. */
   send(to: string, message: NodeMessage): void {
-    if (!this.parts.levels.refuses(to)) this.emit({ type: 'send', to, message })
+    if (!this.refuses(to)) this.emit({ type: 'send', to, message })
+  }
+
+  /** Whether a connected node is known to be below the network's level. It gets no messages, and counts as down. */
+  refuses(peerId: string): boolean {
+    return (this.announcedLevels.get(peerId) ?? this.level) < this.level
   }
 
   sendToRoster(message: NodeMessage): void {
@@ -137,7 +144,7 @@ export class CoreContext {
     return info.databases / Math.max(1, info.maxDatabases) + (hasOtherSqlite ? 1 : 0)
   }
 
-  /** Whether a node can be spoken to now. */
+  /** Whether a node is this one, or connected. */
   isLive(peerId: string): boolean {
     return peerId === this.self.peerId || this.connected.has(peerId)
   }
@@ -146,12 +153,12 @@ export class CoreContext {
    * This node's place in the roster, from 0 up to, not including, 1: waits that depend on it differ from node to node,
    * so that proposers do not chase each other, and are bounded however long the roster is.
    */
-  get turn(): number {
+  get stagger(): number {
     const at = this.members.findIndex((member) => member.peerId === this.self.peerId)
     return Math.max(0, at) / Math.max(1, this.members.length)
   }
 
-  /** Members that can be spoken to now, in the roster's order. */
+  /** Live members, in the roster's order. */
   liveMembers(): string[] {
     return this.members.map(({ peerId }) => peerId).filter((peerId) => this.isLive(peerId))
   }
@@ -194,16 +201,11 @@ export class CoreContext {
       // Gossip costs each node as much as several messages, and reaches those that are not connected.
       if (live.length < this.members.length) this.emit({ type: 'publish', message: news })
     }
-    for (const record of changed) if (record.kind === 'database') this.#onDatabase(record)
+    for (const record of changed) if (record.kind === 'database') this.onDatabaseChanged(record)
   }
 
-  /** The other parts learn of each record that changed, within the step that changed it. */
-  #onDatabase(record: DatabaseRecord): void {
-    const { replicas, creations } = this.parts
-    replicas.onRecord(record)
-    const creation = creations.of(record.name)
-    if (creation !== undefined) creation.hasNews = true
-  }
+  /** Called for each database record that changed, within the step that changed it. */
+  protected abstract onDatabaseChanged(record: DatabaseRecord): void
 
   /** Sends records to one node, in messages of bounded size. */
   sendRecords(to: string, records: readonly MetadataRecord[]): void {
@@ -218,7 +220,7 @@ export class CoreContext {
   }
 }
 
-/** One job of the core. It reaches the other parts through the context. */
+/** One job of the core. A part that needs other parts gets them in its constructor. */
 export abstract class Part {
   protected readonly context: CoreContext
 

@@ -1,10 +1,11 @@
+import type { DatabaseRecord } from '@dbcluster/protocol'
 import { type ContextInit, CoreContext } from './context.js'
 import type { CoordinatorEffect, CoordinatorEvent, Memory } from './events.js'
-import { receive } from './handlers.js'
-import { createParts } from './parts.js'
+import { type Receivers, receive } from './handlers.js'
+import { createParts, type Parts } from './parts.js'
 import { type OwnReplica, ownReplica } from './replica/awake-because.js'
 
-/** What is still due after so many rounds has its turn in the next step. */
+/** Work that is still due after this many rounds runs in the next step. */
 const MAX_ROUNDS = 10
 
 /**
@@ -12,18 +13,24 @@ const MAX_ROUNDS = 10
  * same events at the same times give the same effects, which is what the simulation rests on.
  */
 export class CoordinatorCore extends CoreContext {
+  /** @internal */
+  readonly parts: Parts
+  readonly #receivers: Receivers
+
   constructor({ memory, ...init }: ContextInit & { readonly memory: Memory }) {
     super(init)
     this.table.merge(memory.records)
     for (const entry of memory.acceptors) this.acceptors.set(entry.name, entry)
     this.roster = memory.roster
     this.isDraining = memory.draining === true
+    this.level = memory.level ?? this.level
     this.parts = createParts(this, memory)
+    this.#receivers = { context: this, ...this.parts }
   }
 
   /** What is known of the replica of a database here. */
   ownReplica(name: string): OwnReplica {
-    return ownReplica(this, name)
+    return ownReplica(this.#receivers, name)
   }
 
   /** A `ticked` event is due at `nextMs`, `Infinity` for never. */
@@ -35,10 +42,16 @@ export class CoordinatorCore extends CoreContext {
     this.entropy = entropy
     this.freshIds = 0
     this.effects = []
-    receive(this, event)
+    receive(this.#receivers, event)
     this.#tick()
     this.#describeSelf()
     return this.effects
+  }
+
+  protected onDatabaseChanged(record: DatabaseRecord): void {
+    this.parts.replicas.onRecord(record)
+    const creation = this.parts.creations.of(record.name)
+    if (creation !== undefined) creation.hasNews = true
   }
 
   /** Each part does what is due. That may make something else due at once. */

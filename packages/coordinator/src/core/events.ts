@@ -28,13 +28,13 @@ export interface LocalReplica {
   /** It was stopped by plan at the end of `run`. */
   readonly asleep: boolean
   /**
-   * `warm`: a newcomer that is a member of nothing. `joining`: one that was told to join, and that no placement has held
+   * `warm`: a newcomer that is a member of nothing. `joining`: a newcomer that got the request to join, and that no placement has held
    * yet. Absent: a member.
    */
   readonly role?: 'warm' | 'joining'
   /** Why its directory counts as lost: it is never started again. Absent: it does not. */
   readonly lost?: string
-  /** The recovery of its cluster that its directory was last said to be of. @default 0 */
+  /** The recovery of its cluster that its directory belongs to. @default 0 */
   readonly recovery?: number
   /** How it stood when it last fell asleep; it holds for the run that it names. */
   readonly stopped?: StopRecord
@@ -73,7 +73,7 @@ export type CoordinatorEvent =
   | HostAnswer
   | { readonly type: 'started'; readonly founder: boolean; readonly info: NodeInfo }
   | { readonly type: 'ticked' }
-  /** What this node says of itself is otherwise now: its addresses are known, say, or it is `stopping`. */
+  /** This node's description has changed: for example, its addresses are known, or it is `stopping`. */
   | { readonly type: 'selfChanged'; readonly info: NodeInfo }
   | { readonly type: 'peerConnected'; readonly peerId: string }
   | { readonly type: 'peerDisconnected'; readonly peerId: string }
@@ -83,7 +83,7 @@ export type CoordinatorEvent =
   /** By a caller on this node. */
   | { readonly type: 'asked'; readonly askId: string; readonly request: CallerRequest }
   | (ReplicaNews & { readonly name: string; readonly clusterId: string })
-  /** A query waits at a closed gate. Told once for any number of them, and again while they wait. */
+  /** A query waits at a closed gate. Report once for any number of them, and again while they wait. */
   | { readonly type: 'queryHeld'; readonly name: string }
 
 /** What the shell is to do, in order. A `persist` is on disk before any later `send`, `publish`, start or answer. */
@@ -94,9 +94,9 @@ export type CoordinatorEffect =
   | { readonly type: 'publish'; readonly message: NodeMessage }
   | { readonly type: 'releasePorts'; readonly leaseKey: string }
   | ({ readonly type: 'startReplica' } & HostedReplicaRequest)
-  /** Queries wait from now on, whatever is under way. */
+  /** New queries wait, even if others are in progress. */
   | { readonly type: 'closeGate'; readonly name: string }
-  /** Queries pass, those that waited too. With `woke` the database has been asleep: its idleness counts anew. */
+  /** Queries pass, also the waiting ones. With `woke` the database was asleep, and its idle time starts at 0. */
   | { readonly type: 'openGate'; readonly name: string; readonly woke: boolean }
   /** This node can do nothing with its disk any more: it goes on as a new node. */
   | { readonly type: 'diskIsOld' }

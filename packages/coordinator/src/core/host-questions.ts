@@ -1,7 +1,7 @@
 import type { ContentHash, DbClusterError, ReplicaAssignment, StopRecord } from '@dbcluster/protocol'
 import type { RaftPeer, RemovalReason, ReplicaDirectory } from '@dbcluster/rqlite'
 
-/** What a local rqlited says of its cluster: where its log ends, and which voters its configuration lists. */
+/** The view of a local rqlited: where its log ends, and which voters its configuration lists. */
 export interface RaftSeen {
   readonly raftId: string
   readonly isLeader: boolean
@@ -41,10 +41,10 @@ export interface HostQuestions {
   leasePorts(about: { readonly leaseKey: string }): PortOffer
   /** Stops the process, then sets its directory aside. Fails for want of room or rights. */
   removeReplica(about: RemovalReason & Pick<ReplicaRun, 'name' | 'clusterId'>): void
-  /** Operations under way behind its gate, and for how long there was none. */
+  /** Operations in progress behind its gate, and the time since the last one. */
   checkIdle(about: ReplicaRun): { readonly inFlight: number; readonly idleMs: number }
   /**
-   * Closes the gate, then asks the local rqlited where it stands; undefined when that does not answer. `busy`: something is under way, or was
+   * Closes the gate, then reads the view of the local rqlited; undefined when that does not answer. `busy`: a query is in progress, or was
    * within `idleForMs`, and the gate stays open.
    */
   holdQueries(
@@ -80,7 +80,7 @@ export type HostQuestion<T extends Asked = Asked> = {
   readonly [P in T]: { readonly type: P } & Parameters<HostQuestions[P]>[0]
 }[T]
 
-/** What comes of a question: an answer, or the error that it failed with. */
+/** The outcome of a question: an answer, or an error. */
 export type HostAnswer<T extends Asked = Asked> = {
   readonly [P in T]: {
     readonly type: 'answered'

@@ -11,22 +11,44 @@ import { Membership } from './network/roster/membership.js'
 import { RosterChanges } from './network/roster/roster-changes.js'
 import { SetBack } from './network/roster/set-back.js'
 import { Sync } from './network/sync.js'
+import { declineReason } from './replica/decline-reason.js'
 import { Replicas } from './replica/replicas.js'
 
-/** The parts of a core, in the order in which they act when something is due. Each has one job, and reaches the others through the context. */
-export const createParts = (context: CoreContext, memory: Memory) => ({
-  rosterChanges: new RosterChanges(context, memory.rosterVote),
-  levels: new Levels(context, memory.level),
-  membership: new Membership(context),
-  creations: new Creations(context),
-  deletions: new Deletions(context),
-  replicas: new Replicas(context, memory.replicas),
-  leases: new Leases(context),
-  setBack: new SetBack(context, memory.counts),
-  sync: new Sync(context),
-  health: new Health(context),
-  operating: new Operating(context),
-  voting: new Voting(context),
-})
+/** Builds the parts of a core. A part gets the earlier ones that it uses, and calls later ones only through a callback. */
+export const createParts = (context: CoreContext, memory: Memory) => {
+  const health = new Health(context)
+  const levels = new Levels(context)
+  const leases = new Leases(context)
+  const creations = new Creations(context, { health, leases })
+  const deletions = new Deletions(context)
+  const operating = new Operating(context)
+  const setBack: SetBack = new SetBack(context, memory.counts, {
+    hasAwakeReplicas: () => replicas.awake().length > 0,
+    onMayStart: () => replicas.onChange(),
+  })
+  const sync: Sync = new Sync(context, { levels, setBack, onSynced: () => replicas.onChange() })
+  const rosterChanges: RosterChanges = new RosterChanges(context, memory.rosterVote, (next) => membership.adopt(next))
+  const membership = new Membership(context, { levels, sync, rosterChanges })
+  const replicas = new Replicas(context, memory.replicas, { health, sync, leases, creations })
+  const voting = new Voting(context, {
+    leases,
+    declineReason: (request) => declineReason({ context, replicas, leases }, request),
+  })
+  // When something is due, the parts act in this order.
+  return {
+    rosterChanges,
+    levels,
+    membership,
+    creations,
+    deletions,
+    replicas,
+    leases,
+    setBack,
+    sync,
+    health,
+    operating,
+    voting,
+  }
+}
 
 export type Parts = ReturnType<typeof createParts>

@@ -35,15 +35,15 @@ export interface PortSource {
 
 /** The gates in front of this node's replicas: every operation on one passes its gate. */
 export interface QueryGates {
-  /** Operations under way, and for how long there was none (0 while there is one). */
+  /** Operations in progress, and the time since the last one (0 while there is one). */
   activity(name: string): { readonly inFlight: number; readonly idleMs: number }
-  /** Closes it if nothing is under way and nothing was for so long. @returns whether it is closed */
+  /** Closes the gate if it has been idle for this long. @returns whether it is closed */
   hold(name: string, idleForMs: number): boolean
-  /** Closes it, whatever is under way. */
+  /** Closes the gate, even while operations are in progress. */
   close(name: string): void
-  /** Opens it, to those who wait as well; `woke` says that the database had been asleep. */
+  /** Opens the gate, and lets waiting queries pass. `woke`: the database was asleep. */
   open(name: string, passed: { readonly woke: boolean }): void
-  /** Told of the first query that waits, and from time to time while any waits. */
+  /** Report of the first query that waits, and from time to time while any waits. */
   onHeld(listener: (name: string) => void): () => void
 }
 
@@ -86,14 +86,14 @@ export interface CoordinatorComponents {
   randomHex(bytes: number): string
   /** Incarnation of the store: 16 hex characters made with it. */
   readonly incarnation: string
-  /** What this node tells others of itself. */
+  /** What this node publishes about itself. */
   describeSelf(): NodeInfo
   /** Called when the store refused a write. The coordinator then stops working; a new one continues from what is on disk. @default does nothing */
   readonly onStoreFailed?: (error: DbClusterError) => void
-  /** Called when this machine runs on an older copy of its disk: the node must start again with an empty store. @default nobody */
+  /** Called when this machine runs on an older copy of its disk: the node must start again with an empty store. @default does nothing */
   readonly onDiskIsOld?: () => void
-  /** Called when the level of the network has risen and the store holds it. @default nobody */
+  /** Called when the level of the network has risen and the store holds it. @default does nothing */
   readonly onLevelRose?: (level: number) => void
-  /** Called when the network is at a level that this node does not know: the node must stop. @default nobody */
+  /** Called when the network is at a level that this node does not know: the node must stop. @default does nothing */
   readonly onNetworkIsNewer?: (error: DbClusterError) => void
 }

@@ -23,7 +23,7 @@ import type { CoordinatorEvent } from '../core/events.js'
 import type { OwnReplica } from '../core/replica/awake-because.js'
 import { DeprecatedMethods } from '../deprecated.js'
 import type { CoordinatorComponents, EffectOf } from './components.js'
-import { EffectPerformer, type News } from './effects.js'
+import { EffectPerformer, type Notification } from './effects.js'
 import { readMemory } from './memory.js'
 
 /** Makes the coordinator of one node. */
@@ -43,7 +43,7 @@ export class Coordinator extends DeprecatedMethods {
   readonly #init: CoordinatorInit
   readonly #components: CoordinatorComponents
   readonly #performer: EffectPerformer
-  /** Everybody on this node who waits for an answer of the core. */
+  /** Callers on this node that wait for an answer of the core. */
   readonly #callers = new Map<string, (result: CallerResult) => void>()
   readonly #listeners = new Set<ChangeListener>()
   readonly #checker = createNodeMessageChecker()
@@ -97,7 +97,7 @@ export class Coordinator extends DeprecatedMethods {
     this.#dispatch({ type: 'selfChanged', info: { ...this.#components.describeSelf(), stopping: true } })
   }
 
-  /** Performs what is under way, then stops listening. Replicas are the host's to stop. */
+  /** Performs the queued effects, then stops listening. The host stops the replicas. */
   async stop(): Promise<void> {
     for (const unsubscribe of this.#unsubscribe) unsubscribe()
     this.#unsubscribe = []
@@ -130,7 +130,7 @@ export class Coordinator extends DeprecatedMethods {
     return record?.established === true && !record.deleted ? record : undefined
   }
 
-  /** Whatever is known of this name, creations and tombstones included. */
+  /** The record of this name, also that of a creation or a tombstone. */
   record(name: string): DatabaseRecord | undefined {
     return this.#core?.table.database(name)
   }
@@ -168,7 +168,7 @@ export class Coordinator extends DeprecatedMethods {
 
   /** The level of the network. This node sends and stores nothing of a higher one. */
   get level(): number {
-    return this.#core?.parts.levels.current ?? FIRST_LEVEL
+    return this.#core?.level ?? FIRST_LEVEL
   }
 
   /** Call this before using what a level has added. @throws DbClusterError `UPGRADE_REQUIRED`, which names the nodes to upgrade */
@@ -179,7 +179,7 @@ export class Coordinator extends DeprecatedMethods {
 
   /** Whether a node may forward requests to this one: it is a member, and not of a release below the network's level. */
   trusts(peerId: string): boolean {
-    return this.#core?.isMember(peerId) === true && !this.#core.parts.levels.refuses(peerId)
+    return this.#core?.isMember(peerId) === true && !this.#core.refuses(peerId)
   }
 
   onChanged(listener: ChangeListener): () => void {
@@ -187,13 +187,13 @@ export class Coordinator extends DeprecatedMethods {
     return () => void this.#listeners.delete(listener)
   }
 
-  /** The core answers nobody any more. */
+  /** Fails all waiting callers, because the core has stopped. */
   #refuseCallers(error: DbClusterError): void {
     for (const answer of this.#callers.values()) answer({ ok: false, error })
     this.#callers.clear()
   }
 
-  #tell(news: News): void {
+  #tell(news: Notification): void {
     const { messenger, logger } = this.#components
     switch (news.type) {
       case 'send': {

@@ -16,13 +16,13 @@ export interface PerformerComponents
   readonly gates: Omit<CoordinatorComponents['gates'], 'onHeld'>
 }
 
-/** What is for other nodes, this one maybe among them, for a caller on this node, or for those who listen. */
-export type News = EffectOf<'send' | 'publish' | 'answer' | 'recordChanged' | 'rosterChanged'>
+/** Effects for nodes (this one included), for callers on this node, and for listeners. */
+export type Notification = EffectOf<'send' | 'publish' | 'answer' | 'recordChanged' | 'rosterChanged'>
 
-/** Who hears of effects. */
+/** Where the performer sends events and notifications. */
 export interface EffectSinks {
   readonly dispatch: (event: CoordinatorEvent) => void
-  readonly tell: (news: News) => void
+  readonly tell: (news: Notification) => void
   /** The store refused a write: nothing may go on as if it were on disk. */
   readonly storeFailed: (error: unknown) => void
 }
@@ -59,7 +59,7 @@ export class EffectPerformer {
     this.#closed = true
   }
 
-  /** An effect threw. Those that come after it are carried out all the same: they were promised as well. */
+  /** An effect threw. The performer still carries out the later ones, because the core relies on them. */
   protected onFault(effect: CoordinatorEffect, error: unknown): void {
     this.#components.logger.error('An internal action failed', { effect: effect.type, error: String(error) })
   }
@@ -176,7 +176,7 @@ const answersOf = ({ gates, ports, replicas, hashContent }: PerformerComponents)
   leasePorts: ({ leaseKey }) => ports.lease(leaseKey),
   removeReplica: ({ type: _, name, ...why }) => replicas.remove(name, why),
   checkIdle: ({ name }) => gates.activity(name),
-  // Closed first, looked at then: what the look finds cannot change through us any more.
+  // The gate closes first, so that no query of this node changes the state that is read next.
   holdQueries: ({ name, idleForMs }) => (gates.hold(name, idleForMs) ? replicas.view(name) : 'busy'),
   sleepReplica: ({ name, run, lastIndex }) => replicas.sleep(name, { run, lastIndex }),
   hashContent: ({ name }) => hashContent?.(name),

@@ -231,7 +231,7 @@ export class LocalCluster {
       records: of('record/'),
       replicas: of('replica/'),
       // Release 0.1.0 does not read it.
-      level: this.version === INFO.version ? undefined : before.core.parts.levels.current,
+      level: this.version === INFO.version ? undefined : before.core.level,
     }
     return this.add(peerId, roster === undefined ? memory : { ...memory, roster }, config)
   }

@@ -1,10 +1,10 @@
 import { Part } from '../context.js'
 
-/** Missed checks that a closed connection counts for, with nobody reached since: it speeds suspicion up. */
+/** A closed connection counts as this many missed checks, until the member connects again. */
 const DISCONNECTED_CHECKS = 2
 
 /**
- * Which members are dead. Each node tells in its record which members it misses. A member is dead when a majority of the roster misses
+ * Which members are dead. Each node lists in its record the members that it misses. A member is dead when a majority of the roster misses
  * it, this node among them. One observer is never enough.
  */
 export class Health extends Part {

@@ -1,5 +1,7 @@
 import type { NodeMessageOf } from '@dbcluster/protocol'
-import { Part } from '../context.js'
+import { type CoreContext, Part } from '../context.js'
+import type { Levels } from './roster/levels.js'
+import type { SetBack } from './roster/set-back.js'
 
 /** Buckets in one message: all 256 hold 10,000 databases at most. */
 const BUCKETS_PER_MESSAGE = 50
@@ -7,22 +9,35 @@ const BUCKETS_PER_MESSAGE = 50
 /** How often the next peer is compared with while this node has not caught up since its start. */
 const UNSYNCED_MS = 1_000
 
-/** Anti-entropy: whatever gossip lost is found by comparing digests with one peer at a time. */
+interface SyncComponents {
+  readonly levels: Pick<Levels, 'announce'>
+  readonly setBack: Pick<SetBack, 'sendCount'>
+  /** This node has caught up with a majority of the roster. */
+  onSynced(): void
+}
+
+/** Anti-entropy: this node compares digests with one peer at a time, to find updates that gossip lost. */
 export class Sync extends Part {
   #nextMs = 0
   #lastPeer = ''
   /** Members that held the same as this node at some time since its start. */
   readonly #equals = new Set<string>()
+  readonly #components: SyncComponents
+
+  constructor(context: CoreContext, components: SyncComponents) {
+    super(context)
+    this.#components = components
+  }
 
   /** Whether this node has, since its start, held the same as others who are a majority of the roster with it. */
   get synced(): boolean {
     return this.context.isMajorityWithUs(this.#equals)
   }
 
-  /** What the store says of directories here may be acted upon, once this node has caught up with a majority. */
+  /** This node acts on its directories only after it has caught up with a majority. */
   onSynced(): void {
     if (!this.synced) return
-    this.context.parts.replicas.onChange()
+    this.#components.onSynced()
     this.context.emit({ type: 'findReplicas' })
   }
 
@@ -32,12 +47,12 @@ export class Sync extends Part {
     for (const peerId of [...this.context.connected].sort()) if (this.context.isMember(peerId)) this.greet(peerId)
   }
 
-  /** Tells a member what this node knows, and finds out what it does not. */
+  /** Sends this node's level, roster, count and digests to a member. */
   greet(peerId: string, answer?: true): void {
-    const { roster, table, parts } = this.context
-    parts.levels.announce(peerId)
+    const { roster, table } = this.context
+    this.#components.levels.announce(peerId)
     if (roster !== undefined) this.context.send(peerId, { type: 'NODE_ROSTER', roster })
-    parts.setBack.tell(peerId)
+    this.#components.setBack.sendCount(peerId)
     const buckets = table.digest()
     this.context.send(peerId, { type: 'METADATA_DIGEST', buckets, ...(answer && { answer }) })
   }

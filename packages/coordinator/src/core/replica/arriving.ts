@@ -1,5 +1,5 @@
 import { type DatabaseRecord, finalName, type ReplicaAssignment, successorName } from '@dbcluster/protocol'
-import type { CoreContext } from '../context.js'
+import type { Hosting } from './reconcile-context.js'
 import { newReplica, type Replica, vacant } from './replica.js'
 import { report } from './report.js'
 
@@ -7,15 +7,15 @@ import { report } from './report.js'
  * Handles the record of a name that has no replica here. If its decree places a replica here, this node starts it, but only with the ports
  * that it offered for it. So one offer starts one process at most, even after a restart or lost messages.
  */
-export const adopt = (context: CoreContext, record: DatabaseRecord): void => {
-  const { replicas, leases } = context.parts
+export const adopt = (hosting: Pick<Hosting, 'context' | 'replicas' | 'leases'>, record: DatabaseRecord): void => {
+  const { context, replicas, leases } = hosting
   const { name, decree, established } = record
   const { clusterId } = decree
   if (replicas.get(finalName(name))?.takesName === true) return
   const successor = replicas.get({ name: successorName(name), clusterId })
   if (established && successor !== undefined && successor.phase !== 'removing') {
     // Its directory gets the new name with the next start, so that must come at once.
-    if (context.mayStart) succeed(context, successor, name)
+    if (context.mayStart) succeed(hosting, successor, name)
     return
   }
   const assignment = placedHere(context.self.peerId, record)
@@ -35,24 +35,28 @@ const placedHere = (peerId: string, record: DatabaseRecord): ReplicaAssignment |
   const { decree, established, deleted, placement, replicas } = record
   const own = replicas[peerId]?.value
   const placed = (placement?.replicas ?? decree.replicas).find((replica) => replica.peerId === peerId)
-  // One that was to join, and went with this node's last run.
+  // A newcomer that was lost when this node restarted.
   const assignment = placed ?? (own?.address && { peerId, ...own.address })
-  const isTold =
+  const isReported =
     own?.clusterId === decree.clusterId && (own.address?.raftId ?? assignment?.raftId) === assignment?.raftId
   // It was started and lost, or refused, before.
-  const isDone = isTold && (!established || own?.status === 'lost')
+  const isDone = isReported && (!established || own?.status === 'lost')
   return deleted || isDone ? undefined : assignment
 }
 
 /**
- * A replica was made to take this database's place, and now does. It gets the name in one write: whatever breaks off then, the host
+ * A successor takes this database's place. It gets the name in one write. After a crash at any point, the host
  * finds its directory under either name.
  */
-const succeed = (context: CoreContext, { saved }: Replica, name: string): void => {
+const succeed = (
+  { context, replicas }: Pick<Hosting, 'context' | 'replicas'>,
+  { saved }: Replica,
+  name: string,
+): void => {
   const renamed = { ...saved, name }
-  context.parts.replicas.forget(saved.name)
+  replicas.forget(saved.name)
   context.persist(`replica/${name}`, renamed)
   context.persist(`replica/${saved.name}`, undefined)
   context.emit({ type: 'openGate', name: saved.name, woke: true })
-  context.parts.replicas.begin({ ...newReplica(renamed), phase: 'found', takesName: true })
+  replicas.begin({ ...newReplica(renamed), phase: 'found', takesName: true })
 }

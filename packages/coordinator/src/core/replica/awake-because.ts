@@ -1,6 +1,7 @@
 import type { StopRecord } from '@dbcluster/protocol'
-import type { CoreContext } from '../context.js'
+import type { NetworkView } from '../database/repair/repair-facts.js'
 import { staysAwakeFor } from '../database/repair/repair-sleepers.js'
+import type { Hosting } from './reconcile-context.js'
 import type { Replica } from './replica.js'
 
 /** What a node knows of its own replica of a database, beside its record. */
@@ -15,12 +16,12 @@ export interface OwnReplica {
   readonly stopped?: StopRecord | undefined
 }
 
-export const ownReplica = (context: CoreContext, name: string): OwnReplica => {
-  const replica = context.parts.replicas.get(name)
+export const ownReplica = (hosting: Pick<Hosting, 'context' | 'health' | 'replicas'>, name: string): OwnReplica => {
+  const replica = hosting.replicas.get(name)
   const { run, stopped } = replica?.saved ?? {}
   return {
-    awakeBecause: awakeBecause(context, replica),
-    leaderless: replica?.watch.saidUnavailable === true,
+    awakeBecause: awakeBecause(hosting, replica),
+    leaderless: replica?.watch.isUnavailable === true,
     leads: replica?.watch.leads === true,
     stopped: replica?.phase === 'asleep' && stopped?.run === run ? stopped : undefined,
   }
@@ -30,11 +31,11 @@ export const ownReplica = (context: CoreContext, name: string): OwnReplica => {
  * Why the replica here does not agree to sleep, as far as its coordinator knows; undefined when it sleeps, is about to,
  * or would if the others did.
  */
-const awakeBecause = (context: CoreContext, replica: Replica | undefined): string | undefined => {
+const awakeBecause = (view: NetworkView, replica: Replica | undefined): string | undefined => {
   if (replica?.phase !== 'up' || replica.saved.role === 'warm') return undefined
   if (replica.process !== 'ready') return 'it is waking'
-  const { hibernationTimeoutMs } = context.config
-  const repair = staysAwakeFor(context, replica)
+  const { hibernationTimeoutMs } = view.context.config
+  const repair = staysAwakeFor(view, replica)
   if (repair !== undefined) return repair
   if (hibernationTimeoutMs === 0) return 'hibernation_timeout is 0'
   if (!replica.isIdle) return `it was used or woken less than ${hibernationTimeoutMs / 1_000} s ago`

@@ -2,20 +2,20 @@ import type { ContentHash, ReplicaState } from '@dbcluster/protocol'
 import type { HostAnswer } from '../host-questions.js'
 import { DIFFERS } from './disowned.js'
 import { lose } from './leaving.js'
+import type { ReconcileContext } from './reconcile-context.js'
 import { keyOf, runOf } from './replica.js'
-import type { Turn } from './turn.js'
 
 /** How often the replicas of one database are compared at most. */
 const COMPARE_EVERY_MS = 24 * 60 * 60_000
 
 /**
  * Compares what the replicas of a database hold while it sleeps. They have applied the same log, so they should hold the same. They
- * differ if one version of SQLite refused a statement that another accepted, or if somebody wrote into a file. The node reports
+ * differ if one version of SQLite refused a statement that another accepted, or if another program wrote into a file. The node reports
  * a replica that differs from the majority as lost, and the leader replaces it.
  */
-export const compare = (turn: Turn): boolean => {
-  const { replica, saved, nowMs, placed, context } = turn
-  const stopped = replica.phase === 'asleep' && placed.length > 1 ? turn.stopped : undefined
+export const compare = (pass: ReconcileContext): boolean => {
+  const { replica, saved, nowMs, placed, context } = pass
+  const stopped = replica.phase === 'asleep' && placed.length > 1 ? pass.stopped : undefined
   if (stopped === undefined) return false
   const contentOf = (state: ReplicaState | undefined): readonly ContentHash[] =>
     state?.status === 'stopped' && runOf(state) === saved.run && state.content?.lastIndex === stopped.lastIndex
@@ -23,34 +23,37 @@ export const compare = (turn: Turn): boolean => {
       : []
   // Without the nodes that hold the same, ours may be needed.
   const live = placed.filter(({ peerId }) => context.isLive(peerId))
-  const contents = live.flatMap(({ peerId }) => contentOf(turn.stateOf(peerId)))
-  const [own] = contentOf(turn.stateOf(context.self.peerId))
+  const contents = live.flatMap(({ peerId }) => contentOf(pass.stateOf(peerId)))
+  const [own] = contentOf(pass.stateOf(context.self.peerId))
   if (own === undefined) {
     // Also when another node has begun to compare.
     const isWanted = contents.length > 0 || nowMs >= replica.hashedMs + COMPARE_EVERY_MS
     if (!isWanted || replica.comparison !== undefined) return false
-    turn.become({ comparison: 'hashing' })
-    turn.do({ type: 'hashContent', ...keyOf(replica) })
+    pass.become({ comparison: 'hashing' })
+    pass.emit({ type: 'hashContent', ...keyOf(replica) })
     return true
   }
   const hashes = contents.filter(({ madeBy }) => madeBy === own.madeBy).map(({ hash }) => hash)
   const ofMajority = hashes.find((hash) => hashes.filter((other) => other === hash).length > placed.length / 2)
   if (ofMajority === own.hash || replica.comparison === 'differing') return false
   if (ofMajority !== undefined) {
-    lose(turn, DIFFERS)
+    lose(pass, DIFFERS)
     return true
   }
   if (hashes.length < placed.length) return false
-  turn.become({ comparison: 'differing' })
-  turn.log('error', 'The replicas of a database differ, and no majority agrees')
+  pass.become({ comparison: 'differing' })
+  pass.log('error', 'The replicas of a database differ, and no majority agrees')
   return true
 }
 
 /** What its file holds. */
-export const onHashed = (turn: Turn, { question, answer: found, error }: HostAnswer<'hashContent'>): void => {
-  if (error !== undefined) turn.log('warn', 'A replica could not be compared with the others', { error: error.message })
-  const stopped = turn.stopped
+export const onHashed = (
+  pass: ReconcileContext,
+  { question, answer: found, error }: HostAnswer<'hashContent'>,
+): void => {
+  if (error !== undefined) pass.log('warn', 'A replica could not be compared with the others', { error: error.message })
+  const stopped = pass.stopped
   if (found === undefined || stopped?.run !== question.run) return
-  turn.become({ hashedMs: turn.nowMs })
-  turn.tell({ status: 'stopped', content: { lastIndex: stopped.lastIndex, ...found } })
+  pass.become({ hashedMs: pass.nowMs })
+  pass.report({ status: 'stopped', content: { lastIndex: stopped.lastIndex, ...found } })
 }

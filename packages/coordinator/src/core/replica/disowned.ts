@@ -24,7 +24,7 @@ export const DIFFERS = 'it differs from the majority of the replicas'
 
 /**
  * What its directory is good for once it is removed. `ended`: its database was deleted or replaced, and may be wanted back.
- * `replaced`: only the replica ends, and a majority of its cluster holds all that it held. Neither: nobody knows.
+ * `replaced`: only the replica ends, and a majority of its cluster holds all that it held. Neither: that is unknown.
  */
 export const fateOf = (
   record: DatabaseRecord | undefined,

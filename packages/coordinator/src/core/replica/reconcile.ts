@@ -1,25 +1,25 @@
 import { wakeForRepair } from '../database/repair/repair-sleepers.js'
 import { continueRepair } from '../database/repair/replacing.js'
-import { lookAtRaft } from '../database/repair/watching.js'
+import { pollRaft } from '../database/repair/watching.js'
 import { compare } from './comparing.js'
 import { disownedBy } from './disowned.js'
 import { clear, leave, leaveWhenDisowned } from './leaving.js'
 import { becomeMember, stopWaiting } from './newcomers.js'
+import type { ReconcileContext } from './reconcile-context.js'
 import { prove } from './sleep-proofs.js'
 import { checkIdle, closeWhenIdle, followStopped, stop } from './sleeping.js'
 import { start } from './starting.js'
-import type { Turn } from './turn.js'
-import { callSleepers, comeUp, followAwake, openWithMajority } from './waking.js'
+import { bringUp, followAwake, openWithMajority, wakeSleepers } from './waking.js'
 
 /** Does the one thing that it is about, if that is due. @returns whether it did */
-type Rule = (turn: Turn) => boolean
+type Rule = (pass: ReconcileContext) => boolean
 
-/** After this node's start: what slept sleeps on, and what was awake comes up as it was. */
-const begin: Rule = (turn) => {
-  const { replica, saved, known, context } = turn
+/** After this node's start, a sleeping replica sleeps on, and an awake one is started. */
+const begin: Rule = (pass) => {
+  const { replica, saved, known, context } = pass
   if (replica.phase !== 'found') return false
   if (saved.role === 'warm') {
-    leave(turn, 'a restart broke its replacement off')
+    leave(pass, 'a restart interrupted its replacement')
     return true
   }
   // Nothing is done on missing knowledge.
@@ -27,22 +27,22 @@ const begin: Rule = (turn) => {
   if (!known.established && !context.mayStart) return false
   const { name, asleep, assignment } = saved
   const { host, httpPort, raftPort } = assignment
-  turn.do({ type: 'keepPorts', name, ports: { host, httpPort, raftPort } })
-  turn.do({ type: 'closeGate', name })
+  pass.emit({ type: 'keepPorts', name, ports: { host, httpPort, raftPort } })
+  pass.emit({ type: 'closeGate', name })
   // It was compared when it fell asleep: not all databases at once, whenever a node starts.
-  if (asleep) turn.become({ phase: 'asleep', isOpen: false, hashedMs: turn.nowMs })
-  else comeUp(turn)
+  if (asleep) pass.become({ phase: 'asleep', isOpen: false, hashedMs: pass.nowMs })
+  else bringUp(pass)
   return true
 }
 
-/** Nobody establishes its cluster: in the end this node ends the matter. */
-const abandon: Rule = (turn) => {
-  const { replica, nowMs } = turn
-  const { config, turn: place } = turn.context
+/** No proposer has established its cluster in time, so this node ends the creation. */
+const abandon: Rule = (pass) => {
+  const { replica, nowMs } = pass
+  const { config, stagger } = pass.context
   if (replica.phase !== 'up' && replica.phase !== 'lost') return false
-  if (turn.known?.established !== false || turn.hasSucceeded || !turn.isDue(replica.abandonAtMs)) return false
-  turn.become({ abandonAtMs: nowMs + config.abandonMs * (1 + place) })
-  turn.context.parts.creations.resolve(turn.saved.name)
+  if (pass.known?.established !== false || pass.hasSucceeded || !pass.isDue(replica.abandonAtMs)) return false
+  pass.become({ abandonAtMs: nowMs + config.abandonMs * (1 + stagger) })
+  pass.hosting.creations.resolve(pass.saved.name)
   return true
 }
 
@@ -59,9 +59,9 @@ const RULES: readonly Rule[] = [
   start,
   openWithMajority,
   closeWhenIdle,
-  callSleepers,
+  wakeSleepers,
   checkIdle,
-  lookAtRaft,
+  pollRaft,
   continueRepair,
   wakeForRepair,
   prove,
@@ -73,10 +73,10 @@ const RULES: readonly Rule[] = [
 const MAX_STEPS = 50
 
 /** Decides what a replica does next, from what it is and what is known around it, until there is nothing left to do now. */
-export const reconcile = (turn: Turn): void => {
+export const reconcile = (pass: ReconcileContext): void => {
   for (let steps = 0; steps < MAX_STEPS; steps += 1) {
-    turn.nextMs = Number.POSITIVE_INFINITY
-    if (!RULES.some((rule) => rule(turn))) return
+    pass.nextMs = Number.POSITIVE_INFINITY
+    if (!RULES.some((rule) => rule(pass))) return
   }
-  turn.log('error', 'A replica does not come to rest', { phase: turn.replica.phase })
+  pass.log('error', 'Reconciliation did not converge', { phase: pass.replica.phase })
 }

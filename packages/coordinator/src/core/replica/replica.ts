@@ -1,24 +1,41 @@
 import type { DatabaseRecord, ReplicaAssignment, ReplicaState, StopRecord } from '@dbcluster/protocol'
-import type { RepairWake } from '../database/repair/repair-sleepers.js'
-import { UNWATCHED, type Watch } from '../database/repair/watch.js'
+import { type RepairWake, UNWATCHED, type Watch } from '../database/repair/watch.js'
 import type { CoordinatorEffect, LocalReplica } from '../events.js'
 import type { PortOffer, ReplicaRun } from '../host-questions.js'
-import type { Question, Reader } from './sleep-proofs.js'
 
 /** In place of a time: not by itself. */
 export const NEVER = Number.POSITIVE_INFINITY
 
-/** Where the leader's log ended when it said that a run is over. */
+/** Where the leader's log ended when it announced the end of a run. */
 export type RunEnd = Pick<StopRecord, 'lastIndex' | 'lastTerm'>
 
 export type Removal = Pick<Extract<CoordinatorEffect, { type: 'removeReplica' }>, 'reason' | 'ended' | 'replaced'>
 
 /** What this node reports about a replica to the other nodes, besides its run and its address. */
-export type Told = Omit<ReplicaState, 'clusterId' | 'run' | 'address' | 'recovery'>
+export type Report = Omit<ReplicaState, 'clusterId' | 'run' | 'address' | 'recovery'>
+
+/** A caller who wants to read the file of a replica that sleeps. */
+interface Reader {
+  readonly askId: string
+  readonly deadlineMs: number
+}
+
+/** One question to the nodes of the other replicas. */
+interface Question {
+  readonly number: number
+  /** How many readers came before it was sent. Its answers prove nothing to later ones. */
+  readonly readers: number
+  /** Whether each node's replica would vote for ours. */
+  readonly votes: ReadonlyMap<string, boolean>
+  readonly againMs: number
+}
+
+/** Identifies a replica. The name alone does not: a replica of another cluster may have taken it. */
+export type ReplicaKey = Pick<LocalReplica, 'name' | 'clusterId'>
 
 /** Everything that this node knows of a replica of its own. */
 export interface Replica {
-  /** What is on this node's disk. All the rest begins anew with each start of the node. */
+  /** What is on this node's disk. All other fields are reset when the node starts. */
   readonly saved: LocalReplica
   /**
    * - `found`: it was on the disk when this node started, and nothing has been done with it yet
@@ -29,19 +46,19 @@ export interface Replica {
    * - `removing`
    */
   readonly phase: 'found' | 'up' | 'stopping' | 'asleep' | 'lost' | 'removing'
-  /** What its rqlited does, as far as this node was told: `ready` once a read through Raft has worked. */
+  /** The state of its rqlited, as the host last reported it: `ready` once a read through Raft has worked. */
   readonly process: 'down' | 'starting' | 'ready'
   /** Since when. */
   readonly processSinceMs: number
   /**
-   * When its rqlited is started (`up`) or stopped (`stopping`), or its directory is set aside (`removing`). Never while that is under way, or
-   * done, or while other ports are being looked for.
+   * When its rqlited is started (`up`) or stopped (`stopping`), or its directory is set aside (`removing`). Never while that is in progress or
+   * done, or during the search for other ports.
    */
   readonly actAtMs: number
   /** Starts that failed since it served last. */
   readonly failures: number
-  /** Since when it comes up again; undefined once it serves, and at its first start. */
-  readonly comesSinceMs?: number | undefined
+  /** When its restart began. Undefined once it serves, and at its first start. */
+  readonly wakingSinceMs?: number | undefined
   /**
    * It slept, and has not been started since. Only such a replica may wait for the others: the rqlited of one that was awake may have
    * outlived its node, and only a start takes it over.
@@ -56,27 +73,27 @@ export interface Replica {
   /** Queries pass its gate. */
   readonly isOpen: boolean
   /**
-   * Its gate closes, since its run may be over. `attempt` tells the answer about this gate from that to an earlier question, `askedBy` is
+   * Its gate closes, because its run may be over. `attempt` matches the host's answer to this question. `askedBy` is
    * the node whose user wants the database asleep.
    */
   readonly closing?: { readonly attempt: number; readonly askedBy: string | undefined } | undefined
   /** How its run ended, as soon as that is known. */
   readonly end?: RunEnd | undefined
-  /** It was said to be idle. */
+  /** This node has reported it as idle. */
   readonly isIdle: boolean
-  /** When each node said last that its replica is idle in this run. */
-  readonly idleSaidMs: ReadonlyMap<string, number>
-  /** Why the database did not fall asleep when this node looked last. */
+  /** When each node last reported its replica as idle in this run. */
+  readonly idleReportedMs: ReadonlyMap<string, number>
+  /** Why the database did not fall asleep at the last attempt. */
   readonly refusal?: string | undefined
-  /** When this node looks next whether it is idle or, while it sleeps, whether it needs a repair. */
+  /** When this node next checks whether it is idle or, while it sleeps, whether it needs a repair. */
   readonly checkAtMs: number
   /** When replicas that still sleep are called again. */
-  readonly callAtMs: number
-  /** When this node ends the matter if nobody has established the cluster by then. */
+  readonly wakeAgainAtMs: number
+  /** When this node ends the creation if the cluster is still not established. */
   readonly abandonAtMs: number
-  /** A newcomer that was told to join: since when its leader says that it is no member. */
+  /** For a joining newcomer: when its leader first reported that it is no member. */
   readonly unwantedMs?: number | undefined
-  /** Nobody has said since this node's start that the record which disowns it is the newest. */
+  /** It was on the disk at this node's start. A record that disowns it counts only after this node has compared its metadata. */
   readonly isRemembered: boolean
   /** Why it is removed, and what its directory is good for. */
   readonly removal?: Removal | undefined
@@ -96,13 +113,13 @@ export const NEW_RUN = {
   closing: undefined,
   end: undefined,
   isIdle: false,
-  idleSaidMs: new Map(),
+  idleReportedMs: new Map(),
   refusal: undefined,
   checkAtMs: 0,
   comparison: undefined,
 } satisfies Partial<Replica>
 
-/** A replica that comes up now for the first time. */
+/** A replica that starts for the first time. */
 export const newReplica = (saved: LocalReplica): Replica => ({
   saved,
   phase: 'up',
@@ -115,7 +132,7 @@ export const newReplica = (saved: LocalReplica): Replica => ({
   takesName: false,
   isOpen: true,
   ...NEW_RUN,
-  callAtMs: 0,
+  wakeAgainAtMs: 0,
   abandonAtMs: NEVER,
   isRemembered: false,
   watch: UNWATCHED,
@@ -123,7 +140,7 @@ export const newReplica = (saved: LocalReplica): Replica => ({
   hashedMs: Number.NEGATIVE_INFINITY,
 })
 
-/** One that was here before this node's start. @param address where it moved to, if an older version wrote that apart */
+/** A replica that was here before this node's start. @param address where it moved to, if an older version wrote that apart */
 export const foundReplica = ({ address, ...saved }: LocalReplica & { readonly address?: PortOffer }): Replica => ({
   ...newReplica({ ...saved, assignment: { ...saved.assignment, ...address } }),
   phase: saved.lost === undefined ? 'found' : 'lost',
@@ -142,7 +159,7 @@ export const vacant = ({ name, decree }: DatabaseRecord, assignment: ReplicaAssi
   asleep: false,
 })
 
-/** Whether an operator has it go on alone, and it has not come up since. */
+/** Whether an operator recovers the database from it, and it has not served since. */
 export const isRecovering = ({ recovering = 0, saved }: Replica): boolean => recovering > (saved.recovery ?? 0)
 
 /** The run that a reported state belongs to. */

@@ -3,24 +3,27 @@ import { type CoreContext, Part } from '../context.js'
 import type { LocalReplica } from '../events.js'
 import { adopt } from './arriving.js'
 import { reconcile } from './reconcile.js'
-import { foundReplica, type Replica } from './replica.js'
+import { type Hosting, type LocalReplicas, ReconcileContext } from './reconcile-context.js'
+import { foundReplica, type Replica, type ReplicaKey } from './replica.js'
 import { report } from './report.js'
-import { Turn } from './turn.js'
-
-/** Which replica something is about: that of another cluster may have taken its place. */
-type ReplicaKey = Pick<LocalReplica, 'name' | 'clusterId'>
 
 /**
- * The replicas of this node. Whatever happens to one changes what is known of it; then {@link reconcile} decides what it does. This writes
- * down what became of it, tells the others, and has the rest carried out, in this order.
+ * The replicas of this node. An event changes the state of a replica, and {@link reconcile} decides what it does next. This class then
+ * stores the new state, reports it to the other nodes, and emits the effects, in this order.
  */
-export class Replicas extends Part {
+export class Replicas extends Part implements LocalReplicas {
   readonly #replicas = new Map<string, Replica>()
   /** When this node reconciles each replica next. */
   readonly #nextMs = new Map<string, number>()
+  readonly #hosting: Hosting
 
-  constructor(context: CoreContext, memory: readonly LocalReplica[]) {
+  constructor(
+    context: CoreContext,
+    memory: readonly LocalReplica[],
+    components: Omit<Hosting, 'context' | 'replicas'>,
+  ) {
     super(context)
+    this.#hosting = { context, replicas: this, ...components }
     for (const saved of memory) this.#replicas.set(saved.name, foundReplica(saved))
   }
 
@@ -28,7 +31,6 @@ export class Replicas extends Part {
     return this.#replicas.size
   }
 
-  /** The replica of this name, if it is of the cluster that is meant. */
   get(about: string | ReplicaKey): Replica | undefined {
     if (typeof about === 'string') return this.#replicas.get(about)
     const replica = this.#replicas.get(about.name)
@@ -44,23 +46,22 @@ export class Replicas extends Part {
     return this.all().filter(({ phase }) => phase === 'up')
   }
 
-  /** Newcomers that are being brought in from here. */
-  get repairsUnderWay(): number {
+  get repairsInProgress(): number {
     return this.awake().filter(({ watch }) => watch.repair !== undefined).length
   }
 
   /** Something changed that concerns them all. */
   onChange(): void {
-    for (const { saved } of this.all()) this.turn(saved.name)
+    for (const { saved } of this.all()) this.update(saved.name)
     for (const record of this.context.table.databases()) this.onRecord(record)
   }
 
-  /** Something changed that concerns a database, or the one that is to take its place. */
+  /** The record of a database, or of its successor, has changed. */
   onRecord({ name }: Pick<DatabaseRecord, 'name'>): void {
     for (const either of [successorName(finalName(name)), finalName(name)]) {
       const record = this.context.table.database(either)
-      if (this.#replicas.has(either)) this.turn(either)
-      else if (record !== undefined) adopt(this.context, record)
+      if (this.#replicas.has(either)) this.update(either)
+      else if (record !== undefined) adopt(this.#hosting, record)
     }
   }
 
@@ -75,23 +76,21 @@ export class Replicas extends Part {
   }
 
   tick(): void {
-    for (const [name, atMs] of [...this.#nextMs]) if (this.context.isDue(atMs)) this.turn(name)
+    for (const [name, atMs] of [...this.#nextMs]) if (this.context.isDue(atMs)) this.update(name)
   }
 
-  /** Something happened to a replica, or around it. Nothing is done where there is none. */
-  turn(about: string | ReplicaKey, happen: (turn: Turn) => void = () => {}): void {
+  update(about: string | ReplicaKey, apply: (pass: ReconcileContext) => void = () => {}): void {
     const replica = this.get(about)
     if (replica === undefined) return
-    const turn = new Turn(this.context, replica)
-    happen(turn)
-    reconcile(turn)
-    this.#settle(replica, turn)
+    const pass = new ReconcileContext(this.#hosting, replica)
+    apply(pass)
+    reconcile(pass)
+    this.#settle(replica, pass)
   }
 
-  /** A replica is here from now on. */
-  begin(replica: Replica, happen?: (turn: Turn) => void): void {
+  begin(replica: Replica, apply?: (pass: ReconcileContext) => void): void {
     this.#replicas.set(replica.saved.name, replica)
-    this.turn(replica.saved.name, happen)
+    this.update(replica.saved.name, apply)
   }
 
   forget(name: string): void {
@@ -99,14 +98,14 @@ export class Replicas extends Part {
     this.#nextMs.delete(name)
   }
 
-  #settle(before: Replica, { replica, effects, nextMs, told, placement }: Turn): void {
+  #settle(before: Replica, { replica, effects, nextMs, reported, placement }: ReconcileContext): void {
     const { saved, recovering } = replica
     const { name, clusterId, run, assignment } = saved
     this.#replicas.set(name, replica)
     this.#nextMs.set(name, nextMs)
     if (saved !== before.saved && saved.spawned) this.context.persist(`replica/${name}`, saved)
     const recovery = recovering === undefined ? {} : { recovery: recovering }
-    if (told !== undefined) report(this.context, name, { clusterId, run, ...recovery, ...told, assignment })
+    if (reported !== undefined) report(this.context, name, { clusterId, run, ...recovery, ...reported, assignment })
     if (placement !== undefined) this.#place(replica, placement)
     // Others acted on that news within this step: it may have taken the place, and the name, of its database.
     if (!this.#replicas.has(name)) return
@@ -115,7 +114,7 @@ export class Replicas extends Part {
     if (before.takesName && !replica.takesName) this.onRecord(saved)
   }
 
-  /** Tells everybody the members of a database. */
+  /** Publishes the members of a database. */
   #place({ saved: { name, clusterId } }: Replica, placement: Placement): void {
     const changed = this.context.table.putPlacement(name, { clusterId, placement })
     if (changed === undefined) return

@@ -2,7 +2,7 @@ import type { ReplicaAssignment, ReplicaState } from '@dbcluster/protocol'
 import type { CoreContext } from '../context.js'
 
 /**
- * Tells the others how a replica of this node does, and where it is if they cannot know that from the decree. What was once said of voters
+ * Publishes the state of a replica of this node, and its address if that differs from the decree. Earlier reports of voters
  * and recoveries stays known.
  */
 export const report = (
@@ -20,11 +20,11 @@ export const report = (
   )
   const isWell = state.status !== 'failed' && state.status !== 'lost'
   const recovery = Math.max(state.recovery ?? 0, same?.recovery ?? 0)
-  const told: ReplicaState = {
+  const reported: ReplicaState = {
     ...(isWell && same?.voters !== undefined ? { voters: same.voters } : {}),
     ...state,
     ...(recovery === 0 ? {} : { recovery }),
     ...(isWhereDecreed ? {} : { address: { raftId, host, httpPort, raftPort } }),
   }
-  context.share(context.table.putReplicaState(name, told))
+  context.share(context.table.putReplicaState(name, reported))
 }

@@ -1,13 +1,12 @@
 import type { NodeMessageOf, StopRecord } from '@dbcluster/protocol'
 import type { CallerRequest } from '../caller-requests.js'
-import type { CoreContext } from '../context.js'
+import type { Hosting, ReconcileContext } from './reconcile-context.js'
 import { keyOf } from './replica.js'
-import type { Turn } from './turn.js'
 
 /*
  * Proves that the file of a replica here, which sleeps, holds everything that was acknowledged: a majority of the voters
  * sleeps, ours included, and none of them has a longer log. So ours would win an election, and by Raft's election rule
- * (section 5.4.1 of the paper) its log holds every committed entry. A wake needs a majority too: one voter would tell of it.
+ * (section 5.4.1 of the paper) its log holds every committed entry. A wake needs a majority too, so one voter would report it.
  */
 
 /** Callers that may wait at once to read one database; each holds a request open already. */
@@ -17,89 +16,84 @@ const ANSWER_WITHIN_MS = 2_500
 /** How often nodes that were silent are asked again. */
 const ASK_AGAIN_MS = 100
 
-/** A caller who wants to read the file of a replica that sleeps. */
-export interface Reader {
-  readonly askId: string
-  readonly deadlineMs: number
-}
-
-/** One question to the nodes of the other replicas. */
-export interface Question {
-  readonly number: number
-  /** How many readers came before it was sent. Its answers prove nothing to later ones. */
-  readonly readers: number
-  /** Whether each node's replica would vote for ours. */
-  readonly votes: ReadonlyMap<string, boolean>
-  readonly againMs: number
-}
-
-/** Answered without a proof when the database is awake, or nobody can tell. */
-export const onProofAsked = (context: CoreContext, askId: string, { name }: CallerRequest<'proveAsleep'>): void => {
-  const { replicas } = context.parts
+/** The answer has no proof if the database is awake, or too few nodes answer. */
+export const onProofAsked = (
+  { context, replicas }: Pick<Hosting, 'context' | 'replicas'>,
+  askId: string,
+  { name }: CallerRequest<'proveAsleep'>,
+): void => {
   const readers = replicas.get(name)?.readers
   if (readers === undefined || readers.length >= MAX_READERS)
     return context.emit({ type: 'answer', askId, result: { ok: true, proof: undefined } })
   const reader = { askId, deadlineMs: context.nowMs + ANSWER_WITHIN_MS }
-  replicas.turn(name, (turn) => turn.become({ readers: [...readers, reader] }))
+  replicas.update(name, (pass) => pass.become({ readers: [...readers, reader] }))
 }
 
 /**
  * The node of another replica asks whether ours would vote for that one: then the log of ours is not ahead. It asks again: by then ours may
  * have stopped, and this node compared its metadata.
  */
-export const onSleepAsked = (turn: Turn, from: string, message: NodeMessageOf<'DATABASE_SLEEP_ASK'>): void => {
-  if (isUnsure(turn)) return
-  const { stopped: own, saved } = turn
+export const onSleepAsked = (
+  pass: ReconcileContext,
+  from: string,
+  message: NodeMessageOf<'DATABASE_SLEEP_ASK'>,
+): void => {
+  if (isUnsure(pass)) return
+  const { stopped: own, saved } = pass
   const { question, lastIndex, lastTerm } = message
   const vote = own !== undefined && (own.lastTerm - lastTerm || own.lastIndex - lastIndex) <= 0
   const { raftId } = saved.assignment
-  turn.send(from, { type: 'DATABASE_SLEEP_TOLD', ...keyOf(turn.replica), question, raftId, vote })
+  pass.send(from, { type: 'DATABASE_SLEEP_TOLD', ...keyOf(pass.replica), question, raftId, vote })
 }
 
-export const onSleepTold = (turn: Turn, from: string, message: NodeMessageOf<'DATABASE_SLEEP_TOLD'>): void => {
-  const { question } = turn.replica
+export const onSleepAnswered = (
+  pass: ReconcileContext,
+  from: string,
+  message: NodeMessageOf<'DATABASE_SLEEP_TOLD'>,
+): void => {
+  const { question } = pass.replica
   if (question?.number !== message.question) return
-  const isVoter = turn.stopped?.voters.some(({ id }) => id === message.raftId) === true
-  turn.become({ question: { ...question, votes: new Map([...question.votes, [from, isVoter && message.vote]]) } })
+  const isVoter = pass.stopped?.voters.some(({ id }) => id === message.raftId) === true
+  pass.become({ question: { ...question, votes: new Map([...question.votes, [from, isVoter && message.vote]]) } })
 }
 
-/** Asks the nodes of the other replicas, and answers those who want to read. */
-export const prove = (turn: Turn): boolean => {
-  const { replica, nowMs } = turn
+/** Asks the nodes of the other replicas, and answers the readers. */
+export const prove = (pass: ReconcileContext): boolean => {
+  const { replica, nowMs } = pass
   const { readers } = replica
   const [first] = readers
   if (first === undefined) return false
-  if (turn.isDue(first.deadlineMs)) return answer(turn, readers.length)
-  if (isUnsure(turn)) return false
-  const own = turn.stopped
-  if (own === undefined) return answer(turn, readers.length)
+  if (pass.isDue(first.deadlineMs)) return answer(pass, readers.length)
+  if (isUnsure(pass)) return false
+  const own = pass.stopped
+  if (own === undefined) return answer(pass, readers.length)
   const question = replica.question ?? {
-    number: turn.freshNumber(),
+    number: pass.freshNumber(),
     readers: readers.length,
     votes: new Map<string, boolean>(),
     againMs: 0,
   }
   const { votes } = question
   const missing = Math.floor(own.voters.length / 2) - [...votes.values()].filter(Boolean).length
-  if (missing <= 0) return answer(turn, question.readers, own)
-  const silent = turn.others.filter(({ peerId }) => !votes.has(peerId))
-  if (silent.filter(({ peerId }) => turn.context.isLive(peerId)).length < missing) return answer(turn, readers.length)
-  if (!turn.isDue(question.againMs)) return false
+  if (missing <= 0) return answer(pass, question.readers, own)
+  const silent = pass.others.filter(({ peerId }) => !votes.has(peerId))
+  if (silent.filter(({ peerId }) => pass.context.isLive(peerId)).length < missing) return answer(pass, readers.length)
+  if (!pass.isDue(question.againMs)) return false
   const { lastIndex, lastTerm } = own
   const ask = { type: 'DATABASE_SLEEP_ASK', ...keyOf(replica), question: question.number, lastIndex, lastTerm } as const
-  for (const { peerId } of silent) turn.send(peerId, ask)
-  turn.become({ question: { ...question, againMs: nowMs + ASK_AGAIN_MS } })
+  for (const { peerId } of silent) pass.send(peerId, ask)
+  pass.become({ question: { ...question, againMs: nowMs + ASK_AGAIN_MS } })
   return true
 }
 
-/** Answers the first readers. Those who came too late for this question get the next one. */
-const answer = (turn: Turn, count: number, proof?: StopRecord): true => {
-  const { readers } = turn.replica
-  for (const { askId } of readers.slice(0, count)) turn.do({ type: 'answer', askId, result: { ok: true, proof } })
-  turn.become({ readers: readers.slice(count), question: undefined })
+/** Answers the first readers. Readers that arrived after this question get the next one. */
+const answer = (pass: ReconcileContext, count: number, proof?: StopRecord): true => {
+  const { readers } = pass.replica
+  for (const { askId } of readers.slice(0, count)) pass.emit({ type: 'answer', askId, result: { ok: true, proof } })
+  pass.become({ readers: readers.slice(count), question: undefined })
   return true
 }
 
-/** In a moment it can be told: its replica still stops, or this node has not compared its metadata yet. */
-const isUnsure = ({ replica: { phase }, context }: Turn): boolean =>
-  phase === 'stopping' || (phase === 'asleep' && !context.parts.sync.synced)
+/** Whether the answer must wait: the replica is still stopping, or this node has not compared its metadata yet. */
+const isUnsure = ({ replica: { phase }, hosting }: ReconcileContext): boolean =>
+  phase === 'stopping' || (phase === 'asleep' && !hosting.sync.synced)

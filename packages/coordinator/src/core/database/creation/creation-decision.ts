@@ -1,7 +1,7 @@
 import type { Decree, ReplicaAssignment } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
 import { highestVote, isVoid, leastLoaded, voidDecree } from '../../network/consensus/proposal.js'
-import type { Creation } from './creation.js'
+import type { CreationState } from './creation-state.js'
 import { failedReplica, hasGathered } from './generations.js'
 
 /** Starts of one node's replica that may fail within one creation before that node is passed over. */
@@ -10,7 +10,7 @@ const FAILURES_PER_NODE = 2
 /** What a proposer does with the promises that came. */
 export type Decision =
   /**
-   * - `reserving`: it begins a cluster, or goes on with one that somebody proposed and that may still gather
+   * - `reserving`: it begins a cluster, or continues a proposed one that may still gather
    * - `establishing`: it asks for votes for good. A majority may have given them already, the cluster has gathered, or
    *   the proposer closes the generation
    */
@@ -21,13 +21,13 @@ export type Decision =
   | 'tooFewNodes'
 
 /** Paxos says what must be proposed; where it leaves the choice, what was begun is completed rather than replaced. */
-export const decide = (context: CoreContext, creation: Creation): Decision => {
+export const decide = (context: CoreContext, creation: CreationState): Decision => {
   const { round, wanted, aim } = creation
   if (!round.isGranted) return 'tooFewNodes'
   const { decree, established } = highestVote(round.tally.votes) ?? {}
   if (decree !== undefined && established) return { phase: 'establishing', decree }
   if (decree !== undefined && mayGather(context, creation, decree)) {
-    // What is made from a file ends with the node that was asked for it: nobody expects it any more.
+    // A creation from a file ends with the node that has the file, because its caller is gone.
     const isOurs = decree.seed === wanted?.seed
     if ((isOurs || decree.seed === undefined) && hasGathered(creation.record, decree))
       return { phase: 'establishing', decree }
@@ -44,21 +44,21 @@ export const decide = (context: CoreContext, creation: Creation): Decision => {
 }
 
 /** Whether a reserved cluster can still gather. If so, this proposer completes it, even if another node proposed it. */
-const mayGather = (context: CoreContext, { abandoned, record }: Creation, decree: Decree): boolean => {
+const mayGather = (context: CoreContext, { abandoned, record }: CreationState, decree: Decree): boolean => {
   if (isVoid(decree) || abandoned.has(decree.clusterId)) return false
   if (failedReplica(record, decree) !== undefined) return false
   return decree.replicas.every(({ peerId }) => context.isLive(peerId))
 }
 
 /** Offers of nodes that may be tried. */
-export const usableOffers = (creation: Creation): readonly ReplicaAssignment[] =>
+export const usableOffers = (creation: CreationState): readonly ReplicaAssignment[] =>
   creation.round.tally.offers.filter((offer) => failuresOf(creation, offer) < FAILURES_PER_NODE)
 
-const failuresOf = ({ failures }: Creation, offer: ReplicaAssignment): number =>
+const failuresOf = ({ failures }: CreationState, offer: ReplicaAssignment): number =>
   failures.filter(({ peerId }) => peerId === offer.peerId).length
 
 /** Where the replicas of a new cluster go; undefined when the offers are too few. One that begins from a file begins on this node. */
-export const chooseReplicas = (context: CoreContext, creation: Creation): ReplicaAssignment[] | undefined => {
+export const chooseReplicas = (context: CoreContext, creation: CreationState): ReplicaAssignment[] | undefined => {
   const { replicationFactor = 0, seed } = creation.aim ?? {}
   const isOwn = ({ peerId }: ReplicaAssignment): boolean => peerId === context.self.peerId
   const loadOf = (offer: ReplicaAssignment): number =>

@@ -1,11 +1,11 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
-import type { Creation } from './creation.js'
 import { usableOffers } from './creation-decision.js'
+import type { CreationState } from './creation-state.js'
 import { otherSeeder } from './generations.js'
 
-/** Too few nodes promised, or offered room, with what each of the others said. */
-export const tooFewNodes = (context: CoreContext, creation: Creation): DbClusterError => {
+/** Too few nodes promised or offered room. The error lists the reasons of the others. */
+export const tooFewNodes = (context: CoreContext, creation: CreationState): DbClusterError => {
   const { name, wanted, failures, round } = creation
   const failure = failures.at(-1)
   const { declined } = round.tally
@@ -42,7 +42,7 @@ export const tooFewNodes = (context: CoreContext, creation: Creation): DbCluster
 
 /** Advice for each cause that applies. Fewer replicas are advice only for a network that is smaller than the replication factor. */
 const adviceForRoom = (
-  { round }: Creation,
+  { round }: CreationState,
   { got, members, need }: Record<'got' | 'members' | 'need', number>,
 ): string => {
   if (round.busy.length > 0)
@@ -58,7 +58,7 @@ const adviceForRoom = (
   return advice.filter((one) => one !== false).join('; or ')
 }
 
-/** The database was being made from a file, and then too few nodes answered to tell whether it is. */
+/** Too few nodes answered to know whether the database was made from the file. */
 export const undecided = (name: string, cause: DbClusterError): DbClusterError =>
   new DbClusterError('OUTCOME_UNKNOWN', `${name} may have been made from the file, or not: ${cause.message}`, {
     hint: 'see what the database holds once a majority of the nodes is up, then import the file again if need be',
@@ -71,7 +71,7 @@ export const tooLateToSeed = (name: string): DbClusterError =>
     hint: 'delete it first, or choose another name',
   })
 
-/** A node makes this database from a file: until that ends nobody else makes one of the name. */
+/** A node makes this database from a file. Until that ends, no other node creates this name. */
 export const beingSeeded = (context: CoreContext, name: string): DbClusterError => {
   const node = otherSeeder(context, name) ?? context.self.peerId
   return new DbClusterError('CREATION_FAILED', `${name} is being made from a file on ${context.labelOf(node)}`, {
@@ -80,7 +80,7 @@ export const beingSeeded = (context: CoreContext, name: string): DbClusterError 
 }
 
 /** Every attempt ended without a cluster that gathered. */
-export const gaveUp = (context: CoreContext, creation: Creation): DbClusterError => {
+export const gaveUp = (context: CoreContext, creation: CreationState): DbClusterError => {
   if (otherSeeder(context, creation.name) !== undefined) return beingSeeded(context, creation.name)
   const failure = creation.failures.at(-1)
   const why = failure

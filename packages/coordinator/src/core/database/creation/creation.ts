@@ -3,8 +3,10 @@ import type { DatabaseRecord, DbClusterError, Decree, NodeMessageOf } from '@dbc
 import type { CallerResult } from '../../caller-requests.js'
 import type { CoreContext } from '../../context.js'
 import { isVoid } from '../../network/consensus/proposal.js'
+import type { Health } from '../../network/health.js'
 import { chooseReplicas, decide } from './creation-decision.js'
 import { beingSeeded, gaveUp, tooFewNodes, tooLateToSeed, undecided } from './creation-errors.js'
+import type { Caller, CreationState } from './creation-state.js'
 import { failedReplica, hasGathered, nextGeneration, otherSeeder } from './generations.js'
 import { Round } from './round.js'
 
@@ -14,40 +16,33 @@ const BUSY_PAUSES_MS = { firstMs: 100, maxMs: 1_000 } as const
 /** How much longer than a creation the replicas may take to load a file, while all of them are at work. A busy machine is slow at that. */
 const LOADING_GRACE_MS = 10 * 60_000
 
-/** One that waits for a database. */
-export interface Caller {
-  /** Undefined for a caller of another node, which learns from the record or from `DATABASE_CREATE_ABORT` how this ends. */
-  readonly askId: string | undefined
-  readonly untilMs: number
-  /** How the database is made, if it is made for this caller. A caller with a `seed` takes no database but the one made from that file. */
-  readonly wanted: Pick<Decree, 'replicationFactor' | 'foreignKeys' | 'seed'>
+interface CreationComponents {
+  readonly context: CoreContext
+  readonly health: Pick<Health, 'isSomebodyExpected'>
 }
 
 /** Any database of the name will do. */
 const takesAny = ({ wanted }: Caller): boolean => wanted.seed === undefined
 
 /**
- * This node as the proposer of the next generation of one name. Whatever happens only changes what is known. Then the creation looks at
+ * This node as the proposer of the next generation of one name. Events only change its state. The next tick reads
  * that, and takes the next step. SPEC.md has the phases and what ends each.
  */
-export class Creation {
+export class Creation implements CreationState {
   readonly name: string
   callers: Caller[]
-  /** What the first caller wants. */
   readonly wanted: Caller['wanted'] | undefined
-  /** Why that is given up. Its callers hear of it once nobody can choose what was made for them. */
+  /** Why the creation is given up. Its callers get the error when their cluster can no longer be chosen. */
   givenUp: DbClusterError | undefined
   /** Nothing is left to do in this generation. Callers that still wait get the next one. */
   isOver = false
   /** The node that was asked to create it. */
   coordinator: string | undefined
   attempt = 0
-  /** Replicas that did not start, in their order. */
   readonly failures: { readonly peerId: string; readonly error: string }[] = []
-  /** Clusters that did not gather: not proposed again. */
   readonly abandoned = new Set<string>()
   round: Round
-  /** Something happened since the last look. */
+  /** An event arrived since the last tick. */
   hasNews = false
   /** When this phase has taken too long. */
   #phaseUntilMs = 0
@@ -57,11 +52,13 @@ export class Creation {
   /** A decree of ours was published, so replicas of it may run. */
   #isPublished = false
   readonly #context: CoreContext
+  readonly #health: CreationComponents['health']
 
   /** @param callers one with a file is the first; none: the generation is closed */
-  constructor(context: CoreContext, name: string, callers: Caller[]) {
+  constructor({ context, health }: CreationComponents, name: string, callers: Caller[]) {
     const [first] = callers
     this.#context = context
+    this.#health = health
     this.name = name
     this.callers = callers
     this.wanted = first?.wanted
@@ -70,12 +67,10 @@ export class Creation {
     this.round = new Round(context, name)
   }
 
-  /** How the database is made. Undefined after a failure: then this proposer closes the generation, unless a majority has chosen its cluster. */
   get aim(): Caller['wanted'] | undefined {
     return this.givenUp === undefined ? this.wanted : undefined
   }
 
-  /** What is known of the generation that is decided. */
   get record(): DatabaseRecord | undefined {
     return this.#context.table.database(this.round.slot.recordName)
   }
@@ -112,10 +107,10 @@ export class Creation {
     }
     if (!this.#context.isDue(this.hasNews || round.isOutdated ? 0 : this.#phaseUntilMs)) return
     this.hasNews = false
-    this.#look()
+    this.#advance()
   }
 
-  #look(): void {
+  #advance(): void {
     const { name, round, attempt } = this
     const { phase, decree, slot } = round
     const record = this.#context.usable(name)
@@ -139,14 +134,14 @@ export class Creation {
   }
 
   /**
-   * Decides once all have answered that can be spoken to, and that this node has yet to meet after its start. With enough offers the last
+   * Decides when all live members have answered, and those that have yet to connect after this node's start. With enough offers the last
    * ones have a moment for a better spread.
    */
   #weigh(isLate: boolean): void {
-    const { nowMs, config, parts } = this.#context
+    const { nowMs, config } = this.#context
     const { round } = this
     const isSomebodySilent = round.silent.length > 0
-    if (!isLate && (isSomebodySilent || parts.health.isSomebodyExpected)) {
+    if (!isLate && (isSomebodySilent || this.#health.isSomebodyExpected)) {
       if (round.isGranted && chooseReplicas(this.#context, this) !== undefined)
         this.#phaseUntilMs = Math.min(this.#phaseUntilMs, nowMs + config.spreadMs)
       return
@@ -225,7 +220,7 @@ export class Creation {
     this.#retry()
   }
 
-  /** Those that want what was to be made hear why there is none. Without an error they go on waiting, as the others do. */
+  /** Callers that wanted this very database get the error. Without an error they continue to wait, like the other callers. */
   #end(error = this.givenUp): void {
     this.isOver = true
     if (error !== undefined) this.#answer(({ wanted }) => wanted.seed === this.wanted?.seed, { ok: false, error })
@@ -237,11 +232,11 @@ export class Creation {
     this.callers = this.callers.filter((caller) => !isMeant(caller))
   }
 
-  /** Gives another proposer time; our turn comes after a wait that differs from node to node. */
+  /** Gives another proposer time. The wait differs from node to node. */
   #wait(): void {
-    const { nowMs, config, turn } = this.#context
+    const { nowMs, config, stagger } = this.#context
     this.round.phase = 'waiting'
-    this.#waitUntil(nowMs + config.successorAfterMs * (0.75 + 1.5 * turn))
+    this.#waitUntil(nowMs + config.successorAfterMs * (0.75 + 1.5 * stagger))
   }
 
   /** Asks the acceptors. Longer with each attempt: on a busy machine answers to the one before come too late. */

@@ -1,9 +1,12 @@
 import { wantedReplicas } from '@dbcluster/metadata'
 import { DbClusterError, finalName, type NodeMessageOf } from '@dbcluster/protocol'
 import type { CallerRequest, CallerResult } from '../../caller-requests.js'
-import { Part } from '../../context.js'
-import { type Caller, Creation } from './creation.js'
+import { type CoreContext, Part } from '../../context.js'
+import type { Leases } from '../../network/consensus/leases.js'
+import type { Health } from '../../network/health.js'
+import { Creation } from './creation.js'
 import { beingSeeded, tooLateToSeed } from './creation-errors.js'
+import type { Caller } from './creation-state.js'
 import { nextGeneration, otherSeeder } from './generations.js'
 
 /** Databases that may be created through this node at once. */
@@ -11,12 +14,23 @@ const MAX_NAMES = 10_000
 /** How fast replicas get the file at least: a tenth of what was measured on two processors. */
 const SEED_BYTES_PER_MS = 2_000
 
+interface CreationsComponents {
+  readonly health: Pick<Health, 'isSomebodyExpected'>
+  readonly leases: Pick<Leases, 'all'>
+}
+
 /**
- * Creations: one proposer per name. Nobody coordinates for long: for each creation it is the lowest live peer id with room. A node
+ * Creations, with one proposer per name. The coordinator of each creation is the lowest live peer id with room. A node
  * with a caller asks that one, and takes its place when it does not finish in time.
  */
 export class Creations extends Part {
   readonly #running = new Map<string, Creation>()
+  readonly #components: CreationsComponents
+
+  constructor(context: CoreContext, components: CreationsComponents) {
+    super(context)
+    this.#components = components
+  }
 
   /** Joins the creation of this name, or begins it. */
   ensure(askId: string, name: string): void {
@@ -34,7 +48,7 @@ export class Creations extends Part {
     creation.propose(!isOurs || this.#isAnotherAtWork(name))
   }
 
-  /** Another node has a caller, and takes this one for the coordinator. When nothing comes of it, that node proposes by itself. */
+  /** Another node has a caller, and chose this one as coordinator. Without a result, that node proposes by itself. */
   onAsk(from: string, { type: _, name, ...wanted }: NodeMessageOf<'DATABASE_CREATE_ASK'>): void {
     const record = this.context.usable(name)
     if (record !== undefined) return this.context.sendRecords(from, [record])
@@ -58,7 +72,7 @@ export class Creations extends Part {
   }
 
   /**
-   * Ends what nobody finished: establishes the cluster of this record if it may be chosen, else closes its generation.
+   * Ends an unfinished creation: establishes the cluster of this record if it may be chosen, else closes its generation.
    * @param recordName of a database or of its successor
    */
   resolve(recordName: string): void {
@@ -87,7 +101,7 @@ export class Creations extends Part {
   }
 
   #begin(name: string, callers: Caller[]): Creation {
-    const creation = new Creation(this.context, name, callers)
+    const creation = new Creation({ context: this.context, health: this.#components.health }, name, callers)
     this.#running.set(name, creation)
     return creation
   }
@@ -133,9 +147,9 @@ export class Creations extends Part {
 
   /** Whether another live node makes this database already: then it can finish first. */
   #isAnotherAtWork(name: string): boolean {
-    const { self, parts, connected } = this.context
+    const { self, connected } = this.context
     const proposer = nextGeneration(this.context, name).record?.decree.ballot.proposer
-    const askers = parts.leases.all().filter((offer) => offer.name === name)
+    const askers = this.#components.leases.all().filter((offer) => offer.name === name)
     const proposers = [proposer, ...askers.map(({ from }) => from)]
     return proposers.some((peerId) => peerId !== undefined && peerId !== self.peerId && connected.has(peerId))
   }

@@ -6,9 +6,9 @@ import { Part } from '../../context.js'
 interface Deletion {
   readonly generation: number
   readonly untilMs: number
-  /** Nobody waits for one that another node has left half done. */
+  /** Waiting callers. There are none if this node completes the deletion of another node. */
   readonly askIds: string[]
-  /** Acceptors that remember the end, and the epoch in which each said so last. */
+  /** Acceptors that remember the end, and the epoch of their last confirmation. */
   readonly votes: Map<string, number>
   againMs: number
 }
@@ -49,8 +49,8 @@ export class Deletions extends Part {
    * The deletion was asked for, so it is completed.
    */
   #completeUnfinished(): void {
-    const { nowMs, config, turn, acceptors, admitted } = this.context
-    this.#nextCheckMs = nowMs + config.abandonMs * (1 + 0.6 * turn)
+    const { nowMs, config, stagger, acceptors, admitted } = this.context
+    this.#nextCheckMs = nowMs + config.abandonMs * (1 + 0.6 * stagger)
     for (const { name, generation, deleted } of acceptors.values())
       if (admitted && deleted && !this.#isOver(name, generation)) this.#begin(name, generation)
   }

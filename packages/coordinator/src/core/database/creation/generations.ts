@@ -4,7 +4,7 @@ import type { CoreContext } from '../../context.js'
 /** The generation of a name that is decided next. */
 export interface NextGeneration {
   readonly generation: number
-  /** The record that tells of it until it is established: the name's own, or its successor's beside a database that lives. */
+  /** The record that describes it until it is established: the name's own, or the successor's while a database lives. */
   readonly recordName: string
   /** What is known of it so far. */
   readonly record?: DatabaseRecord
@@ -33,7 +33,7 @@ export const hasGathered = (record: DatabaseRecord | undefined, decree: Decree):
     ({ value }) => value.clusterId === decree.clusterId && (value.voters ?? 0) >= decree.replicationFactor,
   )
 
-/** A node of this decree that says its replica failed, and why. */
+/** A node of this decree that reports a failed replica, and the reason. */
 export const failedReplica = (
   record: DatabaseRecord | undefined,
   decree: Decree,
@@ -47,7 +47,7 @@ export const failedReplica = (
 }
 
 /**
- * The other node that makes this database from a file, while it lives and has not said that its replica failed. No other node can finish
+ * The other node that makes this database from a file, while it lives and reports no failure. No other node can finish
  * that, and gathering takes long where the file is big: so the others wait.
  */
 export const otherSeeder = (context: CoreContext, name: string): string | undefined => {

@@ -57,7 +57,7 @@ export class Round {
     this.#context.sendToRoster(this.#question)
   }
 
-  /** A member can be spoken to from now on. */
+  /** Repeats the open question to a member that has connected. */
   onConnected(peerId: string): void {
     if (this.#isAsking && this.#question !== undefined) this.#context.send(peerId, this.#question)
   }
@@ -92,7 +92,7 @@ export class Round {
     return this.#context.isMajority(this.tally.promises.size, this.#epoch)
   }
 
-  /** Members that can be spoken to, and have not answered. */
+  /** Live members that have not answered. */
   get silent(): readonly string[] {
     const { promises, refused } = this.tally
     return this.#context.liveMembers().filter((peerId) => !promises.has(peerId) && !refused.has(peerId))
@@ -103,7 +103,7 @@ export class Round {
     return [...this.tally.declined].flatMap(([peerId, reason]) => (reason === 'busy' ? peerId : []))
   }
 
-  /** Tells the others that this proposer gives up, and why: some may have callers that wait for it. */
+  /** Announces that this proposer gives up, and why. Other nodes may have callers that wait for it. */
   abort({ code, message, hint }: DbClusterError): void {
     const error = { code, message, ...(hint === undefined ? {} : { hint }) }
     this.#context.sendToRoster({ type: 'DATABASE_CREATE_ABORT', ...this.#key, error })

@@ -1,26 +1,24 @@
 import { effectiveReplicas } from '@dbcluster/metadata'
 import { type DatabaseRecord, DbClusterError, type NodeMessageOf } from '@dbcluster/protocol'
 import type { CallerRequest } from '../../caller-requests.js'
-import type { CoreContext } from '../../context.js'
 import type { HostAnswer } from '../../host-questions.js'
 import { ownReplica } from '../../replica/awake-because.js'
+import type { Hosting, ReconcileContext } from '../../replica/reconcile-context.js'
 import { type Replica, runOf } from '../../replica/replica.js'
-import { notFound } from '../../replica/sleep-asks.js'
-import type { Turn } from '../../replica/turn.js'
-import type { Steps, Survivor } from './operating.js'
+import { notFound, type Steps, type Survivor } from './operating.js'
 
 /*
- * Recovery of a database that lost its majority for good, by an operator's word alone: of the replicas that are left
+ * Recovery of a database that lost its majority for good. Only an operator starts it. Of the remaining replicas,
  * the one with the most goes on as a cluster of one, in a new history that no replica of the old one belongs to.
  */
 
-/** How long nodes may take to tell what is left. */
+/** How long nodes may take to report their replicas. */
 const SURVEY_MS = 4_000
 /** How long all of it may take, until the chosen replica serves alone. */
 const LIMIT_MS = 29_000
 
 export function* recovering(
-  context: CoreContext,
+  { context }: Pick<Hosting, 'context'>,
   { name, confirmed }: CallerRequest<'recover'>,
   recoverId: string,
 ): Steps {
@@ -53,7 +51,7 @@ export function* recovering(
     chosen: chosen?.peerId ?? null,
   }
   if (!confirmed || chosen === undefined) return { details: { ...details, recovered: false } }
-  // The chosen one may be lost before anybody hears from it again: then the next order begins another history.
+  // The chosen replica may be lost before it reports again. Then the next order begins another history.
   const recovery = chosen.recovering ?? latestRecovery(context.usable(name) ?? record) + 1
   context.send(chosen.peerId, { type: 'DATABASE_RECOVER_DO', ...about, recovery })
   while (recoveryOf(context.usable(name) ?? record) < recovery) {
@@ -70,22 +68,26 @@ export function* recovering(
 
 const recoveryOf = ({ placement }: DatabaseRecord): number => placement?.recovery ?? 0
 
-/** Of those that were ordered, whatever became of them. */
+/** The number of the last recovery that was ordered, even if it failed. */
 const latestRecovery = (record: DatabaseRecord): number =>
   Math.max(recoveryOf(record), ...Object.values(record.replicas).map(({ value }) => value.recovery ?? 0))
 
-/** The one that recovers already, so that no second one goes on alone; then the most: as Raft votes, by term, then by index. */
+/** A replica that is already recovering comes first, so that no second one starts. The others follow in Raft's order: by term, then by index. */
 const byAmount = (a: Survivor, b: Survivor): number =>
   (b.recovering ?? 0) - (a.recovering ?? 0) || b.lastTerm - a.lastTerm || b.lastIndex - a.lastIndex
 
-/** Tells the node that an operator asked what the replica here holds. */
-export const onSurveyed = (context: CoreContext, { question, answer: view }: HostAnswer<'surveyReplica'>): void => {
+/** Reports the state of the replica here to the node that the operator asked. */
+export const onSurveyed = (
+  hosting: Pick<Hosting, 'context' | 'health' | 'replicas'>,
+  { question, answer: view }: HostAnswer<'surveyReplica'>,
+): void => {
   const { name, clusterId, from, recoverId } = question
-  const replica = context.parts.replicas.get({ name, clusterId })
-  const { stopped } = ownReplica(context, name)
+  const { context, replicas } = hosting
+  const replica = replicas.get({ name, clusterId })
+  const { stopped } = ownReplica(hosting, name)
   const record = context.usable(name)
   const ordered = replica?.recovering ?? 0
-  // A recovery that everybody knows of is over.
+  // A recovery that is in the placement has finished.
   const recovering = record !== undefined && ordered > recoveryOf(record) ? { recovering: ordered } : undefined
   const isSilent = (view ?? stopped ?? recovering) === undefined
   const unusable = unusableReplica(replica) ?? (isSilent ? 'its rqlited does not answer' : undefined)
@@ -110,26 +112,30 @@ const unusableReplica = (replica: Replica | undefined): string | undefined => {
 
 /**
  * An operator has the replica here go on as a cluster of one. The number on its disk proves nothing: its rqlited may have failed, or its
- * node stopped, before it came up for that recovery.
+ * node stopped, before it started for that recovery.
  */
-export const onRecover = (turn: Turn, _from: string, { recovery }: NodeMessageOf<'DATABASE_RECOVER_DO'>): void => {
-  const { saved, record } = turn
-  const reason = refusalOf(turn, recovery)
+export const onRecover = (
+  pass: ReconcileContext,
+  _from: string,
+  { recovery }: NodeMessageOf<'DATABASE_RECOVER_DO'>,
+): void => {
+  const { saved, record } = pass
+  const reason = refusalOf(pass, recovery)
   if (record === undefined || reason !== undefined)
-    return turn.log('warn', 'A database is not recovered from this replica', { recovery, reason })
-  turn.log('warn', 'An operator recovers a database from this replica alone', { recovery })
-  // In a run of its own: what the others said of the one before must not send it to sleep.
+    return pass.log('warn', 'A database is not recovered from this replica', { recovery, reason })
+  pass.log('warn', 'An operator recovers a database from this replica alone', { recovery })
+  // It gets a new run, so that reports about the previous run do not put it to sleep.
   const run = 1 + Math.max(saved.run, ...Object.values(record.replicas).map(({ value }) => runOf(value)))
-  turn.save({ run, asleep: false })
+  pass.save({ run, asleep: false })
   const recovering = Math.max(recovery, saved.recovery ?? 0)
-  // What it acknowledges stays: so it serves nobody before this node has its new history on disk.
+  // Acknowledged writes must stay, so the gate is closed until this node has the new history on disk.
   const closed = { isOpen: false, closing: undefined, end: undefined }
-  turn.become({ phase: 'up', process: 'down', actAtMs: 0, recovering, ...closed })
-  turn.do({ type: 'closeGate', name: saved.name })
-  turn.tell({ status: 'starting' })
+  pass.become({ phase: 'up', process: 'down', actAtMs: 0, recovering, ...closed })
+  pass.emit({ type: 'closeGate', name: saved.name })
+  pass.report({ status: 'starting' })
 }
 
-const refusalOf = ({ replica, record }: Turn, recovery: number): string | undefined => {
+const refusalOf = ({ replica, record }: ReconcileContext, recovery: number): string | undefined => {
   const unusable = unusableReplica(replica)
   if (unusable !== undefined) return unusable
   if (record === undefined || recoveryOf(record) >= recovery) return 'it was recovered already'

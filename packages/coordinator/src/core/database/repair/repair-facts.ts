@@ -1,14 +1,21 @@
 import { effectiveReplicas } from '@dbcluster/metadata'
-import type { DatabaseRecord, ReplicaAssignment } from '@dbcluster/protocol'
+import type { DatabaseRecord } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
+import type { Health } from '../../network/health.js'
 import type { VoterCondition, VoterStanding } from './repair-plan.js'
+
+/** What this node knows of the other nodes. */
+export interface NetworkView {
+  readonly context: CoreContext
+  readonly health: Pick<Health, 'isDead' | 'misses'>
+}
 
 /** The node that a Raft server is on. Its id begins with the peer id, and has the incarnation of that node's store next. */
 export const peerOfRaftId = (raftId: string): string => raftId.split('.')[0] ?? ''
 
-/** How the node of each voter is doing, as far as this node knows. @param raftIds the voters: those that are placed, unless Raft says otherwise */
+/** The condition of each voter, as far as this node knows. @param raftIds the voters in Raft's configuration; by default the placed ones */
 export const standingsOf = (
-  context: CoreContext,
+  view: NetworkView,
   record: DatabaseRecord,
   raftIds = effectiveReplicas(record).map(({ raftId }) => raftId),
 ): readonly VoterStanding[] => {
@@ -16,15 +23,15 @@ export const standingsOf = (
   const placed = [...decree.replicas, ...(placement?.replicas ?? [])]
   return raftIds.map((raftId) => {
     const peerId = peerOfRaftId(raftId)
-    const told = replicas[peerId]?.value
-    const state = told?.clusterId === decree.clusterId ? told : undefined
+    const reported = replicas[peerId]?.value
+    const state = reported?.clusterId === decree.clusterId ? reported : undefined
     // Without an address it is the one that was decreed.
     const subject = state && (state.address ?? decree.replicas.find((replica) => replica.peerId === peerId))
     const status = subject?.raftId === raftId ? state?.status : undefined
-    // A leader places a voter only after that voter's node has told of it. What the node tells of another replica is newer then.
+    // A leader places a voter only after that voter's node has reported it. So a report of another replica is newer.
     const isReplaced = subject !== undefined && subject.raftId !== raftId && placed.some((one) => one.raftId === raftId)
-    const condition = isReplaced || status === 'lost' ? 'dead' : conditionOf(context, raftId)
-    return { raftId, peerId, condition, caughtUp: status === 'active', load: context.loadOf(peerId) }
+    const condition = isReplaced || status === 'lost' ? 'dead' : conditionOf(view, raftId)
+    return { raftId, peerId, condition, caughtUp: status === 'active', load: view.context.loadOf(peerId) }
   })
 }
 
@@ -34,37 +41,15 @@ export const nodesUp = (voters: readonly VoterStanding[]): readonly string[] => 
   return up.map(({ peerId }) => peerId).sort()
 }
 
-const conditionOf = (context: CoreContext, raftId: string): VoterCondition => {
-  const { parts, members } = context
+const conditionOf = ({ context, health }: NetworkView, raftId: string): VoterCondition => {
+  const { members } = context
   const peerId = peerOfRaftId(raftId)
   const isKnown = members.some((member) => raftId.startsWith(`${member.peerId}.${member.incarnation}.`))
   // A node that lost its store, or was forgotten and came back, does not know this replica any more.
-  if (!isKnown || parts.health.isDead(peerId)) return 'dead'
-  if (parts.health.misses(peerId) || !context.isLive(peerId)) return 'away'
+  if (!isKnown || health.isDead(peerId)) return 'dead'
+  if (health.misses(peerId) || !context.isLive(peerId)) return 'away'
   return context.table.node(peerId)?.info.value.draining === true ? 'leaving' : 'sound'
 }
-
-/** Replicas that a database has, or had. What a replica's node tells comes before the placement, a copy of what a leader believed. */
-export const replicasKnown = (record: DatabaseRecord): readonly ReplicaAssignment[] => {
-  const told = Object.entries(record.replicas).flatMap(([peerId, { value }]) =>
-    value.address === undefined ? [] : [{ peerId, ...value.address }],
-  )
-  return [...told, ...(record.placement?.replicas ?? []), ...record.decree.replicas]
-}
-
-/** `host:port`, with the brackets that an IPv6 address needs. */
-export const raftAddress = ({ host, raftPort }: { readonly host: string; readonly raftPort: number }): string =>
-  host.includes(':') ? `[${host}]:${raftPort}` : `${host}:${raftPort}`
-
-/**
- * Whether a replica of this database was at this Raft address before. A member that has been away knows the others by
- * their addresses: a newcomer there, whose log is empty, would give it its vote in the place of the one that is gone, and
- * what was committed meanwhile would be lost.
- */
-export const wasAt = (
-  record: DatabaseRecord,
-  { host, raftPort }: Pick<ReplicaAssignment, 'host' | 'raftPort'>,
-): boolean => replicasKnown(record).some((replica) => replica.host === host && replica.raftPort === raftPort)
 
 /**
  * The major versions of rqlite that the nodes of these voters run now, in ascending order. Members move to a newer major one by one,

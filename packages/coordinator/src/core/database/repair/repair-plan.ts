@@ -13,7 +13,7 @@ export interface VoterStanding {
   readonly raftId: string
   readonly peerId: string
   readonly condition: VoterCondition
-  /** Its node says that it serves what was committed. */
+  /** Its node reports that it serves all committed writes. */
   readonly caughtUp: boolean
   /** Share of its node's room that is taken, from 0 to 1. */
   readonly load: number
@@ -39,7 +39,7 @@ export type RepairMove =
   | { readonly kind: 'seek' }
   | { readonly kind: 'remove'; readonly raftId: string; readonly why: 'dead' | 'leaving' | 'surplus' }
   | { readonly kind: 'join' }
-  /** Somebody has to catch up first. */
+  /** A replica must catch up first. */
   | { readonly kind: 'wait' }
 
 /**
@@ -60,8 +60,8 @@ export const planRepair = (facts: RepairFacts): RepairMove => {
 }
 
 /**
- * Its node is dead, and its rqlited leads. Of two, a leader that strikes itself off and stops before the other one has
- * heard leaves both without a vote: the one is in no configuration, and the other's log is behind. So a third comes first.
+ * Whether this dead node's rqlited leads one other voter. A leader that removes itself may stop before the other voter has that
+ * entry. Then neither gets a vote: one is in no configuration, and the other's log is behind. So a third replica joins first.
  */
 const isLeaderOfTwo = ({ voters, leaderRaftId }: RepairFacts, voter: VoterStanding | undefined): boolean =>
   voters.length === 2 && voter !== undefined && voter.raftId === leaderRaftId
@@ -78,15 +78,15 @@ const surplusMove = ({ voters, ownRaftId }: RepairFacts, dead: readonly VoterSta
   )
   const [goes, ...stay] = order
   if (goes === undefined) return { kind: 'nothing' }
-  // One that does not serve yet may still ask to join, and would be a voter again after its removal.
+  // A replica that does not serve yet may still request to join, and would be a voter again after its removal.
   if (!goes.caughtUp) return { kind: 'wait' }
   const serving = stay.filter((voter) => voter.caughtUp && voter.condition !== 'away').length
-  // Those who stay make the quorum at once: more than half of them must be there, with all the data.
+  // The remaining voters form the quorum at once. More than half of them must be up and have all the data.
   if (serving <= stay.length / 2 || (goes.condition === 'leaving' && serving < stay.length)) return { kind: 'wait' }
   return { kind: 'remove', raftId: goes.raftId, why: goes.condition === 'leaving' ? 'leaving' : 'surplus' }
 }
 
-/** Who goes first: those who leave anyway, then those who are missed, the leader's own node last. */
+/** Order of removal: leaving voters, then missed ones. The leader's own replica comes last. */
 const rank = ({ raftId, condition }: VoterStanding, ownRaftId: string): number => {
   if (condition === 'leaving') return raftId === ownRaftId ? 1 : 0
   if (condition === 'away') return 2

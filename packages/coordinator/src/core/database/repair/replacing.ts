@@ -3,8 +3,8 @@ import type { NodeMessageOf, ReplicaAssignment } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
 import type { HostAnswer } from '../../host-questions.js'
 import { leastLoaded, Tally } from '../../network/consensus/proposal.js'
+import type { ReconcileContext } from '../../replica/reconcile-context.js'
 import { keyOf } from '../../replica/replica.js'
-import type { Turn } from '../../replica/turn.js'
 import { majorsOf } from './repair-facts.js'
 import type { VoterStanding } from './repair-plan.js'
 import type { Repair } from './watch.js'
@@ -22,124 +22,131 @@ const PHASE_MS = { asking: 4_000, starting: 25_000, shortening: 5_000, joining: 
 const AGAIN_MS = 1_000
 const RETRY_MS = { firstMs: 2_000, maxMs: 60_000 } as const
 /** The log repeats a reason after so many tries: that is every ten minutes. */
-const SAY_AGAIN = 10
+const LOG_EVERY = 10
 
 /** Asks other nodes for room. */
-export const seekNewcomer = (turn: Turn, voters: readonly VoterStanding[]): void => {
-  const { context, record, saved, nowMs } = turn
+export const seekNewcomer = (pass: ReconcileContext, voters: readonly VoterStanding[]): void => {
+  const { context, record, saved, nowMs } = pass
   const asked = candidates(context, voters)
   if (record === undefined) return
   const majors = majorsOf(context, voters)
   if (majors.length > 1)
-    return pause(turn, `its replicas run rqlite ${majors.join(' and ')}: upgrade rqlite on their other nodes first`)
-  if (asked.length === 0) return pause(turn, 'no other node of the network is up and free to take it')
+    return pause(pass, `its replicas run rqlite ${majors.join(' and ')}: upgrade rqlite on their other nodes first`)
+  if (asked.length === 0) return pause(pass, 'no other node of the network is up and free to take it')
   const repairId = context.freshId()
-  enter(turn, 'asking', { repairId, startedMs: nowMs, asked, answers: new Tally() })
+  enter(pass, 'asking', { repairId, startedMs: nowMs, asked, answers: new Tally() })
   const dead = voters.filter(({ condition }) => condition === 'dead')
-  turn.log('info', 'A replica must be replaced', {
+  pass.log('info', 'A replica must be replaced', {
     dead: dead.map(({ peerId }) => context.labelOf(peerId)),
     asked: asked.map((peerId) => context.labelOf(peerId)),
   })
   const { name, clusterId } = saved
   // Sent after the placement: a newcomer must not get an address that is in there.
   for (const to of asked)
-    turn.do({ type: 'send', to, message: { type: 'NODE_REPLACEMENT_NEEDED', name, clusterId, repairId, record } })
+    pass.emit({ type: 'send', to, message: { type: 'NODE_REPLACEMENT_NEEDED', name, clusterId, repairId, record } })
 }
 
-export const onOffer = (turn: Turn, from: string, message: NodeMessageOf<'NODE_REPLACEMENT_OFFER'>): void => {
-  const { repair } = turn.replica.watch
+export const onOffer = (
+  pass: ReconcileContext,
+  from: string,
+  message: NodeMessageOf<'NODE_REPLACEMENT_OFFER'>,
+): void => {
+  const { repair } = pass.replica.watch
   const isOurs = repair?.repairId === message.repairId
   if (isOurs && repair.phase === 'asking') {
     repair.answers.count(from, message)
-    if (repair.answers.promises.size >= repair.asked.length) choose(turn)
-  } else if (message.offer !== undefined) cancel(turn, message.offer)
+    if (repair.answers.promises.size >= repair.asked.length) choose(pass)
+  } else if (message.offer !== undefined) cancel(pass, message.offer)
   else if (isOurs && repair.newcomer?.peerId === from)
-    fail(turn, 'the new replica is not there: see the log of that node')
+    fail(pass, 'the new replica is not there: see the log of that node')
 }
 
-export const onDialled = (turn: Turn, { question, answer: isReached }: HostAnswer<'dialReplica'>): void => {
-  const { repair } = turn.replica.watch
+export const onDialled = (pass: ReconcileContext, { question, answer: isReached }: HostAnswer<'dialReplica'>): void => {
+  const { repair } = pass.replica.watch
   if (isReached !== true || repair?.repairId !== question.repairId || repair.phase !== 'starting') return
-  enter(turn, 'shortening', repair)
-  turn.do({ type: 'shortenLog', ...keyOf(turn.replica) })
+  enter(pass, 'shortening', repair)
+  pass.emit({ type: 'shortenLog', ...keyOf(pass.replica) })
 }
 
 /** The log is short now, or that failed: then the newcomer takes longer. */
-export const onLogShortened = (turn: Turn): void => {
-  const { repair } = turn.replica.watch
-  if (repair?.phase === 'shortening') enter(turn, 'joining', repair)
+export const onLogShortened = (pass: ReconcileContext): void => {
+  const { repair } = pass.replica.watch
+  if (repair?.phase === 'shortening') enter(pass, 'joining', repair)
 }
 
-/** Tells the newcomer's node to start it or, once there is room, to have it join. That is repeated until Raft lists it as a voter. */
-export const instruct = (turn: Turn, joins: boolean): void => {
-  const { repair } = turn.replica.watch
-  if (repair?.newcomer === undefined || turn.nowMs < repair.againMs) return
-  turn.watch({ repair: { ...repair, againMs: turn.nowMs + AGAIN_MS } })
-  const { name, clusterId } = turn.saved
+/** Requests that the newcomer's node starts it or, with `joins`, joins it. This repeats until Raft lists the newcomer as a voter. */
+export const instruct = (pass: ReconcileContext, joins: boolean): void => {
+  const { repair } = pass.replica.watch
+  if (repair?.newcomer === undefined || pass.nowMs < repair.againMs) return
+  pass.watch({ repair: { ...repair, againMs: pass.nowMs + AGAIN_MS } })
+  const { name, clusterId } = pass.saved
   const { repairId, newcomer: assignment } = repair
   const message = { type: 'NODE_REPLACEMENT_CONFIRM', name, clusterId, repairId, assignment, joins } as const
-  turn.do({ type: 'send', to: assignment.peerId, message })
+  pass.emit({ type: 'send', to: assignment.peerId, message })
 }
 
 /** @returns whether the newcomer is a voter now, and the attempt is over */
-export const hasJoined = (turn: Turn, voters: readonly VoterStanding[]): boolean => {
-  const { repair } = turn.replica.watch
+export const hasJoined = (pass: ReconcileContext, voters: readonly VoterStanding[]): boolean => {
+  const { repair } = pass.replica.watch
   const newcomer = voters.find(({ raftId }) => raftId === repair?.newcomer?.raftId)
   if (repair === undefined || newcomer === undefined) return false
-  turn.log('info', 'A replica joined', {
-    node: turn.context.labelOf(newcomer.peerId),
-    duration_ms: Math.round(turn.nowMs - repair.startedMs),
+  pass.log('info', 'A replica joined', {
+    node: pass.context.labelOf(newcomer.peerId),
+    duration_ms: Math.round(pass.nowMs - repair.startedMs),
   })
-  turn.watch({ repair: undefined, failures: 0, failedOn: new Set(), lookAtMs: 0 })
+  pass.watch({ repair: undefined, failures: 0, failedOn: new Set(), pollAtMs: 0 })
   return true
 }
 
 /** Has the newcomer started, and finds out whether it is up; or a phase has taken too long. */
-export const continueRepair = (turn: Turn): boolean => {
-  const { repair } = turn.replica.watch
+export const continueRepair = (pass: ReconcileContext): boolean => {
+  const { repair } = pass.replica.watch
   if (repair === undefined) return false
   const { phase, repairId, newcomer } = repair
-  if (turn.isDue(repair.deadlineMs)) {
-    if (phase === 'asking') choose(turn)
-    else if (phase === 'shortening') enter(turn, 'joining', repair)
-    else if (phase === 'starting') fail(turn, 'its Raft port cannot be reached from the node of the leader')
-    else fail(turn, 'it did not join in time')
+  if (pass.isDue(repair.deadlineMs)) {
+    if (phase === 'asking') choose(pass)
+    else if (phase === 'shortening') enter(pass, 'joining', repair)
+    else if (phase === 'starting') fail(pass, 'its Raft port cannot be reached from the node of the leader')
+    else fail(pass, 'it did not join in time')
     return true
   }
-  if (phase !== 'starting' || newcomer === undefined || !turn.isDue(repair.againMs)) return false
-  instruct(turn, false)
+  if (phase !== 'starting' || newcomer === undefined || !pass.isDue(repair.againMs)) return false
+  instruct(pass, false)
   const { host, raftPort } = newcomer
-  turn.do({ type: 'dialReplica', ...keyOf(turn.replica), repairId, host, raftPort })
+  pass.emit({ type: 'dialReplica', ...keyOf(pass.replica), repairId, host, raftPort })
   return true
 }
 
-/** Ends the replacement. If the newcomer has started, or joins all the same, the next look at the voters finds it. */
-export const abandonRepair = (turn: Turn, reason: string): void => {
-  if (turn.replica.watch.repair === undefined) return
-  turn.log('info', 'A replacement was cancelled', { reason })
-  turn.watch({ repair: undefined })
+/** Ends the replacement. If the newcomer has started, or still joins, the next poll of the voters finds it. */
+export const abandonRepair = (pass: ReconcileContext, reason: string): void => {
+  if (pass.replica.watch.repair === undefined) return
+  pass.log('info', 'A replacement was cancelled', { reason })
+  pass.watch({ repair: undefined })
 }
 
-const enter = (turn: Turn, phase: Repair['phase'], repair: Omit<Repair, 'phase' | 'deadlineMs' | 'againMs'>): void =>
-  turn.watch({ repair: { ...repair, phase, deadlineMs: turn.nowMs + PHASE_MS[phase], againMs: 0 } })
+const enter = (
+  pass: ReconcileContext,
+  phase: Repair['phase'],
+  repair: Omit<Repair, 'phase' | 'deadlineMs' | 'againMs'>,
+): void => pass.watch({ repair: { ...repair, phase, deadlineMs: pass.nowMs + PHASE_MS[phase], againMs: 0 } })
 
 /** All offers are in that will come. */
-const choose = (turn: Turn): void => {
-  const { repair, failedOn } = turn.replica.watch
+const choose = (pass: ReconcileContext): void => {
+  const { repair, failedOn } = pass.replica.watch
   if (repair === undefined) return
-  const { context, placed } = turn
+  const { context, placed } = pass
   const { offers } = repair.answers
   const hosts = new Set(placed.filter(({ peerId }) => context.isLive(peerId)).map(({ host }) => host))
   // A machine with a replica of this database comes after the others, and a node that a newcomer failed on is the last.
   const loadOf = ({ peerId, host }: ReplicaAssignment): number =>
     context.loadOf(peerId) + (hosts.has(host) ? 10 : 0) + (failedOn.has(peerId) ? 100 : 0)
   const [assignment] = leastLoaded(offers, loadOf)
-  for (const offer of offers) if (offer !== assignment) cancel(turn, offer)
+  for (const offer of offers) if (offer !== assignment) cancel(pass, offer)
   if (assignment === undefined) {
     const reasons = repair.answers.reasons(repair.asked, (peerId) => context.labelOf(peerId))
-    return pause(turn, reasons.join('; '))
+    return pause(pass, reasons.join('; '))
   }
-  enter(turn, 'starting', { ...repair, newcomer: assignment })
+  enter(pass, 'starting', { ...repair, newcomer: assignment })
 }
 
 /** Live members without a replica of it that is well. */
@@ -151,24 +158,27 @@ export const candidates = (context: CoreContext, voters: readonly VoterStanding[
   })
 }
 
-const fail = (turn: Turn, reason: string): void => {
-  const { repair, failedOn } = turn.replica.watch
+const fail = (pass: ReconcileContext, reason: string): void => {
+  const { repair, failedOn } = pass.replica.watch
   const peerId = repair?.newcomer?.peerId
   if (peerId === undefined) return
-  turn.watch({ failedOn: new Set([...failedOn, peerId]) })
-  pause(turn, `${turn.context.labelOf(peerId)}: ${reason}`)
+  pass.watch({ failedOn: new Set([...failedOn, peerId]) })
+  pause(pass, `${pass.context.labelOf(peerId)}: ${reason}`)
 }
 
-const pause = (turn: Turn, reason: string): void => {
-  const { failures, lastReason } = turn.replica.watch
+const pause = (pass: ReconcileContext, reason: string): void => {
+  const { failures, lastReason } = pass.replica.watch
   const pauseMs = backoffMs(failures, RETRY_MS)
-  turn.watch({ repair: undefined, failures: failures + 1, lastReason: reason, retryAtMs: turn.nowMs + pauseMs })
+  pass.watch({ repair: undefined, failures: failures + 1, lastReason: reason, retryAtMs: pass.nowMs + pauseMs })
   // Tries go on for as long as a node is missing.
-  const isNews = lastReason !== reason || failures % SAY_AGAIN === 0
-  turn.log(isNews ? 'warn' : 'debug', 'A failed node is not replaced', { reason, retry_in_ms: pauseMs })
+  const isNews = lastReason !== reason || failures % LOG_EVERY === 0
+  pass.log(isNews ? 'warn' : 'debug', 'A failed node is not replaced', { reason, retry_in_ms: pauseMs })
 }
 
-export const cancel = (turn: Turn, { peerId, raftId }: Pick<ReplicaAssignment, 'peerId' | 'raftId'>): void => {
-  const { name, clusterId } = turn.saved
-  turn.send(peerId, { type: 'NODE_REPLACEMENT_CANCEL', name, clusterId, raftId })
+export const cancel = (
+  pass: ReconcileContext,
+  { peerId, raftId }: Pick<ReplicaAssignment, 'peerId' | 'raftId'>,
+): void => {
+  const { name, clusterId } = pass.saved
+  pass.send(peerId, { type: 'NODE_REPLACEMENT_CANCEL', name, clusterId, raftId })
 }

@@ -18,15 +18,15 @@ export interface Repair {
   readonly answers: Tally
   /** The newcomer, from `starting` on. */
   readonly newcomer?: ReplicaAssignment
-  /** When the leader's node next tells the newcomer's node what it is to do. */
+  /** When the leader's node repeats its request to the newcomer's node. */
   readonly againMs: number
 }
 
 /** What a node knows of the cluster of a replica that is awake there, from its rqlited; and what it does about it. */
 export interface Watch {
-  /** When Raft is looked at next. */
-  readonly lookAtMs: number
-  /** A removal is under way until then, if nothing is heard of it. */
+  /** When this node polls Raft next. */
+  readonly pollAtMs: number
+  /** Deadline of the removal in progress. */
   readonly removingUntilMs: number
   /** The voter that was removed from here last: it will not come back. */
   readonly removed?: string
@@ -36,10 +36,10 @@ export interface Watch {
   readonly leaderlessSinceMs?: number | undefined
   /** Whether the replica here was the leader when Raft was last polled. */
   readonly leads?: boolean
-  /** It was said that this database is unavailable. */
-  readonly saidUnavailable: boolean
+  /** This node has logged that the database is unavailable. */
+  readonly isUnavailable: boolean
   readonly repair?: Repair | undefined
-  /** Before then no newcomer is looked for again. */
+  /** The next attempt begins no earlier than this. */
   readonly retryAtMs: number
   readonly failures: number
   /** Why no newcomer was found last time. */
@@ -50,10 +50,21 @@ export interface Watch {
 
 /** Nothing was seen yet. */
 export const UNWATCHED: Watch = {
-  lookAtMs: 0,
+  pollAtMs: 0,
   removingUntilMs: 0,
-  saidUnavailable: false,
+  isUnavailable: false,
   retryAtMs: 0,
   failures: 0,
   failedOn: new Set(),
+}
+
+/** A sleeping database was woken for its repair. */
+export interface RepairWake {
+  readonly atMs: number
+  /** When it is woken again, if that changed nothing. */
+  readonly againMs: number
+  /** Times that it was woken in the same situation. */
+  readonly times: number
+  /** Its replicas, and the nodes of the network. When they change, a repair may succeed at once. */
+  readonly situation: string
 }

@@ -6,7 +6,7 @@ import {
   ZERO_BALLOT,
 } from '@dbcluster/protocol'
 
-/** Memory of a generation nobody asked about yet. */
+/** The memory of a generation before the first request about it. */
 export const blankMemory = (name: string, generation: number): AcceptorMemory => ({
   name,
   generation,
@@ -39,7 +39,7 @@ export const withMemory = (entry: AcceptorEntry | undefined, memory: AcceptorMem
 
 /**
  * What a new acceptor, or one that stays when another goes, knows after reading a second memory. This is knowledge
- * and no vote: nobody counts it under the ballot it came with.
+ * and no vote: no proposer counts it under the ballot it came with.
  */
 export const learn = (known: AcceptorEntry | undefined, other: AcceptorEntry): AcceptorEntry => {
   if (known === undefined) return other

@@ -1,14 +1,14 @@
 import type { DeclineReason, Decree, NodeMessageOf, ReplicaAssignment } from '@dbcluster/protocol'
 import { Part } from '../../context.js'
-import { wasAt } from '../../database/repair/repair-facts.js'
+import { wasAt } from '../../database/addresses.js'
 import type { HostAnswer } from '../../host-questions.js'
 import type { Slot } from './acceptor.js'
 import { isVoid } from './proposal.js'
 
 /** Where a replica would be, or why there is no room for it. */
-export type Room = { readonly offer: ReplicaAssignment } | { readonly declined: DeclineReason }
+export type OfferOutcome = { readonly offer: ReplicaAssignment } | { readonly declined: DeclineReason }
 
-/** Room for one replica: leased until the replica takes it, another offer stands, or its time is over. */
+/** OfferOutcome for one replica: leased until the replica takes it, another offer stands, or its time is over. */
 interface Offer {
   /** Of the replica that it is for. The lease has this name, too. */
   readonly raftId: string
@@ -17,8 +17,8 @@ interface Offer {
   readonly name: string
   /** Of the database that is being made. Absent: the replica takes the place of another, or moves. */
   readonly generation?: number
-  /** Tells that node. */
-  readonly answer: (room: Room) => void
+  /** Sends the outcome to that node. */
+  readonly answer: (room: OfferOutcome) => void
   readonly untilMs: number
 }
 
@@ -37,7 +37,7 @@ export class Leases extends Part {
   /** Looks for ports, and answers when there are some, or none. */
   begin(request: Omit<Offer, 'raftId' | 'untilMs'>): void {
     const { self, nowMs, config } = this.context
-    // Never used before in its cluster: a server that Raft struck off can so be told from every later one.
+    // A Raft id is never used twice in a cluster, so a removed server differs from every later one.
     const raftId = `${self.peerId}.${self.incarnation}.${this.context.freshId()}`
     this.#offers.set(raftId, { ...request, raftId, untilMs: nowMs + config.offerMs })
     this.context.emit({ type: 'leasePorts', leaseKey: raftId })
@@ -62,7 +62,7 @@ export class Leases extends Part {
     return true
   }
 
-  /** Gives the ports back, if there are any yet. Those that are still being looked for are released when they come. */
+  /** Releases the ports. If the search for them is still in progress, they are released when it ends. */
   release(raftId: string): void {
     this.#offers.delete(raftId)
     this.context.emit({ type: 'releasePorts', leaseKey: raftId })

@@ -61,12 +61,12 @@ export const pageOf = (
   return { entries, last: names.length <= ENTRIES_PER_PAGE }
 }
 
-/** Adds what others remember to this node's own memory, on disk before anything is said about it. */
+/** Adds the entries of other acceptors to this node's memory. They are on disk before this node answers. */
 export const rememberAll = (context: CoreContext, entries: readonly AcceptorEntry[]): void => {
   for (const entry of entries) {
     const known = context.acceptors.get(entry.name)
     const learnt = learn(known, entry)
-    // Those who stay know most of it already: nothing is written twice.
+    // The remaining members know most entries already. They are not written again.
     if (JSON.stringify(learnt) !== JSON.stringify(known)) context.rememberAcceptor(learnt)
   }
 }

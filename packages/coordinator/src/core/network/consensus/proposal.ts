@@ -14,7 +14,7 @@ type CreatePromise = Pick<NodeMessageOf<'DATABASE_CREATE_RESPONSE'>, 'accepted' 
 /** What came back to one proposer under one ballot. */
 export class Tally {
   readonly promises = new Map<string, CreatePromise>()
-  /** Those who answered that they may not promise. */
+  /** Acceptors that refused to promise. */
   readonly refused = new Set<string>()
 
   /** Counts a promise; a repeated one changes nothing. */

@@ -1,16 +1,16 @@
-import {
-  type AcceptorEntry,
-  type AcceptorMemory,
-  type Ballot,
-  type DatabaseRecord,
-  type DeclineReason,
-  type NodeMessageOf,
-  type Roster,
-  successorName,
+import type {
+  AcceptorEntry,
+  AcceptorMemory,
+  Ballot,
+  DatabaseRecord,
+  DeclineReason,
+  NodeMessageOf,
+  Roster,
 } from '@dbcluster/protocol'
-import { Part } from '../../context.js'
+import { type CoreContext, Part } from '../../context.js'
 import { accept, end, promise, type Verdict } from './acceptor.js'
 import { memoryOf } from './acceptor-memory.js'
+import type { Leases } from './leases.js'
 
 type CreateRequest = NodeMessageOf<'DATABASE_CREATE_REQUEST'>
 type Key = Pick<CreateRequest, 'name' | 'generation' | 'ballot' | 'epoch'>
@@ -25,13 +25,26 @@ interface Vote {
   readonly roster?: Roster
 }
 
+interface VotingComponents {
+  readonly leases: Pick<Leases, 'begin' | 'onVote'>
+  /** Why this node takes no replica of this database now. */
+  declineReason(request: CreateRequest): DeclineReason | undefined
+}
+
 /** This node as an acceptor: promises, votes, and the offer of room that goes with a promise. */
 export class Voting extends Part {
+  readonly #components: VotingComponents
+
+  constructor(context: CoreContext, components: VotingComponents) {
+    super(context)
+    this.#components = components
+  }
+
   onCreateRequest(from: string, message: CreateRequest): void {
-    const { memory, ...lesson } = this.#vote(message, (known) => promise(known, message))
+    const { memory, ...refusal } = this.#vote(message, (known) => promise(known, message))
     const reply = { ...keyOf(message), type: 'DATABASE_CREATE_RESPONSE' } as const
-    if (memory === undefined) return this.context.send(from, { ...reply, granted: false, ...lesson })
-    const { leases } = this.context.parts
+    if (memory === undefined) return this.context.send(from, { ...reply, granted: false, ...refusal })
+    const { leases } = this.#components
     leases.onVote(message, memory.accepted?.decree)
     const answer = (room: Partial<NodeMessageOf<'DATABASE_CREATE_RESPONSE'>>): void => {
       // This node may have voted since, or the generation may be over.
@@ -40,17 +53,17 @@ export class Voting extends Part {
       const vote = present.accepted && { accepted: present.accepted }
       this.context.send(from, { ...reply, granted: true, ...vote, ...room })
     }
-    const declined = this.declines(message)
+    const declined = this.#components.declineReason(message)
     if (declined !== undefined) return answer({ declined })
     leases.begin({ from, name: message.name, generation: message.generation, answer })
   }
 
   onConfirm(from: string, message: NodeMessageOf<'DATABASE_CREATE_CONFIRM'>): void {
-    const { memory, ...lesson } = this.#vote(message, (known) => accept(known, message, message))
+    const { memory, ...refusal } = this.#vote(message, (known) => accept(known, message, message))
     const { established, decree } = message
-    if (memory !== undefined) this.context.parts.leases.onVote(message, decree)
+    if (memory !== undefined) this.#components.leases.onVote(message, decree)
     const reply = { ...keyOf(message), type: 'DATABASE_CREATE_RESPONSE', established } as const
-    this.context.send(from, { ...reply, granted: memory !== undefined, ...lesson })
+    this.context.send(from, { ...reply, granted: memory !== undefined, ...refusal })
   }
 
   onDelete(from: string, message: NodeMessageOf<'DATABASE_DELETE_REQUEST'>): void {
@@ -62,24 +75,6 @@ export class Voting extends Part {
     this.context.merge([message.record])
     this.context.rememberAcceptor(end(this.context.acceptors.get(name), message))
     this.context.send(from, { ...reply, done: true })
-  }
-
-  /** Why this node takes no replica of this database now. */
-  declines(request: Pick<CreateRequest, 'name' | 'rqliteMajor' | 'after'>): DeclineReason | undefined {
-    const { name, rqliteMajor, after } = request
-    if (rqliteMajor !== this.context.config.rqliteMajor) return 'rqlite_major'
-    if (this.context.info?.stopping) return 'stopping'
-    if (this.context.isDraining) return 'draining'
-    const { replicas, leases } = this.context.parts
-    // The new replica could not start before the old one with its name is gone, and a removal may hang.
-    if (replicas.get(after === undefined ? name : successorName(name))?.phase === 'removing') return 'busy'
-    // A replica of this very name makes room for the one that takes its place.
-    const taken = new Set([
-      ...replicas.all().map(({ saved }) => saved.name),
-      ...leases.all().map((offer) => offer.name),
-    ])
-    for (const own of [name, successorName(name)]) taken.delete(own)
-    return taken.size >= this.context.config.maxDatabases ? 'full' : undefined
   }
 
   /** Votes by this rule, if this node may vote at all. @returns what it remembers from now on, or else what the asker has to learn */
@@ -98,7 +93,7 @@ export class Voting extends Part {
     return record === undefined ? {} : { record }
   }
 
-  /** Only an acceptor of this very epoch may vote in it. Another one says which it knows: one of the two is behind. */
+  /** Only an acceptor of this epoch may vote in it. Any other sends its roster, because one of the two nodes is behind. */
   #outOfEpoch(epoch: number): Pick<Vote, 'roster'> | undefined {
     const { roster, mayVote } = this.context
     if (mayVote && roster?.epoch === epoch) return undefined

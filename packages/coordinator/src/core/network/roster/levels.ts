@@ -6,7 +6,7 @@ import {
   readVersion,
   versionTooOld,
 } from '@dbcluster/protocol'
-import { type CoreContext, Part } from '../../context.js'
+import { Part } from '../../context.js'
 
 /** Messages that a node needs to announce its level, and to learn that of the network. */
 const UNCONDITIONAL: ReadonlySet<NodeMessageType> = new Set(['METADATA_UPDATE', 'METADATA_WANT', 'NODE_LEVEL'])
@@ -25,40 +25,26 @@ const READMISSION_MS = 30_000
  * counts: the record in the table may be from before the node went back to an older release.
  */
 export class Levels extends Part {
-  /** The level in use. It is on disk before this node sends anything that depends on it. */
-  current: number
-  /** What each connected node has announced. */
-  readonly #announced = new Map<string, number>()
   /** Since when a node has asked to join without an announcement. */
   readonly #unannouncedSinceMs = new Map<string, number>()
   /** Connected peers that have sent a message of nodes. Applications and gateways send none. */
   readonly #nodes = new Set<string>()
   #riseNotBeforeMs = 0
 
-  constructor(context: CoreContext, stored: number = FIRST_LEVEL) {
-    super(context)
-    this.current = stored
-  }
-
   /** The newest level that this node knows. */
   get #own(): number {
     return readVersion(this.context.info?.version ?? '').level
   }
 
-  /** Whether a connected node is known to be below the network's level. It gets no messages, and counts as down. */
-  refuses(peerId: string): boolean {
-    return (this.#announced.get(peerId) ?? this.current) < this.current
-  }
-
   /** @throws DbClusterError `UPGRADE_REQUIRED` until the network has this level; `NOT_ADMITTED` */
   require(level: number, feature: string): void {
-    if (this.current >= level) return
+    if (this.context.level >= level) return
     if (!this.context.admitted) throw this.context.notAdmitted(`use ${feature}`)
     const behind = this.context.members.filter(({ peerId }) => this.#levelOf(peerId) < level)
     const nodes = behind.map(({ peerId }) => this.context.labelOf(peerId))
     throw new DbClusterError(
       'UPGRADE_REQUIRED',
-      `${feature} needs level ${level}, and the network has level ${this.current}`,
+      `${feature} needs level ${level}, and the network has level ${this.context.level}`,
       {
         hint: `upgrade and start these nodes, or forget those that will not come back: ${nodes.join(', ')}`,
         details: { level, nodes },
@@ -81,8 +67,8 @@ export class Levels extends Part {
     const records = message.type === 'METADATA_UPDATE' ? message.records : []
     for (const record of records)
       if (record.kind === 'node' && record.peerId === from) this.#onAnnounced(from, record.info.value.version)
-    if (UNCONDITIONAL.has(message.type) || this.#levelOf(from) >= this.current) return true
-    if (!this.#announced.has(from)) this.#askForRecord(from, message)
+    if (UNCONDITIONAL.has(message.type) || this.#levelOf(from) >= this.context.level) return true
+    if (!this.context.announcedLevels.has(from)) this.#askForRecord(from, message)
     return false
   }
 
@@ -96,7 +82,7 @@ export class Levels extends Part {
 
   onDisconnected(peerId: string): void {
     this.#nodes.delete(peerId)
-    this.#announced.delete(peerId)
+    this.context.announcedLevels.delete(peerId)
     this.#unannouncedSinceMs.delete(peerId)
   }
 
@@ -107,23 +93,23 @@ export class Levels extends Part {
   /** Nodes that wait for their admission hold the level back too: they would be locked out. */
   tick(): void {
     const { admitted, members } = this.context
-    if (!admitted || this.current >= this.#own || !this.context.isDue(this.#riseNotBeforeMs)) return
+    if (!admitted || this.context.level >= this.#own || !this.context.isDue(this.#riseNotBeforeMs)) return
     const nodes = [...members.map(({ peerId }) => peerId), ...this.#nodes]
     this.#raise(Math.min(...nodes.map((peerId) => this.#levelOf(peerId))))
   }
 
   #levelOf(peerId: string): number {
-    return peerId === this.context.self.peerId ? this.#own : (this.#announced.get(peerId) ?? FIRST_LEVEL)
+    return peerId === this.context.self.peerId ? this.#own : (this.context.announcedLevels.get(peerId) ?? FIRST_LEVEL)
   }
 
   #onAnnounced(peerId: string, version: string): void {
     const { level } = readVersion(version)
-    if (this.#announced.get(peerId) === level) return
-    const wasRefused = this.refuses(peerId)
-    this.#announced.set(peerId, level)
+    if (this.context.announcedLevels.get(peerId) === level) return
+    const wasRefused = this.context.refuses(peerId)
+    this.context.announcedLevels.set(peerId, level)
     this.#unannouncedSinceMs.delete(peerId)
     this.#sendLevel(peerId)
-    if (this.refuses(peerId)) this.#refuse(peerId)
+    if (this.context.refuses(peerId)) this.#refuse(peerId)
     // It was upgraded and connected again before its old connection ended.
     else if (wasRefused) this.context.connected.add(peerId)
   }
@@ -139,22 +125,22 @@ export class Levels extends Part {
   }
 
   #raise(level: number): void {
-    if (level <= this.current) return
-    const before = this.current
-    this.current = level
+    if (level <= this.context.level) return
+    const before = this.context.level
+    this.context.level = level
     this.context.persist('level', level)
     this.context.emit({ type: 'levelRose', level })
     this.context.log('info', 'The level of the network rose', { level })
-    for (const [peerId, announced] of [...this.#announced].sort()) {
+    for (const [peerId, announced] of [...this.context.announcedLevels].sort()) {
       this.#sendLevel(peerId)
       if (announced >= before && announced < level) this.#refuse(peerId)
     }
   }
 
-  /** Also to a node that is refused, so that it can say why. */
+  /** A refused node gets the level too, so that it can log the reason. */
   #sendLevel(to: string): void {
-    if (this.current > FIRST_LEVEL && this.#levelOf(to) > FIRST_LEVEL)
-      this.context.emit({ type: 'send', to, message: { type: 'NODE_LEVEL', level: this.current } })
+    if (this.context.level > FIRST_LEVEL && this.#levelOf(to) > FIRST_LEVEL)
+      this.context.emit({ type: 'send', to, message: { type: 'NODE_LEVEL', level: this.context.level } })
   }
 
   #refuse(peerId: string): void {
@@ -163,7 +149,7 @@ export class Levels extends Part {
       node: this.context.labelOf(peerId),
       peer_id: peerId,
       node_level: this.#levelOf(peerId),
-      network_level: this.current,
+      network_level: this.context.level,
       advice: 'upgrade that node to the release that the other nodes run (docs/upgrading.md)',
     })
   }

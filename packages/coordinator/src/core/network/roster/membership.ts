@@ -1,13 +1,22 @@
 import type { NodeMessageOf, Roster } from '@dbcluster/protocol'
-import { Part } from '../../context.js'
+import { type CoreContext, Part } from '../../context.js'
 import { MemoryReader, pageOf, rememberAll } from '../consensus/memory-reader.js'
+import type { Sync } from '../sync.js'
 import { admissionWait } from './admission-wait.js'
+import type { Levels } from './levels.js'
 import { rosterOfSurvivor, withMember, withoutMember } from './next-roster.js'
+import type { RosterChanges } from './roster-changes.js'
 
 /** An admission that nothing stands in the way of takes less than this. */
 const USUAL_ADMISSION_MS = 5_000
 /** How often the log repeats that this node still waits. */
 const REMIND_MS = 5 * 60_000
+
+interface MembershipComponents {
+  readonly levels: Pick<Levels, 'announce' | 'onMemberRemoved'>
+  readonly sync: Pick<Sync, 'onRoster'>
+  readonly rosterChanges: Pick<RosterChanges, 'onRoster' | 'propose' | 'onAnswer'>
+}
 
 /** The roster as this node knows it. A node that is not in it asks the members to admit it, one after the other. */
 export class Membership extends Part {
@@ -16,8 +25,14 @@ export class Membership extends Part {
 
   #nextAskMs = 0
   #lastAsked = ''
-  /** When the log says next that this node waits. */
+  /** When this node logs next that it waits. */
   #remindMs: number | undefined
+  readonly #components: MembershipComponents
+
+  constructor(context: CoreContext, components: MembershipComponents) {
+    super(context)
+    this.#components = components
+  }
 
   /** The first node of a network: a roster of one. */
   found(): void {
@@ -29,7 +44,7 @@ export class Membership extends Part {
 
   /** A newer roster of our network replaces the one we know. A peer that knows an older one gets ours. */
   adopt(roster: Roster, from?: string): void {
-    const { roster: known, admitted, parts } = this.context
+    const { roster: known, admitted } = this.context
     if (known !== undefined && known.networkId !== roster.networkId) {
       const networks = { ours: known.networkId, theirs: roster.networkId }
       return this.context.log('error', 'A peer belongs to another network', networks)
@@ -42,9 +57,9 @@ export class Membership extends Part {
     this.context.roster = roster
     this.context.persist('roster', roster)
     this.context.emit({ type: 'rosterChanged', roster })
-    if (known?.members.some(({ peerId }) => !this.context.isMember(peerId))) parts.levels.onMemberRemoved()
-    parts.sync.onRoster()
-    parts.rosterChanges.onRoster()
+    if (known?.members.some(({ peerId }) => !this.context.isMember(peerId))) this.#components.levels.onMemberRemoved()
+    this.#components.sync.onRoster()
+    this.#components.rosterChanges.onRoster()
     // A change that others waited for may be possible now.
     this.#nextAskMs = 0
     if (!admitted && this.context.admitted)
@@ -64,20 +79,20 @@ export class Membership extends Part {
   }
 
   askToJoin(peerId: string): void {
-    this.context.parts.levels.announce(peerId)
+    this.#components.levels.announce(peerId)
     this.context.send(peerId, { type: 'NODE_JOIN_REQUEST', member: this.context.self })
   }
 
   onJoinRequest(from: string, message: NodeMessageOf<'NODE_JOIN_REQUEST'>): void {
     const { roster } = this.context
     if (roster === undefined || message.member.peerId !== from) return
-    this.context.parts.levels.announce(from)
+    this.#components.levels.announce(from)
     this.context.send(from, { type: 'NODE_ROSTER', roster })
     const known = roster.members.find((member) => member.peerId === from)
     if (known?.incarnation === message.member.incarnation) return
     // What the node was before goes first.
     const next = known === undefined ? withMember(roster, message.member) : withoutMember(roster, from)
-    this.context.parts.rosterChanges.propose(next)
+    this.#components.rosterChanges.propose(next)
   }
 
   /** An operator gives up the majority of the members. First, this node reads what the members remember that are up. */
@@ -85,7 +100,7 @@ export class Membership extends Part {
     this.#survivors = new MemoryReader(this.context, roster)
   }
 
-  /** Then the network goes on from this node, and all others are admitted anew. */
+  /** Continues the network from this node alone. All others need a new admission. */
   recover(roster: Roster): void {
     const { self, entropy } = this.context
     rememberAll(this.context, this.#survivors?.entries ?? [])
@@ -98,7 +113,7 @@ export class Membership extends Part {
     for (const { peerId } of roster.members) this.context.send(peerId, { type: 'NODE_ROSTER', roster: next })
   }
 
-  /** Somebody copies our memory. We answer only under the epoch we know, and serve no older one from then on. */
+  /** A proposer copies this node's memory. This node answers only in its own epoch, and serves no older one from then on. */
   onRead(from: string, { readId, epoch, after }: NodeMessageOf<'NODE_ACCEPTOR_READ'>): void {
     const { acceptors, mayVote, roster } = this.context
     if (roster === undefined || !mayVote) return
@@ -107,7 +122,7 @@ export class Membership extends Part {
   }
 
   onPage(from: string, message: NodeMessageOf<'NODE_ACCEPTOR_PAGE'>): void {
-    this.context.parts.rosterChanges.onAnswer(from, message)
+    this.#components.rosterChanges.onAnswer(from, message)
     this.#survivors?.onPage(from, message)
   }
 

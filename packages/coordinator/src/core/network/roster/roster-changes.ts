@@ -20,13 +20,15 @@ type Attempt<T = void> = Generator<undefined, T, Answer>
  * from here: the node or operator that needs it asks again.
  */
 export class RosterChanges extends Part {
+  readonly #onChosen: (roster: Roster) => void
   #vote: RosterVote | undefined
   #running: Attempt | undefined
   /** When the attempt is given up, if no answer comes before. */
   #deadlineMs = 0
 
-  constructor(context: CoreContext, vote: RosterVote | undefined) {
+  constructor(context: CoreContext, vote: RosterVote | undefined, onChosen: (roster: Roster) => void) {
     super(context)
+    this.#onChosen = onChosen
     this.#vote = vote
   }
 
@@ -67,8 +69,8 @@ export class RosterChanges extends Part {
 
   /** Deadlines differ from node to node, so that two proposers do not chase each other. */
   #wait(): void {
-    const { nowMs, config, turn } = this.context
-    this.#deadlineMs = nowMs + config.retryMs * (1 + 1.2 * turn)
+    const { nowMs, config, stagger } = this.context
+    this.#deadlineMs = nowMs + config.retryMs * (1 + 1.2 * stagger)
   }
 
   *#change(roster: Roster, next: Roster): Attempt {
@@ -77,7 +79,7 @@ export class RosterChanges extends Part {
       const { from, message } = yield
       if (message.type === 'NODE_ACCEPTOR_PAGE') reader.onPage(from, message)
     }
-    // A newcomer must know all that, or a majority of those who stay when a member goes.
+    // The newcomer must store this memory. Before a removal, a majority of the remaining members must.
     const newcomers = next.members.filter((member) => !roster.members.includes(member))
     const learners = newcomers.length > 0 ? newcomers : next.members
     for (const { peerId } of learners) reader.store(peerId, '')
@@ -96,7 +98,7 @@ export class RosterChanges extends Part {
     for (const { accepted } of yield* this.#poll(about))
       if (accepted && compareBallots(accepted.ballot, proposed.ballot) > 0) proposed = accepted
     yield* this.#poll({ ...about, roster: proposed.roster })
-    this.context.parts.membership.adopt(proposed.roster)
+    this.#onChosen(proposed.roster)
   }
 
   /** Asks all members for their promises, or for their votes on a roster. @returns the answers of a majority */

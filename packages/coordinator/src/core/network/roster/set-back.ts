@@ -2,9 +2,15 @@ import type { NodeMessageOf, RosterMember } from '@dbcluster/protocol'
 import { type CoreContext, Part } from '../../context.js'
 import type { NodeCount } from '../../events.js'
 
+interface SetBackComponents {
+  hasAwakeReplicas(): boolean
+  /** Replicas may start from now on. */
+  onMayStart(): void
+}
+
 /**
  * Finds out whether this machine was set back to an older copy of its whole disk, such as a snapshot of a virtual machine. Its own disk
- * cannot tell: everything there fits together. So each node counts, on disk, while anything changes there, and the others remember how far
+ * cannot show it, because it is consistent. So each node counts, on disk, while anything changes there, and the others remember how far
  * it came.
  *
  * After a start, a node neither votes nor starts replicas until others, who are a majority together with it, have answered that they know of
@@ -15,17 +21,19 @@ export class SetBack extends Part {
   readonly #counts: Map<string, NodeCount>
   /** Members that know of no higher count than ours. */
   readonly #answeredBy = new Set<string>()
+  readonly #components: SetBackComponents
   #countAtMs: number | undefined
 
-  constructor(context: CoreContext, memory: readonly NodeCount[] = []) {
+  constructor(context: CoreContext, memory: readonly NodeCount[] | undefined, components: SetBackComponents) {
     super(context)
-    this.#counts = new Map(memory.map((count) => [count.member.peerId, count]))
-    // One that was no member yet has done nothing that it could have forgotten.
+    this.#components = components
+    this.#counts = new Map(memory?.map((count) => [count.member.peerId, count]))
+    // A node that was no member yet has done nothing that it could have forgotten.
     if (!context.admitted) context.disk = 'current'
   }
 
-  /** Tells another node how far this one has counted. The answer says how far that node knows it to have come. */
-  tell(peerId: string): void {
+  /** Sends this node's count. The answer has the highest count that the receiver has seen from this node. */
+  sendCount(peerId: string): void {
     const { self } = this.context
     this.context.send(peerId, { type: 'NODE_COUNT', member: self, count: this.#countOf(self) })
   }
@@ -42,26 +50,26 @@ export class SetBack extends Part {
   }
 
   tick(): void {
-    const { nowMs, config, connected, self, hasChanged, parts } = this.context
+    const { nowMs, config, connected, self, hasChanged } = this.context
     this.#countAtMs ??= nowMs + config.healthCheckIntervalMs
     const isDue = this.context.isDue(this.#countAtMs)
     if (isDue) this.#countAtMs = nowMs + config.healthCheckIntervalMs
     if (this.context.disk === 'unproven' && this.context.isMajorityWithUs(this.#answeredBy))
       this.context.disk = 'current'
     const { disk, mayStart } = this.context
-    if (isDue && disk === 'current' && (hasChanged || parts.replicas.awake().length > 0)) {
+    if (isDue && disk === 'current' && (hasChanged || this.#components.hasAwakeReplicas())) {
       this.#remember({ member: self, count: this.#countOf(self) + 1 })
       this.context.hasChanged = false
-      for (const peerId of this.context.liveMembers()) if (peerId !== self.peerId) this.tell(peerId)
+      for (const peerId of this.context.liveMembers()) if (peerId !== self.peerId) this.sendCount(peerId)
     }
     // A node that reaches no majority cannot ask. It starts its replicas all the same: without the others they elect no leader.
     const isAlone = isDue && disk === 'unproven' && !this.context.isMajorityWithUs(connected)
     if (mayStart || !(disk === 'current' || isAlone)) return
     this.context.mayStart = true
-    parts.replicas.onChange()
+    this.#components.onMayStart()
   }
 
-  /** 0 for one that was never heard of, or has had another store. */
+  /** 0 for an unknown node, or one that has another store now. */
   #countOf({ peerId, incarnation }: RosterMember): number {
     const known = this.#counts.get(peerId)
     return known?.member.incarnation === incarnation ? known.count : 0
@@ -79,7 +87,7 @@ export class SetBack extends Part {
     this.context.mayStart = false
     this.context.log(
       'error',
-      'This machine was set back to an older copy of its disk. The node joins as a new one, and its replicas are made anew',
+      'This machine was set back to an older copy of its disk. The node joins as a new one, and its replicas are rebuilt',
       { known_to: this.context.labelOf(from) },
     )
     this.context.emit({ type: 'diskIsOld' })

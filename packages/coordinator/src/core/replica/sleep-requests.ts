@@ -1,9 +1,8 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import type { CallerRequest } from '../caller-requests.js'
-import type { CoreContext } from '../context.js'
-import type { Steps } from '../database/repair/operating.js'
+import { notFound, type Steps } from '../database/repair/operating.js'
+import type { Hosting, ReconcileContext } from './reconcile-context.js'
 import { keyOf, runOf } from './replica.js'
-import type { Turn } from './turn.js'
 
 /** How long falling asleep on request may take. */
 const LIMIT_MS = 10_000
@@ -11,52 +10,52 @@ const LIMIT_MS = 10_000
 const REFUSE_AFTER_MS = 1_000
 
 /** A user wants a database asleep now. */
-export function* hibernating(context: CoreContext, { name }: CallerRequest<'hibernate'>): Steps {
-  const { nowMs, parts } = context
-  const replica = parts.replicas.get(name)
+export function* hibernating(
+  { context, replicas }: Pick<Hosting, 'context' | 'replicas'>,
+  { name }: CallerRequest<'hibernate'>,
+): Steps {
+  const { nowMs } = context
+  const replica = replicas.get(name)
   if (replica === undefined) return context.usable(name) === undefined ? notFound(name) : notHere(name)
   const { run } = replica.saved
-  parts.replicas.turn(name, (turn) => turn.become({ refusal: undefined }))
+  replicas.update(name, (pass) => pass.become({ refusal: undefined }))
   while (context.nowMs < nowMs + LIMIT_MS) {
     let answer: object | undefined = notHere(name)
-    parts.replicas.turn(name, (turn) => {
-      answer = demandSleep(turn, run, context.nowMs >= nowMs + REFUSE_AFTER_MS)
+    replicas.update(name, (pass) => {
+      answer = demandSleep(pass, run, context.nowMs >= nowMs + REFUSE_AFTER_MS)
     })
     if (answer !== undefined) return answer
     yield
   }
-  const isUp = parts.replicas.get(name)?.phase === 'up'
+  const isUp = replicas.get(name)?.phase === 'up'
   return isUp ? notAsleep(name, `its replicas were not all up within ${LIMIT_MS} ms`) : late(name)
 }
 
 /** Asks the node of the leader to let the database sleep. @returns an error if it does not; undefined while that is open */
-const demandSleep = (turn: Turn, run: number, mayRefuse: boolean): object | undefined => {
-  const { replica, saved, record } = turn
+const demandSleep = (pass: ReconcileContext, run: number, mayRefuse: boolean): object | undefined => {
+  const { replica, saved, record } = pass
   const { phase, refusal } = replica
   const { name } = saved
   const hasPart = (phase === 'up' || phase === 'stopping' || phase === 'asleep') && saved.role !== 'warm'
   if (record === undefined || !hasPart) return record ? notHere(name) : notFound(name)
-  if (phase === 'asleep' && turn.haveOthersStopped) return {}
+  if (phase === 'asleep' && pass.haveOthersStopped) return {}
   if (saved.run > run) return notAsleep(name, 'a query woke it meanwhile')
   if (refusal !== undefined && mayRefuse) return notAsleep(name, refusal)
   // After a wake, other replicas may still be starting: the request waits for them.
-  if (phase === 'up' && replica.process === 'ready' && !comesUpElsewhere(turn))
-    for (const { peerId } of turn.placed)
-      turn.send(peerId, { type: 'DATABASE_IDLE_NOTIFICATION', ...keyOf(replica), idleMs: 0, demand: true })
+  if (phase === 'up' && replica.process === 'ready' && !isWakingElsewhere(pass))
+    for (const { peerId } of pass.placed)
+      pass.send(peerId, { type: 'DATABASE_IDLE_NOTIFICATION', ...keyOf(replica), idleMs: 0, demand: true })
   return undefined
 }
 
-const comesUpElsewhere = (turn: Turn): boolean =>
-  turn.others.some(({ peerId }) => {
-    if (!turn.context.isLive(peerId)) return false
-    const state = turn.stateOf(peerId)
-    // One of a new database has said nothing yet.
+const isWakingElsewhere = (pass: ReconcileContext): boolean =>
+  pass.others.some(({ peerId }) => {
+    if (!pass.context.isLive(peerId)) return false
+    const state = pass.stateOf(peerId)
+    // A replica of a new database has not reported yet.
     if (state === undefined) return true
-    return state.status === 'starting' || (state.status === 'stopped' && runOf(state) < turn.saved.run)
+    return state.status === 'starting' || (state.status === 'stopped' && runOf(state) < pass.saved.run)
   })
-
-export const notFound = (name: string): DbClusterError =>
-  new DbClusterError('DATABASE_NOT_FOUND', `there is no database ${name}`)
 
 const notHere = (name: string): DbClusterError =>
   new DbClusterError('NOT_REPLICA', `this node holds no replica of ${name}`, { hint: 'ask one that does' })

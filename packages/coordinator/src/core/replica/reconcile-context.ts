@@ -9,29 +9,59 @@ import {
   type StopRecord,
 } from '@dbcluster/protocol'
 import type { CoreContext } from '../context.js'
+import type { Creations } from '../database/creation/creations.js'
 import type { Watch } from '../database/repair/watch.js'
 import type { CoordinatorEffect, LocalReplica, LogEffect } from '../events.js'
-import { NEVER, type Replica, runOf, type Told } from './replica.js'
+import type { Leases } from '../network/consensus/leases.js'
+import type { Health } from '../network/health.js'
+import type { Sync } from '../network/sync.js'
+import { NEVER, type Replica, type ReplicaKey, type Report, runOf } from './replica.js'
+
+/** The replicas of this node, as rules and handlers see them. */
+export interface LocalReplicas {
+  readonly size: number
+  /** Replacements that this node leads at the moment. */
+  readonly repairsInProgress: number
+  /** The replica of this name. With a key, only if it belongs to that cluster. */
+  get(about: string | ReplicaKey): Replica | undefined
+  all(): readonly Replica[]
+  /** Applies an event to a replica, and reconciles it. Does nothing if there is no such replica. */
+  update(about: string | ReplicaKey, apply?: (pass: ReconcileContext) => void): void
+  /** Adds a replica, and reconciles it. */
+  begin(replica: Replica, apply?: (pass: ReconcileContext) => void): void
+  forget(name: string): void
+}
+
+/** What the code for this node's replicas works with. A function picks what it needs. */
+export interface Hosting {
+  readonly context: CoreContext
+  readonly replicas: LocalReplicas
+  readonly health: Pick<Health, 'isDead' | 'misses'>
+  readonly sync: Pick<Sync, 'synced'>
+  readonly leases: Pick<Leases, 'all' | 'has' | 'begin' | 'take' | 'release'>
+  readonly creations: Pick<Creations, 'resolve'>
+}
 
 /**
- * One replica while this node decides about it, and what is known of its database. Nothing is done yet: `Replicas` writes down, tells the
- * others and carries out what comes of it.
+ * One pass over one replica: its state, what is known of its database, and the decisions so far. `Replicas` stores, reports and
+ * carries out the decisions after the pass.
  */
-export class Turn {
+export class ReconcileContext {
   replica: Replica
+  readonly hosting: Hosting
   readonly context: CoreContext
-  /** Whatever is known of its name. */
+  /** The record of its name, in any state. */
   readonly known: DatabaseRecord | undefined
   /** Its database; undefined while that cannot be used, or is of another cluster. */
   readonly record: DatabaseRecord | undefined
   /**
-   * An operator has recovered the database from this replica, and nobody has heard of that yet: the others are of a history
+   * An operator has recovered the database from this replica, and no placement shows that yet. The others belong to a history
    * that was given up.
    */
   readonly isAhead: boolean
   /**
    * It was made to take the place of a database, and its cluster was chosen for that: now it is the database. It gets its name
-   * as soon as that is free here. Meanwhile the record of its present name may tell of the next successor.
+   * as soon as that is free here. Meanwhile the record of its present name may describe the next successor.
    */
   readonly hasSucceeded: boolean
   readonly placed: readonly ReplicaAssignment[]
@@ -40,15 +70,17 @@ export class Turn {
 
   /** Effects that the node carries out after it has written the changes to disk. */
   readonly effects: CoordinatorEffect[] = []
-  /** What this node tells the others about the replica. */
-  told: Told | undefined
+  /** What this node reports about the replica after this pass. */
+  reported: Report | undefined
   /** The members of its cluster, where the others do not know them yet. */
   placement: Placement | undefined
   /** When this node reconciles the replica next, unless an event comes first. */
   nextMs = NEVER
 
-  constructor(context: CoreContext, replica: Replica) {
+  constructor(hosting: Hosting, replica: Replica) {
+    const { context } = hosting
     const { name, clusterId, assignment, recovery = 0 } = replica.saved
+    this.hosting = hosting
     this.context = context
     this.replica = replica
     this.known = context.table.database(name)
@@ -70,13 +102,13 @@ export class Turn {
     return this.context.nowMs
   }
 
-  /** What a node says of its replica of this cluster. */
+  /** What a node reports about its replica of this cluster. */
   stateOf(peerId: string): ReplicaState | undefined {
     const state = this.known?.replicas[peerId]?.value
     return state?.clusterId === this.saved.clusterId ? state : undefined
   }
 
-  /** What the other nodes say. */
+  /** What the other nodes report. */
   get states(): readonly ReplicaState[] {
     return this.others.flatMap(({ peerId }) => this.stateOf(peerId) ?? [])
   }
@@ -104,31 +136,31 @@ export class Turn {
     return this.others.every(({ peerId }) => {
       const state = this.stateOf(peerId)
       const hasStopped = state?.status === 'stopped' && runOf(state) >= this.saved.run
-      return hasStopped || state?.status === 'lost' || this.context.parts.health.isDead(peerId)
+      return hasStopped || state?.status === 'lost' || this.hosting.health.isDead(peerId)
     })
   }
 
   /**
    * How it stood when it fell asleep, if this node can vouch for that. A node that was set back to an older state of its disk finds, once
-   * it has compared its metadata, that it told the others of a later run.
+   * it has compared its metadata, that it reported a later run.
    */
   get stopped(): StopRecord | undefined {
     const { record, saved, replica, context } = this
-    if (replica.phase !== 'asleep' || record === undefined || !context.parts.sync.synced) return undefined
-    // It may have stopped in this turn. This node tells the others when the turn is over.
-    const told = this.told ? { ...this.told, run: saved.run } : this.stateOf(context.self.peerId)
-    const holds = told?.status === 'stopped' && runOf(told) === saved.run && saved.stopped?.run === saved.run
+    if (replica.phase !== 'asleep' || record === undefined || !this.hosting.sync.synced) return undefined
+    // It may have stopped in this pass, which is reported only afterwards.
+    const reported = this.reported ? { ...this.reported, run: saved.run } : this.stateOf(context.self.peerId)
+    const holds = reported?.status === 'stopped' && runOf(reported) === saved.run && saved.stopped?.run === saved.run
     return holds ? saved.stopped : undefined
   }
 
-  /** Whether a time has come. If not, the replica is looked at again then. */
+  /** Whether a time has come. If not, the replica is reconciled again then. */
   isDue(atMs: number): boolean {
     if (this.nowMs >= atMs) return true
     this.nextMs = Math.min(this.nextMs, atMs)
     return false
   }
 
-  /** Tells one question from all others, also from those of an earlier life of this node. */
+  /** A number for a question. It differs from all others, also from those before a restart of this node. */
   freshNumber(): number {
     return Number.parseInt(this.context.freshId().slice(-12), 16) + 1
   }
@@ -147,9 +179,9 @@ export class Turn {
     this.become({ saved: { ...this.saved, ...change } })
   }
 
-  /** Tells everybody how the replica does from now on. */
-  tell(told: Told): void {
-    this.told = told
+  /** Publishes the replica's state after this pass. */
+  report(reported: Report): void {
+    this.reported = reported
   }
 
   /** Before anything is on disk. */
@@ -166,7 +198,7 @@ export class Turn {
     this.context.log(level, message, { database: this.saved.name, ...fields })
   }
 
-  do(effect: CoordinatorEffect): void {
+  emit(effect: CoordinatorEffect): void {
     this.effects.push(effect)
   }
 }

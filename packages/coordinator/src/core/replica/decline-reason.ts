@@ -1,0 +1,18 @@
+import { type DeclineReason, type NodeMessageOf, successorName } from '@dbcluster/protocol'
+import type { Hosting } from './reconcile-context.js'
+
+/** Why this node takes no replica of this database now; undefined if it takes one. */
+export const declineReason = (
+  { context, replicas, leases }: Pick<Hosting, 'context' | 'replicas' | 'leases'>,
+  { name, rqliteMajor, after }: Pick<NodeMessageOf<'DATABASE_CREATE_REQUEST'>, 'name' | 'rqliteMajor' | 'after'>,
+): DeclineReason | undefined => {
+  if (rqliteMajor !== context.config.rqliteMajor) return 'rqlite_major'
+  if (context.info?.stopping) return 'stopping'
+  if (context.isDraining) return 'draining'
+  // The new replica could not start before the old one with its name is gone, and a removal may hang.
+  if (replicas.get(after === undefined ? name : successorName(name))?.phase === 'removing') return 'busy'
+  // A replica of this very name makes room for the one that takes its place.
+  const taken = new Set([...replicas.all().map(({ saved }) => saved.name), ...leases.all().map((offer) => offer.name)])
+  for (const own of [name, successorName(name)]) taken.delete(own)
+  return taken.size >= context.config.maxDatabases ? 'full' : undefined
+}
