@@ -79,6 +79,7 @@ export {
   MIGRATION_LEVEL,
   MONITOR_LEVEL,
   readVersion,
+  SCALE_LEVEL,
   VIEW_CLOCK_LEVEL,
   versionTooOld,
 } from './levels.js'

@@ -27,6 +27,9 @@ export const FILES_LEVEL = 3
 /** The level from which nodes set the connection's clock for every statement, so that views can read it. */
 export const VIEW_CLOCK_LEVEL = 3
 
+/** The level from which nodes know zones, places for awake replicas, moves, pages of lists, and the settings of a database. */
+export const SCALE_LEVEL = 3
+
 /** The level of a node that announces none, and of data without a mark. */
 export const FIRST_LEVEL = 1
 
