@@ -88,7 +88,7 @@ const MESSAGES: { readonly [T in NodeMessageType]: MessageHandler<T> } = {
 const onStarted: EventHandler<'started'> = ({ context, membership, replicas, sync }, { info, founder }) => {
   context.info = info
   if (founder) membership.found()
-  replicas.onChange()
+  replicas.onStarted()
   sync.onSynced()
 }
 

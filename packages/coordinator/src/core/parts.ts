@@ -23,7 +23,7 @@ export const createParts = (context: CoreContext, memory: Memory) => {
   const deletions = new Deletions(context)
   const operating = new Operating(context)
   const setBack: SetBack = new SetBack(context, memory.counts, {
-    hasAwakeReplicas: () => replicas.awake().length > 0,
+    hasAwakeReplicas: () => replicas.count('up') > 0,
     onMayStart: () => replicas.onChange(),
   })
   const sync: Sync = new Sync(context, { levels, setBack, onSynced: () => replicas.onChange() })

@@ -49,7 +49,8 @@ export class EffectPerformer {
 
   perform(effects: readonly CoordinatorEffect[]): void {
     if (this.#closed || effects.length === 0) return
-    this.#queue.push(...effects)
+    // One step may have more effects than a call can have arguments.
+    for (const effect of effects) this.#queue.push(effect)
     if (!this.#isDraining) this.#drain()
   }
 

@@ -12,7 +12,11 @@ export const declineReason = (
   // The new replica could not start before the old one with its name is gone, and a removal may hang.
   if (replicas.get(after === undefined ? name : successorName(name))?.phase === 'removing') return 'busy'
   // A replica of this very name makes room for the one that takes its place.
-  const taken = new Set([...replicas.all().map(({ saved }) => saved.name), ...leases.all().map((offer) => offer.name)])
-  for (const own of [name, successorName(name)]) taken.delete(own)
-  return taken.size >= context.config.maxDatabases ? 'full' : undefined
+  const own = new Set([name, successorName(name)])
+  const isHere = (other: string): boolean => replicas.get(other) !== undefined
+  const offered = new Set(
+    leases.all().flatMap((offer) => (own.has(offer.name) || isHere(offer.name) ? [] : offer.name)),
+  )
+  const taken = replicas.size - [...own].filter(isHere).length + offered.size
+  return taken >= context.config.maxDatabases ? 'full' : undefined
 }

@@ -67,8 +67,7 @@ const declines = (components: Components, name: string, clusterId: string): Decl
   const { rqliteMajor } = context.config
   if (majorsOf(context, standingsOf(components, record)).some((major) => major !== rqliteMajor)) return 'rqlite_major'
   const offered = leases.all().filter(({ generation }) => generation === undefined)
-  const waiting = replicas.all().filter(({ saved }) => saved.role === 'warm')
-  const isBusy = offered.length + waiting.length >= context.config.replacementsAtOnce
+  const isBusy = offered.length + replicas.warmCount >= context.config.replacementsAtOnce
   return declineReason(components, { name, rqliteMajor }) ?? (isBusy ? 'busy' : undefined)
 }
 

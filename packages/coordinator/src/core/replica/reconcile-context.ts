@@ -20,11 +20,18 @@ import { NEVER, type Replica, type ReplicaKey, type Report, runOf } from './repl
 /** The replicas of this node, as rules and handlers see them. */
 export interface LocalReplicas {
   readonly size: number
+  /** Newcomers that wait for the request to join. */
+  readonly warmCount: number
   /** Replacements that this node leads at the moment. */
   readonly repairsInProgress: number
   /** The replica of this name. With a key, only if it belongs to that cluster. */
   get(about: string | ReplicaKey): Replica | undefined
-  all(): readonly Replica[]
+  /** How many replicas are in this phase. */
+  count(phase: Replica['phase']): number
+  /** The replicas in these phases. The cost is that of the result, so avoid `asleep`. */
+  inPhase(...phases: readonly Replica['phase'][]): readonly Replica[]
+  /** Replicas that run, or are meant to. */
+  awake(): readonly Replica[]
   /** Applies an event to a replica, and reconciles it. Does nothing if there is no such replica. */
   update(about: string | ReplicaKey, apply?: (pass: ReconcileContext) => void): void
   /** Adds a replica, and reconciles it. */

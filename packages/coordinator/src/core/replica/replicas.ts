@@ -1,5 +1,6 @@
 import { type DatabaseRecord, finalName, type Placement, successorName } from '@dbcluster/protocol'
 import { type CoreContext, Part } from '../context.js'
+import { Deadlines } from '../deadlines.js'
 import type { LocalReplica } from '../events.js'
 import { adopt } from './arriving.js'
 import { reconcile } from './reconcile.js'
@@ -7,14 +8,32 @@ import { type Hosting, type LocalReplicas, ReconcileContext } from './reconcile-
 import { foundReplica, type Replica, type ReplicaKey } from './replica.js'
 import { report } from './report.js'
 
+/** Sleeping replicas that one step reconciles after a change that concerns them all. So many take a few milliseconds. */
+const SLEEPERS_PER_STEP = 200
+
 /**
  * The replicas of this node. An event changes the state of a replica, and {@link reconcile} decides what it does next. This class then
  * stores the new state, reports it to the other nodes, and emits the effects, in this order.
+ *
+ * Most replicas sleep. They have no deadline, and only {@link onStarted} and {@link onChange} visit them all.
  */
 export class Replicas extends Part implements LocalReplicas {
   readonly #replicas = new Map<string, Replica>()
+  /** The same replicas, by their phase. */
+  readonly #phases: Readonly<Record<Replica['phase'], Map<string, Replica>>> = {
+    found: new Map(),
+    up: new Map(),
+    stopping: new Map(),
+    asleep: new Map(),
+    lost: new Map(),
+    removing: new Map(),
+  }
+  readonly #warm = new Set<string>()
   /** When this node reconciles each replica next. */
-  readonly #nextMs = new Map<string, number>()
+  readonly #deadlines = new Deadlines()
+  /** Sleeping replicas that were not reconciled since the last {@link onChange}. */
+  readonly #stale = new Set<string>()
+  #sweepAtMs = 0
   readonly #hosting: Hosting
 
   constructor(
@@ -24,11 +43,20 @@ export class Replicas extends Part implements LocalReplicas {
   ) {
     super(context)
     this.#hosting = { context, replicas: this, ...components }
-    for (const saved of memory) this.#replicas.set(saved.name, foundReplica(saved))
+    for (const saved of memory) this.#store(foundReplica(saved))
   }
 
   get size(): number {
     return this.#replicas.size
+  }
+
+  get warmCount(): number {
+    return this.#warm.size
+  }
+
+  /** Replicas that have a deadline. */
+  get deadlineCount(): number {
+    return this.#deadlines.size
   }
 
   get(about: string | ReplicaKey): Replica | undefined {
@@ -37,23 +65,33 @@ export class Replicas extends Part implements LocalReplicas {
     return replica?.saved.clusterId === about.clusterId ? replica : undefined
   }
 
-  all(): readonly Replica[] {
-    return [...this.#replicas.values()]
+  count(phase: Replica['phase']): number {
+    return this.#phases[phase].size
   }
 
-  /** Replicas that run, or are meant to. */
+  inPhase(...phases: readonly Replica['phase'][]): readonly Replica[] {
+    return phases.flatMap((phase) => [...this.#phases[phase].values()])
+  }
+
   awake(): readonly Replica[] {
-    return this.all().filter(({ phase }) => phase === 'up')
+    return this.inPhase('up')
   }
 
   get repairsInProgress(): number {
     return this.awake().filter(({ watch }) => watch.repair !== undefined).length
   }
 
-  /** Something changed that concerns them all. */
+  /** Reconciles all replicas at once, so that their gates are closed and their ports are kept before anything else happens. */
+  onStarted(): void {
+    for (const name of [...this.#replicas.keys()]) this.update(name)
+    for (const record of this.context.table.databases()) if (!this.#replicas.has(record.name)) this.onRecord(record)
+  }
+
+  /** Something changed that concerns them all. Sleeping replicas follow in slices, so that they delay no other event for long. */
   onChange(): void {
-    for (const { saved } of this.all()) this.update(saved.name)
-    for (const record of this.context.table.databases()) this.onRecord(record)
+    for (const name of this.#phases.asleep.keys()) this.#stale.add(name)
+    for (const { saved } of this.inPhase('found', 'up', 'stopping', 'lost', 'removing')) this.onRecord(saved)
+    if (this.#stale.size > 0) this.context.isDue(this.#sweepAtMs)
   }
 
   /** The record of a database, or of its successor, has changed. */
@@ -76,33 +114,66 @@ export class Replicas extends Part implements LocalReplicas {
   }
 
   tick(): void {
-    for (const [name, atMs] of [...this.#nextMs]) if (this.context.isDue(atMs)) this.update(name)
+    const { context } = this
+    if (context.isDue(this.#deadlines.firstMs))
+      for (const name of this.#deadlines.takeDue(context.nowMs)) this.update(name)
+    if (this.#stale.size > 0 && context.isDue(this.#sweepAtMs)) this.#sweep()
   }
 
-  update(about: string | ReplicaKey, apply: (pass: ReconcileContext) => void = () => {}): void {
+  update(about: string | ReplicaKey, apply?: (pass: ReconcileContext) => void): void {
     const replica = this.get(about)
     if (replica === undefined) return
+    // The event came after the change that this replica has not seen yet.
+    if (this.#stale.delete(replica.saved.name) && apply !== undefined) {
+      this.update(about)
+      return this.update(about, apply)
+    }
     const pass = new ReconcileContext(this.#hosting, replica)
-    apply(pass)
+    apply?.(pass)
     reconcile(pass)
     this.#settle(replica, pass)
   }
 
   begin(replica: Replica, apply?: (pass: ReconcileContext) => void): void {
-    this.#replicas.set(replica.saved.name, replica)
+    this.#store(replica)
     this.update(replica.saved.name, apply)
   }
 
   forget(name: string): void {
-    this.#replicas.delete(name)
-    this.#nextMs.delete(name)
+    for (const index of [this.#replicas, this.#warm, this.#deadlines, this.#stale, ...Object.values(this.#phases)])
+      index.delete(name)
+  }
+
+  /** Reconciles the next slice of the stale replicas. */
+  #sweep(): void {
+    let left = SLEEPERS_PER_STEP
+    for (const name of this.#stale) {
+      if (left === 0) {
+        this.#sweepAtMs = this.context.nowMs + 1
+        return
+      }
+      left -= 1
+      this.onRecord({ name })
+    }
+  }
+
+  #store(replica: Replica): void {
+    const { name, role } = replica.saved
+    const before = this.#replicas.get(name)
+    if (before === replica) return
+    if (before !== undefined && before.phase !== replica.phase) this.#phases[before.phase].delete(name)
+    this.#replicas.set(name, replica)
+    this.#phases[replica.phase].set(name, replica)
+    if (role === 'warm') this.#warm.add(name)
+    else this.#warm.delete(name)
   }
 
   #settle(before: Replica, { replica, effects, nextMs, reported, placement }: ReconcileContext): void {
     const { saved, recovering } = replica
     const { name, clusterId, run, assignment } = saved
-    this.#replicas.set(name, replica)
-    this.#nextMs.set(name, nextMs)
+    this.#store(replica)
+    this.#deadlines.set(name, nextMs)
+    this.context.isDue(nextMs)
     if (saved !== before.saved && saved.spawned) this.context.persist(`replica/${name}`, saved)
     const recovery = recovering === undefined ? {} : { recovery: recovering }
     if (reported !== undefined) report(this.context, name, { clusterId, run, ...recovery, ...reported, assignment })

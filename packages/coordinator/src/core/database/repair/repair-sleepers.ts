@@ -36,7 +36,7 @@ export const wakeForRepair = (pass: ReconcileContext): boolean => {
   const situation = [context.roster?.epoch, ...voters.map(({ raftId }) => raftId).sort()].join()
   const before = replica.repairWake?.situation === situation ? replica.repairWake : undefined
   if (nowMs < (before?.againMs ?? 0) || !isForUs(pass.hosting, record, voters)) return true
-  if (pass.hosting.replicas.all().some((other) => staysAwakeFor(pass.hosting, other) !== undefined)) return true
+  if (pass.hosting.replicas.awake().some((other) => staysAwakeFor(pass.hosting, other) !== undefined)) return true
   const times = before?.times ?? 0
   const pauseMs = backoffMs(times, PAUSES_MS)
   pass.log('info', 'Waking a database to repair it', { earlier_tries: times, retry_in_ms: pauseMs })

@@ -1,0 +1,68 @@
+interface Deadline {
+  readonly key: string
+  readonly atMs: number
+}
+
+/** At most one deadline for each key, in a binary heap: the earliest is found at once, and a change costs O(log n). */
+export class Deadlines {
+  readonly #heap: Deadline[] = []
+  /** Where each key is in the heap. */
+  readonly #places = new Map<string, number>()
+
+  get size(): number {
+    return this.#heap.length
+  }
+
+  /** The earliest deadline; `Infinity` if there is none. */
+  get firstMs(): number {
+    return this.#heap[0]?.atMs ?? Number.POSITIVE_INFINITY
+  }
+
+  /** Replaces the deadline of a key. `Infinity` removes it. */
+  set(key: string, atMs: number): void {
+    if (atMs === Number.POSITIVE_INFINITY) this.delete(key)
+    else this.#sift({ key, atMs }, this.#places.get(key) ?? this.#heap.length)
+  }
+
+  delete(key: string): void {
+    const place = this.#places.get(key)
+    if (place === undefined) return
+    this.#places.delete(key)
+    const last = this.#heap.pop()
+    if (last !== undefined && last.key !== key) this.#sift(last, place)
+  }
+
+  /** Removes the deadlines that have come. @returns their keys, by time and then by key */
+  takeDue(nowMs: number): string[] {
+    const keys: string[] = []
+    for (let first = this.#heap[0]; first !== undefined && first.atMs <= nowMs; first = this.#heap[0]) {
+      keys.push(first.key)
+      this.delete(first.key)
+    }
+    return keys
+  }
+
+  /** Puts a deadline into a free place, and moves it up or down until the heap is in order. */
+  #sift(deadline: Deadline, free: number): void {
+    const heap = this.#heap
+    let place = free
+    for (;;) {
+      const parent = (place - 1) >> 1
+      const left = 2 * place + 1
+      const child = isBefore(heap[left + 1], heap[left]) ? left + 1 : left
+      const next = isBefore(deadline, heap[parent]) ? parent : isBefore(heap[child], deadline) ? child : -1
+      const other = heap[next]
+      if (other === undefined) return this.#put(deadline, place)
+      this.#put(other, place)
+      place = next
+    }
+  }
+
+  #put(deadline: Deadline, place: number): void {
+    this.#heap[place] = deadline
+    this.#places.set(deadline.key, place)
+  }
+}
+
+const isBefore = (a: Deadline | undefined, b: Deadline | undefined): boolean =>
+  a !== undefined && b !== undefined && (a.atMs < b.atMs || (a.atMs === b.atMs && a.key < b.key))
