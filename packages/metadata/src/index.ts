@@ -15,7 +15,13 @@ export { type DatabaseHealth, databaseHealth, type ReplicaCondition, toldConditi
 export type { Digest, DigestEntry } from './digest-index.js'
 export { effectiveReplicas, wantedReplicas } from './effective-replicas.js'
 export { mergeRecords } from './merge.js'
-export { type Difference, type MergeResult, MetadataTable, type MetadataTableInit } from './metadata-table.js'
+export {
+  type Difference,
+  type MergeResult,
+  MetadataTable,
+  type MetadataTableInit,
+  type NameRange,
+} from './metadata-table.js'
 export { BUCKETS, bucketOf, recordHash } from './record-hash.js'
 export { compareStamped, joinStamped } from './stamped.js'
 export type { KeyValueStore, StoreEntry, StoreWrite } from './store/key-value-store.js'

@@ -36,6 +36,14 @@ export interface MergeResult {
   readonly stale: readonly MetadataRecord[]
 }
 
+/** A part of a list that is sorted by name. */
+export interface NameRange {
+  /** It begins after this name, which need not exist. @default with the first name */
+  readonly after?: string | undefined
+  /** @default all */
+  readonly limit?: number | undefined
+}
+
 /** What two sides owe each other. */
 export interface Difference {
   /** Keys to ask for, sorted. */
@@ -83,6 +91,17 @@ export class MetadataTable {
     return this.records(`database/${prefix}`).filter((record) => record.kind === 'database')
   }
 
+  /** The same without tombstones and unfinished creations. It reads no record beyond the range. */
+  usableDatabases(prefix: string, { after = '', limit = Number.POSITIVE_INFINITY }: NameRange = {}): DatabaseRecord[] {
+    const found: DatabaseRecord[] = []
+    for (const key of this.#keys.startingWith(`database/${prefix}`, after && `database/${after}`)) {
+      if (found.length >= limit) break
+      const record = this.#records.get(key)
+      if (record?.kind === 'database' && record.established && !record.deleted) found.push(record)
+    }
+    return found
+  }
+
   /** Every node, sorted by peer id. */
   nodes(): NodeRecord[] {
     return this.records('node/').filter((record) => record.kind === 'node')
@@ -101,7 +120,7 @@ export class MetadataTable {
 
   /** Records whose key begins with `prefix`, sorted by key. */
   records(prefix = ''): MetadataRecord[] {
-    return this.#keys.startingWith(prefix).flatMap((key) => this.#records.get(key) ?? [])
+    return [...this.#keys.startingWith(prefix)].flatMap((key) => this.#records.get(key) ?? [])
   }
 
   /** Takes in records from anywhere, in any order, any number of times. */

@@ -11,15 +11,13 @@ export class SortedKeys {
     this.#keys.splice(this.#lowerBound(key), 0, key)
   }
 
-  /** Every key that begins with `prefix`, in order. */
-  startingWith(prefix: string): string[] {
-    const keys: string[] = []
-    for (let at = this.#lowerBound(prefix); at < this.#keys.length; at += 1) {
+  /** The keys that begin with `prefix` and come after `after`, in order. Add no key while you iterate. */
+  *startingWith(prefix: string, after = ''): Generator<string> {
+    for (let at = this.#lowerBound(after < prefix ? prefix : `${after}\0`); at < this.#keys.length; at += 1) {
       const key = this.#keys[at]
-      if (key === undefined || !key.startsWith(prefix)) break
-      keys.push(key)
+      if (key === undefined || !key.startsWith(prefix)) return
+      yield key
     }
-    return keys
   }
 
   #lowerBound(key: string): number {

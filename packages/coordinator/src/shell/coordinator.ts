@@ -1,3 +1,4 @@
+import type { NameRange } from '@dbcluster/metadata'
 import type { IncomingMessage } from '@dbcluster/network'
 import {
   createNodeMessageChecker,
@@ -136,8 +137,8 @@ export class Coordinator extends DeprecatedMethods {
   }
 
   /** Usable databases whose internal name begins with `prefix`, sorted. */
-  databases(prefix: string): readonly DatabaseRecord[] {
-    return (this.#core?.table.databases(prefix) ?? []).filter((record) => record.established && !record.deleted)
+  databases(prefix: string, range?: NameRange): readonly DatabaseRecord[] {
+    return this.#core?.table.usableDatabases(prefix, range) ?? []
   }
 
   ownReplica(name: string): OwnReplica {
