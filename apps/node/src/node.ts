@@ -146,6 +146,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     replicationFactor: config.database.replicationFactor,
     foreignKeys: config.database.foreignKeys,
     maxDatabases: config.database.maxDatabases,
+    maxAwake: config.database.maxAwake,
     rqliteMajor: binary.major,
     creationTimeoutMs: config.database.creationTimeoutMs,
     antiEntropyMs: config.discovery.antiEntropyIntervalMs,

@@ -4,6 +4,7 @@ import { type HostPort, isLoopback, isPlaceholderPeer, parseHostPort, parseMulti
 import { type BackupConfig, toBackupConfig } from './backup-config.js'
 import { toBytes } from './bytes.js'
 import { checkNodeFile } from './check-node-file.js'
+import { defaultMaxAwake } from './default-max-awake.js'
 import { parseDuration } from './duration.js'
 import { type HttpConfig, toHttpConfig } from './http-config.js'
 import { type ConfigSources, loadFile } from './load-file.js'
@@ -62,6 +63,7 @@ export interface NodeConfig {
     /** 0 = this node never votes for sleep. */
     readonly hibernationTimeoutMs: number
     readonly maxDatabases: number
+    readonly maxAwake: number
     readonly httpPorts: PortRange
     readonly raftPorts: PortRange
     readonly foreignKeys: boolean
@@ -159,6 +161,7 @@ const toNodeConfig = (file: NodeFile, sources: NodeConfigSources): NodeConfig =>
       replicationFactor: database.replication_factor,
       hibernationTimeoutMs: toMilliseconds(database.hibernation_timeout),
       maxDatabases: database.max_databases,
+      maxAwake: database.max_awake ?? defaultMaxAwake(),
       httpPorts: { start: database.port_range_http_start, end: database.port_range_http_end },
       raftPorts: { start: database.port_range_raft_start, end: database.port_range_raft_end },
       foreignKeys: database.foreign_keys,

@@ -124,6 +124,10 @@ export const NodeInfoSchema = Type.Object(
     address: Type.Optional(Type.String({ minLength: 1, maxLength: 253 })),
     multiaddrs: Type.Array(Type.String({ maxLength: 512 }), { maxItems: 16 }),
     maxDatabases: Type.Integer({ minimum: 0 }),
+    /** Its places for awake replicas, `database.max_awake`. Absent: the network is below `SCALE_LEVEL`. */
+    maxAwake: Type.Optional(Type.Integer({ minimum: 1 })),
+    /** Replicas that are awake here, about a second ago at most. Absent: the network is below `SCALE_LEVEL`. */
+    awake: Type.Optional(Type.Integer({ minimum: 0 })),
     /** Replicas placed here, asleep ones and reservations included. */
     databases: Type.Integer({ minimum: 0 }),
     /** With the optional functions of its SQLite, if it has any: `8.43.4+math`. See `readBuild` of `@dbcluster/sql`. */

@@ -56,6 +56,14 @@ const DatabaseSection = section('The databases that this node creates and hosts.
     default: 100,
     description: 'Maximum number of replicas on this node, awake or asleep. 0 = the node hosts none.',
   }),
+  max_awake: Type.Optional(
+    Type.Integer({
+      minimum: 1,
+      maximum: 60_000,
+      description:
+        'Maximum number of awake replicas (rqlited processes) on this node. At this limit, the database that has been idle longest goes to sleep when another one must wake. Default: 64 per processor, or one per 32 MiB of memory if that is less; from 4 to 999.',
+    }),
+  ),
   port_range_http_start: port(
     5001,
     "First port for rqlited's HTTP. One per hosted database; make the range twice max_databases.",

@@ -6,6 +6,8 @@ const DEFAULTS = {
   foreignKeys: true,
   /** Replicas placed on this node at most, reservations included. */
   maxDatabases: 100,
+  /** Replicas that are awake on this node at most. Each has an rqlited. */
+  maxAwake: 128,
   /** Time a creation may take in all, waiting for a successor of a silent coordinator included. */
   creationTimeoutMs: 10_000,
   /** How long a coordinator may be silent before the next lowest peer id is asked. */
