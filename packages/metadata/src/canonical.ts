@@ -7,15 +7,21 @@ type Fields = Readonly<Record<string, unknown>>
  * that neither insertion order nor `undefined` shows. For plain data (what a schema of the protocol let through).
  */
 export const canonicalText = (value: unknown): string => {
-  if (Array.isArray(value)) return `[${value.map(canonicalText).join(',')}]`
+  if (typeof value === 'string') return quoted(value)
   if (typeof value !== 'object' || value === null) return JSON.stringify(value) ?? 'null'
-  const fields: string[] = []
+  if (Array.isArray(value)) return `[${value.map(canonicalText).join(',')}]`
+  let fields = ''
   for (const key of Object.keys(value).sort()) {
     const field = (value as Fields)[key]
-    if (field !== undefined) fields.push(`${JSON.stringify(key)}:${canonicalText(field)}`)
+    if (field !== undefined) fields += `${fields === '' ? '' : ','}${quoted(key)}:${canonicalText(field)}`
   }
-  return `{${fields.join(',')}}`
+  return `{${fields}}`
 }
+
+/** Texts that JSON writes as they are. Nearly all are such, and the test costs less than `JSON.stringify`. */
+const PLAIN = /^[\w./+: -]*$/
+
+const quoted = (text: string): string => (PLAIN.test(text) ? `"${text}"` : JSON.stringify(text))
 
 /** The order of two values' canonical texts. Equal values, by far the most frequent case, never become texts. */
 export const compareCanonical = (a: unknown, b: unknown): number =>

@@ -1,5 +1,5 @@
 export { actorOf, peerOfActor } from './actor.js'
-export { canonicalText } from './canonical.js'
+export { canonicalText, compareCanonical } from './canonical.js'
 export {
   type DecreeChange,
   type PlacementChange,
@@ -23,6 +23,7 @@ export {
   type NameRange,
 } from './metadata-table.js'
 export { BUCKETS, bucketOf, recordHash } from './record-hash.js'
+export { SortedKeys } from './sorted-keys.js'
 export { compareStamped, joinStamped } from './stamped.js'
 export type { KeyValueStore, StoreEntry, StoreWrite } from './store/key-value-store.js'
 export { createMemoryDisk, createMemoryStore, type MemoryDisk } from './store/memory-store.js'

@@ -14,6 +14,7 @@ import {
 } from '@dbcluster/protocol'
 import type { CoordinatorConfig } from './config.js'
 import type { CoordinatorEffect, LogEffect } from './events.js'
+import { AcceptorTable } from './network/consensus/acceptor-table.js'
 
 /** Records in one gossip or direct message. */
 const RECORDS_PER_MESSAGE = 100
@@ -28,7 +29,7 @@ export abstract class CoreContext {
   /** Where other nodes reach replicas here: a name or an address. */
   readonly host: string
   readonly table: MetadataTable
-  readonly acceptors = new Map<string, AcceptorEntry>()
+  readonly acceptors = new AcceptorTable()
   readonly connected = new Set<string>()
   /** The level that each connected node has announced. */
   readonly announcedLevels = new Map<string, number>()
@@ -175,7 +176,7 @@ export abstract class CoreContext {
   }
 
   rememberAcceptor(entry: AcceptorEntry): void {
-    this.acceptors.set(entry.name, entry)
+    this.acceptors.set(entry)
     this.persist(`acceptor/${entry.name}`, entry)
   }
 

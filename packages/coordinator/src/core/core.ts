@@ -20,7 +20,7 @@ export class CoordinatorCore extends CoreContext {
   constructor({ memory, ...init }: ContextInit & { readonly memory: Memory }) {
     super(init)
     this.table.merge(memory.records)
-    for (const entry of memory.acceptors) this.acceptors.set(entry.name, entry)
+    for (const entry of memory.acceptors) this.acceptors.set(entry)
     this.roster = memory.roster
     this.isDraining = memory.draining === true
     this.level = memory.level ?? this.level

@@ -69,8 +69,8 @@ export interface HostQuestions {
   removeVoter(about: ReplicaRun & { readonly raftId: string }): void
   /** For an operator who may recover the database from here; undefined when rqlited does not answer. */
   surveyReplica(about: Omit<ReplicaRun, 'run'> & Survey): RaftSeen | undefined
-  /** The directories of replicas on this machine. */
-  findReplicas(about: object): readonly FoundReplica[]
+  /** The directories of replicas on this machine, but for those with these names. */
+  findReplicas(about: { readonly except: readonly string[] }): readonly FoundReplica[]
 }
 
 type Asked = keyof HostQuestions

@@ -26,7 +26,7 @@ export const createParts = (context: CoreContext, memory: Memory) => {
     hasAwakeReplicas: () => replicas.count('up') > 0,
     onMayStart: () => replicas.onChange(),
   })
-  const sync: Sync = new Sync(context, { levels, setBack, onSynced: () => replicas.onChange() })
+  const sync: Sync = new Sync(context, { levels, setBack, onSynced: () => replicas.onSynced() })
   const rosterChanges: RosterChanges = new RosterChanges(context, memory.rosterVote, (next) => membership.adopt(next))
   const membership = new Membership(context, { levels, sync, rosterChanges })
   const replicas = new Replicas(context, memory.replicas, { health, sync, leases, creations })

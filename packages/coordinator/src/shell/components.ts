@@ -60,7 +60,7 @@ export interface ReplicaHost {
   removeVoter(name: string, raftId: string): PromiseLike<void>
   dial(host: string, raftPort: number): PromiseLike<boolean>
   shortenLog(name: string): PromiseLike<void>
-  inspect(): PromiseLike<readonly FoundReplica[]>
+  inspect(except?: readonly string[]): PromiseLike<readonly FoundReplica[]>
 }
 
 /** Time and chance, injected. */

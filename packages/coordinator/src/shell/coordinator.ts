@@ -26,6 +26,16 @@ import { DeprecatedMethods } from '../deprecated.js'
 import type { CoordinatorComponents, EffectOf } from './components.js'
 import { EffectPerformer, type Notification } from './effects.js'
 import { readMemory } from './memory.js'
+import { ValuePool } from './value-pool.js'
+
+/** Messages whose content this node keeps for each name. */
+const KEPT: ReadonlySet<NodeMessage['type']> = new Set([
+  'METADATA_UPDATE',
+  'DATABASE_CREATE_CONFIRM',
+  'NODE_ACCEPTOR_STORE',
+])
+/** The values of about a thousand names. */
+const POOL_LIMIT = 10_000
 
 /** Makes the coordinator of one node. */
 export const createCoordinator =
@@ -48,6 +58,7 @@ export class Coordinator extends DeprecatedMethods {
   readonly #callers = new Map<string, (result: CallerResult) => void>()
   readonly #listeners = new Set<ChangeListener>()
   readonly #checker = createNodeMessageChecker()
+  readonly #pool = new ValuePool(POOL_LIMIT)
   #core: CoordinatorCore | undefined
   #unsubscribe: (() => void)[] = []
   #cancelTimer: () => void = () => {}
@@ -225,6 +236,7 @@ export class Coordinator extends DeprecatedMethods {
         error: String(error),
       })
     }
+    if (KEPT.has(message.type)) this.#pool.share(message)
     this.#dispatch({ type: 'messageReceived', from, message })
   }
 

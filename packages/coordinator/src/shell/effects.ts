@@ -186,7 +186,7 @@ const answersOf = ({ gates, ports, replicas, hashContent }: PerformerComponents)
   shortenLog: ({ name }) => replicas.shortenLog(name),
   removeVoter: ({ name, raftId }) => replicas.removeVoter(name, raftId),
   surveyReplica: ({ name }) => replicas.view(name),
-  findReplicas: () => replicas.inspect(),
+  findReplicas: ({ except }) => replicas.inspect(except),
 })
 
 const isPending = <T>(answer: T | PromiseLike<T>): answer is PromiseLike<T> =>

@@ -1,10 +1,15 @@
 import type { AcceptorEntry, MetadataRecord, Roster } from '@dbcluster/protocol'
 import type { LocalReplica, Memory, NodeCount, RosterVote } from '../core/events.js'
+import { ValuePool } from './value-pool.js'
 
 /** What a core remembers, from everything in its store; that itself checks that values are as they were written. */
 export const readMemory = (store: ReadonlyMap<string, unknown>): Memory => {
-  const all = <T>(prefix: string): readonly T[] =>
-    [...store].flatMap(([key, value]) => (key.startsWith(prefix) ? [value as T] : []))
+  const pool = new ValuePool(Number.POSITIVE_INFINITY)
+  const all = <T>(prefix: string): readonly T[] => {
+    const values: T[] = []
+    for (const [key, value] of store) if (key.startsWith(prefix)) values.push(pool.share(value as T))
+    return values
+  }
   return {
     roster: store.get('roster') as Roster | undefined,
     rosterVote: store.get('rosterVote') as RosterVote | undefined,

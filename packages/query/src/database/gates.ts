@@ -61,6 +61,7 @@ export class QueryGates {
   readonly #replicas: Pick<ReplicaHost, 'get'>
   readonly #gates = new Map<string, Gate>()
   readonly #listeners = new Set<(name: string) => void>()
+  #sweepAtSize = 0
   #lastTouchMs = Number.NEGATIVE_INFINITY
 
   constructor(replicas: Pick<ReplicaHost, 'get'>) {
@@ -214,15 +215,18 @@ export class QueryGates {
     gate.timer = undefined
   }
 
+  /** Drops the unused gates of replicas that are gone. Sleeping replicas keep theirs, so the next sweep waits until a tenth more have come. */
+  #sweep(): void {
+    for (const [name, { inFlight, closed, waiters }] of this.#gates)
+      if (inFlight === 0 && !closed && waiters.size === 0 && this.#replicas.get(name) === undefined)
+        this.#gates.delete(name)
+    this.#sweepAtSize = 1.1 * this.#gates.size
+  }
+
   #gate(name: string): Gate {
     const known = this.#gates.get(name)
     if (known !== undefined) return known
-    // Drops the unused gates of replicas that are gone.
-    for (const [other, { inFlight, closed, waiters }] of this.#gates) {
-      if (inFlight === 0 && !closed && waiters.size === 0 && this.#replicas.get(other) === undefined) {
-        this.#gates.delete(other)
-      }
-    }
+    if (this.#gates.size >= this.#sweepAtSize) this.#sweep()
     const nowMs = performance.now()
     const gate: Gate = {
       inFlight: 0,

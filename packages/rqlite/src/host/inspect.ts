@@ -12,12 +12,16 @@ export interface ReplicaDirectory {
   readonly member: { readonly clusterId: string; readonly raftId: string } | undefined
 }
 
-/** Directories in a data directory that dbcluster made for replicas. Others are nobody's business. */
-export const replicaDirectories = async (dataDir: string): Promise<readonly ReplicaDirectory[]> => {
+/** Directories in a data directory that dbcluster made for replicas. Others are ignored. @param except names that are not read */
+export const replicaDirectories = async (
+  dataDir: string,
+  except: readonly string[] = [],
+): Promise<readonly ReplicaDirectory[]> => {
   const entries = await readdir(dataDir, { withFileTypes: true })
   const names = entries.flatMap((entry) => (entry.isDirectory() && entry.name.includes('_') ? [entry.name] : []))
+  const skipped = new Set(except)
   const found: ReplicaDirectory[] = []
-  for (const name of names.sort()) {
+  for (const name of names.filter((one) => !skipped.has(one)).sort()) {
     const directory = join(dataDir, name)
     const files = replicaFiles(directory)
     const ours = [files.member, files.process, files.launch]

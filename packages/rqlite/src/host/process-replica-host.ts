@@ -164,8 +164,8 @@ export class ProcessReplicaHost implements ReplicaHost {
     return replicaFiles(this.#directory(name)).database
   }
 
-  inspect(): Promise<readonly ReplicaDirectory[]> {
-    return replicaDirectories(this.#init.dataDir)
+  inspect(except?: readonly string[]): Promise<readonly ReplicaDirectory[]> {
+    return replicaDirectories(this.#init.dataDir, except)
   }
 
   async stopAll(whenQuiet: WhenQuiet = (_name, stop) => stop()): Promise<void> {

@@ -166,8 +166,8 @@ export interface ReplicaHost {
   readonly seeds: Pick<Seeds, 'bytes' | 'progress'>
   /** What the last planned stop left; undefined once the replica was started again, or when it wasn't planned. */
   stopRecord(name: string): Promise<StopRecord | undefined>
-  /** Every replica's directory on this node's disk, known to anybody or not. */
-  inspect(): Promise<readonly ReplicaDirectory[]>
+  /** Every replica's directory on this node's disk, known to anybody or not. @param except names that are left out */
+  inspect(except?: readonly string[]): Promise<readonly ReplicaDirectory[]>
   /**
    * Stops all by plan, each after a snapshot, and waits until they are gone. Ports stay theirs. None is started any more.
    * @param whenQuiet calls `stop` when the replica may go. @default at once

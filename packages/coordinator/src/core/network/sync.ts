@@ -1,10 +1,15 @@
+import { BUCKETS } from '@dbcluster/metadata'
 import type { NodeMessageOf } from '@dbcluster/protocol'
 import { type CoreContext, Part } from '../context.js'
 import type { Levels } from './roster/levels.js'
 import type { SetBack } from './roster/set-back.js'
 
-/** Buckets in one message: all 256 hold 10,000 databases at most. */
+/** Buckets in one message. */
 const BUCKETS_PER_MESSAGE = 50
+/** About so many entries answer one digest. Other buckets that differ follow in later rounds. */
+const ENTRIES_PER_ROUND = 20_000
+/** Records that one list of entries makes this node send, and request. Otherwise each member would send a new node all records at once. */
+const RECORDS_PER_LIST = 2_000
 
 /** How often the next peer is compared with while this node has not caught up since its start. */
 const UNSYNCED_MS = 1_000
@@ -36,9 +41,7 @@ export class Sync extends Part {
 
   /** This node acts on its directories only after it has caught up with a majority. */
   onSynced(): void {
-    if (!this.synced) return
-    this.#components.onSynced()
-    this.context.emit({ type: 'findReplicas' })
+    if (this.synced) this.#components.onSynced()
   }
 
   /** A majority is another one now. This node may have met the new member before: now they compare their records. */
@@ -59,7 +62,9 @@ export class Sync extends Part {
 
   /** Only what differs is listed; an equal peer costs one message and no answer. */
   onDigest(from: string, message: NodeMessageOf<'METADATA_DIGEST'>): void {
-    const buckets = this.context.table.differingBuckets(message.buckets)
+    const { table } = this.context
+    const most = Math.ceil((ENTRIES_PER_ROUND * BUCKETS) / Math.max(1, table.size))
+    const buckets = this.#someOf(table.differingBuckets(message.buckets), most)
     if (buckets.length === 0) {
       const before = this.synced
       this.#equals.add(from)
@@ -68,15 +73,15 @@ export class Sync extends Part {
     }
     for (let at = 0; at < buckets.length; at += BUCKETS_PER_MESSAGE) {
       const part = buckets.slice(at, at + BUCKETS_PER_MESSAGE)
-      const entries = this.context.table.entries(part)
+      const entries = table.entries(part)
       this.context.send(from, { type: 'METADATA_ENTRIES', buckets: part, entries })
     }
   }
 
   onEntries(from: string, message: NodeMessageOf<'METADATA_ENTRIES'>): void {
     const { want, send } = this.context.table.compare(message.buckets, message.entries)
-    this.context.sendRecords(from, send)
-    if (want.length > 0) this.context.send(from, { type: 'METADATA_WANT', keys: [...want] })
+    this.context.sendRecords(from, this.#someOf(send, RECORDS_PER_LIST))
+    if (want.length > 0) this.context.send(from, { type: 'METADATA_WANT', keys: this.#someOf(want, RECORDS_PER_LIST) })
   }
 
   onWant(from: string, { keys }: NodeMessageOf<'METADATA_WANT'>): void {
@@ -87,6 +92,8 @@ export class Sync extends Part {
   tick(): void {
     const { nowMs, config } = this.context
     if (!this.context.isDue(this.#nextMs)) return
+    // The first digest hashes all records. That belongs to the start, before this node serves.
+    if (this.#nextMs === 0) this.context.table.digest()
     // After a start, what is here may be acted upon only once others were found to hold the same.
     const { synced } = this
     this.#nextMs = nowMs + (synced ? config.antiEntropyMs : Math.min(config.antiEntropyMs, UNSYNCED_MS))
@@ -95,5 +102,12 @@ export class Sync extends Part {
     if (next === undefined) return
     this.#lastPeer = next
     this.greet(next, synced ? undefined : true)
+  }
+
+  /** So many items at most, from a random place on: peers that work at the same time choose different ones. */
+  #someOf<T>(items: readonly T[], most: number): T[] {
+    if (items.length <= most) return [...items]
+    const first = Number.parseInt(this.context.freshId().slice(16, 24), 16) % items.length
+    return [...items.slice(first), ...items.slice(0, first)].slice(0, most)
   }
 }

@@ -94,6 +94,12 @@ export class Replicas extends Part implements LocalReplicas {
     if (this.#stale.size > 0) this.context.isDue(this.#sweepAtMs)
   }
 
+  /** This node has caught up with a majority, so it can judge directories that it does not know as its own. */
+  onSynced(): void {
+    this.onChange()
+    this.context.emit({ type: 'findReplicas', except: [...this.#replicas.keys()] })
+  }
+
   /** The record of a database, or of its successor, has changed. */
   onRecord({ name }: Pick<DatabaseRecord, 'name'>): void {
     for (const either of [successorName(finalName(name)), finalName(name)]) {

@@ -49,10 +49,15 @@ export class Deletions extends Part {
    * The deletion was asked for, so it is completed.
    */
   #completeUnfinished(): void {
-    const { nowMs, config, stagger, acceptors, admitted } = this.context
+    const { nowMs, config, stagger, acceptors, admitted, table } = this.context
     this.#nextCheckMs = nowMs + config.abandonMs * (1 + 0.6 * stagger)
-    for (const { name, generation, deleted } of acceptors.values())
-      if (admitted && deleted && !this.#isOver(name, generation)) this.#begin(name, generation)
+    for (const name of acceptors.ended) {
+      const entry = acceptors.get(name)
+      // Without a record nothing is known yet: one that lives may still arrive.
+      if (entry?.deleted && table.database(name) === undefined) continue
+      if (!entry?.deleted || this.#isOver(name, entry.generation)) acceptors.ended.delete(name)
+      else if (admitted) this.#begin(name, entry.generation)
+    }
   }
 
   #isOver(name: string, generation: number): boolean {

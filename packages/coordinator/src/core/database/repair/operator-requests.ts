@@ -9,14 +9,14 @@ import { type Answer, notFound, type Steps } from './operating.js'
 
 /** How long a request may take. */
 const LIMIT_MS = 15_000
-/** How long live members have to send their memory before the network is recovered. */
+/** How long live members have to send their memory, or its next page, before the network is recovered. */
 const SURVIVORS_MS = 3_000
 
 interface Components {
   readonly context: CoreContext
   readonly replicas: { readonly size: number }
   readonly membership: Pick<Membership, 'readSurvivors' | 'recover'>
-  readonly rosterChanges: Pick<RosterChanges, 'propose'>
+  readonly rosterChanges: Pick<RosterChanges, 'propose' | 'advancedAtMs'>
 }
 
 const timeout = (what: string, hint: string): DbClusterError =>
@@ -52,7 +52,8 @@ export function* forgetting(
   if (!context.admitted) return context.notAdmitted('forget nodes')
   const untilMs = context.nowMs + LIMIT_MS
   while (context.isMember(peerId)) {
-    if (context.nowMs >= untilMs)
+    // The copy of very many names takes longer.
+    if (context.nowMs >= Math.max(untilMs, rosterChanges.advancedAtMs + LIMIT_MS))
       return timeout(
         `no majority of the network agreed to forget ${node}`,
         'a majority of the members, that one included, must be up; if it is lost for good: `dbcluster network recover`',
@@ -74,9 +75,9 @@ export function* recoveringNetwork({ context, membership }: Pick<Components, 'co
   }
   const { roster, admitted } = context
   if (roster === undefined || !admitted) return context.notAdmitted('recover the network')
-  const untilMs = context.nowMs + SURVIVORS_MS
-  membership.readSurvivors(roster)
-  while (context.nowMs < untilMs && !hasMajority()) yield
+  const startedMs = context.nowMs
+  const reader = membership.readSurvivors(roster)
+  while (context.nowMs < Math.max(startedMs, reader.advancedAtMs) + SURVIVORS_MS && !hasMajority()) yield
   if (context.roster === roster && !hasMajority()) membership.recover(roster)
   return membersOf(context)
 }

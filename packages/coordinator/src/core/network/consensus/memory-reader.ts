@@ -1,35 +1,35 @@
+import { compareCanonical } from '@dbcluster/metadata'
 import type { AcceptorEntry, NodeMessageOf, Roster } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
 import { learn } from './acceptor-memory.js'
-
-/** Entries in one message. */
-const ENTRIES_PER_PAGE = 200
+import { AcceptorTable } from './acceptor-table.js'
 
 /**
- * Gathers what a majority of one epoch's acceptors remember, page by page. Whatever that epoch or an earlier one
+ * Gathers what a majority of one epoch's acceptors remember, page by page, and hands it over. Whatever that epoch or an earlier one
  * chose is in the result: two majorities of one roster meet, and so do majorities of rosters one change apart.
+ *
+ * One page is in flight to or from each node. A request may be repeated, so an answer counts only if it leads further.
  */
 export class MemoryReader {
   readonly #context: CoreContext
   readonly readId: string
   readonly #roster: Roster
-  readonly #entries = new Map<string, AcceptorEntry>()
+  readonly #entries = new AcceptorTable()
   readonly #done = new Set<string>()
+  /** The last name that was read from each acceptor that has more. */
+  readonly #reading = new Map<string, string>()
+  /** The last name that is on the disk of each learner that needs more. */
+  readonly #storing = new Map<string, string>()
+  readonly #stored = new Set<string>()
+  /** When a page last led further, and was not the last one. */
+  advancedAtMs = Number.NEGATIVE_INFINITY
 
   /** Asks each acceptor for its first page. */
   constructor(context: CoreContext, roster: Roster) {
     this.#context = context
     this.readId = context.freshId()
     this.#roster = roster
-    for (const { peerId } of roster.members) this.#ask(peerId, '')
-  }
-
-  /** Takes in one page, and asks for the next. */
-  onPage(from: string, { readId, entries, last }: NodeMessageOf<'NODE_ACCEPTOR_PAGE'>): void {
-    if (readId !== this.readId) return
-    for (const entry of entries) this.#entries.set(entry.name, learn(this.#entries.get(entry.name), entry))
-    if (last) this.#done.add(from)
-    else this.#ask(from, entries.at(-1)?.name ?? '')
+    for (const { peerId } of roster.members) this.#read(peerId, '')
   }
 
   get complete(): boolean {
@@ -37,28 +37,60 @@ export class MemoryReader {
   }
 
   get entries(): readonly AcceptorEntry[] {
-    return [...this.#entries.values()]
+    return this.#entries.all()
   }
 
-  /** Hands over what was gathered, of the names after this one. The receiver asks for the next page by its answer. */
-  store(to: string, after: string): void {
-    this.#context.send(to, { type: 'NODE_ACCEPTOR_STORE', readId: this.readId, ...pageOf(this.#entries, after) })
+  /** Learners that have all of it on disk. */
+  get storedCount(): number {
+    return this.#stored.size
   }
 
-  #ask(to: string, after: string): void {
-    const { epoch } = this.#roster
-    this.#context.send(to, { type: 'NODE_ACCEPTOR_READ', readId: this.readId, epoch, after })
+  /** Takes in one page, and asks for the next. */
+  onPage(from: string, { readId, entries, last }: NodeMessageOf<'NODE_ACCEPTOR_PAGE'>): void {
+    const after = entries.at(-1)?.name ?? ''
+    if (readId !== this.readId || !this.#advance(this.#reading, from, { after, last })) return
+    for (const entry of entries) this.#entries.set(learn(this.#entries.get(entry.name), entry))
+    if (last) this.#done.add(from)
+    else this.#read(from, after)
   }
-}
 
-/** One page of an acceptor's memory, in the order of names. */
-export const pageOf = (
-  acceptors: ReadonlyMap<string, AcceptorEntry>,
-  after: string,
-): { entries: AcceptorEntry[]; last: boolean } => {
-  const names = [...acceptors.keys()].filter((name) => name > after).sort()
-  const entries = names.slice(0, ENTRIES_PER_PAGE).flatMap((name) => acceptors.get(name) ?? [])
-  return { entries, last: names.length <= ENTRIES_PER_PAGE }
+  /** Ends the reading, and begins to send the result to these nodes. */
+  handOver(learners: readonly string[]): void {
+    this.#reading.clear()
+    for (const peerId of learners) this.#store(peerId, '')
+  }
+
+  /** A page is on the disk of a learner, which gets the next one. */
+  onStored(from: string, { readId, after, last }: NodeMessageOf<'NODE_ACCEPTOR_STORED'>): void {
+    if (readId !== this.readId || !this.#advance(this.#storing, from, { after, last })) return
+    if (last) this.#stored.add(from)
+    else this.#store(from, after)
+  }
+
+  /** Repeats the requests that have no answer. */
+  retry(): void {
+    for (const [peerId, after] of this.#reading) this.#read(peerId, after)
+    for (const [peerId, after] of this.#storing) this.#store(peerId, after)
+  }
+
+  /** @returns whether a node's answer leads further than its earlier ones */
+  #advance(cursors: Map<string, string>, from: string, { after, last }: { after: string; last: boolean }): boolean {
+    const before = cursors.get(from)
+    if (before === undefined || (!last && after <= before)) return false
+    if (last) cursors.delete(from)
+    else this.advancedAtMs = this.#context.nowMs
+    return true
+  }
+
+  #read(to: string, after: string): void {
+    this.#reading.set(to, after)
+    this.#context.send(to, { type: 'NODE_ACCEPTOR_READ', readId: this.readId, epoch: this.#roster.epoch, after })
+  }
+
+  #store(to: string, after: string): void {
+    this.#storing.set(to, after)
+    this.#context.send(to, { type: 'NODE_ACCEPTOR_STORE', readId: this.readId, ...this.#entries.page(after) })
+  }
 }
 
 /** Adds the entries of other acceptors to this node's memory. They are on disk before this node answers. */
@@ -67,6 +99,6 @@ export const rememberAll = (context: CoreContext, entries: readonly AcceptorEntr
     const known = context.acceptors.get(entry.name)
     const learnt = learn(known, entry)
     // The remaining members know most entries already. They are not written again.
-    if (JSON.stringify(learnt) !== JSON.stringify(known)) context.rememberAcceptor(learnt)
+    if (known === undefined || compareCanonical(learnt, known) !== 0) context.rememberAcceptor(learnt)
   }
 }

@@ -1,11 +1,11 @@
 import type { NodeMessageOf, Roster } from '@dbcluster/protocol'
 import { type CoreContext, Part } from '../../context.js'
-import { MemoryReader, pageOf, rememberAll } from '../consensus/memory-reader.js'
+import { MemoryReader, rememberAll } from '../consensus/memory-reader.js'
 import type { Sync } from '../sync.js'
 import { admissionWait } from './admission-wait.js'
 import type { Levels } from './levels.js'
 import { rosterOfSurvivor, withMember, withoutMember } from './next-roster.js'
-import type { RosterChanges } from './roster-changes.js'
+import { COPY_HOLDS_MS, type RosterChanges } from './roster-changes.js'
 
 /** An admission that nothing stands in the way of takes less than this. */
 const USUAL_ADMISSION_MS = 5_000
@@ -15,7 +15,7 @@ const REMIND_MS = 5 * 60_000
 interface MembershipComponents {
   readonly levels: Pick<Levels, 'announce' | 'onMemberRemoved'>
   readonly sync: Pick<Sync, 'onRoster'>
-  readonly rosterChanges: Pick<RosterChanges, 'onRoster' | 'propose' | 'onAnswer'>
+  readonly rosterChanges: Pick<RosterChanges, 'onRoster' | 'propose' | 'onAnswer' | 'onCopyBy'>
 }
 
 /** The roster as this node knows it. A node that is not in it asks the members to admit it, one after the other. */
@@ -96,14 +96,16 @@ export class Membership extends Part {
   }
 
   /** An operator gives up the majority of the members. First, this node reads what the members remember that are up. */
-  readSurvivors(roster: Roster): void {
+  readSurvivors(roster: Roster): Pick<MemoryReader, 'advancedAtMs'> {
     this.#survivors = new MemoryReader(this.context, roster)
+    return this.#survivors
   }
 
   /** Continues the network from this node alone. All others need a new admission. */
   recover(roster: Roster): void {
     const { self, entropy } = this.context
     rememberAll(this.context, this.#survivors?.entries ?? [])
+    this.#survivors = undefined
     const next = rosterOfSurvivor(roster, self, entropy)
     this.adopt(next)
     this.context.log(
@@ -118,7 +120,8 @@ export class Membership extends Part {
     const { acceptors, mayVote, roster } = this.context
     if (roster === undefined || !mayVote) return
     if (roster.epoch !== epoch) return this.context.send(from, { type: 'NODE_ROSTER', roster })
-    this.context.send(from, { type: 'NODE_ACCEPTOR_PAGE', readId, ...pageOf(acceptors, after) })
+    if (after !== '') this.#components.rosterChanges.onCopyBy(from)
+    this.context.send(from, { type: 'NODE_ACCEPTOR_PAGE', readId, ...acceptors.page(after) })
   }
 
   onPage(from: string, message: NodeMessageOf<'NODE_ACCEPTOR_PAGE'>): void {
@@ -129,6 +132,11 @@ export class Membership extends Part {
   onStore(from: string, { readId, entries, last }: NodeMessageOf<'NODE_ACCEPTOR_STORE'>): void {
     if (!this.context.isMember(from)) return
     rememberAll(this.context, entries)
+    if (!last) {
+      // More pages follow. A request to another member would start a second copy.
+      this.#nextAskMs = this.context.nowMs + COPY_HOLDS_MS
+      this.#components.rosterChanges.onCopyBy(from)
+    }
     this.context.send(from, { type: 'NODE_ACCEPTOR_STORED', readId, after: entries.at(-1)?.name ?? '', last })
   }
 

@@ -5,6 +5,13 @@ import { MemoryReader } from '../consensus/memory-reader.js'
 import { nextBallot } from '../consensus/proposal.js'
 import { voteAfter } from './next-roster.js'
 
+/** In a network with many names, a request that has no answer after this time is repeated. */
+const PAGE_WAIT_MS = 2_000
+/** After a page, other nodes expect the next one for this long. That is more than any proposer waits before it repeats a request. */
+export const COPY_HOLDS_MS = 5_000
+/** Repetitions without progress, after which such an attempt is given up. */
+const MAX_RETRIES = 5
+
 /** What other nodes answer to a proposer. */
 interface Answer {
   readonly from: string
@@ -18,13 +25,22 @@ type Attempt<T = void> = Generator<undefined, T, Answer>
  * Decides the next roster: one change at a time, each a single-decree Paxos among the members before it. First, the proposer hands over
  * what a majority of the members remembers; DESIGN.md proves why no decision can be lost that way. A change that fails is not tried again
  * from here: the node or operator that needs it asks again.
+ *
+ * With many names the copy takes many pages. Then one slow answer does not end the attempt, and the members leave the work to one proposer.
  */
 export class RosterChanges extends Part {
   readonly #onChosen: (roster: Roster) => void
   #vote: RosterVote | undefined
   #running: Attempt | undefined
-  /** When the attempt is given up, if no answer comes before. */
+  /** The copy of the running attempt. */
+  #reader: MemoryReader | undefined
+  /** When the attempt is given up or its request is repeated, if no answer comes before. */
   #deadlineMs = 0
+  /** Repeats the request that the attempt waits for. */
+  #retry: () => void = () => {}
+  #retries = 0
+  /** Until when another member counts as busy with a copy. */
+  #othersCopyUntilMs = 0
 
   constructor(context: CoreContext, vote: RosterVote | undefined, onChosen: (roster: Roster) => void) {
     super(context)
@@ -32,10 +48,17 @@ export class RosterChanges extends Part {
     this.#vote = vote
   }
 
+  /** When the copy of the running attempt last got further. */
+  get advancedAtMs(): number {
+    return this.#reader?.advancedAtMs ?? Number.NEGATIVE_INFINITY
+  }
+
   /** @param next the present roster with one member more, or one less; undefined where that cannot be */
   propose(next: Roster | undefined): void {
-    const { roster, mayVote } = this.context
+    const { roster, mayVote, nowMs } = this.context
     if (this.#running !== undefined || !mayVote || roster === undefined || next === undefined) return
+    if (nowMs < this.#othersCopyUntilMs) return
+    this.#retries = 0
     this.#running = this.#change(roster, next)
     this.#running.next()
     this.#wait()
@@ -43,11 +66,21 @@ export class RosterChanges extends Part {
 
   /** The roster moved on. What a newcomer has learnt is what was known under the old one: it asks again. */
   onRoster(): void {
-    this.#running = undefined
+    this.#giveUp()
+    this.#othersCopyUntilMs = 0
+  }
+
+  /** A member is in the middle of a copy. Of two that began together, the one with the lower peer id goes on. */
+  onCopyBy(proposer: string): void {
+    const { self, nowMs } = this.context
+    if (proposer === self.peerId || !this.context.isMember(proposer)) return
+    this.#othersCopyUntilMs = nowMs + COPY_HOLDS_MS
+    if (proposer < self.peerId && this.#reader?.complete === false) this.#giveUp()
   }
 
   onAnswer(from: string, message: Answer['message']): void {
     this.#running?.next({ from, message })
+    if (this.advancedAtMs === this.context.nowMs) this.#retries = 0
     this.#wait()
   }
 
@@ -64,17 +97,29 @@ export class RosterChanges extends Part {
   }
 
   tick(): void {
-    if (this.#running !== undefined && this.context.isDue(this.#deadlineMs)) this.#running = undefined
+    if (this.#running === undefined || !this.context.isDue(this.#deadlineMs)) return
+    if (!this.context.acceptors.isLarge || this.#retries >= MAX_RETRIES) return this.#giveUp()
+    this.#retries += 1
+    this.#retry()
+    this.#wait()
+  }
+
+  #giveUp(): void {
+    this.#running = undefined
+    this.#reader = undefined
+    this.#retry = () => {}
   }
 
   /** Deadlines differ from node to node, so that two proposers do not chase each other. */
   #wait(): void {
-    const { nowMs, config, stagger } = this.context
-    this.#deadlineMs = nowMs + config.retryMs * (1 + 1.2 * stagger)
+    const { nowMs, config, stagger, acceptors } = this.context
+    this.#deadlineMs = nowMs + (acceptors.isLarge ? PAGE_WAIT_MS : config.retryMs) * (1 + 1.2 * stagger)
   }
 
   *#change(roster: Roster, next: Roster): Attempt {
     const reader = new MemoryReader(this.context, roster)
+    this.#reader = reader
+    this.#retry = () => reader.retry()
     while (!reader.complete) {
       const { from, message } = yield
       if (message.type === 'NODE_ACCEPTOR_PAGE') reader.onPage(from, message)
@@ -82,13 +127,10 @@ export class RosterChanges extends Part {
     // The newcomer must store this memory. Before a removal, a majority of the remaining members must.
     const newcomers = next.members.filter((member) => !roster.members.includes(member))
     const learners = newcomers.length > 0 ? newcomers : next.members
-    for (const { peerId } of learners) reader.store(peerId, '')
-    const stored = new Set<string>()
-    while (stored.size <= learners.length / 2) {
+    reader.handOver(learners.map(({ peerId }) => peerId))
+    while (reader.storedCount <= learners.length / 2) {
       const { from, message } = yield
-      if (message.type !== 'NODE_ACCEPTOR_STORED' || message.readId !== reader.readId) continue
-      if (message.last) stored.add(from)
-      else reader.store(from, message.after)
+      if (message.type === 'NODE_ACCEPTOR_STORED') reader.onStored(from, message)
     }
     // Above all that this node has promised, itself included: so it never uses one ballot twice, not even after a restart.
     const promised = this.#vote?.epoch === next.epoch ? this.#vote.promised : undefined
@@ -105,7 +147,8 @@ export class RosterChanges extends Part {
   *#poll(question: Omit<NodeMessageOf<'NODE_ROSTER_PROPOSE'>, 'type'>): Attempt<readonly RosterVote[]> {
     const { epoch, ballot, roster } = question
     const votes = new Map<string, RosterVote>()
-    this.context.sendToRoster({ type: 'NODE_ROSTER_PROPOSE', ...question })
+    this.#retry = () => this.context.sendToRoster({ type: 'NODE_ROSTER_PROPOSE', ...question })
+    this.#retry()
     while (!this.context.isMajority(votes.size, epoch - 1)) {
       const { from, message } = yield
       if (message.type !== 'NODE_ROSTER_VOTE' || message.epoch !== epoch) continue
