@@ -6,9 +6,11 @@ import {
   type NodeRecord,
   recordKey,
 } from '@dbcluster/protocol'
+import { compareCanonical } from './canonical.js'
 import { joinClocks } from './clock.js'
 import { compareCores, type DatabaseCore } from './database-core.js'
 import { compareGrants } from './key-changes.js'
+import { joinSettings } from './settings.js'
 import { compareStamped } from './stamped.js'
 
 /** The join of two records, and which of them was missing something. */
@@ -49,6 +51,13 @@ class Tally {
     return Object.fromEntries(joined)
   }
 
+  settings(first: DatabaseRecord['settings'], second: DatabaseRecord['settings']): DatabaseRecord['settings'] {
+    const joined = joinSettings(first, second)
+    if (joined !== first) this.firstLacked = true
+    if (compareCanonical(joined, second) !== 0) this.secondLacked = true
+    return joined
+  }
+
   result<R extends MetadataRecord>(first: R, second: R, joined: () => R): RecordJoin<R> {
     const { firstLacked, secondLacked } = this
     const record = !firstLacked ? first : !secondLacked ? second : joined()
@@ -63,6 +72,7 @@ const joinDatabases = (first: DatabaseRecord, second: DatabaseRecord): RecordJoi
     second,
     compareCores(first, second),
   )
+  const settings = tally.settings(first.settings, second.settings)
   const replicas = tally.replicas(first.replicas, second.replicas)
   const clock = tally.clocks(first.clock, second.clock)
   return tally.result(first, second, () => ({
@@ -72,6 +82,7 @@ const joinDatabases = (first: DatabaseRecord, second: DatabaseRecord): RecordJoi
     established,
     deleted,
     ...(placement === undefined ? {} : { placement }),
+    ...(settings === undefined ? {} : { settings }),
     replicas,
     clock,
   }))

@@ -7,6 +7,8 @@ import {
   type NodeRecord,
   type ReplicaState,
   recordKey,
+  type SettingValue,
+  type SettingValues,
 } from '@dbcluster/protocol'
 import { peerOfActor } from './actor.js'
 import {
@@ -21,6 +23,7 @@ import {
 import { type Digest, type DigestEntry, DigestIndex } from './digest-index.js'
 import { withGrant, withRevocation } from './key-changes.js'
 import { joinRecords } from './merge.js'
+import { withSettings, withSettingsKept } from './settings.js'
 import { SortedKeys } from './sorted-keys.js'
 
 export interface MetadataTableInit {
@@ -156,6 +159,16 @@ export class MetadataTable {
   /** {@link withReplicaState}, of the actor's own replica; nothing for an unknown name. */
   putReplicaState(name: string, state: ReplicaState): DatabaseRecord | undefined {
     return this.#change(name, (record) => withReplicaState(record, this.actor, state))
+  }
+
+  /** {@link withSettings}; nothing for an unknown name. */
+  putSettings(name: string, change: SettingValues<SettingValue | null>): DatabaseRecord | undefined {
+    return this.#change(name, (record) => withSettings(record, this.actor, change))
+  }
+
+  /** {@link withSettingsKept}; nothing for an unknown name. */
+  keepSettings(name: string): DatabaseRecord | undefined {
+    return this.#change(name, withSettingsKept)
   }
 
   /** {@link withNodeInfo}, of the actor's own node. */

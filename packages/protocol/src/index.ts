@@ -143,6 +143,7 @@ export {
   type Stamped,
 } from './records.js'
 export type { RecoveryResult } from './recovery-result.js'
+export type { DatabaseSettings, SettingEntry, SettingsRecord, SettingValue, SettingValues } from './settings-record.js'
 export { isFormula, needsApostrophe } from './spreadsheet.js'
 export { checkArgumentCount, checkStatementCount } from './statement-count.js'
 export { isStatementRefusal } from './statement-refusal.js'

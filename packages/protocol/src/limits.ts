@@ -12,6 +12,12 @@ export const LIMITS = {
   plannedDatabases: 10_000_000,
   /** Size of one of them. */
   plannedSizeBytes: 2 ** 40,
+  /** Labels of one database. */
+  labels: 16,
+  /** Longest key of a label. */
+  labelKeyChars: 63,
+  /** Longest text of a label. */
+  labelValueChars: 128,
   /** API keys of one app, revoked ones included: they are never forgotten. */
   keysPerApp: 10_000,
   /** Longest SQL text of one statement. */

@@ -5,6 +5,7 @@ import { InternalNameSchema } from './internal-name-schema.js'
 import { KeyRecordSchema } from './key-record.js'
 import { LIMITS } from './limits.js'
 import { NODE_NAME_PATTERN } from './names.js'
+import { SettingsRecordSchema } from './settings-record.js'
 
 const closed = { additionalProperties: false } as const
 const Port = Type.Integer({ minimum: 1, maximum: 65_535 })
@@ -42,6 +43,8 @@ export const DecreeSchema = Type.Object(
     replicas: Type.Array(ReplicaAssignmentSchema, { minItems: 1, maxItems: LIMITS.replicationFactor }),
     /** The SQLite file, on the node of the first replica, that the database begins from. Absent: it begins empty. */
     seed: Type.Optional(Type.String({ pattern: SEED_PATTERN })),
+    /** The generation whose settings this one inherits, because it replaces a database. Absent: its own. Needs `SCALE_LEVEL`. */
+    origin: Type.Optional(Type.Integer({ minimum: 1 })),
   },
   closed,
 )
@@ -165,6 +168,8 @@ export const DatabaseRecordSchema = Type.Object(
     deleted: Type.Boolean(),
     /** Absent until membership first changes; then it overrides `decree.replicas`. */
     placement: Type.Optional(PlacementSchema),
+    /** Absent until a setting first changes. */
+    settings: Type.Optional(SettingsRecordSchema),
     replicas: Type.Record(PeerIdSchema, Type.Object({ value: ReplicaStateSchema, clock: VectorClockSchema }, closed)),
     clock: VectorClockSchema,
   },
