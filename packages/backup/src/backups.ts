@@ -11,7 +11,7 @@ import type { LifeState } from './catalog/retention.js'
 import { checkBackups, type Damage } from './check-backups.js'
 import { findBackups } from './find-backups.js'
 import { NetworkBackups, type OwnNetwork } from './network/network-backups.js'
-import { BackupKeeper, type KeeperStatus } from './schedule/backup-keeper.js'
+import { BackupKeeper, type KeeperComponents, type KeeperStatus } from './schedule/backup-keeper.js'
 import type { LastBackup, Subject } from './schedule/backup-plan.js'
 import type { BackupStore } from './store/backup-store.js'
 import { probeStore } from './store/probe-store.js'
@@ -54,6 +54,8 @@ export interface BackupsComponents {
   network(): OwnNetwork | undefined
   /** Databases that this node can copy: those with a replica here, and what is left of deleted and replaced ones. */
   subjects(): Promise<readonly Subject[]>
+  /** The same in two parts, so that the schedule need not read all sleeping databases each time. @default it reads `subjects` */
+  readonly followed?: Required<Pick<KeeperComponents, 'subjects' | 'changes'>>
   /**
    * Copies a database as it is now to a new file, or as it was in the end.
    * @returns undefined when this node's replica may lack something
@@ -87,7 +89,8 @@ export class Backups {
     this.#components = components
     this.networks = new NetworkBackups(init.store, { own: () => components.network(), nowMs: components.nowMs })
     const backUp = (subject: Subject, signal: AbortSignal) => this.#backUp(subject, signal)
-    this.#keeper = new BackupKeeper(init, { ...components, subjects: () => this.#subjects(), backUp })
+    const changes = () => (components.network() && components.followed?.changes()) ?? new Map()
+    this.#keeper = new BackupKeeper(init, { ...components, subjects: () => this.#subjects(), changes, backUp })
   }
 
   /** From now on databases are copied when they are due. */
@@ -216,7 +219,8 @@ export class Backups {
 
   async #subjects(): Promise<readonly Subject[]> {
     const network = this.networks.subjects()
-    return network.length === 0 ? [] : [...network, ...(await this.#components.subjects())]
+    const source = this.#components.followed ?? this.#components
+    return network.length === 0 ? [] : [...network, ...(await source.subjects())]
   }
 
   async #backUp(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined> {

@@ -5,6 +5,7 @@ import type { AboutCopy } from './catalog/backup-record.js'
 import type { OwnNetwork } from './network/network-backups.js'
 import type { NetworkContent } from './network/network-record.js'
 import type { Subject } from './schedule/backup-plan.js'
+import { type MetadataChange, MetadataFollower } from './schedule/metadata-follower.js'
 import { subjectsOf } from './schedule/subjects-of.js'
 import { openBackupStore, type StoreComponents, type StoreSettings } from './store/open-store.js'
 
@@ -23,6 +24,8 @@ interface Coordinator {
   record(name: string): DatabaseRecord | undefined
   nodes(): readonly NodeRecord[]
   keys(): readonly KeyRecord[]
+  /** Without it, each check for due backups reads all records. */
+  onChanged?(listener: (change: MetadataChange) => void): unknown
 }
 
 /** A replica whose database was deleted or replaced. */
@@ -62,10 +65,13 @@ export const createNodeBackups = async (
   const { coordinator, copies, removedReplicas, checkRoom, peerId, logger } = components
   const ended = async (): Promise<readonly Subject[]> =>
     (await removedReplicas.list()).map(({ name, ...replica }) => ({ ...replica, database: name, rest: 'ended' }))
+  const follower = coordinator.onChanged && new MetadataFollower(peerId, () => coordinator.databases(''))
+  coordinator.onChanged?.((change) => follower?.onChange(change))
   return new Backups(
     { store: await openBackupStore(store, components), intervalMs, keepMs, directory: join(dataDir, 'backups') },
     {
-      network: () => ownNetwork(coordinator, peerId),
+      network: () => ownNetwork(coordinator, peerId, follower?.revision),
+      ...(follower && { followed: { subjects: ended, changes: () => follower.takeChanges() } }),
       subjects: async () => [...subjectsOf(coordinator.databases(''), peerId), ...(await ended())],
       copy: async ({ database, endedCluster }, file, signal) => {
         const record = coordinator.record(database)
@@ -89,11 +95,11 @@ export const createNodeBackups = async (
   )
 }
 
-const ownNetwork = (coordinator: Coordinator, peerId: string): OwnNetwork | undefined => {
+const ownNetwork = (coordinator: Coordinator, peerId: string, revision: number | undefined): OwnNetwork | undefined => {
   const { roster } = coordinator
   if (roster === undefined) return undefined
   const rank = roster.members.findIndex((member) => member.peerId === peerId)
-  return { id: roster.networkId, rank: Math.max(0, rank), content: () => contentOf(coordinator, roster) }
+  return { id: roster.networkId, rank: Math.max(0, rank), revision, content: () => contentOf(coordinator, roster) }
 }
 
 /** The network without vector clocks and replicas' states, so that all nodes write the same. */

@@ -11,6 +11,8 @@ import { digestOfContent, type NetworkContent } from './network-record.js'
 export interface OwnNetwork {
   readonly id: string
   readonly content: () => NetworkContent
+  /** The content stays the same as long as this number does. @default unknown */
+  readonly revision?: number | undefined
   /** Which of its nodes writes the record: that with rank 0; the others if it does not. */
   readonly rank: number
 }
@@ -25,6 +27,7 @@ export class NetworkBackups {
   readonly #store: BackupStore
   readonly #catalog: NetworkCatalog
   readonly #components: { own(): OwnNetwork | undefined; nowMs(): number }
+  #digested: { readonly revision: number | undefined; readonly digest: string } | undefined
 
   constructor(store: BackupStore, components: { own(): OwnNetwork | undefined; nowMs(): number }) {
     this.#store = store
@@ -36,8 +39,10 @@ export class NetworkBackups {
   subjects(): readonly Subject[] {
     const own = this.#components.own()
     if (own === undefined) return []
-    const { id, content, rank } = own
-    return [{ database: NETWORK, generation: 1, clusterId: id, rest: digestOfContent(content()), rank }]
+    const { id, content, rank, revision } = own
+    if (revision === undefined || this.#digested?.revision !== revision)
+      this.#digested = { revision, digest: digestOfContent(content()) }
+    return [{ database: NETWORK, generation: 1, clusterId: id, rest: this.#digested.digest, rank }]
   }
 
   /** Makes sure that the store has the record as it is now. */

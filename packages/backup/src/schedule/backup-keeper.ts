@@ -14,8 +14,10 @@ const LOOK_EVERY_MS = 10_000
 
 /** What a keeper works with. */
 export interface KeeperComponents {
-  /** Databases that this node can copy. */
+  /** What this node can copy, beside the databases that {@link changes} reports. It is read at each check. */
   subjects(): Promise<readonly Subject[]>
+  /** By cluster id: the databases that changed since the last call. Undefined: this node cannot copy that one any more. */
+  changes?(): ReadonlyMap<string, Subject | undefined>
   /**
    * Makes sure that the store has a database as it is now.
    * @returns what the store has; undefined when another node has to copy this database
@@ -50,6 +52,11 @@ export class BackupKeeper {
   readonly #components: KeeperComponents
   /** By the id of their clusters: a name may have several lives, of which one goes on. */
   readonly #known = new Map<string, Known>()
+  /** Those of them that failed, or will be due without a change. A sleeping database that has its backup is not among them. */
+  readonly #pending = new Map<string, Known>()
+  /** What `subjects` gave last, and what `changes` has reported. */
+  #polled: ReadonlyMap<string, Subject> = new Map()
+  readonly #reported = new Map<string, Subject>()
   readonly #ending = new AbortController()
   #timer: NodeJS.Timeout | undefined
   #working: Promise<void> = Promise.resolve()
@@ -81,32 +88,32 @@ export class BackupKeeper {
   }
 
   status(): KeeperStatus {
-    const all = [...this.#known.values()]
+    const all = [...this.#pending.values()]
     const nowMs = this.#components.nowMs()
     return {
       failing: all.filter(({ failures }) => failures > 0).length,
       failures: this.#failures,
-      lateMs: Math.max(0, ...all.map((known) => nowMs - backupDueMs(known.subject, known, this.#config))),
+      lateMs: all.reduce((most, known) => Math.max(most, nowMs - backupDueMs(known.subject, known, this.#config)), 0),
     }
   }
 
   /** The databases whose last attempt failed, and why. */
   failing(): readonly { readonly database: string; readonly reason: string }[] {
-    return [...this.#known.values()].flatMap(({ subject: { database }, failures, reason }) =>
+    return [...this.#pending.values()].flatMap(({ subject: { database }, failures, reason }) =>
       failures > 0 && reason !== undefined ? { database, reason } : [],
     )
   }
 
   /** Ends the pauses after failures, because the store works again. */
   retryNow(): void {
-    for (const [clusterId, known] of this.#known)
-      if (known.failures > 0) this.#known.set(clusterId, { ...known, triedAtMs: Number.NEGATIVE_INFINITY })
+    for (const known of this.#pending.values())
+      if (known.failures > 0) this.#set({ ...known, triedAtMs: Number.NEGATIVE_INFINITY })
   }
 
   /** Forgets the failures of a database that was just backed up on request. */
   onBackedUp(clusterId: string): void {
     const known = this.#known.get(clusterId)
-    if (known !== undefined) this.#known.set(clusterId, { ...known, failures: 0 })
+    if (known !== undefined) this.#set({ ...known, failures: 0 })
   }
 
   /** Makes databases due again whose backup has left the store. A database that sleeps would otherwise never get another one. */
@@ -115,15 +122,15 @@ export class BackupKeeper {
       if (last?.backup !== undefined && (await isPresent(last.backup))) continue
       const known = this.#known.get(clusterId)
       if (last === undefined || known?.last !== last) continue
-      this.#known.set(clusterId, { ...known, last: undefined, sinceMs: this.#components.nowMs() })
+      this.#set({ ...known, last: undefined, sinceMs: this.#components.nowMs() })
     }
   }
 
   /** Copies everything that is due, that which has waited longest first. */
   async look(): Promise<void> {
     const { nowMs, subjects } = this.#components
-    this.#remember(await subjects())
-    const due = [...this.#known.values()]
+    this.#update(await subjects())
+    const due = [...this.#pending.values()]
       .map((known) => ({ known, dueMs: nextTryMs(known.subject, known, this.#config) }))
       .filter(({ dueMs }) => dueMs <= nowMs())
       .sort((a, b) => a.dueMs - b.dueMs)
@@ -135,34 +142,52 @@ export class BackupKeeper {
 
   async #try(known: Known): Promise<void> {
     const { backUp, logger, nowMs } = this.#components
-    const { database, clusterId } = known.subject
+    const { database } = known.subject
     const triedAtMs = nowMs()
     try {
       const last = await backUp(known.subject, this.#ending.signal)
       const sinceMs = last === undefined ? nowMs() : known.sinceMs
-      this.#known.set(clusterId, { ...known, sinceMs, failures: 0, triedAtMs, last })
+      this.#set({ ...known, sinceMs, failures: 0, triedAtMs, last })
     } catch (thrown) {
       if (this.#ending.signal.aborted) return
       const { code, message } = toDbClusterError(thrown)
       const failures = known.failures + 1
       this.#failures += 1
-      this.#known.set(clusterId, { ...known, failures, triedAtMs, reason: message })
+      this.#set({ ...known, failures, triedAtMs, reason: message })
       logger.warn('A backup failed; it is tried again', { database, code, error: message, attempts: failures })
     }
   }
 
-  /** One that fell asleep, woke or ended has been as it is since now. */
-  #remember(subjects: readonly Subject[]): void {
-    const clusters = new Set(subjects.map(({ clusterId }) => clusterId))
-    for (const clusterId of this.#known.keys()) if (!clusters.has(clusterId)) this.#known.delete(clusterId)
-    for (const subject of subjects) {
-      const known = this.#known.get(subject.clusterId)
-      const sinceMs = known?.subject.rest === subject.rest ? known?.sinceMs : undefined
-      this.#known.set(subject.clusterId, {
-        ...(known ?? { failures: 0, triedAtMs: Number.NEGATIVE_INFINITY }),
-        subject,
-        sinceMs: sinceMs ?? this.#components.nowMs(),
-      })
+  #update(subjects: readonly Subject[]): void {
+    const changes = this.#components.changes?.() ?? new Map<string, Subject | undefined>()
+    for (const [clusterId, subject] of changes)
+      if (subject === undefined) this.#reported.delete(clusterId)
+      else this.#reported.set(clusterId, subject)
+    const before = this.#polled
+    this.#polled = new Map(subjects.map((subject) => [subject.clusterId, subject]))
+    for (const clusterId of new Set([...this.#polled.keys(), ...changes.keys(), ...before.keys()])) {
+      const subject = this.#polled.get(clusterId) ?? this.#reported.get(clusterId)
+      if (subject !== undefined) this.#remember(subject)
+      else for (const map of [this.#known, this.#pending]) map.delete(clusterId)
     }
+  }
+
+  /** One that fell asleep, woke or ended has been as it is since now. */
+  #remember(subject: Subject): void {
+    const known = this.#known.get(subject.clusterId)
+    const sinceMs = known?.subject.rest === subject.rest ? known?.sinceMs : undefined
+    this.#set({
+      ...(known ?? { failures: 0, triedAtMs: Number.NEGATIVE_INFINITY }),
+      subject,
+      sinceMs: sinceMs ?? this.#components.nowMs(),
+    })
+  }
+
+  #set(known: Known): void {
+    const { subject, failures } = known
+    this.#known.set(subject.clusterId, known)
+    const isPending = failures > 0 || backupDueMs(subject, known, this.#config) < Number.POSITIVE_INFINITY
+    if (isPending) this.#pending.set(subject.clusterId, known)
+    else this.#pending.delete(subject.clusterId)
   }
 }

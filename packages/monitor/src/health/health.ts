@@ -1,5 +1,6 @@
-import type { DatabaseRecord, OverviewResult, Principal, ReplicaMap } from '@dbcluster/protocol'
+import type { DatabaseRecord, MetadataRecord, OverviewResult, Principal, ReplicaMap } from '@dbcluster/protocol'
 import type { Answers } from '../answers.js'
+import { Census } from '../census.js'
 import { type View, viewOf } from '../view.js'
 import { Alerts, isCaller } from './alerts.js'
 import { Changes } from './changes.js'
@@ -25,6 +26,8 @@ export class Health {
     overview: ({ app }, { principal }) => this.#overview(principal, app),
     replicaMap: ({ app }, { principal }) => this.#replicaMap(principal, app),
   }
+  /** All databases, from {@link start} on. */
+  readonly census = new Census()
   readonly #components: HealthComponents
   readonly #survey: Survey
   readonly #webhook: Webhook | undefined
@@ -51,8 +54,12 @@ export class Health {
   start(): void {
     const { coordinator, network, nowMs } = this.#components
     const changes = new Changes(network.peerId)
+    const onRecord = (record: MetadataRecord): readonly Happening[] => {
+      if (record.kind === 'database') this.census.observe(record)
+      return changes.onRecord(record)
+    }
     // What exists at the start is no event.
-    for (const record of [...coordinator.nodes(), ...coordinator.databases('')]) changes.onRecord(record)
+    for (const record of [...coordinator.nodes(), ...coordinator.databases('')]) onRecord(record)
     changes.onRoster(this.#survey.members)
     const note = (happenings: readonly Happening[]): void => {
       for (const happening of happenings) this.#events.add(happening, nowMs())
@@ -61,7 +68,7 @@ export class Health {
     noteReached()
     this.#unsubscribe = [
       coordinator.onChanged((change) => {
-        if (change.type === 'recordChanged') return note(changes.onRecord(change.record))
+        if (change.type === 'recordChanged') return note(onRecord(change.record))
         note(changes.onRoster(change.roster.members.map(({ peerId }) => peerId)))
         noteReached()
       }),
@@ -88,7 +95,7 @@ export class Health {
     const { coordinator, nowMs } = this.#components
     const { signal } = this.#ending
     const reports = await this.#survey.gather()
-    const situation = this.#survey.situation(reports, coordinator.databases(''))
+    const situation = this.#survey.situation(reports, this.census)
     const found = this.#finder.findAll(situation, nowMs())
     // During an upgrade the members cannot agree on who calls. A node that is not admitted reports only on itself.
     if (this.#webhook === undefined || (coordinator.admitted && !this.#survey.isExchanging)) return
@@ -116,7 +123,9 @@ export class Health {
 
   async #overview(principal: Principal, app: string | undefined): Promise<OverviewResult> {
     const view = viewOf(principal, app)
-    const situation = this.#survey.situation(await this.#survey.recent(), this.#records(view))
+    const reports = await this.#survey.recent()
+    const seesAll = view.app === undefined && !view.isPartial
+    const situation = this.#survey.situation(reports, seesAll ? this.census : this.#records(view))
     const found = this.#finder.find(situation, this.#components.nowMs())
     const overview = overviewOf(situation, principal.operator === true ? found : forApp(found))
     return { ...overview, events: this.#events.recent(view, situation.names) }

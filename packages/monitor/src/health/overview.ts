@@ -1,6 +1,6 @@
 import type { OverviewResult } from '@dbcluster/protocol'
 import { type Found, toProblem } from './problems.js'
-import type { DatabaseState, Situation } from './situation.js'
+import type { Situation } from './situation.js'
 import { counted } from './words.js'
 
 /** Problems that the sentence names. */
@@ -11,7 +11,7 @@ type Counts = OverviewResult['databases']
 /** The overview of a situation, without its events. */
 export const overviewOf = (situation: Situation, found: readonly Found[]): Omit<OverviewResult, 'events'> => {
   const { members, waiting } = situation
-  const databases = countDatabases(situation.databases)
+  const databases = countDatabases(situation)
   const headlines = found.flatMap(({ headline }) => headline ?? [])
   const more = headlines.length - HEADLINES_MAX
   const wrong = [
@@ -30,8 +30,8 @@ export const overviewOf = (situation: Situation, found: readonly Found[]): Omit<
   }
 }
 
-const countDatabases = (databases: readonly DatabaseState[]): Counts => {
-  const counts = { total: databases.length, healthy: 0, awake: 0, degraded: 0, unavailable: 0 }
+const countDatabases = ({ databases, healthy: { total, awake } = { total: 0, awake: 0 } }: Situation): Counts => {
+  const counts = { total: databases.length + total, healthy: total, awake, degraded: 0, unavailable: 0 }
   for (const { health, isAwake } of databases) {
     counts[health] += 1
     if (isAwake) counts.awake += 1

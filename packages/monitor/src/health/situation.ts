@@ -1,5 +1,6 @@
 import { databaseHealth, effectiveReplicas, type ReplicaCondition, toldCondition } from '@dbcluster/metadata'
-import { type DatabaseRecord, type NodeRecord, nodeLabel } from '@dbcluster/protocol'
+import { compareText, type DatabaseRecord, type NodeRecord, nodeLabel } from '@dbcluster/protocol'
+import type { Census } from '../census.js'
 import type { RequestCounts } from './request-window.js'
 
 /** What one node measures, and no other node can know. */
@@ -55,6 +56,8 @@ export interface Situation {
   readonly members: readonly Member[]
   /** Only those that the caller may see. */
   readonly databases: readonly DatabaseState[]
+  /** Further databases, which are healthy. They are only counted. */
+  readonly healthy?: { readonly total: number; readonly awake: number }
   readonly names: NodeNames
 }
 
@@ -97,4 +100,18 @@ export const databaseState = (record: DatabaseRecord, up: ReadonlySet<string>): 
       .filter((peerId) => conditions.includes(conditionOf(record, peerId, up)))
   const health = status === 'unavailable' ? status : 'degraded'
   return { name, health, isAwake, downOn: holders('unreachable'), failedOn: holders('failed', 'lost') }
+}
+
+/** The states of all databases. Only those with a problem are listed, sorted by name. */
+export const statesOf = (census: Census, up: ReadonlySet<string>): Pick<Situation, 'databases' | 'healthy'> => {
+  const healthy = { total: 0, awake: 0 }
+  const databases: DatabaseState[] = []
+  for (const { sample, names } of census.groups()) {
+    const state = databaseState(sample, up)
+    if (state.health === 'healthy') {
+      healthy.total += names.size
+      if (state.isAwake) healthy.awake += names.size
+    } else for (const name of names) databases.push({ ...state, name })
+  }
+  return { healthy, databases: databases.sort((a, b) => compareText(a.name, b.name)) }
 }

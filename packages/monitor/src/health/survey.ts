@@ -1,10 +1,11 @@
 import { toldCondition } from '@dbcluster/metadata'
 import { type DatabaseRecord, MONITOR_LEVEL } from '@dbcluster/protocol'
 import { type Static, Type } from '@sinclair/typebox'
+import { Census } from '../census.js'
 import { type Alerts, type CallerState, NOTICES_MAX, type Notice, NoticeSchema } from './alerts.js'
 import type { HealthComponents } from './components.js'
 import { RequestWindow } from './request-window.js'
-import { databaseState, membersUp, nodeNames, type Situation, type Vitals } from './situation.js'
+import { databaseState, membersUp, nodeNames, type Situation, statesOf, type Vitals } from './situation.js'
 
 /** The node reuses the members' reports for this time, so further dashboards add no requests to other nodes. */
 const SHARE_MS = 500
@@ -112,7 +113,7 @@ export class Survey {
   }
 
   /** The situation of the network and of these databases. */
-  situation(reports: HealthReports, records: readonly DatabaseRecord[]): Situation {
+  situation(reports: HealthReports, databases: Census | readonly DatabaseRecord[]): Situation {
     const { coordinator, network, admissionWait } = this.#components
     const { members } = this
     const nodes = coordinator.nodes()
@@ -128,7 +129,9 @@ export class Survey {
         wasStopped: stopping.has(peerId),
         vitals: reports.get(peerId),
       })),
-      databases: records.map((record) => databaseState(record, up)),
+      ...(databases instanceof Census
+        ? statesOf(databases, up)
+        : { databases: databases.map((record) => databaseState(record, up)) }),
       names: nodeNames(nodes, members),
     }
   }

@@ -1,36 +1,44 @@
 import { diskSpace } from '@dbcluster/base'
-import { databaseHealth, effectiveReplicas, toldCondition } from '@dbcluster/metadata'
-import { type DatabaseRecord, LEVEL } from '@dbcluster/protocol'
+import { databaseHealth, toldCondition } from '@dbcluster/metadata'
+import { LEVEL } from '@dbcluster/protocol'
+import { type Census, namesOf } from '../census.js'
 import type { Watched } from '../node/part.js'
+import { DATABASE_LABELS_MAX } from './database-labels.js'
 import type { DatabasesHealth, NodeGauges } from './register-gauges.js'
 
 /** What the gauges of one node are read from. */
 export interface GaugeSources extends Pick<Watched, 'backups' | 'version' | 'rqliteVersion'> {
-  readonly coordinator: Pick<Watched['coordinator'], 'databases' | 'roster' | 'admitted' | 'level'>
+  readonly coordinator: Pick<Watched['coordinator'], 'roster' | 'admitted' | 'level'>
+  readonly census: Census
   readonly network: Pick<Watched['network'], 'peerId' | 'connectedPeers' | 'health' | 'stats'>
-  readonly sizes: Pick<Watched['sizes'], 'of'>
+  /** Bytes of a replica's directory. */
+  readonly diskBytes: (name: string) => Promise<number>
   readonly dataDir: string
 }
 
-/** Gauges of one node. They ask no other node: a scrape is quick, and works when the others are down. */
+/** Gauges of one node. They ask no other node, so a scrape is quick, and works when the others are down. */
 export const nodeGauges = ({
   coordinator,
+  census,
   network,
-  sizes,
+  diskBytes,
   dataDir,
   version,
   rqliteVersion,
   backups,
 }: GaugeSources): NodeGauges => {
-  const hosted = (): readonly DatabaseRecord[] =>
-    coordinator
-      .databases('')
-      .filter((record) => effectiveReplicas(record).some(({ peerId }) => peerId === network.peerId))
+  /** All replicas here, if each can have a label. Otherwise those that are awake, and these recently used ones. */
+  const measured = (used: readonly string[]): readonly string[] => {
+    const groups = census.groupsOn(network.peerId)
+    if (groups.reduce((sum, { names }) => sum + names.size, 0) <= DATABASE_LABELS_MAX) return namesOf(groups)
+    const usedHere = used.filter((name) => groups.some(({ names }) => names.has(name)))
+    return [...new Set([...census.awakeOn(network.peerId), ...usedHere])]
+  }
   return {
-    databases: () => coordinator.databases('').length,
-    health: () => healthOf({ coordinator, network }),
-    sizes: async () =>
-      new Map(await Promise.all(hosted().map(async ({ name }) => [name, await sizes.of(name)] as const))),
+    databases: () => census.size,
+    health: () => healthOf({ coordinator, census, network }),
+    sizes: async (used = []) =>
+      new Map(await Promise.all(measured(used).map(async (name) => [name, await diskBytes(name)] as const))),
     disk: async () => {
       const { freeBytes, totalBytes } = await diskSpace(dataDir)
       return { free: freeBytes, size: totalBytes }
@@ -47,27 +55,31 @@ export const nodeGauges = ({
     guestsDisconnected: () => network.stats().guestsDisconnected,
     replicas: () => {
       const counts = new Map<string, number>()
-      for (const record of hosted()) {
-        const status = toldCondition(record, network.peerId)
-        counts.set(status, (counts.get(status) ?? 0) + 1)
+      for (const { sample, names } of census.groupsOn(network.peerId)) {
+        const status = toldCondition(sample, network.peerId)
+        counts.set(status, (counts.get(status) ?? 0) + names.size)
       }
       return counts
     },
   }
 }
 
-const healthOf = ({ coordinator, network }: Pick<GaugeSources, 'coordinator' | 'network'>): DatabasesHealth => {
+const healthOf = ({
+  coordinator,
+  census,
+  network,
+}: Pick<GaugeSources, 'coordinator' | 'census' | 'network'>): DatabasesHealth => {
   // A node that is not a member yet may reach none of the others: it has no say.
   if (!coordinator.admitted) return { unavailable: 0, replicasMissing: 0 }
   const answering = new Set(network.connectedPeers().filter((peerId) => network.health(peerId).state !== 'unhealthy'))
   answering.add(network.peerId)
-  const all = coordinator
-    .databases('')
-    .map((record) =>
-      databaseHealth(record, (peerId) => (answering.has(peerId) ? toldCondition(record, peerId) : 'unreachable')),
+  const health = { unavailable: 0, replicasMissing: 0 }
+  for (const { sample, names } of census.groups()) {
+    const { status, replicasMissing } = databaseHealth(sample, (peerId) =>
+      answering.has(peerId) ? toldCondition(sample, peerId) : 'unreachable',
     )
-  return {
-    unavailable: all.filter(({ status }) => status === 'unavailable').length,
-    replicasMissing: all.reduce((sum, { replicasMissing }) => sum + replicasMissing, 0),
+    if (status === 'unavailable') health.unavailable += names.size
+    health.replicasMissing += replicasMissing * names.size
   }
+  return health
 }

@@ -1,10 +1,9 @@
 import { Counter, Histogram, Registry } from 'prom-client'
 import { countLog } from './count-log.js'
+import { DatabaseLabels } from './database-labels.js'
 import type { LogTap } from './log-tap.js'
 import { type NodeGauges, registerGauges } from './register-gauges.js'
 
-/** Databases that have a label of their own; further ones count as `other`. Twice as many as a node holds by default. */
-const DATABASES_MAX = 200
 const WAKE_SECONDS = [0.1, 0.2, 0.3, 0.5, 0.75, 1, 1.5, 2, 3, 5, 8, 15, 30]
 const REPLACE_SECONDS = [0.5, 1, 2, 5, 10, 20, 30, 60, 120, 300]
 const REQUEST_SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60]
@@ -30,7 +29,8 @@ export interface NodeMetrics {
 }
 
 /** Makes the metrics of one node. Most counters follow the lines that pass the tap. */
-export const createNodeMetrics = (logTap: LogTap): NodeMetrics => {
+export const createNodeMetrics = (logTap: LogTap, nowMs: () => number = Date.now): NodeMetrics => {
+  const labels = new DatabaseLabels(nowMs)
   const registry = new Registry()
   const registers = [registry]
   const counter = (name: string, help: string): Counter => new Counter({ name, help, registers })
@@ -51,6 +51,9 @@ export const createNodeMetrics = (logTap: LogTap): NodeMetrics => {
     help: 'Operations that this node answered, by database',
     labelNames: ['database'],
     registers,
+    collect() {
+      for (const database of labels.expire()) this.remove({ database })
+    },
   })
   const durations = new Histogram({
     name: 'dbcluster_node_request_duration_seconds',
@@ -79,17 +82,12 @@ export const createNodeMetrics = (logTap: LogTap): NodeMetrics => {
     'Replacements that failed or were cancelled; they are tried again',
   )
   const orphans = counter('dbcluster_node_orphans_total', 'Directories that were set aside as orphans')
-  const known = new Set<string>()
-  const labelOf = (database: string): string => {
-    if (known.size < DATABASES_MAX) known.add(database)
-    return known.has(database) ? database : 'other'
-  }
   const metrics: NodeMetrics = {
     registry,
     request: ({ operation, database, code, ms }) => {
       requests.inc({ operation, code })
       durations.observe({ operation }, ms / 1_000)
-      if (database !== '') queries.inc({ database: labelOf(database) })
+      if (database !== '') queries.inc({ database: labels.of(database) })
     },
     clientRequests: (code, count) => clientRequests.inc({ code }, count),
     slept: () => sleeps.inc(),
@@ -99,7 +97,7 @@ export const createNodeMetrics = (logTap: LogTap): NodeMetrics => {
     replacementEnded: (ms) => replacements.observe(ms / 1_000),
     replacementFailed: () => failed.inc(),
     orphaned: () => orphans.inc(),
-    watch: (gauges) => registerGauges(registry, gauges, labelOf),
+    watch: (gauges) => registerGauges(registry, gauges, labels),
   }
   countLog(logTap, metrics)
   return metrics

@@ -1,4 +1,5 @@
 import { Gauge, type Registry } from 'prom-client'
+import { DATABASE_LABELS_MAX, type DatabaseLabels } from './database-labels.js'
 
 /** How the databases of the whole network are, as one node sees it. */
 export interface DatabasesHealth {
@@ -25,8 +26,8 @@ export interface NodeGauges {
   /** Databases that this node knows of. */
   databases(): number
   health(): DatabasesHealth
-  /** Bytes on disk of each replica on this node, by database. */
-  sizes(): Promise<ReadonlyMap<string, number>>
+  /** Bytes on disk of replicas on this node, by database. A node with many leaves out those that sleep and are not among `used`. */
+  sizes(used?: readonly string[]): Promise<ReadonlyMap<string, number>>
   /** The file system of the data directory, in bytes. */
   disk(): Promise<{ readonly free: number; readonly size: number }>
   /** Whether this node is a member of the network. */
@@ -45,8 +46,8 @@ export interface NodeGauges {
   guestsDisconnected(): number
 }
 
-/** Adds the gauges of a node to its metrics; `labelOf` bounds the number of databases with a label of their own. */
-export const registerGauges = (registry: Registry, gauges: NodeGauges, labelOf: (database: string) => string): void => {
+/** Adds the gauges of a node to its metrics. */
+export const registerGauges = (registry: Registry, gauges: NodeGauges, labels: DatabaseLabels): void => {
   const registers = [registry]
   const gauge = (name: string, help: string, value: () => number | Promise<number>): Gauge =>
     new Gauge({
@@ -126,9 +127,10 @@ export const registerGauges = (registry: Registry, gauges: NodeGauges, labelOf: 
     labelNames: ['database'],
     registers,
     async collect() {
-      const sizes = await gauges.sizes()
+      const sizes = await gauges.sizes(labels.databases)
       this.reset()
-      for (const [database, bytes] of sizes) this.inc({ database: labelOf(database) }, bytes)
+      for (const [at, [database, bytes]] of [...sizes].entries())
+        this.inc({ database: at < DATABASE_LABELS_MAX ? database : 'other' }, bytes)
     },
   })
 }

@@ -1,25 +1,22 @@
 import { stat } from 'node:fs/promises'
-import { effectiveReplicas } from '@dbcluster/metadata'
 import { answerCapacity } from '../capacity/answer.js'
 import { AverageSizes } from '../capacity/average-sizes.js'
 import { recent } from '../capacity/recent.js'
 import type { CapacityReport } from '../capacity/report.js'
 import { DailyPeak, DiskTrend, memoryUseOf, ProcessorTrend } from '../capacity/trends.js'
+import { type Census, namesOf } from '../census.js'
 import type { MonitorPart, Watched } from './part.js'
 
 /** Processor use, disk growth and the peak of awake replicas need earlier samples, so the node takes one at this interval even without requests. */
 const SAMPLE_EVERY_MS = 60_000
 
 /** Measures this node, and answers for the capacity of the network. */
-export const watchCapacity = (watched: Watched): MonitorPart<'capacity'> => {
+export const watchCapacity = (watched: Watched, census: Census): MonitorPart<'capacity'> => {
   const { config, coordinator, network, ports, replicas, sizes, reports, logger } = watched
   const { database } = config
-  const hosted = (): readonly string[] =>
-    coordinator
-      .databases('')
-      .filter((record) => effectiveReplicas(record).some(({ peerId }) => peerId === network.peerId))
-      .map(({ name }) => name)
-  const sample = recent(sampler(watched, hosted))
+  const hosted = (): readonly string[] => namesOf(census.groupsOn(network.peerId))
+  const awake = (): readonly string[] => census.awakeOn(network.peerId)
+  const sample = recent(sampler(watched, awake))
   const averages = new AverageSizes(async (name) => ({
     diskBytes: await sizes.of(name),
     dataBytes: (await stat(replicas.file(name)).catch(() => undefined))?.size ?? 0,
@@ -30,15 +27,14 @@ export const watchCapacity = (watched: Watched): MonitorPart<'capacity'> => {
   const measure = async (): Promise<CapacityReport> => {
     const [sampled, averaged, takenOn] = await Promise.all([sample(), average(), listening()])
     const info = coordinator.nodes().find(({ peerId }) => peerId === network.peerId)?.info.value
-    const names = hosted()
     return {
       ...sampled,
       ...averaged,
       name: config.node.name,
       draining: info?.draining === true,
       // The coordinator also counts replicas that are arriving or leaving.
-      replicas: info?.databases ?? names.length,
-      awake: names.filter((name) => replicas.get(name) !== undefined).length,
+      replicas: info?.databases ?? hosted().length,
+      awake: awake().filter((name) => replicas.get(name) !== undefined).length,
       places: database.maxDatabases,
       ports: {
         total: ports.total,
@@ -70,11 +66,11 @@ export const watchCapacity = (watched: Watched): MonitorPart<'capacity'> => {
   }
 }
 
-const sampler = ({ config, replicas, machine: system }: Watched, hosted: () => readonly string[]) => {
+const sampler = ({ config, replicas, machine: system }: Watched, awakeNames: () => readonly string[]) => {
   const [processor, disk, awake] = [new ProcessorTrend(), new DiskTrend(), new DailyPeak()]
   return async () => {
     // A replica that an earlier run of this node started is not among its descendants.
-    const ofReplicas = new Set(hosted().flatMap((name) => replicas.get(name)?.pid ?? []))
+    const ofReplicas = new Set(awakeNames().flatMap((name) => replicas.get(name)?.pid ?? []))
     const [machine, tree] = await Promise.all([
       system.measureMachine(config.node.dataDir),
       system.measureProcessTree([process.pid, ...ofReplicas]),

@@ -4,7 +4,7 @@ import { REPORT_PROTOCOL, Reports } from '../reports.js'
 import { watchCapacity } from './capacity.js'
 import { watchHealth } from './health.js'
 import type { MonitorComponents, MonitorPart } from './part.js'
-import { type UsagePart, type UsageSources, watchUsage } from './usage.js'
+import { hostedActivity, type UsagePart, type UsageSources, watchUsage } from './usage.js'
 
 /** The monitor of a node. */
 export interface Monitor extends MonitorPart<MonitorOperation['op']>, Pick<UsagePart, 'counter' | 'ledger'> {}
@@ -19,7 +19,7 @@ export const createMonitor = (given: MonitorComponents, sources: UsageSources): 
     health.countRequest(code, count)
     given.metrics.clientRequests(code, count)
   })
-  const capacity = watchCapacity(watched)
+  const capacity = watchCapacity(watched, health.census)
   const parts = [usage, health, capacity]
   network.handle(REPORT_PROTOCOL, (incoming) => reports.handle(incoming), {
     allow: (peerId) => coordinator.trusts(peerId),
@@ -30,7 +30,10 @@ export const createMonitor = (given: MonitorComponents, sources: UsageSources): 
     answers: { ...usage.answers, ...health.answers, ...capacity.answers },
     start: () => {
       for (const part of parts) part.start()
-      given.metrics.watch(nodeGauges({ ...given, dataDir: given.config.node.dataDir }))
+      const { diskBytes } = hostedActivity(watched)
+      given.metrics.watch(
+        nodeGauges({ ...given, census: health.census, diskBytes, dataDir: given.config.node.dataDir }),
+      )
     },
     stop: async () => {
       for (const part of parts) await part.stop()

@@ -40,7 +40,7 @@ export const watchUsage = (
     peerId: network.peerId,
     reports,
     ledger,
-    own: ownReplica(watched),
+    own: hostedActivity(watched),
     databases: (prefix) => coordinator.databases(prefix),
     reachable: () => new Set([network.peerId, ...network.connectedPeers().filter(isUp)]),
     flush: async () => {
@@ -76,7 +76,8 @@ export const watchUsage = (
   }
 }
 
-const ownReplica = ({ coordinator, gates, sizes }: Watched): HostedActivity => {
+/** What this node knows of its own replicas. One that sleeps is measured once in each sleep. */
+export const hostedActivity = ({ coordinator, gates, sizes }: Watched): HostedActivity => {
   const sleepOf = (name: string): string | undefined => {
     const { stopped } = coordinator.ownReplica(name)
     return stopped && `${stopped.clusterId} ${stopped.run}`

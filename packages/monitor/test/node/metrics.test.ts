@@ -91,6 +91,21 @@ describe('metrics of a node', () => {
     expect(text).toContain('dbcluster_node_database_requests_total{database="other"} 100')
   })
 
+  test('give the labels of databases that were not used for an hour to others', async () => {
+    let nowMs = 0
+    const metrics = createNodeMetrics(new LogTap(), () => nowMs)
+    const use = (database: string): void => metrics.request({ operation: 'query', database, code: 'ok', ms: 1 })
+    for (let at = 0; at < 200; at += 1) use(`demo_${at}`)
+    nowMs = 3_700_000
+    use('demo_5')
+    await metrics.registry.metrics()
+    use('demo_new')
+    expect((await metrics.registry.metrics()).match(/^dbcluster_node_database_requests_total\{.*/gm)).toEqual([
+      'dbcluster_node_database_requests_total{database="demo_5"} 2',
+      'dbcluster_node_database_requests_total{database="demo_new"} 1',
+    ])
+  })
+
   test('are all that is served there', async () => {
     const url = await served()
     expect((await fetch(url)).status).toBe(404)

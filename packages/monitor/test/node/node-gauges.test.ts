@@ -1,5 +1,6 @@
 import type { DatabaseRecord, ReplicaState } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
+import { Census } from '../../src/census.js'
 import { nodeGauges } from '../../src/metrics/node-gauges.js'
 
 const clusterId = 'c'.repeat(32)
@@ -31,14 +32,24 @@ const DATABASES = [
   record('x_elsewhere', { b: 'active', c: 'active', d: 'active' }),
 ]
 
+const censusOf = (records: readonly DatabaseRecord[]): Census => {
+  const census = new Census()
+  for (const one of records) census.observe(one)
+  return census
+}
+
 /** The gauges of node `a`, connected to these nodes; the last ones fail their health checks. */
-const gaugesOf = (connected: readonly string[], failing: readonly string[] = [], admitted = true) =>
+const gaugesOf = (
+  connected: readonly string[],
+  failing: readonly string[] = [],
+  { admitted = true, census = censusOf(DATABASES) } = {},
+) =>
   nodeGauges({
+    census,
     backups: undefined,
     version: '0.2.0',
     rqliteVersion: '8.26.7',
     coordinator: {
-      databases: () => DATABASES,
       admitted,
       level: 2,
       roster: {
@@ -53,7 +64,7 @@ const gaugesOf = (connected: readonly string[], failing: readonly string[] = [],
       health: (peerId) => ({ state: failing.includes(peerId) ? 'unhealthy' : 'healthy' }),
       stats: () => ({ guestsDisconnected: 0 }),
     },
-    sizes: { of: async (name) => name.length },
+    diskBytes: async (name) => name.length,
     dataDir: '.',
   })
 
@@ -67,7 +78,7 @@ test.each<readonly [string, readonly string[], readonly string[], number, number
 })
 
 test('a node that is not admitted raises no alarm about databases', () => {
-  expect(gaugesOf([], [], false).health()).toEqual({ unavailable: 0, replicasMissing: 0 })
+  expect(gaugesOf([], [], { admitted: false }).health()).toEqual({ unavailable: 0, replicasMissing: 0 })
 })
 
 test('sizes and statuses are those of the replicas on this node', async () => {
@@ -84,4 +95,19 @@ test('sizes and statuses are those of the replicas on this node', async () => {
   const { free, size } = await gauges.disk()
   expect(free).toBeGreaterThan(0)
   expect(size).toBeGreaterThanOrEqual(free)
+})
+
+test('a thousand sleeping databases are one group, and have no size of their own unless they were used', async () => {
+  const asleep = { a: 'stopped', b: 'stopped', c: 'stopped' } as const
+  const census = censusOf([...DATABASES, ...Array.from({ length: 999 }, (_, at) => record(`y_${at}`, asleep))])
+  const gauges = gaugesOf(['c', 'd'], [], { census })
+  expect(census.groups()).toHaveLength(3)
+  expect([...(await gauges.sizes(['y_7', 'x_elsewhere'])).keys()]).toEqual(['x_awake', 'y_7'])
+  expect(gauges.health()).toEqual({ unavailable: 0, replicasMissing: 1_002 })
+
+  census.observe(record('y_1', { a: 'active', b: 'active', c: 'active' }))
+  census.observe({ ...record('y_2', asleep), deleted: true })
+  census.observe({ ...record('x_elsewhere', asleep), deleted: true })
+  expect(Object.fromEntries(gauges.replicas())).toEqual({ active: 2, stopped: 998 })
+  expect([gauges.databases(), census.groups().length]).toEqual([1_000, 2])
 })

@@ -1,0 +1,59 @@
+import { compareCanonical } from '@dbcluster/metadata'
+import type { DatabaseRecord, MetadataRecord } from '@dbcluster/protocol'
+import type { Subject } from './backup-plan.js'
+import { subjectsOf } from './subjects-of.js'
+
+/** A change of the metadata. Without a record, the roster has changed. */
+export interface MetadataChange {
+  readonly type: string
+  readonly record?: MetadataRecord
+}
+
+/** Notes what changes in the metadata, so that the schedule does not read all databases again and again. */
+export class MetadataFollower {
+  readonly #peerId: string
+  readonly #all: () => readonly DatabaseRecord[]
+  /** By name: the records that were taken last. Undefined before the first time. */
+  #taken: Map<string, DatabaseRecord> | undefined
+  readonly #changed = new Map<string, DatabaseRecord>()
+  /** Grows with each change that the record of the network may show. Sleeps and wakes are none. */
+  revision = 0
+
+  /** @param all the usable databases */
+  constructor(peerId: string, all: () => readonly DatabaseRecord[]) {
+    this.#peerId = peerId
+    this.#all = all
+  }
+
+  onChange({ record }: MetadataChange): void {
+    if (record?.kind !== 'database' || this.#taken === undefined) {
+      this.revision += 1
+      return
+    }
+    const before = this.#changed.get(record.name) ?? this.#taken.get(record.name)
+    if (before === undefined || compareCanonical(lasting(before), lasting(record)) !== 0) this.revision += 1
+    this.#changed.set(record.name, record)
+  }
+
+  /** By cluster id: the databases that changed since the last call, at first all. Undefined: this node cannot copy that one. */
+  takeChanges(): ReadonlyMap<string, Subject | undefined> {
+    const records = this.#taken === undefined ? this.#all() : [...this.#changed.values()]
+    // The first call may read changes whose reports are still to come. They will look like no change.
+    if (this.#taken === undefined) this.revision += 1
+    this.#taken ??= new Map()
+    this.#changed.clear()
+    const changes = new Map<string, Subject | undefined>()
+    for (const record of records) {
+      const before = this.#taken.get(record.name)
+      if (before !== undefined) changes.set(before.decree.clusterId, undefined)
+      if (record.established && !record.deleted) this.#taken.set(record.name, record)
+      else this.#taken.delete(record.name)
+    }
+    const usable = records.filter(({ established, deleted }) => established && !deleted)
+    for (const subject of subjectsOf(usable, this.#peerId)) changes.set(subject.clusterId, subject)
+    return changes
+  }
+}
+
+/** A record without the reports of its replicas. */
+const lasting = ({ replicas: _replicas, clock: _clock, ...rest }: DatabaseRecord): unknown => rest
