@@ -18,9 +18,8 @@ export const findBackups = async (
   const own = await ordered(catalog, await catalog.list(database, signal), signal)
   const known = new Set(own.filter(({ note }) => note?.isEmpty !== true).map((backup) => backup.database))
   if (database !== undefined && known.has(database)) return own
-  const isWanted = (name: string): boolean => !known.has(name) && (database === undefined || name === database)
-  const others = (await catalog.listAll(signal)).filter(
-    (one) => one.network !== catalog.network && isWanted(one.database),
+  const others = (await catalog.listAll(signal, database)).filter(
+    (one) => one.network !== catalog.network && !known.has(one.database),
   )
   return [...(await ordered(catalog, others, signal)), ...own]
 }

@@ -6,13 +6,16 @@ import {
   type DatabasePageRequest,
   type ImportSettings,
   importSettingsOf,
+  type ListRequest,
   type NodeStatus,
   type OverviewResult,
   type ReplicaMap,
+  selectionOf,
   type WhoamiResult,
 } from '@dbcluster/protocol/client'
 import { Caller, type CallOptions } from './caller.js'
 import { Database } from './database.js'
+import { createList, type DatabaseList } from './lists.js'
 import { type ClientBackups, createBackups } from './transfers/backups.js'
 import type { FileSource } from './transfers/parts-of.js'
 import { type ImportResult, type SendImportOptions, sendImport } from './transfers/send-import.js'
@@ -39,9 +42,8 @@ export interface Client extends AsyncDisposable {
   connect(): Promise<void>
   /** A database by the app's name for it; created when it is missing. @throws DbClusterError `INVALID_NAME` */
   database(name: string, options?: OpenOptions): Promise<Database>
-  readonly databases: {
-    /** Names of this app's databases. */
-    list(options?: CallOptions): Promise<readonly string[]>
+  /** This app's databases. Its lists have their names. */
+  readonly databases: DatabaseList<string> & {
     /** One page of this app's databases, with health, size and usage. It wakes none of them. */
     page(request?: DatabasePageRequest, options?: CallOptions): Promise<DatabasePage>
     /**
@@ -58,8 +60,8 @@ export interface Client extends AsyncDisposable {
     status(options?: CallOptions): Promise<{ readonly nodes: readonly NodeStatus[] }>
     /** Whether this app's databases are well: counts, problems and recent events. */
     overview(options?: CallOptions): Promise<OverviewResult>
-    /** Where the replicas of this app's databases are. */
-    map(options?: CallOptions): Promise<ReplicaMap>
+    /** Where the replicas of this app's databases are: of all, or of a page of them. */
+    map(options?: ListRequest & CallOptions): Promise<ReplicaMap>
     /** Requests, errors, latency and wakes of this app over time. @throws DbClusterError `FORBIDDEN` for a credential that lists databases */
     activity(period: ActivityPeriod, options?: CallOptions): Promise<ActivityResult>
   }
@@ -80,7 +82,7 @@ export const createClientOver = (transport: Transport, credential?: string): Cli
       return new Database(database, caller)
     },
     databases: {
-      list: async (options) => (await caller.call<'list'>({ op: 'list' }, options)).result.databases,
+      ...createList(async (fields, options) => (await caller.call<'list'>({ op: 'list', ...fields }, options)).result),
       page: async (request, options) =>
         (await caller.call<'databases'>({ ...request, op: 'databases' }, options)).result,
       import: (name, source, { requestId, replace = false, ...options } = {}) =>
@@ -97,7 +99,8 @@ export const createClientOver = (transport: Transport, credential?: string): Cli
     network: {
       status: async (options) => (await caller.call<'networkStatus'>({ op: 'networkStatus' }, options)).result,
       overview: async (options) => (await caller.call<'overview'>({ op: 'overview' }, options)).result,
-      map: async (options) => (await caller.call<'replicaMap'>({ op: 'replicaMap' }, options)).result,
+      map: async (options = {}) =>
+        (await caller.call<'replicaMap'>({ op: 'replicaMap', ...selectionOf(options) }, options)).result,
       activity: async (period, options) => (await caller.call<'activity'>({ op: 'activity', period }, options)).result,
     },
     whoami: async (options) => (await caller.call<'whoami'>({ op: 'whoami' }, options)).result,

@@ -3,6 +3,7 @@ export {
   type ActivityPoint,
   type ActivityResult,
   type BackupInfo,
+  type BackupListRequest,
   type BackupSummary,
   type Consistency,
   type DatabasePage,
@@ -15,6 +16,8 @@ export {
   type ExportFormat,
   type ImportSettings,
   isDbClusterError,
+  type ListFilters,
+  type ListRequest,
   type NetworkEvent,
   type NodeStatus,
   type Operation,
@@ -44,6 +47,7 @@ export {
 export type { Database, ExportOptions, PeekOptions, QueryOptions, TransactionResult } from './database.js'
 export { createHttpTransport, type HttpTransportInit } from './http/transport.js'
 export type { Libp2pTransportInit } from './libp2p/init.js'
+export type { DatabaseList, ListPage } from './lists.js'
 export type { BatchOutcome, ExecuteResult, QueryResult, Row, StatementOutcome } from './results.js'
 export { type SqlFragment, type SqlInterpolation, sql } from './sql.js'
 export type { SqlInput, SqlInputArgs } from './sql-values.js'

@@ -46,6 +46,31 @@ const page = (status: number): Handler => answer(status, '<html>', { 'content-ty
 const clientOf = (url: string): Client => createClient({ url, apiKey: 'dbc_k1_secret' })
 const databaseOf = async (url: string) => clientOf(url).database('users')
 
+describe('lists', () => {
+  test('the iterator sends its filters with each page, and fetches a page only when it needs one', async () => {
+    const { url, seen } = await serve(
+      answer(200, { databases: ['a'], next_cursor: 'app_a' }),
+      answer(200, { databases: ['b'], next_cursor: 'app_b' }),
+    )
+    for await (const name of clientOf(url).databases.iterate({ labels: { plan: 'pro' }, limit: 1, timeoutMs: 9_000 }))
+      if (name === 'b') break
+    expect(seen.map(({ url }) => url)).toEqual([
+      '/v1/database/list?limit=1&label=plan%3Dpro',
+      '/v1/database/list?limit=1&cursor=app_a&label=plan%3Dpro',
+    ])
+  })
+
+  test('a gateway that knows no filters needs an upgrade', async () => {
+    const error = {
+      code: 'INVALID_REQUEST',
+      message: 'unknown query parameter "prefix"',
+      hint: 'this endpoint takes none',
+    }
+    const { url } = await serve(answer(400, { error }))
+    await expect(clientOf(url).databases.list({ prefix: 'a' })).rejects.toMatchObject({ code: 'UPGRADE_REQUIRED' })
+  })
+})
+
 describe('the HTTP transport', () => {
   test('sends what the gateway needs, under a prefix too', async () => {
     const { url, seen } = await serve(opened)

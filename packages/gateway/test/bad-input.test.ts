@@ -204,7 +204,7 @@ const rows: readonly Row[] = [
   ...[
     '',
     'Users',
-    '1users',
+    '-1',
     '_users',
     'us ers',
     '../etc',

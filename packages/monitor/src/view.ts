@@ -8,6 +8,8 @@ export interface View {
   readonly prefix: string
   /** Whether the credential is for some of its app's databases only. */
   readonly isPartial: boolean
+  /** Present if it is partial: the full names of those databases, sorted. */
+  readonly names?: readonly string[] | undefined
   /** @param name the full name */
   sees(name: string): boolean
 }
@@ -26,5 +28,6 @@ export const viewOf = (principal: Principal, wanted: string | undefined): View =
   const app = isOperator ? wanted : principal.app
   const prefix = app === undefined ? '' : `${checkAppName(app)}_`
   const only = principal.databases && new Set(principal.databases.map((name) => internalName(principal.app, name)))
-  return { app, prefix, isPartial: only !== undefined, sees: (name) => only?.has(name) ?? name.startsWith(prefix) }
+  const sees = (name: string): boolean => only?.has(name) ?? name.startsWith(prefix)
+  return { app, prefix, isPartial: only !== undefined, names: only && [...only].sort(), sees }
 }

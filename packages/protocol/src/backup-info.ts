@@ -1,4 +1,11 @@
+import type { ListRequest, Paged } from './lists.js'
 import type { TransferStatus } from './transfer.js'
+
+/** Selects from the list of backups. Filters by labels and by status select only databases that exist. */
+export interface BackupListRequest extends ListRequest {
+  /** False: only deleted databases. True: only the others. @default both */
+  readonly exists?: boolean
+}
 
 /** What can be asked about backups. */
 export type BackupOperation =
@@ -15,7 +22,7 @@ export type BackupOperation =
       readonly network?: string
     }
   /** Every database that exists or has a backup, with its last one; of all apps or of one for an operator. */
-  | { readonly op: 'backups'; readonly app?: string }
+  | ({ readonly op: 'backups'; readonly app?: string } & BackupListRequest)
   /** All backups of a database, also of one that was deleted. */
   | { readonly op: 'backupsOf'; readonly database: string }
   /** Reads all backups of a database from the store, and opens the last one. {@link TransferStatus} tells how far it is. */
@@ -30,7 +37,7 @@ export type BackupOperation =
 export interface BackupResults {
   readonly backup: TransferStatus
   readonly restore: TransferStatus
-  readonly backups: {
+  readonly backups: Paged & {
     readonly databases: readonly BackupSummary[]
     /** Only between nodes, in place of the databases: why the answering node cannot back up some of them. */
     readonly failing?: readonly { readonly database: string; readonly reason: string }[]

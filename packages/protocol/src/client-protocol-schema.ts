@@ -4,6 +4,7 @@ import type { ClientRequest, Operation } from './client-protocol.js'
 import { CONSISTENCIES } from './consistency.js'
 import { KeyDatabasesSchema, KeyHashSchema, KeyIdSchema, ScopeSchema, TimestampSchema } from './key-record.js'
 import { LIMITS } from './limits.js'
+import { LISTED_STATUSES } from './lists.js'
 import { DATABASE_FILTERS, DATABASE_SORTS } from './usage.js'
 
 const closed = { additionalProperties: false } as const
@@ -30,6 +31,19 @@ const app = Type.Optional(Type.String({ maxLength: LIMITS.appNameChars }))
 const network = Type.Optional(Type.String({ pattern: '^[0-9a-f]{32}$' }))
 const peek = Type.Optional(Type.Boolean())
 const statements = Type.Array(StatementSchema, { minItems: 1 })
+
+const filterText = Type.String({ maxLength: 256 })
+/** The fields of a `ListRequest`. */
+const selection = {
+  prefix: Type.Optional(filterText),
+  pattern: Type.Optional(filterText),
+  search: Type.Optional(filterText),
+  labels: Type.Optional(Type.Record(Type.String(), filterText, { maxProperties: LIMITS.labels })),
+  status: Type.Optional(Type.Union(LISTED_STATUSES.map((status) => Type.Literal(status)))),
+  limit: Type.Optional(Type.Integer({ minimum: 1, maximum: LIMITS.databasesPerPage })),
+  cursor: Type.Optional(filterText),
+}
+const names = Type.Optional(Type.Array(filterText, { maxItems: LIMITS.databasesPerPage }))
 
 const WishSchema = Type.Object(
   {
@@ -84,13 +98,13 @@ export const operations = Type.Union([
     closed,
   ),
   Type.Object({ op: Type.Literal('dropTable'), ...database, table: Type.String({ maxLength: 1_024 }) }, closed),
-  Type.Object({ op: Type.Literal('list') }, closed),
+  Type.Object({ op: Type.Literal('list'), ...selection }, closed),
   Type.Object({ op: Type.Literal('status'), ...database }, closed),
   Type.Object({ op: Type.Literal('hibernate'), ...database }, closed),
   Type.Object({ op: Type.Literal('wake'), ...database }, closed),
   Type.Object({ op: Type.Literal('delete'), ...database }, closed),
   Type.Object({ op: Type.Literal('networkStatus') }, closed),
-  Type.Object({ op: Type.Literal('inventory'), app }, closed),
+  Type.Object({ op: Type.Literal('inventory'), app, names, ...selection }, closed),
   Type.Object({ op: Type.Literal('locate'), ...database }, closed),
   Type.Object(
     {
@@ -117,7 +131,7 @@ export const operations = Type.Union([
     closed,
   ),
   Type.Object({ op: Type.Literal('restoreNetwork'), network }, closed),
-  Type.Object({ op: Type.Literal('backups'), app }, closed),
+  Type.Object({ op: Type.Literal('backups'), app, exists: Type.Optional(Type.Boolean()), ...selection }, closed),
   Type.Object({ op: Type.Literal('backupsOf'), ...database }, closed),
   Type.Object({ op: Type.Literal('checkBackups'), ...database }, closed),
   Type.Object({ op: Type.Literal('drainNode'), peerId: PeerIdSchema, on: Type.Boolean() }, closed),
@@ -178,10 +192,9 @@ export const operations = Type.Union([
     {
       op: Type.Literal('databases'),
       app,
-      search: Type.Optional(Type.String({ maxLength: 256 })),
+      ...selection,
       filter: Type.Optional(Type.Union(DATABASE_FILTERS.map((filter) => Type.Literal(filter)))),
       sort: Type.Optional(Type.Union(DATABASE_SORTS.map((sort) => Type.Literal(sort)))),
-      limit: Type.Optional(Type.Integer({ minimum: 1, maximum: LIMITS.databasesPerPage })),
       offset: Type.Optional(Type.Integer({ minimum: 0 })),
     },
     closed,
@@ -191,7 +204,7 @@ export const operations = Type.Union([
     closed,
   ),
   Type.Object({ op: Type.Literal('overview'), app }, closed),
-  Type.Object({ op: Type.Literal('replicaMap'), app }, closed),
+  Type.Object({ op: Type.Literal('replicaMap'), app, ...selection }, closed),
   Type.Object({ op: Type.Literal('capacity'), wish: Type.Optional(WishSchema) }, closed),
   Type.Object({ op: Type.Literal('whoami') }, closed),
   Type.Object({ op: Type.Literal('listKeys'), app }, closed),

@@ -3,6 +3,7 @@ import type { Consistency } from './consistency.js'
 import type { KeyInfo, Scope, WhoamiResult } from './credential-info.js'
 import type { DatabaseStatusResult, InventoryResult } from './database-status.js'
 import type { ErrorBody } from './errors.js'
+import type { ListRequest, Paged } from './lists.js'
 import type { MonitorOperation, MonitorResults } from './monitor-operations.js'
 import type { RecoveryResult } from './recovery-result.js'
 import type { ExportFormat, SentImportSettings, TransferStatus } from './transfer.js'
@@ -71,14 +72,14 @@ export type Operation =
   | { readonly op: 'schema'; readonly database: string; readonly peek?: boolean }
   | { readonly op: 'createTable'; readonly database: string; readonly schema: string }
   | { readonly op: 'dropTable'; readonly database: string; readonly table: string }
-  | { readonly op: 'list' }
+  | ({ readonly op: 'list' } & ListRequest)
   | { readonly op: 'status'; readonly database: string }
   | { readonly op: 'hibernate'; readonly database: string }
   | { readonly op: 'wake'; readonly database: string }
   | { readonly op: 'delete'; readonly database: string }
   | { readonly op: 'networkStatus' }
-  /** Every database with its health, size and activity; of all apps, or of one. For operators. */
-  | { readonly op: 'inventory'; readonly app?: string }
+  /** Every database with its health, size and activity; of all apps, or of one. For operators. Only nodes send `names`. */
+  | ({ readonly op: 'inventory'; readonly app?: string; readonly names?: string[] } & ListRequest)
   /** Where the database's replicas are reached, leader first; lets a client go there directly. */
   | { readonly op: 'locate'; readonly database: string }
   /** Changes how many replicas the database has. */
@@ -250,7 +251,7 @@ export interface OperationResults extends BackupResults, MonitorResults {
   readonly schema: { readonly tables: readonly TableSchema[] }
   readonly createTable: WriteResult
   readonly dropTable: WriteResult
-  readonly list: { readonly databases: readonly string[] }
+  readonly list: Paged & { readonly databases: readonly string[] }
   readonly status: DatabaseStatusResult
   readonly hibernate: DatabaseStatusResult
   readonly wake: DatabaseStatusResult

@@ -1,5 +1,5 @@
 // The part that the SDK holds in its bundle: nothing here leads to a dependency.
-export type { BackupInfo, BackupSummary } from './backup-info.js'
+export type { BackupInfo, BackupListRequest, BackupSummary } from './backup-info.js'
 export { fromBase64 } from './base64.js'
 export { Cancellation, type CancelSignal } from './cancellation.js'
 export {
@@ -40,6 +40,7 @@ export { writeJson } from './json.js'
 export { type JsonRows, valuesOf } from './json-rows.js'
 export { FIRST_LEVEL } from './levels.js'
 export { LIMITS } from './limits.js'
+export { eachPage, type ListFilters, type ListRequest, type Paged, selectionOf, selects } from './lists.js'
 export type { Logger } from './logger.js'
 export { checkAppName, checkDatabaseName } from './names.js'
 export { isRepeatable, levelFor, needsLeader, OPERATIONS, type OperationsWith, timeLimitMs } from './operations.js'

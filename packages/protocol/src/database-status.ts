@@ -1,3 +1,5 @@
+import type { Paged } from './lists.js'
+
 /** Statuses that users see. */
 export type DatabaseStatus = 'creating' | 'active' | 'hibernating' | 'waking' | 'unavailable'
 
@@ -33,6 +35,8 @@ export interface DatabaseOverview {
   /** Why it does not sleep; null when it sleeps. */
   readonly awake_because: string | null
   readonly replicas: readonly ReplicaActivity[]
+  /** Only in an inventory. Absent if it has none. */
+  readonly labels?: Readonly<Record<string, string>>
 }
 
 export interface ReplicaStatus extends ReplicaActivity {
@@ -48,7 +52,7 @@ export interface DatabaseStatusResult extends DatabaseOverview {
 }
 
 /** Databases of all apps, or of one, sorted by name. */
-export interface InventoryResult {
+export interface InventoryResult extends Paged {
   readonly databases: readonly DatabaseOverview[]
   /** Peer ids of nodes that hold replicas and did not answer: what only they know is missing. */
   readonly silent_nodes: readonly string[]

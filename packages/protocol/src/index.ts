@@ -2,6 +2,7 @@ export type { AuditAction, AuditEntry, AuditLog } from './audit.js'
 export {
   type BackupFailure,
   type BackupInfo,
+  type BackupListRequest,
   type BackupSummary,
   type CopyPosition,
   chooseBackup,
@@ -84,6 +85,16 @@ export {
   versionTooOld,
 } from './levels.js'
 export { LIMITS } from './limits.js'
+export {
+  eachPage,
+  LISTED_STATUSES,
+  type ListFilters,
+  type ListRequest,
+  type Paged,
+  parseLabelFilters,
+  selectionOf,
+  selects,
+} from './lists.js'
 export type { LogFields, Logger } from './logger.js'
 export type { Accepted, DeclineReason } from './messages/creation.js'
 export {
@@ -100,6 +111,7 @@ export type { StopRecord } from './messages/life.js'
 export type { AcceptorEntry, AcceptorMemory } from './messages/roster.js'
 export type { MonitorOperation, MonitorResults } from './monitor-operations.js'
 export {
+  beginsWithDigit,
   checkAppName,
   checkDatabaseName,
   finalName,
@@ -113,6 +125,7 @@ export {
 export { nodeLabel } from './node-label.js'
 export {
   type DataOperation,
+  hasNameWithDigit,
   isDataOperation,
   isRepeatable,
   needsLeader,

@@ -6,5 +6,5 @@ import { LIMITS } from './limits.js'
  * (`successorName`): it names directories, so nothing else is taken from messages and records, whoever sent them.
  */
 export const InternalNameSchema = Type.String({
-  pattern: `^[a-z][a-z0-9-]{0,${LIMITS.appNameChars - 1}}_[a-z][a-z0-9_-]{0,${LIMITS.databaseNameChars - 1}}(\\.next)?$`,
+  pattern: `^[a-z][a-z0-9-]{0,${LIMITS.appNameChars - 1}}_[a-z0-9][a-z0-9_-]{0,${LIMITS.databaseNameChars - 1}}(\\.next)?$`,
 })

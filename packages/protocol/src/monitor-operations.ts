@@ -1,4 +1,5 @@
 import type { CapacityResult, CapacityWish } from './capacity.js'
+import type { ListRequest } from './lists.js'
 import type { OverviewResult, ReplicaMap } from './overview.js'
 import type { ActivityPeriod, ActivityResult, DatabasePage, DatabasePageRequest, UsageResult } from './usage.js'
 
@@ -11,7 +12,7 @@ export type MonitorOperation =
   | ({ readonly op: 'databases' } & DatabasePageRequest)
   | { readonly op: 'activity'; readonly period: ActivityPeriod; readonly app?: string }
   | { readonly op: 'overview'; readonly app?: string }
-  | { readonly op: 'replicaMap'; readonly app?: string }
+  | ({ readonly op: 'replicaMap'; readonly app?: string } & ListRequest)
   /** For operators. */
   | { readonly op: 'capacity'; readonly wish?: CapacityWish }
 

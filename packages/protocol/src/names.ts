@@ -2,7 +2,7 @@ import { DbClusterError } from './errors.js'
 import { LIMITS } from './limits.js'
 
 const APP = /^[a-z][a-z0-9-]*$/
-const DATABASE = /^[a-z][a-z0-9_-]*$/
+const DATABASE = /^[a-z0-9][a-z0-9_-]*$/
 
 /** In place of a database's name: the only one that the credential is for. */
 export const ONLY_DATABASE = ''
@@ -13,7 +13,7 @@ export const NODE_NAME_PATTERN = '^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$'
 const refuse = (kind: string, name: unknown, allowed: string, limit: number): never => {
   const shown = typeof name === 'string' ? JSON.stringify(name.slice(0, 80)) : `a ${typeof name}`
   throw new DbClusterError('INVALID_NAME', `${shown} is not a valid ${kind} name`, {
-    hint: `use ${allowed}, starting with a letter, at most ${limit} characters`,
+    hint: `use ${allowed}, at most ${limit} characters`,
     details: { kind },
   })
 }
@@ -23,14 +23,22 @@ const refuse = (kind: string, name: unknown, allowed: string, limit: number): ne
 export const checkAppName = (name: unknown): string =>
   typeof name === 'string' && name.length <= LIMITS.appNameChars && APP.test(name)
     ? name
-    : refuse('app', name, 'lower-case letters, digits and "-"', LIMITS.appNameChars)
+    : refuse('app', name, 'lower-case letters, digits and "-", starting with a letter', LIMITS.appNameChars)
 
 /** Checks a database name as the app knows it: lower-case letters, digits, `-` and `_`.
  * @throws DbClusterError `INVALID_NAME` */
 export const checkDatabaseName = (name: unknown): string =>
   typeof name === 'string' && name.length <= LIMITS.databaseNameChars && DATABASE.test(name)
     ? name
-    : refuse('database', name, 'lower-case letters, digits, "-" and "_"', LIMITS.databaseNameChars)
+    : refuse(
+        'database',
+        name,
+        'lower-case letters, digits, "-" and "_", starting with a letter or digit',
+        LIMITS.databaseNameChars,
+      )
+
+/** Whether a database's name, as the app knows it, needs `SCALE_LEVEL`: older nodes refuse every message that has such a name. */
+export const beginsWithDigit = (database: string): boolean => database >= '0' && database < ':'
 
 /** The name under which nodes know an app's database, and its directory: `myapp_users`. */
 export const internalName = (app: string, database: string): string =>

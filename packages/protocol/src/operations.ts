@@ -1,7 +1,9 @@
 import type { Operation, OperationName } from './client-protocol.js'
 import type { Scope } from './credential-info.js'
-import { FILES_LEVEL, FIRST_LEVEL, MONITOR_LEVEL } from './levels.js'
+import { FILES_LEVEL, FIRST_LEVEL, MONITOR_LEVEL, SCALE_LEVEL } from './levels.js'
 import { LIMITS } from './limits.js'
+import { selects } from './lists.js'
+import { beginsWithDigit } from './names.js'
 import { importSettingsOf } from './transfer.js'
 
 /** What an operation needs, and what may be done with it. What is absent is not so. */
@@ -122,12 +124,17 @@ export const timeLimitMs = (op: OperationName): number =>
   OPERATIONS[op].long === true ? LIMITS.transactionTimeoutMs : LIMITS.queryTimeoutMs
 
 /** The level that a node must know to understand an operation. */
-export const levelFor = (operation: Operation): number =>
-  'peek' in operation
-    ? MONITOR_LEVEL
-    : hasFileSettings(operation)
-      ? FILES_LEVEL
-      : (OPERATIONS[operation.op].level ?? FIRST_LEVEL)
+export const levelFor = (operation: Operation): number => {
+  if (selects(operation) || hasNameWithDigit(operation)) return SCALE_LEVEL
+  if ('peek' in operation) return MONITOR_LEVEL
+  return hasFileSettings(operation) ? FILES_LEVEL : (OPERATIONS[operation.op].level ?? FIRST_LEVEL)
+}
+
+/** Whether an operation names a database that {@link beginsWithDigit}. */
+export const hasNameWithDigit = (operation: Operation): boolean =>
+  ('database' in operation && beginsWithDigit(operation.database)) ||
+  (operation.op === 'restore' && beginsWithDigit(operation.as)) ||
+  (operation.op === 'createKey' && operation.databases?.some(beginsWithDigit) === true)
 
 const hasFileSettings = (operation: Operation): boolean =>
   operation.op === 'import' ? Object.keys(importSettingsOf(operation)).length > 0 : 'spreadsheet' in operation

@@ -1,3 +1,5 @@
+import type { Paged } from './lists.js'
+
 /** Something that an operator should act on. */
 export interface Problem {
   /** The name of its alert in `configs/prometheus/alerts.yml`: `DbclusterNodeDown`. */
@@ -68,7 +70,7 @@ export interface NodeReplicas {
 }
 
 /** Where each replica is, in a form that stays small with 10,000 databases. */
-export interface ReplicaMap {
+export interface ReplicaMap extends Paged {
   /** Full names (`myapp_users`), sorted. */
   readonly databases: readonly string[]
   /** Every member of the network. */

@@ -1,4 +1,5 @@
 import type { DatabaseStatus } from './database-status.js'
+import type { ListRequest, Paged } from './lists.js'
 
 /** What the nodes have counted for one database. Each node counts in memory, from its own start. */
 export interface UsageCounts {
@@ -50,12 +51,10 @@ export type DatabaseSort = (typeof DATABASE_SORTS)[number]
 export const DATABASE_FILTERS = ['awake', 'asleep', 'unhealthy'] as const
 export type DatabaseFilter = (typeof DATABASE_FILTERS)[number]
 
-/** Which page of the databases is wanted. */
-export interface DatabasePageRequest {
+/** Which page of the databases is wanted. Only the order by name has cursors; `offset` works with every order. */
+export interface DatabasePageRequest extends ListRequest {
   /** For operators, who otherwise get the databases of all apps. */
   readonly app?: string
-  /** A part of the name. */
-  readonly search?: string
   readonly filter?: DatabaseFilter
   /** @default 'name' */
   readonly sort?: DatabaseSort
@@ -83,10 +82,12 @@ export interface DatabaseSummary extends UsageCounts {
   readonly log_bytes: number | null
   /** RFC 3339. Null: no query since the nodes started. */
   readonly last_query: string | null
+  /** Absent if it has none. */
+  readonly labels?: Readonly<Record<string, string>>
 }
 
 /** One page of the databases. */
-export interface DatabasePage {
+export interface DatabasePage extends Paged {
   readonly databases: readonly DatabaseSummary[]
   /** Databases that match, on all pages. */
   readonly total: number

@@ -114,7 +114,7 @@ describe('names', () => {
   const checker = createChecker(InternalNameSchema)
   const longest = `${'a'.repeat(32)}_${'b'.repeat(64)}`
   test.each([
-    ...['app_users', 'my-app_user_data', longest],
+    ...['app_users', 'my-app_user_data', 'app_007', 'app_3f2b8c1e-5a4d-4e6f-9b7a-0c1d2e3f4a5b', longest],
     ...[
       '',
       'users',

@@ -1,4 +1,10 @@
-import { type BackupInfo, type BackupSummary, type OperationResults, toDbClusterError } from '@dbcluster/protocol'
+import {
+  type BackupInfo,
+  type BackupSummary,
+  DbClusterError,
+  type OperationResults,
+  toDbClusterError,
+} from '@dbcluster/protocol'
 import type { Command } from 'commander'
 import { checkBackups } from './backup-check.js'
 import { type BackupLine, chooseDatabases, type NamedDatabase, withBackups } from './backup-line.js'
@@ -6,13 +12,15 @@ import { restoreAll } from './backup-restore-all.js'
 import { unpackBackup } from './backup-unpack.js'
 import { followTransfer } from './follow-transfer.js'
 import type { ConnectionOptions, ProcessInit } from './key-connection.js'
+import { type FilterOptions, fetchPages, filterOptions, filtersOf } from './list-pages.js'
 import { withOperatorLine } from './operator-line.js'
 import { databaseOptions, nodeOption } from './options.js'
 import { ProgressLine } from './progress-line.js'
 import { table } from './table.js'
 import { formatAge, formatBytes } from './units.js'
 
-interface BackupOptions extends ConnectionOptions {
+interface BackupOptions extends ConnectionOptions, FilterOptions {
+  readonly deleted?: true
   readonly app?: string
   readonly json?: true
 }
@@ -21,9 +29,11 @@ interface BackupOptions extends ConnectionOptions {
 export const addBackupCommand = (program: Command, init: ProcessInit): void => {
   const backup = program.command('backup').description('make, list and check backups')
 
-  databaseOptions(backup.command('list'))
+  filterOptions(databaseOptions(backup.command('list')))
     .description('the last backup of every database; with a name, all backups of that database')
     .argument('[name]', 'name of a database, such as users; it may have been deleted')
+    .option('--deleted', 'only databases that are not in this network')
+    .hook('preAction', refuseNamesWithFilters)
     .option('--json', 'as JSON')
     .action((name: string | undefined, options: BackupOptions) =>
       withBackups({ ...init, ...options }, async (line) => {
@@ -33,9 +43,10 @@ export const addBackupCommand = (program: Command, init: ProcessInit): void => {
       }),
     )
 
-  databaseOptions(backup.command('now'))
+  filterOptions(databaseOptions(backup.command('now')))
     .description('copy databases now; those that have not changed since their last backup are not stored again')
     .argument('[names...]', 'name of each database, such as users (default: all)')
+    .hook('preAction', refuseNamesWithFilters)
     .action((names: readonly string[], options: BackupOptions) =>
       withBackups({ ...init, ...options }, async (line) => {
         const all = async () => (await askForAll(line, options)).databases.filter(({ exists }) => exists)
@@ -43,9 +54,10 @@ export const addBackupCommand = (program: Command, init: ProcessInit): void => {
       }),
     )
 
-  databaseOptions(backup.command('check'))
+  filterOptions(databaseOptions(backup.command('check')))
     .description('read all backups from the store, compare their checksums, and open the last one of each database')
     .argument('[names...]', 'name of each database, such as users (default: all)')
+    .hook('preAction', refuseNamesWithFilters)
     .option('--json', 'as JSON')
     .action((names: readonly string[], options: BackupOptions) =>
       withBackups({ ...init, ...options }, async (line) => {
@@ -75,8 +87,19 @@ export const addBackupCommand = (program: Command, init: ProcessInit): void => {
     )
 }
 
-const askForAll = (line: BackupLine, { app }: BackupOptions): Promise<OperationResults['backups']> =>
-  line.ask({ op: 'backups', ...(app === undefined ? {} : { app }) })
+/** A filter that was ignored would look as if it had been applied. */
+const refuseNamesWithFilters = (command: Command): void => {
+  const { app: _, deleted, ...options } = command.opts<BackupOptions>()
+  if (command.args.length === 0 || (deleted !== true && Object.keys(filtersOf(options)).length === 0)) return
+  throw new DbClusterError('INVALID_REQUEST', `both names (${command.args.join(', ')}) and filters select databases`, {
+    hint: 'leave out one of them',
+  })
+}
+
+const askForAll = async (line: BackupLine, options: BackupOptions): Promise<OperationResults['backups']> => {
+  const operation = { op: 'backups', ...filtersOf(options), ...(options.deleted && { exists: false }) } as const
+  return { databases: (await fetchPages<'backups'>(line.ask, operation)).flatMap((page) => page.databases) }
+}
 
 const askFor = async (line: BackupLine, name: string): Promise<OperationResults['backupsOf']> => {
   const { app, database } = await line.findName(name)

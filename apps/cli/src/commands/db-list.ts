@@ -1,14 +1,24 @@
-import { type DatabaseOverview, type InventoryResult, isDbClusterError, LIMITS } from '@dbcluster/protocol'
+import {
+  type DatabaseOverview,
+  type InventoryResult,
+  isDbClusterError,
+  LIMITS,
+  type ListFilters,
+  type ListRequest,
+} from '@dbcluster/protocol'
 import { type Command, Option } from 'commander'
 import { type LabelOf, labelsFrom } from './find-node.js'
 import { type AskNetwork, type ConnectionOptions, type ProcessInit, withNetwork } from './key-connection.js'
-import { gatewayOption, nodeOption } from './options.js'
+import { type FilterOptions, fetchPages, filterOptions, filtersOf } from './list-pages.js'
+import { gatewayOption, integerOption, nodeOption } from './options.js'
 import { ProgressLine } from './progress-line.js'
 import { table } from './table.js'
 import { formatAge, formatBytes } from './units.js'
 import { alignRight, formatDuration, formatNumber } from './usage-figures.js'
 
-interface ListOptions extends ConnectionOptions {
+interface ListOptions extends ConnectionOptions, FilterOptions {
+  readonly limit?: number
+  readonly cursor?: string
   readonly app?: string
   readonly unhealthy?: true
   readonly sort?: keyof typeof SORTS
@@ -37,34 +47,54 @@ const SORTS = {
 
 const CREDENTIAL = 'an API key of the application'
 
+/** Requests for a status that an application sends at the same time. */
+const STATUSES_AT_ONCE = 8
+
 /** `dbcluster db list`. */
 export const addListCommand = (db: Command, place: ProcessInit): void => {
-  db.command('list')
+  filterOptions(db.command('list'))
     .description(
       'every database of the network, or with --url those of one app: health, size on disk, last query, and why it is awake',
     )
     .addOption(new Option('--app <name>', 'only databases of this app').conflicts('url'))
     .option('--unhealthy', 'only databases with a replica that is missing, or still starts')
     .addOption(new Option('--sort <order>', 'the largest first (default: by name)').choices(Object.keys(SORTS)))
+    .option('--limit <count>', 'only the first databases (default: all)', integerOption(1, LIMITS.databasesPerPage))
+    .addOption(
+      new Option('--cursor <cursor>', 'go on where a list with --limit ended').conflicts(['sort', 'unhealthy']),
+    )
     .addOption(nodeOption())
     .addOption(gatewayOption(CREDENTIAL))
     .option('--json', 'as JSON, with each replica')
-    .action(({ dataDir, url, app, unhealthy, sort = 'name', json }: ListOptions) =>
-      withNetwork({ ...place, dataDir, url, needs: CREDENTIAL }, async (ask) => {
-        const found = await (url === undefined
-          ? ask<'inventory'>({ op: 'inventory', ...(app === undefined ? {} : { app }) })
-          : inventoryOfApp(ask))
-        const usage = sort === 'requests' || sort === 'time' ? await usageByName(ask, { app, url }) : undefined
-        const databases = found.databases
-          .filter((one) => unhealthy !== true || lacksReplica(one))
-          .map((one): Listed => ({ ...one, ...(usage && (usage.get(one.database) ?? { requests: 0, time_ms: 0 })) }))
-          .sort((a, b) => SORTS[sort](b) - SORTS[sort](a))
-        const inventory = { ...found, databases }
-        if (json === true) return void process.stdout.write(`${JSON.stringify(inventory, undefined, 2)}\n`)
+    .action((options: ListOptions) =>
+      withNetwork({ ...place, dataDir: options.dataDir, url: options.url, needs: CREDENTIAL }, async (ask) => {
+        const inventory = await fetchList(ask, options)
+        if (options.json === true) return void process.stdout.write(`${JSON.stringify(inventory, undefined, 2)}\n`)
         const labelOf = labelsFrom((await ask<'networkStatus'>({ op: 'networkStatus' })).nodes)
         process.stdout.write(`${describeInventory(inventory, { labelOf, nowMs: Date.now() })}\n`)
+        if (inventory.next_cursor) process.stderr.write(`There are more: add --cursor ${inventory.next_cursor}\n`)
       }),
     )
+}
+
+const fetchList = async (ask: AskNetwork, options: ListOptions): Promise<InventoryResult> => {
+  const { url, unhealthy, sort = 'name', limit, cursor } = options
+  const filters = filtersOf(options)
+  // The command applies --unhealthy and the other orders itself, so it needs all databases for the first few.
+  const isOnePage = limit !== undefined && sort === 'name' && unhealthy !== true
+  const request = { ...filters, ...(isOnePage && { limit }), ...(cursor !== undefined && { cursor }) }
+  const pages = await (url === undefined
+    ? fetchPages<'inventory'>(ask, { op: 'inventory', ...request })
+    : inventoryOfApp(ask, request))
+  const usage = sort === 'requests' || sort === 'time' ? await usageByName(ask, filters, url) : undefined
+  const databases = pages
+    .flatMap((page) => page.databases)
+    .filter((one) => unhealthy !== true || lacksReplica(one))
+    .map((one): Listed => ({ ...one, ...(usage && (usage.get(one.database) ?? { requests: 0, time_ms: 0 })) }))
+    .sort((a, b) => SORTS[sort](b) - SORTS[sort](a))
+    .slice(0, limit)
+  const silent_nodes = [...new Set(pages.flatMap((page) => page.silent_nodes))].sort()
+  return { databases, silent_nodes, ...(isOnePage && { next_cursor: pages[0]?.next_cursor ?? null }) }
 }
 
 /** A replica that still starts counts as lacking: operators wait for an empty list before they restart the next node. */
@@ -72,39 +102,44 @@ export const lacksReplica = ({ replicas_up, replication_factor }: DatabaseOvervi
   replicas_up < replication_factor
 
 /** Only operators get an inventory. An application asks for the status of each database, which wakes none of them. */
-const inventoryOfApp = async (ask: AskNetwork): Promise<InventoryResult> => {
-  const { databases: names } = await ask<'list'>({ op: 'list' })
+const inventoryOfApp = async (ask: AskNetwork, request: ListRequest): Promise<readonly InventoryResult[]> => {
+  const pages = await fetchPages<'list'>(ask, { op: 'list', ...request })
+  const names = pages.flatMap((page) => page.databases)
+  const statusOf = (database: string): Promise<DatabaseOverview | []> =>
+    ask<'status'>({ op: 'status', database }).catch((error: unknown): [] => {
+      if (isDbClusterError(error) && error.code === 'DATABASE_NOT_FOUND') return []
+      throw error
+    })
   const progress = new ProgressLine(process.stderr)
   const databases: DatabaseOverview[] = []
   try {
-    for (const [at, database] of names.entries()) {
+    for (let at = 0; at < names.length; at += STATUSES_AT_ONCE) {
       progress.show(`${at} of ${names.length} databases`)
-      const status = await ask<'status'>({ op: 'status', database }).catch((error: unknown) => {
-        if (!isDbClusterError(error) || error.code !== 'DATABASE_NOT_FOUND') throw error
-      })
-      if (status !== undefined) databases.push(status)
+      databases.push(...(await Promise.all(names.slice(at, at + STATUSES_AT_ONCE).map(statusOf))).flat())
     }
   } finally {
     progress.clear()
   }
   const silent = databases.flatMap(({ replicas }) => replicas.filter(({ status }) => status === 'unreachable'))
-  return { databases, silent_nodes: [...new Set(silent.map(({ peer_id }) => peer_id))].sort() }
+  return [
+    { databases, silent_nodes: silent.map(({ peer_id }) => peer_id), next_cursor: pages.at(-1)?.next_cursor ?? null },
+  ]
 }
 
-/** The usage of all databases, under the names that the list has: full ones for an operator. */
+/** The usage of the databases, under the names that the list has: full ones for an operator. */
 const usageByName = async (
   ask: AskNetwork,
-  { app, url }: { readonly app: string | undefined; readonly url: string | undefined },
-): Promise<ReadonlyMap<string, Pick<Listed, 'requests' | 'time_ms'>>> => {
-  const usage = new Map<string, Pick<Listed, 'requests' | 'time_ms'>>()
-  const limit = LIMITS.databasesPerPage
-  for (let offset = 0; ; offset += limit) {
-    const { databases, total } = await ask<'databases'>({ op: 'databases', limit, offset, ...(app && { app }) })
-    for (const { app: owner, database, reads, writes, time_ms } of databases)
-      usage.set(url === undefined ? `${owner}_${database}` : database, { requests: reads + writes, time_ms })
-    if (offset + limit >= total) return usage
-  }
-}
+  filters: ListFilters,
+  url: string | undefined,
+): Promise<ReadonlyMap<string, Pick<Listed, 'requests' | 'time_ms'>>> =>
+  new Map(
+    (await fetchPages<'databases'>(ask, { op: 'databases', ...filters }))
+      .flatMap((page) => page.databases)
+      .map(({ app, database, reads, writes, time_ms }) => [
+        url === undefined ? `${app}_${database}` : database,
+        { requests: reads + writes, time_ms },
+      ]),
+  )
 
 /** A table of the databases, and a line with the nodes that did not answer. */
 export const describeInventory = (
@@ -113,11 +148,22 @@ export const describeInventory = (
 ): string => {
   const listed: readonly Listed[] = databases
   const usage = listed.some(({ requests }) => requests !== undefined) ? ['REQUESTS', 'TIME'] : []
-  const header = ['DATABASE', 'STATUS', 'HEALTH', ...usage, 'SIZE', 'LAST QUERY', 'AWAKE BECAUSE']
+  const hasLabels = listed.some(({ labels }) => labels !== undefined)
+  const header = [
+    'DATABASE',
+    'STATUS',
+    'HEALTH',
+    ...(hasLabels ? ['LABELS'] : []),
+    ...usage,
+    'SIZE',
+    'LAST QUERY',
+    'AWAKE BECAUSE',
+  ]
   const rows = listed.map((one) => [
     one.database,
     one.status,
     one.summary,
+    ...(hasLabels ? [describeLabels(one)] : []),
     ...describeCounts(one),
     ...describeActivity(one, nowMs),
   ])
@@ -130,6 +176,11 @@ export const describeInventory = (
   if (silent_nodes.length === 0) return list
   return `${list}\n\nThese nodes did not answer, so sizes and last queries may be missing: ${silent_nodes.map(labelOf).join(', ')}`
 }
+
+const describeLabels = ({ labels = {} }: Listed): string =>
+  Object.entries(labels)
+    .map((label) => label.join('='))
+    .join(',') || '-'
 
 const describeCounts = ({ requests, time_ms = 0 }: Listed): readonly string[] =>
   requests === undefined ? [] : [formatNumber(requests), formatDuration(time_ms)]

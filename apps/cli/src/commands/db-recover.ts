@@ -3,6 +3,7 @@ import type { Command } from 'commander'
 import { askUser } from './ask-user.js'
 import type { Workplace } from './choose-data-dir.js'
 import { askForLabels, type LabelOf } from './find-node.js'
+import { fetchPages } from './list-pages.js'
 import { type OperatorLine, withOperatorLine } from './operator-line.js'
 import { nodeOption } from './options.js'
 
@@ -54,7 +55,7 @@ const recoverOne = async (line: OperatorLine, name: string, given: string | unde
 
 /** Recovers what has no majority. One that fails does not stop the others; the command can be repeated. */
 const recoverAll = async (line: OperatorLine, isSure: boolean): Promise<void> => {
-  const { databases } = await line.ask({ op: 'inventory' })
+  const databases = (await fetchPages<'inventory'>(line.ask, { op: 'inventory' })).flatMap((page) => page.databases)
   const names = databases.filter(({ status }) => status === 'unavailable').map(({ database }) => database)
   const of = `of ${databases.length} databases`
   if (names.length === 0) return void process.stdout.write(`none ${of} is unavailable: there is nothing to recover\n`)

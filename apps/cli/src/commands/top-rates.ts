@@ -1,4 +1,4 @@
-import { type DatabaseStatus, type DatabaseSummary, LIMITS } from '@dbcluster/protocol'
+import { type DatabasePageRequest, type DatabaseStatus, type DatabaseSummary, LIMITS } from '@dbcluster/protocol'
 import { cutTo } from '../shell/text-width.js'
 import type { AskNetwork } from './key-connection.js'
 import { table } from './table.js'
@@ -50,8 +50,8 @@ export const TOP_SORTS = {
 export type TopSort = keyof typeof TOP_SORTS
 
 /** Samples one page of the databases with the most requests. If there are more, it adds a page of those that are awake. */
-export const takeSample = async (ask: AskNetwork, app: string | undefined): Promise<Sample> => {
-  const request = { op: 'databases', sort: 'requests', limit: LIMITS.databasesPerPage, ...(app && { app }) } as const
+export const takeSample = async (ask: AskNetwork, filters: DatabasePageRequest): Promise<Sample> => {
+  const request = { op: 'databases', sort: 'requests', limit: LIMITS.databasesPerPage, ...filters } as const
   const { databases, total, silent_nodes } = await ask<'databases'>(request)
   const atMs = performance.now()
   const awake = total > databases.length ? (await ask<'databases'>({ ...request, filter: 'awake' })).databases : []

@@ -3,6 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { toDbClusterError } from '@dbcluster/protocol'
 import { type Command, Option } from 'commander'
 import { type ConnectionOptions, type ProcessInit, withNetwork } from './key-connection.js'
+import { type FilterOptions, filterOptions, filtersOf } from './list-pages.js'
 import { gatewayOption, integerOption, nodeOption } from './options.js'
 import {
   describeRates,
@@ -15,7 +16,7 @@ import {
 } from './top-rates.js'
 import { TopScreen } from './top-screen.js'
 
-interface TopOptions extends ConnectionOptions {
+interface TopOptions extends ConnectionOptions, FilterOptions {
   readonly app?: string
   readonly sort: TopSort
   readonly interval: number
@@ -28,8 +29,7 @@ const CREDENTIAL = 'an API key of the application'
 
 /** `dbcluster top`. */
 export const addTopCommand = (program: Command, place: ProcessInit): void => {
-  program
-    .command('top')
+  filterOptions(program.command('top'))
     .description('show the busiest databases live; it wakes none of them')
     .addOption(new Option('--app <name>', 'only databases of this app').conflicts('url'))
     .addOption(new Option('--sort <order>', 'the largest first').choices(Object.keys(TOP_SORTS)).default('time'))
@@ -41,7 +41,7 @@ export const addTopCommand = (program: Command, place: ProcessInit): void => {
     .option('--json', 'the rates of one interval as JSON')
     .action((options: TopOptions) =>
       withNetwork({ ...place, dataDir: options.dataDir, url: options.url, needs: CREDENTIAL }, async (ask) => {
-        const sample = (): Promise<Sample> => takeSample(ask, options.app)
+        const sample = (): Promise<Sample> => takeSample(ask, filtersOf(options))
         const isLive = process.stdout.isTTY && options.once !== true && options.json !== true
         await (isLive ? watch : printOnce)(await sample(), sample, options)
       }),

@@ -3,8 +3,8 @@ import { rm } from 'node:fs/promises'
 import { Writable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { constants, createGunzip, createGzip } from 'node:zlib'
-import { type CopyPosition, createChecker, DbClusterError } from '@dbcluster/protocol'
-import type { BackupStore } from '../store/backup-store.js'
+import { type CopyPosition, createChecker, DbClusterError, isInternalName } from '@dbcluster/protocol'
+import { type BackupStore, foldersIn } from '../store/backup-store.js'
 import { readJson, writeJson } from '../store/small-entries.js'
 import { unlessDamaged } from '../store/store-errors.js'
 import { type BackupName, contentKeyOf, DATABASES, folderOf, newBackupName, recordKeyOf } from './backup-name.js'
@@ -125,8 +125,19 @@ export class BackupCatalog {
   }
 
   /** The same of every network that uses the store: a rebuilt network begins with the backups of the old one. */
-  async listAll(signal: AbortSignal): Promise<readonly Backup[]> {
-    return readListing(await this.store.list(DATABASES, signal)).backups
+  async listAll(signal: AbortSignal, database?: string): Promise<readonly Backup[]> {
+    const folders =
+      database === undefined
+        ? [DATABASES]
+        : (await foldersIn(this.store, DATABASES, signal)).map((network) => folderOf({ network, database }))
+    return readListing((await Promise.all(folders.map((folder) => this.store.list(folder, signal)))).flat()).backups
+  }
+
+  /** The databases that have a folder, of every network. It reads no entries, so a folder may hold no backup. */
+  async databases(signal: AbortSignal): Promise<readonly string[]> {
+    const networks = await foldersIn(this.store, DATABASES, signal)
+    const names = await Promise.all(networks.map((network) => foldersIn(this.store, folderOf({ network }), signal)))
+    return names.flat().filter(isInternalName)
   }
 
   /** The backup with the newest state of a generation. Undefined if there is none, or if its record or the size of its file is wrong. */

@@ -4,6 +4,8 @@ import { notFromS3, type S3Answer, tagOf, textOf } from './s3-client.js'
 /** One page of a bucket's listing. */
 export interface Listing {
   readonly entries: readonly StoredEntry[]
+  /** Where the request had a delimiter: the keys up to it. */
+  readonly folders: readonly string[]
   /** The token of the next page; undefined on the last. */
   readonly next: string | undefined
 }
@@ -19,9 +21,12 @@ export const parseListing = (answer: S3Answer): Listing => {
     const key = tagOf(object, 'Key')
     return key === undefined ? [] : { key, bytes: Number(tagOf(object, 'Size') ?? 0) }
   })
-  if (tagOf(xml, 'IsTruncated') !== 'true') return { entries, next: undefined }
+  const folders = [...xml.matchAll(/<CommonPrefixes>.*?<\/CommonPrefixes>/gs)].flatMap(
+    ([one]) => tagOf(one, 'Prefix') ?? [],
+  )
+  if (tagOf(xml, 'IsTruncated') !== 'true') return { entries, folders, next: undefined }
   const next = tagOf(xml, 'NextContinuationToken') ?? ''
   if (next === '')
     throw new Error('the listing is truncated, and has no token for the rest; the store must support ListObjectsV2')
-  return { entries, next }
+  return { entries, folders, next }
 }

@@ -1,6 +1,6 @@
-import type { BackupStore, StoredEntry } from '../store/backup-store.js'
+import { type BackupStore, foldersOf, type StoredEntry } from '../store/backup-store.js'
 import { entryNotFound, storeFailed } from '../store/store-errors.js'
-import { parseListing } from './parse-listing.js'
+import { type Listing, parseListing } from './parse-listing.js'
 import { partsOf } from './parts-of.js'
 import { etagOf, notFromS3, S3Client, S3Refusal } from './s3-client.js'
 import type { S3Config } from './s3-config.js'
@@ -43,18 +43,22 @@ export class S3Store implements BackupStore {
 
   async list(folder: string, signal: AbortSignal): Promise<readonly StoredEntry[]> {
     const prefix = folder === '' ? this.#prefix : `${this.#prefix}${folder}/`
-    return this.#trying(`list ${folder === '' ? 'its entries' : folder}`, signal, async () => {
-      const entries: StoredEntry[] = []
-      for (let from: Record<string, string> | undefined = {}; from !== undefined; ) {
-        const query = { 'list-type': '2', prefix, ...from }
-        const page = parseListing(await this.#client.send({ method: 'GET', query }, signal))
-        if (page.next !== undefined && page.next === from['continuation-token'])
-          throw new Error('the listing repeats a page without end')
-        for (const { key, bytes } of page.entries) entries.push({ key: key.slice(this.#prefix.length), bytes })
-        from = page.next === undefined ? undefined : { 'continuation-token': page.next }
-      }
-      return entries
-    })
+    const pages = await this.#trying(`list ${folder === '' ? 'its entries' : folder}`, signal, () =>
+      this.#pages({ prefix }, signal),
+    )
+    return pages.flatMap(({ entries }) =>
+      entries.map(({ key, bytes }) => ({ key: key.slice(this.#prefix.length), bytes })),
+    )
+  }
+
+  async folders(folder: string, signal: AbortSignal): Promise<readonly string[]> {
+    const prefix = `${this.#prefix}${folder}/`
+    const pages = await this.#trying(`list ${folder}`, signal, () => this.#pages({ prefix, delimiter: '/' }, signal))
+    // A store that ignores the delimiter lists the entries instead.
+    return foldersOf(
+      pages.flatMap(({ folders, entries }) => [...folders, ...entries.map(({ key }) => key)]),
+      prefix,
+    )
   }
 
   async delete(key: string, signal: AbortSignal): Promise<void> {
@@ -66,6 +70,19 @@ export class S3Store implements BackupStore {
       })
       if (answer !== undefined && answer.bytes.length > 0) throw notFromS3(answer, 'does not confirm the deletion')
     })
+  }
+
+  async #pages(wanted: Readonly<Record<string, string>>, signal: AbortSignal): Promise<readonly Listing[]> {
+    const pages: Listing[] = []
+    for (let from: Record<string, string> | undefined = {}; from !== undefined; ) {
+      const query = { 'list-type': '2', ...wanted, ...from }
+      const page = parseListing(await this.#client.send({ method: 'GET', query }, signal))
+      if (page.next !== undefined && page.next === from['continuation-token'])
+        throw new Error('the listing repeats a page without end')
+      pages.push(page)
+      from = page.next === undefined ? undefined : { 'continuation-token': page.next }
+    }
+    return pages
   }
 
   async #read(key: string, from: number, signal: AbortSignal): Promise<{ bytes: Uint8Array; size: number }> {

@@ -20,6 +20,21 @@ export interface BackupStore {
   get(key: string, signal: AbortSignal): AsyncIterable<Uint8Array>
   /** All entries below a folder, sorted by key; none where there is no such folder. */
   list(folder: string, signal: AbortSignal): Promise<readonly StoredEntry[]>
+  /** The names of the folders in a folder, in any order. Without this method, callers list all entries. */
+  folders?(folder: string, signal: AbortSignal): Promise<readonly string[]>
   /** An entry that is not there is no error. */
   delete(key: string, signal: AbortSignal): Promise<void>
 }
+
+/** The names of the folders in a folder of any store. */
+export const foldersIn = async (store: BackupStore, folder: string, signal: AbortSignal): Promise<readonly string[]> =>
+  store.folders?.(folder, signal) ??
+  foldersOf(
+    (await store.list(folder, signal)).map(({ key }) => key),
+    `${folder}/`,
+  )
+
+/** The first folder behind the prefix in each of these keys, each name once. */
+export const foldersOf = (keys: readonly string[], prefix: string): readonly string[] => [
+  ...new Set(keys.flatMap((key) => /^([^/]+)\//.exec(key.slice(prefix.length))?.[1] ?? [])),
+]

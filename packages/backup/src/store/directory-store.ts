@@ -85,6 +85,13 @@ export class DirectoryStore implements BackupStore {
     return entries.sort((a, b) => (a.key < b.key ? -1 : 1))
   }
 
+  async folders(folder: string, signal: AbortSignal): Promise<readonly string[]> {
+    const call = this.#caller(`list ${folder}`, signal)
+    await call(() => this.#checkPresent())
+    const entries = await call(() => readdir(join(this.place, folder), { withFileTypes: true }).catch(noneIfMissing))
+    return entries.filter((entry) => entry.isDirectory() && !entry.name.startsWith('.')).map(({ name }) => name)
+  }
+
   async delete(key: string, signal: AbortSignal): Promise<void> {
     await this.#caller(`delete ${key}`, signal)(() => rm(join(this.place, key), { force: true }))
   }

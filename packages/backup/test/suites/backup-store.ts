@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import type { BackupStore } from '../../src/store/backup-store.js'
+import { type BackupStore, foldersIn } from '../../src/store/backup-store.js'
 
 const signal = new AbortController().signal
 
@@ -41,6 +41,8 @@ export const behavesLikeABackupStore = (openStore: () => Promise<BackupStore>): 
     expect(await keysIn('databases/b')).toEqual(['databases/b/1', 'databases/b/2'])
     expect(await keysIn('databases')).toEqual(['databases/a/1', 'databases/b/1', 'databases/b/2', 'databases/b2/1'])
     expect(await keysIn('nothing')).toEqual([])
+    expect([...(await foldersIn(store, 'databases', signal))].sort()).toEqual(['a', 'b', 'b2'])
+    for (const folder of ['nothing', 'databases/b']) expect(await foldersIn(store, folder, signal)).toEqual([])
     expect(await keysIn('')).toHaveLength(5)
   })
 

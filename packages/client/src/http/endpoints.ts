@@ -98,7 +98,11 @@ export const requestOf = (operation: Operation): HttpCall => {
   if (method === 'POST')
     return { method, path, body: writeJson(fields, { bigIntegers: 'tagged', infinities: 'tagged' }) }
   if (method === 'DELETE') return { method, path }
-  const query = Object.entries(fields).filter(([, value]) => value !== undefined)
+  const { labels = {}, ...others } = fields
+  const query = [
+    ...Object.entries(others).filter(([, value]) => value !== undefined),
+    ...Object.entries(labels as Json).map(([key, value]) => ['label', `${key}=${value}`]),
+  ]
   return { method, path: query.length === 0 ? path : `${path}?${new URLSearchParams(query as [string, string][])}` }
 }
 

@@ -1,4 +1,4 @@
-import { DbClusterError } from '@dbcluster/protocol/client'
+import { DbClusterError, type Operation, selects } from '@dbcluster/protocol/client'
 
 /** Codes of Node.js for a connection that was never made. Browsers do not give such a code. */
 const NOT_SENT: ReadonlySet<unknown> = new Set([
@@ -16,6 +16,15 @@ export const certainlyNotSent = (error: unknown): boolean => {
   const { cause } = error as { readonly cause?: { readonly code?: unknown } }
   return NOT_SENT.has(cause?.code)
 }
+
+/** A gateway of an earlier release refuses the filters and pages of lists as a mistake of the caller. */
+export const orTooOld = (operation: Operation, cause: DbClusterError): DbClusterError =>
+  selects(operation) && cause.hint === 'this endpoint takes none'
+    ? new DbClusterError('UPGRADE_REQUIRED', 'the server is too old for filters and pages of lists', {
+        hint: 'upgrade the nodes and gateways first (docs/upgrading.md)',
+        cause,
+      })
+    : cause
 
 /** The error for an answer that is not from a gateway: the page of a proxy, or of another server. */
 export const unreadableAnswer = (op: string, response: Response, write: boolean): DbClusterError => {

@@ -9,7 +9,7 @@ import { type Deadline, pause, startDeadline } from '../deadline.js'
 import { ATTEMPTS_MAX, backoffMs, isWorthWaiting, worthAnotherAttempt } from '../retry.js'
 import type { OperationOf, Transport, TransportAnswer, TransportCallOptions, TransportStatus } from '../transport.js'
 import { requestOf, resultOf } from './endpoints.js'
-import { certainlyNotSent, unreadableAnswer } from './faults.js'
+import { certainlyNotSent, orTooOld, unreadableAnswer } from './faults.js'
 import { readError, readMeta } from './read.js'
 
 /** Settings of the HTTP transport. */
@@ -129,7 +129,8 @@ class HttpTransport implements Transport {
     if (typeof body !== 'string') {
       return { result: { bytes: body } as TransportAnswer<O>['result'], meta: readMeta({}, attempt) }
     }
-    if (!response.ok) throw readError(response, body) ?? unreadableAnswer(operation.op, response, write)
+    if (!response.ok)
+      throw orTooOld(operation, readError(response, body) ?? unreadableAnswer(operation.op, response, write))
     const answer = parse(body) ?? unreadableAnswer(operation.op, response, write)
     if (answer instanceof Error) throw answer
     return { result: resultOf(operation, answer) as TransportAnswer<O>['result'], meta: readMeta(answer, attempt) }

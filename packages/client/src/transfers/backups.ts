@@ -1,11 +1,13 @@
 import {
   type BackupInfo,
+  type BackupListRequest,
   type BackupSummary,
   checkDatabaseName,
   DbClusterError,
   type TransferStatus,
 } from '@dbcluster/protocol/client'
 import type { Caller, CallOptions } from '../caller.js'
+import { createList, type DatabaseList } from '../lists.js'
 import type { OperationOf } from '../transport.js'
 
 /** How work on backups is followed. It takes as long as it needs. `signal` ends it, but a restore that is `replicating` goes on. */
@@ -26,10 +28,11 @@ export interface RestoreOptions extends BackupOptions {
   readonly network?: string | undefined
 }
 
-/** The backups of an app's databases. All methods need an `admin` key, and throw `BACKUP_STORE_FAILED` when the store fails. */
-export interface ClientBackups {
-  /** Every database that exists or has a backup, with its last one. */
-  list(options?: CallOptions): Promise<readonly BackupSummary[]>
+/**
+ * The backups of an app's databases. Its lists have every database that exists or has a backup, with its last one. All methods need
+ * an `admin` key, and throw `BACKUP_STORE_FAILED` when the store fails.
+ */
+export interface ClientBackups extends DatabaseList<BackupSummary, BackupListRequest> {
   /** All backups of a database, also of a deleted one; the oldest state first. */
   of(name: string, options?: CallOptions): Promise<readonly BackupInfo[]>
   /** Backs a database up now. The result has `backup` and `is_new`. */
@@ -65,7 +68,9 @@ export const createBackups = (caller: Caller): ClientBackups => {
     }
   }
   return {
-    list: async (options) => (await caller.call<'backups'>({ op: 'backups' }, options)).result.databases,
+    ...createList(
+      async (fields, options) => (await caller.call<'backups'>({ op: 'backups', ...fields }, options)).result,
+    ),
     of: async (name, options) =>
       (await caller.call<'backupsOf'>({ op: 'backupsOf', database: checkDatabaseName(name) }, options)).result.backups,
     create: async (name, options) => follow({ op: 'backup', database: checkDatabaseName(name) }, options),

@@ -4,6 +4,7 @@ import type { ConfigFault } from '../faults.js'
 import type { KeyPath } from '../key-path.js'
 import { leafKeys, schemaAt } from '../schema/walk.js'
 import { nearest } from '../suggest.js'
+import { keepNamesAsWritten } from './names-as-written.js'
 import { tooDeepAt } from './too-deep.js'
 
 /** One value that stands above the file's. */
@@ -42,7 +43,9 @@ const readList = (text: string): unknown => {
   if (!text.trim().startsWith('[')) return text.split(',').map((entry) => entry.trim())
   if (tooDeepAt(text) !== undefined) return text
   const document = parseDocument(text, { prettyErrors: false })
-  return document.errors.length > 0 ? text : document.toJS({ maxAliasCount: 0 })
+  if (document.errors.length > 0) return text
+  keepNamesAsWritten(document)
+  return document.toJS({ maxAliasCount: 0 })
 }
 
 /**

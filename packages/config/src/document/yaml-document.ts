@@ -12,6 +12,7 @@ import {
 } from 'yaml'
 import type { ConfigFault, FaultCode, Origin } from '../faults.js'
 import { isMapping, type KeyPath } from '../key-path.js'
+import { keepNamesAsWritten } from './names-as-written.js'
 import { tooDeepAt } from './too-deep.js'
 
 /** Largest configuration file. It holds at most some thousand API keys. */
@@ -108,6 +109,7 @@ export const readYaml = (text: string, source: string): YamlDocument => {
     return { values: {}, faults: [...faults, wrong], usable: false, locate }
   }
 
+  keepNamesAsWritten(document)
   let values: unknown
   try {
     values = document.toJS({ maxAliasCount: ALIASES_MAX }) ?? {}

@@ -63,7 +63,7 @@ export const TEXT_FORMATS: Readonly<Record<string, TextFormat>> = {
     matches: passes(checkAppName),
   },
   'database-name': {
-    expected: 'a database name: lower-case letters, digits, "-" and "_", starting with a letter',
+    expected: 'a database name: lower-case letters, digits, "-" and "_", starting with a letter or digit',
     matches: passes(checkDatabaseName),
   },
 }

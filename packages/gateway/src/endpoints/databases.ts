@@ -1,7 +1,16 @@
 import { checkDatabaseName } from '@dbcluster/protocol'
 import { Type } from '@sinclair/typebox'
 import { defineEndpoint, type Endpoint } from './endpoint.js'
-import { DatabaseField, nullable, nullableTime, oneOf, PeekField } from './fields.js'
+import {
+  DatabaseField,
+  LIST_FIELDS,
+  listRequest,
+  NextCursorField,
+  nullable,
+  nullableTime,
+  oneOf,
+  PeekField,
+} from './fields.js'
 
 const StatusOutput = Type.Object({
   database: Type.String(),
@@ -51,8 +60,10 @@ export const databaseEndpoints: readonly Endpoint[] = [
   { ...schema, method: 'GET', source: 'query' },
   { ...schema, operationId: 'postSchema' },
   defineEndpoint('list', {
-    summary: "Names of this app's databases",
-    output: Type.Object({ databases: Type.Array(Type.String()) }),
+    summary: "Names of this app's databases: all, or a page of them",
+    input: LIST_FIELDS,
+    operation: listRequest,
+    output: Type.Object({ databases: Type.Array(Type.String()), next_cursor: NextCursorField }),
   }),
   defineEndpoint('open', {
     summary: 'Create a database unless it is there',

@@ -1,9 +1,9 @@
-import { DbClusterError, LIMITS } from '@dbcluster/protocol'
+import { DbClusterError, LIMITS, LISTED_STATUSES, parseLabelFilters } from '@dbcluster/protocol'
 import { type SchemaOptions, Type } from '@sinclair/typebox'
 
 /** The name of a database, without the app's prefix. */
 export const DatabaseField = Type.String({
-  description: `lower-case letters, digits, "-" and "_", starting with a letter, at most ${LIMITS.databaseNameChars} characters`,
+  description: `lower-case letters, digits, "-" and "_", starting with a letter or digit, at most ${LIMITS.databaseNameChars} characters`,
   examples: ['users'],
 })
 
@@ -21,6 +21,36 @@ export const oneOf = <const T extends string>(values: readonly T[], options: Sch
 /** A response field that may be null. */
 export const nullable = (type: 'string' | 'integer' | 'number' | 'boolean' | 'array', options: SchemaOptions = {}) =>
   Type.Unsafe<unknown>({ type: [type, 'null'], ...options })
+
+const filterText = (description: string) => Type.Optional(Type.String({ maxLength: 256, description }))
+
+/** The filters of a list, and the fields that choose its page. */
+export const LIST_FIELDS = {
+  prefix: filterText('the beginning of the name'),
+  pattern: filterText('the whole name, with * for any characters and ? for one: tenant-*'),
+  search: filterText('a part of the name'),
+  label: Type.Optional(
+    Type.Array(Type.String({ maxLength: 256 }), { maxItems: LIMITS.labels, description: 'KEY=VALUE; may be repeated' }),
+  ),
+  status: Type.Optional(oneOf(LISTED_STATUSES)),
+  limit: Type.Optional(
+    Type.Integer({ minimum: 1, maximum: LIMITS.databasesPerPage, description: 'most databases on the page' }),
+  ),
+  cursor: filterText('next_cursor of the page before'),
+}
+
+/** Converts input with {@link LIST_FIELDS} to the fields of its operation. @throws DbClusterError `INVALID_VALUE` */
+export const listRequest = <T extends { readonly label?: string[] }>({ label, ...rest }: T) => ({
+  ...rest,
+  ...(label && { labels: parseLabelFilters(label) }),
+})
+
+/** Leads to the next page of a list. */
+export const NextCursorField = Type.Optional(
+  nullable('string', {
+    description: 'the cursor of the next page; null on the last; absent without filter, limit and cursor',
+  }),
+)
 
 /** A timestamp in a response that may be null. */
 export const nullableTime = (description: string) => nullable('string', { format: 'date-time', description })

@@ -1,7 +1,7 @@
 import { DATABASE_FILTERS, DATABASE_SORTS, LIMITS } from '@dbcluster/protocol'
 import { Type } from '@sinclair/typebox'
 import { defineEndpoint, type Endpoint } from './endpoint.js'
-import { DatabaseField, nullable, nullableTime, oneOf } from './fields.js'
+import { DatabaseField, LIST_FIELDS, listRequest, NextCursorField, nullable, nullableTime, oneOf } from './fields.js'
 
 const app = Type.Optional(
   Type.String({ maxLength: LIMITS.appNameChars, description: 'for operators, who otherwise get all apps' }),
@@ -41,6 +41,7 @@ const Database = Type.Object({
   data_bytes: nullable('integer', { description: 'the SQLite file of the largest replica' }),
   log_bytes: nullable('integer', { description: 'the log and the snapshots of that replica' }),
   last_query: nullableTime('null when none was served since the nodes started'),
+  labels: Type.Optional(Type.Object({}, { additionalProperties: Type.String(), description: 'absent if it has none' })),
   ...counts,
 })
 
@@ -91,15 +92,17 @@ export const monitorEndpoints: readonly Endpoint[] = [
     summary: "One page of this app's databases, with health, size and usage",
     input: {
       app,
-      search: Type.Optional(Type.String({ maxLength: 256, description: 'a part of the name' })),
+      ...LIST_FIELDS,
       filter: Type.Optional(oneOf(DATABASE_FILTERS)),
       sort: Type.Optional(oneOf(DATABASE_SORTS, { default: 'name' })),
       limit: Type.Optional(Type.Integer({ minimum: 1, maximum: LIMITS.databasesPerPage, default: 100 })),
       offset: Type.Optional(Type.Integer({ minimum: 0, default: 0 })),
     },
+    operation: listRequest,
     output: Type.Object({
       databases: Type.Array(Database),
       total: Type.Integer({ description: 'databases that match, on all pages' }),
+      next_cursor: NextCursorField,
       silent_nodes,
     }),
   }),
@@ -128,8 +131,10 @@ export const monitorEndpoints: readonly Endpoint[] = [
   }),
   defineEndpoint('replicaMap', {
     summary: "Where the replicas of this app's databases are",
-    input: { app },
+    input: { app, ...LIST_FIELDS },
+    operation: listRequest,
     output: Type.Object({
+      next_cursor: NextCursorField,
       databases: Type.Array(Type.String(), { description: 'full names: myapp_users' }),
       nodes: Type.Array(
         Type.Object({

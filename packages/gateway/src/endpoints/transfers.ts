@@ -1,7 +1,7 @@
 import { checkDatabaseName, LIMITS, TRANSFER_PHASES } from '@dbcluster/protocol'
 import { Type } from '@sinclair/typebox'
 import { defineEndpoint, type Endpoint } from './endpoint.js'
-import { DatabaseField, nullable, oneOf, readTime } from './fields.js'
+import { DatabaseField, LIST_FIELDS, listRequest, NextCursorField, nullable, oneOf, readTime } from './fields.js'
 
 const Backup = Type.Object({
   taken_at: Type.String({ description: 'RFC 3339' }),
@@ -161,7 +161,10 @@ export const transferEndpoints: readonly Endpoint[] = [
   }),
   defineEndpoint('backups', {
     summary: 'Every database of this app that exists or has a backup, with its last one',
+    input: { ...LIST_FIELDS, exists: Type.Optional(Type.Boolean({ description: 'false: only deleted databases' })) },
+    operation: listRequest,
     output: Type.Object({
+      next_cursor: NextCursorField,
       databases: Type.Array(
         Type.Object({
           database: Type.String({ description: 'with the app before its name: myapp_users' }),

@@ -92,7 +92,8 @@ export class LibsqlSockets {
           return new NodeExecutor(this.#components, { credential, requestId, onDisconnect, database })
         },
         verify: async (credential = '') => {
-          await callNodes(this.#components, { op: 'list' }, { credential, requestId, onDisconnect })
+          // Every release knows this operation, and its answer does not grow with the number of databases.
+          await callNodes(this.#components, { op: 'networkStatus' }, { credential, requestId, onDisconnect })
         },
         hold: (bytes) => reservation?.reserveResponse(bytes) ?? (() => undefined),
         send: (message) => {

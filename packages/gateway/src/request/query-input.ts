@@ -15,13 +15,18 @@ export const queryInput = (search: string, { properties }: TObject): Readonly<Re
         hint: known.length === 0 ? 'this endpoint takes none' : `it takes ${known.join(', ')}`,
       })
     }
-    if (parameters.getAll(name).length > 1) {
+    if (properties[name]?.type !== 'array' && parameters.getAll(name).length > 1) {
       throw new DbClusterError('INVALID_REQUEST', `the query parameter ${shown} is given more than once`, {
         hint: 'give it once',
       })
     }
   }
-  return Object.fromEntries([...parameters].map(([name, text]) => [name, typed(text, properties[name]?.type)]))
+  return Object.fromEntries(
+    [...new Map(parameters)].map(([name, text]) => {
+      const type = properties[name]?.type
+      return [name, type === 'array' ? parameters.getAll(name) : typed(text, type)]
+    }),
+  )
 }
 
 /** Converts a parameter to its schema's type. An invalid value stays a string, so that validation reports it. */

@@ -1,3 +1,4 @@
+import type { NameRange } from '@dbcluster/metadata'
 import type { DatabaseRecord, Logger, MetadataRecord, NodeRecord, Roster } from '@dbcluster/protocol'
 import type { Reports, ReportsComponents } from '../reports.js'
 import type { Situation, Vitals } from './situation.js'
@@ -14,7 +15,7 @@ export interface HealthComponents {
     readonly roster: Roster | undefined
     readonly admitted: boolean
     readonly level: number
-    databases(prefix: string): readonly DatabaseRecord[]
+    databases(prefix: string, range?: NameRange): readonly DatabaseRecord[]
     nodes(): readonly NodeRecord[]
     trusts(peerId: string): boolean
     ownReplica(name: string): { readonly leads?: boolean }

@@ -9,10 +9,12 @@ import {
   type DatabaseFilter,
   type DatabaseRecord,
   type DatabaseSummary,
-  finalName,
+  DbClusterError,
+  selects,
   splitInternalName,
 } from '@dbcluster/protocol'
 import type { Answers } from '../answers.js'
+import { labelsField, Selection } from '../selection.js'
 import { viewOf } from '../view.js'
 import { databaseAwakeBecause } from './awake-because.js'
 import type { UsageComponents } from './components.js'
@@ -34,23 +36,23 @@ type ConditionOf = (record: DatabaseRecord, peerId: string) => ReplicaCondition
 /** The operation `databases`. From now on, this node also reports on its databases to other nodes. */
 export const answerDatabases = (components: UsageComponents): Answers<'databases'>['databases'] => {
   const gather = defineDatabaseReports(components)
-  return async ({ app, search = '', filter, sort = 'name', limit = DEFAULT_LIMIT, offset = 0 }, { principal }) => {
+  return async (request, { principal }) => {
+    const { cursor, limit = DEFAULT_LIMIT, ...filters } = request
+    const { app, filter, sort = 'name', offset = 0 } = filters
+    if (cursor !== undefined && sort !== 'name') throw noCursor(sort)
     const view = viewOf(principal, app)
     const reachable = components.reachable()
     const conditionOf: ConditionOf = (record, peerId) =>
       reachable.has(peerId) ? toldCondition(record, peerId) : 'unreachable'
-    const wanted = search.toLowerCase()
-    const matches = (record: DatabaseRecord): boolean => {
-      const { name } = record
-      if (!view.sees(name) || finalName(name) !== name) return false
-      // An app's own name would match each of its databases.
-      if (!name.toLowerCase().includes(wanted, view.prefix.length)) return false
-      return filter === undefined || FILTERS[filter](databaseHealth(record, (peerId) => conditionOf(record, peerId)))
-    }
-    const records = components.databases(view.prefix).filter(matches)
+    const selection = new Selection(view, { ...request, limit }, reachable)
+    const passes = (record: DatabaseRecord): boolean =>
+      filter === undefined || FILTERS[filter](databaseHealth(record, (peerId) => conditionOf(record, peerId)))
+    // The total needs every match, not only those of the page.
+    const records = await new Selection(view, filters, reachable).find(components, passes)
     const ranks = sort === 'name' ? undefined : await gather.ranks({ prefix: view.prefix, sort })
     const sorted = sort === 'name' ? records : sortByRank(records, sort, ranks?.reports.values() ?? [])
-    const page = sorted.slice(offset, offset + limit)
+    const rest = cursor === undefined ? sorted : sorted.filter(({ name }) => name > cursor)
+    const { items: page, paged } = selection.cut(rest.slice(offset, offset + limit + 1), ({ name }) => name)
     const rows = await gather.rows({
       databases: page.map(({ name, decree }) => ({ name, clusterId: decree.clusterId })),
     })
@@ -59,9 +61,19 @@ export const answerDatabases = (components: UsageComponents): Answers<'databases
       return summaryOf(record, new Map(nodes), conditionOf)
     })
     const silent = new Set([...(ranks?.silent ?? []), ...rows.silent])
-    return { databases, total: records.length, silent_nodes: [...silent].sort() }
+    return {
+      databases,
+      total: records.length,
+      silent_nodes: [...silent].sort(),
+      ...(sort === 'name' && selects(request) && paged),
+    }
   }
 }
+
+const noCursor = (sort: RankedSort): DbClusterError =>
+  new DbClusterError('INVALID_VALUE', `the order by ${sort} has no cursors, because it changes between two pages`, {
+    hint: 'use offset, or sort by name',
+  })
 
 /** The largest first. Equal ones keep the order of their names. */
 const sortByRank = (
@@ -102,6 +114,7 @@ const summaryOf = (
     data_bytes: largest?.dataBytes ?? null,
     log_bytes: largest === undefined ? null : Math.max(0, largest.diskBytes - largest.dataBytes),
     last_query: queries.at(-1) ?? null,
+    ...labelsField(record),
     ...sumUsage([...nodes.values()]),
   }
 }

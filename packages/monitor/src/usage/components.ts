@@ -1,5 +1,6 @@
 import type { DatabaseRecord, Principal } from '@dbcluster/protocol'
 import type { Reports } from '../reports.js'
+import type { DatabaseSource } from '../selection.js'
 import type { UsageLedger } from './usage-ledger.js'
 
 /** What a node knows of its own replica of a database. */
@@ -15,15 +16,13 @@ export interface HostedActivity {
 }
 
 /** What the answers about usage need of a node. Databases have their full names here. */
-export interface UsageComponents {
+export interface UsageComponents extends DatabaseSource {
   readonly peerId: string
   readonly reports: Pick<Reports, 'define'>
   readonly ledger: UsageLedger
   readonly own: HostedActivity
   /** The record of a database that exists. */
   database(name: string): DatabaseRecord | undefined
-  /** The databases whose names begin with the prefix, sorted. */
-  databases(prefix: string): readonly DatabaseRecord[]
   /** Peer ids of the nodes that are up, with this one. */
   reachable(): ReadonlySet<string>
   /** Resolves when the ledger has the counts of all processes of this node. */

@@ -1,73 +1,26 @@
-import { type Backup, describeBackup } from '@dbcluster/backup'
+import { describeBackup } from '@dbcluster/backup'
 import {
-  type BackupSummary,
+  beginsWithDigit,
   type DatabaseRecord,
   DbClusterError,
   internalName,
   type OperationResults,
-  type Principal,
+  SCALE_LEVEL,
   splitInternalName,
   type TransferStatus,
   toDbClusterError,
 } from '@dbcluster/protocol'
 import { atOneHolder } from '../routing/forwarder.js'
 import type { RequestContext } from '../routing/request-context.js'
-import { failingHere, failuresOf, nameOfNode } from './backup-failures.js'
+import { failuresOf, nameOfNode } from './backup-failures.js'
 import type { AdminNode } from './components.js'
 
 /** @throws DbClusterError `BACKUPS_OFF` */
-const backupsOf = ({ backups }: AdminNode): NonNullable<AdminNode['backups']> => {
+export const backupsOf = ({ backups }: AdminNode): NonNullable<AdminNode['backups']> => {
   if (backups !== undefined) return backups
   throw new DbClusterError('BACKUPS_OFF', 'this node has no store for backups', {
     hint: 'set backup.directory or backup.s3_bucket in the configuration of every node',
   })
-}
-
-/**
- * One line for each database that exists or has a backup in the store, sorted by name. Another node that checks backups sends this
- * request too, and gets the databases that this node cannot back up.
- * @param app for operators: the only app whose databases they want to see
- * @throws DbClusterError `BACKUPS_OFF`, `BACKUP_STORE_FAILED`
- */
-export const listBackups = async (
-  node: AdminNode,
-  { principal, deadline, hops }: RequestContext,
-  app: string | undefined,
-): Promise<OperationResults['backups']> => {
-  const isVisible = visibleTo(principal, app)
-  if (hops > 0)
-    return { databases: [], failing: (await failingHere(node)).filter(({ database }) => isVisible(database)) }
-  const stored = await backupsOf(node).list(undefined, deadline.signal)
-  const existing = node.coordinator.databases('').map(({ name }) => name)
-  const byDatabase = new Map<string, Backup[]>(existing.map((name) => [name, []]))
-  for (const backup of stored) {
-    const known = byDatabase.get(backup.database)
-    if (known === undefined) byDatabase.set(backup.database, [backup])
-    else known.push(backup)
-  }
-  const databases = [...byDatabase]
-    .filter(([database]) => isVisible(database))
-    .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([database, found]): BackupSummary => {
-      const last = found.at(-1)
-      return {
-        database,
-        exists: existing.includes(database),
-        backups: found.length,
-        stored_bytes: found.reduce((sum, { storedBytes }) => sum + storedBytes, 0),
-        last: last === undefined ? null : describeBackup(last),
-      }
-    })
-  return { databases }
-}
-
-/** Operators see the databases of every app, others those that their credential opens. */
-const visibleTo = (principal: Principal, wanted: string | undefined): ((name: string) => boolean) => {
-  const app = principal.operator === true ? wanted : principal.app
-  return (name) => {
-    const own = splitInternalName(name)
-    return (app === undefined || own.app === app) && principal.databases?.includes(own.database) !== false
-  }
 }
 
 /**
@@ -136,6 +89,8 @@ export const restoreNetwork = async (
   wanted: string | undefined,
 ): Promise<OperationResults['restoreNetwork']> => {
   const { network, takenAtMs, content } = await backupsOf(node).networks.find(wanted, deadline.signal)
+  if (content.keys.some(({ grant }) => grant?.databases?.some(beginsWithDigit)))
+    node.coordinator.requireLevel?.(SCALE_LEVEL, 'a key for a database whose name begins with a digit')
   for (const { id, grant, revoked } of content.keys) {
     deadline.check()
     // A revoked key must not be valid even for a moment, so it is restored without its permissions.

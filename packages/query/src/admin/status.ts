@@ -1,13 +1,18 @@
 import { databaseHealth, effectiveReplicas, type ReplicaCondition, toldCondition } from '@dbcluster/metadata'
+import { labelsField } from '@dbcluster/monitor'
 import { databaseAwakeBecause, replicaAwakeBecause } from '@dbcluster/monitor/usage'
 import {
   type DatabaseOverview,
   type DatabaseRecord,
   type DatabaseStatusResult,
   type InventoryResult,
+  LIMITS,
+  type Operation,
   type ReplicaActivity,
   type ReplicaAssignment,
   type ReplicaStatus,
+  SCALE_LEVEL,
+  selects,
   splitInternalName,
   toDbClusterError,
 } from '@dbcluster/protocol'
@@ -17,6 +22,7 @@ import { atOneHolder, peerAnswers } from '../routing/forwarder.js'
 import type { RequestContext } from '../routing/request-context.js'
 import { majorityGone } from '../routing/retry-policy.js'
 import type { AdminNode } from './components.js'
+import { nodesUp, selectionFor } from './lists.js'
 
 /** After a wake, the other replicas report that they are up some milliseconds later than the first. */
 const SETTLE = { polls: 40, pauseMs: 50 } as const
@@ -107,20 +113,28 @@ export const sleepOrWake = async (
 export const inventory = async (
   node: AdminNode,
   context: RequestContext,
-  app: string | undefined,
+  request: Extract<Operation, { op: 'inventory' }>,
 ): Promise<InventoryResult> => {
   const { coordinator, network } = node
-  const records = coordinator.databases(app === undefined ? '' : `${app}_`)
+  const isPage = selects(request)
+  if (isPage && context.hops === 0) coordinator.requireLevel?.(SCALE_LEVEL, 'a page or a filter of the inventory')
+  const { items: records, paged } =
+    request.names === undefined
+      ? await selectionFor(network, context.principal, request).read(coordinator)
+      : { items: request.names.flatMap((name) => coordinator.database(name) ?? []), paged: {} }
+  // The other nodes get the names, because their own metadata might select other databases. More than a page is left to them.
+  const names = isPage && records.length <= LIMITS.databasesPerPage ? records.map(({ name }) => name) : undefined
+  const operation = names ? { op: request.op, names } : { op: request.op, ...(request.app && { app: request.app }) }
   const holders = new Set(records.flatMap(holdersOf))
   holders.delete(network.peerId)
-  const connected = network.connectedPeers().filter((peerId) => holders.has(peerId))
+  const connected = [...nodesUp(network)].filter((peerId) => holders.has(peerId))
   const describeOwn = async (record: DatabaseRecord): Promise<DatabaseOverview> => ({
     database: record.name,
     ...overviewOf(record, [await ownReplica(node, record)]),
   })
   const [own, answers] = await Promise.all([
     Promise.all(records.filter((record) => holdersOf(record).includes(network.peerId)).map(describeOwn)),
-    peerAnswers<InventoryResult>(network, connected, context, { timeoutMs: INVENTORY_WITHIN_MS }),
+    peerAnswers<InventoryResult>(network, connected, context, { operation, timeoutMs: INVENTORY_WITHIN_MS }),
   ])
   if (context.hops > 0) return { databases: own, silent_nodes: [] }
   const replicas = new Map<string, ReplicaActivity>()
@@ -134,9 +148,10 @@ export const inventory = async (
       const known = holdersOf(record).map(
         (peerId) => replicas.get(`${record.name} ${peerId}`) ?? unreachableReplica(peerId),
       )
-      return { database: record.name, ...overviewOf(record, known) }
+      return { database: record.name, ...overviewOf(record, known), ...labelsField(record) }
     }),
     silent_nodes: [...holders].filter((peerId) => !answers.has(peerId)).sort(),
+    ...paged,
   }
 }
 

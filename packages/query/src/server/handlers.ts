@@ -1,15 +1,18 @@
 import { authorize } from '@dbcluster/auth'
 import {
   type DatabaseRecord,
+  hasNameWithDigit,
   internalName,
   OPERATIONS,
   type Operation,
   type OperationName,
-  splitInternalName,
+  SCALE_LEVEL,
 } from '@dbcluster/protocol'
-import { backUpNow, checkBackups, listBackups, restoreNetwork } from '../admin/backups.js'
+import { backUpNow, checkBackups, restoreNetwork } from '../admin/backups.js'
 import { ensureDatabase, notFound } from '../admin/create-database.js'
 import { manageKeys } from '../admin/keys.js'
+import { listBackups } from '../admin/list-backups.js'
+import { listDatabases } from '../admin/lists.js'
 import { locate } from '../admin/locate.js'
 import { callMonitor, whoami } from '../admin/monitor.js'
 import { networkStatus } from '../admin/network-status.js'
@@ -39,6 +42,8 @@ export const handle = (node: QueryNode, context: RequestContext): Promise<Handle
     internalName(principal.app, operation.database)
     authorize(principal, readersToo === true ? 'read' : scope, operation.database)
   } else authorize(principal, scope)
+  if (context.hops === 0 && hasNameWithDigit(operation))
+    node.coordinator.requireLevel?.(SCALE_LEVEL, 'a database name that begins with a digit')
   return (HANDLERS[operation.op] as Handler<OperationName>)(node, context, operation)
 }
 
@@ -68,11 +73,6 @@ const status: Handler<'status', unknown> = (node, context, { database }) => {
   const record = node.coordinator.record(internalName(context.principal.app, database))
   if (record === undefined || record.deleted) throw notFound(database)
   return databaseStatus(node, context, record)
-}
-
-const list: Handler<'list', unknown> = ({ coordinator }, { principal: { app, databases } }) => {
-  const all = coordinator.databases(`${app}_`).map((record) => splitInternalName(record.name).database)
-  return { databases: databases === undefined ? all : all.filter((name) => databases.includes(name)) }
 }
 
 const remove: Handler<'delete', unknown> = async (node, context, { database }) => {
@@ -107,7 +107,7 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
 
   // A database as a whole.
   open: untimed(open),
-  list: timed(list),
+  list: timed((node, { principal }, request) => listDatabases(node, principal, request)),
   status: untimed(status),
   locate: untimed((node, context, { database }) => locate(node, context, existing(node, context, database))),
   hibernate: untimed<'hibernate'>(changeSleep),
@@ -125,7 +125,7 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
   writePart: timed<'writePart'>(serveTransfer),
   endTransfer: timed<'endTransfer'>(serveTransfer),
   backup: untimed((node, context, { database }) => backUpNow(node, context, existing(node, context, database))),
-  backups: timed((node, context, { app }) => listBackups(node, context, app)),
+  backups: timed(listBackups),
   backupsOf: untimed(async (node, context, { database }) => ({
     backups: (await restorableOf(node, context, database)).map(({ info }) => info),
   })),
@@ -144,7 +144,7 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
 
   // The network.
   networkStatus: timed((node, { principal }) => networkStatus(node, principal.operator === true)),
-  inventory: timed((node, context, { app }) => inventory(node, context, app)),
+  inventory: timed(inventory),
   drainNode: timed<'drainNode'>(operateNode),
   forgetNode: timed<'forgetNode'>(operateNode),
   recoverNetwork: timed<'recoverNetwork'>(operateNode),

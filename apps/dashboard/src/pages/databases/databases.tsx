@@ -15,6 +15,7 @@ import { DatabaseLink } from '../names.js'
 import { DeletedDatabases } from './deleted.js'
 import { ImportDialog, useDroppedFile } from './import-database.js'
 import { CreateDialog } from './new-database.js'
+import { filtersIn } from './search.js'
 
 const PAGE_SIZE = 50
 /** Typing asks the nodes after a pause of this length. */
@@ -67,7 +68,7 @@ export const DatabasesPage = ({ query }: { readonly query: URLSearchParams }): J
         />
       </div>
       {filter === 'deleted' ? (
-        <DeletedDatabases search={search} />
+        <DeletedDatabases key={search} filters={filtersIn(search)} />
       ) : (
         <List query={query} hrefWith={hrefWith} mayCreate={mayCreate} />
       )}
@@ -97,7 +98,7 @@ const Search = ({
     <input
       type="search"
       aria-label="Search by name"
-      placeholder="Search by name"
+      placeholder="Name, tenant-* or plan=pro"
       maxLength={100}
       value={typed ?? value}
       onInput={(event) => setTyped(event.currentTarget.value)}
@@ -113,14 +114,14 @@ interface ListProps {
 
 const List = ({ query, hrefWith, mayCreate }: ListProps): JSX.Element => {
   const page = pageIn(query)
-  const search = query.get('search')?.trim().toLowerCase()
+  const search = query.get('search')?.trim() ?? ''
   const filter = DATABASE_FILTERS.find((name) => name === query.get('filter'))
   const sort = DATABASE_SORTS.find((name) => name === query.get('sort')) ?? 'name'
   const request = {
     sort,
     limit: PAGE_SIZE,
     offset: (page - 1) * PAGE_SIZE,
-    ...(search && { search }),
+    ...filtersIn(search),
     ...(filter && { filter }),
   }
   const resource = useResource(
@@ -150,7 +151,10 @@ const List = ({ query, hrefWith, mayCreate }: ListProps): JSX.Element => {
           label="Databases"
           rows={databases}
           keyOf={({ app, database }) => `${app}_${database}`}
-          columns={columnsWith(by)}
+          columns={columnsWith(
+            by,
+            databases.some(({ labels }) => labels !== undefined),
+          )}
         />
         <Pager
           page={page}
@@ -181,11 +185,22 @@ const figure = (value: number, format: (value: number) => string = formatNumber)
   <span class={value === 0 ? 'dim' : undefined}>{format(value)}</span>
 )
 
+const LABELS: Column<DatabaseSummary> = {
+  label: 'Labels',
+  kind: 'wide dim',
+  cell: ({ labels = {} }) => {
+    const pairs = Object.entries(labels).map((label) => label.join('='))
+    return <span title={pairs.join(' ')}>{pairs.length > 1 ? `${pairs[0]} +${pairs.length - 1}` : pairs}</span>
+  },
+}
+
 const columnsWith = (
   by: (name: DatabaseSort) => Pick<Column<unknown>, 'sortHref' | 'sorted'>,
+  hasLabels: boolean,
 ): readonly Column<DatabaseSummary>[] => [
   { label: 'Name', ...by('name'), cell: (one) => <DatabaseLink to={one} /> },
   { label: 'Status', cell: (one) => <DatabaseBadges of={one} /> },
+  ...(hasLabels ? [LABELS] : []),
   {
     label: 'Awake because',
     kind: 'grow cut wide dim',

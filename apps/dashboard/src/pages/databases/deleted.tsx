@@ -1,3 +1,4 @@
+import type { ListFilters } from '@dbcluster/client'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { formatBytes, formatNumber } from '../../format.js'
@@ -10,17 +11,22 @@ import { DatabaseLink, refOf } from '../names.js'
 const PAGE_SIZE = 50
 
 /** Databases that are gone and still have a backup. */
-export const DeletedDatabases = ({ search }: { readonly search: string }): JSX.Element => {
-  const resource = useResource((session, signal) => session.client().backups.list({ signal }), [])
-  const [page, setPage] = useState(1)
+export const DeletedDatabases = ({ filters }: { readonly filters: ListFilters }): JSX.Element => {
+  // The cursors that led to this page. Going back drops the last one.
+  const [cursors, setCursors] = useState<readonly string[]>([])
+  const cursor = cursors.at(-1)
+  const request = { ...filters, exists: false, limit: PAGE_SIZE, ...(cursor && { cursor }) }
+  const resource = useResource(
+    (session, signal) => session.client().backups.listPage({ ...request, signal }),
+    [request],
+  )
   return (
     <Loaded resource={resource}>
-      {(all) => {
-        const deleted = all.filter(({ exists, database }) => !exists && database.includes(search.trim().toLowerCase()))
-        const rows = deleted.slice((page - 1) * PAGE_SIZE, page * PAGE_SIZE)
+      {({ databases: rows, next_cursor: next }) => {
+        const turnTo = (page: number): void => setCursors([...cursors, ...(next ? [next] : [])].slice(0, page - 1))
         return (
           <div class="card flush">
-            {deleted.length === 0 ? (
+            {rows.length === 0 && cursor === undefined ? (
               <Empty title="No deleted database has a backup">
                 Those that have one appear here, and can be restored.
               </Empty>
@@ -41,12 +47,12 @@ export const DeletedDatabases = ({ search }: { readonly search: string }): JSX.E
                   ]}
                 />
                 <Pager
-                  page={page}
+                  page={cursors.length + 1}
                   size={PAGE_SIZE}
                   count={rows.length}
-                  total={deleted.length}
-                  hasNext={page * PAGE_SIZE < deleted.length}
-                  onPage={setPage}
+                  total={next === null ? cursors.length * PAGE_SIZE + rows.length : undefined}
+                  hasNext={next !== null && !resource.isLoading}
+                  onPage={turnTo}
                 />
               </>
             )}

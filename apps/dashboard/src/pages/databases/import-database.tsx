@@ -17,7 +17,7 @@ const nameFor = (file: File | undefined): string =>
     .toLowerCase()
     .replace(/\.[^.]*(?:\.gz)?$/, '')
     .replaceAll(/[^a-z0-9_-]+/g, '-')
-    .replace(/^[^a-z]+/, '')
+    .replace(/^[_-]+/, '')
     .slice(0, LIMITS.databaseNameChars)
 
 /** Makes a database from a file, and opens it. */

@@ -41,7 +41,7 @@ export const useNameFields = (suggested = ''): NameFields => {
       <>
         <TextField
           label="Name"
-          hint="Lower-case letters, digits, - and _, starting with a letter."
+          hint="Lower-case letters, digits, - and _, starting with a letter or digit."
           value={name}
           onChange={setTyped}
           isRequired

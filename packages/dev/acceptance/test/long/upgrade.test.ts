@@ -154,6 +154,15 @@ test('after the second node, the network still has the first level, and both nod
   expect([await levelAt(0), await levelAt(1)]).toEqual([1, 1])
   expect(await nodeList(0)).toContain('The network stays at level 1 until you upgrade')
   expect([NODES.some(hasLevelFile), markOf(0, 'made-2')]).toEqual([false, undefined])
+  await expect(execute(0, '1st', 'CREATE TABLE rows (n)')).rejects.toMatchObject({ code: 'UPGRADE_REQUIRED' })
+  const list = (node: number, ...args: string[]) =>
+    runCommand(cluster, ['db', 'list', '--data-dir', nodeAt(cluster, node).dataDir, ...args])
+  for (const node of [0, 2]) expect((await list(node)).stdout).toMatch(/^demo_made-2 +hibernating/m)
+  expect(await list(2, '--prefix', 'made')).toMatchObject({
+    code: 1,
+    stdout: '',
+    stderr: expect.stringMatching(/upgrade/),
+  })
   await restoreAcross(0, 2)
   await restoreAcross(2, 1)
   await restart(1, old.node)

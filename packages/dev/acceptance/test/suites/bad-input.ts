@@ -50,7 +50,7 @@ const JSON_: readonly [number, string] = [400, 'INVALID_JSON']
 const SQL: readonly [number, string] = [400, 'SQL_ERROR']
 const INSERT = 'INSERT INTO t (a) VALUES (?)'
 
-const names = ['', 'Users', '1st', '-a', '_a', 'a b', 'a.b', '../etc', 'a/b', 'ü', "a'b", 'a'.repeat(65), 'a\u0000b']
+const names = ['', 'Users', '1.st', '-a', '_a', 'a b', 'a.b', '../etc', 'a/b', 'ü', "a'b", 'a'.repeat(65), 'a\u0000b']
 
 const CASES: readonly Case[] = [
   ...names.map((database) =>

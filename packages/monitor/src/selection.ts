@@ -1,0 +1,144 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { databaseHealth, type NameRange, settingsOf, toldCondition } from '@dbcluster/metadata'
+import {
+  type DatabaseRecord,
+  type DatabaseSummary,
+  DbClusterError,
+  finalName,
+  isInternalName,
+  type ListRequest,
+  type Paged,
+  selectionOf,
+} from '@dbcluster/protocol'
+import type { View } from './view.js'
+
+/** Records that a scan reads before it lets the event loop run: about a millisecond of work. */
+const SLICE = 1_000
+
+/** Where a list comes from. */
+export interface DatabaseSource {
+  /** The databases whose full names begin with the prefix, sorted. */
+  databases(prefix: string, range?: NameRange): readonly DatabaseRecord[]
+}
+
+/** One page of a list. */
+export interface Page<T> {
+  readonly items: readonly T[]
+  /** Belongs into the answer. */
+  readonly paged: Paged
+}
+
+/**
+ * The databases that one request selects. The cursor is the full name of the last database of a page, so the nodes keep no state
+ * for it, and any node can answer for the next page.
+ */
+export class Selection {
+  readonly #view: View
+  readonly #request: ListRequest
+  readonly #up: ReadonlySet<string>
+
+  /**
+   * @param up peer ids of the nodes that are up, for the filter by status
+   * @throws DbClusterError `INVALID_VALUE` for a prefix or pattern that no name can match, and for a cursor of another list
+   */
+  constructor(view: View, request: ListRequest, up: ReadonlySet<string>) {
+    const { prefix = '', pattern = '*', cursor } = request
+    if (!/^[a-z0-9_-]*$/.test(prefix)) throw invalid('prefix', prefix, `use ${NAME_CHARS}; only a pattern takes "*"`)
+    if (!/^[a-z0-9_*?-]+$/.test(pattern))
+      throw invalid('pattern', pattern, `use ${NAME_CHARS}, "*" for any characters, and "?" for one: tenant-*`)
+    if (cursor !== undefined && !(isInternalName(cursor) && cursor.startsWith(view.prefix)))
+      throw invalid('cursor', cursor, 'send next_cursor of the page before, or leave it out for the first page')
+    this.#view = view
+    this.#request = request
+    this.#up = up
+  }
+
+  /** Whether a database of this full name is selected. @param record undefined if the database does not exist */
+  includes(name: string, record: DatabaseRecord | undefined): boolean {
+    const { cursor = '', labels = {}, status } = this.#request
+    if (name <= cursor || !this.#view.sees(name) || finalName(name) !== name) return false
+    const isNamed =
+      this.#matches(name.slice(name.indexOf('_') + 1)) || (this.#view.app === undefined && this.#matches(name))
+    const wanted = Object.entries(labels)
+    if (!isNamed || record === undefined) return isNamed && status === undefined && wanted.length === 0
+    if (wanted.some(([key, value]) => settingsOf(record).labels[key] !== value)) return false
+    if (status === undefined) return true
+    const conditionOf = (peerId: string) => (this.#up.has(peerId) ? toldCondition(record, peerId) : 'unreachable')
+    return databaseHealth(record, conditionOf).status === status
+  }
+
+  /** Reads the page. Without a filter, that costs in proportion to its size. */
+  async read(source: DatabaseSource): Promise<Page<DatabaseRecord>> {
+    return this.cut(await this.find(source), ({ name }) => name)
+  }
+
+  /** The first selected records: more than the limit, or all. @param isWanted a further filter */
+  async find(
+    source: DatabaseSource,
+    isWanted: (record: DatabaseRecord) => boolean = () => true,
+  ): Promise<readonly DatabaseRecord[]> {
+    const { limit = Number.POSITIVE_INFINITY } = this.#request
+    const found: DatabaseRecord[] = []
+    let after = this.#request.cursor ?? ''
+    for (let size = Math.min(limit + 1, SLICE); ; size = SLICE) {
+      const slice = this.#slice(source, after, size)
+      for (const record of slice) if (this.includes(record.name, record) && isWanted(record)) found.push(record)
+      if (found.length > limit || slice.length < size) return found
+      after = slice.at(-1)?.name ?? after
+      await nextTurn()
+    }
+  }
+
+  /** Makes the page. @param found the first selected items: more than the limit, or all */
+  cut<T>(found: readonly T[], nameOf: (item: T) => string): Page<T> {
+    const items = found.slice(0, this.#request.limit)
+    const last = items.length < found.length ? items.at(-1) : undefined
+    const isAsked = Object.keys(selectionOf(this.#request)).length > 0
+    return { items, paged: isAsked ? { next_cursor: last === undefined ? null : nameOf(last) } : {} }
+  }
+
+  /** The next records that may be selected. Fewer than `limit`: there are no more. */
+  #slice(source: DatabaseSource, after: string, limit: number): readonly DatabaseRecord[] {
+    const { app, prefix: ofApp, names } = this.#view
+    if (names !== undefined) {
+      const recordOf = (name: string) => source.databases(name, { limit: 1 }).filter((record) => record.name === name)
+      return names.filter((name) => name > after).flatMap(recordOf)
+    }
+    const { prefix = '', pattern = '' } = this.#request
+    const head = prefix || (pattern.split(/[*?]/, 1)[0] ?? '')
+    // A source of an earlier release ignores the range.
+    return source.databases(app === undefined ? '' : ofApp + head, { after, limit }).filter(({ name }) => name > after)
+  }
+
+  #matches(name: string): boolean {
+    const { prefix = '', pattern, search = '' } = this.#request
+    return (
+      name.startsWith(prefix) && name.includes(search.toLowerCase()) && (pattern === undefined || fits(name, pattern))
+    )
+  }
+}
+
+/** The field `labels` of a database in a list, if it has any. */
+export const labelsField = (record: DatabaseRecord): Pick<DatabaseSummary, 'labels'> => {
+  const { labels } = settingsOf(record)
+  return Object.keys(labels).length === 0 ? {} : { labels }
+}
+
+const NAME_CHARS = 'lower-case letters, digits, "-" and "_"'
+
+const invalid = (field: string, value: string, hint: string): DbClusterError =>
+  new DbClusterError('INVALID_VALUE', `${JSON.stringify(value.slice(0, 80))} is not a valid ${field}`, { hint })
+
+/** Matches a pattern. It goes back only to the last `*`: a regular expression with many of them would take exponential time. */
+const fits = (name: string, pattern: string): boolean => {
+  let [inName, inPattern] = [0, 0]
+  let star: { inName: number; readonly inPattern: number } | undefined
+  while (inName < name.length) {
+    const wanted = pattern[inPattern]
+    if (wanted === '*') star = { inName, inPattern: ++inPattern }
+    else if (wanted === '?' || wanted === name[inName]) [inName, inPattern] = [inName + 1, inPattern + 1]
+    else if (star !== undefined) [inName, inPattern] = [++star.inName, star.inPattern]
+    else return false
+  }
+  return /^\**$/.test(pattern.slice(inPattern))
+}

@@ -1,0 +1,76 @@
+import { type Backup, type Backups, describeBackup } from '@dbcluster/backup'
+import { type BackupSummary, compareText, type Operation, type OperationResults, selects } from '@dbcluster/protocol'
+import type { RequestContext } from '../routing/request-context.js'
+import { failingHere } from './backup-failures.js'
+import { backupsOf } from './backups.js'
+import type { AdminNode } from './components.js'
+import { selectionFor } from './lists.js'
+
+/** Databases whose backups are listed at the same time. */
+const LISTED_AT_ONCE = 16
+
+/**
+ * One line for each database that exists or has a backup in the store, sorted by name. Another node that checks backups sends this
+ * request too, and gets the databases that this node cannot back up.
+ * @throws DbClusterError `BACKUPS_OFF`, `BACKUP_STORE_FAILED`, `INVALID_VALUE`
+ */
+export const listBackups = async (
+  node: AdminNode,
+  { principal, deadline, hops }: RequestContext,
+  request: Extract<Operation, { op: 'backups' }>,
+): Promise<OperationResults['backups']> => {
+  const { coordinator } = node
+  const selection = selectionFor(node.network, principal, request)
+  if (hops > 0) {
+    const failing = (await failingHere(node)).filter(({ database }) => selection.includes(database, undefined))
+    return { databases: [], failing }
+  }
+  const stored = await (selects(request) ? readEach : readAll)(backupsOf(node), deadline.signal)
+  const existing = request.exists === false ? [] : (await selection.find(coordinator)).map(({ name }) => name)
+  const isDeleted = (name: string): boolean => selection.includes(name, undefined) && !coordinator.database(name)
+  const deleted = request.exists === true ? [] : [...stored.names].filter(isDeleted)
+  const summarize = async (database: string): Promise<BackupSummary> => {
+    const found = stored.names.has(database) ? await stored.of(database) : []
+    const last = found.at(-1)
+    return {
+      database,
+      exists: coordinator.database(database) !== undefined,
+      backups: found.length,
+      stored_bytes: found.reduce((sum, { storedBytes }) => sum + storedBytes, 0),
+      last: last === undefined ? null : describeBackup(last),
+    }
+  }
+  const { limit = Number.POSITIVE_INFINITY } = request
+  const names = [...new Set([...existing, ...deleted])].sort(compareText)
+  const found: BackupSummary[] = []
+  for (let at = 0; at < names.length && found.length <= limit; at += LISTED_AT_ONCE) {
+    const summaries = await Promise.all(names.slice(at, at + LISTED_AT_ONCE).map(summarize))
+    // The folder of a deleted database stays when its last backup has expired.
+    found.push(...summaries.filter(({ exists, backups }) => exists || backups > 0))
+  }
+  const { items, paged } = selection.cut(found, ({ database }) => database)
+  return { databases: items, ...paged }
+}
+
+/** The backups in the store, by the full name of their database. */
+interface Stored {
+  readonly names: ReadonlySet<string>
+  of(database: string): Promise<readonly Backup[]>
+}
+
+/** For a page: lists the folders, and later only those of the page. */
+const readEach = async (backups: Backups, signal: AbortSignal): Promise<Stored> => ({
+  names: new Set(await backups.catalog().databases(signal)),
+  of: (database) => backups.list(database, signal),
+})
+
+/** For the whole list: one listing of a bucket takes far fewer requests than one for each database. */
+const readAll = async (backups: Backups, signal: AbortSignal): Promise<Stored> => {
+  const byDatabase = new Map<string, Backup[]>()
+  for (const backup of await backups.list(undefined, signal)) {
+    const known = byDatabase.get(backup.database)
+    if (known === undefined) byDatabase.set(backup.database, [backup])
+    else known.push(backup)
+  }
+  return { names: new Set(byDatabase.keys()), of: async (database) => byDatabase.get(database) ?? [] }
+}

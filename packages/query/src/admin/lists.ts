@@ -1,0 +1,31 @@
+import { Selection, viewOf } from '@dbcluster/monitor'
+import { type ListRequest, type OperationResults, type Principal, splitInternalName } from '@dbcluster/protocol'
+import type { AdminComponents } from './components.js'
+
+type Network = AdminComponents['network']
+
+/** The names of the databases that a credential may use, or a page of them. @throws DbClusterError `INVALID_VALUE` */
+export const listDatabases = async (
+  { coordinator, network }: Pick<AdminComponents, 'coordinator' | 'network'>,
+  principal: Principal,
+  request: ListRequest,
+): Promise<OperationResults['list']> => {
+  const selection = new Selection(viewOf(principal, principal.app), request, nodesUp(network))
+  const { items, paged } = await selection.read(coordinator)
+  return { databases: items.map(({ name }) => splitInternalName(name).database), ...paged }
+}
+
+/** What a request selects. An operator sees all apps, or the one in `app`. @throws DbClusterError `INVALID_VALUE`, `INVALID_NAME` */
+export const selectionFor = (
+  network: Network,
+  principal: Principal,
+  request: ListRequest & { readonly app?: string },
+): Selection =>
+  new Selection(viewOf(principal, principal.operator === true ? request.app : undefined), request, nodesUp(network))
+
+/** Peer ids of this node, and of the connected ones that have not failed their health checks. */
+export const nodesUp = (network: Network): ReadonlySet<string> =>
+  new Set([
+    network.peerId,
+    ...network.connectedPeers().filter((peerId) => network.health(peerId).state !== 'unhealthy'),
+  ])
