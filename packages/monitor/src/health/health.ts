@@ -1,6 +1,14 @@
-import type { DatabaseRecord, MetadataRecord, OverviewResult, Principal, ReplicaMap } from '@dbcluster/protocol'
+import type {
+  DatabaseRecord,
+  ListRequest,
+  MetadataRecord,
+  OverviewResult,
+  Principal,
+  ReplicaMap,
+} from '@dbcluster/protocol'
 import type { Answers } from '../answers.js'
 import { Census } from '../census.js'
+import { Selection } from '../selection.js'
 import { type View, viewOf } from '../view.js'
 import { Alerts, isCaller } from './alerts.js'
 import { Changes } from './changes.js'
@@ -24,7 +32,7 @@ const ROUND_MS_PER_MEMBER = 200
 export class Health {
   readonly answers: Answers<'overview' | 'replicaMap'> = {
     overview: ({ app }, { principal }) => this.#overview(principal, app),
-    replicaMap: ({ app }, { principal }) => this.#replicaMap(principal, app),
+    replicaMap: (request, { principal }) => this.#replicaMap(viewOf(principal, request.app), request),
   }
   /** All databases, from {@link start} on. */
   readonly census = new Census()
@@ -131,10 +139,11 @@ export class Health {
     return { ...overview, events: this.#events.recent(view, situation.names) }
   }
 
-  async #replicaMap(principal: Principal, app: string | undefined): Promise<ReplicaMap> {
-    const view = viewOf(principal, app)
+  async #replicaMap(view: View, request: ListRequest): Promise<ReplicaMap> {
     const [reports, leading] = await Promise.all([this.#survey.recent(), this.#survey.leaders(view.prefix)])
-    return replicaMapOf(this.#records(view), { members: this.#survey.members, up: membersUp(reports), leading })
+    const up = membersUp(reports)
+    const { items, paged } = await new Selection(view, request, up).read(this.#components.coordinator)
+    return { ...replicaMapOf(items, { members: this.#survey.members, up, leading }), ...paged }
   }
 
   #records(view: View): readonly DatabaseRecord[] {

@@ -41,7 +41,7 @@ export const watchUsage = (
     reports,
     ledger,
     own: hostedActivity(watched),
-    databases: (prefix) => coordinator.databases(prefix),
+    databases: (prefix, range) => coordinator.databases(prefix, range),
     reachable: () => new Set([network.peerId, ...network.connectedPeers().filter(isUp)]),
     flush: async () => {
       await flushServing()
