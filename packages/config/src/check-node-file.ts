@@ -1,5 +1,6 @@
 import { isLoopback, isPlaceholderPeer, parseMultiaddr } from './addresses.js'
 import { checkBackup } from './backup-config.js'
+import { defaultMaxAwake } from './default-max-awake.js'
 import { checkTlsFiles } from './http-config.js'
 import type { KeyPath } from './key-path.js'
 import type { Reporter } from './load-file.js'
@@ -28,7 +29,12 @@ type PortKey = Extract<keyof NodeFile['database'], `port_range_${string}`>
 const RANGES = ['http', 'raft'] as const
 
 const checkPorts = ({ node, database }: NodeFile, reporter: Reporter): void => {
-  const max: KeyPath = ['database', 'max_databases']
+  // Only awake replicas need ports.
+  const maxAwake = database.max_awake ?? defaultMaxAwake()
+  const limit = maxAwake < database.max_databases ? 'max_awake' : 'max_databases'
+  const needed = Math.min(maxAwake, database.max_databases)
+  const max: KeyPath = ['database', limit]
+  const origin = limit === 'max_awake' && database.max_awake === undefined ? ', its default on this machine' : ''
   const ranges = RANGES.map((kind) => {
     const keys: readonly PortKey[] = [`port_range_${kind}_start`, `port_range_${kind}_end`]
     const [start, end] = [database[`port_range_${kind}_start`], database[`port_range_${kind}_end`]]
@@ -36,15 +42,14 @@ const checkPorts = ({ node, database }: NodeFile, reporter: Reporter): void => {
     return { kind, start, end, size: end - start + 1, paths, text: `${start}-${end}` }
   })
   for (const { kind, size, start, end, paths, text } of ranges) {
-    const needed = database.max_databases
     if (size < 1) {
       const message = `the ${kind} port range ${text} is reversed; did you mean ${end}-${start}?`
       reporter.fault('PORT_RANGE_REVERSED', paths, message)
     } else if (size < needed) {
-      const message = `the ${kind} port range ${text} has ${size} ports, expected at least max_databases = ${needed} (advice: ${2 * needed})`
-      reporter.fault('PORT_RANGE_TOO_SMALL', [...paths, max], message)
+      const message = `the ${kind} port range ${text} has ${size} ports, expected at least ${limit} = ${needed}${origin} (advice: ${2 * needed}); widen the range, or lower database.max_awake`
+      reporter.fault('PORT_RANGE_TOO_SMALL', [...paths, max, ['database', 'max_databases']], message)
     } else if (size < 2 * needed) {
-      const message = `the ${kind} port range ${text} has ${size} ports; at least ${2 * needed} (2 x max_databases) leave room when other programs take some`
+      const message = `the ${kind} port range ${text} has ${size} ports; at least ${2 * needed} (2 x ${limit}${origin}) leave room when other programs take some`
       reporter.warn([...paths, max], message)
     }
   }

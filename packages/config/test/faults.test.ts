@@ -226,7 +226,7 @@ const NODE_CASES: readonly Case[] = [
   ],
   [
     'a range too small',
-    'database:\n  port_range_http_end: 5099',
+    'database:\n  port_range_http_end: 5099\n  max_awake: 500',
     '2:24 PORT_RANGE_TOO_SMALL database.port_range_http_end',
     '99 ports',
     '= 100',
@@ -330,9 +330,10 @@ const NODE_CASES: readonly Case[] = [
   ],
   [
     'an option that makes a range too small',
-    { yaml: 'log: {level: info}', sets: ['database.max_databases=2000'] },
-    '--set database.max_databases -:- PORT_RANGE_TOO_SMALL database.max_databases',
+    { yaml: 'database: {max_databases: 5000}', sets: ['database.max_awake=2000'] },
+    '--set database.max_awake -:- PORT_RANGE_TOO_SMALL database.max_awake',
     '999 ports',
+    'max_awake = 2000',
   ],
 ]
 

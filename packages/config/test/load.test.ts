@@ -236,9 +236,15 @@ describe('what is made of the values', () => {
     expect(node('database:\nlog:\n').config).toEqual(node('').config)
   })
 
+  test('sleeping replicas need no ports', () => {
+    const ranges = 'port_range_http_end: 5100, port_range_raft_end: 7100'
+    expect(node(`database: {max_databases: 1000, max_awake: 20, ${ranges}}`).warnings).toEqual([])
+  })
+
   test.each([
+    ['database: {port_range_raft_end: 7030, max_awake: 20}', 'database.port_range_raft_end', '40 (2 x max_awake)'],
     [
-      'database:\n  port_range_http_end: 5199',
+      'database:\n  port_range_http_end: 5199\n  max_awake: 500',
       'test.yaml:2:24: database.port_range_http_end',
       '200 (2 x max_databases)',
     ],

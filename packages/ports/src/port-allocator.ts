@@ -34,13 +34,22 @@ export interface PortLease extends PortPair {
   readonly expiresAtMs: number
 }
 
+/** The Raft ports that the replicas of one database have used on this host. */
+export interface RaftPortHistory {
+  /** Those of the owner. It gets one of them before any new one, so that its history stays short. */
+  readonly own: readonly number[]
+  /** Those of other replicas. The owner never gets one of them, unless it is the preferred port. */
+  readonly barred: readonly number[]
+}
+
 /** Hands out ports, never one to two owners. */
 export interface PortAllocator {
   /**
-   * A free pair: the preferred one if it can be had, else random ones. An owner that holds a pair gets it again.
+   * A pair that no owner holds and that can be bound. Each port is the first possible one of these: the preferred port, a port of
+   * the owner's history, a random unused port, the port that has rested longest. An owner that holds a pair gets it again.
    * @throws DbClusterError `PORTS_EXHAUSTED`
    */
-  lease(owner: string, preferred?: PortPair): Promise<PortLease>
+  lease(owner: string, preferred?: PortPair, history?: RaftPortHistory): Promise<PortLease>
   /** Takes a pair that is known from before, without a probe: its own process may sit on it. @throws DbClusterError `CONFLICT` */
   reserve(owner: string, ports: PortPair): PortLease
   /** The lease stays until released, under a new owner's name if given, whose former pair is given back. @throws DbClusterError `CONFLICT` when it ended before */
@@ -48,10 +57,10 @@ export interface PortAllocator {
   /** Gives the pair back; an owner without one is no error. */
   release(owner: string): void
   /**
-   * Gives the pair back, but others get it only when nothing else is left.
-   * @deprecated Use `release`, and give the pair to the next `lease` as `preferred`.
+   * Gives the pair back while its owner sleeps. Others get it last. Several owners may rest on one port.
+   * @param ports the pair of an owner that was asleep before this allocator existed. @default the pair that it holds
    */
-  rest(owner: string): void
+  rest(owner: string, ports?: PortPair): void
   /** The pair of an owner. */
   of(owner: string): PortLease | undefined
   /** Pairs that could still be handed out at most. @param taken ports on which programs listen, replicas or others */
@@ -66,13 +75,22 @@ export const createPortAllocator =
 
 type Kind = 'http' | 'raft'
 
+const NO_HISTORY: RaftPortHistory = { own: [], barred: [] }
+
+const portsOf = ({ httpPort, raftPort }: PortPair): readonly number[] => [httpPort, raftPort]
+
 class RandomPortAllocator implements PortAllocator {
   readonly #init: Required<PortAllocatorInit>
   readonly #components: PortAllocatorComponents
   readonly #leases = new Map<string, PortLease>()
   /** Who holds a port, leases under way included. */
   readonly #holders = new Map<number, string>()
+  /** The last pair of each owner that rests. */
   readonly #resting = new Map<string, PortPair>()
+  /** The owner that last went to rest on each port, the longest sleeper first. */
+  readonly #sleepers = new Map<number, string>()
+  /** The leases that can expire. */
+  readonly #unconfirmed = new Set<PortLease>()
   readonly #pending = new Map<string, Promise<PortLease>>()
 
   constructor(init: PortAllocatorInit, components: PortAllocatorComponents) {
@@ -80,18 +98,18 @@ class RandomPortAllocator implements PortAllocator {
     this.#components = components
   }
 
-  lease(owner: string, preferred?: PortPair): Promise<PortLease> {
+  lease(owner: string, preferred?: PortPair, history?: RaftPortHistory): Promise<PortLease> {
     this.#expire()
     const held = this.#leases.get(owner)
     if (held !== undefined) return Promise.resolve(held)
-    const pending = this.#pending.get(owner) ?? this.#find(owner, preferred ?? this.#resting.get(owner))
+    const pending = this.#pending.get(owner) ?? this.#find(owner, preferred ?? this.#resting.get(owner), history)
     this.#pending.set(owner, pending)
     return pending.finally(() => this.#pending.delete(owner))
   }
 
   reserve(owner: string, ports: PortPair): PortLease {
     this.#expire()
-    for (const port of [ports.httpPort, ports.raftPort]) {
+    for (const port of portsOf(ports)) {
       const holder = this.#holders.get(port)
       if (holder === undefined || holder === owner) continue
       throw new DbClusterError('CONFLICT', `port ${port} of ${owner} is held by ${holder}`, {
@@ -120,17 +138,22 @@ class RandomPortAllocator implements PortAllocator {
   }
 
   release(owner: string): void {
-    const lease = this.#leases.get(owner)
-    this.#leases.delete(owner)
-    this.#resting.delete(owner)
-    if (lease !== undefined) for (const port of [lease.httpPort, lease.raftPort]) this.#letGo(port, owner)
-  }
-
-  rest(owner: string): void {
+    this.#endRest(owner)
     const lease = this.#leases.get(owner)
     if (lease === undefined) return
+    this.#leases.delete(owner)
+    this.#unconfirmed.delete(lease)
+    for (const port of portsOf(lease)) this.#letGo(port, owner)
+  }
+
+  rest(owner: string, ports: PortPair | undefined = this.#leases.get(owner)): void {
+    if (ports === undefined) return
     this.release(owner)
-    this.#resting.set(owner, lease)
+    this.#resting.set(owner, ports)
+    for (const port of portsOf(ports)) {
+      this.#sleepers.delete(port)
+      this.#sleepers.set(port, owner)
+    }
   }
 
   of(owner: string): PortLease | undefined {
@@ -148,10 +171,10 @@ class RandomPortAllocator implements PortAllocator {
     return Math.min(freeOf('http'), freeOf('raft'))
   }
 
-  async #find(owner: string, preferred: PortPair | undefined): Promise<PortLease> {
-    const httpPort = await this.#claim('http', owner, preferred?.httpPort)
+  async #find(owner: string, preferred: PortPair | undefined, history = NO_HISTORY): Promise<PortLease> {
+    const httpPort = await this.#claim('http', owner, this.#candidates('http', preferred?.httpPort, NO_HISTORY))
     try {
-      const raftPort = await this.#claim('raft', owner, preferred?.raftPort)
+      const raftPort = await this.#claim('raft', owner, this.#candidates('raft', preferred?.raftPort, history))
       return this.#hold({ owner, httpPort, raftPort, expiresAtMs: this.#components.nowMs() + this.#init.leaseMs })
     } catch (error) {
       this.#letGo(httpPort, owner)
@@ -159,43 +182,64 @@ class RandomPortAllocator implements PortAllocator {
     }
   }
 
-  /** Claims before it probes, so that two searches never meet on one port. */
-  async #claim(kind: Kind, owner: string, preferred: number | undefined): Promise<number> {
+  /** The ports to try, best first. Some come more than once. */
+  *#candidates(kind: Kind, preferred: number | undefined, { own, barred }: RaftPortHistory): Generator<number> {
     const range = this.#init[kind]
+    const isAllowed = (port: number): boolean => inRange(range, port) && !barred.includes(port)
+    if (preferred !== undefined) yield preferred
+    yield* own.filter(isAllowed)
+    for (const port of portsFrom(range, this.#components.random))
+      if (!this.#sleepers.has(port) && isAllowed(port)) yield port
+    for (const port of this.#sleepers.keys()) if (isAllowed(port)) yield port
+  }
+
+  /** Claims before it probes, so that two searches never meet on one port. */
+  async #claim(kind: Kind, owner: string, candidates: Iterable<number>): Promise<number> {
     const probe = kind === 'http' ? this.#components.probeHttp : this.#components.probeRaft
-    const resting = new Set([...this.#resting.values()].flatMap(({ httpPort, raftPort }) => [httpPort, raftPort]))
-    const walk = [...portsFrom(range, this.#components.random)].sort(
-      (a, b) => Number(resting.has(a)) - Number(resting.has(b)),
-    )
-    const order = [...(preferred === undefined ? [] : [preferred]), ...walk]
-    let taken = 0
-    for (const port of order) {
-      if (this.#holders.has(port)) continue
+    const taken = new Set<number>()
+    for (const port of candidates) {
+      if (this.#holders.has(port) || taken.has(port)) continue
       this.#holders.set(port, owner)
       if (await probe(port)) return port
       this.#letGo(port, owner)
-      taken += 1
+      taken.add(port)
     }
-    throw this.#exhausted(kind, range, taken)
+    throw this.#exhausted(kind, taken)
   }
 
-  #exhausted(kind: Kind, range: PortRange, taken: number): DbClusterError {
+  #exhausted(kind: Kind, probed: ReadonlySet<number>): DbClusterError {
+    const range = this.#init[kind]
     const size = rangeSize(range)
+    const countOf = (ports: Iterable<number>): number => [...ports].filter((port) => inRange(range, port)).length
+    const [held, taken] = [countOf(this.#holders.keys()), countOf(probed)]
+    const barred = size - held - taken
+    const earlier = barred > 0 ? `, and other replicas of this database have used ${barred}` : ''
     return new DbClusterError(
       'PORTS_EXHAUSTED',
-      `no free ${kind} port in ${range.start}-${range.end}: ${size - taken} of ${size} are held by replicas, ${taken} by other programs`,
+      `no free ${kind} port in ${range.start}-${range.end}: ${held} of ${size} are held by replicas, ${taken} by other programs${earlier}`,
       {
-        hint: `widen database.port_range_${kind}_start/_end to twice database.max_databases, or stop programs that use these ports ("ss -ltnp" lists them)`,
+        hint: `widen database.port_range_${kind}_start/_end to twice database.max_awake, or stop programs that use these ports ("ss -ltnp" lists them)`,
         details: { kind, ...range, takenByOthers: taken },
       },
     )
   }
 
   #hold(lease: PortLease): PortLease {
+    this.#endRest(lease.owner)
     this.#leases.set(lease.owner, lease)
-    this.#resting.delete(lease.owner)
-    for (const port of [lease.httpPort, lease.raftPort]) this.#holders.set(port, lease.owner)
+    if (Number.isFinite(lease.expiresAtMs)) this.#unconfirmed.add(lease)
+    for (const port of portsOf(lease)) {
+      this.#holders.set(port, lease.owner)
+      this.#sleepers.delete(port)
+    }
     return lease
+  }
+
+  #endRest(owner: string): void {
+    const ports = this.#resting.get(owner)
+    if (ports === undefined) return
+    this.#resting.delete(owner)
+    for (const port of portsOf(ports)) if (this.#sleepers.get(port) === owner) this.#sleepers.delete(port)
   }
 
   #letGo(port: number, owner: string): void {
@@ -204,6 +248,6 @@ class RandomPortAllocator implements PortAllocator {
 
   #expire(): void {
     const nowMs = this.#components.nowMs()
-    for (const lease of this.#leases.values()) if (lease.expiresAtMs <= nowMs) this.release(lease.owner)
+    for (const lease of this.#unconfirmed) if (lease.expiresAtMs <= nowMs) this.release(lease.owner)
   }
 }

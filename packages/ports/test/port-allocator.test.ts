@@ -22,11 +22,30 @@ describe('port allocator', () => {
     expect(await ports.lease('third')).toMatchObject({ httpPort, raftPort })
   })
 
+  test('the port of the longest sleeper goes first, also when many sleepers name the same ports', async () => {
+    const ports = createPortAllocator(ranges(3))(always)
+    for (const [at, offset] of [1, 2, 3, 3, 1].entries())
+      ports.rest(`sleeper-${at}`, { httpPort: 5000 + offset, raftPort: 7000 + offset })
+    expect(await ports.lease('first')).toMatchObject({ httpPort: 5002, raftPort: 7002 })
+    expect(await ports.lease('sleeper-1')).toMatchObject({ httpPort: 5003, raftPort: 7003 })
+    expect(await ports.lease('sleeper-0')).toMatchObject({ httpPort: 5001, raftPort: 7001 })
+  })
+
+  test('an owner returns to a Raft port of its own before it takes a new one, and never takes a barred one', async () => {
+    const ports = createPortAllocator(ranges(4))(always)
+    const home = ports.reserve('awake', { httpPort: 5001, raftPort: 7001 })
+    ports.rest('sleeper', { httpPort: 5002, raftPort: 7002 })
+    const history = { own: [6000, 7002], barred: [7003] }
+    expect(await ports.lease('a', home, history)).toMatchObject({ raftPort: 7002 })
+    expect(await ports.lease('b', home, history)).toMatchObject({ raftPort: 7004 })
+    await expect(ports.lease('c', home, history)).rejects.toThrow('other replicas of this database have used 1')
+  })
+
   test('never gives one port to two owners, and exhaustion comes exactly when nothing is left', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.integer({ min: 1, max: 8 }),
-        fc.array(fc.tuple(fc.constantFrom('lease', 'release', 'confirm'), fc.integer({ min: 0, max: 9 })), {
+        fc.array(fc.tuple(fc.constantFrom('lease', 'release', 'rest', 'confirm'), fc.integer({ min: 0, max: 9 })), {
           maxLength: 60,
         }),
         fc.infiniteStream(fc.double({ min: 0, max: 0.999, noNaN: true })),
@@ -43,7 +62,7 @@ describe('port allocator', () => {
                 expect(held.size).toBe(size)
               } else held.set(owner, lease)
             } else if (step === 'confirm' && held.has(owner)) ports.confirm(owner)
-            else if (step === 'release') {
+            else if (step !== 'confirm') {
               ports[step](owner)
               held.delete(owner)
             }
