@@ -28,7 +28,7 @@ export interface NetworkInit {
   readonly announceAddresses?: readonly string[]
   /** Multiaddrs with `/p2p/…`; a connection to each is kept up. */
   readonly bootstrapPeers: readonly string[]
-  /** @default 50 */
+  /** Connections of wanted peers do not count. @default 50 */
   readonly maxConnections?: number
   /**
    * Bytes held for all peers that are no members, together: parts of frames, requests that handlers are busy with,

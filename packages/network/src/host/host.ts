@@ -1,4 +1,4 @@
-import { DbClusterError } from '@dbcluster/protocol'
+import { DbClusterError, LIMITS } from '@dbcluster/protocol'
 import { noise } from '@libp2p/noise'
 import { tcp } from '@libp2p/tcp'
 import { createLibp2p, type Libp2pOptions } from 'libp2p'
@@ -70,7 +70,7 @@ const hostOptions = ({ config, limit, mismatches, datastore }: Parts): Libp2pOpt
     // `ConnectionLimit` lets the oldest handshake give way; libp2p would refuse the newest.
     maxIncomingPendingConnections: 4 * BOUNDS.pendingConnections,
     // Per host and second: a whole network may be on one machine, or behind one address.
-    inboundConnectionThreshold: 2 * config.maxConnections,
+    inboundConnectionThreshold: 2 * (config.maxConnections + LIMITS.rosterMembers),
     inboundUpgradeTimeout: BOUNDS.dialTimeoutMs,
     addressDialTimeout: BOUNDS.dialTimeoutMs,
     reconnectRetries: 0,

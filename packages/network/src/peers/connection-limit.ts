@@ -3,8 +3,8 @@ import { BOUNDS } from '../bounds.js'
 import type { Parts } from '../parts.js'
 
 /**
- * Refuses connections beyond `maxConnections`. Wanted peers have a slot each, however many applications are connected:
- * members of the network must not be locked out by its users.
+ * Refuses connections beyond `maxConnections`. Wanted peers, which on a node are the members of its network, do not count. So
+ * applications cannot lock members out, and members cannot lock applications out.
  */
 export class ConnectionLimit {
   readonly #parts: Parts
@@ -24,23 +24,23 @@ export class ConnectionLimit {
     if (connections.of(peerId).length >= BOUNDS.connectionsPerPeer) {
       return `it already has ${BOUNDS.connectionsPerPeer} connections`
     }
-    const wanted = new Set(redialer.wantedPeers())
-    if (wanted.has(peerId)) return undefined
-    const others = connections.all().filter((connection) => !wanted.has(connection.remotePeer.toString()))
-    return others.length + this.#accepted + wanted.size < config.maxConnections
+    if (redialer.isWanted(peerId)) return undefined
+    const others = connections.all().filter((connection) => !redialer.isWanted(connection.remotePeer.toString()))
+    return others.length + this.#accepted < config.maxConnections
       ? undefined
       : `max_connections (${config.maxConnections}) is reached`
   }
 
   /** For libp2p. The peer is known only after encryption; before it nobody is refused for want of a place. */
   gater(): ConnectionGater {
-    const { violations } = this.#parts
+    const { violations, redialer } = this.#parts
     return {
       denyInboundConnection: (connection) => this.#begin(connection),
       denyInboundEncryptedConnection: (peerId) => this.#deny(violations.bannedForMs(peerId.toString()) > 0),
       denyInboundUpgradedConnection: (peerId, connection) => {
         this.#handshakes.delete(connection)
         if (this.#deny(this.refusal(peerId.toString()) !== undefined)) return true
+        if (redialer.isWanted(peerId.toString())) return false
         // Connections that come at once must not all find the same last slot free.
         this.#accepted++
         setImmediate(() => this.#accepted--)

@@ -38,10 +38,6 @@ export class Redialer {
     return this.#wanted.has(peerId)
   }
 
-  wantedPeers(): readonly string[] {
-    return [...this.#wanted.keys()]
-  }
-
   /** Also when it was wanted before: new addresses are tried at once. */
   want(peerId: string): void {
     const fresh = { failures: 0, connectedMs: undefined, timer: undefined, dialling: false }

@@ -141,8 +141,8 @@ describe('connections', () => {
     await until(() => a.connectedPeers().includes(moved.peerId))
   })
 
-  test('more than maxConnections are refused and counted; a wanted peer still has its place', async () => {
-    const full = await hosts.start({ maxConnections: 3 })
+  test('more than maxConnections are refused and counted; a wanted peer does not count', async () => {
+    const full = await hosts.start({ maxConnections: 2 })
     full.handle(ECHO, async ({ payload }) => payload, { audience: 'everyone' })
     const member = await hosts.start()
     full.want(member.peerId, [])
@@ -158,6 +158,24 @@ describe('connections', () => {
     expect(full.stats().connectionsRefused).toBeGreaterThanOrEqual(3)
     member.want(full.peerId, full.multiaddrs())
     expect(string(await member.request(full.peerId, ECHO, text('member')))).toBe('member')
+  })
+
+  test('with 64 members, a gateway, a command and a joining node still connect', async () => {
+    const node = await hosts.start({ maxConnections: 3 })
+    node.handle(ECHO, async ({ payload }) => payload, { audience: 'everyone' })
+    const ask = async (host: TestHost): Promise<string> => {
+      host.want(node.peerId, node.multiaddrs())
+      return string(await host.request(node.peerId, ECHO, text('in')))
+    }
+    // Clients connect to this node only, so 63 of them are cheap. The limit treats all wanted peers alike.
+    for (let count = 0; count < 63; count += 1) {
+      const member = await hosts.start({ mode: 'client' })
+      node.want(member.peerId, [])
+      await ask(member)
+    }
+    for (const mode of ['client', 'client', 'node'] as const) expect(await ask(await hosts.start({ mode }))).toBe('in')
+    expect(node.stats().connections).toBe(66)
+    await expect(ask(await hosts.start({ mode: 'client' }))).rejects.toBeDefined()
   })
 
   test('a port that is taken is LISTEN_FAILED naming the address, and a later start may work', async () => {
