@@ -9,8 +9,9 @@ const clientOf = (answers: readonly boolean[]): { client: RqliteClient; looks: (
     looks += 1
     return answers[Math.min(looks, answers.length) - 1] ?? false
   }
+  const works = async (): Promise<boolean> => true
   return {
-    client: { knowsLeader: async () => true, ready, readThroughRaft: async () => undefined } as unknown as RqliteClient,
+    client: { knowsLeader: works, ready, readThroughRaft: works, status: works } as unknown as RqliteClient,
     looks: () => looks,
   }
 }

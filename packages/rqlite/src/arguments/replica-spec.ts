@@ -16,9 +16,9 @@ export type ReplicaStart =
   | { readonly kind: 'warm' }
   /**
    * A member comes back on another Raft address. The leader removes its id and adds it again, so the *other* voters must
-   * have a majority among themselves: with one of three absent it wedges.
+   * have a majority among themselves: with one of three absent it wedges. `voters`: as for `restart`.
    */
-  | { readonly kind: 'rejoin'; readonly addresses: readonly string[] }
+  | { readonly kind: 'rejoin'; readonly addresses: readonly string[]; readonly voters?: readonly RaftPeer[] }
   /** A member comes back as the only voter: an operator gives up what the others may have more. */
   | { readonly kind: 'recover' }
 

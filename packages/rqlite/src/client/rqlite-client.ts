@@ -24,6 +24,11 @@ import type {
 export interface RqliteClientInit {
   /** On 127.0.0.1. */
   readonly httpPort: number
+  /**
+   * The replica that is expected on that port. `status` fails if another one answers: replicas of one database have the same
+   * credential, and may share a machine. @default any
+   */
+  readonly raftId?: string
   readonly capabilities: RqliteCapabilities
   /** @default none: the rqlited asks for none */
   readonly credential?: ReplicaCredential
@@ -158,7 +163,7 @@ export const createRqliteClient = (init: RqliteClientInit): RqliteClient => {
       const failed = results.at(-1)?.error !== undefined
       return isTransaction && failed ? results : complete(results, statements.length)
     },
-    status: async (options) => raftViewOf(await askJson('/status?key=store', options)),
+    status: async (options) => raftViewOf(await askJson('/status?key=store', options), init.raftId),
     nodes: async (options) => nodesOf(await askJson('/nodes?ver=2&nonvoters&timeout=2s', options)),
     knowsLeader: (options) => isContent('/readyz?timeout=2s', options),
     ready: (options) => isContent('/readyz?sync&timeout=2s', options),

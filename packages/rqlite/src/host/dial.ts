@@ -1,17 +1,43 @@
+import { once } from 'node:events'
 import { connect } from 'node:net'
+import { connect as connectTls } from 'node:tls'
+import type { ReplicaSpec } from '../arguments/replica-spec.js'
+import { raftTls } from '../security/raft-tls.js'
 
 /** Longer than any round trip on which Raft could work. */
 const DIAL_LIMIT_MS = 2_000
 
-/** Whether something accepts connections on this port, as seen from here. */
-export const dial = (host: string, port: number, limitMs = DIAL_LIMIT_MS): Promise<boolean> =>
-  new Promise((resolve) => {
-    const socket = connect({ host, port })
-    const end = (reached: boolean): void => {
-      socket.destroy()
-      resolve(reached)
-    }
-    socket.setTimeout(limitMs, () => end(false))
-    socket.once('connect', () => end(true))
-    socket.once('error', () => end(false))
-  })
+export interface Address {
+  readonly host: string
+  readonly port: number
+}
+
+/**
+ * - `up`: the expected process listens there
+ * - `silent`: a process accepted the connection, but did not identify itself in time
+ * - `absent`: nothing listens there, or another process does
+ */
+export type DialOutcome = 'up' | 'silent' | 'absent'
+
+/**
+ * Connects to a Raft port. Ports change hands, so an open port proves nothing. Only the certificate names the database.
+ * @param sibling a replica of the database that is expected there. @default any process will do
+ */
+export const dial = async (to: Address, sibling?: ReplicaSpec, limitMs = DIAL_LIMIT_MS): Promise<DialOutcome> => {
+  const signal = AbortSignal.timeout(limitMs)
+  let socket = connect(to).on('error', () => undefined)
+  let isConnected = false
+  try {
+    await once(socket, 'connect', { signal })
+    isConnected = true
+    const tls = sibling && raftTls(sibling)
+    if (tls === undefined) return 'up'
+    socket = connectTls({ socket, ...tls }).on('error', () => undefined)
+    await once(socket, 'secureConnect', { signal })
+    return 'up'
+  } catch {
+    return isConnected && signal.aborted ? 'silent' : 'absent'
+  } finally {
+    socket.destroy()
+  }
+}

@@ -1,3 +1,4 @@
+import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import type { ReplicaProcess } from '../process/replica-process.js'
 import type { HostedReplica, HostedReplicaListener } from './replica-host.js'
 
@@ -12,6 +13,7 @@ export interface KeptVoters {
 /** A replica that a host runs. */
 export interface Hosted {
   readonly process: ReplicaProcess
+  readonly spec: ReplicaSpec
   /** Path of the SQLite file that it writes. Each request asks for it, and to join paths takes longer than many a read. */
   readonly file: string
   readonly raftId: string

@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import type { DbClusterError, StopRecord } from '@dbcluster/protocol'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import type { RaftView } from '../client/types.js'
+import { votersOnDisk } from '../internals/voters-on-disk.js'
 import { createSystemClock } from '../process/clock.js'
 import { createReplicaProcess } from '../process/create-replica-process.js'
 import { createNodeProcessHost } from '../process/node-process-host.js'
@@ -63,7 +64,8 @@ export class ProcessReplicaHost implements ReplicaHost {
   readonly #rebuilds: Rebuilds
   readonly #snapshots: Snapshots
   readonly seeds: Seeds
-  readonly dial = dial
+  readonly dial: ReplicaHost['dial'] = async (host, port, name) =>
+    (await dial({ host, port }, name === undefined ? undefined : runningHere(this.#hosted, name).spec)) === 'up'
 
   constructor(init: ReplicaHostInit, components: ReplicaHostComponents) {
     this.#init = init
@@ -117,8 +119,7 @@ export class ProcessReplicaHost implements ReplicaHost {
       const kept = await setAside(this.#init.dataDir, name, replaced === true ? { replaced } : last)
       await this.#forget(name)
       // A newcomer comes in place of whatever may be here of its name: mostly nothing.
-      const { logger } = this.#components
-      logger[kept === undefined ? 'debug' : 'info']('Replica removed', { database: name, reason, kept_at: kept })
+      this.#components.logger[kept ? 'info' : 'debug']('Replica removed', { database: name, reason, kept_at: kept })
     })
   }
 
@@ -143,12 +144,16 @@ export class ProcessReplicaHost implements ReplicaHost {
   }
 
   async proveVoters(name: string): Promise<RaftView | undefined> {
-    const hosted = this.#hosted.get(name)
-    return hosted === undefined ? undefined : proveVoters(hosted.process.client, VIEW_LIMIT_MS)
+    const client = this.#hosted.get(name)?.process.client
+    return client && proveVoters(client, VIEW_LIMIT_MS)
   }
 
   async removeVoter(name: string, raftId: string): Promise<void> {
     await runningHere(this.#hosted, name).process.client.remove(raftId, { forward: true })
+  }
+
+  async hasVotersInSnapshot(name: string): Promise<boolean> {
+    return (await votersOnDisk(this.#directory(name))) !== undefined
   }
 
   async shortenLog(name: string): Promise<void> {
@@ -211,16 +216,15 @@ export class ProcessReplicaHost implements ReplicaHost {
     turn: Pick<SeedPreparation, 'signal' | 'onWait'>,
   ): Promise<ReplicaProcess | undefined> {
     const { name, decree, assignment } = request
-    const directory = this.#directory(name)
+    const [directory, stopStrays] = [this.#directory(name), (): Promise<void> => this.#stopStrays(name)]
     this.#room.start()
     if (await this.#room.look()) {
-      await this.#stopStrays(name)
+      await stopStrays()
       throw noRoom(this.#init.dataDir)
     }
     const owner = { clusterId: decree.clusterId, raftId: assignment.raftId, isNewcomer: request.start.kind === 'warm' }
     if (isOfMember(request.start)) await this.#takeName(name, owner)
     else await makeRoom(this.#init.dataDir, name, owner, () => this.#stop(name))
-    const stopStrays = (): Promise<void> => this.#stopStrays(name)
     const reservePorts = (): void => void this.#components.ports.reserve(name, assignment)
     const launch = await prepareStart(request, { directory, marks: this.#marks, reservePorts, stopStrays })
     if ('lost' in launch) return void listener({ type: 'replicaLost', reason: launch.lost })
@@ -240,9 +244,8 @@ export class ProcessReplicaHost implements ReplicaHost {
     const process: ReplicaProcess = createReplicaProcess(init)({ logger, host: this.#processes })
     const end = new AbortController()
     this.#launches += 1
-    const about = { file: this.file(name), raftId, clusterId, ordinal: this.#launches }
-    const question = stillLeads(spec, process.client, end.signal)
-    this.#hosted.set(name, { ...about, process, listener, end, stillLeads: question })
+    const about = { file: this.file(name), raftId, clusterId, spec, listener, ordinal: this.#launches }
+    this.#hosted.set(name, { ...about, process, end, stillLeads: stillLeads(spec, process.client, end.signal) })
     listenTo(process, request, { listener, logger, signal: end.signal, recovery: spec.recovery ?? 0 })
     this.#snapshots.keep(this.#subject(name, process), end.signal, (work) => this.#turns.queue(name, work))
     process.start()

@@ -156,8 +156,13 @@ export interface ReplicaHost {
    * @throws DbClusterError what rqlited answers
    */
   removeVoter(name: string, raftId: string): Promise<void>
-  /** Whether this node reaches something on a Raft port. */
-  dial(host: string, raftPort: number): Promise<boolean>
+  /**
+   * Whether this node reaches a process on a Raft port.
+   * @param name a database with a running replica here. The process must show its certificate. @default any process will do
+   */
+  dial(host: string, raftPort: number, name?: string): Promise<boolean>
+  /** Whether the newest snapshot of a stopped replica names its voters. Only then can a start correct their addresses. */
+  hasVotersInSnapshot(name: string): Promise<boolean>
   /** Leaves so little of the log that a newcomer is sent the database instead. Where that fails it takes longer. */
   shortenLog(name: string): Promise<void>
   /** Absolute path of the SQLite file of a replica, whether it runs or sleeps. */

@@ -8,7 +8,7 @@ import type { RqliteClient } from '../client/rqlite-client.js'
 import { RAFT, TIMEOUT_NOW } from '../internals/raft-wire.js'
 import { lookAgainMs } from '../process/look-again.js'
 import { raftTls } from '../security/raft-tls.js'
-import { dial } from './dial.js'
+import { type Address, dial } from './dial.js'
 
 /** The voters must have been seen down within one heartbeat timeout, which is 500 ms at least. */
 const LOOKS = { shortestMs: 10, longestMs: 60 } as const
@@ -41,17 +41,19 @@ const isFounded = async (client: RqliteClient, signal: AbortSignal): Promise<boo
  * be none while each voter was down within the last heartbeat timeout. Where this node cannot be sure of that, it answers false,
  * and the followers elect a leader by themselves.
  */
-const isMajorityUp = async ({ start, timing, ...own }: ReplicaSpec, signal: AbortSignal): Promise<boolean> => {
+const isMajorityUp = async (own: ReplicaSpec, signal: AbortSignal): Promise<boolean> => {
+  const { start, timing } = own
   if (start.kind !== 'restart' || start.voters === undefined) return false
   const { heartbeatMs } = timingOf(timing)
   const others = start.voters.filter(({ id }) => id !== own.raftId).map(({ address }) => hostAndPortOf(address))
   const all = [{ host: own.raftHost, port: own.raftPort }, ...others]
   const up = new Set<number>()
   const downAtMs = all.map(() => Number.NEGATIVE_INFINITY)
-  const look = async (index: number, { host, port }: Address): Promise<void> => {
+  const look = async (index: number, address: Address): Promise<void> => {
     const nowMs = performance.now()
-    if (await dial(host, port, heartbeatMs / 4)) up.add(index)
-    else downAtMs[index] = nowMs
+    // Another database may have the port of a voter that is down. This node has reserved its own port.
+    if ((await dial(address, index === 0 ? undefined : own, heartbeatMs / 4)) === 'absent') downAtMs[index] = nowMs
+    else up.add(index)
   }
   const beganMs = performance.now()
   while (!signal.aborted) {
@@ -61,11 +63,6 @@ const isMajorityUp = async ({ start, timing, ...own }: ReplicaSpec, signal: Abor
     await pause(lookAgainMs(performance.now() - beganMs, LOOKS))
   }
   return false
-}
-
-interface Address {
-  readonly host: string
-  readonly port: number
 }
 
 const hostAndPortOf = (address: string): Address => {

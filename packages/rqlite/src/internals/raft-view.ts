@@ -12,14 +12,15 @@ const index = (value: unknown): number => {
 
 /**
  * Reads what `/status` says under `store` (https://rqlite.io/docs/guides/monitoring-rqlite/).
- * @throws DbClusterError `DATABASE_UNAVAILABLE` when there is no Raft state in it, as while rqlited opens its store
+ * @param expected the Raft id of the replica that was asked. @default any
+ * @throws DbClusterError `DATABASE_UNAVAILABLE` when it has no Raft state, as while rqlited opens its store, or another Raft id
  */
-export const raftViewOf = (store: unknown): RaftView => {
+export const raftViewOf = (store: unknown, expected?: string): RaftView => {
   const { raft, leader, nodes, node_id, fsm_index } = object(store)
   const state = object(raft)
   const raftId = text(node_id)
-  if (raftId === undefined || text(state.state) === undefined) {
-    throw new DbClusterError('DATABASE_UNAVAILABLE', "rqlited's status has no Raft state", {
+  if (raftId === undefined || text(state.state) === undefined || raftId !== (expected ?? raftId)) {
+    throw new DbClusterError('DATABASE_UNAVAILABLE', "rqlited's status has no Raft state of this replica", {
       hint: 'it is starting or stopping, send it again; if this stays so, check which process answers on its port',
       details: { outcome: 'notSent' },
     })

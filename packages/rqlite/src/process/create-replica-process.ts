@@ -81,9 +81,10 @@ class SupervisedReplica implements ReplicaProcess {
     this.#logger = components.logger.child({ database: init.spec.database })
     this.#host = components.host ?? createNodeProcessHost()
     this.#clock = components.clock ?? createSystemClock()
-    const { httpPort, security, clusterId } = init.spec
+    const { httpPort, raftId, security, clusterId } = init.spec
     this.client = createRqliteClient({
       httpPort,
+      raftId,
       capabilities: init.binary.capabilities,
       directory: init.spec.directory,
       ...(init.onFault === undefined ? {} : { onFault: init.onFault }),

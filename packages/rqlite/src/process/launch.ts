@@ -46,7 +46,8 @@ export const launch = async (context: LaunchContext): Promise<Launched> => {
 
   await checkStart(spec, record?.startKind)
   const { start, database } = spec
-  if (start.kind === 'restart' && start.voters !== undefined && !(await moveVoters(spec.directory, start.voters)))
+  const voters = 'voters' in start ? start.voters : undefined
+  if (voters !== undefined && !(await moveVoters(spec.directory, voters)))
     logger.debug('A replica starts with the addresses in its Raft log: no snapshot names its present voters', {
       database,
     })

@@ -40,7 +40,10 @@ export const waitUntilReady = async (
     if (!knowsLeader) return false
     await client.readThroughRaft(options)
     // Asked before that read, a follower would often miss the end of the log, and rqlited looks for it every 50 ms only.
-    return client.ready(options)
+    if (!(await client.ready(options))) return false
+    // Fails if another replica of the database has the port, and has given all these answers.
+    await client.status(options)
+    return true
   }
   if (!(await waitUntil(signal, isReady))) return false
   if (joinIntervalMs === undefined) return true

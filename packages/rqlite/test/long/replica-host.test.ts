@@ -66,6 +66,7 @@ describe('a planned stop', () => {
     expect(new Set(records.map((record) => JSON.stringify(record))).size).toBe(1)
     expect(records[0]?.voters.map(({ address }) => address).sort()).toEqual(all.map(addressOf).sort())
     for (const { host, freed } of all) {
+      expect(await host.hasVotersInSnapshot(NAME)).toBe(true)
       expect(host.get(NAME)).toBeUndefined()
       expect(freed).toEqual([])
       expect(await host.stopRecord(NAME)).toEqual(records[0])
@@ -98,6 +99,30 @@ describe('a planned stop', () => {
   })
 })
 
+describe('a port that has changed hands', () => {
+  test('is not taken for a replica of the database that had it', async () => {
+    const [one, two] = (await bench.hosts(2)) as [TestHost, TestHost]
+    await one.bring({ kind: 'bootstrap' })
+    const { assignment } = two
+    const decree = { ...two.decree, clusterId: 'f'.repeat(32), replicas: [assignment] }
+    await new Promise((resolve) => two.host.start({ name: NAME, decree, assignment, start: { kind: 'warm' } }, resolve))
+    expect(await one.host.dial(assignment.host, assignment.raftPort)).toBe(true)
+    expect(await one.host.dial(assignment.host, assignment.raftPort, NAME)).toBe(false)
+  })
+
+  test('does not make a replica ready because another one of its database answers there', async () => {
+    const [one, two] = (await bench.hosts(2)) as [TestHost, TestHost]
+    await one.bring({ kind: 'bootstrap' })
+    const assignment = { ...two.assignment, httpPort: one.assignment.httpPort }
+    const start = { kind: 'join', addresses: [addressOf(one)] } as const
+    const news = await new Promise((resolve) =>
+      two.host.start({ name: NAME, decree: two.decree, assignment, start }, resolve),
+    )
+    expect(news).toMatchObject({ type: 'replicaFailed', cause: 'portsTaken' })
+    expect(await two.host.view(NAME)).toBeUndefined()
+  })
+})
+
 describe('a replica on another port', () => {
   test('serves with one other member, as the leader, while the third is absent', async () => {
     const [one, two, three] = await bench.cluster()
@@ -126,8 +151,8 @@ describe('a newcomer', () => {
     await write([one, two, three], 1)
     await three.host.halt(NAME)
     await four.bring({ kind: 'warm' })
-    expect(await one.host.dial(four.assignment.host, four.assignment.raftPort)).toBe(true)
-    expect(await one.host.dial(three.assignment.host, three.assignment.raftPort)).toBe(false)
+    expect(await one.host.dial(four.assignment.host, four.assignment.raftPort, NAME)).toBe(true)
+    expect(await one.host.dial(three.assignment.host, three.assignment.raftPort, NAME)).toBe(false)
     expect((await four.host.view(NAME))?.servers).toEqual([])
 
     const leader = await leaderOf([one, two])

@@ -30,6 +30,7 @@ export interface TestHost {
   readonly told: { readonly what: Told; readonly detail: string }[]
   /** Ports that were released. */
   readonly freed: string[]
+  readonly decree: Decree
   assignment: ReplicaAssignment
   /** The recovery that a newcomer comes into, or that the next start makes. */
   recovery: number
@@ -91,6 +92,7 @@ export const createHostBench = async (
       host,
       told,
       freed,
+      decree,
       assignment: await assign(id),
       recovery: 0,
       start: (start, gather) =>
