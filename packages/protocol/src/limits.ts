@@ -12,6 +12,8 @@ export const LIMITS = {
   plannedDatabases: 10_000_000,
   /** Size of one of them. */
   plannedSizeBytes: 2 ** 40,
+  /** Earlier Raft addresses that a database's record keeps for each node. The oldest is dropped first. */
+  formerAddresses: 64,
   /** Labels of one database. */
   labels: 16,
   /** Longest key of a label. */

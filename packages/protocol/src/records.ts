@@ -77,6 +77,8 @@ export const ReplicaAddressSchema = Type.Object(
 )
 export type ReplicaAddress = Static<typeof ReplicaAddressSchema>
 
+const raftEndpoint = { host: Type.String({ minLength: 1, maxLength: 253 }), raftPort: Port }
+
 const contentHash = {
   hash: Type.String({ pattern: '^[0-9a-f]{64}$' }),
   /** Versions of dbcluster and SQLite that made the hash. Others may write the same content differently, so their hashes are not compared. */
@@ -103,6 +105,20 @@ export const ReplicaStateSchema = Type.Object(
     run: Type.Optional(Type.Integer({ minimum: 1 })),
     /** Where Raft's configuration has it, where placement and decree don't say so (yet). */
     address: Type.Optional(ReplicaAddressSchema),
+    /**
+     * Level 3. Raft addresses at which other replicas may still expect a replica of this node, the oldest first. An entry without
+     * `raftId` belongs to the present replica.
+     */
+    former: Type.Optional(
+      Type.Array(
+        Type.Object({ ...raftEndpoint, raftId: Type.Optional(Type.String({ minLength: 1, maxLength: 128 })) }, closed),
+        { maxItems: LIMITS.formerAddresses },
+      ),
+    ),
+    /** Level 3. A Raft address that the replica wants, and that no Raft configuration names yet. */
+    claim: Type.Optional(Type.Object(raftEndpoint, closed)),
+    /** Level 3. Its log has committed the placement of this epoch, so it has forgotten all voters that left before. */
+    seenEpoch: Type.Optional(Type.Integer({ minimum: 1 })),
     /** The latest recovery of its cluster that an operator ordered of this replica. @default 0 */
     recovery: Type.Optional(Type.Integer({ minimum: 1 })),
     /** Earlier versions told it, and stores may still have it: nobody reads it. */
