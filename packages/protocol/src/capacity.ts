@@ -2,7 +2,7 @@
 export const RESOURCES = ['places', 'ports', 'memory', 'processor', 'disk'] as const
 export type Resource = (typeof RESOURCES)[number]
 
-/** How much of one resource is used. Places count replicas, ports count pairs, the processor counts cores, and the others bytes. */
+/** How much of one resource is used. Places count replicas, ports count pairs of awake replicas, the processor counts cores, and the others bytes. */
 export interface ResourceUse {
   readonly used: number
   readonly total: number
@@ -27,6 +27,8 @@ export interface NodeCapacity extends Headroom {
   readonly name: string
   readonly replicas: number
   readonly awake: number
+  /** `database.max_awake`. */
+  readonly max_awake?: number
 }
 
 /** One figure that the calculation uses. */
@@ -55,6 +57,8 @@ export interface CapacityPlan {
   readonly size_bytes: number
   /** Enough for the load after the loss of one of them. */
   readonly nodes: number
+  /** `database.max_awake` of each. */
+  readonly max_awake?: number
   /** The resource that decides the number of nodes. Null: the replication factor does. */
   readonly first_limit: Resource | null
   /** What each of these nodes would use. */

@@ -53,7 +53,7 @@ const describeState = (result: CapacityResult): readonly string[] => {
         return [
           labelOf(node, nodes),
           `${places.used}/${places.total}`,
-          String(node.awake),
+          node.max_awake === undefined ? String(node.awake) : `${node.awake}/${node.max_awake}`,
           formatBytes(memory.used),
           processor.used.toFixed(2),
           formatShare(disk.used / disk.total),

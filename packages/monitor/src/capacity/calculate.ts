@@ -64,8 +64,8 @@ export const calculateCapacity = (facts: CapacityFacts, wish?: CapacityWish): Ca
 const nodeCapacity = (member: Member, costs: Costs, nowMs: number): NodeCapacity => {
   const { peerId, report, pools, used } = member
   const resources = byResource((resource) => {
-    const { total, free, nodes } = pools[resource]
-    const cost = costs[resource].replica + costs[resource].database
+    const { total, free, nodes, perReplica } = pools[resource]
+    const cost = perReplica + costs[resource].database
     const fits = cost === 0 ? null : Math.floor(free / nodes / cost)
     return { used: used[resource], total, fits: resource === 'places' && report.draining ? 0 : fits }
   })
@@ -75,6 +75,7 @@ const nodeCapacity = (member: Member, costs: Costs, nowMs: number): NodeCapacity
   const leftMs = growth > 0 ? (1_000 * pools.disk.free) / growth : Number.POSITIVE_INFINITY
   return {
     ...{ peer_id: peerId, name: report.name, replicas: report.replicas, awake: report.awake, resources },
+    ...(report.maxAwake !== undefined && { max_awake: report.maxAwake }),
     first_limit: first,
     fits: fitsOf(first),
     disk_full_at: leftMs > FORECAST_MAX_MS ? null : new Date(nowMs + leftMs).toISOString(),

@@ -24,24 +24,26 @@ export type Figures = Readonly<Record<keyof typeof FIGURES, number>>
 export interface Cost {
   /** Without any database. */
   readonly base: number
-  /** For each replica on it. */
+  /** For each replica on it, awake or asleep. */
   readonly replica: number
+  /** More for each replica that is awake. */
+  readonly awake: number
   /** For each database of the network, wherever its replicas are. */
   readonly database: number
 }
 
 export type Costs = Readonly<Record<Resource, Cost>>
 
-/** A replica keeps its place and its ports while it sleeps. */
+/** A sleeping replica takes a place, disk and a little memory. */
 // biome-ignore format: a table
 export const costsOf = (figures: Figures): Costs => {
-  const { awakeShare, awakeMemory, awakeCores, replicaDisk, nodeMemory, nodeCores, replicaMemory, databaseMemory } = figures
+  const { awakeMemory, awakeCores, replicaDisk, nodeMemory, nodeCores, replicaMemory, databaseMemory } = figures
   return {
-    places:    { base: 0,          database: 0,              replica: 1 },
-    ports:     { base: 0,          database: 0,              replica: 1 },
-    memory:    { base: nodeMemory, database: databaseMemory, replica: replicaMemory + awakeShare * awakeMemory },
-    processor: { base: nodeCores,  database: 0,              replica: awakeShare * awakeCores },
-    disk:      { base: 0,          database: 0,              replica: replicaDisk },
+    places:    { base: 0,          database: 0,              replica: 1,             awake: 0 },
+    ports:     { base: 0,          database: 0,              replica: 0,             awake: 1 },
+    memory:    { base: nodeMemory, database: databaseMemory, replica: replicaMemory, awake: awakeMemory },
+    processor: { base: nodeCores,  database: 0,              replica: 0,             awake: awakeCores },
+    disk:      { base: 0,          database: 0,              replica: replicaDisk,   awake: 0 },
   }
 }
 

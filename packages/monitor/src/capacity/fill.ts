@@ -79,10 +79,9 @@ export const fill = (init: FillInit): Filled => {
 const hostsOf = ({ members, costs }: FillInit): readonly Host[] => {
   const accounts = new Map<Pool, Account>()
   const accountOf = (pool: Pool): Account => {
-    const { resource, free, nodes } = pool
-    const { replica, database } = costs[resource]
+    const { resource, free, nodes, perReplica } = pool
     const isDeclined = DECLINED.has(resource)
-    const fresh = { resource, isDeclined, free, perReplica: replica, perDatabase: nodes * database }
+    const fresh = { resource, isDeclined, free, perReplica, perDatabase: nodes * costs[resource].database }
     const account = accounts.get(pool) ?? fresh
     accounts.set(pool, account)
     return account
@@ -131,7 +130,11 @@ const estimate = (hosts: readonly Host[], resource: Resource, replicationFactor:
   const isEnough = (databases: number): boolean => {
     const needed = databases * replicationFactor
     if (DECLINED.has(resource))
-      return sumOf(accounts, ({ free, perReplica }) => Math.min(databases, Math.floor(free / perReplica))) >= needed
+      return (
+        sumOf(accounts, ({ free, perReplica }) =>
+          perReplica === 0 ? databases : Math.min(databases, Math.floor(free / perReplica)),
+        ) >= needed
+      )
     // The coordinator raises all nodes to one share of their places.
     const gets = ({ places, replicas }: Host, share: number): number =>
       Math.max(0, Math.min(databases, share * places - replicas))

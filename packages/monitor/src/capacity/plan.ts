@@ -7,12 +7,17 @@ import { counted } from './words.js'
 /** A plan uses this much of each resource at most. The rest is for peaks, imports and uneven placement. */
 export const PLANNED_SHARE = 0.8
 
-/** The configuration advises two ports in each range for each place. */
-const PORTS_PER_PLACE = 2
+/** The configuration advises two ports in each range for each awake replica. */
+const PORTS_PER_AWAKE = 2
 const DEFAULT_RANGES = { http: 5001, raft: 7001, size: 999 }
 /** Larger ranges begin above the usual ports of other services, and end below Linux's ports for outgoing connections (32768). */
 const WIDE_RANGES = { http: 10_000, raft: 21_200, size: 11_200 }
-const PLACES_MAX = WIDE_RANGES.size / PORTS_PER_PLACE
+/** One of these is kept for repairs. */
+const AWAKE_MAX = WIDE_RANGES.size / PORTS_PER_AWAKE
+const AWAKE_MIN = 4
+/** The largest `max_databases` that the configuration takes. */
+const PLACES_MAX = 60_000
+const TESTED_PLACES = 10_000
 /** `max_databases` is rounded up to a multiple of this. */
 const PLACES_STEP = 100
 const TESTED_SIZE_BYTES = 500_000_000
@@ -29,12 +34,13 @@ export const planFor = (wish: CapacityWish, init: PlanInit): CapacityPlan => {
   const { databases, awakeShare = init.figures.awakeShare, sizeBytes } = wish
   const { replicationFactor } = init.settings
   const replicaDisk = sizeBytes === undefined ? init.figures.replicaDisk : diskFor(sizeBytes)
-  const costs = costsOf({ ...init.figures, awakeShare, replicaDisk })
+  const costs = costsOf({ ...init.figures, replicaDisk })
+  const perReplica = byResource((resource) => costs[resource].replica + awakeShare * costs[resource].awake)
   const offered = offeredBy(init)
   const fixed = byResource((resource) => costs[resource].base + databases * costs[resource].database)
   const most = byResource((resource) => {
     const free = PLANNED_SHARE * offered[resource] - fixed[resource]
-    return free <= 0 ? 0 : Math.floor(free / costs[resource].replica)
+    return free <= 0 ? 0 : Math.floor(free / perReplica[resource])
   })
   // More nodes do not help against these.
   const tooSmall = RESOURCES.filter((resource) => most[resource] < 1)
@@ -43,22 +49,25 @@ export const planFor = (wish: CapacityWish, init: PlanInit): CapacityPlan => {
   const nodes = isBound ? Math.ceil((databases * replicationFactor) / most[tightest]) + 1 : replicationFactor
   const replicas = isBound ? Math.ceil((databases * replicationFactor) / (nodes - 1)) : databases
   const places = Math.ceil(replicas / PLANNED_SHARE / PLACES_STEP) * PLACES_STEP
-  const ranges = rangesFor(places)
+  const maxAwake = maxAwakeFor({ places, awake: replicas * awakeShare }, init.members)
+  const ranges = rangesFor(maxAwake)
   const totals = { ...offered, places, ports: ranges.size }
   const plan = {
     databases,
     awake_share: awakeShare,
     size_bytes: sizeBytes ?? Math.round(init.figures.dataBytes),
     nodes,
+    max_awake: maxAwake,
     first_limit: tooSmall[0] ?? (isBound ? tightest : null),
     per_node: byResource((resource) => {
-      const used = fixed[resource] + replicas * costs[resource].replica
+      const used = fixed[resource] + replicas * perReplica[resource]
       return { used: resource === 'processor' ? used : Math.round(used), total: totals[resource] }
     }),
     configuration: [
       'database:',
       `  replication_factor: ${replicationFactor}`,
       `  max_databases: ${places}`,
+      `  max_awake: ${maxAwake}`,
       `  port_range_http_start: ${ranges.http}`,
       `  port_range_http_end: ${ranges.http + ranges.size - 1}`,
       `  port_range_raft_start: ${ranges.raft}`,
@@ -69,15 +78,24 @@ export const planFor = (wish: CapacityWish, init: PlanInit): CapacityPlan => {
   return { ...plan, warnings: warningsFor(plan, tooSmall, init) }
 }
 
-/** What one node can have at most. Places are only a setting; the ports for them are the limit. */
+/** Enough for the awake replicas of the plan and for a repair. A higher limit that the present nodes have stays. */
+const maxAwakeFor = (
+  { places, awake }: { readonly places: number; readonly awake: number },
+  members: readonly Member[],
+): number => {
+  const present = Math.min(AWAKE_MAX, ...members.map(({ report }) => report.maxAwake ?? AWAKE_MIN))
+  return Math.min(places, Math.max(present, Math.ceil(awake / PLANNED_SHARE) + 1))
+}
+
+/** What one node can have at most. Places and ports are only settings, with upper limits. */
 const offeredBy = ({ members, figures }: PlanInit): Record<Resource, number> => {
   const hosts = members.some(takesReplicas) ? members.filter(takesReplicas) : members
   const least = (of: (member: Member) => number): number => Math.min(...hosts.map(of))
   const replicasOn = ({ pools }: Member): number =>
     members.reduce((sum, other) => sum + (other.pools.disk === pools.disk ? other.report.replicas : 0), 0)
   return {
-    places: Number.POSITIVE_INFINITY,
-    ports: PLACES_MAX,
+    places: PLACES_MAX,
+    ports: AWAKE_MAX - 1,
     memory: least(({ pools }) => pools.memory.total),
     processor: least(({ pools }) => pools.processor.total),
     // Other files stay on the disk. The present replicas are a part of the planned ones.
@@ -88,20 +106,20 @@ const offeredBy = ({ members, figures }: PlanInit): Record<Resource, number> => 
   }
 }
 
-const rangesFor = (places: number): typeof DEFAULT_RANGES => {
-  const size = PORTS_PER_PLACE * places
+const rangesFor = (maxAwake: number): typeof DEFAULT_RANGES => {
+  const size = PORTS_PER_AWAKE * maxAwake
   return size <= DEFAULT_RANGES.size ? DEFAULT_RANGES : { ...WIDE_RANGES, size }
 }
 
 const warningsFor = (
-  plan: Omit<CapacityPlan, 'warnings'>,
+  plan: Required<Omit<CapacityPlan, 'warnings'>>,
   tooSmall: readonly Resource[],
   { members, figures, settings }: PlanInit,
 ): readonly string[] => {
   const { nodes, databases, per_node: each } = plan
-  const { replicationFactor, maxConnections, databasesPerApp } = settings
-  const ranges = rangesFor(each.places.total)
-  const memoryIfAllWake = each.memory.used + each.places.used * (1 - plan.awake_share) * figures.awakeMemory
+  const { replicationFactor, databasesPerApp } = settings
+  const ranges = rangesFor(plan.max_awake)
+  const mayWake = Math.min(plan.max_awake, each.places.used) - each.places.used * plan.awake_share
   return [
     ...tooSmall.map((resource) =>
       each[resource].used > each[resource].total
@@ -109,10 +127,9 @@ const warningsFor = (
         : `Each node would have little ${resource} left, and more nodes do not change that.`,
     ),
     nodes > LIMITS.rosterMembers &&
-      `A network has at most ${LIMITS.rosterMembers} nodes. Use ${plan.first_limit === 'ports' ? '' : 'larger machines, or '}several networks.`,
-    nodes <= LIMITS.rosterMembers &&
-      2 * nodes > maxConnections &&
-      `Raise node.max_connections, which is ${maxConnections}: each node needs ${nodes - 1} for the other nodes, and more for gateways and clients.`,
+      `A network has at most ${LIMITS.rosterMembers} nodes. Use ${plan.first_limit === 'ports' || plan.first_limit === 'places' ? '' : 'larger machines, or '}several networks (docs/architecture.md).`,
+    each.places.used > TESTED_PLACES &&
+      `The largest tested number of replicas on one node is ${TESTED_PLACES.toLocaleString('en')}.`,
     replicationFactor < 3 && `With replication factor ${replicationFactor}, databases stop when a node is lost.`,
     replicationFactor >= 3 &&
       nodes === replicationFactor &&
@@ -121,8 +138,8 @@ const warningsFor = (
       plan.awake_share < 1 &&
       'Databases never sleep in this network. Set database.hibernation_timeout above 0.',
     tooSmall.length === 0 &&
-      memoryIfAllWake > each.memory.total &&
-      'Nothing limits how many databases are awake. If all of them wake, the nodes run out of memory.',
+      each.memory.used + mayWake * figures.awakeMemory > each.memory.total &&
+      `With ${plan.max_awake} replicas awake, a node runs out of memory. Lower database.max_awake.`,
     ranges !== DEFAULT_RANGES &&
       `The default port ranges are too small. Let the nodes reach each other on ports ${ranges.raft}-${ranges.raft + ranges.size - 1}.`,
     databases > databasesPerApp &&

@@ -1,5 +1,5 @@
 import { compareText, type Resource } from '@dbcluster/protocol'
-import { byResource, type Figures, sumOf } from './costs.js'
+import { byResource, costsOf, type Figures, sumOf } from './costs.js'
 import type { CapacityFacts, CapacityReport } from './report.js'
 
 /** Below this much free space a node starts no replica again. */
@@ -12,6 +12,8 @@ export interface Pool {
   readonly total: number
   /** What further replicas can have. */
   readonly free: number
+  /** What each further replica takes of that. */
+  readonly perReplica: number
   /** How many nodes share it. */
   readonly nodes: number
 }
@@ -41,8 +43,8 @@ export const membersOf = (facts: CapacityFacts, figures: Figures): readonly Memb
       const used = resource === 'disk' ? node.used.disk : sumOf(sharing, (one) => one.used[resource])
       const total = totalOf(node.report, resource, used)
       const reports = sharing.map(({ report }) => report)
-      const free = Math.max(0, total - used - reserveOf(reports, resource, figures))
-      const pool = known.get(key) ?? { resource, used, total, free, nodes: sharing.length }
+      const room = roomOf(reports, { resource, unused: total - used }, figures)
+      const pool = known.get(key) ?? { resource, used, total, ...room, nodes: sharing.length }
       known.set(key, pool)
       return pool
     }),
@@ -76,12 +78,42 @@ const totalOf = (report: CapacityReport, resource: Resource, used: number): numb
   }[resource]
 }
 
+/** The most replicas that can be awake on a node. */
+export const mostAwake = ({ places, replicas, maxAwake = Number.POSITIVE_INFINITY }: CapacityReport): number =>
+  Math.min(Math.max(places, replicas), maxAwake)
+
+/**
+ * What further replicas can have of a pool, and what each takes. Awake replicas cost at most their share of all replicas, and at
+ * most as much as `max_awake` of them. The bound that leaves room for more replicas applies.
+ */
+const roomOf = (
+  sharing: readonly CapacityReport[],
+  { resource, unused }: { readonly resource: Resource; readonly unused: number },
+  figures: Figures,
+): Pick<Pool, 'free' | 'perReplica'> => {
+  const { awakeShare } = figures
+  const cost = costsOf(figures)[resource]
+  /** What is left when this many replicas are awake on each node. */
+  const leftWith = (awakeOn: (report: CapacityReport) => number): number =>
+    unused -
+    reserveOf(sharing, resource) -
+    cost.awake * sumOf(sharing, (report) => Math.max(0, awakeOn(report) - report.awake))
+  const bounded = { free: leftWith(mostAwake), perReplica: cost.replica }
+  // A new database is awake, and a node without free ports declines it.
+  const [present, further] = resource === 'ports' ? [0, 1] : [awakeShare, awakeShare]
+  const growing = {
+    free: Math.max(
+      0,
+      leftWith((report) => Math.min(present * report.replicas, mostAwake(report))),
+    ),
+    perReplica: cost.replica + further * cost.awake,
+  }
+  const fitsOf = ({ free, perReplica }: typeof bounded): number => free / (perReplica + cost.database)
+  return bounded.free < 0 || fitsOf(bounded) < fitsOf(growing) ? growing : bounded
+}
+
 /** What is not used now, and not free for replicas either. */
-const reserveOf = (sharing: readonly CapacityReport[], resource: Resource, figures: Figures): number => {
-  // At the busiest time, more of the present replicas are awake.
-  const waking = sumOf(sharing, ({ replicas, awake }) => Math.max(0, figures.awakeShare * replicas - awake))
-  if (resource === 'processor') return waking * figures.awakeCores
-  if (resource === 'memory')
-    return waking * figures.awakeMemory + sumOf(sharing, ({ memoryUse }) => memoryUse?.belowPeak ?? 0)
+const reserveOf = (sharing: readonly CapacityReport[], resource: Resource): number => {
+  if (resource === 'memory') return sumOf(sharing, ({ memoryUse }) => memoryUse?.belowPeak ?? 0)
   return resource === 'disk' ? DISK_FLOOR_BYTES : 0
 }

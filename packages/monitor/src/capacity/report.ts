@@ -23,7 +23,9 @@ export interface CapacityReport {
   readonly awakePeak?: number
   /** `database.max_databases`. */
   readonly places: number
-  /** In pairs. */
+  /** `database.max_awake`. @default no limit */
+  readonly maxAwake?: number
+  /** In pairs. Those of sleeping replicas are free. */
   readonly ports: { readonly total: number; readonly free: number }
   /** Null here and below: not measured. */
   readonly memory: { readonly pool: string; readonly totalBytes: number; readonly freeBytes: number | null }
@@ -49,7 +51,8 @@ export interface CapacitySettings {
   readonly replicationFactor: number
   /** False if `database.hibernation_timeout` is 0. */
   readonly sleeps: boolean
-  readonly maxConnections: number
+  /** @deprecated It is not used: members do not count against `node.max_connections`. */
+  readonly maxConnections?: number
   readonly databasesPerApp: number
 }
 

@@ -36,6 +36,7 @@ export const watchCapacity = (watched: Watched, census: Census): MonitorPart<'ca
       replicas: info?.databases ?? hosted().length,
       awake: awake().filter((name) => replicas.get(name) !== undefined).length,
       places: database.maxDatabases,
+      ...(database.maxAwake !== undefined && { maxAwake: database.maxAwake }),
       ports: {
         total: ports.total,
         free: ports.free({ http: takenOn('127.0.0.1'), raft: takenOn(config.node.advertiseAddress) }),
@@ -45,7 +46,6 @@ export const watchCapacity = (watched: Watched, census: Census): MonitorPart<'ca
   const settings = {
     replicationFactor: database.replicationFactor,
     sleeps: database.hibernationTimeoutMs > 0,
-    maxConnections: config.node.maxConnections,
     databasesPerApp: config.limits.databasesPerApp,
   }
   const tick = (): void =>

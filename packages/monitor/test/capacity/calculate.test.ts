@@ -11,10 +11,23 @@ describe('how many more databases fit', () => {
     )
     expect(summary).toBe('88 more databases fit. Places end first.')
     expect(network.resources.places).toEqual({ used: 36, total: 300, fits: 88 })
-    expect(network.resources.ports).toEqual({ used: 36, total: 2_997, fits: 987 })
-    // All sleep, and a tenth is taken to be awake: 31.95 free cores keep 39,937 replicas, with the present 12.
-    expect(network.resources.processor.fits).toBe(39_925)
+    expect(network.resources.ports).toEqual({ used: 0, total: 2_997, fits: null })
+    // 32 cores are enough even if all 100 are awake.
+    expect(network.resources.processor.fits).toBeNull()
     expect(nodes.map(({ fits, first_limit }) => [fits, first_limit])).toEqual(times(3, [88, 'places']))
+  })
+
+  test('max_awake bounds what replicas take of ports, processor and memory', () => {
+    const small = (maxAwake: number, totalBytes = 4 * GB) =>
+      ['a', 'b', 'c'].map((pool) => ({
+        ...{ places: 10_000, maxAwake, ports: { total: 999, free: 999 } },
+        ...{ processor: { pool, cores: 2 }, memory: { pool, totalBytes, freeBytes: totalBytes } },
+      }))
+    expect(summaryOf(small(128))).toBe('10,000 more databases fit. Places end first.')
+    // A tenth is taken to be awake, and 1.95 free cores keep 243 replicas awake.
+    expect(summaryOf(small(400))).toBe('2,437 more databases fit. The processor ends first.')
+    expect(summaryOf(small(2_000))).toBe('999 more databases fit. Ports end first.')
+    expect(summaryOf(small(128, GB))).toMatch(/^7\d\d more databases fit. Memory ends first/)
   })
 
   test('a large node holds only one replica of each database', () => {

@@ -10,7 +10,7 @@ export const reportOf = (name: string, changes: Partial<CapacityReport> = {}): C
   replicas: 0,
   awake: 0,
   places: 100,
-  ports: { total: 999, free: 999 - (changes.replicas ?? 0) },
+  ports: { total: 999, free: 999 - (changes.awake ?? 0) },
   memory: { pool: name, totalBytes: 64 * GB, freeBytes: 60 * GB },
   processor: { pool: name, cores: 32 },
   disk: { pool: name, totalBytes: 1_000 * GB, freeBytes: 900 * GB },
@@ -29,7 +29,7 @@ export const factsOf = (
   reports: new Map(nodes.map((changes, at) => [nameOf(at), reportOf(nameOf(at), changes)])),
   silent: [],
   databases: [],
-  settings: { replicationFactor, sleeps: true, maxConnections: 50, databasesPerApp: 10_000 },
+  settings: { replicationFactor, sleeps: true, databasesPerApp: 10_000 },
   nowMs: Date.UTC(2027, 0, 1),
   ...more,
 })

@@ -20,7 +20,8 @@ describe('a plan', () => {
     [{ databases: 5_000, awakeShare: 0.05, sizeBytes: 20 * MB }, 13, 'disk'],
     // 1.6 cores keep 193 replicas awake.
     [{ databases: 1_000, awakeShare: 1 }, 17, 'processor'],
-    [{ databases: 20_000, awakeShare: 0 }, 15, 'ports'],
+    [{ databases: 10_000, awakeShare: 0.01 }, 3, null],
+    [{ databases: 100_000, awakeShare: 0 }, 8, 'places'],
   ])('for %j has %i nodes because of %s', (wish, nodes, limit) => {
     expect(planOf(wish)).toMatchObject({ nodes, first_limit: limit })
   })
@@ -52,15 +53,28 @@ describe('a plan', () => {
   test.each([
     [{ databases: 50 }, 'A further node is needed to replace'],
     [{ databases: 10_000, awakeShare: 1 }, 'at most 64 nodes'],
-    [{ databases: 3_000, awakeShare: 1 }, 'Raise node.max_connections'],
-    [{ databases: 1_000, awakeShare: 0.01 }, 'If all of them wake'],
-    [{ databases: 1_000 }, 'ports 21200-23799'],
+    [{ databases: 20_000, awakeShare: 0 }, 'largest tested number of replicas'],
     [{ databases: 10_001 }, 'limits.databases_per_app'],
     [{ databases: 1, sizeBytes: GB }, 'largest tested size'],
     [{ databases: 1, sizeBytes: 50 * GB }, 'No number of these nodes is enough: each needs more disk'],
     [{ databases: 1_000_000 }, 'No number of these nodes is enough: each needs more memory'],
   ])('for %j warns: %s', (wish, text) => {
     expect(planOf(wish).warnings).toContainEqual(expect.stringContaining(text))
+  })
+
+  test('sizes the port ranges by max_awake, which has room for a repair and is at least the present one', () => {
+    const settings = (databases: number, maxAwake: number) =>
+      planOf({ databases, awakeShare: 0.1 }, factsOf(times(3, { maxAwake })))
+    expect(settings(1_000, 20).configuration).toContain('max_awake: 126\n  port_range_http_start: 5001\n')
+    expect(settings(1_000, 300).max_awake).toBe(300)
+    expect(settings(8_000, 20).warnings).toContainEqual(expect.stringContaining('ports 21200-23201'))
+  })
+
+  test('warns if the present max_awake is too high for the memory', () => {
+    const facts = factsOf(SMALL.map((node) => ({ ...node, maxAwake: 900 })))
+    expect(planOf({ databases: 1_000, awakeShare: 0.01 }, facts).warnings).toContainEqual(
+      expect.stringContaining('Lower database.max_awake'),
+    )
   })
 
   test('that the product can do has no warning', () => {
