@@ -55,6 +55,9 @@ export interface Difference {
   readonly send: readonly MetadataRecord[]
 }
 
+const isUsable = (record: MetadataRecord | undefined): record is DatabaseRecord =>
+  record?.kind === 'database' && record.established && !record.deleted
+
 /**
  * All that one node knows: in memory, synchronous, deterministic. No I/O, clock or randomness; whoever holds it stores
  * and gossips what its methods say has changed. Records must have passed the protocol's schema.
@@ -63,6 +66,8 @@ export class MetadataTable {
   readonly actor: string
   readonly #records = new Map<string, MetadataRecord>()
   readonly #keys = new SortedKeys()
+  /** Usable databases of each app. */
+  readonly #usable = new Map<string, number>()
   readonly #digests = new DigestIndex()
 
   constructor(init: MetadataTableInit) {
@@ -100,9 +105,14 @@ export class MetadataTable {
     for (const key of this.#keys.startingWith(`database/${prefix}`, after && `database/${after}`)) {
       if (found.length >= limit) break
       const record = this.#records.get(key)
-      if (record?.kind === 'database' && record.established && !record.deleted) found.push(record)
+      if (isUsable(record)) found.push(record)
     }
     return found
+  }
+
+  /** How many usable databases an app has, or all apps together. It reads no record. */
+  countUsable(app?: string): number {
+    return app === undefined ? [...this.#usable.values()].reduce((a, b) => a + b, 0) : (this.#usable.get(app) ?? 0)
   }
 
   /** Every node, sorted by peer id. */
@@ -222,7 +232,13 @@ export class MetadataTable {
   }
 
   #set(key: string, record: MetadataRecord): MetadataRecord {
-    if (!this.#records.has(key)) this.#keys.add(key)
+    const before = this.#records.get(key)
+    if (before === undefined) this.#keys.add(key)
+    const change = Number(isUsable(record)) - Number(isUsable(before))
+    if (change !== 0 && record.kind === 'database') {
+      const app = record.name.slice(0, record.name.indexOf('_'))
+      this.#usable.set(app, this.countUsable(app) + change)
+    }
     this.#records.set(key, record)
     this.#digests.set(key, record)
     return record

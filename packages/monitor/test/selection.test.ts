@@ -67,6 +67,10 @@ test('a request without filter and limit gets everything, and no cursor', async 
   expect(await read(FEW, {})).toEqual({ names: ['app_007', 'app_tenant-a', 'app_tenant-ab', 'app_tenant-b'] })
 })
 
+test('the table counts the databases that lists have', () => {
+  expect(['app', 'none', undefined].map((app) => FEW.table.countUsable(app))).toEqual([4, 0, 5])
+})
+
 test('a database on a node that is down is unavailable', async () => {
   expect((await read(FEW, { status: 'unavailable' }, { up: [] })).names).toHaveLength(4)
 })
@@ -131,4 +135,5 @@ test('each database that stays is on one page, while others come and go', async 
     source.table.merge([recordOf(`${names[0]}-new`)])
   }
   expect(seen).toEqual(MANY.map(({ name }) => name))
+  expect(source.table.countUsable('app')).toBe(source.databases('app_').length)
 })

@@ -152,6 +152,11 @@ export class Coordinator extends DeprecatedMethods {
     return this.#core?.table.usableDatabases(prefix, range) ?? []
   }
 
+  /** How many usable databases an app has, or all apps together. */
+  countDatabases(app?: string): number {
+    return this.#core?.table.countUsable(app) ?? 0
+  }
+
   ownReplica(name: string): OwnReplica {
     return this.#core?.ownReplica(name) ?? { awakeBecause: undefined, leaderless: false }
   }

@@ -16,7 +16,7 @@ import type { HealthComponents } from './components.js'
 import { EventLog, type Happening } from './event-log.js'
 import { overviewOf } from './overview.js'
 import { forApp, ProblemFinder } from './problems.js'
-import { replicaMapOf } from './replica-map.js'
+import { hasActiveReplica, replicaMapOf } from './replica-map.js'
 import { membersUp } from './situation.js'
 import { Survey } from './survey.js'
 import { Webhook } from './webhook.js'
@@ -140,9 +140,9 @@ export class Health {
   }
 
   async #replicaMap(view: View, request: ListRequest): Promise<ReplicaMap> {
-    const [reports, leading] = await Promise.all([this.#survey.recent(), this.#survey.leaders(view.prefix)])
-    const up = membersUp(reports)
+    const up = membersUp(await this.#survey.recent())
     const { items, paged } = await new Selection(view, request, up).read(this.#components.coordinator)
+    const leading = await this.#survey.leaders(items.filter(hasActiveReplica).map(({ name }) => name))
     return { ...replicaMapOf(items, { members: this.#survey.members, up, leading }), ...paged }
   }
 

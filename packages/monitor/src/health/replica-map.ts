@@ -19,6 +19,10 @@ export interface MapNodes {
   readonly leading: ReadonlyMap<string, readonly string[]>
 }
 
+/** Whether a database may have a leader. */
+export const hasActiveReplica = ({ replicas }: DatabaseRecord): boolean =>
+  Object.values(replicas).some(({ value }) => value.status === 'active')
+
 /** Where the replicas of these databases are. @param records sorted by name */
 export const replicaMapOf = (records: readonly DatabaseRecord[], { members, up, leading }: MapNodes): ReplicaMap => {
   // Just after an election two nodes may claim a database. The map shows one leader.

@@ -1,4 +1,3 @@
-import { toldCondition } from '@dbcluster/metadata'
 import { type DatabaseRecord, MONITOR_LEVEL } from '@dbcluster/protocol'
 import { type Static, Type } from '@sinclair/typebox'
 import { Census } from '../census.js'
@@ -19,7 +18,7 @@ const HealthRequest = Type.Object(
   },
   closed,
 )
-const LeadersRequest = Type.Object({ prefix: Type.String({ maxLength: 128 }) }, closed)
+const LeadersRequest = Type.Object({ names: Type.Array(Type.String({ maxLength: 128 })) }, closed)
 
 interface HealthReport extends Vitals, CallerState {
   readonly notices: readonly Notice[]
@@ -57,7 +56,7 @@ export class Survey {
     this.#gatherLeaders = reports.define({
       name: 'leaders',
       request: LeadersRequest,
-      make: ({ prefix }) => this.#leading(prefix),
+      make: ({ names }) => this.#leading(names),
     })
   }
 
@@ -106,10 +105,10 @@ export class Survey {
     return reports
   }
 
-  /** By peer id: the databases with this prefix that a node leads. */
-  async leaders(prefix: string): Promise<ReadonlyMap<string, readonly string[]>> {
-    if (this.isExchanging) return (await this.#gatherLeaders({ prefix })).reports
-    return new Map([[this.#components.network.peerId, this.#leading(prefix)]])
+  /** By peer id: those of these databases that a node leads. */
+  async leaders(names: string[]): Promise<ReadonlyMap<string, readonly string[]>> {
+    if (this.isExchanging) return (await this.#gatherLeaders({ names })).reports
+    return new Map([[this.#components.network.peerId, this.#leading(names)]])
   }
 
   /** The situation of the network and of these databases. */
@@ -159,13 +158,7 @@ export class Survey {
   }
 
   /** The coordinator polls Raft anyway, so this sends no request to rqlited. */
-  #leading(prefix: string): readonly string[] {
-    const { coordinator, network } = this.#components
-    return coordinator
-      .databases(prefix)
-      .filter(
-        (record) => toldCondition(record, network.peerId) === 'active' && coordinator.ownReplica(record.name).leads,
-      )
-      .map(({ name }) => name)
+  #leading(names: readonly string[]): readonly string[] {
+    return names.filter((name) => this.#components.coordinator.ownReplica(name).leads)
   }
 }

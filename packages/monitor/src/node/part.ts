@@ -17,6 +17,7 @@ interface WatchedConfig {
   }
   readonly database: {
     readonly maxDatabases: number
+    readonly maxAwake?: number
     readonly replicationFactor: number
     readonly hibernationTimeoutMs: number
   }
@@ -29,6 +30,7 @@ interface WatchedCoordinator
   extends Omit<HealthComponents['coordinator'], 'ownReplica'>,
     Pick<ReportsComponents['coordinator'], 'requireLevel'> {
   database(name: string): DatabaseRecord | undefined
+  countDatabases?(app?: string): number
   ownReplica(name: string): {
     readonly leads?: boolean
     readonly awakeBecause?: string | undefined

@@ -42,6 +42,7 @@ export const watchUsage = (
     ledger,
     own: hostedActivity(watched),
     databases: (prefix, range) => coordinator.databases(prefix, range),
+    count: (app) => coordinator.countDatabases?.(app),
     reachable: () => new Set([network.peerId, ...network.connectedPeers().filter(isUp)]),
     flush: async () => {
       await flushServing()

@@ -10,6 +10,7 @@ import {
   type DatabaseRecord,
   type DatabaseSummary,
   DbClusterError,
+  selectionOf,
   selects,
   splitInternalName,
 } from '@dbcluster/protocol'
@@ -47,8 +48,11 @@ export const answerDatabases = (components: UsageComponents): Answers<'databases
     const selection = new Selection(view, { ...request, limit }, reachable)
     const passes = (record: DatabaseRecord): boolean =>
       filter === undefined || FILTERS[filter](databaseHealth(record, (peerId) => conditionOf(record, peerId)))
-    // The total needs every match, not only those of the page.
-    const records = await new Selection(view, filters, reachable).find(components, passes)
+    const isWhole = !view.isPartial && filter === undefined && Object.keys(selectionOf(filters)).length === 0
+    const total = isWhole && sort === 'name' ? components.count?.(view.app) : undefined
+    // The total of a filtered list and the other orders need every match, not only those of the page.
+    const range = total === undefined ? {} : { limit: offset + limit, ...(cursor !== undefined && { cursor }) }
+    const records = await new Selection(view, { ...filters, ...range }, reachable).find(components, passes)
     const ranks = sort === 'name' ? undefined : await gather.ranks({ prefix: view.prefix, sort })
     const sorted = sort === 'name' ? records : sortByRank(records, sort, ranks?.reports.values() ?? [])
     const rest = cursor === undefined ? sorted : sorted.filter(({ name }) => name > cursor)
@@ -63,7 +67,7 @@ export const answerDatabases = (components: UsageComponents): Answers<'databases
     const silent = new Set([...(ranks?.silent ?? []), ...rows.silent])
     return {
       databases,
-      total: records.length,
+      total: total ?? records.length,
       silent_nodes: [...silent].sort(),
       ...(sort === 'name' && selects(request) && paged),
     }

@@ -23,6 +23,8 @@ export interface UsageComponents extends DatabaseSource {
   readonly own: HostedActivity
   /** The record of a database that exists. */
   database(name: string): DatabaseRecord | undefined
+  /** How many databases an app has, or all apps together. Undefined: the caller has to count them. */
+  count?(app: string | undefined): number | undefined
   /** Peer ids of the nodes that are up, with this one. */
   reachable(): ReadonlySet<string>
   /** Resolves when the ledger has the counts of all processes of this node. */

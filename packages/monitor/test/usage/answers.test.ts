@@ -44,6 +44,7 @@ const startNode = (peerId: string) => {
     },
     databases: (prefix) =>
       [...records.keys()].sort().flatMap((name) => (name.startsWith(prefix) && records.get(name)) || []),
+    count: (app) => [...records.keys()].filter((name) => app === undefined || name.startsWith(`${app}_`)).length,
     reachable: () => up,
     flush: async () => counter.flush(),
     explain: async () => ['SCAN t'],
@@ -120,6 +121,15 @@ test('a new database of the same name starts at 0, also if counts of the old one
   put('app_one', 'active', 'next')
   expect(await usageOfOne()).toMatchObject({ reads: 0, statements: [] })
   expect(at('a').ledger.entryOf(old)).toBeUndefined()
+})
+
+test('a page in the order of the names has a cursor, and the total of all pages', async () => {
+  expect(await page({ limit: 2 })).toMatchObject({ total: 3, next_cursor: 'app_three' })
+  expect(await page({ limit: 1, offset: 1 })).toMatchObject({ total: 3, next_cursor: 'app_three' })
+  const last = { databases: [{ database: 'two' }], next_cursor: null }
+  expect(await page({ limit: 2, cursor: 'app_three' })).toMatchObject({ ...last, total: 3 })
+  expect(await page({ prefix: 't', cursor: 'app_three' })).toMatchObject({ ...last, total: 2 })
+  await expect(page({ sort: 'size', cursor: 'app_one' })).rejects.toMatchObject({ code: 'INVALID_VALUE' })
 })
 
 test('a page is searched, filtered, sorted and cut', async () => {
