@@ -909,6 +909,9 @@ importers:
       '@dbcluster/client':
         specifier: workspace:*
         version: link:../../client
+      '@dbcluster/metadata':
+        specifier: workspace:*
+        version: link:../../metadata
       '@dbcluster/protocol':
         specifier: workspace:*
         version: link:../../protocol

@@ -5,7 +5,7 @@ import { benchFailover } from './bench-failover.js'
 import { benchFlood } from './bench-flood.js'
 import { benchLibsql } from './bench-libsql.js'
 import { benchQuery } from './bench-query.js'
-import { benchSleepers } from './bench-sleepers.js'
+import { benchScale } from './bench-scale.js'
 import { benchSql } from './bench-sql.js'
 import { benchThroughput } from './bench-throughput.js'
 import { benchTls } from './bench-tls.js'
@@ -14,6 +14,7 @@ import { benchUsage } from './bench-usage.js'
 import { benchWake } from './bench-wake.js'
 import { benchWakes } from './bench-wakes.js'
 import { describeMachine } from './machine.js'
+import { SCALE_OPTIONS, SCALE_PARTS } from './scale/options.js'
 import { THROUGHPUT_OPTIONS } from './throughput/options.js'
 import { TARGETS } from './throughput/targets.js'
 import { WORKLOADS } from './throughput/workloads.js'
@@ -26,7 +27,7 @@ const BENCHMARKS = {
   libsql: { run: benchLibsql, runs: 300, what: 'the protocol of libSQL clients beside the HTTP API, and transactions' },
   wake: { run: benchWake, runs: 50, what: 'from a query for a database that sleeps to its first row' },
   wakes: { run: benchWakes, runs: 3, what: 'from twenty such queries at once to the row of each' },
-  sleepers: { run: benchSleepers, runs: 1_000, what: 'reads of so many databases that sleep' },
+  scale: { run: benchScale, runs: 5, what: 'what 10,000 sleeping replicas cost their node, with the targets for it' },
   failover: {
     run: benchFailover,
     runs: 20,
@@ -64,6 +65,12 @@ Of throughput:
   --targets ${Object.keys(TARGETS).join(',')}
                     the workload many goes to the targets *spread, and no other workload does
   --profile DIR     writes CPU profiles of the nodes there
+
+Of scale, which exits with 1 when a target is missed:
+  --parts ${SCALE_PARTS.join(',')}
+  --sleepers N      sleeping replicas on each node (10000)
+  --seconds N       how long idle nodes are measured (60)
+  --profile DIR     writes CPU profiles of the nodes there
 `
 
 const isBenchmark = (name: string | undefined): name is keyof typeof BENCHMARKS =>
@@ -77,6 +84,7 @@ const main = async (): Promise<void> => {
       rounds: { type: 'string' },
       help: { type: 'boolean', short: 'h' },
       ...THROUGHPUT_OPTIONS,
+      ...SCALE_OPTIONS,
     },
     allowPositionals: true,
   })

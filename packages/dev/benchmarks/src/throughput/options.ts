@@ -66,13 +66,19 @@ const withBaselines = (cells: readonly Cell[]): readonly Cell[] =>
     return cell === undefined ? [] : [{ ...cell, target }]
   })
 
-const positive = (option: string, text: string): number => {
+/** The number of an option. @throws Error unless it is above 0 */
+export const positive = (option: string, text: string): number => {
   const value = Number(text)
   if (value > 0) return value
   throw new Error(`--${option} ${text}: a positive number is expected`)
 }
 
-const chosen = <Name extends string>(option: string, all: Readonly<Record<Name, unknown>>, text?: string): Name[] => {
+/** The names that an option lists; all without it. @throws Error for an unknown one */
+export const chosen = <Name extends string>(
+  option: string,
+  all: Readonly<Record<Name, unknown>>,
+  text?: string,
+): Name[] => {
   const names = Object.keys(all) as Name[]
   const wanted = text?.split(',') ?? names
   const unknown = wanted.find((name) => !Object.hasOwn(all, name))
