@@ -2,8 +2,17 @@ import { expect, test } from '@jest/globals'
 import { formatBytes, formatMs } from '../src/format.js'
 import { toCsv, toJson } from '../src/pages/database/sql/result-files.js'
 import { stepsOf } from '../src/pages/database/sql/script.js'
+import { filtersIn } from '../src/pages/databases/search.js'
 import { arrange, cellAt, cornerOf, gridFor } from '../src/pages/overview/cells.js'
 import { databaseHref, parseRoute } from '../src/routes.js'
+
+test('the search field takes a part of a name or a pattern, and labels', () => {
+  expect(['', ' Shop ', 'tenant-* plan=Pro note=a=b'].map(filtersIn)).toEqual([
+    {},
+    { search: 'shop' },
+    { pattern: 'tenant-*', labels: { plan: 'Pro', note: 'a=b' } },
+  ])
+})
 
 test('an address brings back its view, whatever a table is called', () => {
   const table = 'a/b?c#d&e=%'

@@ -170,6 +170,12 @@ describe('where a value comes from', () => {
     expect(node('', { sets }).config.auth.apiKeys).toEqual([{ id: 'k1', app: 'shop', scope: 'admin', hash }])
   })
 
+  test('names of databases stay as they are written, although YAML would read other values', () => {
+    const keys = `[{id: k1, app: shop, scope: read, hash: sha256:${'a'.repeat(64)}, databases: [007, 1e5, 0x1f, "12", null]}]`
+    for (const { config } of [node(`auth: {api_keys: ${keys}}`), node('', { sets: [`auth.api_keys=${keys}`] })])
+      expect(config.auth.apiKeys[0]?.databases).toEqual(['007', '1e5', '0x1f', '12', 'null'])
+  })
+
   test('DBCLUSTER_RQLITED is rqlite.path, below the variable of the full name', () => {
     const path = (env: Record<string, string>) => node('rqlite: {path: /a}', { env }).config.rqlite.path
     expect(path({ DBCLUSTER_RQLITED: '/b' })).toBe('/b')

@@ -97,6 +97,12 @@ const PerNode = ({ nodes }: { readonly nodes: readonly NodeCapacity[] }): JSX.El
       keyOf={({ peer_id }) => peer_id}
       columns={[
         { label: 'Node', cell: ({ name }) => <strong>{name}</strong> },
+        {
+          label: 'Awake',
+          kind: 'number',
+          cell: ({ awake, max_awake }) =>
+            `${formatNumber(awake)}${max_awake === undefined ? '' : ` of ${formatNumber(max_awake)}`}`,
+        },
         ...RESOURCES.map((resource) => ({
           label: RESOURCE_NAMES[resource],
           cell: ({ resources }: NodeCapacity) => <Use resource={resource} use={resources[resource]} />,

@@ -83,6 +83,16 @@ withChromium('the pages over recorded answers', () => {
       expect(await elements()).toBeLessThan(1_500)
       await tab.page.getByLabel('Search by name').pressSequentially('0999')
       await tab.shows('1–11 of 11')
+      await tab.page.getByLabel('Search by name').fill('plan=pro')
+      await tab.shows('1–50 of 1,000')
+      await tab.check('labels')
+
+      await tab.go('#/databases?filter=deleted')
+      await tab.button('Next').click()
+      await tab.shows('old-customer-00050')
+      await tab.button('Previous').click()
+      await tab.shows('old-customer-00049')
+      expect(await elements()).toBeLessThan(1_500)
     }))
 
   test('typing over a selection that the browser has just made breaks no policy', () =>

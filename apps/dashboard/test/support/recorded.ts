@@ -167,13 +167,23 @@ const answersFor = (count: number): Answers => {
         }
       }),
     }),
-    databases: ({ search = '', offset = 0, limit = 100 }) => {
-      const found = upTo(count).filter((at) => names[at]?.includes(search))
+    backups: ({ cursor = '', limit }) => {
+      const deleted = names.map((name) => `shop_old-${name}`).filter((name) => name > cursor)
+      const page = deleted.slice(0, limit)
+      return {
+        databases: page.map((database) => ({ database, exists: false, backups: 1, stored_bytes: 900, last: null })),
+        next_cursor: page.length < deleted.length ? (page.at(-1) ?? null) : null,
+      }
+    },
+    databases: ({ search = '', labels, offset = 0, limit = 100 }) => {
+      const planOf = (at: number): string => (at % 10 === 0 ? 'pro' : 'free')
+      const found = upTo(count).filter((at) => names[at]?.includes(search) && (!labels || labels.plan === planOf(at)))
       const databases = found.slice(offset, offset + limit).map((at) => ({
         app: 'shop',
         database: names[at] ?? '',
         data_bytes: Math.floor(4e4 + 9e7 * noise(at + 2) ** 6),
         log_bytes: 290_000,
+        labels: { plan: planOf(at), region: 'eu' },
         last_query: ago(isAwake(at) ? 4 : 40_000 * noise(at)),
         ...health(at),
         ...counts(at),

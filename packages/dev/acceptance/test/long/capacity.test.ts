@@ -132,11 +132,11 @@ describe('a network that is filled until it refuses', () => {
     const ofNodes = 4 * figure(before, 'peak memory of a node itself')
     expectMemory(ofNodes + 3 * (PRESENT + created) * figure(before, 'memory of an awake replica'), memory)
 
-    // A sleeping database keeps its places and ports, and a look at the capacity does not wake it.
+    // A sleeping database keeps its places and gives up its ports, and a look at the capacity does not wake it.
     await hibernate(cluster, 0, 'db1')
     const full = await capacity()
     expect(full).toMatchObject({ summary: 'No more databases fit. Places end first.', node_loss: { fits: false } })
-    expect(full.network.resources.ports.used).toBe(3 * full.databases)
+    expect(full.network.resources.ports.used).toBe(3 * (full.databases - 1))
     expect(cluster.rqliteds().filter(({ database }) => database === 'demo_db1')).toEqual([])
     // All four nodes are on this machine.
     expect(full.network.resources.processor.total).toBe(full.nodes[0]?.resources.processor.total)
