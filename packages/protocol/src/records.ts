@@ -101,6 +101,8 @@ export const ReplicaStateSchema = Type.Object(
       /** Its directory is missing, emptied, or older than it should be: it counts as dead and is never started again. */
       Type.Literal('lost'),
     ]),
+    /** With `starting`, of a new database: it waits for a place on its node. From `SCALE_LEVEL`. */
+    waits: Type.Optional(Type.Literal(true)),
     /** The awake period that this is about; absent: the first. */
     run: Type.Optional(Type.Integer({ minimum: 1 })),
     /** Where Raft's configuration has it, where placement and decree don't say so (yet). */

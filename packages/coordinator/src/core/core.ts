@@ -1,4 +1,4 @@
-import { type DatabaseRecord, SCALE_LEVEL } from '@dbcluster/protocol'
+import type { DatabaseRecord } from '@dbcluster/protocol'
 import { type ContextInit, CoreContext } from './context.js'
 import type { CoordinatorEffect, CoordinatorEvent, Memory } from './events.js'
 import { type Receivers, receive } from './handlers.js'
@@ -70,7 +70,7 @@ export class CoordinatorCore extends CoreContext {
     const { missed } = parts.health
     const draining = isDraining ? { draining: true } : {}
     const misses = missed.length > 0 ? { misses: missed } : {}
-    const places = this.level >= SCALE_LEVEL ? { maxAwake: this.config.maxAwake } : {}
+    const places = parts.places.info
     this.share(table.putNodeInfo({ ...info, ...places, databases: parts.replicas.size, ...draining, ...misses }))
   }
 }

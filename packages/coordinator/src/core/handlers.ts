@@ -9,6 +9,7 @@ import { onRaftSeen, onResize, onVoterRemoved } from './database/repair/watching
 import type { CoordinatorEvent } from './events.js'
 import type { HostAnswer, HostQuestion, ReplicaRun } from './host-questions.js'
 import type { Parts } from './parts.js'
+import { onActivity, onIdleOrEviction } from './places/evicting.js'
 import { onHashed } from './replica/comparing.js'
 import { lose, onFailed, onNotRemoved } from './replica/leaving.js'
 import { onCancel, onConfirm, onNeeded } from './replica/offering.js'
@@ -16,7 +17,7 @@ import { onFound } from './replica/orphans.js'
 import type { ReconcileContext } from './replica/reconcile-context.js'
 import { onProofAsked, onSleepAnswered, onSleepAsked } from './replica/sleep-proofs.js'
 import { hibernating } from './replica/sleep-requests.js'
-import { onEnd, onIdle, onIdleChecked, onQueriesHeld, onSlept } from './replica/sleeping.js'
+import { onEnd, onQueriesHeld, onSlept } from './replica/sleeping.js'
 import { onQueryHeld, onReady, onWakeRequest } from './replica/waking.js'
 
 /** The parts that events go to. Only this file sees all of them. */
@@ -53,8 +54,12 @@ const MESSAGES: { readonly [T in NodeMessageType]: MessageHandler<T> } = {
   },
   DATABASE_DELETE_REQUEST: ({ voting }, from, message) => voting.onDelete(from, message),
   DATABASE_DELETE_RESPONSE: ({ deletions }, from, message) => deletions.onResponse(from, message),
-  DATABASE_IDLE_NOTIFICATION: toReplica(onIdle),
-  DATABASE_STAYS_AWAKE: toReplica((pass, _from, { reason }) => pass.become({ refusal: reason })),
+  DATABASE_IDLE_NOTIFICATION: toReplica(onIdleOrEviction),
+  DATABASE_STAYS_AWAKE: ({ replicas, places }, _from, message) => {
+    const { name, reason, idleMs } = message
+    places.onRefused(name, idleMs)
+    if (idleMs === undefined) replicas.update(message, (pass) => pass.become({ refusal: reason }))
+  },
   DATABASE_SHUTDOWN_COORDINATED: toReplica(onEnd),
   DATABASE_SLEEP_ASK: toReplica(onSleepAsked),
   DATABASE_SLEEP_TOLD: toReplica(onSleepAnswered),
@@ -119,7 +124,7 @@ const ANSWERS: { readonly [T in HostQuestion['type']]: AnswerHandler<T> } = {
     if (error === undefined) replicas.onRemoved(question)
     else replicas.update(question, (pass) => onNotRemoved(pass, error.message))
   },
-  checkIdle: forReplica(onIdleChecked),
+  checkIdle: forReplica(onActivity),
   holdQueries: forReplica(onQueriesHeld),
   sleepReplica: forReplica(onSlept),
   hashContent: forReplica(onHashed),

@@ -41,14 +41,17 @@ export interface HostQuestions {
   leasePorts(about: { readonly leaseKey: string }): PortOffer
   /** Stops the process, then sets its directory aside. Fails for want of room or rights. */
   removeReplica(about: RemovalReason & Pick<ReplicaRun, 'name' | 'clusterId'>): void
-  /** Operations in progress behind its gate, and the time since the last one. */
-  checkIdle(about: ReplicaRun): { readonly inFlight: number; readonly idleMs: number }
+  /** Operations in progress behind its gate, and the time since the last one. `eviction`: a node needs its place. */
+  checkIdle(about: ReplicaRun & { readonly eviction?: { readonly askedBy: string; readonly idleForMs: number } }): {
+    readonly inFlight: number
+    readonly idleMs: number
+  }
   /**
    * Closes the gate, then reads the view of the local rqlited; undefined when that does not answer. `busy`: a query is in progress, or was
-   * within `idleForMs`, and the gate stays open.
+   * within `idleForMs`, and the gate stays open. With `drains` the gate is closed already, and queries that wait at it do not count.
    */
   holdQueries(
-    about: ReplicaRun & { readonly attempt: number; readonly idleForMs: number },
+    about: ReplicaRun & { readonly attempt: number; readonly idleForMs: number; readonly drains?: true },
   ): RaftSeen | 'busy' | undefined
   /** Stops it once it has applied this index. Without a record it did not stop where it was to. */
   sleepReplica(about: ReplicaRun & { readonly lastIndex: number }): StopRecord | undefined

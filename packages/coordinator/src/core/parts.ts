@@ -11,6 +11,7 @@ import { Membership } from './network/roster/membership.js'
 import { RosterChanges } from './network/roster/roster-changes.js'
 import { SetBack } from './network/roster/set-back.js'
 import { Sync } from './network/sync.js'
+import { Places } from './places/places.js'
 import { declineReason } from './replica/decline-reason.js'
 import { Replicas } from './replica/replicas.js'
 
@@ -29,7 +30,8 @@ export const createParts = (context: CoreContext, memory: Memory) => {
   const sync: Sync = new Sync(context, { levels, setBack, onSynced: () => replicas.onSynced() })
   const rosterChanges: RosterChanges = new RosterChanges(context, memory.rosterVote, (next) => membership.adopt(next))
   const membership = new Membership(context, { levels, sync, rosterChanges })
-  const replicas = new Replicas(context, memory.replicas, { health, sync, leases, creations })
+  const places: Places = new Places(context, (about, apply) => replicas.update(about, apply))
+  const replicas = new Replicas(context, memory.replicas, { places, health, sync, leases, creations })
   const voting = new Voting(context, {
     leases,
     declineReason: (request) => declineReason({ context, replicas, leases }, request),
@@ -42,6 +44,7 @@ export const createParts = (context: CoreContext, memory: Memory) => {
     creations,
     deletions,
     replicas,
+    places,
     leases,
     setBack,
     sync,

@@ -21,6 +21,7 @@ import type { CallerRequest, CallerRequests, CallerResult } from '../core/caller
 import { type CoordinatorInit, resolveConfig } from '../core/config.js'
 import { CoordinatorCore } from '../core/core.js'
 import type { CoordinatorEvent } from '../core/events.js'
+import type { PlaceCounts } from '../core/places/places.js'
 import type { OwnReplica } from '../core/replica/awake-because.js'
 import { DeprecatedMethods } from '../deprecated.js'
 import type { CoordinatorComponents, EffectOf } from './components.js'
@@ -159,6 +160,11 @@ export class Coordinator extends DeprecatedMethods {
 
   ownReplica(name: string): OwnReplica {
     return this.#core?.ownReplica(name) ?? { awakeBecause: undefined, leaderless: false }
+  }
+
+  /** This node's places for awake replicas; undefined unless it runs. */
+  get places(): PlaceCounts | undefined {
+    return this.#core?.parts.places.counts
   }
 
   nodes(): readonly NodeRecord[] {

@@ -178,7 +178,10 @@ const answersOf = ({ gates, ports, replicas, hashContent }: PerformerComponents)
   removeReplica: ({ type: _, name, ...why }) => replicas.remove(name, why),
   checkIdle: ({ name }) => gates.activity(name),
   // The gate closes first, so that no query of this node changes the state that is read next.
-  holdQueries: ({ name, idleForMs }) => (gates.hold(name, idleForMs) ? replicas.view(name) : 'busy'),
+  holdQueries: ({ name, idleForMs, drains }) => {
+    const isEmpty = drains ? gates.activity(name).inFlight === 0 : gates.hold(name, idleForMs)
+    return isEmpty ? replicas.view(name) : 'busy'
+  },
   sleepReplica: ({ name, run, lastIndex }) => replicas.sleep(name, { run, lastIndex }),
   hashContent: ({ name }) => hashContent?.(name),
   lookAtRaft: ({ name, prove }) => (prove ? replicas.proveVoters(name) : replicas.view(name)),

@@ -33,15 +33,26 @@ export const IdleNotificationSchema = Type.Object(
     type: Type.Literal('DATABASE_IDLE_NOTIFICATION'),
     ...runKey,
     idleMs: Type.Integer({ minimum: 0 }),
-    /** A user wants the database asleep now: it need not have been idle, only without a query under way. */
+    /**
+     * The database is to sleep now, if no query is in progress. With `idleMs` 0, a user wants that. Otherwise the sender needs its place,
+     * and it is to sleep only if it has been idle for `idleMs`.
+     */
     demand: Type.Optional(Type.Literal(true)),
+    /** New queries wait for this long at most, until those in progress have ended. From `SCALE_LEVEL`. */
+    drainMs: Type.Optional(Type.Integer({ minimum: 1, maximum: 60_000 })),
   },
   closed,
 )
 
-/** Why a database does not fall asleep, though a user wants it to. */
+/** Why a database does not fall asleep, though a user wants it to, or a node needs its place. */
 export const StaysAwakeSchema = Type.Object(
-  { type: Type.Literal('DATABASE_STAYS_AWAKE'), ...runKey, reason: Type.String({ maxLength: 200 }) },
+  {
+    type: Type.Literal('DATABASE_STAYS_AWAKE'),
+    ...runKey,
+    reason: Type.String({ maxLength: 200 }),
+    /** For a node that needs its place: the time since its last query at the sender. From `SCALE_LEVEL`. */
+    idleMs: Type.Optional(Index),
+  },
   closed,
 )
 

@@ -39,8 +39,8 @@ const placedHere = (peerId: string, record: DatabaseRecord): ReplicaAssignment |
   const assignment = placed ?? (own?.address && { peerId, ...own.address })
   const isReported =
     own?.clusterId === decree.clusterId && (own.address?.raftId ?? assignment?.raftId) === assignment?.raftId
-  // It was started and lost, or refused, before.
-  const isDone = isReported && (!established || own?.status === 'lost')
+  // It was started and lost, or refused, before. One that only waited for a place is not.
+  const isDone = isReported && (established ? own?.status === 'lost' : own?.status !== 'starting')
   return deleted || isDone ? undefined : assignment
 }
 
@@ -50,7 +50,7 @@ const placedHere = (peerId: string, record: DatabaseRecord): ReplicaAssignment |
  */
 const succeed = (
   { context, replicas }: Pick<Hosting, 'context' | 'replicas'>,
-  { saved }: Replica,
+  { saved, hasPlace }: Replica,
   name: string,
 ): void => {
   const renamed = { ...saved, name }
@@ -58,5 +58,5 @@ const succeed = (
   context.persist(`replica/${name}`, renamed)
   context.persist(`replica/${saved.name}`, undefined)
   context.emit({ type: 'openGate', name: saved.name, woke: true })
-  replicas.begin({ ...newReplica(renamed), phase: 'found', takesName: true })
+  replicas.begin({ ...newReplica(renamed), phase: 'found', takesName: true, hasPlace })
 }

@@ -1,6 +1,8 @@
+import { settingsOf } from '@dbcluster/metadata'
 import type { StopRecord } from '@dbcluster/protocol'
 import type { NetworkView } from '../database/repair/repair-facts.js'
 import { staysAwakeFor } from '../database/repair/repair-sleepers.js'
+import { placeWait } from '../places/shortage.js'
 import type { Hosting } from './reconcile-context.js'
 import type { Replica } from './replica.js'
 
@@ -8,6 +10,8 @@ import type { Replica } from './replica.js'
 export interface OwnReplica {
   /** Why it does not agree to sleep; undefined when it does, or sleeps. */
   readonly awakeBecause: string | undefined
+  /** Which nodes have no place for its database, while that wakes. It is computed on access. */
+  readonly waitsBecause?: string | undefined
   /** It has known no leader for 10 s, longer than any election takes. */
   readonly leaderless: boolean
   /** Whether it was the leader some seconds ago at most. For display only: no read may rely on it. */
@@ -21,6 +25,9 @@ export const ownReplica = (hosting: Pick<Hosting, 'context' | 'health' | 'replic
   const { run, stopped } = replica?.saved ?? {}
   return {
     awakeBecause: awakeBecause(hosting, replica),
+    get waitsBecause() {
+      return replica && placeWait(hosting.context, replica)
+    },
     leaderless: replica?.watch.isUnavailable === true,
     leads: replica?.watch.leads === true,
     stopped: replica?.phase === 'asleep' && stopped?.run === run ? stopped : undefined,
@@ -34,7 +41,9 @@ export const ownReplica = (hosting: Pick<Hosting, 'context' | 'health' | 'replic
 const awakeBecause = (view: NetworkView, replica: Replica | undefined): string | undefined => {
   if (replica?.phase !== 'up' || replica.saved.role === 'warm') return undefined
   if (replica.process !== 'ready') return 'it is waking'
-  const { hibernationTimeoutMs } = view.context.config
+  const { hibernationTimeoutMs = view.context.config.hibernationTimeoutMs } = settingsOf(
+    view.context.usable(replica.saved.name),
+  )
   const repair = staysAwakeFor(view, replica)
   if (repair !== undefined) return repair
   if (hibernationTimeoutMs === 0) return 'hibernation_timeout is 0'

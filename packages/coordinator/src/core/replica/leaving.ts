@@ -54,7 +54,7 @@ export const clear = (pass: ReconcileContext): boolean => {
 export const onNotRemoved = (pass: ReconcileContext, error: string): void => {
   const { failures } = pass.replica
   const pauseMs = backoffMs(failures, REMOVAL_PAUSES_MS)
-  pass.become({ failures: failures + 1, actAtMs: pass.nowMs + pauseMs })
+  pass.become({ failures: failures + 1, actAtMs: pass.nowMs + pauseMs, hasPlace: false })
   pass.log(failures % LOG_EVERY === 0 ? 'warn' : 'debug', 'A replica could not be removed, and is tried again', {
     error,
     failures: failures + 1,
@@ -68,7 +68,7 @@ export const lose = (pass: ReconcileContext, reason: string): void => {
   pass.log('error', 'A replica is lost: its cluster removes it and adds a new one', { reason })
   releaseQueries(pass)
   pass.save({ lost: reason.slice(-500) })
-  pass.become({ phase: 'lost' })
+  pass.become({ phase: 'lost', hasPlace: false })
   pass.report({ status: 'lost' })
 }
 
@@ -81,7 +81,7 @@ export const onFailed = (
   if (replica.phase === 'removing') return
   pass.log('error', 'Database instance failed', { error })
   if (saved.role === undefined && cause !== 'noRoom' && isHopeless(pass)) return lose(pass, error)
-  pass.become({ processSinceMs: nowMs, recovering: undefined })
+  pass.become({ processSinceMs: nowMs, recovering: undefined, hasPlace: false })
   startLater(pass)
   if (saved.role === 'warm') return leave(pass, error)
   pass.report({ status: 'failed', error: error.slice(-2_000) })

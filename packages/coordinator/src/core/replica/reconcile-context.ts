@@ -1,4 +1,4 @@
-import { effectiveReplicas } from '@dbcluster/metadata'
+import { effectiveReplicas, settingsOf } from '@dbcluster/metadata'
 import {
   type DatabaseRecord,
   finalName,
@@ -39,10 +39,20 @@ export interface LocalReplicas {
   forget(name: string): void
 }
 
+/** This node's places for awake replicas, as rules and handlers see them. */
+export interface AwakePlaces {
+  /** No replica waits, and one may take a place without the queue. */
+  readonly hasPlenty: boolean
+  /** Notes whether the replica has a place after this pass, or waits for one. */
+  track(pass: ReconcileContext): void
+  forget(name: string): void
+}
+
 /** What the code for this node's replicas works with. A function picks what it needs. */
 export interface Hosting {
   readonly context: CoreContext
   readonly replicas: LocalReplicas
+  readonly places: AwakePlaces
   readonly health: Pick<Health, 'isDead' | 'misses'>
   readonly sync: Pick<Sync, 'synced'>
   readonly leases: Pick<Leases, 'all' | 'has' | 'begin' | 'take' | 'release'>
@@ -107,6 +117,11 @@ export class ReconcileContext {
 
   get nowMs(): number {
     return this.context.nowMs
+  }
+
+  /** The database's own `hibernation_timeout`, or else that of this node. With 0, idleness does not put it to sleep. */
+  get hibernationTimeoutMs(): number {
+    return settingsOf(this.record).hibernationTimeoutMs ?? this.context.config.hibernationTimeoutMs
   }
 
   /** What a node reports about its replica of this cluster. */

@@ -1,13 +1,16 @@
 import { wakeForRepair } from '../database/repair/repair-sleepers.js'
 import { continueRepair } from '../database/repair/replacing.js'
 import { pollRaft } from '../database/repair/watching.js'
+import { keepAwake, reportWait, seekPlace } from '../places/seeking.js'
+import { stopSurplus } from '../places/survivors.js'
 import { compare } from './comparing.js'
 import { disownedBy } from './disowned.js'
 import { clear, leave, leaveWhenDisowned } from './leaving.js'
 import { becomeMember, stopWaiting } from './newcomers.js'
 import type { ReconcileContext } from './reconcile-context.js'
+import { NEVER } from './replica.js'
 import { prove } from './sleep-proofs.js'
-import { checkIdle, closeWhenIdle, followStopped, stop } from './sleeping.js'
+import { checkIdle, closeWhenIdle, drain, followStopped, stop } from './sleeping.js'
 import { start } from './starting.js'
 import { bringUp, followAwake, openWithMajority, wakeSleepers } from './waking.js'
 
@@ -24,13 +27,15 @@ const begin: Rule = (pass) => {
   }
   // Nothing is done on missing knowledge.
   if (known === undefined || disownedBy(known, saved) !== undefined) return false
-  if (!known.established && !context.mayStart) return false
+  const isSurplus = replica.drainUntilMs === NEVER
+  if ((!known.established || isSurplus) && !context.mayStart) return false
   const { name, asleep, assignment } = saved
   const { host, httpPort, raftPort } = assignment
   pass.emit({ type: 'keepPorts', name, ports: { host, httpPort, raftPort } })
   pass.emit({ type: 'closeGate', name })
   // It was compared when it fell asleep: not all databases at once, whenever a node starts.
   if (asleep) pass.become({ phase: 'asleep', isOpen: false, hashedMs: pass.nowMs })
+  else if (isSurplus && known.established && saved.role === undefined) stopSurplus(pass)
   else bringUp(pass)
   return true
 }
@@ -55,7 +60,11 @@ const RULES: readonly Rule[] = [
   stopWaiting,
   followAwake,
   followStopped,
+  drain,
   stop,
+  keepAwake,
+  seekPlace,
+  reportWait,
   start,
   openWithMajority,
   closeWhenIdle,

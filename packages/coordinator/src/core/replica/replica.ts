@@ -50,6 +50,15 @@ export interface Replica {
   readonly process: 'down' | 'starting' | 'ready'
   /** Since when. */
   readonly processSinceMs: number
+  /** It has one of this node's places for awake replicas. No rqlited starts without one. */
+  readonly hasPlace: boolean
+  /** It is to wake in this run when it gets a place. The wish ends at `untilMs`, unless a node repeats it. */
+  readonly wish?: { readonly run: number; readonly untilMs: number } | undefined
+  /**
+   * Until then, its run ends although queries wait, because another database needs its place. Never, once it stops for that reason: it
+   * does not turn back.
+   */
+  readonly drainUntilMs: number
   /**
    * When its rqlited is started (`up`) or stopped (`stopping`), or its directory is set aside (`removing`). Never while that is in progress or
    * done, or during the search for other ports.
@@ -74,13 +83,23 @@ export interface Replica {
   readonly isOpen: boolean
   /**
    * Its gate closes, because its run may be over. `attempt` matches the host's answer to this question. `askedBy` is
-   * the node whose user wants the database asleep.
+   * the node whose user wants the database asleep, or that needs its place. With `drains` the gate stays closed until the queries in progress have ended, and
+   * the host is asked again at `againAtMs`.
    */
-  readonly closing?: { readonly attempt: number; readonly askedBy: string | undefined } | undefined
+  readonly closing?:
+    | {
+        readonly attempt: number
+        readonly askedBy: string | undefined
+        readonly drains: boolean
+        readonly againAtMs: number
+      }
+    | undefined
   /** How its run ended, as soon as that is known. */
   readonly end?: RunEnd | undefined
   /** This node has reported it as idle. */
   readonly isIdle: boolean
+  /** The `hibernation_timeout` at its last check for idleness. */
+  readonly checkedForMs?: number
   /** When each node last reported its replica as idle in this run. */
   readonly idleReportedMs: ReadonlyMap<string, number>
   /** Why the database did not fall asleep at the last attempt. */
@@ -111,6 +130,7 @@ export interface Replica {
 /** What is known of a run when it begins, and forgotten when it is over. */
 export const NEW_RUN = {
   closing: undefined,
+  drainUntilMs: 0,
   end: undefined,
   isIdle: false,
   idleReportedMs: new Map(),
@@ -125,6 +145,7 @@ export const newReplica = (saved: LocalReplica): Replica => ({
   phase: 'up',
   process: 'down',
   processSinceMs: 0,
+  hasPlace: false,
   actAtMs: 0,
   failures: 0,
   hasSlept: false,

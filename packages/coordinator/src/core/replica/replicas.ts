@@ -2,6 +2,7 @@ import { type DatabaseRecord, finalName, type Placement, successorName } from '@
 import { type CoreContext, Part } from '../context.js'
 import { Deadlines } from '../deadlines.js'
 import type { LocalReplica } from '../events.js'
+import { withSurvivors } from '../places/survivors.js'
 import { adopt } from './arriving.js'
 import { reconcile } from './reconcile.js'
 import { type Hosting, type LocalReplicas, ReconcileContext } from './reconcile-context.js'
@@ -43,7 +44,7 @@ export class Replicas extends Part implements LocalReplicas {
   ) {
     super(context)
     this.#hosting = { context, replicas: this, ...components }
-    for (const saved of memory) this.#store(foundReplica(saved))
+    for (const replica of withSurvivors(context, memory.map(foundReplica))) this.#store(replica)
   }
 
   get size(): number {
@@ -83,6 +84,9 @@ export class Replicas extends Part implements LocalReplicas {
 
   /** Reconciles all replicas at once, so that their gates are closed and their ports are kept before anything else happens. */
   onStarted(): void {
+    // Those with a place are counted before any other one can take it.
+    for (const replica of this.inPhase('found'))
+      if (replica.hasPlace) this.#hosting.places.track(new ReconcileContext(this.#hosting, replica))
     for (const name of [...this.#replicas.keys()]) this.update(name)
     for (const record of this.context.table.databases()) if (!this.#replicas.has(record.name)) this.onRecord(record)
   }
@@ -137,6 +141,7 @@ export class Replicas extends Part implements LocalReplicas {
     const pass = new ReconcileContext(this.#hosting, replica)
     apply?.(pass)
     reconcile(pass)
+    this.#hosting.places.track(pass)
     this.#settle(replica, pass)
   }
 
@@ -146,6 +151,7 @@ export class Replicas extends Part implements LocalReplicas {
   }
 
   forget(name: string): void {
+    this.#hosting.places.forget(name)
     for (const index of [this.#replicas, this.#warm, this.#deadlines, this.#stale, ...Object.values(this.#phases)])
       index.delete(name)
   }

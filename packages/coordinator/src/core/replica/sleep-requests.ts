@@ -1,3 +1,4 @@
+import { settingsOf } from '@dbcluster/metadata'
 import { DbClusterError } from '@dbcluster/protocol'
 import type { CallerRequest } from '../caller-requests.js'
 import { notFound, type Steps } from '../database/repair/operating.js'
@@ -38,6 +39,7 @@ const demandSleep = (pass: ReconcileContext, run: number, mayRefuse: boolean): o
   const { name } = saved
   const hasPart = (phase === 'up' || phase === 'stopping' || phase === 'asleep') && saved.role !== 'warm'
   if (record === undefined || !hasPart) return record ? notHere(name) : notFound(name)
+  if (settingsOf(record).hibernationTimeoutMs === 0) return keptAwake(name)
   if (phase === 'asleep' && pass.haveOthersStopped) return {}
   if (saved.run > run) return notAsleep(name, 'a query woke it meanwhile')
   if (refusal !== undefined && mayRefuse) return notAsleep(name, refusal)
@@ -63,6 +65,11 @@ const notHere = (name: string): DbClusterError =>
 const notAsleep = (name: string, reason: string): DbClusterError =>
   new DbClusterError('CONFLICT', `${name} was not put to sleep: ${reason}`, {
     hint: 'a database can sleep only without queries in progress, and when its replicas can be reached: try again in a moment',
+  })
+
+const keptAwake = (name: string): DbClusterError =>
+  new DbClusterError('CONFLICT', `${name} was not put to sleep: its hibernation_timeout is 0, so it stays awake`, {
+    hint: 'change that setting first, with dbcluster db set or POST /v1/database/settings',
   })
 
 const late = (name: string): DbClusterError =>

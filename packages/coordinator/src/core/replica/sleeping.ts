@@ -13,6 +13,8 @@ const IDLE_HOLDS_MS = 12_000
 const CHECK_AT_LEAST_MS = 50
 /** The leader waits so long for the others to stop. */
 const LEADER_WAIT_MS = 1_500
+/** Interval between the checks whether a drained gate is empty. */
+const DRAIN_POLL_MS = 25
 
 /*
  * How a database falls asleep. Its replicas report that they are idle. The leader's node closes its gate. If no query is in progress, it
@@ -21,22 +23,26 @@ const LEADER_WAIT_MS = 1_500
  */
 
 /** Other replicas sleep in this run, and this node missed the announcement with the end of the log. */
-const UNKNOWN_END: RunEnd = { lastIndex: 0, lastTerm: Number.MAX_SAFE_INTEGER }
+export const UNKNOWN_END: RunEnd = { lastIndex: 0, lastTerm: Number.MAX_SAFE_INTEGER }
 
 /** Polls the gate for idleness. */
 export const checkIdle = (pass: ReconcileContext): boolean => {
-  const { replica, nowMs, context } = pass
-  if (!mayClose(pass) || context.config.hibernationTimeoutMs === 0 || !pass.isDue(replica.checkAtMs)) return false
-  pass.become({ checkAtMs: nowMs + IDLE_AGAIN_MS })
+  const { replica, nowMs } = pass
+  // A replica that waits for a place does not keep the others awake.
+  const waits = replica.phase === 'up' && !replica.hasPlace && replica.failures === 0 && pass.isServedWithout
+  if (!mayClose(pass) && !waits) return false
+  const { hibernationTimeoutMs } = pass
+  const hasChanged = hibernationTimeoutMs !== (replica.checkedForMs ?? hibernationTimeoutMs)
+  if (hibernationTimeoutMs === 0 || !(hasChanged || pass.isDue(replica.checkAtMs))) return false
+  pass.become({ checkAtMs: nowMs + IDLE_AGAIN_MS, checkedForMs: hibernationTimeoutMs })
   pass.emit({ type: 'checkIdle', ...keyOf(replica) })
   return true
 }
 
 export const onIdleChecked = (pass: ReconcileContext, { answer }: HostAnswer<'checkIdle'>): void => {
-  const { replica, nowMs, context } = pass
+  const { replica, nowMs, hibernationTimeoutMs } = pass
   if (replica.phase !== 'up' || answer === undefined) return
   const { inFlight, idleMs } = answer
-  const { hibernationTimeoutMs } = context.config
   if (inFlight > 0 || idleMs < hibernationTimeoutMs) {
     const leftMs = hibernationTimeoutMs - (inFlight > 0 ? 0 : idleMs)
     return pass.become({ isIdle: false, checkAtMs: nowMs + Math.max(CHECK_AT_LEAST_MS, leftMs) })
@@ -65,13 +71,13 @@ export const onIdle = (
 /** The leader's node checks whether the run may end. All nodes that are not dead must have reported idle recently, and be a majority. */
 export const closeWhenIdle = (pass: ReconcileContext): boolean => {
   const { replica, nowMs } = pass
-  if (!mayClose(pass) || replica.idleReportedMs.size === 0) return false
+  if (!mayClose(pass) || replica.idleReportedMs.size === 0 || pass.hibernationTimeoutMs === 0) return false
   const { health } = pass.hosting
   const living = pass.placed.filter(({ peerId }) => !health.isDead(peerId))
   const isIdle = ({ peerId }: { readonly peerId: string }): boolean =>
     nowMs - (replica.idleReportedMs.get(peerId) ?? Number.NEGATIVE_INFINITY) < IDLE_HOLDS_MS
   if (living.length < pass.majority || !living.every(isIdle)) return false
-  close(pass, pass.context.config.hibernationTimeoutMs)
+  close(pass, pass.hibernationTimeoutMs)
   return true
 }
 
@@ -80,6 +86,8 @@ export const onQueriesHeld = (pass: ReconcileContext, { question, answer }: Host
   const { closing, end, phase } = pass.replica
   // A query or a later run came meanwhile, and its handler has opened the gate again.
   if (phase !== 'up' || closing?.attempt !== question.attempt) return
+  if (answer === 'busy' && closing.drains && pass.nowMs < pass.replica.drainUntilMs)
+    return pass.become({ closing: { ...closing, againAtMs: pass.nowMs + DRAIN_POLL_MS } })
   const raft = answer === 'busy' ? undefined : answer
   if (end !== undefined) {
     const hasLaterLeader = raft !== undefined && raft.lastLogTerm > end.lastTerm
@@ -96,6 +104,15 @@ export const onQueriesHeld = (pass: ReconcileContext, { question, answer }: Host
   pass.become({ refusal })
   if (closing.askedBy !== undefined)
     pass.send(closing.askedBy, { type: 'DATABASE_STAYS_AWAKE', ...keyOf(pass.replica), reason: refusal })
+}
+
+/** Checks again whether the queries behind a drained gate have ended. */
+export const drain = (pass: ReconcileContext): boolean => {
+  const { phase, closing } = pass.replica
+  if (phase !== 'up' || closing === undefined || !pass.isDue(closing.againAtMs)) return false
+  pass.become({ closing: { ...closing, againAtMs: NEVER } })
+  pass.emit({ type: 'holdQueries', ...keyOf(pass.replica), attempt: closing.attempt, idleForMs: 0, drains: true })
+  return true
 }
 
 /** The leader's node announces the end of a run. */
@@ -138,31 +155,37 @@ export const onSlept = (
   if (error !== undefined) pass.log('error', 'A replica could not be put to sleep', { error: error.message })
   if (pass.replica.phase !== 'stopping') return
   pass.log('info', 'Database hibernated successfully', { run, recorded: record !== undefined })
-  pass.become({ phase: 'asleep', process: 'down', processSinceMs: pass.nowMs, ...NEW_RUN })
+  pass.become({ phase: 'asleep', process: 'down', processSinceMs: pass.nowMs, hasPlace: false, ...NEW_RUN })
   // The database woke meanwhile.
   if (pass.saved.run > run) return bringUp(pass)
   pass.save({ asleep: true, ...(record?.run === run ? { stopped: record } : {}) })
   pass.report({ status: 'stopped' })
 }
 
-const mayClose = ({ replica: { phase, process, closing, saved } }: ReconcileContext): boolean =>
+/** Whether its run could end now. */
+export const mayClose = ({ replica: { phase, process, closing, saved } }: ReconcileContext): boolean =>
   phase === 'up' && process === 'ready' && closing === undefined && saved.role !== 'warm'
 
 /** Closes the gate, to see whether the run may end. */
-const close = (pass: ReconcileContext, idleForMs: number, askedBy?: string): void => {
+export const close = (pass: ReconcileContext, idleForMs: number, askedBy?: string): void => {
   const attempt = pass.freshNumber()
-  pass.become({ isOpen: false, closing: { attempt, askedBy }, idleReportedMs: new Map() })
-  pass.emit({ type: 'holdQueries', ...keyOf(pass.replica), attempt, idleForMs })
+  const drains = pass.nowMs < pass.replica.drainUntilMs
+  const closing = { attempt, askedBy, drains, againAtMs: drains ? 0 : NEVER }
+  pass.become({ isOpen: false, closing, idleReportedMs: new Map() })
+  if (drains) pass.emit({ type: 'closeGate', name: pass.saved.name })
+  else pass.emit({ type: 'holdQueries', ...keyOf(pass.replica), attempt, idleForMs })
 }
 
 /** The run has ended on other nodes. It ends here too, unless a query is in progress. */
-const follow = (pass: ReconcileContext, end: RunEnd): void => {
+export const follow = (pass: ReconcileContext, end: RunEnd): void => {
   if (pass.replica.closing === undefined) close(pass, 0)
   pass.become({ end })
 }
 
-const endRun = (pass: ReconcileContext, end: RunEnd, waitMs: number): void =>
-  pass.become({ phase: 'stopping', closing: undefined, end, actAtMs: pass.nowMs + waitMs })
+const endRun = (pass: ReconcileContext, end: RunEnd, waitMs: number): void => {
+  const drainUntilMs = pass.replica.closing?.drains === true ? NEVER : 0
+  pass.become({ phase: 'stopping', closing: undefined, end, actAtMs: pass.nowMs + waitMs, drainUntilMs })
+}
 
 /** Why the run does not end, although no query is in progress here. */
 const obstacle = (pass: ReconcileContext, raft: RaftSeen | undefined): string | undefined => {

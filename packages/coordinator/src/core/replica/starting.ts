@@ -5,6 +5,7 @@ import type { RaftPeer, ReplicaStart } from '@dbcluster/rqlite'
 import { raftAddress, replicasKnown, wasAt } from '../database/addresses.js'
 import type { PortOffer } from '../host-questions.js'
 import type { OfferOutcome } from '../network/consensus/leases.js'
+import { awaitsOthers } from '../places/seeking.js'
 import { disownedBy } from './disowned.js'
 import type { ReconcileContext } from './reconcile-context.js'
 import { isRecovering, NEVER } from './replica.js'
@@ -22,6 +23,7 @@ const START_PAUSES_MS = { firstMs: 500, maxMs: 15_000 } as const
 export const start = (pass: ReconcileContext): boolean => {
   const { replica, saved, nowMs, known, context } = pass
   if (replica.phase !== 'up' || !context.mayStart || !pass.isDue(replica.actAtMs)) return false
+  if (!replica.hasPlace || (!saved.spawned && awaitsOthers(pass))) return false
   // While its cluster is being created, the coordinator of that proposes again without this node.
   if (replica.failures > 0 && pass.record === undefined) return false
   // What the record disowns goes once records have been compared. Until then it must not join the others again: Raft would have it as a
@@ -51,7 +53,9 @@ export const start = (pass: ReconcileContext): boolean => {
     ...(recovery === 0 ? {} : { recovery }),
     ...(bootstraps && !established ? { gather: decree.replicationFactor } : {}),
     ...(rank === undefined ? {} : { rank }),
-    ...(rank !== undefined && replica.hasSlept && pass.isServedWithout ? { isSpare: true } : {}),
+    ...(rank !== undefined && replica.hasSlept && pass.isServedWithout && pass.hosting.places.hasPlenty
+      ? { isSpare: true }
+      : {}),
   })
   // Who wanted a database made from a file here has gone with this node's last run.
   const hasLostCaller = bootstraps && saved.spawned && decree.seed !== undefined

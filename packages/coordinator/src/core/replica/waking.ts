@@ -4,15 +4,17 @@ import { keyOf, NEVER, NEW_RUN, runOf } from './replica.js'
 
 /** A replica that still sleeps gets another request to wake after this time. */
 const WAKE_AGAIN_MS = 500
+/** A sleeper waits this long for a place after the last request to wake. A gate repeats its request twice a second. */
+const WISH_MS = 2_500
 /** Delay of the first poll after a wake. The members have not changed, and a poll slows down other wakes. */
 const FIRST_POLL_MS = 2_000
 
-/** Starts the replica with the state and the address that it has. A majority is enough to serve, and the rest follows. */
+/** Starts the replica, once it has a place, with the state and the address that it has. A majority is enough to serve, and the rest follows. */
 export const bringUp = (pass: ReconcileContext): void => {
   const { nowMs, replica } = pass
   pass.become({ phase: 'up', process: 'down', actAtMs: 0, failures: 0, wakingSinceMs: nowMs, isOpen: false })
-  pass.become({ hasSlept: replica.phase === 'asleep', wakeAgainAtMs: nowMs + WAKE_AGAIN_MS })
-  pass.report({ status: 'starting' })
+  pass.become({ hasSlept: replica.phase === 'asleep', wakeAgainAtMs: nowMs + WAKE_AGAIN_MS, drainUntilMs: 0 })
+  if (replica.hasPlace) pass.report({ status: 'starting' })
 }
 
 /**
@@ -20,28 +22,40 @@ export const bringUp = (pass: ReconcileContext): void => {
  * @returns whether that is news
  */
 export const wakeFor = (pass: ReconcileContext, run: number): boolean => {
-  const { phase, process, actAtMs, saved } = pass.replica
+  const { phase, process, actAtMs, saved, hasPlace } = pass.replica
   const isHere = phase === 'up' || phase === 'stopping' || phase === 'asleep'
-  if (!isHere || run <= saved.run || saved.role === 'warm') return false
+  if (!isHere || run <= saved.run || saved.role === 'warm' || givesPlaceUp(pass)) return false
   pass.save({ run, asleep: false })
   if (phase === 'asleep') bringUp(pass)
   else if (phase === 'up' || actAtMs !== NEVER) {
     if (phase === 'stopping') pass.become({ phase: 'up', actAtMs: process === 'down' ? pass.nowMs : NEVER })
     pass.become(NEW_RUN)
-    pass.report({ status: process === 'ready' ? 'active' : 'starting' })
+    if (hasPlace) pass.report({ status: process === 'ready' ? 'active' : 'starting' })
   }
   // Otherwise its process is about to end. It starts again after that.
   return true
 }
 
-/** Wakes the database on all nodes, in a run in which no replica has slept yet. */
+/** It stops for another database. It may wake again only through the queue. */
+const givesPlaceUp = ({ replica }: ReconcileContext): boolean =>
+  replica.phase === 'stopping' && replica.drainUntilMs === NEVER
+
+/** A query wants the database awake in this run. A sleeper needs a place first. */
+const wishFor = (pass: ReconcileContext, run: number): void => {
+  const { phase, wish } = pass.replica
+  if (phase !== 'asleep' && !givesPlaceUp(pass)) wakeFor(pass, run)
+  else if (run > pass.saved.run)
+    pass.become({ wish: { run: Math.max(run, wish?.run ?? 0), untilMs: pass.nowMs + WISH_MS } })
+}
+
+/** Wakes the database on all nodes, in a run in which no replica has slept yet. Repeat it while the replica waits for a place. */
 export const wake = (pass: ReconcileContext): void => {
   const { replica, saved } = pass
   const stopped = pass.states.filter(({ status }) => status === 'stopped')
   const run = Math.max(1 + Math.max(saved.run, ...stopped.map(runOf)), ...pass.states.map(runOf))
   pass.log('debug', 'Waking a database', { run, from: replica.phase })
   pass.sendOthers({ type: 'DATABASE_WAKEUP_REQUEST', ...keyOf(replica), run })
-  wakeFor(pass, run)
+  wishFor(pass, run)
 }
 
 /** Queries pass again, in the same run. */
@@ -53,6 +67,7 @@ export const reopen = (pass: ReconcileContext): void => {
 /** A query waits at its gate. */
 export const onQueryHeld = (pass: ReconcileContext): void => {
   const { phase, closing, end, isOpen, saved } = pass.replica
+  if (closing?.drains === true) return
   if (phase === 'asleep' || phase === 'stopping' || end !== undefined) return wake(pass)
   const isClosed = phase === 'up' && saved.role !== 'warm' && !isOpen && closing === undefined
   if (!isClosed) reopen(pass)
@@ -66,10 +81,10 @@ export const onWakeRequest = (
 ): void => {
   const { replica, saved, record, context } = pass
   const isAsleep = replica.phase === 'asleep'
-  if (isAsleep && run > saved.run) pass.log('info', 'Received wakeup request')
+  if (isAsleep && run > saved.run && replica.wish === undefined) pass.log('info', 'Received wakeup request')
   // The sender asks for a run that is over. Our record brings it up to date.
   if (isAsleep && run < saved.run && record !== undefined) context.sendRecords(from, [record])
-  wakeFor(pass, run)
+  wishFor(pass, run)
 }
 
 /** A read through Raft has worked, or a newcomer's rqlited is up. */
@@ -96,6 +111,7 @@ export const onReady = (pass: ReconcileContext, recovery?: number): void => {
 export const followAwake = (pass: ReconcileContext): boolean => {
   const awake = pass.states.filter(({ status }) => status === 'active' || status === 'starting')
   if (!pass.isAhead || pass.replica.phase !== 'asleep') return wakeFor(pass, Math.max(0, ...awake.map(runOf)))
+  if (pass.replica.wish !== undefined) return false
   wake(pass)
   return true
 }

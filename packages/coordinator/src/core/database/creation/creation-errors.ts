@@ -1,8 +1,9 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
+import { allPlacesTaken, PLACES_HINT } from '../../places/shortage.js'
 import { usableOffers } from './creation-decision.js'
 import type { CreationState } from './creation-state.js'
-import { otherSeeder } from './generations.js'
+import { nextGeneration, nodesWithoutPlace, otherSeeder } from './generations.js'
 
 /** Too few nodes promised or offered room. The error lists the reasons of the others. */
 export const tooFewNodes = (context: CoreContext, creation: CreationState): DbClusterError => {
@@ -82,6 +83,12 @@ export const beingSeeded = (context: CoreContext, name: string): DbClusterError 
 /** Every attempt ended without a cluster that gathered. */
 export const gaveUp = (context: CoreContext, creation: CreationState): DbClusterError => {
   if (otherSeeder(context, creation.name) !== undefined) return beingSeeded(context, creation.name)
+  const { record } = nextGeneration(context, creation.name)
+  const full = record === undefined ? [] : nodesWithoutPlace(context, record, record.decree)
+  if (full.length > 0) {
+    const message = `creating ${creation.name} failed: ${allPlacesTaken(context, full)}`
+    return new DbClusterError('CREATION_FAILED', message, { hint: PLACES_HINT })
+  }
   const failure = creation.failures.at(-1)
   const why = failure
     ? `${failure.error} (on ${context.labelOf(failure.peerId)})`

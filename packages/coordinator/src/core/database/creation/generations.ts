@@ -46,6 +46,13 @@ export const failedReplica = (
   return undefined
 }
 
+/** The live nodes on which a replica of this decree waits for a place. */
+export const nodesWithoutPlace = (context: CoreContext, record: DatabaseRecord | undefined, decree: Decree): string[] =>
+  decree.replicas.flatMap(({ peerId }) => {
+    const state = record?.replicas[peerId]?.value
+    return state?.clusterId === decree.clusterId && state.waits === true && context.isLive(peerId) ? peerId : []
+  })
+
 /**
  * The other node that makes this database from a file, while it lives and reports no failure. No other node can finish
  * that, and gathering takes long where the file is big: so the others wait.

@@ -1,0 +1,93 @@
+import { settingsOf } from '@dbcluster/metadata'
+import { type ReplicaAssignment, type ReplicaState, SCALE_LEVEL } from '@dbcluster/protocol'
+import { standingsOf } from '../database/repair/repair-facts.js'
+import { staysAwakeFor } from '../database/repair/repair-sleepers.js'
+import type { ReconcileContext } from '../replica/reconcile-context.js'
+import { isRecovering, runOf } from '../replica/replica.js'
+
+/** What the policy needs to know of a replica that has a place, or waits for one. */
+export interface Claim {
+  readonly app: string
+  /**
+   * - `waiting`: it has no place
+   * - `incomplete`: its database has too few places on other nodes to serve
+   * - `stalled`: its database has enough places, and no leader
+   * - `starting`: its database has enough places, and does not serve yet
+   * - `serving`
+   * - `leaving`: its process ends
+   */
+  readonly state: 'waiting' | 'incomplete' | 'stalled' | 'starting' | 'serving' | 'leaving'
+  /** A newcomer, or a replica that an operator recovers. It comes first in the queue. */
+  readonly isUrgent: boolean
+  /** It may use the place that is kept for repairs. */
+  readonly isForRepair: boolean
+  /** It keeps its place, whatever waits. */
+  readonly isPinned: boolean
+  /** With a place here, its database has enough of them; or its replicas on all nodes with a lower peer id have theirs. */
+  readonly isInOrder: boolean
+  /** Replicas on other nodes have places: too few without this one (`needed`), or enough (`spare`). */
+  readonly demand: 'needed' | 'spare' | 'new'
+  /** The replica of its database that is furthest behind, if not all of them serve. */
+  readonly laggard: 'waiting' | 'starting' | undefined
+}
+
+/** Undefined if the replica neither has a place nor waits for one. */
+export const claimOf = (pass: ReconcileContext): Claim | undefined => {
+  const { replica, saved, record, hosting } = pass
+  if (!replica.hasPlace && !wantsPlace(pass)) return undefined
+  const isUrgent = saved.role !== undefined || isRecovering(replica)
+  const run = replica.wish?.run ?? saved.run
+  const peers = peersOf(pass).map(({ peerId }) => ({ peerId, state: pass.stateOf(peerId) }))
+  const without = peers.filter(({ state }) => !hasPlace(state, run))
+  const elsewhere = peers.length - without.length
+  // A new cluster gathers only with all its replicas.
+  const needed = record === undefined ? (pass.known?.decree.replicas.length ?? 1) : pass.majority
+  const isComplete = isUrgent || elsewhere + 1 >= needed
+  const awaited = without.filter(({ state }) => state?.status !== 'lost' && state?.status !== 'failed')
+  // Below this level, the replicas of a new database do not report their places.
+  const isUnordered = record === undefined && pass.context.level < SCALE_LEVEL
+  const isStarting = replica.process !== 'ready' || peers.some(({ state }) => state?.status === 'starting')
+  const state = stateOf(pass, isComplete)
+  const isWanted = state === 'serving' && pinnedBy(pass) !== undefined
+  return {
+    app: saved.name.slice(0, saved.name.indexOf('_')),
+    state,
+    isUrgent,
+    isForRepair:
+      isUrgent || (record !== undefined && standingsOf(hosting, record).some(({ condition }) => condition === 'dead')),
+    isPinned: isUrgent || record === undefined || replica.takesName || isWanted,
+    isInOrder: isComplete || isUnordered || awaited.every(({ peerId }) => peerId > pass.context.self.peerId),
+    demand: elsewhere === 0 ? 'new' : elsewhere < needed ? 'needed' : 'spare',
+    laggard: isStarting ? 'starting' : awaited.length > 0 ? 'waiting' : undefined,
+  }
+}
+
+/** Whether a replica without a place would start now if it had one. */
+export const wantsPlace = ({ replica, context, nowMs }: ReconcileContext): boolean =>
+  replica.phase === 'asleep'
+    ? replica.wish !== undefined
+    : replica.phase === 'up' && replica.actAtMs <= nowMs && context.mayStart
+
+/** Why a database does not give its places up for others; undefined if it does. */
+export const pinnedBy = ({ record, hosting, replica }: ReconcileContext): string | undefined =>
+  settingsOf(record).hibernationTimeoutMs === 0 ? 'its hibernation_timeout is 0' : staysAwakeFor(hosting, replica)
+
+/** The other replicas of its database, on nodes that answer. */
+export const peersOf = ({ known, record, others, context, hosting }: ReconcileContext): readonly ReplicaAssignment[] =>
+  (record === undefined ? (known?.decree.replicas ?? []) : others).filter(
+    ({ peerId }) => peerId !== context.self.peerId && context.isLive(peerId) && !hosting.health.misses(peerId),
+  )
+
+/** A node reports `starting` for a run only when the replica has a place. */
+export const hasPlace = (state: ReplicaState | undefined, run: number): boolean =>
+  (state?.status === 'active' || state?.status === 'starting') && state.waits !== true && runOf(state) >= run
+
+const stateOf = (pass: ReconcileContext, isComplete: boolean): Claim['state'] => {
+  const { phase, process, watch, hasPlace } = pass.replica
+  if (!hasPlace) return 'waiting'
+  if (phase === 'stopping' || phase === 'removing') return 'leaving'
+  if (!isComplete) return 'incomplete'
+  if (watch.isUnavailable) return 'stalled'
+  const serves = pass.record !== undefined && pass.activeOthers + (process === 'ready' ? 1 : 0) >= pass.majority
+  return serves ? 'serving' : 'starting'
+}

@@ -1,0 +1,62 @@
+import { type NodeMessageOf, SCALE_LEVEL } from '@dbcluster/protocol'
+import type { HostAnswer } from '../host-questions.js'
+import type { ReconcileContext } from '../replica/reconcile-context.js'
+import { keyOf } from '../replica/replica.js'
+import { close, follow, mayClose, onIdle, onIdleChecked, UNKNOWN_END } from '../replica/sleeping.js'
+import { pinnedBy } from './claim.js'
+import type { Eviction } from './policy.js'
+
+/*
+ * How a database gives its places up. Its run ends as any other does: the leader's node closes the gate, finds no query in progress, and
+ * announces the end. A node that needs a place only requests that early.
+ */
+
+/** A database that cannot serve has few requests in progress, and those fail soon. */
+const STUCK_DRAIN_MS = 1_000
+
+/** Requests the end of the run from the nodes of all replicas. This node does not know for sure which of them leads. */
+export const evict = (pass: ReconcileContext, eviction: Eviction): void => {
+  pass.log('debug', 'A database is to give its place up', eviction)
+  if (eviction.reason === 'stuck') {
+    pass.log('warn', 'A database that cannot serve gives its place up to another one')
+    pass.become({ drainUntilMs: pass.nowMs + STUCK_DRAIN_MS })
+    return follow(pass, UNKNOWN_END)
+  }
+  // Older nodes know no drain. The database sleeps if no request is in progress at that moment.
+  const drain = eviction.reason === 'busy' && pass.context.level >= SCALE_LEVEL ? { drainMs: eviction.drainMs } : {}
+  const idleMs = eviction.reason === 'idle' ? eviction.idleForMs : 1
+  for (const { peerId } of pass.placed)
+    pass.send(peerId, { type: 'DATABASE_IDLE_NOTIFICATION', ...keyOf(pass.replica), idleMs, demand: true, ...drain })
+}
+
+/** Handles the request of a node that needs a place. Other notifications go to {@link onIdle}. */
+export const onIdleOrEviction = (
+  pass: ReconcileContext,
+  from: string,
+  message: NodeMessageOf<'DATABASE_IDLE_NOTIFICATION'>,
+): void => {
+  const { run, demand, idleMs: idleForMs, drainMs } = message
+  if (demand !== true || idleForMs === 0) return onIdle(pass, from, message)
+  if (run !== pass.saved.run || pass.replica.phase !== 'up') return
+  const reason = pinnedBy(pass)
+  if (reason !== undefined) return refuse(pass, from, { reason, idleMs: 0 })
+  if (drainMs !== undefined) pass.become({ drainUntilMs: pass.nowMs + drainMs })
+  if (!mayClose(pass)) return
+  if (drainMs !== undefined) close(pass, 0, from)
+  else pass.emit({ type: 'checkIdle', ...keyOf(pass.replica), eviction: { askedBy: from, idleForMs } })
+}
+
+/** Handles the gate's activity for a node that needs a place. Other answers go to {@link onIdleChecked}. */
+export const onActivity = (pass: ReconcileContext, checked: HostAnswer<'checkIdle'>): void => {
+  const { question, answer } = checked
+  if (question.eviction === undefined) return onIdleChecked(pass, checked)
+  if (answer === undefined || question.run !== pass.saved.run || !mayClose(pass)) return
+  const { askedBy, idleForMs } = question.eviction
+  if (answer.inFlight === 0 && answer.idleMs >= idleForMs) close(pass, idleForMs, askedBy)
+  else refuse(pass, askedBy, { reason: 'it is in use', idleMs: Math.floor(answer.idleMs) })
+}
+
+const refuse = (pass: ReconcileContext, to: string, { reason, idleMs }: { reason: string; idleMs: number }): void => {
+  const idle = pass.context.level >= SCALE_LEVEL ? { idleMs } : {}
+  pass.send(to, { type: 'DATABASE_STAYS_AWAKE', ...keyOf(pass.replica), reason, ...idle })
+}

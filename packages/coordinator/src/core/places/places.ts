@@ -1,0 +1,141 @@
+import { type NodeInfo, SCALE_LEVEL } from '@dbcluster/protocol'
+import { type CoreContext, Part } from '../context.js'
+import type { AwakePlaces, LocalReplicas, ReconcileContext } from '../replica/reconcile-context.js'
+import { type Claim, claimOf } from './claim.js'
+import { evict } from './evicting.js'
+import { type Entry, type Eviction, limitsOf, nextGrant, type PlaceLimits, planEvictions } from './policy.js'
+import { occupy } from './seeking.js'
+
+/** While replicas wait, the policy runs at least this often, because its decisions depend on the time. */
+const PLAN_EVERY_MS = 100
+/** Time for the answer to a request to give a place up, besides the drain. */
+const ANSWER_MS = 3_000
+/** Pause after a request without an answer, and after a drain that failed. The database serves undisturbed meanwhile. */
+const ASK_AGAIN_MS = 3_000
+/** The other nodes learn the number of awake replicas at most this often. */
+const PUBLISH_EVERY_MS = 1_000
+
+/** The places of a node, for metrics. */
+export interface PlaceCounts {
+  readonly max: number
+  readonly used: number
+  /** Replicas that wait for a place. */
+  readonly waiting: number
+  /** Replicas that gave their places up at the request of this node, since its start. */
+  readonly evictions: Readonly<Record<Eviction['reason'], number>>
+}
+
+/**
+ * The places of this node for awake replicas: `maxAwake` of them. A replica needs one from before its rqlited starts until that has ended.
+ * This class indexes the replicas that have a place or wait for one, and carries out what the policy decides. It never sees the others.
+ */
+export class Places extends Part implements AwakePlaces {
+  readonly #limits: PlaceLimits
+  readonly #update: LocalReplicas['update']
+  readonly #entries = new Map<string, Entry>()
+  /** The last request to each replica to give its place up, unless that was refused. */
+  readonly #asked = new Map<string, Eviction['reason']>()
+  readonly #evictions = { idle: 0, busy: 0, stuck: 0 }
+  #waiting = 0
+  #planAtMs = 0
+  #published = { awake: 0, atMs: Number.NEGATIVE_INFINITY }
+
+  constructor(context: CoreContext, update: LocalReplicas['update']) {
+    super(context)
+    this.#limits = limitsOf(context.config)
+    this.#update = update
+  }
+
+  get hasPlenty(): boolean {
+    return this.#waiting === 0 && this.#used + 1 < this.#limits.ordinary
+  }
+
+  get counts(): PlaceCounts {
+    return { max: this.#limits.max, used: this.#used, waiting: this.#waiting, evictions: { ...this.#evictions } }
+  }
+
+  /** For the record of this node. */
+  get info(): Pick<NodeInfo, 'maxAwake' | 'awake'> {
+    return this.context.level < SCALE_LEVEL ? {} : { maxAwake: this.#limits.max, awake: this.#published.awake }
+  }
+
+  get #used(): number {
+    return this.#entries.size - this.#waiting
+  }
+
+  track(pass: ReconcileContext): void {
+    const { name } = pass.saved
+    const claim = claimOf(pass)
+    const before = this.#entries.get(name)
+    if (claim === undefined) return this.forget(name)
+    if (before !== undefined && isSame(claim, before)) return
+    const { nowMs } = this.context
+    const times = { sinceMs: nowMs, usedAtMs: nowMs, askedUntilMs: 0, askAgainAtMs: 0 }
+    if (claim.state === 'waiting' && before?.state !== 'waiting') this.forget(name)
+    if (claim.state === 'serving' && before?.state !== 'serving') this.#asked.delete(name)
+    this.#set({ ...(before?.state === claim.state ? before : times), ...claim, name })
+  }
+
+  forget(name: string): void {
+    const entry = this.#entries.get(name)
+    if (entry === undefined) return
+    const reason = this.#asked.get(name)
+    if (reason !== undefined) this.#evictions[reason] += 1
+    if (entry.state === 'waiting') this.#waiting -= 1
+    this.#asked.delete(name)
+    this.#entries.delete(name)
+    this.#onChanged()
+  }
+
+  /** A node has refused to let a database sleep. @param idleMs the time since its last query there */
+  onRefused(name: string, idleMs = 0): void {
+    const { nowMs } = this.context
+    const entry = this.#entries.get(name)
+    if (entry?.state !== 'serving') return
+    const askAgainAtMs = nowMs + (this.#asked.get(name) === 'busy' ? ASK_AGAIN_MS : 0)
+    const answered = this.#asked.delete(name) ? { askedUntilMs: 0, askAgainAtMs } : {}
+    this.#set({ ...entry, ...answered, usedAtMs: Math.max(entry.usedAtMs, nowMs - idleMs) })
+  }
+
+  tick(): void {
+    const { context } = this
+    if (this.#waiting > 0 && context.isDue(this.#planAtMs)) this.#plan()
+    if (this.#published.awake !== this.#used && context.isDue(this.#published.atMs + PUBLISH_EVERY_MS))
+      this.#published = { awake: this.#used, atMs: context.nowMs }
+  }
+
+  #plan(): void {
+    const { nowMs } = this.context
+    const entries = (): readonly Entry[] => [...this.#entries.values()]
+    for (let grants = this.#waiting; grants > 0; grants -= 1) {
+      const waiter = nextGrant(entries(), this.#limits)
+      if (waiter === undefined) break
+      this.#update(waiter.name, occupy)
+    }
+    for (const [name, eviction] of planEvictions(entries(), this.#limits, nowMs)) this.#evict(name, eviction)
+    this.#planAtMs = nowMs + PLAN_EVERY_MS
+  }
+
+  #evict(name: string, eviction: Eviction): void {
+    const entry = this.#entries.get(name)
+    if (entry === undefined) return
+    const askedUntilMs = this.context.nowMs + ANSWER_MS + (eviction.reason === 'busy' ? eviction.drainMs : 0)
+    this.#asked.set(name, eviction.reason)
+    this.#set({ ...entry, askedUntilMs, askAgainAtMs: askedUntilMs + ASK_AGAIN_MS })
+    this.#update(name, (pass) => evict(pass, eviction))
+  }
+
+  #set(entry: Entry): void {
+    this.#waiting += Number(entry.state === 'waiting') - Number(this.#entries.get(entry.name)?.state === 'waiting')
+    this.#entries.set(entry.name, entry)
+    this.#onChanged()
+  }
+
+  #onChanged(): void {
+    this.#planAtMs = 0
+    this.context.isDue(this.context.nowMs)
+  }
+}
+
+const isSame = (claim: Claim, entry: Entry): boolean =>
+  (Object.keys(claim) as (keyof Claim)[]).every((key) => claim[key] === entry[key])

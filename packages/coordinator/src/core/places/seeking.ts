@@ -1,0 +1,61 @@
+import { settingsOf } from '@dbcluster/metadata'
+import { SCALE_LEVEL } from '@dbcluster/protocol'
+import type { ReconcileContext } from '../replica/reconcile-context.js'
+import { NEVER } from '../replica/replica.js'
+import { wake, wakeFor } from '../replica/waking.js'
+import { peersOf, wantsPlace } from './claim.js'
+
+/*
+ * How a replica gets a place. A sleeper waits for it asleep, so its file can still be read, and a wake that no query waits for any more
+ * is dropped. A replica that is new, or whose database is awake on other nodes, waits in the phase `up`.
+ */
+
+/** Takes a place at once where there are plenty. Otherwise the replica is in the queue after this pass. */
+export const seekPlace = (pass: ReconcileContext): boolean => {
+  const { hasPlace, wish } = pass.replica
+  if (wish !== undefined && (wish.run <= pass.saved.run || pass.isDue(wish.untilMs))) {
+    pass.become({ wish: undefined })
+    return true
+  }
+  if (hasPlace || !wantsPlace(pass) || !pass.hosting.places.hasPlenty) return false
+  occupy(pass)
+  return true
+}
+
+/** The replica has a place from now on. */
+export const occupy = (pass: ReconcileContext): void => {
+  const { phase, wish, failures } = pass.replica
+  pass.become({ hasPlace: true })
+  if (phase === 'asleep' && wish !== undefined) wakeFor(pass, wish.run)
+  // The report of a failure stays until the replica serves.
+  else if (pass.record !== undefined && failures === 0) pass.report({ status: 'starting' })
+}
+
+/**
+ * The replicas of a new database report their places only if one of them has to wait. The proposer is patient then, and the
+ * others do not start yet.
+ */
+export const reportWait = (pass: ReconcileContext): boolean => {
+  const { replica, known, context, nowMs } = pass
+  if (known?.established !== false || replica.phase !== 'up' || context.level < SCALE_LEVEL) return false
+  const own = pass.stateOf(context.self.peerId)
+  const isNews = replica.hasPlace ? own?.waits === true || (own === undefined && awaitsOthers(pass)) : own === undefined
+  if (!isNews || pass.reported !== undefined) return false
+  pass.report({ status: 'starting', ...(replica.hasPlace ? {} : { waits: true }) })
+  const { creationTimeoutMs, abandonMs } = context.config
+  if (replica.abandonAtMs === NEVER) pass.become({ abandonAtMs: nowMs + creationTimeoutMs + abandonMs })
+  return true
+}
+
+/** Whether another replica of this new database waits for its place. */
+export const awaitsOthers = (pass: ReconcileContext): boolean =>
+  pass.known?.established === false && peersOf(pass).some(({ peerId }) => pass.stateOf(peerId)?.waits === true)
+
+/** Wakes a database whose own `hibernation_timeout` is 0. */
+export const keepAwake = (pass: ReconcileContext): boolean => {
+  const { phase, wish } = pass.replica
+  if (phase !== 'asleep' || wish !== undefined || settingsOf(pass.record).hibernationTimeoutMs !== 0) return false
+  if (!pass.hosting.sync.synced) return false
+  wake(pass)
+  return true
+}
