@@ -159,9 +159,6 @@ catalogs:
     lossless-json:
       specifier: 4.3.3
       version: 4.3.3
-    parse-duration:
-      specifier: 2.1.9
-      version: 2.1.9
     picocolors:
       specifier: 1.1.1
       version: 1.1.1
@@ -702,9 +699,6 @@ importers:
       ajv:
         specifier: 'catalog:'
         version: 8.20.0
-      parse-duration:
-        specifier: 'catalog:'
-        version: 2.1.9
       yaml:
         specifier: 'catalog:'
         version: 2.9.1
@@ -5461,9 +5455,6 @@ packages:
   package-manager-detector@1.9.0:
     resolution: {integrity: sha512-zAMfbta9nPA8AKkA4WdmNAT8R8s6Dk0/xwPsqNnRidMFcLo1YkLuPDTgs2f64XdzS8vbLNnoJ+uUIkgbz7oRHA==}
 
-  parse-duration@2.1.9:
-    resolution: {integrity: sha512-q73c2djLx0fPIEcnW4Eb9LBZnH+NunMUzKh3/UwHyMz8LKxd4hF0OVq3nap8x0AevX1QEyCojF7QO/vAb6PFiA==}
-
   parse-json@5.2.0:
     resolution: {integrity: sha512-ayCKvm/phCGxOkYRSCM82iDwct8/EonSEgCSxWxD7ve6jHggsFl4fZVQBPRNgQoKiuV/odhFrGzQXZwbifC8Rg==}
     engines: {node: '>=8'}
@@ -9973,8 +9964,6 @@ snapshots:
       quansync: 0.2.11
 
   package-manager-detector@1.9.0: {}
-
-  parse-duration@2.1.9: {}
 
   parse-json@5.2.0:
     dependencies:

@@ -25,6 +25,8 @@ database:
   # How long a database may be unused until it is put to sleep. 0 = never. 30s suits development, 300s or
   # more suits busy systems.
   hibernation_timeout: 60s
+  # Size limit of each database that has no max_size of its own, such as 1GiB. 0 = unlimited.
+  max_size: 0
   # Maximum number of replicas on this node, awake or asleep.
   max_databases: 100
   # Maximum number of awake replicas. At this limit, the database that has been idle longest goes to sleep when

@@ -233,6 +233,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
       parametersMax: config.sql.parametersMax,
     }),
     limits: config.sql,
+    maxSizeBytes: config.database.maxSizeBytes,
     logger,
     nowMs: Date.now,
     admission: config.limits,

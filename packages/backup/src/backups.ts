@@ -12,7 +12,7 @@ import { checkBackups, type Damage } from './check-backups.js'
 import { findBackups } from './find-backups.js'
 import { NetworkBackups, type OwnNetwork } from './network/network-backups.js'
 import { BackupKeeper, type KeeperComponents, type KeeperStatus } from './schedule/backup-keeper.js'
-import type { LastBackup, Subject } from './schedule/backup-plan.js'
+import { type LastBackup, restAfter, type Subject } from './schedule/backup-plan.js'
 import type { BackupStore } from './store/backup-store.js'
 import { probeStore } from './store/probe-store.js'
 
@@ -231,7 +231,11 @@ export class Backups {
     const copied = await this.#copy({ database, endedCluster: rest === 'ended' ? clusterId : undefined }, { signal })
     if (copied?.about.cluster_id !== clusterId) return undefined
     const { isFinal, about, takenAtMs, saved } = copied
-    return { rest: isFinal ? 'ended' : about.asleep_since_run, currentAtMs: takenAtMs, backup: saved.backup }
+    return {
+      rest: isFinal ? 'ended' : restAfter(about.asleep_since_run, about.settings),
+      currentAtMs: takenAtMs,
+      backup: saved.backup,
+    }
   }
 
   /** A backup that makes another one needless: another node may have made it, or this one before its restart. */
@@ -242,7 +246,9 @@ export class Backups {
     const { backup, record } = found
     const ageMs = this.#components.nowMs() - backup.takenAtMs
     const isCurrent =
-      rest === undefined ? ageMs >= 0 && ageMs < this.#init.intervalMs : record.asleep_since_run === rest
+      rest === undefined
+        ? ageMs >= 0 && ageMs < this.#init.intervalMs
+        : restAfter(record.asleep_since_run, record.settings) === rest
     return isCurrent ? { rest, currentAtMs: backup.takenAtMs, backup } : undefined
   }
 

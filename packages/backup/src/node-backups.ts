@@ -1,4 +1,5 @@
 import { dirname, join } from 'node:path'
+import { formerSettingValues } from '@dbcluster/metadata'
 import type { CopyPosition, DatabaseRecord, KeyRecord, NodeRecord, Roster } from '@dbcluster/protocol'
 import { Backups, type BackupsComponents, type BackupsInit, type CopiedDatabase } from './backups.js'
 import type { AboutCopy } from './catalog/backup-record.js'
@@ -76,10 +77,9 @@ export const createNodeBackups = async (
       copy: async ({ database, endedCluster }, file, signal) => {
         const record = coordinator.record(database)
         if (record === undefined) return undefined
-        const about = aboutOf(record)
-        if (endedCluster !== undefined) return copyEnded(components, { about, endedCluster }, { file, signal })
+        if (endedCluster !== undefined) return copyEnded(components, { record, endedCluster }, { file, signal })
         const state = await components.copyWhole(database, { to: file, signal })
-        return state && { about: { ...about, ...asleep(state) }, position: state.position }
+        return state && { about: { ...aboutOf(record), ...asleep(state) }, position: state.position }
       },
       checkCopy: (file, signal) => copies.checkCopy(file, { signal }),
       checkRoom,
@@ -117,10 +117,10 @@ const contentOf = (coordinator: Coordinator, { members }: Roster): NetworkConten
   return { nodes, databases, keys }
 }
 
-/** Copies what a database held in the end. Its settings are those of the last database of this name. */
+/** Copies what a database held in the end. Its replication factor and foreign keys are those of the last database of this name. */
 const copyEnded = async (
   { copies, removedReplicas, checkRoom }: NodeBackupsComponents,
-  { about, endedCluster }: { readonly about: AboutCopy; readonly endedCluster: string },
+  { record, endedCluster }: { readonly record: DatabaseRecord; readonly endedCluster: string },
   { file, signal }: { readonly file: string; readonly signal: AbortSignal },
 ): Promise<CopiedDatabase | undefined> => {
   const replica = (await removedReplicas.list()).find(({ clusterId }) => clusterId === endedCluster)
@@ -128,17 +128,22 @@ const copyEnded = async (
   const { clusterId: cluster_id, generation, removedAtMs, position, bytes } = replica
   await checkRoom(dirname(file), bytes)
   await copies.copyDatabase(replica.file, file, { signal })
-  return { about: { ...about, cluster_id, generation }, endedAtMs: removedAtMs, position }
+  return { about: { ...aboutOf(record, generation), cluster_id }, endedAtMs: removedAtMs, position }
 }
 
-const aboutOf = ({ name, decree, placement }: DatabaseRecord): AboutCopy => ({
-  database: name,
-  generation: decree.generation,
-  cluster_id: decree.clusterId,
-  replication_factor: placement?.replicationFactor ?? decree.replicationFactor,
-  foreign_keys: decree.foreignKeys,
-  rqlite_major: decree.rqliteMajor,
-})
+const aboutOf = (record: DatabaseRecord, generation = record.decree.generation): AboutCopy => {
+  const { name, decree, placement } = record
+  const settings = formerSettingValues(record, generation) ?? {}
+  return {
+    database: name,
+    generation,
+    cluster_id: decree.clusterId,
+    replication_factor: placement?.replicationFactor ?? decree.replicationFactor,
+    foreign_keys: decree.foreignKeys,
+    rqlite_major: decree.rqliteMajor,
+    ...(Object.keys(settings).length > 0 && { settings }),
+  }
+}
 
 const asleep = ({ asleepSinceRun }: { readonly asleepSinceRun?: number }): Pick<AboutCopy, 'asleep_since_run'> =>
   asleepSinceRun === undefined ? {} : { asleep_since_run: asleepSinceRun }

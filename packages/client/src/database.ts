@@ -3,6 +3,8 @@ import type {
   DatabaseStatusResult,
   ExportFormat,
   OperationName,
+  SettingsChange,
+  SettingsResult,
   TableSchema,
   UsageResult,
 } from '@dbcluster/protocol/client'
@@ -182,6 +184,22 @@ export class Database {
   /** Where the replicas are, and the state of each. */
   async status(options?: CallOptions): Promise<DatabaseStatusResult> {
     return (await this.#call({ op: 'status' }, options)).result
+  }
+
+  /** Its size limit, its timeout, its protection and its labels. */
+  async settings(options?: CallOptions): Promise<SettingsResult> {
+    return (await this.#call({ op: 'settings' }, options)).result
+  }
+
+  /**
+   * Changes the settings that are named; null unsets one. The change is in force when the call returns. Takes an `admin` key.
+   * @returns all settings
+   * @throws DbClusterError `INVALID_VALUE`, `UPGRADE_REQUIRED`
+   */
+  async changeSettings(change: SettingsChange, options?: CallOptions): Promise<SettingsResult> {
+    // The result of another database's `settings` must not redirect the change.
+    const operation = { ...change, op: 'changeSettings', database: this.name } as const
+    return (await this.#caller.call<'changeSettings'>(operation, options)).result
   }
 
   /** What the nodes have counted for this database, and its statements with the most time. */

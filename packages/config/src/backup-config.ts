@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
+import { parseDuration } from '@dbcluster/protocol'
 import type { Static } from '@sinclair/typebox'
-import { parseDuration } from './duration.js'
 import type { Reporter } from './load-file.js'
 import type { BackupSection } from './schema/backup.js'
 

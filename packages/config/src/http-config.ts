@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
+import { parseDuration } from '@dbcluster/protocol'
 import type { Static } from '@sinclair/typebox'
 import { toBytes } from './bytes.js'
-import { parseDuration } from './duration.js'
 import type { Reporter } from './load-file.js'
 import type { HttpSection } from './schema/http.js'
 

@@ -1,6 +1,6 @@
+export { formatDuration, parseDuration } from '@dbcluster/protocol'
 export { type HostPort, isLoopback, parseHostPort } from './addresses.js'
 export type { BackupConfig, S3BackupConfig } from './backup-config.js'
-export { formatDuration, parseDuration } from './duration.js'
 export { type ConfigFault, type FaultCode, formatFault, formatOrigin, type Origin } from './faults.js'
 export { type GatewayConfig, loadGatewayConfig } from './gateway-config.js'
 export { configReference, gatewayJsonSchema, nodeJsonSchema } from './json-schema.js'

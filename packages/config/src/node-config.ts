@@ -1,11 +1,11 @@
 import { availableParallelism, hostname, networkInterfaces } from 'node:os'
 import { join, resolve } from 'node:path'
+import { parseDuration } from '@dbcluster/protocol'
 import { type HostPort, isLoopback, isPlaceholderPeer, parseHostPort, parseMultiaddr } from './addresses.js'
 import { type BackupConfig, toBackupConfig } from './backup-config.js'
 import { toBytes } from './bytes.js'
 import { checkNodeFile } from './check-node-file.js'
 import { defaultMaxAwake } from './default-max-awake.js'
-import { parseDuration } from './duration.js'
 import { type HttpConfig, toHttpConfig } from './http-config.js'
 import { type ConfigSources, loadFile } from './load-file.js'
 import { GatewayFileSchema } from './schema/gateway-schema.js'
@@ -62,6 +62,8 @@ export interface NodeConfig {
     readonly replicationFactor: number
     /** 0 = this node never votes for sleep. */
     readonly hibernationTimeoutMs: number
+    /** Of a database without a limit of its own; 0 = unlimited. */
+    readonly maxSizeBytes: number
     readonly maxDatabases: number
     readonly maxAwake: number
     readonly httpPorts: PortRange
@@ -160,6 +162,7 @@ const toNodeConfig = (file: NodeFile, sources: NodeConfigSources): NodeConfig =>
     database: {
       replicationFactor: database.replication_factor,
       hibernationTimeoutMs: toMilliseconds(database.hibernation_timeout),
+      maxSizeBytes: toBytes(database.max_size),
       maxDatabases: database.max_databases,
       maxAwake: database.max_awake ?? defaultMaxAwake(),
       httpPorts: { start: database.port_range_http_start, end: database.port_range_http_end },

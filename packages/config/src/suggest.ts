@@ -1,6 +1,6 @@
 import { suggest } from '@dbcluster/base/portable'
+import { parseDuration } from '@dbcluster/protocol'
 import { parseHostPort } from './addresses.js'
-import { parseDuration } from './duration.js'
 
 /** A longer text is not a mistyped duration. */
 const DURATION_MAX_CHARS = 80

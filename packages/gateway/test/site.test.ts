@@ -100,6 +100,8 @@ describe('the description of the API', () => {
         'POST /v1/transfers/{transfer}/{at}',
         'GET /v1/database/list',
         'GET /v1/database/schema',
+        'GET /v1/database/settings',
+        'POST /v1/database/settings',
         'GET /v1/database/status',
         'GET /v1/network/status',
         ...['database/usage', 'databases', 'activity', 'overview', 'network/map', 'whoami'].map(

@@ -23,7 +23,7 @@ export {
   type NameRange,
 } from './metadata-table.js'
 export { BUCKETS, bucketOf, recordHash } from './record-hash.js'
-export { inheritedOrigin, LABEL_PREFIX, settingsOf, settingValuesOf } from './settings.js'
+export { formerSettingValues, inheritedOrigin, LABEL_PREFIX, settingsOf, settingValuesOf } from './settings.js'
 export { SortedKeys } from './sorted-keys.js'
 export { compareStamped, joinStamped } from './stamped.js'
 export type { KeyValueStore, StoreEntry, StoreWrite } from './store/key-value-store.js'

@@ -33,9 +33,12 @@ export const settingsOf = (record: DatabaseRecord | undefined): DatabaseSettings
 }
 
 /** The values that are set, by key. Undefined if this database never had a setting. */
-export const settingValuesOf = (record: DatabaseRecord): SettingValues | undefined => {
-  const entries = ownSettings(record)?.entries
-  return entries && Object.fromEntries(entries.map(({ key, value }) => [key, value]))
+export const settingValuesOf = (record: DatabaseRecord): SettingValues | undefined => valuesOf(ownSettings(record))
+
+/** The same for a generation that has ended. The record keeps those of a deleted database until the next one of its name gets some. */
+export const formerSettingValues = (record: DatabaseRecord, generation: number): SettingValues | undefined => {
+  if (generation >= originOf(record)) return settingValuesOf(record)
+  return (record.settings?.origin ?? 0) <= generation ? valuesOf(record.settings) : undefined
 }
 
 /** Sets values, and removes those that are null. Returns the same record if that changes nothing. */
@@ -94,6 +97,9 @@ const originOf = ({ decree }: DatabaseRecord): number => decree.origin ?? decree
 
 const ownSettings = (record: DatabaseRecord): SettingsRecord | undefined =>
   record.settings?.origin === originOf(record) ? record.settings : undefined
+
+const valuesOf = (settings: SettingsRecord | undefined): SettingValues | undefined =>
+  settings && Object.fromEntries(settings.entries.map(({ key, value }) => [key, value]))
 
 const compareEntries = (a: SettingEntry, b: SettingEntry): number =>
   compareText(a.key, b.key) || a.count - b.count || compareText(a.actor, b.actor) || compareCanonical(a.value, b.value)

@@ -21,6 +21,8 @@ export interface AuditEntry {
   readonly key?: string | undefined
   /** Peer id of the node that the act is about. */
   readonly node?: string | undefined
+  /** The change of settings that was requested, as JSON. Of labels it has only the keys. */
+  readonly settings?: string | undefined
   readonly requestId?: string | undefined
   /** Peer id that the request came from: an application's or a gateway's. */
   readonly from: string

@@ -5,6 +5,7 @@ import { CONSISTENCIES } from './consistency.js'
 import { KeyDatabasesSchema, KeyHashSchema, KeyIdSchema, ScopeSchema, TimestampSchema } from './key-record.js'
 import { LIMITS } from './limits.js'
 import { LISTED_STATUSES } from './lists.js'
+import { SETTINGS_CHANGE_FIELDS } from './settings-schema.js'
 import { DATABASE_FILTERS, DATABASE_SORTS } from './usage.js'
 
 const closed = { additionalProperties: false } as const
@@ -103,6 +104,8 @@ export const operations = Type.Union([
   Type.Object({ op: Type.Literal('hibernate'), ...database }, closed),
   Type.Object({ op: Type.Literal('wake'), ...database }, closed),
   Type.Object({ op: Type.Literal('delete'), ...database }, closed),
+  Type.Object({ op: Type.Literal('settings'), ...database }, closed),
+  Type.Object({ op: Type.Literal('changeSettings'), ...database, ...SETTINGS_CHANGE_FIELDS }, closed),
   Type.Object({ op: Type.Literal('networkStatus') }, closed),
   Type.Object({ op: Type.Literal('inventory'), app, names, ...selection }, closed),
   Type.Object({ op: Type.Literal('locate'), ...database }, closed),

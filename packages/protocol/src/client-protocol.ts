@@ -6,6 +6,7 @@ import type { ErrorBody } from './errors.js'
 import type { ListRequest, Paged } from './lists.js'
 import type { MonitorOperation, MonitorResults } from './monitor-operations.js'
 import type { RecoveryResult } from './recovery-result.js'
+import type { SettingsOperation, SettingsResults } from './settings.js'
 import type { ExportFormat, SentImportSettings, TransferStatus } from './transfer.js'
 import type { SqlArgs, SqlValue } from './values.js'
 
@@ -88,6 +89,7 @@ export type Operation =
   | { readonly op: 'recover'; readonly database: string; readonly confirm?: string }
   | BackupOperation
   | MonitorOperation
+  | SettingsOperation
   | { readonly op: 'whoami' }
   /** Moves a node's replicas away and places none there, or no longer; for operators. */
   | { readonly op: 'drainNode'; readonly peerId: string; readonly on: boolean }
@@ -239,7 +241,7 @@ export interface RateState {
 }
 
 /** Result of each operation, by name. */
-export interface OperationResults extends BackupResults, MonitorResults {
+export interface OperationResults extends BackupResults, MonitorResults, SettingsResults {
   readonly open: { readonly created: boolean; readonly clusterId: string }
   /** {@link JsonRows} where the operation allows that. `valuesOf` takes both. */
   readonly query: RowsResult

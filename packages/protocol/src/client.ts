@@ -45,6 +45,7 @@ export type { Logger } from './logger.js'
 export { checkAppName, checkDatabaseName } from './names.js'
 export { isRepeatable, levelFor, needsLeader, OPERATIONS, type OperationsWith, timeLimitMs } from './operations.js'
 export type { NetworkEvent, NodeReplicas, OverviewResult, Problem, ReplicaMap } from './overview.js'
+export { formatMaxSize, type Settings, type SettingsChange, type SettingsResult } from './settings.js'
 export { needsApostrophe } from './spreadsheet.js'
 export { isStatementRefusal } from './statement-refusal.js'
 export {

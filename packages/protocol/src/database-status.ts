@@ -1,5 +1,7 @@
 import type { Paged } from './lists.js'
 
+import type { Settings } from './settings.js'
+
 /** Statuses that users see. */
 export type DatabaseStatus = 'creating' | 'active' | 'hibernating' | 'waking' | 'unavailable'
 
@@ -49,6 +51,10 @@ export interface DatabaseStatusResult extends DatabaseOverview {
   readonly cluster_id: string
   readonly replicas: readonly ReplicaStatus[]
   readonly rqlite_version: string
+  /** Absent: the node runs a release before 0.3.0. */
+  readonly settings?: Settings
+  /** The `max_size` that applies, its own or that of the nodes. Null: it has no limit. */
+  readonly size_limit_bytes?: number | null
 }
 
 /** Databases of all apps, or of one, sorted by name. */

@@ -156,7 +156,10 @@ export {
   type Stamped,
 } from './records.js'
 export type { RecoveryResult } from './recovery-result.js'
+export { formatMaxSize, SETTING_NAMES, type Settings, type SettingsChange, type SettingsResult } from './settings.js'
 export type { DatabaseSettings, SettingEntry, SettingsRecord, SettingValue, SettingValues } from './settings-record.js'
+export { SettingValuesSchema } from './settings-record.js'
+export { SETTINGS_CHANGE_FIELDS } from './settings-schema.js'
 export { isFormula, needsApostrophe } from './spreadsheet.js'
 export { checkArgumentCount, checkStatementCount } from './statement-count.js'
 export { isStatementRefusal } from './statement-refusal.js'
@@ -173,6 +176,15 @@ export {
   type TransferStatus,
   transferId,
 } from './transfer.js'
+export {
+  BYTES_PATTERN,
+  DURATION_MAX_MS,
+  DURATION_PATTERN,
+  formatDuration,
+  formatSize,
+  parseBytes,
+  parseDuration,
+} from './units.js'
 export {
   type ActivityPeriod,
   type ActivityPoint,

@@ -52,6 +52,8 @@ const TABLE = {
   wake:           { scope: 'read',  repeatable: true, audit: 'wakeDatabase', http: 'POST /v1/database/wake' },
   hibernate:      { scope: 'write', repeatable: true, audit: 'hibernateDatabase', http: 'POST /v1/database/hibernate' },
   delete:         { scope: 'admin', audit: 'deleteDatabase', http: 'DELETE /v1/database/{name}' },
+  settings:       { scope: 'read',  repeatable: true, level: SCALE_LEVEL, http: 'GET /v1/database/settings' },
+  changeSettings: { scope: 'admin', repeatable: true, level: SCALE_LEVEL, audit: 'changeSettings', http: 'POST /v1/database/settings' },
   setReplication: { scope: 'admin', audit: 'setReplication' },
   recover:        { scope: 'admin', long: true, audit: 'recoverDatabase' },
 

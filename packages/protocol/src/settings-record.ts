@@ -47,6 +47,14 @@ export const SettingsRecordSchema = Type.Object(
 /** The settings in the record of a database. `settingsOf` of `@dbcluster/metadata` reads them. Needs `SCALE_LEVEL`. */
 export type SettingsRecord = Static<typeof SettingsRecordSchema>
 
+/** Checks {@link SettingValues}. */
+export const SettingValuesSchema = Type.Unsafe<SettingValues>({
+  type: 'object',
+  propertyNames: SettingKeySchema,
+  additionalProperties: SettingValueSchema,
+  maxProperties: ENTRIES_MAX,
+})
+
 /** Values by key, as {@link SettingEntry} has them. In a change, null removes one. */
 export type SettingValues<V = SettingValue> = Readonly<Record<string, V>>
 

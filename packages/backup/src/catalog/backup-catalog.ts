@@ -3,6 +3,7 @@ import { rm } from 'node:fs/promises'
 import { Writable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { constants, createGunzip, createGzip } from 'node:zlib'
+import { canonicalText } from '@dbcluster/metadata'
 import { type CopyPosition, createChecker, DbClusterError, isInternalName } from '@dbcluster/protocol'
 import { type BackupStore, foldersIn } from '../store/backup-store.js'
 import { readJson, writeJson } from '../store/small-entries.js'
@@ -241,7 +242,10 @@ interface Last {
 /** After a recovery the same bytes are stored again: their position must be above all of the abandoned history. */
 const holdsSame = ({ backup, record }: Last, { about, position }: Copy, sha256: string): boolean => {
   const stored = backup.note?.position
-  const isSameFile = record?.cluster_id === about.cluster_id && record.sha256 === sha256
+  const isSameFile =
+    record?.cluster_id === about.cluster_id &&
+    record.sha256 === sha256 &&
+    canonicalText(record.settings ?? {}) === canonicalText(about.settings ?? {})
   if (stored === undefined || position === undefined) return isSameFile
   if (record === undefined) return comparePositions(stored, position) === 0
   return isSameFile && stored.recovery === position.recovery

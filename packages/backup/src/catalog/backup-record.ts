@@ -1,3 +1,4 @@
+import { SettingValuesSchema } from '@dbcluster/protocol'
 import { type Static, Type } from '@sinclair/typebox'
 
 /** Raised when an older version could not restore what a newer one writes. */
@@ -18,6 +19,8 @@ export const BackupRecordSchema = Type.Object({
   replication_factor: Type.Integer({ minimum: 1 }),
   foreign_keys: Type.Boolean(),
   rqlite_major: Type.Integer({ minimum: 1 }),
+  /** The database's own settings. Absent: it had none. */
+  settings: Type.Optional(SettingValuesSchema),
   /** SQLite's schema cookie, which each change of the schema raises. */
   schema_version: Type.Integer({ minimum: 0 }),
   /** Of the SQLite file, before compression. */

@@ -1,5 +1,6 @@
 import { backoffMs } from '@dbcluster/base/portable'
-import type { CopyPosition } from '@dbcluster/protocol'
+import { canonicalText } from '@dbcluster/metadata'
+import type { CopyPosition, SettingValues } from '@dbcluster/protocol'
 import type { BackupName } from '../catalog/backup-name.js'
 
 /**
@@ -7,6 +8,10 @@ import type { BackupName } from '../catalog/backup-name.js'
  * deleted or replaced. A copy is due for each state.
  */
 export type Rest = number | string
+
+/** The {@link Rest} of a database that sleeps since the end of this awake period. Its settings can change meanwhile. */
+export const restAfter = (run: number | undefined, settings: SettingValues = {}): Rest | undefined =>
+  run === undefined || Object.keys(settings).length === 0 ? run : `${run} ${canonicalText(settings)}`
 
 /** A database that this node can copy. */
 export interface Subject {

@@ -1,6 +1,6 @@
-import { effectiveReplicas } from '@dbcluster/metadata'
+import { effectiveReplicas, settingValuesOf } from '@dbcluster/metadata'
 import type { DatabaseRecord } from '@dbcluster/protocol'
-import type { Subject } from './backup-plan.js'
+import { restAfter, type Subject } from './backup-plan.js'
 
 /** The databases with a replica on a node that is up, or asleep in good order. */
 export const subjectsOf = (records: readonly DatabaseRecord[], peerId: string): readonly Subject[] =>
@@ -14,7 +14,13 @@ export const subjectsOf = (records: readonly DatabaseRecord[], peerId: string): 
     const about = { database: name, generation, clusterId }
     if (state.status === 'active') return [{ ...about, rank: 0 }]
     if (state.status !== 'stopped') return []
-    return [{ ...about, rest: state.run ?? 1, rank: rankOf(peerId, placed, clusterId) }]
+    return [
+      {
+        ...about,
+        rest: restAfter(state.run ?? 1, settingValuesOf({ name, ...record })),
+        rank: rankOf(peerId, placed, clusterId),
+      },
+    ]
   })
 
 /** The nodes of a database in an order of its own, so that each node is the first for its share of them. */

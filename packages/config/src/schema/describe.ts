@@ -1,5 +1,5 @@
+import { formatDuration } from '@dbcluster/protocol'
 import type { TSchema } from '@sinclair/typebox'
-import { formatDuration } from '../duration.js'
 import { isMapping } from '../key-path.js'
 import { nearest, suggestDuration, suggestMultiaddr } from '../suggest.js'
 import { TEXT_FORMATS } from './formats.js'

@@ -1,6 +1,5 @@
+import { BYTES_PATTERN, DURATION_MAX_MS, DURATION_PATTERN } from '@dbcluster/protocol'
 import { type SchemaOptions, type TSchema, Type } from '@sinclair/typebox'
-import { BYTES_PATTERN } from '../bytes.js'
-import { DURATION_MAX_MS, DURATION_PATTERN } from '../duration.js'
 
 /** What every key says of itself: it shows up in editors, in docs/configuration.md and in fault texts. */
 interface FieldInit<T> extends SchemaOptions {

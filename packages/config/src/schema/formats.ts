@@ -1,7 +1,5 @@
-import { checkAppName, checkDatabaseName, NODE_NAME_PATTERN } from '@dbcluster/protocol'
+import { checkAppName, checkDatabaseName, NODE_NAME_PATTERN, parseBytes, parseDuration } from '@dbcluster/protocol'
 import { isHost, isListenMultiaddr, isPeerMultiaddr, isPlaceholderPeer, parseHostPort } from '../addresses.js'
-import { parseBytes } from '../bytes.js'
-import { parseDuration } from '../duration.js'
 
 /** A shape of texts that a schema names in `format`. */
 export interface TextFormat {

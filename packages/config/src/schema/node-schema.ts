@@ -52,6 +52,11 @@ const DatabaseSection = section('The databases that this node creates and hosts.
     description:
       'How long a database may be unused until it is put to sleep. 0 = never. 30s suits development, 300s or more suits busy systems.',
   }),
+  max_size: bytes(0, 1024 ** 5, {
+    default: '0B',
+    description:
+      'Size limit of each database that has no max_size of its own. Writes that would make it larger fail, and deletions still work. 0 = unlimited. Set the same value on all nodes.',
+  }),
   max_databases: integer(0, 60_000, {
     default: 100,
     description: 'Maximum number of replicas on this node, awake or asleep. 0 = the node hosts none.',

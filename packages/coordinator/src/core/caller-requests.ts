@@ -1,4 +1,12 @@
-import type { DatabaseRecord, DbClusterError, KeyGrant, KeyRecord, StopRecord } from '@dbcluster/protocol'
+import type {
+  DatabaseRecord,
+  DbClusterError,
+  KeyGrant,
+  KeyRecord,
+  SettingValue,
+  SettingValues,
+  StopRecord,
+} from '@dbcluster/protocol'
 
 /** One database, by its internal name. */
 interface Named {
@@ -35,7 +43,7 @@ export interface CallerRequests {
   ): EnsuredDatabase
   /**
    * Ends a database for good. `DATABASE_NOT_FOUND`, `TIMEOUT` when no majority answered
-   * @param about.generation ends only this one. Absent: the one that lives
+   * @param about.generation ends only this one, to make way for an import, which inherits its settings. Absent: the one that lives
    */
   delete(about: Named & { readonly generation?: number }): { readonly record: DatabaseRecord }
   /**
@@ -53,6 +61,13 @@ export interface CallerRequests {
    * grant, one that was revoked stays so. It is on disk here and on its way to all nodes. `NOT_ADMITTED`
    */
   putKey(about: { readonly id: string; readonly grant?: KeyGrant | undefined }): { readonly key: KeyRecord }
+  /**
+   * Sets values of a database's settings, and removes those that are null. Answered when a majority and the connected nodes of its
+   * replicas have them. `DATABASE_NOT_FOUND`, `UPGRADE_REQUIRED`, `INVALID_VALUE`, `INSUFFICIENT_NODES`, `OUTCOME_UNKNOWN`
+   */
+  changeSettings(about: Named & { readonly change: SettingValues<SettingValue | null> }): {
+    readonly record: DatabaseRecord
+  }
   /** Has the replicas of this node moved away, and places none here; or no longer. */
   drain(about: { readonly on: boolean }): OperatorAnswer
   /** Removes a member from the roster. */

@@ -2,6 +2,7 @@ import { databaseEndpoints } from './databases.js'
 import type { Endpoint } from './endpoint.js'
 import { keyEndpoints } from './keys.js'
 import { monitorEndpoints } from './monitor.js'
+import { settingsEndpoints } from './settings.js'
 import { statementEndpoints } from './statements.js'
 import { transferEndpoints } from './transfers.js'
 
@@ -9,6 +10,7 @@ import { transferEndpoints } from './transfers.js'
 export const ENDPOINTS: readonly Endpoint[] = [
   ...statementEndpoints,
   ...databaseEndpoints,
+  ...settingsEndpoints,
   ...monitorEndpoints,
   ...keyEndpoints,
   ...transferEndpoints,

@@ -11,6 +11,7 @@ import {
   oneOf,
   PeekField,
 } from './fields.js'
+import { SETTINGS_FIELDS } from './settings.js'
 
 const StatusOutput = Type.Object({
   database: Type.String(),
@@ -36,6 +37,10 @@ const StatusOutput = Type.Object({
     }),
   ),
   rqlite_version: Type.String(),
+  settings: Type.Optional(Type.Object(SETTINGS_FIELDS)),
+  size_limit_bytes: Type.Optional(
+    nullable('integer', { description: 'the max_size that applies; null without a limit' }),
+  ),
 })
 
 const schema = defineEndpoint('schema', {

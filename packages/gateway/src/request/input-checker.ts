@@ -61,7 +61,7 @@ const describe = (error: ErrorObject): string => {
       return `${path === '' ? field : `${path}.${field}`} is missing`
     }
     case 'type':
-      return `${subject} must be ${article(String(error.params.type))}, not ${kindOf(error.data)}`
+      return `${subject} must be ${String(error.params.type).split(',').map(article).join(' or ')}, not ${kindOf(error.data)}`
     case 'enum': {
       const allowed = (error.params.allowedValues as readonly unknown[]).map(String)
       const suggestion = typeof error.data === 'string' ? suggestField(error.data, allowed) : undefined
@@ -99,7 +99,7 @@ const pathOf = (pointer: string): string =>
 const show = (text: string): string =>
   JSON.stringify(text.length > SHOWN_MAX_CHARS ? `${text.slice(0, SHOWN_MAX_CHARS)}…` : text)
 
-const article = (type: string): string => (/^[aeio]/.test(type) ? `an ${type}` : `a ${type}`)
+const article = (type: string): string => (type === 'null' ? type : /^[aeio]/.test(type) ? `an ${type}` : `a ${type}`)
 
 const kindOf = (value: unknown): string => {
   if (value === null) return 'null'

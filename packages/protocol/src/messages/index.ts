@@ -6,6 +6,7 @@ import * as life from './life.js'
 import * as metadata from './metadata.js'
 import * as repair from './repair.js'
 import * as roster from './roster.js'
+import * as settings from './settings.js'
 
 /** libp2p protocol of one-way messages between nodes. */
 export const NODE_PROTOCOL = '/dbcluster/node/1'
@@ -50,6 +51,8 @@ const SCHEMAS = [
   repair.RecoverAskSchema,
   repair.RecoverToldSchema,
   repair.RecoverDoSchema,
+  settings.SettingsRequestSchema,
+  settings.SettingsResponseSchema,
 ] as const
 
 /** Everything one node may tell another. */

@@ -1,5 +1,12 @@
 import { parseApiKey } from '@dbcluster/auth'
-import { type AuditAction, type AuditEntry, type AuditLog, type ClientResponse, OPERATIONS } from '@dbcluster/protocol'
+import {
+  type AuditAction,
+  type AuditEntry,
+  type AuditLog,
+  type ClientResponse,
+  OPERATIONS,
+  type SettingsChange,
+} from '@dbcluster/protocol'
 import type { RequestContext } from '../routing/request-context.js'
 
 /** What is known about a request when it ends. Parts that could not be decoded are absent. */
@@ -57,7 +64,7 @@ export class AuditTrail {
   }
 }
 
-type About = Pick<AuditEntry, 'operation' | 'app' | 'subject' | 'database' | 'key' | 'node' | 'requestId' | 'from'>
+type About = Omit<AuditEntry, 'action' | 'outcome' | 'code' | 'suppressed'>
 
 const aboutOf = ({ from, request, principal }: Call): About => {
   const operation = request?.operation
@@ -69,6 +76,7 @@ const aboutOf = ({ from, request, principal }: Call): About => {
       operation !== undefined && 'database' in operation ? operation.database.slice(0, DATABASE_MAX_CHARS) : undefined,
     key: operation !== undefined && 'id' in operation ? operation.id : undefined,
     node: operation !== undefined && 'peerId' in operation ? operation.peerId : undefined,
+    settings: operation?.op === 'changeSettings' ? describeChange(operation) : undefined,
     requestId: request?.requestId,
     from,
   }
@@ -76,6 +84,25 @@ const aboutOf = ({ from, request, principal }: Call): About => {
 
 /** A longer name is invalid, and its request was refused. */
 const DATABASE_MAX_CHARS = 80
+
+/** The labels of a request are not checked yet, and may be many. */
+const CHANGE_MAX_CHARS = 1_500
+
+/** The texts of labels may be tenants' data, so only their keys are logged. */
+const describeChange = ({
+  hibernation_timeout,
+  max_size,
+  read_only,
+  protected: isProtected,
+  labels,
+}: SettingsChange): string =>
+  JSON.stringify({
+    hibernation_timeout,
+    max_size,
+    read_only,
+    protected: isProtected,
+    labels: labels && Object.keys(labels),
+  }).slice(0, CHANGE_MAX_CHARS)
 
 /** The id part of a key is no secret. It shows which key has leaked or was mistyped. */
 const claimedKey = (credential: string | undefined): string | undefined => {

@@ -1,4 +1,5 @@
 import { describeBackup, hasHadTable, type Restorable, restorableFrom } from '@dbcluster/backup'
+import { formerSettingValues } from '@dbcluster/metadata'
 import {
   type BackupInfo,
   chooseBackup,
@@ -67,8 +68,8 @@ const fetchSeed =
     const { backups, copies, removedReplicas } = node
     report({ phase: 'fetching', bytes: info.stored_bytes })
     if (stored !== undefined && backups !== undefined) {
-      const { bytes } = await backups.fetch(stored, to, signal)
-      return { bytes, backup: info, ...(await copies.countCopy(to, { signal })) }
+      const { bytes, settings } = await backups.fetch(stored, to, signal)
+      return { bytes, settings, backup: info, ...(await copies.countCopy(to, { signal })) }
     }
     const removed = (await removedReplicas.list()).findLast(
       (replica) => replica.name === name && replica.removedAtMs === Date.parse(info.taken_at),
@@ -76,7 +77,9 @@ const fetchSeed =
     if (removed === undefined) throw noBackup(node, name)
     await checkFreeSpace(directory, removed.bytes)
     await copies.copyDatabase(removed.file, to, { signal })
-    return { bytes: removed.bytes, backup: info, ...(await copies.countCopy(to, { signal })) }
+    const record = node.coordinator.record(name)
+    const settings = record && formerSettingValues(record, removed.generation)
+    return { bytes: removed.bytes, settings, backup: info, ...(await copies.countCopy(to, { signal })) }
   }
 
 const noBackup = ({ backups }: AdminNode, database: string, first?: string): DbClusterError => {

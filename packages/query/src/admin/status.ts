@@ -18,11 +18,13 @@ import {
 } from '@dbcluster/protocol'
 import { readBuild } from '@dbcluster/sql'
 import { holdersOf } from '../database/placement.js'
+import { sizeLimitOf } from '../database/restrictions.js'
 import { atOneHolder, peerAnswers } from '../routing/forwarder.js'
 import type { RequestContext } from '../routing/request-context.js'
 import { majorityGone } from '../routing/retry-policy.js'
 import type { AdminNode } from './components.js'
 import { nodesUp, selectionFor } from './lists.js'
+import { shownSettings } from './settings.js'
 
 /** After a wake, the other replicas report that they are up some milliseconds later than the first. */
 const SETTLE = { polls: 40, pauseMs: 50 } as const
@@ -61,6 +63,8 @@ export const databaseStatus = async (
     cluster_id: record.decree.clusterId,
     replicas: context.hops > 0 ? replicas.filter((replica) => replica.peer_id === network.peerId) : replicas,
     rqlite_version: readBuild(firstNode?.info.value.rqliteVersion ?? '').version,
+    settings: shownSettings(record),
+    size_limit_bytes: sizeLimitOf(node, record) || null,
   }
 }
 

@@ -36,6 +36,8 @@ export interface CheckedStatement {
   readonly check?: string | undefined
   /** Statements that follow it in the same transaction, to store triggers or indexes again. */
   readonly after?: readonly string[] | undefined
+  /** Its transaction fails if the database is larger than this after it. */
+  readonly ceilingBytes?: number | undefined
   /** A read before its rewrite. Its columns get their names and types from this. @default the text of the plan */
   readonly writtenSql?: string
   /** Why rqlited cannot run it. It fails with this, and its batch goes on. */

@@ -57,4 +57,6 @@ export interface DatabaseComponents {
   readonly gates: QueryGates
   readonly planner: SqlPlanner
   readonly limits: QueryLimits
+  /** The limit of databases without a `max_size` of their own, in bytes. @default 0, no limit */
+  readonly maxSizeBytes?: number
 }

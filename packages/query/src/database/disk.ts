@@ -1,4 +1,4 @@
-import { stat } from 'node:fs/promises'
+import { open, stat } from 'node:fs/promises'
 import { freeBytes as freeBytesOf } from '@dbcluster/base'
 import { DbClusterError } from '@dbcluster/protocol'
 
@@ -27,6 +27,18 @@ export const checkImportSize = (bytes: number, maxBytes: number): void => {
       details: { bytes, maxBytes },
     },
   )
+}
+
+/** Bytes of the pages in use, in a SQLite file without a write-ahead log (https://sqlite.org/fileformat2.html#the_database_header). */
+export const usedBytesOf = async (file: string): Promise<number> => {
+  const handle = await open(file)
+  try {
+    const { buffer: header } = await handle.read(Buffer.alloc(100), 0, 100, 0)
+    const pageBytes = header.readUInt16BE(16) === 1 ? 65_536 : header.readUInt16BE(16)
+    return (await handle.stat()).size - header.readUInt32BE(36) * pageBytes
+  } finally {
+    await handle.close()
+  }
 }
 
 /** Bytes of a database's file and its write-ahead log. */

@@ -3,6 +3,7 @@ import type { Dialect } from '@dbcluster/sql'
 import type { CheckedStatement } from './check-statements.js'
 import type { DatabaseComponents } from './components.js'
 import type { LocalDatabase } from './local-database.js'
+import type { SizeLimit } from './writes/size-limit.js'
 
 /** One operation on the replica of this node. */
 export interface Execution extends Pick<DatabaseComponents, 'planner' | 'limits' | 'reader'> {
@@ -16,6 +17,8 @@ export interface Execution extends Pick<DatabaseComponents, 'planner' | 'limits'
   readonly suspendsForeignKeys?: boolean
   /** The level of the network. @default the newest */
   readonly level?: number | undefined
+  /** Absent if the database has none, or if the request only reads. */
+  readonly sizeLimit?: SizeLimit
   readonly deadline: Deadline
   readonly statements: readonly CheckedStatement[]
   /** The leader's node is gone, but its rqlited still leads. The follower here passes requests on over the Raft port. */

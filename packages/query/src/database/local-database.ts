@@ -9,9 +9,11 @@ import { LeaseHolders, waitUntil } from './leases/lease-holders.js'
 import { BUSY_READS, type HeldLease, LEASE_MS, RENEW_MS, type ReadLease } from './leases/read-lease.js'
 import { RunningReplica } from './leases/running-replica.js'
 import { type SleepingLease, sleepingLease } from './leases/sleeping-file.js'
+import { checkWritable } from './restrictions.js'
 import { WriteLock } from './transactions/write-lock.js'
 import { GroupCommit } from './writes/group-commit.js'
 import { SchemaCache } from './writes/schema-cache.js'
+import { SizeWatch } from './writes/size-limit.js'
 
 /** How a request with writes is sent. */
 export interface CommitOptions extends Pick<ExecuteOptions, 'transaction' | 'returnsRows'> {
@@ -40,6 +42,7 @@ export class LocalDatabase {
   /** Collects single writes into one {@link commit}. */
   readonly group = new GroupCommit((statements, options) => this.commit(statements, options))
   readonly schema = new SchemaCache()
+  readonly size = new SizeWatch()
   /** False after rqlited has given another result than a copy in memory. Open transactions take no copies then. */
   trustsCopies = true
 
@@ -121,7 +124,7 @@ export class LocalDatabase {
   /**
    * Sends statements that write, as one entry of the Raft log. No other code sends writes. If a result of a transaction has an
    * error, nothing was applied: open transactions try their statements that way.
-   * @throws DbClusterError `OUTCOME_UNKNOWN` if they may have been applied; `RESULT_TOO_LARGE` if they were
+   * @throws DbClusterError `OUTCOME_UNKNOWN` if they may have been applied; `RESULT_TOO_LARGE` if they were; `DATABASE_READ_ONLY`
    */
   async commit(statements: readonly RqliteStatement[], options: CommitOptions): Promise<readonly RqliteResult[]> {
     const { deadline, viaFollower = false, transaction = false, returnsRows = false } = options
@@ -131,6 +134,7 @@ export class LocalDatabase {
     try {
       await this.#grantor.beginWrite(viaFollower ? undefined : replica, deadline)
       deadline.check()
+      checkWritable(this.#components.coordinator.database(this.name))
       const { signal } = deadline
       const timeoutMs = Math.max(1, Math.ceil(deadline.leftMs()))
       sentAtMs = monotonicMs()

@@ -9,12 +9,15 @@ import { callerOf, FairScheduler } from './fair-scheduler.js'
 import type { LocalDatabases } from './local-databases.js'
 import { answerRead, isReadOperation, levelOf, type ReadOperation } from './reads/answer-read.js'
 import { type ReadSource, read } from './reads/read.js'
+import { readForWrite } from './reads/read-for-write.js'
 import { readThroughRqlited } from './reads/read-through-rqlited.js'
+import { sizeLimitOf } from './restrictions.js'
 import { transactionResult } from './results.js'
 import { Transactions } from './transactions/transactions.js'
 import { withExactCodes } from './writes/exact-codes.js'
 import { needsCheck, Rehearsals } from './writes/rehearse.js'
 import { runWrites } from './writes/run-writes.js'
+import { USED_BYTES } from './writes/size-limit.js'
 
 /** An operation on the rows or the schema of a database, with its checked statements. */
 export interface DataRequest extends Pick<CheckedOperation, 'statements' | 'readOnly'> {
@@ -58,7 +61,9 @@ export class Operations {
    */
   async run(request: DataRequest, viaFollower: boolean): Promise<unknown> {
     const { operation, readOnly, principal } = request
-    const execution = this.#execution(request, viaFollower)
+    const limitBytes = readOnly ? 0 : sizeLimitOf(this.#components, request.record)
+    const unlimited = this.#execution(request, viaFollower)
+    const execution = limitBytes === 0 ? unlimited : await withSizeLimit(unlimited, limitBytes)
     if (operation.op === 'interact') return this.#transactions.answer(execution, operation, principal)
     if (!readOnly || !isReadOperation(operation)) return this.#write(request, execution)
     const result = await this.#read(request, operation, execution)
@@ -136,4 +141,16 @@ export class Operations {
       viaFollower,
     }
   }
+}
+
+const withSizeLimit = async (execution: Execution, limitBytes: number): Promise<Execution> => {
+  const { database, clusterId, deadline } = execution
+  const readUsedBytes = async (): Promise<number> => {
+    try {
+      return Number((await readForWrite(execution, { sql: USED_BYTES, params: [] })).rows[0]?.[0])
+    } catch (error) {
+      throw readFailure(error, deadline)
+    }
+  }
+  return { sizeLimit: await database.size.limitOf(clusterId, limitBytes, readUsedBytes), ...execution }
 }

@@ -15,6 +15,7 @@ import { ensureDatabase, notFound } from '../admin/create-database.js'
 import { exportWork } from '../admin/transfers/begin-export.js'
 import { type CheckedOperation, checkStatements } from '../database/check-statements.js'
 import { atStatement } from '../database/failures.js'
+import { checkWritable } from '../database/restrictions.js'
 import { isPeek } from '../routing/peek.js'
 import type { RequestContext } from '../routing/request-context.js'
 import type { QueryNode } from './components.js'
@@ -46,7 +47,7 @@ export const handleData = async (
     throw error
   }
   const { statements, onlyReads, readOnly } = checked
-  if (!onlyReads) authorizeWrites(node, context, operation)
+  if (!onlyReads) authorizeWrites(node, context, { operation, record: known })
   const record = known ?? (await create(node, context, operation))
   const local = operation.op === 'export' ? exportWork(node, context, operation) : node.operations
   const route = { record, operation, statements, readOnly, principal, deadline, context, local }
@@ -62,8 +63,16 @@ export const handleData = async (
 }
 
 /** In an open transaction only the write is refused, so the error says which statement that is. */
-const authorizeWrites = ({ planner }: QueryNode, { principal }: RequestContext, operation: DataOperation): void => {
-  const check = (): void => authorize(principal, OPERATIONS[operation.op].scope)
+const authorizeWrites = (
+  { planner }: QueryNode,
+  { principal }: RequestContext,
+  { operation, record }: { readonly operation: DataOperation; readonly record: DatabaseRecord | undefined },
+): void => {
+  const check = (): void => {
+    authorize(principal, OPERATIONS[operation.op].scope)
+    // The commit checks that too. A refusal here wakes no database.
+    checkWritable(record)
+  }
   if (operation.op !== 'interact') return check()
   const isWrite = ({ sql }: { readonly sql: string }): boolean => !transactionControl(sql) && !isRead(planner.plan(sql))
   atStatement(operation.statements.findIndex(isWrite), check)

@@ -18,10 +18,12 @@ import { callMonitor, whoami } from '../admin/monitor.js'
 import { networkStatus } from '../admin/network-status.js'
 import { operateDatabase, operateNode } from '../admin/operate.js'
 import { restorableOf, restore } from '../admin/restore.js'
+import { changeSettings, settingsResult } from '../admin/settings.js'
 import { databaseStatus, inventory, sleepOrWake } from '../admin/status.js'
 import { beginDatabase, receiveUpload } from '../admin/transfers/begin-database.js'
 import { checkSpreadsheet } from '../admin/transfers/begin-export.js'
 import { serveTransfer } from '../admin/transfers/serve-transfer.js'
+import { checkUnprotected } from '../database/restrictions.js'
 import type { RequestContext } from '../routing/request-context.js'
 import type { QueryNode } from './components.js'
 import { type Handled, handleData } from './handle-data.js'
@@ -76,7 +78,9 @@ const status: Handler<'status', unknown> = (node, context, { database }) => {
 }
 
 const remove: Handler<'delete', unknown> = async (node, context, { database }) => {
-  await node.coordinator.ask({ kind: 'delete', name: existing(node, context, database).name })
+  const record = existing(node, context, database)
+  checkUnprotected(record)
+  await node.coordinator.ask({ kind: 'delete', name: record.name })
   return { deleted: true }
 }
 
@@ -115,6 +119,10 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
   setReplication: timed<'setReplication'>(operate),
   recover: timed<'recover'>(operate),
   delete: timed(remove),
+  settings: timed((node, context, { database }) => settingsResult(existing(node, context, database))),
+  changeSettings: timed((node, context, operation) =>
+    changeSettings(node, existing(node, context, operation.database), operation),
+  ),
 
   // Files and backups.
   import: untimed(async (node, context, operation) =>

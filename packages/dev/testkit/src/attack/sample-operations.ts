@@ -24,6 +24,8 @@ export const sampleOperations = (
   hibernate: { op: 'hibernate', database },
   wake: { op: 'wake', database },
   delete: { op: 'delete', database },
+  settings: { op: 'settings', database },
+  changeSettings: { op: 'changeSettings', database, labels: { attacked: 'yes' } },
   networkStatus: { op: 'networkStatus' },
   inventory: { op: 'inventory' },
   locate: { op: 'locate', database },

@@ -49,6 +49,8 @@ export const sampleRequests = (database: string): readonly SampleRequest[] => [
   get('schema', `/v1/database/schema?database=${database}`),
   get('list', '/v1/database/list'),
   get('status', `/v1/database/status?database=${database}`),
+  get('settings', `/v1/database/settings?database=${database}`),
+  post('changeSettings', 'settings', { database, labels: { attacked: 'yes' } }),
   get('networkStatus', '/v1/network/status'),
   get('usage', `/v1/database/usage?database=${database}`),
   get('databases', '/v1/databases'),

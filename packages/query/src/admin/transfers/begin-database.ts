@@ -4,20 +4,25 @@ import { mkdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { authorize } from '@dbcluster/auth'
 import type { LoadedCopy } from '@dbcluster/copies'
+import { inheritedOrigin, settingValuesOf } from '@dbcluster/metadata'
 import {
   type DatabaseRecord,
   type ImportSettings,
   importSettingsOf,
   internalName,
   OPERATIONS,
+  type SettingValues,
   type TransferStatus,
   toDbClusterError,
 } from '@dbcluster/protocol'
 import { quoteIdentifier } from '@dbcluster/sql'
-import { checkFreeSpace, checkImportSize } from '../../database/disk.js'
+import { checkFreeSpace, checkImportSize, usedBytesOf } from '../../database/disk.js'
+import { checkUnprotected, checkWritable, sizeLimitOf } from '../../database/restrictions.js'
+import { databaseFull } from '../../database/writes/size-limit.js'
 import type { RequestContext } from '../../routing/request-context.js'
 import type { AdminNode } from '../components.js'
 import { checkMayCreate, checkQuota } from '../create-database.js'
+import { restoreSettings } from '../settings.js'
 import { checkEmpty, runOwn, seedIfEmpty } from './empty-target.js'
 import type { Stage, TransferWork } from './transfer.js'
 import { STATUS_WAIT_MS } from './transfers.js'
@@ -27,7 +32,9 @@ import { unpackUpload } from './unpack-upload.js'
 export type FetchSeed = (
   to: string,
   work: TransferWork,
-) => Promise<Omit<Stage, 'phase'> & Pick<LoadedCopy, 'computedIndexes'>>
+) => Promise<
+  Omit<Stage, 'phase'> & Pick<LoadedCopy, 'computedIndexes'> & { readonly settings?: SettingValues | undefined }
+>
 
 /** A database that is made from a file. */
 export interface SeededDatabase {
@@ -81,8 +88,14 @@ const makeDatabase = async (
   // Without a pause: the caller may send its file as soon as it knows the transfer.
   mkdirSync(seedsDirectory, { recursive: true, mode: 0o700 })
   try {
-    const { computedIndexes = [], ...found } = await wanted.fetchSeed(file, work)
+    const { computedIndexes = [], settings = {}, ...found } = await wanted.fetchSeed(file, work)
     const isReplaced = checkAccess(node, context, wanted) !== undefined && wanted.replace === true
+    const predecessor = predecessorOf(node, name)
+    // Settings that somebody has given the name win over those of a backup.
+    const restored = predecessor && settingValuesOf(predecessor) ? {} : settings
+    // A backup comes back as it was. Above its limit, it then takes only deletions.
+    if (wanted.op === 'import' || (predecessor !== undefined && restored.max_size === undefined))
+      await checkSeedSize(file, name, sizeLimitOf(node, predecessor))
     work.signal.throwIfAborted()
     const { bytes } = found
     work.report(() => {
@@ -92,11 +105,26 @@ const makeDatabase = async (
     const request = { kind: 'seed', name, seed, bytes: await replicas.seeds.bytes(seed) } as const
     if (isReplaced) await coordinator.ask(request)
     else await seedIfEmpty(node, context, { database: wanted.database, request })
-    const failures = await reindex(node, context, { database: wanted.database, indexes: computedIndexes })
+    const failures = [
+      ...(await reindex(node, context, { database: wanted.database, indexes: computedIndexes })),
+      ...(await restoreSettings(node, name, restored)),
+    ]
     return { phase: 'done', ...found, ...(failures.length > 0 && { notes: [...(found.notes ?? []), ...failures] }) }
   } finally {
     await rm(file, { force: true })
   }
+}
+
+/** The record whose settings a new database of this name inherits. Another import may have deleted that database already. */
+const predecessorOf = ({ coordinator }: AdminNode, name: string): DatabaseRecord | undefined => {
+  const record = coordinator.record(name)
+  return inheritedOrigin(record) === undefined ? undefined : record
+}
+
+/** @throws DbClusterError `DATABASE_FULL` */
+const checkSeedSize = async (file: string, name: string, limitBytes: number): Promise<void> => {
+  const usedBytes = limitBytes === 0 ? 0 : await usedBytesOf(file)
+  if (usedBytes > limitBytes) throw databaseFull(name, limitBytes, `the ${usedBytes} bytes of this file`)
 }
 
 /**
@@ -126,7 +154,7 @@ const reindex = async (
 /**
  * Checks that the caller may make a database of this name. Replacing one needs the scope that deleting it needs.
  * @returns the database that has the name, if there is one
- * @throws DbClusterError `FORBIDDEN`, `QUOTA_EXCEEDED`
+ * @throws DbClusterError `FORBIDDEN`, `QUOTA_EXCEEDED`, `DATABASE_PROTECTED`, `DATABASE_READ_ONLY`
  */
 const checkAccess = (
   node: AdminNode,
@@ -138,7 +166,11 @@ const checkAccess = (
   if (record === undefined) {
     checkMayCreate(context, database)
     checkQuota(node, app)
-  } else if (replace === true) authorize(context.principal, OPERATIONS.delete.scope, database)
+  } else if (replace === true) {
+    authorize(context.principal, OPERATIONS.delete.scope, database)
+    checkUnprotected(record)
+  }
+  checkWritable(record)
   return record
 }
 

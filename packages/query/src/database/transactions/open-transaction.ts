@@ -19,6 +19,7 @@ import { plainly, withExactRows } from '../writes/exact-rows.js'
 import { knownSchema } from '../writes/known-schema.js'
 import { needsCheck, type Rehearsals } from '../writes/rehearse.js'
 import { resultColumns } from '../writes/result-columns.js'
+import { limitTogether } from '../writes/size-limit.js'
 import { DIFFERS_MARKER } from '../writes/write-units.js'
 import { commitWithoutForeignKeys, type FencedOutcome, onCopy, onLeader, runFenced } from './fenced.js'
 import { fixedMoment } from './fixed-moment.js'
@@ -154,7 +155,7 @@ export class OpenTransaction {
     const unknown = errorsOf(all).find(({ code }) => code === 'OUTCOME_UNKNOWN')
     if (commits && unknown !== undefined) throw unknown
     const [undone] = errorsOf(all.slice(0, before.length))
-    if (undone !== undefined) throw this.#differs(undone)
+    if (undone !== undefined) throw undone.code === 'DATABASE_FULL' ? undone : this.#differs(undone)
     const outcomes = all.slice(before.length)
     const results = outcomes.flatMap((outcome) => ('error' in outcome ? [] : [outcome.result]))
     checkResultSize(results, { limits: execution.limits, isApplied: commits && results.length === added.length })
@@ -172,6 +173,7 @@ export class OpenTransaction {
   async #try(execution: Execution, statements: readonly CheckedStatement[], keeps: boolean): Promise<Tried> {
     const earlier = this.#journal.writes.length
     const hasReads = statements.some(({ plan }) => isRead(plan))
+    const limited = limitTogether(statements, execution.sizeLimit, earlier)
     let sent = statements
     const attempt: Send = async (rewritten, forRqlited) => {
       sent = rewritten
@@ -187,7 +189,7 @@ export class OpenTransaction {
     }
     try {
       return {
-        outcomes: await deterministically(execution, statements, TRIAL, attempt),
+        outcomes: await deterministically(execution, limited, TRIAL, attempt),
         sent,
       }
     } catch (thrown) {

@@ -8,6 +8,7 @@ import type { StatementOutcome } from '../results.js'
 import { isForOtherSchema } from './did-not-compile.js'
 import { plainly } from './exact-rows.js'
 import { Rewriter, type WriteOptions } from './rewriter.js'
+import { explainFull } from './size-limit.js'
 import { UNDO, writeUnits } from './write-units.js'
 
 export type { WriteOptions } from './rewriter.js'
@@ -51,7 +52,7 @@ export const deterministically = async (
     sent = next
     outcomes = await send(sent, forRqlited)
   }
-  return outcomes.map((outcome, at) => shown(outcome, statements[at]))
+  return outcomes.map((outcome, at) => shown(execution, outcome, statements[at]))
 }
 
 /**
@@ -114,8 +115,15 @@ const firstFailure = (
 const isStale = (error: DbClusterError): boolean => isForOtherSchema({ error }) || markerIn(error.message) === 'default'
 
 /** Takes the node's own texts out of errors and rows. */
-const shown = (outcome: StatementOutcome, statement: CheckedStatement | undefined): StatementOutcome => {
-  if ('error' in outcome) return { error: explainMarker(outcome.error, statement?.plan) }
+const shown = (
+  { database, sizeLimit }: Execution,
+  outcome: StatementOutcome,
+  statement: CheckedStatement | undefined,
+): StatementOutcome => {
+  if ('error' in outcome) {
+    const full = sizeLimit && explainFull(outcome.error, database.name, sizeLimit)
+    return { error: full ?? explainMarker(outcome.error, statement?.plan) }
+  }
   const { rows } = outcome.result
   if (rows === undefined || statement === undefined || !readsCatalog(statement.plan)) return outcome
   return { result: { ...outcome.result, rows: asWritten(rows) } }

@@ -3,6 +3,7 @@ import { DbClusterError, isDbClusterError, toDbClusterError } from '@dbcluster/p
 import type { RqliteParameter, RqliteResult, RqliteStatement } from '@dbcluster/rqlite'
 import { writeFailure } from '../failures.js'
 import type { StatementOutcome } from '../results.js'
+import { limitGroup } from './size-limit.js'
 import { type PlannedStatement, writeUnits } from './write-units.js'
 
 /** Statements of one group. */
@@ -127,7 +128,7 @@ export class GroupCommit {
     deadline: Deadline,
   ): Promise<readonly StatementOutcome[] | undefined> {
     try {
-      const outcomes = await this.#commitUnits(planned, true, deadline)
+      const outcomes = await this.#commitUnits(limitGroup(planned), true, deadline)
       const failed = outcomes.find((outcome) => 'error' in outcome)
       if (failed === undefined) return outcomes
       // The replicas may differ in what they applied, so nothing may be sent again.

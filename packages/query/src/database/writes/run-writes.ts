@@ -9,6 +9,7 @@ import { schemaToKeep, withExactCodes } from './exact-codes.js'
 import { afterFailedDefinition, isKnownToFail, withExactRows } from './exact-rows.js'
 import { knownSchema } from './known-schema.js'
 import { resultColumns } from './result-columns.js'
+import { limitEach, limitTogether } from './size-limit.js'
 import { checkWithoutForeignKeys, runWithoutForeignKeys } from './without-foreign-keys.js'
 import { type PlannedStatement, writeUnits } from './write-units.js'
 
@@ -39,8 +40,9 @@ export const runWrites = async (execution: Execution, operation: WriteOperation)
 /** Rewrites the statements so that all replicas do the same and rows come back exactly, and sends them. */
 const write = async (execution: Execution, options: WriteOptions): Promise<readonly StatementOutcome[]> => {
   const before = options === BATCH ? await schemaToKeep(execution) : undefined
+  const limited = (options.transaction ? limitTogether : limitEach)(execution.statements, execution.sizeLimit)
   const outcomes = await withStableColumns(execution, () =>
-    deterministically(execution, execution.statements, options, async (statements) => {
+    deterministically(execution, limited, options, async (statements) => {
       const descriptions = statements.some(needsColumns)
         ? await resultColumns(execution, 0, (at) => isKnownToFail(statements[at] as CheckedStatement))
         : []
@@ -92,7 +94,7 @@ const fitsGroup = (
 const migrate = async (execution: Execution): Promise<readonly StatementOutcome[]> => {
   checkWithoutForeignKeys(execution.statements)
   const outcomes = await withStableColumns(execution, () =>
-    deterministically(execution, execution.statements, TRANSACTION, (statements) =>
+    deterministically(execution, limitTogether(execution.statements, execution.sizeLimit), TRANSACTION, (statements) =>
       runWithoutForeignKeys(execution, statements),
     ),
   )

@@ -5,6 +5,7 @@ import type { CheckedStatement } from '../check-statements.js'
 import type { Execution } from '../execution.js'
 import type { StatementOutcome } from '../results.js'
 import { raiseVersion } from './data-version.js'
+import { checkSize } from './size-limit.js'
 import { DIFFERS_MARKER, writeError } from './write-units.js'
 
 /** What each statement did. Without rowids, it leaves `last_insert_rowid()` as it was. */
@@ -66,8 +67,8 @@ export const runWithoutForeignKeys = async (
   // A statement that was tried before keeps its time.
   const clocks = statements.map(({ moment }, at) => moment?.().nowMs ?? nowMs + at)
   const texts = statements.map(
-    ({ plan, args, changed, after = [] }, at) =>
-      `${setClock(clocks[at] ?? nowMs)};${withLiterals(plan, args)};${after.map((sql) => `${sql}\n;`).join('')}INSERT INTO ${NOTES} VALUES (${at}, ${changesOf(changed)}, last_insert_rowid())`,
+    ({ plan, args, changed, after = [], ceilingBytes }, at) =>
+      `${setClock(clocks[at] ?? nowMs)};${withLiterals(plan, args)};${after.map((sql) => `${sql}\n;`).join('')}INSERT INTO ${NOTES} VALUES (${at}, ${changesOf(changed)}, last_insert_rowid())${ceilingBytes === undefined ? '' : `;${checkSize(ceilingBytes)}`}`,
   )
   // rqlite checks the first statement of a text. If that only reads, it runs the last one alone.
   const first = `DELETE FROM ${NOTES};${SEAL_GUARD};${BEGIN_WRITE.sql};${check}`

@@ -11,6 +11,7 @@ import { isRead, setClock, significantTokens } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import type { StatementOutcome } from '../results.js'
 import { raiseVersion } from './data-version.js'
+import { checkSize } from './size-limit.js'
 
 /**
  * SQLite's last_insert_rowid keeps what an earlier insert left: an upsert that found its row, or an insert without rowid,
@@ -91,6 +92,8 @@ interface Unit {
   /** Where its own result is, counted from the first of all. */
   readonly at: number
   readonly countsAt: number | undefined
+  /** The commit of a statement that has a transaction of its own. */
+  readonly commitAt: number | undefined
   readonly end: number
 }
 
@@ -124,7 +127,10 @@ export const writeUnits = (
     setTime(one)
     if (forgets(index)) push(FORGET_ID)
     if (check !== undefined && transaction) push(as({ sql: check }))
-    const after = one.after ?? []
+    const sizeCheck = one.ceilingBytes === undefined ? undefined : checkSize(one.ceilingBytes)
+    const after = sizeCheck !== undefined && one.after?.length ? [...one.after, sizeCheck] : (one.after ?? [])
+    const lastCheck = after.length === 0 ? sizeCheck : undefined
+    if (lastCheck !== undefined && !transaction) push({ sql: 'BEGIN IMMEDIATE' })
     const isOneText = !transaction && (check !== undefined || after.length > 0)
     const at = push(isOneText ? { ...bound, sql: oneText(check, bound.sql, after) } : as(bound))
     // ROLLBACK has an effect only if the text has failed.
@@ -133,7 +139,13 @@ export const writeUnits = (
       asQuery && plan.kind === 'write' && one.counts === undefined
         ? push(one.changed === undefined ? COUNTS : countsOfTried(one.changed))
         : undefined
-    return { planned: one, at, countsAt, end: statements.length }
+    let commitAt: number | undefined
+    if (lastCheck !== undefined && transaction) push(as({ sql: lastCheck }))
+    else if (lastCheck !== undefined) {
+      commitAt = push({ sql: `${TEMPORARY.sql};${lastCheck};COMMIT` })
+      push({ sql: 'ROLLBACK' })
+    }
+    return { planned: one, at, countsAt, commitAt, end: statements.length }
   })
   if (planned.some(({ plan }) => !isRead(plan))) push(raiseVersion())
   return {
@@ -187,9 +199,11 @@ const untilFailed = (units: readonly Unit[], results: readonly RqliteResult[]): 
     .map((unit, at) => (at < index ? outcomeOf(unit, results) : failure(unit.planned, results[failed])))
 }
 
-const outcomeOf = ({ planned, at, countsAt }: Unit, results: readonly SentResult[]): StatementOutcome => {
+const outcomeOf = ({ planned, at, countsAt, commitAt }: Unit, results: readonly SentResult[]): StatementOutcome => {
   const result = results[at]
   if (result === undefined || result.error !== undefined) return failure(planned, result)
+  const commit = commitAt === undefined ? result : results[commitAt]
+  if (commit === undefined || commit.error !== undefined) return failure(planned, commit)
   const { plan, assert, rows } = planned
   const counts =
     plan.kind !== 'write'

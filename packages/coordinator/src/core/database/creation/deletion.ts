@@ -20,8 +20,10 @@ export class Deletions extends Part {
 
   ask(askId: string, { name, generation: wanted }: CallerRequest<'delete'>): void {
     const generation = this.context.usable(name)?.decree.generation
-    if (generation !== undefined && generation === (wanted ?? generation))
-      return void this.#begin(name, generation).askIds.push(askId)
+    if (generation !== undefined && generation === (wanted ?? generation)) {
+      const open = wanted === undefined ? this.#begin(name, generation) : this.#makeWay(name, generation)
+      return void open.askIds.push(askId)
+    }
     const error = new DbClusterError('DATABASE_NOT_FOUND', `there is no database ${name} to delete`, {
       hint: 'GET /v1/database/list shows the databases of this app',
     })
@@ -31,7 +33,7 @@ export class Deletions extends Part {
   /** An import has sealed this cluster. Its node deletes the database next, but that node may have died. */
   onSealed(name: string, clusterId: string): void {
     const decree = this.context.usable(name)?.decree
-    if (decree?.clusterId === clusterId) this.#begin(name, decree.generation)
+    if (decree?.clusterId === clusterId) this.#makeWay(name, decree.generation)
   }
 
   onResponse(from: string, { name, generation, epoch, done }: NodeMessageOf<'DATABASE_DELETE_RESPONSE'>): void {
@@ -63,6 +65,12 @@ export class Deletions extends Part {
   #isOver(name: string, generation: number): boolean {
     const record = this.context.table.database(name)
     return record === undefined || record.deleted || record.decree.generation > generation
+  }
+
+  /** A deletion for an import. Its requests carry the record, so any node that completes it keeps the settings too. */
+  #makeWay(name: string, generation: number): Deletion {
+    this.context.share(this.context.table.keepSettings(name))
+    return this.#begin(name, generation)
   }
 
   #begin(name: string, generation: number): Deletion {

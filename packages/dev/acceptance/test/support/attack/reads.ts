@@ -7,6 +7,7 @@ export const READS: readonly OperationName[] = [
   'schema',
   'list',
   'status',
+  'settings',
   'wake',
   'networkStatus',
   'export',

@@ -1,0 +1,156 @@
+import { effectiveReplicas, LABEL_PREFIX, settingValuesOf } from '@dbcluster/metadata'
+import { type DatabaseRecord, DbClusterError, LIMITS, type NodeMessageOf, SCALE_LEVEL } from '@dbcluster/protocol'
+import type { CallerRequest, CallerResult } from '../caller-requests.js'
+import { type CoreContext, Part } from '../context.js'
+import type { Levels } from '../network/roster/levels.js'
+import { notFound } from './repair/operating.js'
+
+/** How long a change waits for connected members that hold no replica of the database. */
+const OTHERS_MS = 2_000
+/** How long it waits for a majority, and for the connected nodes of the replicas. */
+const LIMIT_MS = 15_000
+/** Concurrent changes. Each one holds a caller's request open. */
+const CHANGES_MAX = 2_000
+
+type Request = CallerRequest<'changeSettings'>
+
+/** A change that this node has written, and that others have yet to confirm. */
+interface Exchange {
+  readonly askId: string
+  readonly request: Request
+  readonly beganAtMs: number
+  /** The change was written a second time. */
+  readonly isRepeat: boolean
+  readonly confirmed: Set<string>
+  againMs: number
+}
+
+interface SettingsComponents {
+  readonly levels: Pick<Levels, 'require'>
+}
+
+/**
+ * Changes the settings of databases. This node writes a change into the record, and exchanges the record with the connected members.
+ * Their responses confirm that it is in force there. They also bring earlier changes that this node has missed. If one of those
+ * contradicts the change, this node writes it once more, so the later call wins.
+ */
+export class Settings extends Part {
+  readonly #exchanges = new Map<string, Exchange>()
+  readonly #components: SettingsComponents
+
+  constructor(context: CoreContext, components: SettingsComponents) {
+    super(context)
+    this.#components = components
+  }
+
+  change(askId: string, request: Request): void {
+    const error = this.#refusal(request)
+    if (error === undefined) this.#write({ askId, request, isRepeat: false })
+    else this.#answer(askId, { ok: false, error })
+  }
+
+  onRequest(from: string, { exchangeId, record: theirs }: NodeMessageOf<'DATABASE_SETTINGS_REQUEST'>): void {
+    this.context.merge([theirs])
+    const record = this.context.table.database(theirs.name) ?? theirs
+    this.context.send(from, { type: 'DATABASE_SETTINGS_RESPONSE', exchangeId, record })
+  }
+
+  onResponse(from: string, { exchangeId, record }: NodeMessageOf<'DATABASE_SETTINGS_RESPONSE'>): void {
+    this.context.merge([record])
+    this.#exchanges.get(exchangeId)?.confirmed.add(from)
+  }
+
+  tick(): void {
+    for (const [exchangeId, exchange] of this.#exchanges) {
+      const result = this.#advance(exchangeId, exchange)
+      if (result === undefined) continue
+      this.#exchanges.delete(exchangeId)
+      if (result === 'repeat') this.#write({ ...exchange, isRepeat: true })
+      else this.#answer(exchange.askId, result)
+    }
+  }
+
+  #write({ askId, request, isRepeat }: Pick<Exchange, 'askId' | 'request' | 'isRepeat'>): void {
+    const { table, nowMs, self } = this.context
+    this.context.share(table.putSettings(request.name, request.change))
+    const exchange = { askId, request, isRepeat, beganAtMs: nowMs, confirmed: new Set([self.peerId]), againMs: 0 }
+    this.#exchanges.set(this.context.freshId(), exchange)
+  }
+
+  /** @returns undefined while the exchange goes on */
+  #advance(exchangeId: string, exchange: Exchange): CallerResult<'changeSettings'> | 'repeat' | undefined {
+    const { context } = this
+    const { request, confirmed, beganAtMs } = exchange
+    const record = context.usable(request.name)
+    if (record === undefined) return { ok: false, error: notFound(request.name) }
+    const silent = context.liveMembers().filter((peerId) => !confirmed.has(peerId))
+    const holders = effectiveReplicas(record).map(({ peerId }) => peerId)
+    const isInForce = context.isMajorityWithUs(confirmed) && !silent.some((peerId) => holders.includes(peerId))
+    if (isInForce && (silent.length === 0 || context.isDue(beganAtMs + OTHERS_MS)))
+      return exchange.isRepeat || hasChange(record, request) ? { ok: true, record } : 'repeat'
+    if (context.isDue(beganAtMs + LIMIT_MS)) return { ok: false, error: unconfirmed(context, exchange) }
+    if (context.isDue(exchange.againMs)) {
+      exchange.againMs = context.nowMs + context.config.retryMs
+      for (const peerId of silent) context.send(peerId, { type: 'DATABASE_SETTINGS_REQUEST', exchangeId, record })
+    }
+    return undefined
+  }
+
+  #refusal(request: Request): DbClusterError | undefined {
+    const { context } = this
+    if (!context.admitted) return context.notAdmitted('change settings')
+    const record = context.usable(request.name)
+    if (record === undefined) return notFound(request.name)
+    try {
+      this.#components.levels.require(SCALE_LEVEL, 'a setting of one database')
+    } catch (error) {
+      return error as DbClusterError
+    }
+    if (!context.isMajorityWithUs(context.connected)) return noMajority(context)
+    if (this.#exchanges.size >= CHANGES_MAX)
+      return new DbClusterError('OVERLOADED', `${CHANGES_MAX} changes of settings are in progress already`, {
+        hint: 'try again in a moment',
+      })
+    return tooManyLabels(record, request)
+  }
+
+  #answer(askId: string, result: CallerResult<'changeSettings'>): void {
+    this.context.emit({ type: 'answer', askId, result })
+  }
+}
+
+const hasChange = (record: DatabaseRecord, { change }: Request): boolean => {
+  const values = settingValuesOf(record) ?? {}
+  return Object.entries(change).every(([key, value]) => (values[key] ?? null) === value)
+}
+
+/** Concurrent changes may leave more labels than the limit. Then a change may only not add any. */
+const tooManyLabels = (record: DatabaseRecord, { change }: Request): DbClusterError | undefined => {
+  const countOf = (values: Request['change']): number =>
+    Object.entries(values).filter(([key, value]) => key.startsWith(LABEL_PREFIX) && value !== null).length
+  const before = settingValuesOf(record) ?? {}
+  const count = countOf({ ...before, ...change })
+  if (count <= Math.max(LIMITS.labels, countOf(before))) return undefined
+  return new DbClusterError(
+    'INVALID_VALUE',
+    `the database would have ${count} labels, and the limit is ${LIMITS.labels}`,
+    {
+      hint: 'remove others with null, in the same request or before it',
+    },
+  )
+}
+
+const noMajority = (context: CoreContext): DbClusterError =>
+  new DbClusterError(
+    'INSUFFICIENT_NODES',
+    `a change of settings needs a majority of the nodes, and ${context.liveMembers().length} of ${context.members.length} are up`,
+    { hint: 'nothing has changed: start the missing nodes, and try again' },
+  )
+
+const unconfirmed = (context: CoreContext, { request, confirmed }: Exchange): DbClusterError => {
+  const nodes = context.members.flatMap(({ peerId }) => (confirmed.has(peerId) ? [] : context.labelOf(peerId)))
+  const message = `${nodes.join(', ')} did not confirm the settings of ${request.name} within ${LIMIT_MS} ms`
+  return new DbClusterError('OUTCOME_UNKNOWN', message, {
+    hint: 'the change is in force on the other nodes, and reaches these when they respond. Repeat it to be certain',
+  })
+}

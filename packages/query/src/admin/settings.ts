@@ -1,0 +1,66 @@
+import { settingsOf } from '@dbcluster/metadata'
+import {
+  type DatabaseRecord,
+  formatDuration,
+  type Settings,
+  type SettingsChange,
+  type SettingsResult,
+  type SettingValues,
+  splitInternalName,
+  toDbClusterError,
+} from '@dbcluster/protocol'
+import type { AdminNode } from './components.js'
+import { readChange } from './read-change.js'
+
+/** The settings of a database, as the API shows them. */
+export const shownSettings = (record: DatabaseRecord): Settings => {
+  const { hibernationTimeoutMs, maxSizeBytes, ...settings } = settingsOf(record)
+  return {
+    hibernation_timeout: hibernationTimeoutMs === undefined ? null : formatDuration(hibernationTimeoutMs),
+    max_size: maxSizeBytes ?? null,
+    read_only: settings.readOnly,
+    protected: settings.protected,
+    labels: settings.labels,
+  }
+}
+
+/** The response to both operations on settings. */
+export const settingsResult = (record: DatabaseRecord): SettingsResult => ({
+  database: splitInternalName(record.name).database,
+  ...shownSettings(record),
+})
+
+/**
+ * Changes all the given settings, or none. Resolves when the change is in force on the connected nodes.
+ * @throws DbClusterError `INVALID_VALUE`, and the errors of the request `changeSettings`
+ */
+export const changeSettings = async (
+  { coordinator }: Pick<AdminNode, 'coordinator'>,
+  record: DatabaseRecord,
+  given: SettingsChange,
+): Promise<SettingsResult> => {
+  const change = readChange(given, settingsOf(record).labels)
+  return settingsResult((await coordinator.ask({ kind: 'changeSettings', name: record.name, change })).record)
+}
+
+/**
+ * Gives a restored database the settings of its backup. The timeout comes separately, because the nodes may have no place to keep the
+ * database awake.
+ * @returns a note for each part that failed. The rows are restored without it
+ */
+export const restoreSettings = async (
+  { coordinator }: Pick<AdminNode, 'coordinator'>,
+  name: string,
+  { hibernation_timeout, ...others }: SettingValues,
+): Promise<readonly string[]> => {
+  const notes: string[] = []
+  for (const change of [others, hibernation_timeout === undefined ? {} : { hibernation_timeout }]) {
+    const keys = Object.keys(change).join(', ')
+    if (keys === '') continue
+    await coordinator.ask({ kind: 'changeSettings', name, change }).catch((error: unknown) => {
+      const { message } = toDbClusterError(error)
+      notes.push(`Could not restore ${keys}: ${message}. \`dbcluster db set ${name}\` shows and changes the settings`)
+    })
+  }
+  return notes
+}

@@ -1,0 +1,112 @@
+import { DbClusterError, formatSize, splitInternalName } from '@dbcluster/protocol'
+import { isRead, type StatementPlan } from '@dbcluster/sql'
+import { howToChange } from '../restrictions.js'
+
+/*
+ * The size limit is a query behind a write, in the same transaction and the same entry of the Raft log. It has the limit in its text,
+ * and fails if the database is larger. So no replica needs a setting, and a replay of the log gives the same result (DESIGN.md).
+ */
+
+/** Bytes of the pages in use. Applications cannot create tables in `temp`, so none of theirs can stand in for these functions. */
+export const USED_BYTES =
+  'SELECT (page_count - freelist_count) * page_size FROM temp.pragma_page_count, temp.pragma_freelist_count, temp.pragma_page_size'
+
+/** What the query fails with; SQLite quotes it back. */
+const FULL_MARKER = 'dbcluster database is full'
+
+/** A deletion can take pages too: for the delete marks of a full-text index, or for rows that triggers add. */
+const DELETION_SPARE_BYTES = 1024 * 1024
+
+/** The limit of a database for one request. */
+export interface SizeLimit {
+  /** Its `max_size`. */
+  readonly limitBytes: number
+  /** The limit, or the size of a database that was already larger when the limit was set. */
+  readonly allowedBytes: number
+}
+
+/** A statement, and the size that the database may have after it. */
+interface Limited {
+  readonly plan: StatementPlan
+  readonly ceilingBytes?: number | undefined
+}
+
+/** Remembers how far a database is above its limit. That takes one read per limit, and one per write for as long as it is above. */
+export class SizeWatch {
+  #known: (SizeLimit & { readonly clusterId: string }) | undefined
+
+  async limitOf(clusterId: string, limitBytes: number, readUsedBytes: () => Promise<number>): Promise<SizeLimit> {
+    const known =
+      this.#known?.clusterId === clusterId && this.#known.limitBytes === limitBytes ? this.#known : undefined
+    if (known?.allowedBytes === limitBytes) return known
+    const usedBytes = Math.min(await readUsedBytes(), known?.allowedBytes ?? Number.POSITIVE_INFINITY)
+    this.#known = { clusterId, limitBytes, allowedBytes: Math.max(limitBytes, usedBytes) }
+    return this.#known
+  }
+}
+
+/** A query that fails if the database is larger than this. */
+export const checkSize = (ceilingBytes: number): string =>
+  `SELECT json_extract('{}', CASE WHEN (${USED_BYTES}) > ${ceilingBytes} THEN '${FULL_MARKER}' ELSE '$' END)`
+
+/** Gives each statement its own check, for statements that commit one by one. */
+export const limitEach = <T extends Limited>(statements: readonly T[], limit: SizeLimit | undefined): readonly T[] =>
+  limit === undefined ? statements : statements.map((one) => withCeiling(one, ceilingOf([one], limit)))
+
+/**
+ * Gives a transaction one check, after its last write.
+ * @param eachFrom the writes from this index on are checked too, so that the failure is that of the right statement
+ */
+export const limitTogether = <T extends Limited>(
+  statements: readonly T[],
+  limit: SizeLimit | undefined,
+  eachFrom = statements.length,
+): readonly T[] => {
+  if (limit === undefined) return statements
+  const ceilingBytes = ceilingOf(statements, limit)
+  const from = Math.min(eachFrom, statements.findLastIndex(mayGrow))
+  return statements.map((one, at) => (at >= from && mayGrow(one) ? withCeiling(one, ceilingBytes) : one))
+}
+
+/** Replaces the checks of several callers' writes by the strictest one, at the end. */
+export const limitGroup = <T extends Limited>(statements: readonly T[]): readonly T[] => {
+  const ceilings = statements.flatMap(({ ceilingBytes }) => ceilingBytes ?? [])
+  if (ceilings.length === 0) return statements
+  const last = statements.length - 1
+  return statements.map((one, at) => withCeiling(one, at === last ? Math.min(...ceilings) : undefined))
+}
+
+/** The same statement with another check, or without one. */
+export const withCeiling = <T extends Limited>(statement: T, ceilingBytes: number | undefined): T =>
+  statement.ceilingBytes === ceilingBytes ? statement : Object.assign({}, statement, { ceilingBytes })
+
+/** Turns the failure of {@link checkSize} into the caller's error. Other errors give undefined. */
+export const explainFull = (
+  error: DbClusterError,
+  name: string,
+  { limitBytes }: SizeLimit,
+): DbClusterError | undefined =>
+  error.message.includes(FULL_MARKER) ? databaseFull(name, limitBytes, 'this write') : undefined
+
+/** @param cause what would make the database too large */
+export const databaseFull = (name: string, limitBytes: number, cause: string): DbClusterError =>
+  new DbClusterError(
+    'DATABASE_FULL',
+    `with ${cause}, the database ${splitInternalName(name).database} would be larger than its max_size of ${formatSize(limitBytes)}`,
+    {
+      hint: `it was not applied. Delete rows or drop tables to make room. ${howToChange(name, 'max_size=SIZE')}`,
+      details: { max_size: limitBytes },
+    },
+  )
+
+const mayGrow = ({ plan }: Limited): boolean => !isRead(plan) && plan.verb !== 'PRAGMA' && plan.verb !== 'VACUUM'
+
+const deletes = ({ plan }: Limited): boolean => plan.verb === 'DELETE' || plan.verb.startsWith('DROP')
+
+/** A database above its limit takes no more rows, but it takes other writes that do not make it larger. */
+const ceilingOf = (statements: readonly Limited[], { limitBytes, allowedBytes }: SizeLimit): number | undefined => {
+  const writes = statements.filter(mayGrow)
+  if (writes.length === 0) return undefined
+  if (writes.every(deletes)) return Math.max(2 * limitBytes, allowedBytes) + DELETION_SPARE_BYTES
+  return writes.some(({ plan }) => plan.isInsert) && !writes.some(deletes) ? limitBytes : allowedBytes
+}
