@@ -1,6 +1,7 @@
 import { type RestoredNetwork, splitInternalName, toDbClusterError } from '@dbcluster/protocol'
 import { describeRestored } from './describe-restored.js'
 import { followTransfer } from './follow-transfer.js'
+import { printNotes } from './import-report.js'
 import type { OperatorLine } from './operator-line.js'
 import { ProgressLine } from './progress-line.js'
 import { formatBytes } from './units.js'
@@ -67,6 +68,8 @@ const restoreOne = async (
       onProgress: ({ phase, bytes }) =>
         progress.show(`${name}: ${phase}${bytes === null ? '' : ` ${formatBytes(bytes)}`}`),
     })
+    progress.clear()
+    printNotes(process.stderr, name, restored.notes ?? [])
     const done = `holds what it held ${describeRestored(restored)}`
     const status = await ask<'status'>({ op: 'status', database }, app)
     if (status.replication_factor === replication_factor) return done

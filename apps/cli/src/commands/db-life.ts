@@ -1,6 +1,7 @@
 import type { DatabaseStatusResult } from '@dbcluster/protocol'
 import type { Command } from 'commander'
 import type { Workplace } from './choose-data-dir.js'
+import { settingPairs } from './db-set.js'
 import { askForLabels, type LabelOf } from './find-node.js'
 import { withOperatorLine } from './operator-line.js'
 import { nodeOption } from './options.js'
@@ -38,7 +39,7 @@ export const addLifeCommands = (db: Command, place: Workplace): void => {
 /** A sentence about the database, and a table of its replicas. */
 export const describeStatus = (
   name: string,
-  { status, summary, rqlite_version, cluster_id, replicas }: DatabaseStatusResult,
+  { status, summary, rqlite_version, cluster_id, replicas, settings }: DatabaseStatusResult,
   { labelOf, nowMs }: { readonly labelOf: LabelOf; readonly nowMs: number },
 ): string => {
   const rows = replicas.map(({ peer_id, status, leader, http_port, raft_port, last_query }) => [
@@ -48,7 +49,8 @@ export const describeStatus = (
     String(raft_port),
     last_query === null ? '-' : formatAge(nowMs - Date.parse(last_query)),
   ])
-  return `${name} is ${status}: ${summary}, rqlite ${rqlite_version}, cluster ${cluster_id}
+  const pairs = settings === undefined ? [] : settingPairs(settings)
+  return `${name} is ${status}: ${summary}, rqlite ${rqlite_version}, cluster ${cluster_id}${pairs.length === 0 ? '' : `\nSettings: ${pairs.join(', ')}`}
 
 ${table([['NODE', 'REPLICA', 'HTTP PORT', 'RAFT PORT', 'LAST QUERY'], ...rows])}`
 }

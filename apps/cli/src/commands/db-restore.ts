@@ -5,6 +5,7 @@ import { type BackupLine, withBackups } from './backup-line.js'
 import type { DatabaseName } from './database-name.js'
 import { describeRestored } from './describe-restored.js'
 import { followTransfer } from './follow-transfer.js'
+import { printNotes } from './import-report.js'
 import type { ConnectionOptions, ProcessInit } from './key-connection.js'
 import { databaseOptions } from './options.js'
 import { ProgressLine } from './progress-line.js'
@@ -66,6 +67,7 @@ const restore = async (line: BackupLine, name: string, options: RestoreOptions):
         progress.show(`${as}: ${phase}${bytes === null ? '' : ` ${formatBytes(bytes)}`}`),
     })
     progress.clear()
+    printNotes(process.stderr, as, done.notes ?? [])
     process.stdout.write(`${as} holds what ${name} held ${describeRestored(done)}\n`)
   } finally {
     progress.clear()

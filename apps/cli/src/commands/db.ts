@@ -5,6 +5,7 @@ import { addLifeCommands } from './db-life.js'
 import { addListCommand } from './db-list.js'
 import { addRecoverCommand } from './db-recover.js'
 import { addRestoreCommand } from './db-restore.js'
+import { addSetCommand } from './db-set.js'
 import { addShellCommand } from './db-shell.js'
 import { addUsageCommand } from './db-usage.js'
 import type { ProcessInit } from './key-connection.js'
@@ -24,6 +25,7 @@ export const addDbCommand = (program: Command, place: ProcessInit): void => {
   addListCommand(db, place)
   addUsageCommand(db, place)
   addLifeCommands(db, place)
+  addSetCommand(db, place)
   addRestoreCommand(db, place)
   addDeleteCommand(db, place)
 

@@ -54,6 +54,8 @@ const MESSAGES: { readonly [T in NodeMessageType]: MessageHandler<T> } = {
   },
   DATABASE_DELETE_REQUEST: ({ voting }, from, message) => voting.onDelete(from, message),
   DATABASE_DELETE_RESPONSE: ({ deletions }, from, message) => deletions.onResponse(from, message),
+  DATABASE_SETTINGS_REQUEST: fromMember(({ settings }, from, message) => settings.onRequest(from, message)),
+  DATABASE_SETTINGS_RESPONSE: fromMember(({ settings }, from, message) => settings.onResponse(from, message)),
   DATABASE_IDLE_NOTIFICATION: toReplica(onIdleOrEviction),
   DATABASE_STAYS_AWAKE: ({ replicas, places }, _from, message) => {
     const { name, reason, idleMs } = message
@@ -166,6 +168,7 @@ const REQUESTS: { readonly [K in CallerRequest['kind']]: RequestHandler<K> } = {
   hibernate: inSteps(hibernating),
   proveAsleep: onProofAsked,
   putKey,
+  changeSettings: ({ settings }, askId, request) => settings.change(askId, request),
   drain: onDrain,
   forget: inSteps(forgetting),
   recoverNetwork: inSteps(recoveringNetwork),

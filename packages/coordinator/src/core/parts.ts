@@ -2,6 +2,7 @@ import type { CoreContext } from './context.js'
 import { Creations } from './database/creation/creations.js'
 import { Deletions } from './database/creation/deletion.js'
 import { Operating } from './database/repair/operating.js'
+import { Settings } from './database/settings.js'
 import type { Memory } from './events.js'
 import { Leases } from './network/consensus/leases.js'
 import { Voting } from './network/consensus/voting.js'
@@ -23,6 +24,7 @@ export const createParts = (context: CoreContext, memory: Memory) => {
   const creations = new Creations(context, { health, leases })
   const deletions = new Deletions(context)
   const operating = new Operating(context)
+  const settings = new Settings(context, { levels })
   const setBack: SetBack = new SetBack(context, memory.counts, {
     hasAwakeReplicas: () => replicas.count('up') > 0,
     onMayStart: () => replicas.onChange(),
@@ -50,6 +52,7 @@ export const createParts = (context: CoreContext, memory: Memory) => {
     sync,
     health,
     operating,
+    settings,
     voting,
   }
 }

@@ -10,8 +10,9 @@ import { Card, Loaded } from '../../ui/page.js'
 import { Table } from '../../ui/table.js'
 import { nodeName } from '../names.js'
 import { open } from './open.js'
+import { SettingsCard } from './settings.js'
 
-/** Usage, replicas, and how to connect. */
+/** Usage, settings, replicas, and how to connect. */
 export const About = ({
   of,
   status,
@@ -21,6 +22,9 @@ export const About = ({
 }): JSX.Element => (
   <>
     <Usage of={of} />
+    {status.settings && (
+      <SettingsCard of={of} settings={status.settings} limitBytes={status.size_limit_bytes ?? null} />
+    )}
     <Replicas status={status} />
     <Connect of={of} />
   </>

@@ -1,0 +1,99 @@
+import { DbClusterError, formatMaxSize, SETTING_NAMES, type Settings, type SettingsChange } from '@dbcluster/protocol'
+import type { Command } from 'commander'
+import { withDatabase } from './database-connection.js'
+import type { ConnectionOptions, ProcessInit } from './key-connection.js'
+import { databaseOptions } from './options.js'
+import { table } from './table.js'
+
+interface SetOptions extends ConnectionOptions {
+  readonly app?: string
+  readonly json?: true
+}
+
+const HELP = `
+Settings:
+  max_size=10MiB           writes that would make the database larger fail; 0: no limit
+  hibernation_timeout=30s  idle time before it sleeps; 0 keeps it awake
+  read_only=true           it takes no writes, and is not replaced
+  protected=true           it is neither deleted nor replaced
+  labels.KEY=TEXT          one label; labels=KEY=TEXT,KEY=TEXT sets several
+
+KEY= without a value unsets a setting or a label, and labels= removes all labels.
+
+Example:
+  dbcluster db set myapp_users max_size=1GiB protected=true labels.plan=pro`
+
+/** `dbcluster db set`. */
+export const addSetCommand = (db: Command, init: ProcessInit): void => {
+  databaseOptions(db.command('set'))
+    .description('change the settings of a database, or show them')
+    .argument('<name>', 'name of the database, such as users')
+    .argument('[settings...]', 'KEY=VALUE; without any, the settings are only shown')
+    .option('--json', 'as JSON')
+    .addHelpText('after', HELP)
+    .action((given: string, pairs: readonly string[], { json, ...options }: SetOptions) => {
+      const change = readPairs(pairs)
+      return withDatabase(given, { ...init, ...options }, async ({ client, name }) => {
+        const database = await client.database(name, { open: false })
+        const settings = await (pairs.length === 0 ? database.settings() : database.changeSettings(change))
+        const text = json === true ? JSON.stringify(settings, undefined, 2) : table(settingRows(settings))
+        process.stdout.write(`${text}\n`)
+      })
+    })
+}
+
+/** The change that arguments such as `max_size=10MiB` ask for. The node checks the values. @throws DbClusterError `INVALID_VALUE` */
+export const readPairs = (pairs: readonly string[]): SettingsChange => {
+  const change = new Map<string, unknown>()
+  const labels = new Map<string, string | null>()
+  for (const [key, text] of pairs.map(splitPair)) {
+    const isUnset = text === '' || text === 'null'
+    if (key.startsWith('labels.')) labels.set(key.slice('labels.'.length), text || null)
+    else if (!SETTING_NAMES.some((name) => name === key)) throw unknownSetting(key)
+    else if (isUnset) change.set(key, null)
+    else if (key === 'labels') for (const [one, value] of text.split(',').map(splitPair)) labels.set(one, value || null)
+    else change.set(key, key === 'read_only' || key === 'protected' ? readSwitch(key, text) : text)
+  }
+  if (labels.size > 0 && change.has('labels'))
+    throw invalid('labels= removes all labels, so it cannot stand beside others', 'use two commands')
+  if (labels.size > 0) change.set('labels', Object.fromEntries(labels))
+  return Object.fromEntries(change)
+}
+
+/** The settings that have a value, as `db set` takes them. */
+export const settingPairs = (settings: Settings): readonly string[] =>
+  valuesOf(settings).flatMap(([key, value]) => (value === null || value === false ? [] : `${key}=${value}`))
+
+const settingRows = (settings: Settings): readonly (readonly string[])[] =>
+  valuesOf(settings).map(([key, value]) => [key, String(value ?? `(database.${key} of the nodes)`)])
+
+const valuesOf = (settings: Settings): readonly (readonly [string, string | boolean | null])[] => [
+  ['hibernation_timeout', settings.hibernation_timeout],
+  ['max_size', settings.max_size === null ? null : formatMaxSize(settings.max_size)],
+  ['read_only', settings.read_only],
+  ['protected', settings.protected],
+  ...Object.entries(settings.labels).map(([key, text]) => [`labels.${key}`, text] as const),
+]
+
+const splitPair = (pair: string): readonly [key: string, text: string] => {
+  const at = pair.indexOf('=')
+  if (at > 0) return [pair.slice(0, at), pair.slice(at + 1)]
+  throw invalid(
+    `${JSON.stringify(pair)} is not KEY=VALUE`,
+    'write it like max_size=10MiB or labels.plan=pro; KEY= unsets',
+  )
+}
+
+const readSwitch = (key: string, text: string): boolean => {
+  if (text === 'true' || text === 'false') return text === 'true'
+  throw invalid(`${key} cannot be ${JSON.stringify(text)}`, 'write true or false')
+}
+
+const unknownSetting = (key: string): DbClusterError =>
+  invalid(
+    `there is no setting ${JSON.stringify(key)}`,
+    `the settings are ${SETTING_NAMES.join(', ')}; a label is written labels.KEY=TEXT`,
+  )
+
+const invalid = (message: string, hint: string): DbClusterError =>
+  new DbClusterError('INVALID_VALUE', message, { hint })
