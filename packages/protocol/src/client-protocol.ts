@@ -211,6 +211,9 @@ export interface NodeStatus {
   readonly last_seen: string | null
   readonly databases: number
   readonly max_databases: number
+  /** Replicas that are awake there. Absent, like `max_awake`, until all nodes are upgraded. */
+  readonly awake?: number
+  readonly max_awake?: number
   readonly rqlite_version: string
   /** Its release of dbcluster. Absent: the node that was asked runs 0.1.0, or has no record of this one yet. */
   readonly version?: string

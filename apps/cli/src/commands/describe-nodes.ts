@@ -12,12 +12,13 @@ export const describeNodes = (status: NetworkStatus): string => {
 
 const tableOf = (nodes: readonly NodeStatus[]): string =>
   table([
-    ['NAME', 'ADDRESS', 'HEALTH', 'REPLICAS', 'VERSION', 'RQLITE', 'PEER ID'],
+    ['NAME', 'ADDRESS', 'HEALTH', 'REPLICAS', 'AWAKE', 'VERSION', 'RQLITE', 'PEER ID'],
     ...nodes.map((node) => [
       node.name,
       node.address,
       node.draining === true ? `${node.health}, draining` : node.health,
       `${node.databases}/${node.max_databases}`,
+      node.max_awake === undefined ? '-' : `${node.awake}/${node.max_awake}`,
       node.version ?? '-',
       node.rqlite_version,
       node.peer_id,

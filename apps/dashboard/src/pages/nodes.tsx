@@ -109,11 +109,17 @@ const columnsWith = (measured: (node: NodeStatus) => NodeCapacity | undefined): 
     label: 'Replicas',
     kind: 'number',
     cell: (node) => {
-      const { replicas = node.databases, awake } = measured(node) ?? {}
+      const { replicas = node.databases, awake = node.awake } = measured(node) ?? {}
+      const places = node.max_awake === undefined ? '' : ` of ${formatNumber(node.max_awake)}`
       return (
         <>
           {formatNumber(replicas)} <span class="dim">of {formatNumber(node.max_databases)}</span>
-          {awake !== undefined && <small>{formatNumber(awake)} awake</small>}
+          {awake !== undefined && (
+            <small>
+              {formatNumber(awake)}
+              {places} awake
+            </small>
+          )}
         </>
       )
     },

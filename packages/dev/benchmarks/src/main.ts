@@ -1,6 +1,7 @@
 import { parseArgs } from 'node:util'
 import { benchBlob } from './bench-blob.js'
 import { benchCreate } from './bench-create.js'
+import { benchCrowd } from './bench-crowd.js'
 import { benchFailover } from './bench-failover.js'
 import { benchFlood } from './bench-flood.js'
 import { benchLibsql } from './bench-libsql.js'
@@ -28,6 +29,11 @@ const BENCHMARKS = {
   wake: { run: benchWake, runs: 50, what: 'from a query for a database that sleeps to its first row' },
   wakes: { run: benchWakes, runs: 3, what: 'from twenty such queries at once to the row of each' },
   scale: { run: benchScale, runs: 5, what: 'what 10,000 sleeping replicas cost their node, with the targets for it' },
+  crowd: {
+    run: benchCrowd,
+    runs: 1_000,
+    what: 'a write to each of so many real databases, with few places to be awake',
+  },
   failover: {
     run: benchFailover,
     runs: 20,
@@ -56,6 +62,10 @@ ${Object.entries(BENCHMARKS)
 
   --runs N      other than so many creations, requests, wake-ups, lost leaders or rounds (--rounds N is the same)
 
+Of crowd:
+  --databases N     the same as --runs
+  --max-awake N     places on each node (20); each port range has five times as many ports
+
 Of throughput:
   --goals           the cells that have a goal, each with its baselines, in eight minutes; the options below narrow it
   --quick           reads by key and inserts at a node, in a minute; exits with 1 when a ratio stays at half of its goal
@@ -82,6 +92,8 @@ const main = async (): Promise<void> => {
     options: {
       runs: { type: 'string' },
       rounds: { type: 'string' },
+      databases: { type: 'string' },
+      'max-awake': { type: 'string' },
       help: { type: 'boolean', short: 'h' },
       ...THROUGHPUT_OPTIONS,
       ...SCALE_OPTIONS,

@@ -13,6 +13,7 @@ import { growth, plain, ten, thirty } from './scenarios/creation.js'
 import { lostMajority } from './scenarios/lost-majority.js'
 import { fadingMemory, lostStore, rosters } from './scenarios/memory.js'
 import { forgotten, operators } from './scenarios/operators.js'
+import { busyCrowd, crowd, crowdStorm } from './scenarios/places.js'
 import { queries } from './scenarios/queries.js'
 import { recovery } from './scenarios/recovery.js'
 import { fullDisk, lostDirectories, replacement, setBack } from './scenarios/repair.js'
@@ -44,6 +45,9 @@ export const SCENARIOS: ReadonlyMap<string, Scenario> = new Map(
     sleepStorm,
     sleepingReads,
     wakeStorm,
+    crowd,
+    busyCrowd,
+    crowdStorm,
     stolenHomes,
     newAddresses,
     replacement,
@@ -105,7 +109,18 @@ const play = (
   const { trace, isWellFormed, cuts, nodes, sabotage = NO_SABOTAGE } = options
   const dice = new Random(seed ^ 0x5bd1e995)
   const own = scenario.world((low, high) => dice.integer(low, high))
-  const world = new World({ seed, isWellFormed, plan: new Plan(cuts), sabotage, ...own, nodes: nodes ?? own.nodes })
+  const { fewestPlaces = 2 } = scenario
+  const places = dice.chance(0.3) ? { maxAwake: fewestPlaces + dice.integer(0, 2) } : {}
+  const config = { ...places, ...own.config }
+  const world = new World({
+    seed,
+    isWellFormed,
+    plan: new Plan(cuts),
+    sabotage,
+    ...own,
+    config,
+    nodes: nodes ?? own.nodes,
+  })
   const stage = { world, clients: new Clients(world), faults: new Faults(world), registers: new Registers(world) }
   if (trace !== undefined) world.monitor.trace = (line) => trace(`${world.nowMs.toFixed(1).padStart(9)} ${line()}`)
   const violation = attempt(() => {

@@ -19,6 +19,8 @@ export interface Scenario {
   readonly about: string
   /** The world it plays in; chance decides the rest. */
   readonly world: (pick: (low: number, high: number) => number) => Omit<WorldInit, 'seed'>
+  /** Three runs in ten have a `maxAwake` of this, or up to two more. @default 2 */
+  readonly fewestPlaces?: number
   /** Plays; what must hold at the end of every run is checked afterwards. */
   readonly play: (stage: Stage) => void
   /** Whether every request must succeed once nothing goes wrong any more. @default true */

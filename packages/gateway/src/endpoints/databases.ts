@@ -109,6 +109,8 @@ export const databaseEndpoints: readonly Endpoint[] = [
           last_seen: nullableTime('null when it was not seen since the start of the node that was asked'),
           databases: Type.Integer(),
           max_databases: Type.Integer(),
+          awake: Type.Optional(Type.Integer({ description: 'replicas that are awake there' })),
+          max_awake: Type.Optional(Type.Integer({ description: 'its limit of awake replicas' })),
           rqlite_version: Type.String(),
           version: Type.Optional(Type.String({ description: 'its release of dbcluster' })),
           level: Type.Optional(Type.Integer({ description: 'the newest level that this release knows' })),

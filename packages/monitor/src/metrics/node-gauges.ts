@@ -8,7 +8,7 @@ import type { DatabasesHealth, NodeGauges } from './register-gauges.js'
 
 /** What the gauges of one node are read from. */
 export interface GaugeSources extends Pick<Watched, 'backups' | 'version' | 'rqliteVersion'> {
-  readonly coordinator: Pick<Watched['coordinator'], 'roster' | 'admitted' | 'level'>
+  readonly coordinator: Pick<Watched['coordinator'], 'roster' | 'admitted' | 'level' | 'places'>
   readonly census: Census
   readonly network: Pick<Watched['network'], 'peerId' | 'connectedPeers' | 'health' | 'stats'>
   /** Bytes of a replica's directory. */
@@ -43,6 +43,7 @@ export const nodeGauges = ({
       const { freeBytes, totalBytes } = await diskSpace(dataDir)
       return { free: freeBytes, size: totalBytes }
     },
+    places: () => coordinator.places,
     admitted: () => coordinator.admitted,
     level: () => coordinator.level,
     versions: () => ({ version, level: LEVEL, rqlite_version: rqliteVersion }),

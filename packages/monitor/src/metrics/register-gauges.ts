@@ -1,4 +1,4 @@
-import { Gauge, type Registry } from 'prom-client'
+import { Counter, Gauge, type Registry } from 'prom-client'
 import { DATABASE_LABELS_MAX, type DatabaseLabels } from './database-labels.js'
 
 /** How the databases of the whole network are, as one node sees it. */
@@ -19,10 +19,22 @@ export interface BackupsStatus {
   readonly lateMs: number
 }
 
+/** A node's places for awake replicas. */
+export interface PlacesStatus {
+  readonly max: number
+  readonly used: number
+  /** Replicas that wait for one. */
+  readonly waiting: number
+  /** Replicas that gave theirs up since the start of the node, by reason. */
+  readonly evictions: Readonly<Record<string, number>>
+}
+
 /** What a node's gauges are read from, at each scrape. */
 export interface NodeGauges {
   /** Replicas on this node by what they do: `active`, `stopped` (asleep), `starting`, … */
   replicas(): ReadonlyMap<string, number>
+  /** Undefined while the node starts or stops. */
+  places?(): PlacesStatus | undefined
   /** Databases that this node knows of. */
   databases(): number
   health(): DatabasesHealth
@@ -73,6 +85,20 @@ export const registerGauges = (registry: Registry, gauges: NodeGauges, labels: D
     Number(gauges.admitted()),
   )
   gauge('dbcluster_node_network_level', 'The level in use. It rises when all members are upgraded', gauges.level)
+  const places = (field: 'max' | 'used' | 'waiting') => (): number => gauges.places?.()?.[field] ?? 0
+  gauge('dbcluster_node_max_awake', 'Places of this node for awake replicas', places('max'))
+  gauge('dbcluster_node_awake', 'Places of this node that replicas hold', places('used'))
+  gauge('dbcluster_node_wakes_waiting', 'Replicas that wait for a place on this node', places('waiting'))
+  new Counter({
+    name: 'dbcluster_node_evictions_total',
+    help: 'Replicas that this node put to sleep to free a place, by reason',
+    labelNames: ['reason'],
+    registers,
+    collect() {
+      this.reset()
+      for (const [reason, count] of Object.entries(gauges.places?.()?.evictions ?? {})) this.inc({ reason }, count)
+    },
+  })
   gauge('dbcluster_node_members', 'Members of the network, this node included', gauges.members)
   gauge('dbcluster_node_connected_nodes', 'Other members that this node is connected to', gauges.connectedNodes)
   gauge(

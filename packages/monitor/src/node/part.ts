@@ -4,7 +4,7 @@ import type { CapacityReport } from '../capacity/report.js'
 import type { HealthComponents } from '../health/components.js'
 import type { LogTap } from '../metrics/log-tap.js'
 import type { NodeMetrics } from '../metrics/node-metrics.js'
-import type { BackupsStatus } from '../metrics/register-gauges.js'
+import type { BackupsStatus, PlacesStatus } from '../metrics/register-gauges.js'
 import type { Reports, ReportsComponents } from '../reports.js'
 
 /** The keys of a node's configuration that the monitor reads (docs/configuration.md). */
@@ -29,6 +29,7 @@ interface WatchedConfig {
 interface WatchedCoordinator
   extends Omit<HealthComponents['coordinator'], 'ownReplica'>,
     Pick<ReportsComponents['coordinator'], 'requireLevel'> {
+  readonly places?: PlacesStatus | undefined
   database(name: string): DatabaseRecord | undefined
   countDatabases?(app?: string): number
   ownReplica(name: string): {

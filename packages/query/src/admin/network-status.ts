@@ -32,6 +32,7 @@ export const networkStatus = (
       last_seen: seen?.toISOString() ?? null,
       databases: info?.databases ?? 0,
       max_databases: info?.maxDatabases ?? 0,
+      ...(info?.maxAwake === undefined ? {} : { awake: info.awake ?? 0, max_awake: info.maxAwake }),
       rqlite_version: readBuild(info?.rqliteVersion ?? '').version,
       ...release,
       ...(info?.draining === true ? { draining: true } : {}),

@@ -61,7 +61,7 @@ export class Router {
       const route = record === first.record ? first : { ...first, record }
       try {
         let served: Served | undefined
-        if (this.#components.gates.isClosed(name)) {
+        if (this.#components.gates.isClosed(name) && !this.#continuesTransaction(route)) {
           served = await this.#whileAsleep(route, attempt)
           if (served === undefined) wokeMs += await this.#wake(route)
         }
@@ -134,13 +134,26 @@ export class Router {
       if (gates.isClosed(record.name)) throw cannotPeek(record)
       return { result: await local.run(route, viaFollower), servedBy: network.peerId, wokeMs }
     }
-    let leave = gates.enter(record.name, operation.op)
+    let leave = this.#continuesTransaction(route)
+      ? gates.enterAsleep(record.name, operation.op)
+      : gates.enter(record.name, operation.op)
     for (; leave === undefined; leave = gates.enter(record.name, operation.op)) wokeMs += await this.#wake(route)
     try {
       return { result: await local.run(route, viaFollower), servedBy: network.peerId, wokeMs }
     } finally {
       leave()
     }
+  }
+
+  /**
+   * Whether the request belongs to an open transaction, and the replica here runs. It passes a closed gate: the database may be
+   * waiting for that transaction to end, so that it can give its place up.
+   */
+  #continuesTransaction({ operation, record }: Route): boolean {
+    if (operation.op !== 'interact' || operation.transaction === undefined) return false
+    return (
+      this.#databases.running(record.name) !== undefined && this.#components.gates.activity(record.name).inFlight > 0
+    )
   }
 
   /** Waits at the gate of the replica here. @returns how long the wake took; 0 if the database was only kept awake */

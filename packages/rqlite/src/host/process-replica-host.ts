@@ -97,7 +97,7 @@ export class ProcessReplicaHost implements ReplicaHost {
   sleep(name: string, { run, lastIndex = 0 }: PlannedStop): Promise<StopRecord | undefined> {
     return this.#turns.take(name, async () => {
       const hosted = this.#hosted.get(name)
-      if (hosted === undefined) return readStopRecord(this.#directory(name))
+      if (hosted === undefined) return this.#stopStrays(name).then(() => this.stopRecord(name))
       await untilApplied(hosted.process.client, lastIndex)
       const view = await this.#lastView(name, hosted)
       await this.#end(name)

@@ -51,11 +51,11 @@ export const reportWait = (pass: ReconcileContext): boolean => {
 export const awaitsOthers = (pass: ReconcileContext): boolean =>
   pass.known?.established === false && peersOf(pass).some(({ peerId }) => pass.stateOf(peerId)?.waits === true)
 
-/** Wakes a database whose own `hibernation_timeout` is 0. */
+/** Wakes a database whose own `hibernation_timeout` is 0, and a successor that slept before its directory got its final name. */
 export const keepAwake = (pass: ReconcileContext): boolean => {
-  const { phase, wish } = pass.replica
-  if (phase !== 'asleep' || wish !== undefined || settingsOf(pass.record).hibernationTimeoutMs !== 0) return false
-  if (!pass.hosting.sync.synced) return false
+  const { phase, wish, takesName } = pass.replica
+  if (phase !== 'asleep' || wish !== undefined || !pass.hosting.sync.synced) return false
+  if (!takesName && settingsOf(pass.record).hibernationTimeoutMs !== 0) return false
   wake(pass)
   return true
 }

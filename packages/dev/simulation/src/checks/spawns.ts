@@ -16,6 +16,7 @@ export const checkSpawn = (
   const { name, decree, assignment } = start
   const record = world.fabric.record(decree.clusterId, directory.recovery)
   const { kind } = start.start
+  checkPlaces(world, peerId, name, fail)
   if (kind === 'bootstrap' || kind === 'join' || kind === 'warm') return
   const held = record?.heldBy(assignment.raftId) ?? 0
   if (directory.log.lastIndex < held)
@@ -26,6 +27,16 @@ export const checkSpawn = (
   // An operator's word takes the loss of what the others have, in a history that they do not belong to.
   if (kind === 'recover' && (start.recovery ?? 0) <= directory.recovery)
     fail('I6 recovery', `${name}: ${assignment.raftId} goes on alone on ${peerId}, under the name that the others know`)
+}
+
+/** I10: a node never runs more rqlited than it has places. Processes of a store that it has lost are no longer its own. */
+const checkPlaces = (world: World, peerId: string, name: string, fail: Fail): void => {
+  const node = world.nodes.find((other) => other.peerId === peerId)
+  if (node?.core === undefined) return
+  const { machine, incarnation, core } = node
+  const others = machine.running().filter((other) => machine.directory(other)?.raftId.split('.')[1] === incarnation)
+  if (others.length >= core.config.maxAwake)
+    fail('I10 max_awake', `${peerId} starts ${name} beside [${others}], with ${core.config.maxAwake} places`)
 }
 
 /** I5: a member's directory is set aside only if its cluster ended, was never chosen, or has removed that member. */

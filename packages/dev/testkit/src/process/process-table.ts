@@ -50,6 +50,16 @@ export const processesIn = (directory: string): readonly ProcessRef[] => {
   return listPids().filter(named).flatMap(refOf)
 }
 
+/** Living rqlited processes whose data directory, their last argument, lies in `directory`. */
+export const rqlitedsIn = (directory: string): readonly (ProcessRef & { readonly data: string })[] =>
+  listPids().flatMap((pid) => {
+    const args = read(`/proc/${pid}/cmdline`).split('\0')
+    const data = args.at(-2) ?? ''
+    return args.includes('-raft-addr') && data.startsWith(`${directory}/`)
+      ? refOf(pid).map((ref) => ({ data, ...ref }))
+      : []
+  })
+
 /** Living processes that a process has started, and those that they have started. */
 export const processesBelow = (pid: number): readonly ProcessRef[] => {
   const parents = listPids().map((one) => [one, Number(statOf(one)[1])] as const)

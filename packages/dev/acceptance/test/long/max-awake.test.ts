@@ -1,0 +1,32 @@
+import { eventually, runCrowd, startTestCluster } from '@dbcluster/testkit'
+import { expect, test } from '@jest/globals'
+
+test('more databases than places are written to at once: none fails, and no node runs more than max_awake', async () => {
+  const { failures, mostProcesses } = await runCrowd({ databases: 12, maxAwake: 4, atOnce: 4, again: 4 })
+  expect(failures).toEqual([])
+  expect(mostProcesses).toBeGreaterThan(1)
+  expect(mostProcesses).toBeLessThanOrEqual(4)
+}, 240_000)
+
+test('a database gives its only place up after its open transaction, which goes on meanwhile', async () => {
+  const sets = ['database.max_awake=1', 'database.replication_factor=1']
+  await using cluster = await startTestCluster({ nodes: 1, gateway: false, sets })
+  const execute = (database: string, sql: string) => cluster.ask(0, { op: 'execute', database, statement: { sql } })
+  for (const database of ['waiting', 'open']) await execute(database, 'CREATE TABLE t (n)')
+  const insert = { op: 'interact' as const, database: 'open', statements: [{ sql: 'INSERT INTO t VALUES (1)' }] }
+  let { transaction = '' } = await cluster.ask(0, insert)
+  let rows = 1
+  const woken = execute('waiting', 'INSERT INTO t VALUES (1)')
+  // The node drains the database after 2 s.
+  for (const untilMs = performance.now() + 4_000; performance.now() < untilMs; rows += 1)
+    transaction = (await cluster.ask(0, { ...insert, transaction })).transaction ?? ''
+  expect(cluster.rqliteds().map(({ database }) => database)).toEqual(['demo_open'])
+  await cluster.ask(0, { op: 'interact', database: 'open', transaction, statements: [], end: 'commit' })
+  await woken
+  const counted = await cluster.ask(0, { op: 'query', database: 'open', statement: { sql: 'SELECT count(*) FROM t' } })
+  expect(counted.rows).toEqual([[rows]])
+  await eventually('the status shows the places', async () => {
+    const [node] = (await cluster.ask(0, { op: 'networkStatus' })).nodes
+    return node?.max_awake === 1 && node.awake === 1
+  })
+}, 120_000)
