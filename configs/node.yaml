@@ -7,6 +7,8 @@
 node:
   # The name of this node, as `dbcluster node list` shows it. Default: the host name.
   # name: "db1"
+  # The rack, room or availability zone of this node. The replicas of a database go to different zones.
+  # To set it, add zone.
   # Directory with all data of this node. Only one process can use it. A relative path starts from the
   # directory in which the command was typed.
   data_dir: "./data"
@@ -43,8 +45,11 @@ database:
   # creation_timeout: 10s
   # How long the other nodes wait for a node that was stopped in order, before they replace its replicas.
   # replacement_grace: 5m
-  # How many lost replicas this node replaces at the same time.
-  # replacements_at_once: 2
+  # How many databases this node repairs or drains at the same time.
+  # replacements_at_once: 4
+  # Whether the balancer moves replicas from and to this node, and its pause between two moves.
+  # balance: true
+  # balance_interval: 3s
   # How long data_dir/quarantine keeps the directories of deleted and replaced replicas. 0 = forever.
   # quarantine_retention: 168h
 

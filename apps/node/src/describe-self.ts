@@ -12,6 +12,7 @@ export const describeSelf = (
   binary: RqliteBinary & { readonly sqliteOptions: readonly string[] },
 ): NodeInfo => ({
   name: config.node.name,
+  ...(config.node.zone === undefined ? {} : { zone: config.node.zone }),
   address: config.node.advertiseAddress,
   multiaddrs: [...network.multiaddrs()],
   maxDatabases: config.database.maxDatabases,

@@ -52,6 +52,8 @@ export interface NodeConfig {
   readonly node: {
     /** What operators call it. */
     readonly name: string
+    /** Absent: it has none. */
+    readonly zone?: string
     readonly dataDir: string
     readonly listenAddresses: readonly string[]
     /** Host by which other nodes reach this one's Raft ports. */
@@ -72,6 +74,8 @@ export interface NodeConfig {
     readonly creationTimeoutMs: number
     readonly replacementGraceMs: number
     readonly replacementsAtOnce: number
+    readonly balance: boolean
+    readonly balanceIntervalMs: number
     readonly quarantineRetentionMs: number
   }
   readonly discovery: {
@@ -154,6 +158,7 @@ const toNodeConfig = (file: NodeFile, sources: NodeConfigSources): NodeConfig =>
   return {
     node: {
       name: node.name ?? nameOfHost(sources.hostName ?? hostname()),
+      ...(node.zone === undefined ? {} : { zone: node.zone }),
       dataDir,
       listenAddresses: node.listen_addresses,
       advertiseAddress: node.advertise_address ?? chooseAdvertised(hosts, externalAddresses),
@@ -171,6 +176,8 @@ const toNodeConfig = (file: NodeFile, sources: NodeConfigSources): NodeConfig =>
       creationTimeoutMs: toMilliseconds(database.creation_timeout),
       replacementGraceMs: toMilliseconds(database.replacement_grace),
       replacementsAtOnce: database.replacements_at_once,
+      balance: database.balance,
+      balanceIntervalMs: toMilliseconds(database.balance_interval),
       quarantineRetentionMs: toMilliseconds(database.quarantine_retention),
     },
     discovery: {

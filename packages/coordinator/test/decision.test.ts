@@ -31,7 +31,11 @@ const creationOf = (
 ): Creation => {
   const wanted = { replicationFactor: 3, foreignKeys: true }
   const callers = purpose === 'create' ? [{ askId: 'ask', untilMs: 10_000, wanted }] : []
-  const creation = new Creation({ context, health: { isSomebodyExpected: false } }, 'app_users', callers)
+  const creation = new Creation(
+    { context, health: { isSomebodyExpected: false, misses: () => false } },
+    'app_users',
+    callers,
+  )
   for (const cluster of abandoned) creation.abandoned.add(clusterIdOf(cluster))
   for (const [index, accepted] of votes.entries()) creation.round.tally.count(`Node${index}`, { accepted })
   for (const offer of ['NodeX', 'NodeY', 'NodeZ'].map(offerOf)) creation.round.tally.count(offer.peerId, { offer })

@@ -134,7 +134,7 @@ describe('a node with many sleeping replicas', () => {
     return lookups
   }
 
-  test.skip('has no deadline for them, and visits none while it idles', () => {
+  test('has no deadline for them, and visits none while it idles', () => {
     const cluster = started()
     expect(cluster.node('NodeA').core.parts.replicas.deadlineCount).toBe(0)
     expect(countLookups(cluster, () => cluster.pass(60_000))).toBe(0)

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { highestVote, leastLoaded, nextBallot, Tally } from '../src/core/network/consensus/proposal.js'
+import { highestVote, nextBallot, Tally } from '../src/core/network/consensus/proposal.js'
 import { ballotOf, clusterIdOf, offerOf, voteOf } from './support/decrees.js'
 
 describe('what must be proposed', () => {
@@ -48,18 +48,6 @@ describe('the tally of promises', () => {
     const reasons = tally.reasons(['NodeA', 'NodeB', 'NodeC'], (peerId) => `<${peerId}>`)
     expect(reasons).toEqual(['declined: full on <NodeA>, no_ports on <NodeB>', 'no answer from <NodeC>'])
   })
-})
-
-test('replicas go to the least loaded nodes first, ties by peer id', () => {
-  const load = new Map([
-    ['NodeA', 0.5],
-    ['NodeB', 0],
-    ['NodeC', 0],
-    ['NodeD', 0.2],
-  ])
-  const offers = ['NodeD', 'NodeC', 'NodeB', 'NodeA'].map(offerOf)
-  const order = leastLoaded(offers, ({ peerId }) => load.get(peerId) ?? 0).map(({ peerId }) => peerId)
-  expect(order).toEqual(['NodeB', 'NodeC', 'NodeD', 'NodeA'])
 })
 
 test('the next ballot is above everything seen', () => {

@@ -11,6 +11,8 @@ const voter = (
   condition,
   caughtUp: condition !== 'dead',
   load: 0.5,
+  zone: undefined,
+  host: raftId,
   ...more,
 })
 
@@ -67,6 +69,12 @@ describe('the next step of a repair', () => {
     expect(plan(five)).toEqual({ kind: 'remove', raftId: 'd', why: 'surplus' })
     const behind = [voter('a'), ...['b', 'c', 'd'].map((id) => voter(id, 'sound', { caughtUp: false }))]
     expect(plan(behind)).toEqual({ kind: 'wait' })
+  })
+
+  test('with fewer replicas wanted takes one from a zone that has two, before the fullest node’s', () => {
+    const zones = { a: 'x', b: 'x', c: 'y', d: 'z' }
+    const four = Object.entries(zones).map(([id, zone]) => voter(id, 'sound', { zone, load: id === 'd' ? 0.9 : 0.1 }))
+    expect(plan(four)).toEqual({ kind: 'remove', raftId: 'b', why: 'surplus' })
   })
 
   test('lets a live one that does not serve yet come up before it is removed: it may still be asking to join', () => {

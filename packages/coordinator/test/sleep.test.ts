@@ -346,6 +346,8 @@ describe('sleep on request', () => {
   test('is done where the database sleeps already, also with a replica that is lost', () => {
     sleep()
     const lost = cluster.node('NodeC')
+    // No node can take a new replica, so no repair wakes the database.
+    lost.dispatch({ type: 'asked', askId: 'd', request: { kind: 'drain', on: true } })
     lost.dispatch({ type: 'replicaLost', name: NAME, clusterId: clusterId(), reason: 'gone' })
     cluster.run()
     expect(cluster.node('NodeA').core.table.database(NAME)?.replicas[lost.peerId]?.value.status).toBe('lost')

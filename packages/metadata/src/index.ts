@@ -13,7 +13,7 @@ export { type ClockOrder, clockSum, compareClocks, EMPTY_CLOCK, incrementClock, 
 export { comparePlacements } from './database-core.js'
 export { type DatabaseHealth, databaseHealth, type ReplicaCondition, toldCondition } from './database-health.js'
 export type { Digest, DigestEntry } from './digest-index.js'
-export { effectiveReplicas, wantedReplicas } from './effective-replicas.js'
+export { effectiveReplicas, pendingMove, wantedReplicas } from './effective-replicas.js'
 export { mergeRecords } from './merge.js'
 export {
   type Difference,

@@ -136,6 +136,8 @@ export {
 } from './operations.js'
 export type { NetworkEvent, NodeReplicas, OverviewResult, Problem, ReplicaMap } from './overview.js'
 export { parseJsonExactly, tagLongIntegers } from './parse-json.js'
+export type { ReplicaMove } from './placement-records.js'
+export type { MoveStatus, RepairProgress } from './placement-status.js'
 export {
   type ContentHash,
   type DatabaseRecord,

@@ -5,6 +5,7 @@ import { InternalNameSchema } from './internal-name-schema.js'
 import { KeyRecordSchema } from './key-record.js'
 import { LIMITS } from './limits.js'
 import { NODE_NAME_PATTERN } from './names.js'
+import { RepairProgressSchema, ReplicaMoveSchema } from './placement-records.js'
 import { SettingsRecordSchema } from './settings-record.js'
 
 const closed = { additionalProperties: false } as const
@@ -129,6 +130,8 @@ export const ReplicaStateSchema = Type.Object(
     voters: Type.Optional(Type.Integer({ minimum: 0, maximum: LIMITS.replicationFactor + 1 })),
     /** What it holds while it sleeps, and the end of the log that led to it. */
     content: Type.Optional(Type.Object({ lastIndex: Type.Integer({ minimum: 0 }), ...contentHash }, closed)),
+    /** It moves to another node; with the status `lost`, it has moved. Needs `SCALE_LEVEL`. */
+    move: Type.Optional(ReplicaMoveSchema),
     /** rqlited's own last words when `failed`. */
     error: Type.Optional(Type.String({ maxLength: 2_000 })),
   },
@@ -162,6 +165,14 @@ export const NodeInfoSchema = Type.Object(
     draining: Type.Optional(Type.Boolean()),
     /** It goes down in order, and may come back soon. Absent: no. */
     stopping: Type.Optional(Type.Boolean()),
+    /** `node.zone`. This field and the next three need `SCALE_LEVEL`. */
+    zone: Type.Optional(Type.String({ pattern: NODE_NAME_PATTERN })),
+    /** Its disk is nearly full: nothing new is placed here. Absent: no. */
+    diskLow: Type.Optional(Type.Boolean()),
+    /** The repairs in its queue. Absent: none. */
+    repairs: Type.Optional(RepairProgressSchema),
+    /** Whether its balancer is switched off, waits for its turn, or moves a replica. Absent: it has nothing to move. */
+    balancer: Type.Optional(Type.Union([Type.Literal('off'), Type.Literal('waiting'), Type.Literal('moving')])),
     /** Members of the roster that do not answer it. Absent: all do. */
     misses: Type.Optional(Type.Array(PeerIdSchema, { maxItems: LIMITS.rosterMembers })),
   },

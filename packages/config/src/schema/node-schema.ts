@@ -18,6 +18,11 @@ const NodeSection = section('This node itself.', {
     format: 'node-name',
     description: 'The name of this node, as `dbcluster node list` shows it. Default: the host name.',
   }),
+  zone: optionalText({
+    format: 'node-name',
+    description:
+      'The rack, room or availability zone of this node. The replicas of a database go to different zones where possible. Nodes without a zone count as one zone.',
+  }),
   data_dir: text({
     default: './data',
     description:
@@ -91,9 +96,19 @@ const DatabaseSection = section('The databases that this node creates and hosts.
       'How long the other nodes wait for a node that was stopped in order, before they replace its replicas. After a crash they do not wait.',
   }),
   replacements_at_once: integer(1, 100, {
-    default: 2,
+    default: 4,
     description:
-      'How many lost replicas this node replaces at the same time, and how many new ones it takes at the same time.',
+      'How many databases this node repairs or drains at the same time, and how many new replicas it takes at the same time.',
+  }),
+  balance: flag({
+    default: true,
+    description:
+      'Whether the balancer moves replicas from and to this node, to even the load and to spread them over zones and hosts.',
+  }),
+  balance_interval: duration(100, {
+    default: '3s',
+    description:
+      "The balancer's pause between two moves from this node. It begins when all nodes have been well for ten times as long.",
   }),
   quarantine_retention: duration(0, {
     default: '168h',

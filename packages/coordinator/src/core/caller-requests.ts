@@ -76,6 +76,11 @@ export interface CallerRequests {
   recoverNetwork(about: object): OperatorAnswer
   /** Changes how many replicas a database has. */
   setReplication(about: Named & { readonly replicationFactor: number }): OperatorAnswer
+  /**
+   * Begins to move a replica to the node `to`. The details name the node that it leaves. `NODE_NOT_FOUND`, `CONFLICT`, `TIMEOUT`
+   * @param about.from absent: the replica that the database needs least
+   */
+  move(about: Named & { readonly to: string; readonly from?: string | undefined }): OperatorAnswer
   /** Continues from one surviving replica. Without `confirmed`, it only reports the survivors. */
   recover(about: Named & { readonly confirmed: boolean }): OperatorAnswer
 }
@@ -87,7 +92,9 @@ export type CallerRequest<K extends Kind = Kind> = {
 }[K]
 
 /** What an operator may ask of a node. */
-export type OperatorRequest = CallerRequest<'drain' | 'forget' | 'recoverNetwork' | 'setReplication' | 'recover'>
+export type OperatorRequest = CallerRequest<
+  'drain' | 'forget' | 'recoverNetwork' | 'setReplication' | 'move' | 'recover'
+>
 
 /** How a request ended. */
 export type CallerResult<K extends Kind = Kind> =

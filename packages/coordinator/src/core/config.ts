@@ -30,8 +30,12 @@ const DEFAULTS = {
   healthCheckIntervalMs: 10_000,
   /** How long the replicas of a node that stopped in order are kept for it. */
   replacementGraceMs: 300_000,
-  /** Newcomers that this node brings in at once, and as many that it takes in. */
-  replacementsAtOnce: 2,
+  /** Databases that this node wakes for a repair at once. It brings in as many newcomers, and takes in as many. */
+  replacementsAtOnce: 4,
+  /** Whether the balancer moves replicas from and to this node. */
+  balance: true,
+  /** The balancer's pause between two moves from this node, and between two checks. */
+  balanceIntervalMs: 3_000,
   /** How often the Raft configuration of each awake database is compared with what it should be. */
   repairLookMs: 3_000,
   /** How often admission and lost messages are tried again. */

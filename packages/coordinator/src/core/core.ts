@@ -1,4 +1,4 @@
-import type { DatabaseRecord } from '@dbcluster/protocol'
+import { type DatabaseRecord, SCALE_LEVEL } from '@dbcluster/protocol'
 import { type ContextInit, CoreContext } from './context.js'
 import type { CoordinatorEffect, CoordinatorEvent, Memory } from './events.js'
 import { type Receivers, receive } from './handlers.js'
@@ -50,6 +50,7 @@ export class CoordinatorCore extends CoreContext {
 
   protected onDatabaseChanged(record: DatabaseRecord): void {
     this.parts.replicas.onRecord(record)
+    this.parts.repairs.onRecord(record)
     const creation = this.parts.creations.of(record.name)
     if (creation !== undefined) creation.hasNews = true
   }
@@ -68,9 +69,13 @@ export class CoordinatorCore extends CoreContext {
     const { info, isDraining, parts, table } = this
     if (info === undefined) return
     const { missed } = parts.health
+    const { zone: _, diskLow: __, ...ofFirstLevel } = info
+    const [repairs, balancer] = [parts.repairs.progress, parts.balancer.state]
+    const own =
+      this.level >= SCALE_LEVEL ? { ...info, ...(repairs && { repairs }), ...(balancer && { balancer }) } : ofFirstLevel
     const draining = isDraining ? { draining: true } : {}
     const misses = missed.length > 0 ? { misses: missed } : {}
     const places = parts.places.info
-    this.share(table.putNodeInfo({ ...info, ...places, databases: parts.replicas.size, ...draining, ...misses }))
+    this.share(table.putNodeInfo({ ...own, ...places, databases: parts.replicas.size, ...draining, ...misses }))
   }
 }

@@ -18,6 +18,10 @@ export class Deadlines {
     return this.#heap[0]?.atMs ?? Number.POSITIVE_INFINITY
   }
 
+  has(key: string): boolean {
+    return this.#places.has(key)
+  }
+
   /** Replaces the deadline of a key. `Infinity` removes it. */
   set(key: string, atMs: number): void {
     if (atMs === Number.POSITIVE_INFINITY) this.delete(key)

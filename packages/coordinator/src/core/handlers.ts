@@ -1,6 +1,7 @@
 import { fromErrorBody, type NodeMessage, type NodeMessageOf, type NodeMessageType } from '@dbcluster/protocol'
 import type { CallerRequest } from './caller-requests.js'
 import type { CoreContext } from './context.js'
+import { moving } from './database/placement/move-request.js'
 import type { Steps } from './database/repair/operating.js'
 import { forgetting, onDrain, recoveringNetwork, resizing } from './database/repair/operator-requests.js'
 import { onRecover, onSurveyed, recovering } from './database/repair/recovery.js'
@@ -85,6 +86,7 @@ const MESSAGES: { readonly [T in NodeMessageType]: MessageHandler<T> } = {
   NODE_REPLACEMENT_CONFIRM: fromMember(onConfirm),
   NODE_REPLACEMENT_CANCEL: fromMember(onCancel),
   DATABASE_RESIZE: fromMember(toReplica(onResize)),
+  DATABASE_MOVE: fromMember(({ moves }, _from, message) => moves.onAsked(message)),
   DATABASE_RECOVER_ASK: fromMember(({ context }, from, message) =>
     context.emit({ ...message, type: 'surveyReplica', from }),
   ),
@@ -92,10 +94,11 @@ const MESSAGES: { readonly [T in NodeMessageType]: MessageHandler<T> } = {
   DATABASE_RECOVER_DO: fromMember(toReplica(onRecover)),
 }
 
-const onStarted: EventHandler<'started'> = ({ context, membership, replicas, sync }, { info, founder }) => {
+const onStarted: EventHandler<'started'> = ({ context, membership, replicas, moves, sync }, { info, founder }) => {
   context.info = info
   if (founder) membership.found()
   replicas.onStarted()
+  moves.onStarted()
   sync.onSynced()
 }
 
@@ -173,6 +176,7 @@ const REQUESTS: { readonly [K in CallerRequest['kind']]: RequestHandler<K> } = {
   forget: inSteps(forgetting),
   recoverNetwork: inSteps(recoveringNetwork),
   setReplication: inSteps(resizing),
+  move: inSteps(moving),
   recover: inSteps(recovering),
 }
 

@@ -68,8 +68,11 @@ export interface HostQuestions {
   ): boolean
   /** Makes the way of a newcomer short: it is sent the database, and not all that led to it. */
   shortenLog(about: ReplicaRun): void
-  /** Through the cluster's leader; answered once that is committed. */
-  removeVoter(about: ReplicaRun & { readonly raftId: string }): void
+  /**
+   * Through the cluster's leader; answered once that is committed. With `whenQuiet`, queries wait meanwhile, and it fails with
+   * `CONFLICT` if those in progress do not end soon.
+   */
+  removeVoter(about: ReplicaRun & { readonly raftId: string; readonly whenQuiet?: boolean }): void
   /** For an operator who may recover the database from here; undefined when rqlited does not answer. */
   surveyReplica(about: Omit<ReplicaRun, 'run'> & Survey): RaftSeen | undefined
   /** The directories of replicas on this machine, but for those with these names. */

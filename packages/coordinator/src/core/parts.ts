@@ -1,7 +1,10 @@
 import type { CoreContext } from './context.js'
 import { Creations } from './database/creation/creations.js'
 import { Deletions } from './database/creation/deletion.js'
+import { Balancer } from './database/placement/balancer.js'
+import { Moves } from './database/placement/moves.js'
 import { Operating } from './database/repair/operating.js'
+import { RepairQueue } from './database/repair/repair-queue.js'
 import { Settings } from './database/settings.js'
 import type { Memory } from './events.js'
 import { Leases } from './network/consensus/leases.js'
@@ -34,6 +37,9 @@ export const createParts = (context: CoreContext, memory: Memory) => {
   const membership = new Membership(context, { levels, sync, rosterChanges })
   const places: Places = new Places(context, (about, apply) => replicas.update(about, apply))
   const replicas = new Replicas(context, memory.replicas, { places, health, sync, leases, creations })
+  const moves = new Moves(context, { replicas, health })
+  const balancer = new Balancer(context, { replicas, health, sync, moves })
+  const repairs = new RepairQueue(context, { replicas, health })
   const voting = new Voting(context, {
     leases,
     declineReason: (request) => declineReason({ context, replicas, leases }, request),
@@ -54,6 +60,9 @@ export const createParts = (context: CoreContext, memory: Memory) => {
     operating,
     settings,
     voting,
+    moves,
+    balancer,
+    repairs,
   }
 }
 

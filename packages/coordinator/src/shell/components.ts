@@ -43,6 +43,11 @@ export interface QueryGates {
   close(name: string): void
   /** Opens the gate, and lets waiting queries pass. `woke`: the database was asleep. */
   open(name: string, passed: { readonly woke: boolean }): void
+  /**
+   * Holds new operations, and does the work when those in progress have ended. @default the work is done at once
+   * @throws DbClusterError `CONFLICT` if they do not end soon
+   */
+  whenQuiet?(name: string, work: () => PromiseLike<void>): PromiseLike<void>
   /** Report of the first query that waits, and from time to time while any waits. */
   onHeld(listener: (name: string) => void): () => void
 }

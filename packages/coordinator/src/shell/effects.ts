@@ -187,7 +187,10 @@ const answersOf = ({ gates, ports, replicas, hashContent }: PerformerComponents)
   lookAtRaft: ({ name, prove }) => (prove ? replicas.proveVoters(name) : replicas.view(name)),
   dialReplica: ({ host, raftPort }) => replicas.dial(host, raftPort),
   shortenLog: ({ name }) => replicas.shortenLog(name),
-  removeVoter: ({ name, raftId }) => replicas.removeVoter(name, raftId),
+  removeVoter: ({ name, raftId, whenQuiet }) => {
+    const remove = (): PromiseLike<void> => replicas.removeVoter(name, raftId)
+    return (whenQuiet === true ? gates.whenQuiet?.(name, remove) : undefined) ?? remove()
+  },
   surveyReplica: ({ name }) => replicas.view(name),
   findReplicas: ({ except }) => replicas.inspect(except),
 })

@@ -67,6 +67,9 @@ export class Monitor implements Observer {
     throw new Violation(invariant, message)
   }
 
+  /** A node has logged a line. */
+  onLog: (node: SimNode, line: Extract<CoordinatorEffect, { type: 'log' }>) => void = () => {}
+
   performed(node: SimNode, effect: CoordinatorEffect): void {
     this.#trace(node, effect)
     checkDurable(node, effect, (message) => this.fail('durable first', message))
@@ -75,6 +78,8 @@ export class Monitor implements Observer {
     switch (effect.type) {
       case 'send':
         return this.#sent(node, effect.message)
+      case 'log':
+        return this.onLog(node, effect)
       case 'recordChanged':
         return this.outcomes.recordChanged(node, effect.record)
       case 'answer':

@@ -4,9 +4,11 @@ import { announceVersion, type NodeInfo } from '@dbcluster/protocol'
 
 /** What a node tells others of itself. */
 export const describeNode = (
-  peerId: string,
+  { peerId, host, zone }: { readonly peerId: string; readonly host: string; readonly zone: string | undefined },
   { config, ports }: { readonly config: CoordinatorConfig; readonly ports: number },
 ): NodeInfo => ({
+  address: host,
+  ...(zone === undefined ? {} : { zone }),
   multiaddrs: [`/dns4/${peerId.toLowerCase()}.sim/tcp/4001`],
   maxDatabases: Math.min(config.maxDatabases, ports),
   databases: 0,

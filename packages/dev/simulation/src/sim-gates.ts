@@ -1,9 +1,15 @@
+import { DbClusterError } from '@dbcluster/protocol'
+import { Answer } from './answer.js'
 import type { Schedule } from './schedule.js'
 
 /** While queries wait, the core hears of them again this often. */
 const TELL_EVERY_MS = 1_000
+/** How long a gate waits for the operations in progress, before a leader removes its replica. */
+const QUIET_WITHIN_MS = 250
 
 interface Gate {
+  /** New operations wait, whatever the core says. */
+  isLeaving?: boolean
   isOpen: boolean
   inFlight: number
   /** When the last operation left, or the gate was made. */
@@ -36,7 +42,7 @@ export class SimGates {
       gate.inFlight += 1
       go()
     }
-    if (gate.isOpen) return pass()
+    if (gate.isOpen && !gate.isLeaving) return pass()
     gate.waiting.add(pass)
     if (gate.waiting.size === 1) this.#tell(name, gate)
   }
@@ -74,10 +80,32 @@ export class SimGates {
   open(name: string, { woke }: { readonly woke: boolean }): void {
     const gate = this.#gate(name)
     gate.isOpen = true
+    if (gate.isLeaving) return
     if (woke) gate.lastMs = this.#schedule.nowMs
     const waiting = [...gate.waiting]
     gate.waiting.clear()
     for (const pass of waiting) pass()
+  }
+
+  whenQuiet(name: string, work: () => PromiseLike<void>): PromiseLike<void> {
+    const gate = this.#gate(name)
+    const untilMs = this.#schedule.nowMs + QUIET_WITHIN_MS
+    return new Answer((settle, fail) => {
+      const end = (error?: unknown): void => {
+        gate.isLeaving = false
+        if (gate.isOpen && !this.#ended) this.open(name, { woke: false })
+        if (error instanceof Error) fail(error)
+        else settle()
+      }
+      const poll = (): void => {
+        if (this.#ended) return
+        if (gate.inFlight === 0) void work().then(end, end)
+        else if (this.#schedule.nowMs >= untilMs) end(new DbClusterError('CONFLICT', 'queries are in progress'))
+        else this.#schedule.after(5, poll)
+      }
+      gate.isLeaving = true
+      poll()
+    })
   }
 
   /** Operations that are under way or wait. */

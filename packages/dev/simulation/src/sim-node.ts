@@ -33,6 +33,7 @@ export interface SimNodeInit {
   readonly peerId: string
   readonly config: CoordinatorConfig
   readonly ports: number
+  readonly zone: string | undefined
   readonly founder: boolean
   readonly schedule: Schedule
   readonly random: Random
@@ -53,6 +54,7 @@ export interface MachineCopy {
 /** One node: the real core, with a shell that can be stopped between any two effects. */
 export class SimNode implements Endpoint {
   readonly peerId: string
+  readonly zone: string | undefined
   readonly machine: Machine
   /** What it may rely on: each value that it wrote, in its turn, once that is on the disk. */
   readonly store = new Map<string, unknown>()
@@ -83,6 +85,7 @@ export class SimNode implements Endpoint {
   constructor(init: SimNodeInit) {
     this.#init = init
     this.peerId = init.peerId
+    this.zone = init.zone
     this.machine = init.machine
     this.host = `${init.peerId.toLowerCase()}.sim`
     this.incarnation = init.random.hex(8)
@@ -122,7 +125,7 @@ export class SimNode implements Endpoint {
       memory: readMemory(this.store),
     })
     const founder = this.#init.founder && this.core.roster === undefined && !this.store.has('wiped')
-    this.dispatch({ type: 'started', founder, info: describeNode(this.peerId, this.#init) })
+    this.dispatch({ type: 'started', founder, info: describeNode(this, this.#init) })
     this.#init.network.connectAll()
   }
 

@@ -19,6 +19,8 @@ export interface WorldInit {
   readonly nodes: number
   /** Pairs of ports per node. @default 20 */
   readonly ports?: number
+  /** The nodes stand in so many zones, in turn. @default they have no zone */
+  readonly zones?: number
   readonly config?: Partial<CoordinatorInit>
   /** Decides which parts of the scenario take place. @default all do */
   readonly plan?: Plan
@@ -28,8 +30,8 @@ export interface WorldInit {
   readonly isWellFormed?: (message: NodeMessage) => boolean
 }
 
-/** Shorter than the defaults: proposers get into each other's way more often. */
-const IMPATIENT = { successorAfterMs: 1_500, gatherMs: 4_000 } as const
+/** Shorter than the defaults: proposers get into each other's way more often, and the balancer moves replicas between two faults. */
+const IMPATIENT = { successorAfterMs: 1_500, gatherMs: 4_000, balanceIntervalMs: 1_000 } as const
 
 /** A cluster in one process: nodes, machines, the network between them, and what watches them. */
 export class World {
@@ -75,6 +77,7 @@ export class World {
         peerId,
         config,
         ports: init.ports ?? 20,
+        zone: init.zones === undefined ? undefined : `z${index % init.zones}`,
         founder: index === 0,
         schedule: this.schedule,
         random: this.random,

@@ -48,6 +48,7 @@ const SCHEMAS = [
   repair.ReplacementConfirmSchema,
   repair.ReplacementCancelSchema,
   repair.ResizeSchema,
+  repair.MoveSchema,
   repair.RecoverAskSchema,
   repair.RecoverToldSchema,
   repair.RecoverDoSchema,

@@ -1,4 +1,5 @@
 import { Type } from '@sinclair/typebox'
+import { PeerIdSchema } from '../ballot.js'
 import { InternalNameSchema } from '../internal-name-schema.js'
 import { LIMITS } from '../limits.js'
 import { DatabaseRecordSchema, ReplicaAssignmentSchema } from '../records.js'
@@ -52,6 +53,17 @@ export const ResizeSchema = Type.Object(
     type: Type.Literal('DATABASE_RESIZE'),
     ...about,
     replicationFactor: Type.Integer({ minimum: 1, maximum: LIMITS.replicationFactor }),
+  },
+  closed,
+)
+
+/** An operator wants this replica of the receiver on another node. Needs `SCALE_LEVEL`. */
+export const MoveSchema = Type.Object(
+  {
+    type: Type.Literal('DATABASE_MOVE'),
+    name: InternalNameSchema,
+    raftId: Type.String({ minLength: 1, maxLength: 128 }),
+    to: PeerIdSchema,
   },
   closed,
 )

@@ -47,7 +47,7 @@ interface Gate {
   queriedAtMs: number | undefined
   lastOperation: OperationName | undefined
   closed: boolean
-  /** Its replica is about to leave. Only {@link QueryGates.leave} opens the gate then. */
+  /** Its replica is about to leave. The gate stays closed until that is over. */
   leaving: boolean
   readonly waiters: Set<Waiter>
   timer: NodeJS.Timeout | undefined
@@ -176,23 +176,34 @@ export class QueryGates {
    * moments, however long its slowest operation takes.
    */
   async leave(name: string, go: () => Promise<void>): Promise<void> {
-    const gate = this.#gate(name)
     const untilMs = performance.now() + LEAVE_LIMIT_MS
-    for (let isOver = false; !isOver; ) {
-      gate.leaving = true
-      for (let polls = 0; gate.inFlight > 0 && polls < LEAVE_POLLS; polls += 1) await pause(LEAVE_POLL_MS)
-      isOver = gate.inFlight === 0 || performance.now() >= untilMs
-      if (isOver) await go()
-      gate.leaving = false
-      if (!gate.closed) this.open(name, { woke: false })
-      if (!isOver) await pause(LEAVE_PAUSE_MS)
-    }
+    while (!(await this.#holdFor(name, go, untilMs))) await pause(LEAVE_PAUSE_MS)
+  }
+
+  /** One attempt of {@link leave}. @throws DbClusterError `CONFLICT` if operations stay in progress */
+  async whenQuiet(name: string, work: () => PromiseLike<void>): Promise<void> {
+    if (!(await this.#holdFor(name, work))) throw new DbClusterError('CONFLICT', `${name} has queries in progress`)
   }
 
   /** Calls the listener when the first operation waits at a gate, and at intervals while any does. */
   onHeld(listener: (name: string) => void): () => void {
     this.#listeners.add(listener)
     return () => void this.#listeners.delete(listener)
+  }
+
+  /** Holds new operations for the work. After `untilMs` it does not depend on those in progress. @returns whether it was done */
+  async #holdFor(name: string, work: () => PromiseLike<void>, untilMs = Number.POSITIVE_INFINITY): Promise<boolean> {
+    const gate = this.#gate(name)
+    gate.leaving = true
+    try {
+      for (let polls = 0; gate.inFlight > 0 && polls < LEAVE_POLLS; polls += 1) await pause(LEAVE_POLL_MS)
+      if (gate.inFlight > 0 && performance.now() < untilMs) return false
+      await work()
+      return true
+    } finally {
+      gate.leaving = false
+      if (!gate.closed) this.open(name, { woke: false })
+    }
   }
 
   #touch(gate: Gate): void {

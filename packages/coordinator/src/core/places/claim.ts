@@ -1,7 +1,7 @@
 import { settingsOf } from '@dbcluster/metadata'
 import { type ReplicaAssignment, type ReplicaState, SCALE_LEVEL } from '@dbcluster/protocol'
-import { standingsOf } from '../database/repair/repair-facts.js'
-import { staysAwakeFor } from '../database/repair/repair-sleepers.js'
+import { needsRepair } from '../database/repair/repair-need.js'
+import { staysAwakeFor } from '../database/repair/repair-wake.js'
 import type { ReconcileContext } from '../replica/reconcile-context.js'
 import { isRecovering, runOf } from '../replica/replica.js'
 
@@ -53,8 +53,7 @@ export const claimOf = (pass: ReconcileContext): Claim | undefined => {
     app: saved.name.slice(0, saved.name.indexOf('_')),
     state,
     isUrgent,
-    isForRepair:
-      isUrgent || (record !== undefined && standingsOf(hosting, record).some(({ condition }) => condition === 'dead')),
+    isForRepair: isUrgent || needsRepair(hosting, record),
     isPinned: isUrgent || record === undefined || replica.takesName || isWanted,
     isInOrder: isComplete || isUnordered || awaited.every(({ peerId }) => peerId > pass.context.self.peerId),
     demand: elsewhere === 0 ? 'new' : elsewhere < needed ? 'needed' : 'spare',

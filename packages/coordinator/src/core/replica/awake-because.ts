@@ -1,7 +1,7 @@
 import { settingsOf } from '@dbcluster/metadata'
 import type { StopRecord } from '@dbcluster/protocol'
 import type { NetworkView } from '../database/repair/repair-facts.js'
-import { staysAwakeFor } from '../database/repair/repair-sleepers.js'
+import { staysAwakeFor } from '../database/repair/repair-wake.js'
 import { placeWait } from '../places/shortage.js'
 import type { Hosting } from './reconcile-context.js'
 import type { Replica } from './replica.js'

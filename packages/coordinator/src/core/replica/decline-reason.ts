@@ -9,6 +9,7 @@ export const declineReason = (
   if (rqliteMajor !== context.config.rqliteMajor) return 'rqlite_major'
   if (context.info?.stopping) return 'stopping'
   if (context.isDraining) return 'draining'
+  if (context.info?.diskLow) return 'disk'
   // The new replica could not start before the old one with its name is gone, and a removal may hang.
   if (replicas.get(after === undefined ? name : successorName(name))?.phase === 'removing') return 'busy'
   // A replica of this very name makes room for the one that takes its place.

@@ -45,7 +45,8 @@ export const onConfirm = (
   }
   if (before !== undefined) return replicas.update(name, (pass) => remove(pass, 'it is replaced by a new one'))
   leases.take(name, assignment)
-  const newcomer = newReplica({ ...vacant(record, assignment), role: 'warm' })
+  // A fresh copy is no reason to compare all replicas.
+  const newcomer = { ...newReplica({ ...vacant(record, assignment), role: 'warm' }), hashedMs: context.nowMs }
   replicas.begin(newcomer, (pass) => pass.report({ status: 'starting' }))
 }
 

@@ -201,9 +201,10 @@ export class ReconcileContext {
     this.become({ saved: { ...this.saved, ...change } })
   }
 
-  /** Publishes the replica's state after this pass. */
+  /** Publishes the replica's state after this pass. The mark of a move stays, until another replica takes this one's place. */
   report(reported: Report): void {
-    this.reported = reported
+    const move = this.saved.role === 'warm' ? undefined : this.stateOf(this.context.self.peerId)?.move
+    this.reported = move === undefined ? reported : { move, ...reported }
   }
 
   /** Before anything is on disk. */

@@ -1,4 +1,4 @@
-import { wakeForRepair } from '../database/repair/repair-sleepers.js'
+import { noteWake } from '../database/repair/repair-wake.js'
 import { continueRepair } from '../database/repair/replacing.js'
 import { pollRaft } from '../database/repair/watching.js'
 import { keepAwake, reportWait, seekPlace } from '../places/seeking.js'
@@ -10,7 +10,7 @@ import { becomeMember, stopWaiting } from './newcomers.js'
 import type { ReconcileContext } from './reconcile-context.js'
 import { NEVER } from './replica.js'
 import { prove } from './sleep-proofs.js'
-import { checkIdle, closeWhenIdle, drain, followStopped, stop } from './sleeping.js'
+import { checkIdle, closeAfterRepair, closeWhenIdle, drain, followStopped, stop } from './sleeping.js'
 import { start } from './starting.js'
 import { bringUp, followAwake, openWithMajority, wakeSleepers } from './waking.js'
 
@@ -62,6 +62,7 @@ const RULES: readonly Rule[] = [
   followStopped,
   drain,
   stop,
+  noteWake,
   keepAwake,
   seekPlace,
   reportWait,
@@ -72,7 +73,7 @@ const RULES: readonly Rule[] = [
   checkIdle,
   pollRaft,
   continueRepair,
-  wakeForRepair,
+  closeAfterRepair,
   prove,
   compare,
   abandon,

@@ -1,5 +1,5 @@
 import type { DatabaseRecord, ReplicaAssignment, ReplicaState, StopRecord } from '@dbcluster/protocol'
-import { type RepairWake, UNWATCHED, type Watch } from '../database/repair/watch.js'
+import { UNWATCHED, type Watch } from '../database/repair/watch.js'
 import type { CoordinatorEffect, LocalReplica } from '../events.js'
 import type { PortOffer, ReplicaRun } from '../host-questions.js'
 
@@ -104,7 +104,7 @@ export interface Replica {
   readonly idleReportedMs: ReadonlyMap<string, number>
   /** Why the database did not fall asleep at the last attempt. */
   readonly refusal?: string | undefined
-  /** When this node next checks whether it is idle or, while it sleeps, whether it needs a repair. */
+  /** When this node next checks whether it is idle. */
   readonly checkAtMs: number
   /** When replicas that still sleep are called again. */
   readonly wakeAgainAtMs: number
@@ -117,7 +117,6 @@ export interface Replica {
   /** Why it is removed, and what its directory is good for. */
   readonly removal?: Removal | undefined
   readonly watch: Watch
-  readonly repairWake?: RepairWake | undefined
   /** Callers who want to read its file while it sleeps, and what the others are asked for them. */
   readonly readers: readonly Reader[]
   readonly question?: Question | undefined

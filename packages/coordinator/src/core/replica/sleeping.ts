@@ -1,5 +1,5 @@
 import type { NodeMessageOf } from '@dbcluster/protocol'
-import { staysAwakeFor } from '../database/repair/repair-sleepers.js'
+import { idleAfterRepair, staysAwakeFor } from '../database/repair/repair-wake.js'
 import type { HostAnswer, RaftSeen } from '../host-questions.js'
 import type { ReconcileContext } from './reconcile-context.js'
 import { keyOf, NEVER, NEW_RUN, type RunEnd, runOf } from './replica.js'
@@ -79,6 +79,13 @@ export const closeWhenIdle = (pass: ReconcileContext): boolean => {
   if (living.length < pass.majority || !living.every(isIdle)) return false
   close(pass, pass.hibernationTimeoutMs)
   return true
+}
+
+/** A database that woke for a repair sleeps again as soon as that is done, unless it is in use. */
+export const closeAfterRepair = (pass: ReconcileContext): boolean => {
+  const idleForMs = mayClose(pass) ? idleAfterRepair(pass) : undefined
+  if (idleForMs !== undefined) close(pass, idleForMs)
+  return idleForMs !== undefined
 }
 
 /** The host has closed the gate, or found queries in progress. */

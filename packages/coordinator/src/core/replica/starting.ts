@@ -3,6 +3,7 @@ import { effectiveReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord, ReplicaAssignment } from '@dbcluster/protocol'
 import type { RaftPeer, ReplicaStart } from '@dbcluster/rqlite'
 import { raftAddress, replicasKnown, wasAt } from '../database/addresses.js'
+import { standingsOf } from '../database/repair/repair-facts.js'
 import type { PortOffer } from '../host-questions.js'
 import type { OfferOutcome } from '../network/consensus/leases.js'
 import { awaitsOthers } from '../places/seeking.js'
@@ -40,9 +41,13 @@ export const start = (pass: ReconcileContext): boolean => {
   const how = startOf(pass, known)
   const { decree, established, placement } = known
   const bootstraps = decree.replicas[0]?.raftId === assignment.raftId
-  const raftIds = effectiveReplicas(known).map(({ raftId }) => raftId)
+  const voters = standingsOf(pass.hosting, known)
+  // The first one stands for election, so it should be one that stays. A repair waits for all, so none is spare then.
+  const staying = voters.filter(({ condition }) => condition === 'sound' || condition === 'away')
+  const raftIds = (staying.length > 0 ? staying : voters).map(({ raftId }) => raftId)
   const rank = established && how.kind === 'restart' ? startRank(name, raftIds, assignment.raftId) : undefined
-  if (rank !== undefined && letsOthersFirst(pass, rank)) return false
+  const maySpare = rank !== undefined && staying.length === voters.length
+  if (maySpare && letsOthersFirst(pass, rank)) return false
   const recovery = replica.recovering ?? Math.max(saved.recovery ?? 0, placement?.recovery ?? 0)
   pass.emit({
     type: 'startReplica',
@@ -53,9 +58,7 @@ export const start = (pass: ReconcileContext): boolean => {
     ...(recovery === 0 ? {} : { recovery }),
     ...(bootstraps && !established ? { gather: decree.replicationFactor } : {}),
     ...(rank === undefined ? {} : { rank }),
-    ...(rank !== undefined && replica.hasSlept && pass.isServedWithout && pass.hosting.places.hasPlenty
-      ? { isSpare: true }
-      : {}),
+    ...(maySpare && replica.hasSlept && pass.isServedWithout && pass.hosting.places.hasPlenty ? { isSpare: true } : {}),
   })
   // Who wanted a database made from a file here has gone with this node's last run.
   const hasLostCaller = bootstraps && saved.spawned && decree.seed !== undefined

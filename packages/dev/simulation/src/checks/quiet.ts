@@ -1,5 +1,5 @@
 import type { LocalReplica } from '@dbcluster/coordinator'
-import { effectiveReplicas, wantedReplicas } from '@dbcluster/metadata'
+import { effectiveReplicas, pendingMove, wantedReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord } from '@dbcluster/protocol'
 import type { Directory } from '../model/directory.js'
 import type { RaftLog } from '../model/raft/raft-log.js'
@@ -45,6 +45,7 @@ export const checkNoLeaks = (world: World): void => {
 export const notWhole = (world: World, record: DatabaseRecord): string | undefined => {
   const placed = effectiveReplicas(record)
   if (hasLostMajority(world, record)) return undefined
+  if (pendingMove(record) !== undefined) return 'a replica of it is moving'
   const nodes = placed.map(({ peerId }) => world.nodes.find((node) => node.peerId === peerId))
   const wanted = Math.min(wantedReplicas(record), world.working().length)
   if (placed.length < wanted) return `it has ${placed.length} replicas of ${wanted}`

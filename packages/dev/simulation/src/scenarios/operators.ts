@@ -30,7 +30,8 @@ const stopDraining = (stage: Stage): void => {
 /** What operators do, at bad moments. */
 export const operators: Scenario = {
   name: 'operators',
-  about: 'nodes are drained and taken back, databases grow and shrink, all is restarted, while registers are written',
+  about:
+    'nodes are drained and taken back, databases grow, shrink and move, all is restarted, while registers are written',
   world: (pick) => ({ nodes: pick(4, 5), config: { ...quick, replicationFactor: pick(2, 3) } }),
   play: (stage) => {
     const { world, registers, faults } = stage
@@ -38,10 +39,12 @@ export const operators: Scenario = {
     world.boot(world.nodes.length)
     createAll(stage, names)
     registers.load(names, 45_000, random.between(150, 900))
-    for (let act = 0; act < 8; act += 1) {
+    for (let act = 0; act < 10; act += 1) {
       schedule.after(random.between(0, 40_000), () => {
         const node = random.pick(world.nodes)
         if (random.chance(0.4)) return void askOperator(stage, node, { kind: 'drain', on: random.chance(0.6) })
+        const to = random.pick(world.nodes).peerId
+        if (random.chance(0.4)) return void askOperator(stage, node, { kind: 'move', name: random.pick(names), to })
         const replicationFactor = random.integer(1, world.nodes.length)
         askOperator(stage, node, { kind: 'setReplication', name: random.pick(names), replicationFactor })
       })

@@ -43,7 +43,7 @@ const HOPELESS_MS = 180_000
 export const fullDisk: Scenario = {
   name: 'full-disk',
   about: 'a disk is full for minutes while registers are written; its replicas wait, and no other takes their place',
-  world: (pick) => ({ nodes: pick(3, 5), config: { ...quick, replicationFactor: 3 } }),
+  world: (pick) => ({ nodes: pick(3, 5), config: { ...quick, replicationFactor: 3, balance: false } }),
   play: (stage) => {
     const { world, registers } = stage
     const { random } = world

@@ -1,6 +1,7 @@
 import type { Decree, ReplicaAssignment } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
-import { highestVote, isVoid, leastLoaded, voidDecree } from '../../network/consensus/proposal.js'
+import { highestVote, isVoid, voidDecree } from '../../network/consensus/proposal.js'
+import { type Candidate, candidateOf, chooseNodes, totalCrowding } from '../placement/spread.js'
 import type { CreationState } from './creation-state.js'
 import { failedReplica, hasGathered } from './generations.js'
 
@@ -57,14 +58,44 @@ export const usableOffers = (creation: CreationState): readonly ReplicaAssignmen
 const failuresOf = ({ failures }: CreationState, offer: ReplicaAssignment): number =>
   failures.filter(({ peerId }) => peerId === offer.peerId).length
 
-/** Where the replicas of a new cluster go; undefined when the offers are too few. One that begins from a file begins on this node. */
+/** Where the replicas of a new cluster go; undefined when the offers are too few. */
 export const chooseReplicas = (context: CoreContext, creation: CreationState): ReplicaAssignment[] | undefined => {
-  const { replicationFactor = 0, seed } = creation.aim ?? {}
   const isOwn = ({ peerId }: ReplicaAssignment): boolean => peerId === context.self.peerId
-  const loadOf = (offer: ReplicaAssignment): number =>
-    seed !== undefined && isOwn(offer) ? -1 : failuresOf(creation, offer) + context.loadOf(offer.peerId)
-  const chosen = leastLoaded(usableOffers(creation), loadOf).slice(0, replicationFactor)
-  if (chosen.length < replicationFactor || (seed !== undefined && !chosen.some(isOwn))) return undefined
+  const chosen = spreadOver(context, creation, offeringNodes(context, creation))?.map(({ offer }) => offer)
   // The first one bootstraps. This node learns first that the decree stands.
-  return [...chosen.filter(isOwn), ...chosen.filter((offer) => !isOwn(offer))]
+  return chosen && [...chosen.filter(isOwn), ...chosen.filter((offer) => !isOwn(offer))]
+}
+
+/** Whether offers of these nodes would spread the replicas better than those that came, which are enough. */
+export const wouldSpreadBetter = (
+  context: CoreContext,
+  creation: CreationState,
+  peerIds: readonly string[],
+): boolean => {
+  const offering = offeringNodes(context, creation)
+  const present = spreadOver(context, creation, offering)
+  const possible = spreadOver(context, creation, [
+    ...offering,
+    ...peerIds.map((peerId) => candidateOf(context, peerId, context.host)),
+  ])
+  return present !== undefined && possible !== undefined && totalCrowding(possible) < totalCrowding(present)
+}
+
+const offeringNodes = (context: CoreContext, creation: CreationState) =>
+  usableOffers(creation).map((offer) => {
+    const node = candidateOf(context, offer.peerId, offer.host)
+    return { ...node, offer, load: node.load + failuresOf(creation, offer) }
+  })
+
+/** A database that begins from a file begins on this node. @returns undefined when the nodes are too few */
+const spreadOver = <T extends Candidate>(
+  context: CoreContext,
+  { aim }: CreationState,
+  nodes: readonly T[],
+): readonly T[] | undefined => {
+  const { replicationFactor = 0, seed } = aim ?? {}
+  const own = nodes.filter(({ peerId }) => seed !== undefined && peerId === context.self.peerId)
+  const others = nodes.filter((node) => !own.includes(node))
+  const chosen = [...own, ...chooseNodes(others, own, replicationFactor - own.length)]
+  return chosen.length < replicationFactor || (seed !== undefined && own.length === 0) ? undefined : chosen
 }

@@ -4,7 +4,7 @@ import type { CallerResult } from '../../caller-requests.js'
 import type { CoreContext } from '../../context.js'
 import { isVoid } from '../../network/consensus/proposal.js'
 import type { Health } from '../../network/health.js'
-import { chooseReplicas, decide } from './creation-decision.js'
+import { chooseReplicas, decide, wouldSpreadBetter } from './creation-decision.js'
 import { beingSeeded, gaveUp, tooFewNodes, tooLateToSeed, undecided } from './creation-errors.js'
 import type { Caller, CreationState } from './creation-state.js'
 import { failedReplica, hasGathered, nextGeneration, otherSeeder } from './generations.js'
@@ -18,7 +18,7 @@ const LOADING_GRACE_MS = 10 * 60_000
 
 interface CreationComponents {
   readonly context: CoreContext
-  readonly health: Pick<Health, 'isSomebodyExpected'>
+  readonly health: Pick<Health, 'isSomebodyExpected' | 'misses'>
 }
 
 /** Any database of the name will do. */
@@ -46,6 +46,8 @@ export class Creation implements CreationState {
   hasNews = false
   /** When this phase has taken too long. */
   #phaseUntilMs = 0
+  /** When the acceptors were last asked. */
+  #askedMs = 0
   #untilMs: number
   /** Until when replicas that load a file extend `#untilMs`. */
   readonly #loadingUntilMs: number
@@ -135,12 +137,16 @@ export class Creation implements CreationState {
 
   /**
    * Decides when all live members have answered, and those that have yet to connect after this node's start. With enough offers the last
-   * ones have a moment for a better spread.
+   * ones have a moment. A node in a zone or on a host that the replicas lack has twice the usual time, unless it is missed.
    */
   #weigh(isLate: boolean): void {
     const { nowMs, config } = this.#context
     const { round } = this
     const isSomebodySilent = round.silent.length > 0
+    const awaited = round.silent.filter((peerId) => !this.#health.misses(peerId))
+    const spreadUntilMs = Math.min(this.#askedMs + 2 * config.collectMs, this.#untilMs - config.collectMs)
+    if (nowMs < spreadUntilMs && awaited.length > 0 && wouldSpreadBetter(this.#context, this, awaited))
+      return this.#waitUntil(spreadUntilMs)
     if (!isLate && (isSomebodySilent || this.#health.isSomebodyExpected)) {
       if (round.isGranted && chooseReplicas(this.#context, this) !== undefined)
         this.#phaseUntilMs = Math.min(this.#phaseUntilMs, nowMs + config.spreadMs)
@@ -243,6 +249,7 @@ export class Creation implements CreationState {
   #ask(phase: 'promising' | 'reserving' | 'establishing', decree?: Decree): void {
     const { nowMs, config } = this.#context
     this.round.ask(phase, decree)
+    this.#askedMs = nowMs
     this.#waitUntil(nowMs + config.collectMs * (1 + this.attempt))
   }
 

@@ -15,7 +15,7 @@ const MAX_NAMES = 10_000
 const SEED_BYTES_PER_MS = 2_000
 
 interface CreationsComponents {
-  readonly health: Pick<Health, 'isSomebodyExpected'>
+  readonly health: Pick<Health, 'isSomebodyExpected' | 'misses'>
   readonly leases: Pick<Leases, 'all'>
 }
 

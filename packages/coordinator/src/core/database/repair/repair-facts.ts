@@ -1,7 +1,8 @@
-import { effectiveReplicas } from '@dbcluster/metadata'
+import { effectiveReplicas, pendingMove, wantedReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
 import type { Health } from '../../network/health.js'
+import { candidateOf } from '../placement/spread.js'
 import type { VoterCondition, VoterStanding } from './repair-plan.js'
 
 /** What this node knows of the other nodes. */
@@ -21,7 +22,7 @@ export const standingsOf = (
 ): readonly VoterStanding[] => {
   const { decree, placement, replicas } = record
   const placed = [...decree.replicas, ...(placement?.replicas ?? [])]
-  return raftIds.map((raftId) => {
+  const voters = raftIds.map((raftId): VoterStanding => {
     const peerId = peerOfRaftId(raftId)
     const reported = replicas[peerId]?.value
     const state = reported?.clusterId === decree.clusterId ? reported : undefined
@@ -31,7 +32,39 @@ export const standingsOf = (
     // A leader places a voter only after that voter's node has reported it. So a report of another replica is newer.
     const isReplaced = subject !== undefined && subject.raftId !== raftId && placed.some((one) => one.raftId === raftId)
     const condition = isReplaced || status === 'lost' ? 'dead' : conditionOf(view, raftId)
-    return { raftId, peerId, condition, caughtUp: status === 'active', load: view.context.loadOf(peerId) }
+    const host = placed.find((one) => one.raftId === raftId)?.host
+    return { raftId, condition, caughtUp: status === 'active', ...candidateOf(view.context, peerId, host) }
+  })
+  const move = pendingMove(record)
+  if (move === undefined || !view.context.isMember(move.to) || nodeCondition(view, move.to) !== 'sound') return voters
+  // The target may have taken the place of another replica. Then the moving one is still needed.
+  if (voters.some(({ peerId }) => peerId === move.to) && voters.length <= wantedReplicas(record)) return voters
+  return voters.map((voter) =>
+    voter.peerId === move.from && voter.condition === 'sound'
+      ? { ...voter, condition: 'leaving', movesTo: move.to }
+      : voter,
+  )
+}
+
+/** The target of a move, if that is the only change that the voters need. */
+export const moveTarget = (voters: readonly VoterStanding[], wanted: number): string | undefined => {
+  const needsMore = voters.some(
+    ({ condition, movesTo }) => condition === 'dead' || (condition === 'leaving' && !movesTo),
+  )
+  return needsMore || voters.length < wanted ? undefined : voters.find(({ movesTo }) => movesTo)?.movesTo
+}
+
+/** Nodes that may take the next newcomer: the target of a move, or else live members without a replica that is well. */
+export const candidates = (
+  context: CoreContext,
+  voters: readonly VoterStanding[],
+  wanted: number,
+): readonly string[] => {
+  const holding = new Set(voters.filter(({ condition }) => condition !== 'dead').map(({ peerId }) => peerId))
+  const target = moveTarget(voters, wanted)
+  return (target === undefined ? context.liveMembers() : [target]).filter((peerId) => {
+    const info = context.table.node(peerId)?.info.value
+    return !holding.has(peerId) && info?.draining !== true && info?.stopping !== true
   })
 }
 
@@ -41,12 +74,16 @@ export const nodesUp = (voters: readonly VoterStanding[]): readonly string[] => 
   return up.map(({ peerId }) => peerId).sort()
 }
 
-const conditionOf = ({ context, health }: NetworkView, raftId: string): VoterCondition => {
-  const { members } = context
-  const peerId = peerOfRaftId(raftId)
+const conditionOf = (view: NetworkView, raftId: string): VoterCondition => {
+  const { members } = view.context
   const isKnown = members.some((member) => raftId.startsWith(`${member.peerId}.${member.incarnation}.`))
   // A node that lost its store, or was forgotten and came back, does not know this replica any more.
-  if (!isKnown || health.isDead(peerId)) return 'dead'
+  return isKnown ? nodeCondition(view, peerOfRaftId(raftId)) : 'dead'
+}
+
+/** The condition that a member gives to its voters. */
+export const nodeCondition = ({ context, health }: NetworkView, peerId: string): VoterCondition => {
+  if (health.isDead(peerId)) return 'dead'
   if (health.misses(peerId) || !context.isLive(peerId)) return 'away'
   return context.table.node(peerId)?.info.value.draining === true ? 'leaving' : 'sound'
 }

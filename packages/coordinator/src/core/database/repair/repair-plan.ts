@@ -1,22 +1,22 @@
 import { compareText } from '@dbcluster/protocol'
+import { type Candidate, worstPlacedFirst } from '../placement/spread.js'
 
 /**
  * - `sound`: its node is well.
  * - `away`: its node is missed, but not (yet) taken for dead: it may come back.
- * - `leaving`: its node is well and is being emptied.
+ * - `leaving`: its node is well and is being emptied, or the replica is being moved.
  * - `dead`: its node is dead or forgotten, or its store or directory is lost: it will never answer again.
  */
 export type VoterCondition = 'sound' | 'away' | 'leaving' | 'dead'
 
 /** One voter of Raft's committed configuration. */
-export interface VoterStanding {
+export interface VoterStanding extends Candidate {
   readonly raftId: string
-  readonly peerId: string
   readonly condition: VoterCondition
   /** Its node reports that it serves all committed writes. */
   readonly caughtUp: boolean
-  /** Share of its node's room that is taken, from 0 to 1. */
-  readonly load: number
+  /** The node that it is being moved to. */
+  readonly movesTo?: string
 }
 
 /** What a repair is decided on. */
@@ -69,12 +69,10 @@ const isLeaderOfTwo = ({ voters, leaderRaftId }: RepairFacts, voter: VoterStandi
 const surplusMove = ({ voters, ownRaftId }: RepairFacts, dead: readonly VoterStanding[]): RepairMove => {
   const [firstDead] = dead
   if (firstDead !== undefined) return { kind: 'remove', raftId: firstDead.raftId, why: 'dead' }
+  const byPlace = worstPlacedFirst(voters)
   const order = [...voters].sort(
     (a, b) =>
-      rank(a, ownRaftId) - rank(b, ownRaftId) ||
-      Number(a.caughtUp) - Number(b.caughtUp) ||
-      b.load - a.load ||
-      byId(a, b),
+      rank(a, ownRaftId) - rank(b, ownRaftId) || Number(a.caughtUp) - Number(b.caughtUp) || byPlace(a, b) || byId(a, b),
   )
   const [goes, ...stay] = order
   if (goes === undefined) return { kind: 'nothing' }

@@ -1,12 +1,13 @@
 import { backoffMs } from '@dbcluster/base/portable'
 import type { NodeMessageOf, ReplicaAssignment } from '@dbcluster/protocol'
-import type { CoreContext } from '../../context.js'
 import type { HostAnswer } from '../../host-questions.js'
-import { leastLoaded, Tally } from '../../network/consensus/proposal.js'
+import { Tally } from '../../network/consensus/proposal.js'
 import type { ReconcileContext } from '../../replica/reconcile-context.js'
 import { keyOf } from '../../replica/replica.js'
-import { majorsOf } from './repair-facts.js'
-import type { VoterStanding } from './repair-plan.js'
+import { candidateOf, chooseNodes, crowding } from '../placement/spread.js'
+import { candidates, majorsOf } from './repair-facts.js'
+import type { RepairFacts, VoterStanding } from './repair-plan.js'
+import { pollSoon } from './repair-wake.js'
 import type { Repair } from './watch.js'
 
 /*
@@ -20,26 +21,33 @@ import type { Repair } from './watch.js'
 const PHASE_MS = { asking: 4_000, starting: 25_000, shortening: 5_000, joining: 30_000 } as const
 /** How often the leader's node repeats to the newcomer's node what it is to do: a message may get lost. */
 const AGAIN_MS = 1_000
+/** The shortest pause between two attempts to reach a newcomer. It grows to an eighth of the time so far. */
+const DIAL_MS = 25
+/** A busy node has room again in a moment. The leader's node waits for it if no other offer spreads the replicas as well. */
+const BUSY_PAUSE_MS = 200
+const BUSY_TRIES = 25
 const RETRY_MS = { firstMs: 2_000, maxMs: 60_000 } as const
 /** The log repeats a reason after so many tries: that is every ten minutes. */
 const LOG_EVERY = 10
 
 /** Asks other nodes for room. */
-export const seekNewcomer = (pass: ReconcileContext, voters: readonly VoterStanding[]): void => {
+export const seekNewcomer = (pass: ReconcileContext, { voters, wanted }: RepairFacts): void => {
   const { context, record, saved, nowMs } = pass
-  const asked = candidates(context, voters)
+  const asked = candidates(context, voters, wanted)
   if (record === undefined) return
   const majors = majorsOf(context, voters)
   if (majors.length > 1)
     return pause(pass, `its replicas run rqlite ${majors.join(' and ')}: upgrade rqlite on their other nodes first`)
   if (asked.length === 0) return pause(pass, 'no other node of the network is up and free to take it')
   const repairId = context.freshId()
-  enter(pass, 'asking', { repairId, startedMs: nowMs, asked, answers: new Tally() })
+  const staying = voters.filter(({ condition }) => condition === 'sound' || condition === 'away')
+  enter(pass, 'asking', { repairId, startedMs: nowMs, asked, staying, answers: new Tally() })
   const dead = voters.filter(({ condition }) => condition === 'dead')
-  pass.log('info', 'A replica must be replaced', {
-    dead: dead.map(({ peerId }) => context.labelOf(peerId)),
-    asked: asked.map((peerId) => context.labelOf(peerId)),
-  })
+  if (!pass.replica.watch.busyTries)
+    pass.log('info', 'A replica must be replaced', {
+      dead: dead.map(({ peerId }) => context.labelOf(peerId)),
+      asked: asked.map((peerId) => context.labelOf(peerId)),
+    })
   const { name, clusterId } = saved
   // Sent after the placement: a newcomer must not get an address that is in there.
   for (const to of asked)
@@ -71,7 +79,9 @@ export const onDialled = (pass: ReconcileContext, { question, answer: isReached 
 /** The log is short now, or that failed: then the newcomer takes longer. */
 export const onLogShortened = (pass: ReconcileContext): void => {
   const { repair } = pass.replica.watch
-  if (repair?.phase === 'shortening') enter(pass, 'joining', repair)
+  if (repair?.phase !== 'shortening') return
+  enter(pass, 'joining', repair)
+  pollSoon(pass)
 }
 
 /** Requests that the newcomer's node starts it or, with `joins`, joins it. This repeats until Raft lists the newcomer as a voter. */
@@ -110,7 +120,9 @@ export const continueRepair = (pass: ReconcileContext): boolean => {
     else fail(pass, 'it did not join in time')
     return true
   }
-  if (phase !== 'starting' || newcomer === undefined || !pass.isDue(repair.againMs)) return false
+  if (phase !== 'starting' || newcomer === undefined || !pass.isDue(repair.dialAtMs)) return false
+  const pauseMs = Math.min(AGAIN_MS, Math.max(DIAL_MS, (pass.nowMs - repair.startedMs) / 8))
+  pass.watch({ repair: { ...repair, dialAtMs: pass.nowMs + pauseMs } })
   instruct(pass, false)
   const { host, raftPort } = newcomer
   pass.emit({ type: 'dialReplica', ...keyOf(pass.replica), repairId, host, raftPort })
@@ -127,36 +139,37 @@ export const abandonRepair = (pass: ReconcileContext, reason: string): void => {
 const enter = (
   pass: ReconcileContext,
   phase: Repair['phase'],
-  repair: Omit<Repair, 'phase' | 'deadlineMs' | 'againMs'>,
-): void => pass.watch({ repair: { ...repair, phase, deadlineMs: pass.nowMs + PHASE_MS[phase], againMs: 0 } })
+  repair: Omit<Repair, 'phase' | 'deadlineMs' | 'againMs' | 'dialAtMs'>,
+): void =>
+  pass.watch({ repair: { ...repair, phase, deadlineMs: pass.nowMs + PHASE_MS[phase], againMs: 0, dialAtMs: 0 } })
 
 /** All offers are in that will come. */
 const choose = (pass: ReconcileContext): void => {
-  const { repair, failedOn } = pass.replica.watch
+  const { repair, failedOn, busyTries = 0 } = pass.replica.watch
   if (repair === undefined) return
-  const { context, placed } = pass
-  const { offers } = repair.answers
-  const hosts = new Set(placed.filter(({ peerId }) => context.isLive(peerId)).map(({ host }) => host))
-  // A machine with a replica of this database comes after the others, and a node that a newcomer failed on is the last.
-  const loadOf = ({ peerId, host }: ReplicaAssignment): number =>
-    context.loadOf(peerId) + (hosts.has(host) ? 10 : 0) + (failedOn.has(peerId) ? 100 : 0)
-  const [assignment] = leastLoaded(offers, loadOf)
-  for (const offer of offers) if (offer !== assignment) cancel(pass, offer)
-  if (assignment === undefined) {
-    const reasons = repair.answers.reasons(repair.asked, (peerId) => context.labelOf(peerId))
-    return pause(pass, reasons.join('; '))
-  }
-  enter(pass, 'starting', { ...repair, newcomer: assignment })
+  const { context, nowMs } = pass
+  const { offers, declined } = repair.answers
+  // A node that a newcomer failed on is chosen last.
+  const untried = offers.filter(({ peerId }) => !failedOn.has(peerId))
+  const usable = (untried.length > 0 ? untried : offers).map((offer) => ({
+    offer,
+    ...candidateOf(context, offer.peerId, offer.host),
+  }))
+  const [best] = chooseNodes(usable, repair.staying)
+  const bestCrowding = best === undefined ? Number.POSITIVE_INFINITY : crowding(best, repair.staying)
+  const isBetter = (peerId: string): boolean =>
+    crowding(candidateOf(context, peerId, context.host), repair.staying) < bestCrowding
+  const waits =
+    busyTries < BUSY_TRIES && [...declined].some(([peerId, reason]) => reason === 'busy' && isBetter(peerId))
+  for (const offer of offers) if (waits || offer !== best?.offer) cancel(pass, offer)
+  pass.watch({ busyTries: waits ? busyTries + 1 : 0 })
+  if (waits) return retryAt(pass, nowMs + BUSY_PAUSE_MS)
+  if (best !== undefined) return enter(pass, 'starting', { ...repair, newcomer: best.offer })
+  pause(pass, repair.answers.reasons(repair.asked, (peerId) => context.labelOf(peerId)).join('; '))
 }
 
-/** Live members without a replica of it that is well. */
-export const candidates = (context: CoreContext, voters: readonly VoterStanding[]): readonly string[] => {
-  const holding = new Set(voters.filter(({ condition }) => condition !== 'dead').map(({ peerId }) => peerId))
-  return context.liveMembers().filter((peerId) => {
-    const info = context.table.node(peerId)?.info.value
-    return !holding.has(peerId) && info?.draining !== true && info?.stopping !== true
-  })
-}
+const retryAt = (pass: ReconcileContext, retryAtMs: number): void =>
+  pass.watch({ repair: undefined, retryAtMs, pollAtMs: Math.min(pass.replica.watch.pollAtMs, retryAtMs) })
 
 const fail = (pass: ReconcileContext, reason: string): void => {
   const { repair, failedOn } = pass.replica.watch
@@ -169,7 +182,8 @@ const fail = (pass: ReconcileContext, reason: string): void => {
 const pause = (pass: ReconcileContext, reason: string): void => {
   const { failures, lastReason } = pass.replica.watch
   const pauseMs = backoffMs(failures, RETRY_MS)
-  pass.watch({ repair: undefined, failures: failures + 1, lastReason: reason, retryAtMs: pass.nowMs + pauseMs })
+  pass.watch({ failures: failures + 1, lastReason: reason })
+  retryAt(pass, pass.nowMs + pauseMs)
   // Tries go on for as long as a node is missing.
   const isNews = lastReason !== reason || failures % LOG_EVERY === 0
   pass.log(isNews ? 'warn' : 'debug', 'A failed node is not replaced', { reason, retry_in_ms: pauseMs })

@@ -1,5 +1,6 @@
 import type { ReplicaAssignment } from '@dbcluster/protocol'
 import type { Tally } from '../../network/consensus/proposal.js'
+import type { Site } from '../placement/spread.js'
 
 /** One attempt to bring in one newcomer. */
 export interface Repair {
@@ -16,16 +17,21 @@ export interface Repair {
   readonly deadlineMs: number
   readonly asked: readonly string[]
   readonly answers: Tally
+  /** The voters that stay. The newcomer should be far from them. */
+  readonly staying: readonly Site[]
   /** The newcomer, from `starting` on. */
   readonly newcomer?: ReplicaAssignment
   /** When the leader's node repeats its request to the newcomer's node. */
   readonly againMs: number
+  /** When it next tries to reach the newcomer. */
+  readonly dialAtMs: number
 }
 
 /** What a node knows of the cluster of a replica that is awake there, from its rqlited; and what it does about it. */
 export interface Watch {
   /** When this node polls Raft next. */
   readonly pollAtMs: number
+  readonly isPolling?: boolean
   /** Deadline of the removal in progress. */
   readonly removingUntilMs: number
   /** The voter that was removed from here last: it will not come back. */
@@ -39,6 +45,14 @@ export interface Watch {
   /** This node has logged that the database is unavailable. */
   readonly isUnavailable: boolean
   readonly repair?: Repair | undefined
+  /** It needs a newcomer, and this node leads as many attempts as it may. */
+  readonly awaitsTurn?: boolean
+  /** Attempts in a row that ended because the best node was busy. */
+  readonly busyTries?: number
+  /** Since when the leader here waits for a moment without queries, to remove its own replica. */
+  readonly handoverSinceMs?: number | undefined
+  /** This run began with a wake. With `sleep` it began for a repair, and the leader's node tries to end it afterwards. */
+  readonly woken?: { readonly atMs: number; readonly sleep?: { readonly triesLeft: number; readonly atMs: number } }
   /** The next attempt begins no earlier than this. */
   readonly retryAtMs: number
   readonly failures: number
@@ -56,15 +70,4 @@ export const UNWATCHED: Watch = {
   retryAtMs: 0,
   failures: 0,
   failedOn: new Set(),
-}
-
-/** A sleeping database was woken for its repair. */
-export interface RepairWake {
-  readonly atMs: number
-  /** When it is woken again, if that changed nothing. */
-  readonly againMs: number
-  /** Times that it was woken in the same situation. */
-  readonly times: number
-  /** Its replicas, and the nodes of the network. When they change, a repair may succeed at once. */
-  readonly situation: string
 }

@@ -28,6 +28,10 @@ const UNAVAILABLE_MS = 10_000
 const ABSENT_MS = 1_000
 /** A replica that reports `starting` may still be joining. rqlited tries for this long, see `joinLimitMs`. */
 const STARTING_MS = 12_000
+/** Pause before a leader tries again to find a moment without queries, in which it removes its own replica. */
+const HANDOVER_PAUSE_MS = 1_000
+/** After this time a drain no longer waits for that moment. No transaction stays open for longer. */
+const HANDOVER_MS = 60_000
 
 /** Looks at Raft from time to time, while the replica is awake. */
 export const pollRaft = (pass: ReconcileContext): boolean => {
@@ -53,6 +57,7 @@ export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: H
   const isComingUp = view === undefined && pass.replica.process === 'starting'
   const pauseMs = isComingUp ? START_POLL_MS : context.config.repairLookMs
   pass.watch({ pollAtMs: nowMs + (isBusy ? BUSY_POLL_MS : pauseMs), leads: view?.isLeader === true })
+  pass.watch({ isPolling: false, awaitsTurn: false })
   if (record === undefined || view === undefined) return
   // Its rqlited runs, so its directory has the name of the database. That may have lost its majority, and then never serves.
   pass.become({ takesName: false })
@@ -94,13 +99,17 @@ const leftoversOf = ({ context, known, saved, replica }: ReconcileContext, voter
 
 /** A voter was removed, or not. */
 export const onVoterRemoved = (pass: ReconcileContext, { question, error }: HostAnswer<'removeVoter'>): void => {
-  const { raftId } = question
+  const { raftId, whenQuiet } = question
+  if (whenQuiet === true && error?.code === 'CONFLICT') {
+    const againMs = pass.nowMs + HANDOVER_PAUSE_MS
+    return pass.watch({ removingUntilMs: againMs, pollAtMs: againMs })
+  }
   pass.watch({ removingUntilMs: 0, pollAtMs: 0, ...(error === undefined ? { removed: raftId } : {}) })
   if (error !== undefined) pass.log('warn', 'Removing a replica failed', { raft_id: raftId, error: error.message })
 }
 
 const poll = (pass: ReconcileContext, prove: boolean, wanted?: number): void => {
-  pass.watch({ pollAtMs: pass.nowMs + ANSWER_MS })
+  pass.watch({ pollAtMs: pass.nowMs + ANSWER_MS, isPolling: true })
   pass.emit({ type: 'lookAtRaft', ...keyOf(pass.replica), prove, ...(wanted === undefined ? {} : { wanted }) })
 }
 
@@ -184,24 +193,36 @@ const nextAction = (pass: ReconcileContext, facts: RepairFacts): (() => void) | 
   if (nowMs < removingUntilMs) return undefined
   switch (move.kind) {
     case 'nothing':
+      pass.watch({ handoverSinceMs: undefined })
       return repair && (() => abandonRepair(pass, 'it is no longer needed'))
     case 'wait':
       pass.watch({ pollAtMs: nowMs + BUSY_POLL_MS })
       return undefined
     case 'seek': {
-      const hasTime = nowMs >= retryAtMs && pass.hosting.replicas.repairsInProgress < context.config.replacementsAtOnce
-      return repair === undefined && hasTime ? () => seekNewcomer(pass, facts.voters) : undefined
+      if (repair !== undefined || nowMs < retryAtMs) return undefined
+      const awaitsTurn = pass.hosting.replicas.repairsInProgress >= context.config.replacementsAtOnce
+      pass.watch({ awaitsTurn })
+      return awaitsTurn ? undefined : () => seekNewcomer(pass, facts)
     }
     case 'remove':
-      return () => remove(pass, move)
+      return () => remove(pass, move, facts)
     case 'join':
       return () => instruct(pass, true)
   }
 }
 
-const remove = (pass: ReconcileContext, { raftId, why }: Extract<RepairMove, { kind: 'remove' }>): void => {
-  const node = pass.context.labelOf(peerOfRaftId(raftId))
-  pass.watch({ removingUntilMs: pass.nowMs + ANSWER_MS })
-  pass.log('info', 'Removing a replica', { node, reason: why })
-  pass.emit({ type: 'removeVoter', ...keyOf(pass.replica), raftId })
+/** A leader that removes itself would break open transactions, and leave writes without an outcome. So it holds queries meanwhile. */
+const remove = (
+  pass: ReconcileContext,
+  { raftId, why }: Extract<RepairMove, { kind: 'remove' }>,
+  { voters, ownRaftId }: RepairFacts,
+): void => {
+  const { nowMs, context, replica } = pass
+  const { handoverSinceMs = nowMs } = replica.watch
+  const isMove = voters.some((voter) => voter.raftId === raftId && voter.movesTo !== undefined)
+  const whenQuiet = raftId === ownRaftId && (isMove || nowMs - handoverSinceMs < HANDOVER_MS)
+  pass.watch({ removingUntilMs: nowMs + ANSWER_MS, ...(whenQuiet && { handoverSinceMs }) })
+  const about = { node: context.labelOf(peerOfRaftId(raftId)), reason: why }
+  pass.log(whenQuiet && handoverSinceMs < nowMs ? 'debug' : 'info', 'Removing a replica', about)
+  pass.emit({ type: 'removeVoter', ...keyOf(replica), raftId, ...(whenQuiet && { whenQuiet }) })
 }

@@ -1,12 +1,4 @@
-import {
-  type Accepted,
-  type Ballot,
-  compareText,
-  type DeclineReason,
-  type Decree,
-  type NodeMessageOf,
-  type ReplicaAssignment,
-} from '@dbcluster/protocol'
+import type { Accepted, Ballot, DeclineReason, Decree, NodeMessageOf, ReplicaAssignment } from '@dbcluster/protocol'
 import { laterVote } from './acceptor-memory.js'
 
 type CreatePromise = Pick<NodeMessageOf<'DATABASE_CREATE_RESPONSE'>, 'accepted' | 'offer' | 'declined'>
@@ -53,12 +45,6 @@ export class Tally {
  */
 export const highestVote = (votes: readonly Accepted[]): Accepted | undefined =>
   votes.reduce<Accepted | undefined>(laterVote, undefined)
-
-/** Offers in the order in which they are taken: the least loaded first, ties by peer id, so that every node would choose alike. */
-export const leastLoaded = (
-  offers: readonly ReplicaAssignment[],
-  loadOf: (offer: ReplicaAssignment) => number,
-): readonly ReplicaAssignment[] => [...offers].sort((a, b) => loadOf(a) - loadOf(b) || compareText(a.peerId, b.peerId))
 
 /** The ballot above everything seen so far. */
 export const nextBallot = (proposer: string, seen: readonly (Ballot | undefined)[]): Ballot => ({

@@ -28,6 +28,8 @@ interface Setting {
   readonly placement?: Placement
   /** Nodes that an operator empties. */
   readonly draining?: readonly string[]
+  /** @default 1 */
+  readonly replacementsAtOnce?: number
   /** @default an hour */
   readonly hibernationTimeoutMs?: number
 }
@@ -38,6 +40,7 @@ const start = ({
   room,
   placement,
   draining = [],
+  replacementsAtOnce = 1,
   hibernationTimeoutMs = 3_600_000,
 }: Setting = {}): LocalCluster => {
   const cluster = new LocalCluster()
@@ -60,7 +63,7 @@ const start = ({
         : [{ name, generation, clusterId, assignment, spawned: true, run: 1, asleep: true }],
     )
     const memory = { ...EMPTY_MEMORY, roster: rosterOf(PEERS), records, replicas, draining: draining.includes(peerId) }
-    const times = { healthCheckIntervalMs: 1_000, repairLookMs: 500, hibernationTimeoutMs }
+    const times = { healthCheckIntervalMs: 1_000, repairLookMs: 500, hibernationTimeoutMs, replacementsAtOnce }
     const node = cluster.add(peerId, memory, times)
     node.raft = { ...node.raft, voters: decree.replicas.map(({ raftId }) => raftId), isLeader: peerId === 'NodeC' }
   }
@@ -75,6 +78,8 @@ const wokenBy = (cluster: LocalCluster, peerId: string): readonly unknown[] =>
     .all('log')
     .filter(({ message }) => message.startsWith('Waking a database to'))
     .map(({ fields }) => fields.database)
+
+const progressOf = (cluster: LocalCluster, peerId: string): unknown => cluster.node(peerId).core.parts.repairs.progress
 
 test('a sleeping database wakes for an operator who wants another number of replicas', () => {
   const cluster = start({ names: ['app_one'] })
@@ -112,14 +117,15 @@ describe('sleeping databases that lost a replica', () => {
     expect(saysIdle()).toBe(true)
   })
 
-  test('are woken one at a time, by the lowest live node that holds one', () => {
-    const cluster = start()
+  test('are woken several at a time, by the lowest live node that holds one, as soon as the node counts as dead', () => {
+    const cluster = start({ names: [...NAMES, 'app_three'], replacementsAtOnce: 2 })
     cluster.drop('NodeA')
-    cluster.pass(20_000)
-    expect(wokenBy(cluster, 'NodeB')).toEqual(['app_one'])
+    cluster.pass(3_500)
+    expect(wokenBy(cluster, 'NodeB')).toEqual(NAMES)
     expect(wokenBy(cluster, 'NodeC')).toEqual([])
-    cluster.pass(61_000)
-    expect(wokenBy(cluster, 'NodeB').slice(0, 2)).toEqual(['app_one', 'app_two'])
+    expect(progressOf(cluster, 'NodeB')).toEqual({ waiting: 1, running: 2, stuck: 0, done: 0 })
+    cluster.pass(20_000)
+    expect(wokenBy(cluster, 'NodeB')).toEqual([...NAMES, 'app_three'])
   })
 })
 
@@ -149,7 +155,7 @@ describe('sleeping databases on a node that is being emptied', () => {
 
   test('are woken one after the other, the next as soon as the one before has moved or had its time', () => {
     const cluster = start({ draining: ['NodeB'] })
-    cluster.pass(20_000)
+    cluster.pass(15_000)
     expect(wokenBy(cluster, 'NodeA')).toEqual(['app_one'])
     cluster.pass(20_000)
     expect(wokenBy(cluster, 'NodeA')).toEqual(['app_one', 'app_two'])
@@ -173,7 +179,7 @@ describe('sleeping databases on a node that is being emptied', () => {
     for (const peerId of PEERS)
       cluster.node(peerId).dispatch({ type: 'selfChanged', info: { ...INFO, rqliteMajor: 9 } })
     cluster.drop('NodeA')
-    cluster.pass(30_000)
+    cluster.pass(10_000)
     expect(wokenBy(cluster, 'NodeB')).toEqual(['app_one'])
   })
 
@@ -181,12 +187,9 @@ describe('sleeping databases on a node that is being emptied', () => {
     const cluster = startOne()
     cluster.node('NodeD').exhausted = true
     cluster.pass(900_000)
-    const pauses = cluster
-      .node('NodeA')
-      .all('log')
-      .filter(({ message }) => message === 'Waking a database to repair it')
-      .map(({ fields }) => fields.retry_in_ms)
-    expect(pauses).toEqual([120_000, 240_000, 480_000, 960_000])
+    // Each wake has 20 s. The pauses between them double from 30 s on, once all nodes have connected.
+    expect(wokenBy(cluster, 'NodeA')).toHaveLength(6)
+    expect(progressOf(cluster, 'NodeA')).toMatchObject({ waiting: 0, running: 0, stuck: 1 })
   })
 })
 
@@ -201,5 +204,15 @@ describe('sleeping databases that cannot be repaired', () => {
     cluster.drop('NodeA')
     cluster.pass(30_000)
     expect(wokenBy(cluster, 'NodeB')).toEqual([])
+    expect(progressOf(cluster, 'NodeB')).toMatchObject({ stuck: 2, reason: expect.stringContaining('node') })
+  })
+
+  test('are woken as soon as a node has room', () => {
+    const cluster = start({ room: { maxDatabases: 0 } })
+    cluster.drop('NodeA')
+    cluster.pass(30_000)
+    cluster.node('NodeD').dispatch({ type: 'selfChanged', info: INFO })
+    cluster.run()
+    expect(wokenBy(cluster, 'NodeB')).toEqual(['app_one'])
   })
 })

@@ -1,0 +1,129 @@
+import { backoffMs } from '@dbcluster/base/portable'
+import { effectiveReplicas } from '@dbcluster/metadata'
+import { type NodeInfo, SCALE_LEVEL } from '@dbcluster/protocol'
+import { type CoreContext, Part } from '../../context.js'
+import type { Hosting } from '../../replica/reconcile-context.js'
+import { nodeCondition } from '../repair/repair-facts.js'
+import { isIdle } from '../repair/repair-queue.js'
+import type { Moves } from './moves.js'
+import { type BalancingMove, fillOf, nextMove } from './next-move.js'
+
+/** The network must be calm for so many intervals before the first move. A rolling restart moves nothing then. */
+const CALM_INTERVALS = 10
+/** A search that found nothing is repeated after so many intervals, even if no node has changed: a database may have been busy. */
+const SEARCH_AGAIN_INTERVALS = 100
+/** The longest pause after moves that failed. */
+const PAUSE_MAX_MS = 3_600_000
+/** Databases whose move failed, and that are passed over. At the bound, all get another chance. */
+const FAILED_MAX = 100
+
+type Components = Pick<Hosting, 'replicas' | 'health' | 'sync'> & { readonly moves: Pick<Moves, 'size' | 'begin'> }
+
+/**
+ * Moves replicas away from this node where that spreads them better, or evens the load. A node that has a move to make publishes that,
+ * and the fullest of these nodes goes first. So the network makes one move at a time, and no node has to lead the others.
+ */
+export class Balancer extends Part {
+  readonly #view: Components & { readonly context: CoreContext }
+  #state: 'waiting' | 'moving' | undefined
+  #checkAtMs = 0
+  #calmChecks = 0
+  #epoch: number | undefined
+  #move: BalancingMove | undefined
+  /** The nodes as they were at the last search that found nothing, and how long that result holds. */
+  #settled = { nodes: '', untilMs: 0 }
+  readonly #failed = new Set<string>()
+  #failures = 0
+
+  constructor(context: CoreContext, components: Components) {
+    super(context)
+    this.#view = { context, ...components }
+  }
+
+  /** What this node publishes. */
+  get state(): NodeInfo['balancer'] {
+    return this.context.config.balance ? this.#state : 'off'
+  }
+
+  tick(): void {
+    const { context } = this
+    const { balance, balanceIntervalMs } = context.config
+    if (!balance || context.level < SCALE_LEVEL) return
+    if (this.#move !== undefined && this.#view.moves.size === 0) this.#onMoveEnded(this.#move)
+    if (this.#move !== undefined || !context.isDue(this.#checkAtMs)) return
+    this.#checkAtMs = context.nowMs + balanceIntervalMs
+    context.isDue(this.#checkAtMs)
+    this.#calmChecks = this.#isCalm() ? this.#calmChecks + 1 : 0
+    this.#epoch = context.roster?.epoch
+    if (this.#calmChecks < CALM_INTERVALS) this.#state = undefined
+    else if (this.#state === undefined) this.#state = this.#search() && 'waiting'
+    else if (this.#isFirst()) this.#begin(this.#search())
+  }
+
+  /** Whether all members are well, no repair waits, and the roster is that of the last check. */
+  #isCalm(): boolean {
+    const { context, sync } = this.#view
+    const isWell = ({ peerId }: { readonly peerId: string }): boolean => {
+      const info = context.table.node(peerId)?.info.value
+      const isSettled = info !== undefined && !info.stopping && info.misses === undefined && isIdle(info.repairs)
+      return isSettled && nodeCondition(this.#view, peerId) === 'sound'
+    }
+    return context.admitted && sync.synced && context.roster?.epoch === this.#epoch && context.members.every(isWell)
+  }
+
+  /** Whether no other node moves a replica, and no fuller one waits to do so. */
+  #isFirst(): boolean {
+    const { members, table, self } = this.context
+    const own = table.node(self.peerId)?.info.value
+    return members.every(({ peerId }) => {
+      const info = table.node(peerId)?.info.value
+      if (own === undefined || info === undefined || peerId === self.peerId) return true
+      const isAhead = fillOf(info) > fillOf(own) || (fillOf(info) === fillOf(own) && peerId < self.peerId)
+      return info.balancer !== 'moving' && !(info.balancer === 'waiting' && isAhead)
+    })
+  }
+
+  /** A search may visit all replicas here, so it is not repeated while the nodes stay as they are. */
+  #search(): BalancingMove | undefined {
+    const { members, table, nowMs, config } = this.context
+    const nodes = JSON.stringify(members.map(({ peerId }) => placementFacts(table.node(peerId)?.info.value)))
+    if (nodes === this.#settled.nodes && nowMs < this.#settled.untilMs) return undefined
+    const move = nextMove(this.#view, this.#failed)
+    if (move !== undefined) return move
+    this.#settled = { nodes, untilMs: nowMs + SEARCH_AGAIN_INTERVALS * config.balanceIntervalMs }
+    this.#failed.clear()
+    return undefined
+  }
+
+  #begin(move: BalancingMove | undefined): void {
+    this.#move = move
+    this.#state = move && 'moving'
+    if (move !== undefined) this.#view.moves.begin(move.name, { to: move.to, by: 'balancer' })
+  }
+
+  #onMoveEnded({ name }: BalancingMove): void {
+    const { config, nowMs, self } = this.context
+    const record = this.context.usable(name)
+    const hasFailed = record !== undefined && effectiveReplicas(record).some(({ peerId }) => peerId === self.peerId)
+    const pauses = { firstMs: CALM_INTERVALS * config.balanceIntervalMs, maxMs: PAUSE_MAX_MS }
+    this.#checkAtMs = nowMs + (hasFailed ? backoffMs(this.#failures, pauses) : config.balanceIntervalMs)
+    this.#failures = hasFailed ? this.#failures + 1 : 0
+    // A node that pauses lets the others go first.
+    this.#state = hasFailed ? undefined : 'waiting'
+    this.#move = undefined
+    if (this.#failed.size >= FAILED_MAX) this.#failed.clear()
+    if (hasFailed) this.#failed.add(name)
+  }
+}
+
+/** What a search depends on. */
+const placementFacts = (info: NodeInfo | undefined): unknown =>
+  info && [
+    info.databases,
+    info.maxDatabases,
+    info.zone,
+    info.address,
+    info.diskLow,
+    info.rqliteVersion,
+    info.balancer === 'off',
+  ]

@@ -1,0 +1,85 @@
+import { effectiveReplicas, pendingMove, wantedReplicas } from '@dbcluster/metadata'
+import { type DatabaseRecord, DbClusterError } from '@dbcluster/protocol'
+import type { CallerRequest } from '../../caller-requests.js'
+import { notFound, type Steps } from '../repair/operating.js'
+import { majorsOf, type NetworkView, standingsOf } from '../repair/repair-facts.js'
+import { byId, type VoterStanding } from '../repair/repair-plan.js'
+import { refusalOf } from './refusal.js'
+import { candidateOf, worstPlacedFirst } from './spread.js'
+
+/** How long the node with the replica has to accept the move. */
+const LIMIT_MS = 10_000
+
+/** An operator moves one replica. The answer comes when the move has begun; the record shows its end. */
+export function* moving(view: NetworkView, request: CallerRequest<'move'>): Steps {
+  const { context } = view
+  const { name, to } = request
+  const untilMs = context.nowMs + LIMIT_MS
+  let source: VoterStanding | undefined
+  for (;;) {
+    const record = context.usable(name)
+    if (record === undefined) return notFound(name)
+    const move =
+      source === undefined
+        ? pendingMove(record)
+        : { from: source.peerId, ...record.replicas[source.peerId]?.value.move }
+    // A repeated request finds its own move.
+    if (move?.to === to && move.from === (request.from ?? move.from)) return { details: { from: move.from } }
+    const chosen = chooseSource(view, record, source === undefined ? request : { ...request, from: source.peerId })
+    if (chosen instanceof DbClusterError) return chosen
+    source = chosen
+    if (context.nowMs >= untilMs)
+      return new DbClusterError(
+        'TIMEOUT',
+        `${context.labelOf(source.peerId)} did not begin the move within ${LIMIT_MS} ms`,
+        {
+          hint: 'it may have too many moves in progress: try again later',
+        },
+      )
+    context.send(source.peerId, { type: 'DATABASE_MOVE', name, raftId: source.raftId, to })
+    yield
+  }
+}
+
+/** The replica that moves, or why none can. */
+const chooseSource = (
+  view: NetworkView,
+  record: DatabaseRecord,
+  { name, to, from }: CallerRequest<'move'>,
+): VoterStanding | DbClusterError => {
+  const { context } = view
+  const stranger = [to, from ?? to].find((peerId) => !context.isMember(peerId))
+  if (stranger !== undefined)
+    return new DbClusterError('NODE_NOT_FOUND', `${stranger} is not a node of this network`, {
+      hint: '`dbcluster node list` shows the nodes',
+    })
+  const voters = standingsOf(view, record)
+  const holders = `its replicas are on ${voters.map(({ peerId }) => context.labelOf(peerId)).join(', ')}`
+  const target = context.labelOf(to)
+  const other = pendingMove(record)
+  if (other !== undefined)
+    return conflict(
+      `a replica of ${name} is moving from ${context.labelOf(other.from)} to ${context.labelOf(other.to)}`,
+      'a database moves one replica at a time: try again when that move is over',
+    )
+  if (effectiveReplicas(record).some(({ peerId }) => peerId === to))
+    return conflict(`${target} has a replica of ${name} already`, `choose another node: ${holders}`)
+  const major = context.table.node(to)?.info.value.rqliteMajor
+  const hasOtherMajor = majorsOf(context, voters).some((own) => own !== major)
+  const refusal = refusalOf(context, to) ?? (hasOtherMajor ? 'runs another major version of rqlite' : undefined)
+  if (refusal !== undefined)
+    return conflict(
+      `${target} takes no replica: it ${refusal}`,
+      'choose another node; `dbcluster node list` shows them',
+    )
+  if (voters.length !== wantedReplicas(record) || voters.some(({ condition }) => condition !== 'sound'))
+    return conflict(
+      `${name} lacks a replica, or its replicas are changing`,
+      `try again when \`dbcluster db status ${name}\` shows all of them`,
+    )
+  const order = worstPlacedFirst([...voters, candidateOf(context, to)])
+  const [source] = voters.filter(({ peerId }) => peerId === (from ?? peerId)).sort((a, b) => order(a, b) || byId(a, b))
+  return source ?? conflict(`${context.labelOf(from ?? '')} has no replica of ${name}`, holders)
+}
+
+const conflict = (message: string, hint: string): DbClusterError => new DbClusterError('CONFLICT', message, { hint })

@@ -1,0 +1,101 @@
+import { effectiveReplicas, pendingMove, wantedReplicas } from '@dbcluster/metadata'
+import type { DatabaseRecord, NodeMessageOf, ReplicaMove, ReplicaState } from '@dbcluster/protocol'
+import { type CoreContext, Part } from '../../context.js'
+import type { Hosting } from '../../replica/reconcile-context.js'
+import { nodeCondition } from '../repair/repair-facts.js'
+
+/** A move is given up after this time. The time in which the new replica copies the data does not count. */
+const LIMIT_MS = 90_000
+/** Replicas that may leave this node by a move at the same time. */
+const MAX_MOVES = 100
+
+type Components = Pick<Hosting, 'replicas' | 'health'>
+
+/**
+ * Replicas that move away from this node. A move is a drain of one replica: its node publishes the target with the replica's state, and
+ * the leader's node replaces it through Raft. The mark stays in the record afterwards, so that the balancer does not undo the move.
+ */
+export class Moves extends Part {
+  readonly #view: Components & { readonly context: CoreContext }
+  /** When each move is given up. */
+  readonly #untilMs = new Map<string, number>()
+
+  constructor(context: CoreContext, components: Components) {
+    super(context)
+    this.#view = { context, ...components }
+  }
+
+  get size(): number {
+    return this.#untilMs.size
+  }
+
+  /** Continues the moves that began before this node's start. */
+  onStarted(): void {
+    for (const { saved } of this.#view.replicas.inPhase('up', 'asleep'))
+      if (this.#ownState(saved.name)?.move !== undefined) this.#untilMs.set(saved.name, this.context.nowMs + LIMIT_MS)
+  }
+
+  /** An operator's request, which another node repeats until it sees the move in the record. */
+  onAsked({ name, raftId, to }: NodeMessageOf<'DATABASE_MOVE'>): void {
+    if (this.#view.replicas.get(name)?.saved.assignment.raftId === raftId) this.begin(name, { to, by: 'operator' })
+  }
+
+  /** Does nothing if a replica of the database moves already. */
+  begin(name: string, move: ReplicaMove): void {
+    const { context } = this
+    const record = context.usable(name)
+    const state = this.#ownState(name)
+    if (record === undefined || state === undefined || state.status === 'lost') return
+    if (this.size >= MAX_MOVES || pendingMove(record) !== undefined || isPlaced(record, move.to)) return
+    context.log('info', 'Moving a replica', { database: name, to: context.labelOf(move.to), by: move.by })
+    this.#untilMs.set(name, context.nowMs + LIMIT_MS)
+    context.share(context.table.putReplicaState(name, { ...state, move }))
+  }
+
+  tick(): void {
+    const { context } = this
+    for (const name of this.#untilMs.keys()) {
+      const record = context.usable(name)
+      const own = this.#ownState(name)
+      if (record === undefined || own?.move === undefined || !isPlaced(record, context.self.peerId)) {
+        // The move is over when this node no longer counts the replica.
+        if (this.#view.replicas.get(name)?.phase !== 'removing' || this.#isLate(name)) this.#untilMs.delete(name)
+        continue
+      }
+      const { move, ...state } = own
+      const reason = this.#obstacle(record, move)
+      if (reason === undefined) continue
+      context.log('warn', 'A move was given up', { database: name, to: context.labelOf(move.to), reason })
+      this.#untilMs.delete(name)
+      context.share(context.table.putReplicaState(name, state))
+    }
+  }
+
+  #obstacle(record: DatabaseRecord, { to }: ReplicaMove): string | undefined {
+    const { context } = this
+    const hasJoined = isPlaced(record, to)
+    if (pendingMove(record)?.from !== context.self.peerId) return 'another replica of the database moves'
+    if (nodeCondition(this.#view, to) !== 'sound') return 'the target is down, or is being drained'
+    if (hasJoined && effectiveReplicas(record).length <= wantedReplicas(record))
+      return 'the new replica took the place of another one'
+    const isCopying = hasJoined && record.replicas[to]?.value.status === 'starting'
+    if (isCopying) this.#untilMs.set(record.name, context.nowMs + LIMIT_MS)
+    if (!this.#isLate(record.name)) return undefined
+    return hasJoined
+      ? 'the database was never without a query in progress'
+      : 'the target did not take the replica in time'
+  }
+
+  #isLate(name: string): boolean {
+    return this.context.isDue(this.#untilMs.get(name) ?? 0)
+  }
+
+  #ownState(name: string): ReplicaState | undefined {
+    const record = this.context.usable(name)
+    const state = record?.replicas[this.context.self.peerId]?.value
+    return state?.clusterId === record?.decree.clusterId ? state : undefined
+  }
+}
+
+const isPlaced = (record: DatabaseRecord, peerId: string): boolean =>
+  effectiveReplicas(record).some((replica) => replica.peerId === peerId)

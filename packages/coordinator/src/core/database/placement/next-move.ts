@@ -1,0 +1,102 @@
+import { pendingMove, wantedReplicas } from '@dbcluster/metadata'
+import type { NodeInfo } from '@dbcluster/protocol'
+import type { CoreContext } from '../../context.js'
+import type { Hosting } from '../../replica/reconcile-context.js'
+import type { Replica } from '../../replica/replica.js'
+import { standingsOf } from '../repair/repair-facts.js'
+import { refusalOf } from './refusal.js'
+import { type Candidate, candidateOf, chooseNodes, crowding } from './spread.js'
+
+/** Two nodes differ little if their loads are within this share of the higher one. */
+const TOLERANCE = 0.05
+
+type View = Pick<Hosting, 'context' | 'replicas' | 'health'>
+
+/** A replica of this node, and the node that it should move to. */
+export interface BalancingMove {
+  readonly name: string
+  readonly to: string
+}
+
+interface Target extends Candidate {
+  /** It has so much less load than this node that a replica should move there. */
+  readonly isEmptier: boolean
+}
+
+/**
+ * The move that this node should make next. One that improves a spread comes first. Each move lowers the crowding of a database, or keeps
+ * it and evens the load, so the moves come to an end.
+ * @param skipped databases that stay where they are
+ */
+export const nextMove = (view: View, skipped: ReadonlySet<string>): BalancingMove | undefined => {
+  const { context, replicas } = view
+  const targets = targetsOf(context)
+  const mayMend = canSpreadDiffer(context)
+  if (!mayMend && !targets.some(({ isEmptier }) => isEmptier)) return undefined
+  // A sleeping database has no user to disturb. A leader's move holds writes for an election.
+  const awake = [...replicas.awake()].sort((a, b) => Number(a.watch.leads === true) - Number(b.watch.leads === true))
+  let evening: BalancingMove | undefined
+  for (const replica of [...replicas.inPhase('asleep'), ...awake]) {
+    const move = skipped.has(replica.saved.name) ? undefined : moveOf(view, replica, targets)
+    if (move !== undefined && (move.mends || !mayMend)) return move
+    evening ??= move
+  }
+  return evening
+}
+
+/** Share of a node's room that its replicas take. */
+export const fillOf = ({ databases, maxDatabases }: NodeInfo, more = 0): number =>
+  (databases + more) / Math.max(1, maxDatabases)
+
+const targetsOf = (context: CoreContext): readonly Target[] => {
+  const own = context.table.node(context.self.peerId)?.info.value
+  return context.members.flatMap(({ peerId }) => {
+    const info = context.table.node(peerId)?.info.value
+    if (own === undefined || info === undefined || peerId === context.self.peerId) return []
+    const isAlike = info.rqliteMajor === own.rqliteMajor && info.sqliteVersion === own.sqliteVersion
+    if (!isAlike || info.balancer === 'off' || refusalOf(context, peerId) !== undefined) return []
+    const isEmptier = fillOf(info, 1) <= fillOf(own, -1) && fillOf(info) < fillOf(own) * (1 - TOLERANCE)
+    return { ...candidateOf(context, peerId), isEmptier }
+  })
+}
+
+/** In one zone with one host, or with a host for each node, all placements are spread equally well. */
+const canSpreadDiffer = (context: CoreContext): boolean => {
+  const sites = context.members.map(({ peerId }) => candidateOf(context, peerId))
+  const hosts = new Set(sites.map(({ host }) => host)).size
+  return new Set(sites.map(({ zone }) => zone)).size > 1 || (hosts > 1 && hosts < sites.length)
+}
+
+const moveOf = (
+  view: View,
+  { saved: { name, clusterId, role } }: Replica,
+  targets: readonly Target[],
+): (BalancingMove & { readonly mends: boolean }) | undefined => {
+  const { self } = view.context
+  const record = view.context.usable(name)
+  if (record?.decree.clusterId !== clusterId || role !== undefined || pendingMove(record) !== undefined)
+    return undefined
+  const stateOf = (peerId: string) => {
+    const state = record.replicas[peerId]?.value
+    return state?.clusterId === clusterId ? state : undefined
+  }
+  const marks = Object.keys(record.replicas).map((peerId) => stateOf(peerId)?.move)
+  if (marks.some((move) => move?.to === self.peerId && move.by === 'operator')) return undefined
+  const voters = standingsOf(view, record)
+  const own = voters.find(({ peerId }) => peerId === self.peerId)
+  const isWell = voters.every(
+    ({ peerId, condition, caughtUp }) => condition === 'sound' && (caughtUp || stateOf(peerId)?.status === 'stopped'),
+  )
+  if (own === undefined || !isWell || voters.length !== wantedReplicas(record)) return undefined
+  const staying = voters.filter((voter) => voter !== own)
+  const present = crowding(own, staying)
+  const better = targets.filter((target) => {
+    if (staying.some(({ peerId }) => peerId === target.peerId)) return false
+    // A replica returns to a node that it left only to mend a spread, and never against an operator.
+    const left = stateOf(target.peerId)?.move
+    const gain = present - crowding(target, staying)
+    return gain > 0 ? left?.by !== 'operator' : gain === 0 && target.isEmptier && left === undefined
+  })
+  const [target] = chooseNodes(better, staying)
+  return target && { name, to: target.peerId, mends: crowding(target, staying) < present }
+}

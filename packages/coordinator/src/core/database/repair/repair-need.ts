@@ -1,0 +1,67 @@
+import { wantedReplicas } from '@dbcluster/metadata'
+import type { DatabaseRecord } from '@dbcluster/protocol'
+import type { CoreContext } from '../../context.js'
+import { refusalOf } from '../placement/refusal.js'
+import { candidates, majorsOf, moveTarget, type NetworkView, nodesUp, standingsOf } from './repair-facts.js'
+import { planRepair, type VoterStanding } from './repair-plan.js'
+
+/** Urgencies of databases that have all their replicas. Those that lack one come before. */
+const URGENCY = { move: 1_000, drain: 1_001 } as const
+
+/** A database whose members must change. Every node with a replica derives it from the metadata. */
+export interface RepairNeed {
+  /** The lower, the sooner: by the further losses that the database survives, then by its copies. */
+  readonly urgency: number
+  /** Nothing is wrong with it: the balancer or an operator moves a replica. */
+  readonly isMove: boolean
+  /** It has a voter too many, so only a removal is left to do. */
+  readonly hasSurplus: boolean
+  /** The node that wakes it, and counts it in its progress. */
+  readonly owner: string | undefined
+  /** Why no attempt can succeed now. */
+  readonly obstacle: string | undefined
+}
+
+/** What a database needs; undefined if its members are as they should be. */
+export const needOf = (view: NetworkView, record: DatabaseRecord): RepairNeed | undefined => {
+  const voters = standingsOf(view, record)
+  const wanted = wantedReplicas(record)
+  const { kind } = planRepair({ voters, wanted, ownRaftId: '', newcomerReady: false })
+  if (kind === 'nothing') return undefined
+  const up = nodesUp(voters)
+  const spare = up.length - Math.floor(voters.length / 2) - 1
+  const isMove = moveTarget(voters, wanted) !== undefined
+  const urgency = up.length < wanted ? spare * 16 + up.length : isMove ? URGENCY.move : URGENCY.drain
+  // A node whose replica stays can see the repair through.
+  const [owner = up[0]] = nodesUp(voters.filter(({ condition }) => condition === 'sound'))
+  const lacksNode = kind === 'seek' ? whyNoNewcomer(view.context, record, voters) : undefined
+  const obstacle = spare < 0 ? 'a majority of the replicas is down' : lacksNode
+  return { urgency, isMove, hasSurplus: voters.length > wanted, owner, obstacle }
+}
+
+/** Whether the members of a database must change, and nothing is known to prevent it. */
+export const needsRepair = (view: NetworkView, record: DatabaseRecord | undefined): boolean => {
+  const need = record && needOf(view, record)
+  return need !== undefined && need.obstacle === undefined
+}
+
+const whyNoNewcomer = (
+  context: CoreContext,
+  record: DatabaseRecord,
+  voters: readonly VoterStanding[],
+): string | undefined => {
+  const majors = majorsOf(context, voters)
+  if (majors.length > 1) return `the replicas run rqlite ${majors.join(' and ')}: upgrade rqlite on all their nodes`
+  const refusals = candidates(context, voters, wantedReplicas(record)).map((peerId) => {
+    const major = context.table.node(peerId)?.info.value.rqliteMajor ?? majors[0]
+    // A lost replica of this name makes room for its successor, and a newcomer has its room already.
+    const isHere =
+      voters.some((voter) => voter.peerId === peerId) || record.replicas[peerId]?.value.status === 'starting'
+    const refusal = majors.every((own) => own === major) ? refusalOf(context, peerId, !isHere) : `runs rqlite ${major}`
+    return refusal && `${context.labelOf(peerId)} ${refusal}`
+  })
+  if (refusals.includes(undefined)) return undefined
+  return refusals.length === 0
+    ? 'no other node is up and free to take a replica: add a node, or bring one back'
+    : `no node takes a replica: ${refusals.slice(0, 3).join(', ')}`
+}

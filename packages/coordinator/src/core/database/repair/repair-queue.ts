@@ -1,0 +1,247 @@
+import { backoffMs } from '@dbcluster/base/portable'
+import { effectiveReplicas } from '@dbcluster/metadata'
+import type { DatabaseRecord, RepairProgress } from '@dbcluster/protocol'
+import { type CoreContext, Part } from '../../context.js'
+import { Deadlines } from '../../deadlines.js'
+import type { Hosting } from '../../replica/reconcile-context.js'
+import type { Replica } from '../../replica/replica.js'
+import { wake } from '../../replica/waking.js'
+import { refusalOf } from '../placement/refusal.js'
+import { nodeCondition } from './repair-facts.js'
+import { needOf, type RepairNeed } from './repair-need.js'
+import { KEPT_AWAKE_MS, pollSoon } from './repair-wake.js'
+import { UrgencyQueue } from './urgency-queue.js'
+
+/** Databases that one step examines after a change of the network. So many take a few milliseconds. */
+const EXAMINED_PER_STEP = 200
+/** Interval between attempts to wake a database that gets no place. */
+const WAKE_AGAIN_MS = 1_000
+/** Pauses between wakes that change nothing. */
+const PAUSES_MS = { firstMs: 30_000, maxMs: 3_600_000 } as const
+/** This node publishes its progress at most this often. */
+const PUBLISH_MS = 1_000
+/** It publishes the number of finished repairs for this long after the last one. */
+const DONE_KEPT_MS = 60_000
+
+const FAILED = 'an attempt changed nothing: the node of the leader logs "A failed node is not replaced" with the reason'
+
+/** A database that this node has to see repaired. There is at most one for each replica here. */
+interface Job {
+  need: RepairNeed
+  state: 'waiting' | 'running' | 'stuck'
+  /** Its members when the job began, and when it was last examined. */
+  readonly firstMembers: string
+  members: string
+  /** Wakes since its members or the network last changed. */
+  wakes: number
+  retryAtMs: number
+}
+
+type Components = Pick<Hosting, 'replicas' | 'health'>
+
+/**
+ * The repairs, drains and moves of this node, the most endangered database first. The queue only decides when a database gets its turn:
+ * it wakes a sleeping one, and the node of the leader does the rest. It examines a database when its record changes, and all of them when
+ * the condition of a node changes. A database that waits has no timer.
+ */
+export class RepairQueue extends Part {
+  /** What this node publishes; undefined when there is nothing to report. Moves are not counted. */
+  progress: RepairProgress | undefined
+  readonly #view: Components & { readonly context: CoreContext }
+  readonly #jobs = new Map<string, Job>()
+  readonly #waiting = new UrgencyQueue()
+  /** Databases that the queue has woken, and when each loses its turn. */
+  readonly #woken = new Map<string, number>()
+  /** The urgency of each awake database that can be repaired, whichever node has its job. */
+  readonly #awake = new Map<string, number>()
+  /** Databases to examine, and whether the network has changed for them. */
+  readonly #stale = new Map<string, boolean>()
+  readonly #deadlines = new Deadlines()
+  #conditions = ''
+  #room = ''
+  #examineAtMs = 0
+  /** Attempts that this node led at the last tick. */
+  #leading = 0
+  #done = 0
+  #publishAtMs = Number.POSITIVE_INFINITY
+
+  constructor(context: CoreContext, components: Components) {
+    super(context)
+    this.#view = { context, ...components }
+  }
+
+  onRecord({ name }: DatabaseRecord): void {
+    const isRelevant = this.#view.replicas.get(name) !== undefined || this.#jobs.has(name)
+    if (isRelevant) this.#stale.set(name, this.#stale.get(name) ?? false)
+  }
+
+  tick(): void {
+    const { context } = this
+    this.#watchNetwork()
+    if (context.isDue(this.#deadlines.firstMs))
+      for (const name of this.#deadlines.takeDue(context.nowMs)) this.#examine(name, false)
+    if (this.#examineStale() && !this.#serveAwake()) this.#wakeNext()
+    if (this.#stale.size > 0) context.isDue(this.#examineAtMs)
+    context.isDue(this.#deadlines.firstMs)
+    if (context.isDue(this.#publishAtMs)) this.#publish()
+  }
+
+  /** A node's condition concerns all databases. Its room concerns only those that are stuck, or whose leader pauses. */
+  #watchNetwork(): void {
+    const { context, replicas } = this.#view
+    let [conditions, room] = ['', '']
+    for (const { peerId, incarnation } of context.members) {
+      conditions += `${incarnation} ${nodeCondition(this.#view, peerId)},`
+      room += `${context.table.node(peerId)?.info.value.rqliteMajor} ${refusalOf(context, peerId)},`
+    }
+    if (conditions !== this.#conditions) {
+      for (const { saved } of replicas.inPhase('up', 'stopping', 'asleep')) this.#stale.set(saved.name, true)
+    } else if (room !== this.#room) {
+      for (const { saved } of replicas.awake()) this.#stale.set(saved.name, true)
+      for (const [name, { state }] of this.#jobs) if (state === 'stuck') this.#stale.set(name, true)
+    }
+    this.#conditions = conditions
+    this.#room = room
+  }
+
+  /** @returns whether all are examined, so that the most urgent one is known */
+  #examineStale(): boolean {
+    if (this.context.nowMs < this.#examineAtMs) return false
+    let left = EXAMINED_PER_STEP
+    for (const [name, hasNetworkChanged] of this.#stale) {
+      if (left === 0) {
+        this.#examineAtMs = this.context.nowMs + 1
+        return false
+      }
+      left -= 1
+      this.#stale.delete(name)
+      this.#examine(name, hasNetworkChanged)
+    }
+    return true
+  }
+
+  /** Brings the job of a database up to date. */
+  #examine(name: string, hasNetworkChanged: boolean): void {
+    const { context, replicas } = this.#view
+    const record = context.usable(name)
+    const replica = record && replicas.get({ name, clusterId: record.decree.clusterId })
+    const need = record && takesPart(replica) ? needOf(this.#view, record) : undefined
+    const isAwake = replica?.phase === 'up'
+    this.#awake.delete(name)
+    if (need !== undefined && isAwake) this.#hurry(replica, need, hasNetworkChanged)
+    const known = this.#jobs.get(name)
+    // A newcomer does not take over a job that is almost done.
+    const isOwn = need?.owner === context.self.peerId && !(isAwake && need.hasSurplus)
+    if (record === undefined || need === undefined || !(isOwn || (known?.state === 'running' && isAwake)))
+      return this.#end(name, need === undefined ? record : undefined)
+    const members = membersOf(record)
+    const job = known ?? { need, state: 'waiting', firstMembers: members, members, wakes: 0, retryAtMs: 0 }
+    if (members !== job.members && this.#woken.has(name)) this.#woken.set(name, context.nowMs + KEPT_AWAKE_MS)
+    if (members !== job.members || hasNetworkChanged) Object.assign(job, { members, wakes: 0, retryAtMs: 0 })
+    job.need = need
+    this.#jobs.set(name, job)
+    this.#schedule(name, job, isAwake)
+  }
+
+  /** The leader's node acts on news at once, and not at its next poll. */
+  #hurry({ saved, watch }: Replica, need: RepairNeed, hasNetworkChanged: boolean): void {
+    if (need.obstacle === undefined) this.#awake.set(saved.name, need.urgency)
+    if (!hasNetworkChanged && (watch.leads === false || need.obstacle !== undefined)) return
+    this.#view.replicas.update(saved.name, (pass) => {
+      if (hasNetworkChanged && need.obstacle === undefined) pass.watch({ retryAtMs: 0 })
+      pollSoon(pass)
+    })
+  }
+
+  #schedule(name: string, job: Job, isAwake: boolean): void {
+    const { nowMs } = this.context
+    if (nowMs >= (this.#woken.get(name) ?? Number.POSITIVE_INFINITY)) {
+      this.#woken.delete(name)
+      job.retryAtMs = nowMs + backoffMs(Math.max(0, job.wakes - 1), PAUSES_MS)
+    }
+    const { obstacle, urgency } = job.need
+    const hasTurn = this.#woken.has(name)
+    const isPaused = nowMs < job.retryAtMs
+    if (!hasTurn && (obstacle !== undefined || isPaused)) job.state = 'stuck'
+    else job.state = hasTurn || isAwake ? 'running' : 'waiting'
+    this.#waiting.set(name, job.state === 'waiting' ? urgency : undefined)
+    if (!hasTurn) this.#deadlines.set(name, isPaused ? job.retryAtMs : Number.POSITIVE_INFINITY)
+    else if (!this.#deadlines.has(name)) {
+      this.#deadlines.set(name, nowMs + WAKE_AGAIN_MS)
+      if (!isAwake && obstacle === undefined) this.#view.replicas.update(name, wake)
+    }
+    this.#publishSoon()
+  }
+
+  /** @param whole its record, if the database needs nothing more from this node */
+  #end(name: string, whole: DatabaseRecord | undefined): void {
+    const job = this.#jobs.get(name)
+    if (job === undefined) return
+    if (whole !== undefined && !job.need.isMove && membersOf(whole) !== job.firstMembers) this.#done += 1
+    for (const index of [this.#jobs, this.#woken, this.#deadlines]) index.delete(name)
+    this.#waiting.set(name, undefined)
+    this.#publishSoon()
+  }
+
+  /** Gives each turn that an attempt has freed to the most urgent database that this node leads. @returns whether one still waits */
+  #serveAwake(): boolean {
+    const { replicas } = this.#view
+    const watched = [...this.#awake].map(([name, urgency]) => ({ name, urgency, watch: replicas.get(name)?.watch }))
+    const leading = watched.filter(({ watch }) => watch?.repair !== undefined).length
+    const waiting = watched.filter(({ watch }) => watch?.awaitsTurn === true).sort((a, b) => a.urgency - b.urgency)
+    for (const { name } of waiting.slice(0, Math.max(0, this.#leading - leading))) replicas.update(name, pollSoon)
+    this.#leading = leading
+    return waiting.length > 0
+  }
+
+  #wakeNext(): void {
+    const { config, nowMs } = this.context
+    while (this.#woken.size < config.replacementsAtOnce) {
+      const name = this.#waiting.first
+      if (name === undefined) return
+      // The last node with room may have filled up since the database was queued.
+      this.#examine(name, false)
+      const job = this.#jobs.get(name)
+      if (job?.state !== 'waiting') continue
+      const purpose = job.need.isMove ? 'move a replica' : 'repair it'
+      this.context.log('info', `Waking a database to ${purpose}`, { database: name, earlier_tries: job.wakes })
+      job.wakes += 1
+      this.#woken.set(name, nowMs + KEPT_AWAKE_MS)
+      this.#schedule(name, job, false)
+    }
+  }
+
+  #publishSoon(): void {
+    this.#publishAtMs = Math.min(this.#publishAtMs, this.context.nowMs + PUBLISH_MS)
+  }
+
+  #publish(): void {
+    const counts = { waiting: 0, running: 0, stuck: 0, done: this.#done }
+    let reason: string | undefined
+    for (const [name, { need, state }] of this.#jobs) {
+      if (need.isMove) continue
+      counts[state] += 1
+      if (state === 'stuck') reason ??= need.obstacle ?? this.#view.replicas.get(name)?.watch.lastReason ?? FAILED
+    }
+    const isEmpty = counts.waiting + counts.running + counts.stuck === 0
+    const wasEmpty = this.progress?.done === counts.done && isIdle(this.progress) && this.progress.stuck === 0
+    if (isEmpty && wasEmpty) this.#done = 0
+    const hasNews = !isEmpty || this.#done > 0
+    this.progress = hasNews ? { ...counts, ...(reason && { reason: reason.slice(0, 500) }) } : undefined
+    this.#publishAtMs = isEmpty && hasNews ? this.context.nowMs + DONE_KEPT_MS : Number.POSITIVE_INFINITY
+  }
+}
+
+/** Whether a node has no repair that it could work on. */
+export const isIdle = (progress: RepairProgress | undefined): boolean =>
+  progress === undefined || progress.waiting + progress.running === 0
+
+const takesPart = (replica: Replica | undefined): boolean =>
+  replica?.saved.role !== 'warm' &&
+  (replica?.phase === 'up' || replica?.phase === 'stopping' || replica?.phase === 'asleep')
+
+const membersOf = (record: DatabaseRecord): string =>
+  effectiveReplicas(record)
+    .map(({ raftId }) => raftId.slice(-8))
+    .sort()
+    .join()

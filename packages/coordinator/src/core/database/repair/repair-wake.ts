@@ -1,0 +1,64 @@
+import type { ReconcileContext } from '../../replica/reconcile-context.js'
+import type { Replica } from '../../replica/replica.js'
+import type { NetworkView } from './repair-facts.js'
+import { needOf, needsRepair } from './repair-need.js'
+
+/*
+ * A database that wakes while it needs a repair is repaired at once, and then sleeps again. No message says why it wakes: each node
+ * sees the need in the metadata.
+ */
+
+/** How long a database stays awake for a repair that does not begin. */
+export const KEPT_AWAKE_MS = 20_000
+/** A node may learn of the need this long after its replica has woken. */
+const NEWS_MS = 1_000
+/** How often the leader's node tries to end the run after the repair, and the pause between two attempts. */
+const SLEEP_TRIES = 10
+const SLEEP_AGAIN_MS = 200
+
+/** Why a database should not fall asleep now; undefined when it may. */
+export const staysAwakeFor = (view: NetworkView, { saved, watch }: Replica): string | undefined => {
+  const { context } = view
+  const isKept = watch.woken !== undefined && context.nowMs < watch.woken.atMs + KEPT_AWAKE_MS
+  const isWaiting = isKept && needsRepair(view, context.usable(saved.name))
+  return watch.repair !== undefined || isWaiting ? 'it is being repaired' : undefined
+}
+
+/** Polls Raft now, unless a poll is in progress. Its answer is judged by what this node knows then. */
+export const pollSoon = (pass: ReconcileContext): void => {
+  const { process, watch } = pass.replica
+  if (process === 'ready' && watch.isPolling !== true) pass.watch({ pollAtMs: 0 })
+}
+
+/** Notes that a replica wakes, and then whether it woke for a repair. That begins without the usual delay of the first poll. */
+export const noteWake = (pass: ReconcileContext): boolean => {
+  const { phase, process, processSinceMs, hasSlept, watch } = pass.replica
+  if (phase !== 'up') return false
+  if (watch.woken === undefined) {
+    if (hasSlept) pass.watch({ woken: { atMs: pass.nowMs } })
+    return hasSlept
+  }
+  const isFresh = process === 'ready' && pass.nowMs < processSinceMs + NEWS_MS
+  if (!isFresh || watch.woken.sleep !== undefined || !needsRepair(pass.hosting, pass.record)) return false
+  pass.watch({ woken: { ...watch.woken, sleep: { triesLeft: SLEEP_TRIES, atMs: 0 } } })
+  pollSoon(pass)
+  return true
+}
+
+/**
+ * Whether the leader's node should try now to end a run that began for a repair. It counts the attempt.
+ * @returns how long the database must have had no query; undefined if it stays awake
+ */
+export const idleAfterRepair = (pass: ReconcileContext): number | undefined => {
+  const { replica, record, nowMs } = pass
+  const { woken, leads, repair, isPolling } = replica.watch
+  if (woken?.sleep === undefined || woken.sleep.triesLeft === 0 || record === undefined) return undefined
+  if (leads !== true || repair !== undefined || isPolling === true) return undefined
+  const serving = pass.activeOthers + 1
+  if (serving < pass.placed.length || needOf(pass.hosting, record) !== undefined || !pass.isDue(woken.sleep.atMs))
+    return undefined
+  const sleep = { triesLeft: woken.sleep.triesLeft - 1, atMs: nowMs + SLEEP_AGAIN_MS }
+  pass.watch({ woken: { ...woken, sleep } })
+  // The gate counts from its opening, which came a moment after the replica was ready.
+  return (nowMs - replica.processSinceMs) / 2
+}
