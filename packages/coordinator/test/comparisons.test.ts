@@ -84,6 +84,18 @@ describe('when a database falls asleep, its replicas are compared', () => {
     expect(asked()).toEqual([2, 2, 2])
   })
 
+  test('but not in the middle of a sleep, when all sleepers are visited at once', () => {
+    sleep()
+    hash({ NodeA: SAME, NodeB: SAME, NodeC: SAME })
+    node('NodeA').dispatch({ type: 'queryHeld', name: NAME })
+    cluster.pass(3_000)
+    sleep()
+    cluster.nowMs += DAY_MS
+    node('NodeA').core.parts.replicas.onChange()
+    cluster.pass(1_000)
+    expect(node('NodeA').all('hashContent')).toHaveLength(1)
+  })
+
   test('but not again because a node has started', () => {
     sleep()
     hash({ NodeA: SAME, NodeB: SAME, NodeC: SAME })

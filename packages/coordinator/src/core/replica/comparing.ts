@@ -14,7 +14,7 @@ const COMPARE_EVERY_MS = 24 * 60 * 60_000
  * a replica that differs from the majority as lost, and the leader replaces it.
  */
 export const compare = (pass: ReconcileContext): boolean => {
-  const { replica, saved, nowMs, placed, context } = pass
+  const { replica, saved, placed, context } = pass
   const stopped = replica.phase === 'asleep' && placed.length > 1 ? pass.stopped : undefined
   if (stopped === undefined) return false
   const contentOf = (state: ReplicaState | undefined): readonly ContentHash[] =>
@@ -26,8 +26,9 @@ export const compare = (pass: ReconcileContext): boolean => {
   const contents = live.flatMap(({ peerId }) => contentOf(pass.stateOf(peerId)))
   const [own] = contentOf(pass.stateOf(context.self.peerId))
   if (own === undefined) {
-    // Also when another node has begun to compare.
-    const isWanted = contents.length > 0 || nowMs >= replica.hashedMs + COMPARE_EVERY_MS
+    // The time of its stop counts. Otherwise one change that concerns all sleepers would have them all hashed at once.
+    // It is also hashed when another node has begun to compare.
+    const isWanted = contents.length > 0 || replica.processSinceMs >= replica.hashedMs + COMPARE_EVERY_MS
     if (!isWanted || replica.comparison !== undefined) return false
     pass.become({ comparison: 'hashing' })
     pass.emit({ type: 'hashContent', ...keyOf(replica) })
