@@ -1,6 +1,7 @@
-import { MetadataTable } from '@dbcluster/metadata'
+import { createMemoryDisk, createMemoryStore, MetadataTable } from '@dbcluster/metadata'
 import type { AcceptorEntry, DatabaseRecord, NodeMessageType } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
+import { loadMemory } from '../src/shell/memory.js'
 import { EMPTY_MEMORY, isA, type Letter, LocalCluster, memberOf, rosterOf } from './support/local-cluster.js'
 
 const MEMBERS = ['NodeA', 'NodeB', 'NodeC']
@@ -138,6 +139,20 @@ describe('a node with many sleeping replicas', () => {
     const cluster = started()
     expect(cluster.node('NodeA').core.parts.replicas.deadlineCount).toBe(0)
     expect(countLookups(cluster, () => cluster.pass(60_000))).toBe(0)
+  })
+
+  test('keeps one copy of a decree that its record and its vote have, and changes no value', async () => {
+    const some = records.slice(0, 3)
+    const acceptors = some.map(({ name, decree }) => ({
+      ...entryOf(name),
+      accepted: { ballot: decree.ballot, decree, established: true },
+    }))
+    const store = createMemoryStore(createMemoryDisk('0'.repeat(16)))
+    await store.write(some.map((value) => ({ key: `record/database/${value.name}`, value })))
+    await store.write(acceptors.map((value) => ({ key: `acceptor/${value.name}`, value })))
+    const loaded = await loadMemory(store)
+    expect([loaded.records, loaded.acceptors]).toEqual([some, acceptors])
+    expect(loaded.acceptors[0]?.accepted?.decree).toBe((loaded.records[0] as DatabaseRecord).decree)
   })
 
   test('visits only a slice of them in the step that changes something for all', () => {

@@ -26,7 +26,7 @@ import type { OwnReplica } from '../core/replica/awake-because.js'
 import { DeprecatedMethods } from '../deprecated.js'
 import type { CoordinatorComponents, EffectOf } from './components.js'
 import { EffectPerformer, type Notification } from './effects.js'
-import { readMemory } from './memory.js'
+import { loadMemory } from './memory.js'
 import { ValuePool } from './value-pool.js'
 
 /** Messages whose content this node keeps for each name. */
@@ -78,7 +78,7 @@ export class Coordinator extends DeprecatedMethods {
   /** @throws DbClusterError `STORE_CORRUPT` when what was remembered cannot be read; `VERSION_TOO_OLD` */
   async start({ founder }: { readonly founder: boolean }): Promise<void> {
     const { store, messenger, ports, incarnation, describeSelf } = this.#components
-    const memory = readMemory(new Map(await store.entries('')))
+    const memory = await loadMemory(store)
     const known = readVersion(describeSelf().version).level
     if (memory.level !== undefined && memory.level > known)
       throw versionTooOld('the metadata store', memory.level, known)

@@ -1,13 +1,19 @@
+import type { KeyValueStore } from '@dbcluster/metadata'
 import type { AcceptorEntry, MetadataRecord, Roster } from '@dbcluster/protocol'
 import type { LocalReplica, Memory, NodeCount, RosterVote } from '../core/events.js'
 import { ValuePool } from './value-pool.js'
 
+/** Reads a store. Equal parts of its values become one object, which halves the memory for each name. */
+export const loadMemory = async (store: Pick<KeyValueStore, 'entries'>): Promise<Memory> => {
+  const pool = new ValuePool(Number.POSITIVE_INFINITY)
+  return readMemory(new Map(await store.entries('', (value) => pool.share(value))))
+}
+
 /** What a core remembers, from everything in its store; that itself checks that values are as they were written. */
 export const readMemory = (store: ReadonlyMap<string, unknown>): Memory => {
-  const pool = new ValuePool(Number.POSITIVE_INFINITY)
   const all = <T>(prefix: string): readonly T[] => {
     const values: T[] = []
-    for (const [key, value] of store) if (key.startsWith(prefix)) values.push(pool.share(value as T))
+    for (const [key, value] of store) if (key.startsWith(prefix)) values.push(value as T)
     return values
   }
   return {

@@ -1,5 +1,5 @@
 /** Fields whose objects are often equal: in the record and the vote of one name, or in those of many names. */
-const OFTEN_EQUAL: ReadonlySet<string> = new Set(['decree', 'ballot', 'promised', 'clock'])
+const OFTEN_EQUAL: ReadonlySet<string> = new Set(['decree', 'ballot', 'promised', 'clock', 'content'])
 
 type Fields = Record<string, unknown>
 

@@ -13,8 +13,11 @@ export type StoreEntry = readonly [key: string, value: unknown]
 export interface KeyValueStore {
   /** 16 hex characters, random, made with the store and kept in it: another store is another incarnation. */
   readonly incarnation: string
-  /** All entries whose key begins with `prefix`, sorted by key; every acknowledged write is in. */
-  entries(prefix: string): Promise<readonly StoreEntry[]>
+  /**
+   * All entries whose key begins with `prefix`, sorted by key; every acknowledged write is in.
+   * @param compact replaces each value by an equal one as soon as it is read, so that the originals are never all in memory
+   */
+  entries(prefix: string, compact?: (value: unknown) => unknown): Promise<readonly StoreEntry[]>
   /**
    * Writes all of the batch or nothing of it, and resolves once it is on disk. Later calls never overtake earlier
    * ones; calls made at the same time share one disk flush.

@@ -60,11 +60,11 @@ export class LevelStore implements KeyValueStore {
     return new LevelStore(level, total, incarnation)
   }
 
-  async entries(prefix: string): Promise<readonly StoreEntry[]> {
+  async entries(prefix: string, compact = (value: unknown) => value): Promise<readonly StoreEntry[]> {
     const entries: StoreEntry[] = []
     for await (const [key, bytes] of this.#level.iterator({ gte: prefix })) {
       if (!key.startsWith(prefix)) break
-      if (!key.startsWith(OWN_PREFIX)) entries.push([key, decodeStored(key, bytes)])
+      if (!key.startsWith(OWN_PREFIX)) entries.push([key, compact(decodeStored(key, bytes))])
     }
     return entries
   }

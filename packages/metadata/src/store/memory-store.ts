@@ -22,11 +22,11 @@ export const createMemoryStore = (disk: MemoryDisk): KeyValueStore => {
   })
   return {
     incarnation: disk.incarnation,
-    entries: async (prefix) =>
+    entries: async (prefix, compact = (value) => value) =>
       [...disk.values]
         .filter(([key]) => key.startsWith(prefix))
         .sort(([a], [b]) => compareText(a, b))
-        .map(([key, bytes]) => [key, decodeStored(key, bytes)] as const),
+        .map(([key, bytes]) => [key, compact(decodeStored(key, bytes))] as const),
     write: (batch) => queue.write(batch),
     close: () => queue.close(),
   }
