@@ -151,10 +151,7 @@ const List = ({ query, hrefWith, mayCreate }: ListProps): JSX.Element => {
           label="Databases"
           rows={databases}
           keyOf={({ app, database }) => `${app}_${database}`}
-          columns={columnsWith(
-            by,
-            databases.some(({ labels }) => labels !== undefined),
-          )}
+          columns={columnsWith(by)}
         />
         <Pager
           page={page}
@@ -185,22 +182,27 @@ const figure = (value: number, format: (value: number) => string = formatNumber)
   <span class={value === 0 ? 'dim' : undefined}>{format(value)}</span>
 )
 
-const LABELS: Column<DatabaseSummary> = {
-  label: 'Labels',
-  kind: 'wide dim',
-  cell: ({ labels = {} }) => {
-    const pairs = Object.entries(labels).map((label) => label.join('='))
-    return <span title={pairs.join(' ')}>{pairs.length > 1 ? `${pairs[0]} +${pairs.length - 1}` : pairs}</span>
-  },
+/** Longer labels would widen the table. */
+const LABELS_MAX_CHARS = 32
+
+const Name = ({ of }: { readonly of: DatabaseSummary }): JSX.Element => {
+  const labels = Object.entries(of.labels ?? {})
+    .map((label) => label.join('='))
+    .join(' ')
+  const shown = labels.length > LABELS_MAX_CHARS ? `${labels.slice(0, LABELS_MAX_CHARS)}…` : labels
+  return (
+    <>
+      <DatabaseLink to={of} />
+      {labels !== '' && <small title={labels}>{shown}</small>}
+    </>
+  )
 }
 
 const columnsWith = (
   by: (name: DatabaseSort) => Pick<Column<unknown>, 'sortHref' | 'sorted'>,
-  hasLabels: boolean,
 ): readonly Column<DatabaseSummary>[] => [
-  { label: 'Name', ...by('name'), cell: (one) => <DatabaseLink to={one} /> },
+  { label: 'Name', ...by('name'), cell: (one) => <Name of={one} /> },
   { label: 'Status', cell: (one) => <DatabaseBadges of={one} /> },
-  ...(hasLabels ? [LABELS] : []),
   {
     label: 'Awake because',
     kind: 'grow cut wide dim',
