@@ -140,7 +140,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   })
   onStop(() => replicas.stopAll())
   onStop(keepQuarantinePurged(dataDir, { retentionMs, logger }))
-  const gates = new QueryGates(replicas)
+  const gates: QueryGates = new QueryGates(replicas, (name) => coordinator.ownReplica(name).waitsBecause)
   const sizes = new ReplicaSizes(dataDir)
   const coordinator = createCoordinator({
     replicationFactor: config.database.replicationFactor,

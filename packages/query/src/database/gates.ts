@@ -63,8 +63,14 @@ export class QueryGates {
   readonly #listeners = new Set<(name: string) => void>()
   #sweepAtSize = 0
   #lastTouchMs = Number.NEGATIVE_INFINITY
+  readonly #waitsBecause: (name: string) => string | undefined
 
-  constructor(replicas: Pick<ReplicaHost, 'get'>) {
+  /** @param waitsBecause names the nodes that have no place for a database that is to wake */
+  constructor(
+    replicas: Pick<ReplicaHost, 'get'>,
+    waitsBecause: (name: string) => string | undefined = () => undefined,
+  ) {
+    this.#waitsBecause = waitsBecause
     this.#replicas = replicas
   }
 
@@ -125,7 +131,7 @@ export class QueryGates {
         reject(error)
       }
       const onAbort = (): void => fail(signal.reason)
-      const timer = setTimeout(() => fail(late(name)), HELD_LIMIT_MS)
+      const timer = setTimeout(() => fail(late(name, this.#waitsBecause(name))), HELD_LIMIT_MS)
       gate.waiters.add(waiter)
       if (signal.aborted) return onAbort()
       signal.addEventListener('abort', onAbort, { once: true })
@@ -260,8 +266,14 @@ const crowded = (name: string): DbClusterError =>
     details: { retry_after: 1 },
   })
 
-const late = (name: string): DbClusterError =>
-  new DbClusterError('DATABASE_WAKING', `${name} did not wake within ${HELD_LIMIT_MS} ms`, {
-    hint: 'nothing was applied. The status of the database shows its replicas; the logs of their nodes show the reason',
-    details: { retry_after: 2 },
-  })
+const late = (name: string, shortage: string | undefined): DbClusterError =>
+  new DbClusterError(
+    'DATABASE_WAKING',
+    `${name} did not wake within ${HELD_LIMIT_MS} ms${shortage ? `: ${shortage}` : ''}`,
+    {
+      hint: shortage
+        ? 'nothing was applied: send it again in a moment. If this happens often, raise database.max_awake or add nodes'
+        : 'nothing was applied. The status of the database shows its replicas; the logs of their nodes show the reason',
+      details: { retry_after: 2 },
+    },
+  )

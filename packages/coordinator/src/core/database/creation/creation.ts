@@ -7,7 +7,7 @@ import type { Health } from '../../network/health.js'
 import { chooseReplicas, decide, wouldSpreadBetter } from './creation-decision.js'
 import { beingSeeded, gaveUp, tooFewNodes, tooLateToSeed, undecided } from './creation-errors.js'
 import type { Caller, CreationState } from './creation-state.js'
-import { failedReplica, hasGathered, nextGeneration, otherSeeder } from './generations.js'
+import { failedReplica, hasGathered, nextGeneration, nodesWithoutPlace, otherSeeder } from './generations.js'
 import { Round } from './round.js'
 
 /** Pauses before a proposer asks again for room on a node that still removes an earlier replica. Most removals end within the first. */
@@ -53,6 +53,8 @@ export class Creation implements CreationState {
   readonly #loadingUntilMs: number
   /** A decree of ours was published, so replicas of it may run. */
   #isPublished = false
+  /** A replica waited for a place at the last check. The time for gathering begins when none does. */
+  #awaitsPlaces = false
   readonly #context: CoreContext
   readonly #health: CreationComponents['health']
 
@@ -84,7 +86,7 @@ export class Creation implements CreationState {
   propose(isPatient = false): void {
     const { name, attempt, aim, round } = this
     if (!this.#context.admitted) return this.#fail(this.#context.notAdmitted(`create ${name}`))
-    if (isPatient || otherSeeder(this.#context, name) !== undefined) return this.#wait()
+    if (isPatient || otherSeeder(this.#context, name) !== undefined || this.#isQueuedByAnother) return this.#wait()
     const purpose = aim === undefined ? 'void' : 'create'
     const about = { database: name, generation: round.slot.generation, round: round.ballot.round, attempt, purpose }
     this.#context.log('debug', 'Proposing a database', about)
@@ -197,12 +199,23 @@ export class Creation implements CreationState {
     if (isLoading && failed === undefined && this.abandoned.size === 0 && record?.decree.clusterId === decree.clusterId)
       this.#untilMs = Math.max(this.#untilMs, Math.min(nowMs + config.creationTimeoutMs, this.#loadingUntilMs))
     if (hasGathered(record, decree)) return this.#ask('establishing', decree)
+    const hasWaited = this.#awaitsPlaces
+    this.#awaitsPlaces = nodesWithoutPlace(this.#context, record, decree).length > 0
     if (failed !== undefined) this.failures.push(failed)
     else if (record?.decree.clusterId !== decree.clusterId) return this.#wait()
+    else if ((hasWaited || this.#awaitsPlaces) && nowMs < this.#untilMs) return this.#waitUntil(nowMs + config.gatherMs)
     else if (!isLate) return
     else if (isLoading && nowMs < this.#untilMs) return this.#waitUntil(nowMs + config.gatherMs)
     this.abandoned.add(decree.clusterId)
     this.#retry()
+  }
+
+  /** Another live node has proposed this database, and its replicas wait for places. A second proposer would only disturb it. */
+  get #isQueuedByAnother(): boolean {
+    const { record, aim } = this
+    if (record === undefined || record.deleted || aim === undefined) return false
+    const isAnother = this.#context.connected.has(record.decree.ballot.proposer)
+    return isAnother && nodesWithoutPlace(this.#context, record, record.decree).length > 0
   }
 
   #retry(): void {
