@@ -9,6 +9,7 @@ import {
   type ListRequest,
   type NodeStatus,
   type OverviewResult,
+  type RepairProgress,
   type ReplicaMap,
   selectionOf,
   type WhoamiResult,
@@ -56,8 +57,8 @@ export interface Client extends AsyncDisposable {
   }
   readonly backups: ClientBackups
   readonly network: {
-    /** The nodes, as seen by the node that answers. */
-    status(options?: CallOptions): Promise<{ readonly nodes: readonly NodeStatus[] }>
+    /** The nodes and the progress of repairs, as seen by the node that answers. */
+    status(options?: CallOptions): Promise<{ readonly nodes: readonly NodeStatus[]; readonly repairs?: RepairProgress }>
     /** Whether this app's databases are well: counts, problems and recent events. */
     overview(options?: CallOptions): Promise<OverviewResult>
     /** Where the replicas of this app's databases are: of all, or of a page of them. */

@@ -2,6 +2,8 @@ import type {
   Consistency,
   DatabaseStatusResult,
   ExportFormat,
+  MoveRequest,
+  MoveStatus,
   OperationName,
   SettingsChange,
   SettingsResult,
@@ -213,6 +215,14 @@ export class Database {
    */
   async hibernate(options?: CallOptions): Promise<DatabaseStatusResult> {
     return (await this.#call({ op: 'hibernate' }, options)).result
+  }
+
+  /**
+   * Begins to move one replica to another node. {@link status} shows the move until it is over. Takes an operator's credential.
+   * @throws DbClusterError `FORBIDDEN`, `NODE_NOT_FOUND`, `CONFLICT` when the node takes no replica, or the database lacks one
+   */
+  async move(request: MoveRequest, options?: CallOptions): Promise<MoveStatus> {
+    return (await this.#call({ ...request, op: 'moveReplica' }, options)).result
   }
 
   /** Starts the processes of a sleeping database, so that the next query need not wait for them. */

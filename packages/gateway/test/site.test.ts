@@ -116,6 +116,7 @@ describe('the description of the API', () => {
           'drop-table',
           'exec',
           'hibernate',
+          'move',
           'open',
           'query',
           'schema',

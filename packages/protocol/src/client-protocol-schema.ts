@@ -25,6 +25,8 @@ export const StatementSchema = Type.Object(
 )
 
 const ConsistencySchema = Type.Union(CONSISTENCIES.map((level) => Type.Literal(level)))
+/** The name or the peer id of a node. */
+const NodeSchema = Type.String({ minLength: 1, maxLength: 128 })
 const database = { database: Type.String({ maxLength: 256 }) }
 /** A peer id, and what `transferId` puts behind it. */
 const transfer = { transfer: Type.String({ pattern: '^[A-Za-z0-9]{4,80}-[0-9a-f]{32}$' }) }
@@ -137,6 +139,10 @@ export const operations = Type.Union([
   Type.Object({ op: Type.Literal('backups'), app, exists: Type.Optional(Type.Boolean()), ...selection }, closed),
   Type.Object({ op: Type.Literal('backupsOf'), ...database }, closed),
   Type.Object({ op: Type.Literal('checkBackups'), ...database }, closed),
+  Type.Object(
+    { op: Type.Literal('moveReplica'), ...database, to: NodeSchema, from: Type.Optional(NodeSchema) },
+    closed,
+  ),
   Type.Object({ op: Type.Literal('drainNode'), peerId: PeerIdSchema, on: Type.Boolean() }, closed),
   Type.Object({ op: Type.Literal('forgetNode'), peerId: PeerIdSchema }, closed),
   Type.Object({ op: Type.Literal('recoverNetwork') }, closed),

@@ -5,6 +5,7 @@ import type { DatabaseStatusResult, InventoryResult } from './database-status.js
 import type { ErrorBody } from './errors.js'
 import type { ListRequest, Paged } from './lists.js'
 import type { MonitorOperation, MonitorResults } from './monitor-operations.js'
+import type { MoveRequest, MoveStatus, NodePlacement, RepairProgress } from './placement-status.js'
 import type { RecoveryResult } from './recovery-result.js'
 import type { SettingsOperation, SettingsResults } from './settings.js'
 import type { ExportFormat, SentImportSettings, TransferStatus } from './transfer.js'
@@ -85,6 +86,7 @@ export type Operation =
   | { readonly op: 'locate'; readonly database: string }
   /** Changes how many replicas the database has. */
   | { readonly op: 'setReplication'; readonly database: string; readonly replicationFactor: number }
+  | (MoveRequest & { readonly op: 'moveReplica'; readonly database: string })
   /** What is left of a database that lost its majority; with its name as `confirm`, it goes on from the best replica. */
   | { readonly op: 'recover'; readonly database: string; readonly confirm?: string }
   | BackupOperation
@@ -200,7 +202,7 @@ export interface TableSchema {
   readonly type: 'table' | 'view'
 }
 
-export interface NodeStatus {
+export interface NodeStatus extends NodePlacement {
   readonly peer_id: string
   /** `node.name` of its configuration, by default its host name. Empty for a node of an older version. */
   readonly name: string
@@ -230,6 +232,8 @@ export interface NetworkStatus {
   readonly nodes: readonly NodeStatus[]
   /** The level in use (docs/upgrading.md). Absent: the node that was asked runs 0.1.0. */
   readonly level?: number
+  /** The sum over the nodes that answer. Absent: nothing is to repair. */
+  readonly repairs?: RepairProgress
   /** Present where the node that was asked is not admitted yet: why, and what to do. */
   readonly waiting?: { readonly reason: string; readonly advice: string }
 }
@@ -272,6 +276,7 @@ export interface OperationResults extends BackupResults, MonitorResults, Setting
     readonly applied?: { readonly clusterId: string; readonly recovery: number; readonly index: number }
   }
   readonly setReplication: { readonly database: string; readonly replication_factor: number }
+  readonly moveReplica: MoveStatus
   readonly recover: RecoveryResult
   readonly drainNode: { readonly peer_id: string; readonly draining: boolean; readonly databases: number }
   readonly forgetNode: { readonly peer_id: string; readonly members: number }

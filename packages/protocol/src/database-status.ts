@@ -1,5 +1,5 @@
 import type { Paged } from './lists.js'
-
+import type { MoveStatus } from './placement-status.js'
 import type { Settings } from './settings.js'
 
 /** Statuses that users see. */
@@ -51,6 +51,8 @@ export interface DatabaseStatusResult extends DatabaseOverview {
   readonly cluster_id: string
   readonly replicas: readonly ReplicaStatus[]
   readonly rqlite_version: string
+  /** Present while the balancer or an operator moves one of its replicas. */
+  readonly moving?: MoveStatus
   /** Absent: the node runs a release before 0.3.0. */
   readonly settings?: Settings
   /** The `max_size` that applies, its own or that of the nodes. Null: it has no limit. */

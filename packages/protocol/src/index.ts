@@ -137,7 +137,7 @@ export {
 export type { NetworkEvent, NodeReplicas, OverviewResult, Problem, ReplicaMap } from './overview.js'
 export { parseJsonExactly, tagLongIntegers } from './parse-json.js'
 export type { ReplicaMove } from './placement-records.js'
-export type { MoveStatus, RepairProgress } from './placement-status.js'
+export type { MoveRequest, MoveStatus, RepairProgress } from './placement-status.js'
 export {
   type ContentHash,
   type DatabaseRecord,

@@ -55,6 +55,7 @@ const TABLE = {
   settings:       { scope: 'read',  repeatable: true, level: SCALE_LEVEL, http: 'GET /v1/database/settings' },
   changeSettings: { scope: 'admin', repeatable: true, level: SCALE_LEVEL, audit: 'changeSettings', http: 'POST /v1/database/settings' },
   setReplication: { scope: 'admin', audit: 'setReplication' },
+  moveReplica:    { scope: 'operator', level: SCALE_LEVEL, audit: 'moveReplica', http: 'POST /v1/database/move' },
   recover:        { scope: 'admin', long: true, audit: 'recoverDatabase' },
 
   // A database as a file, which travels in parts.

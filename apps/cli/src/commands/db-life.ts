@@ -39,7 +39,7 @@ export const addLifeCommands = (db: Command, place: Workplace): void => {
 /** A sentence about the database, and a table of its replicas. */
 export const describeStatus = (
   name: string,
-  { status, summary, rqlite_version, cluster_id, replicas, settings }: DatabaseStatusResult,
+  { status, summary, rqlite_version, cluster_id, replicas, settings, moving }: DatabaseStatusResult,
   { labelOf, nowMs }: { readonly labelOf: LabelOf; readonly nowMs: number },
 ): string => {
   const rows = replicas.map(({ peer_id, status, leader, http_port, raft_port, last_query }) => [
@@ -50,7 +50,9 @@ export const describeStatus = (
     last_query === null ? '-' : formatAge(nowMs - Date.parse(last_query)),
   ])
   const pairs = settings === undefined ? [] : settingPairs(settings)
-  return `${name} is ${status}: ${summary}, rqlite ${rqlite_version}, cluster ${cluster_id}${pairs.length === 0 ? '' : `\nSettings: ${pairs.join(', ')}`}
+  const move =
+    moving === undefined ? '' : `\nA replica is moving from ${labelOf(moving.from)} to ${labelOf(moving.to)}.`
+  return `${name} is ${status}: ${summary}, rqlite ${rqlite_version}, cluster ${cluster_id}${pairs.length === 0 ? '' : `\nSettings: ${pairs.join(', ')}`}${move}
 
 ${table([['NODE', 'REPLICA', 'HTTP PORT', 'RAFT PORT', 'LAST QUERY'], ...rows])}`
 }

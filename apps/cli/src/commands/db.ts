@@ -3,6 +3,7 @@ import { addDeleteCommand } from './db-delete.js'
 import { addFileCommands } from './db-files.js'
 import { addLifeCommands } from './db-life.js'
 import { addListCommand } from './db-list.js'
+import { addMoveCommand } from './db-move.js'
 import { addRecoverCommand } from './db-recover.js'
 import { addRestoreCommand } from './db-restore.js'
 import { addSetCommand } from './db-set.js'
@@ -44,5 +45,6 @@ export const addDbCommand = (program: Command, place: ProcessInit): void => {
       }),
     )
 
+  addMoveCommand(db, place)
   addRecoverCommand(db, place)
 }

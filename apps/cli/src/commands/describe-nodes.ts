@@ -1,29 +1,57 @@
-import { compareText, FIRST_LEVEL, type NetworkStatus, type NodeStatus, nodeLabel } from '@dbcluster/protocol'
+import {
+  compareText,
+  FIRST_LEVEL,
+  type NetworkStatus,
+  type NodeStatus,
+  nodeLabel,
+  type RepairProgress,
+} from '@dbcluster/protocol'
 import { table } from './table.js'
 
-/** The output of `node list`: a table, and what an operator should do about an unfinished admission or upgrade. */
+/** The output of `node list`: a table, repairs and moves, and what an operator should do about an unfinished admission or upgrade. */
 export const describeNodes = (status: NetworkStatus): string => {
-  const { waiting } = status
+  const { waiting, repairs } = status
   const nodes = status.nodes.toSorted((a, b) => compareText(a.name, b.name))
   const admission =
     waiting && `This node waits to be admitted to the network: ${waiting.reason}.\nWhat to do: ${waiting.advice}.`
-  return [admission, tableOf(nodes), upgradeNote(nodes, status.level)].filter((part) => part !== undefined).join('\n\n')
+  return [
+    admission,
+    tableOf(nodes),
+    repairs && describeRepairs(repairs),
+    balancerNote(nodes),
+    upgradeNote(nodes, status.level),
+  ]
+    .filter((part) => part !== undefined)
+    .join('\n\n')
 }
 
-const tableOf = (nodes: readonly NodeStatus[]): string =>
-  table([
-    ['NAME', 'ADDRESS', 'HEALTH', 'REPLICAS', 'AWAKE', 'VERSION', 'RQLITE', 'PEER ID'],
+/** `Repairs: 12 done, 4 running, 184 waiting`, and why some are stuck. */
+export const describeRepairs = ({ done, running, waiting, stuck, reason }: RepairProgress): string =>
+  `Repairs: ${done} done, ${running} running, ${waiting} waiting${stuck === 0 ? '' : `, ${stuck} stuck (${reason})`}`
+
+const tableOf = (nodes: readonly NodeStatus[]): string => {
+  const hasZones = nodes.some(({ zone }) => zone !== undefined)
+  return table([
+    ['NAME', ...(hasZones ? ['ZONE'] : []), 'ADDRESS', 'HEALTH', 'REPLICAS', 'VERSION', 'RQLITE', 'PEER ID'],
     ...nodes.map((node) => [
       node.name,
+      ...(hasZones ? [node.zone ?? '-'] : []),
       node.address,
-      node.draining === true ? `${node.health}, draining` : node.health,
+      [node.health, node.draining && 'draining', node.disk_low && 'disk nearly full'].filter(Boolean).join(', '),
       `${node.databases}/${node.max_databases}`,
-      node.max_awake === undefined ? '-' : `${node.awake}/${node.max_awake}`,
       node.version ?? '-',
       node.rqlite_version,
       node.peer_id,
     ]),
   ])
+}
+
+const balancerNote = (nodes: readonly NodeStatus[]): string | undefined => {
+  const sources = nodes.filter(({ health, balancer }) => health === 'healthy' && balancer && balancer !== 'off')
+  return sources.length === 0
+    ? undefined
+    : `The balancer moves replicas away from ${sources.map(({ name }) => name).join(', ')}.`
+}
 
 const upgradeNote = (nodes: readonly NodeStatus[], inUse: number | undefined): string | undefined => {
   if (inUse === undefined) return undefined

@@ -1,4 +1,5 @@
-import { DbClusterError, type NodeStatus } from '@dbcluster/protocol'
+import { DbClusterError, type NodeStatus, type RepairProgress } from '@dbcluster/protocol'
+import { describeRepairs } from './describe-nodes.js'
 import { labelsFrom } from './find-node.js'
 
 /** How often to report that a drain makes no progress, with the replicas that stay and what to do. */
@@ -33,7 +34,8 @@ export class DrainProgress {
    * @returns lines for the operator
    * @throws DbClusterError `CONFLICT` when an operator undid the drain, `TIMEOUT` when nothing moved for 15 minutes
    */
-  look(nodes: readonly NodeStatus[], nowMs: number): readonly string[] {
+  look(nodes: readonly NodeStatus[], nowMs: number, repairs?: RepairProgress): readonly string[] {
+    const queue = repairs === undefined ? [] : [`  ${describeRepairs(repairs)}`]
     const node = nodes.find((one) => one.peer_id === this.#peerId)
     if (node?.draining === true) this.#wasDraining = true
     else if (node !== undefined && this.#wasDraining) throw undone(node, nodes)
@@ -43,7 +45,7 @@ export class DrainProgress {
       this.#left = left
       this.#movedMs = nowMs
       this.#toldMs = nowMs
-      return [`${replicas(left)} left${namesOf(node)}`]
+      return [`${replicas(left)} left${namesOf(node)}`, ...(left === 0 ? [] : queue)]
     }
     if (left === 0) return []
     const stillMs = nowMs - this.#movedMs
@@ -51,7 +53,11 @@ export class DrainProgress {
     if (nowMs - this.#toldMs < TELL_MS) return []
     this.#toldMs = nowMs
     const minutes = Math.round(stillMs / 60_000)
-    return [`${replicas(left)} left for ${minutes} min now${namesOf(node)}`, `  ${adviceFor(this.#peerId, nodes)}`]
+    return [
+      `${replicas(left)} left for ${minutes} min now${namesOf(node)}`,
+      ...queue,
+      `  ${adviceFor(this.#peerId, nodes)}`,
+    ]
   }
 }
 
@@ -81,9 +87,10 @@ const adviceFor = (peerId: string, nodes: readonly NodeStatus[]): string => {
   return `A replica goes only to a node that has none of the same database${those}: add a node, or lower the number of replicas with \`dbcluster db set-replication\`. The node of the database's leader logs "A failed node is not replaced" with the reason`
 }
 
-const refusalOf = ({ health, draining, databases, max_databases }: NodeStatus): string | undefined => {
+const refusalOf = ({ health, draining, databases, max_databases, disk_low }: NodeStatus): string | undefined => {
   if (health !== 'healthy') return `is ${health}`
   if (draining === true) return 'is being drained too'
+  if (disk_low === true) return 'has a nearly full disk'
   return databases >= max_databases ? `is full with ${databases}/${max_databases}` : undefined
 }
 

@@ -55,8 +55,8 @@ export const addNodeCommand = (program: Command, place: Workplace): void => {
           const progress = new DrainProgress(peerId, { databases, nowMs: performance.now() })
           while (options.wait && !progress.isEmpty) {
             await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS))
-            const { nodes } = await line.ask({ op: 'networkStatus' })
-            for (const text of progress.look(nodes, performance.now())) process.stdout.write(`${text}\n`)
+            const { nodes, repairs } = await line.ask({ op: 'networkStatus' })
+            for (const text of progress.look(nodes, performance.now(), repairs)) process.stdout.write(`${text}\n`)
           }
           if (progress.isEmpty) process.stdout.write(`It is empty. Stop it, then: dbcluster node forget ${argument}\n`)
         }),

@@ -1,4 +1,4 @@
-import type { NodeStatus } from '@dbcluster/client'
+import type { NodeStatus, RepairProgress } from '@dbcluster/client'
 import type { NodeCapacity } from '@dbcluster/protocol/client'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
@@ -53,7 +53,7 @@ export const NodesPage = (): JSX.Element => {
     <Page title="Nodes">
       <Failure error={undoing.error ?? (status.error === undefined ? capacity.error : undefined)} />
       <Loaded resource={status}>
-        {({ nodes, waiting }) => (
+        {({ nodes, waiting, repairs }) => (
           <>
             {waiting && (
               <Notice tone="warning">
@@ -63,6 +63,7 @@ export const NodesPage = (): JSX.Element => {
                 </p>
               </Notice>
             )}
+            {repairs && <Repairs progress={repairs} />}
             <div class="card flush">
               <Table
                 label="Nodes"
@@ -80,6 +81,23 @@ export const NodesPage = (): JSX.Element => {
   )
 }
 
+const Repairs = ({
+  progress: { done, running, waiting, stuck, reason },
+}: {
+  readonly progress: RepairProgress
+}): JSX.Element => (
+  <Notice tone={running + waiting + stuck === 0 ? 'good' : 'warning'}>
+    <strong>
+      Repairs: {formatNumber(done)} done, {formatNumber(running)} running, {formatNumber(waiting)} waiting
+    </strong>
+    {stuck > 0 && (
+      <p>
+        {formatCount(stuck, 'database')} cannot be repaired now: {reason}
+      </p>
+    )}
+  </Notice>
+)
+
 const nameOf = (node: NodeStatus): string => nodeName(node.peer_id, [node])
 
 const columnsWith = (measured: (node: NodeStatus) => NodeCapacity | undefined): readonly Column<NodeStatus>[] => [
@@ -88,7 +106,7 @@ const columnsWith = (measured: (node: NodeStatus) => NodeCapacity | undefined): 
     cell: (node) => (
       <>
         <strong title={node.peer_id}>{nameOf(node)}</strong>
-        <small>{node.address}</small>
+        <small>{node.zone === undefined ? node.address : `${node.address}, zone ${node.zone}`}</small>
       </>
     ),
   },
@@ -97,6 +115,10 @@ const columnsWith = (measured: (node: NodeStatus) => NodeCapacity | undefined): 
     cell: (node) => (
       <>
         <NodeBadge node={node} />
+        {node.disk_low && <small>disk nearly full</small>}
+        {node.health === 'healthy' && node.balancer && (
+          <small>{node.balancer === 'off' ? 'balancer off' : 'balancing'}</small>
+        )}
         {node.health !== 'healthy' && node.last_seen !== null && (
           <small>
             seen <Age time={node.last_seen} />

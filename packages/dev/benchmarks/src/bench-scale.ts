@@ -1,11 +1,12 @@
 import { markdownTable } from './report.js'
 import { type Figure, type ScaleValues, scaleConfig } from './scale/options.js'
+import { repairTime } from './scale/repair.js'
 import { sleeperCosts } from './scale/sleeper-costs.js'
 
 /** What very many databases cost. The command fails if a ratio is above its target. */
 export const benchScale = async (rounds: number, values: ScaleValues): Promise<string> => {
   const config = scaleConfig(rounds, values)
-  const figures = [...(await sleeperCosts(config))]
+  const figures = [...(await sleeperCosts(config)), ...(await repairTime(config))]
   if (figures.some(isMissed)) process.exitCode = 1
   return [
     '# Very many databases',

@@ -79,6 +79,7 @@ Of throughput:
 Of scale, which exits with 1 when a target is missed:
   --parts ${SCALE_PARTS.join(',')}
   --sleepers N      sleeping replicas on each node (10000)
+  --repairs N       sleeping databases that lose a replica (200)
   --seconds N       how long idle nodes are measured (60)
   --profile DIR     writes CPU profiles of the nodes there
 `

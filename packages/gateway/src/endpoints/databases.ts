@@ -13,6 +13,13 @@ import {
 } from './fields.js'
 import { SETTINGS_FIELDS } from './settings.js'
 
+const MoveOutput = Type.Object({
+  from: Type.String({ description: 'peer id of the node that the replica leaves' }),
+  to: Type.String({ description: 'peer id of the node that gets it' }),
+})
+
+const nodeField = (description: string) => Type.String({ minLength: 1, maxLength: 128, description, examples: ['db4'] })
+
 const StatusOutput = Type.Object({
   database: Type.String(),
   status: oneOf(['creating', 'active', 'hibernating', 'waking', 'unavailable']),
@@ -37,6 +44,7 @@ const StatusOutput = Type.Object({
     }),
   ),
   rqlite_version: Type.String(),
+  moving: Type.Optional(MoveOutput),
   settings: Type.Optional(Type.Object(SETTINGS_FIELDS)),
   size_limit_bytes: Type.Optional(
     nullable('integer', { description: 'the max_size that applies; null without a limit' }),
@@ -91,6 +99,15 @@ export const databaseEndpoints: readonly Endpoint[] = [
     input: { database: DatabaseField },
     output: StatusOutput,
   }),
+  defineEndpoint('moveReplica', {
+    summary: 'Begin to move one replica to another node; for operators',
+    input: {
+      database: DatabaseField,
+      to: nodeField('name or peer id of the node that gets the replica'),
+      from: Type.Optional(nodeField('the node that gives it up; by default the one that the database needs least')),
+    },
+    output: MoveOutput,
+  }),
   defineEndpoint('delete', {
     summary: 'Delete a database with all its rows, on every node',
     input: { name: DatabaseField },
@@ -115,7 +132,24 @@ export const databaseEndpoints: readonly Endpoint[] = [
           version: Type.Optional(Type.String({ description: 'its release of dbcluster' })),
           level: Type.Optional(Type.Integer({ description: 'the newest level that this release knows' })),
           draining: Type.Optional(Type.Boolean()),
+          zone: Type.Optional(Type.String({ description: 'node.zone of its configuration' })),
+          disk_low: Type.Optional(Type.Boolean({ description: 'its disk is nearly full: it takes no new replicas' })),
+          balancer: Type.Optional(
+            oneOf(['off', 'waiting', 'moving'], { description: 'absent: it has nothing to move' }),
+          ),
         }),
+      ),
+      repairs: Type.Optional(
+        Type.Object(
+          {
+            waiting: Type.Integer(),
+            running: Type.Integer(),
+            stuck: Type.Integer(),
+            done: Type.Integer(),
+            reason: Type.Optional(Type.String({ description: 'why one is stuck' })),
+          },
+          { description: 'databases that lack a replica, or have one on a node that is being drained' },
+        ),
       ),
       level: Type.Optional(Type.Integer({ description: 'the level in use; it rises when all nodes are upgraded' })),
     }),

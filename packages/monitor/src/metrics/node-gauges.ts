@@ -8,7 +8,8 @@ import type { DatabasesHealth, NodeGauges } from './register-gauges.js'
 
 /** What the gauges of one node are read from. */
 export interface GaugeSources extends Pick<Watched, 'backups' | 'version' | 'rqliteVersion'> {
-  readonly coordinator: Pick<Watched['coordinator'], 'roster' | 'admitted' | 'level' | 'places'>
+  readonly coordinator: Pick<Watched['coordinator'], 'roster' | 'admitted' | 'level' | 'places'> &
+    Partial<Pick<Watched['coordinator'], 'nodes'>>
   readonly census: Census
   readonly network: Pick<Watched['network'], 'peerId' | 'connectedPeers' | 'health' | 'stats'>
   /** Bytes of a replica's directory. */
@@ -54,6 +55,7 @@ export const nodeGauges = ({
     },
     backups: () => backups?.status() ?? { failing: 0, failures: 0, lateMs: 0 },
     guestsDisconnected: () => network.stats().guestsDisconnected,
+    placement: () => coordinator.nodes?.().find(({ peerId }) => peerId === network.peerId)?.info.value,
     replicas: () => {
       const counts = new Map<string, number>()
       for (const { sample, names } of census.groupsOn(network.peerId)) {

@@ -1,3 +1,4 @@
+import type { NodeInfo } from '@dbcluster/protocol'
 import { Counter, Gauge, type Registry } from 'prom-client'
 import { DATABASE_LABELS_MAX, type DatabaseLabels } from './database-labels.js'
 
@@ -56,6 +57,8 @@ export interface NodeGauges {
   backups(): BackupsStatus
   /** Applications and gateways disconnected for what they made it hold, since it was started. */
   guestsDisconnected(): number
+  /** What this node publishes about its repairs and its balancer. */
+  placement?(): Pick<NodeInfo, 'repairs' | 'balancer'> | undefined
 }
 
 /** Adds the gauges of a node to its metrics. */
@@ -131,6 +134,19 @@ export const registerGauges = (registry: Registry, gauges: NodeGauges, labels: D
     'Applications and gateways disconnected for the memory that they made this node hold, since it was started',
     gauges.guestsDisconnected,
   )
+  gauge('dbcluster_node_balancing', '1 while the balancer has replicas to move away from this node, else 0', () =>
+    Number((gauges.placement?.()?.balancer ?? 'off') !== 'off'),
+  )
+  new Gauge({
+    name: 'dbcluster_node_repairs',
+    help: 'Databases in the repair queue of this node, by state. Each is counted by one node',
+    labelNames: ['state'],
+    registers,
+    collect() {
+      const repairs = gauges.placement?.()?.repairs
+      for (const state of ['waiting', 'running', 'stuck', 'done'] as const) this.set({ state }, repairs?.[state] ?? 0)
+    },
+  })
   new Gauge({
     name: 'dbcluster_node_info',
     help: 'Always 1. The labels have the release of this node, the newest level that it knows, and its rqlite',

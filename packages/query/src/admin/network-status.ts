@@ -1,6 +1,13 @@
 import { admissionWait } from '@dbcluster/coordinator'
 import { effectiveReplicas } from '@dbcluster/metadata'
-import { compareText, FIRST_LEVEL, type NetworkStatus, type NodeStatus, readVersion } from '@dbcluster/protocol'
+import {
+  compareText,
+  FIRST_LEVEL,
+  type NetworkStatus,
+  type NodeStatus,
+  type RepairProgress,
+  readVersion,
+} from '@dbcluster/protocol'
 import { readBuild } from '@dbcluster/sql'
 import type { AdminComponents } from './components.js'
 
@@ -35,11 +42,17 @@ export const networkStatus = (
       ...(info?.maxAwake === undefined ? {} : { awake: info.awake ?? 0, max_awake: info.maxAwake }),
       rqlite_version: readBuild(info?.rqliteVersion ?? '').version,
       ...release,
+      ...(info?.zone === undefined ? {} : { zone: info.zone }),
+      ...(info?.diskLow === true ? { disk_low: true } : {}),
+      ...(info?.balancer === undefined ? {} : { balancer: info.balancer }),
       ...(info?.draining === true ? { draining: true } : {}),
       ...(info?.draining === true && forOperator ? { leaving: databasesOn(coordinator, peerId) } : {}),
     }
   })
-  if (coordinator.admitted) return { nodes, level }
+  // Other nodes take over the repairs of a node that is down.
+  const up = nodes.filter(({ health }) => health !== 'unhealthy')
+  const [first, ...others] = up.flatMap(({ peer_id }) => infos.get(peer_id)?.repairs ?? [])
+  if (coordinator.admitted) return { nodes, level, ...(first && { repairs: others.reduce(addProgress, first) }) }
   return { nodes, level, waiting: admissionWait(coordinator.roster, network.connectedPeers()) }
 }
 
@@ -50,3 +63,12 @@ const databasesOn = (coordinator: AdminComponents['coordinator'], peerId: string
     .map(({ name }) => name)
     .sort(compareText)
     .slice(0, MAX_LEAVING)
+
+const addProgress = (a: RepairProgress, b: RepairProgress): RepairProgress => ({
+  ...b,
+  ...a,
+  waiting: a.waiting + b.waiting,
+  running: a.running + b.running,
+  stuck: a.stuck + b.stuck,
+  done: a.done + b.done,
+})

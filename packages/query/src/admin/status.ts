@@ -1,4 +1,10 @@
-import { databaseHealth, effectiveReplicas, type ReplicaCondition, toldCondition } from '@dbcluster/metadata'
+import {
+  databaseHealth,
+  effectiveReplicas,
+  pendingMove,
+  type ReplicaCondition,
+  toldCondition,
+} from '@dbcluster/metadata'
 import { labelsField } from '@dbcluster/monitor'
 import { databaseAwakeBecause, replicaAwakeBecause } from '@dbcluster/monitor/usage'
 import {
@@ -57,9 +63,11 @@ export const databaseStatus = async (
     return { ...unreachableReplica(peerId), ...assigned, ...reported }
   })
   const firstNode = coordinator.nodes().find(({ peerId }) => peerId === placed[0]?.peerId)
+  const moving = pendingMove(record)
   return {
     database,
     ...overviewOf(record, replicas),
+    ...(moving && { moving }),
     cluster_id: record.decree.clusterId,
     replicas: context.hops > 0 ? replicas.filter((replica) => replica.peer_id === network.peerId) : replicas,
     rqlite_version: readBuild(firstNode?.info.value.rqliteVersion ?? '').version,

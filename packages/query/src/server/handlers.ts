@@ -15,6 +15,7 @@ import { listBackups } from '../admin/list-backups.js'
 import { listDatabases } from '../admin/lists.js'
 import { locate } from '../admin/locate.js'
 import { callMonitor, whoami } from '../admin/monitor.js'
+import { moveReplica } from '../admin/move-replica.js'
 import { networkStatus } from '../admin/network-status.js'
 import { operateDatabase, operateNode } from '../admin/operate.js'
 import { restorableOf, restore } from '../admin/restore.js'
@@ -117,6 +118,9 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
   hibernate: untimed<'hibernate'>(changeSleep),
   wake: untimed<'wake'>(changeSleep),
   setReplication: timed<'setReplication'>(operate),
+  moveReplica: timed((node, context, operation) =>
+    moveReplica(node.coordinator, existing(node, context, operation.database).name, operation),
+  ),
   recover: timed<'recover'>(operate),
   delete: timed(remove),
   settings: timed((node, context, { database }) => settingsResult(existing(node, context, database))),

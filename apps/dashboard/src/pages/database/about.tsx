@@ -9,6 +9,7 @@ import { Age, Badge, Stats, type Tone } from '../../ui/figures.js'
 import { Card, Loaded } from '../../ui/page.js'
 import { Table } from '../../ui/table.js'
 import { nodeName } from '../names.js'
+import { MoveButton } from './move.js'
 import { open } from './open.js'
 import { SettingsCard } from './settings.js'
 
@@ -25,7 +26,7 @@ export const About = ({
     {status.settings && (
       <SettingsCard of={of} settings={status.settings} limitBytes={status.size_limit_bytes ?? null} />
     )}
-    <Replicas status={status} />
+    <Replicas of={of} status={status} />
     <Connect of={of} />
   </>
 )
@@ -66,23 +67,37 @@ const ReplicaBadge = ({ status }: Pick<ReplicaStatus, 'status'>): JSX.Element =>
   return <Badge tone={tone}>{text}</Badge>
 }
 
-const Replicas = ({ status }: { readonly status: DatabaseStatusResult }): JSX.Element => {
+const Replicas = ({ of, status }: { readonly of: DatabaseRef; readonly status: DatabaseStatusResult }): JSX.Element => {
   const peers = status.replicas.map(({ peer_id }) => peer_id)
   const nodes = useResource((session, signal) => session.client().network.status({ signal }), peers).value?.nodes
-  const rows = status.replicas.map((replica) => ({ ...replica, name: nodeName(replica.peer_id, nodes) }))
+  const rows = status.replicas.map((replica) => ({
+    ...replica,
+    name: nodeName(replica.peer_id, nodes),
+    zone: nodes?.find(({ peer_id }) => peer_id === replica.peer_id)?.zone,
+  }))
   return (
     <Card title="Replicas" actions={<span class="dim">{status.summary}</span>}>
       <p>
         {status.awake_because !== null && `Why it is awake: ${status.awake_because}.`}
         {status.status === 'hibernating' &&
           'It sleeps, and has no process. Reads come from its files; the next write wakes it.'}
+        {status.moving &&
+          ` A replica is moving from ${nodeName(status.moving.from, nodes)} to ${nodeName(status.moving.to, nodes)}.`}
       </p>
       <Table
         label="Replicas"
         rows={rows.toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }))}
         keyOf={({ peer_id }) => peer_id}
         columns={[
-          { label: 'Node', cell: ({ name }) => <strong>{name}</strong> },
+          {
+            label: 'Node',
+            cell: ({ name, zone }) => (
+              <>
+                <strong>{name}</strong>
+                {zone && <small>{zone}</small>}
+              </>
+            ),
+          },
           { label: 'Status', cell: (replica) => <ReplicaBadge status={replica.status} /> },
           {
             label: 'Role',
@@ -92,6 +107,11 @@ const Replicas = ({ status }: { readonly status: DatabaseStatusResult }): JSX.El
           },
           { label: 'On disk', kind: 'number', cell: ({ size_bytes }) => formatBytes(size_bytes) },
           { label: 'Last query', kind: 'number wide', cell: ({ last_query }) => <Age time={last_query} /> },
+          {
+            label: 'Actions',
+            kind: 'bare number last',
+            cell: ({ peer_id }) => <MoveButton of={of} status={status} from={peer_id} nodes={nodes ?? []} />,
+          },
         ]}
       />
     </Card>

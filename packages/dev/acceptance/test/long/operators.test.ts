@@ -1,11 +1,8 @@
-import { hkdfSync } from 'node:crypto'
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { createOperatorToken, OPERATOR_PURPOSE } from '@dbcluster/auth'
 import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterEach, describe, expect, test } from '@jest/globals'
 import { hibernate } from '../support/asleep.js'
 import { failure } from '../support/errors.js'
+import { operatorToken } from '../support/operator.js'
 import { killAll, leaderOf, makeUsers, nodeAt, placedOn, settledOn } from '../support/placement.js'
 import { rowsAt, writeSoon } from '../support/rows.js'
 import { membersOf, replicasOf } from '../support/rqlite-view.js'
@@ -18,12 +15,7 @@ const start = async (nodes: number): Promise<void> => {
   cluster = await startTestCluster({ nodes, gateway: false, sets })
 }
 
-/** What `dbcluster node` makes on a machine with the cluster key. */
-const operatorCredential = (): string => {
-  const file = join(nodeAt(cluster, 0).dataDir, 'keys', 'cluster.key')
-  const key = Buffer.from(readFileSync(file, 'utf8').trim(), 'hex')
-  return createOperatorToken(new Uint8Array(hkdfSync('sha256', key, '', OPERATOR_PURPOSE, 32)), cluster.app)
-}
+const operatorCredential = (): string => operatorToken(cluster)
 
 describe('an operator', () => {
   test('changes the number of replicas, empties a node and has it forgotten; an application may not', async () => {

@@ -37,6 +37,7 @@ export const sampleOperations = (
   backups: { op: 'backups' },
   backupsOf: { op: 'backupsOf', database },
   checkBackups: { op: 'checkBackups', database },
+  moveReplica: { op: 'moveReplica', database, to: '12D3KooWnobody' },
   drainNode: { op: 'drainNode', peerId: '12D3KooWnobody', on: true },
   forgetNode: { op: 'forgetNode', peerId: '12D3KooWnobody' },
   recoverNetwork: { op: 'recoverNetwork' },

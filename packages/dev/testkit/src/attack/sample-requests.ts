@@ -45,6 +45,7 @@ export const sampleRequests = (database: string): readonly SampleRequest[] => [
   post('createTable', 'create-table', { database, schema: sql }),
   post('dropTable', 'drop-table', { database, table_name: 'attacked' }),
   post('hibernate', 'hibernate', { database }),
+  post('moveReplica', 'move', { database, to: '12D3KooWnobody' }),
   post('wake', 'wake', { database }),
   get('schema', `/v1/database/schema?database=${database}`),
   get('list', '/v1/database/list'),
