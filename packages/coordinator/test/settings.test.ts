@@ -1,0 +1,111 @@
+import { settingValuesOf } from '@dbcluster/metadata'
+import { describe, expect, test } from '@jest/globals'
+import type { CallerRequest, CallerResult } from '../src/core/caller-requests.js'
+import { EMPTY_MEMORY, LocalCluster, rosterOf } from './support/local-cluster.js'
+
+const NODES = ['NodeA', 'NodeB', 'NodeC']
+const name = 'app_users'
+const SEED = { kind: 'seed', name, seed: '5eed'.repeat(8), bytes: 1 } as const
+
+const networkOf = (version = '0.3.0+3'): LocalCluster => {
+  const cluster = new LocalCluster()
+  cluster.version = version
+  for (const peerId of NODES) cluster.add(peerId, { ...EMPTY_MEMORY, roster: rosterOf(NODES) })
+  cluster.pass(1_000)
+  cluster.ensure('NodeA', name)
+  return cluster
+}
+
+/** @returns a function that gives the answer, once there is one */
+const ask = (cluster: LocalCluster, peerId: string, request: CallerRequest): (() => CallerResult | undefined) => {
+  const askId = cluster.nextEntropy()
+  const node = cluster.node(peerId)
+  node.dispatch({ type: 'asked', askId, request })
+  cluster.run()
+  return () => node.answers.get(askId)
+}
+
+const change = (cluster: LocalCluster, peerId: string, values: CallerRequest<'changeSettings'>['change']) =>
+  ask(cluster, peerId, { kind: 'changeSettings', name, change: values })
+
+const valuesAt = (cluster: LocalCluster): readonly unknown[] =>
+  [...cluster.nodes.values()].map(({ core }) => {
+    const record = core.usable(name)
+    return record === undefined ? 'missing' : settingValuesOf(record)
+  })
+
+const everywhere = (values: unknown): readonly unknown[] => NODES.map(() => values)
+
+describe('a change of settings', () => {
+  test('is answered only when the nodes of all replicas have it, and is on their disks', () => {
+    const cluster = networkOf()
+    cluster.hold = ({ to }) => to === 'NodeC'
+    const answer = change(cluster, 'NodeB', { read_only: true })
+    cluster.pass(3_000)
+    expect(answer()).toBeUndefined()
+    cluster.hold = () => false
+    cluster.pass(2_000)
+    expect(answer()).toMatchObject({ ok: true })
+    for (const peerId of NODES) cluster.restart(peerId)
+    expect(valuesAt(cluster)).toEqual(everywhere({ read_only: true }))
+  })
+
+  test('names the node that does not confirm it', () => {
+    const cluster = networkOf()
+    cluster.hold = ({ to }) => to === 'NodeC'
+    const answer = change(cluster, 'NodeB', { read_only: true })
+    cluster.pass(16_000)
+    expect(answer()).toMatchObject({ error: { code: 'OUTCOME_UNKNOWN', message: expect.stringContaining('NodeC') } })
+  })
+
+  test('wins over an earlier change that its node has missed', () => {
+    const cluster = networkOf()
+    cluster.hold = ({ to }) => to === 'NodeC'
+    change(cluster, 'NodeA', { read_only: true })
+    cluster.hold = () => false
+    expect(change(cluster, 'NodeC', { read_only: null })()).toMatchObject({ ok: true })
+    expect(valuesAt(cluster)).toEqual(everywhere({}))
+  })
+
+  test('needs a majority of the nodes, and changes nothing without one', () => {
+    const cluster = networkOf()
+    cluster.drop('NodeC')
+    expect(change(cluster, 'NodeA', { max_size: 1 })()).toMatchObject({ ok: true })
+    cluster.drop('NodeB')
+    expect(change(cluster, 'NodeA', { max_size: 2 })()).toMatchObject({ error: { code: 'INSUFFICIENT_NODES' } })
+    expect(valuesAt(cluster)).toEqual([{ max_size: 1 }])
+  })
+
+  test('cannot exceed the limit of labels', () => {
+    const cluster = networkOf()
+    const labels = Object.fromEntries(Array.from({ length: 16 }, (_, at) => [`labels.${at}`, 'x']))
+    expect(change(cluster, 'NodeA', labels)()).toMatchObject({ ok: true })
+    expect(change(cluster, 'NodeA', { 'labels.more': 'x' })()).toMatchObject({ error: { code: 'INVALID_VALUE' } })
+    expect(change(cluster, 'NodeA', { 'labels.more': 'x', 'labels.0': null })()).toMatchObject({ ok: true })
+  })
+
+  test('is refused below its level, where a replacement gets no new field either', () => {
+    const cluster = networkOf('0.2.0+2')
+    expect(change(cluster, 'NodeA', { max_size: 1 })()).toMatchObject({ error: { code: 'UPGRADE_REQUIRED' } })
+    expect(ask(cluster, 'NodeA', SEED)()).toMatchObject({ ok: true })
+    expect(JSON.stringify(cluster.node('NodeA').core.table.records())).not.toMatch(/origin|settings/)
+  })
+})
+
+describe('the next database of a name', () => {
+  test.each<[string, unknown, readonly CallerRequest[]]>([
+    ['a replacement', { max_size: 1 }, [SEED]],
+    ['an import into an empty database', { max_size: 1 }, [{ kind: 'delete', name, generation: 1 }, SEED]],
+    ['an import that failed', { max_size: 1 }, [{ kind: 'delete', name, generation: 1 }, { kind: 'ensure', name }]],
+    ['a deletion', undefined, [{ kind: 'delete', name }, { kind: 'ensure', name }]],
+  ])('after %s has the settings %j', (_, values, requests) => {
+    const cluster = networkOf()
+    change(cluster, 'NodeA', { max_size: 1 })
+    for (const request of requests) {
+      const answer = ask(cluster, 'NodeB', request)
+      cluster.pass(2_000)
+      expect(answer()).toMatchObject({ ok: true })
+    }
+    expect(valuesAt(cluster)).toEqual(everywhere(values))
+  })
+})

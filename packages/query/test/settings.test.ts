@@ -1,0 +1,204 @@
+import { actorOf, MetadataTable } from '@dbcluster/metadata'
+import type { InteractResult, Operation, RowsResult, SettingValues, StatementResult } from '@dbcluster/protocol'
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
+import { readChange } from '../src/admin/read-change.js'
+import { USED_BYTES } from '../src/database/writes/size-limit.js'
+import { startReplica, type TestReplica } from './support/rqlited.js'
+import { createWorld, HERE, recordOf, type World } from './support/world.js'
+
+const database = 'users'
+const LIMIT = 200_000
+const FULL = { code: 'DATABASE_FULL' }
+
+let rqlited: TestReplica
+let world: World
+
+const set = (values: SettingValues): void => {
+  const table = new MetadataTable({ actor: actorOf(HERE, '1') })
+  table.merge([recordOf('app_users')])
+  world.records.set('app_users', table.putSettings('app_users', values) ?? recordOf('app_users'))
+}
+const execute = (sql: string): Promise<unknown> => world.result({ op: 'execute', database, statement: { sql } })
+const statementsOf = (sqls: readonly string[]) => sqls.map((sql) => ({ sql }))
+const together = async (op: 'batch' | 'transaction', ...sqls: readonly string[]): Promise<StatementResult[]> =>
+  (await world.result<{ results: StatementResult[] }>({ op, database, statements: statementsOf(sqls) })).results
+const numberOf = async (sql: string): Promise<number> =>
+  Number((await world.result<RowsResult>({ op: 'query', database, statement: { sql } })).rows[0]?.[0])
+const count = (): Promise<number> => numberOf('SELECT count(*) FROM t')
+const insert = (bytes: number): string => `INSERT INTO t (data) VALUES (zeroblob(${bytes}))`
+
+/** A caller with one open transaction. */
+const open = (first: { readonly foreignKeys?: false } = {}) => {
+  let named: object = first
+  return async (sqls: readonly string[], end?: 'commit'): Promise<InteractResult> => {
+    const operation = { op: 'interact', database, statements: statementsOf(sqls), ...named } as const
+    const answer = await world.result<InteractResult>({ ...operation, ...(end && { end }) })
+    named = { transaction: answer.transaction }
+    return answer
+  }
+}
+
+beforeAll(async () => {
+  rqlited = await startReplica()
+  world = createWorld({ replicas: { app_users: rqlited.replica }, records: [recordOf('app_users')] })
+})
+afterAll(async () => {
+  await world.service.drain()
+  await rqlited.stop()
+})
+beforeEach(async () => {
+  set({})
+  const drops = ['child', 'other', 't'].map((table) => `DROP TABLE IF EXISTS ${table}`)
+  await together('transaction', ...drops, 'CREATE TABLE t (id INTEGER PRIMARY KEY, data)', insert(100_000))
+  set({ max_size: LIMIT })
+})
+
+describe('max_size', () => {
+  test('a full database refuses an insert and takes a delete, which makes room', async () => {
+    await expect(execute(insert(60_000))).resolves.toEqual({ rowsAffected: 1, lastInsertId: 2 })
+    await expect(execute(insert(60_000))).rejects.toMatchObject({ ...FULL, details: { max_size: LIMIT } })
+    await expect(execute('DELETE FROM t WHERE id = 2')).resolves.toMatchObject({ rowsAffected: 1 })
+    await expect(execute(`${insert(60_000)} RETURNING id`)).resolves.toMatchObject({ rows: [[2]], rowsAffected: 1 })
+    expect(await numberOf(USED_BYTES)).toBeLessThanOrEqual(LIMIT)
+  })
+
+  test.each([
+    insert(5_000_000),
+    `${insert(150_000)} RETURNING id`,
+    'INSERT INTO t (data) SELECT data FROM t',
+    'UPDATE t SET data = zeroblob(300000)',
+    'CREATE INDEX by_data ON t (data)',
+    'CREATE TABLE other AS SELECT * FROM t',
+  ])('%s fails alone, in a batch and in a transaction', async (sql) => {
+    const before = await numberOf(USED_BYTES)
+    await expect(execute(sql)).rejects.toMatchObject(FULL)
+    await expect(together('transaction', insert(1), sql, 'SELECT 1')).rejects.toMatchObject({ ...FULL, statement_index: 1 })
+    expect(await together('batch', sql, insert(1), 'SELECT changes()')).toMatchObject([
+      { error: FULL },
+      { rowsAffected: 1 },
+      { rows: [[1]] },
+    ])
+    expect([await count(), await numberOf(USED_BYTES)]).toEqual([2, before])
+  })
+
+  test('the rows that triggers add count, also those of a deletion', async () => {
+    await execute('CREATE TABLE other (data)')
+    for (const verb of ['INSERT', 'DELETE'])
+      await execute(`CREATE TRIGGER on_${verb} AFTER ${verb} ON t BEGIN INSERT INTO other VALUES (zeroblob(3000000)); END`)
+    await expect(execute(insert(1))).rejects.toMatchObject(FULL)
+    await expect(execute('DELETE FROM t')).rejects.toMatchObject(FULL)
+  })
+
+  test('a table with the name of a function of the check changes nothing', async () => {
+    await execute('CREATE TABLE pragma_page_count (page_count)')
+    await expect(execute(insert(150_000))).rejects.toMatchObject(FULL)
+    await execute('DROP TABLE pragma_page_count')
+  })
+
+  test('a refused insert does not take the other writes of its group with it', async () => {
+    const outcomes = await Promise.allSettled([insert(1), 'DELETE FROM t WHERE id = 1', insert(300_000)].map(execute))
+    expect(outcomes).toMatchObject([{ status: 'fulfilled' }, { value: { rowsAffected: 1 } }, { reason: FULL }])
+    expect(await numberOf('SELECT sum(length(data)) FROM t')).toBe(1)
+  })
+
+  test('above its limit, a database takes only writes that do not make it larger', async () => {
+    await together('transaction', insert(40_000), insert(40_000))
+    set({ max_size: 20_000 })
+    await expect(execute(insert(1))).rejects.toMatchObject(FULL)
+    await expect(execute('UPDATE t SET data = zeroblob(150000) WHERE id = 1')).rejects.toMatchObject(FULL)
+    await together('transaction', 'DELETE FROM t WHERE id = 2', insert(1))
+    for (const sql of ['UPDATE t SET data = NULL WHERE id = 3', 'DELETE FROM t WHERE id = 4', 'VACUUM', 'DROP TABLE t'])
+      await execute(sql)
+  })
+
+  test.each([{}, { foreignKeys: false } as const])('an open transaction goes on after a refusal: %j', async (first) => {
+    const send = open(first)
+    expect(await send([insert(1), insert(150_000), insert(1)])).toMatchObject({
+      results: [{ rowsAffected: 1 }],
+      failure: { ...FULL, statement_index: 1 },
+    })
+    expect(await send([insert(50_000)])).not.toHaveProperty('failure')
+    set({ max_size: 130_000 })
+    expect(await send([], 'commit')).toMatchObject({ failure: FULL })
+    set({ max_size: LIMIT })
+    expect(await send([], 'commit')).toEqual({ results: [] })
+    expect(await count()).toBe(3)
+  })
+
+  test('a transaction without foreign keys fails whole', async () => {
+    const statements = statementsOf([insert(1), 'CREATE TABLE other AS SELECT * FROM t'])
+    await expect(world.result({ op: 'transaction', database, statements, foreignKeys: false })).rejects.toMatchObject(FULL)
+    expect(await count()).toBe(1)
+  })
+
+  test("SQLite's own failures stay as they are (I13)", async () => {
+    await execute('CREATE TABLE child (t REFERENCES t DEFERRABLE INITIALLY DEFERRED)')
+    const sqls = ['INSERT INTO child VALUES (9)', ...['FAIL', 'ROLLBACK'].map((how) => `INSERT OR ${how} INTO t (id) VALUES (NULL), (1)`)]
+    expect(await together('batch', ...sqls, 'INSERT INTO child VALUES (1)')).toMatchObject([
+      { error: { code: 'SQLITE_CONSTRAINT_FOREIGNKEY' } },
+      { error: { code: 'SQLITE_CONSTRAINT_PRIMARYKEY' } },
+      { error: { code: 'SQLITE_CONSTRAINT_PRIMARYKEY' } },
+      { rowsAffected: 1 },
+    ])
+    expect([await count(), await numberOf('SELECT count(*) FROM child')]).toEqual([2, 1])
+  })
+})
+
+describe('read_only and protected', () => {
+  const replace: readonly Operation[] = [{ op: 'import', database, replace: true }]
+
+  test('a read-only database refuses writes, also the commit of an earlier transaction', async () => {
+    const send = open()
+    await send([insert(1)])
+    set({ read_only: true })
+    expect(await send([], 'commit')).toMatchObject({ failure: { code: 'DATABASE_READ_ONLY' } })
+    const writes: readonly Operation[] = [
+      { op: 'execute', database, statement: { sql: 'PRAGMA user_version = 1' } },
+      { op: 'batch', database, statements: statementsOf(['SELECT 1', 'DELETE FROM t']) },
+      { op: 'dropTable', database, table: 't' },
+      { op: 'import', database },
+    ]
+    for (const operation of [...writes, ...replace])
+      await expect(world.result(operation)).rejects.toMatchObject({ code: 'DATABASE_READ_ONLY' })
+    expect(await together('transaction', 'SELECT count(*) FROM t')).toMatchObject([{ rows: [[1]] }])
+    set({})
+    await send([], 'commit')
+  })
+
+  test('a protected database is neither deleted nor replaced', async () => {
+    set({ protected: true })
+    for (const operation of [{ op: 'delete', database } as const, ...replace])
+      await expect(world.result(operation)).rejects.toMatchObject({ code: 'DATABASE_PROTECTED' })
+    await execute(insert(1))
+  })
+})
+
+describe('a change', () => {
+  test('takes an admin key, and the audit log has it without the texts of labels', async () => {
+    const writer = createWorld({ records: [recordOf('app_users')], principal: { scope: 'write' } })
+    const change = { op: 'changeSettings', database, max_size: 0, labels: { owner: 'Alice' } } as const
+    await expect(writer.result(change)).rejects.toMatchObject({ code: 'FORBIDDEN' })
+    expect(writer.audited).toMatchObject([
+      { action: 'changeSettings', outcome: 'refused', settings: '{"max_size":0,"labels":["owner"]}' },
+    ])
+  })
+
+  test('has durations and sizes as the configuration writes them', () => {
+    const change = { hibernation_timeout: '1m30s', max_size: '1.5KiB', read_only: false, labels: null }
+    expect(readChange(change, { old: 'x' })).toEqual({
+      hibernation_timeout: 90_000,
+      max_size: 1_536,
+      read_only: null,
+      'labels.old': null,
+    })
+    expect(readChange({ hibernation_timeout: 0, max_size: '4096' }, {})).toEqual({ hibernation_timeout: 0, max_size: 4_096 })
+  })
+
+  test.each([
+    ...[30, '-1s', '25d', '600h', '0.1ms'].map((hibernation_timeout) => ({ hibernation_timeout })),
+    ...[-1, 1.5, 1e30, '10 MB', '0.1B', ''].map((max_size) => ({ max_size })),
+    ...[{ '': 'x' }, { 'a b': 'x' }, { a: 'x'.repeat(129) }, { a: '\u001b[2J' }].map((labels) => ({ labels })),
+  ])('%j is refused', (change) => {
+    expect(() => readChange(change, {})).toThrow(expect.objectContaining({ code: 'INVALID_VALUE' }))
+  })
+})
