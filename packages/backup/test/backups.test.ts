@@ -107,6 +107,21 @@ describe('the cleaning', () => {
   })
 })
 
+test('a change of the settings is a new backup, and each backup keeps its own', async () => {
+  await backUp()
+  const settings = { read_only: true } as const
+  backups = nodeWith({
+    copy: async (_, file) => {
+      writeContent(file, 1)
+      return { about: { ...aboutOf(1), settings }, position: { recovery: 0, index: 1 } }
+    },
+  })
+  expect([(await backUp({ day: 101 })).isNew, (await backUp({ day: 102 })).isNew]).toEqual([true, false])
+  const stored = await backups.list(DATABASE, signal)
+  const records = await Promise.all(stored.map((backup) => backups.catalog().read(backup, signal)))
+  expect(records.map((record) => record.settings)).toEqual([undefined, settings])
+})
+
 describe('the last backup', () => {
   test('is the one with the most of the log, not the one with the latest time', async () => {
     await backUp({ content: 10 })

@@ -7,10 +7,10 @@ const NODES = ['NodeA', 'NodeB', 'NodeC']
 const name = 'app_users'
 const SEED = { kind: 'seed', name, seed: '5eed'.repeat(8), bytes: 1 } as const
 
-const networkOf = (version = '0.3.0+3'): LocalCluster => {
+const networkOf = (version = '0.3.0+3', config = {}): LocalCluster => {
   const cluster = new LocalCluster()
   cluster.version = version
-  for (const peerId of NODES) cluster.add(peerId, { ...EMPTY_MEMORY, roster: rosterOf(NODES) })
+  for (const peerId of NODES) cluster.add(peerId, { ...EMPTY_MEMORY, roster: rosterOf(NODES) }, config)
   cluster.pass(1_000)
   cluster.ensure('NodeA', name)
   return cluster
@@ -84,6 +84,18 @@ describe('a change of settings', () => {
     expect(change(cluster, 'NodeA', { 'labels.more': 'x', 'labels.0': null })()).toMatchObject({ ok: true })
   })
 
+  test('keeps databases awake in at most half of the places', () => {
+    const cluster = networkOf(undefined, { maxAwake: 3 })
+    cluster.ensure('NodeA', 'app_other', 'other')
+    expect(change(cluster, 'NodeA', { hibernation_timeout: 0 })()).toMatchObject({ ok: true })
+    const other = ask(cluster, 'NodeB', {
+      kind: 'changeSettings',
+      name: 'app_other',
+      change: { hibernation_timeout: 0 },
+    })
+    expect(other()).toMatchObject({ error: { code: 'CONFLICT' } })
+  })
+
   test('is refused below its level, where a replacement gets no new field either', () => {
     const cluster = networkOf('0.2.0+2')
     expect(change(cluster, 'NodeA', { max_size: 1 })()).toMatchObject({ error: { code: 'UPGRADE_REQUIRED' } })
@@ -96,8 +108,22 @@ describe('the next database of a name', () => {
   test.each<[string, unknown, readonly CallerRequest[]]>([
     ['a replacement', { max_size: 1 }, [SEED]],
     ['an import into an empty database', { max_size: 1 }, [{ kind: 'delete', name, generation: 1 }, SEED]],
-    ['an import that failed', { max_size: 1 }, [{ kind: 'delete', name, generation: 1 }, { kind: 'ensure', name }]],
-    ['a deletion', undefined, [{ kind: 'delete', name }, { kind: 'ensure', name }]],
+    [
+      'an import that failed',
+      { max_size: 1 },
+      [
+        { kind: 'delete', name, generation: 1 },
+        { kind: 'ensure', name },
+      ],
+    ],
+    [
+      'a deletion',
+      undefined,
+      [
+        { kind: 'delete', name },
+        { kind: 'ensure', name },
+      ],
+    ],
   ])('after %s has the settings %j', (_, values, requests) => {
     const cluster = networkOf()
     change(cluster, 'NodeA', { max_size: 1 })

@@ -72,7 +72,10 @@ describe('max_size', () => {
   ])('%s fails alone, in a batch and in a transaction', async (sql) => {
     const before = await numberOf(USED_BYTES)
     await expect(execute(sql)).rejects.toMatchObject(FULL)
-    await expect(together('transaction', insert(1), sql, 'SELECT 1')).rejects.toMatchObject({ ...FULL, statement_index: 1 })
+    await expect(together('transaction', insert(1), sql, 'SELECT 1')).rejects.toMatchObject({
+      ...FULL,
+      statement_index: 1,
+    })
     expect(await together('batch', sql, insert(1), 'SELECT changes()')).toMatchObject([
       { error: FULL },
       { rowsAffected: 1 },
@@ -84,13 +87,15 @@ describe('max_size', () => {
   test('the rows that triggers add count, also those of a deletion', async () => {
     await execute('CREATE TABLE other (data)')
     for (const verb of ['INSERT', 'DELETE'])
-      await execute(`CREATE TRIGGER on_${verb} AFTER ${verb} ON t BEGIN INSERT INTO other VALUES (zeroblob(3000000)); END`)
+      await execute(
+        `CREATE TRIGGER on_${verb} AFTER ${verb} ON t BEGIN INSERT INTO other VALUES (zeroblob(3000000)); END`,
+      )
     await expect(execute(insert(1))).rejects.toMatchObject(FULL)
     await expect(execute('DELETE FROM t')).rejects.toMatchObject(FULL)
   })
 
   test('a table with the name of a function of the check changes nothing', async () => {
-    await execute('CREATE TABLE pragma_page_count (page_count)')
+    await together('batch', 'CREATE TABLE other (page_count)', 'ALTER TABLE other RENAME TO pragma_page_count')
     await expect(execute(insert(150_000))).rejects.toMatchObject(FULL)
     await execute('DROP TABLE pragma_page_count')
   })
@@ -127,13 +132,18 @@ describe('max_size', () => {
 
   test('a transaction without foreign keys fails whole', async () => {
     const statements = statementsOf([insert(1), 'CREATE TABLE other AS SELECT * FROM t'])
-    await expect(world.result({ op: 'transaction', database, statements, foreignKeys: false })).rejects.toMatchObject(FULL)
+    await expect(world.result({ op: 'transaction', database, statements, foreignKeys: false })).rejects.toMatchObject(
+      FULL,
+    )
     expect(await count()).toBe(1)
   })
 
   test("SQLite's own failures stay as they are (I13)", async () => {
     await execute('CREATE TABLE child (t REFERENCES t DEFERRABLE INITIALLY DEFERRED)')
-    const sqls = ['INSERT INTO child VALUES (9)', ...['FAIL', 'ROLLBACK'].map((how) => `INSERT OR ${how} INTO t (id) VALUES (NULL), (1)`)]
+    const sqls = [
+      'INSERT INTO child VALUES (9)',
+      ...['FAIL', 'ROLLBACK'].map((how) => `INSERT OR ${how} INTO t (id) VALUES (NULL), (1)`),
+    ]
     expect(await together('batch', ...sqls, 'INSERT INTO child VALUES (1)')).toMatchObject([
       { error: { code: 'SQLITE_CONSTRAINT_FOREIGNKEY' } },
       { error: { code: 'SQLITE_CONSTRAINT_PRIMARYKEY' } },
@@ -191,7 +201,10 @@ describe('a change', () => {
       read_only: null,
       'labels.old': null,
     })
-    expect(readChange({ hibernation_timeout: 0, max_size: '4096' }, {})).toEqual({ hibernation_timeout: 0, max_size: 4_096 })
+    expect(readChange({ hibernation_timeout: 0, max_size: '4096' }, {})).toEqual({
+      hibernation_timeout: 0,
+      max_size: 4_096,
+    })
   })
 
   test.each([

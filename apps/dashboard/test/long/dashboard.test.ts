@@ -243,6 +243,36 @@ withChromium('the dashboard over real nodes', () => {
     exported.close()
   })
 
+  test('settings are shown and changed, a bad value is explained, and a label stays text', async () => {
+    const database = await client.database('limited')
+    const tab = await openTab(`${url}/#/databases/demo/limited`, cluster.key)
+    await tab.button('Change settings').click()
+    await tab.fill('Size limit', 'lots')
+    await tab.fill(/^Labels/, `plan=pro\nnote=${HTML}`)
+    await tab.page.getByLabel(/^Protected/).check()
+    await tab.button('Save').click()
+    await tab.shows('cannot be "lots"')
+    await tab.check('settings-form')
+    await tab.fill('Size limit', '10MiB')
+    await database.changeSettings({ hibernation_timeout: '5m' })
+    await tab.button('Save').click()
+    await tab.shows('The settings are saved')
+    await tab.shows(HTML)
+    expect(await tab.page.locator('img, b').count()).toBe(0)
+    await tab.check('settings')
+    expect(await database.settings()).toMatchObject({
+      hibernation_timeout: '5m',
+      max_size: 10 * 1024 ** 2,
+      protected: true,
+      labels: { plan: 'pro', note: HTML },
+    })
+    await tab.button('Delete').click()
+    await confirm(tab, 'limited', 'Delete')
+    await tab.shows('is protected against deletion')
+    await database.changeSettings({ protected: false })
+    await client.databases.delete('limited')
+  })
+
   test('a backup is made and restored in place, and again after the database was deleted', async () => {
     const tab = await openTab(`${url}/#/databases/demo/notes/backups`, cluster.key)
     await tab.button('Back up now').click()

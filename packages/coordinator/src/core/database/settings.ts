@@ -3,6 +3,7 @@ import { type DatabaseRecord, DbClusterError, LIMITS, type NodeMessageOf, SCALE_
 import type { CallerRequest, CallerResult } from '../caller-requests.js'
 import { type CoreContext, Part } from '../context.js'
 import type { Levels } from '../network/roster/levels.js'
+import { refusalToStayAwake } from '../places/shortage.js'
 import { notFound } from './repair/operating.js'
 
 /** How long a change waits for connected members that hold no replica of the database. */
@@ -111,7 +112,8 @@ export class Settings extends Part {
       return new DbClusterError('OVERLOADED', `${CHANGES_MAX} changes of settings are in progress already`, {
         hint: 'try again in a moment',
       })
-    return tooManyLabels(record, request)
+    const noPlace = request.change.hibernation_timeout === 0 ? refusalToStayAwake(context, record) : undefined
+    return noPlace ?? tooManyLabels(record, request)
   }
 
   #answer(askId: string, result: CallerResult<'changeSettings'>): void {

@@ -51,6 +51,7 @@ test('three nodes are destroyed, and a new network has every key and every row, 
     stderr: expect.stringContaining('nothing was revoked'),
   })
   await run(cluster, ['keys', 'revoke', revokedId])
+  await cluster.ask(0, { op: 'changeSettings', database: 'users-1', max_size: '1GB', labels: { plan: 'pro' } })
   await run(cluster, ['backup', 'now'])
   await eventually('the store knows of the keys', async () => {
     const { keys, databases } = JSON.parse(await storedNetworks()) as {
@@ -72,6 +73,8 @@ test('three nodes are destroyed, and a new network has every key and every row, 
 
   for (const [at, name] of names.entries()) expect(await rowsAt(cluster, 0, name)).toEqual([at, at + 100])
   expect((await cluster.ask(0, { op: 'list' })).databases).toEqual(names)
+  const settings = await cluster.ask(0, { op: 'settings', database: 'users-1' })
+  expect(settings).toMatchObject({ max_size: 1e9, labels: { plan: 'pro' } })
   const statusOf = async (credential: string | undefined): Promise<number> =>
     (await (cluster as TestCluster).http.request('/v1/database/list', { key: credential ?? null })).status
   expect(await statusOf(key)).toBe(200)

@@ -1,4 +1,5 @@
-import type { Decree, ReplicaAssignment } from '@dbcluster/protocol'
+import { inheritedOrigin } from '@dbcluster/metadata'
+import { type Decree, type ReplicaAssignment, SCALE_LEVEL } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
 import { highestVote, isVoid, voidDecree } from '../../network/consensus/proposal.js'
 import { type Candidate, candidateOf, chooseNodes, totalCrowding } from '../placement/spread.js'
@@ -41,7 +42,8 @@ export const decide = (context: CoreContext, creation: CreationState): Decision 
   const { slot, ballot } = round
   const { rqliteMajor } = context.config
   const fresh = { generation: slot.generation, ballot, clusterId: context.freshId(), ...aim, rqliteMajor, replicas }
-  return { phase: 'reserving', decree: fresh }
+  const origin = context.level >= SCALE_LEVEL ? inheritedOrigin(context.table.database(creation.name)) : undefined
+  return { phase: 'reserving', decree: origin === undefined ? fresh : { ...fresh, origin } }
 }
 
 /** Whether a reserved cluster can still gather. If so, this proposer completes it, even if another node proposed it. */
