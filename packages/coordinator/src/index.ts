@@ -7,7 +7,7 @@ export type {
   LocalReplica,
   RosterVote,
 } from './core/events.js'
-export type { PortOffer } from './core/host-questions.js'
+export type { PortOffer, PortWish } from './core/host-questions.js'
 export { memoryOf, newestGeneration } from './core/network/consensus/acceptor-memory.js'
 export { admissionWait } from './core/network/roster/admission-wait.js'
 export {

@@ -249,7 +249,7 @@ describe('a replica that knows no leader', () => {
     expect(starts(cluster)).toEqual([])
     cluster.pass(4_000)
     const addresses = expect.arrayContaining([expect.stringMatching(/^h:\d+$/)])
-    expect(starts(cluster)).toEqual([{ kind: 'rejoin', addresses }])
+    expect(starts(cluster)).toEqual([{ kind: 'rejoin', addresses, voters: expect.any(Array) }])
     cluster.pass(8_000)
     expect(starts(cluster)).toHaveLength(2)
     raftOf(cluster).blind.clear()

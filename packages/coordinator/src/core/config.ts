@@ -8,6 +8,8 @@ const DEFAULTS = {
   maxDatabases: 100,
   /** Replicas that are awake on this node at most. Each has an rqlited. */
   maxAwake: 128,
+  /** Pairs of ports that the port source has. 0: not known, and sleeping replicas keep their ports. */
+  portPairs: 0,
   /** Time a creation may take in all, waiting for a successor of a silent coordinator included. */
   creationTimeoutMs: 10_000,
   /** How long a coordinator may be silent before the next lowest peer id is asked. */

@@ -105,6 +105,8 @@ export type CoordinatorEffect =
   | { readonly type: 'networkIsNewer'; readonly error: DbClusterError }
   /** These are the ports of this replica: no other one gets them. */
   | { readonly type: 'keepPorts'; readonly name: string; readonly ports: PortOffer }
+  /** This replica sleeps. Others get its ports when no other ones are free. */
+  | { readonly type: 'restPorts'; readonly name: string; readonly ports: PortOffer }
   /** To a caller on this node. */
   | { readonly type: 'answer'; readonly askId: string; readonly result: CallerResult }
   | { readonly type: 'recordChanged'; readonly record: MetadataRecord }

@@ -11,10 +11,12 @@ import type { CoordinatorEvent } from './events.js'
 import type { HostAnswer, HostQuestion, ReplicaRun } from './host-questions.js'
 import type { Parts } from './parts.js'
 import { onActivity, onIdleOrEviction } from './places/evicting.js'
+import { onClaim, onNoted } from './replica/address-claim.js'
 import { onHashed } from './replica/comparing.js'
 import { lose, onFailed, onNotRemoved } from './replica/leaving.js'
 import { onCancel, onConfirm, onNeeded } from './replica/offering.js'
 import { onFound } from './replica/orphans.js'
+import { onPortsFound, onSnapshotChecked } from './replica/ports.js'
 import type { ReconcileContext } from './replica/reconcile-context.js'
 import { onProofAsked, onSleepAnswered, onSleepAsked } from './replica/sleep-proofs.js'
 import { hibernating } from './replica/sleep-requests.js'
@@ -67,6 +69,11 @@ const MESSAGES: { readonly [T in NodeMessageType]: MessageHandler<T> } = {
   DATABASE_SLEEP_ASK: toReplica(onSleepAsked),
   DATABASE_SLEEP_TOLD: toReplica(onSleepAnswered),
   DATABASE_WAKEUP_REQUEST: toReplica(onWakeRequest),
+  DATABASE_ADDRESS_CLAIM: fromMember(({ context }, from, message) => onClaim(context, from, message)),
+  DATABASE_ADDRESS_NOTED: fromMember(({ context, replicas }, from, message) => {
+    context.merge([message.record])
+    replicas.update(message, (pass) => onNoted(pass, from, message.question))
+  }),
   NODE_JOIN_REQUEST: ({ membership }, from, message) => membership.onJoinRequest(from, message),
   NODE_ROSTER: ({ membership }, from, { roster }) => membership.adopt(roster, from),
   NODE_LEVEL: ({ levels }, from, { level }) => levels.onLevel(from, level),
@@ -125,6 +132,12 @@ const forReplica =
 /** Who acts on what this machine answers. */
 const ANSWERS: { readonly [T in HostQuestion['type']]: AnswerHandler<T> } = {
   leasePorts: ({ leases }, answer) => leases.onPorts(answer),
+  findPorts: ({ context, replicas }, answer) => {
+    // If the replica is still there, it keeps them at once.
+    context.emit({ type: 'releasePorts', leaseKey: answer.question.leaseKey })
+    replicas.update(answer.question, (pass) => onPortsFound(pass, answer))
+  },
+  checkSnapshot: forReplica(onSnapshotChecked),
   removeReplica: ({ replicas }, { question, error }) => {
     if (error === undefined) replicas.onRemoved(question)
     else replicas.update(question, (pass) => onNotRemoved(pass, error.message))

@@ -19,6 +19,20 @@ export type FoundReplica = Pick<ReplicaDirectory, 'name' | 'member'>
 /** Where leased ports are, before they become an assignment. */
 export type PortOffer = Pick<ReplicaAssignment, 'host' | 'httpPort' | 'raftPort'>
 
+/** The Raft ports of one host that a database has used. */
+export interface PortHistory {
+  /** Those of one replica. It takes one of them before a new one. */
+  readonly own: readonly number[]
+  /** Those of the other replicas. */
+  readonly barred: readonly number[]
+}
+
+/** Which ports a lease should have. */
+export interface PortWish {
+  readonly preferred?: Pick<PortOffer, 'httpPort' | 'raftPort'> | undefined
+  readonly history?: PortHistory | undefined
+}
+
 /** One awake period of a replica here. */
 export interface ReplicaRun {
   readonly name: string
@@ -37,8 +51,12 @@ interface Survey {
  * the question, and what is returned here.
  */
 export interface HostQuestions {
-  /** Fails with `PORTS_EXHAUSTED`. */
-  leasePorts(about: { readonly leaseKey: string }): PortOffer
+  /** For an offer. Fails with `PORTS_EXHAUSTED`. */
+  leasePorts(about: PortWish & { readonly leaseKey: string }): PortOffer
+  /** The same for a replica that is about to start. */
+  findPorts(about: ReplicaRun & PortWish & { readonly leaseKey: string }): PortOffer
+  /** Whether the newest snapshot of a sleeping replica names its voters. */
+  checkSnapshot(about: ReplicaRun): boolean
   /** Stops the process, then sets its directory aside. Fails for want of room or rights. */
   removeReplica(about: RemovalReason & Pick<ReplicaRun, 'name' | 'clusterId'>): void
   /** Operations in progress behind its gate, and the time since the last one. `eviction`: a node needs its place. */
@@ -62,7 +80,7 @@ export interface HostQuestions {
    * for another number.
    */
   lookAtRaft(about: ReplicaRun & { readonly prove: boolean; readonly wanted?: number }): RaftSeen | undefined
-  /** Whether a newcomer is reached from here. */
+  /** Whether a replica of this database is reached from here at a newcomer's address. */
   dialReplica(
     about: ReplicaRun & { readonly repairId: string; readonly host: string; readonly raftPort: number },
   ): boolean

@@ -3,7 +3,7 @@ import type { Network } from '@dbcluster/network'
 import type { ContentHash, DbClusterError, Logger, NodeInfo, StopRecord } from '@dbcluster/protocol'
 import type { ReplicaNews } from '@dbcluster/rqlite'
 import type { CoordinatorEffect } from '../core/events.js'
-import type { FoundReplica, PortOffer, RaftSeen } from '../core/host-questions.js'
+import type { FoundReplica, PortOffer, PortWish, RaftSeen } from '../core/host-questions.js'
 
 /** The effects of one or more types. */
 export type EffectOf<T extends CoordinatorEffect['type']> = Extract<CoordinatorEffect, { readonly type: T }>
@@ -27,10 +27,12 @@ export interface PortSource {
   /** Where other nodes reach the ports of this one. */
   readonly host: string
   /** @throws DbClusterError `PORTS_EXHAUSTED` */
-  lease(leaseKey: string): PromiseLike<PortOffer>
+  lease(leaseKey: string, wish?: PortWish): PromiseLike<PortOffer>
   release(leaseKey: string): void
   /** These belong to this database's replica. @throws DbClusterError `CONFLICT` when another one has them */
   keep(name: string, ports: PortOffer): void
+  /** This replica sleeps: others get its ports last. Needed if `portPairs` is set. */
+  rest?(name: string, ports: PortOffer): void
 }
 
 /** The gates in front of this node's replicas: every operation on one passes its gate. */
@@ -60,10 +62,11 @@ export interface ReplicaHost {
   view(name: string): PromiseLike<RaftSeen | undefined>
   /** The same, proved by a read through Raft: the configuration is committed. */
   proveVoters(name: string): PromiseLike<RaftSeen | undefined>
-  /** Its ports stay reserved. */
   sleep(name: string, about: { readonly run: number; readonly lastIndex: number }): PromiseLike<StopRecord | undefined>
   removeVoter(name: string, raftId: string): PromiseLike<void>
-  dial(host: string, raftPort: number): PromiseLike<boolean>
+  dial(host: string, raftPort: number, name?: string): PromiseLike<boolean>
+  /** @default it never has */
+  hasVotersInSnapshot?(name: string): PromiseLike<boolean>
   shortenLog(name: string): PromiseLike<void>
   inspect(except?: readonly string[]): PromiseLike<readonly FoundReplica[]>
 }

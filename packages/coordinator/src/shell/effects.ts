@@ -116,6 +116,8 @@ export class EffectPerformer {
         return this.#sinks.tell(effect)
       case 'releasePorts':
         return ports.release(effect.leaseKey)
+      case 'restPorts':
+        return ports.rest?.(effect.name, effect.ports)
       case 'startReplica':
         return this.#startReplica(effect)
       case 'diskIsOld':
@@ -174,7 +176,9 @@ type Answers = {
 }
 
 const answersOf = ({ gates, ports, replicas, hashContent }: PerformerComponents): Answers => ({
-  leasePorts: ({ leaseKey }) => ports.lease(leaseKey),
+  leasePorts: ({ leaseKey, history }) => ports.lease(leaseKey, { history }),
+  findPorts: ({ leaseKey, preferred, history }) => ports.lease(leaseKey, { preferred, history }),
+  checkSnapshot: ({ name }) => replicas.hasVotersInSnapshot?.(name),
   removeReplica: ({ type: _, name, ...why }) => replicas.remove(name, why),
   checkIdle: ({ name }) => gates.activity(name),
   // The gate closes first, so that no query of this node changes the state that is read next.
@@ -185,7 +189,7 @@ const answersOf = ({ gates, ports, replicas, hashContent }: PerformerComponents)
   sleepReplica: ({ name, run, lastIndex }) => replicas.sleep(name, { run, lastIndex }),
   hashContent: ({ name }) => hashContent?.(name),
   lookAtRaft: ({ name, prove }) => (prove ? replicas.proveVoters(name) : replicas.view(name)),
-  dialReplica: ({ host, raftPort }) => replicas.dial(host, raftPort),
+  dialReplica: ({ host, raftPort, name }) => replicas.dial(host, raftPort, name),
   shortenLog: ({ name }) => replicas.shortenLog(name),
   removeVoter: ({ name, raftId, whenQuiet }) => {
     const remove = (): PromiseLike<void> => replicas.removeVoter(name, raftId)

@@ -42,6 +42,8 @@ export class LocalNode {
   readonly taken = new Set<number>()
   /** Names whose replicas it does not get rid of. */
   readonly keeps = new Set<string>()
+  /** The HTTP port of its next lease, where a test decides that. */
+  nextPort: number | undefined
   /** Refuses ports. */
   exhausted = false
   /** What rqlited does when it is started: gather, fail, or nothing at all. */
@@ -80,15 +82,21 @@ export class LocalNode {
         return this.#cluster.post({ from: this.peerId, to: effect.to, message: effect.message })
       case 'answer':
         return void this.answers.set(effect.askId, effect.result)
+      case 'findPorts':
       case 'leasePorts': {
-        const { leaseKey } = effect
+        const { leaseKey, preferred } = effect
         const exhausted = new DbClusterError('PORTS_EXHAUSTED', 'no ports are free')
-        if (this.exhausted) return later({ type: 'answered', question: effect, error: exhausted })
+        if (this.exhausted) return later({ type: 'answered', question: effect, error: exhausted } as CoordinatorEvent)
         this.leases.add(leaseKey)
         this.#cluster.lastPort += 1
-        const port = this.#cluster.lastPort
-        const answer = { host: this.#cluster.host, httpPort: port, raftPort: port + 2_000 }
-        return later({ type: 'answered', question: effect, answer })
+        const port = this.nextPort ?? this.#cluster.lastPort
+        this.nextPort = undefined
+        const isFree = preferred !== undefined && !this.taken.has(preferred.raftPort)
+        const answer = {
+          host: this.#cluster.host,
+          ...(isFree ? preferred : { httpPort: port, raftPort: port + 2_000 }),
+        }
+        return later({ type: 'answered', question: effect, answer } as CoordinatorEvent)
       }
       case 'releasePorts':
         return void this.leases.delete(effect.leaseKey)

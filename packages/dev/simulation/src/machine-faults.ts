@@ -33,6 +33,7 @@ export const strikeMachine = (world: World, { machine }: SimNode, fault: Machine
 /** Its rqlited processes work as they should. */
 export const mendMachine = ({ machine }: SimNode): void => {
   machine.temper.failure = 0
+  machine.temper.snapshotFailure = 0
   machine.temper.startMs = { low: 30, high: 150 }
   machine.full = false
   machine.giveBack()

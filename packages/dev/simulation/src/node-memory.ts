@@ -7,10 +7,10 @@ export const describeNode = (
   { peerId, host, zone }: { readonly peerId: string; readonly host: string; readonly zone: string | undefined },
   { config, ports }: { readonly config: CoordinatorConfig; readonly ports: number },
 ): NodeInfo => ({
-  address: host,
   ...(zone === undefined ? {} : { zone }),
+  address: host,
   multiaddrs: [`/dns4/${peerId.toLowerCase()}.sim/tcp/4001`],
-  maxDatabases: Math.min(config.maxDatabases, ports),
+  maxDatabases: config.maxAwake <= ports ? config.maxDatabases : Math.min(config.maxDatabases, ports),
   databases: 0,
   rqliteVersion: '8.26.7',
   rqliteMajor: config.rqliteMajor,

@@ -175,6 +175,33 @@ export const PLANTS: readonly Plant[] = [
     },
   },
   {
+    name: 'a node takes an address that another replica has had',
+    breaks: 'I4 one address',
+    scenario: 'shared-host',
+    seed: 1,
+    sabotage: {
+      effects: (_node, effects) =>
+        effects.map((effect) => {
+          if (effect.type !== 'startReplica' || effect.start.kind !== 'restart') return effect
+          const other = effect.start.voters?.find(({ id }) => id !== effect.assignment.raftId)?.address.split(':')
+          const raftPort = other?.[0] === effect.assignment.host ? Number(other[1]) : effect.assignment.raftPort
+          return { ...effect, assignment: { ...effect.assignment, raftPort } }
+        }),
+    },
+  },
+  {
+    name: 'ports are taken from a sleeper whose snapshot lacks its voters',
+    breaks: 'I8 ports',
+    scenario: 'few-ports',
+    seed: 1,
+    sabotage: {
+      events: (_node, event) =>
+        event.type === 'answered' && event.question.type === 'checkSnapshot'
+          ? [{ type: 'answered', question: event.question, answer: true }]
+          : [event],
+    },
+  },
+  {
     name: 'a replica that sleeps keeps its process',
     breaks: 'I8 processes',
     scenario: 'stolen-homes',

@@ -14,6 +14,7 @@ import { lostMajority } from './scenarios/lost-majority.js'
 import { fadingMemory, lostStore, rosters } from './scenarios/memory.js'
 import { forgotten, operators } from './scenarios/operators.js'
 import { busyCrowd, crowd, crowdStorm } from './scenarios/places.js'
+import { fewPorts, sharedHost, usedUpPorts } from './scenarios/ports.js'
 import { queries } from './scenarios/queries.js'
 import { recovery } from './scenarios/recovery.js'
 import { fullDisk, lostDirectories, replacement, setBack } from './scenarios/repair.js'
@@ -50,6 +51,9 @@ export const SCENARIOS: ReadonlyMap<string, Scenario> = new Map(
     crowdStorm,
     stolenHomes,
     newAddresses,
+    fewPorts,
+    sharedHost,
+    usedUpPorts,
     replacement,
     lostDirectories,
     fullDisk,

@@ -9,7 +9,7 @@ import type { StoreWrite } from '@dbcluster/metadata'
 import type { NodeMessage } from '@dbcluster/protocol'
 import type { DiskCopy } from './model/directory.js'
 import type { Machine } from './model/machine.js'
-import { PortPool } from './model/port-pool.js'
+import { PortPool, RAFT_OFFSET } from './model/port-pool.js'
 import type { RaftFabric } from './model/raft/raft-fabric.js'
 import type { Endpoint, Network } from './network.js'
 import { applyWrites, describeNode } from './node-memory.js'
@@ -31,6 +31,8 @@ export interface Observer {
 
 export interface SimNodeInit {
   readonly peerId: string
+  /** Where others reach its machine at first. */
+  readonly host: string
   readonly config: CoordinatorConfig
   readonly ports: number
   readonly zone: string | undefined
@@ -87,7 +89,7 @@ export class SimNode implements Endpoint {
     this.peerId = init.peerId
     this.zone = init.zone
     this.machine = init.machine
-    this.host = `${init.peerId.toLowerCase()}.sim`
+    this.host = init.host
     this.incarnation = init.random.hex(8)
     this.#clockOffsetMs = init.random.integer(0, 1_000_000)
     this.ports = this.#createPorts()
@@ -256,12 +258,13 @@ export class SimNode implements Endpoint {
   }
 
   #createPorts(): PortPool {
-    const { random, ports } = this.#init
+    const { random, ports, fabric } = this.#init
     return new PortPool({
       host: this.host,
       size: ports,
       random,
-      isBound: (httpPort) => this.machine.isBound(httpPort),
+      isBound: (httpPort) =>
+        this.machine.isBound(httpPort) || fabric.at(`${this.host}:${httpPort + RAFT_OFFSET}`) !== undefined,
     })
   }
 }

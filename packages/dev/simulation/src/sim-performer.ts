@@ -73,15 +73,16 @@ const componentsOf = (node: SimNode, init: SimNodeInit, life: Life): PerformerCo
         }),
     },
     ports: {
-      lease: (key) =>
+      lease: (key, wish) =>
         new Answer((settle, fail) => {
           after(random.between(0, 3), () => {
-            const offer = ports.lease(key)
+            const offer = ports.lease(key, wish)
             if (offer === undefined) fail(Object.assign(new Error('no ports'), { code: 'PORTS_EXHAUSTED' }))
             else settle(offer)
           })
         }),
       release: (key) => ports.release(key),
+      rest: (name, offer) => ports.rest(name, offer),
       keep: (name, offer) => void ports.reserve(name, offer),
     },
     gates,

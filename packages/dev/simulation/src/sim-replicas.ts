@@ -1,6 +1,7 @@
 import type { PerformerComponents } from '@dbcluster/coordinator'
 import { successorName } from '@dbcluster/protocol'
 import { Answer } from './answer.js'
+import { hasVotersInSnapshot } from './model/directory.js'
 import type { SimNode, SimNodeInit } from './sim-node.js'
 
 type Replicas = PerformerComponents['replicas']
@@ -75,10 +76,12 @@ export const simReplicas = (
           (outcome) => after(1, () => (outcome === 'committed' ? settle() : fail(new Error(outcome)))),
         )
       }),
-    dial: (host, raftPort) =>
+    hasVotersInSnapshot: (name) => later(1, () => hasVotersInSnapshot(machine.directory(name))),
+    dial: (host, raftPort, name = '') =>
       later(2, () => {
         const server = fabric.at(`${host}:${raftPort}`)
-        return server?.up === true && fabric.isReachable(node.peerId, server.peerId)
+        const isSibling = server?.clusterId === machine.server(name)?.clusterId
+        return server?.up === true && isSibling && fabric.isReachable(node.peerId, server.peerId)
       }),
     shortenLog: () => later(1, () => undefined),
     inspect: () => later(1, () => machine.found()),

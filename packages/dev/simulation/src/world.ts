@@ -21,6 +21,8 @@ export interface WorldInit {
   readonly ports?: number
   /** The nodes stand in so many zones, in turn. @default they have no zone */
   readonly zones?: number
+  /** Hosts that the nodes share in turn, each with the same ports. @default one for each node */
+  readonly hosts?: number
   readonly config?: Partial<CoordinatorInit>
   /** Decides which parts of the scenario take place. @default all do */
   readonly plan?: Plan
@@ -53,7 +55,8 @@ export class World {
     this.random = new Random(init.seed)
     this.network = new Network(this.schedule, this.random)
     this.monitor = new Monitor(this, init.isWellFormed ?? (() => true))
-    const config = resolveConfig({ rqliteMajor: 8, ...IMPATIENT, ...init.config })
+    const { ports = 20, hosts = init.nodes } = init
+    const config = resolveConfig({ rqliteMajor: 8, portPairs: ports, ...IMPATIENT, ...init.config })
     this.fabric = new RaftFabric({
       schedule: this.schedule,
       random: this.random,
@@ -76,7 +79,8 @@ export class World {
       const node = new SimNode({
         peerId,
         config,
-        ports: init.ports ?? 20,
+        host: `node${String.fromCharCode(97 + (index % hosts))}.sim`,
+        ports,
         zone: init.zones === undefined ? undefined : `z${index % init.zones}`,
         founder: index === 0,
         schedule: this.schedule,

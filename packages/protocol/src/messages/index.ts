@@ -29,6 +29,8 @@ const SCHEMAS = [
   life.SleepAskSchema,
   life.SleepToldSchema,
   life.WakeupRequestSchema,
+  life.AddressClaimSchema,
+  life.AddressNotedSchema,
   roster.JoinRequestSchema,
   roster.RosterAnnounceSchema,
   roster.NodeCountSchema,

@@ -1,6 +1,7 @@
 import { type Static, Type } from '@sinclair/typebox'
 import { InternalNameSchema } from '../internal-name-schema.js'
 import { LIMITS } from '../limits.js'
+import { DatabaseRecordSchema } from '../records.js'
 
 const closed = { additionalProperties: false } as const
 const Index = Type.Integer({ minimum: 0 })
@@ -85,3 +86,11 @@ export const SleepToldSchema = Type.Object(
 
 /** Everybody is to be awake in this run. */
 export const WakeupRequestSchema = Type.Object({ type: Type.Literal('DATABASE_WAKEUP_REQUEST'), ...runKey }, closed)
+
+const claimKey = { name: runKey.name, clusterId: runKey.clusterId, question: Question, record: DatabaseRecordSchema }
+
+/** Level 3. The record holds the sender's claim of a Raft address. The receiver stores it, and answers. */
+export const AddressClaimSchema = Type.Object({ type: Type.Literal('DATABASE_ADDRESS_CLAIM'), ...claimKey }, closed)
+
+/** Level 3. The claim is on the sender's disk. The record holds all other claims that the sender knows. */
+export const AddressNotedSchema = Type.Object({ type: Type.Literal('DATABASE_ADDRESS_NOTED'), ...claimKey }, closed)

@@ -1,4 +1,20 @@
-import type { DatabaseRecord, ReplicaAssignment } from '@dbcluster/protocol'
+import type { DatabaseRecord, ReplicaAssignment, ReplicaState } from '@dbcluster/protocol'
+import type { CoreContext } from '../context.js'
+import type { PortHistory } from '../host-questions.js'
+
+/*
+ * Raft finds a voter by its address, and does not check which replica answers there. A newcomer with an empty log would vote in the
+ * place of a voter that has left, and a member at two addresses would count twice. Both lose committed writes. So a Raft address
+ * belongs to one replica of a database, for as long as any other replica can have it in its configuration.
+ */
+
+/** A Raft address. */
+export type RaftEndpoint = Pick<ReplicaAssignment, 'host' | 'raftPort'>
+
+/** An address that a replica has, had, or claims. */
+type UsedAddress = RaftEndpoint & Pick<ReplicaAssignment, 'peerId' | 'raftId'>
+
+type Roster = Pick<CoreContext, 'isMember'>
 
 /** Replicas that a database has, or had. A node's own report comes before the placement, which is a leader's copy. */
 export const replicasKnown = (record: DatabaseRecord): readonly ReplicaAssignment[] => {
@@ -9,15 +25,65 @@ export const replicasKnown = (record: DatabaseRecord): readonly ReplicaAssignmen
 }
 
 /** `host:port`, with the brackets that an IPv6 address needs. */
-export const raftAddress = ({ host, raftPort }: { readonly host: string; readonly raftPort: number }): string =>
+export const raftAddress = ({ host, raftPort }: RaftEndpoint): string =>
   host.includes(':') ? `[${host}]:${raftPort}` : `${host}:${raftPort}`
 
+export const isSameAddress = (a: RaftEndpoint, b: RaftEndpoint | undefined): boolean =>
+  a.host === b?.host && a.raftPort === b.raftPort
+
+/** The replica that a node's report is about. A report without an address is about the decreed one. */
+export const subjectOf = (record: DatabaseRecord, peerId: string): Omit<ReplicaAssignment, 'peerId'> | undefined =>
+  record.replicas[peerId]?.value.address ?? record.decree.replicas.find((replica) => replica.peerId === peerId)
+
+/** Whether a report is about a newcomer that has not tried to join. No configuration names its address. */
+export const isWarm = ({ claim, address }: ReplicaState): boolean =>
+  claim !== undefined && isSameAddress(claim, address)
+
+/** Every address in the record, with the replica that it belongs to. */
+export const usedAddresses = (record: DatabaseRecord): readonly UsedAddress[] => {
+  const others = Object.entries(record.replicas).flatMap(([peerId, { value }]) => {
+    const { former = [], claim = [] } = value
+    const raftId = subjectOf(record, peerId)?.raftId ?? ''
+    return [former, claim].flat().map((address) => ({ peerId, raftId, ...address }))
+  })
+  return [...replicasKnown(record), ...others]
+}
+
 /**
- * Whether a replica of this database was at this Raft address before. A member that has been away knows the others by
- * their addresses: a newcomer there, whose log is empty, would give it its vote in the place of the one that is gone, and
- * what was committed meanwhile would be lost.
+ * The replicas whose addresses are free again: they have left the cluster, and every replica that can still run has seen that.
+ * A node that is down frees nothing until it returns, or until an operator removes it from the roster.
  */
-export const wasAt = (
+export const forgottenReplicas = (roster: Roster, record: DatabaseRecord): ReadonlySet<string> => {
+  const { placement, replicas } = record
+  if (placement === undefined) return new Set()
+  const peerIds = [...Object.keys(replicas), ...placement.replicas.map(({ peerId }) => peerId)]
+  const living = peerIds.filter((peerId) => roster.isMember(peerId) && replicas[peerId]?.value.status !== 'lost')
+  const isBehind = (peerId: string): boolean => {
+    const state = replicas[peerId]?.value
+    return state === undefined || (!isWarm(state) && (state.seenEpoch ?? 0) < placement.epoch)
+  }
+  if (living.some(isBehind)) return new Set()
+  const present = [...placement.replicas, ...living.flatMap((peerId) => subjectOf(record, peerId) ?? [])]
+  const known = usedAddresses(record).map(({ raftId }) => raftId)
+  return new Set(known.filter((raftId) => !present.some((replica) => replica.raftId === raftId)))
+}
+
+/** The Raft ports on a host that one replica has used, and those that belong to other replicas of its database. */
+export const portHistory = (
+  roster: Roster,
   record: DatabaseRecord,
-  { host, raftPort }: Pick<ReplicaAssignment, 'host' | 'raftPort'>,
-): boolean => replicasKnown(record).some((replica) => replica.host === host && replica.raftPort === raftPort)
+  { raftId, host }: Pick<ReplicaAssignment, 'raftId' | 'host'>,
+): PortHistory => {
+  const forgotten = forgottenReplicas(roster, record)
+  const used = usedAddresses(record).filter((one) => one.host === host && !forgotten.has(one.raftId))
+  const portsOf = (isOwn: boolean): readonly number[] =>
+    used.filter((one) => (one.raftId === raftId) === isOwn).map(({ raftPort }) => raftPort)
+  return { own: portsOf(true), barred: portsOf(false) }
+}
+
+/** Whether this address belongs to another replica of the database. */
+export const isBarred = (
+  roster: Roster,
+  record: DatabaseRecord,
+  replica: RaftEndpoint & Pick<ReplicaAssignment, 'raftId'>,
+): boolean => portHistory(roster, record, replica).barred.includes(replica.raftPort)

@@ -4,7 +4,7 @@ import type { CoordinatorEvent } from '../events.js'
 import { disownedBy, fateOf } from './disowned.js'
 import type { ReconcileContext } from './reconcile-context.js'
 import { NEVER } from './replica.js'
-import { seekPorts, startLater } from './starting.js'
+import { startLater } from './starting.js'
 import { reopen } from './waking.js'
 
 /** A replica that failed to start so often counts as lost where the others serve, */
@@ -88,7 +88,8 @@ export const onFailed = (
   if (replica.phase !== 'up') return
   if (replica.closing !== undefined) reopen(pass)
   // The program that has its ports may end in a moment, so the first failure does not move the replica.
-  if (cause === 'portsTaken' && replica.failures > 0 && pass.record !== undefined) seekPorts(pass)
+  if (cause === 'portsTaken' && replica.failures > 0 && pass.record !== undefined)
+    pass.become({ ports: 'released', actAtMs: 0 })
 }
 
 /**

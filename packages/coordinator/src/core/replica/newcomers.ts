@@ -16,9 +16,13 @@ const LONGEST_MS = 180_000
 /** How long a newcomer waits for the request to join. Its start and the removal of a dead voter take less. */
 const WAIT_MS = 90_000
 
-/** Removes a newcomer that got no request to join. */
+/** Removes a newcomer that got no request to join, or no address. */
 export const stopWaiting = (pass: ReconcileContext): boolean => {
-  const { phase, process, processSinceMs, saved } = pass.replica
+  const { phase, process, processSinceMs, ports, saved } = pass.replica
+  if (phase === 'up' && ports === 'refused') {
+    leave(pass, 'another replica of the database has claimed its address')
+    return true
+  }
   if (saved.role !== 'warm' || phase !== 'up' || process === 'down') return false
   if (!pass.isDue(processSinceMs + WAIT_MS)) return false
   leave(pass, 'it got no request to join')

@@ -7,6 +7,7 @@ import { compare } from './comparing.js'
 import { disownedBy } from './disowned.js'
 import { clear, leave, leaveWhenDisowned } from './leaving.js'
 import { becomeMember, stopWaiting } from './newcomers.js'
+import { resumePorts, yieldPorts } from './ports.js'
 import type { ReconcileContext } from './reconcile-context.js'
 import { NEVER } from './replica.js'
 import { prove } from './sleep-proofs.js'
@@ -29,9 +30,8 @@ const begin: Rule = (pass) => {
   if (known === undefined || disownedBy(known, saved) !== undefined) return false
   const isSurplus = replica.drainUntilMs === NEVER
   if ((!known.established || isSurplus) && !context.mayStart) return false
-  const { name, asleep, assignment } = saved
-  const { host, httpPort, raftPort } = assignment
-  pass.emit({ type: 'keepPorts', name, ports: { host, httpPort, raftPort } })
+  const { name, asleep } = saved
+  resumePorts(pass)
   pass.emit({ type: 'closeGate', name })
   // It was compared when it fell asleep: not all databases at once, whenever a node starts.
   if (asleep) pass.become({ phase: 'asleep', isOpen: false, hashedMs: pass.nowMs })
@@ -62,6 +62,7 @@ const RULES: readonly Rule[] = [
   followStopped,
   drain,
   stop,
+  yieldPorts,
   noteWake,
   keepAwake,
   seekPlace,

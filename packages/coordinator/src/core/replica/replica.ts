@@ -12,7 +12,7 @@ export type RunEnd = Pick<StopRecord, 'lastIndex' | 'lastTerm'>
 export type Removal = Pick<Extract<CoordinatorEffect, { type: 'removeReplica' }>, 'reason' | 'ended' | 'replaced'>
 
 /** What this node reports about a replica to the other nodes, besides its run and its address. */
-export type Report = Omit<ReplicaState, 'clusterId' | 'run' | 'address' | 'recovery'>
+export type Report = Omit<ReplicaState, 'clusterId' | 'run' | 'address' | 'former' | 'claim' | 'recovery'>
 
 /** A caller who wants to read the file of a replica that sleeps. */
 interface Reader {
@@ -28,6 +28,13 @@ interface Question {
   /** Whether each node's replica would vote for ours. */
   readonly votes: ReadonlyMap<string, boolean>
   readonly againMs: number
+}
+
+/** An address that a replica holds the ports of, and does not own yet. */
+export interface AddressClaim {
+  readonly address: PortOffer
+  /** The request to the other nodes, where one of them could want that address too. */
+  readonly request?: { readonly question: number; readonly notedBy: ReadonlySet<string>; readonly againMs: number }
 }
 
 /** Identifies a replica. The name alone does not: a replica of another cluster may have taken it. */
@@ -61,7 +68,7 @@ export interface Replica {
   readonly drainUntilMs: number
   /**
    * When its rqlited is started (`up`) or stopped (`stopping`), or its directory is set aside (`removing`). Never while that is in progress or
-   * done, or during the search for other ports.
+   * done.
    */
   readonly actAtMs: number
   /** Starts that failed since it served last. */
@@ -73,6 +80,19 @@ export interface Replica {
    * outlived its node, and only a start takes it over.
    */
   readonly hasSlept: boolean
+  /**
+   * - `held`: no other replica gets its ports
+   * - `checking`: it sleeps, and the host checks whether its snapshot names its voters
+   * - `pinned`: it sleeps and keeps its ports, because the snapshot does not
+   * - `released`: it must lease ports before it starts
+   * - `seeking`: that is in progress
+   * - `offered`: a newcomer holds them, and has not claimed their address yet
+   * - `refused`: a newcomer's address belongs to another replica
+   */
+  readonly ports: 'held' | 'checking' | 'pinned' | 'released' | 'seeking' | 'offered' | 'refused'
+  readonly claim?: AddressClaim | undefined
+  /** How often it has woken in vain to get rid of pinned ports. */
+  readonly unpinWakes: number
   /** The others may not know its address: it joins them again if they serve. */
   readonly hasMoved: boolean
   /** The recovery that its rqlited was started for, unless that failed. */
@@ -148,6 +168,8 @@ export const newReplica = (saved: LocalReplica): Replica => ({
   actAtMs: 0,
   failures: 0,
   hasSlept: false,
+  ports: saved.role === 'warm' ? 'offered' : 'held',
+  unpinWakes: 0,
   hasMoved: false,
   takesName: false,
   isOpen: true,

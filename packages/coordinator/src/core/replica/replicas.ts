@@ -35,6 +35,8 @@ export class Replicas extends Part implements LocalReplicas {
   /** Sleeping replicas that were not reconciled since the last {@link onChange}. */
   readonly #stale = new Set<string>()
   #sweepAtMs = 0
+  /** The level of the network when the replicas were last reconciled. It decides whether sleepers keep their ports. */
+  #level: number
   readonly #hosting: Hosting
 
   constructor(
@@ -43,6 +45,7 @@ export class Replicas extends Part implements LocalReplicas {
     components: Omit<Hosting, 'context' | 'replicas'>,
   ) {
     super(context)
+    this.#level = context.level
     this.#hosting = { context, replicas: this, ...components }
     for (const replica of withSurvivors(context, memory.map(foundReplica))) this.#store(replica)
   }
@@ -125,6 +128,10 @@ export class Replicas extends Part implements LocalReplicas {
 
   tick(): void {
     const { context } = this
+    if (this.#level !== context.level) {
+      this.#level = context.level
+      this.onChange()
+    }
     if (context.isDue(this.#deadlines.firstMs))
       for (const name of this.#deadlines.takeDue(context.nowMs)) this.update(name)
     if (this.#stale.size > 0 && context.isDue(this.#sweepAtMs)) this.#sweep()
@@ -188,7 +195,9 @@ export class Replicas extends Part implements LocalReplicas {
     this.context.isDue(nextMs)
     if (saved !== before.saved && saved.spawned) this.context.persist(`replica/${name}`, saved)
     const recovery = recovering === undefined ? {} : { recovery: recovering }
-    if (reported !== undefined) report(this.context, name, { clusterId, run, ...recovery, ...reported, assignment })
+    const claim = saved.role === 'warm' ? assignment : replica.claim?.request && replica.claim.address
+    if (reported !== undefined)
+      report(this.context, name, { clusterId, run, ...recovery, ...reported, assignment, claim })
     if (placement !== undefined) this.#place(replica, placement)
     // Others acted on that news within this step: it may have taken the place, and the name, of its database.
     if (!this.#replicas.has(name)) return

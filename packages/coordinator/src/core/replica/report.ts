@@ -1,30 +1,65 @@
-import type { ReplicaAssignment, ReplicaState } from '@dbcluster/protocol'
+import {
+  type DatabaseRecord,
+  LIMITS,
+  type ReplicaAssignment,
+  type ReplicaState,
+  SCALE_LEVEL,
+} from '@dbcluster/protocol'
 import type { CoreContext } from '../context.js'
+import { forgottenReplicas, isSameAddress, isWarm, type RaftEndpoint, subjectOf } from '../database/addresses.js'
+
+/** What a node says about its replica. */
+type OwnState = Omit<ReplicaState, 'claim'> & {
+  readonly assignment: ReplicaAssignment
+  readonly claim?: RaftEndpoint | undefined
+}
 
 /**
- * Publishes the state of a replica of this node, and its address if that differs from the decree. Earlier reports of voters
- * and recoveries stays known.
+ * Publishes the state of a replica of this node, and its address if that has ever differed from the decree. Earlier reports of
+ * voters, recoveries and addresses stay known.
  */
-export const report = (
-  context: CoreContext,
-  name: string,
-  { assignment, ...state }: ReplicaState & { readonly assignment: ReplicaAssignment },
-): void => {
+export const report = (context: CoreContext, name: string, { assignment, claim, ...state }: OwnState): void => {
   const record = context.table.database(name)
   if (record === undefined) return
   const before = record.replicas[context.self.peerId]?.value
   const same = before?.clusterId === state.clusterId ? before : undefined
   const { raftId, host, httpPort, raftPort } = assignment
   const isWhereDecreed = record.decree.replicas.some(
-    (replica) => replica.raftId === raftId && replica.raftPort === raftPort && replica.host === host,
+    (replica) => replica.raftId === raftId && replica.httpPort === httpPort && isSameAddress(replica, assignment),
   )
   const isWell = state.status !== 'failed' && state.status !== 'lost'
   const recovery = Math.max(state.recovery ?? 0, same?.recovery ?? 0)
   const reported: ReplicaState = {
     ...(isWell && same?.voters !== undefined ? { voters: same.voters } : {}),
+    ...(context.level >= SCALE_LEVEL ? addressHistory(context, record, { assignment, claim }) : {}),
     ...state,
     ...(recovery === 0 ? {} : { recovery }),
-    ...(isWhereDecreed ? {} : { address: { raftId, host, httpPort, raftPort } }),
+    // A placement may have copied an address that the replica has left since.
+    ...(isWhereDecreed && same?.address === undefined ? {} : { address: { raftId, host, httpPort, raftPort } }),
   }
   context.share(context.table.putReplicaState(name, reported))
+}
+
+/** The address of the last report joins the former ones. Those of forgotten replicas are dropped. */
+const addressHistory = (
+  context: CoreContext,
+  record: DatabaseRecord,
+  { assignment, claim }: Pick<OwnState, 'assignment' | 'claim'>,
+): Pick<ReplicaState, 'former' | 'claim' | 'seenEpoch'> => {
+  const claimed = claim === undefined ? {} : { claim: { host: claim.host, raftPort: claim.raftPort } }
+  const before = record.replicas[assignment.peerId]?.value
+  const last = subjectOf(record, assignment.peerId)
+  if (before?.clusterId !== record.decree.clusterId || last === undefined) return claimed
+  const forgotten = forgottenReplicas(context, record)
+  const former = [...(before.former ?? []), ...(isWarm(before) ? [] : [last])]
+    .map((address) => ({ raftId: last.raftId, ...address }))
+    .filter((one) => (one.raftId === assignment.raftId ? !isSameAddress(one, assignment) : !forgotten.has(one.raftId)))
+    .map(({ raftId, host, raftPort }) => ({ host, raftPort, ...(raftId === assignment.raftId ? {} : { raftId }) }))
+    .slice(-LIMITS.formerAddresses)
+  const { seenEpoch } = before
+  return {
+    ...claimed,
+    ...(former.length === 0 ? {} : { former }),
+    ...(seenEpoch === undefined || last.raftId !== assignment.raftId ? {} : { seenEpoch }),
+  }
 }

@@ -2,12 +2,11 @@ import { backoffMs } from '@dbcluster/base/portable'
 import { effectiveReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord, ReplicaAssignment } from '@dbcluster/protocol'
 import type { RaftPeer, ReplicaStart } from '@dbcluster/rqlite'
-import { raftAddress, replicasKnown, wasAt } from '../database/addresses.js'
+import { raftAddress, replicasKnown } from '../database/addresses.js'
 import { standingsOf } from '../database/repair/repair-facts.js'
-import type { PortOffer } from '../host-questions.js'
-import type { OfferOutcome } from '../network/consensus/leases.js'
 import { awaitsOthers } from '../places/seeking.js'
 import { disownedBy } from './disowned.js'
+import { awaitsAddresses, hasAddress, takeAddress } from './ports.js'
 import type { ReconcileContext } from './reconcile-context.js'
 import { isRecovering, NEVER } from './replica.js'
 
@@ -20,7 +19,7 @@ const SPARE_WAITS_MS = 5_000
 /** Pauses after starts that failed. */
 const START_PAUSES_MS = { firstMs: 500, maxMs: 15_000 } as const
 
-/** Starts the rqlited of a replica when its time has come, with the state that it has. Nothing is agreed upon before. */
+/** Starts the rqlited of a replica when its time has come, with the state that it has. */
 export const start = (pass: ReconcileContext): boolean => {
   const { replica, saved, nowMs, known, context } = pass
   if (replica.phase !== 'up' || !context.mayStart || !pass.isDue(replica.actAtMs)) return false
@@ -31,13 +30,8 @@ export const start = (pass: ReconcileContext): boolean => {
   // voter while it goes.
   if (known === undefined || disownedBy(known, saved) !== undefined || replica.unwantedMs !== undefined) return false
   const { name, assignment } = saved
-  if (assignment.host !== context.host) {
-    // Its node has another host than before. It keeps its ports there, if it can.
-    const here = { ...assignment, host: context.host }
-    if (wasAt(known, here)) seekPorts(pass)
-    else moveTo(pass, here)
-    return true
-  }
+  if (!hasAddress(pass)) return takeAddress(pass, known)
+  if (!isRecovering(replica) && awaitsAddresses(pass)) return false
   const how = startOf(pass, known)
   const { decree, established, placement } = known
   const bootstraps = decree.replicas[0]?.raftId === assignment.raftId
@@ -48,6 +42,8 @@ export const start = (pass: ReconcileContext): boolean => {
   const rank = established && how.kind === 'restart' ? startRank(name, raftIds, assignment.raftId) : undefined
   const maySpare = rank !== undefined && staying.length === voters.length
   if (maySpare && letsOthersFirst(pass, rank)) return false
+  // From now on a configuration may name its address, so that is no longer a mere claim.
+  if (saved.role === 'joining' && pass.stateOf(context.self.peerId)?.claim) pass.report({ status: 'starting' })
   const recovery = replica.recovering ?? Math.max(saved.recovery ?? 0, placement?.recovery ?? 0)
   pass.emit({
     type: 'startReplica',
@@ -68,6 +64,7 @@ export const start = (pass: ReconcileContext): boolean => {
     processSinceMs: nowMs,
     actAtMs: NEVER,
     hasSlept: false,
+    ports: 'held',
     hasMoved: replica.hasMoved && how.kind !== 'rejoin',
     abandonAtMs: nowMs + (hasLostCaller ? successorAfterMs : abandonMs * (1 + 0.2 * context.stagger)),
   })
@@ -109,37 +106,6 @@ export const startLater = (pass: ReconcileContext): void => {
   if (phase === 'up') pass.become({ actAtMs: nowMs + backoffMs(failures, START_PAUSES_MS) })
 }
 
-/** Another program has its ports, or a replica of its database was at this address before: it gets others. */
-export const seekPorts = (pass: ReconcileContext): void => {
-  const { context, saved } = pass
-  const { leases, replicas } = pass.hosting
-  pass.become({ process: 'down', actAtMs: NEVER })
-  const answer = (room: OfferOutcome): void => replicas.update(saved, (later) => onOfferOutcome(later, room))
-  leases.begin({ from: context.self.peerId, name: saved.name, answer })
-}
-
-const onOfferOutcome = (pass: ReconcileContext, room: OfferOutcome): void => {
-  if (pass.replica.phase !== 'up') return
-  if ('declined' in room) {
-    pass.log('error', 'A replica cannot start: no ports are free', { reason: room.declined })
-    return startLater(pass)
-  }
-  const { host, httpPort, raftPort } = room.offer
-  pass.log('warn', 'A replica moves to other ports: another program has its own', {
-    raft_port: raftPort,
-    former_raft_port: pass.saved.assignment.raftPort,
-  })
-  pass.hosting.leases.take(pass.saved.name, room.offer)
-  pass.become({ actAtMs: 0 })
-  moveTo(pass, { host, httpPort, raftPort })
-}
-
-const moveTo = (pass: ReconcileContext, address: PortOffer): void => {
-  pass.save({ assignment: { ...pass.saved.assignment, ...address } })
-  pass.become({ hasMoved: true })
-  pass.report({ status: 'starting' })
-}
-
 /** How its rqlited is started. */
 const startOf = (pass: ReconcileContext, record: DatabaseRecord): ReplicaStart => {
   const { replica, saved } = pass
@@ -149,7 +115,7 @@ const startOf = (pass: ReconcileContext, record: DatabaseRecord): ReplicaStart =
   const voters = votersOf(record, assignment)
   const others = voters.filter(({ id }) => id !== assignment.raftId).map(({ address }) => address)
   if (role === 'joining') return { kind: 'join', addresses: others }
-  if (replica.hasMoved && pass.isServedWithout) return { kind: 'rejoin', addresses: others }
+  if (replica.hasMoved && pass.isServedWithout) return { kind: 'rejoin', addresses: others, voters }
   if (spawned) return { kind: 'restart', voters }
   const [first = assignment] = record.decree.replicas
   return first.raftId === assignment.raftId ? { kind: 'bootstrap' } : { kind: 'join', addresses: [raftAddress(first)] }

@@ -1,7 +1,7 @@
 import type { LocalReplica } from '@dbcluster/coordinator'
 import { effectiveReplicas, pendingMove, wantedReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord } from '@dbcluster/protocol'
-import type { Directory } from '../model/directory.js'
+import { type Directory, hasVotersInSnapshot } from '../model/directory.js'
 import type { RaftLog } from '../model/raft/raft-log.js'
 import type { SimNode } from '../sim-node.js'
 import type { World } from '../world.js'
@@ -10,15 +10,18 @@ import type { World } from '../world.js'
 export const hostedBy = (node: SimNode): LocalReplica[] =>
   [...node.store].flatMap(([key, value]) => (key.startsWith('replica/') ? [value as LocalReplica] : []))
 
-/** I8: ports are held by replicas, and by nothing else. */
+/** I8: ports are held by awake replicas, by sleeping ones whose snapshot lacks their voters, and by nothing else. */
 export const checkPorts = (world: World): void => {
   for (const node of world.working()) {
-    const names = hostedBy(node)
-      .map(({ name }) => name)
-      .sort()
+    const hosted = hostedBy(node)
+    const pinned = hosted.filter(({ name, asleep }) => asleep && !hasVotersInSnapshot(node.machine.directory(name)))
+    const needing = [...pinned.map(({ name }) => name), ...node.machine.running()]
+    // An awake replica may still wait for a place.
+    const allowed = [...needing, ...hosted.filter(({ asleep }) => !asleep).map(({ name }) => name)]
     const holding = node.ports.owners()
-    if (holding.join() !== names.join())
-      world.monitor.fail('I8 ports', `${node.peerId} holds ports for [${holding}], and hosts [${names}]`)
+    const isLeaked = holding.some((name) => !allowed.includes(name))
+    if (isLeaked || hosted.some(({ name }) => needing.includes(name) && !holding.includes(name)))
+      world.monitor.fail('I8 ports', `${node.peerId} holds ports for [${holding}], and needs them for [${needing}]`)
   }
 }
 

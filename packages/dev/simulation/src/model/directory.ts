@@ -11,6 +11,8 @@ export interface Directory {
   /** HTTP port of its last process. */
   httpPort: number
   stopRecord: StopRecord | undefined
+  /** Where its log ended at the last planned stop that took a snapshot. */
+  snapshotIndex: number
   /** Launches counted in the directory; an older copy has fewer than are counted outside. */
   launches: number
 }
@@ -22,8 +24,13 @@ export const createDirectory = (of: { readonly clusterId: string; readonly raftI
   log: new RaftLog(),
   httpPort: 0,
   stopRecord: undefined,
+  snapshotIndex: 0,
   launches: 0,
 })
+
+/** Whether no configuration follows its snapshot. */
+export const hasVotersInSnapshot = (directory: Directory | undefined): boolean =>
+  directory !== undefined && directory.log.configurationIndex <= directory.snapshotIndex
 
 /** As a backup of the directory would be. */
 export const copyDirectory = (directory: Directory): Directory => ({ ...directory, log: directory.log.copy() })

@@ -12,6 +12,15 @@ export interface Temper {
   stopMs: { low: number; high: number }
   /** Share of starts that fail. */
   failure: number
+  /** Share of planned stops without a snapshot. */
+  snapshotFailure: number
+}
+
+export const GOOD_TEMPER: Readonly<Temper> = {
+  startMs: { low: 30, high: 150 },
+  stopMs: { low: 4, high: 10 },
+  failure: 0,
+  snapshotFailure: 0,
 }
 
 export interface MachineInit {

@@ -1,6 +1,6 @@
 import { type StopRecord, successorName } from '@dbcluster/protocol'
 import { copyDirectory, copyDisk, createDirectory, type Directory, type DiskCopy } from './directory.js'
-import type { MachineInit, RaftSight, Temper } from './machine-init.js'
+import { GOOD_TEMPER, type MachineInit, type RaftSight, type Temper } from './machine-init.js'
 import { APPLY_MS, LOOK_MS, type PlannedStop } from './planned-stop.js'
 import type { Write } from './raft/entry.js'
 import type { RaftServer } from './raft/raft-server.js'
@@ -15,7 +15,7 @@ import { stopRecordOf } from './stop-record-of.js'
  */
 export class Machine {
   readonly peerId: string
-  readonly temper: Temper = { startMs: { low: 30, high: 150 }, stopMs: { low: 4, high: 10 }, failure: 0 }
+  readonly temper: Temper = { ...GOOD_TEMPER }
   /** Directories that were set aside. */
   readonly quarantine: { readonly name: string; readonly directory: Directory; readonly reason: string }[] = []
   readonly #init: MachineInit
@@ -111,8 +111,9 @@ export class Machine {
       this.#end(name, { stepDown: true })
       const directory = this.#directories.get(name)
       const hasGrown = sight !== undefined && (directory?.log.lastIndex ?? 0) > sight.lastIndex
-      const record = sight === undefined || hasGrown ? undefined : stopRecordOf(running.clusterId, run, sight)
-      if (directory !== undefined && !this.#full) directory.stopRecord = record
+      const fails = this.#full || (this.temper.snapshotFailure > 0 && random.chance(this.temper.snapshotFailure))
+      const record = sight === undefined || hasGrown || fails ? undefined : stopRecordOf(running.clusterId, run, sight)
+      if (directory && record) Object.assign(directory, { stopRecord: record, snapshotIndex: record.lastIndex })
       done(directory?.stopRecord)
     })
   }

@@ -1,8 +1,8 @@
-import type { PortOffer } from '@dbcluster/coordinator'
+import type { PortOffer, PortWish } from '@dbcluster/coordinator'
 import type { Random } from '../random.js'
 
 /** Ports come in pairs here. */
-const RAFT_OFFSET = 2000
+export const RAFT_OFFSET = 2000
 
 /**
  * The ports of one node's process: what it holds in memory, lost with the process. The real allocator lets leases end
@@ -15,6 +15,8 @@ export class PortPool {
   /** Whether a process of this machine is bound to a port, even if the node does not know that process. */
   readonly #isBound: (httpPort: number) => boolean
   readonly #leases = new Map<string, PortOffer>()
+  /** HTTP ports of sleeping replicas, the longest sleeper first. */
+  readonly #resting = new Map<string, number>()
 
   constructor(init: { host: string; size: number; random: Random; isBound: (httpPort: number) => boolean }) {
     this.#host = init.host
@@ -24,10 +26,10 @@ export class PortPool {
   }
 
   /** A free pair, or nothing when all are taken. */
-  lease(owner: string): PortOffer | undefined {
+  lease(owner: string, wish: PortWish = {}): PortOffer | undefined {
     const held = this.#leases.get(owner)
     if (held !== undefined) return held
-    const offer = this.#free()
+    const offer = this.#free(wish)
     if (offer !== undefined) this.#leases.set(owner, offer)
     return offer
   }
@@ -36,12 +38,20 @@ export class PortPool {
   reserve(owner: string, offer: PortOffer): boolean {
     const holder = this.#holder(offer.httpPort)
     if (holder !== undefined && holder !== owner) return false
+    this.#resting.delete(owner)
     this.#leases.set(owner, offer)
     return true
   }
 
   release(owner: string): void {
     this.#leases.delete(owner)
+    this.#resting.delete(owner)
+  }
+
+  /** Others get this pair last. */
+  rest(owner: string, { httpPort }: PortOffer): void {
+    this.release(owner)
+    this.#resting.set(owner, httpPort)
   }
 
   /** Who holds something. */
@@ -49,14 +59,18 @@ export class PortPool {
     return [...this.#leases.keys()].sort()
   }
 
-  #free(): PortOffer | undefined {
+  /** In the order of the real allocator. */
+  #free({ preferred, history }: PortWish): PortOffer | undefined {
     const start = this.#random.integer(0, this.#size - 1)
-    for (let step = 0; step < this.#size; step += 1) {
-      const httpPort = 5001 + ((start + step) % this.#size)
-      if (this.#holder(httpPort) !== undefined || this.#isBound(httpPort)) continue
-      return this.#pair(httpPort)
-    }
-    return undefined
+    const all = Array.from({ length: this.#size }, (_, step) => 5001 + ((start + step) % this.#size))
+    const resting = [...this.#resting.values()]
+    const own = (history?.own ?? []).map((raftPort) => raftPort - RAFT_OFFSET)
+    const allowed = [...own, ...all.filter((port) => !resting.includes(port)), ...resting].filter(
+      (port) => !history?.barred.includes(port + RAFT_OFFSET),
+    )
+    const order = preferred === undefined ? allowed : [preferred.httpPort, ...allowed]
+    const httpPort = order.find((port) => this.#holder(port) === undefined && !this.#isBound(port))
+    return httpPort === undefined ? undefined : this.#pair(httpPort)
   }
 
   #pair(httpPort: number): PortOffer {

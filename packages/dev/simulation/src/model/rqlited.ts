@@ -147,6 +147,8 @@ export class Rqlited {
     const { clusterId } = decree
     const { log } = directory
     const address = `${assignment.host}:${assignment.raftPort}`
+    // Nodes may share a host.
+    if (fabric.at(address) !== undefined) return this.#fail('rqlited: another process has its ports', 'portsTaken')
     if (start.kind === 'bootstrap' && log.lastIndex === 0) {
       const content = decree.seed === undefined ? [] : this.#init.seeds.get(decree.seed)
       if (content === undefined) return this.#fail(`rqlited: there is no seed ${decree.seed}`)
@@ -157,7 +159,7 @@ export class Rqlited {
       for (const write of content) log.append(1, { kind: 'write', write })
     }
     if (!this.#hasEdited && start.kind === 'recover') this.#recover([{ id: assignment.raftId, address }])
-    if (!this.#hasEdited && start.kind === 'restart') log.moveVoters(start.voters ?? [])
+    if (!this.#hasEdited && 'voters' in start) log.moveVoters(start.voters ?? [])
     this.#hasEdited = true
     // A member is of the history that its directory tells, a newcomer of the one that it comes into.
     if (log.lastIndex === 0) directory.recovery = request.recovery ?? 0

@@ -54,7 +54,7 @@ const expectAsleep = ({ world }: Stage, names: readonly string[]): void => {
 export const sleepStorm: Scenario = {
   name: 'sleep-storm',
   about: 'databases fall asleep and wake while coordinators die between two messages, and nodes, ports and disks fail',
-  world: (pick) => ({ ...sleepy(pick), ports: 8 }),
+  world: (pick) => ({ ...sleepy(pick), ports: pick(4, 8) }),
   play: (stage) => {
     const { world, registers, faults } = stage
     const { random } = world

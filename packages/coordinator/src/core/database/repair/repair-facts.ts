@@ -31,9 +31,10 @@ export const standingsOf = (
     const status = subject?.raftId === raftId ? state?.status : undefined
     // A leader places a voter only after that voter's node has reported it. So a report of another replica is newer.
     const isReplaced = subject !== undefined && subject.raftId !== raftId && placed.some((one) => one.raftId === raftId)
+    const barsPorts = status === 'lost' && state?.former !== undefined
     const condition = isReplaced || status === 'lost' ? 'dead' : conditionOf(view, raftId)
     const host = placed.find((one) => one.raftId === raftId)?.host
-    return { raftId, condition, caughtUp: status === 'active', ...candidateOf(view.context, peerId, host) }
+    return { raftId, condition, caughtUp: status === 'active', barsPorts, ...candidateOf(view.context, peerId, host) }
   })
   const move = pendingMove(record)
   if (move === undefined || !view.context.isMember(move.to) || nodeCondition(view, move.to) !== 'sound') return voters

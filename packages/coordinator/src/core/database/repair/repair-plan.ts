@@ -15,6 +15,8 @@ export interface VoterStanding extends Candidate {
   readonly condition: VoterCondition
   /** Its node reports that it serves all committed writes. */
   readonly caughtUp: boolean
+  /** It is lost, and has had several addresses. Its node may have no other port for a newcomer until it is removed. */
+  readonly barsPorts?: boolean
   /** The node that it is being moved to. */
   readonly movesTo?: string
 }
@@ -53,7 +55,9 @@ export const planRepair = (facts: RepairFacts): RepairMove => {
   const [firstDead] = dead
   const staysForNow = isLeaderOfTwo(facts, firstDead)
   if (firstDead !== undefined && !staysForNow)
-    return newcomerReady ? { kind: 'remove', raftId: firstDead.raftId, why: 'dead' } : { kind: 'seek' }
+    return newcomerReady || (firstDead.barsPorts && voters.length > 2)
+      ? { kind: 'remove', raftId: firstDead.raftId, why: 'dead' }
+      : { kind: 'seek' }
   const leaves = voters.some((voter) => voter.condition === 'leaving')
   if (voters.length < wanted || leaves || staysForNow) return newcomerReady ? { kind: 'join' } : { kind: 'seek' }
   return { kind: 'nothing' }

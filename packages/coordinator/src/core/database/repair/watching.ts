@@ -1,6 +1,7 @@
 import { canonicalText, wantedReplicas } from '@dbcluster/metadata'
 import type { NodeMessageOf } from '@dbcluster/protocol'
 import type { HostAnswer, RaftSeen } from '../../host-questions.js'
+import { confirmPlacement } from '../../replica/address-claim.js'
 import type { ReconcileContext } from '../../replica/reconcile-context.js'
 import { keyOf } from '../../replica/replica.js'
 import { onLeaderless } from '../../replica/starting.js'
@@ -66,6 +67,7 @@ export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: H
   noteLeader(pass, view)
   // Before that, this node does not know which recovery the directory belongs to. A placement without it would disown this replica.
   if (pass.replica.process !== 'ready') return
+  confirmPlacement(pass, view)
   if (isFleetingAbsence(pass, view)) return pass.watch({ pollAtMs: nowMs + BUSY_POLL_MS })
   const raftIds = view.voters.map(({ id }) => id)
   const voters = standingsOf(pass.hosting, record, raftIds)

@@ -1,6 +1,6 @@
 import type { DeclineReason, Decree, NodeMessageOf, ReplicaAssignment } from '@dbcluster/protocol'
 import { Part } from '../../context.js'
-import { wasAt } from '../../database/addresses.js'
+import { isBarred, portHistory } from '../../database/addresses.js'
 import type { HostAnswer } from '../../host-questions.js'
 import type { Slot } from './acceptor.js'
 import { isVoid } from './proposal.js'
@@ -15,7 +15,7 @@ interface Offer {
   /** The node that asked. */
   readonly from: string
   readonly name: string
-  /** Of the database that is being made. Absent: the replica takes the place of another, or moves. */
+  /** Of the database that is being made. Absent: the replica takes the place of another. */
   readonly generation?: number
   /** Sends the outcome to that node. */
   readonly answer: (room: OfferOutcome) => void
@@ -36,19 +36,22 @@ export class Leases extends Part {
 
   /** Looks for ports, and answers when there are some, or none. */
   begin(request: Omit<Offer, 'raftId' | 'untilMs'>): void {
-    const { self, nowMs, config } = this.context
+    const { self, host, nowMs, config } = this.context
     // A Raft id is never used twice in a cluster, so a removed server differs from every later one.
     const raftId = `${self.peerId}.${self.incarnation}.${this.context.freshId()}`
     this.#offers.set(raftId, { ...request, raftId, untilMs: nowMs + config.offerMs })
-    this.context.emit({ type: 'leasePorts', leaseKey: raftId })
+    // A new generation is another cluster, with other certificates.
+    const record = request.generation === undefined ? this.context.usable(request.name) : undefined
+    const history = record && { history: portHistory(this.context, record, { raftId, host }) }
+    this.context.emit({ type: 'leasePorts', leaseKey: raftId, ...history })
   }
 
   /** Ports came, or there are none. */
   onPorts({ question, answer: ports, error }: HostAnswer<'leasePorts'>): void {
     const raftId = question.leaseKey
     const offer = this.#offers.get(raftId)
-    const record = offer && this.context.usable(offer.name)
-    if (offer !== undefined && ports !== undefined && !(record && wasAt(record, ports)))
+    const record = offer && offer.generation === undefined && this.context.usable(offer.name)
+    if (offer !== undefined && ports !== undefined && !(record && isBarred(this.context, record, { raftId, ...ports })))
       return offer.answer({ offer: { peerId: this.context.self.peerId, raftId, ...ports } })
     this.release(raftId)
     offer?.answer({ declined: error === undefined || error.code === 'PORTS_EXHAUSTED' ? 'no_ports' : 'disk' })

@@ -119,6 +119,11 @@ export class ClusterRecord {
     this.peakVoters = Math.max(this.peakVoters, voters.length)
   }
 
+  /** A member has found another replica at the address of a voter. It would count that one's votes and acknowledgements. */
+  mistaken(server: RaftServer, voter: Voter, found: RaftServer): void {
+    this.#onBroken('I4 one address', `${this.name}: ${server.id} takes ${found.id} at ${voter.address} for ${voter.id}`)
+  }
+
   /** A member gives up what it knew as committed. */
   overwritten(server: RaftServer, index: number): void {
     this.#onBroken(

@@ -105,7 +105,10 @@ export class RaftGroup {
     if (voter.id === from.id) return from
     const to = this.#init.at(voter.address)
     const isKnown = to?.clusterId === from.clusterId && to.recovery === from.recovery
-    return isKnown && this.reaches(from, to) ? to : undefined
+    if (!isKnown || !this.reaches(from, to)) return undefined
+    // A join goes to any member.
+    if (voter.id !== '' && voter.id !== to.id) this.record.mistaken(from, voter, to)
+    return to
   }
 
   #beat(): void {
