@@ -17,7 +17,7 @@ node:
   # Host name or IP address by which the other nodes reach this node's Raft ports. Default: the first listen
   # address that isn't loopback; 0.0.0.0 stands for this machine's first external IPv4 address.
   # advertise_address: "10.0.0.1"
-  # Maximum number of libp2p connections.
+  # Maximum number of libp2p connections of gateways, SDK clients and commands. Members of the network do not count.
   max_connections: 50
 
 database:
@@ -33,7 +33,7 @@ database:
   max_databases: 100
   # Maximum number of awake replicas. At this limit, the database that has been idle longest goes to sleep when
   # another one must wake. The default is 64 per processor, or one per 32 MiB of memory. To set it, add max_awake.
-  # Each replica uses one HTTP and one Raft port. Make each range twice max_databases. Other nodes must reach
+  # Each awake replica uses one HTTP and one Raft port. Make each range twice max_awake. Other nodes must reach
   # the Raft ports. The HTTP ports are only used on this machine.
   port_range_http_start: 5001
   port_range_http_end: 5999

@@ -61,6 +61,9 @@ export const checkLibc = async (): Promise<Finding> => {
   }
 }
 
+/** Only awake replicas take ports and files. */
+const awakeMaxOf = ({ maxAwake, maxDatabases }: NodeConfig['database']): number => Math.min(maxAwake, maxDatabases)
+
 /** A node has up to 32 connections to each of its replicas, and three files of each open. */
 const FILES_PER_DATABASE = 40
 const FILES_BESIDE = 500
@@ -71,7 +74,7 @@ export const checkFileDescriptors = (config: NodeConfig | undefined): Finding =>
   if (limit === undefined || config === undefined)
     return { status: 'skipped', message: 'the limit or the need is not known' }
   const { node, database, http } = config
-  const ofNode = node.maxConnections + FILES_PER_DATABASE * database.maxDatabases
+  const ofNode = node.maxConnections + FILES_PER_DATABASE * awakeMaxOf(database)
   const needed = FILES_BESIDE + Math.max(ofNode, http?.maxConnections ?? 0)
   const message = `a process may open ${limit} files, and a busy node needs up to ${needed}`
   if (limit === 'unlimited' || limit >= needed) return { status: 'ok', message }
@@ -158,13 +161,14 @@ export const checkPorts = async ({ node, database, http, metrics }: NodeConfig):
       'stop the program that listens there (`ss -ltnp` names it), or configure a free port of an address of this machine'
     return { status: 'failed', message: `the node cannot listen on ${taken.join(', ')}`, hint }
   }
-  const forHttp = await countFree('127.0.0.1', database.httpPorts, database.maxDatabases)
-  const forRaft = await countFree(node.advertiseAddress, database.raftPorts, database.maxDatabases)
+  const needed = awakeMaxOf(database)
+  const forHttp = await countFree('127.0.0.1', database.httpPorts, needed)
+  const forRaft = await countFree(node.advertiseAddress, database.raftPorts, needed)
   const room = Math.min(forHttp, forRaft)
-  if (room >= database.maxDatabases) return { status: 'ok', message: `its ports are free, also for ${room} replicas` }
+  if (room >= needed) return { status: 'ok', message: `its ports are free, also for ${room} awake replicas` }
   return {
     status: room === 0 ? 'failed' : 'warning',
-    message: `for ${database.maxDatabases} replicas, ${forHttp} HTTP ports are free on 127.0.0.1 and ${forRaft} Raft ports on ${node.advertiseAddress}`,
+    message: `for ${needed} awake replicas, ${forHttp} HTTP ports are free on 127.0.0.1 and ${forRaft} Raft ports on ${node.advertiseAddress}`,
     hint: 'move or widen database.port_range_*, and check that node.advertise_address is an address of this machine',
   }
 }

@@ -42,7 +42,8 @@ const NodeSection = section('This node itself.', {
   }),
   max_connections: integer(1, 10_000, {
     default: 50,
-    description: 'Maximum number of libp2p connections. The node refuses further ones.',
+    description:
+      'Maximum number of libp2p connections of gateways, SDK clients, commands and joining nodes. The node refuses further ones. Members of the network do not count.',
   }),
 })
 
@@ -76,7 +77,7 @@ const DatabaseSection = section('The databases that this node creates and hosts.
   ),
   port_range_http_start: port(
     5001,
-    "First port for rqlited's HTTP. One per hosted database; make the range twice max_databases.",
+    "First port for rqlited's HTTP. One per awake replica; make the range twice max_awake.",
   ),
   port_range_http_end: port(5999, "Last port for rqlited's HTTP."),
   port_range_raft_start: port(7001, "First port for rqlited's Raft. The other nodes must reach it."),
