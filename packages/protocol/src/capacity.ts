@@ -2,6 +2,9 @@
 export const RESOURCES = ['places', 'ports', 'memory', 'processor', 'disk'] as const
 export type Resource = (typeof RESOURCES)[number]
 
+/** With fewer free bytes than this, a disk is nearly full, and its node takes no new replicas: 5 % of the disk, and at most 2 GiB. */
+export const nearlyFullBelow = (totalBytes: number): number => Math.min(0.05 * totalBytes, 2 * 1024 ** 3)
+
 /** How much of one resource is used. Places count replicas, ports count pairs of awake replicas, the processor counts cores, and the others bytes. */
 export interface ResourceUse {
   readonly used: number
@@ -82,6 +85,8 @@ export interface CapacityResult {
   readonly nodes: readonly NodeCapacity[]
   /** Whether the other nodes could take the replicas of the node that has the most. */
   readonly node_loss: { readonly peer_id: string; readonly fits: boolean; readonly summary: string }
+  /** Whether all databases outlive the loss of any one zone. Present if the nodes are in several. */
+  readonly zone_loss?: { readonly survives: boolean; readonly summary: string }
   readonly basis: readonly CapacityBasis[]
   /** Present if the request had a wish. */
   readonly plan?: CapacityPlan

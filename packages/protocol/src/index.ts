@@ -19,6 +19,7 @@ export {
   type CapacityWish,
   type Headroom,
   type NodeCapacity,
+  nearlyFullBelow,
   RESOURCES,
   type Resource,
   type ResourceUse,

@@ -62,6 +62,7 @@ const describeState = (result: CapacityResult): readonly string[] => {
       }),
     ]),
     wrap(result.node_loss.summary),
+    ...(result.zone_loss === undefined ? [] : [wrap(result.zone_loss.summary)]),
     ...(fullAt === null || filling === undefined
       ? []
       : [wrap(`At the present growth, the disk of ${labelOf(filling, nodes)} is full on ${formatTime(fullAt)}.`)]),

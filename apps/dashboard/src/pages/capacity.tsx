@@ -43,7 +43,7 @@ export const CapacityPage = ({ query }: { readonly query: URLSearchParams }): JS
 }
 
 const Summary = ({ capacity }: { readonly capacity: CapacityResult }): JSX.Element => {
-  const { summary, network, node_loss, silent_nodes } = capacity
+  const { summary, network, node_loss, zone_loss, silent_nodes } = capacity
   const tone = network.fits > 0 ? 'good' : 'warning'
   return (
     <>
@@ -61,6 +61,7 @@ const Summary = ({ capacity }: { readonly capacity: CapacityResult }): JSX.Eleme
       <Notice tone={node_loss.fits ? 'good' : 'warning'}>
         <WithCode text={asSentence(node_loss.summary)} />
       </Notice>
+      {zone_loss && <Notice tone={zone_loss.survives ? 'good' : 'warning'}>{zone_loss.summary}</Notice>}
       <SilentNodes nodes={silent_nodes} />
     </>
   )

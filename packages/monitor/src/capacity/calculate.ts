@@ -14,6 +14,7 @@ import { PLANNED_SHARE, planFor } from './plan.js'
 import { type Member, membersOf, takesReplicas } from './pools.js'
 import type { CapacityFacts, PlacedDatabase } from './report.js'
 import { counted } from './words.js'
+import { zoneLoss } from './zone-loss.js'
 
 /** A disk that lasts longer counts as not growing. */
 const FORECAST_MAX_MS = 10 * 365 * 86_400_000
@@ -46,6 +47,7 @@ export const calculateCapacity = (facts: CapacityFacts, wish?: CapacityWish): Ca
     ...(obstacle !== undefined && { first_limit: null, fits: 0 }),
     disk_full_at: nodes.flatMap((node) => node.disk_full_at ?? []).sort()[0] ?? null,
   }
+  const zones = zoneLoss(facts)
   const planned = { name: 'most that a plan uses of a resource', value: PLANNED_SHARE, unit: 'share' } as const
   return {
     summary: obstacle ?? `${moreFit(room.fits)} ${ENDS_FIRST[room.first_limit]}`,
@@ -53,7 +55,8 @@ export const calculateCapacity = (facts: CapacityFacts, wish?: CapacityWish): Ca
     replication_factor: replicationFactor,
     network,
     nodes,
-    node_loss: nodeLoss(nodes, databases),
+    node_loss: nodeLoss(nodes, databases, settings.replacementsAtOnce),
+    ...(zones && { zone_loss: zones }),
     basis: wish === undefined ? basis : [...basis, { ...planned, measured: false }],
     ...(wish === undefined ? {} : { plan: planFor(wish, { members, figures, settings }) }),
     silent_nodes: silent,
@@ -72,7 +75,7 @@ const nodeCapacity = (member: Member, costs: Costs, nowMs: number): NodeCapacity
   const fitsOf = (resource: Resource): number => resources[resource].fits ?? Number.POSITIVE_INFINITY
   const first = RESOURCES.reduce((a, b) => (fitsOf(b) < fitsOf(a) ? b : a))
   const growth = report.diskGrowthBytesPerSecond ?? 0
-  const leftMs = growth > 0 ? (1_000 * pools.disk.free) / growth : Number.POSITIVE_INFINITY
+  const leftMs = growth > 0 ? (1_000 * report.disk.freeBytes) / growth : Number.POSITIVE_INFINITY
   return {
     ...{ peer_id: peerId, name: report.name, replicas: report.replicas, awake: report.awake, resources },
     ...(report.maxAwake !== undefined && { max_awake: report.maxAwake }),

@@ -7,6 +7,8 @@ import type { PlacedDatabase } from './report.js'
 const EXACT_MAX = 50_000
 /** A resource with room for this many databases sets no limit. */
 const ENDLESS = 2 ** 36
+/** A shared zone counts more than any number of shared hosts. */
+const ZONE_WEIGHT = 100
 /** Keeps rounding errors from costing the last replica. */
 const SLACK = 1e-9
 
@@ -38,8 +40,13 @@ interface Account {
   readonly perDatabase: number
 }
 
-interface Host {
+interface Site {
   readonly peerId: string
+  readonly zone: string | undefined
+  readonly address: string
+}
+
+interface Host extends Site {
   readonly rank: number
   readonly places: number
   replicas: number
@@ -47,16 +54,22 @@ interface Host {
 }
 
 /**
- * Places databases as the coordinator does, until it would refuse one or a node would run out of something. The coordinator takes
- * the nodes with the lowest share of used places, and the lower peer id among equals. With unequal nodes, that can fit fewer databases
- * than the best placement would, so no formula gives the number.
+ * Places databases as the coordinator does, until it would refuse one or a node would run out of something. The coordinator spreads
+ * the replicas over zones, then hosts. Among equals it takes the lowest share of used places, and then the lower peer id. With unequal
+ * nodes, that can fit fewer databases than the best placement would, so no formula gives the number.
  */
 export const fill = (init: FillInit): Filled => {
   const { replicationFactor } = init
   const hosts = hostsOf(init)
   const queue = hosts.filter((host) => declines(host) === undefined).sort(byLoad)
   // The network replaces missing replicas by itself, so their room is not free for new databases.
-  for (const { holders, wanted } of init.lacking) place(queue, wanted - holders.length, holders)
+  const sites = init.members.map((member) => siteOf(member, init))
+  for (const { holders, wanted } of init.lacking)
+    place(
+      queue,
+      wanted - holders.length,
+      sites.filter(({ peerId }) => holders.includes(peerId)),
+    )
   const alone = byResource((resource) => estimate(hosts, resource, replicationFactor))
   let [most, limit]: [number, Resource] = [Number.POSITIVE_INFINITY, 'places']
   const watch = ({ accounts }: Host): void => {
@@ -76,7 +89,8 @@ export const fill = (init: FillInit): Filled => {
   return { fits: Math.max(EXACT_MAX, alone[limit]), limit, alone }
 }
 
-const hostsOf = ({ members, costs }: FillInit): readonly Host[] => {
+const hostsOf = (init: FillInit): readonly Host[] => {
+  const { members, costs } = init
   const accounts = new Map<Pool, Account>()
   const accountOf = (pool: Pool): Account => {
     const { resource, free, nodes, perReplica } = pool
@@ -86,10 +100,32 @@ const hostsOf = ({ members, costs }: FillInit): readonly Host[] => {
     accounts.set(pool, account)
     return account
   }
-  return members.filter(takesReplicas).map(({ peerId, report: { places, replicas }, pools }, rank) => {
-    return { peerId, rank, places, replicas, accounts: RESOURCES.map((resource) => accountOf(pools[resource])) }
+  return members.filter(takesReplicas).map((member, rank) => {
+    const { places, replicas } = member.report
+    return {
+      ...siteOf(member, init),
+      rank,
+      places,
+      replicas,
+      accounts: RESOURCES.map((resource) => accountOf(member.pools[resource])),
+    }
   })
 }
+
+/** A zone that all nodes share decides nothing. Without it, the search for a node mostly ends at the first one. */
+const siteOf = ({ peerId, report: { zone, host = peerId } }: Member, { members }: FillInit): Site => ({
+  peerId,
+  zone: members.every(({ report }) => report.zone === zone) ? peerId : zone,
+  address: host,
+})
+
+/** How much a node shares with the other replicas of a database. Infinite if it has one of them. */
+const crowding = (site: Site, others: readonly Site[]): number =>
+  sumOf(others, ({ peerId, zone, address }) =>
+    peerId === site.peerId
+      ? Number.POSITIVE_INFINITY
+      : (zone === site.zone ? ZONE_WEIGHT : 0) + Number(address === site.address),
+  )
 
 const byLoad = (a: Host, b: Host): number => a.replicas / a.places - b.replicas / b.places || a.rank - b.rank
 
@@ -102,12 +138,18 @@ const databasesFor = ({ perReplica, perDatabase }: Account, left: number): numbe
   return perDatabase === 0 ? Number.POSITIVE_INFINITY : Math.floor(left / perDatabase + SLACK)
 }
 
-/** Gives a replica to each of the first nodes of the queue, which holds the nodes that accept one, the emptiest first. @returns them */
-const place = (queue: Host[], count: number, except: readonly string[]): readonly Host[] => {
+/** Gives replicas to the best nodes of the queue, which holds the nodes that accept one, the emptiest first. @returns those nodes */
+const place = (queue: Host[], count: number, staying: readonly Site[]): readonly Host[] => {
   const chosen: Host[] = []
-  for (let at = 0; at < queue.length && chosen.length < count; ) {
-    if (except.includes(queue[at]?.peerId ?? '')) at += 1
-    else chosen.push(...queue.splice(at, 1))
+  while (chosen.length < count) {
+    const others = [...staying, ...chosen]
+    let [best, least] = [-1, Number.POSITIVE_INFINITY]
+    for (let at = 0; at < queue.length && least > 0; at += 1) {
+      const shared = crowding(queue[at] as Host, others)
+      if (shared < least) [best, least] = [at, shared]
+    }
+    if (best < 0) break
+    chosen.push(...queue.splice(best, 1))
   }
   for (const host of chosen) {
     host.replicas += 1

@@ -11,8 +11,16 @@ interface Group {
   left: number
 }
 
-/** Whether the other nodes could take the replicas of the node that has the most. @param nodes at least one */
-export const nodeLoss = (nodes: readonly Node[], databases: readonly PlacedDatabase[]): CapacityResult['node_loss'] => {
+/**
+ * Whether the other nodes could take the replicas of the node that has the most.
+ * @param nodes at least one
+ * @param atOnce new replicas that a node takes at the same time
+ */
+export const nodeLoss = (
+  nodes: readonly Node[],
+  databases: readonly PlacedDatabase[],
+  atOnce?: number,
+): CapacityResult['node_loss'] => {
   const largest = nodes.reduce((most, node) => (node.replicas > most.replicas ? node : most))
   const verdict = (fits: boolean, summary: string) => ({ peer_id: largest.peer_id, fits, summary })
   const hit = databases.filter(({ holders }) => holders.includes(largest.peer_id))
@@ -27,9 +35,11 @@ export const nodeLoss = (nodes: readonly Node[], databases: readonly PlacedDatab
   }
   const groups = groupsOf(hit, [...room.keys()])
   const homeless = sumOf(groups, ({ targets, left }) => (targets.length === 0 ? left : 0))
+  const takers = new Set(groups.flatMap(({ targets }) => targets).filter((id) => room.get(id) !== 0)).size
+  const pace = atOnce === undefined ? '' : `, up to ${Math.min(takers * atOnce, hit.length)} at a time`
   const left = unplaced(groups, room)
   const replicas = counted(hit.length, 'replica')
-  if (left === 0) return verdict(true, `${ifLost} the other nodes can take its ${replicas}.`)
+  if (left === 0) return verdict(true, `${ifLost} the other nodes can take its ${replicas}${pace}.`)
   const part = left === hit.length ? `its ${replicas}` : `${left.toLocaleString('en')} of its ${replicas}`
   const need = left === homeless ? 'A further node is needed' : 'More room or a further node is needed'
   return verdict(false, `${ifLost} the databases keep working. ${need} to replace ${part}.`)

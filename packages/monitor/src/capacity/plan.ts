@@ -46,8 +46,13 @@ export const planFor = (wish: CapacityWish, init: PlanInit): CapacityPlan => {
   const tooSmall = RESOURCES.filter((resource) => most[resource] < 1)
   const tightest = RESOURCES.filter((resource) => most[resource] >= 1).reduce((a, b) => (most[b] < most[a] ? b : a))
   const isBound = most[tightest] < databases
-  const nodes = isBound ? Math.ceil((databases * replicationFactor) / most[tightest]) + 1 : replicationFactor
-  const replicas = isBound ? Math.ceil((databases * replicationFactor) / (nodes - 1)) : databases
+  // With no more zones than replicas, every zone gets an equal part of them, and replaces a lost node by itself.
+  const zones = new Set(init.members.filter(takesReplicas).map(({ report }) => report.zone)).size || 1
+  const groups = zones <= replicationFactor ? zones : 1
+  const perGroup = (databases * replicationFactor) / groups
+  const survivors = Math.ceil(perGroup / most[tightest])
+  const nodes = isBound ? groups * (survivors + 1) : replicationFactor
+  const replicas = isBound ? Math.ceil(perGroup / survivors) : databases
   const places = Math.ceil(replicas / PLANNED_SHARE / PLACES_STEP) * PLACES_STEP
   const maxAwake = maxAwakeFor({ places, awake: replicas * awakeShare }, init.members)
   const ranges = rangesFor(maxAwake)
@@ -75,7 +80,7 @@ export const planFor = (wish: CapacityWish, init: PlanInit): CapacityPlan => {
       '',
     ].join('\n'),
   }
-  return { ...plan, warnings: warningsFor(plan, tooSmall, init) }
+  return { ...plan, warnings: [...warningsFor(plan, tooSmall, init), ...zoneWarnings(zones)] }
 }
 
 /** Enough for the awake replicas of the plan and for a repair. A higher limit that the present nodes have stays. */
@@ -110,6 +115,11 @@ const rangesFor = (maxAwake: number): typeof DEFAULT_RANGES => {
   const size = PORTS_PER_AWAKE * maxAwake
   return size <= DEFAULT_RANGES.size ? DEFAULT_RANGES : { ...WIDE_RANGES, size }
 }
+
+const zoneWarnings = (zones: number): readonly string[] => [
+  ...(zones === 2 ? ['With two zones, the loss of one stops databases. Use three.'] : []),
+  ...(zones > 1 ? ['Spread the nodes evenly over the zones.'] : []),
+]
 
 const warningsFor = (
   plan: Required<Omit<CapacityPlan, 'warnings'>>,

@@ -1,9 +1,6 @@
-import { compareText, type Resource } from '@dbcluster/protocol'
+import { compareText, nearlyFullBelow, type Resource } from '@dbcluster/protocol'
 import { byResource, costsOf, type Figures, sumOf } from './costs.js'
 import type { CapacityFacts, CapacityReport } from './report.js'
-
-/** Below this much free space a node starts no replica again. */
-const DISK_FLOOR_BYTES = 32 * 1024 * 1024
 
 /** One resource of one node, or of several nodes on one machine. */
 export interface Pool {
@@ -52,7 +49,8 @@ export const membersOf = (facts: CapacityFacts, figures: Figures): readonly Memb
 }
 
 /** Whether the coordinator may give a node new replicas at all. */
-export const takesReplicas = ({ report }: Member): boolean => !report.draining && report.places > 0
+export const takesReplicas = ({ report }: Member): boolean =>
+  !report.draining && report.diskLow !== true && report.places > 0
 
 const usedBy = (report: CapacityReport, figures: Figures, databases: number): Member['used'] => {
   const { replicas, awake, ports, disk, memoryUse, processorUse } = report
@@ -115,5 +113,5 @@ const roomOf = (
 /** What is not used now, and not free for replicas either. */
 const reserveOf = (sharing: readonly CapacityReport[], resource: Resource): number => {
   if (resource === 'memory') return sumOf(sharing, ({ memoryUse }) => memoryUse?.belowPeak ?? 0)
-  return resource === 'disk' ? DISK_FLOOR_BYTES : 0
+  return resource === 'disk' ? nearlyFullBelow(sharing[0]?.disk.totalBytes ?? 0) : 0
 }

@@ -17,6 +17,11 @@ export interface MemoryUse extends ProcessesUse {
 export interface CapacityReport {
   readonly name: string
   readonly draining: boolean
+  /** `node.zone`, and the address of its host. Nodes without one count as one zone, or as hosts of their own. */
+  readonly zone?: string
+  readonly host?: string
+  /** Its disk is nearly full, so it takes no new replicas. */
+  readonly diskLow?: boolean
   readonly replicas: number
   readonly awake: number
   /** The most replicas that were awake at one time in the last day. @default `awake` */
@@ -53,6 +58,8 @@ export interface CapacitySettings {
   readonly sleeps: boolean
   /** @deprecated It is not used: members do not count against `node.max_connections`. */
   readonly maxConnections?: number
+  /** `database.replacements_at_once`. */
+  readonly replacementsAtOnce?: number
   readonly databasesPerApp: number
 }
 

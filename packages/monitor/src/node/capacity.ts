@@ -32,6 +32,9 @@ export const watchCapacity = (watched: Watched, census: Census): MonitorPart<'ca
       ...averaged,
       name: config.node.name,
       draining: info?.draining === true,
+      diskLow: info?.diskLow === true,
+      host: config.node.advertiseAddress,
+      ...(info?.zone !== undefined && { zone: info.zone }),
       // The coordinator also counts replicas that are arriving or leaving.
       replicas: info?.databases ?? hosted().length,
       awake: awake().filter((name) => replicas.get(name) !== undefined).length,
@@ -46,6 +49,7 @@ export const watchCapacity = (watched: Watched, census: Census): MonitorPart<'ca
   const settings = {
     replicationFactor: database.replicationFactor,
     sleeps: database.hibernationTimeoutMs > 0,
+    ...(database.replacementsAtOnce !== undefined && { replacementsAtOnce: database.replacementsAtOnce }),
     databasesPerApp: config.limits.databasesPerApp,
   }
   const tick = (): void =>

@@ -17,6 +17,7 @@ interface WatchedConfig {
   }
   readonly database: {
     readonly maxDatabases: number
+    readonly replacementsAtOnce?: number
     readonly maxAwake?: number
     readonly replicationFactor: number
     readonly hibernationTimeoutMs: number

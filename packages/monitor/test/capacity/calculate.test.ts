@@ -38,6 +38,14 @@ describe('how many more databases fit', () => {
     expect(summaryOf([...times(3, { places: 10 }), { replicas: 50 }])).toMatch(/^12 more/)
   })
 
+  test('a node that is alone in its zone, or on its host, gets a replica of every database', () => {
+    const disk = { pool: 'a', totalBytes: 100 * GB, freeBytes: 2 * 2 ** 30 + 10 * 147_000 }
+    expect(summaryOf([{ disk }, ...times(5, {})])).toBe('20 more databases fit. The disk ends first.')
+    expect(summaryOf([{ disk, zone: 'x' }, ...times(5, {})])).toMatch(/^10 more/)
+    expect(summaryOf([{ disk }, ...times(5, { host: 'one' })])).toMatch(/^10 more/)
+    expect(summaryOf([{ disk, diskLow: true }, ...times(3, {})])).toMatch(/^100 more/)
+  })
+
   test('ports end first where other programs have them', () => {
     expect(summaryOf([{}, {}, { ports: { total: 999, free: 1 } }])).toBe('1 more database fits. Ports end first.')
   })
@@ -85,8 +93,8 @@ describe('how many more databases fit', () => {
   test('a resource that does not end first is shared out as the places are', () => {
     const sizes = { diskBytes: GB, dataBytes: 0 }
     const { network } = calculateCapacity(factsOf([{ places: 200, replicas: 2, sizes }, ...times(6, { replicas: 1 })]))
-    // The first node gets a quarter of all replicas, and has room for 899.97.
-    expect(network.resources.disk.fits).toBe(1_199)
+    // The first node gets a quarter of all replicas, and has room for 897.85.
+    expect(network.resources.disk.fits).toBe(1_197)
   })
 })
 
@@ -109,7 +117,7 @@ describe('memory, processor and disk', () => {
     expect(network.resources).toMatchObject({
       memory: { used: 900 * MB, total: 3_900 * MB, fits: 89 },
       processor: { used: 1.5, total: 3, fits: 50 },
-      disk: { used: 99 * GB, total: 400 * GB, fits: 100 },
+      disk: { used: 99 * GB, total: 400 * GB, fits: 99 },
     })
     expect(summary).toBe('50 more databases fit. The processor ends first.')
     expect(nodes[0]?.resources.memory).toEqual({ used: 300 * MB, total: 3_900 * MB, fits: 89 })
@@ -132,7 +140,7 @@ describe('memory, processor and disk', () => {
   })
 
   test('the first disk that fills gives the date', () => {
-    const disk = { pool: 'b', totalBytes: GB, freeBytes: 86_400_000 + 32 * 2 ** 20 }
+    const disk = { pool: 'b', totalBytes: GB, freeBytes: 86_400_000 }
     const growths = [{ diskGrowthBytesPerSecond: 1e-9 }, { disk, diskGrowthBytesPerSecond: 1_000 }]
     const { network, nodes } = calculateCapacity(factsOf([...growths, { diskGrowthBytesPerSecond: -5 }]))
     expect(nodes.map((node) => node.disk_full_at)).toEqual([null, '2027-01-02T00:00:00.000Z', null])
@@ -140,7 +148,29 @@ describe('memory, processor and disk', () => {
   })
 })
 
+test('the loss of a zone stops the databases that have most replicas there', () => {
+  const lossOf = (zones: string) =>
+    calculateCapacity(
+      factsOf(
+        [...zones].map((zone) => ({ zone })),
+        { databases: databasesOn('abc', 2) },
+      ),
+    ).zone_loss
+  expect(lossOf('xxx')).toBeUndefined()
+  expect(lossOf('xyz')).toEqual({ survives: true, summary: 'The loss of one of the 3 zones stops no database.' })
+  expect(lossOf('xyyz')).toEqual({
+    survives: false,
+    summary: expect.stringContaining('zone y is lost, 2 databases will'),
+  })
+})
+
 describe('the loss of the largest node', () => {
+  test('says how many replicas are replaced at a time', () => {
+    const facts = factsOf([...times(3, { replicas: 10 }), {}, {}], { databases: databasesOn('abc', 10) })
+    const { node_loss: loss } = calculateCapacity({ ...facts, settings: { ...facts.settings, replacementsAtOnce: 4 } })
+    expect(loss.summary).toContain('its 10 replicas, up to 8 at a time.')
+  })
+
   const three = times(3, { replicas: 10 })
   test.each([
     [three, 'abc', false, 'the databases keep working. A further node is needed to replace its 10 replicas.'],

@@ -7,7 +7,7 @@ import { factsOf, nameOf } from './networks.js'
 // fast-check prints the seed of a failure.
 const RUNS = { numRuns: 100 * Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1) }
 const IDS = [0, 1, 2, 3, 4, 5].map(nameOf)
-const DISK_FLOOR = 32 * 2 ** 20
+const DISK_FLOOR = 2 * 2 ** 30
 const REPLICA_BYTES = 1_000
 
 const upTo = (max: number) => fc.integer({ min: 0, max })

@@ -16,7 +16,7 @@ const planOf = (wish: CapacityWish, facts = factsOf(SMALL)): CapacityPlan =>
 describe('a plan', () => {
   test.each([
     [{ databases: 50 }, 3, null],
-    // 80 % of 100 GB hold 1,330 replicas of 60 MB. 15,000 replicas need 12 nodes, and one may be lost.
+    // 80 % of 98 GB hold 1,301 replicas of 60 MB. 15,000 replicas need 12 nodes, and one may be lost.
     [{ databases: 5_000, awakeShare: 0.05, sizeBytes: 20 * MB }, 13, 'disk'],
     // 1.6 cores keep 193 replicas awake.
     [{ databases: 1_000, awakeShare: 1 }, 17, 'processor'],
@@ -32,7 +32,7 @@ describe('a plan', () => {
     const plan = planOf({ databases: 100 }, factsOf([now, now, { ...now, ...small(2) }, tiny]))
     expect(plan).toMatchObject({ awake_share: 0.4, size_bytes: 2 * MB })
     expect(plan.per_node).toMatchObject({
-      disk: { used: 500 * MB, total: 100_050 * MB - 32 * 2 ** 20 },
+      disk: { used: 500 * MB, total: 100_050 * MB - 2 * 2 ** 30 },
       processor: { total: 2 },
     })
   })
@@ -75,6 +75,15 @@ describe('a plan', () => {
     expect(planOf({ databases: 1_000, awakeShare: 0.01 }, facts).warnings).toContainEqual(
       expect.stringContaining('Lower database.max_awake'),
     )
+  })
+
+  test('has a spare node in each of three zones', () => {
+    const facts = factsOf(SMALL.map((node, at) => ({ ...node, zone: `z${at}` })))
+    // Each zone has all 1,000, and a node keeps 193 awake.
+    expect(planOf({ databases: 1_000, awakeShare: 1 }, facts)).toMatchObject({
+      nodes: 21,
+      per_node: { places: { used: 167 } },
+    })
   })
 
   test('that the product can do has no warning', () => {

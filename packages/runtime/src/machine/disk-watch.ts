@@ -1,15 +1,13 @@
 import { type DiskSpace, diskSpace } from '@dbcluster/base'
-import type { Logger, NodeInfo } from '@dbcluster/protocol'
+import { type Logger, type NodeInfo, nearlyFullBelow } from '@dbcluster/protocol'
 
 const POLL_MS = 2_000
-/** A disk is nearly full when less than this share is free, and less than this many bytes. */
-const LOW = { share: 0.05, bytes: 2 * 1024 ** 3 } as const
-/** It has room again only with so much more, so that its state does not flap. */
+/** A nearly full disk has room again only with so much more, so that its state does not flap. */
 const BACK_AT = 1.2
 
 /** Whether a node with this disk should take no new replicas. */
 export const isNearlyFull = ({ freeBytes, totalBytes }: DiskSpace, wasNearlyFull: boolean): boolean =>
-  freeBytes < Math.min(LOW.share * totalBytes, LOW.bytes) * (wasNearlyFull ? BACK_AT : 1)
+  freeBytes < nearlyFullBelow(totalBytes) * (wasNearlyFull ? BACK_AT : 1)
 
 /** Watches the disk of the data directory. While it is nearly full, the remaining room is for the replicas that are here. */
 export class DiskWatch {
