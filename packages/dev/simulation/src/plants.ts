@@ -21,7 +21,7 @@ const instead = (replace: (effect: CoordinatorEffect) => readonly CoordinatorEff
   effects: (_node, effects) => effects.flatMap((effect) => replace(effect) ?? [effect]),
 })
 
-/** One fault or more for each of the design's invariants I1 to I9. */
+/** One fault or more for each of the design's invariants I1 to I10. */
 export const PLANTS: readonly Plant[] = [
   {
     name: 'every vote is counted twice, as another member’s too',
@@ -95,6 +95,18 @@ export const PLANTS: readonly Plant[] = [
       const { recovery: _, ...nameless } = effect
       return [nameless]
     }),
+  },
+  {
+    name: 'the process of a replica that gives its place up is not stopped',
+    breaks: 'I10 max_awake',
+    scenario: 'crowd',
+    seed: 1,
+    sabotage: {
+      effects: (node, effects) => {
+        for (const effect of effects) if (effect.type === 'sleepReplica') node.machine.immortal.add(effect.name)
+        return effects
+      },
+    },
   },
   {
     name: 'the order to recover a database never reaches the survivor',

@@ -193,6 +193,8 @@ export const describeEndpoints = (of: () => TestCluster): void =>
           last_seen: expect.stringMatching(/^20\d\d-.*Z$/),
           databases: expect.any(Number),
           max_databases: 40,
+          awake: expect.any(Number),
+          max_awake: expect.any(Number),
           rqlite_version: expect.stringMatching(/^\d/),
           version: expect.stringMatching(/^\d+\.\d+\.\d+$/),
           level: LEVEL,

@@ -1,0 +1,80 @@
+import { describe, expect, test } from '@jest/globals'
+import { type Entry, limitsOf, nextGrant, planEvictions } from '../src/core/places/policy.js'
+
+const NOW_MS = 100_000
+
+const holder = (name: string, idleMs: number, more: Partial<Entry> = {}): Entry => ({
+  name,
+  app: name.slice(0, name.indexOf('_')),
+  state: 'serving',
+  isUrgent: false,
+  isForRepair: false,
+  isPinned: false,
+  isInOrder: true,
+  demand: 'spare',
+  laggard: undefined,
+  sinceMs: 0,
+  usedAtMs: NOW_MS - idleMs,
+  askedUntilMs: 0,
+  askAgainAtMs: 0,
+  ...more,
+})
+
+const waiter = (name: string, waitedMs = 0, more: Partial<Entry> = {}): Entry =>
+  holder(name, 0, { state: 'waiting', demand: 'new', sinceMs: NOW_MS - waitedMs, ...more })
+
+test.each([
+  [1, 100, 1],
+  [2, 100, 2],
+  [3, 100, 2],
+  [100, 100, 100],
+])('of %i places for %i replicas, %i are for applications', (maxAwake, maxDatabases, ordinary) => {
+  expect(limitsOf({ maxAwake, maxDatabases })).toEqual({ max: maxAwake, ordinary })
+})
+
+describe('of three places, a free one goes to', () => {
+  const incomplete = holder('a_1', 0, { state: 'incomplete' })
+  const two = [holder('a_1', 0), holder('a_2', 0)]
+  test.each<[string, Entry[], string | undefined]>([
+    ['the replica that has waited longest', [waiter('a_1', 5), waiter('a_2', 9)], 'a_2'],
+    ['the app with fewest places', [holder('a_1', 0), waiter('a_2', 9), waiter('b_1')], 'b_1'],
+    ['a replica that others wait for', [waiter('a_1', 9), waiter('a_2', 0, { demand: 'needed' })], 'a_2'],
+    ['a replica out of order, if that leaves one', [waiter('a_1', 0, { isInOrder: false })], 'a_1'],
+    ['a replica in order, if it is the last', [incomplete, waiter('a_2', 9, { isInOrder: false }), waiter('a_3')], 'a_3'],
+    ['no application, if it is the one for repairs', [...two, waiter('b_1')], undefined],
+    ['a repair then', [...two, waiter('b_1', 9), waiter('a_3', 0, { isForRepair: true })], 'a_3'],
+  ])('%s', (_, entries, expected) => {
+    expect(nextGrant(entries, { max: 3, ordinary: 2 })?.name).toBe(expected)
+  })
+})
+
+describe('a full node evicts', () => {
+  const busy = [holder('a_1', 10), holder('a_2', 0), holder('b_1', 500)]
+  const pinned = [holder('a_1', 9_000, { isPinned: true }), holder('a_2', 0, { isPinned: true }), holder('b_1', 500)]
+  test.each<[string, Entry[], object]>([
+    [
+      'the longest idle database, if it has been idle as long as the next one',
+      [holder('a_1', 2_000), holder('b_1', 9_000), holder('a_2', 0), waiter('c_1')],
+      { b_1: { reason: 'idle', idleForMs: 2_000 } },
+    ],
+    [
+      'nothing while a place is about to be free',
+      [holder('a_1', 9_000), holder('a_2', 0), holder('a_3', 0, { askedUntilMs: NOW_MS + 1 }), waiter('c_1')],
+      {},
+    ],
+    ['nothing that is busy at first', [...busy, waiter('c_1')], {}],
+    ['then from the app with most places', [...busy, waiter('c_1', 2_000)], { a_1: { reason: 'busy', drainMs: 1_000 } }],
+    ['nothing busy for a spare replica', [...busy, waiter('c_1', 9_000, { demand: 'spare' })], {}],
+    ['from the next app, if the first cannot give', [...pinned, waiter('c_1', 5_000)], { b_1: { reason: 'idle' } }],
+    ['never from a smaller app', [...pinned, waiter('a_3', 19_000)], {}],
+    [
+      'a database that has lacked its majority for long',
+      [holder('a_1', 9_000, { state: 'incomplete' }), holder('a_2', 0), holder('a_3', 0), waiter('c_1')],
+      { a_1: { reason: 'stuck' } },
+    ],
+  ])('%s', (_, entries, expected) => {
+    const evictions = Object.fromEntries(planEvictions(entries, { max: 3, ordinary: 3 }, NOW_MS))
+    expect(Object.keys(evictions)).toEqual(Object.keys(expected))
+    expect(evictions).toMatchObject({ ...expected })
+  })
+})
