@@ -34,6 +34,7 @@ import {
 } from '@dbcluster/rqlite'
 import {
   createAuditLog,
+  DiskWatch,
   deriveKey,
   listeningPorts,
   lockDataDirectory,
@@ -142,6 +143,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   onStop(keepQuarantinePurged(dataDir, { retentionMs, logger }))
   const gates: QueryGates = new QueryGates(replicas, (name) => coordinator.ownReplica(name).waitsBecause)
   const sizes = new ReplicaSizes(dataDir)
+  const disk = new DiskWatch(dataDir, logger)
   const coordinator = createCoordinator({
     replicationFactor: config.database.replicationFactor,
     foreignKeys: config.database.foreignKeys,
@@ -153,6 +155,8 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     healthCheckIntervalMs: config.discovery.healthCheckIntervalMs,
     replacementGraceMs: config.database.replacementGraceMs,
     replacementsAtOnce: config.database.replacementsAtOnce,
+    balance: config.database.balance,
+    balanceIntervalMs: config.database.balanceIntervalMs,
     hibernationTimeoutMs: config.database.hibernationTimeoutMs,
   })({
     store,
@@ -165,7 +169,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     logger,
     randomHex,
     incarnation: store.incarnation,
-    describeSelf: () => describeSelf(config, network, { ...binary, sqliteOptions }),
+    describeSelf: () => ({ ...describeSelf(config, network, { ...binary, sqliteOptions }), ...disk.info }),
     onStoreFailed: init.onFatal,
     onDiskIsOld: init.onDiskIsOld,
     onLevelRose: (level) => void markDataLevel(level),
@@ -277,6 +281,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   onStop(() => serving?.stop())
   const sources = serving === undefined ? [metrics.registry] : [metrics.registry, serving]
   if (config.metrics.listen !== undefined) onStop(await serveMetrics(sources, config.metrics.listen))
+  onStop(await disk.start(() => coordinator.refreshSelf()))
   coordinator.refreshSelf()
   await announceStart(config.node, { coordinator, network, httpUrl, logger })
 }

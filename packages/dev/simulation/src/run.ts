@@ -13,6 +13,7 @@ import { growth, plain, ten, thirty } from './scenarios/creation.js'
 import { lostMajority } from './scenarios/lost-majority.js'
 import { fadingMemory, lostStore, rosters } from './scenarios/memory.js'
 import { forgotten, operators } from './scenarios/operators.js'
+import { balancing, repairQueue, zones } from './scenarios/placement.js'
 import { busyCrowd, crowd, crowdStorm } from './scenarios/places.js'
 import { fewPorts, sharedHost, usedUpPorts } from './scenarios/ports.js'
 import { queries } from './scenarios/queries.js'
@@ -60,6 +61,9 @@ export const SCENARIOS: ReadonlyMap<string, Scenario> = new Map(
     setBack,
     operators,
     forgotten,
+    repairQueue,
+    balancing,
+    zones,
     recovery,
     lostMajority,
     seeds,

@@ -37,6 +37,8 @@ export const ReplacementConfirmSchema = Type.Object(
     ...attempt,
     assignment: ReplicaAssignmentSchema,
     joins: Type.Boolean(),
+    /** The database woke for this repair. If the newcomer leads afterwards, it ends the run. Needs `SCALE_LEVEL`. */
+    woke: Type.Optional(Type.Literal(true)),
   },
   closed,
 )

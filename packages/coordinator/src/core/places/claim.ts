@@ -1,7 +1,7 @@
 import { settingsOf } from '@dbcluster/metadata'
 import { type ReplicaAssignment, type ReplicaState, SCALE_LEVEL } from '@dbcluster/protocol'
 import { needsRepair } from '../database/repair/repair-need.js'
-import { staysAwakeFor } from '../database/repair/repair-wake.js'
+import { keepsPlaceFor } from '../database/repair/repair-wake.js'
 import type { ReconcileContext } from '../replica/reconcile-context.js'
 import { isRecovering, runOf } from '../replica/replica.js'
 
@@ -68,8 +68,8 @@ export const wantsPlace = ({ replica, context, nowMs }: ReconcileContext): boole
     : replica.phase === 'up' && replica.actAtMs <= nowMs && context.mayStart
 
 /** Why a database does not give its places up for others; undefined if it does. */
-export const pinnedBy = ({ record, hosting, replica }: ReconcileContext): string | undefined =>
-  settingsOf(record).hibernationTimeoutMs === 0 ? 'its hibernation_timeout is 0' : staysAwakeFor(hosting, replica)
+export const pinnedBy = (pass: ReconcileContext): string | undefined =>
+  settingsOf(pass.record).hibernationTimeoutMs === 0 ? 'its hibernation_timeout is 0' : keepsPlaceFor(pass)
 
 /** The other replicas of its database, on nodes that answer. */
 export const peersOf = ({ known, record, others, context, hosting }: ReconcileContext): readonly ReplicaAssignment[] =>

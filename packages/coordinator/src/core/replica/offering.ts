@@ -1,5 +1,6 @@
 import type { DeclineReason, NodeMessageOf } from '@dbcluster/protocol'
 import { majorsOf, standingsOf } from '../database/repair/repair-facts.js'
+import { noteRepairWake } from '../database/repair/repair-wake.js'
 import { declineReason } from './decline-reason.js'
 import { remove } from './leaving.js'
 import { discard, join } from './newcomers.js'
@@ -37,7 +38,11 @@ export const onConfirm = (
   const { context, replicas, leases } = components
   const before = replicas.get(name)
   if (before?.phase === 'removing') return
-  if (before?.saved.assignment.raftId === assignment.raftId) return replicas.update(name, (pass) => joins && join(pass))
+  if (before?.saved.assignment.raftId === assignment.raftId)
+    return replicas.update(name, (pass) => {
+      if (joins) join(pass)
+      if (joins && message.woke) noteRepairWake(pass)
+    })
   const record = context.usable(name)
   if (!leases.has(assignment.raftId) || record?.decree.clusterId !== clusterId || !isFree(replicas, name)) {
     leases.release(assignment.raftId)

@@ -16,6 +16,8 @@ import { UrgencyQueue } from './urgency-queue.js'
 const EXAMINED_PER_STEP = 200
 /** Interval between attempts to wake a database that gets no place. */
 const WAKE_AGAIN_MS = 1_000
+/** A repair takes places on four nodes, and each node begins repairs. With one for so many places, they fill half at most. */
+const PLACES_PER_REPAIR = 8
 /** Pauses between wakes that change nothing. */
 const PAUSES_MS = { firstMs: 30_000, maxMs: 3_600_000 } as const
 /** This node publishes its progress at most this often. */
@@ -146,7 +148,7 @@ export class RepairQueue extends Part {
   /** The leader's node acts on news at once, and not at its next poll. */
   #hurry({ saved, watch }: Replica, need: RepairNeed, hasNetworkChanged: boolean): void {
     if (need.obstacle === undefined) this.#awake.set(saved.name, need.urgency)
-    if (!hasNetworkChanged && (watch.leads === false || need.obstacle !== undefined)) return
+    if (!hasNetworkChanged && ((watch.leads === false && !need.hasSurplus) || need.obstacle !== undefined)) return
     this.#view.replicas.update(saved.name, (pass) => {
       if (hasNetworkChanged && need.obstacle === undefined) pass.watch({ retryAtMs: 0 })
       pollSoon(pass)
@@ -196,7 +198,8 @@ export class RepairQueue extends Part {
 
   #wakeNext(): void {
     const { config, nowMs } = this.context
-    while (this.#woken.size < config.replacementsAtOnce) {
+    const limit = Math.min(config.replacementsAtOnce, Math.ceil(config.maxAwake / PLACES_PER_REPAIR))
+    while (this.#woken.size < limit) {
       const name = this.#waiting.first
       if (name === undefined) return
       // The last node with room may have filled up since the database was queued.

@@ -4,12 +4,14 @@ import type { NetworkView } from './repair-facts.js'
 import { needOf, needsRepair } from './repair-need.js'
 
 /*
- * A database that wakes while it needs a repair is repaired at once, and then sleeps again. No message says why it wakes: each node
+ * A database that wakes while it needs a repair is repaired at once, and then sleeps again. The request to wake does not say why: each node
  * sees the need in the metadata.
  */
 
 /** How long a database stays awake for a repair that does not begin. */
 export const KEPT_AWAKE_MS = 20_000
+/** How long it keeps its places while it waits for a newcomer: this long to twice as long, depending on the node. */
+const KEEPS_PLACE_MS = 3_000
 /** A node may learn of the need this long after its replica has woken. */
 const NEWS_MS = 1_000
 /** How often the leader's node tries to end the run after the repair, and the pause between two attempts. */
@@ -22,6 +24,18 @@ export const staysAwakeFor = (view: NetworkView, { saved, watch }: Replica): str
   const isKept = watch.woken !== undefined && context.nowMs < watch.woken.atMs + KEPT_AWAKE_MS
   const isWaiting = isKept && needsRepair(view, context.usable(saved.name))
   return watch.repair !== undefined || isWaiting ? 'it is being repaired' : undefined
+}
+
+/**
+ * Why a database should not give its places up for others; undefined when it may. Its newcomer may wait for a place that another
+ * database holds for the same reason, so a repair that does not advance gives way.
+ */
+export const keepsPlaceFor = (pass: ReconcileContext): string | undefined => {
+  const { repair, woken } = pass.replica.watch
+  const reason = staysAwakeFor(pass.hosting, pass.replica)
+  if (reason === undefined || repair?.phase === 'shortening' || repair?.phase === 'joining') return reason
+  const sinceMs = repair?.startedMs ?? woken?.atMs ?? 0
+  return pass.isDue(sinceMs + KEEPS_PLACE_MS * (1 + pass.context.stagger)) ? undefined : reason
 }
 
 /** Polls Raft now, unless a poll is in progress. Its answer is judged by what this node knows then. */
@@ -40,9 +54,15 @@ export const noteWake = (pass: ReconcileContext): boolean => {
   }
   const isFresh = process === 'ready' && pass.nowMs < processSinceMs + NEWS_MS
   if (!isFresh || watch.woken.sleep !== undefined || !needsRepair(pass.hosting, pass.record)) return false
-  pass.watch({ woken: { ...watch.woken, sleep: { triesLeft: SLEEP_TRIES, atMs: 0 } } })
+  noteRepairWake(pass)
   pollSoon(pass)
   return true
+}
+
+/** This run began for a repair. */
+export const noteRepairWake = (pass: ReconcileContext): void => {
+  const { atMs = pass.nowMs, sleep = { triesLeft: SLEEP_TRIES, atMs: 0 } } = pass.replica.watch.woken ?? {}
+  pass.watch({ woken: { atMs, sleep } })
 }
 
 /**

@@ -1,5 +1,5 @@
 import { backoffMs } from '@dbcluster/base/portable'
-import type { NodeMessageOf, ReplicaAssignment } from '@dbcluster/protocol'
+import { type NodeMessageOf, type ReplicaAssignment, SCALE_LEVEL } from '@dbcluster/protocol'
 import type { HostAnswer } from '../../host-questions.js'
 import { Tally } from '../../network/consensus/proposal.js'
 import type { ReconcileContext } from '../../replica/reconcile-context.js'
@@ -91,7 +91,16 @@ export const instruct = (pass: ReconcileContext, joins: boolean): void => {
   pass.watch({ repair: { ...repair, againMs: pass.nowMs + AGAIN_MS } })
   const { name, clusterId } = pass.saved
   const { repairId, newcomer: assignment } = repair
-  const message = { type: 'NODE_REPLACEMENT_CONFIRM', name, clusterId, repairId, assignment, joins } as const
+  const woke = pass.replica.watch.woken?.sleep !== undefined && pass.context.level >= SCALE_LEVEL
+  const message = {
+    type: 'NODE_REPLACEMENT_CONFIRM',
+    name,
+    clusterId,
+    repairId,
+    assignment,
+    joins,
+    ...(woke && { woke }),
+  } as const
   pass.emit({ type: 'send', to: assignment.peerId, message })
 }
 
@@ -129,9 +138,12 @@ export const continueRepair = (pass: ReconcileContext): boolean => {
   return true
 }
 
-/** Ends the replacement. If the newcomer has started, or still joins, the next poll of the voters finds it. */
+/** Ends the replacement. If the newcomer may be joining, the next poll of the voters finds it. */
 export const abandonRepair = (pass: ReconcileContext, reason: string): void => {
-  if (pass.replica.watch.repair === undefined) return
+  const { repair } = pass.replica.watch
+  if (repair === undefined) return
+  // It got no request to join, and would hold a place until the database wakes again.
+  if (repair.newcomer !== undefined && repair.phase !== 'joining') cancel(pass, repair.newcomer)
   pass.log('info', 'A replacement was cancelled', { reason })
   pass.watch({ repair: undefined })
 }

@@ -56,7 +56,12 @@ export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: H
   const { record, context, saved, nowMs } = pass
   const isBusy = pass.replica.watch.repair !== undefined
   const isComingUp = view === undefined && pass.replica.process === 'starting'
-  const pauseMs = isComingUp ? START_POLL_MS : context.config.repairLookMs
+  // The leader may be about to remove itself. Its successor has to publish that.
+  const mayLeadSoon = record !== undefined && pass.placed.length > wantedReplicas(record)
+  const pauseMs = Math.min(
+    context.config.repairLookMs,
+    isComingUp || mayLeadSoon ? START_POLL_MS : Number.POSITIVE_INFINITY,
+  )
   pass.watch({ pollAtMs: nowMs + (isBusy ? BUSY_POLL_MS : pauseMs), leads: view?.isLeader === true })
   pass.watch({ isPolling: false, awaitsTurn: false })
   if (record === undefined || view === undefined) return
