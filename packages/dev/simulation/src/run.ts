@@ -21,6 +21,7 @@ import { recovery } from './scenarios/recovery.js'
 import { fullDisk, lostDirectories, replacement, setBack } from './scenarios/repair.js'
 import { deleteStorm, givenUp, leftAlone, startFailures, tooFew } from './scenarios/replicas.js'
 import { seedStorm, seeds } from './scenarios/seeds.js'
+import { settings } from './scenarios/settings.js'
 import { sleepCycles, sleepingReads, sleepStorm, stolenHomes, wakeStorm } from './scenarios/sleep.js'
 import { settle } from './settle.js'
 import { World } from './world.js'
@@ -68,6 +69,7 @@ export const SCENARIOS: ReadonlyMap<string, Scenario> = new Map(
     lostMajority,
     seeds,
     seedStorm,
+    settings,
     mayhem,
   ].map((scenario) => [scenario.name, scenario]),
 )

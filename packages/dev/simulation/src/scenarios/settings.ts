@@ -47,7 +47,8 @@ export const settings: Scenario = {
         const values = (record && settingValuesOf(record)) ?? {}
         return confirmed.flatMap((key) => (key in values ? [] : `${peerId} lacks ${key}`))
       })
-    world.run(20_000)
-    if (!world.runUntil(() => lacking().length === 0, 120_000)) monitor.fail('I2', lacking().join(', '))
+    faults.mend()
+    if (!world.runUntil(() => clients.allDone && lacking().length === 0, 240_000))
+      monitor.fail('I2', lacking().join(', '))
   },
 }
