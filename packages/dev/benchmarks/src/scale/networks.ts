@@ -37,6 +37,7 @@ export const startNetwork = async (sleepers: number, profile?: string): Promise<
       ...UNLIMITED,
       `database.max_databases=${sleepers + SPARE_PLACES}`,
       'database.max_awake=20',
+      'limits.databases_per_app=0',
       // The default. Test clusters check more often.
       'discovery.health_check_interval=10s',
     ],
