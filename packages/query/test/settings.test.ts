@@ -95,9 +95,10 @@ describe('max_size', () => {
   })
 
   test('a table with the name of a function of the check changes nothing', async () => {
-    await together('batch', 'CREATE TABLE other (page_count)', 'ALTER TABLE other RENAME TO pragma_page_count')
+    // A node refuses this definition, but a file may have it.
+    await rqlited.replica.client.execute([{ sql: 'CREATE TABLE pragma_page_count (page_count)' }])
     await expect(execute(insert(150_000))).rejects.toMatchObject(FULL)
-    await execute('DROP TABLE pragma_page_count')
+    await rqlited.replica.client.execute([{ sql: 'DROP TABLE pragma_page_count' }])
   })
 
   test('a refused insert does not take the other writes of its group with it', async () => {
