@@ -143,12 +143,17 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   onStop(keepQuarantinePurged(dataDir, { retentionMs, logger }))
   const gates: QueryGates = new QueryGates(replicas, (name) => coordinator.ownReplica(name).waitsBecause)
   const sizes = new ReplicaSizes(dataDir)
+<<<<<<< Updated upstream
   const disk = new DiskWatch(dataDir, logger)
+=======
+  const portPairs = Math.min(rangeSize(config.database.httpPorts), rangeSize(config.database.raftPorts))
+>>>>>>> Stashed changes
   const coordinator = createCoordinator({
     replicationFactor: config.database.replicationFactor,
     foreignKeys: config.database.foreignKeys,
     maxDatabases: config.database.maxDatabases,
     maxAwake: config.database.maxAwake,
+    portPairs,
     rqliteMajor: binary.major,
     creationTimeoutMs: config.database.creationTimeoutMs,
     antiEntropyMs: config.discovery.antiEntropyIntervalMs,
@@ -195,7 +200,6 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     (await createNodeBackups({ dataDir, ...config.backup }, { ...forBackups, peerId: identity.peerId }))
   const audit = createAuditLog({ logger, ...config.audit })
   onStop(() => audit.close())
-  const portPairs = Math.min(rangeSize(config.database.httpPorts), rangeSize(config.database.raftPorts))
   const monitor: Monitor = createMonitor(
     {
       ...{ config, coordinator, network, replicas, sizes, gates, backups, logTap, metrics, logger },
