@@ -146,13 +146,14 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
 <<<<<<< Updated upstream
   const disk = new DiskWatch(dataDir, logger)
 =======
-  const portPairs = Math.min(rangeSize(config.database.httpPorts), rangeSize(config.database.raftPorts))
 >>>>>>> Stashed changes
+  const portPairs = Math.min(rangeSize(config.database.httpPorts), rangeSize(config.database.raftPorts))
   const coordinator = createCoordinator({
     replicationFactor: config.database.replicationFactor,
     foreignKeys: config.database.foreignKeys,
     maxDatabases: config.database.maxDatabases,
     maxAwake: config.database.maxAwake,
+    portPairs,
     portPairs,
     rqliteMajor: binary.major,
     creationTimeoutMs: config.database.creationTimeoutMs,
