@@ -1,0 +1,123 @@
+/** Pages and filters of lists, and names that begin with a digit, on three nodes. The tests follow one another. */
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { createClient } from '@libsql/client/http'
+import { createClient as createWebSocketClient } from '@libsql/client/ws'
+import { hibernate } from '../support/asleep.js'
+import { runCommand } from '../support/command.js'
+import { makeRowsSoon, rowsAt } from '../support/rows.js'
+
+const UUID = '3f2b8c1e-5a4d-4e6f-9b7a-0c1d2e3f4a5b'
+const NAMES = ['1e5', UUID, 'tenant-a', 'tenant-b']
+
+let cluster: TestCluster
+let store: string
+beforeAll(async () => {
+  store = await mkdtemp(join(tmpdir(), 'dbcluster-backups-'))
+  cluster = await startTestCluster({
+    sets: [`backup.directory=${store}`, 'database.hibernation_timeout=1h'],
+    keys: { two: { app: 'demo', scope: 'admin', databases: [UUID, '1e5'] } },
+  })
+  for (const name of NAMES) await makeRowsSoon(cluster, name, [1])
+  await hibernate(cluster, 0, 'tenant-b')
+})
+afterAll(async () => {
+  await cluster?.stop()
+  await rm(store, { recursive: true })
+})
+
+const dbcluster = async (...args: readonly string[]): Promise<string> => {
+  const way = args.includes('--url') ? [] : ['--data-dir', cluster.nodes[1]?.dataDir ?? '']
+  const init = { directory: cluster.directory, variables: { DBCLUSTER_API_KEY: cluster.key } }
+  const { code, stdout, stderr } = await runCommand(init, [...args, ...way])
+  if (code !== 0) throw new Error(stderr)
+  return stdout
+}
+
+const listed = async (...args: readonly string[]): Promise<readonly string[]> =>
+  JSON.parse(await dbcluster(...args, '--json')).databases.map(({ database }: { database: string }) => database)
+
+const get = async (path: string, key = cluster.key): Promise<unknown> =>
+  (await cluster.http.request(path, { key })).body
+
+test('the HTTP API has pages and filters, and answers without them as ever', async () => {
+  await dbcluster('db', 'set', 'demo_tenant-a', 'labels.plan=pro', 'labels.region=eu')
+  expect(await get('/v1/database/list')).toEqual({ databases: NAMES })
+  expect(await get('/v1/database/list?limit=3')).toEqual({ databases: NAMES.slice(0, 3), next_cursor: 'demo_tenant-a' })
+  for (const [query, databases] of [
+    ['limit=3&cursor=demo_tenant-a', ['tenant-b']],
+    ['pattern=tenant-*', ['tenant-a', 'tenant-b']],
+    ['prefix=3', [UUID]],
+    ['status=hibernating', ['tenant-b']],
+    ['label=plan=pro&label=region=eu', ['tenant-a']],
+  ] as const)
+    await eventually(
+      query,
+      async () => expect(await get(`/v1/database/list?${query}`)).toEqual({ databases, next_cursor: null }) ?? true,
+    )
+  expect(await get('/v1/database/list?limit=5', cluster.keys.two)).toEqual({
+    databases: ['1e5', UUID],
+    next_cursor: null,
+  })
+  expect(await get('/v1/databases?prefix=tenant&limit=1')).toMatchObject({
+    databases: [{ database: 'tenant-a', labels: { plan: 'pro' } }],
+    total: 2,
+    next_cursor: 'demo_tenant-a',
+  })
+  expect(await get('/v1/network/map?cursor=demo_tenant-a')).toMatchObject({
+    databases: ['demo_tenant-b'],
+    nodes: [0, 1, 2].map(() => ({ databases: [0], states: 's' })),
+  })
+  for (const query of ['limit=0', 'limit=1001', 'cursor=a', 'label=plan', 'status=asleep', 'pattern=%25'])
+    expect((await cluster.http.get(`list?${query}`)).status).toBe(400)
+})
+
+test('the SDK goes through the pages, over libp2p and over HTTP', async () => {
+  for (const { databases } of [cluster.client(), cluster.httpClient()]) {
+    const names: string[] = []
+    for await (const name of databases.iterate({ limit: 1 })) names.push(name)
+    expect(names).toEqual(NAMES)
+    expect(await databases.list({ labels: { plan: 'pro', region: 'eu' } })).toEqual(['tenant-a'])
+    expect(await databases.listPage({ pattern: '*-b' })).toEqual({ databases: ['tenant-b'], next_cursor: null })
+  }
+})
+
+test('the command filters, as an operator and as an application', async () => {
+  expect(await dbcluster('db', 'list', '--label', 'plan=pro')).toMatch(
+    /\ndemo_tenant-a +active +3 of 3 .*plan=pro,region=eu.*\n$/,
+  )
+  expect(await listed('db', 'list', '--pattern', 'tenant-*', '--sort', 'requests')).toHaveLength(2)
+  expect(await listed('db', 'list', '--limit', '1', '--cursor', 'demo_1e5')).toEqual([`demo_${UUID}`])
+  expect(await listed('db', 'list', '--status', 'hibernating', '--url', cluster.gateway.url)).toEqual(['tenant-b'])
+})
+
+test('a UUID is a name for libSQL clients, through sleep and wake', async () => {
+  await hibernate(cluster, 0, UUID)
+  const url = `${cluster.gateway.url}/db/${UUID}/`
+  await createClient({ url, authToken: cluster.keys.two ?? '' }).execute('INSERT INTO rows VALUES (2)')
+  const socket = createWebSocketClient({ url: url.replace('http', 'ws'), authToken: cluster.key })
+  await socket.execute('INSERT INTO rows VALUES (3)').finally(() => socket.close())
+  expect((await cluster.http.post('query', { database: UUID, sql: 'SELECT sum(n) FROM rows' })).body).toMatchObject({
+    rows: [[6]],
+  })
+})
+
+test('such a database is backed up, listed as deleted, and restored under a name of digits', async () => {
+  expect(await dbcluster('backup', 'now', '--prefix', '3f2b')).toMatch(new RegExp(`^demo_${UUID}: [^\\n]*\\n$`))
+  await expect(dbcluster('backup', 'now', 'demo_1e5', '--prefix', '3')).rejects.toThrow('filters')
+  const client = cluster.client(1)
+  await client.databases.delete(UUID)
+  await eventually(
+    'it is listed as deleted',
+    async () => (await listed('backup', 'list', '--deleted')).join() === `demo_${UUID}`,
+  )
+  const all: string[] = []
+  for await (const { database } of client.backups.iterate({ limit: 1 })) all.push(database)
+  expect(all).toEqual(NAMES.map((name) => `demo_${name}`))
+  expect((await client.backups.list()).map(({ database }) => database)).toEqual(all)
+  await dbcluster('db', 'restore', `demo_${UUID}`, '--as', '007')
+  expect(await rowsAt(cluster, 2, '007')).toEqual([1, 2, 3])
+})
