@@ -143,17 +143,13 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   onStop(keepQuarantinePurged(dataDir, { retentionMs, logger }))
   const gates: QueryGates = new QueryGates(replicas, (name) => coordinator.ownReplica(name).waitsBecause)
   const sizes = new ReplicaSizes(dataDir)
-<<<<<<< Updated upstream
   const disk = new DiskWatch(dataDir, logger)
-=======
->>>>>>> Stashed changes
   const portPairs = Math.min(rangeSize(config.database.httpPorts), rangeSize(config.database.raftPorts))
   const coordinator = createCoordinator({
     replicationFactor: config.database.replicationFactor,
     foreignKeys: config.database.foreignKeys,
     maxDatabases: config.database.maxDatabases,
     maxAwake: config.database.maxAwake,
-    portPairs,
     portPairs,
     rqliteMajor: binary.major,
     creationTimeoutMs: config.database.creationTimeoutMs,
