@@ -6,7 +6,7 @@ import type { Hosting } from '../../replica/reconcile-context.js'
 import { nodeCondition } from '../repair/repair-facts.js'
 import { isIdle } from '../repair/repair-queue.js'
 import type { Moves } from './moves.js'
-import { type BalancingMove, fillOf, nextMove } from './next-move.js'
+import { type BalancingMove, fillOf, nextMove, searchKey } from './next-move.js'
 
 /** The network must be calm for so many intervals before the first move. A rolling restart moves nothing then. */
 const CALM_INTERVALS = 10
@@ -30,8 +30,8 @@ export class Balancer extends Part {
   #calmChecks = 0
   #epoch: number | undefined
   #move: BalancingMove | undefined
-  /** The nodes as they were at the last search that found nothing, and how long that result holds. */
-  #settled = { nodes: '', untilMs: 0 }
+  /** A search found nothing to mend and, with `isEven`, no move at all. That holds for some time, and for these nodes. */
+  #known: { readonly key: string; readonly untilMs: number; readonly isEven: boolean } | undefined
   readonly #failed = new Set<string>()
   #failures = 0
 
@@ -55,6 +55,8 @@ export class Balancer extends Part {
     context.isDue(this.#checkAtMs)
     this.#calmChecks = this.#isCalm() ? this.#calmChecks + 1 : 0
     this.#epoch = context.roster?.epoch
+    // A repair may have left a bad spread.
+    if (this.#calmChecks === 0) this.#known = undefined
     if (this.#calmChecks < CALM_INTERVALS) this.#state = undefined
     else if (this.#state === undefined) this.#state = this.#search() && 'waiting'
     else if (this.#isFirst()) this.#begin(this.#search())
@@ -83,16 +85,17 @@ export class Balancer extends Part {
     })
   }
 
-  /** A search may visit all replicas here, so it is not repeated while the nodes stay as they are. */
+  /** A search may visit all replicas here, so its result is kept while the nodes stay as they are. */
   #search(): BalancingMove | undefined {
-    const { members, table, nowMs, config } = this.context
-    const nodes = JSON.stringify(members.map(({ peerId }) => placementFacts(table.node(peerId)?.info.value)))
-    if (nodes === this.#settled.nodes && nowMs < this.#settled.untilMs) return undefined
-    const move = nextMove(this.#view, this.#failed)
-    if (move !== undefined) return move
-    this.#settled = { nodes, untilMs: nowMs + SEARCH_AGAIN_INTERVALS * config.balanceIntervalMs }
-    this.#failed.clear()
-    return undefined
+    const { nowMs, config } = this.context
+    const key = searchKey(this.context)
+    const known = key === this.#known?.key && nowMs < this.#known.untilMs ? this.#known : undefined
+    if (known?.isEven === true) return undefined
+    const move = nextMove(this.#view, this.#failed, known !== undefined)
+    const untilMs = known?.untilMs ?? nowMs + SEARCH_AGAIN_INTERVALS * config.balanceIntervalMs
+    this.#known = move?.mends === true ? undefined : { key, untilMs, isEven: move === undefined }
+    if (move === undefined) this.#failed.clear()
+    return move
   }
 
   #begin(move: BalancingMove | undefined): void {
@@ -115,15 +118,3 @@ export class Balancer extends Part {
     if (hasFailed) this.#failed.add(name)
   }
 }
-
-/** What a search depends on. */
-const placementFacts = (info: NodeInfo | undefined): unknown =>
-  info && [
-    info.databases,
-    info.maxDatabases,
-    info.zone,
-    info.address,
-    info.diskLow,
-    info.rqliteVersion,
-    info.balancer === 'off',
-  ]

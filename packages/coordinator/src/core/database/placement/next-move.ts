@@ -16,6 +16,8 @@ type View = Pick<Hosting, 'context' | 'replicas' | 'health'>
 export interface BalancingMove {
   readonly name: string
   readonly to: string
+  /** It improves the spread of the database. Otherwise it evens the load. */
+  readonly mends: boolean
 }
 
 interface Target extends Candidate {
@@ -27,11 +29,12 @@ interface Target extends Candidate {
  * The move that this node should make next. One that improves a spread comes first. Each move lowers the crowding of a database, or keeps
  * it and evens the load, so the moves come to an end.
  * @param skipped databases that stay where they are
+ * @param isSpread no move improves a spread, so the first one that evens the load will do
  */
-export const nextMove = (view: View, skipped: ReadonlySet<string>): BalancingMove | undefined => {
+export const nextMove = (view: View, skipped: ReadonlySet<string>, isSpread: boolean): BalancingMove | undefined => {
   const { context, replicas } = view
   const targets = targetsOf(context)
-  const mayMend = canSpreadDiffer(context)
+  const mayMend = !isSpread && canSpreadDiffer(context)
   if (!mayMend && !targets.some(({ isEmptier }) => isEmptier)) return undefined
   // A sleeping database has no user to disturb. A leader's move holds writes for an election.
   const awake = [...replicas.awake()].sort((a, b) => Number(a.watch.leads === true) - Number(b.watch.leads === true))
@@ -43,6 +46,10 @@ export const nextMove = (view: View, skipped: ReadonlySet<string>): BalancingMov
   }
   return evening
 }
+
+/** What a search depends on besides the databases. Most creations do not change it. */
+export const searchKey = (context: CoreContext): string =>
+  JSON.stringify(targetsOf(context).map(({ load: _, ...target }) => target))
 
 /** Share of a node's room that its replicas take. */
 export const fillOf = ({ databases, maxDatabases }: NodeInfo, more = 0): number =>
@@ -71,7 +78,7 @@ const moveOf = (
   view: View,
   { saved: { name, clusterId, role } }: Replica,
   targets: readonly Target[],
-): (BalancingMove & { readonly mends: boolean }) | undefined => {
+): BalancingMove | undefined => {
   const { self } = view.context
   const record = view.context.usable(name)
   if (record?.decree.clusterId !== clusterId || role !== undefined || pendingMove(record) !== undefined)

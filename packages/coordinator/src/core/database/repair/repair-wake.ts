@@ -14,7 +14,7 @@ export const KEPT_AWAKE_MS = 20_000
 const KEEPS_PLACE_MS = 3_000
 /** A node may learn of the need this long after its replica has woken. */
 const NEWS_MS = 1_000
-/** How often the leader's node tries to end the run after the repair, and the pause between two attempts. */
+/** How often the leader's node tries to end the run after the repair, and the pause before each attempt. Followers commit the last entry meanwhile. */
 const SLEEP_TRIES = 10
 const SLEEP_AGAIN_MS = 200
 
@@ -61,7 +61,7 @@ export const noteWake = (pass: ReconcileContext): boolean => {
 
 /** This run began for a repair. */
 export const noteRepairWake = (pass: ReconcileContext): void => {
-  const { atMs = pass.nowMs, sleep = { triesLeft: SLEEP_TRIES, atMs: 0 } } = pass.replica.watch.woken ?? {}
+  const { atMs = pass.nowMs, sleep = { triesLeft: SLEEP_TRIES } } = pass.replica.watch.woken ?? {}
   pass.watch({ woken: { atMs, sleep } })
 }
 
@@ -75,10 +75,11 @@ export const idleAfterRepair = (pass: ReconcileContext): number | undefined => {
   if (woken?.sleep === undefined || woken.sleep.triesLeft === 0 || record === undefined) return undefined
   if (leads !== true || repair !== undefined || isPolling === true) return undefined
   const serving = pass.activeOthers + 1
-  if (serving < pass.placed.length || needOf(pass.hosting, record) !== undefined || !pass.isDue(woken.sleep.atMs))
-    return undefined
-  const sleep = { triesLeft: woken.sleep.triesLeft - 1, atMs: nowMs + SLEEP_AGAIN_MS }
-  pass.watch({ woken: { ...woken, sleep } })
+  if (serving < pass.placed.length || needOf(pass.hosting, record) !== undefined) return undefined
+  const { triesLeft, atMs = nowMs + SLEEP_AGAIN_MS } = woken.sleep
+  const isDue = pass.isDue(atMs)
+  pass.watch({ woken: { ...woken, sleep: isDue ? { triesLeft: triesLeft - 1 } : { triesLeft, atMs } } })
+  if (!isDue) return undefined
   // The gate counts from its opening, which came a moment after the replica was ready.
   return (nowMs - replica.processSinceMs) / 2
 }

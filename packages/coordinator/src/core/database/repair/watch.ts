@@ -52,7 +52,7 @@ export interface Watch {
   /** Since when the leader here waits for a moment without queries, to remove its own replica. */
   readonly handoverSinceMs?: number | undefined
   /** This run began with a wake. With `sleep` it began for a repair, and the leader's node tries to end it afterwards. */
-  readonly woken?: { readonly atMs: number; readonly sleep?: { readonly triesLeft: number; readonly atMs: number } }
+  readonly woken?: { readonly atMs: number; readonly sleep?: { readonly triesLeft: number; readonly atMs?: number } }
   /** The next attempt begins no earlier than this. */
   readonly retryAtMs: number
   readonly failures: number
