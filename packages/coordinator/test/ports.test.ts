@@ -67,6 +67,17 @@ describe('a wake with ports that others have taken', () => {
     }
   })
 
+  test('does not wait for a replica that reports nothing: both others start, whatever their order', () => {
+    for (const late of ['NodeB', 'NodeC']) {
+      begin()
+      for (const one of cluster.nodes.values()) one.rqlited = 'hangs'
+      cluster.hold = ({ to }) => to === late
+      wake()
+      cluster.pass(300)
+      expect(NODES.map((peerId) => starts(peerId).length)).toEqual(NODES.map((peerId) => (peerId === late ? 1 : 2)))
+    }
+  })
+
   test('tells the next search which ports are its own, and which belong to the others', () => {
     begin()
     const [first, ofOthers] = [portOf('NodeB'), [portOf('NodeA'), portOf('NodeC')]]

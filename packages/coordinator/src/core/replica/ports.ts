@@ -155,14 +155,20 @@ const moveTo = (pass: ReconcileContext, { host, httpPort, raftPort }: PortOffer)
   pass.report({ status: 'starting' })
 }
 
+/** Whether the replica on another node has its place and its address in this run. Without the exchange, this node assumes so. */
+export const hasReported = (pass: ReconcileContext, peerId: string): boolean => {
+  const state = pass.stateOf(peerId)
+  if (!sharesPorts(pass.context)) return true
+  return state !== undefined && runOf(state) >= pass.saved.run && state.claim === undefined
+}
+
 /** Whether a waking replica still waits for the addresses of the others. A replica that reports too late joins them again. */
 export const awaitsAddresses = (pass: ReconcileContext): boolean => {
-  const { replica, saved, context, others } = pass
-  if (!replica.hasSlept || !sharesPorts(context)) return false
-  const coming = others.flatMap(({ peerId }) => (context.isLive(peerId) && pass.stateOf(peerId)) || [])
-  const usable = coming.filter(({ status }) => status !== 'lost')
-  const known = usable.filter((state) => runOf(state) >= saved.run && state.claim === undefined)
-  if (known.length === usable.length || usable.length + 1 < pass.majority) return false
+  const { replica, context, others } = pass
+  if (!replica.hasSlept) return false
+  const coming = others.filter(({ peerId }) => context.isLive(peerId) && pass.stateOf(peerId)?.status !== 'lost')
+  const known = coming.filter(({ peerId }) => hasReported(pass, peerId))
+  if (known.length === coming.length || coming.length + 1 < pass.majority) return false
   const limitMs = known.length + 1 >= pass.majority ? EXCHANGE_MS.rest : EXCHANGE_MS.majority
   return !pass.isDue(Math.max(replica.processSinceMs, replica.wakingSinceMs ?? 0) + limitMs)
 }

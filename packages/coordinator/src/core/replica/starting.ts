@@ -6,12 +6,14 @@ import { raftAddress, replicasKnown } from '../database/addresses.js'
 import { standingsOf } from '../database/repair/repair-facts.js'
 import { awaitsOthers } from '../places/seeking.js'
 import { disownedBy } from './disowned.js'
-import { awaitsAddresses, hasAddress, takeAddress } from './ports.js'
+import { awaitsAddresses, hasAddress, hasReported, takeAddress } from './ports.js'
 import type { ReconcileContext } from './reconcile-context.js'
 import { isRecovering, NEVER } from './replica.js'
 
 /** So long after its start, a replica without a leader is started again if it or the others have moved. */
 const SEEK_MS = 1_000
+/** The same, if it knows where a majority is. Those replicas may be about to elect a leader, which a restart would delay. */
+const SEEK_WITH_MAJORITY_MS = 2_500
 /** A replica that knows no leader for this long while the others serve is always restarted, because they cannot find it. */
 const STRANDED_MS = 6_000
 /** A replica that the majority does not need waits this long for the others to serve. They start faster without it. */
@@ -77,7 +79,10 @@ export const start = (pass: ReconcileContext): boolean => {
 const letsOthersFirst = (pass: ReconcileContext, rank: number): boolean => {
   const { replica, others, majority, context } = pass
   if (rank < majority || !replica.hasSlept || pass.isServedWithout || replica.takesName) return false
-  const coming = others.filter(({ peerId }) => context.isLive(peerId) && pass.stateOf(peerId)?.status !== 'lost')
+  // The others start without a replica that still waits for a place, and may not know its address then.
+  const coming = others.filter(
+    ({ peerId }) => context.isLive(peerId) && pass.stateOf(peerId)?.status !== 'lost' && hasReported(pass, peerId),
+  )
   return coming.length >= majority && !pass.isDue((replica.wakingSinceMs ?? Number.NEGATIVE_INFINITY) + SPARE_WAITS_MS)
 }
 
@@ -91,7 +96,12 @@ export const onLeaderless = (pass: ReconcileContext, voters: readonly RaftPeer[]
   if (replica.phase !== 'up' || saved.role !== undefined || record === undefined || isRecovering(replica)) return
   const runsMs = nowMs - replica.processSinceMs
   const known = votersOf(record, saved.assignment)
-  const areElsewhere = voters.some(({ id, address }) => known.some((own) => own.id === id && own.address !== address))
+  const moved = voters.filter(({ id, address }) => known.some((own) => own.id === id && own.address !== address))
+  const reachable = pass.others.filter(
+    ({ peerId, raftId }) =>
+      pass.context.isLive(peerId) && hasReported(pass, peerId) && !moved.some(({ id }) => id === raftId),
+  )
+  const areElsewhere = moved.length > 0 && (reachable.length + 1 < pass.majority || runsMs >= SEEK_WITH_MAJORITY_MS)
   const isStranded = replica.hasMoved || Math.min(runsMs, nowMs - sinceMs) >= STRANDED_MS
   if (runsMs < SEEK_MS || !(areElsewhere || (isStranded && pass.isServedWithout))) return
   pass.log('warn', 'A replica cannot reach the other replicas, and is started again')

@@ -1,0 +1,58 @@
+import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { nodeAt } from '../support/placement.js'
+import { makeRowsSoon, rowsAt, writeSoon } from '../support/rows.js'
+
+const DATABASES = Array.from({ length: 12 }, (_, at) => `db${at}`)
+/** Ports in each range. */
+const PORTS = 6
+const AT_ONCE = 3
+
+let cluster: TestCluster
+beforeAll(async () => {
+  const sets = [`database.max_databases=${DATABASES.length}`, `database.max_awake=${AT_ONCE + 1}`]
+  cluster = await startTestCluster({ gateway: false, databasesMax: PORTS / 2, sets })
+})
+afterAll(() => cluster?.stop())
+
+/** Works on a few databases at a time. With another stride, other ones are awake together. */
+const forAll = async (stride: number, work: (database: string, at: number) => Promise<unknown>): Promise<void> => {
+  const order = DATABASES.map((_, at) => DATABASES[(at * stride) % DATABASES.length] ?? '')
+  for (let from = 0; from < order.length; from += AT_ONCE)
+    await Promise.all(order.slice(from, from + AT_ONCE).map(work))
+}
+
+/** No write is repeated, so one failure fails the test. */
+const insert = (node: number, database: string, n: number): Promise<unknown> =>
+  cluster.ask(node, { op: 'execute', database, statement: { sql: 'INSERT INTO rows VALUES (?)', args: [n] } })
+
+/** Another database may take its places before the last replica has started. Then it wakes again. */
+const allServe = (node: number, database: string): Promise<unknown> =>
+  eventually(
+    `all replicas of ${database} serve`,
+    async () => {
+      const { replicas } = await cluster.ask(node, { op: 'wake', database })
+      if (replicas.some(({ status }) => status !== 'active')) throw new Error(JSON.stringify(replicas))
+      return true
+    },
+    { everyMs: 200 },
+  )
+
+test('twice as many databases as ports take writes, also after a node was killed, and keep every row', async () => {
+  await forAll(1, (database) => makeRowsSoon(cluster, database, [1]))
+  await forAll(5, (database, node) => insert(node, database, 2))
+
+  // It returns with sleepers that name the same ports, and with processes that still run on some of them.
+  await nodeAt(cluster, 1).kill('SIGKILL')
+  await nodeAt(cluster, 1).start()
+  await cluster.settled()
+  await forAll(7, async (database, node) => {
+    await writeSoon(cluster, node, database, 3)
+    await allServe(node, database)
+    expect(await rowsAt(cluster, node, database)).toEqual([1, 2, 3])
+  })
+
+  const logs = cluster.nodes.map(({ output }) => output).join('\n')
+  expect(logs).toContain('A replica moves to other ports')
+  expect(logs).not.toMatch(/address already in use|A replica is lost/)
+}, 300_000)
