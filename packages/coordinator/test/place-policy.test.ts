@@ -40,7 +40,11 @@ describe('of three places, a free one goes to', () => {
     ['the app with fewest places', [holder('a_1', 0), waiter('a_2', 9), waiter('b_1')], 'b_1'],
     ['a replica that others wait for', [waiter('a_1', 9), waiter('a_2', 0, { demand: 'needed' })], 'a_2'],
     ['a replica out of order, if that leaves one', [waiter('a_1', 0, { isInOrder: false })], 'a_1'],
-    ['a replica in order, if it is the last', [incomplete, waiter('a_2', 9, { isInOrder: false }), waiter('a_3')], 'a_3'],
+    [
+      'a replica in order, if it is the last',
+      [incomplete, waiter('a_2', 9, { isInOrder: false }), waiter('a_3')],
+      'a_3',
+    ],
     ['no application, if it is the one for repairs', [...two, waiter('b_1')], undefined],
     ['a repair then', [...two, waiter('b_1', 9), waiter('a_3', 0, { isForRepair: true })], 'a_3'],
   ])('%s', (_, entries, expected) => {
@@ -63,7 +67,11 @@ describe('a full node evicts', () => {
       {},
     ],
     ['nothing that is busy at first', [...busy, waiter('c_1')], {}],
-    ['then from the app with most places', [...busy, waiter('c_1', 2_000)], { a_1: { reason: 'busy', drainMs: 1_000 } }],
+    [
+      'then from the app with most places',
+      [...busy, waiter('c_1', 2_000)],
+      { a_1: { reason: 'busy', drainMs: 1_000 } },
+    ],
     ['nothing busy for a spare replica', [...busy, waiter('c_1', 9_000, { demand: 'spare' })], {}],
     ['from the next app, if the first cannot give', [...pinned, waiter('c_1', 5_000)], { b_1: { reason: 'idle' } }],
     ['never from a smaller app', [...pinned, waiter('a_3', 19_000)], {}],

@@ -53,7 +53,7 @@ export const onActivity = (pass: ReconcileContext, checked: HostAnswer<'checkIdl
   if (answer === undefined || question.run !== pass.saved.run || !mayClose(pass)) return
   const { askedBy, idleForMs } = question.eviction
   if (answer.inFlight === 0 && answer.idleMs >= idleForMs) close(pass, idleForMs, askedBy)
-  else refuse(pass, askedBy, { reason: 'it is in use', idleMs: Math.floor(answer.idleMs) })
+  else refuse(pass, askedBy, { reason: 'it is in use', idleMs: answer.inFlight > 0 ? 0 : Math.floor(answer.idleMs) })
 }
 
 const refuse = (pass: ReconcileContext, to: string, { reason, idleMs }: { reason: string; idleMs: number }): void => {

@@ -5,6 +5,7 @@ import type { HostAnswer } from '../../host-questions.js'
 import { ownReplica } from '../../replica/awake-because.js'
 import type { Hosting, ReconcileContext } from '../../replica/reconcile-context.js'
 import { type Replica, runOf } from '../../replica/replica.js'
+import { wake } from '../../replica/waking.js'
 import { notFound, type Steps, type Survivor } from './operating.js'
 
 /*
@@ -90,6 +91,10 @@ export const onSurveyed = (
   // A recovery that is in the placement has finished.
   const recovering = record !== undefined && ordered > recoveryOf(record) ? { recovering: ordered } : undefined
   const isSilent = (view ?? stopped ?? recovering) === undefined
+  // It gave its place up without a leader, so only its rqlited knows where its log ends. The other node asks again.
+  if (isSilent && replica?.phase === 'asleep') return replicas.update(name, wake)
+  const isWaking = replica?.failures === 0 && context.nowMs < (replica.wakingSinceMs ?? -SURVEY_MS) + SURVEY_MS / 2
+  if (isSilent && isWaking) return
   const unusable = unusableReplica(replica) ?? (isSilent ? 'its rqlited does not answer' : undefined)
   context.send(from, {
     type: 'DATABASE_RECOVER_TOLD',
