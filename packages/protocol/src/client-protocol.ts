@@ -1,6 +1,6 @@
 import type { BackupOperation, BackupResults } from './backup-info.js'
 import type { Consistency } from './consistency.js'
-import type { KeyInfo, Scope, WhoamiResult } from './credential-info.js'
+import type { KeyInfo, RateState, Scope, WhoamiResult } from './credential-info.js'
 import type { DatabaseStatusResult, InventoryResult } from './database-status.js'
 import type { ErrorBody } from './errors.js'
 import type { ListRequest, Paged } from './lists.js'
@@ -236,15 +236,6 @@ export interface NetworkStatus {
   readonly repairs?: RepairProgress
   /** Present where the node that was asked is not admitted yet: why, and what to do. */
   readonly waiting?: { readonly reason: string; readonly advice: string }
-}
-
-/** How much of its rate a credential has left on the node that it spoke to. */
-export interface RateState {
-  /** Requests in a burst. */
-  readonly limit: number
-  readonly remaining: number
-  /** Seconds, rounded up, until all of them are there again. */
-  readonly resetSeconds: number
 }
 
 /** Result of each operation, by name. */

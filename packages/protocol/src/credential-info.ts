@@ -30,3 +30,12 @@ export interface WhoamiResult {
   /** It proves possession of the cluster key. */
   readonly operator: boolean
 }
+
+/** How much of its rate a credential has left on the node that it spoke to. */
+export interface RateState {
+  /** Requests in a burst. */
+  readonly limit: number
+  readonly remaining: number
+  /** Seconds, rounded up, until all of them are there again. */
+  readonly resetSeconds: number
+}

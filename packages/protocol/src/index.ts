@@ -35,7 +35,6 @@ export {
   type Operation,
   type OperationName,
   type OperationResults,
-  type RateState,
   type ResultMeta,
   type RowsResult,
   type Statement,
@@ -47,7 +46,7 @@ export { ClientRequestSchema } from './client-protocol-schema.js'
 export type { VectorClock } from './clock-schema.js'
 export { type Checker, createChecker, decodeMessage, encodeMessage } from './codec.js'
 export { CONSISTENCIES, type Consistency } from './consistency.js'
-export type { KeyInfo, Scope, WhoamiResult } from './credential-info.js'
+export type { KeyInfo, RateState, Scope, WhoamiResult } from './credential-info.js'
 export type {
   DatabaseOverview,
   DatabaseStatus,
