@@ -1,7 +1,8 @@
+import { hkdfSync } from 'node:crypto'
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { createApiKey } from '@dbcluster/auth'
+import { createApiKey, createOperatorToken, OPERATOR_PURPOSE } from '@dbcluster/auth'
 import { type Client, createClient } from '@dbcluster/client'
 import { parseSwarmKey } from '@dbcluster/network'
 import {
@@ -39,6 +40,8 @@ export interface TortureClusterInit {
   readonly machine: Machine
   readonly nodes: number
   readonly gateways: number
+  /** Ports in each of a node's two ranges. */
+  readonly ports: number
   /** Overrides for every node, as its `--set` takes them. */
   readonly sets: readonly string[]
   /** How long it is to run: what its disks have to hold grows with that. */
@@ -56,6 +59,8 @@ export interface TortureCluster {
   readonly app: string
   /** An API key for everything. */
   readonly key: string
+  /** A credential for what only operators may do. It expires soon. */
+  readonly operatorToken: () => string
   readonly directory: string
   readonly machine: Machine
   /** In the order of their starts; those that were given up stay in it. */
@@ -125,8 +130,8 @@ const build = async (
       dataDir,
       host: host.address,
       listenPort: control.start,
-      http,
-      raft,
+      http: { start: http.start, end: http.start + init.ports - 1 },
+      raft: { start: raft.start, end: raft.start + init.ports - 1 },
       bootstrapPeers: members.flatMap(({ node }) => node.multiaddrs),
       apiKeys: [own.record],
       jwtSecret: undefined,
@@ -165,6 +170,7 @@ const build = async (
   return {
     app: APP,
     key: own.key,
+    operatorToken: () => operatorTokenOf(founder),
     directory,
     machine,
     members,
@@ -209,6 +215,12 @@ const startGateways = async (
     gateways.push(gateway)
   }
   return gateways
+}
+
+/** What the `dbcluster` command makes on a machine with the cluster key. */
+const operatorTokenOf = ({ node }: Member): string => {
+  const key = Buffer.from(readFileSync(join(node.dataDir, 'keys', 'cluster.key'), 'utf8').trim(), 'hex')
+  return createOperatorToken(new Uint8Array(hkdfSync('sha256', key, '', OPERATOR_PURPOSE, 32)), APP)
 }
 
 const threeRanges = async () => {

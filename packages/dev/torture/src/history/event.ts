@@ -128,6 +128,8 @@ export type HistoryEvent = Stamp &
     | { readonly type: 'problem'; readonly what: string }
     /** What is worth knowing, and judged by nobody. */
     | { readonly type: 'note'; readonly what: string }
+    /** How often the nodes did certain things by themselves during the run. */
+    | { readonly type: 'activity'; readonly counts: Readonly<Record<string, number>> }
     /** The leader of a database's cluster was killed or cut off. */
     | { readonly type: 'leaderless'; readonly database: string; readonly how: string }
   )

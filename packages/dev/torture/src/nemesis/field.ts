@@ -17,6 +17,8 @@ export interface FieldInit {
   readonly random: Random
   readonly load: Load
   readonly databases: readonly string[]
+  /** Databases that sleep most of the time. No fault aims at them. */
+  readonly crowd: readonly string[]
   /** The fault that is under way, for whoever tells of the progress. */
   readonly onFault: (fault: string | undefined) => void
 }
@@ -27,6 +29,7 @@ export class Field {
   readonly random: Random
   readonly load: Load
   readonly databases: readonly string[]
+  readonly crowd: readonly string[]
   /** Nodes that were given up, until they return. */
   readonly lost = new Set<Member>()
   readonly #init: FieldInit
@@ -37,6 +40,7 @@ export class Field {
     this.random = init.random
     this.load = init.load
     this.databases = init.databases
+    this.crowd = init.crowd
   }
 
   /** Nodes that are meant to be up. */

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import { votersOnDisk } from '@dbcluster/rqlite'
 import { eventually } from '@dbcluster/testkit'
 import type { Member } from '../cluster/member.js'
@@ -21,6 +22,28 @@ export const allServe = async (field: Field): Promise<void> => {
   }
 }
 
+/** Waits until each database of the crowd has all its replicas, awake or asleep. @throws Error when one does not */
+export const crowdIsWhole = async (field: Field): Promise<void> => {
+  for (const database of field.crowd) {
+    const isWhole = async (): Promise<boolean> => {
+      const statuses = ((await field.status(database))?.replicas ?? []).map(({ status }) => status)
+      return statuses.length >= 3 && statuses.every((status) => status === 'active' || status === 'stopped')
+    }
+    await eventually(`${database} has all its replicas`, isWhole, PATIENCE)
+  }
+}
+
+/** Whether the disks allow new addresses for all nodes: of each database, at most one replica in three lacks its voters in a snapshot. */
+export const canCorrectAddresses = async (field: Field): Promise<boolean> => {
+  for (const database of [...field.databases, ...field.crowd]) {
+    const directories = field.members.map((member) => member.replicaDirectory(field.cluster.app, database))
+    const found = await Promise.all(directories.filter((path) => existsSync(path)).map(votersOnDisk))
+    const ofThree = found.filter((voters) => voters?.length === 3)
+    if (found.includes(undefined) && (ofThree.length < 2 || found.length - ofThree.length > 1)) return false
+  }
+  return true
+}
+
 /**
  * The nodes whose replica has the current voters in its newest snapshot. A replica takes that snapshot some seconds after
  * the voters change. Before that, its node can neither correct its addresses nor recover from it (the coordinator's DESIGN.md,
@@ -28,16 +51,20 @@ export const allServe = async (field: Field): Promise<void> => {
  */
 export const withVotersOnDisk = async (field: Field, database: string): Promise<readonly Member[]> => {
   const replicas = (await field.status(database))?.replicas ?? []
-  const holders = field.members.flatMap((member) =>
-    replicas
-      .filter(({ peer_id }) => peer_id === member.peerId)
-      .map(({ raft_port }) => ({ member, address: `${member.host.address}:${raft_port}` })),
-  )
-  const addresses = (voters: readonly { readonly address: string }[]): string =>
-    String(voters.map(({ address }) => address).sort())
-  const found = holders.map(async ({ member }) => {
-    const voters = await votersOnDisk(member.replicaDirectory(field.cluster.app, database))
-    return addresses(voters ?? []) === addresses(holders) ? [member] : []
-  })
+  const holders = field.members.filter(({ peerId }) => replicas.some(({ peer_id }) => peer_id === peerId))
+  const found = holders.map(async (member) => ((await hasVoters(field, database, member, holders)) ? [member] : []))
   return (await Promise.all(found)).flat()
+}
+
+/** Whether the newest snapshot of a node's replica names exactly the replicas on these nodes. */
+export const hasVoters = async (
+  field: Field,
+  database: string,
+  member: Member,
+  holders: readonly Member[],
+): Promise<boolean> => {
+  const voters = (await votersOnDisk(member.replicaDirectory(field.cluster.app, database))) ?? []
+  // A Raft id begins with the peer id of its node.
+  const isVoter = ({ peerId }: Member): boolean => voters.some(({ id }) => id.startsWith(`${peerId}.`))
+  return voters.length === holders.length && holders.every(isVoter)
 }

@@ -12,6 +12,7 @@ export const summaryLines = (summary: Summary): readonly string[] => {
     `${operations} operations in ${Math.round(seconds)} s: ${outcomes.ok} ok, ${outcomes.fail} failed for certain, ${outcomes.open} with an unknown outcome`,
     `errors: ${counted(summary.errors)}`,
     `faults: ${counted(summary.faults)}`,
+    ...(summary.activity.size === 0 ? [] : [`the nodes by themselves: ${counted(summary.activity)}`]),
     ...[...summary.skipped].map(([fault, why]) => `SKIPPED ${fault}: ${why}`),
     ...[...summary.toNextWriteMs].map(([how, times]) => {
       const [p50, p99] = [percentile(times, 0.5), percentile(times, 0.99)]

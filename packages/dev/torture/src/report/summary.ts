@@ -11,6 +11,8 @@ export interface Summary {
   /** How often each kind of fault struck; 0 for a kind that the run had no time or no occasion for. */
   readonly faults: ReadonlyMap<string, number>
   readonly skipped: ReadonlyMap<string, string>
+  /** What the nodes did by themselves. Older histories do not say. */
+  readonly activity: ReadonlyMap<string, number>
   /** By what happened to the leader: milliseconds until a write was acknowledged that was called after that. */
   readonly toNextWriteMs: ReadonlyMap<string, readonly number[]>
 }
@@ -44,7 +46,8 @@ export const summarize = (events: readonly HistoryEvent[]): Summary => {
     toNextWriteMs.set(event.how, [...(toNextWriteMs.get(event.how) ?? []), took])
   }
   const seconds = (events.at(-1)?.at ?? 0) / 1_000_000
-  return { seconds, operations: operations.length, outcomes, errors, faults, skipped, toNextWriteMs }
+  const activity = new Map(events.flatMap((event) => (event.type === 'activity' ? Object.entries(event.counts) : [])))
+  return { activity, seconds, operations: operations.length, outcomes, errors, faults, skipped, toNextWriteMs }
 }
 
 const isWrite = (f: string): boolean => ['register.write', 'list.append', 'bank.transfer'].includes(f)

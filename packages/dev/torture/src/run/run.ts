@@ -12,9 +12,11 @@ import { torment } from '../nemesis/nemesis.js'
 import { Random } from '../random.js'
 import { startProgress } from '../report/progress.js'
 import { Choices } from '../workload/choices.js'
+import { Crowd } from '../workload/crowd.js'
 import type { LibsqlEndpoint } from '../workload/libsql.js'
 import { openHandles, startLoad } from '../workload/load.js'
 import { prepareDatabases } from '../workload/prepare.js'
+import { activityOf } from './activity.js'
 import { Backups } from './backups.js'
 import { finale } from './finale.js'
 
@@ -23,6 +25,9 @@ const GATEWAYS = 2
 const LIBP2P_CLIENTS = 3
 const WORKERS = 10
 const DATABASES = ['alpha', 'beta', 'gamma']
+const CROWD = Array.from({ length: 12 }, (_, at) => `crowd${at}`)
+/** A node has about nine replicas. */
+const PORTS = 7
 const ACCOUNTS = 5
 const BALANCE = 100
 const BANKS_PER_MINUTE = 0.5
@@ -31,6 +36,10 @@ const SETS = [
   'rqlite.timing=local',
   'database.hibernation_timeout=3s',
   'database.replacement_grace=1h',
+  'database.max_databases=40',
+  // The three busy databases, one of the crowd, and a repair.
+  'database.max_awake=5',
+  'database.balance_interval=200ms',
   // What an hour of replacements sets aside would fill the small disk.
   'database.quarantine_retention=1m',
 ]
@@ -62,6 +71,7 @@ export const run = async (init: RunInit): Promise<RunResult> => {
     machine: init.machine,
     nodes: NODES,
     gateways: GATEWAYS,
+    ports: PORTS,
     sets: SETS,
     minutes: init.minutes,
   })
@@ -81,6 +91,8 @@ const onCluster = async (init: RunInit, cluster: TortureCluster): Promise<RunRes
   const { seed, minutes, print } = init
   const historyFile = join(init.out, 'history.jsonl')
   const clients = cluster.clients(LIBP2P_CLIENTS)
+  // One node gets no replicas at first, so that the balancer has work from the start.
+  await drainFirstNode(cluster, true)
   const handles = await openHandles(clients, DATABASES)
   const banks = Math.ceil(minutes * BANKS_PER_MINUTE) + 1
   await prepareDatabases(handles, { banks, accounts: ACCOUNTS, balance: BALANCE })
@@ -101,28 +113,41 @@ const onCluster = async (init: RunInit, cluster: TortureCluster): Promise<RunRes
   const choices = new Choices({ databases: DATABASES, accounts: ACCOUNTS, banks, share })
   const progress = startProgress(history.events, print)
   const common = { seed, databases: DATABASES, clients, choices, history }
+  const ending = new AbortController()
+  const timeIsUp = pause(minutes * 60_000, undefined, { signal: init.signal }).catch(() => undefined)
+  const crowd = new Crowd({ ...common, databases: CROWD })
+  await crowd.create()
+  await drainFirstNode(cluster, false)
   const load = startLoad({ ...common, workers: WORKERS, endpoints: libsqlEndpoints(cluster) }, handles)
   const backups = new Backups({ ...common, minutes })
   const random = new Random(seed)
   const { onFault } = progress
-  const field = new Field({ cluster, history, random, load, databases: DATABASES, onFault })
+  const field = new Field({ cluster, history, random, load, databases: DATABASES, crowd: CROWD, onFault })
 
-  const ending = new AbortController()
   const nemesis = torment(field, init.faults, ending.signal)
   const backingUp = backups.takeUntil(ending.signal)
-  await pause(minutes * 60_000, undefined, { signal: init.signal }).catch(() => undefined)
+  const crowding = crowd.writeUntil(ending.signal)
+  await timeIsUp
   ending.abort()
   await nemesis
   await field.start(field.members)
   // Writes that come after the last fault show that everybody is served again.
-  await pause(2_000)
+  await Promise.all([pause(2_000), crowding.then(() => crowd.writeAll())])
   await Promise.all([load.stop(), backingUp])
   const [survivor] = handles.values()
   await finale({ field, history, choices, handles: survivor ?? new Map() })
+  await crowd.readAll()
   await backups.restoreSome()
+  history.add({ type: 'activity', counts: activityOf(cluster.members) })
   progress.stop()
   await history.close()
   return { verdicts: judge(history.events), historyFile }
+}
+
+const drainFirstNode = async (cluster: TortureCluster, on: boolean): Promise<void> => {
+  const { line, members, operatorToken } = cluster
+  for (const { peerId } of members.slice(0, 1))
+    await line.ask(peerId, { op: 'drainNode', peerId, on }, { credential: operatorToken() })
 }
 
 const libsqlEndpoints = ({ members, gateways, key }: TortureCluster): readonly LibsqlEndpoint[] =>

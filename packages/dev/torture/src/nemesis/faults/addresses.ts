@@ -2,7 +2,7 @@ import { eventually } from '@dbcluster/testkit'
 import type { Member } from '../../cluster/member.js'
 import { type Fault, withNamespaces } from '../fault.js'
 import type { Field } from '../field.js'
-import { allServe, PATIENCE, withVotersOnDisk } from '../settle.js'
+import { allServe, canCorrectAddresses, PATIENCE } from '../settle.js'
 
 /** A node with a replica is stopped or killed, and comes back at another address. */
 export const moveNode: Fault = {
@@ -14,7 +14,8 @@ export const moveNode: Fault = {
     await allServe(field)
     const member = field.random.pick(await field.holdersOf(database))
     begin(`${member.name}, ${inOrder ? 'SIGTERM' : 'SIGKILL'}`)
-    await move(field, [member], inOrder)
+    await stop([member], inOrder)
+    await move(field, [member])
   },
 }
 
@@ -25,18 +26,20 @@ export const moveAll: Fault = {
   strike: async (field, begin) => {
     const inOrder = field.random.chance(0.5)
     await allServe(field)
-    for (const database of field.databases) {
-      const mostHaveThem = async (): Promise<boolean> => (await withVotersOnDisk(field, database)).length >= 2
-      await eventually(`most replicas of ${database} have their voters on disk`, mostHaveThem, PATIENCE)
-    }
+    await eventually('most replicas have their voters on disk', () => canCorrectAddresses(field), PATIENCE)
     begin(inOrder ? 'SIGTERM' : 'SIGKILL')
-    await move(field, field.members, inOrder)
+    await stop(field.members, inOrder)
+    if (await canCorrectAddresses(field)) return move(field, field.members)
+    field.note('the nodes keep their addresses: the voters of a database changed just before they stopped')
+    await field.start(field.members)
   },
 }
 
+const stop = (members: readonly Member[], inOrder: boolean): Promise<unknown> =>
+  Promise.all(members.map((member) => (inOrder ? member.node.kill('SIGTERM') : member.powerCut())))
+
 /** Follows "Give nodes other addresses" in docs/operations.md. Clients and gateways find the nodes again by their DNS names. */
-const move = async (field: Field, moving: readonly Member[], inOrder: boolean): Promise<void> => {
-  await Promise.all(moving.map((member) => (inOrder ? member.node.kill('SIGTERM') : member.powerCut())))
+const move = async (field: Field, moving: readonly Member[]): Promise<void> => {
   for (const { host } of moving) await field.cluster.machine.move(host)
   for (const member of moving) member.readdress(field.members.filter((other) => other !== member))
   await field.start(moving)

@@ -4,7 +4,7 @@ import { eventually } from '@dbcluster/testkit'
 import type { Member } from '../../cluster/member.js'
 import { always, type Fault } from '../fault.js'
 import type { Field } from '../field.js'
-import { allServe, PATIENCE, withVotersOnDisk } from '../settle.js'
+import { allServe, hasVoters, PATIENCE, withVotersOnDisk } from '../settle.js'
 
 const ASK_LIMIT_MS = 5_000
 /** A node gives a recovery 29 s. */
@@ -26,6 +26,10 @@ export const recoverDatabase: Fault = {
       PATIENCE,
     )
     const lost = await loseMajority(field, database, survivor)
+    if (lost.length !== 2 || !(await hasVoters(field, database, survivor, [survivor, ...lost]))) {
+      field.note(`${database} is not recovered: the balancer moved one of its replicas meanwhile`)
+      return field.start(lost)
+    }
     begin(`${database} from ${survivor.name}, without ${lost.map(({ name }) => name).join(' ')}`)
     try {
       // One old replica returns with its node. Two would be a majority, which may acknowledge writes until it hears of the recovery.
@@ -44,7 +48,7 @@ const loseMajority = async (field: Field, database: string, survivor: Member): P
   field.load.rest(database)
   try {
     await eventually(`the operations on ${database} end`, () => field.load.isIdle(database), PATIENCE)
-    await writeThrough(field, database, survivor)
+    if (!(await writeThrough(field, database, survivor))) return []
     const lost = (await field.holdersOf(database)).filter((member) => member !== survivor)
     await Promise.all(lost.map((member) => member.powerCut()))
     return lost
@@ -65,20 +69,18 @@ const recover = async (field: Field, database: string, survivor: Member): Promis
   await writeThrough(field, database, survivor)
 }
 
-/** Writes a row that no client reads, and waits until this node's own replica has it. That replica then has all earlier writes too. */
-const writeThrough = async (
-  { cluster: { line } }: Field,
-  database: string,
-  { peerId, name }: Member,
-): Promise<void> => {
+/** Writes a row that no client reads, and waits until this node's own replica has it. That replica then has all earlier writes too. @returns false if the replica has moved away */
+const writeThrough = async (field: Field, database: string, member: Member): Promise<boolean> => {
+  const [{ line }, { peerId, name }] = [field.cluster, member]
   const args = [`marker-${randomUUID()}`]
   const write = { sql: 'INSERT OR IGNORE INTO registers (key, value) VALUES (?, 0)', args }
   const read = { sql: 'SELECT 1 FROM registers WHERE key = ?', args }
   const options = { timeoutMs: ASK_LIMIT_MS }
-  const hasIt = async (): Promise<boolean> => {
+  const hasIt = async (): Promise<'written' | 'moved' | undefined> => {
     await line.ask(peerId, { op: 'execute', database, statement: write }, options)
     const answer = await line.answer(peerId, { op: 'query', database, statement: read, consistency: 'none' }, options)
-    return answer.meta.servedBy === peerId && answer.result.rows.length === 1
+    if (answer.meta.servedBy === peerId) return answer.result.rows.length === 1 ? 'written' : undefined
+    return (await field.holdersOf(database)).includes(member) ? undefined : 'moved'
   }
-  await eventually(`a write to ${database} reaches the replica on ${name}`, hasIt, PATIENCE)
+  return (await eventually(`a write to ${database} reaches the replica on ${name}`, hasIt, PATIENCE)) === 'written'
 }

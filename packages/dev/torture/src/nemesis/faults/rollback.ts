@@ -4,7 +4,7 @@ import { eventually } from '@dbcluster/testkit'
 import type { Member } from '../../cluster/member.js'
 import { always, type Fault } from '../fault.js'
 import type { Field } from '../field.js'
-import { allServe, PATIENCE } from '../settle.js'
+import { allServe, crowdIsWhole, PATIENCE } from '../settle.js'
 
 /** A node counts once in each `discovery.health_check_interval`, which is this long in test clusters. */
 const COUNT_EVERY_MS = 1_000
@@ -62,6 +62,7 @@ const countsOn = async (field: Field, member: Member): Promise<void> => {
     await pause(COUNT_EVERY_MS)
   }
   // A database does not survive the loss of a disk while another of its replicas is being replaced.
+  await crowdIsWhole(field)
   await allServe(field)
 }
 

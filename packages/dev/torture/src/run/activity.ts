@@ -1,0 +1,16 @@
+import type { Member } from '../cluster/member.js'
+
+/** What nodes do by themselves, and the line that they log for it. */
+const LINES: Readonly<Record<string, RegExp>> = {
+  'moves begun by the balancer': /Moving a replica.* by=balancer/g,
+  'moves completed': /Removing a replica.* reason=leaving/g,
+  'changes of ports': /A replica moves to other ports/g,
+  'requests to give a place up': /A database is to give its place up/g,
+}
+
+/** Counts it in the logs, which cover all starts of a node. Its metrics would begin at 0 after each fault. */
+export const activityOf = (members: readonly Member[]): Readonly<Record<string, number>> => {
+  const logs = members.map(({ node }) => node.output)
+  const countOf = (line: RegExp): number => logs.reduce((sum, log) => sum + (log.match(line)?.length ?? 0), 0)
+  return Object.fromEntries(Object.entries(LINES).map(([what, line]) => [what, countOf(line)]))
+}
