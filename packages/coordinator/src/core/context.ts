@@ -176,7 +176,7 @@ export abstract class CoreContext {
   }
 
   rememberAcceptor(entry: AcceptorEntry): void {
-    this.acceptors.set(entry)
+    this.acceptors.set(entry.name, entry)
     this.persist(`acceptor/${entry.name}`, entry)
   }
 

@@ -20,12 +20,17 @@ export class CoordinatorCore extends CoreContext {
   constructor({ memory, ...init }: ContextInit & { readonly memory: Memory }) {
     super(init)
     this.table.merge(memory.records)
-    for (const entry of memory.acceptors) this.acceptors.set(entry)
+    for (const entry of memory.acceptors) this.acceptors.set(entry.name, entry)
     this.roster = memory.roster
     this.isDraining = memory.draining === true
     this.level = memory.level ?? this.level
     this.parts = createParts(this, memory)
     this.#receivers = { context: this, ...this.parts }
+  }
+
+  /** @deprecated Use `stagger`. */
+  get turn(): number {
+    return this.stagger
   }
 
   /** What is known of the replica of a database here. */

@@ -4,30 +4,25 @@ import type { AcceptorEntry } from '@dbcluster/protocol'
 /** Entries in one message. */
 const ENTRIES_PER_PAGE = 200
 
-/** What an acceptor remembers, by name. */
-export class AcceptorTable {
-  readonly #entries = new Map<string, AcceptorEntry>()
+/** What an acceptor remembers, by name. It never forgets a name. */
+export class AcceptorTable extends Map<string, AcceptorEntry> {
   readonly #names = new SortedKeys()
   /** Names whose entries say that they ended. `Deletions` takes out those that need no more work. */
   readonly ended = new Set<string>()
 
   /** Whether a copy of it takes more than one page. */
   get isLarge(): boolean {
-    return this.#entries.size > ENTRIES_PER_PAGE
+    return this.size > ENTRIES_PER_PAGE
   }
 
-  get(name: string): AcceptorEntry | undefined {
-    return this.#entries.get(name)
-  }
-
-  set(entry: AcceptorEntry): void {
-    if (!this.#entries.has(entry.name)) this.#names.add(entry.name)
-    this.#entries.set(entry.name, entry)
-    if (entry.deleted) this.ended.add(entry.name)
+  override set(name: string, entry: AcceptorEntry): this {
+    if (!this.has(name)) this.#names.add(name)
+    if (entry.deleted) this.ended.add(name)
+    return super.set(name, entry)
   }
 
   all(): readonly AcceptorEntry[] {
-    return [...this.#entries.values()]
+    return [...this.values()]
   }
 
   /** The first entries after this name, in the order of their names. */
@@ -35,7 +30,7 @@ export class AcceptorTable {
     const entries: AcceptorEntry[] = []
     for (const name of this.#names.startingWith('', after)) {
       if (entries.length === ENTRIES_PER_PAGE) return { entries, last: false }
-      const entry = this.#entries.get(name)
+      const entry = this.get(name)
       if (entry !== undefined) entries.push(entry)
     }
     return { entries, last: true }

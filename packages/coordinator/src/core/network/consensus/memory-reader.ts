@@ -49,7 +49,7 @@ export class MemoryReader {
   onPage(from: string, { readId, entries, last }: NodeMessageOf<'NODE_ACCEPTOR_PAGE'>): void {
     const after = entries.at(-1)?.name ?? ''
     if (readId !== this.readId || !this.#advance(this.#reading, from, { after, last })) return
-    for (const entry of entries) this.#entries.set(learn(this.#entries.get(entry.name), entry))
+    for (const entry of entries) this.#entries.set(entry.name, learn(this.#entries.get(entry.name), entry))
     if (last) this.#done.add(from)
     else this.#read(from, after)
   }
