@@ -12,6 +12,7 @@ const TYPES: ReadonlySet<unknown> = new Set<HistoryEvent['type']>([
   'problem',
   'note',
   'leaderless',
+  'activity',
 ])
 
 /** Reads a history's file. @throws Error with the line that is none of a history */
