@@ -248,6 +248,18 @@ describe('a creation', () => {
       .effects.some((effect) => effect.type === 'send' && effect.message.type === 'DATABASE_CREATE_REQUEST')
     expect(asked).toBe(false)
   })
+
+  test('with a long time limit gives slow replicas a third of it, before it tries another cluster', () => {
+    const cluster = LocalCluster.of(['NodeA', 'NodeB', 'NodeC'], { creationTimeoutMs: 60_000 })
+    for (const node of cluster.nodes.values()) node.rqlited = 'hangs'
+    cluster.ensure('NodeC', 'app_users')
+    const clusterId = () => cluster.node('NodeA').core.table.database('app_users')?.decree.clusterId
+    const first = clusterId()
+    cluster.pass(19_000)
+    expect(clusterId()).toBe(first)
+    cluster.pass(10_000)
+    expect(clusterId()).not.toBe(first)
+  })
 })
 
 describe('a deletion', () => {

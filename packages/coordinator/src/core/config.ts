@@ -18,7 +18,7 @@ const DEFAULTS = {
   collectMs: 1_000,
   /** How long the last answers are waited for once enough nodes have offered room. */
   spreadMs: 100,
-  /** How long the replicas of a decree may take to gather before another decree supersedes it. */
+  /** How long the replicas of a decree may take to gather before another decree supersedes it. At least a third of `creationTimeoutMs`. */
   gatherMs: 6_000,
   /** How long ports stay leased for an offer that is not taken. Shorter than the port source's own limit. */
   offerMs: 20_000,
@@ -53,4 +53,11 @@ export type CoordinatorConfig = Readonly<typeof DEFAULTS> & {
 /** What the embedding node sets. */
 export type CoordinatorInit = Partial<CoordinatorConfig> & Pick<CoordinatorConfig, 'rqliteMajor'>
 
-export const resolveConfig = (init: CoordinatorInit): CoordinatorConfig => ({ ...DEFAULTS, ...init })
+/**
+ * Fills in the defaults. An operator sets a long `creationTimeoutMs` for slow or busy machines, so replicas get more time to gather then.
+ * Otherwise each cluster would be superseded just before it is complete.
+ */
+export const resolveConfig = (init: CoordinatorInit): CoordinatorConfig => {
+  const gatherMs = Math.max(DEFAULTS.gatherMs, Math.round((init.creationTimeoutMs ?? 0) / 3))
+  return { ...DEFAULTS, gatherMs, abandonMs: Math.max(DEFAULTS.abandonMs, 1.5 * gatherMs), ...init }
+}
