@@ -28,9 +28,9 @@ const ask = (cluster: LocalCluster, peerId: string, request: CallerRequest): (()
 const change = (cluster: LocalCluster, peerId: string, values: CallerRequest<'changeSettings'>['change']) =>
   ask(cluster, peerId, { kind: 'changeSettings', name, change: values })
 
-const valuesAt = (cluster: LocalCluster): readonly unknown[] =>
+const valuesAt = (cluster: LocalCluster, database = name): readonly unknown[] =>
   [...cluster.nodes.values()].map(({ core }) => {
-    const record = core.usable(name)
+    const record = core.usable(database)
     return record === undefined ? 'missing' : settingValuesOf(record)
   })
 
@@ -94,6 +94,28 @@ describe('a change of settings', () => {
       change: { hibernation_timeout: 0 },
     })
     expect(other()).toMatchObject({ error: { code: 'CONFLICT' } })
+  })
+
+  test('does not exceed that half when several nodes are asked at once', () => {
+    const cluster = networkOf(undefined, { maxAwake: 5 })
+    const names = NODES.map((_, at) => `app_db${at}`)
+    for (const one of names) {
+      cluster.ensure('NodeA', one, one)
+      ask(cluster, 'NodeA', { kind: 'changeSettings', name: one, change: { hibernation_timeout: 5_000 } })
+    }
+    const nodes = NODES.map((peerId) => cluster.node(peerId))
+    const change = { hibernation_timeout: 0, read_only: true } as const
+    for (const [at, node] of nodes.entries())
+      node.dispatch({ type: 'asked', askId: 'pin', request: { kind: 'changeSettings', name: `app_db${at}`, change } })
+    cluster.pass(3_000)
+
+    const answers = nodes.map((node) => node.answers.get('pin'))
+    expect(answers.filter((answer) => answer?.ok).length).toBeLessThanOrEqual(2)
+    for (const [at, answer] of answers.entries()) {
+      if (answer?.ok !== true) expect(answer).toMatchObject({ error: { code: 'CONFLICT' } })
+      const values = answer?.ok === true ? change : { hibernation_timeout: 5_000 }
+      expect(valuesAt(cluster, names[at])).toEqual(everywhere(values))
+    }
   })
 
   test('is refused below its level, where a replacement gets no new field either', () => {

@@ -19,6 +19,8 @@ type Request = CallerRequest<'changeSettings'>
 interface Exchange {
   readonly askId: string
   readonly request: Request
+  /** The record without the change. */
+  readonly before: DatabaseRecord
   readonly beganAtMs: number
   /** The change was written a second time. */
   readonly isRepeat: boolean
@@ -45,9 +47,9 @@ export class Settings extends Part {
   }
 
   change(askId: string, request: Request): void {
-    const error = this.#refusal(request)
-    if (error === undefined) this.#write({ askId, request, isRepeat: false })
-    else this.#answer(askId, { ok: false, error })
+    const before = this.#check(request)
+    if (before instanceof DbClusterError) this.#answer(askId, { ok: false, error: before })
+    else this.#write({ askId, request, before, isRepeat: false })
   }
 
   onRequest(from: string, { exchangeId, record: theirs }: NodeMessageOf<'DATABASE_SETTINGS_REQUEST'>): void {
@@ -71,11 +73,11 @@ export class Settings extends Part {
     }
   }
 
-  #write({ askId, request, isRepeat }: Pick<Exchange, 'askId' | 'request' | 'isRepeat'>): void {
+  #write({ askId, request, before, isRepeat }: Pick<Exchange, 'askId' | 'request' | 'before' | 'isRepeat'>): void {
     const { table, nowMs, self } = this.context
     this.context.share(table.putSettings(request.name, request.change))
-    const exchange = { askId, request, isRepeat, beganAtMs: nowMs, confirmed: new Set([self.peerId]), againMs: 0 }
-    this.#exchanges.set(this.context.freshId(), exchange)
+    const progress = { beganAtMs: nowMs, confirmed: new Set([self.peerId]), againMs: 0 }
+    this.#exchanges.set(this.context.freshId(), { askId, request, before, isRepeat, ...progress })
   }
 
   /** @returns undefined while the exchange goes on */
@@ -88,7 +90,7 @@ export class Settings extends Part {
     const holders = effectiveReplicas(record).map(({ peerId }) => peerId)
     const isInForce = context.isMajorityWithUs(confirmed) && !silent.some((peerId) => holders.includes(peerId))
     if (isInForce && (silent.length === 0 || context.isDue(beganAtMs + OTHERS_MS)))
-      return exchange.isRepeat || hasChange(record, request) ? { ok: true, record } : 'repeat'
+      return exchange.isRepeat || hasChange(record, request) ? this.#finish(exchange, record) : 'repeat'
     if (context.isDue(beganAtMs + LIMIT_MS)) return { ok: false, error: unconfirmed(context, exchange) }
     if (context.isDue(exchange.againMs)) {
       exchange.againMs = context.nowMs + context.config.retryMs
@@ -97,7 +99,22 @@ export class Settings extends Part {
     return undefined
   }
 
-  #refusal(request: Request): DbClusterError | undefined {
+  /**
+   * Other nodes may have given the last places away at the same time. They shared that before they confirmed this change, so it is
+   * known here now, and this change is undone.
+   */
+  #finish({ request, before }: Exchange, record: DatabaseRecord): CallerResult<'changeSettings'> {
+    const { context } = this
+    const error = lackOfPlaces(context, before, request)
+    if (error === undefined) return { ok: true, record }
+    const values = settingValuesOf(before) ?? {}
+    const undone = Object.fromEntries(Object.keys(request.change).map((key) => [key, values[key] ?? null]))
+    context.share(context.table.putSettings(request.name, undone))
+    return { ok: false, error }
+  }
+
+  /** @returns the record to change, or why the change is refused */
+  #check(request: Request): DatabaseRecord | DbClusterError {
     const { context } = this
     if (!context.admitted) return context.notAdmitted('change settings')
     const record = context.usable(request.name)
@@ -112,8 +129,7 @@ export class Settings extends Part {
       return new DbClusterError('OVERLOADED', `${CHANGES_MAX} changes of settings are in progress already`, {
         hint: 'try again in a moment',
       })
-    const noPlace = request.change.hibernation_timeout === 0 ? refusalToStayAwake(context, record) : undefined
-    return noPlace ?? tooManyLabels(record, request)
+    return lackOfPlaces(context, record, request) ?? tooManyLabels(record, request) ?? record
   }
 
   #answer(askId: string, result: CallerResult<'changeSettings'>): void {
@@ -125,6 +141,9 @@ const hasChange = (record: DatabaseRecord, { change }: Request): boolean => {
   const values = settingValuesOf(record) ?? {}
   return Object.entries(change).every(([key, value]) => (values[key] ?? null) === value)
 }
+
+const lackOfPlaces = (context: CoreContext, record: DatabaseRecord, { change }: Request): DbClusterError | undefined =>
+  change.hibernation_timeout === 0 ? refusalToStayAwake(context, record) : undefined
 
 /** Concurrent changes may leave more labels than the limit. Then a change may only not add any. */
 const tooManyLabels = (record: DatabaseRecord, { change }: Request): DbClusterError | undefined => {

@@ -39,7 +39,7 @@ export const placeWait = (
 /** Refuses `hibernation_timeout: 0` for a database if such databases would take more than half of the places on one of its nodes. */
 export const refusalToStayAwake = (context: CoreContext, record: DatabaseRecord): DbClusterError | undefined => {
   if (staysAwake(record)) return undefined
-  const others = context.table.databases().filter(staysAwake)
+  const others = context.table.databases().filter((other) => staysAwake(other) && other.name !== record.name)
   for (const peerId of nodesOf(record)) {
     const maxAwake = maxAwakeOf(context, peerId)
     const taken = others.filter((other) => nodesOf(other).includes(peerId)).length
