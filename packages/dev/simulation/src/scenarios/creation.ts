@@ -4,6 +4,7 @@ import type { Scenario } from '../scenario.js'
 /** Nothing goes wrong: creations work at once. */
 export const plain: Scenario = {
   name: 'plain',
+  fewestPlaces: 4,
   about: 'creations on a healthy cluster take one round and no retry',
   world: (pick) => ({ nodes: pick(1, 5), config: { replicationFactor: 1 } }),
   play: ({ world, clients }) => {

@@ -124,6 +124,7 @@ const readBehindPartition = ({ world, registers, faults }: Stage): void => {
 /** Many at once. */
 export const wakeStorm: Scenario = {
   name: 'wake-storm',
+  fewestPlaces: 21,
   about: '20 sleeping databases are asked for at once; none fails',
   world: (pick) => ({
     nodes: pick(3, 5),
