@@ -12,9 +12,12 @@ const FULL = { code: 'DATABASE_FULL' }
 
 let rqlited: TestReplica
 let world: World
+let changes = 0
 
+/** Replaces all settings. Each call is another write, as the changes of a node are. */
 const set = (values: SettingValues): void => {
-  const table = new MetadataTable({ actor: actorOf(HERE, '1') })
+  changes += 1
+  const table = new MetadataTable({ actor: actorOf(HERE, String(changes)) })
   table.merge([recordOf('app_users')])
   world.records.set('app_users', table.putSettings('app_users', values) ?? recordOf('app_users'))
 }
@@ -115,6 +118,15 @@ describe('max_size', () => {
     await together('transaction', 'DELETE FROM t WHERE id = 2', insert(1))
     for (const sql of ['UPDATE t SET data = NULL WHERE id = 3', 'DELETE FROM t WHERE id = 4', 'VACUUM', 'DROP TABLE t'])
       await execute(sql)
+  })
+
+  test('a database that has grown while its limit was lifted can be emptied row by row', async () => {
+    await execute(insert(1))
+    set({ max_size: 0 })
+    await execute(insert(3_000_000))
+    set({ max_size: LIMIT })
+    for (const sql of ['DELETE FROM t WHERE id = 2', 'UPDATE t SET data = NULL WHERE id = 1']) await execute(sql)
+    await expect(execute(insert(1))).rejects.toMatchObject(FULL)
   })
 
   test.each([{}, { foreignKeys: false } as const])('an open transaction goes on after a refusal: %j', async (first) => {

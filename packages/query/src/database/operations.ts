@@ -63,7 +63,7 @@ export class Operations {
     const { operation, readOnly, principal } = request
     const limitBytes = readOnly ? 0 : sizeLimitOf(this.#components, request.record)
     const unlimited = this.#execution(request, viaFollower)
-    const execution = limitBytes === 0 ? unlimited : await withSizeLimit(unlimited, limitBytes)
+    const execution = limitBytes === 0 ? unlimited : await withSizeLimit(unlimited, request.record, limitBytes)
     if (operation.op === 'interact') return this.#transactions.answer(execution, operation, principal)
     if (!readOnly || !isReadOperation(operation)) return this.#write(request, execution)
     const result = await this.#read(request, operation, execution)
@@ -143,8 +143,8 @@ export class Operations {
   }
 }
 
-const withSizeLimit = async (execution: Execution, limitBytes: number): Promise<Execution> => {
-  const { database, clusterId, deadline } = execution
+const withSizeLimit = async (execution: Execution, record: DatabaseRecord, limitBytes: number): Promise<Execution> => {
+  const { database, deadline } = execution
   const readUsedBytes = async (): Promise<number> => {
     try {
       return Number((await readForWrite(execution, { sql: USED_BYTES, params: [] })).rows[0]?.[0])
@@ -152,5 +152,5 @@ const withSizeLimit = async (execution: Execution, limitBytes: number): Promise<
       throw readFailure(error, deadline)
     }
   }
-  return { sizeLimit: await database.size.limitOf(clusterId, limitBytes, readUsedBytes), ...execution }
+  return { sizeLimit: await database.size.limitOf(record, limitBytes, readUsedBytes), ...execution }
 }

@@ -1,4 +1,5 @@
-import { DbClusterError, formatSize, splitInternalName } from '@dbcluster/protocol'
+import { compareCanonical } from '@dbcluster/metadata'
+import { type DatabaseRecord, DbClusterError, formatSize, splitInternalName } from '@dbcluster/protocol'
 import { isRead, type StatementPlan } from '@dbcluster/sql'
 import { howToChange } from '../restrictions.js'
 
@@ -31,17 +32,24 @@ interface Limited {
   readonly ceilingBytes?: number | undefined
 }
 
-/** Remembers how far a database is above its limit. That takes one read per limit, and one per write for as long as it is above. */
+/**
+ * Remembers how far a database is above its limit. That takes one read after each change of its settings, and one per write for as
+ * long as it is above. An equal limit proves nothing: it may have been lifted in between.
+ */
 export class SizeWatch {
-  #known: (SizeLimit & { readonly clusterId: string }) | undefined
+  #known: { readonly limit: SizeLimit; readonly basis: unknown } | undefined
 
-  async limitOf(clusterId: string, limitBytes: number, readUsedBytes: () => Promise<number>): Promise<SizeLimit> {
-    const known =
-      this.#known?.clusterId === clusterId && this.#known.limitBytes === limitBytes ? this.#known : undefined
+  async limitOf(
+    { decree, settings }: DatabaseRecord,
+    limitBytes: number,
+    readUsedBytes: () => Promise<number>,
+  ): Promise<SizeLimit> {
+    const basis = [decree.clusterId, limitBytes, settings?.clock]
+    const known = compareCanonical(this.#known?.basis, basis) === 0 ? this.#known?.limit : undefined
     if (known?.allowedBytes === limitBytes) return known
     const usedBytes = Math.min(await readUsedBytes(), known?.allowedBytes ?? Number.POSITIVE_INFINITY)
-    this.#known = { clusterId, limitBytes, allowedBytes: Math.max(limitBytes, usedBytes) }
-    return this.#known
+    this.#known = { basis, limit: { limitBytes, allowedBytes: Math.max(limitBytes, usedBytes) } }
+    return this.#known.limit
   }
 }
 
