@@ -23,3 +23,8 @@ test.each([
 ] as const)('at level %i, nodes of the levels %j are listed with what is left to do', (level, [a, b], expected) => {
   expect(describeNodes({ level, nodes: [node('b', b), node('a', a)] })).toMatch(expected)
 })
+
+test('the table shows the places in use, where a node reports them', () => {
+  const text = describeNodes({ level: 3, nodes: [{ ...node('a', 3), awake: 2, max_awake: 20 }, node('b', 3)] })
+  expect(text).toMatch(/REPLICAS +AWAKE .*\na .* 1\/100 +2\/20 .*\nb .* 1\/100 +- /)
+})

@@ -32,13 +32,14 @@ export const describeRepairs = ({ done, running, waiting, stuck, reason }: Repai
 const tableOf = (nodes: readonly NodeStatus[]): string => {
   const hasZones = nodes.some(({ zone }) => zone !== undefined)
   return table([
-    ['NAME', ...(hasZones ? ['ZONE'] : []), 'ADDRESS', 'HEALTH', 'REPLICAS', 'VERSION', 'RQLITE', 'PEER ID'],
+    ['NAME', ...(hasZones ? ['ZONE'] : []), 'ADDRESS', 'HEALTH', 'REPLICAS', 'AWAKE', 'VERSION', 'RQLITE', 'PEER ID'],
     ...nodes.map((node) => [
       node.name,
       ...(hasZones ? [node.zone ?? '-'] : []),
       node.address,
       [node.health, node.draining && 'draining', node.disk_low && 'disk nearly full'].filter(Boolean).join(', '),
       `${node.databases}/${node.max_databases}`,
+      node.max_awake === undefined ? '-' : `${node.awake}/${node.max_awake}`,
       node.version ?? '-',
       node.rqlite_version,
       node.peer_id,
