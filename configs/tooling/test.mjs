@@ -13,8 +13,8 @@ import { say } from './bootstrap/say.mjs'
 import { runLongTests } from './long-tests.mjs'
 import { describeFailures, withTally } from './tally.mjs'
 
-/** Packages whose tests run at the same time: each starts processes of its own, and small machines have two cores. */
-const CONCURRENCY = 2
+/** Packages whose tests run at the same time. Small machines have two cores, and tests with processes often wait. */
+const CONCURRENCY = 3
 
 /** The runner ends the quick tests after this time, so that a hanging test cannot block CI. */
 const LIMIT_MS = 60 * 60_000
