@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path'
-import { formerSettingValues } from '@dbcluster/metadata'
-import type { CopyPosition, DatabaseRecord, KeyRecord, NodeRecord, Roster } from '@dbcluster/protocol'
+import { settingValuesOf } from '@dbcluster/metadata'
+import type { CopyPosition, DatabaseRecord, KeyRecord, NodeRecord, Roster, SettingValues } from '@dbcluster/protocol'
 import { Backups, type BackupsComponents, type BackupsInit, type CopiedDatabase } from './backups.js'
 import type { AboutCopy } from './catalog/backup-record.js'
 import type { OwnNetwork } from './network/network-backups.js'
@@ -37,6 +37,7 @@ interface RemovedReplica {
   readonly removedAtMs: number
   readonly rank: number
   readonly position?: CopyPosition | undefined
+  readonly settings?: SettingValues | undefined
   /** Path of its SQLite file. */
   readonly file: string
   readonly bytes: number
@@ -79,7 +80,12 @@ export const createNodeBackups = async (
         if (record === undefined) return undefined
         if (endedCluster !== undefined) return copyEnded(components, { record, endedCluster }, { file, signal })
         const state = await components.copyWhole(database, { to: file, signal })
-        return state && { about: { ...aboutOf(record), ...asleep(state) }, position: state.position }
+        return (
+          state && {
+            about: { ...aboutOf(record, settingValuesOf(record)), ...asleep(state) },
+            position: state.position,
+          }
+        )
       },
       checkCopy: (file, signal) => copies.checkCopy(file, { signal }),
       checkRoom,
@@ -125,18 +131,16 @@ const copyEnded = async (
 ): Promise<CopiedDatabase | undefined> => {
   const replica = (await removedReplicas.list()).find(({ clusterId }) => clusterId === endedCluster)
   if (replica === undefined) return undefined
-  const { clusterId: cluster_id, generation, removedAtMs, position, bytes } = replica
+  const { clusterId: cluster_id, generation, removedAtMs, position, settings, bytes } = replica
   await checkRoom(dirname(file), bytes)
   await copies.copyDatabase(replica.file, file, { signal })
-  return { about: { ...aboutOf(record, generation), cluster_id }, endedAtMs: removedAtMs, position }
+  return { about: { ...aboutOf(record, settings), generation, cluster_id }, endedAtMs: removedAtMs, position }
 }
 
-const aboutOf = (record: DatabaseRecord, generation = record.decree.generation): AboutCopy => {
-  const { name, decree, placement } = record
-  const settings = formerSettingValues(record, generation) ?? {}
+const aboutOf = ({ name, decree, placement }: DatabaseRecord, settings: SettingValues = {}): AboutCopy => {
   return {
     database: name,
-    generation,
+    generation: decree.generation,
     cluster_id: decree.clusterId,
     replication_factor: placement?.replicationFactor ?? decree.replicationFactor,
     foreign_keys: decree.foreignKeys,

@@ -126,6 +126,15 @@ describe('a change of settings', () => {
   })
 })
 
+test('the replicas of a deleted database take its settings into quarantine', () => {
+  const cluster = networkOf()
+  change(cluster, 'NodeA', { max_size: 1 })
+  ask(cluster, 'NodeB', { kind: 'delete', name })
+  cluster.pass(2_000)
+  for (const peerId of NODES)
+    expect(cluster.node(peerId).all('removeReplica')).toMatchObject([{ ended: 1, settings: { max_size: 1 } }])
+})
+
 describe('the next database of a name', () => {
   test.each<[string, unknown, readonly CallerRequest[]]>([
     ['a replacement', { max_size: 1 }, [SEED]],

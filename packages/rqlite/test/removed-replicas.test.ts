@@ -9,8 +9,10 @@ const bench = await createHostBench(await binaryUnderTest())
 afterAll(() => bench.dispose())
 
 const removed = async (of: TestHost) => {
-  await of.host.remove(NAME, { reason: 'deleted', ended: 1 })
-  return (await new RemovedReplicas(of.dataDir).list())[0]?.position
+  await of.host.remove(NAME, { reason: 'deleted', ended: 1, settings: { max_size: 1 } })
+  const [replica] = await new RemovedReplicas(of.dataDir).list()
+  expect(replica?.settings).toEqual({ max_size: 1 })
+  return replica?.position
 }
 
 test('a replica in quarantine says how much of the log its file holds, whether it slept, ran or was halted', async () => {

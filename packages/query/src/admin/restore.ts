@@ -1,5 +1,4 @@
 import { describeBackup, hasHadTable, type Restorable, restorableFrom } from '@dbcluster/backup'
-import { formerSettingValues } from '@dbcluster/metadata'
 import {
   type BackupInfo,
   chooseBackup,
@@ -77,9 +76,8 @@ const fetchSeed =
     if (removed === undefined) throw noBackup(node, name)
     await checkFreeSpace(directory, removed.bytes)
     await copies.copyDatabase(removed.file, to, { signal })
-    const record = node.coordinator.record(name)
-    const settings = record && formerSettingValues(record, removed.generation)
-    return { bytes: removed.bytes, settings, backup: info, ...(await copies.countCopy(to, { signal })) }
+    const { bytes, settings } = removed
+    return { bytes, settings, backup: info, ...(await copies.countCopy(to, { signal })) }
   }
 
 const noBackup = ({ backups }: AdminNode, database: string, first?: string): DbClusterError => {

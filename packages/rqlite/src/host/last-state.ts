@@ -1,8 +1,10 @@
+import type { SettingValues } from '@dbcluster/protocol'
 import type { RaftView } from '../client/types.js'
 import { readMarkedFile, writeMarkedFile } from '../process/marked-files.js'
 import { readMember } from '../process/raft-state.js'
 import { replicaFiles } from '../process/replica-files.js'
 import type { Hosted } from './hosted.js'
+import type { RemovalReason } from './replica-host.js'
 import { readStopRecord } from './stop-record.js'
 import { viewOf } from './view-of.js'
 
@@ -17,6 +19,8 @@ export interface LastState {
   readonly rank: number
   /** It had applied the Raft log at least up to here. Absent: no process could say, or version 0.1.0 removed the replica. */
   readonly appliedIndex?: number
+  /** The settings of the database. Its record forgets them when the next one of its name gets some. */
+  readonly settings?: SettingValues | undefined
 }
 
 /** A majority of its cluster holds all that it held. */
@@ -27,11 +31,11 @@ export interface Replaced {
 /** Of a replica that does not say how it stands. */
 const LAST_RANK = 15
 
-/** Asks a replica that is about to be removed. @param generation of its database, if that has ended */
+/** Asks a replica that is about to be removed. Undefined unless its database has ended. */
 export const lastStateOf = async (
   directory: string,
   hosted: Hosted | undefined,
-  generation: number | undefined,
+  { ended: generation, settings }: Pick<RemovalReason, 'ended' | 'settings'>,
 ): Promise<LastState | undefined> => {
   if (generation === undefined) return undefined
   const view = hosted && (await viewOf(hosted.process.client))
@@ -40,7 +44,7 @@ export const lastStateOf = async (
   const at = own === undefined ? -1 : order.indexOf(own)
   // Not the end of its log: an rqlited that has just started has only its snapshot in the file.
   const applied = view && { appliedIndex: Math.max(view.fsmIndex, view.snapshotIndex) }
-  return { generation, rank: at < 0 ? LAST_RANK : at, ...applied }
+  return { generation, rank: at < 0 ? LAST_RANK : at, ...applied, ...(settings && { settings }) }
 }
 
 const orderAwake = (view: RaftView | undefined): readonly string[] => {
@@ -61,9 +65,9 @@ export const leaveLastState = async (directory: string, state: LastState | Repla
 /** Undefined when there is none, or what is there isn't one. */
 export const readLastState = async (directory: string): Promise<LastState | undefined> => {
   const value = (await readMarkedFile(replicaFiles(directory).removed)) as Partial<LastState> | undefined
-  const { generation, rank, appliedIndex } = value ?? {}
+  const { generation, rank, appliedIndex, settings } = value ?? {}
   if (generation === undefined || rank === undefined) return undefined
-  return { generation, rank, ...(appliedIndex === undefined ? {} : { appliedIndex }) }
+  return { generation, rank, ...(appliedIndex === undefined ? {} : { appliedIndex }), ...(settings && { settings }) }
 }
 
 /** Whether a directory that was set aside is of a replica whose cluster holds all that it held. */

@@ -111,10 +111,10 @@ export class ProcessReplicaHost implements ReplicaHost {
     return this.#turns.take(name, () => this.#end(name))
   }
 
-  remove(name: string, { clusterId, reason, ended, replaced }: RemovalReason): Promise<void> {
+  remove(name: string, { clusterId, reason, replaced, ...end }: RemovalReason): Promise<void> {
     return this.#turns.take(name, async () => {
       if (clusterId !== undefined) await this.#takeName(name, { clusterId })
-      const last = await lastStateOf(this.#directory(name), this.#hosted.get(name), ended)
+      const last = await lastStateOf(this.#directory(name), this.#hosted.get(name), end)
       await this.#stop(name)
       const kept = await setAside(this.#init.dataDir, name, replaced === true ? { replaced } : last)
       await this.#forget(name)

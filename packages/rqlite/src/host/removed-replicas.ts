@@ -1,5 +1,5 @@
 import { stat } from 'node:fs/promises'
-import type { CopyPosition } from '@dbcluster/protocol'
+import type { CopyPosition, SettingValues } from '@dbcluster/protocol'
 import { raftLogEnd } from '../internals/raft-log.js'
 import { snapshotIndexByName } from '../internals/snapshot-files.js'
 import { readMarkedFile } from '../process/marked-files.js'
@@ -21,6 +21,8 @@ export interface RemovedReplica {
   readonly rank: number
   /** How much of the database's history its file holds. Absent: its Raft log cannot be read. */
   readonly position?: CopyPosition | undefined
+  /** Those that the database had in the end. */
+  readonly settings?: SettingValues | undefined
   /** Path of its SQLite file. */
   readonly file: string
   /** Its size, with that of its log. */
@@ -59,9 +61,19 @@ const lookInto = async ({ name, setAsideMs, directory }: QuarantineEntry): Promi
   const { database: file, wal } = replicaFiles(directory)
   const bytes = (await sizeOf(file)) + (await sizeOf(wal))
   if (last === undefined || member === undefined || bytes === 0) return undefined
-  const { generation, rank, appliedIndex } = last
+  const { generation, rank, appliedIndex, settings } = last
   const position = await positionOf(directory, appliedIndex).catch(() => undefined)
-  return { name, clusterId: member.clusterId, removedAtMs: setAsideMs, generation, rank, position, file, bytes }
+  return {
+    name,
+    clusterId: member.clusterId,
+    removedAtMs: setAsideMs,
+    generation,
+    rank,
+    position,
+    settings,
+    file,
+    bytes,
+  }
 }
 
 const positionOf = async (directory: string, appliedIndex: number | undefined): Promise<CopyPosition> => {

@@ -1,4 +1,4 @@
-import type { Decree, Logger, ReplicaAssignment, StopRecord } from '@dbcluster/protocol'
+import type { Decree, Logger, ReplicaAssignment, SettingValues, StopRecord } from '@dbcluster/protocol'
 import type { ReplicaStart } from '../arguments/replica-spec.js'
 import type { ReplicaTiming, TimingProfile } from '../arguments/timing.js'
 import type { RqliteBinary } from '../binary/describe-rqlited.js'
@@ -90,6 +90,8 @@ export interface RemovalReason {
   readonly reason: string
   /** The generation of its database that has ended: `removedReplicas` finds what it held then. */
   readonly ended?: number | undefined
+  /** The settings of the generation that has ended. They are kept with its files. */
+  readonly settings?: SettingValues | undefined
   /** A majority of its cluster holds all that it held: what is kept of it goes first when the disk is full. */
   readonly replaced?: boolean | undefined
 }

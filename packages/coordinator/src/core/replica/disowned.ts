@@ -1,4 +1,5 @@
-import type { DatabaseRecord } from '@dbcluster/protocol'
+import { formerSettingValues } from '@dbcluster/metadata'
+import type { DatabaseRecord, SettingValues } from '@dbcluster/protocol'
 import type { LocalReplica } from '../events.js'
 
 /**
@@ -23,17 +24,18 @@ export const disownedBy = (record: DatabaseRecord, replica: LocalReplica): strin
 export const DIFFERS = 'it differs from the majority of the replicas'
 
 /**
- * What its directory is good for once it is removed. `ended`: its database was deleted or replaced, and may be wanted back.
+ * What its directory is good for once it is removed. `ended`: its database was deleted or replaced, and may be wanted back with its `settings`.
  * `replaced`: only the replica ends, and a majority of its cluster holds all that it held. Neither: that is unknown.
  */
 export const fateOf = (
   record: DatabaseRecord | undefined,
   { generation, clusterId, spawned, lost, recovery = 0 }: LocalReplica,
-): { readonly ended?: number; readonly replaced?: true } => {
+): { readonly ended?: number; readonly settings?: SettingValues | undefined; readonly replaced?: true } => {
   if (record === undefined || record.decree.generation < generation) return {}
   const { decree, deleted, established, placement } = record
   const isSame = established && decree.clusterId === clusterId
-  if ((isSame && deleted) || decree.generation > generation) return { ended: generation }
+  if ((isSame && deleted) || decree.generation > generation)
+    return { ended: generation, settings: formerSettingValues(record, generation) }
   // After an operator's recovery an old copy may be the only one with some writes.
   const isKnown = spawned && lost !== DIFFERS && (placement?.recovery ?? 0) === recovery
   return isSame && isKnown ? { replaced: true } : {}

@@ -9,7 +9,10 @@ export const NEVER = Number.POSITIVE_INFINITY
 /** Where the leader's log ended when it announced the end of a run. */
 export type RunEnd = Pick<StopRecord, 'lastIndex' | 'lastTerm'>
 
-export type Removal = Pick<Extract<CoordinatorEffect, { type: 'removeReplica' }>, 'reason' | 'ended' | 'replaced'>
+export type Removal = Pick<
+  Extract<CoordinatorEffect, { type: 'removeReplica' }>,
+  'reason' | 'ended' | 'settings' | 'replaced'
+>
 
 /** What this node reports about a replica to the other nodes, besides its run and its address. */
 export type Report = Omit<ReplicaState, 'clusterId' | 'run' | 'address' | 'former' | 'claim' | 'recovery'>
