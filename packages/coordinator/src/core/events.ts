@@ -94,8 +94,8 @@ export type CoordinatorEffect =
   | { readonly type: 'publish'; readonly message: NodeMessage }
   | { readonly type: 'releasePorts'; readonly leaseKey: string }
   | ({ readonly type: 'startReplica' } & HostedReplicaRequest)
-  /** New queries wait, even if others are in progress. */
-  | { readonly type: 'closeGate'; readonly name: string }
+  /** New queries wait, even if others are in progress. With `endsTransactions`, open transactions have little time left. */
+  | { readonly type: 'closeGate'; readonly name: string; readonly endsTransactions?: true }
   /** Queries pass, also the waiting ones. With `woke` the database was asleep, and its idle time starts at 0. */
   | { readonly type: 'openGate'; readonly name: string; readonly woke: boolean }
   /** This node can do nothing with its disk any more: it goes on as a new node. */

@@ -41,8 +41,8 @@ export interface QueryGates {
   activity(name: string): { readonly inFlight: number; readonly idleMs: number }
   /** Closes the gate if it has been idle for this long. @returns whether it is closed */
   hold(name: string, idleForMs: number): boolean
-  /** Closes the gate, even while operations are in progress. */
-  close(name: string): void
+  /** Closes the gate, even while operations are in progress. With `endsTransactions`, open transactions have little time left. */
+  close(name: string, endsTransactions?: boolean): void
   /** Opens the gate, and lets waiting queries pass. `woke`: the database was asleep. */
   open(name: string, passed: { readonly woke: boolean }): void
   /**

@@ -129,7 +129,7 @@ export class EffectPerformer {
       case 'log':
         return logger[effect.level](effect.message, effect.fields)
       case 'closeGate':
-        return gates.close(effect.name)
+        return gates.close(effect.name, effect.endsTransactions)
       case 'openGate':
         return gates.open(effect.name, { woke: effect.woke })
       case 'keepPorts':

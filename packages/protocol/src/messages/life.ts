@@ -41,6 +41,8 @@ export const IdleNotificationSchema = Type.Object(
     demand: Type.Optional(Type.Literal(true)),
     /** New queries wait for this long at most, until those in progress have ended. From `SCALE_LEVEL`. */
     drainMs: Type.Optional(Type.Integer({ minimum: 1, maximum: 60_000 })),
+    /** With `drainMs`: another app has waited long, so open transactions that do not end soon are rolled back. */
+    endsTransactions: Type.Optional(Type.Literal(true)),
   },
   closed,
 )

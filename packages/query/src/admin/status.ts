@@ -60,7 +60,9 @@ export const databaseStatus = async (
     const assigned = { ...portsOf(replica), leader: replica.raftId === view?.raft.leaderId }
     if (peerId === network.peerId) return { ...own, ...assigned, ...portsOf(ownAddress(record, replica)) }
     const reported = answers.get(peerId)?.replicas.find((one) => one.peer_id === peerId)
-    return { ...unreachableReplica(peerId), ...assigned, ...reported }
+    // A node with a newer placement answers, and leaves its own replica out.
+    const known = answers.has(peerId) ? { status: toldCondition(record, peerId) } : {}
+    return { ...unreachableReplica(peerId), ...assigned, ...known, ...reported }
   })
   const firstNode = coordinator.nodes().find(({ peerId }) => peerId === placed[0]?.peerId)
   const moving = pendingMove(record)

@@ -49,6 +49,8 @@ interface Gate {
   closed: boolean
   /** Its replica is about to leave. The gate stays closed until that is over. */
   leaving: boolean
+  /** Since when it is closed because another app needs the replica's place. */
+  wantedSinceMs?: number | undefined
   readonly waiters: Set<Waiter>
   timer: NodeJS.Timeout | undefined
 }
@@ -163,15 +165,24 @@ export class QueryGates {
     return true
   }
 
-  /** Closes the gate, even with operations in progress. */
-  close(name: string): void {
-    this.#gate(name).closed = true
+  /** Closes the gate, even with operations in progress. @param isWanted another app needs the replica's place */
+  close(name: string, isWanted = false): void {
+    const gate = this.#gate(name)
+    gate.closed = true
+    if (isWanted) gate.wantedSinceMs ??= performance.now()
+  }
+
+  /** For how long the gate has been closed because another app needs the replica's place; 0 if it is not. */
+  wantedMs(name: string): number {
+    const sinceMs = this.#gates.get(name)?.wantedSinceMs
+    return sinceMs === undefined ? 0 : performance.now() - sinceMs
   }
 
   /** Opens the gate, and lets waiting operations pass. */
   open(name: string, passed: Passed): void {
     const gate = this.#gate(name)
     gate.closed = false
+    gate.wantedSinceMs = undefined
     if (gate.leaving) return
     if (passed.woke) gate.busyAtMs = performance.now()
     for (const waiter of [...gate.waiters]) waiter.pass(passed)

@@ -23,11 +23,13 @@ export const evict = (pass: ReconcileContext, eviction: Eviction): void => {
     return follow(pass, UNKNOWN_END)
   }
   // Older nodes know no drain. The database sleeps if no request is in progress at that moment.
-  const drain = eviction.reason === 'busy' && pass.context.level >= SCALE_LEVEL ? { drainMs: eviction.drainMs } : {}
+  const drain = eviction.reason === 'busy' && pass.context.level >= SCALE_LEVEL ? drainOf(eviction) : {}
   const idleMs = eviction.reason === 'idle' ? eviction.idleForMs : 1
   for (const { peerId } of pass.placed)
     pass.send(peerId, { type: 'DATABASE_IDLE_NOTIFICATION', ...keyOf(pass.replica), idleMs, demand: true, ...drain })
 }
+
+const drainOf = ({ reason: _, ...drain }: Extract<Eviction, { reason: 'busy' }>) => drain
 
 /** Handles the request of a node that needs a place. Other notifications go to {@link onIdle}. */
 export const onIdleOrEviction = (
@@ -35,7 +37,7 @@ export const onIdleOrEviction = (
   from: string,
   message: NodeMessageOf<'DATABASE_IDLE_NOTIFICATION'>,
 ): void => {
-  const { run, demand, idleMs: idleForMs, drainMs } = message
+  const { run, demand, idleMs: idleForMs, drainMs, endsTransactions } = message
   if (demand !== true || idleForMs === 0) return onIdle(pass, from, message)
   if (run !== pass.saved.run || pass.replica.phase !== 'up') return
   const reason = pinnedBy(pass)
@@ -44,6 +46,7 @@ export const onIdleOrEviction = (
   if (!mayClose(pass)) return
   if (drainMs !== undefined) close(pass, 0, from)
   else pass.emit({ type: 'checkIdle', ...keyOf(pass.replica), eviction: { askedBy: from, idleForMs } })
+  if (endsTransactions) pass.emit({ type: 'closeGate', name: pass.saved.name, endsTransactions })
 }
 
 /** Handles the gate's activity for a node that needs a place. Other answers go to {@link onIdleChecked}. */

@@ -13,6 +13,8 @@ const PAUSE_MS = 250
 const DRAIN_AFTER_MS = 2_000
 /** How long a drain may hold new requests. It is half of the wait so far, within these limits. */
 const DRAIN_MS = { min: 1_000, max: 8_000 } as const
+/** After this wait, a drain for another app ends open transactions, and lasts long enough for that. */
+const END_TRANSACTIONS_AFTER_MS = 5_000
 /** After this wait, the app with most places seems unable to give one up, and the next one does. */
 const NEXT_APP_AFTER_MS = 5_000
 /** A database that cannot serve keeps its place for this long. Its other nodes may have to drain a database first. */
@@ -45,7 +47,7 @@ export type Eviction =
   /** If it has had no query for this long. */
   | { readonly reason: 'idle'; readonly idleForMs: number }
   /** New requests wait, for this long at most, until those in progress have ended. */
-  | { readonly reason: 'busy'; readonly drainMs: number }
+  | { readonly reason: 'busy'; readonly drainMs: number; readonly endsTransactions?: true }
   /** It cannot serve, so the replica here stops by itself. */
   | { readonly reason: 'stuck' }
 
@@ -130,6 +132,8 @@ const victimFor = (waiter: Entry, holders: readonly Entry[], nowMs: number): [En
   const pausing = idlest(ofLargest, PAUSE_MS, nowMs)
   if (pausing !== undefined || waitedMs < DRAIN_AFTER_MS) return pausing
   const busy = ofLargest.find(({ sinceMs }) => nowMs - sinceMs >= DRAIN_AFTER_MS)
+  if (busy !== undefined && busy.app !== waiter.app && waitedMs >= END_TRANSACTIONS_AFTER_MS)
+    return [busy, { reason: 'busy', drainMs: DRAIN_MS.max, endsTransactions: true }]
   const drainMs = Math.round(Math.min(Math.max(waitedMs / 2, DRAIN_MS.min), DRAIN_MS.max))
   return busy && [busy, { reason: 'busy', drainMs }]
 }

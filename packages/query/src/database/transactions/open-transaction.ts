@@ -40,7 +40,7 @@ export interface Progress {
 
 /** What the open transactions of a node share. */
 export interface OpenTransactionComponents {
-  readonly gates: Pick<QueryGates, 'enterAsleep'>
+  readonly gates: Pick<QueryGates, 'enterAsleep' | 'wantedMs'>
   readonly rehearsals: Pick<Rehearsals, 'check'>
   /** Takes memory from the share of the app. @throws DbClusterError `OVERLOADED` */
   readonly hold: (bytes: number) => () => void

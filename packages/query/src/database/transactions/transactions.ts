@@ -22,6 +22,8 @@ const COPIES_MAX = 100
 const IDLE_MS = 10_000
 /** The same while others wait for it. */
 const IDLE_WANTED_MS = 2_000
+/** The time that a transaction has left when another app needs the place of its database (I10). */
+const PLACE_WANTED_MS = 3_000
 /** The longest life of a transaction. */
 const LIFE_MS = 60_000
 
@@ -39,7 +41,7 @@ const MESSAGES: Readonly<Record<Fate | 'unknown', readonly [message: string, hin
   committed: ['the transaction was committed already: its changes are there', 'begin another one for more'],
   rolledBack: [
     'the transaction has ended, and nothing of it was applied',
-    'it was idle for 10 s, or for 2 s while others waited, or was open for 60 s, or an error ended it: begin it again',
+    'it was idle for 10 s, or for 2 s while others waited, or was open for 60 s, or another app needed the place of its database, or an error ended it: begin it again',
   ],
   unknown: [
     'the node of the leader knows no transaction of this name',
@@ -106,7 +108,7 @@ export class Transactions {
         note(isDone && end === 'commit' ? 'committed' : 'rolledBack')
         return answer
       }
-      if (held.isExpired) throw notFound('rolledBack')
+      if (held.isExpired || this.#isInTheWay(held)) throw notFound('rolledBack')
       return { transaction: this.#keep(held), ...answer }
     } catch (thrown) {
       const error = toDbClusterError(thrown)
@@ -178,13 +180,17 @@ export class Transactions {
     const idleSinceMs = performance.now()
     const check = (): void => {
       const isWanted = open.hasWriteLock && open.database.writeLock.isWanted
-      if (isWanted || performance.now() - idleSinceMs >= IDLE_MS) this.#expire(held)
+      if (isWanted || this.#isInTheWay(held) || performance.now() - idleSinceMs >= IDLE_MS) this.#expire(held)
       else idle.timer = setTimeout(check, IDLE_WANTED_MS / 4)
     }
     const idle = { name, timer: setTimeout(check, IDLE_WANTED_MS) }
     held.idle = idle
     this.#idle.set(name, held)
     return name
+  }
+
+  #isInTheWay({ open }: Held): boolean {
+    return this.#components.gates.wantedMs(open.database.name) >= PLACE_WANTED_MS
   }
 
   #expire(held: Held): void {
