@@ -37,9 +37,9 @@ const SETS = [
   'database.hibernation_timeout=3s',
   'database.replacement_grace=1h',
   'database.max_databases=40',
-  // The three busy databases, one of the crowd, and a repair.
-  'database.max_awake=5',
-  'database.balance_interval=200ms',
+  // The three busy databases, two of the crowd, and a repair.
+  'database.max_awake=6',
+  'database.balance_interval=300ms',
   // What an hour of replacements sets aside would fill the small disk.
   'database.quarantine_retention=1m',
 ]

@@ -8,9 +8,9 @@ import { type ClientInvocation, perform } from './perform.js'
 import { prepareDatabases } from './prepare.js'
 
 /** Databases that are written at the same moment. Together with the busy ones, they need more places than a node has. */
-const AT_ONCE = 4
+const AT_ONCE = 3
 const CREATIONS_AT_ONCE = 2
-const PAUSE_MS = [4_000, 9_000] as const
+const PAUSE_MS = [8_000, 16_000] as const
 const TIMEOUT_MS = 10_000
 /** How often an operation is tried once nothing goes wrong any more. */
 const FINAL_ATTEMPTS = 6
