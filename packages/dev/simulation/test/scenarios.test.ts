@@ -24,3 +24,9 @@ test('a replica that takes the name of its database while a node starts runs und
   // In this run, a node learns of the choice while it looks at that replica.
   expect(createSimulator()(scenario, 20_134).violation).toBeUndefined()
 })
+
+test('a cancelled newcomer is removed although its database falls asleep for good', () => {
+  const scenario = SCENARIOS.get('sleeping-reads')
+  if (scenario === undefined) throw new Error('there is no sleeping-reads')
+  expect(createSimulator()(scenario, 1_090).violation).toBeUndefined()
+})

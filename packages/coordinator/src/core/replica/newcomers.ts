@@ -16,11 +16,16 @@ const LONGEST_MS = 180_000
 /** How long a newcomer waits for the request to join. Its start and the removal of a dead voter take less. */
 const WAIT_MS = 90_000
 
-/** Removes a newcomer that got no request to join, or no address. */
+/** Removes a newcomer that got no request to join, or no address, or is no member when its database falls asleep. */
 export const stopWaiting = (pass: ReconcileContext): boolean => {
-  const { phase, process, processSinceMs, ports, saved } = pass.replica
+  const { phase, process, processSinceMs, ports, saved, unwantedMs } = pass.replica
   if (phase === 'up' && ports === 'refused') {
     leave(pass, 'another replica of the database has claimed its address')
+    return true
+  }
+  // The leader ends a run only if its voters are the placed replicas. No leader repeats the cancellation after that.
+  if (phase === 'asleep' && unwantedMs !== undefined && pass.haveOthersStopped) {
+    leave(pass, 'its replacement was cancelled')
     return true
   }
   if (saved.role !== 'warm' || phase !== 'up' || process === 'down') return false
