@@ -13,8 +13,8 @@ const FIGURES = {
   dataBytes:      { name: 'size of a database',                 unit: 'bytes', value: 0 },
   nodeMemory:     { name: 'peak memory of a node itself',       unit: 'bytes', value: 280 * MIB },
   nodeCores:      { name: 'processor of a node itself',         unit: 'cores', value: 0.05 },
-  replicaMemory:  { name: 'memory of a node for each replica',  unit: 'bytes', value: 20_000 },
-  databaseMemory: { name: 'memory of a node for each database', unit: 'bytes', value: 9_000 },
+  replicaMemory:  { name: 'memory of a node for each replica',  unit: 'bytes', value: 9_000 },
+  databaseMemory: { name: 'memory of a node for each database', unit: 'bytes', value: 4_000 },
 } as const satisfies Record<string, Omit<CapacityBasis, 'measured'>>
 
 /** The value of each figure. */
