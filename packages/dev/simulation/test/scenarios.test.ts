@@ -25,8 +25,11 @@ test('a replica that takes the name of its database while a node starts runs und
   expect(createSimulator()(scenario, 20_134).violation).toBeUndefined()
 })
 
-test('a cancelled newcomer is removed although its database falls asleep for good', () => {
-  const scenario = SCENARIOS.get('sleeping-reads')
-  if (scenario === undefined) throw new Error('there is no sleeping-reads')
-  expect(createSimulator()(scenario, 1_090).violation).toBeUndefined()
+test.each([
+  ['it was cancelled', 'sleeping-reads', 1_090],
+  ['its node restarted', 'shared-host', 526],
+])('a newcomer that is no member goes when its database falls asleep for good: %s', (_, name, seed) => {
+  const scenario = SCENARIOS.get(name)
+  if (scenario === undefined) throw new Error(`there is no ${name}`)
+  expect(createSimulator()(scenario, seed).violation).toBeUndefined()
 })

@@ -1,5 +1,6 @@
 import { leave } from './leaving.js'
 import type { ReconcileContext } from './reconcile-context.js'
+import { runOf } from './replica.js'
 
 /*
  * A newcomer is a replica that starts as a member of no cluster. It joins when the leader's node requests that.
@@ -18,20 +19,28 @@ const WAIT_MS = 90_000
 
 /** Removes a newcomer that got no request to join, or no address, or is no member when its database falls asleep. */
 export const stopWaiting = (pass: ReconcileContext): boolean => {
-  const { phase, process, processSinceMs, ports, saved, unwantedMs } = pass.replica
+  const { phase, process, processSinceMs, ports, saved } = pass.replica
   if (phase === 'up' && ports === 'refused') {
     leave(pass, 'another replica of the database has claimed its address')
     return true
   }
-  // The leader ends a run only if its voters are the placed replicas. No leader repeats the cancellation after that.
-  if (phase === 'asleep' && unwantedMs !== undefined && pass.haveOthersStopped) {
-    leave(pass, 'its replacement was cancelled')
+  if (phase === 'asleep' && saved.role === 'joining' && sleepsWithout(pass)) {
+    leave(pass, 'its database fell asleep without it')
     return true
   }
   if (saved.role !== 'warm' || phase !== 'up' || process === 'down') return false
   if (!pass.isDue(processSinceMs + WAIT_MS)) return false
   leave(pass, 'it got no request to join')
   return true
+}
+
+/**
+ * Whether all placed replicas sleep, and this one is none of them. A leader ends a run only if its voters are the placed replicas, so this
+ * newcomer is no voter. No leader is awake that would cancel it.
+ */
+const sleepsWithout = ({ placed, others, states, saved }: ReconcileContext): boolean => {
+  const stopped = states.filter((state) => state.status === 'stopped' && runOf(state) >= saved.run)
+  return others.length > 0 && others.length === placed.length && stopped.length === placed.length
 }
 
 /** Joins a newcomer. After a failed attempt, it tries again. */
