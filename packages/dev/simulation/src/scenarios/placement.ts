@@ -21,6 +21,12 @@ const holdersOf = (world: World, name: string): readonly string[] => {
   return record === undefined ? [] : effectiveReplicas(record).map(({ peerId }) => peerId)
 }
 
+const firstHoldersOf = (world: World, name: string): readonly string[] =>
+  world
+    .working()[0]
+    ?.core?.table.database(name)
+    ?.decree.replicas.map(({ peerId }) => peerId) ?? []
+
 /** Lets time pass until nothing is wrong any more. */
 const expectSoon = (world: World, finding: string, limitMs: number, wrong: () => string | undefined): void => {
   const untilMs = world.nowMs + limitMs
@@ -84,9 +90,9 @@ export const zones: Scenario = {
   play: (stage) => {
     const { world, registers, faults } = stage
     const names = namesOf(5)
-    const crowded = (): string | undefined => {
+    const crowded = (nodesOf = holdersOf): string | undefined => {
       const zonesOf = (name: string) =>
-        holdersOf(world, name).map((id) => world.nodes.find(({ peerId }) => peerId === id)?.zone)
+        nodesOf(world, name).map((id) => world.nodes.find(({ peerId }) => peerId === id)?.zone)
       const name = names.find((one) => zonesOf(one).length !== 3 || new Set(zonesOf(one)).size !== 3)
       return name && `${name} is in the zones ${zonesOf(name)}`
     }
@@ -97,7 +103,8 @@ export const zones: Scenario = {
       Object.assign(node.disk, { low: 100, high: 200 })
     createEach(stage, names)
     for (const node of world.nodes) Object.assign(node.disk, { low: 0.1, high: 1.5 })
-    expectSoon(world, 'spread', 0, crowded)
+    // The balancer may be moving a replica already.
+    expectSoon(world, 'spread', 0, () => crowded(firstHoldersOf))
     for (const name of names) registers.query(name, 'write')
     world.run(world.random.between(1_000, 12_000))
     const { zone } = world.random.pick(world.nodes)
