@@ -72,6 +72,35 @@ describe('a creation without a free place', () => {
   })
 })
 
+describe('the replicas of a new database', () => {
+  const NODES = ['NodeA', 'NodeB', 'NodeC']
+  const startThree = (): LocalCluster => {
+    const cluster = new LocalCluster()
+    cluster.version = announceVersion('0.3.0', 3)
+    for (const peerId of NODES) cluster.add(peerId, { ...EMPTY_MEMORY, roster: rosterOf(NODES) })
+    cluster.pass(5_000)
+    cluster.hold = ({ from, message }) => from === NODE && JSON.stringify(message).includes('"starting"')
+    cluster.node(NODE).rqlited = 'hangs'
+    cluster.ensure(NODE, 'app_new')
+    return cluster
+  }
+
+  test('join only when they know that the first one has a place', () => {
+    const cluster = startThree()
+    expect(NODES.map((peerId) => started(cluster.node(peerId)))).toEqual([['app_new'], [], []])
+    for (const letter of cluster.held) cluster.deliver(letter)
+    expect(NODES.map((peerId) => started(cluster.node(peerId)))).toEqual([['app_new'], ['app_new'], ['app_new']])
+  })
+
+  test('give their places back if the first one never reports', () => {
+    const cluster = startThree()
+    cluster.drop(NODE)
+    expect(cluster.node('NodeB').core.parts.places.counts.used).toBe(1)
+    cluster.pass(40_000)
+    expect(['NodeB', 'NodeC'].map((peerId) => cluster.node(peerId).core.parts.places.counts.used)).toEqual([0, 0])
+  })
+})
+
 test('a wake that waits says why, and is dropped when no query waits any more', () => {
   const { cluster, node } = start(1, ['app_old', 'app_new'])
   letSleep(node, 'app_old')

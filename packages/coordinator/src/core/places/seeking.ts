@@ -3,7 +3,7 @@ import { SCALE_LEVEL } from '@dbcluster/protocol'
 import type { ReconcileContext } from '../replica/reconcile-context.js'
 import { NEVER } from '../replica/replica.js'
 import { wake, wakeFor } from '../replica/waking.js'
-import { peersOf, wantsPlace } from './claim.js'
+import { hasPlace, peersOf, wantsPlace } from './claim.js'
 
 /*
  * How a replica gets a place. A sleeper waits for it asleep, so its file can still be read, and a wake that no query waits for any more
@@ -12,12 +12,12 @@ import { peersOf, wantsPlace } from './claim.js'
 
 /** Takes a place at once where there are plenty. Otherwise the replica is in the queue after this pass. */
 export const seekPlace = (pass: ReconcileContext): boolean => {
-  const { hasPlace, wish } = pass.replica
+  const { wish } = pass.replica
   if (wish !== undefined && (wish.run <= pass.saved.run || pass.isDue(wish.untilMs))) {
     pass.become({ wish: undefined })
     return true
   }
-  if (hasPlace || !wantsPlace(pass) || !pass.hosting.places.hasPlenty) return false
+  if (pass.replica.hasPlace || !wantsPlace(pass) || !pass.hosting.places.hasPlenty) return false
   occupy(pass)
   return true
 }
@@ -32,24 +32,34 @@ export const occupy = (pass: ReconcileContext): void => {
 }
 
 /**
- * The replicas of a new database report their places only if one of them has to wait. The proposer is patient then, and the
- * others do not start yet.
+ * The replica that bootstraps a new database always reports whether it has a place, because the others wait for that. They report their
+ * places only if one of them has to wait: the proposer is patient then.
  */
 export const reportWait = (pass: ReconcileContext): boolean => {
   const { replica, known, context, nowMs } = pass
   if (known?.established !== false || replica.phase !== 'up' || context.level < SCALE_LEVEL) return false
-  const own = pass.stateOf(context.self.peerId)
-  const isNews = replica.hasPlace ? own?.waits === true || (own === undefined && awaitsOthers(pass)) : own === undefined
-  if (!isNews || pass.reported !== undefined) return false
-  pass.report({ status: 'starting', ...(replica.hasPlace ? {} : { waits: true }) })
+  // The proposer may die before this replica has started.
   const { creationTimeoutMs, abandonMs } = context.config
   if (replica.abandonAtMs === NEVER) pass.become({ abandonAtMs: nowMs + creationTimeoutMs + abandonMs })
+  const own = pass.stateOf(context.self.peerId)
+  const isAwaited =
+    bootstrapperOf(pass) === context.self.peerId || peersOf(pass).some(({ peerId }) => pass.stateOf(peerId)?.waits)
+  const isNews = own === undefined ? !replica.hasPlace || isAwaited : replica.hasPlace && own.waits === true
+  if (!isNews || pass.reported !== undefined) return false
+  pass.report({ status: 'starting', ...(replica.hasPlace ? {} : { waits: true }) })
   return true
 }
 
-/** Whether another replica of this new database waits for its place. */
-export const awaitsOthers = (pass: ReconcileContext): boolean =>
-  pass.known?.established === false && peersOf(pass).some(({ peerId }) => pass.stateOf(peerId)?.waits === true)
+/** Whether this replica of a new database has nothing to join yet. Its rqlited would try in vain, and give up. */
+export const awaitsBootstrap = (pass: ReconcileContext): boolean => {
+  const first = bootstrapperOf(pass)
+  if (first === undefined || first === pass.context.self.peerId || pass.context.level < SCALE_LEVEL) return false
+  return !hasPlace(pass.stateOf(first), pass.saved.run)
+}
+
+/** The node whose replica bootstraps, while the database is being created. */
+const bootstrapperOf = ({ known }: ReconcileContext): string | undefined =>
+  known?.established === false ? known.decree.replicas[0]?.peerId : undefined
 
 /** Wakes a database whose own `hibernation_timeout` is 0, and a successor that slept before its directory got its final name. */
 export const keepAwake = (pass: ReconcileContext): boolean => {

@@ -4,7 +4,7 @@ import type { DatabaseRecord, ReplicaAssignment } from '@dbcluster/protocol'
 import type { RaftPeer, ReplicaStart } from '@dbcluster/rqlite'
 import { raftAddress, replicasKnown } from '../database/addresses.js'
 import { standingsOf } from '../database/repair/repair-facts.js'
-import { awaitsOthers } from '../places/seeking.js'
+import { awaitsBootstrap } from '../places/seeking.js'
 import { disownedBy } from './disowned.js'
 import { awaitsAddresses, hasAddress, hasReported, takeAddress } from './ports.js'
 import type { ReconcileContext } from './reconcile-context.js'
@@ -25,7 +25,7 @@ const START_PAUSES_MS = { firstMs: 500, maxMs: 15_000 } as const
 export const start = (pass: ReconcileContext): boolean => {
   const { replica, saved, nowMs, known, context } = pass
   if (replica.phase !== 'up' || !context.mayStart || !pass.isDue(replica.actAtMs)) return false
-  if (!replica.hasPlace || (!saved.spawned && awaitsOthers(pass))) return false
+  if (!replica.hasPlace || (!saved.spawned && awaitsBootstrap(pass))) return false
   // While its cluster is being created, the coordinator of that proposes again without this node.
   if (replica.failures > 0 && pass.record === undefined) return false
   // What the record disowns goes once records have been compared. Until then it must not join the others again: Raft would have it as a
