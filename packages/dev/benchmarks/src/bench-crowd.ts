@@ -2,6 +2,7 @@ import { runCrowd } from '@dbcluster/testkit'
 import { QUIET } from './quiet.js'
 import { latencyTable } from './report.js'
 import { Samples } from './samples.js'
+import { profiled } from './throughput/clusters.js'
 
 const AT_ONCE = 16
 const DEFAULT_MAX_AWAKE = 20
@@ -12,7 +13,7 @@ const PROGRESS_EVERY = 50
 /** A write to each of many more databases than the nodes have places, beside a busy database of another app. Exits with 1 on any failure. */
 export const benchCrowd = async (
   runs: number,
-  options: { readonly databases?: string | undefined; readonly 'max-awake'?: string | undefined },
+  options: { readonly [K in 'databases' | 'max-awake' | 'profile']?: string | undefined },
 ): Promise<string> => {
   const databases = positive('databases', options.databases ?? runs)
   const maxAwake = positive('max-awake', options['max-awake'] ?? DEFAULT_MAX_AWAKE)
@@ -24,6 +25,7 @@ export const benchCrowd = async (
     atOnce: AT_ONCE,
     again: Math.ceil(databases / AGAIN_ONE_IN),
     sets: QUIET.sets,
+    ...(options.profile && { launcher: profiled(options.profile) }),
     onProgress: (writes) => writes % PROGRESS_EVERY === 0 && process.stderr.write(`${writes} writes, ${seconds()} s\n`),
   })
   const { failures, mostProcesses, portsPerRange } = result

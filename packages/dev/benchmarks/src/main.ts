@@ -64,6 +64,7 @@ ${Object.entries(BENCHMARKS)
 
 Of crowd:
   --databases N     the same as --runs
+  --profile DIR     writes CPU profiles of the nodes there
   --max-awake N     places on each node (20); each port range has five times as many ports
 
 Of throughput:

@@ -19,6 +19,8 @@ export interface CrowdInit {
   readonly again: number
   /** Further overrides for every node. */
   readonly sets?: readonly string[]
+  /** A command before each node's own, such as a profiler. */
+  readonly launcher?: (index: number) => readonly string[]
   readonly onProgress?: (writes: number) => void
 }
 
@@ -37,10 +39,11 @@ export interface CrowdResult {
 
 /** Creates each database with a write, writes again to some, and reads all of them, while another app keeps its database busy. */
 export const runCrowd = async (init: CrowdInit): Promise<CrowdResult> => {
-  const { databases, maxAwake, atOnce, again, sets = [], onProgress } = init
+  const { databases, maxAwake, atOnce, again, sets = [], launcher, onProgress } = init
   const databasesMax = Math.ceil((PORTS_PER_PLACE * maxAwake) / 2)
   await using cluster = await startTestCluster({
     databasesMax,
+    ...(launcher && { launcher }),
     keys: { other: { app: 'other', scope: 'write' } },
     sets: [
       `database.max_databases=${databases + 1}`,
@@ -89,6 +92,8 @@ export const runCrowd = async (init: CrowdInit): Promise<CrowdResult> => {
     await Promise.all(background.map((stop) => stop()))
   }
   await check('busy', times.busyWritesMs.length, cluster.keys.other)
+  // A profiler writes its file when the process ends in order.
+  if (launcher) await Promise.all(cluster.nodes.map((node) => node.kill('SIGTERM')))
   return { failures, mostProcesses, portsPerRange: 2 * databasesMax, ...times }
 }
 
