@@ -33,13 +33,19 @@ export const sleepCycles: Scenario = {
   },
 }
 
-/** Everybody sleeps, and nothing wakes anybody. */
-const expectAsleep = ({ world }: Stage, names: readonly string[]): void => {
+/** Everybody sleeps, and nothing wakes anybody, except the balancer for a move. */
+const expectAsleep = (stage: Stage, names: readonly string[], movesLeft = names.length): void => {
+  const { world } = stage
   const running = (): string[] => world.nodes.flatMap((node) => node.machine.running())
   if (!world.runUntil(() => running().length === 0, 20_000))
     world.monitor.fail('I7 sleeps', `[${running()}] still run 20 s after the last query`)
   const before = world.nodes.map(({ machine }) => machine.launches)
+  let hasMoved = false
+  world.monitor.onLog = (_, { message }) => {
+    hasMoved ||= message === 'Moving a replica'
+  }
   world.run(90_000)
+  if (hasMoved && movesLeft > 0) return expectAsleep(stage, names, movesLeft - 1)
   const launched = world.nodes.filter(({ machine }, index) => machine.launches !== before[index])
   if (launched.length > 0)
     world.monitor.fail('I7 sleeps on', `${launched.map(({ peerId }) => peerId)} woke though nobody asked`)
