@@ -74,10 +74,10 @@ describe('a creation without a free place', () => {
 
 describe('the replicas of a new database', () => {
   const NODES = ['NodeA', 'NodeB', 'NodeC']
-  const startThree = (): LocalCluster => {
+  const startThree = (config = {}): LocalCluster => {
     const cluster = new LocalCluster()
     cluster.version = announceVersion('0.3.0', 3)
-    for (const peerId of NODES) cluster.add(peerId, { ...EMPTY_MEMORY, roster: rosterOf(NODES) })
+    for (const peerId of NODES) cluster.add(peerId, { ...EMPTY_MEMORY, roster: rosterOf(NODES) }, config)
     cluster.pass(5_000)
     cluster.hold = ({ from, message }) => from === NODE && JSON.stringify(message).includes('"starting"')
     cluster.node(NODE).rqlited = 'hangs'
@@ -90,6 +90,22 @@ describe('the replicas of a new database', () => {
     expect(NODES.map((peerId) => started(cluster.node(peerId)))).toEqual([['app_new'], [], []])
     for (const letter of cluster.held) cluster.deliver(letter)
     expect(NODES.map((peerId) => started(cluster.node(peerId)))).toEqual([['app_new'], ['app_new'], ['app_new']])
+  })
+
+  test('keep their places after a slow creation, although the last ones have not reported yet', () => {
+    const cluster = startThree({ maxAwake: 3, creationTimeoutMs: 60_000 })
+    for (const node of cluster.nodes.values()) node.rqlited = 'hangs'
+    cluster.hold = () => false
+    for (const letter of cluster.held) cluster.deliver(letter)
+    for (const name of ['app_second', 'app_third']) cluster.ensure(NODE, name, name)
+    cluster.pass(9_000)
+    const first = cluster.node(NODE)
+    const about = { name: 'app_new', clusterId: first.core.table.database('app_new')?.decree.clusterId ?? '' }
+    first.dispatch({ type: 'replicaReady', ...about })
+    first.dispatch({ type: 'replicaGathered', ...about, voters: 3 })
+    cluster.pass(1_000)
+    expect(first.answers.get('ask-1')).toMatchObject({ ok: true })
+    expect(first.all('closeGate')).toEqual([])
   })
 
   test('give their places back if the first one never reports', () => {

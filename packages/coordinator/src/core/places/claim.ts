@@ -37,7 +37,10 @@ export const claimOf = (pass: ReconcileContext): Claim | undefined => {
   if (!replica.hasPlace && !wantsPlace(pass)) return undefined
   const isUrgent = saved.role !== undefined || isRecovering(replica)
   const run = replica.wish?.run ?? saved.run
-  const peers = peersOf(pass).map(({ peerId }) => ({ peerId, state: pass.stateOf(peerId) }))
+  // A cluster is established when all its replicas run. Their first reports may come later.
+  const unreported =
+    record !== undefined && run === 1 ? { clusterId: saved.clusterId, status: 'starting' as const } : undefined
+  const peers = peersOf(pass).map(({ peerId }) => ({ peerId, state: pass.stateOf(peerId) ?? unreported }))
   const without = peers.filter(({ state }) => !hasPlace(state, run))
   const elsewhere = peers.length - without.length
   // A new cluster gathers only with all its replicas.
