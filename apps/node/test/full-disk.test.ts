@@ -1,4 +1,5 @@
 import { execFile } from 'node:child_process'
+import { EventEmitter, once } from 'node:events'
 import { mkdir, mkdtemp, open, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -6,6 +7,7 @@ import { promisify } from 'node:util'
 import { openStore } from '@dbcluster/metadata'
 import type { Logger } from '@dbcluster/protocol'
 import { openWithRoom } from '@dbcluster/rqlite'
+import { DiskWatch } from '@dbcluster/runtime'
 import { afterAll, describe, expect, test } from '@jest/globals'
 
 const run = promisify(execFile)
@@ -39,6 +41,18 @@ const fill = async (path: string): Promise<void> => {
 }
 
 describe('a node whose disk is full', () => {
+  onDisk('publishes that, until there is room again', async () => {
+    const watch = new DiskWatch(dataDir, SILENT)
+    const changes = new EventEmitter()
+    const stop = await watch.start(() => changes.emit('changed'))
+    expect(watch.info).toEqual({})
+    await Promise.all([once(changes, 'changed'), fill(join(dataDir, 'filler'))])
+    expect(watch.info).toEqual({ diskLow: true })
+    await Promise.all([once(changes, 'changed'), rm(join(dataDir, 'filler'))])
+    expect(watch.info).toEqual({})
+    stop()
+  })
+
   onDisk('says so, and starts once what fills it has been in quarantine for long enough', async () => {
     const metadata = join(dataDir, 'metadata')
     const store = await openStore(metadata)

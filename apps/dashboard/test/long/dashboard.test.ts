@@ -412,6 +412,27 @@ withChromium('the dashboard over real nodes', () => {
     for (const tab of tabs) expect(await tab.page.getByRole('alert').allInnerTexts()).toEqual([])
   })
 
+  test('an operator moves a replica, and an app has no button for that', async () => {
+    const notes = await client.database('notes')
+    const holders = async (): Promise<string[]> => (await notes.status()).replicas.map(({ peer_id }) => peer_id)
+    const before = await holders()
+    const own = await openTab(`${url}/#/databases/demo/notes`, cluster.key)
+    await own.shows('On disk')
+    expect(await own.page.getByRole('button', { name: /^Move the replica/ }).count()).toBe(0)
+
+    const tab = await openTab(operator.link)
+    await tab.shows('4 of 4 nodes are up')
+    await tab.go('#/databases/demo/notes')
+    await tab.button(/^Move the replica/).click()
+    await tab.check('move')
+    await tab.button('Move').click()
+    await tab.shows('The replica moves to')
+    await eventually('the replica has moved', async () => {
+      const now = await holders()
+      return now.length === 3 && now.some((peerId) => !before.includes(peerId))
+    })
+  })
+
   test('an operator plans capacity, drains a node and undoes that', async () => {
     const tab = await openTab(operator.link)
     await tab.shows('4 of 4 nodes are up')

@@ -3,6 +3,7 @@ import { createClient, type Database } from '@dbcluster/client'
 import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { hibernate } from '../support/asleep.js'
+import { runCommand } from '../support/command.js'
 import { failure } from '../support/errors.js'
 import { operatorToken } from '../support/operator.js'
 import { leaderOf, nodeAt, placedOn } from '../support/placement.js'
@@ -88,3 +89,21 @@ test('a fourth node takes its share under load, and an operator moves a leader, 
   for (const stop of stops) await stop()
   await Promise.all([client.close(), operator.close()])
 }, 400_000)
+
+test('`db move` moves a replica of a sleeping database, and says why it refuses', async () => {
+  const move = (...args: readonly string[]) =>
+    runCommand(cluster, ['db', 'move', `${cluster.app}_asleep0`, ...args, '--data-dir', nodeAt(cluster, 2).dataDir])
+  const [from = 0, ...staying] = await placedOn(cluster, 2, 'asleep0')
+  const to = cluster.nodes.findIndex(({ index }) => index !== from && !staying.includes(index))
+  const [source, target] = [nodeAt(cluster, from).peerId, nodeAt(cluster, to).peerId]
+
+  expect(await move('--to', source)).toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(/has a replica .* already/),
+  })
+  expect(await move('--to', 'nowhere')).toMatchObject({ code: 1, stderr: expect.stringContaining('nowhere') })
+  const { code, stdout } = await move('--from', source, '--to', target)
+  expect([code, stdout]).toEqual([0, expect.stringMatching(/^Moving a replica .*\n(.*\n)*The replica has moved\n$/)])
+  expect(stdout).not.toContain('does not answer')
+  expect(await placedOn(cluster, 2, 'asleep0')).toEqual([...staying, to].sort())
+}, 200_000)
