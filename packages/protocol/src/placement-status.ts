@@ -20,7 +20,7 @@ export interface MoveStatus {
 /** Moves one replica of a database; for operators. A node is given by its name or its peer id. */
 export interface MoveRequest {
   readonly to: string
-  /** @default the node whose replica the database needs least */
+  /** @default the node in the most crowded zone, or the fullest */
   readonly from?: string
 }
 

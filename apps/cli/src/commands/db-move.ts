@@ -23,7 +23,10 @@ export const addMoveCommand = (db: Command, place: Workplace): void => {
     .description('move one replica of a database to another node, while the database serves')
     .argument('<name>', 'app and name of the database, such as myapp_users')
     .requiredOption('--to <node>', 'name of the node that gets the replica, or the beginning of its peer id')
-    .option('--from <node>', 'the node that gives its replica up (default: the one that the database needs least)')
+    .option(
+      '--from <node>',
+      'the node that gives its replica up (default: that in the most crowded zone, or the fullest)',
+    )
     .option('--no-wait', 'do not wait until the replica has moved')
     .addOption(nodeOption())
     .option('--json', 'as JSON, without progress')

@@ -78,7 +78,7 @@ export interface CallerRequests {
   setReplication(about: Named & { readonly replicationFactor: number }): OperatorAnswer
   /**
    * Begins to move a replica to the node `to`. The details name the node that it leaves. `NODE_NOT_FOUND`, `CONFLICT`, `TIMEOUT`
-   * @param about.from absent: the replica that the database needs least
+   * @param about.from absent: the worst placed replica
    */
   move(about: Named & { readonly to: string; readonly from?: string | undefined }): OperatorAnswer
   /** Continues from one surviving replica. Without `confirmed`, it only reports the survivors. */

@@ -104,7 +104,9 @@ export const databaseEndpoints: readonly Endpoint[] = [
     input: {
       database: DatabaseField,
       to: nodeField('name or peer id of the node that gets the replica'),
-      from: Type.Optional(nodeField('the node that gives it up; by default the one that the database needs least')),
+      from: Type.Optional(
+        nodeField('the node that gives it up; by default that in the most crowded zone, or the fullest'),
+      ),
     },
     output: MoveOutput,
   }),

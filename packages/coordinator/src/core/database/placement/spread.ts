@@ -48,7 +48,7 @@ export const chooseNodes = <T extends Candidate>(
   return best === undefined || count < 1 ? [] : [best, ...chooseNodes(rest, [...staying, best], count - 1)]
 }
 
-/** Orders the replicas of a database so that the one that it needs least comes first. */
+/** Orders the replicas of a database: the most crowded first, then the one on the fullest node. */
 export const worstPlacedFirst =
   (all: readonly Site[]) =>
   (a: Candidate, b: Candidate): number =>
