@@ -41,6 +41,12 @@ describe('port allocator', () => {
     await expect(ports.lease('c', home, history)).rejects.toThrow('other replicas of this database have used 1')
   })
 
+  test('a barred port is not taken from a sleeper either', async () => {
+    const ports = createPortAllocator(ranges(2))(always)
+    for (const offset of [1, 2]) ports.rest(`sleeper-${offset}`, { httpPort: 5000 + offset, raftPort: 7000 + offset })
+    expect(await ports.lease('a', undefined, { own: [], barred: [7001] })).toMatchObject({ raftPort: 7002 })
+  })
+
   test('never gives one port to two owners, and exhaustion comes exactly when nothing is left', async () => {
     await fc.assert(
       fc.asyncProperty(

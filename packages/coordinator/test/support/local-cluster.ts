@@ -93,7 +93,7 @@ export class LocalNode {
         this.nextPort = undefined
         const isFree = preferred !== undefined && !this.taken.has(preferred.raftPort)
         const answer = {
-          host: this.#cluster.host,
+          host: this.core.host,
           ...(isFree ? preferred : { httpPort: port, raftPort: port + 2_000 }),
         }
         return later({ type: 'answered', question: effect, answer } as CoordinatorEvent)
