@@ -47,6 +47,12 @@ describe('of three places, a free one goes to', () => {
     ],
     ['no application, if it is the one for repairs', [...two, waiter('b_1')], undefined],
     ['a repair then', [...two, waiter('b_1', 9), waiter('a_3', 0, { isForRepair: true })], 'a_3'],
+    [
+      'not even a repair, if all are in use',
+      [...two, holder('a_3', 0), waiter('a_4', 0, { isForRepair: true })],
+      undefined,
+    ],
+    ['a newcomer before any app', [holder('a_1', 0), waiter('b_1', 9), waiter('a_2', 0, { isUrgent: true })], 'a_2'],
   ])('%s', (_, entries, expected) => {
     expect(nextGrant(entries, { max: 3, ordinary: 2 })?.name).toBe(expected)
   })
@@ -72,6 +78,21 @@ describe('a full node evicts', () => {
       [...busy, waiter('c_1', 2_000)],
       { a_1: { reason: 'busy', drainMs: 1_000 } },
     ],
+    [
+      'after 5 s, also a database with open transactions',
+      [...busy, waiter('c_1', 5_000)],
+      { a_1: { reason: 'busy', endsTransactions: true } },
+    ],
+    [
+      'nothing that starts, or has just begun to serve',
+      [
+        holder('a_1', 9_000, { state: 'starting' }),
+        holder('a_2', 400, { sinceMs: NOW_MS - 400 }),
+        holder('a_3', 0),
+        waiter('c_1'),
+      ],
+      {},
+    ],
     ['nothing busy for a spare replica', [...busy, waiter('c_1', 9_000, { demand: 'spare' })], {}],
     ['from the next app, if the first cannot give', [...pinned, waiter('c_1', 5_000)], { b_1: { reason: 'idle' } }],
     ['never from a smaller app', [...pinned, waiter('a_3', 19_000)], {}],
@@ -85,4 +106,9 @@ describe('a full node evicts', () => {
     expect(Object.keys(evictions)).toEqual(Object.keys(expected))
     expect(evictions).toMatchObject({ ...expected })
   })
+})
+
+test('an app that waits for a place does not end its own transactions', () => {
+  const evictions = planEvictions([holder('a_1', 0), waiter('a_2', 6_000)], { max: 1, ordinary: 1 }, NOW_MS)
+  expect(evictions.get('a_1')).toEqual({ reason: 'busy', drainMs: 3_000 })
 })

@@ -133,6 +133,18 @@ describe('a closed gate', () => {
     gates.open(NAME, { woke: true })
   })
 
+  test('counts the time from the first request of another app for its place, until it opens', () => {
+    jest.advanceTimersByTime(100)
+    expect(gates.wantedMs(NAME)).toBe(0)
+    for (const pauseMs of [200, 300]) {
+      gates.close(NAME, true)
+      jest.advanceTimersByTime(pauseMs)
+    }
+    expect(gates.wantedMs(NAME)).toBe(500)
+    gates.open(NAME, { woke: false })
+    expect(gates.wantedMs(NAME)).toBe(0)
+  })
+
   test('leaves nobody waiting who had gone before it was asked', async () => {
     const waiting = watch(gates.pass(NAME, AbortSignal.abort(new Error('gone'))))
     await jest.advanceTimersByTimeAsync(0)
