@@ -50,6 +50,19 @@ describe('a change of settings', () => {
     expect(valuesAt(cluster)).toEqual(everywhere({ read_only: true }))
   })
 
+  test('is answered only when a majority has it, also if the only replica is on the node that was asked', () => {
+    const cluster = networkOf(undefined, { replicationFactor: 1 })
+    cluster.hold = ({ to }) => to !== 'NodeA'
+    const answer = change(cluster, 'NodeA', { read_only: true })
+    cluster.pass(3_000)
+    expect(answer()).toBeUndefined()
+    cluster.hold = ({ to, message }) =>
+      to === 'NodeC' || (message.type !== 'DATABASE_SETTINGS_REQUEST' && to === 'NodeB')
+    cluster.pass(1_000)
+    expect(answer()).toMatchObject({ ok: true })
+    expect(valuesAt(cluster)).toEqual([{ read_only: true }, { read_only: true }, undefined])
+  })
+
   test('names the node that does not confirm it', () => {
     const cluster = networkOf()
     cluster.hold = ({ to }) => to === 'NodeC'
