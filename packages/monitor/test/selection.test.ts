@@ -125,6 +125,11 @@ test('a page reads one record more than its size, and a rare match lets other wo
   expect([await readsBeforeOtherWork, source.reads]).toEqual([1, [11, 1_000, 1_000, 1_000, 489]])
 })
 
+test('a page that a filter has filled has a cursor, although the next match comes later', async () => {
+  const page = await read(sourceOf(MANY.slice(0, 20)), { limit: 1, pattern: '*0' })
+  expect(page).toEqual({ names: ['app_0000'], next_cursor: 'app_0000' })
+})
+
 test('each database that stays is on one page, while others come and go', async () => {
   const source = sourceOf(MANY)
   const seen: string[] = []
