@@ -131,9 +131,11 @@ describe('a replica', () => {
       cluster.run()
       const { name, clusterId } = replicaOf()
       if (how.includes('lost')) node.dispatch({ type: 'replicaLost', name, clusterId, reason: 'no Raft state' })
-      cluster.pass(10_000)
+      // A cluster that cannot gather is ended sooner.
+      const halfMs = how.includes('lost') ? 2_000 : 10_000
+      cluster.pass(halfMs)
       expect(node.all('removeReplica')).toHaveLength(0)
-      cluster.pass(10_000)
+      cluster.pass(halfMs)
       expect(node.all('removeReplica')).toHaveLength(1)
       expect(node.core.table.database('app_users')).toMatchObject({ deleted: true, established: false })
     },

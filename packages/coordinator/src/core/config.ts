@@ -22,7 +22,7 @@ const DEFAULTS = {
   gatherMs: 6_000,
   /** How long ports stay leased for an offer that is not taken. Shorter than the port source's own limit. */
   offerMs: 20_000,
-  /** How long a replica of a cluster that is not established may run, before this node ends the creation. */
+  /** How long a replica of a cluster that is not established may run, before this node ends the creation. It outlasts `creationTimeoutMs`. */
   abandonMs: 15_000,
   /** How often one peer's digests are compared with ours. */
   antiEntropyMs: 5_000,
@@ -58,6 +58,7 @@ export type CoordinatorInit = Partial<CoordinatorConfig> & Pick<CoordinatorConfi
  * Otherwise each cluster would be superseded just before it is complete.
  */
 export const resolveConfig = (init: CoordinatorInit): CoordinatorConfig => {
-  const gatherMs = Math.max(DEFAULTS.gatherMs, Math.round((init.creationTimeoutMs ?? 0) / 3))
-  return { ...DEFAULTS, gatherMs, abandonMs: Math.max(DEFAULTS.abandonMs, 1.5 * gatherMs), ...init }
+  const { creationTimeoutMs = DEFAULTS.creationTimeoutMs } = init
+  const gatherMs = Math.max(DEFAULTS.gatherMs, Math.round(creationTimeoutMs / 3))
+  return { ...DEFAULTS, gatherMs, abandonMs: Math.max(DEFAULTS.abandonMs, 1.5 * creationTimeoutMs), ...init }
 }

@@ -1,7 +1,6 @@
 import { settingsOf } from '@dbcluster/metadata'
 import { SCALE_LEVEL } from '@dbcluster/protocol'
 import type { ReconcileContext } from '../replica/reconcile-context.js'
-import { NEVER } from '../replica/replica.js'
 import { wake, wakeFor } from '../replica/waking.js'
 import { hasPlace, peersOf, wantsPlace } from './claim.js'
 
@@ -36,11 +35,8 @@ export const occupy = (pass: ReconcileContext): void => {
  * places only if one of them has to wait: the proposer is patient then.
  */
 export const reportWait = (pass: ReconcileContext): boolean => {
-  const { replica, known, context, nowMs } = pass
+  const { replica, known, context } = pass
   if (known?.established !== false || replica.phase !== 'up' || context.level < SCALE_LEVEL) return false
-  // The proposer may die before this replica has started.
-  const { creationTimeoutMs, abandonMs } = context.config
-  if (replica.abandonAtMs === NEVER) pass.become({ abandonAtMs: nowMs + creationTimeoutMs + abandonMs })
   const own = pass.stateOf(context.self.peerId)
   const isAwaited =
     bootstrapperOf(pass) === context.self.peerId || peersOf(pass).some(({ peerId }) => pass.stateOf(peerId)?.waits)

@@ -3,6 +3,7 @@ import { continueRepair } from '../database/repair/replacing.js'
 import { pollRaft } from '../database/repair/watching.js'
 import { keepAwake, reportWait, seekPlace } from '../places/seeking.js'
 import { stopSurplus } from '../places/survivors.js'
+import { abandon } from './abandoning.js'
 import { compare } from './comparing.js'
 import { disownedBy } from './disowned.js'
 import { clear, leave, leaveWhenDisowned } from './leaving.js'
@@ -37,17 +38,6 @@ const begin: Rule = (pass) => {
   if (asleep) pass.become({ phase: 'asleep', isOpen: false, hashedMs: pass.nowMs })
   else if (isSurplus && known.established && saved.role === undefined) stopSurplus(pass)
   else bringUp(pass)
-  return true
-}
-
-/** No proposer has established its cluster in time, so this node ends the creation. */
-const abandon: Rule = (pass) => {
-  const { replica, nowMs } = pass
-  const { config, stagger } = pass.context
-  if (replica.phase !== 'up' && replica.phase !== 'lost') return false
-  if (pass.known?.established !== false || pass.hasSucceeded || !pass.isDue(replica.abandonAtMs)) return false
-  pass.become({ abandonAtMs: nowMs + config.abandonMs * (1 + stagger) })
-  pass.hosting.creations.resolve(pass.saved.name)
   return true
 }
 

@@ -1,0 +1,29 @@
+import type { DatabaseRecord } from '@dbcluster/protocol'
+import { failedReplica, hasGathered } from '../database/creation/generations.js'
+import type { ReconcileContext } from './reconcile-context.js'
+
+/**
+ * No proposer has established its cluster in time, so this node ends the creation. The replica keeps its place until then. So it waits
+ * for `abandonMs` only while the proposer has a reason to wait too.
+ */
+export const abandon = (pass: ReconcileContext): boolean => {
+  const { replica, known, nowMs } = pass
+  const { config, stagger } = pass.context
+  if (replica.phase !== 'up' && replica.phase !== 'lost') return false
+  if (known?.established !== false || pass.hasSucceeded) return false
+  const untilMs = nowMs + (needsProposer(pass, known) ? config.successorAfterMs : config.abandonMs) * (1 + stagger)
+  const abandonAtMs = Math.min(replica.abandonAtMs, untilMs)
+  if (!pass.isDue(abandonAtMs)) {
+    if (abandonAtMs !== replica.abandonAtMs) pass.become({ abandonAtMs })
+    return false
+  }
+  pass.become({ abandonAtMs: untilMs })
+  pass.hosting.creations.resolve(pass.saved.name)
+  return true
+}
+
+/** Whether the cluster has gathered, or cannot. */
+const needsProposer = ({ context, hosting }: ReconcileContext, record: DatabaseRecord): boolean =>
+  hasGathered(record, record.decree) ||
+  failedReplica(record, record.decree) !== undefined ||
+  record.decree.replicas.some(({ peerId }) => !context.isLive(peerId) || hosting.health.misses(peerId))
