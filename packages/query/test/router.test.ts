@@ -184,6 +184,19 @@ describe('a node without a replica', () => {
     })
   })
 
+  test('a database that was deleted while a request waited is not reported as unavailable', async () => {
+    const { result, records } = world(
+      {
+        answer: () => {
+          records.set('app_users', { ...recordOf('app_users', nodes), deleted: true })
+          return refused('NOT_REPLICA')
+        },
+      },
+      nodes,
+    )
+    await expect(result(WRITE, { timeoutMs: 300 })).rejects.toMatchObject({ code: 'DATABASE_NOT_FOUND' })
+  })
+
   test('a database without a leader is said to have none', async () => {
     const { answer } = scripted([refused('NO_LEADER')])
     const { result } = world({ answer }, nodes)

@@ -29,6 +29,12 @@ export const unavailable = (name: string, error: DbClusterError, sinceMs: number
   )
 }
 
+/** The error for a request that outlived its database. */
+export const deletedMeanwhile = (name: string): DbClusterError =>
+  new DbClusterError('DATABASE_NOT_FOUND', `${name} was deleted while this request waited`, {
+    hint: 'nothing was applied',
+  })
+
 /** The error for a database whose majority this node cannot reach; undefined if it reaches one. */
 export const majorityGone = (
   network: QueryNetwork,

@@ -8,7 +8,7 @@ import { holdersOf, nodeOf } from '../database/placement.js'
 import { forward } from './forwarder.js'
 import { cannotPeek, isAsleepRefusal, isPeek } from './peek.js'
 import type { RequestContext } from './request-context.js'
-import { majorityGone, PATIENCE_MS, pauseAfterMs, unavailable } from './retry-policy.js'
+import { deletedMeanwhile, majorityGone, PATIENCE_MS, pauseAfterMs, unavailable } from './retry-policy.js'
 
 const REMEMBERED_LEADERS_MAX = 10_000
 
@@ -233,7 +233,9 @@ export class Router {
     if (!isRetryable) throw error
     const pauseMs = pauseAfterMs(attempt)
     const failingMs = performance.now() - failingSinceMs
-    if (failingMs >= PATIENCE_MS || deadline.leftMs() <= pauseMs) throw gone ?? unavailable(name, error, failingMs)
-    await deadline.pause(pauseMs)
+    if (failingMs < PATIENCE_MS && deadline.leftMs() > pauseMs) return deadline.pause(pauseMs)
+    // Only now, because an import may take the name of a deleted database.
+    if (coordinator.record(name)?.deleted === true) throw deletedMeanwhile(name)
+    throw gone ?? unavailable(name, error, failingMs)
   }
 }
