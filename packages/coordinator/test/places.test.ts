@@ -61,6 +61,20 @@ describe('a creation without a free place', () => {
     })
   })
 
+  test('that is repeated at once waits again, and does not get the error of the first request', () => {
+    const { cluster, node } = start(1, ['app_old', 'app_new'])
+    cluster.pass(9_000)
+    cluster.hold = ({ message }) => message.type === 'DATABASE_CREATE_RESPONSE'
+    cluster.pass(1_100)
+    expect(node.answers.get('app_new')).toMatchObject({ error: { code: 'CREATION_FAILED' } })
+    cluster.ensure(NODE, 'app_new', 'again')
+    cluster.hold = () => false
+    for (const letter of cluster.held) cluster.deliver(letter)
+    letSleep(node, 'app_old')
+    cluster.pass(5_000)
+    expect(node.answers.get('again')).toMatchObject({ ok: true })
+  })
+
   test('sends no new field below level 3', () => {
     const { cluster, node } = start(1, ['app_old', 'app_new'], 2)
     cluster.pass(9_000)
@@ -74,10 +88,11 @@ describe('a creation without a free place', () => {
 
 describe('the replicas of a new database', () => {
   const NODES = ['NodeA', 'NodeB', 'NodeC']
-  const startThree = (config = {}): LocalCluster => {
+  const startThree = (config = {}, ofFirst = config): LocalCluster => {
     const cluster = new LocalCluster()
     cluster.version = announceVersion('0.3.0', 3)
-    for (const peerId of NODES) cluster.add(peerId, { ...EMPTY_MEMORY, roster: rosterOf(NODES) }, config)
+    for (const peerId of NODES)
+      cluster.add(peerId, { ...EMPTY_MEMORY, roster: rosterOf(NODES) }, peerId === NODE ? ofFirst : config)
     cluster.pass(5_000)
     cluster.hold = ({ from, message }) => from === NODE && JSON.stringify(message).includes('"starting"')
     cluster.node(NODE).rqlited = 'hangs'
@@ -108,13 +123,19 @@ describe('the replicas of a new database', () => {
     expect(first.all('closeGate')).toEqual([])
   })
 
-  test('give their places back if the first one never reports', () => {
-    const cluster = startThree()
-    cluster.drop(NODE)
-    expect(cluster.node('NodeB').core.parts.places.counts.used).toBe(1)
-    cluster.pass(40_000)
-    expect(['NodeB', 'NodeC'].map((peerId) => cluster.node(peerId).core.parts.places.counts.used)).toEqual([0, 0])
-  })
+  test.each(['drop', 'restart'] as const)(
+    'give their places back soon after a %s of a first node without a place',
+    (fault) => {
+      const config = { creationTimeoutMs: 60_000 }
+      const cluster = startThree(config, { ...config, maxAwake: 0 })
+      const used = (): readonly number[] => NODES.slice(1).map((id) => cluster.node(id).core.parts.places.counts.used)
+      expect(used()).toEqual([1, 1])
+      cluster.hold = () => false
+      cluster[fault](NODE)
+      cluster.pass(7_000)
+      expect(used()).toEqual([0, 0])
+    },
+  )
 })
 
 test('a wake that waits says why, and is dropped when no query waits any more', () => {

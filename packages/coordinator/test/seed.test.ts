@@ -106,6 +106,25 @@ describe('a database that begins from a file', () => {
     expect(cluster.node('NodeA').answers.get(SEED)).toMatchObject(expected)
   })
 
+  test('replaces nothing after its caller has cancelled it', () => {
+    const cluster = LocalCluster.of(NAMES)
+    cluster.ensure('NodeA', 'app_users')
+    const before = cluster.node('NodeA').core.usable('app_users')?.decree
+    for (const node of cluster.nodes.values()) node.rqlited = 'hangs'
+    const cancel = (id: string): void => {
+      const request = { kind: 'cancelSeed', name: 'app_users', seed: id } as const
+      cluster.node('NodeD').dispatch({ type: 'asked', askId: `cancel-${id}`, request })
+      cluster.pass(1_000)
+    }
+    seed(cluster, 'NodeD')
+    cancel(THIRD)
+    expect(cluster.node('NodeD').answers.has(SEED)).toBe(false)
+    cancel(SEED)
+    expect(errorOf(cluster.node('NodeD').answers.get(SEED)).code).toBe('CANCELLED')
+    for (const { core } of cluster.nodes.values()) expect(core.usable('app_users')?.decree).toEqual(before)
+    expect([...cluster.nodes.values()].reduce((sum, { core }) => sum + core.parts.replicas.size, 0)).toBe(3)
+  })
+
   test('is given up when the node with the file dies', () => {
     const cluster = LocalCluster.of(NAMES)
     cluster.hold = isA('METADATA_UPDATE', 'NodeD')

@@ -1,3 +1,4 @@
+import { EventEmitter, once } from 'node:events'
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -157,6 +158,22 @@ describe('an import without replace, onto a database without tables', () => {
     await expect(finish()).rejects.toMatchObject({ code: 'CONFLICT' })
     expect(requests).toEqual([])
     await onto.result({ op: 'transaction', database, statements: [{ sql: 'DROP TABLE late' }, CREATE] })
+  })
+
+  test('withdraws its file when the caller ends it while the replicas wait', async () => {
+    onto.records.clear()
+    const asked = new EventEmitter()
+    intercept = async ({ kind }) => {
+      asked.emit(kind)
+      if (kind !== 'seed') return
+      await once(asked, 'cancelSeed')
+      throw new DbClusterError('CANCELLED', 'the caller cancelled that')
+    }
+    const { transfer } = await begin(onto)
+    const bytes = Buffer.from('CREATE TABLE t (a);')
+    await Promise.all([once(asked, 'seed'), onto.result({ op: 'writePart', transfer, at: 0, bytes })])
+    await onto.result({ op: 'endTransfer', transfer })
+    expect(requests.map(({ kind }) => kind)).toEqual(['seed', 'cancelSeed'])
   })
 
   test.each([

@@ -36,6 +36,9 @@ export const followTransfer = async (
   }
   if (status.phase === 'done') return status
   throw new DbClusterError('CANCELLED', `cancelled in the phase "${status.phase}"`, {
-    hint: status.phase === 'replicating' ? 'the database may appear all the same: see `dbcluster db list`' : undefined,
+    hint:
+      status.phase === 'replicating'
+        ? 'if all replicas had the file already, the database was created or replaced all the same: check its rows'
+        : undefined,
   })
 }

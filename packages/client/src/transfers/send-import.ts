@@ -15,7 +15,7 @@ export interface SendImportOptions {
   readonly bytes?: number | undefined
   /** Called with each stage and about once a second; while the file is sent, `bytes` is how much of it has arrived. */
   readonly onProgress?: ((status: TransferStatus) => void) | undefined
-  /** Ends the import. Once it is `replicating`, the database may appear all the same. */
+  /** Ends the import. If all replicas have the file already, the database is created or replaced all the same. */
   readonly signal?: AbortSignal | undefined
 }
 

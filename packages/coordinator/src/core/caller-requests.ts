@@ -41,6 +41,8 @@ export interface CallerRequests {
   seed(
     about: Named & { readonly seed: string; readonly bytes: number; readonly replacesUpTo?: number },
   ): EnsuredDatabase
+  /** Withdraws the request `seed` with this file. That request then fails with `CANCELLED`, unless all replicas have the file already. */
+  cancelSeed(about: Named & { readonly seed: string }): object
   /**
    * Ends a database for good. `DATABASE_NOT_FOUND`, `TIMEOUT` when no majority answered
    * @param about.generation ends only this one, to make way for an import, which inherits its settings. Absent: the one that lives

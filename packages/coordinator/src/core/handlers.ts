@@ -180,6 +180,10 @@ const inSteps =
 const REQUESTS: { readonly [K in CallerRequest['kind']]: RequestHandler<K> } = {
   ensure: ({ creations }, askId, { name }) => creations.ensure(askId, name),
   seed: ({ creations }, askId, request) => creations.seed(askId, request),
+  cancelSeed: ({ context, creations }, askId, { name, seed }) => {
+    creations.of(name)?.cancel(seed)
+    context.emit({ type: 'answer', askId, result: { ok: true } })
+  },
   delete: ({ deletions }, askId, request) => deletions.ask(askId, request),
   hibernate: inSteps(hibernating),
   proveAsleep: onProofAsked,

@@ -1,4 +1,4 @@
-import type { CallerResult, CoordinatorEvent } from '@dbcluster/coordinator'
+import type { CallerRequest, CallerResult, CoordinatorEvent } from '@dbcluster/coordinator'
 import type { Write } from './model/raft/entry.js'
 import type { SimNode } from './sim-node.js'
 import type { World } from './world.js'
@@ -17,6 +17,9 @@ export interface ClientRequest {
   doneMs: number | undefined
 }
 
+/** The id of all cancellations. Their answers say nothing. */
+const CANCEL = 'cancel'
+
 interface OpenAsk {
   readonly request: ClientRequest
   readonly node: SimNode
@@ -30,6 +33,8 @@ export class Clients {
   readonly requests: ClientRequest[] = []
   readonly #world: World
   readonly #open = new Map<string, OpenAsk>()
+  /** The file of each ask that was cancelled. */
+  readonly #cancelled = new Map<string, string>()
   #count = 0
 
   constructor(world: World) {
@@ -88,6 +93,7 @@ export class Clients {
     const writes = content?.() ?? []
     this.#world.seeds.set(seed, writes)
     machine.seeds.set(seed, writes)
+    if (this.#world.random.chance(0.2)) this.#cancelSoon(askId, { kind: 'cancelSeed', name, seed })
     return {
       type: 'asked',
       askId,
@@ -95,12 +101,23 @@ export class Clients {
     }
   }
 
+  /** A user presses Ctrl-C at some moment of a creation from a file, and then tries again. */
+  #cancelSoon(askId: string, request: CallerRequest<'cancelSeed'>): void {
+    this.#cancelled.set(askId, request.seed)
+    this.#world.schedule.after(this.#world.random.between(0, 1_000), () =>
+      this.#open.get(askId)?.node.dispatch({ type: 'asked', askId: CANCEL, request }),
+    )
+  }
+
   #answered(askId: string, result: CallerResult): void {
+    if (askId === CANCEL) return
     const open = this.#open.get(askId)
     if (open === undefined) return this.#world.monitor.fail('one answer', `${askId} was answered twice`)
     this.#open.delete(askId)
     const { request } = open
     request.result = result
+    if (!result.ok && result.error.code === 'CANCELLED')
+      this.#world.monitor.outcomes.seedEnded(this.#cancelled.get(askId) ?? askId, 'cancelled')
     const over = result.ok || (request.kind === 'delete' && result.error.code === 'DATABASE_NOT_FOUND')
     if (over) this.#finish(request)
     else this.#again(request)

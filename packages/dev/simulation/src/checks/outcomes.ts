@@ -10,6 +10,8 @@ export class Outcomes {
   readonly #fail: (invariant: string, message: string) => never
   readonly #established = new Map<string, string>()
   readonly #deleteAsked = new Set<string>()
+  /** What became of each file: a database, or an answer that it was cancelled. */
+  readonly #seeds = new Map<string, 'chosen' | 'cancelled'>()
   /** The generation up to which a name is known to have ended. */
   readonly #ended = new Map<string, number>()
 
@@ -31,10 +33,20 @@ export class Outcomes {
   chosen({ name, generation, clusterId, seed }: ChosenSlot): void {
     if (clusterId === 'ended') return
     this.#establish(name, generation, clusterId)
-    if (clusterId === VOID_CLUSTER_ID || seed !== undefined) return
+    if (clusterId === VOID_CLUSTER_ID) return
+    if (seed !== undefined) return this.seedEnded(seed, 'chosen')
     const before = this.#lastAlive(name, generation)
     if (before !== undefined)
       this.#fail('I1 for good', `${name}/${before} lives, and an empty database was chosen in its place`)
+  }
+
+  seedEnded(seed: string, end: 'chosen' | 'cancelled'): void {
+    if ((this.#seeds.get(seed) ?? end) !== end)
+      this.#fail(
+        'I4 cancelled',
+        `a database was made from the file ${seed}, and its caller heard that it was cancelled`,
+      )
+    this.#seeds.set(seed, end)
   }
 
   /** An earlier generation of this name that nobody deleted. */

@@ -24,6 +24,7 @@ import type { AdminNode } from '../components.js'
 import { checkMayCreate, checkQuota } from '../create-database.js'
 import { restoreSettings } from '../settings.js'
 import { checkEmpty, runOwn, seedIfEmpty } from './empty-target.js'
+import { seedDatabase } from './seed-database.js'
 import type { Stage, TransferWork } from './transfer.js'
 import { STATUS_WAIT_MS } from './transfers.js'
 import { unpackUpload } from './unpack-upload.js'
@@ -81,7 +82,7 @@ const makeDatabase = async (
   context: RequestContext,
   { work, ...wanted }: SeededDatabase & { readonly work: TransferWork },
 ): Promise<Stage> => {
-  const { coordinator, replicas, seedsDirectory } = node
+  const { replicas, seedsDirectory } = node
   const name = internalName(context.principal.app, wanted.database)
   const seed = randomBytes(16).toString('hex')
   const file = join(seedsDirectory, `${seed}.sqlite`)
@@ -103,8 +104,8 @@ const makeDatabase = async (
       return { phase: 'replicating', bytes, ...(progress === undefined ? {} : { progress }) }
     })
     const request = { kind: 'seed', name, seed, bytes: await replicas.seeds.bytes(seed) } as const
-    if (isReplaced) await coordinator.ask(request)
-    else await seedIfEmpty(node, context, { database: wanted.database, request })
+    if (isReplaced) await seedDatabase(node, request, work.signal)
+    else await seedIfEmpty(node, context, { database: wanted.database, request, signal: work.signal })
     const failures = [
       ...(await reindex(node, context, { database: wanted.database, indexes: computedIndexes })),
       ...(await restoreSettings(node, name, restored)),

@@ -12,6 +12,7 @@ import { SEAL_STATEMENTS } from '@dbcluster/rqlite'
 import { checkStatements } from '../../database/check-statements.js'
 import type { RequestContext } from '../../routing/request-context.js'
 import type { AdminNode } from '../components.js'
+import { seedDatabase } from './seed-database.js'
 
 /** Any request creates a missing database, so another empty one may take the name before the file does. */
 const ATTEMPTS_MAX = 3
@@ -41,7 +42,11 @@ export const checkEmpty = async (
 export const seedIfEmpty = async (
   node: AdminNode,
   context: RequestContext,
-  { database, request }: { readonly database: string; readonly request: CallerRequest<'seed'> },
+  {
+    database,
+    request,
+    signal,
+  }: Pick<Target, 'database'> & { readonly request: CallerRequest<'seed'>; readonly signal: AbortSignal },
 ): Promise<void> => {
   const { coordinator } = node
   const { name } = request
@@ -56,7 +61,7 @@ export const seedIfEmpty = async (
         if (attempt === 1) await deleteSealed(node, name, sealed)
       }
       try {
-        await coordinator.ask({ ...request, replacesUpTo: sealed })
+        await seedDatabase(node, { ...request, replacesUpTo: sealed }, signal)
         return
       } catch (error) {
         if (toDbClusterError(error).code !== 'CONFLICT' || attempt === ATTEMPTS_MAX) throw error

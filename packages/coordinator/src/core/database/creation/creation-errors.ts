@@ -66,6 +66,10 @@ export const undecided = (name: string, cause: DbClusterError): DbClusterError =
     cause,
   })
 
+/** The caller with the file has withdrawn it. */
+export const cancelled = (name: string): DbClusterError =>
+  new DbClusterError('CANCELLED', `${name} was not made from the file: the caller cancelled that`)
+
 /** Another database of this name came first. */
 export const tooLateToSeed = (name: string): DbClusterError =>
   new DbClusterError('CONFLICT', `${name} exists already, so it is not made from a file`, {

@@ -5,7 +5,7 @@ import type { CoreContext } from '../../context.js'
 import { isVoid } from '../../network/consensus/proposal.js'
 import type { Health } from '../../network/health.js'
 import { chooseReplicas, decide, wouldSpreadBetter } from './creation-decision.js'
-import { beingSeeded, gaveUp, tooFewNodes, tooLateToSeed, undecided } from './creation-errors.js'
+import { beingSeeded, cancelled, gaveUp, tooFewNodes, tooLateToSeed, undecided } from './creation-errors.js'
 import type { Caller, CreationState } from './creation-state.js'
 import { failedReplica, hasGathered, nextGeneration, nodesWithoutPlace, otherSeeder } from './generations.js'
 import { Round } from './round.js'
@@ -51,6 +51,8 @@ export class Creation implements CreationState {
   #untilMs: number
   /** Until when replicas that load a file extend `#untilMs`. */
   readonly #loadingUntilMs: number
+  /** The callers at the time when it was given up. Later ones wait for the next generation. */
+  #failedFor: readonly Caller[] | undefined
   /** A decree of ours was published, so replicas of it may run. */
   #isPublished = false
   /** A replica waited for a place at the last check. The time for gathering begins when none does. */
@@ -98,9 +100,15 @@ export class Creation implements CreationState {
     this.hasNews = true
   }
 
-  /** The node that creates the database in our place has failed. */
+  /** The node that creates the database in our place has failed. The time limit and the cancellation of its callers do not apply to ours. */
   onAbort(from: string, error: DbClusterError): void {
+    if (error.code === 'CREATION_FAILED' || error.code === 'CANCELLED') return
     if (this.round.phase === 'waiting' && from === this.coordinator) this.#fail(error)
+  }
+
+  /** Gives up the database from this file, unless its cluster has gathered. */
+  cancel(seed: string): void {
+    if (!this.isOver && this.aim?.seed === seed) this.#fail(cancelled(this.name))
   }
 
   tick(): void {
@@ -234,6 +242,7 @@ export class Creation implements CreationState {
     if (!this.#isPublished || !this.#context.admitted) return this.#end(error)
     // Replicas may run: they and their ports are given back, or the cluster is found to be chosen after all.
     this.givenUp = error
+    this.#failedFor = [...this.callers]
     this.abandoned.clear()
     this.#untilMs = this.#context.nowMs + this.#context.config.creationTimeoutMs
     this.#retry()
@@ -242,7 +251,8 @@ export class Creation implements CreationState {
   /** Callers that wanted this very database get the error. Without an error they continue to wait, like the other callers. */
   #end(error = this.givenUp): void {
     this.isOver = true
-    if (error !== undefined) this.#answer(({ wanted }) => wanted.seed === this.wanted?.seed, { ok: false, error })
+    const failed = (this.#failedFor ?? this.callers).filter(({ wanted }) => wanted.seed === this.wanted?.seed)
+    if (error !== undefined) this.#answer((caller) => failed.includes(caller), { ok: false, error })
   }
 
   #answer(isMeant: (caller: Caller) => boolean, result: CallerResult<'ensure'>): void {

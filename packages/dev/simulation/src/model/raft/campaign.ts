@@ -6,12 +6,13 @@ import type { RaftServer } from './raft-server.js'
  * A voter refuses a candidate that is missing in its configuration, or whose log is behind. While it knows a leader, it refuses
  * all candidates, unless that leader hands over (https://github.com/hashicorp/raft, `requestVote`). Elections are
  * played in one go: their term is above that of everybody who was reached, so nobody voted in it before.
+ * @param options.quietUntilMs a vote restarts the voter's election timer, so it does not stand itself before then
  * @returns whether it was elected
  */
 export const campaign = (
   group: RaftGroup,
   candidate: RaftServer,
-  options: { readonly handedOver: boolean },
+  options: { readonly handedOver: boolean; readonly quietUntilMs: number },
 ): boolean => {
   const { log } = candidate
   const voters = log.voters.flatMap((voter) => group.contact(candidate, voter) ?? [])
@@ -21,6 +22,7 @@ export const campaign = (
   for (const voter of granted) {
     if (voter.role === 'leader') voter.stepDown(Number.POSITIVE_INFINITY)
     voter.log.term = term
+    voter.electionDueMs = Math.max(voter.electionDueMs, options.quietUntilMs)
   }
   return true
 }

@@ -59,7 +59,7 @@ export class RaftGroup {
     server.up = false
     this.servers.delete(server)
     if (wasLeader) server.stepDown(Number.POSITIVE_INFINITY)
-    if (heir !== undefined && campaign(this, heir, { handedOver: true })) this.#elect(heir)
+    if (heir !== undefined && this.#wins(heir, true)) this.#elect(heir)
     this.wake()
   }
 
@@ -171,7 +171,11 @@ export class RaftGroup {
 
   #stand(server: RaftServer): void {
     this.#await(server)
-    if (server.isVoter && !server.full && campaign(this, server, { handedOver: false })) this.#elect(server)
+    if (server.isVoter && !server.full && this.#wins(server, false)) this.#elect(server)
+  }
+
+  #wins(candidate: RaftServer, handedOver: boolean): boolean {
+    return campaign(this, candidate, { handedOver, quietUntilMs: this.#init.schedule.nowMs + ELECTION_MS.low })
   }
 
   #elect(server: RaftServer): void {
