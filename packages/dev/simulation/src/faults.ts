@@ -62,6 +62,7 @@ export class Faults {
   readonly #absent = new Set<SimNode>()
   #newcomerLostMs = Number.NEGATIVE_INFINITY
   #trap: { readonly type: NodeMessage['type']; skip: number } | undefined
+  #mends = 0
 
   constructor(world: World) {
     this.#world = world
@@ -83,12 +84,13 @@ export class Faults {
   rage(durationMs: number, everyMs: number, mix: FaultMix): void {
     const { schedule, random } = this.#world
     const untilMs = schedule.nowMs + durationMs
+    const mends = this.#mends
     const kinds = (Object.entries(mix) as [keyof FaultMix, number][]).flatMap(([kind, weight]) =>
       Array.from({ length: weight }, () => kind),
     )
     const next = (): void => {
       schedule.after(random.between(0.2 * everyMs, 1.8 * everyMs), () => {
-        if (schedule.nowMs >= untilMs) return
+        if (schedule.nowMs >= untilMs || this.#mends > mends) return
         const kind = random.pick(kinds)
         if (this.#world.plan.admits('fault')) this.#strike(kind)
         next()
@@ -97,9 +99,10 @@ export class Faults {
     if (kinds.length > 0) next()
   }
 
-  /** Everything works again, at once. */
+  /** Everything works again, at once, and each {@link rage} ends. */
   mend(): void {
     const { network, nodes } = this.#world
+    this.#mends += 1
     this.#trap = undefined
     network.heal()
     network.weather.delayMs = { low: 0.2, high: 2 }
