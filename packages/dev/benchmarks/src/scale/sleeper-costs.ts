@@ -5,8 +5,8 @@ import { processorTimeMs } from '../processor-time.js'
 import { type Network, startNetwork } from './networks.js'
 import type { Figure, ScaleConfig, ScalePart } from './options.js'
 
-/** After its start a node compares its metadata with the others, and V8 gives back the memory that the start needed. */
-const REST_MS = 20_000
+/** After its start a node compares its metadata with the others, and V8 collects the garbage of the start, once, about 70 s later. */
+const REST_MS = 100_000
 const PAGE = 100
 
 /** One request, how often it is sent to each network in a round, and the target for the ratio of their processor times. */
