@@ -234,6 +234,13 @@ describe('a node with a replica', () => {
     expect(asked.map(([peerId]) => peerId)).toEqual(['nodeB'])
   })
 
+  test('leaves an export to the leader if that is slow to say how far its log is', async () => {
+    const { asked, answer } = scripted([refused('TIMEOUT'), answered({ phase: 'copying' }, 'nodeB')])
+    const { ask } = world({ answer, replicas: { app_users: fakeReplica({ leaderId: raftIdOf('nodeB') }) } })
+    expect(await ask({ op: 'export', database, format: 'sqlite' })).toMatchObject({ ok: true })
+    expect(asked.map(([, { request }]) => request.operation.op)).toEqual(['locate', 'export'])
+  })
+
   test('passes on once more what came from another node, and no further', async () => {
     const { asked, answer } = scripted([answered({}, 'nodeB')])
     const follower = fakeReplica({ leaderId: raftIdOf('nodeB') })

@@ -22,7 +22,7 @@ import { copyWhole } from './copy-whole.js'
 const CATCH_UP_MAX_MS = 1_000
 const POLL_MS = 20
 /** Errors that the leader's node would return too. */
-const CERTAIN: ReadonlySet<string> = new Set(['CANCELLED', 'CONCURRENCY_LIMITED', 'TABLE_NOT_FOUND', 'TIMEOUT'])
+const CERTAIN: ReadonlySet<string> = new Set(['CANCELLED', 'CONCURRENCY_LIMITED', 'TABLE_NOT_FOUND'])
 
 type ExportOperation = Extract<DataOperation, { readonly op: 'export' }>
 
@@ -109,6 +109,8 @@ const exportAtFollower = async (
     return await beginExport(node, context, { name, operation })
   } catch (error) {
     if (CERTAIN.has(toDbClusterError(error).code)) throw error
+    // A timeout may be that of the catch-up only.
+    context.deadline.check()
     return undefined
   }
 }
