@@ -152,6 +152,7 @@ test('a wake that waits says why, and is dropped when no query waits any more', 
 test('a node that starts with more awake replicas than places starts none before they have stopped', () => {
   const { cluster, config } = start(9, ['app_a', 'app_b', 'app_c'])
   const node = cluster.restart(NODE, { ...config, maxAwake: 2 })
+  expect(node.core.parts.places.counts.used).toBe(3)
   cluster.pass(500)
   expect([node.all('sleepReplica').length, started(node)]).toEqual([3, []])
   node.dispatch({ type: 'queryHeld', name: 'app_b' })
