@@ -32,6 +32,14 @@ describe('the next step of a repair', () => {
     expect(plan(voters.slice(0, 2), { newcomerReady: true })).toEqual({ kind: 'join' })
   })
 
+  test('keeps a dead voter while the others would have no quorum without a replica that does not serve yet', () => {
+    const starting = voter('b', 'sound', { caughtUp: false })
+    const ready = { newcomerReady: true }
+    expect(plan([voter('a'), starting, voter('c', 'dead')], ready)).toEqual({ kind: 'wait' })
+    expect(plan([voter('a'), starting, voter('c', 'dead'), voter('d')])).toMatchObject({ kind: 'remove', raftId: 'c' })
+    expect(plan([voter('a'), voter('b', 'dead'), voter('c', 'dead')], ready)).toMatchObject({ kind: 'remove' })
+  })
+
   test('has a third join before a leader of two, whose node is dead, strikes itself off', () => {
     const two = [voter('a'), voter('b', 'dead')]
     const led = { leaderRaftId: 'b', wanted: 2 }

@@ -31,6 +31,18 @@ describe('a dead node', () => {
     expect(votersOf(cluster)).toEqual(['NodeA', 'NodeB', 'NodeD'])
   })
 
+  test('does not hide from the node of the leader that the majority is lost during the join', () => {
+    const cluster = start()
+    const raft = raftOf(cluster)
+    const leader = cluster.node(raft.leader.split('.')[0] ?? '')
+    cluster.hold = isJoin
+    cluster.drop('NodeC')
+    while (cluster.held.length === 0) cluster.pass(100)
+    raft.leader = ''
+    cluster.pass(15_000)
+    expect(leader.core.ownReplica(NAME).leaderless).toBe(true)
+  })
+
   test('that nobody can take the place of stays a voter: fewer replicas are no repair', () => {
     const cluster = start(PEERS.slice(0, 3))
     cluster.drop('NodeC')

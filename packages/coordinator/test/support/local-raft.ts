@@ -82,7 +82,7 @@ export class LocalRaft {
   #look(peerId: string, question: HostQuestion<'lookAtRaft'>): CoordinatorEvent {
     const own = this.voters.find(({ id }) => id.startsWith(`${peerId}.`))
     if (question.prove) this.index += 1
-    if (own === undefined) return { type: 'answered', question }
+    if (own === undefined || (question.prove && this.leader === '')) return { type: 'answered', question }
     const isLeader = own.id === this.leader
     const leaderId = this.leader === '' || this.blind.has(peerId) ? undefined : this.leader
     const answer = { raftId: own.id, isLeader, leaderId, ...this.#logOf(this.index) }

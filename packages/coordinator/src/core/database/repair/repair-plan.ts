@@ -55,9 +55,7 @@ export const planRepair = (facts: RepairFacts): RepairMove => {
   const [firstDead] = dead
   const staysForNow = isLeaderOfTwo(facts, firstDead)
   if (firstDead !== undefined && !staysForNow)
-    return newcomerReady || (firstDead.barsPorts && voters.length > 2)
-      ? { kind: 'remove', raftId: firstDead.raftId, why: 'dead' }
-      : { kind: 'seek' }
+    return newcomerReady || (firstDead.barsPorts && voters.length > 2) ? removalOf(firstDead, voters) : { kind: 'seek' }
   const leaves = voters.some((voter) => voter.condition === 'leaving')
   if (voters.length < wanted || leaves || staysForNow) return newcomerReady ? { kind: 'join' } : { kind: 'seek' }
   return { kind: 'nothing' }
@@ -70,9 +68,19 @@ export const planRepair = (facts: RepairFacts): RepairMove => {
 const isLeaderOfTwo = ({ voters, leaderRaftId }: RepairFacts, voter: VoterStanding | undefined): boolean =>
   voters.length === 2 && voter !== undefined && voter.raftId === leaderRaftId
 
+/**
+ * The rqlited of a dead node may still run, and make the quorum. Without it, the leader could need a replica that it has not reached yet,
+ * at an old address. So the removal waits until that replica serves, or counts as dead too.
+ */
+const removalOf = (dead: VoterStanding, voters: readonly VoterStanding[]): RepairMove => {
+  const stay = voters.filter((voter) => voter !== dead)
+  const starting = stay.filter(({ condition, caughtUp }) => condition !== 'dead' && !caughtUp)
+  return starting.length < stay.length / 2 ? { kind: 'remove', raftId: dead.raftId, why: 'dead' } : { kind: 'wait' }
+}
+
 const surplusMove = ({ voters, ownRaftId }: RepairFacts, dead: readonly VoterStanding[]): RepairMove => {
   const [firstDead] = dead
-  if (firstDead !== undefined) return { kind: 'remove', raftId: firstDead.raftId, why: 'dead' }
+  if (firstDead !== undefined) return removalOf(firstDead, voters)
   const byPlace = worstPlacedFirst(voters)
   const order = [...voters].sort(
     (a, b) =>

@@ -47,7 +47,8 @@ export const pollRaft = (pass: ReconcileContext): boolean => {
   // A proof writes an entry to the log. Replicas that already sleep would lack it.
   const fallsAsleep = phase === 'stopping' || closing !== undefined
   if (process === 'down' || fallsAsleep || !pass.isDue(watch.pollAtMs)) return false
-  poll(pass, watch.repair?.phase === 'joining')
+  // A proof fails without a leader. The plain poll after it finds that out.
+  poll(pass, watch.repair?.phase === 'joining' && watch.leads === true)
   return true
 }
 
