@@ -66,7 +66,8 @@ export const givenUp: Scenario = {
     world.run(3_000)
     if (!world.runUntil(() => clients.allDone, 15_000))
       world.monitor.fail('liveness', 'a creation got no answer in 15 s')
-    world.run(10_000)
+    // An offer for a generation that ended at the same moment keeps its ports for `offerMs`.
+    world.run(21_000)
     checkPorts(world)
   },
 }
