@@ -1,7 +1,13 @@
 import type { AuditedOperation } from './operations.js'
 
 /** What an audit log tells of: acts on databases as wholes, on nodes and on API keys; or `access`, any refused request. */
-export type AuditAction = AuditedOperation | 'createDatabase' | 'importDatabase' | 'restoreDatabase' | 'access'
+export type AuditAction =
+  | AuditedOperation
+  | 'createDatabase'
+  | 'importDatabase'
+  | 'restoreDatabase'
+  | 'branchDatabase'
+  | 'access'
 
 /** One administrative act, or one refused attempt. Never secrets, never tenant data: names and ids only. */
 export interface AuditEntry {

@@ -11,12 +11,14 @@ export interface BackupListRequest extends ListRequest {
 export type BackupOperation =
   /** Stores a copy of the database as it is now, unless its last backup holds the same. */
   | { readonly op: 'backup'; readonly database: string }
-  /** Makes the database `as` from the last backup of `database` at a time. There must be none of this name, unless it is replaced. */
+  /** Makes the database `as` from what `database` held at a moment. There must be none of this name, unless it is replaced. */
   | {
       readonly op: 'restore'
       readonly database: string
       readonly as: string
       readonly atMs?: number
+      /** In place of a time: the state just before the write at this position. */
+      readonly before?: string
       readonly replace?: boolean
       /** Id of the network that made the backup. Absent: this one, or else any. */
       readonly network?: string
@@ -87,6 +89,8 @@ export interface BackupInfo {
   readonly generation: number
   /** Absent: a node of version 0.1.0 made the copy. */
   readonly position?: CopyPosition
+  /** It is exactly the state at its position, so the history can be replayed on it. */
+  readonly image?: true
   /** The generation had never had a table when it was copied. */
   readonly empty?: true
   /** Absent: it is in the store. Else a node still has the replica of the database that was deleted or replaced then. */

@@ -33,6 +33,9 @@ const transfer = { transfer: Type.String({ pattern: '^[A-Za-z0-9]{4,80}-[0-9a-f]
 const app = Type.Optional(Type.String({ maxLength: LIMITS.appNameChars }))
 const network = Type.Optional(Type.String({ pattern: '^[0-9a-f]{32}$' }))
 const peek = Type.Optional(Type.Boolean())
+const as = Type.String({ maxLength: 256 })
+const time = Type.Optional(TimestampSchema)
+const position = Type.Optional(Type.String({ maxLength: 64 }))
 const statements = Type.Array(StatementSchema, { minItems: 1 })
 
 const filterText = Type.String({ maxLength: 256 })
@@ -128,8 +131,9 @@ export const operations = Type.Union([
     {
       op: Type.Literal('restore'),
       ...database,
-      as: Type.String({ maxLength: 256 }),
-      atMs: Type.Optional(TimestampSchema),
+      as,
+      atMs: time,
+      before: position,
       replace: Type.Optional(Type.Boolean()),
       network,
     },
@@ -139,6 +143,23 @@ export const operations = Type.Union([
   Type.Object({ op: Type.Literal('backups'), app, exists: Type.Optional(Type.Boolean()), ...selection }, closed),
   Type.Object({ op: Type.Literal('backupsOf'), ...database }, closed),
   Type.Object({ op: Type.Literal('checkBackups'), ...database }, closed),
+  Type.Object(
+    {
+      op: Type.Literal('history'),
+      ...database,
+      sinceMs: time,
+      untilMs: time,
+      match: Type.Optional(filterText),
+      values: Type.Optional(Type.Boolean()),
+      limit: Type.Optional(Type.Integer({ minimum: 1, maximum: LIMITS.historyPage })),
+      cursor: position,
+      after: position,
+    },
+    closed,
+  ),
+  Type.Object({ op: Type.Literal('purgeHistory'), ...database }, closed),
+  Type.Object({ op: Type.Literal('shipHistory'), ...database }, closed),
+  Type.Object({ op: Type.Literal('branch'), ...database, as, atMs: time, before: position, expiresAtMs: time }, closed),
   Type.Object(
     { op: Type.Literal('moveReplica'), ...database, to: NodeSchema, from: Type.Optional(NodeSchema) },
     closed,

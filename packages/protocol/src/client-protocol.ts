@@ -3,6 +3,7 @@ import type { Consistency } from './consistency.js'
 import type { KeyInfo, RateState, Scope, WhoamiResult } from './credential-info.js'
 import type { DatabaseStatusResult, InventoryResult } from './database-status.js'
 import type { ErrorBody } from './errors.js'
+import type { HistoryOperation, HistoryResults } from './history.js'
 import type { ListRequest, Paged } from './lists.js'
 import type { MonitorOperation, MonitorResults } from './monitor-operations.js'
 import type { MoveRequest, MoveStatus, NodePlacement, RepairProgress } from './placement-status.js'
@@ -90,6 +91,7 @@ export type Operation =
   /** What is left of a database that lost its majority; with its name as `confirm`, it goes on from the best replica. */
   | { readonly op: 'recover'; readonly database: string; readonly confirm?: string }
   | BackupOperation
+  | HistoryOperation
   | MonitorOperation
   | SettingsOperation
   | { readonly op: 'whoami' }
@@ -239,7 +241,7 @@ export interface NetworkStatus {
 }
 
 /** Result of each operation, by name. */
-export interface OperationResults extends BackupResults, MonitorResults, SettingsResults {
+export interface OperationResults extends BackupResults, HistoryResults, MonitorResults, SettingsResults {
   readonly open: { readonly created: boolean; readonly clusterId: string }
   /** {@link JsonRows} where the operation allows that. `valuesOf` takes both. */
   readonly query: RowsResult

@@ -36,6 +36,7 @@ export type {
 } from './database-status.js'
 export type { ErrorCode } from './error-codes.js'
 export { DbClusterError, type ErrorBody, fromErrorBody, isDbClusterError } from './errors.js'
+export { type HistoryEntry, type HistoryGap, type HistoryPage, parsePosition } from './history.js'
 export { writeJson } from './json.js'
 export { type JsonRows, valuesOf } from './json-rows.js'
 export { FIRST_LEVEL } from './levels.js'
@@ -49,6 +50,7 @@ export type { MoveRequest, MoveStatus, RepairProgress } from './placement-status
 export { formatMaxSize, type Settings, type SettingsChange, type SettingsResult } from './settings.js'
 export { needsApostrophe } from './spreadsheet.js'
 export { isStatementRefusal } from './statement-refusal.js'
+export type { Reached } from './transfer.js'
 export {
   type ExportFormat,
   type ImportReport,

@@ -44,6 +44,7 @@ export const ERROR_CODES = {
   CONFLICT: traits(409),
   DATABASE_PROTECTED: traits(409),
   BACKUPS_OFF: traits(409),
+  HISTORY_GAP: traits(409),
   UPGRADE_REQUIRED: traits(409),
   REQUEST_TOO_LARGE: traits(413),
   RESULT_TOO_LARGE: traits(413),

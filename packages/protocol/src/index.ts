@@ -67,6 +67,23 @@ export {
   toErrorBody,
 } from './errors.js'
 export { type ForwardRequest, ForwardRequestSchema, type Principal, PrincipalSchema } from './forward.js'
+export {
+  compareHistoryPositions,
+  type EntryOutcome,
+  formatPosition,
+  type HistoryEntry,
+  type HistoryGap,
+  type HistoryPage,
+  type HistoryPosition,
+  type HistoryRecord,
+  type HistoryRequest,
+  type HistoryWrite,
+  type LogEntry,
+  type LogRead,
+  type Moment,
+  parsePosition,
+  WRITE_OUTCOMES,
+} from './history.js'
 export { RawJson, type WriteJsonOptions, writeJson } from './json.js'
 export { type JsonRows, valuesOf } from './json-rows.js'
 export { type KeyGrant, type KeyRecord, KeyRecordSchema } from './key-record.js'
@@ -75,6 +92,7 @@ export {
   announceVersion,
   FILES_LEVEL,
   FIRST_LEVEL,
+  HISTORY_LEVEL,
   LEASE_LEVEL,
   LEVEL,
   MIGRATION_LEVEL,
@@ -165,6 +183,7 @@ export { SETTINGS_CHANGE_FIELDS } from './settings-schema.js'
 export { isFormula, needsApostrophe } from './spreadsheet.js'
 export { checkArgumentCount, checkStatementCount } from './statement-count.js'
 export { isStatementRefusal } from './statement-refusal.js'
+export type { Reached } from './transfer.js'
 export {
   type ExportFormat,
   type ImportFormat,

@@ -8,7 +8,7 @@ import { DbClusterError } from './errors.js'
  * |---|---|---|
  * | 1 | 0.1.0 | |
  * | 2 | 0.2.0 | the message `NODE_LEVEL`; level marks in the store and in the files of replicas |
- * | 3 | 0.3.0 | reports of usage, health and capacity; `peek` in forwarded reads; read leases for followers; open transactions without foreign keys; settings of imports, and `spreadsheet` in exports; views that read the clock; settings in records, with `origin` in decrees and the messages `DATABASE_SETTINGS_*`; zones, disks, repairs and the balancer in the record of a node, and moves of replicas; names that begin with a digit; pages of the inventory; claims and earlier addresses of replicas; places in the record of a node, `waits` in the state of a replica, and drains for a place |
+ * | 3 | 0.3.0 | reports of usage, health and capacity; `peek` in forwarded reads; read leases for followers; open transactions without foreign keys; settings of imports, and `spreadsheet` in exports; views that read the clock; settings in records, with `origin` in decrees and the messages `DATABASE_SETTINGS_*`; zones, disks, repairs and the balancer in the record of a node, and moves of replicas; names that begin with a digit; pages of the inventory; claims and earlier addresses of replicas; places in the record of a node, `waits` in the state of a replica, and drains for a place; the history, images, branches, and `expires_at` |
  */
 export const LEVEL = 3
 
@@ -29,6 +29,9 @@ export const VIEW_CLOCK_LEVEL = 3
 
 /** The level from which nodes know zones, places for awake replicas, moves, pages of lists, and the settings of a database. */
 export const SCALE_LEVEL = 3
+
+/** The level from which nodes ship the Raft log to the backup store, and make branches. */
+export const HISTORY_LEVEL = 3
 
 /** The level of a node that announces none, and of data without a mark. */
 export const FIRST_LEVEL = 1

@@ -8,6 +8,10 @@ export const LIMITS = {
   databasesPerKey: 1_000,
   /** Databases on one page of a list. */
   databasesPerPage: 1_000,
+  /** Writes on one page of a history. */
+  historyPage: 1_000,
+  /** The same if the caller names no limit. */
+  historyPageDefault: 100,
   /** Databases that a capacity plan may be for. */
   plannedDatabases: 10_000_000,
   /** Size of one of them. */

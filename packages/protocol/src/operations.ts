@@ -1,6 +1,6 @@
 import type { Operation, OperationName } from './client-protocol.js'
 import type { Scope } from './credential-info.js'
-import { FILES_LEVEL, FIRST_LEVEL, MONITOR_LEVEL, SCALE_LEVEL } from './levels.js'
+import { FILES_LEVEL, FIRST_LEVEL, HISTORY_LEVEL, MONITOR_LEVEL, SCALE_LEVEL } from './levels.js'
 import { LIMITS } from './limits.js'
 import { selects } from './lists.js'
 import { beginsWithDigit } from './names.js'
@@ -74,6 +74,12 @@ const TABLE = {
   restoreNetwork: { scope: 'operator', repeatable: true, long: true, audit: 'restoreNetwork' },
   checkBackups:   { scope: 'admin', repeatable: true, http: 'POST /v1/transfers/check' },
 
+  // The history, and branches.
+  history:        { scope: 'admin', repeatable: true, level: HISTORY_LEVEL, http: 'GET /v1/history/{database}' },
+  purgeHistory:   { scope: 'admin', repeatable: true, level: HISTORY_LEVEL, audit: 'purgeHistory', http: 'DELETE /v1/history/{database}' },
+  shipHistory:    { scope: 'admin', repeatable: true, level: HISTORY_LEVEL },
+  branch:         { scope: 'read',  repeatable: true, level: HISTORY_LEVEL, http: 'POST /v1/transfers/branch' },
+
   // Usage, health and capacity.
   usage:          { scope: 'read',     repeatable: true, level: MONITOR_LEVEL, http: 'GET /v1/database/usage' },
   databases:      { scope: 'read',     repeatable: true, level: MONITOR_LEVEL, http: 'GET /v1/databases' },
@@ -129,6 +135,7 @@ export const timeLimitMs = (op: OperationName): number =>
 /** The level that a node must know to understand an operation. */
 export const levelFor = (operation: Operation): number => {
   if (selects(operation) || hasNameWithDigit(operation)) return SCALE_LEVEL
+  if ('before' in operation) return HISTORY_LEVEL
   if ('peek' in operation) return MONITOR_LEVEL
   return hasFileSettings(operation) ? FILES_LEVEL : (OPERATIONS[operation.op].level ?? FIRST_LEVEL)
 }
@@ -136,7 +143,7 @@ export const levelFor = (operation: Operation): number => {
 /** Whether an operation names a database that {@link beginsWithDigit}. */
 export const hasNameWithDigit = (operation: Operation): boolean =>
   ('database' in operation && beginsWithDigit(operation.database)) ||
-  (operation.op === 'restore' && beginsWithDigit(operation.as)) ||
+  ('as' in operation && beginsWithDigit(operation.as)) ||
   (operation.op === 'createKey' && operation.databases?.some(beginsWithDigit) === true)
 
 const hasFileSettings = (operation: Operation): boolean =>

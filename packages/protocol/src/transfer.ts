@@ -61,6 +61,14 @@ export interface ImportReport {
   readonly notes?: readonly string[]
 }
 
+/** The state that a restore or a branch has reached. */
+export interface Reached {
+  /** The database holds all writes up to this one. Absent: version 0.1.0 made the backup. */
+  readonly position?: string
+  /** RFC 3339: when the source held this state. */
+  readonly time: string
+}
+
 /** Work on a node that takes as long as it takes: a file with a database on its way, or backups. */
 export interface TransferStatus extends ImportReport {
   /** Names the transfer and its node. */
@@ -75,11 +83,19 @@ export interface TransferStatus extends ImportReport {
   readonly rows?: number
   /** The backup that was made or restored, or the last one that was checked, once that is `done`. */
   readonly backup?: BackupInfo
+  /** The state that a restore or a branch holds, once it is `done`. */
+  readonly reached?: Reached
+  /** What a purge has deleted from the store, once it is `done`. */
+  readonly purged?: { readonly backups: number; readonly segments: number }
   /** False when the last backup held the very same already. */
   readonly is_new?: boolean
   /** What a check of backups has found, once it is `done`. */
   readonly checked?: number
   readonly damaged?: readonly DamagedBackup[]
+  /** Entries of the history that the check has replayed. */
+  readonly replayed?: number
+  /** Times that cannot be restored. `to` is null while no image has followed. */
+  readonly gaps?: readonly { readonly from: string; readonly to: string | null }[]
   /** Nodes with a replica that cannot back the database up: its last backup may lack any number of changes. */
   readonly failures?: readonly BackupFailure[]
 }
@@ -88,7 +104,9 @@ export interface TransferStatus extends ImportReport {
  * - export: `copying` the database, `writing` the file from the copy, `ready` to be read
  * - import: `receiving` the file, `loading` its content into a database, `checking` that, `replicating` the new database, `done`
  * - backup: `copying` the database, `storing` the copy, `done`
- * - restore: `fetching` the backup, `replicating` the new database, `done`
+ * - restore: `fetching` the backup, `loading` the history since then, `replicating` the new database, `done`
+ * - branch: `copying` the database, `replicating` the new one, `done`; of the past, like a restore
+ * - purge of a history: `storing` an image, `done`
  * - check of backups: `checking`, `done`
  */
 export type TransferPhase = (typeof TRANSFER_PHASES)[number]

@@ -1,5 +1,6 @@
 import { databaseEndpoints } from './databases.js'
 import type { Endpoint } from './endpoint.js'
+import { historyEndpoints } from './history.js'
 import { keyEndpoints } from './keys.js'
 import { monitorEndpoints } from './monitor.js'
 import { settingsEndpoints } from './settings.js'
@@ -14,4 +15,5 @@ export const ENDPOINTS: readonly Endpoint[] = [
   ...monitorEndpoints,
   ...keyEndpoints,
   ...transferEndpoints,
+  ...historyEndpoints,
 ]

@@ -1,4 +1,4 @@
-import { checkDatabaseName, LIMITS, TRANSFER_PHASES } from '@dbcluster/protocol'
+import { checkDatabaseName, LIMITS, type Moment, TRANSFER_PHASES } from '@dbcluster/protocol'
 import { Type } from '@sinclair/typebox'
 import { defineEndpoint, type Endpoint } from './endpoint.js'
 import { DatabaseField, LIST_FIELDS, listRequest, NextCursorField, nullable, oneOf, readTime } from './fields.js'
@@ -13,6 +13,7 @@ const Backup = Type.Object({
       { description: 'orders the backups of a generation: the number of recoveries, then the index in the Raft log' },
     ),
   ),
+  image: Type.Optional(Type.Literal(true, { description: 'the history can be replayed on it' })),
   empty: Type.Optional(Type.Literal(true, { description: 'the generation had never had a table' })),
   quarantine: Type.Optional(
     Type.Object(
@@ -60,7 +61,33 @@ export const ImportSettingsFields = {
   decimal: Type.Optional(oneOf(['.', ','], { description: 'csv: the character before the fraction of a number' })),
 }
 
-const TransferOutput = Type.Object({
+/** The gaps of a history. */
+export const GapsField = Type.Array(Type.Object({ from: Type.String(), to: nullable('string') }), {
+  description: 'times that cannot be restored; to is null while no image has followed',
+})
+
+/** The fields that choose a past state. */
+export const MOMENT_FIELDS = {
+  at: Type.Optional(Type.String({ description: 'RFC 3339; what the database held at this time', maxLength: 40 })),
+  before: Type.Optional(
+    Type.String({ description: 'in place of at: the state just before the write at this position', maxLength: 64 }),
+  ),
+}
+
+/** Converts {@link MOMENT_FIELDS} to the fields of an operation. @throws DbClusterError `INVALID_VALUE` */
+export const momentOf = ({
+  at,
+  before,
+}: {
+  readonly at?: string | undefined
+  readonly before?: string | undefined
+}): Moment => ({
+  ...(at !== undefined && { atMs: readTime('at', at) }),
+  ...(before !== undefined && { before }),
+})
+
+/** The status of a transfer. */
+export const TransferOutput = Type.Object({
   transfer: Type.String({ description: 'its id' }),
   phase: oneOf(TRANSFER_PHASES),
   bytes: nullable('integer', {
@@ -73,6 +100,15 @@ const TransferOutput = Type.Object({
   rows: Type.Optional(Type.Integer()),
   ...ImportReportFields,
   backup: Type.Optional(Backup),
+  reached: Type.Optional(
+    Type.Object(
+      { position: Type.Optional(Type.String()), time: Type.String() },
+      { description: 'the state that a restore or a branch holds' },
+    ),
+  ),
+  purged: Type.Optional(Type.Object({ backups: Type.Integer(), segments: Type.Integer() })),
+  replayed: Type.Optional(Type.Integer({ description: 'entries of the history that a check has replayed' })),
+  gaps: Type.Optional(GapsField),
   is_new: Type.Optional(Type.Boolean({ description: 'false when the last backup held the very same already' })),
   checked: Type.Optional(Type.Integer({ description: 'backups that were read' })),
   damaged: Type.Optional(Type.Array(Type.Object({ taken_at: Type.String(), reason: Type.String() }))),
@@ -191,18 +227,16 @@ export const transferEndpoints: readonly Endpoint[] = [
     input: {
       database: DatabaseField,
       as: Type.String({ ...DatabaseField, description: 'name of the new database' }),
-      at: Type.Optional(
-        Type.String({ description: 'RFC 3339; the last backup at this time, or of all when left out', maxLength: 40 }),
-      ),
+      ...MOMENT_FIELDS,
       replace: Type.Optional(Type.Boolean({ description: 'it takes the place of the database of this name' })),
       network: Type.Optional(
         Type.String({ description: 'id of the earlier network that made the backup', pattern: '^[0-9a-f]{32}$' }),
       ),
     },
     output: TransferOutput,
-    operation: ({ as, at, ...rest }) => ({
+    operation: ({ as, at, before, ...rest }) => ({
       as: checkDatabaseName(as),
-      ...(at === undefined ? {} : { atMs: readTime('at', at) }),
+      ...momentOf({ at, before }),
       ...rest,
     }),
   }),

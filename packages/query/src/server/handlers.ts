@@ -9,7 +9,10 @@ import {
   SCALE_LEVEL,
 } from '@dbcluster/protocol'
 import { backUpNow, checkBackups, restoreNetwork } from '../admin/backups.js'
+import { branch } from '../admin/branch.js'
 import { ensureDatabase, notFound } from '../admin/create-database.js'
+import { purgeHistory, shipHistory } from '../admin/history/at-holder.js'
+import { listHistory } from '../admin/history/list-history.js'
 import { manageKeys } from '../admin/keys.js'
 import { listBackups } from '../admin/list-backups.js'
 import { listDatabases } from '../admin/lists.js'
@@ -147,6 +150,12 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
     return restore(node, context, operation)
   }),
   restoreNetwork: timed((node, context, { network }) => restoreNetwork(node, context, network)),
+
+  // The history, and branches.
+  history: timed(listHistory),
+  purgeHistory: untimed(purgeHistory),
+  shipHistory: timed((node, context, { database }) => shipHistory(node, context, existing(node, context, database))),
+  branch: untimed(branch),
 
   // Credentials.
   whoami: timed((_node, { principal }) => whoami(principal)),

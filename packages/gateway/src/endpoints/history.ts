@@ -1,0 +1,73 @@
+import { checkDatabaseName, LIMITS, WRITE_OUTCOMES } from '@dbcluster/protocol'
+import { Type } from '@sinclair/typebox'
+import { defineEndpoint, type Endpoint } from './endpoint.js'
+import { DatabaseField, nullable, oneOf, readTime } from './fields.js'
+import { GapsField, MOMENT_FIELDS, momentOf, TransferOutput } from './transfers.js'
+
+const time = (description: string) => Type.Optional(Type.String({ maxLength: 40, description }))
+const position = (description: string) => Type.Optional(Type.String({ maxLength: 64, description }))
+
+const Entry = Type.Object({
+  position: Type.String({ description: 'generation.recovery.index; writes that were committed together share it' }),
+  time: Type.String({ description: 'RFC 3339' }),
+  caller: nullable('string', { description: 'the credential, as in the audit log; null if it is not known' }),
+  sql: Type.String({ description: 'without values, it has ? in place of each literal' }),
+  args: Type.Optional(
+    Type.Union([Type.Array(Type.String()), Type.Record(Type.String(), Type.String())], {
+      description: 'with values: the arguments, each as a SQL literal',
+    }),
+  ),
+  outcome: oneOf(WRITE_OUTCOMES),
+  rows: nullable('integer', { description: 'rows that it changed' }),
+  error: Type.Optional(Type.String({ description: 'the code of its error' })),
+})
+
+/** Endpoints for the history of a database, and for branches. */
+export const historyEndpoints: readonly Endpoint[] = [
+  defineEndpoint('history', {
+    summary: 'A page of the writes of a database, the newest first',
+    input: {
+      database: DatabaseField,
+      since: time('RFC 3339'),
+      until: time('RFC 3339'),
+      match: Type.Optional(Type.String({ maxLength: 256, description: 'a part of the statement, in any case' })),
+      values: Type.Optional(Type.Boolean({ description: 'show literals and arguments' })),
+      limit: Type.Optional(
+        Type.Integer({ minimum: 1, maximum: LIMITS.historyPage, description: 'writes on the page' }),
+      ),
+      cursor: position('cursor of the page before'),
+      after: position('only writes after this position'),
+    },
+    operation: ({ since, until, ...rest }) => ({
+      ...rest,
+      ...(since !== undefined && { sinceMs: readTime('since', since) }),
+      ...(until !== undefined && { untilMs: readTime('until', until) }),
+    }),
+    output: Type.Object({
+      entries: Type.Array(Entry),
+      gaps: GapsField,
+      cursor: nullable('string', { description: 'leads to older writes, also from an empty page; null on the last' }),
+    }),
+  }),
+  defineEndpoint('purgeHistory', {
+    summary: 'Begin to make an image of a database, and to delete all backups and all history before it',
+    input: { database: DatabaseField },
+    output: TransferOutput,
+  }),
+  defineEndpoint('branch', {
+    summary: 'Begin to make a database from what another one holds now, or held at a moment',
+    input: {
+      database: DatabaseField,
+      as: Type.String({ ...DatabaseField, description: 'name of the branch' }),
+      ...MOMENT_FIELDS,
+      expires_at: time('RFC 3339; the branch is deleted then'),
+    },
+    operation: ({ database, as, expires_at, ...moment }) => ({
+      database,
+      as: checkDatabaseName(as),
+      ...momentOf(moment),
+      ...(expires_at !== undefined && { expiresAtMs: readTime('expires_at', expires_at) }),
+    }),
+    output: TransferOutput,
+  }),
+]

@@ -1,0 +1,159 @@
+import { DbClusterError } from './errors.js'
+import type { TransferStatus } from './transfer.js'
+
+/** The place of a write among all writes that a name has ever had. As a text it is `generation.recovery.index`: `1.0.5812`. */
+export interface HistoryPosition {
+  readonly generation: number
+  /** How often an operator had recovered the database. Each recovery uses indexes again. */
+  readonly recovery: number
+  /** In the Raft log. */
+  readonly index: number
+}
+
+/** A past state of a database. With neither field, it is the last one. */
+export interface Moment {
+  /** What the database held at this time. */
+  readonly atMs?: number
+  /** What it held just before the write at this position. */
+  readonly before?: string
+}
+
+/** Selects writes from a history. */
+export interface HistoryRequest {
+  readonly sinceMs?: number
+  readonly untilMs?: number
+  /** A part of the statement as it is shown, in any case. */
+  readonly match?: string
+  /** Whether literals and arguments are shown. @default false */
+  readonly values?: boolean
+  /** A page ends with the position at which it has this many writes. @default `LIMITS.historyPageDefault` */
+  readonly limit?: number
+  /** `cursor` of the page before. */
+  readonly cursor?: string
+  /** Only writes after this position, for a caller that follows the history. */
+  readonly after?: string
+}
+
+/** What can be asked about the history of a database, and about branches. */
+export type HistoryOperation =
+  /** A page of the writes of a database, also of a deleted one. */
+  | ({ readonly op: 'history'; readonly database: string } & HistoryRequest)
+  /** Makes an image of the database, and deletes all backups and all history before it. */
+  | { readonly op: 'purgeHistory'; readonly database: string }
+  /** Between nodes: stores the last writes of a database now. */
+  | { readonly op: 'shipHistory'; readonly database: string }
+  /** Makes the database `as` from what `database` holds now, or held at a moment. */
+  | ({
+      readonly op: 'branch'
+      readonly database: string
+      readonly as: string
+      /** When the branch is deleted. @default never */
+      readonly expiresAtMs?: number
+    } & Moment)
+
+/** Result of each, by name. */
+export interface HistoryResults {
+  readonly history: HistoryPage
+  readonly purgeHistory: TransferStatus
+  /** The store has the history up to here. */
+  readonly shipHistory: HistoryPosition
+  readonly branch: TransferStatus
+}
+
+/** A page of a history. */
+export interface HistoryPage {
+  /** The newest first. Writes that were committed together have the same position. */
+  readonly entries: readonly HistoryEntry[]
+  /** The gaps in the part of the history that this page covers, the newest first. */
+  readonly gaps: readonly HistoryGap[]
+  /** Leads to older writes; null on the last page. A page that has one may be empty: it reads a limited number of segments. */
+  readonly cursor: string | null
+}
+
+/** One statement of a user, and what became of it. */
+export interface HistoryWrite {
+  /** Such as `key:ID`, as in the audit log. Null: unknown, or the node itself. */
+  readonly caller: string | null
+  /** Unless `values` are requested, it has `?` in place of each literal. */
+  readonly sql: string
+  /** Only if `values` are requested and the statement has arguments. Each is a SQL literal: `'Ada'`, `42`, `x'00'`. */
+  readonly args?: readonly string[] | Readonly<Record<string, string>>
+  /** `rolled_back`: another statement of its transaction failed. `unknown`: the leader's node did not see the result. */
+  readonly outcome: (typeof WRITE_OUTCOMES)[number]
+  /** Rows that it changed. Null: unknown, or it was not applied. */
+  readonly rows: number | null
+  /** The code of its error, if it failed. */
+  readonly error?: string
+}
+
+/** See `outcome` of {@link HistoryWrite}. */
+export const WRITE_OUTCOMES = ['applied', 'failed', 'rolled_back', 'unknown'] as const
+
+/** A write in a history. */
+export interface HistoryEntry extends HistoryWrite {
+  readonly position: string
+  /** RFC 3339, by the clock of the leader's node. */
+  readonly time: string
+}
+
+/** A time whose writes the store lacks. The borders themselves can be restored. */
+export interface HistoryGap {
+  /** RFC 3339. */
+  readonly from: string
+  /** RFC 3339. Null: no image has followed yet. */
+  readonly to: string | null
+}
+
+/** An entry of a database's Raft log that may write. */
+export interface LogEntry {
+  readonly index: number
+  readonly term: number
+  /** By the clock of the leader. */
+  readonly appendedAtMs: number
+  /** rqlite's command, unchanged. */
+  readonly command: Uint8Array
+}
+
+/** A part of a replica's Raft log. */
+export interface LogRead {
+  /** The oldest index that the log still has. Entries between the requested index and this one are gone. */
+  readonly firstIndex: number
+  /** The read covers the log up to this index, which is committed and applied. */
+  readonly throughIndex: number
+  /** False if the limit of bytes has ended the read before the last applied entry. */
+  readonly isComplete: boolean
+  /** Without reads and changes of members. */
+  readonly entries: readonly LogEntry[]
+}
+
+/** What the leader's node saw of an entry's results. It has no values. */
+export interface EntryOutcome {
+  /** For each statement of a user that ran, in order: the rows that it changed, or the code of its error. */
+  readonly results: readonly (number | string)[]
+  /** The entry was a transaction that failed, so nothing of it was applied. */
+  readonly isRolledBack?: true
+}
+
+/** An entry as the history stores it. */
+export interface HistoryRecord extends LogEntry {
+  readonly outcome?: EntryOutcome | undefined
+}
+
+const POSITION = /^([1-9]\d{0,8})\.(\d{1,9})\.(\d{1,15})$/
+
+/** A position as users see it. */
+export const formatPosition = ({ generation, recovery, index }: HistoryPosition): string =>
+  `${generation}.${recovery}.${index}`
+
+/** @param field its name, for the error @throws DbClusterError `INVALID_VALUE` */
+export const parsePosition = (text: string, field = 'the position'): HistoryPosition => {
+  const [, generation, recovery, index] = POSITION.exec(text) ?? []
+  if (index !== undefined) return { generation: Number(generation), recovery: Number(recovery), index: Number(index) }
+  throw new DbClusterError('INVALID_VALUE', `${field} is ${JSON.stringify(text.slice(0, 60))}`, {
+    hint: 'give a position as the history shows it, such as 1.0.5812',
+  })
+}
+
+/** Negative if `a` comes before `b`, and 0 if they are the same. */
+export const compareHistoryPositions = (a: HistoryPosition, b: HistoryPosition): number =>
+  a.generation - b.generation || a.recovery - b.recovery || a.index - b.index

@@ -1,0 +1,5 @@
+import type { HistoryPage } from '@dbcluster/protocol'
+import { historyOff } from './at-holder.js'
+
+/** @throws DbClusterError `BACKUPS_OFF` */
+export const listHistory = (): Promise<HistoryPage> => Promise.reject(historyOff())
