@@ -196,6 +196,14 @@ const cases: readonly Case[] = [
       '[1e+17,1.5,-9007199254740993,"{\\"$int\\":\\"1\\"}"]]}',
   },
   {
+    name: 'transaction without foreign keys',
+    path: `${BASE}/transaction`,
+    init: post({ database: 'users', queries: ['DROP …'], foreign_keys: false }),
+    operation: { op: 'transaction', database: 'users', statements: [{ sql: 'DROP …' }], foreignKeys: false },
+    result: { results: [{ rowsAffected: 0, lastInsertId: 0 }] },
+    body: '{"success":true,"results":[{"rows_affected":0,"last_insert_id":0}]}',
+  },
+  {
     name: 'transaction',
     path: `${BASE}/transaction`,
     init: post({

@@ -60,8 +60,9 @@ const TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{1,9})?(?:Z|[+-]\d\d:\d\d)$/
 /** Parses an RFC 3339 time to milliseconds since 1970. @throws DbClusterError `INVALID_VALUE` */
 export const readTime = (field: string, text: string): number => {
   const ms = TIME.test(text) ? Date.parse(text) : Number.NaN
-  if (Number.isFinite(ms) && ms >= 0) return ms
+  // Date.parse turns February 30 into a day of March.
+  if (ms >= 0 && new Date(text.slice(0, 10)).toISOString().startsWith(text.slice(0, 10))) return ms
   throw new DbClusterError('INVALID_VALUE', `${field} is ${JSON.stringify(text.slice(0, 60))}`, {
-    hint: 'send a time in the format of RFC 3339, such as 2030-01-31T00:00:00Z',
+    hint: 'send a time that exists, in the format of RFC 3339, such as 2030-01-31T00:00:00Z',
   })
 }

@@ -107,9 +107,19 @@ export const statementEndpoints: readonly Endpoint[] = [
           Type.Boolean({ description: 'a read whose first value must be true, or everything is rolled back' }),
         ),
       }),
+      foreign_keys: Type.Optional(
+        Type.Boolean({
+          description:
+            'false: foreign keys are off, as the rebuild of a table needs it; no statement may then return rows',
+        }),
+      ),
     },
     output: Type.Object({ success: Type.Literal(true), results: Type.Array(WriteOutput) }),
-    operation: ({ database, queries }) => ({ database, statements: toStatements(queries) }),
+    operation: ({ database, queries, foreign_keys }) => ({
+      database,
+      statements: toStatements(queries),
+      ...(foreign_keys === false && { foreignKeys: false }),
+    }),
     respond: ({ results }, format) => ({ success: true, results: resultList(results, format) }),
   }),
   defineEndpoint('interact', {
