@@ -10,6 +10,7 @@ import type { Backup } from './catalog/listing.js'
 import type { LifeState } from './catalog/retention.js'
 import { checkBackups, type Damage } from './check-backups.js'
 import { findBackups } from './find-backups.js'
+import type { HistoryConfig } from './history/write/components.js'
 import { NetworkBackups, type OwnNetwork } from './network/network-backups.js'
 import { BackupKeeper, type KeeperComponents, type KeeperStatus } from './schedule/backup-keeper.js'
 import { type LastBackup, restAfter, type Subject } from './schedule/backup-plan.js'
@@ -25,6 +26,8 @@ export interface BackupsInit {
   readonly intervalMs: number
   /** How long backups are kept; see `expiredBackups`. */
   readonly keepMs: number
+  /** Absent: the node stores only whole copies. */
+  readonly history?: HistoryConfig | undefined
 }
 
 const DAY_MS = 86_400_000

@@ -3,6 +3,7 @@ import { settingValuesOf } from '@dbcluster/metadata'
 import type { CopyPosition, DatabaseRecord, KeyRecord, NodeRecord, Roster, SettingValues } from '@dbcluster/protocol'
 import { Backups, type BackupsComponents, type BackupsInit, type CopiedDatabase } from './backups.js'
 import type { AboutCopy } from './catalog/backup-record.js'
+import type { HistoryComponents } from './history/write/components.js'
 import type { OwnNetwork } from './network/network-backups.js'
 import type { NetworkContent } from './network/network-record.js'
 import type { Subject } from './schedule/backup-plan.js'
@@ -11,7 +12,7 @@ import { subjectsOf } from './schedule/subjects-of.js'
 import { openBackupStore, type StoreComponents, type StoreSettings } from './store/open-store.js'
 
 /** The settings of a node's backups. */
-export interface NodeBackupsInit extends Pick<BackupsInit, 'intervalMs' | 'keepMs'> {
+export interface NodeBackupsInit extends Pick<BackupsInit, 'intervalMs' | 'keepMs' | 'history'> {
   readonly store: StoreSettings
   /** The node's data directory. Copies wait in its folder `backups` until they are stored. */
   readonly dataDir: string
@@ -46,17 +47,25 @@ interface RemovedReplica {
 /** The parts of a node that its backups use. */
 export interface NodeBackupsComponents extends StoreComponents, Pick<BackupsComponents, 'checkRoom'> {
   readonly coordinator: Coordinator
-  /** Copies a database. Resolves to undefined if the replica on this node may lack something. */
+  /**
+   * Copies a database. Resolves to undefined if the replica on this node may lack something. With `asImage`, the copy of an awake
+   * database is exactly the state at its position, and the result says `isImage`. That of a sleeping one always is.
+   */
   copyWhole(
     database: string,
-    options: { readonly to: string; readonly signal: AbortSignal },
-  ): Promise<{ readonly asleepSinceRun?: number; readonly position?: CopyPosition | undefined } | undefined>
+    options: { readonly to: string; readonly signal: AbortSignal; readonly asImage?: boolean },
+  ): Promise<
+    | { readonly asleepSinceRun?: number; readonly position?: CopyPosition | undefined; readonly isImage?: boolean }
+    | undefined
+  >
   readonly copies: {
     checkCopy(file: string, options: { readonly signal: AbortSignal }): Promise<void>
     copyDatabase(from: string, to: string, options: { readonly signal: AbortSignal }): Promise<unknown>
   }
   readonly removedReplicas: { list(): Promise<readonly RemovedReplica[]> }
   readonly peerId: string
+  /** Absent: the node stores only whole copies. */
+  readonly history?: HistoryComponents | undefined
 }
 
 /** Opens the store, and connects {@link Backups} to a node. @throws DbClusterError `KEY_MISSING`, `KEY_INVALID` */

@@ -26,6 +26,7 @@ export const describeBackup = ({ takenAtMs, storedBytes, generation, note }: Bac
   generation,
   ...(note?.position && { position: note.position }),
   ...(note?.isEmpty === true && { empty: true }),
+  ...(note?.isImage === true && { image: true }),
 })
 
 /**

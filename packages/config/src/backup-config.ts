@@ -23,6 +23,8 @@ export interface BackupConfig {
   readonly store: { readonly directory: string } | { readonly s3: S3BackupConfig }
   readonly intervalMs: number
   readonly keepMs: number
+  /** How often new writes are stored, and how long they are kept: at most `keepMs`. Absent: there is no history. */
+  readonly history?: { readonly intervalMs: number; readonly keepMs: number } | undefined
 }
 
 type BackupFile = Static<typeof BackupSection>
@@ -34,7 +36,11 @@ export const toBackupConfig = (file: BackupFile, directory: string): BackupConfi
   const store = toStore(file, directory)
   if (store === undefined) return undefined
   const intervalMs = parseDuration(String(file.interval)) ?? 0
-  return { store, intervalMs, keepMs: file.retention_days * DAY_MS }
+  const history = {
+    intervalMs: parseDuration(String(file.history_interval)) ?? 0,
+    keepMs: Math.min(file.history_days, file.retention_days) * DAY_MS,
+  }
+  return { store, intervalMs, keepMs: file.retention_days * DAY_MS, ...(history.keepMs > 0 && { history }) }
 }
 
 const toStore = (file: BackupFile, directory: string): BackupConfig['store'] | undefined => {

@@ -50,6 +50,12 @@ const NODE_CASES: readonly Case[] = [
   ],
   // Backups.
   [
+    'a history that is stored too rarely',
+    'backup: {history_interval: 1h}',
+    '1:28 OUT_OF_RANGE backup.history_interval',
+    'from 100ms up to 10m',
+  ],
+  [
     'two places for backups',
     'backup: {directory: /b, s3_bucket: b, s3_access_key_id: i, s3_secret_access_key: s}',
     '1:36 CONFLICT backup.s3_bucket',

@@ -57,7 +57,12 @@ describe('the sample files', () => {
       alerts: { webhookUrl: 'https://chat.example.com/hooks/...' },
       node: { ...preset.node, name: 'db1' },
       rqlite: { ...preset.rqlite, path: '/usr/local/bin/rqlited' },
-      backup: { store: { directory: '/mnt/backups' }, intervalMs: 3_600_000, keepMs: 30 * 86_400_000 },
+      backup: {
+        store: { directory: '/mnt/backups' },
+        intervalMs: 3_600_000,
+        keepMs: 30 * 86_400_000,
+        history: { intervalMs: 2_000, keepMs: 7 * 86_400_000 },
+      },
       http: expect.objectContaining({ listen: { host: '0.0.0.0', port: 8080 } }),
       metrics: { listen: { host: '127.0.0.1', port: 9100 } },
     })
@@ -73,6 +78,12 @@ describe('the sample files', () => {
     expect(node(`${bucket} }`, { env }).config.backup?.store).toMatchObject({
       s3: { secretAccessKey: 'from the environment', secretAccessKeyFile: undefined },
     })
+  })
+
+  test('the history goes no further back than the backups, and 0 days switch it off', () => {
+    const historyOf = (keys: string) => node(`backup: { directory: /b, ${keys} }`).config.backup?.history
+    expect(historyOf('retention_days: 3, history_interval: 500ms')).toEqual({ intervalMs: 500, keepMs: 3 * 86_400_000 })
+    expect(historyOf('history_days: 0')).toBeUndefined()
   })
 
   test('the published schemas and docs/configuration.md are those of the code (pnpm schema)', () => {

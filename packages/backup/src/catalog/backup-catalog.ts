@@ -28,6 +28,8 @@ export interface Copy {
   readonly isFinal?: boolean
   /** What the copy holds. Without it, its time orders it among the other backups. */
   readonly position?: CopyPosition | undefined
+  /** Whether it holds exactly the state after the entry at `position`. @default false */
+  readonly isImage?: boolean | undefined
   /** The present time. @default `takenAtMs` */
   readonly nowMs?: number
   /** Called with the number of bytes that the store has received. */
@@ -63,7 +65,12 @@ export class BackupCatalog {
       schemaVersionOf(file),
       this.#last(about, signal),
     ])
-    const note: Note = { beganAtMs: nowMs, position, isEmpty: schema_version === 0 }
+    const note: Note = {
+      beganAtMs: nowMs,
+      position,
+      isEmpty: schema_version === 0,
+      ...(copy.isImage && { isImage: true }),
+    }
     const same = last?.backup.isFinal === isFinal && holdsSame(last, copy, digest.sha256) ? last.backup : undefined
     if (same !== undefined && (await this.isIntact(same, signal))) {
       if (same.note === undefined) await this.#writeNote(same, note, signal)

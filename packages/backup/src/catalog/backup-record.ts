@@ -19,6 +19,8 @@ export const BackupRecordSchema = Type.Object({
   replication_factor: Type.Integer({ minimum: 1 }),
   foreign_keys: Type.Boolean(),
   rqlite_major: Type.Integer({ minimum: 1 }),
+  /** Of the rqlited that wrote an image, such as `3.45.1`. Absent: the backup is no image. */
+  sqlite_version: Type.Optional(Type.String()),
   /** The database's own settings. Absent: it had none. */
   settings: Type.Optional(SettingValuesSchema),
   /** SQLite's schema cookie, which each change of the schema raises. */

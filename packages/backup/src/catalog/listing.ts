@@ -13,6 +13,8 @@ export interface Note {
   readonly position?: CopyPosition | undefined
   /** Whether its generation had never had a table. */
   readonly isEmpty: boolean
+  /** Whether it holds exactly the state after the entry at `position`, so that the history can be replayed on it. */
+  readonly isImage?: boolean | undefined
 }
 
 /** A backup that is complete. */
@@ -43,14 +45,15 @@ export interface Listing {
   readonly halves: readonly Half[]
 }
 
-/** `STEM.20261217T163837123Z-r0-i1234.note` */
-const NOTE = /^(.+)\.(\d{8}T\d{9}Z)(?:-r(\d+)-i(\d+)(-estimated)?)?(-empty)?\.note$/
+/** `STEM.20261217T163837123Z-r0-i1234-image.note`. Releases before level 3 ignore the note of an image. */
+const NOTE = /^(.+)\.(\d{8}T\d{9}Z)(?:-r(\d+)-i(\d+)(-estimated|-image)?)?(-empty)?\.note$/
 /** `databases/NETWORK/myapp_users/20261217T163837123Z-g1.ended` */
 const END = /^databases\/([^/]+)\/([^/]+)\/([^/-]+)-g([1-9]\d*)\.ended$/
 
 /** The key of a backup's note. */
-export const noteKeyOf = (name: BackupName, { beganAtMs, position, isEmpty }: Note): string => {
-  const place = position && `-r${position.recovery}-i${position.index}${position.estimated ? '-estimated' : ''}`
+export const noteKeyOf = (name: BackupName, { beganAtMs, position, isEmpty, isImage }: Note): string => {
+  const kind = position?.estimated ? '-estimated' : isImage ? '-image' : ''
+  const place = position && `-r${position.recovery}-i${position.index}${kind}`
   return `${stemOf(name)}.${formatStamp(beganAtMs)}${place ?? ''}${isEmpty ? '-empty' : ''}.note`
 }
 
@@ -77,15 +80,19 @@ export const readListing = (entries: readonly StoredEntry[]): Listing => {
 }
 
 const parseNoteKey = (key: string): Half | undefined => {
-  const [, stem, stamp, recovery, index, estimated, empty] = NOTE.exec(key) ?? []
+  const [, stem, stamp, recovery, index, kind, empty] = NOTE.exec(key) ?? []
   if (stamp === undefined) return undefined
   const [name, beganAtMs] = [parseRecordKey(`${stem}.json`), parseStamp(stamp)]
   if (name === undefined || beganAtMs === undefined) return undefined
   const position: CopyPosition | undefined =
     index === undefined
       ? undefined
-      : { recovery: Number(recovery), index: Number(index), ...(estimated === undefined ? {} : { estimated: true }) }
-  return { key, name, note: { beganAtMs, position, isEmpty: empty !== undefined } }
+      : { recovery: Number(recovery), index: Number(index), ...(kind === '-estimated' && { estimated: true }) }
+  return {
+    key,
+    name,
+    note: { beganAtMs, position, isEmpty: empty !== undefined, ...(kind === '-image' && { isImage: true }) },
+  }
 }
 
 const parseEndKey = (key: string): EndMark | undefined => {

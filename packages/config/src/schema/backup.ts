@@ -39,12 +39,26 @@ export const BackupSection = section(
     interval: duration(60_000, {
       default: '1h',
       description:
-        'How often a database is copied while it is awake and changes. Databases are also copied when they fall asleep.',
+        'Only without a history: how often a database is copied while it is awake and changes. It is then also copied when it falls asleep.',
     }),
     retention_days: integer(1, 36_500, {
       default: 30,
       description:
         'Days that a restore can go back. The last backup of an existing database always stays. That of a deleted or replaced one stays for 7 days at least.',
+    }),
+    history_interval: duration(
+      100,
+      {
+        default: '2s',
+        description:
+          'How often the new writes of a database are stored, from 100ms to 10m. The loss of all replicas loses the writes of about this time.',
+      },
+      600_000,
+    ),
+    history_days: integer(0, 36_500, {
+      default: 7,
+      description:
+        'Days for which every write is kept, so that a restore can go to any moment. If retention_days is less, that counts. 0 = no history: nodes store only whole copies.',
     }),
   },
 )

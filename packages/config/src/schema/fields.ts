@@ -38,7 +38,7 @@ export const texts = (format: string, init: FieldInit<readonly string[]>) => {
 }
 
 /** A Go-style duration, kept as written. `fromMs` above 0 refuses `0`. */
-export const duration = (fromMs: number, init: FieldInit<string>) =>
+export const duration = (fromMs: number, init: FieldInit<string>, toMs = DURATION_MAX_MS) =>
   Type.Unsafe<string | 0>({
     // A bare 0 is a number in YAML; any other bare number has no unit and is refused by the bounds.
     type: ['string', 'integer'],
@@ -46,7 +46,7 @@ export const duration = (fromMs: number, init: FieldInit<string>) =>
     maximum: 0,
     format: 'go-duration',
     pattern: DURATION_PATTERN,
-    durationRange: [fromMs, DURATION_MAX_MS],
+    durationRange: [fromMs, toMs],
     ...init,
   })
 
