@@ -3,6 +3,7 @@ import { peerOfActor } from './actor.js'
 import { compareCanonical } from './canonical.js'
 import { EMPTY_CLOCK, incrementClock } from './clock.js'
 import { compareCores, comparePlacements, coreOf, type DatabaseCore } from './database-core.js'
+import { withFirstSettings } from './settings.js'
 import { stamp } from './stamped.js'
 
 /** What was decided about a name. */
@@ -36,11 +37,12 @@ export const withDecree = (record: DatabaseRecord | undefined, actor: string, ch
   const { decree, established, deleted = false } = change
   if (record === undefined) {
     const clock = incrementClock(EMPTY_CLOCK, actor)
-    return { kind: 'database', name: change.name, decree, established, deleted, replicas: {}, clock }
+    return withFirstSettings({ kind: 'database', name: change.name, decree, established, deleted, replicas: {}, clock })
   }
   const sameCluster = record.decree.clusterId === decree.clusterId
   const placement = sameCluster && record.placement !== undefined ? { placement: record.placement } : {}
-  return withCore(record, actor, { decree, established, deleted, ...placement })
+  const changed = withCore(record, actor, { decree, established, deleted, ...placement })
+  return changed === record ? record : withFirstSettings(changed)
 }
 
 /** Ends the current generation. The decree stays, as the tombstone that every node honours. */

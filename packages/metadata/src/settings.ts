@@ -2,6 +2,7 @@ import {
   compareText,
   type DatabaseRecord,
   type DatabaseSettings,
+  type Decree,
   type SettingEntry,
   type SettingsRecord,
   type SettingValue,
@@ -28,17 +29,19 @@ export const settingsOf = (record: DatabaseRecord | undefined): DatabaseSettings
     protected: values.protected === true,
     labels,
     ...(typeof values.hibernation_timeout === 'number' && { hibernationTimeoutMs: values.hibernation_timeout }),
+    ...(typeof values.expires_at === 'number' && { expiresAtMs: values.expires_at }),
     ...(typeof values.max_size === 'number' && { maxSizeBytes: values.max_size }),
   }
 }
 
 /** The values that are set, by key. Undefined if this database never had a setting. */
-export const settingValuesOf = (record: DatabaseRecord): SettingValues | undefined => valuesOf(ownSettings(record))
+export const settingValuesOf = (record: DatabaseRecord): SettingValues | undefined =>
+  valuesOf(ownSettings(record), record.decree)
 
 /** The same for a generation that has ended. The record keeps those of a deleted database until the next one of its name gets some. */
 export const formerSettingValues = (record: DatabaseRecord, generation: number): SettingValues | undefined => {
   if (generation >= originOf(record)) return settingValuesOf(record)
-  return (record.settings?.origin ?? 0) <= generation ? valuesOf(record.settings) : undefined
+  return (record.settings?.origin ?? 0) <= generation ? valuesOf(record.settings, record.decree) : undefined
 }
 
 /** Sets values, and removes those that are null. Returns the same record if that changes nothing. */
@@ -53,9 +56,33 @@ export const withSettings = (
   const before = ownSettings(record) ?? { origin: originOf(record), entries: [], clock: EMPTY_CLOCK }
   const { register, clock } = stamp(null, { actor, clock: record.clock, previous: { value: null, ...before } })
   const count = clockEntry(clock, actor)
-  const added = [...changed].flatMap(([key, value]) => (value === null ? [] : { key, value, actor, count }))
+  const added = [...changed].flatMap(([key, value]) =>
+    value === null ? [] : { key, value: stored(key, value, record.decree), actor, count },
+  )
   const entries = [...before.entries.filter(({ key }) => !changed.has(key)), ...added].sort(compareEntries)
   return { ...record, settings: { ...before, entries, clock: register.clock }, clock }
+}
+
+/**
+ * Adds the settings that the decree of an established database names. Every node that does so writes the same entries, so they merge
+ * into one, and a later change removes them for good.
+ */
+export const withFirstSettings = (record: DatabaseRecord): DatabaseRecord => {
+  const { decree } = record
+  if (decree.settings === undefined || !record.established) return record
+  const actor = `decree/${decree.clusterId}`
+  const first = Object.entries(decree.settings).map(([key, value]) => ({
+    key,
+    value: stored(key, value, decree),
+    actor,
+    count: 1,
+  }))
+  const settings = joinSettings(record.settings, {
+    origin: originOf(record),
+    entries: first.sort(compareEntries),
+    clock: { [actor]: 1 },
+  })
+  return settings === undefined ? record : { ...record, settings }
 }
 
 /** Lets the settings outlive the deletion of the present generation. Returns the same record if there are none. */
@@ -98,8 +125,19 @@ const originOf = ({ decree }: DatabaseRecord): number => decree.origin ?? decree
 const ownSettings = (record: DatabaseRecord): SettingsRecord | undefined =>
   record.settings?.origin === originOf(record) ? record.settings : undefined
 
-const valuesOf = (settings: SettingsRecord | undefined): SettingValues | undefined =>
-  settings && Object.fromEntries(settings.entries.map(({ key, value }) => [key, value]))
+/** An expiry is stored as `TIME@CLUSTERID`. So it does not apply to a database that inherits the other settings. */
+const stored = (key: string, value: SettingValue, { clusterId }: Decree): SettingValue =>
+  key === 'expires_at' ? `${value}@${clusterId}` : value
+
+const valuesOf = (settings: SettingsRecord | undefined, decree: Decree): SettingValues | undefined =>
+  settings &&
+  Object.fromEntries(
+    settings.entries.flatMap(({ key, value }): [string, SettingValue][] => {
+      if (key !== 'expires_at') return [[key, value]]
+      const [atMs, clusterId] = String(value).split('@')
+      return clusterId === decree.clusterId ? [[key, Number(atMs)]] : []
+    }),
+  )
 
 const compareEntries = (a: SettingEntry, b: SettingEntry): number =>
   compareText(a.key, b.key) || a.count - b.count || compareText(a.actor, b.actor) || compareCanonical(a.value, b.value)

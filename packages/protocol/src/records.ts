@@ -6,7 +6,7 @@ import { KeyRecordSchema } from './key-record.js'
 import { LIMITS } from './limits.js'
 import { NODE_NAME_PATTERN } from './names.js'
 import { RepairProgressSchema, ReplicaMoveSchema } from './placement-records.js'
-import { SettingsRecordSchema } from './settings-record.js'
+import { SettingsRecordSchema, SettingValuesSchema } from './settings-record.js'
 
 const closed = { additionalProperties: false } as const
 const Port = Type.Integer({ minimum: 1, maximum: 65_535 })
@@ -46,6 +46,8 @@ export const DecreeSchema = Type.Object(
     seed: Type.Optional(Type.String({ pattern: SEED_PATTERN })),
     /** The generation whose settings this one inherits, because it replaces a database. Absent: its own. Needs `SCALE_LEVEL`. */
     origin: Type.Optional(Type.Integer({ minimum: 1 })),
+    /** The settings that the database has from its first moment. Needs `SCALE_LEVEL`. */
+    settings: Type.Optional(SettingValuesSchema),
   },
   closed,
 )

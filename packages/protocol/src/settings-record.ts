@@ -4,8 +4,8 @@ import { LIMITS } from './limits.js'
 
 const closed = { additionalProperties: false } as const
 
-/** Four settings and the labels. Each member may add all of them while the network is split. */
-const ENTRIES_MAX = (4 + LIMITS.labels) * LIMITS.rosterMembers
+/** Five settings and the labels. Each member may add all of them while the network is split. */
+const ENTRIES_MAX = (5 + LIMITS.labels) * LIMITS.rosterMembers
 
 /** The name of a setting, such as `max_size`, or `labels.` and the key of a label. */
 export const SettingKeySchema = Type.String({ minLength: 1, maxLength: 'labels.'.length + LIMITS.labelKeyChars })
@@ -68,5 +68,7 @@ export interface DatabaseSettings {
   readonly readOnly: boolean
   /** It is neither deleted nor replaced. */
   readonly protected: boolean
+  /** When the nodes delete it, in milliseconds since 1970. Absent: never. */
+  readonly expiresAtMs?: number
   readonly labels: Readonly<Record<string, string>>
 }

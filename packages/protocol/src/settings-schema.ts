@@ -21,6 +21,11 @@ export const SETTINGS_CHANGE_FIELDS = {
   }),
   read_only: field<'read_only'>(['boolean'], { description: 'it takes no writes, and is not replaced' }),
   protected: field<'protected'>(['boolean'], { description: 'it is neither deleted nor replaced' }),
+  expires_at: field<'expires_at'>(['string'], {
+    maxLength: 64,
+    description: 'when the nodes delete the database: a time with its zone, or a duration from now; null: never',
+    examples: ['2030-01-31T12:00:00Z', '2d'],
+  }),
   labels: field<'labels'>(['object'], {
     additionalProperties: { type: ['string', 'null'] },
     maxProperties: 64 * LIMITS.labels,

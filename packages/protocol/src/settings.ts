@@ -10,6 +10,8 @@ export interface Settings {
   readonly read_only: boolean
   /** It is neither deleted nor replaced. */
   readonly protected: boolean
+  /** When the nodes delete it, as ISO 8601 in UTC. Null: never. */
+  readonly expires_at: string | null
   readonly labels: Readonly<Record<string, string>>
 }
 
@@ -21,12 +23,21 @@ export interface SettingsChange {
   readonly max_size?: string | number | null
   readonly read_only?: boolean | null
   readonly protected?: boolean | null
+  /** A time with its zone, such as `2030-01-31T12:00:00Z`, or a duration from now, such as `2d` or `1h30m`. */
+  readonly expires_at?: string | null
   /** Labels that are not named stay. Null removes one, or all. */
   readonly labels?: Readonly<Record<string, string | null>> | null
 }
 
 /** The names of all settings. */
-export const SETTING_NAMES = ['hibernation_timeout', 'max_size', 'read_only', 'protected', 'labels'] as const
+export const SETTING_NAMES = [
+  'hibernation_timeout',
+  'max_size',
+  'read_only',
+  'protected',
+  'expires_at',
+  'labels',
+] as const
 
 /** A database with all its settings. */
 export interface SettingsResult extends Settings {

@@ -221,6 +221,27 @@ describe('a change', () => {
   })
 
   test.each([
+    ['2030-01-31T13:00+01:00', '2030-01-31T12:00:00.000Z'],
+    ['1d12h', '2030-01-02T12:00:00.000Z'],
+    ['90m', '2030-01-01T01:30:00.000Z'],
+  ])('reads the expiry %s', (expires_at, time) =>
+    expect(readChange({ expires_at }, {}, Date.UTC(2030, 0))).toEqual({ expires_at: Date.parse(time) }),
+  )
+
+  test.each([
+    '2029-12-31T23:59:59Z',
+    '0',
+    '2030-02-30T00:00Z',
+    '2030-02-01T25:00Z',
+    '2030-02-01T12:00',
+    '3651d',
+    '2',
+    '',
+  ])('refuses the expiry "%s", and names it', (expires_at) =>
+    expect(() => readChange({ expires_at }, {}, Date.UTC(2030, 0))).toThrow(`expires_at cannot be "${expires_at}"`),
+  )
+
+  test.each([
     ...[30, '-1s', '25d', '600h', '0.1ms'].map((hibernation_timeout) => ({ hibernation_timeout })),
     ...[-1, 1.5, 1e30, '10 MB', '0.1B', ''].map((max_size) => ({ max_size })),
     ...[{ '': 'x' }, { 'a b': 'x' }, { a: 'x'.repeat(129) }, { a: '\u001b[2J' }].map((labels) => ({ labels })),

@@ -16,6 +16,7 @@ Settings:
   hibernation_timeout=30s  idle time before it sleeps; 0 keeps it awake
   read_only=true           it takes no writes, and is not replaced
   protected=true           it is neither deleted nor replaced
+  expires_at=2d            the nodes delete it then: a duration from now, or a time such as 2030-01-31T12:00:00Z
   labels.KEY=TEXT          one label; labels=KEY=TEXT,KEY=TEXT sets several
 
 KEY= without a value unsets a setting or a label, and labels= removes all labels.
@@ -65,13 +66,16 @@ export const settingPairs = (settings: Settings): readonly string[] =>
   valuesOf(settings).flatMap(([key, value]) => (value === null || value === false ? [] : `${key}=${value}`))
 
 const settingRows = (settings: Settings): readonly (readonly string[])[] =>
-  valuesOf(settings).map(([key, value]) => [key, String(value ?? `(database.${key} of the nodes)`)])
+  valuesOf(settings).map(([key, value]) => [key, String(value ?? whenUnset(key))])
+
+const whenUnset = (key: string): string => (key === 'expires_at' ? '(never)' : `(database.${key} of the nodes)`)
 
 const valuesOf = (settings: Settings): readonly (readonly [string, string | boolean | null])[] => [
   ['hibernation_timeout', settings.hibernation_timeout],
   ['max_size', settings.max_size === null ? null : formatMaxSize(settings.max_size)],
   ['read_only', settings.read_only],
   ['protected', settings.protected],
+  ['expires_at', settings.expires_at],
   ...Object.entries(settings.labels).map(([key, text]) => [`labels.${key}`, text] as const),
 ]
 

@@ -1,6 +1,7 @@
 import type {
   DatabaseRecord,
   DbClusterError,
+  Decree,
   KeyGrant,
   KeyRecord,
   SettingValue,
@@ -37,9 +38,13 @@ export interface CallerRequests {
    * rqlited has against the file, `CONFLICT` when another database of this name was created meanwhile.
    * @param about.seed 32 hex characters
    * @param about.replacesUpTo the last generation that it may replace, 0 for none; a later one gives `CONFLICT`. Absent: any
+   * @param about.foreignKeys absent: as this node is configured
+   * @param about.settings those that it has from its first moment. They need `SCALE_LEVEL`
    */
   seed(
-    about: Named & { readonly seed: string; readonly bytes: number; readonly replacesUpTo?: number },
+    about: Named & { readonly seed: string; readonly bytes: number; readonly replacesUpTo?: number } & Partial<
+        Pick<Decree, 'foreignKeys' | 'settings'>
+      >,
   ): EnsuredDatabase
   /** Withdraws the request `seed` with this file. That request then fails with `CANCELLED`, unless all replicas have the file already. */
   cancelSeed(about: Named & { readonly seed: string }): object

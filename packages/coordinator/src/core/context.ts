@@ -48,6 +48,8 @@ export abstract class CoreContext {
   mayStart = false
   /** The time of this step. */
   nowMs = 0
+  /** The same by the wall clock, in milliseconds since 1970. Only the expiry of databases depends on it. */
+  wallMs = 0
   /** The earliest deadline of any part. */
   nextMs = Number.POSITIVE_INFINITY
   /** 32 unguessable hex characters, new in each step. {@link freshId} makes ids of them. */

@@ -38,12 +38,13 @@ export class CoordinatorCore extends CoreContext {
     return ownReplica(this.#receivers, name)
   }
 
-  /** A `ticked` event is due at `nextMs`, `Infinity` for never. */
+  /** A `ticked` event is due at `nextMs`, `Infinity` for never. Without `wallMs`, no database expires. */
   step(
     event: CoordinatorEvent,
-    { nowMs, entropy }: Pick<CoreContext, 'nowMs' | 'entropy'>,
+    { nowMs, entropy, wallMs = 0 }: Pick<CoreContext, 'nowMs' | 'entropy'> & Partial<Pick<CoreContext, 'wallMs'>>,
   ): readonly CoordinatorEffect[] {
     this.nowMs = nowMs
+    this.wallMs = wallMs
     this.entropy = entropy
     this.freshIds = 0
     this.effects = []
@@ -56,6 +57,7 @@ export class CoordinatorCore extends CoreContext {
   protected onDatabaseChanged(record: DatabaseRecord): void {
     this.parts.replicas.onRecord(record)
     this.parts.repairs.onRecord(record)
+    this.parts.expiries.onRecord(record)
     const creation = this.parts.creations.of(record.name)
     if (creation !== undefined) creation.hasNews = true
   }

@@ -36,10 +36,11 @@ export class Deadlines {
     if (last !== undefined && last.key !== key) this.#sift(last, place)
   }
 
-  /** Removes the deadlines that have come. @returns their keys, by time and then by key */
-  takeDue(nowMs: number): string[] {
+  /** Removes the deadlines that have come, at most `limit`. @returns their keys, by time and then by key */
+  takeDue(nowMs: number, limit = Number.POSITIVE_INFINITY): string[] {
     const keys: string[] = []
     for (let first = this.#heap[0]; first !== undefined && first.atMs <= nowMs; first = this.#heap[0]) {
+      if (keys.length >= limit) break
       keys.push(first.key)
       this.delete(first.key)
     }

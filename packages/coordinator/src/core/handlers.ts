@@ -101,11 +101,15 @@ const MESSAGES: { readonly [T in NodeMessageType]: MessageHandler<T> } = {
   DATABASE_RECOVER_DO: fromMember(toReplica(onRecover)),
 }
 
-const onStarted: EventHandler<'started'> = ({ context, membership, replicas, moves, sync }, { info, founder }) => {
+const onStarted: EventHandler<'started'> = (
+  { context, membership, replicas, moves, sync, expiries },
+  { info, founder },
+) => {
   context.info = info
   if (founder) membership.found()
   replicas.onStarted()
   moves.onStarted()
+  expiries.onStarted()
   sync.onSynced()
 }
 

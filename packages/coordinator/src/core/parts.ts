@@ -1,6 +1,7 @@
 import type { CoreContext } from './context.js'
 import { Creations } from './database/creation/creations.js'
 import { Deletions } from './database/creation/deletion.js'
+import { Expiries } from './database/expiries.js'
 import { Balancer } from './database/placement/balancer.js'
 import { Moves } from './database/placement/moves.js'
 import { Operating } from './database/repair/operating.js'
@@ -27,7 +28,8 @@ export const createParts = (context: CoreContext, memory: Memory) => {
   const creations = new Creations(context, { health, leases })
   const deletions = new Deletions(context)
   const operating = new Operating(context)
-  const settings = new Settings(context, { levels })
+  const settings = new Settings(context, { levels, deletions })
+  const expiries = new Expiries(context, { settings, deletions })
   const setBack: SetBack = new SetBack(context, memory.counts, {
     hasAwakeReplicas: () => replicas.count('up') > 0,
     onMayStart: () => replicas.onChange(),
@@ -59,6 +61,7 @@ export const createParts = (context: CoreContext, memory: Memory) => {
     health,
     operating,
     settings,
+    expiries,
     voting,
     moves,
     balancer,

@@ -74,6 +74,8 @@ export interface ReplicaHost {
 /** Time and chance, injected. */
 export interface CoordinatorClock {
   nowMs(): number
+  /** Milliseconds since 1970. @default Date.now */
+  wallMs?(): number
   /** Calls back once; the returned function calls it off. */
   callAfter(delayMs: number, callback: () => void): () => void
 }

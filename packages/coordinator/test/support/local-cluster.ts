@@ -61,7 +61,8 @@ export class LocalNode {
   }
 
   dispatch(event: CoordinatorEvent): readonly CoordinatorEffect[] {
-    const effects = this.core.step(event, { nowMs: this.#cluster.nowMs, entropy: this.#cluster.nextEntropy() })
+    const { nowMs, wallOffsetMs } = this.#cluster
+    const effects = this.core.step(event, { nowMs, wallMs: nowMs + wallOffsetMs, entropy: this.#cluster.nextEntropy() })
     this.effects.push(...effects)
     for (const effect of effects) this.#perform(effect)
     return effects
@@ -181,6 +182,8 @@ export class LocalCluster {
   /** What nodes announce that are started from now on. */
   version = INFO.version
   nowMs = 1_000
+  /** How far the wall clock is ahead of {@link nowMs}. */
+  wallOffsetMs = 0
   /** HTTP port that was leased last, anywhere: all nodes are on one host. */
   lastPort = 5_000
   /** What rqlited does on nodes that are added from now on. */

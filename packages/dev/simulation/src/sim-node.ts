@@ -228,7 +228,8 @@ export class SimNode implements Endpoint {
     const { core } = this
     for (const told of sabotage.events?.(this, event) ?? [event]) {
       if (this.core !== core) return
-      const effects = core.step(told, { nowMs: schedule.nowMs + this.#clockOffsetMs, entropy: random.hex(16) })
+      const wallMs = schedule.nowMs
+      const effects = core.step(told, { nowMs: wallMs + this.#clockOffsetMs, wallMs, entropy: random.hex(16) })
       this.#performer?.perform(sabotage.effects?.(this, effects) ?? effects)
     }
     this.#setTimer()

@@ -12,6 +12,10 @@ export const SETTINGS_FIELDS = {
   max_size: nullable('integer', { description: 'bytes; 0: no limit; null: the default of the nodes' }),
   read_only: Type.Boolean(),
   protected: Type.Boolean(),
+  expires_at: nullable('string', {
+    description: 'when the nodes delete the database; null: never',
+    examples: ['2030-01-31T12:00:00.000Z'],
+  }),
   labels: Type.Object({}, { additionalProperties: Type.String() }),
 }
 

@@ -16,6 +16,9 @@ const LABEL_KEY = /^[A-Za-z0-9][A-Za-z0-9._/-]*$/
 /** They could move the cursor of a terminal, or forge a line. */
 const CONTROL = /[\p{Cc}\u2028\u2029\u202a-\u202e\u2066-\u2069]/u
 const SHOWN_MAX_CHARS = 60
+const TIME = /^(\d{4}-\d\d-\d\d)T\d\d:\d\d(:\d\d(\.\d{1,9})?)?(Z|[+-]\d\d:\d\d)$/
+const DAY_MS = 86_400_000
+const EXPIRY_MAX_DAYS = 3_650
 
 /**
  * Checks a change of settings, and gives it the form of the record.
@@ -25,11 +28,13 @@ const SHOWN_MAX_CHARS = 60
 export const readChange = (
   change: SettingsChange,
   labels: Readonly<Record<string, string>>,
+  nowMs: number = Date.now(),
 ): SettingValues<SettingValue | null> => {
   const values: Record<string, SettingValue | null> = {}
-  const { hibernation_timeout: timeout, max_size: size } = change
+  const { hibernation_timeout: timeout, max_size: size, expires_at: expiry } = change
   if (timeout !== undefined) values.hibernation_timeout = timeout === null ? null : readTimeout(timeout)
   if (size !== undefined) values.max_size = size === null ? null : readSize(size)
+  if (expiry !== undefined) values.expires_at = expiry === null ? null : readExpiry(expiry, nowMs)
   for (const name of ['read_only', 'protected'] as const)
     if (change[name] !== undefined) values[name] = change[name] || null
   if (change.labels === null) for (const key of Object.keys(labels)) values[LABEL_PREFIX + key] = null
@@ -56,6 +61,34 @@ const readSize = (given: string | number): number => {
     'write a whole number of bytes, or a size such as 10MiB, with B, KB, KiB, MB, MiB, GB or GiB; 0 is no limit'
   throw invalid('max_size', given, hint)
 }
+
+const readExpiry = (given: string, nowMs: number): number => {
+  const atMs = parseTime(given) ?? nowMs + (parseDays(given) ?? Number.NaN)
+  if (!Number.isNaN(atMs)) return checkExpiry(atMs, nowMs, given)
+  const hint = 'write a time with its zone, such as 2030-01-31T12:00:00Z, or a duration from now, such as 2d or 1h30m'
+  throw invalid('expires_at', given, hint)
+}
+
+/**
+ * @param given as the caller wrote it
+ * @returns the same time
+ * @throws DbClusterError `INVALID_VALUE` for a time in the past, or too far ahead
+ */
+export const checkExpiry = (atMs: number, nowMs: number, given: string): number => {
+  if (atMs > nowMs && atMs <= nowMs + EXPIRY_MAX_DAYS * DAY_MS) return atMs
+  const now = `it is ${new Date(nowMs).toISOString()} on this node`
+  throw invalid('expires_at', given, `${now}: choose a later time, at most ${EXPIRY_MAX_DAYS} days ahead`)
+}
+
+const parseTime = (text: string): number | undefined => {
+  const [, day = ''] = TIME.exec(text) ?? []
+  // Date.parse would take February 30 for a day in March.
+  return new Date(day).toJSON()?.startsWith(day) ? Date.parse(text) : undefined
+}
+
+/** A duration that may begin with days, such as `1d12h`. */
+const parseDays = (text: string): number | undefined =>
+  parseDuration(text.replace(/^(\d+(?:\.\d+)?)d/, (_, days) => `${Number(days) * 24}h`))
 
 const checkLabel = (key: string, text: string): void => {
   if (key.length > LIMITS.labelKeyChars || !LABEL_KEY.test(key)) {

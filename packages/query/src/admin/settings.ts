@@ -14,12 +14,13 @@ import { readChange } from './read-change.js'
 
 /** The settings of a database, as the API shows them. */
 export const shownSettings = (record: DatabaseRecord): Settings => {
-  const { hibernationTimeoutMs, maxSizeBytes, ...settings } = settingsOf(record)
+  const { hibernationTimeoutMs, maxSizeBytes, expiresAtMs, ...settings } = settingsOf(record)
   return {
     hibernation_timeout: hibernationTimeoutMs === undefined ? null : formatDuration(hibernationTimeoutMs),
     max_size: maxSizeBytes ?? null,
     read_only: settings.readOnly,
     protected: settings.protected,
+    expires_at: expiresAtMs === undefined ? null : new Date(expiresAtMs).toISOString(),
     labels: settings.labels,
   }
 }
@@ -35,23 +36,23 @@ export const settingsResult = (record: DatabaseRecord): SettingsResult => ({
  * @throws DbClusterError `INVALID_VALUE`, and the errors of the request `changeSettings`
  */
 export const changeSettings = async (
-  { coordinator }: Pick<AdminNode, 'coordinator'>,
+  { coordinator, nowMs }: Pick<AdminNode, 'coordinator' | 'nowMs'>,
   record: DatabaseRecord,
   given: SettingsChange,
 ): Promise<SettingsResult> => {
-  const change = readChange(given, settingsOf(record).labels)
+  const change = readChange(given, settingsOf(record).labels, nowMs())
   return settingsResult((await coordinator.ask({ kind: 'changeSettings', name: record.name, change })).record)
 }
 
 /**
- * Gives a restored database the settings of its backup. The timeout comes separately, because the nodes may have no place to keep the
- * database awake.
+ * Gives a restored database the settings of its backup, except the expiry. The timeout comes separately, because the nodes may have
+ * no place to keep the database awake.
  * @returns a note for each part that failed. The rows are restored without it
  */
 export const restoreSettings = async (
   { coordinator }: Pick<AdminNode, 'coordinator'>,
   name: string,
-  { hibernation_timeout, ...others }: SettingValues,
+  { hibernation_timeout, expires_at: _, ...others }: SettingValues,
 ): Promise<readonly string[]> => {
   const notes: string[] = []
   for (const change of [others, hibernation_timeout === undefined ? {} : { hibernation_timeout }]) {

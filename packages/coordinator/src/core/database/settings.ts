@@ -1,9 +1,10 @@
-import { effectiveReplicas, LABEL_PREFIX, settingValuesOf } from '@dbcluster/metadata'
+import { effectiveReplicas, LABEL_PREFIX, settingsOf, settingValuesOf } from '@dbcluster/metadata'
 import { type DatabaseRecord, DbClusterError, LIMITS, type NodeMessageOf, SCALE_LEVEL } from '@dbcluster/protocol'
 import type { CallerRequest, CallerResult } from '../caller-requests.js'
 import { type CoreContext, Part } from '../context.js'
 import type { Levels } from '../network/roster/levels.js'
 import { refusalToStayAwake } from '../places/shortage.js'
+import type { Deletions } from './creation/deletion.js'
 import { notFound } from './repair/operating.js'
 
 /** How long a change waits for connected members that hold no replica of the database. */
@@ -17,7 +18,7 @@ type Request = CallerRequest<'changeSettings'>
 
 /** A change that this node has written, and that others have yet to confirm. */
 interface Exchange {
-  readonly askId: string
+  readonly answer: (result: CallerResult<'changeSettings'>) => void
   readonly request: Request
   /** The record without the change. */
   readonly before: DatabaseRecord
@@ -30,6 +31,7 @@ interface Exchange {
 
 interface SettingsComponents {
   readonly levels: Pick<Levels, 'require'>
+  readonly deletions: Pick<Deletions, 'isOpen'>
 }
 
 /**
@@ -47,13 +49,18 @@ export class Settings extends Part {
   }
 
   change(askId: string, request: Request): void {
-    const before = this.#check(request)
-    if (before instanceof DbClusterError) this.#answer(askId, { ok: false, error: before })
-    else this.#write({ askId, request, before, isRepeat: false })
+    this.#begin(request, (result) => this.context.emit({ type: 'answer', askId, result }))
+  }
+
+  /** Gives the record once it has every change that was confirmed before this call. */
+  read(name: string, answer: Exchange['answer']): void {
+    this.#begin({ kind: 'changeSettings', name, change: {} }, answer)
   }
 
   onRequest(from: string, { exchangeId, record: theirs }: NodeMessageOf<'DATABASE_SETTINGS_REQUEST'>): void {
     this.context.merge([theirs])
+    // The change comes too late to prevent this deletion, so it must not be confirmed.
+    if (this.#components.deletions.isOpen(theirs.name)) return
     const record = this.context.table.database(theirs.name) ?? theirs
     this.context.send(from, { type: 'DATABASE_SETTINGS_RESPONSE', exchangeId, record })
   }
@@ -69,15 +76,21 @@ export class Settings extends Part {
       if (result === undefined) continue
       this.#exchanges.delete(exchangeId)
       if (result === 'repeat') this.#write({ ...exchange, isRepeat: true })
-      else this.#answer(exchange.askId, result)
+      else exchange.answer(result)
     }
   }
 
-  #write({ askId, request, before, isRepeat }: Pick<Exchange, 'askId' | 'request' | 'before' | 'isRepeat'>): void {
+  #begin(request: Request, answer: Exchange['answer']): void {
+    const before = this.#check(request)
+    if (before instanceof DbClusterError) answer({ ok: false, error: before })
+    else this.#write({ answer, request, before, isRepeat: false })
+  }
+
+  #write({ answer, request, before, isRepeat }: Pick<Exchange, 'answer' | 'request' | 'before' | 'isRepeat'>): void {
     const { table, nowMs, self } = this.context
     this.context.share(table.putSettings(request.name, request.change))
     const progress = { beganAtMs: nowMs, confirmed: new Set([self.peerId]), againMs: 0 }
-    this.#exchanges.set(this.context.freshId(), { askId, request, before, isRepeat, ...progress })
+    this.#exchanges.set(this.context.freshId(), { answer, request, before, isRepeat, ...progress })
   }
 
   /** @returns undefined while the exchange goes on */
@@ -89,7 +102,8 @@ export class Settings extends Part {
     const silent = context.liveMembers().filter((peerId) => !confirmed.has(peerId))
     const holders = effectiveReplicas(record).map(({ peerId }) => peerId)
     const isInForce = context.isMajorityWithUs(confirmed) && !silent.some((peerId) => holders.includes(peerId))
-    if (isInForce && (silent.length === 0 || context.isDue(beganAtMs + OTHERS_MS)))
+    const isDoomed = this.#components.deletions.isOpen(request.name)
+    if (isInForce && !isDoomed && (silent.length === 0 || context.isDue(beganAtMs + OTHERS_MS)))
       return exchange.isRepeat || hasChange(record, request) ? this.#finish(exchange, record) : 'repeat'
     if (context.isDue(beganAtMs + LIMIT_MS)) return { ok: false, error: unconfirmed(context, exchange) }
     if (context.isDue(exchange.againMs)) {
@@ -129,11 +143,12 @@ export class Settings extends Part {
       return new DbClusterError('OVERLOADED', `${CHANGES_MAX} changes of settings are in progress already`, {
         hint: 'try again in a moment',
       })
-    return lackOfPlaces(context, record, request) ?? tooManyLabels(record, request) ?? record
-  }
-
-  #answer(askId: string, result: CallerResult<'changeSettings'>): void {
-    this.context.emit({ type: 'answer', askId, result })
+    return (
+      lackOfPlaces(context, record, request) ??
+      tooManyLabels(record, request) ??
+      wouldExpire(context, record, request) ??
+      record
+    )
   }
 }
 
@@ -159,6 +174,20 @@ const tooManyLabels = (record: DatabaseRecord, { change }: Request): DbClusterEr
       hint: 'remove others with null, in the same request or before it',
     },
   )
+}
+
+/** Only its protection keeps such a database. Its admin may have forgotten the expiry. */
+const wouldExpire = (
+  { wallMs }: CoreContext,
+  record: DatabaseRecord,
+  { change }: Request,
+): DbClusterError | undefined => {
+  const { expiresAtMs = Number.POSITIVE_INFINITY, protected: isProtected } = settingsOf(record)
+  if (!isProtected || change.protected !== null || 'expires_at' in change || expiresAtMs > wallMs) return undefined
+  const message = `${record.name} expired at ${new Date(expiresAtMs).toISOString()}, and would be deleted without its protection`
+  return new DbClusterError('CONFLICT', message, {
+    hint: 'nothing has changed: unset expires_at, or set a new one, in the same request',
+  })
 }
 
 const noMajority = (context: CoreContext): DbClusterError =>

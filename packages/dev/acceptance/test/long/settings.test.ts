@@ -8,7 +8,14 @@ import { runCommand } from '../support/command.js'
 import { killAll, leaderOf, nodeAt } from '../support/placement.js'
 import { makeRows, rowsAt } from '../support/rows.js'
 
-const DEFAULTS = { hibernation_timeout: null, max_size: null, read_only: false, protected: false, labels: {} }
+const DEFAULTS = {
+  hibernation_timeout: null,
+  max_size: null,
+  read_only: false,
+  protected: false,
+  expires_at: null,
+  labels: {},
+}
 const FULL = { code: 'DATABASE_FULL' }
 const INSERT = 'INSERT INTO files (data) VALUES (zeroblob(30000))'
 

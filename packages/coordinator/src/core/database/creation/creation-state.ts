@@ -7,7 +7,7 @@ export interface Caller {
   readonly askId: string | undefined
   readonly untilMs: number
   /** How the database is made, if it is made for this caller. A caller with a `seed` takes no database but the one made from that file. */
-  readonly wanted: Pick<Decree, 'replicationFactor' | 'foreignKeys' | 'seed'>
+  readonly wanted: Pick<Decree, 'replicationFactor' | 'foreignKeys' | 'seed' | 'settings'>
 }
 
 /** What a proposer knows of a creation in progress. Its decisions and errors follow from this. */

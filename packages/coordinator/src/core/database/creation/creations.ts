@@ -57,7 +57,8 @@ export class Creations extends Part {
   }
 
   /** Makes the database from a SQLite file on this node. */
-  seed(askId: string, { name, seed, bytes, replacesUpTo = Number.POSITIVE_INFINITY }: CallerRequest<'seed'>): void {
+  seed(askId: string, request: CallerRequest<'seed'>): void {
+    const { name, seed, bytes, settings, replacesUpTo = Number.POSITIVE_INFINITY } = request
     // A generation that this node does not know yet is found by the vote, with the same error.
     if ((this.context.usable(name)?.decree.generation ?? 0) > replacesUpTo)
       return this.#answer(askId, { ok: false, error: tooLateToSeed(name) })
@@ -66,7 +67,8 @@ export class Creations extends Part {
     const error = isBusy ? beingSeeded(this.context, name) : this.#refusal(name)
     if (error !== undefined) return this.#answer(askId, { ok: false, error })
     const { untilMs, wanted } = this.#callerOf(askId)
-    const seeded = { ...wanted, replicationFactor: this.#replicasOfSeed(name), seed }
+    const { foreignKeys = wanted.foreignKeys } = request
+    const seeded = { replicationFactor: this.#replicasOfSeed(name), foreignKeys, seed, ...(settings && { settings }) }
     const seeder = { askId, untilMs: untilMs + bytes / SEED_BYTES_PER_MS, wanted: seeded }
     this.#begin(name, [seeder, ...(running?.callers ?? [])]).propose()
   }

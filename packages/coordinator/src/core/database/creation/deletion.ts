@@ -36,6 +36,17 @@ export class Deletions extends Part {
     if (decree?.clusterId === clusterId) this.#makeWay(name, decree.generation)
   }
 
+  /** Ends a generation whose `expires_at` has come. */
+  expire(name: string, generation: number): void {
+    this.#begin(name, generation)
+    this.context.isDue(this.context.nowMs)
+  }
+
+  /** Whether this node is collecting the votes for the end of this database. */
+  isOpen(name: string): boolean {
+    return this.#open.has(name)
+  }
+
   onResponse(from: string, { name, generation, epoch, done }: NodeMessageOf<'DATABASE_DELETE_RESPONSE'>): void {
     const open = this.#open.get(name)
     if (done && open?.generation === generation) open.votes.set(from, epoch)
