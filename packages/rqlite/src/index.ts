@@ -34,6 +34,15 @@ export type {
   SnapshotOptions,
 } from './client/types.js'
 export { mustInline, type RecoveryPeer } from './deprecated.js'
+export type {
+  ImageRequest,
+  LogOrigin,
+  LogRange,
+  ReplayRequest,
+  ReplicaImage,
+  ReplicaLogRead,
+  ReplicaLogs,
+} from './history/replica-logs.js'
 export { createReplicaHost } from './host/create-replica-host.js'
 export { openDataLevel } from './host/data-level.js'
 export type { ReplicaDirectory } from './host/inspect.js'
@@ -53,6 +62,7 @@ export type {
 } from './host/replica-host.js'
 export { ReplicaSizes } from './host/replica-sizes.js'
 export type { SnapshotPolicy } from './host/snapshot-keeper.js'
+export { type CommandStatement, type DecodedCommand, decodeCommand } from './internals/command.js'
 export { ASSERTION_MARKER, assertionSql, isReplicaFault, statementError } from './internals/statement-error.js'
 export { keepVoter, moveVoters, votersOnDisk } from './internals/voters-on-disk.js'
 export { type Clock, createSystemClock } from './process/clock.js'

@@ -2,6 +2,7 @@ import { type Consistency, DbClusterError } from '@dbcluster/protocol'
 import type { RqliteCapabilities } from '../binary/capabilities.js'
 import { isNothingToSnapshot } from '../internals/error-texts.js'
 import { nodesOf, raftViewOf } from '../internals/raft-view.js'
+import { TAKE_WRITE_LOCK } from '../internals/write-lock.js'
 import { basicAuthorization, type ReplicaCredential } from '../security/replica-credential.js'
 import { decodeReply } from './decode-results.js'
 import { encodeStatements } from './encode-statements.js'
@@ -212,13 +213,6 @@ export const createRqliteClient = (init: RqliteClientInit): RqliteClient => {
  * text that only looks like a call stays what it is. Older binaries pass over what they don't know.
  */
 const AS_WRITTEN = 'blob_array&norwrandom&norwtime'
-
-/**
- * Takes SQLite's write lock and changes nothing; only a file with incremental vacuum gives one free page back. A process that reads the
- * file takes that lock too, for microseconds, when it finds the write-ahead log's index half written. A transaction that begins
- * with a write waits for that. One that begins with a read fails at once, on this replica alone, which then lacks the entry for ever.
- */
-const TAKE_WRITE_LOCK: RqliteStatement = { sql: 'PRAGMA incremental_vacuum(1)' }
 
 /** For each read that looks for the cause of an error. */
 const READ_AFTER_LIMIT_MS = 5_000
