@@ -23,6 +23,8 @@ export interface AuditEntry {
   readonly subject?: string | undefined
   /** The app's own name of the database. */
   readonly database?: string | undefined
+  /** The name of the database that a restore or a branch makes. */
+  readonly as?: string | undefined
   /** Id of the API key that was made or ended. */
   readonly key?: string | undefined
   /** Peer id of the node that the act is about. */

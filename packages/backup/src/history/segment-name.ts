@@ -18,6 +18,10 @@ export interface SegmentRange {
   readonly last: number
   /** Every write that was acknowledged before this time has an index up to `last`. */
   readonly throughMs: number
+  /** The number of its entries. */
+  readonly writes: number
+  /** The size of their commands, before compression. */
+  readonly bytes: number
 }
 
 /** What the key of a segment says. */
@@ -34,8 +38,8 @@ const INDEX_DIGITS = 12
 
 /** `g1-9f3c…-0` */
 const TIMELINE = /^g([1-9]\d*)-([0-9a-zA-Z]+)-(\d+)$/
-/** `000000005801-000000005812-20261217T163837123Z.gz` */
-const SEGMENT = /\/(\d+)-(\d+)-(\d{8}T\d{9}Z)\.gz$/
+/** `000000005801-000000005812-20261217T163837123Z-9-1204.gz` */
+const SEGMENT = /\/(\d+)-(\d+)-(\d{8}T\d{9}Z)-(\d+)-(\d+)\.gz$/
 
 /** Where the histories of a network are, or the timelines of one of its databases. */
 export const historyFolderOf = (network: string, database?: string): string =>
@@ -59,15 +63,16 @@ export const folderIndexOf = (index: number): number => index - (index % FOLDER_
 export const segmentFolderOf = (timeline: Timeline, folderIndex: number): string =>
   `${timelineFolderOf(timeline)}/${padded(folderIndex)}`
 
-/** `history/NETWORK/DATABASE/gGENERATION-CLUSTERID-RECOVERY/FOLDER/FIRST-LAST-TIME.gz` */
-export const segmentKeyOf = ({ timeline, first, last, throughMs }: SegmentName): string =>
-  `${segmentFolderOf(timeline, folderIndexOf(first))}/${padded(first)}-${padded(last)}-${formatStamp(throughMs)}.gz`
+/** `history/NETWORK/DATABASE/gGENERATION-CLUSTERID-RECOVERY/FOLDER/FIRST-LAST-TIME-WRITES-BYTES.gz` */
+export const segmentKeyOf = ({ timeline, first, last, throughMs, writes, bytes }: SegmentName): string =>
+  `${segmentFolderOf(timeline, folderIndexOf(first))}/${padded(first)}-${padded(last)}-${formatStamp(throughMs)}-${writes}-${bytes}.gz`
 
 /** The segment of a timeline that has this key; undefined for anything else. */
 export const parseSegmentKey = (timeline: Timeline, key: string): SegmentName | undefined => {
-  const [, first, last, stamp = ''] = SEGMENT.exec(key) ?? []
+  const [, first, last, stamp = '', writes, bytes] = SEGMENT.exec(key) ?? []
   const throughMs = parseStamp(stamp)
-  return throughMs === undefined ? undefined : { timeline, first: Number(first), last: Number(last), throughMs }
+  if (throughMs === undefined) return undefined
+  return { timeline, first: Number(first), last: Number(last), throughMs, writes: Number(writes), bytes: Number(bytes) }
 }
 
 const padded = (index: number): string => String(index).padStart(INDEX_DIGITS, '0')

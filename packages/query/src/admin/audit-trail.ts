@@ -13,7 +13,10 @@ import type { RequestContext } from '../routing/request-context.js'
 export type Call = Pick<RequestContext, 'from' | 'hops'> & Partial<RequestContext>
 
 /** The ways to create a database. */
-export type CreationAction = Extract<AuditAction, 'createDatabase' | 'importDatabase' | 'restoreDatabase'>
+export type CreationAction = Extract<
+  AuditAction,
+  'createDatabase' | 'importDatabase' | 'restoreDatabase' | 'branchDatabase'
+>
 
 /** Refusals that are logged per second. Further ones are only counted. */
 const REFUSALS_PER_SECOND = 20
@@ -74,6 +77,7 @@ const aboutOf = ({ from, request, principal }: Call): About => {
     subject: principal?.subject ?? claimedKey(request?.credential),
     database:
       operation !== undefined && 'database' in operation ? operation.database.slice(0, DATABASE_MAX_CHARS) : undefined,
+    as: operation !== undefined && 'as' in operation ? operation.as.slice(0, DATABASE_MAX_CHARS) : undefined,
     key: operation !== undefined && 'id' in operation ? operation.id : undefined,
     node: operation !== undefined && 'peerId' in operation ? operation.peerId : undefined,
     settings: operation?.op === 'changeSettings' ? describeChange(operation) : undefined,
@@ -94,6 +98,7 @@ const describeChange = ({
   max_size,
   read_only,
   protected: isProtected,
+  expires_at,
   labels,
 }: SettingsChange): string =>
   JSON.stringify({
@@ -101,6 +106,7 @@ const describeChange = ({
     max_size,
     read_only,
     protected: isProtected,
+    expires_at,
     labels: labels && Object.keys(labels),
   }).slice(0, CHANGE_MAX_CHARS)
 

@@ -1,0 +1,113 @@
+import type { HistoryGap, HistoryPage, HistoryRecord } from '@dbcluster/protocol'
+import type { Backup } from '../../catalog/listing.js'
+import type { HistoryStore } from '../history-store.js'
+import type { Timeline } from '../segment-name.js'
+import { anchorsOf, type Chain, findChain, isBeyond, type ReplayEnd, recordsOf } from './chain.js'
+import { beginningOf } from './generations.js'
+import { planRestore, type RestoreInit, type RestorePlan } from './plan-restore.js'
+import { type PageInit, readPage } from './read-page.js'
+import { describeGap, type WalkInit, walkBack } from './walk-back.js'
+
+/** Settings of a {@link HistoryReader}. */
+export interface HistoryReaderInit {
+  /** How long segments are kept. 0: this node keeps no history. */
+  readonly keepMs: number
+  nowMs(): number
+}
+
+/** The entries of a replay, and how far it has come. */
+export interface Replay {
+  readonly entries: AsyncIterable<HistoryRecord>
+  /** The index of the last entry that was handed out, and the time of the entry before which the replay has stopped. */
+  reached(): { readonly index: number; readonly nextAtMs: number | undefined }
+}
+
+/** A part of a history that can be replayed. */
+export interface Stretch {
+  /** The image to begin from. If `afterIndex` of the chain is 0, the replay begins from an empty database instead. */
+  readonly from: Backup
+  readonly chain: Chain
+  readonly end: ReplayEnd
+  /** The image that the result must equal. Absent: the history ends, or has a gap. */
+  readonly to?: Backup
+}
+
+/** A database, and its backups with the oldest state first. */
+type Subject = Omit<WalkInit, 'keptSinceMs' | 'before'>
+
+/** Reads histories from a store. Every method throws `BACKUP_STORE_FAILED` when the store fails. */
+export class HistoryReader {
+  readonly #store: HistoryStore
+  readonly #init: HistoryReaderInit
+
+  constructor(store: HistoryStore, init: HistoryReaderInit) {
+    this.#store = store
+    this.#init = init
+  }
+
+  /** See {@link planRestore}. */
+  async plan(init: RestoreInit, signal: AbortSignal): Promise<RestorePlan | undefined> {
+    const nowMs = this.#init.nowMs()
+    const backups = init.copies.flatMap(({ stored }) => stored ?? [])
+    const timelines = await this.#timelines(init.database, backups, signal)
+    const keptSinceMs = nowMs - this.#init.keepMs
+    return planRestore({ ...init, store: this.#store, signal, backups, timelines, nowMs, keptSinceMs })
+  }
+
+  /** The entries of a chain up to an end. They throw `BACKUP_DAMAGED`, and `BACKUP_NOT_FOUND` if a segment has just been deleted. */
+  replay({ chain, end }: Pick<Stretch, 'chain' | 'end'>, signal: AbortSignal): Replay {
+    const store = this.#store
+    let index = chain.afterIndex
+    let nextAtMs: number | undefined
+    async function* entries(): AsyncGenerator<HistoryRecord> {
+      for await (const record of recordsOf(store, chain, signal)) {
+        if (isBeyond(record, end)) {
+          nextAtMs = record.appendedAtMs
+          return
+        }
+        index = record.index
+        yield record
+      }
+    }
+    return { entries: entries(), reached: () => ({ index, nextAtMs }) }
+  }
+
+  /** See {@link readPage}. */
+  page(init: Omit<PageInit, 'keptSinceMs'>, signal: AbortSignal): Promise<HistoryPage> {
+    return readPage(this.#store, { ...init, keptSinceMs: this.#keptSinceMs() }, signal)
+  }
+
+  /** All gaps of a database, the newest first. */
+  async gaps(subject: Subject, signal: AbortSignal): Promise<readonly HistoryGap[]> {
+    const gaps: HistoryGap[] = []
+    for await (const step of walkBack(this.#store, { ...subject, keptSinceMs: this.#keptSinceMs() }, signal))
+      if ('gap' in step) gaps.push(describeGap(step.gap))
+    return gaps
+  }
+
+  /** The history of a database in parts that each lead from one image to the next, the oldest first. */
+  async *stretches(database: string, backups: readonly Backup[], signal: AbortSignal): AsyncGenerator<Stretch> {
+    for (const timeline of await this.#timelines(database, backups, signal)) {
+      const images = anchorsOf(backups, timeline).filter(({ backup }) => backup.note?.isImage === true)
+      const began = timeline.recovery === 0 ? await beginningOf({ store: this.#store, signal }, timeline) : undefined
+      const starts = images[0] !== undefined && began?.index === 1 ? [{ ...images[0], index: 0 }, ...images] : images
+      for (const [at, { backup: from, index: afterIndex }] of starts.entries()) {
+        const next = starts[at + 1]
+        const end = next === undefined ? {} : { lastIndex: next.index }
+        const chain = await findChain(this.#store, { timeline, afterIndex, end }, signal)
+        const arrives = next !== undefined && chain.lastIndex >= next.index
+        if (chain.segments.length > 0) yield { from, chain, end, ...(arrives && { to: next.backup }) }
+      }
+    }
+  }
+
+  /** The timelines of a database in all networks that have a backup of it. */
+  async #timelines(database: string, backups: readonly Backup[], signal: AbortSignal): Promise<readonly Timeline[]> {
+    const networks = [...new Set(backups.map(({ network }) => network))]
+    return (await Promise.all(networks.map((network) => this.#store.timelines({ network, database }, signal)))).flat()
+  }
+
+  #keptSinceMs(): number {
+    return this.#init.nowMs() - this.#init.keepMs
+  }
+}
