@@ -2,15 +2,18 @@ import type {
   Consistency,
   DatabaseStatusResult,
   ExportFormat,
+  HistoryPage,
   MoveRequest,
   MoveStatus,
   OperationName,
   SettingsChange,
   SettingsResult,
   TableSchema,
+  TransferStatus,
   UsageResult,
 } from '@dbcluster/protocol/client'
 import type { Caller, CallOptions } from './caller.js'
+import { type BranchOptions, branchOperation, type HistoryOptions, historyOperation } from './history.js'
 import {
   type BatchOutcome,
   type ExecuteResult,
@@ -25,6 +28,7 @@ import { type SqlFragment, type SqlInterpolation, sql as sqlTag } from './sql.js
 import type { SqlInputArgs } from './sql-values.js'
 import { type StatementInput, toStatement, toStatements } from './statements.js'
 import { Transaction } from './transaction.js'
+import { type BackupOptions, follow } from './transfers/follow.js'
 import { type OpenExportOptions, openExport } from './transfers/open-export.js'
 import type { OperationOf } from './transport.js'
 
@@ -54,6 +58,12 @@ export interface ExportOptions extends OpenExportOptions, Pick<CallOptions, 'req
   readonly table?: string
   /** CSV for a spreadsheet: a text such as `=1+1` or `007` gets an apostrophe before it, and stays a text. @default false */
   readonly spreadsheet?: boolean
+}
+
+/** Settings of a transaction that is one request. */
+export interface TransactionOptions extends CallOptions {
+  /** False: foreign keys are off, as the rebuild of a table needs it. No statement may then return rows. @default true */
+  readonly foreignKeys?: boolean
 }
 
 /** What the statements of a transaction did. */
@@ -140,11 +150,11 @@ export class Database {
    * function returns, and rolled back when it throws.
    * @throws DbClusterError `ASSERTION_FAILED`, or the error of the statement that failed (`statementIndex`)
    */
-  transaction(statements: readonly StatementInput[], options?: CallOptions): Promise<TransactionResult>
+  transaction(statements: readonly StatementInput[], options?: TransactionOptions): Promise<TransactionResult>
   transaction<T>(work: (transaction: Transaction) => Promise<T>): Promise<T>
   async transaction<T>(
     given: readonly StatementInput[] | ((transaction: Transaction) => Promise<T>),
-    options?: CallOptions,
+    options?: TransactionOptions,
   ): Promise<TransactionResult | T> {
     return typeof given === 'function' ? this.#during(given) : this.#atOnce(given, options)
   }
@@ -161,8 +171,12 @@ export class Database {
     }
   }
 
-  async #atOnce(statements: readonly StatementInput[], options?: CallOptions): Promise<TransactionResult> {
-    const { result, meta } = await this.#call({ op: 'transaction', statements: toStatements(statements) }, options)
+  async #atOnce(statements: readonly StatementInput[], options?: TransactionOptions): Promise<TransactionResult> {
+    const keys = options?.foreignKeys === false && { foreignKeys: false }
+    const { result, meta } = await this.#call(
+      { op: 'transaction', statements: toStatements(statements), ...keys },
+      options,
+    )
     return { results: result.results.map((one) => toOutcome(one)), meta }
   }
 
@@ -251,6 +265,27 @@ export class Database {
     } as const
     const { stream } = await openExport(this.#caller.steps(requestId), operation, options)
     return stream
+  }
+
+  /**
+   * A page of the writes of the database, the newest first; also of a deleted one. It wakes none. Takes an `admin` key.
+   * @throws DbClusterError `BACKUPS_OFF`, `BACKUP_STORE_FAILED`
+   */
+  async history(options: HistoryOptions = {}): Promise<HistoryPage> {
+    return (await this.#caller.call<'history'>(historyOperation(this.name, options), options)).result
+  }
+
+  /** Backs the database up, and deletes all its earlier backups and history. The result has `purged`. Takes an `admin` key. */
+  purgeHistory(options?: BackupOptions): Promise<TransferStatus> {
+    return follow(this.#caller, { op: 'purgeHistory', database: this.name }, options)
+  }
+
+  /**
+   * Makes the database `name` from what this one holds now. A past moment takes an `admin` key. The result has the state that it `reached`.
+   * @throws DbClusterError `CONFLICT` when the name has tables, `DATABASE_NOT_FOUND`, `HISTORY_GAP`
+   */
+  async branch(name: string, options: BranchOptions = {}): Promise<TransferStatus> {
+    return follow(this.#caller, branchOperation(this.name, name, options), options)
   }
 
   #call<O extends OperationName>(

@@ -14,6 +14,9 @@ export {
   DbClusterError,
   type ErrorCode,
   type ExportFormat,
+  type HistoryEntry,
+  type HistoryGap,
+  type HistoryPage,
   type ImportSettings,
   isDbClusterError,
   type ListFilters,
@@ -27,6 +30,7 @@ export {
   type OperationResults,
   type OverviewResult,
   type Problem,
+  type Reached,
   type RepairProgress,
   type ReplicaMap,
   type ReplicaStatus,
@@ -50,17 +54,27 @@ export {
   type HttpClientInit,
   type Libp2pClientInit,
 } from './create-client.js'
-export type { Database, ExportOptions, PeekOptions, QueryOptions, TransactionResult } from './database.js'
+export type {
+  Database,
+  ExportOptions,
+  PeekOptions,
+  QueryOptions,
+  TransactionOptions,
+  TransactionResult,
+} from './database.js'
+export type { BranchOptions, HistoryOptions } from './history.js'
 export { createHttpTransport, type HttpTransportInit } from './http/transport.js'
 export type { Libp2pTransportInit } from './libp2p/init.js'
 export type { DatabaseList, ListPage } from './lists.js'
+export type { MomentOptions } from './moment.js'
 export type { BatchOutcome, ExecuteResult, QueryResult, Row, StatementOutcome } from './results.js'
 export { type SqlFragment, type SqlInterpolation, sql } from './sql.js'
 export type { SqlInput, SqlInputArgs } from './sql-values.js'
 export type { StatementInput } from './statements.js'
 export type { Transaction } from './transaction.js'
 export type { AskNodes } from './transfers/ask-nodes.js'
-export type { BackupOptions, ClientBackups, RestoreOptions } from './transfers/backups.js'
+export type { ClientBackups, RestoreOptions } from './transfers/backups.js'
+export type { BackupOptions } from './transfers/follow.js'
 export { type ExportedFile, openExport } from './transfers/open-export.js'
 export type { FileSource } from './transfers/parts-of.js'
 export { type ImportResult, sendImport } from './transfers/send-import.js'

@@ -62,6 +62,59 @@ export const describeWire = (
       await harness.close()
     })
 
+    test('history, branches and restores arrive with their moments', async () => {
+      const [at, atMs, before] = ['2028-02-29T12:30:00+01:00', Date.UTC(2028, 1, 29, 11, 30), '1.0.5812']
+      const done = {
+        transfer: `node-${'0'.repeat(32)}`,
+        phase: 'done',
+        bytes: 1,
+        reached: { position: before, time: at },
+      }
+      const entry = { position: before, time: at, caller: null, sql: 'DELETE FROM t', outcome: 'applied', rows: 3 }
+      const page = { entries: [entry], gaps: [{ from: at, to: null }], cursor: null }
+      const filters = { match: 'a & b%', values: true, limit: 5, cursor: '1.0.9', after: before }
+      const cases: readonly (readonly [object, () => Promise<unknown>, unknown])[] = [
+        [{ op: 'history' }, () => db.history(), page],
+        [
+          { op: 'history', sinceMs: 0, untilMs: atMs, ...filters },
+          () => db.history({ since: new Date(0), until: at, ...filters }),
+          page,
+        ],
+        [{ op: 'purgeHistory' }, () => db.purgeHistory(), done],
+        [{ op: 'branch', as: 'b' }, () => db.branch('b'), done],
+        [{ op: 'branch', as: 'b', atMs, expiresAtMs: atMs }, () => db.branch('b', { at, expiresAt: at }), done],
+        [{ op: 'branch', as: 'b', before }, () => db.branch('b', { before }), done],
+        [
+          { op: 'restore', as: 'users', before, replace: true },
+          () => harness.client.backups.restore('users', { before, replace: true }),
+          done,
+        ],
+      ]
+      for (const [operation, act, result] of cases) {
+        backend.requests.length = 0
+        const ended = gate()
+        backend.answer = ({ operation: { op } }) => {
+          if (op === 'networkStatus') return { nodes: [] }
+          if (op === 'endTransfer') ended.open()
+          return result
+        }
+        expect(await act()).toEqual(result)
+        if (result === done) await ended.promise
+        expect(backend.operations.filter(({ op }) => op !== 'networkStatus')[0]).toEqual({
+          database: 'users',
+          ...operation,
+        })
+      }
+    })
+
+    test('a transaction can do without foreign keys', async () => {
+      backend.answer = () => ({ results: [] })
+      await db.transaction(['a'], { foreignKeys: false })
+      expect(backend.operations).toEqual([
+        { op: 'transaction', database: 'users', statements: [{ sql: 'a' }], foreignKeys: false },
+      ])
+    })
+
     test('every operation arrives as it was meant, and its result comes back', async () => {
       const status = {
         database: 'users',

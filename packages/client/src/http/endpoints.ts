@@ -27,6 +27,9 @@ const plain = ({ sql, args, assert }: WireStatement): Partial<WireStatement> => 
   ...(assert === undefined ? {} : { assert }),
 })
 
+const timeText = (timeMs: number | undefined): string | undefined =>
+  timeMs === undefined ? undefined : new Date(timeMs).toISOString()
+
 /** The operations that look different over HTTP. */
 const SHAPES: { readonly [O in OperationsWith<'http'>]?: Shape<OperationOf<O>> } = {
   open: { result: ({ created, cluster_id }) => ({ created, clusterId: cluster_id }) },
@@ -42,7 +45,11 @@ const SHAPES: { readonly [O in OperationsWith<'http'>]?: Shape<OperationOf<O>> }
     }),
   },
   transaction: {
-    fields: ({ database, statements }) => ({ database, queries: statements.map(plain) }),
+    fields: ({ database, statements, foreignKeys }) => ({
+      database,
+      queries: statements.map(plain),
+      foreign_keys: foreignKeys,
+    }),
     result: ({ results }) => ({ results: (results as readonly Json[]).map(readWrite) }),
   },
   interact: {
@@ -60,18 +67,20 @@ const SHAPES: { readonly [O in OperationsWith<'http'>]?: Shape<OperationOf<O>> }
     fields: ({ op: _, mayCreate, expiresAtMs, ...rest }) => ({
       ...rest,
       may_create: mayCreate,
-      expires_at: expiresAtMs === undefined ? undefined : new Date(expiresAtMs).toISOString(),
+      expires_at: timeText(expiresAtMs),
     }),
   },
   import: { fields: ({ op: _, bytes: __, ...rest }) => rest },
-  restore: {
-    fields: ({ database, as, atMs, replace, network }) => ({
-      database,
-      as,
-      at: atMs === undefined ? undefined : new Date(atMs).toISOString(),
-      replace,
-      network,
+  restore: { fields: ({ op: _, atMs, ...rest }) => ({ ...rest, at: timeText(atMs) }) },
+  branch: {
+    fields: ({ op: _, atMs, expiresAtMs, ...rest }) => ({
+      ...rest,
+      at: timeText(atMs),
+      expires_at: timeText(expiresAtMs),
     }),
+  },
+  history: {
+    fields: ({ op: _, sinceMs, untilMs, ...rest }) => ({ ...rest, since: timeText(sinceMs), until: timeText(untilMs) }),
   },
 }
 

@@ -1,0 +1,52 @@
+import { checkDatabaseName } from '@dbcluster/protocol/client'
+import type { CallOptions } from './caller.js'
+import { type MomentOptions, momentOf, timeOf } from './moment.js'
+import type { BackupOptions } from './transfers/follow.js'
+import type { OperationOf } from './transport.js'
+
+/** Selects writes from the history of a database. */
+export interface HistoryOptions extends CallOptions {
+  readonly since?: Date | string | undefined
+  readonly until?: Date | string | undefined
+  /** A part of the statement as it is shown, in any case; at most 256 characters. */
+  readonly match?: string | undefined
+  /** Whether literals and arguments are shown. @default false */
+  readonly values?: boolean | undefined
+  /** A page ends with the position at which it has this many writes: from 1 to 1,000. @default 100 */
+  readonly limit?: number | undefined
+  /** `cursor` of the page before. */
+  readonly cursor?: string | undefined
+  /** Only writes after this position. */
+  readonly after?: string | undefined
+}
+
+/** Settings of a branch. Without `at` and `before`, it has what the database holds now. */
+export interface BranchOptions extends MomentOptions, BackupOptions {
+  /** When the nodes delete the branch. @default never */
+  readonly expiresAt?: Date | string | undefined
+}
+
+/** The operation that reads a page of a history. @throws DbClusterError `INVALID_REQUEST` */
+export const historyOperation = (
+  database: string,
+  { since, until, match, values, limit, cursor, after }: HistoryOptions,
+): OperationOf<'history'> => ({
+  op: 'history',
+  database,
+  ...(since !== undefined && { sinceMs: timeOf(since) }),
+  ...(until !== undefined && { untilMs: timeOf(until) }),
+  ...(match !== undefined && { match }),
+  ...(values && { values }),
+  ...(limit !== undefined && { limit }),
+  ...(cursor !== undefined && { cursor }),
+  ...(after !== undefined && { after }),
+})
+
+/** The operation that makes a branch. @throws DbClusterError `INVALID_NAME`, `INVALID_REQUEST`, `INVALID_VALUE` */
+export const branchOperation = (database: string, as: string, options: BranchOptions): OperationOf<'branch'> => ({
+  op: 'branch',
+  database,
+  as: checkDatabaseName(as),
+  ...momentOf(options),
+  ...(options.expiresAt !== undefined && { expiresAtMs: timeOf(options.expiresAt) }),
+})
