@@ -43,3 +43,12 @@ test.each(['2026-02-29T00:00:00Z', '2026-04-31T00:00:00Z', '2026-13-01T00:00:00Z
     expect(transport.calls).toEqual([])
   },
 )
+
+test.each([
+  ['GET', '/v1/history/shop?database=other'],
+  ['DELETE', '/v1/history/shop?until=2026-01-01T00:00:00Z'],
+])('%s %s is refused, so that no parameter is ignored', async (method, path) => {
+  const { app, transport } = make(() => BEGUN)
+  expect((await app.request(path, { ...get, method })).status).toBe(400)
+  expect(transport.calls).toEqual([])
+})

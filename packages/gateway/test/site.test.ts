@@ -85,6 +85,9 @@ describe('the description of the API', () => {
       [
         'DELETE /v1/database/{name}',
         'DELETE /v1/transfers/{transfer}',
+        'DELETE /v1/history/{database}',
+        'GET /v1/history/{database}',
+        'POST /v1/transfers/branch',
         'GET /v1/backups',
         'GET /v1/backups/{database}',
         'POST /v1/transfers/backup',

@@ -17,7 +17,7 @@ export interface EndpointSpec {
   readonly path: string
   readonly operationId: string
   readonly summary: string
-  /** The part of the request that carries the input fields. */
+  /** The part of the request that carries the input fields. With `query`, the path may carry some too. */
   readonly source: 'body' | 'query' | 'path'
   /** Whether the body is a file or a part of a file. The input has it in the field `bytes`. */
   readonly takesFile: boolean
@@ -61,13 +61,14 @@ export const defineEndpoint = <F extends TProperties, O extends OperationsWith<'
   const hasPathValues = path.includes('{')
   const input: TObject = Type.Object(fields ?? {}, { additionalProperties: false })
   const check = createInputChecker(input)
+  const isAllInPath = Object.keys(input.properties).every((name) => path.includes(`{${name}}`))
   return {
     op,
     method,
     path,
     operationId: op,
     summary,
-    source: hasPathValues ? 'path' : takesBody ? 'body' : 'query',
+    source: hasPathValues && (takesBody || isAllInPath) ? 'path' : takesBody ? 'body' : 'query',
     takesFile: hasPathValues && takesBody,
     input,
     output,

@@ -56,7 +56,7 @@ const serverTiming = ({ durationMs, wokeMs }: ResultMeta): string => {
 
 const readInput = async (endpoint: Endpoint, request: HttpRequest, options: BodyOptions): Promise<unknown> => {
   const { headers, search, pathValues } = request
-  if (endpoint.source === 'query') return queryInput(search, endpoint.input)
+  if (endpoint.source === 'query') return queryInput(search, endpoint.input, pathValues)
   const [stray] = search === '' ? [] : new URLSearchParams(search).keys()
   if (stray !== undefined) {
     throw new DbClusterError('INVALID_REQUEST', `unknown query parameter ${JSON.stringify(stray.slice(0, 60))}`, {

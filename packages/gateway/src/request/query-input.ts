@@ -2,9 +2,16 @@ import { DbClusterError } from '@dbcluster/protocol'
 import type { TObject } from '@sinclair/typebox'
 import { suggestField } from './suggest-field.js'
 
-/** Parses a query string. @throws DbClusterError `INVALID_REQUEST` for an unknown or repeated parameter */
-export const queryInput = (search: string, { properties }: TObject): Readonly<Record<string, unknown>> => {
-  const known = Object.keys(properties)
+/**
+ * Parses a query string, and adds the fields that the path has.
+ * @throws DbClusterError `INVALID_REQUEST` for an unknown or repeated parameter
+ */
+export const queryInput = (
+  search: string,
+  { properties }: TObject,
+  pathValues: Readonly<Record<string, string>> = {},
+): Readonly<Record<string, unknown>> => {
+  const known = Object.keys(properties).filter((name) => !(name in pathValues))
   const parameters = new URLSearchParams(search)
   for (const name of parameters.keys()) {
     const shown = JSON.stringify(name.slice(0, 60))
@@ -22,7 +29,7 @@ export const queryInput = (search: string, { properties }: TObject): Readonly<Re
     }
   }
   return Object.fromEntries(
-    [...new Map(parameters)].map(([name, text]) => {
+    [...new Map(parameters), ...Object.entries(pathValues)].map(([name, text]) => {
       const type = properties[name]?.type
       return [name, type === 'array' ? parameters.getAll(name) : typed(text, type)]
     }),

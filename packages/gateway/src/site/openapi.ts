@@ -92,13 +92,13 @@ const describe = (endpoint: EndpointSpec): Json => {
   }
 }
 
-const parametersOf = ({ source, input }: EndpointSpec): readonly Json[] =>
+const parametersOf = ({ path, input }: EndpointSpec): readonly Json[] =>
   Object.entries(input.properties)
     .filter(([name]) => name !== 'bytes')
     .map(([name, schema]) => ({
       name,
-      in: source,
-      required: source === 'path' || (input.required ?? []).includes(name),
+      in: path.includes(`{${name}}`) ? 'path' : 'query',
+      required: (input.required ?? []).includes(name),
       schema: plainSchema(schema),
     }))
 
