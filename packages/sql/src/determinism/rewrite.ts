@@ -10,6 +10,7 @@ import type { Policy } from './policy.js'
 import type { Source } from './source.js'
 import {
   CONNECTION_FUNCTIONS,
+  countsOrphans,
   isVolatileName,
   RANDOM_FUNCTIONS,
   REPLICA_FUNCTIONS,
@@ -101,7 +102,7 @@ class Rewriter {
     if (!isVolatileName(name)) return asItIs
     const offset = source.tokens[at]?.start ?? 0
     if (name.startsWith('pragma_')) {
-      if (!SCHEMA_PRAGMA_FUNCTIONS.has(name) && !isOwnersApplicationId(name, source.sql))
+      if (!SCHEMA_PRAGMA_FUNCTIONS.has(name) && !isOwnersApplicationId(name, source.sql) && !countsOrphans(source, at))
         this.#policy.replica(name, offset)
       return asItIs
     }

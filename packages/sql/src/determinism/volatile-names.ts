@@ -1,3 +1,6 @@
+import { asciiLower } from '../identifier.js'
+import type { Source } from './source.js'
+
 /** At which places (from 0) these functions take a time value, and with how few arguments they mean now by themselves. */
 interface TimeFunction {
   readonly timeValues: readonly number[]
@@ -44,6 +47,15 @@ export const SCHEMA_PRAGMA_FUNCTIONS: ReadonlySet<string> = new Set([
   'pragma_table_xinfo',
   'pragma_user_version',
 ])
+
+const COUNT_OF_ORPHANS = ['(', 'select', 'count', '(', '*', ')', 'from', 'pragma_foreign_key_check', ')']
+
+/**
+ * Whether the name at an index is that in `(SELECT count(*) FROM pragma_foreign_key_check)`. Only the order of those rows differs between
+ * replicas, so a write may count them.
+ */
+export const countsOrphans = (source: Source, at: number): boolean =>
+  COUNT_OF_ORPHANS.every((text, index) => asciiLower(source.text(at + 2 - COUNT_OF_ORPHANS.length + index)) === text)
 
 /** Whether a name (in lower case) is one of those this folder deals with, called or not. */
 export const isVolatileName = (name: string): boolean =>

@@ -1,0 +1,25 @@
+import { randomBytes } from 'node:crypto'
+import { expect, test } from '@jest/globals'
+import { deterministicStatement, NO_PAST, planStatement } from '../src/index.js'
+
+const fixed = (value: string): string =>
+  deterministicStatement(planStatement(`INSERT INTO t VALUES (${value})`), [], {
+    schema: new Map(),
+    past: NO_PAST,
+    nowMs: 0,
+    randomBytes,
+  }).plan.sql
+
+test('a write may count the rows whose foreign key has no parent', () => {
+  const count = '( select COUNT(*) FROM pragma_foreign_key_check )'
+  expect(fixed(count)).toBe(`INSERT INTO t VALUES (${count})`)
+})
+
+test.each([
+  '(SELECT "table" FROM pragma_foreign_key_check)',
+  '(SELECT count(*) FROM pragma_foreign_key_check GROUP BY parent)',
+  '(SELECT count(*) FROM (SELECT * FROM pragma_foreign_key_check))',
+  '(SELECT count(*) FROM pragma_page_count)',
+])('a write may not use %s', (value) => {
+  expect(() => fixed(value)).toThrow(expect.objectContaining({ code: 'NONDETERMINISTIC_SQL' }))
+})
