@@ -1,4 +1,4 @@
-import { rm } from 'node:fs/promises'
+import { open, rm } from 'node:fs/promises'
 import { DbClusterError, type Logger } from '@dbcluster/protocol'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import type { RqliteBinary } from '../binary/describe-rqlited.js'
@@ -8,6 +8,7 @@ import { raftLogFile } from '../internals/raft-log.js'
 import { createReplicaProcess } from '../process/create-replica-process.js'
 import type { ProcessHost } from '../process/process-host.js'
 import { replicaFiles } from '../process/replica-files.js'
+import { standForElection } from './stand-for-election.js'
 
 /** What an rqlited is started with that is alone. */
 export interface LoneStart {
@@ -28,21 +29,39 @@ export const openAlone = async (spec: ReplicaSpec, { binary, logger, processes, 
   await completeFirstSnapshot(directory, [{ peerId: '', raftId, host, raftPort, httpPort }])
   // Without a log it counts as a first start.
   await rm(raftLogFile(directory))
-  const alone = createReplicaProcess({ binary, spec: { ...spec, start: { kind: 'bootstrap' } } })({
-    logger,
-    host: processes,
-  })
+  const first: ReplicaSpec = { ...spec, start: { kind: 'bootstrap' } }
+  const alone = createReplicaProcess({ binary, spec: first })({ logger, host: processes })
+  const over = new AbortController()
   alone.start()
+  const election = standForElection(first, alone.client, over.signal)
   try {
     await alone.ready(signal)
   } catch (error) {
     throw refusalIn(error) ?? error
   } finally {
+    over.abort()
+    await election
     await alone.stop()
     await alone.client.close()
     await rm(member, { force: true })
     await rm(data, { recursive: true, force: true })
   }
+}
+
+/**
+ * Whether an rqlited with this SQLite has left the file as it is, so that {@link openAlone} would neither find nor change anything. The
+ * header names the version that wrote last, and the journal mode (https://sqlite.org/fileformat2.html#the_database_header).
+ */
+export const isWrittenBy = async (
+  { sqliteVersion }: Pick<RqliteBinary, 'sqliteVersion'>,
+  file: string,
+): Promise<boolean> => {
+  const handle = await open(file)
+  const { buffer: header } = await handle.read(Buffer.alloc(100), 0, 100, 0).finally(() => handle.close())
+  const version = header.readUInt32BE(96)
+  const writer = [Math.floor(version / 1e6), Math.floor(version / 1e3) % 1e3, version % 1e3].join('.')
+  const hasWriteAheadLog = header[18] === 2 && header[19] === 2
+  return hasWriteAheadLog && writer === sqliteVersion
 }
 
 const refusalIn = (error: unknown): DbClusterError | undefined => {

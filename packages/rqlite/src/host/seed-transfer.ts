@@ -9,12 +9,15 @@ import { setTimeout as pause, setInterval as ticks } from 'node:timers/promises'
 import { freeBytes } from '@dbcluster/base'
 import type { ReplicaAssignment } from '@dbcluster/protocol'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
+import { lookAgainMs } from '../process/look-again.js'
 import { raftTls } from '../security/raft-tls.js'
 import { noRoom } from './host-errors.js'
 
 /** How soon a replica is tried again that does not listen yet. */
-const TRY_AGAIN_MS = 200
+const TRY_AGAIN = { shortestMs: 10, longestMs: 200 } as const
 const PART_BYTES = 1024 * 1024
+/** The first parts of a file pass without a pause. They are too few to delay others, and a small file would mostly wait. */
+const UNPACED_BYTES = 4 * PART_BYTES
 /** How often what has arrived is brought to the disk. All of it at once would hold up the writes of other databases. */
 const SYNC_MS = 100
 /** Times that a replica has the file in the end: as its snapshot, and as the database that rqlited makes of it. */
@@ -122,7 +125,7 @@ const write = async (request: IncomingMessage, { file: to, pace, signal }: Await
 
 const paced = (pace: SeedPace) =>
   async function* (pieces: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
-    let passed = 0
+    let passed = -UNPACED_BYTES
     for await (const piece of pieces) {
       passed += piece.length
       if (passed >= PART_BYTES) {
@@ -137,11 +140,13 @@ const paced = (pace: SeedPace) =>
 export const sendSeed = async (spec: ReplicaSpec, seed: SentSeed): Promise<void> => {
   const { replica, signal } = seed
   const { size } = await stat(seed.file)
+  const beganMs = performance.now()
   for (let refusals = 0; refusals < REFUSALS; ) {
     const outcome = await offer(requestTo(spec, replica, size), size, seed)
     if (outcome === 'sent') return
     refusals = outcome === 'refused' ? refusals + 1 : 0
-    await pause(TRY_AGAIN_MS, undefined, { signal })
+    const waitMs = refusals > 0 ? TRY_AGAIN.longestMs : lookAgainMs(performance.now() - beganMs, TRY_AGAIN)
+    await pause(waitMs, undefined, { signal })
   }
 }
 
@@ -171,7 +176,7 @@ const offer = async (
     answer.catch(() => undefined) // if the loop fails first, nobody awaits this
     const parts = createReadStream(file, { highWaterMark: PART_BYTES })
     for await (const part of parts) {
-      await pace.turn()
+      if (parts.bytesRead > UNPACED_BYTES) await pace.turn()
       // The answer also fails when the connection is lost.
       if (!request.write(part)) await Promise.race([answer, once(request, 'drain', { signal })])
       onProgress(parts.bytesRead / size)

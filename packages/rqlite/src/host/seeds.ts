@@ -1,11 +1,12 @@
 import { copyFile, link, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DbClusterError, type Decree, type ReplicaAssignment } from '@dbcluster/protocol'
+import { hostAndPort } from '../arguments/replica-arguments.js'
 import type { ReplicaSpec, ReplicaStart } from '../arguments/replica-spec.js'
 import { beginFirstSnapshot, completeFirstSnapshot } from '../internals/first-snapshot.js'
 import { recordMembership } from '../process/raft-state.js'
 import { replicaFiles } from '../process/replica-files.js'
-import { type LoneStart, openAlone } from './open-alone.js'
+import { isWrittenBy, type LoneStart, openAlone } from './open-alone.js'
 import { receiveSeed, type SeedPace, sendSeed } from './seed-transfer.js'
 
 /** Where the files are that databases begin from. No database can have this name. */
@@ -78,8 +79,10 @@ export class Seeds {
         await receiveSeed(spec, { file, keep, pace: this.#pace(), signal })
       } else {
         await this.bytes(seed)
-        await this.#place(seed, directory)
-        await openAlone(spec, { ...this.#init, signal })
+        if (!(await isWrittenBy(this.#init.binary, this.#file(seed)))) {
+          await this.#place(seed, directory)
+          await openAlone(spec, { ...this.#init, signal })
+        }
         await this.#place(seed, directory)
         const others = replicas.filter((replica) => replica.raftId !== raftId)
         await this.#send(seed, others, spec, signal)
@@ -90,7 +93,10 @@ export class Seeds {
       await rm(replicaFiles(directory).data, { recursive: true, force: true })
       throw error
     }
-    return { kind: 'restart' }
+    if (start.kind === 'join') return { kind: 'restart' }
+    // With them, the first replica can stand for election.
+    const voters = replicas.map(({ raftId: id, host, raftPort }) => ({ id, address: hostAndPort(host, raftPort) }))
+    return { kind: 'restart', voters }
   }
 
   /** How much of a file this node has sent to the other replicas, from 0 to 1; undefined while it sends none. */

@@ -9,6 +9,7 @@ import { RAFT, TIMEOUT_NOW } from '../internals/raft-wire.js'
 import { lookAgainMs } from '../process/look-again.js'
 import { raftTls } from '../security/raft-tls.js'
 import { type Address, dial } from './dial.js'
+import type { HostedReplicaRequest } from './replica-host.js'
 
 /** The voters must have been seen down within one heartbeat timeout, which is 500 ms at least. */
 const LOOKS = { shortestMs: 10, longestMs: 60 } as const
@@ -23,6 +24,18 @@ const SEND_LIMIT_MS = 1_000
 export const standForElection = async (spec: ReplicaSpec, client: RqliteClient, signal: AbortSignal): Promise<void> => {
   const canWin = spec.start.kind === 'bootstrap' ? isFounded(client, signal) : isMajorityUp(spec, signal)
   if (await canWin) await sendTimeoutNow(spec)
+}
+
+/** Lets the replica {@link standForElection} if it is the one to do so: the first in rank, or the first of a new database. */
+export const standIfFirst = async (
+  request: Pick<HostedReplicaRequest, 'rank' | 'start'>,
+  spec: ReplicaSpec,
+  { client, signal }: { readonly client: RqliteClient; readonly signal: AbortSignal },
+): Promise<void> => {
+  const { start } = spec
+  const isSeeded = request.rank === undefined && request.start.kind === 'bootstrap' && 'voters' in start
+  if (isSeeded && (await isMajorityUp(spec, signal, { mayDepose: true }))) await sendTimeoutNow(spec)
+  else if (request.rank === 0 || start.kind === 'bootstrap') await standForElection(spec, client, signal)
 }
 
 /** Resolves when this rqlited has founded its cluster, as the only voter. A candidate could not found one. */
@@ -40,8 +53,9 @@ const isFounded = async (client: RqliteClient, signal: AbortSignal): Promise<boo
  * Resolves when a majority of the voters is up, this one included. An election deposes the leader, if there is one. There can
  * be none while each voter was down within the last heartbeat timeout. Where this node cannot be sure of that, it answers false,
  * and the followers elect a leader by themselves.
+ * @param options.mayDepose the database serves no request yet. The other replicas of a seed start before the first one
  */
-const isMajorityUp = async (own: ReplicaSpec, signal: AbortSignal): Promise<boolean> => {
+const isMajorityUp = async (own: ReplicaSpec, signal: AbortSignal, { mayDepose = false } = {}): Promise<boolean> => {
   const { start, timing } = own
   if (start.kind !== 'restart' || start.voters === undefined) return false
   const { heartbeatMs } = timingOf(timing)
@@ -58,7 +72,7 @@ const isMajorityUp = async (own: ReplicaSpec, signal: AbortSignal): Promise<bool
   const beganMs = performance.now()
   while (!signal.aborted) {
     await Promise.all(all.flatMap((address, index) => (up.has(index) ? [] : [look(index, address)])))
-    if (downAtMs.some((atMs) => performance.now() - atMs > heartbeatMs)) return false
+    if (!mayDepose && downAtMs.some((atMs) => performance.now() - atMs > heartbeatMs)) return false
     if (up.has(0) && up.size > all.length / 2) return true
     await pause(lookAgainMs(performance.now() - beganMs, LOOKS))
   }
