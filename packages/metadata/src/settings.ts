@@ -64,7 +64,7 @@ export const withSettings = (
 }
 
 /**
- * Adds the settings that the decree of an established database names. Every node that does so writes the same entries, so they merge
+ * Adds the settings that the decree of an established database names, in place of inherited ones. Every node that does so writes the same entries, so they merge
  * into one, and a later change removes them for good.
  */
 export const withFirstSettings = (record: DatabaseRecord): DatabaseRecord => {
@@ -77,12 +77,11 @@ export const withFirstSettings = (record: DatabaseRecord): DatabaseRecord => {
     actor,
     count: 1,
   }))
-  const settings = joinSettings(record.settings, {
-    origin: originOf(record),
-    entries: first.sort(compareEntries),
-    clock: { [actor]: 1 },
-  })
-  return settings === undefined ? record : { ...record, settings }
+  const before = ownSettings(record) ?? { origin: originOf(record), entries: [], clock: EMPTY_CLOCK }
+  if (clockEntry(before.clock, actor) > 0 || (record.settings?.origin ?? 0) > before.origin) return record
+  const inherited = before.entries.filter(({ key }) => !first.some((entry) => entry.key === key))
+  const entries = [...inherited, ...first].sort(compareEntries)
+  return { ...record, settings: { ...before, entries, clock: { ...before.clock, [actor]: 1 } } }
 }
 
 /** Lets the settings outlive the deletion of the present generation. Returns the same record if there are none. */
