@@ -1,9 +1,9 @@
 import { createApiKey } from '@dbcluster/auth'
-import { parseDuration } from '@dbcluster/config'
 import { DbClusterError, type KeyInfo } from '@dbcluster/protocol'
-import { type Command, InvalidArgumentError, Option } from 'commander'
+import { type Command, Option } from 'commander'
 import { type ConnectionOptions, type ProcessInit, withNetwork } from './key-connection.js'
 import { keyOptions, listOption } from './options.js'
+import { durationOption } from './time-options.js'
 
 interface CreateOptions extends ConnectionOptions {
   readonly app: string | undefined
@@ -95,15 +95,6 @@ const unknownKey = (id: string): DbClusterError =>
   new DbClusterError('KEY_NOT_FOUND', `there is no API key ${id}, and nothing was revoked`, {
     hint: '`dbcluster keys list` shows the keys. One that stands in auth.api_keys of a configuration is not among them: add --configured',
   })
-
-const DAY_MS = 86_400_000
-
-const durationOption = (text: string): number => {
-  const days = /^(\d{1,5})d$/.exec(text)?.[1]
-  const ms = days === undefined ? parseDuration(text) : Number(days) * DAY_MS
-  if (ms !== undefined && ms > 0) return ms
-  throw new InvalidArgumentError('Expected a duration such as 90d, 720h or 30m.')
-}
 
 const describe = ({ id, app, scope, databases, may_create, expires_at, created_by, revoked }: KeyInfo): string =>
   [

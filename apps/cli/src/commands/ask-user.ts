@@ -1,5 +1,6 @@
 import { once } from 'node:events'
 import { createInterface } from 'node:readline/promises'
+import { DbClusterError } from '@dbcluster/protocol'
 
 /** Asks a question on the terminal. @returns an empty text when the input ends without an answer, as in a script */
 export const askUser = async (question: string): Promise<string> => {
@@ -12,4 +13,13 @@ export const askUser = async (question: string): Promise<string> => {
   } finally {
     terminal.close()
   }
+}
+
+/** Shows what a command will do, and asks for the name of the database. @throws DbClusterError `CANCELLED` */
+export const confirmName = async (name: string, consequences: string): Promise<void> => {
+  const typed = await askUser(`${consequences}Type the name of the database to go on (${name}): `)
+  if (typed === name) return
+  throw new DbClusterError('CANCELLED', `${JSON.stringify(typed)} is not ${name}: nothing was done`, {
+    hint: 'in a script, --yes answers the question',
+  })
 }

@@ -1,6 +1,8 @@
-import type { BackupFailure, DamagedBackup } from '@dbcluster/protocol'
+import type { BackupFailure, DamagedBackup, HistoryGap } from '@dbcluster/protocol'
+import { withoutControls } from '../shell/text-width.js'
 import type { BackupLine, NamedDatabase } from './backup-line.js'
 import { followTransfer } from './follow-transfer.js'
+import { describeGap } from './history-text.js'
 import { ProgressLine } from './progress-line.js'
 import { table } from './table.js'
 import { formatAge, formatBytes } from './units.js'
@@ -15,6 +17,9 @@ interface Checked {
   readonly damaged: readonly DamagedBackup[]
   /** Nodes that cannot back it up. */
   readonly failures: readonly BackupFailure[]
+  /** Entries of the history that were replayed. */
+  readonly replayed: number
+  readonly gaps: readonly HistoryGap[]
 }
 
 /** Checks the backups of databases, and prints what it found. @returns whether the result of each is `ok` */
@@ -45,15 +50,17 @@ const checkOne = async (
     app,
     onProgress: ({ bytes }) => progress.show(`${name}: checking, ${formatBytes(bytes ?? 0)} read`),
   })
-  const { checked = 0, damaged = [], failures = [], backup } = status
-  return { database: name, backups: checked, last_backup: backup?.taken_at ?? null, damaged, failures }
+  const { checked = 0, damaged = [], failures = [], replayed = 0, gaps = [], backup } = status
+  return { database: name, backups: checked, last_backup: backup?.taken_at ?? null, damaged, failures, replayed, gaps }
 }
 
-const resultOf = ({ last_backup, damaged, failures }: Checked): string => {
+const resultOf = ({ last_backup, damaged, failures, gaps }: Checked): string => {
   const faults = [
     ...(last_backup === null ? ['NO BACKUP'] : []),
     ...(damaged.length > 0 ? [`${damaged.length} DAMAGED`] : []),
     ...(failures.length > 0 ? ['FAILING'] : []),
+    // Nothing can repair a closed gap, so it would fail each check until it is out of the retention.
+    ...(gaps.some(({ to }) => to === null) ? ['OPEN GAP'] : []),
   ]
   return faults.length === 0 ? 'ok' : faults.join(', ')
 }
@@ -65,9 +72,16 @@ const describe = (found: readonly Checked[]): string => {
     one.last_backup === null ? 'none' : formatAge(Date.now() - Date.parse(one.last_backup)),
     resultOf(one),
   ])
-  const reasons = found.flatMap(({ database, damaged, failures }) => [
+  const reasons = found.flatMap(({ database, damaged, failures, gaps }) => [
     ...damaged.map(({ taken_at, reason }) => `${database} at ${taken_at}: ${reason}`),
     ...failures.map(({ node, reason }) => `${database}: node ${node} cannot back it up: ${reason}`),
+    ...gaps.map((gap) => `${database}: ${describeGap(gap)}`),
   ])
-  return [table([['DATABASE', 'BACKUPS', 'LAST BACKUP', 'RESULT'], ...rows]), ...reasons].join('\n')
+  const replayed = found.reduce((sum, one) => sum + one.replayed, 0)
+  const total = replayed === 0 ? [] : [`Entries of the history that were replayed: ${replayed.toLocaleString('en')}`]
+  return [
+    table([['DATABASE', 'BACKUPS', 'LAST BACKUP', 'RESULT'], ...rows]),
+    ...reasons.map((line) => withoutControls(line)),
+    ...total,
+  ].join('\n')
 }

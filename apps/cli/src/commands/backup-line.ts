@@ -7,6 +7,8 @@ import { type AskNetwork, type ConnectionInit, withNetwork } from './key-connect
 export interface BackupLineInit extends ConnectionInit {
   /** The application whose databases it is about. */
   readonly app?: string | undefined
+  /** The credential that a gateway needs, in words. @default one with the scope admin */
+  readonly needs?: string
 }
 
 /** Backups of one application through a gateway, or those of all through a node of this machine. */

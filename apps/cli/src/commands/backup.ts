@@ -8,11 +8,12 @@ import {
 import type { Command } from 'commander'
 import { checkBackups } from './backup-check.js'
 import { type BackupLine, chooseDatabases, type NamedDatabase, withBackups } from './backup-line.js'
-import { restoreAll } from './backup-restore-all.js'
+import { type RestoreAllOptions, restoreAll } from './backup-restore-all.js'
 import { unpackBackup } from './backup-unpack.js'
 import { followTransfer } from './follow-transfer.js'
 import type { ConnectionOptions, ProcessInit } from './key-connection.js'
 import { type FilterOptions, fetchPages, filterOptions, filtersOf } from './list-pages.js'
+import { atOption } from './moment.js'
 import { withOperatorLine } from './operator-line.js'
 import { databaseOptions, nodeOption } from './options.js'
 import { ProgressLine } from './progress-line.js'
@@ -55,7 +56,9 @@ export const addBackupCommand = (program: Command, init: ProcessInit): void => {
     )
 
   filterOptions(databaseOptions(backup.command('check')))
-    .description('read all backups from the store, compare their checksums, and open the last one of each database')
+    .description(
+      'read all backups from the store, compare their checksums, open the last one of each database, and replay its history',
+    )
     .argument('[names...]', 'name of each database, such as users (default: all)')
     .hook('preAction', refuseNamesWithFilters)
     .option('--json', 'as JSON')
@@ -80,9 +83,10 @@ export const addBackupCommand = (program: Command, init: ProcessInit): void => {
     )
     .addOption(nodeOption())
     .option('--network <id>', 'id of that network, if the store has backups of several')
-    .action(({ dataDir, network }: { readonly dataDir?: string; readonly network?: string }) =>
+    .addOption(atOption('the last one'))
+    .action(({ dataDir, ...options }: RestoreAllOptions & { readonly dataDir?: string }) =>
       withOperatorLine({ ...init, dataDir }, async (line) => {
-        if (!(await restoreAll(line, network))) process.exitCode = 1
+        if (!(await restoreAll(line, options))) process.exitCode = 1
       }),
     )
 }
@@ -121,17 +125,18 @@ const describeDatabases = (databases: readonly BackupSummary[], { nameOf }: Back
     ]),
   ])
 
-/** A table of backups, the newest first. Their times are those that `db restore --at` takes. */
+/** A table of backups, the newest first. The history can be replayed on an image, and not on a copy. */
 const describeBackups = (backups: readonly BackupInfo[]): string =>
   table([
-    ['TIME', 'SIZE', 'GENERATION', 'IN'],
+    ['TIME', 'SIZE', 'GENERATION', 'IN', 'KIND'],
     ...backups
       .toReversed()
-      .map(({ taken_at, stored_bytes, generation, empty, quarantine }) => [
+      .map(({ taken_at, stored_bytes, generation, empty, quarantine, image }) => [
         taken_at,
         formatBytes(stored_bytes),
         empty === true ? `${generation} (no tables)` : String(generation),
         quarantine === undefined ? 'store' : 'quarantine',
+        image === true ? 'image' : 'copy',
       ]),
   ])
 

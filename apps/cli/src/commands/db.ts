@@ -1,6 +1,8 @@
 import type { Command } from 'commander'
+import { addBranchCommand } from './db-branch.js'
 import { addDeleteCommand } from './db-delete.js'
 import { addFileCommands } from './db-files.js'
+import { addHistoryCommand } from './db-history.js'
 import { addLifeCommands } from './db-life.js'
 import { addListCommand } from './db-list.js'
 import { addMoveCommand } from './db-move.js'
@@ -27,7 +29,9 @@ export const addDbCommand = (program: Command, place: ProcessInit): void => {
   addUsageCommand(db, place)
   addLifeCommands(db, place)
   addSetCommand(db, place)
+  addHistoryCommand(db, place)
   addRestoreCommand(db, place)
+  addBranchCommand(db, place)
   addDeleteCommand(db, place)
 
   db.command('set-replication')

@@ -1,9 +1,19 @@
-import type { TransferStatus } from '@dbcluster/protocol'
+import { parsePosition, type TransferStatus } from '@dbcluster/protocol'
 import { formatCount } from './units.js'
 
-/** What a restore took: `at TIME (generation 2): 10 rows in 1 table`. A node of version 0.1.0 does not count. */
-export const describeRestored = ({ backup, tables, rows }: TransferStatus): string => {
-  const counts =
-    tables === undefined || rows === undefined ? '' : `: ${formatCount(rows, 'row')} in ${formatCount(tables, 'table')}`
-  return `at ${backup?.taken_at} (generation ${backup?.generation})${counts}`
+/**
+ * The state that a restore or a branch holds: `at position 2.0.58, TIME (generation 2): 10 rows in 1 table`.
+ * A node of version 0.1.0 has no positions, and does not count.
+ */
+export const describeRestored = ({ reached, backup, tables, rows }: TransferStatus): string => {
+  const position = reached?.position
+  const generation = position === undefined ? backup?.generation : parsePosition(position).generation
+  return [
+    position === undefined ? 'at ' : `at position ${position}, `,
+    reached?.time ?? backup?.taken_at,
+    generation === undefined ? '' : ` (generation ${generation})`,
+    tables === undefined || rows === undefined
+      ? ''
+      : `: ${formatCount(rows, 'row')} in ${formatCount(tables, 'table')}`,
+  ].join('')
 }

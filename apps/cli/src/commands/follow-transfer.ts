@@ -1,5 +1,7 @@
 import { DbClusterError, type TransferStatus } from '@dbcluster/protocol'
+import { printNotes } from './import-report.js'
 import type { AskNetwork } from './key-connection.js'
+import { ProgressLine } from './progress-line.js'
 
 /** How work on a node is followed. */
 export interface FollowInit {
@@ -41,4 +43,16 @@ export const followTransfer = async (
         ? 'if all replicas had the file already, the database was created or replaced all the same: check its rows'
         : undefined,
   })
+}
+
+/** Like {@link followTransfer}. It shows the progress, and then the notes, on standard error under `name`. */
+export const showTransfer = async (
+  begun: Promise<TransferStatus>,
+  { name, ...init }: Omit<FollowInit, 'onProgress'> & { readonly name: string },
+): Promise<TransferStatus> => {
+  const progress = new ProgressLine(process.stderr)
+  const onProgress = (status: TransferStatus): void => progress.showStatus(name, status)
+  const done = await followTransfer(begun, { ...init, onProgress }).finally(() => progress.clear())
+  printNotes(process.stderr, name, done.notes ?? [])
+  return done
 }

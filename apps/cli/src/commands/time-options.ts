@@ -1,0 +1,80 @@
+import { parseDuration } from '@dbcluster/protocol'
+import { InvalidArgumentError, Option } from 'commander'
+
+/** A time that a user has typed. */
+interface TypedTime {
+  readonly ms: number
+  /** The text has no zone or no standard form, so the user must see how it was read. */
+  readonly isGuessed: boolean
+}
+
+const DAY_MS = 86_400_000
+/** The end of the year 9999, the last one of RFC 3339. */
+const LAST_MS = 253_402_300_799_999
+const TEXT_MAX_CHARS = 80
+
+/** RFC 3339. The seconds, the zone and the whole time of day are optional. */
+const TIME = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?) ?(Z|UTC|[+-]\d\d(?::?\d\d)?)?)?$/i
+/** A date as `date` and mail write it, or with slashes. */
+const OTHER_DATE = /^(?=.*\b\d{4}\b).*(?:[a-z]{3}|\d\/\d+\/\d)/i
+const CLOCK_AND_ZONE = /\d{1,2}:\d\d\S*(?: [AP]M)?|\b(?:GMT|UTC?|[ECMP][SD]T)\b\S*|\s[+-]\d{4}/gi
+
+/** Milliseconds of a duration such as `90d`, `1d12h` or `30m`. */
+const readDuration = (text: string): number | undefined => {
+  const [, days, rest = ''] = /^(?:(\d{1,5})d)?(.*)$/.exec(text) ?? []
+  const restMs = days !== undefined && rest === '' ? 0 : parseDuration(rest)
+  return restMs === undefined ? undefined : Number(days ?? 0) * DAY_MS + restMs
+}
+
+/** A duration above 0, in milliseconds. */
+export const durationOption = (text: string): number => {
+  const ms = readDuration(text)
+  if (ms !== undefined && ms > 0) return ms
+  throw new InvalidArgumentError('Expected a duration such as 90d, 720h or 30m.')
+}
+
+/**
+ * Reads a time, or a duration that counts from `nowMs`. A time without a zone is local, and a date alone begins in UTC.
+ * @param direction -1: a duration means "ago"
+ * @throws InvalidArgumentError
+ */
+export const readTime = (text: string, nowMs: number, direction: 1 | -1): TypedTime => {
+  const durationMs = readDuration(text)
+  const time = durationMs === undefined ? readDate(text) : { ms: nowMs + direction * durationMs, isGuessed: false }
+  if (time !== undefined && time.ms >= 0 && time.ms <= LAST_MS) return time
+  throw new InvalidArgumentError(
+    time === undefined
+      ? `Expected a time such as 2026-12-17T16:30Z or 2026-12-17T17:30:05+01:00, or a duration such as ${direction < 0 ? '10m for 10 minutes ago' : '2d for 2 days from now'}.`
+      : 'There is no such time in the years 1970 to 9999: check the day and the hour.',
+  )
+}
+
+/** `ms` is NaN for a date that does not exist. `Date.parse` alone turns February 30 into a day of March. */
+const readDate = (text: string): TypedTime | undefined => {
+  const [, day, clock, zone] = TIME.exec(text) ?? []
+  if (day !== undefined) {
+    const exists = new Date(day).getUTCDate() === Number(day.slice(-2))
+    const offset = zone?.replace(/^[ZU].*/i, 'Z').replace(/^(.\d\d):?(\d\d)?$/, (_, h, m = '00') => `${h}:${m}`)
+    const ms = Date.parse(clock === undefined ? day : `${day}T${clock}${offset ?? ''}`)
+    return { ms: exists ? ms : Number.NaN, isGuessed: zone === undefined }
+  }
+  if (text.length > TEXT_MAX_CHARS || !OTHER_DATE.test(text) || Number.isNaN(Date.parse(text))) return undefined
+  const date = text.replace(CLOCK_AND_ZONE, ' ')
+  const exists = new RegExp(`\\b0?${new Date(date).getDate()}\\b`).test(date)
+  return { ms: exists ? Date.parse(text) : Number.NaN, isGuessed: true }
+}
+
+/** An option whose value is a time, in milliseconds since 1970. It reports a guess on standard error. */
+export const timeOption = (flags: string, description: string, direction: 1 | -1 = -1): Option => {
+  const option = new Option(flags, description)
+  return option.argParser((text) => {
+    const { ms, isGuessed } = readTime(text, Date.now(), direction)
+    if (isGuessed) {
+      const time = new Date(ms).toISOString()
+      process.stderr.write(
+        `${option.long} ${JSON.stringify(text)} is read as ${time}. To be exact, write it in this form, with Z or an offset such as +01:00.\n`,
+      )
+    }
+    return ms
+  })
+}
