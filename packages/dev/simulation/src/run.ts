@@ -10,6 +10,7 @@ import type { Scenario } from './scenario.js'
 import { newAddresses } from './scenarios/addresses.js'
 import { duel, mayhem, pausedCoordinator } from './scenarios/coordinators.js'
 import { growth, plain, ten, thirty } from './scenarios/creation.js'
+import { expiry } from './scenarios/expiry.js'
 import { lostMajority } from './scenarios/lost-majority.js'
 import { fadingMemory, lostStore, rosters } from './scenarios/memory.js'
 import { forgotten, operators } from './scenarios/operators.js'
@@ -70,6 +71,7 @@ export const SCENARIOS: ReadonlyMap<string, Scenario> = new Map(
     seeds,
     seedStorm,
     settings,
+    expiry,
     mayhem,
   ].map((scenario) => [scenario.name, scenario]),
 )
