@@ -4,7 +4,7 @@ export interface DatabaseRef {
   readonly database: string
 }
 
-export const TABS = ['about', 'rows', 'sql', 'queries', 'backups'] as const
+export const TABS = ['about', 'rows', 'sql', 'queries', 'history', 'branches', 'backups'] as const
 export type Tab = (typeof TABS)[number]
 
 const PLAIN_PAGES = ['overview', 'nodes', 'databases', 'capacity', 'keys'] as const

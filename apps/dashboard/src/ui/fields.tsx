@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import { useId, useRef, useState } from 'preact/hooks'
+import { useEffect, useId, useRef, useState } from 'preact/hooks'
 
 interface FieldProps<T> {
   readonly label: string
@@ -42,6 +42,36 @@ export const TextField = ({
       />
       {hint && <small id={`${id}-hint`}>{hint}</small>}
     </div>
+  )
+}
+
+/** Typing asks the nodes after a pause of this length. */
+const TYPING_MS = 200
+
+/** A search. Only screen readers get the label. */
+export const SearchField = ({
+  label,
+  placeholder,
+  value,
+  onChange,
+}: FieldProps<string> & { readonly placeholder: string }): JSX.Element => {
+  // Undefined while the field shows what the address has.
+  const [typed, setTyped] = useState<string | undefined>(undefined)
+  useEffect(() => {
+    if (typed === undefined) return
+    if (typed === value) return setTyped(undefined)
+    const timer = setTimeout(() => onChange(typed), TYPING_MS)
+    return () => clearTimeout(timer)
+  }, [typed, value, onChange])
+  return (
+    <input
+      type="search"
+      aria-label={label}
+      placeholder={placeholder}
+      maxLength={100}
+      value={typed ?? value}
+      onInput={(event) => setTyped(event.currentTarget.value)}
+    />
   )
 }
 

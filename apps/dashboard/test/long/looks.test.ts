@@ -16,6 +16,8 @@ const VIEWS = [
   ['rows', `${DATABASE}/rows`, 'No tables yet', '1–12 of 12'],
   ['sql', `${DATABASE}/sql`, 'Ctrl+Enter', 'Ctrl+Enter'],
   ['queries', `${DATABASE}/queries`, 'No statements yet', 'INSERT INTO orders'],
+  ['history', `${DATABASE}/history`, 'No writes yet', '4,112 rows'],
+  ['branches', `${DATABASE}/branches`, 'No branches', '1–3 of 3'],
   ['backups', `${DATABASE}/backups`, 'No backups yet', 'Restore'],
 ] as const
 
@@ -57,6 +59,14 @@ withChromium('the pages over recorded answers', () => {
           await tab.shows('2 statements done.')
         }
         await check(view)
+        if (view === 'history' && given.count > 0) {
+          for (const name of ['Restore to just before this: 1.0.5812', 'Branch from just before 1.0.5812']) {
+            await tab.button(name).click()
+            await tab.shows('2 writes share this position')
+            await check(`history-${name.split(' ')[0]}`)
+            await tab.page.keyboard.press('Escape')
+          }
+        }
         if (view !== 'rows' || given.count === 0) continue
         await tab.button('Edit row 4').click()
         await tab.shows('Edit a row of orders')

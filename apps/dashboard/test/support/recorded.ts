@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import type { Operation, OperationName, OperationResults, Transport } from '@dbcluster/client'
+import type { HistoryEntry, Operation, OperationName, OperationResults, Transport } from '@dbcluster/client'
 import { createGateway, serveGateway } from '@dbcluster/gateway'
 import { type CapacityResult, DbClusterError, type Headroom, type Logger, type NodeStatus } from '@dbcluster/protocol'
 import { REPOSITORY } from '@dbcluster/testkit'
@@ -7,6 +7,7 @@ import { DatabaseSync } from '@photostructure/sqlite'
 
 type Answers = { [O in OperationName]?: (operation: Extract<Operation, { op: O }>) => OperationResults[O] }
 
+const STARTED_MS = Date.now()
 const ago = (seconds: number): string => new Date(Date.now() - seconds * 1_000).toISOString()
 /** From 0 to 1, the same for the same number. */
 const noise = (seed: number): number => Math.abs(Math.sin(seed * 12.9898) * 43_758.5453) % 1
@@ -177,7 +178,9 @@ const answersFor = (count: number): Answers => {
     },
     databases: ({ search = '', labels, offset = 0, limit = 100 }) => {
       const planOf = (at: number): string => (at % 10 === 0 ? 'pro' : 'free')
-      const found = upTo(count).filter((at) => names[at]?.includes(search) && (!labels || labels.plan === planOf(at)))
+      const hasLabels = (at: number): boolean =>
+        !labels || labels.plan === planOf(at) || ('branch_of' in labels && at > 0 && at < 4)
+      const found = upTo(count).filter((at) => names[at]?.includes(search) && hasLabels(at))
       const databases = found.slice(offset, offset + limit).map((at) => ({
         app: 'shop',
         database: names[at] ?? '',
@@ -195,6 +198,7 @@ const answersFor = (count: number): Answers => {
       ...health(0),
       replicas_missing: 0,
       cluster_id: 'one',
+      ...(!isEmpty && { settings: SETTINGS }),
       rqlite_version: '8.43.4',
       replicas: peers.slice(0, 3).map((node) => ({
         peer_id: `peer${node}`,
@@ -242,6 +246,12 @@ const answersFor = (count: number): Answers => {
         generation: 1,
       })),
     }),
+    history: ({ match = '', cursor }) => ({
+      entries: isEmpty || cursor ? [] : WRITES.filter(({ sql }) => sql.includes(match)),
+      gaps: isEmpty || cursor ? [] : [{ from: ago(900), to: ago(700) }],
+      cursor: null,
+    }),
+    settings: ({ database }) => ({ database, ...SETTINGS }),
     listKeys: () => ({
       keys: upTo(isEmpty ? 0 : 4).map((at) => ({
         id: `4Fq9Lm2XbT${at}`,
@@ -263,6 +273,39 @@ const EVENTS = [
   { kind: 'replica_moved', text: 'moved from db5 to db2' },
   { kind: 'slept', text: 'fell asleep' },
 ] as const
+
+const SETTINGS = {
+  hibernation_timeout: null,
+  max_size: null,
+  read_only: false,
+  protected: false,
+  expires_at: ago(-2 * 86_400),
+  labels: { branch_of: 'template' },
+}
+
+const write = (index: number, sql: string, over: Partial<HistoryEntry> = {}): HistoryEntry => ({
+  position: `1.0.${index}`,
+  time: new Date(STARTED_MS - (5_815 - index) * 200_000).toISOString(),
+  caller: 'key:4Fq9Lm2XbT1',
+  sql,
+  outcome: 'applied',
+  rows: 1,
+  ...over,
+})
+
+const WRITES = [
+  write(5_814, 'UPDATE orders SET status = ? WHERE id = ?', { outcome: 'unknown', rows: null, caller: null }),
+  write(5_813, 'INSERT INTO products VALUES (?, ?)', {
+    outcome: 'failed',
+    rows: null,
+    error: 'SQLITE_CONSTRAINT_PRIMARYKEY',
+  }),
+  write(5_813, 'UPDATE products SET name = :name', { outcome: 'rolled_back', rows: null, args: { name: "'Tea'" } }),
+  write(5_812, 'DELETE FROM orders', { rows: 4_112, caller: 'jwt:ada@example.com' }),
+  write(5_812, 'INSERT INTO orders (email, total, status) VALUES (?, ?, ?)'),
+  write(5_809, `INSERT INTO orders (email, total) VALUES ${'(?, ?), '.repeat(99)}(?, ?)`, { rows: 100 }),
+  ...upTo(12).map(() => write(5_808, 'INSERT INTO products (name) VALUES (?)')),
+]
 
 const FINGERPRINTS = [
   'SELECT * FROM orders WHERE id = ?',

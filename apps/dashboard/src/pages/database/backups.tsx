@@ -1,16 +1,15 @@
 import type { BackupInfo, TransferStatus } from '@dbcluster/client'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import { formatBytes, formatCount, formatTime } from '../../format.js'
+import { formatBytes, formatTime } from '../../format.js'
 import { useAction, useResource } from '../../hooks.js'
-import { type DatabaseRef, databaseHref } from '../../routes.js'
+import type { DatabaseRef } from '../../routes.js'
 import { useSession } from '../../session.js'
-import { FormDialog } from '../../ui/dialog.js'
-import { Checkbox, TextField } from '../../ui/fields.js'
 import { Age, Progress } from '../../ui/figures.js'
 import { Card, Empty, Failure, Loaded } from '../../ui/page.js'
 import { Table } from '../../ui/table.js'
 import { toast } from '../../ui/toasts.js'
+import { RestoreDialog } from './restore.js'
 
 /** The backups of a database, also of a deleted one. */
 export const Backups = ({ of, exists }: { readonly of: DatabaseRef; readonly exists: boolean }): JSX.Element => {
@@ -66,51 +65,22 @@ export const Backups = ({ of, exists }: { readonly of: DatabaseRef; readonly exi
           )
         }
       </Loaded>
-      {chosen && <RestoreDialog of={of} exists={exists} backup={chosen} onClose={() => setChosen(undefined)} />}
+      {chosen && (
+        <RestoreDialog
+          of={of}
+          exists={exists}
+          title="Restore a backup"
+          state={`of ${formatTime(chosen.taken_at)}`}
+          moment={{ at: chosen.taken_at }}
+          onClose={() => setChosen(undefined)}
+        />
+      )}
     </Card>
   )
 }
 
-const describe = ({ quarantine, empty }: BackupInfo): string => {
+const describe = ({ quarantine, empty, image }: BackupInfo): string => {
   if (quarantine !== undefined) return 'kept by a node since the database was deleted or replaced'
-  return empty ? 'it had no tables' : ''
-}
-
-interface RestoreProps {
-  readonly of: DatabaseRef
-  readonly exists: boolean
-  readonly backup: BackupInfo
-  readonly onClose: () => void
-}
-
-const RestoreDialog = ({ of, exists, backup, onClose }: RestoreProps): JSX.Element => {
-  const session = useSession()
-  const [typed, setTyped] = useState(exists ? `${of.database}-restored` : of.database)
-  const [replace, setReplace] = useState(false)
-  const [status, setStatus] = useState<TransferStatus | undefined>(undefined)
-  const restore = async (): Promise<void> => {
-    const as = replace ? of.database : typed.trim()
-    setStatus(undefined)
-    const options = { as, at: backup.taken_at, replace, onProgress: setStatus }
-    const { tables = 0, rows = 0 } = await session.client(of.app).backups.restore(of.database, options)
-    toast(`Restored ${formatCount(tables, 'table')} with ${formatCount(rows, 'row')}`)
-    location.assign(databaseHref({ ...of, database: as }, 'rows'))
-  }
-  return (
-    <FormDialog
-      title="Restore a backup"
-      verb="Restore"
-      confirm={replace ? of.database : undefined}
-      work={restore}
-      onClose={onClose}
-      progress={<Progress of={status} />}
-    >
-      <p>
-        The state of {formatTime(backup.taken_at)}{' '}
-        {replace ? `takes the place of ${of.database}. Later changes are no longer in it.` : 'becomes a new database.'}
-      </p>
-      {!replace && <TextField label="Name of the new database" value={typed} onChange={setTyped} isRequired />}
-      {exists && <Checkbox label={`Replace ${of.database} instead`} value={replace} onChange={setReplace} />}
-    </FormDialog>
-  )
+  if (empty) return 'it had no tables'
+  return image ? 'an image: the history goes on from it' : ''
 }

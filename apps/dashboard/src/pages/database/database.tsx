@@ -11,7 +11,9 @@ import { Empty, Failure, Loaded, Page } from '../../ui/page.js'
 import { toast } from '../../ui/toasts.js'
 import { About } from './about.js'
 import { Backups } from './backups.js'
+import { Branches, BranchFacts } from './branches.js'
 import { ExportDialog } from './export.js'
+import { History } from './history/history.js'
 import { open } from './open.js'
 import { Queries } from './queries.js'
 import { Rows } from './rows.js'
@@ -23,6 +25,8 @@ const TAB_NAMES: Readonly<Record<Tab, string>> = {
   rows: 'Rows',
   sql: 'SQL',
   queries: 'Top queries',
+  history: 'History',
+  branches: 'Branches',
   backups: 'Backups',
 }
 
@@ -66,8 +70,14 @@ export const DatabasePage = ({ route }: { readonly route: DatabaseRoute }): JSX.
       {session.who.operator && ` / ${ref.app}`}
     </>
   )
+  const beside = value && (
+    <>
+      <DatabaseBadges of={value} />
+      {value.settings && <BranchFacts of={ref} settings={value.settings} />}
+    </>
+  )
   return (
-    <Page title={ref.database} above={above} beside={value && <DatabaseBadges of={value} />} actions={actions}>
+    <Page title={ref.database} above={above} beside={beside} actions={actions}>
       <nav class="tabs" aria-label="Views of the database">
         {TABS.filter((tab) => tab !== 'backups' || session.isAdmin).map((tab) => (
           <a key={tab} href={databaseHref(ref, tab)} aria-current={tab === route.tab ? 'page' : undefined}>
@@ -78,6 +88,8 @@ export const DatabasePage = ({ route }: { readonly route: DatabaseRoute }): JSX.
       <Failure error={life.error} />
       {route.tab === 'backups' ? (
         <Backups of={ref} exists={!isMissing} />
+      ) : route.tab === 'history' ? (
+        <History of={ref} exists={!isMissing} query={route.query} />
       ) : isMissing ? (
         <div class="card">
           <Empty title={`There is no database ${ref.database}`}>
@@ -104,6 +116,7 @@ const TabView = ({
 }): JSX.Element => {
   const of = { app: route.app, database: route.database }
   if (route.tab === 'rows') return <Rows of={of} query={route.query} />
+  if (route.tab === 'branches') return <Branches of={of} query={route.query} />
   if (route.tab === 'sql') return <SqlView of={of} />
   return route.tab === 'queries' ? <Queries of={of} /> : <About of={of} status={status} />
 }

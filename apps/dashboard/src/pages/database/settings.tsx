@@ -2,6 +2,7 @@ import { DbClusterError, type Settings, type SettingsChange } from '@dbcluster/c
 import { formatMaxSize } from '@dbcluster/protocol/client'
 import type { JSX } from 'preact'
 import { useId, useState } from 'preact/hooks'
+import { formatTime } from '../../format.js'
 import type { DatabaseRef } from '../../routes.js'
 import { useSession } from '../../session.js'
 import { FormDialog } from '../../ui/dialog.js'
@@ -40,6 +41,7 @@ export const SettingsCard = ({
           'Sleeps after': timeout === '0' ? 'never' : (timeout ?? 'default'),
           'Read-only': settings.read_only ? 'yes' : 'no',
           Protected: settings.protected ? 'yes' : 'no',
+          Expires: settings.expires_at ? formatTime(settings.expires_at) : 'never',
         }}
       />
       {labels.length > 0 && (
@@ -59,9 +61,10 @@ export const SettingsCard = ({
 }
 
 /** The settings as the form holds them. */
-const formOf = ({ hibernation_timeout, max_size, labels, ...switches }: Settings) => ({
+const formOf = ({ hibernation_timeout, max_size, expires_at, labels, ...switches }: Settings) => ({
   hibernation_timeout: hibernation_timeout ?? '',
   max_size: max_size === null ? '' : formatMaxSize(max_size),
+  expires_at: expires_at ?? '',
   read_only: switches.read_only,
   protected: switches.protected,
   labels: Object.entries(labels)
@@ -104,6 +107,12 @@ const SettingsDialog = ({ of, settings, onClose }: SettingsProps & { readonly on
         hint="Idle time, such as 30s or 5m. 0 keeps the database awake."
         {...field('hibernation_timeout')}
       />
+      <TextField
+        label="Expires"
+        placeholder="never"
+        hint="The nodes delete the database then. A duration such as 2d, or a time such as 2030-01-31T18:00Z."
+        {...field('expires_at')}
+      />
       <Checkbox label="Read-only: refuse all writes" {...field('read_only')} />
       <Checkbox label="Protected: refuse deletion and replacement" {...field('protected')} />
       <div class="field">
@@ -123,7 +132,7 @@ const SettingsDialog = ({ of, settings, onClose }: SettingsProps & { readonly on
 /** Only what the user has edited, so that a change by somebody else stays. */
 const changeOf = (before: Form, after: Form): SettingsChange => {
   const change: Record<string, unknown> = {}
-  for (const key of ['hibernation_timeout', 'max_size'] as const)
+  for (const key of ['hibernation_timeout', 'max_size', 'expires_at'] as const)
     if (after[key] !== before[key]) change[key] = after[key].trim() || null
   for (const key of ['read_only', 'protected'] as const) if (after[key] !== before[key]) change[key] = after[key]
   const [had, has] = [readLabels(before.labels), readLabels(after.labels)]

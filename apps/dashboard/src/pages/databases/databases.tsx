@@ -1,12 +1,12 @@
 import type { DatabasePage, DatabaseSummary } from '@dbcluster/client'
 import { DATABASE_FILTERS, DATABASE_SORTS, type DatabaseSort } from '@dbcluster/protocol/client'
 import type { JSX } from 'preact'
-import { useEffect, useState } from 'preact/hooks'
+import { useState } from 'preact/hooks'
 import { formatBytes, formatMs, formatNumber } from '../../format.js'
 import { LIVE_MS, useResource } from '../../hooks.js'
 import { hrefOf, pageIn, type Query } from '../../routes.js'
 import { useSession } from '../../session.js'
-import { Segments } from '../../ui/fields.js'
+import { SearchField, Segments } from '../../ui/fields.js'
 import { Age, DatabaseBadges } from '../../ui/figures.js'
 import { Icon } from '../../ui/icons.js'
 import { Empty, Loaded, Page, SilentNodes } from '../../ui/page.js'
@@ -18,8 +18,6 @@ import { CreateDialog } from './new-database.js'
 import { filtersIn } from './search.js'
 
 const PAGE_SIZE = 50
-/** Typing asks the nodes after a pause of this length. */
-const TYPING_MS = 200
 
 const FILTERS = [
   ['', 'All'],
@@ -59,7 +57,12 @@ export const DatabasesPage = ({ query }: { readonly query: URLSearchParams }): J
   return (
     <Page title="Databases" actions={actions}>
       <div class="toolbar">
-        <Search value={search} onChange={(text) => location.replace(hrefWith({ search: text }))} />
+        <SearchField
+          label="Search by name"
+          placeholder="Name, tenant-* or plan=pro"
+          value={search}
+          onChange={(text) => location.replace(hrefWith({ search: text }))}
+        />
         <Segments
           label="Show"
           options={filters}
@@ -76,33 +79,6 @@ export const DatabasesPage = ({ query }: { readonly query: URLSearchParams }): J
       {dialog === 'create' && <CreateDialog onClose={close} />}
       {dialog === 'import' && <ImportDialog dropped={dropped.file} onClose={close} />}
     </Page>
-  )
-}
-
-const Search = ({
-  value,
-  onChange,
-}: {
-  readonly value: string
-  readonly onChange: (text: string) => void
-}): JSX.Element => {
-  // Undefined while the field shows what the address has.
-  const [typed, setTyped] = useState<string | undefined>(undefined)
-  useEffect(() => {
-    if (typed === undefined) return
-    if (typed === value) return setTyped(undefined)
-    const timer = setTimeout(() => onChange(typed), TYPING_MS)
-    return () => clearTimeout(timer)
-  }, [typed, value, onChange])
-  return (
-    <input
-      type="search"
-      aria-label="Search by name"
-      placeholder="Name, tenant-* or plan=pro"
-      maxLength={100}
-      value={typed ?? value}
-      onInput={(event) => setTyped(event.currentTarget.value)}
-    />
   )
 }
 

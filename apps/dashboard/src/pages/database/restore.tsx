@@ -1,0 +1,63 @@
+import type { RestoreOptions, TransferStatus } from '@dbcluster/client'
+import type { ComponentChildren, JSX } from 'preact'
+import { useState } from 'preact/hooks'
+import { asSentence, formatCount, formatTime } from '../../format.js'
+import { type DatabaseRef, databaseHref } from '../../routes.js'
+import { useSession } from '../../session.js'
+import { FormDialog } from '../../ui/dialog.js'
+import { Checkbox, TextField } from '../../ui/fields.js'
+import { Progress } from '../../ui/figures.js'
+import { toast } from '../../ui/toasts.js'
+
+interface RestoreProps {
+  readonly of: DatabaseRef
+  readonly exists: boolean
+  readonly title: string
+  readonly moment: Pick<RestoreOptions, 'at' | 'before'>
+  /** The moment in words that follow "The state". */
+  readonly state: string
+  readonly onClose: () => void
+  /** More about the moment. */
+  readonly children?: ComponentChildren
+}
+
+/** Restores a past state as a new database, or in place of the database. Then it opens the rows. */
+export const RestoreDialog = ({ of, exists, title, moment, state, onClose, children }: RestoreProps): JSX.Element => {
+  const session = useSession()
+  const [typed, setTyped] = useState(exists ? `${of.database}-restored` : of.database)
+  const [replace, setReplace] = useState(false)
+  const [status, setStatus] = useState<TransferStatus | undefined>(undefined)
+  const restore = async (): Promise<void> => {
+    const as = replace ? of.database : typed.trim()
+    setStatus(undefined)
+    const options = { as, ...moment, replace, onProgress: setStatus }
+    const done = await session.client(of.app).backups.restore(of.database, options)
+    toastReached(`Restored ${formatCount(done.tables ?? 0, 'table')} with ${formatCount(done.rows ?? 0, 'row')}`, done)
+    location.assign(databaseHref({ ...of, database: as }, 'rows'))
+  }
+  return (
+    <FormDialog
+      title={title}
+      verb="Restore"
+      confirm={replace ? of.database : undefined}
+      work={restore}
+      onClose={onClose}
+      progress={<Progress of={status} />}
+    >
+      {children}
+      <p>
+        The state {state}{' '}
+        {replace ? `takes the place of ${of.database}. Later changes are no longer in it.` : 'becomes a new database.'}
+      </p>
+      {!replace && <TextField label="Name of the new database" value={typed} onChange={setTyped} isRequired />}
+      {exists && <Checkbox label={`Replace ${of.database} instead`} value={replace} onChange={setReplace} />}
+    </FormDialog>
+  )
+}
+
+/** Says which state a restore or a branch holds. Its notes are warnings, such as that another moment was taken. */
+export const toastReached = (text: string, { reached, notes = [] }: TransferStatus): void => {
+  const result = reached === undefined ? text : `${text}, as of ${formatTime(reached.time)}`
+  if (notes.length === 0) toast(result)
+  else toast(`${result}. ${notes.map(asSentence).join(' ')}`, 'warning')
+}
