@@ -4,6 +4,7 @@ import type { HostedReplica, RaftView } from '@dbcluster/rqlite'
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals'
 import { BUSY_READS, LEASE_MS } from '../src/database/leases/read-lease.js'
 import { LocalDatabase } from '../src/database/local-database.js'
+import { Notebook } from '../src/database/notes/notebook.js'
 import { CREDENTIAL, createWorld, raftIdOf, recordOf } from './support/world.js'
 
 const NAME = 'app_users'
@@ -283,7 +284,7 @@ describe('a write', () => {
     const { follower } = twoNodes()
     const deadline = new Deadline(60_000)
     const startedMs = monotonicMs()
-    const database = new LocalDatabase(follower.components, NAME)
+    const database = new LocalDatabase(follower.components, NAME, new Notebook())
     const acknowledged = database.commit([{ sql: 'DELETE FROM t' }], { deadline, viaFollower: true }).then(monotonicMs)
     await settle()
     await elapse(LEASE_MS + 5)

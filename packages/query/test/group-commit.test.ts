@@ -51,9 +51,9 @@ describe('writes of one database', () => {
   test('go at once when none is under way, else together as the next request, each with its own outcome', async () => {
     const { group, requests, sent } = heldGroup()
     const deadline = new Deadline(5_000)
-    const first = group.write(update(1), deadline)
+    const first = group.write(update(1), deadline, 'test')
     await sent(1)
-    const outcomes = [first, ...[2, 13, 4].map((id) => group.write(update(id), deadline))]
+    const outcomes = [first, ...[2, 13, 4].map((id) => group.write(update(id), deadline, 'test'))]
     expect(requests.map(({ sqls }) => sqls)).toEqual([['UPDATE t SET a = 1']])
     requests[0]?.answer()
     await sent(2)
@@ -68,7 +68,7 @@ describe('writes of one database', () => {
     const done = { result: { rowsAffected: 1, lastInsertId: 0 } }
     const failed = { error: expect.objectContaining({ code: 'SQLITE_CONSTRAINT_CHECK' }) }
     expect(await Promise.all(outcomes)).toEqual([done, done, failed, done])
-    void group.write(update(5), deadline)
+    void group.write(update(5), deadline, 'test')
     await sent(4)
     requests[3]?.answer()
     deadline.end()
@@ -77,7 +77,7 @@ describe('writes of one database', () => {
   test('wait a moment for those who were just answered, and write again', async () => {
     const { group, requests, sent } = heldGroup()
     const deadline = new Deadline(60_000)
-    const write = (id: number): Promise<unknown> => group.write(update(id), deadline)
+    const write = (id: number): Promise<unknown> => group.write(update(id), deadline, 'test')
     const answered = write(1)
     await sent(1)
     void write(2)
@@ -93,7 +93,7 @@ describe('writes of one database', () => {
   test('are not sent again after a failure that other replicas may not have had', async () => {
     const { group, requests, sent } = heldGroup()
     const deadline = new Deadline(5_000)
-    const outcomes = [2, FULL, 4].map((id) => group.write(update(id), deadline))
+    const outcomes = [2, FULL, 4].map((id) => group.write(update(id), deadline, 'test'))
     await sent(1)
     requests[0]?.answer()
     const unknown = { error: expect.objectContaining({ code: 'OUTCOME_UNKNOWN' }) }
@@ -105,13 +105,13 @@ describe('writes of one database', () => {
   test('of which the time is over: one that waits was not sent, one under way has an unknown outcome', async () => {
     const { group, requests, sent } = heldGroup()
     const [short, long] = [new Deadline(30), new Deadline(60_000)]
-    const underWay = group.write(update(1), short)
+    const underWay = group.write(update(1), short, 'test')
     await sent(1)
-    const waiting = group.write(update(2), short)
-    const patient = group.write(update(3), long)
+    const waiting = group.write(update(2), short, 'test')
+    const patient = group.write(update(3), long, 'test')
     expect(await underWay).toEqual({ error: expect.objectContaining({ code: 'OUTCOME_UNKNOWN' }) })
     expect(await waiting).toEqual({ error: expect.objectContaining({ code: 'TIMEOUT' }) })
-    await expect(group.write(update(4), short)).rejects.toMatchObject({ code: 'TIMEOUT' })
+    await expect(group.write(update(4), short, 'test')).rejects.toMatchObject({ code: 'TIMEOUT' })
     requests[0]?.answer()
     await sent(2)
     expect(requests[1]?.sqls).toEqual(['UPDATE t SET a = 3'])
@@ -124,9 +124,9 @@ describe('writes of one database', () => {
   test('share the failure of their request, and the next ones go on', async () => {
     const { group, requests, sent } = heldGroup()
     const deadline = new Deadline(5_000)
-    const first = group.write(update(1), deadline)
+    const first = group.write(update(1), deadline, 'test')
     await sent(1)
-    const outcomes = [first, group.write(update(2), deadline)]
+    const outcomes = [first, group.write(update(2), deadline, 'test')]
     requests[0]?.answer(new DbClusterError('NOT_LEADER', 'not leader', { details: { outcome: 'notApplied' } }))
     await sent(2)
     requests[1]?.answer()
@@ -141,11 +141,11 @@ describe('writes of one database', () => {
     const { group, requests, sent } = heldGroup()
     const deadline = new Deadline(5_000)
     const large = { ...update(2), bound: { sql: 'UPDATE t SET a = ?', params: ['x'.repeat(600_000)] } }
-    const first = group.write(update(1), deadline)
+    const first = group.write(update(1), deadline, 'test')
     await sent(1)
-    const outcomes = [first, ...[large, large, large].map((one) => group.write(one, deadline))]
-    for (let number = 0; number < 4_093; number += 1) outcomes.push(group.write(update(number), deadline))
-    await expect(group.write(update(0), deadline)).rejects.toMatchObject({ code: 'OVERLOADED' })
+    const outcomes = [first, ...[large, large, large].map((one) => group.write(one, deadline, 'test'))]
+    for (let number = 0; number < 4_093; number += 1) outcomes.push(group.write(update(number), deadline, 'test'))
+    await expect(group.write(update(0), deadline, 'test')).rejects.toMatchObject({ code: 'OVERLOADED' })
     const all = Promise.all(outcomes)
     for (let at = 0; at < 4; at += 1) {
       await sent(at + 1)

@@ -40,6 +40,8 @@ export interface CheckedStatement {
   readonly ceilingBytes?: number | undefined
   /** A read before its rewrite. Its columns get their names and types from this. @default the text of the plan */
   readonly writtenSql?: string
+  /** A write before its rewrite, for the history. @default this statement */
+  readonly given?: Pick<CheckedStatement, 'plan' | 'args'>
   /** Why rqlited cannot run it. It fails with this, and its batch goes on. */
   readonly refusal?: DbClusterError
   /** The size of the random values for its rows. It fails if it has more rows than values. */

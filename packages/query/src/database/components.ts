@@ -59,4 +59,6 @@ export interface DatabaseComponents {
   readonly limits: QueryLimits
   /** The limit of databases without a `max_size` of their own, in bytes. @default 0, no limit */
   readonly maxSizeBytes?: number
+  /** Whether writes get a note with their callers, and the node remembers their outcomes. @default false */
+  readonly keepsHistory?: boolean
 }

@@ -11,6 +11,8 @@ export interface Execution extends Pick<DatabaseComponents, 'planner' | 'limits'
   readonly dialect: Dialect
   readonly database: LocalDatabase
   readonly clusterId: string
+  /** The subject of the request's credential, for the history. */
+  readonly caller: string
   /** Whether they are enforced. The creation of the database decided that, unless they are suspended. */
   readonly foreignKeys: boolean
   /** The database enforces foreign keys, but this open transaction does without them. @default false */

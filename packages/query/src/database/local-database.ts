@@ -9,6 +9,8 @@ import { LeaseHolders, waitUntil } from './leases/lease-holders.js'
 import { BUSY_READS, type HeldLease, LEASE_MS, RENEW_MS, type ReadLease } from './leases/read-lease.js'
 import { RunningReplica } from './leases/running-replica.js'
 import { type SleepingLease, sleepingLease } from './leases/sleeping-file.js'
+import type { Notebook } from './notes/notebook.js'
+import type { SentWrites } from './notes/sent-writes.js'
 import { checkWritable } from './restrictions.js'
 import { WriteLock } from './transactions/write-lock.js'
 import { GroupCommit } from './writes/group-commit.js'
@@ -20,6 +22,8 @@ export interface CommitOptions extends Pick<ExecuteOptions, 'transaction' | 'ret
   readonly deadline: Deadline
   /** The leader's node is gone, but its rqlited still leads. The follower here passes the request on over the Raft port. */
   readonly viaFollower?: boolean
+  /** For the history. A trial has none. */
+  readonly writes?: SentWrites | undefined
 }
 
 /** Another process of this node that reads files under leases. */
@@ -47,6 +51,7 @@ export class LocalDatabase {
   trustsCopies = true
 
   readonly #components: DatabaseComponents
+  readonly #notebook: Notebook
   readonly #grantor: LeaseGrantor
   readonly #followerLease: FollowerLease
   readonly #processes = new LeaseHolders<LeaseHolder>()
@@ -57,10 +62,11 @@ export class LocalDatabase {
   #release = new AbortController()
   #revocations = 0
 
-  constructor(components: DatabaseComponents, name: string) {
+  constructor(components: DatabaseComponents, name: string, notebook: Notebook) {
     this.name = name
     this.path = components.replicas.file(name)
     this.#components = components
+    this.#notebook = notebook
     this.#grantor = new LeaseGrantor(components, name)
     this.#followerLease = new FollowerLease(components, name)
   }
@@ -127,7 +133,7 @@ export class LocalDatabase {
    * @throws DbClusterError `OUTCOME_UNKNOWN` if they may have been applied; `RESULT_TOO_LARGE` if they were; `DATABASE_READ_ONLY`
    */
   async commit(statements: readonly RqliteStatement[], options: CommitOptions): Promise<readonly RqliteResult[]> {
-    const { deadline, viaFollower = false, transaction = false, returnsRows = false } = options
+    const { deadline, viaFollower = false, transaction = false, returnsRows = false, writes } = options
     const replica = this.requireRunning()
     let sentAtMs: number | undefined
     let hasSucceeded = false
@@ -139,7 +145,9 @@ export class LocalDatabase {
       const timeoutMs = Math.max(1, Math.ceil(deadline.leftMs()))
       sentAtMs = monotonicMs()
       const call = { transaction, returnsRows, forward: viaFollower, signal, timeoutMs }
-      const results = await replica.client.execute(statements, call)
+      const results = await (writes !== undefined && this.#components.keepsHistory === true
+        ? this.#notebook.send(statements, writes, (noted) => replica.client.execute(noted, call))
+        : replica.client.execute(statements, call))
       hasSucceeded = true
       return results
     } catch (error) {

@@ -120,7 +120,7 @@ export class Operations {
     }
   }
 
-  #execution({ record, statements, deadline }: DataRequest, viaFollower: boolean): Execution {
+  #execution({ record, statements, deadline, principal }: DataRequest, viaFollower: boolean): Execution {
     const { planner, limits, reader, coordinator } = this.#components
     const { level } = coordinator
     const { clusterId, foreignKeys } = record.decree
@@ -134,6 +134,7 @@ export class Operations {
       reader,
       database,
       clusterId,
+      caller: principal.subject,
       foreignKeys,
       level,
       deadline,

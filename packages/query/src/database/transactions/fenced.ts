@@ -2,6 +2,7 @@ import { DbClusterError, type JsonRows, type SqlValue, valuesOf } from '@dbclust
 import type { ReadStatement, Trial } from '@dbcluster/reader'
 import type { CheckedStatement } from '../check-statements.js'
 import type { Execution } from '../execution.js'
+import type { SentWrites } from '../notes/sent-writes.js'
 import type { StatementOutcome } from '../results.js'
 import { CHANGED_MARKER, checkVersion } from '../writes/data-version.js'
 import { runWithoutForeignKeys, tryWithoutForeignKeys } from '../writes/without-foreign-keys.js'
@@ -22,7 +23,10 @@ export interface FencedOutcome {
 }
 
 /** Runs statements as one transaction. @returns undefined if a copy cannot answer */
-type Send = (statements: readonly SentStatement[]) => Promise<readonly SentResult[] | undefined>
+type Send = (
+  statements: readonly SentStatement[],
+  sentBy: (caller: string) => SentWrites,
+) => Promise<readonly SentResult[] | undefined>
 
 /**
  * Runs statements as one transaction, if the data still has this version. The results are the same whether or not it is rolled back.
@@ -34,8 +38,8 @@ export const runFenced = async (
   version: number | undefined,
   send: Send,
 ): Promise<FencedOutcome | undefined> => {
-  const { statements, collect } = writeUnits(planned, true, true)
-  const [found, ...results] = (await send([checkVersion(version), ...statements])) ?? []
+  const { statements, collect, sentBy } = writeUnits(planned, true, true)
+  const [found, ...results] = (await send([checkVersion(version), ...statements], (caller) => sentBy(caller, 1))) ?? []
   if (found?.error?.message.includes(CHANGED_MARKER) === true) throw changed()
   if (found?.error !== undefined) throw found.error
   return found && { version: Number(found.rows[0]?.[0]), outcomes: collect(results.slice(0, statements.length)) }
@@ -44,13 +48,14 @@ export const runFenced = async (
 /** Through the leader's rqlited. @param keeps whether what the statements do stays. Without foreign keys it never does */
 export const onLeader =
   (execution: Execution, keeps: boolean): Send =>
-  (statements) => {
-    const { database, deadline, suspendsForeignKeys } = execution
+  (statements, sentBy) => {
+    const { database, deadline, caller, suspendsForeignKeys } = execution
     if (suspendsForeignKeys === true) return tryWithoutForeignKeys(execution, statements)
     return database.commit(keeps ? statements : [...statements, UNDO], {
       deadline,
       transaction: true,
       returnsRows: true,
+      writes: keeps ? sentBy(caller) : undefined,
     })
   }
 

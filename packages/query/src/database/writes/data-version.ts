@@ -18,6 +18,9 @@ export const raiseVersion = (): RqliteStatement => ({
 /** What {@link checkVersion} fails with; SQLite quotes it back. */
 export const CHANGED_MARKER = 'dbcluster data has changed'
 
+/** What a transaction fails with when a statement changes more or fewer rows than when it was tried; SQLite quotes it back. */
+export const DIFFERS_MARKER = 'dbcluster tried it with another result'
+
 /** Reads the number of the data. */
 export const READ_VERSION = 'SELECT application_id FROM pragma_application_id'
 

@@ -2,6 +2,7 @@ import { Deadline } from '@dbcluster/base'
 import { DbClusterError, isDbClusterError, toDbClusterError } from '@dbcluster/protocol'
 import type { RqliteParameter, RqliteResult, RqliteStatement } from '@dbcluster/rqlite'
 import { writeFailure } from '../failures.js'
+import type { SentWrites } from '../notes/sent-writes.js'
 import type { StatementOutcome } from '../results.js'
 import { limitGroup } from './size-limit.js'
 import { type PlannedStatement, writeUnits } from './write-units.js'
@@ -21,12 +22,18 @@ const MISSES_MAX = 6
 /** Sends statements as one entry of the Raft log. */
 export type Commit = (
   statements: readonly RqliteStatement[],
-  options: { readonly deadline: Deadline; readonly transaction: boolean; readonly returnsRows: boolean },
+  options: {
+    readonly deadline: Deadline
+    readonly transaction: boolean
+    readonly returnsRows: boolean
+    readonly writes: SentWrites
+  },
 ) => Promise<readonly RqliteResult[]>
 
 /** One write, and the caller that waits for it. */
 interface Queued {
   readonly planned: PlannedStatement
+  readonly caller: string
   readonly deadline: Deadline
   readonly settle: (outcome: StatementOutcome) => void
   isSent: boolean
@@ -53,10 +60,11 @@ export class GroupCommit {
 
   /**
    * Commits one write whose result is small.
+   * @param caller for the history
    * @returns its outcome, or the error of the whole commit. If the caller's deadline passes after the write was sent: `OUTCOME_UNKNOWN`
    * @throws DbClusterError `OVERLOADED`, `TIMEOUT`, `CANCELLED`
    */
-  async write(planned: PlannedStatement, deadline: Deadline): Promise<StatementOutcome> {
+  async write(planned: PlannedStatement, deadline: Deadline, caller: string): Promise<StatementOutcome> {
     deadline.check()
     if (this.#queue.length >= QUEUE_MAX_STATEMENTS) throw overloaded()
     return new Promise((resolve) => {
@@ -64,7 +72,7 @@ export class GroupCommit {
         stopListening()
         resolve(outcome)
       }
-      const queued: Queued = { planned, deadline, settle, isSent: false }
+      const queued: Queued = { planned, caller, deadline, settle, isSent: false }
       const stopListening = deadline.onOver((error) =>
         settle({ error: queued.isSent ? writeFailure(error, deadline) : error }),
       )
@@ -108,9 +116,8 @@ export class GroupCommit {
     const deadline = new Deadline(Math.max(1, ...group.map((one) => Math.ceil(one.deadline.leftMs()))))
     for (const one of group) one.isSent = true
     try {
-      const planned = group.map((one) => one.planned)
-      const together = planned.length > 1 ? await this.#asTransaction(planned, deadline) : undefined
-      const outcomes = together ?? (await this.#commitUnits(planned, false, deadline))
+      const together = group.length > 1 ? await this.#asTransaction(group, deadline) : undefined
+      const outcomes = together ?? (await this.#commitUnits(group, false, deadline))
       for (const [index, { settle }] of group.entries()) settle(outcomes[index] as StatementOutcome)
     } catch (error) {
       for (const { settle } of group) settle({ error: toDbClusterError(error) })
@@ -123,16 +130,13 @@ export class GroupCommit {
    * One transaction takes half of SQLite's time.
    * @returns undefined if a statement failed. Then none was applied, and each must get its own outcome
    */
-  async #asTransaction(
-    planned: readonly PlannedStatement[],
-    deadline: Deadline,
-  ): Promise<readonly StatementOutcome[] | undefined> {
+  async #asTransaction(group: readonly Queued[], deadline: Deadline): Promise<readonly StatementOutcome[] | undefined> {
     try {
-      const outcomes = await this.#commitUnits(limitGroup(planned), true, deadline)
+      const outcomes = await this.#commitUnits(group, true, deadline)
       const failed = outcomes.find((outcome) => 'error' in outcome)
       if (failed === undefined) return outcomes
       // The replicas may differ in what they applied, so nothing may be sent again.
-      return failed.error.code === 'OUTCOME_UNKNOWN' ? planned.map(() => failed) : undefined
+      return failed.error.code === 'OUTCOME_UNKNOWN' ? group.map(() => failed) : undefined
     } catch (error) {
       if (isDbClusterError(error) && error.code === 'SQLITE_CONSTRAINT_FOREIGNKEY') return undefined
       throw error
@@ -140,12 +144,17 @@ export class GroupCommit {
   }
 
   async #commitUnits(
-    planned: readonly PlannedStatement[],
+    group: readonly Queued[],
     transaction: boolean,
     deadline: Deadline,
   ): Promise<readonly StatementOutcome[]> {
-    const { statements, returnsRows, collect } = writeUnits(planned, transaction)
-    return collect(await this.#commit(statements, { deadline, transaction, returnsRows }))
+    const planned = group.map((one) => one.planned)
+    const { statements, returnsRows, collect, sentBy } = writeUnits(
+      transaction ? limitGroup(planned) : planned,
+      transaction,
+    )
+    const writes = sentBy(group.map((one) => one.caller))
+    return collect(await this.#commit(statements, { deadline, transaction, returnsRows, writes }))
   }
 
   /**

@@ -126,7 +126,7 @@ export class Rewriter {
       if (idWrites !== undefined) {
         hides = true
         const [sql = '', ...after] = idWrites
-        return Object.assign({}, statement, { plan: { ...statement.plan, sql }, after })
+        return Object.assign({}, statement, { plan: { ...statement.plan, sql }, after, given: statement })
       }
       if (!isFixed(statement)) {
         const { plan, args } = goesToRqlited(statement) ? dialect.rewrite(statement, schema) : statement
@@ -163,6 +163,7 @@ export class Rewriter {
         after,
         drawnBytes,
         writtenSql,
+        given: statement,
         isReliedOn,
         willFail,
       })

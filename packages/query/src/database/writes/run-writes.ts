@@ -49,7 +49,7 @@ const write = async (execution: Execution, options: WriteOptions): Promise<reado
       const planned = withExactRows(statements, descriptions)
       const [only] = planned
       if (options === SINGLE && only !== undefined && fitsGroup(execution, descriptions[0]))
-        return [await execution.database.group.write(only, execution.deadline)]
+        return [await execution.database.group.write(only, execution.deadline, execution.caller)]
       const sent = await send(execution, planned, options)
       return options === BATCH
         ? afterFailedDefinition(sent, { statements, descriptions }, () => knownSchema(execution))
@@ -73,12 +73,14 @@ const withStableColumns = <T>({ statements, database, deadline }: Execution, run
 }
 
 const send = async (
-  { database, deadline, viaFollower }: Execution,
+  { database, deadline, viaFollower, caller }: Execution,
   planned: readonly PlannedStatement[],
   { transaction }: WriteOptions,
 ): Promise<readonly StatementOutcome[]> => {
-  const { statements, returnsRows, collect } = writeUnits(planned, transaction)
-  return collect(await database.commit(statements, { deadline, viaFollower, transaction, returnsRows }))
+  const { statements, returnsRows, collect, sentBy } = writeUnits(planned, transaction)
+  return collect(
+    await database.commit(statements, { deadline, viaFollower, transaction, returnsRows, writes: sentBy(caller) }),
+  )
 }
 
 /** A group is a transaction, which VACUUM cannot be in. And a result that is too large would fail the whole group. */

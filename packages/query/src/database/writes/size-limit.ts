@@ -88,13 +88,15 @@ export const limitGroup = <T extends Limited>(statements: readonly T[]): readonl
 export const withCeiling = <T extends Limited>(statement: T, ceilingBytes: number | undefined): T =>
   statement.ceilingBytes === ceilingBytes ? statement : Object.assign({}, statement, { ceilingBytes })
 
+/** Whether an error is the failure of {@link checkSize}. */
+export const isFull = ({ message }: DbClusterError): boolean => message.includes(FULL_MARKER)
+
 /** Turns the failure of {@link checkSize} into the caller's error. Other errors give undefined. */
 export const explainFull = (
   error: DbClusterError,
   name: string,
   { limitBytes }: SizeLimit,
-): DbClusterError | undefined =>
-  error.message.includes(FULL_MARKER) ? databaseFull(name, limitBytes, 'this write') : undefined
+): DbClusterError | undefined => (isFull(error) ? databaseFull(name, limitBytes, 'this write') : undefined)
 
 /** @param cause what would make the database too large */
 export const databaseFull = (name: string, limitBytes: number, cause: string): DbClusterError =>

@@ -3,10 +3,11 @@ import { type RqliteResult, type RqliteStatement, SEAL_GUARD } from '@dbcluster/
 import { CLOCK_QUERY, isRead, setClock, withLiterals } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import type { Execution } from '../execution.js'
+import type { Place, SentWrites } from '../notes/sent-writes.js'
 import type { StatementOutcome } from '../results.js'
-import { raiseVersion } from './data-version.js'
+import { DIFFERS_MARKER, raiseVersion } from './data-version.js'
 import { checkSize } from './size-limit.js'
-import { DIFFERS_MARKER, writeError } from './write-units.js'
+import { writeError } from './write-units.js'
 
 /** What each statement did. Without rowids, it leaves `last_insert_rowid()` as it was. */
 const NOTES = 'temp._dbcluster_notes'
@@ -18,20 +19,28 @@ const BEGIN_WRITE: RqliteStatement = { sql: 'BEGIN IMMEDIATE' }
 /** It takes no lock, so it fails only within a transaction. */
 const BEGIN: RqliteStatement = { sql: 'BEGIN' }
 const ROLLBACK: RqliteStatement = { sql: 'ROLLBACK' }
+/** The first statements of each request. */
+const BEFORE = [CREATE_NOTES, { sql: `DELETE FROM ${NOTES}` }, { sql: 'PRAGMA foreign_keys=OFF' }]
 
 /**
  * Sends statements with foreign keys off. SQLite changes the setting only between transactions, so the statements must begin and end
  * their own. All of it is one entry of the Raft log: no other write comes between, and every replica ends with the setting that it had.
+ * @param writes for the history; a trial has none
  * @returns a result for each statement. A failure stops none of the others
  */
 export const withForeignKeysOff = async (
   { database, deadline, viaFollower, foreignKeys, suspendsForeignKeys }: Execution,
   statements: readonly RqliteStatement[],
+  writes?: SentWrites,
 ): Promise<readonly RqliteResult[]> => {
-  const before = [CREATE_NOTES, { sql: `DELETE FROM ${NOTES}` }, { sql: 'PRAGMA foreign_keys=OFF' }]
   const after = { sql: `PRAGMA foreign_keys=${foreignKeys || suspendsForeignKeys === true ? 'ON' : 'OFF'}` }
-  const results = await database.commit([...before, ...statements, after], { deadline, viaFollower, returnsRows: true })
-  return results.slice(before.length, before.length + statements.length)
+  const results = await database.commit([...BEFORE, ...statements, after], {
+    deadline,
+    viaFollower,
+    returnsRows: true,
+    writes,
+  })
+  return results.slice(BEFORE.length, BEFORE.length + statements.length)
 }
 
 /**
@@ -66,18 +75,37 @@ export const runWithoutForeignKeys = async (
   const nowMs = Date.now()
   // A statement that was tried before keeps its time.
   const clocks = statements.map(({ moment }, at) => moment?.().nowMs ?? nowMs + at)
-  const texts = statements.map(
-    ({ plan, args, changed, after = [], ceilingBytes }, at) =>
-      `${setClock(clocks[at] ?? nowMs)};${withLiterals(plan, args)};${after.map((sql) => `${sql}\n;`).join('')}INSERT INTO ${NOTES} VALUES (${at}, ${changesOf(changed)}, last_insert_rowid())${ceilingBytes === undefined ? '' : `;${checkSize(ceilingBytes)}`}`,
-  )
   // rqlite checks the first statement of a text. If that only reads, it runs the last one alone.
-  const first = `DELETE FROM ${NOTES};${SEAL_GUARD};${BEGIN_WRITE.sql};${check}`
-  const [text, , noted, clock] = await withForeignKeysOff(execution, [
-    { sql: `${first};${texts.join(';')};${raiseVersion().sql};COMMIT` },
+  let text = `DELETE FROM ${NOTES};${SEAL_GUARD};${BEGIN_WRITE.sql};${check}`
+  const places = statements.map((statement, at): Place => {
+    const { plan, args, changed, after = [], ceilingBytes } = statement
+    const sql = withLiterals(plan, args)
+    text += `;${setClock(clocks[at] ?? nowMs)};`
+    const start = text.length
+    text += `${sql};${after.map((one) => `${one}\n;`).join('')}INSERT INTO ${NOTES} VALUES (${at}, ${changesOf(changed)}, last_insert_rowid())`
+    if (ceilingBytes !== undefined) text += `;${checkSize(ceilingBytes)}`
+    return { statement, at: BEFORE.length, sql, start }
+  })
+  const sent = [
+    { sql: `${text};${raiseVersion().sql};COMMIT` },
     ROLLBACK,
     { sql: `SELECT changes, id FROM ${NOTES} ORDER BY at` },
     { sql: CLOCK_QUERY },
-  ])
+  ]
+  const results = await withForeignKeysOff(execution, sent, {
+    callers: execution.caller,
+    isAtomic: true,
+    places: () => places,
+    outcomes: (all) => outcomesOf(statements, clocks, all.slice(BEFORE.length)),
+  })
+  return outcomesOf(statements, clocks, results)
+}
+
+const outcomesOf = (
+  statements: readonly CheckedStatement[],
+  clocks: readonly number[],
+  [text, , noted, clock]: readonly RqliteResult[],
+): readonly StatementOutcome[] => {
   if (text?.error !== undefined) {
     const before = statements.slice(0, Math.max(0, clocks.indexOf(Number(clock?.rows[0]?.[0]))))
     return [...before.map(() => ({ result: { rowsAffected: 0, lastInsertId: 0 } })), { error: writeError(text.error) }]

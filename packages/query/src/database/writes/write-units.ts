@@ -9,8 +9,9 @@ import {
 } from '@dbcluster/rqlite'
 import { isRead, setClock, significantTokens } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
+import type { SentWrites } from '../notes/sent-writes.js'
 import type { StatementOutcome } from '../results.js'
-import { raiseVersion } from './data-version.js'
+import { DIFFERS_MARKER, raiseVersion } from './data-version.js'
 import { checkSize } from './size-limit.js'
 
 /**
@@ -26,9 +27,6 @@ const COUNTS: RqliteStatement = { sql: 'SELECT changes(), last_insert_rowid()' }
 
 /** The last statement of a trial. It fails, and so rolls back everything before it. */
 export const UNDO: RqliteStatement = { sql: "SELECT json_extract('{}','dbcluster only tried this')" }
-
-/** What a transaction fails with when a statement changes more or fewer rows than when it was tried; SQLite quotes it back. */
-export const DIFFERS_MARKER = 'dbcluster tried it with another result'
 
 /** The counts again, if the rows are as many as expected. */
 const countsOfTried = (changed: number): RqliteStatement => ({
@@ -85,6 +83,8 @@ export interface WriteUnits {
   readonly returnsRows: boolean
   /** What each did; in a transaction up to the one that failed. @throws DbClusterError `OUTCOME_UNKNOWN` */
   collect(results: readonly SentResult[]): readonly StatementOutcome[]
+  /** Describes them for the history. @param offset how many statements the sender puts before them */
+  sentBy(callers: SentWrites['callers'], offset?: number): SentWrites
 }
 
 interface Unit {
@@ -148,11 +148,16 @@ export const writeUnits = (
     return { planned: one, at, countsAt, commitAt, end: statements.length }
   })
   if (planned.some(({ plan }) => !isRead(plan))) push(raiseVersion())
-  return {
-    statements,
-    returnsRows,
-    collect: (results) => (transaction ? untilFailed(units, results) : units.map((unit) => outcomeOf(unit, results))),
-  }
+  const collect = (results: readonly SentResult[], read = outcomeOf): readonly StatementOutcome[] =>
+    transaction ? untilFailed(units, results, read) : units.map((unit) => read(unit, results))
+  const sentBy: WriteUnits['sentBy'] = (callers, offset = 0) => ({
+    callers,
+    isAtomic: transaction,
+    places: () => units.map(({ planned: statement, at }) => ({ statement, at: offset + at, sql: statement.bound.sql })),
+    // Without results, one of the sender's statements has ended the transaction.
+    outcomes: (results) => (results.length > offset ? collect(results.slice(offset), withoutRows) : []),
+  })
+  return { statements, returnsRows, collect, sentBy }
 }
 
 /** Outside of a transaction, only statements of the same text stop with one that fails. */
@@ -180,9 +185,13 @@ const checkOf = ({ plan, check }: PlannedStatement): string | undefined =>
 const mayKeepOldId = ({ plan, setsRowid }: PlannedStatement): boolean =>
   plan.isInsert && setsRowid !== true && !callsPast(plan.sql)
 
-const untilFailed = (units: readonly Unit[], results: readonly RqliteResult[]): readonly StatementOutcome[] => {
+const untilFailed = (
+  units: readonly Unit[],
+  results: readonly RqliteResult[],
+  read: typeof outcomeOf,
+): readonly StatementOutcome[] => {
   const failed = results.findIndex((result) => result.error !== undefined)
-  if (failed < 0) return units.map((unit) => outcomeOf(unit, results))
+  if (failed < 0) return units.map((unit) => read(unit, results))
   if (failed < results.length - 1) {
     throw new DbClusterError(
       'OUTCOME_UNKNOWN',
@@ -196,24 +205,30 @@ const untilFailed = (units: readonly Unit[], results: readonly RqliteResult[]): 
   const index = units.findIndex(({ end }, at) => failed < end || at === units.length - 1)
   return units
     .slice(0, index + 1)
-    .map((unit, at) => (at < index ? outcomeOf(unit, results) : failure(unit.planned, results[failed])))
+    .map((unit, at) => (at < index ? read(unit, results) : failure(unit.planned, results[failed])))
 }
 
-const outcomeOf = ({ planned, at, countsAt, commitAt }: Unit, results: readonly SentResult[]): StatementOutcome => {
+const outcomeOf = (unit: Unit, results: readonly SentResult[]): StatementOutcome => {
+  const outcome = withoutRows(unit, results)
+  const { plan, assert, rows } = unit.planned
+  if ('error' in outcome || assert === true || (!plan.returning && !isRead(plan))) return outcome
+  const result = results[unit.at] as SentResult
+  const read = rows?.(result) ?? result.exact ?? { columns: result.columns, rows: result.rows }
+  return { result: { ...outcome.result, ...read } }
+}
+
+const withoutRows = ({ planned, at, countsAt, commitAt }: Unit, results: readonly SentResult[]): StatementOutcome => {
   const result = results[at]
   if (result === undefined || result.error !== undefined) return failure(planned, result)
   const commit = commitAt === undefined ? result : results[commitAt]
   if (commit === undefined || commit.error !== undefined) return failure(planned, commit)
-  const { plan, assert, rows } = planned
+  const { plan } = planned
   const counts =
     plan.kind !== 'write'
       ? NOTHING
       : (planned.counts?.(result) ?? countsOf(result, countsAt === undefined ? undefined : results[countsAt]))
   const { rowsAffected } = counts
-  const written = { rowsAffected, lastInsertId: plan.isInsert && rowsAffected > 0 ? counts.lastInsertId : 0 }
-  if (assert === true || (!plan.returning && !isRead(plan))) return { result: written }
-  const read = rows?.(result) ?? result.exact ?? { columns: result.columns, rows: result.rows }
-  return { result: { ...written, ...read } }
+  return { result: { rowsAffected, lastInsertId: plan.isInsert && rowsAffected > 0 ? counts.lastInsertId : 0 } }
 }
 
 const NOTHING = { rowsAffected: 0, lastInsertId: 0 } as const
