@@ -1,34 +1,25 @@
 import { randomBytes } from 'node:crypto'
 import { mkdir, rm } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { type CopyPosition, DbClusterError, type Logger, toDbClusterError } from '@dbcluster/protocol'
-import { BackupCatalog, type Copy, type SavedBackup } from './catalog/backup-catalog.js'
-import type { AboutCopy, BackupRecord } from './catalog/backup-record.js'
+import { DbClusterError, type HistoryPosition, toDbClusterError } from '@dbcluster/protocol'
+import type { BackupsComponents, BackupsInit, BackupsStatus } from './backups-components.js'
+import { BackupCatalog, type SavedBackup } from './catalog/backup-catalog.js'
+import type { BackupRecord } from './catalog/backup-record.js'
 import { cleanCatalog } from './catalog/clean-catalog.js'
-import { backupsInOrder, inOrder, standingOf } from './catalog/copy-order.js'
+import { backupsInOrder } from './catalog/copy-order.js'
 import type { Backup } from './catalog/listing.js'
-import type { LifeState } from './catalog/retention.js'
 import { checkBackups, type Damage } from './check-backups.js'
 import { findBackups } from './find-backups.js'
-import type { HistoryConfig } from './history/write/components.js'
-import { NetworkBackups, type OwnNetwork } from './network/network-backups.js'
-import { BackupKeeper, type KeeperComponents, type KeeperStatus } from './schedule/backup-keeper.js'
-import { type LastBackup, restAfter, type Subject } from './schedule/backup-plan.js'
-import type { BackupStore } from './store/backup-store.js'
+import { HistoryStore } from './history/history-store.js'
+import { HistoryReader } from './history/read/history-reader.js'
+import { cleanHistory } from './history/write/clean-history.js'
+import { HistoryWriter } from './history/write/history-writer.js'
+import { type Purged, purgeDatabase } from './history/write/purge.js'
+import { NetworkBackups } from './network/network-backups.js'
+import { BackupKeeper } from './schedule/backup-keeper.js'
+import type { Subject } from './schedule/backup-plan.js'
+import { Copier, replicaMayLack } from './schedule/copier.js'
 import { probeStore } from './store/probe-store.js'
-
-/** Settings of {@link Backups}. */
-export interface BackupsInit {
-  readonly store: BackupStore
-  /** For copies on their way; it is emptied at the start. */
-  readonly directory: string
-  /** How often a database is copied while it is awake. */
-  readonly intervalMs: number
-  /** How long backups are kept; see `expiredBackups`. */
-  readonly keepMs: number
-  /** Absent: the node stores only whole copies. */
-  readonly history?: HistoryConfig | undefined
-}
 
 const DAY_MS = 86_400_000
 /** How long the last backup of a database that was deleted or replaced is kept at least. */
@@ -36,53 +27,18 @@ const KEEP_LAST_MS = 7 * DAY_MS
 /** How often a node deletes what is too old. */
 const CLEAN_EVERY_MS = DAY_MS / 4
 
-/** What is copied. */
-export interface WantedCopy {
-  readonly database: string
-  /** Id of a cluster that was deleted or replaced. Absent: the one that exists. */
-  readonly endedCluster?: string | undefined
-}
-
-/** What a copy is a copy of. */
-export interface CopiedDatabase {
-  readonly about: AboutCopy
-  /** When the database was deleted or replaced. Absent: it exists. */
-  readonly endedAtMs?: number | undefined
-  readonly position?: CopyPosition | undefined
-}
-
-/** What backups need of their node. */
-export interface BackupsComponents {
-  /** Undefined until the node is a member of a network. */
-  network(): OwnNetwork | undefined
-  /** Databases that this node can copy: those with a replica here, and what is left of deleted and replaced ones. */
-  subjects(): Promise<readonly Subject[]>
-  /** The same in two parts, so that the schedule need not read all sleeping databases each time. @default it reads `subjects` */
-  readonly followed?: Required<Pick<KeeperComponents, 'subjects' | 'changes'>>
-  /**
-   * Copies a database as it is now to a new file, or as it was in the end.
-   * @returns undefined when this node's replica may lack something
-   */
-  copy(wanted: WantedCopy, file: string, signal: AbortSignal): Promise<CopiedDatabase | undefined>
-  /** Opens a copy and checks it. @throws DbClusterError `FILE_INVALID` when it is damaged */
-  checkCopy(file: string, signal: AbortSignal): Promise<void>
-  /** @throws DbClusterError `DISK_FULL` unless a file of this size fits into this directory */
-  checkRoom(directory: string, bytes: number): Promise<void>
-  /** What became of a generation of a database. */
-  stateOf(database: string, generation: number): LifeState
-  readonly logger: Logger
-  nowMs(): number
-  /** From 0 to 1. */
-  random(): number
-}
-
 /** The backups that a node makes, and those that it finds. */
 export class Backups {
   readonly #init: BackupsInit
   readonly #components: BackupsComponents
   readonly #keeper: BackupKeeper
+  readonly #copier: Copier
+  readonly #segments: HistoryStore
+  readonly #writer: HistoryWriter | undefined
   /** The records of networks, beside the databases. */
   readonly networks: NetworkBackups
+  /** Reads the histories in the store, also if this node writes none. */
+  readonly historyReader: HistoryReader
   readonly #ending = new AbortController()
   #catalog: BackupCatalog | undefined
   #cleaner: NodeJS.Timeout | undefined
@@ -91,9 +47,33 @@ export class Backups {
     this.#init = init
     this.#components = components
     this.networks = new NetworkBackups(init.store, { own: () => components.network(), nowMs: components.nowMs })
-    const backUp = (subject: Subject, signal: AbortSignal) => this.#backUp(subject, signal)
+    this.#segments = new HistoryStore(init.store)
+    const { logger, history: source } = components
+    const shared = { logger, catalog: () => this.catalog(), nowMs: () => components.nowMs() }
+    this.historyReader = new HistoryReader(this.#segments, { keepMs: init.history?.keepMs ?? 0, nowMs: shared.nowMs })
+    this.#copier = new Copier(
+      { ...init, keepEndedMs: this.#keepEndedMs() },
+      { ...shared, copy: (...given) => components.copy(...given), history: () => this.#activeWriter() },
+    )
+    this.#writer =
+      init.history &&
+      source &&
+      new HistoryWriter({
+        ...{ ...shared, source, segments: this.#segments, stateOf: components.stateOf },
+        ...{ intervalMs: init.history.intervalMs, settingsIntervalMs: init.intervalMs },
+        isMember: () => components.network() !== undefined,
+        takeImage: async (database, signal) =>
+          (await this.#copier.copy({ database }, { needsPosition: true, signal }))?.saved.backup,
+      })
+    const backUp = (subject: Subject, signal: AbortSignal) =>
+      subject.clusterId === this.catalog().network ? this.networks.backUp(signal) : this.#copier.backUp(subject, signal)
     const changes = () => (components.network() && components.followed?.changes()) ?? new Map()
     this.#keeper = new BackupKeeper(init, { ...components, subjects: () => this.#subjects(), changes, backUp })
+  }
+
+  /** Whether this node stores the history: it is switched on, all nodes know it, and the log of its rqlited can be read. */
+  get keepsHistory(): boolean {
+    return this.#activeWriter() !== undefined
   }
 
   /** From now on databases are copied when they are due. */
@@ -102,6 +82,7 @@ export class Backups {
     await rm(this.#init.directory, { recursive: true, force: true })
     await mkdir(this.#init.directory, { recursive: true, mode: 0o700 })
     this.#keeper.start()
+    this.#writer?.start(this.#ending.signal)
     this.#cleaner = setInterval(() => {
       const failed = (error: unknown): void =>
         this.#components.logger.warn('Old backups could not be deleted', { error: String(error) })
@@ -109,10 +90,10 @@ export class Backups {
     }, CLEAN_EVERY_MS)
   }
 
-  stop(): Promise<void> {
+  async stop(): Promise<void> {
     clearInterval(this.#cleaner)
     this.#ending.abort(new Error('the node stops'))
-    return this.#keeper.stop()
+    await Promise.all([this.#keeper.stop(), this.#writer?.stop()])
   }
 
   /** Copies the databases that are due. After `start`, a timer does that. */
@@ -120,13 +101,40 @@ export class Backups {
     return this.#keeper.look()
   }
 
-  /** Deletes the backups of this network that are too old, and finds last backups that have gone. Several nodes may do it at once. */
+  /** Stores the new writes of awake databases, and their images if they are due. After `start`, a timer does that. */
+  async shipDue(): Promise<void> {
+    await this.#writer?.tick(this.#ending.signal)
+  }
+
+  /**
+   * Stores all that the replica on this node has applied. For a deleted database, that is the replica in quarantine.
+   * @returns the end of the history if this replica leads, or sleeps with everything; else undefined
+   * @throws DbClusterError `BACKUP_STORE_FAILED`
+   */
+  async shipNow(database: string, signal: AbortSignal): Promise<HistoryPosition | undefined> {
+    return this.#activeWriter()?.shipNow(database, signal)
+  }
+
+  /**
+   * Makes an image of a database, and deletes all backups and segments before it, of all generations. Of a deleted database nothing stays.
+   * @throws DbClusterError `NOT_REPLICA` when this node's replica may lack something, `BACKUP_STORE_FAILED`, `DISK_FULL`
+   */
+  async purgeHistory(database: string, signal: AbortSignal): Promise<Purged> {
+    const parts = { ...this.#components, catalog: this.catalog(), segments: this.#segments, copier: this.#copier }
+    return purgeDatabase(parts, database, signal).finally(() => this.#writer?.recheck(database))
+  }
+
+  /** Deletes the backups and segments of this network that are too old, and finds last backups that have gone. Several nodes may do it at once. */
   async deleteExpired(signal: AbortSignal): Promise<void> {
     const { nowMs, stateOf } = this.#components
     const catalog = this.catalog()
     await this.#keeper.recheck((backup) => catalog.isPresent(backup, signal))
-    const { keepMs } = this.#init
-    await cleanCatalog(catalog, { nowMs: nowMs(), keepMs, keepEndedMs: this.#keepEndedMs(), stateOf, signal })
+    this.#writer?.recheck()
+    const { keepMs, history } = this.#init
+    const cleaning = { nowMs: nowMs(), keepMs, keepEndedMs: this.#keepEndedMs(), stateOf, signal }
+    // Without a history of its own, this node leaves those of other nodes for as long as backups stay.
+    const ofHistory = { catalog, segments: this.#segments, historyKeepMs: Math.min(history?.keepMs ?? keepMs, keepMs) }
+    await cleanCatalog(catalog, cleaning).finally(() => cleanHistory({ ...cleaning, ...ofHistory }))
   }
 
   /** The databases that this node should back up and cannot: it cannot write to the store now, or its last attempt failed. */
@@ -138,11 +146,16 @@ export class Backups {
       return (await this.#components.subjects()).map(({ database }) => ({ database, reason }))
     }
     this.#keeper.retryNow()
-    return this.#keeper.failing()
+    this.#writer?.retryNow()
+    return this.#failing()
   }
 
-  status(): KeeperStatus {
-    return this.#keeper.status()
+  status(): BackupsStatus {
+    const status = this.#keeper.status()
+    if (this.#writer === undefined) return status
+    const { lateMs, ...history } = this.#writer.status()
+    const failures = status.failures + this.#writer.failures
+    return { failing: this.#failing().length, failures, lateMs: Math.max(lateMs, status.lateMs), history }
   }
 
   /**
@@ -154,14 +167,11 @@ export class Backups {
     database: string,
     how: { readonly signal: AbortSignal; readonly onStored?: (bytes: number) => void },
   ): Promise<SavedBackup> {
-    const copied = await this.#copy({ database }, how)
-    if (copied !== undefined) {
-      this.#keeper.onBackedUp(copied.about.cluster_id)
-      return copied.saved
-    }
-    throw new DbClusterError('NOT_REPLICA', `the replica of ${database} on this node may lack the last writes`, {
-      hint: 'try again: another node copies it',
-    })
+    const copied = await this.#copier.copy({ database }, how)
+    if (copied === undefined) throw replicaMayLack(database)
+    this.#keeper.onBackedUp(copied.about.cluster_id)
+    this.#writer?.retryNow()
+    return copied.saved
   }
 
   /** Complete backups, as {@link findBackups} gives them. @throws DbClusterError `BACKUP_STORE_FAILED` */
@@ -226,67 +236,17 @@ export class Backups {
     return network.length === 0 ? [] : [...network, ...(await source.subjects())]
   }
 
-  async #backUp(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined> {
-    const { database, clusterId, rest } = subject
-    if (clusterId === this.catalog().network) return this.networks.backUp(signal)
-    const found = await (rest === 'ended' ? this.#findEnded(subject, signal) : this.#findCurrent(subject, signal))
-    if (found !== undefined) return found
-    const copied = await this.#copy({ database, endedCluster: rest === 'ended' ? clusterId : undefined }, { signal })
-    if (copied?.about.cluster_id !== clusterId) return undefined
-    const { isFinal, about, takenAtMs, saved } = copied
-    return {
-      rest: isFinal ? 'ended' : restAfter(about.asleep_since_run, about.settings),
-      currentAtMs: takenAtMs,
-      backup: saved.backup,
-    }
+  #failing(): readonly { readonly database: string; readonly reason: string }[] {
+    const ofKeeper = this.#keeper.failing()
+    const named = new Set(ofKeeper.map(({ database }) => database))
+    return [...ofKeeper, ...(this.#writer?.failing() ?? []).filter(({ database }) => !named.has(database))]
   }
 
-  /** A backup that makes another one needless: another node may have made it, or this one before its restart. */
-  async #findCurrent(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined> {
-    const { clusterId, rest } = subject
-    const found = await this.catalog().latest(subject, signal)
-    if (found?.record.cluster_id !== clusterId) return undefined
-    const { backup, record } = found
-    const ageMs = this.#components.nowMs() - backup.takenAtMs
-    const isCurrent =
-      rest === undefined
-        ? ageMs >= 0 && ageMs < this.#init.intervalMs
-        : restAfter(record.asleep_since_run, record.settings) === rest
-    return isCurrent ? { rest, currentAtMs: backup.takenAtMs, backup } : undefined
-  }
-
-  /** The same for a replica that was set aside: an intact backup with at least its state. */
-  async #findEnded(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined> {
-    const nowMs = this.#components.nowMs()
-    const { database, generation, position, rank, removedAtMs: takenAtMs = nowMs } = subject
-    const last = { rest: 'ended', currentAtMs: takenAtMs }
-    if (nowMs - takenAtMs > this.#keepEndedMs()) return last
-    const stored = (await this.catalog().list(database, signal)).filter((one) => one.generation === generation)
-    const own = { generation, position, rank, takenAtMs, isFinal: true, backup: undefined }
-    const ordered = inOrder([own, ...stored.map((backup) => ({ ...standingOf(backup), backup }))])
-    for (const { backup } of ordered.slice(ordered.indexOf(own)).reverse())
-      if (backup !== undefined && (await this.catalog().isIntact(backup, signal))) return { ...last, backup }
-    return undefined
+  #activeWriter(): HistoryWriter | undefined {
+    return this.#writer?.isActive === true ? this.#writer : undefined
   }
 
   #keepEndedMs(): number {
     return Math.max(this.#init.keepMs, KEEP_LAST_MS)
-  }
-
-  async #copy(
-    wanted: WantedCopy,
-    { signal, onStored }: { readonly signal: AbortSignal; readonly onStored?: ((bytes: number) => void) | undefined },
-  ): Promise<(Omit<Copy, 'file'> & { saved: SavedBackup }) | undefined> {
-    const nowMs = this.#components.nowMs()
-    const file = join(this.#init.directory, `${wanted.database}.${randomBytes(4).toString('hex')}.sqlite`)
-    try {
-      const copied = await this.#components.copy(wanted, file, signal)
-      if (copied === undefined) return undefined
-      const { about, endedAtMs, position } = copied
-      const copy = { about, position, nowMs, takenAtMs: endedAtMs ?? nowMs, isFinal: endedAtMs !== undefined, onStored }
-      return { ...copy, saved: await this.catalog().save({ ...copy, file }, signal) }
-    } finally {
-      await rm(file, { force: true })
-    }
   }
 }

@@ -1,9 +1,11 @@
 import { dirname, join } from 'node:path'
 import { settingValuesOf } from '@dbcluster/metadata'
 import type { CopyPosition, DatabaseRecord, KeyRecord, NodeRecord, Roster, SettingValues } from '@dbcluster/protocol'
-import { Backups, type BackupsComponents, type BackupsInit, type CopiedDatabase } from './backups.js'
+import { Backups } from './backups.js'
+import type { BackupsComponents, BackupsInit, CopiedDatabase } from './backups-components.js'
 import type { AboutCopy } from './catalog/backup-record.js'
 import type { HistoryComponents } from './history/write/components.js'
+import type { HistorySource } from './history/write/context.js'
 import type { OwnNetwork } from './network/network-backups.js'
 import type { NetworkContent } from './network/network-record.js'
 import type { Subject } from './schedule/backup-plan.js'
@@ -26,8 +28,13 @@ interface Coordinator {
   record(name: string): DatabaseRecord | undefined
   nodes(): readonly NodeRecord[]
   keys(): readonly KeyRecord[]
-  /** Without it, each check for due backups reads all records. */
+  /** Without it, each check for due backups reads all records, and there is no history. */
   onChanged?(listener: (change: MetadataChange) => void): unknown
+  /** Asks the replicas of a database whether it sleeps. Without it, no sleeping replica counts as complete in the history. */
+  ask?(question: {
+    readonly kind: 'proveAsleep'
+    readonly name: string
+  }): Promise<{ readonly proof?: { readonly lastIndex: number } | undefined }>
 }
 
 /** A replica whose database was deleted or replaced. */
@@ -70,7 +77,7 @@ export interface NodeBackupsComponents extends StoreComponents, Pick<BackupsComp
 
 /** Opens the store, and connects {@link Backups} to a node. @throws DbClusterError `KEY_MISSING`, `KEY_INVALID` */
 export const createNodeBackups = async (
-  { dataDir, store, intervalMs, keepMs }: NodeBackupsInit,
+  { dataDir, store, intervalMs, keepMs, history }: NodeBackupsInit,
   components: NodeBackupsComponents,
 ): Promise<Backups> => {
   const { coordinator, copies, removedReplicas, checkRoom, peerId, logger } = components
@@ -79,23 +86,30 @@ export const createNodeBackups = async (
   const follower = coordinator.onChanged && new MetadataFollower(peerId, () => coordinator.databases(''))
   coordinator.onChanged?.((change) => follower?.onChange(change))
   return new Backups(
-    { store: await openBackupStore(store, components), intervalMs, keepMs, directory: join(dataDir, 'backups') },
+    {
+      store: await openBackupStore(store, components),
+      intervalMs,
+      keepMs,
+      history,
+      directory: join(dataDir, 'backups'),
+    },
     {
       network: () => ownNetwork(coordinator, peerId, follower?.revision),
       ...(follower && { followed: { subjects: ended, changes: () => follower.takeChanges() } }),
       subjects: async () => [...subjectsOf(coordinator.databases(''), peerId), ...(await ended())],
-      copy: async ({ database, endedCluster }, file, signal) => {
+      copy: async ({ database, endedCluster, asImage }, file, signal) => {
         const record = coordinator.record(database)
         if (record === undefined) return undefined
         if (endedCluster !== undefined) return copyEnded(components, { record, endedCluster }, { file, signal })
-        const state = await components.copyWhole(database, { to: file, signal })
-        return (
-          state && {
-            about: { ...aboutOf(record, settingValuesOf(record)), ...asleep(state) },
-            position: state.position,
-          }
-        )
+        const state = await components.copyWhole(database, { to: file, signal, ...(asImage && { asImage }) })
+        if (state === undefined) return undefined
+        const isImage = asImage === true && (state.isImage === true || state.asleepSinceRun !== undefined)
+        const version = isImage && components.history && { sqlite_version: components.history.sqliteVersion }
+        const about = { ...aboutOf(record, settingValuesOf(record)), ...asleep(state), ...version }
+        return { about, position: state.position, isImage }
       },
+      history: history && historySourceOf(components, ended),
+      generationOf: (database) => coordinator.record(database)?.decree.generation,
       checkCopy: (file, signal) => copies.checkCopy(file, { signal }),
       checkRoom,
       stateOf: (database, generation) => {
@@ -108,6 +122,22 @@ export const createNodeBackups = async (
       random: Math.random,
     },
   )
+}
+
+const historySourceOf = (
+  { coordinator, history, peerId }: NodeBackupsComponents,
+  ended: HistorySource['ended'],
+): HistorySource | undefined => {
+  if (history === undefined || coordinator.onChanged === undefined) return undefined
+  const follower = new MetadataFollower(peerId, () => coordinator.databases(''))
+  coordinator.onChanged((change) => follower.onChange(change))
+  return {
+    ...history,
+    ended,
+    changes: () => follower.takeChanges(),
+    confirmAsleep: async (name) =>
+      (await coordinator.ask?.({ kind: 'proveAsleep', name }).catch(() => undefined))?.proof?.lastIndex,
+  }
 }
 
 const ownNetwork = (coordinator: Coordinator, peerId: string, revision: number | undefined): OwnNetwork | undefined => {

@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeEach, describe, expect, test } from '@jest/globals'
-import type { Backups, BackupsComponents } from '../src/backups.js'
+import type { Backups } from '../src/backups.js'
+import type { BackupsComponents } from '../src/backups-components.js'
 import {
   aboutOf,
   chooseCopy,

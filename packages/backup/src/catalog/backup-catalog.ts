@@ -3,16 +3,16 @@ import { rm } from 'node:fs/promises'
 import { Writable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { constants, createGunzip, createGzip } from 'node:zlib'
-import { canonicalText } from '@dbcluster/metadata'
 import { type CopyPosition, createChecker, DbClusterError, isInternalName } from '@dbcluster/protocol'
 import { type BackupStore, foldersIn } from '../store/backup-store.js'
 import { readJson, writeJson } from '../store/small-entries.js'
 import { unlessDamaged } from '../store/store-errors.js'
 import { type BackupName, contentKeyOf, DATABASES, folderOf, newBackupName, recordKeyOf } from './backup-name.js'
 import { type AboutCopy, BACKUP_FORMAT, type BackupRecord, BackupRecordSchema } from './backup-record.js'
-import { backupsInOrder, comparePositions } from './copy-order.js'
+import { backupsInOrder } from './copy-order.js'
 import { Digest, digestOf } from './digest.js'
 import { type Backup, type EndMark, endKeyOf, type Listing, type Note, noteKeyOf, readListing } from './listing.js'
+import { holdsSame, type Last } from './same-copy.js'
 import { schemaVersionOf } from './sqlite-header.js'
 
 /** Version 0.1.0 writes no note, and may write the last copy of a deleted database for as long as it has the replica. */
@@ -30,6 +30,8 @@ export interface Copy {
   readonly position?: CopyPosition | undefined
   /** Whether it holds exactly the state after the entry at `position`. @default false */
   readonly isImage?: boolean | undefined
+  /** Whether it is stored although the last backup has the same bytes, if that has another position. @default false */
+  readonly needsPosition?: boolean | undefined
   /** The present time. @default `takenAtMs` */
   readonly nowMs?: number
   /** Called with the number of bytes that the store has received. */
@@ -65,7 +67,7 @@ export class BackupCatalog {
       schemaVersionOf(file),
       this.#last(about, signal),
     ])
-    const note: Note = {
+    let note: Note = {
       beganAtMs: nowMs,
       position,
       isEmpty: schema_version === 0,
@@ -80,6 +82,8 @@ export class BackupCatalog {
     const takenAtMs = same?.takenAtMs ?? copy.takenAtMs
     const { database, generation } = about
     const name = newBackupName({ network: this.network, database, generation, takenAtMs, isFinal })
+    // An image of that time must not have a later position.
+    if (copy.isImage === true && same?.note !== undefined) note = { ...note, position: same.note.position }
     await this.#writeNote(name, note, signal)
     const storedBytes = await this.#writeContent(name, copy, signal)
     const taken_at = new Date(takenAtMs).toISOString()
@@ -239,26 +243,8 @@ export class BackupCatalog {
   }
 }
 
-/** The last backup of a generation. */
-interface Last {
-  readonly backup: Backup
-  /** Undefined if it is damaged. */
-  readonly record: BackupRecord | undefined
-}
-
-/** After a recovery the same bytes are stored again: their position must be above all of the abandoned history. */
-const holdsSame = ({ backup, record }: Last, { about, position }: Copy, sha256: string): boolean => {
-  const stored = backup.note?.position
-  const isSameFile =
-    record?.cluster_id === about.cluster_id &&
-    record.sha256 === sha256 &&
-    canonicalText(record.settings ?? {}) === canonicalText(about.settings ?? {})
-  if (stored === undefined || position === undefined) return isSameFile
-  if (record === undefined) return comparePositions(stored, position) === 0
-  return isSameFile && stored.recovery === position.recovery
-}
-
-const hasItsSize = ({ storedBytes }: Backup, { stored_bytes = storedBytes }: BackupRecord): boolean =>
+/** Whether the file of a backup has the size that its record says. */
+export const hasItsSize = ({ storedBytes }: Backup, { stored_bytes = storedBytes }: BackupRecord): boolean =>
   storedBytes > 0 && storedBytes === stored_bytes
 
 const notKept = ({ place }: BackupStore, name: BackupName): DbClusterError =>

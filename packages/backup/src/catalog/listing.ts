@@ -1,6 +1,7 @@
 import type { CopyPosition } from '@dbcluster/protocol'
 import type { StoredEntry } from '../store/backup-store.js'
 import { type BackupName, contentKeyOf, folderOf, parseContentKey, parseRecordKey, stemOf } from './backup-name.js'
+import { type PurgeMark, parsePurgeKey } from './purge-mark.js'
 import { formatStamp, parseStamp } from './stamp.js'
 
 /**
@@ -43,6 +44,7 @@ export interface Listing {
   readonly backups: readonly Backup[]
   readonly ends: readonly EndMark[]
   readonly halves: readonly Half[]
+  readonly purges: readonly PurgeMark[]
 }
 
 /** `STEM.20261217T163837123Z-r0-i1234-image.note`. Releases before level 3 ignore the note of an image. */
@@ -76,7 +78,8 @@ export const readListing = (entries: readonly StoredEntry[]): Listing => {
     .map((name) => ({ key: contentKeyOf(name), name, note: notes.get(stemOf(name)) }))
   const complete = new Set(backups.map(stemOf))
   const halves = [...files, ...noted].filter(({ name }) => !complete.has(stemOf(name)))
-  return { backups, halves, ends: keys.flatMap((key) => parseEndKey(key) ?? []) }
+  const purges = keys.flatMap((key) => parsePurgeKey(key) ?? [])
+  return { backups, halves, purges, ends: keys.flatMap((key) => parseEndKey(key) ?? []) }
 }
 
 const parseNoteKey = (key: string): Half | undefined => {

@@ -25,6 +25,8 @@ export interface Subject {
    * An awake one is copied by its leader's node.
    */
   readonly rank: number
+  /** The database's own settings. Absent: it has none. */
+  readonly settings?: SettingValues | undefined
   /** Of a replica whose database has ended: when this node set it aside, and what it holds. */
   readonly removedAtMs?: number
   readonly position?: CopyPosition | undefined
@@ -38,6 +40,8 @@ export interface LastBackup {
   readonly currentAtMs: number
   /** The backup that holds it. Absent: none is needed, or the subject is the record of the network. */
   readonly backup?: BackupName
+  /** Where an image and later segments hold it: when the next image is due. @default never */
+  readonly nextDueMs?: number
 }
 
 /** What a node remembers of one database. */
@@ -66,7 +70,8 @@ const CHECK_BACKOFF = { firstMs: 30_000, maxMs: 3_600_000 }
  */
 export const backupDueMs = (subject: Subject, { last, sinceMs }: Remembered, { intervalMs }: PlanConfig): number => {
   if (subject.rest === undefined) return last === undefined ? sinceMs : last.currentAtMs + intervalMs
-  return last?.rest === subject.rest ? Number.POSITIVE_INFINITY : sinceMs + subject.rank * RANK_MS
+  const firstMs = last?.rest === subject.rest ? (last.nextDueMs ?? Number.POSITIVE_INFINITY) : sinceMs
+  return Math.max(firstMs, sinceMs) + subject.rank * RANK_MS
 }
 
 /** When to try that: at once, but not again and again. */

@@ -11,13 +11,14 @@ export const subjectsOf = (records: readonly DatabaseRecord[], peerId: string): 
       .sort()
     const state = record.replicas[peerId]?.value
     if (!placed.includes(peerId) || state?.clusterId !== clusterId) return []
-    const about = { database: name, generation, clusterId }
+    const settings = settingValuesOf({ name, ...record }) ?? {}
+    const about = { database: name, generation, clusterId, ...(Object.keys(settings).length > 0 && { settings }) }
     if (state.status === 'active') return [{ ...about, rank: 0 }]
     if (state.status !== 'stopped') return []
     return [
       {
         ...about,
-        rest: restAfter(state.run ?? 1, settingValuesOf({ name, ...record })),
+        rest: restAfter(state.run ?? 1, settings),
         rank: rankOf(peerId, placed, clusterId),
       },
     ]

@@ -3,6 +3,7 @@ export { answerDatabases } from './answer-databases.js'
 export { answerUsage } from './answer-usage.js'
 export { databaseAwakeBecause, replicaAwakeBecause } from './awake-because.js'
 export type { HostedActivity, UsageComponents } from './components.js'
+export { fingerprintOf } from './fingerprint.js'
 export type { UsageDelivery } from './tallies.js'
 export {
   type CountedRequest,

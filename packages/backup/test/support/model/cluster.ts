@@ -1,5 +1,5 @@
 import type { BackupInfo, CopyPosition } from '@dbcluster/protocol'
-import type { BackupsComponents } from '../../../src/backups.js'
+import type { BackupsComponents } from '../../../src/backups-components.js'
 import type { Subject } from '../../../src/schedule/backup-plan.js'
 import { aboutOf, DATABASE, DAY_MS, HOUR_MS, writeContent } from '../backup-node.js'
 

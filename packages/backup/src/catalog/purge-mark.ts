@@ -1,0 +1,54 @@
+import { compareHistoryPositions, type HistoryPosition } from '@dbcluster/protocol'
+import { type BackupName, folderOf } from './backup-name.js'
+import { formatStamp, parseStamp } from './stamp.js'
+
+/**
+ * Says that the store must have nothing of a database from before a position. It stays for ever: a node that was away may bring an old
+ * replica back at any time.
+ */
+export interface PurgeMark extends Pick<BackupName, 'network' | 'database'> {
+  readonly position: HistoryPosition
+  readonly purgedAtMs: number
+}
+
+type TimelinePlace = Pick<HistoryPosition, 'generation' | 'recovery'>
+
+/** `databases/NETWORK/myapp_users/20261217T163837123Z-g1-r0-i1234.purged` */
+const PURGE = /^databases\/([^/]+)\/([^/]+)\/([^/-]+)-g([1-9]\d*)-r(\d+)-i(\d+)\.purged$/
+
+/** The key of the mark of a purge. */
+export const purgeKeyOf = (mark: PurgeMark): string => {
+  const { generation, recovery, index } = mark.position
+  return `${folderOf(mark)}/${formatStamp(mark.purgedAtMs)}-g${generation}-r${recovery}-i${index}.purged`
+}
+
+/** The mark that has this key; undefined for anything else. */
+export const parsePurgeKey = (key: string): PurgeMark | undefined => {
+  const [, network, database, stamp = '', generation, recovery, index] = PURGE.exec(key) ?? []
+  const purgedAtMs = parseStamp(stamp)
+  if (network === undefined || database === undefined || purgedAtMs === undefined) return undefined
+  const position = { generation: Number(generation), recovery: Number(recovery), index: Number(index) }
+  return { network, database, position, purgedAtMs }
+}
+
+/** Among the marks of one database, that which reaches furthest. */
+export const lastPurgeOf = (marks: readonly PurgeMark[]): PurgeMark | undefined =>
+  marks.toSorted((a, b) => compareHistoryPositions(a.position, b.position) || a.purgedAtMs - b.purgedAtMs).at(-1)
+
+/** Negative if the timeline `a` came before `b`, and 0 if they are the same. */
+export const compareTimelines = (a: TimelinePlace, b: TimelinePlace): number =>
+  a.generation - b.generation || a.recovery - b.recovery
+
+/** Whether a copy is of a state before a purge. Its time decides only where it has no position. */
+export const isPurged = (
+  copy: Pick<BackupName, 'generation' | 'takenAtMs'> & {
+    readonly position?: Omit<HistoryPosition, 'generation'> | undefined
+  },
+  mark: PurgeMark | undefined,
+): boolean => {
+  if (mark === undefined) return false
+  const { generation, position, takenAtMs } = copy
+  if (generation !== mark.position.generation) return generation < mark.position.generation
+  if (position === undefined) return takenAtMs < mark.purgedAtMs && mark.position.index > 0
+  return compareHistoryPositions({ generation, ...position }, mark.position) < 0
+}

@@ -1,0 +1,31 @@
+import { canonicalText } from '@dbcluster/metadata'
+import type { Copy } from './backup-catalog.js'
+import type { BackupRecord } from './backup-record.js'
+import { comparePositions } from './copy-order.js'
+import type { Backup } from './listing.js'
+
+/** The last backup of a generation. */
+export interface Last {
+  readonly backup: Backup
+  /** Undefined if it is damaged. */
+  readonly record: BackupRecord | undefined
+}
+
+/**
+ * Whether a copy would add nothing to the last backup. After a recovery the same bytes are stored again: their position must be above
+ * all of the abandoned history.
+ */
+export const holdsSame = ({ backup, record }: Last, copy: Copy, sha256: string): boolean => {
+  const { about, position, isImage, needsPosition } = copy
+  const stored = backup.note?.position
+  const isSamePosition = stored !== undefined && position !== undefined && comparePositions(stored, position) === 0
+  if (needsPosition === true && !isSamePosition) return false
+  if (isImage === true && backup.note?.isImage !== true) return false
+  const isSameFile =
+    record?.cluster_id === about.cluster_id &&
+    record.sha256 === sha256 &&
+    (isImage !== true || record.sqlite_version === about.sqlite_version) &&
+    canonicalText(record.settings ?? {}) === canonicalText(about.settings ?? {})
+  if (stored === undefined || position === undefined) return isSameFile
+  return record === undefined ? isSamePosition : isSameFile && stored.recovery === position.recovery
+}

@@ -1,0 +1,90 @@
+import type { BackupCatalog } from '../../catalog/backup-catalog.js'
+import { comparePositions, groupsOf } from '../../catalog/copy-order.js'
+import type { Backup } from '../../catalog/listing.js'
+import { lastPurgeOf } from '../../catalog/purge-mark.js'
+import type { LifeState } from '../../catalog/retention.js'
+import type { HistoryStore } from '../history-store.js'
+import type { SegmentName, Timeline } from '../segment-name.js'
+import { deleteSegments, enforcePurge } from './purge.js'
+import { Slots } from './slots.js'
+import { imagesOf } from './stored-end.js'
+
+/** A day of constant writes leaves 43,200 segments, and each is one call to the store. */
+const DATABASES_AT_ONCE = 8
+
+/** What a node cleans the histories by. */
+export interface HistoryCleaning {
+  readonly catalog: BackupCatalog
+  readonly segments: HistoryStore
+  readonly nowMs: number
+  /** How far back every moment can be restored. */
+  readonly historyKeepMs: number
+  /** The retentions of backups. */
+  readonly keepMs: number
+  readonly keepEndedMs: number
+  stateOf(database: string, generation: number): LifeState
+  readonly signal: AbortSignal
+}
+
+/**
+ * Deletes the segments that no restore needs, and what a node has stored of a database while another one purged it. Several nodes may
+ * do it at once.
+ * @throws DbClusterError `BACKUP_STORE_FAILED`: the first failure, after all other databases were cleaned
+ */
+export const cleanHistory = async (cleaning: HistoryCleaning): Promise<void> => {
+  const { catalog, segments, signal } = cleaning
+  const { backups, purges } = await catalog.listing(undefined, signal)
+  const byDatabase = <T extends { readonly database: string }>(all: readonly T[]): ReadonlyMap<string, T[]> =>
+    new Map(groupsOf(all, ({ database }) => database).map((group) => [group[0].database, group]))
+  const [backupsOf, purgesOf] = [byDatabase(backups), byDatabase(purges)]
+  const clean = async (database: string): Promise<void> => {
+    const purge = lastPurgeOf(purgesOf.get(database) ?? [])
+    if (purge !== undefined) await enforcePurge(cleaning, purge, signal)
+    for (const timeline of await segments.timelines({ network: catalog.network, database }, signal)) {
+      const ofGeneration = backupsOf.get(database)?.filter(({ generation }) => generation === timeline.generation)
+      const untilIndex = await expiredUntil(timeline, ofGeneration ?? [], cleaning)
+      if (untilIndex > 0) await deleteSegments(segments, { timeline, untilIndex }, signal)
+    }
+  }
+  const slots = new Slots(DATABASES_AT_ONCE)
+  const databases = new Set([...(await segments.databases(catalog.network, signal)), ...purgesOf.keys()])
+  const results = await Promise.allSettled([...databases].map((name) => slots.run(() => clean(name), signal)))
+  const failure = results.find((result) => result.status === 'rejected')
+  if (failure !== undefined) throw failure.reason
+}
+
+/**
+ * The index up to which a timeline's segments have expired.
+ * @param backups those of its generation
+ */
+const expiredUntil = async (
+  timeline: Timeline,
+  backups: readonly Backup[],
+  cleaning: HistoryCleaning,
+): Promise<number> => {
+  const { catalog, segments, nowMs, historyKeepMs, keepMs, keepEndedMs, stateOf, signal } = cleaning
+  const [firstFolder] = await segments.folders(timeline, signal)
+  if (firstFolder === undefined) return 0
+  const isOlder = ({ takenAtMs }: Backup, ageMs: number): boolean => nowMs - takenAtMs > ageMs
+  const oldImages = imagesOf(backups, timeline).filter(({ backup }) => isOlder(backup, historyKeepMs))
+  // What follows the last image of a timeline is its only copy of the last state. It stays as long as a backup of that state would.
+  const successors = backups.filter(
+    (one) => !one.isFinal && isOlder(one, keepMs) && !oldImages.some(({ backup }) => backup === one),
+  )
+  const isGone = backups.length === 0 && stateOf(timeline.database, timeline.generation) === 'ended'
+  const last = isGone || successors.length > 0 ? await segments.last(timeline, signal) : undefined
+  if (last !== undefined) {
+    if (isGone && nowMs - last.throughMs > keepEndedMs) return last.last
+    for (const successor of successors.filter((one) => holdsAll(one, last)))
+      if (await catalog.isIntact(successor, signal)) return last.last
+  }
+  if (oldImages.length === 0) return 0
+  // The check of an image reads all of it, so it is made only if something can be deleted.
+  const [first] = await segments.segments(timeline, firstFolder, signal)
+  for (const { backup, index } of oldImages.toReversed())
+    if (index >= (first?.last ?? firstFolder) && (await catalog.isIntact(backup, signal))) return index
+  return 0
+}
+
+const holdsAll = ({ note }: Backup, { timeline: { recovery }, last }: SegmentName): boolean =>
+  note?.position !== undefined && comparePositions(note.position, { recovery, index: last }) >= 0

@@ -1,0 +1,43 @@
+import type { Logger } from '@dbcluster/protocol'
+import type { BackupCatalog } from '../../catalog/backup-catalog.js'
+import type { Subject } from '../../schedule/backup-plan.js'
+import type { HistoryStore } from '../history-store.js'
+import type { Timeline } from '../segment-name.js'
+import type { HistoryComponents } from './components.js'
+
+/** {@link HistoryComponents}, and what the history needs of the node's metadata. */
+export interface HistorySource extends HistoryComponents {
+  /** By cluster id: the databases that changed since the last call, at first all. Undefined: that replica neither runs nor sleeps. */
+  changes(): ReadonlyMap<string, Subject | undefined>
+  /** What is left on this node of databases that were deleted or replaced. */
+  ended(): Promise<readonly Subject[]>
+  /** The last index of a database, if its replicas confirm now that it sleeps. */
+  confirmAsleep(database: string): Promise<number | undefined>
+}
+
+/** What a node has done for the history since its start. */
+export interface HistoryCounts {
+  /** Times that it found a log cut behind the last segment. */
+  gaps: number
+  segments: number
+  /** What those segments take in the store. */
+  storedBytes: number
+}
+
+/** What the parts of the history's writer share. */
+export interface WriterContext {
+  readonly source: HistorySource
+  readonly segments: HistoryStore
+  catalog(): BackupCatalog
+  readonly intervalMs: number
+  readonly counts: HistoryCounts
+  readonly logger: Logger
+  nowMs(): number
+}
+
+/** The log of a replica. */
+export const timelineOf = (
+  { network }: BackupCatalog,
+  { database, generation, clusterId }: Subject,
+  recovery: number,
+): Timeline => ({ network, database, generation, clusterId, recovery })

@@ -1,0 +1,57 @@
+import { KeyedMutex } from '@dbcluster/base/portable'
+import { DbClusterError } from '@dbcluster/protocol'
+import type { Backup } from '../../catalog/listing.js'
+import { imageDueMs } from './image-plan.js'
+import { Slots } from './slots.js'
+import { type Survey, type SurveyContext, type Surveyed, survey } from './survey.js'
+
+const SURVEYS_AT_ONCE = 4
+/** Each copy needs room on the disk. Those without which no restore works do not wait for the daily ones. */
+const URGENT_AT_ONCE = 2
+const ROUTINE_AT_ONCE = 1
+
+/** What images are made with. */
+export interface ImagesComponents extends SurveyContext {
+  /** Stores an image of the present position. @returns undefined if this node's replica may lack something */
+  takeImage(database: string, signal: AbortSignal): Promise<Backup | undefined>
+}
+
+/** Makes the images that are due. It decides by what the store has, because other nodes make images too. */
+export class Images {
+  readonly #components: ImagesComponents
+  readonly #reviews = new KeyedMutex()
+  readonly #surveys = new Slots(SURVEYS_AT_ONCE)
+  readonly #urgent = new Slots(URGENT_AT_ONCE)
+  readonly #routine = new Slots(ROUTINE_AT_ONCE)
+
+  constructor(components: ImagesComponents) {
+    this.#components = components
+  }
+
+  /** @throws DbClusterError `BACKUP_STORE_FAILED` */
+  survey(surveyed: Surveyed, signal: AbortSignal): Promise<Survey> {
+    return this.#surveys.run(() => survey(this.#components, surveyed, signal), signal)
+  }
+
+  /**
+   * Makes an image if one is due.
+   * @returns what the store has then; undefined if another node has to make the image
+   * @throws DbClusterError `BACKUP_STORE_FAILED`, `DISK_FULL`
+   */
+  review(surveyed: Surveyed, signal: AbortSignal): Promise<Survey | undefined> {
+    const { takeImage, nowMs } = this.#components
+    const { database, clusterId } = surveyed.subject
+    return this.#reviews.run(clusterId, async () => {
+      const found = await this.survey(surveyed, signal)
+      const atMs = nowMs()
+      if (imageDueMs(found, atMs) > atMs) return found
+      const isUrgent = found.image === undefined || found.emptyUntilMs !== undefined
+      const backup = await (isUrgent ? this.#urgent : this.#routine).run(() => takeImage(database, signal), signal)
+      if (backup === undefined) return undefined
+      if (backup.note?.isImage === true) return this.survey(surveyed, signal)
+      throw new DbClusterError('INTERNAL', `the copy of ${database} is stored, but its exact position is unknown`, {
+        hint: 'restores use it as a whole; `dbcluster doctor` checks the rqlited of this node',
+      })
+    })
+  }
+}

@@ -1,0 +1,195 @@
+import { canonicalText } from '@dbcluster/metadata'
+import { toDbClusterError } from '@dbcluster/protocol'
+import type { Subject } from '../../schedule/backup-plan.js'
+import { Attempts } from './attempts.js'
+import { FollowerHold } from './follower-hold.js'
+import { addGrowth, growthOf, type ImagePlan, imageDueMs, NO_GROWTH } from './image-plan.js'
+import type { Images } from './images.js'
+import { LogTail, type TailComponents } from './log-tail.js'
+
+const SHIP_RETRY_MAX_MS = 30_000
+const IMAGE_RETRY_MAX_MS = 3_600_000
+/** A replica that has stopped running is asleep or in quarantine after this time, or it has failed. */
+const LEAVING_MAX_MS = 60_000
+
+/** What a track works with. */
+export interface TrackComponents extends TailComponents {
+  readonly images: Images
+  /** Interval between the calls of {@link Track.work}. */
+  readonly tickMs: number
+  /** Stores the rest of a deleted or replaced database. @returns false if its replica is not in quarantine */
+  shipEnded(clusterId: string, signal: AbortSignal): Promise<boolean>
+  onFailed(): void
+}
+
+/** A replica whose history needs work: while it runs, and afterwards until the store has its rest. */
+export class Track {
+  readonly tail: LogTail
+  #subject: Subject
+  readonly #components: TrackComponents
+  readonly #follower: FollowerHold
+  readonly #shipping: Attempts
+  readonly #imaging: Attempts
+  #isShipping = false
+  #isImaging = false
+  /** Since when the replica neither runs nor sleeps. */
+  #leftAtMs: number | undefined
+  /** Present while the replica leads, and after it has led to the end of its run. */
+  #leading: { readonly recovery: number } | undefined
+  /** Says when the store has to be surveyed again; only the survey makes an image due. Absent: now. */
+  #plan: ImagePlan | undefined
+  /** Since that survey began. */
+  #growth = NO_GROWTH
+  /** Counts the events that void the plan, so that a survey that was running then does not count. */
+  #doubts = 0
+  #imageWantedMs: number | undefined
+  #isDone = false
+
+  constructor(subject: Subject, components: TrackComponents) {
+    this.#subject = subject
+    this.#components = components
+    this.tail = new LogTail(subject, {
+      ...components,
+      onStored: (range) => {
+        this.#growth = addGrowth(this.#growth, growthOf(range))
+      },
+      onBroken: () => this.doubtPlan(),
+    })
+    this.#follower = new FollowerHold(subject, components)
+    const firstMs = components.tickMs
+    this.#shipping = new Attempts({ firstMs, maxMs: SHIP_RETRY_MAX_MS })
+    this.#imaging = new Attempts({ firstMs, maxMs: IMAGE_RETRY_MAX_MS })
+  }
+
+  get subject(): Subject {
+    return this.#subject
+  }
+
+  /** Whether nothing is left to do. */
+  get isDone(): boolean {
+    return this.#isDone && !this.#isImaging
+  }
+
+  /** Why the last attempt to store a segment or an image failed. */
+  get failure(): string | undefined {
+    return this.#shipping.reason ?? this.#imaging.reason
+  }
+
+  /** Since when the store should have another image. */
+  get imageWantedMs(): number | undefined {
+    return this.#imageWantedMs
+  }
+
+  /** @param subject undefined if the replica neither runs nor sleeps */
+  onChanged(subject: Subject | undefined): void {
+    const before = this.#subject
+    this.#subject = subject ?? before
+    this.#leftAtMs = subject === undefined ? (this.#leftAtMs ?? this.#components.nowMs()) : undefined
+    this.#isDone = false
+    if (canonicalText(this.#subject.settings ?? {}) !== canonicalText(before.settings ?? {})) this.doubtPlan()
+    if (subject === undefined || subject.rest !== before.rest) this.#shipping.retryNow()
+  }
+
+  /** Has the store surveyed again. */
+  doubtPlan(): void {
+    this.#plan = undefined
+    this.#doubts += 1
+  }
+
+  /** Ends the pauses after failures. */
+  retryNow(): void {
+    for (const attempts of [this.#shipping, this.#imaging]) if (attempts.failures > 0) attempts.retryNow()
+  }
+
+  /** Does what is due and not running yet. It never rejects. An image does not delay the next segments. */
+  async work(signal: AbortSignal): Promise<void> {
+    if (this.#isShipping || this.#isDone || !this.#shipping.isDue(this.#components.nowMs())) return
+    this.#isShipping = true
+    const hasShipped = await this.#tryToShip(signal)
+    this.#isShipping = false
+    if (this.#leading === undefined || !this.#isRunning()) {
+      this.#imageWantedMs = undefined
+      this.#imaging.onSucceeded()
+    } else if (this.#isImageWanted() && hasShipped) await this.#tryImage(this.#leading.recovery, signal)
+  }
+
+  #isRunning(): boolean {
+    return this.#subject.rest === undefined && this.#leftAtMs === undefined
+  }
+
+  async #tryToShip(signal: AbortSignal): Promise<boolean> {
+    const { intervalMs, tickMs, nowMs } = this.#components
+    // Timers are not exact, and a pause of the whole interval would often miss the tick at its end.
+    this.#shipping.pause(nowMs(), this.#isRunning() ? intervalMs - tickMs / 2 : 0)
+    try {
+      const hasShipped = await (this.#isRunning() ? this.#shipRunning(signal) : this.#shipRest(signal))
+      if (this.#shipping.failures > 0) this.#imaging.retryNow()
+      this.#shipping.onSucceeded()
+      return hasShipped
+    } catch (thrown) {
+      this.#fail(this.#shipping, 'The history could not be stored; it is tried again', { thrown, signal })
+      return false
+    }
+  }
+
+  async #shipRunning(signal: AbortSignal): Promise<boolean> {
+    const standing = await this.tail.ship({ signal })
+    if (standing === undefined || standing.isAsleep) return false
+    if (standing.isLeader && this.#leading === undefined) this.doubtPlan()
+    this.#leading = standing.isLeader ? standing : undefined
+    if (!standing.isLeader) await this.#follower.follow(standing, signal)
+    return standing.isLeader
+  }
+
+  /** The last leader's node does it at once, because it knows the outcomes. The schedule of backups makes up for a node that cannot. */
+  async #shipRest(signal: AbortSignal): Promise<boolean> {
+    const { shipEnded, nowMs } = this.#components
+    const [subject, leftAtMs] = [this.#subject, this.#leftAtMs]
+    const isOurs = this.#leading !== undefined || this.tail.pendingSinceMs !== undefined
+    let isDone = true
+    if (leftAtMs !== undefined)
+      isDone = (isOurs && (await shipEnded(subject.clusterId, signal))) || Math.abs(nowMs() - leftAtMs) > LEAVING_MAX_MS
+    else if (isOurs) await this.tail.ship({ signal })
+    this.#isDone = isDone && subject === this.#subject && leftAtMs === this.#leftAtMs
+    return false
+  }
+
+  #isImageWanted(): boolean {
+    const nowMs = this.#components.nowMs()
+    const plan = this.#plan && { ...this.#plan, growth: addGrowth(this.#plan.growth, this.#growth) }
+    if (plan !== undefined && imageDueMs(plan, nowMs) > nowMs) return false
+    this.#imageWantedMs ??= nowMs
+    return !this.#isImaging && this.#imaging.isDue(nowMs)
+  }
+
+  async #tryImage(recovery: number, signal: AbortSignal): Promise<void> {
+    const { images, nowMs } = this.#components
+    this.doubtPlan()
+    const doubts = this.#doubts
+    this.#growth = NO_GROWTH
+    this.#isImaging = true
+    try {
+      const plan = await images.review({ subject: this.#subject, recovery, index: this.tail.storedIndex }, signal)
+      if (plan === undefined) return this.#imaging.onFailed(nowMs())
+      if (doubts === this.#doubts) this.#plan = plan
+      this.#imageWantedMs = undefined
+      this.#imaging.onSucceeded()
+    } catch (thrown) {
+      this.#fail(this.#imaging, 'A backup failed; it is tried again', { thrown, signal })
+    } finally {
+      this.#isImaging = false
+    }
+  }
+
+  #fail(attempts: Attempts, message: string, cause: { readonly thrown: unknown; readonly signal: AbortSignal }): void {
+    if (cause.signal.aborted) return
+    const { logger, onFailed, nowMs } = this.#components
+    const error = toDbClusterError(cause.thrown)
+    attempts.onFailed(nowMs(), error)
+    onFailed()
+    // A store that is down for a day would otherwise fill the log.
+    if (!Number.isInteger(Math.log2(attempts.failures))) return
+    const { database } = this.#subject
+    logger.warn(message, { database, code: error.code, error: error.message, attempts: attempts.failures })
+  }
+}

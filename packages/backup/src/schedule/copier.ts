@@ -1,0 +1,145 @@
+import { randomBytes } from 'node:crypto'
+import { rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { DbClusterError } from '@dbcluster/protocol'
+import type { BackupsComponents, WantedCopy } from '../backups-components.js'
+import type { BackupCatalog, Copy, SavedBackup } from '../catalog/backup-catalog.js'
+import { inOrder, standingOf } from '../catalog/copy-order.js'
+import { isPurged, lastPurgeOf } from '../catalog/purge-mark.js'
+import type { HistoryWriter } from '../history/write/history-writer.js'
+import { type LastBackup, restAfter, type Subject } from './backup-plan.js'
+
+/** The settings of a {@link Copier}. */
+export interface CopierConfig {
+  /** For copies on their way. */
+  readonly directory: string
+  /** Without a history: how often a database is copied while it is awake. */
+  readonly intervalMs: number
+  /** How long the last backup of a deleted or replaced database is kept. */
+  readonly keepEndedMs: number
+}
+
+/** What a copier works with. */
+export interface CopierComponents extends Pick<BackupsComponents, 'copy' | 'nowMs'> {
+  catalog(): BackupCatalog
+  /** Undefined while this node writes no history. */
+  history(): HistoryWriter | undefined
+}
+
+/** How a copy is stored. */
+export interface CopyOptions extends Pick<Copy, 'onStored' | 'needsPosition'> {
+  readonly signal: AbortSignal
+}
+
+/** Copies databases to the store, unless it has what a restore needs. */
+export class Copier {
+  readonly #config: CopierConfig
+  readonly #components: CopierComponents
+
+  constructor(config: CopierConfig, components: CopierComponents) {
+    this.#config = config
+    this.#components = components
+  }
+
+  /** Makes sure that the store has a database as it is now. @returns undefined when another node or the history has to do that */
+  async backUp(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined> {
+    const { database, clusterId, rest } = subject
+    const history = this.#components.history()
+    if (rest === undefined && history?.follows(subject) === true) return undefined
+    const found = await (rest === 'ended' ? this.#findEnded(subject, signal) : this.#findCurrent(subject, signal))
+    if (found !== undefined) return found
+    if (history !== undefined && rest !== undefined && rest !== 'ended') {
+      const settled = await history.settle(subject, signal)
+      if (settled !== 'unreadable') return settled
+    }
+    const copied = await this.copy({ database, endedCluster: rest === 'ended' ? clusterId : undefined }, { signal })
+    if (copied?.about.cluster_id !== clusterId) return undefined
+    const { isFinal, about, takenAtMs, saved } = copied
+    return {
+      rest: isFinal ? 'ended' : restAfter(about.asleep_since_run, about.settings),
+      currentAtMs: takenAtMs,
+      backup: saved.backup,
+    }
+  }
+
+  /**
+   * Copies a database and stores the copy. With a history, that of an existing database is an image.
+   * @returns undefined if this node's replica may lack something, or if the database was purged meanwhile
+   */
+  async copy(
+    wanted: WantedCopy,
+    options: CopyOptions,
+  ): Promise<(Omit<Copy, 'file'> & { saved: SavedBackup }) | undefined> {
+    const { signal, onStored } = options
+    const { database, endedCluster } = wanted
+    const history = endedCluster === undefined ? this.#components.history() : undefined
+    const nowMs = this.#components.nowMs()
+    const file = join(this.#config.directory, `${database}.${randomBytes(4).toString('hex')}.sqlite`)
+    try {
+      const copied = await this.#components.copy({ ...wanted, ...(history && { asImage: true }) }, file, signal)
+      if (copied === undefined) return undefined
+      const { about, endedAtMs, position } = copied
+      const isImage = history !== undefined && position !== undefined && copied.isImage === true
+      // A restore to a time starts from an image before that time, so an image must have no entry from after its own.
+      const takenAtMs = endedAtMs ?? (isImage ? this.#components.nowMs() : nowMs)
+      if (isImage) await history.cover(database, position.index, signal)
+      const needsPosition =
+        options.needsPosition === true || (isImage && !(await history.reaches(database, position, signal)))
+      const isFinal = endedAtMs !== undefined
+      const copy = { about, position, nowMs, takenAtMs, isFinal, isImage, needsPosition, onStored }
+      const saved = await this.#components.catalog().save({ ...copy, file }, signal)
+      return (await this.#removeIfPurged(saved, signal)) ? undefined : { ...copy, saved }
+    } finally {
+      await rm(file, { force: true })
+    }
+  }
+
+  async #removeIfPurged({ backup }: SavedBackup, signal: AbortSignal): Promise<boolean> {
+    const catalog = this.#components.catalog()
+    const { purges } = await catalog.listing(backup.database, signal)
+    if (!isPurged({ ...backup, position: backup.note?.position }, lastPurgeOf(purges))) return false
+    await catalog.remove(backup, signal)
+    return true
+  }
+
+  /** A backup that makes another one needless: another node may have made it, or this one before its restart. */
+  async #findCurrent(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined> {
+    const { clusterId, rest } = subject
+    const found = await this.#components.catalog().latest(subject, signal)
+    if (found?.record.cluster_id !== clusterId) return undefined
+    const { backup, record } = found
+    const ageMs = this.#components.nowMs() - backup.takenAtMs
+    const isCurrent =
+      rest === undefined
+        ? ageMs >= 0 && ageMs < this.#config.intervalMs
+        : restAfter(record.asleep_since_run, record.settings) === rest
+    if (!isCurrent) return undefined
+    const index = backup.note?.position?.index
+    if (rest !== undefined && index !== undefined) this.#components.history()?.release(subject, index)
+    return { rest, currentAtMs: backup.takenAtMs, backup }
+  }
+
+  /** The same for a replica that was set aside: an intact backup with at least its state. The rest of its log is stored first. */
+  async #findEnded(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined> {
+    const catalog = this.#components.catalog()
+    const nowMs = this.#components.nowMs()
+    const { database, generation, position, rank, removedAtMs: takenAtMs = nowMs } = subject
+    const last = { rest: 'ended', currentAtMs: takenAtMs }
+    if (nowMs - takenAtMs > this.#config.keepEndedMs) return last
+    await this.#components.history()?.shipEnded(subject, signal)
+    const { backups, purges } = await catalog.listing(database, signal)
+    const own = { generation, position, rank, takenAtMs, isFinal: true, backup: undefined }
+    if (isPurged(own, lastPurgeOf(purges))) return last
+    const stored = backups.filter((one) => one.generation === generation)
+    const ordered = inOrder([own, ...stored.map((backup) => ({ ...standingOf(backup), backup }))])
+    for (const { backup } of ordered.slice(ordered.indexOf(own)).reverse())
+      if (backup !== undefined && (await catalog.isIntact(backup, signal))) return { ...last, backup }
+    return undefined
+  }
+}
+
+/** The error for a copy that another node has to make. */
+export const replicaMayLack = (database: string): DbClusterError =>
+  new DbClusterError('NOT_REPLICA', `the replica of ${database} on this node may lack the last writes`, {
+    hint: 'try again: another node copies it',
+  })
