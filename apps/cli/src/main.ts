@@ -9,6 +9,7 @@ import { addDbCommand } from './commands/db.js'
 import { addDevCommand } from './commands/dev.js'
 import { addDoctorCommand } from './commands/doctor.js'
 import { addKeysCommand } from './commands/keys.js'
+import { addMigrateCommand } from './commands/migrate.js'
 import { addNetworkCommand } from './commands/network.js'
 import { addNodeCommand } from './commands/node.js'
 import { reportError } from './commands/report-error.js'
@@ -42,6 +43,7 @@ addNetworkCommand(program, place)
 addCapacityCommand(program, place)
 addBackupCommand(program, place)
 addDbCommand(program, place)
+addMigrateCommand(program, place)
 addTopCommand(program, place)
 
 // The reader of a pipe, such as `head`, has seen enough.

@@ -5,6 +5,7 @@ import { describeCreation } from './suites/creation.js'
 import { describeCredentials, JWT_SECRET } from './suites/credentials.js'
 import { describeDocuments } from './suites/documents.js'
 import { describeEndpoints } from './suites/endpoints.js'
+import { describeSchemaMigrations } from './suites/schema-migrations.js'
 import { describeValuesModel } from './suites/values-model.js'
 
 /** Three nodes and a gateway that nothing happens to. */
@@ -30,6 +31,7 @@ describeEndpoints(the)
 describeCreation(the)
 describeCredentials(the)
 describeDocuments(the, 'documents')
+describeSchemaMigrations(the)
 describeValuesModel(the, { rounds: 1, seedsPerRound: 8 })
 describeConformance('the SDK over libp2p', async () => cluster.client())
 describeConformance('the SDK over HTTP', async () => cluster.httpClient())

@@ -1,0 +1,123 @@
+import type { MigrationRules } from '@dbcluster/client'
+import { type Command, Option } from 'commander'
+import type { ConnectionOptions, ProcessInit } from './key-connection.js'
+import { eachDatabase, inspectOne, type Job, migrateOne, type Outcome } from './migrate-each.js'
+import { readMigrationFolder } from './migrate-files.js'
+import {
+  counted,
+  isBehind,
+  listed,
+  outcomeLine,
+  pendingLines,
+  problemLines,
+  type Run,
+  runAsJson,
+  statementLines,
+  summaryLine,
+} from './migrate-report.js'
+import { type Selection, withTargets } from './migrate-targets.js'
+import { databaseOptions, integerOption, listOption } from './options.js'
+import { ProgressLine } from './progress-line.js'
+
+interface Options extends ConnectionOptions, MigrationRules, Omit<Selection, 'names'> {
+  readonly app?: string
+  readonly status?: true
+  readonly dryRun?: true
+  readonly json?: true
+  readonly concurrency: number
+  readonly maxFailures: number
+  /** In seconds. */
+  readonly timeout: number
+}
+
+/** Of `--status`, if nothing has failed and a database lacks a migration. */
+const PENDING_EXIT_CODE = 2
+/** Seconds between two lines of progress where there is no terminal. */
+const LOG_EVERY_SECONDS = 10
+
+const HELP = `
+The exit code is 1 if a database has failed, and with --status 2 if one lacks a migration.
+After a failure or an interruption, run the command again: no file is applied twice.
+
+Examples:
+  dbcluster migrate ./migrations --match 'tenant-*' --status
+  dbcluster migrate ./migrations --label ring=canary
+  dbcluster migrate prisma/migrations shop`
+
+const repeated = (text: string, earlier: readonly string[] = []): readonly string[] => listOption(text, earlier)
+
+/** `dbcluster migrate`. */
+export const addMigrateCommand = (program: Command, init: ProcessInit): void => {
+  databaseOptions(program.command('migrate'))
+    .description('apply the SQL files of a folder to databases, each file once')
+    .argument('<folder>', 'with files such as 0001_create_users.sql, or as Drizzle and Prisma write it')
+    .argument('[names...]', 'names of databases, in place of --match and --label')
+    .option('--match <pattern>', "the databases whose name matches, such as 'tenant-*'; ? is one character")
+    .option('--label <key=value>', 'the databases with this label; may be repeated', repeated)
+    .option('--status', 'only show which databases lack which files; wakes none')
+    .addOption(new Option('--dry-run', 'only show that, and the statements that would run').conflicts('status'))
+    .option('--concurrency <number>', 'databases at a time', integerOption(1, 64), 4)
+    .option('--max-failures <number>', 'begin no further database after this many', integerOption(1, 10_000_000), 5)
+    .option('--timeout <seconds>', 'for one file in one database', integerOption(1, 600), 60)
+    .option('--baseline <file>', 'a database with tables and no record has the files up to this one: only record them')
+    .option('--accept-changed <file>', 'record the new text of an applied file, and do not run it', repeated)
+    .option('--allow-out-of-order', 'apply a file although the database has a later one')
+    .option('--allow-missing', 'go on although a database has files that the folder lacks')
+    .option('--json', 'the result as JSON')
+    .addHelpText('after', HELP)
+    .action(async (folder: string, names: readonly string[], options: Options) => {
+      const { migrations, skipped } = await readMigrationFolder(init.directory, folder)
+      const { match, label, baseline, acceptChanged, allowMissing, allowOutOfOrder } = options
+      const rules = { baseline, acceptChanged, allowMissing, allowOutOfOrder }
+      migrations.checkRules(rules)
+      if (skipped.length > 0) print(process.stderr, [`Left out, as no migrations: ${listed(skipped)}`])
+      const run = await withTargets({ names, match, label }, { ...init, ...options }, (client, targets) =>
+        goThrough(targets, { client, migrations, options: { timeoutMs: 1_000 * options.timeout, ...rules } }, options),
+      )
+      if (options.json === true) print(process.stdout, [JSON.stringify(runAsJson(run), undefined, 2)])
+      else {
+        print(process.stdout, [...(options.dryRun ? statementLines(run, migrations) : []), ...pendingLines(run)])
+        print(process.stderr, problemLines(run))
+        print(process.stdout, [summaryLine(run) + (options.dryRun ? '. Nothing was changed.' : '')])
+      }
+      if (run.outcomes.some(({ error }) => error !== undefined)) process.exitCode = 1
+      else if (options.status === true && run.outcomes.some(isBehind)) process.exitCode = PENDING_EXIT_CODE
+    })
+}
+
+const goThrough = async (names: readonly string[], job: Job, options: Options): Promise<Run> => {
+  const onlyReads = options.status === true || options.dryRun === true
+  const line = new ProgressLine(process.stderr)
+  const seen = { done: 0, failed: 0, seconds: 0 }
+  const progress = (): string =>
+    `${seen.done.toLocaleString('en-US')} of ${counted(names.length, 'database')}, ${seen.failed} failed, ${seen.seconds} s`
+  const timer = setInterval(() => {
+    seen.seconds++
+    line.show(progress())
+    if (!process.stderr.isTTY && seen.seconds % LOG_EVERY_SECONDS === 0) print(process.stderr, [progress()])
+  }, 1_000)
+  const onOutcome = (outcome: Outcome): void => {
+    seen.done++
+    if (outcome.error !== undefined) seen.failed++
+    const text = options.json === true ? undefined : outcomeLine(outcome)
+    if (text !== undefined) {
+      line.clear()
+      print(process.stdout, [text])
+    }
+    line.show(progress())
+  }
+  try {
+    const maxFailures = onlyReads ? Number.POSITIVE_INFINITY : options.maxFailures
+    const outcomes = await eachDatabase(names, { concurrency: options.concurrency, maxFailures, onOutcome }, (name) =>
+      (onlyReads ? inspectOne : migrateOne)(job, name),
+    )
+    return { outcomes, notTried: names.slice(outcomes.length) }
+  } finally {
+    clearInterval(timer)
+    line.clear()
+  }
+}
+
+const print = (stream: NodeJS.WriteStream, lines: readonly string[]): void => {
+  if (lines.length > 0) stream.write(`${lines.join('\n')}\n`)
+}

@@ -1,0 +1,122 @@
+import { DbClusterError, isDbClusterError } from '@dbcluster/protocol/client'
+import type { CallOptions } from '../caller.js'
+import type { Database, PeekOptions } from '../database.js'
+import type { StatementInput } from '../statements.js'
+import { lineAt, placeText } from './file-error.js'
+import type { PreparedMigration } from './prepare-migration.js'
+
+/** What a database has recorded in its table `dbcluster_migrations`: the hash of each migration, by its name. */
+export type Ledger = ReadonlyMap<string, string>
+
+const CREATE = `CREATE TABLE IF NOT EXISTS dbcluster_migrations (
+  name TEXT PRIMARY KEY, sha256 TEXT NOT NULL, applied_at TEXT NOT NULL
+) WITHOUT ROWID`
+const NOW = "strftime('%Y-%m-%dT%H:%M:%SZ', 'now')"
+/** The nodes allow `pragma_foreign_key_check` in a write in exactly this form. */
+const ORPHANS = '(SELECT count(*) FROM pragma_foreign_key_check)'
+
+/**
+ * Fails, on NOT NULL, unless the table has as many rows as the caller has read. So of two runners only one applies a migration,
+ * also if they have different files, and a request may be sent again after an unknown outcome.
+ */
+const claim = (name: string, known: number, value: string): StatementInput => [
+  `INSERT INTO dbcluster_migrations (name, sha256, applied_at)
+  VALUES (?, CASE (SELECT count(*) FROM dbcluster_migrations) WHEN ? THEN ${value} END, ${NOW})`,
+  [name, known],
+]
+
+/** Statements of a migration's transaction before those of its file. */
+const OWN_BEFORE = 2
+
+/** Reads the ledger of a database. It is empty if the database has no such table. */
+export const readLedger = async (db: Database, options: PeekOptions): Promise<Ledger> => {
+  const read = async (): Promise<Ledger> => {
+    const { values } = await db.query('SELECT name, sha256 FROM dbcluster_migrations ORDER BY name', [], options)
+    return new Map(values.map(([name, sha256]) => [String(name), String(sha256)]))
+  }
+  try {
+    return await read()
+  } catch (error) {
+    if (!isDbClusterError(error) || error.code !== 'SQL_ERROR') throw error
+    const { values } = await db.query("SELECT 1 FROM sqlite_schema WHERE name = 'dbcluster_migrations'", [], options)
+    // Another runner may have created it in between.
+    return values.length === 0 ? new Map() : await read()
+  }
+}
+
+/** Whether a database has tables of its user. */
+export const hasTables = async (db: Database, options: PeekOptions): Promise<boolean> =>
+  (await db.schema(options)).tables.some(({ name }) => name !== 'dbcluster_migrations')
+
+/** Records migrations without running them, or gives recorded ones their present hash. */
+export const record = (
+  db: Database,
+  migrations: readonly PreparedMigration[],
+  { ledger, ...options }: CallOptions & { readonly ledger: Ledger },
+) => {
+  const added = migrations.filter(({ name }) => !ledger.has(name))
+  const rows = JSON.stringify(migrations.map(({ name, sha256 }) => [name, sha256]))
+  const upsert = `INSERT INTO dbcluster_migrations (name, sha256, applied_at)
+    SELECT value->>0, value->>1, ${NOW} FROM json_each(?) WHERE true ON CONFLICT (name) DO UPDATE SET sha256 = excluded.sha256`
+  const guard = added.slice(0, 1).map(({ name }) => claim(name, ledger.size, "''"))
+  return db.transaction([CREATE, ...guard, [upsert, [rows]]], options)
+}
+
+/**
+ * Runs a migration and records it, in one transaction. Without foreign keys, the transaction fails if it leaves more rows without
+ * a parent than it has found. Until its end, `sha256` holds the number of those that it has found.
+ * @throws DbClusterError as the nodes answer; {@link explainFailure} adds the place
+ */
+export const run = async (
+  db: Database,
+  { name, sha256, statements, foreignKeys }: PreparedMigration,
+  { ledger, ...options }: CallOptions & { readonly ledger: Ledger },
+) => {
+  const hash = foreignKeys ? '?' : `CASE WHEN ${ORPHANS} <= CAST(sha256 AS INTEGER) THEN ? END`
+  const finish: StatementInput = [`UPDATE dbcluster_migrations SET sha256 = ${hash} WHERE name = ?`, [sha256, name]]
+  const send = (orphans: string) =>
+    db.transaction([CREATE, claim(name, ledger.size, orphans), ...statements.map(({ sql }) => sql), finish], {
+      foreignKeys,
+      ...options,
+    })
+  if (foreignKeys) return await send('0')
+  try {
+    return await send(ORPHANS)
+  } catch (error) {
+    // SQLite cannot count while a foreign key names no unique columns ("foreign key mismatch"). This migration may repair that.
+    if (isDbClusterError(error) && error.code === 'SQL_ERROR' && error.statementIndex === 1) return await send('0')
+    throw error
+  }
+}
+
+/** The error of {@link run} with the file, and the line if a statement of the file has failed. */
+export const explainFailure = (migration: PreparedMigration, cause: DbClusterError): DbClusterError => {
+  const { name, file, statements } = migration
+  const statement = statements[(cause.statementIndex ?? -1) - OWN_BEFORE]
+  const offset = Number(cause.details?.offset ?? 0)
+  const place = { file, ...(statement && { line: statement.line + lineAt(statement.sql, offset) - 1 }) }
+  const { code, message, hint } = (!migration.foreignKeys && ownFailure(migration, cause)) || cause
+  return new DbClusterError(code, `${placeText(place)}: ${message.replace(/ \(at character \d+\)$/, '')}`, {
+    hint,
+    details: { ...cause.details, migration: name, ...place },
+    requestId: cause.requestId,
+    cause,
+  })
+}
+
+/** What it means if the nodes refuse something that was added to a migration without foreign keys. */
+const ownFailure = ({ statements }: PreparedMigration, cause: DbClusterError): DbClusterError | undefined => {
+  const { code, statementIndex, message } = cause
+  if (code === 'SQLITE_CONSTRAINT_NOTNULL' && statementIndex === OWN_BEFORE + statements.length) {
+    return new DbClusterError('SQLITE_CONSTRAINT_FOREIGNKEY', 'it would leave rows whose foreign key has no parent', {
+      hint: 'foreign keys are off in this file, so ON DELETE CASCADE does nothing: copy all rows into the new table, or delete the rows that refer to the others',
+    })
+  }
+  const isTooOld =
+    (code === 'NONDETERMINISTIC_SQL' && statementIndex === 1) ||
+    (code === 'INVALID_REQUEST' && statementIndex === undefined && message.includes('foreign_keys'))
+  if (!isTooOld) return undefined
+  return new DbClusterError('UPGRADE_REQUIRED', 'the server is too old for a migration without foreign keys', {
+    hint: 'upgrade the nodes and gateways first (docs/upgrading.md)',
+  })
+}

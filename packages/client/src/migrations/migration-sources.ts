@@ -1,0 +1,108 @@
+import { DbClusterError } from '@dbcluster/protocol/client'
+import { fileError } from './file-error.js'
+
+/** One migration. */
+export interface Migration {
+  /** Databases record it, without `.sql`. It must never change. */
+  readonly name: string
+  /** Any number of statements. */
+  readonly sql: string
+}
+
+/** Migrations in their order; or the contents of files by their paths, which are sorted by the numbers in their names. */
+export type MigrationsInput = readonly Migration[] | Readonly<Record<string, string | Uint8Array>>
+
+/** A migration before it is read. */
+export interface MigrationSource {
+  readonly name: string
+  readonly file: string
+  readonly content: string | Uint8Array
+}
+
+const MIGRATIONS_MAX = 10_000
+const NAME_MAX_CHARS = 255
+
+/** The files of golang-migrate, Diesel, Postgrator, yoyo and Flyway that undo a migration, and folders of such files. */
+const DOWN =
+  /(?:^|[./])(?:down|undo|rollback|revert)(?:\.[^/]*)?\.sql$|(?:^|\/)(?:U\d[\d._]*__|(?:down|undo|rollback|revert)\/)[^/]*$/i
+/** Prisma, Drizzle and Diesel have a folder for each migration. */
+const IN_FOLDER = /\/(?:migration|up)\.sql$/i
+/** `0002`, `20261217103000`, `2026-12-17-103000`, or Flyway's `V1_2`. */
+const VERSION = /^V?(\d+(?:[._-]\d+)*)/i
+
+/**
+ * The migrations of an input in their order, and the files that undo one.
+ * @throws DbClusterError `FILE_INVALID`, `INVALID_REQUEST`; TypeError for an input of another type
+ */
+export const sourcesOf = (
+  input: MigrationsInput,
+): { readonly sources: readonly MigrationSource[]; readonly skipped: readonly string[] } => {
+  if (typeof input !== 'object' || input === null || input instanceof Map)
+    throw new TypeError('pass an array of { name, sql }, or an object with the contents of files by their paths')
+  const entries = isList(input) ? input.map(({ name, sql }) => [name, sql] as const) : Object.entries(input)
+  if (entries.length > MIGRATIONS_MAX) {
+    throw new DbClusterError('INVALID_REQUEST', `there are ${entries.length} migrations, more than ${MIGRATIONS_MAX}`, {
+      hint: 'pass only the files of one schema',
+    })
+  }
+  const all = entries.map(([file, content], at) => toSource(file, content, at))
+  const files = new Set(all.map(({ file }) => file))
+  const skipped = new Set([...files].filter((file) => isDown(file, files)))
+  const sources = all.filter(({ file }) => !skipped.has(file))
+  checkNames(sources)
+  return { sources: isList(input) ? sources : sorted(sources), skipped: [...skipped] }
+}
+
+/** The name that databases record for a file: without its folder and extension, or the name of its own folder. */
+export const nameOf = (file: string): string =>
+  withSlashes(file)
+    .replace(IN_FOLDER, '')
+    .replace(/^.*\//s, '')
+    .replace(/(?:\.up)?\.sql$/i, '')
+    // macOS may list a name with its accents as characters of their own.
+    .normalize()
+
+const isList = (input: MigrationsInput): input is readonly Migration[] => Array.isArray(input)
+
+const withSlashes = (file: string): string => file.replaceAll('\\', '/')
+
+const toSource = (file: unknown, content: unknown, at: number): MigrationSource => {
+  if (typeof file !== 'string') throw new TypeError(`migration ${at} has no name`)
+  if (typeof content !== 'string' && !ArrayBuffer.isView(content)) throw new TypeError(`${file} has no SQL text`)
+  return { name: nameOf(file), file, content: content as string | Uint8Array }
+}
+
+/** `0003_scale_down.sql` is a migration of its own, unless the file that it would undo is there. */
+const isDown = (file: string, files: ReadonlySet<string>): boolean => {
+  const [, base, dash, extension] = /^(.*)([-_])(?:down|undo|rollback)(\.sql)$/is.exec(file) ?? []
+  const hasPartner = base !== undefined && ['', `${dash}up`, `${dash}UP`].some((up) => files.has(base + up + extension))
+  return hasPartner || DOWN.test(withSlashes(file))
+}
+
+const checkNames = (sources: readonly MigrationSource[]): void => {
+  const files = new Map<string, string>()
+  for (const { name, file } of sources) {
+    if (name === '' || name.length > NAME_MAX_CHARS)
+      throw fileError({ file }, `the name has ${name.length} characters`, `use 1 to ${NAME_MAX_CHARS}`)
+    const other = files.get(name)
+    if (other !== undefined) throw fileError({ file }, `it has the same name as ${other}`, 'rename or remove one')
+    files.set(name, file)
+  }
+}
+
+const sorted = (sources: readonly MigrationSource[]): readonly MigrationSource[] =>
+  sources
+    .map((source) => ({ source, key: `${sortKeyOf(source)} ${source.name}` }))
+    .sort((one, other) => (one.key < other.key ? -1 : 1))
+    .map(({ source }) => source)
+
+/** With all numbers padded to one length, the order of the texts is that of the numbers, in any locale. */
+const sortKeyOf = ({ name, file }: MigrationSource): string => {
+  const version = VERSION.exec(name)?.[1]
+  if (version !== undefined) return version.replace(/\d+/g, (digits) => digits.padStart(32, '0')).replace(/\D/g, '.')
+  throw fileError(
+    { file },
+    'the name does not begin with a number, so its place in the order is unknown',
+    'name it like 0001_create_users.sql, or move it out of the folder if it is no migration',
+  )
+}

@@ -1,0 +1,174 @@
+import { Cancellation, DbClusterError, isDbClusterError } from '@dbcluster/protocol/client'
+import type { CallOptions } from '../caller.js'
+import type { Database, PeekOptions } from '../database.js'
+import { pause } from '../deadline.js'
+import { compare, type MigrationRules, type MigrationStatus } from './compare.js'
+import { explainFailure, hasTables, type Ledger, readLedger, record, run } from './ledger.js'
+import { type MigrationsInput, nameOf, sourcesOf } from './migration-sources.js'
+import { type PreparedMigration, prepareMigration } from './prepare-migration.js'
+
+/** Settings of {@link Migrations.apply}. `timeoutMs` is the time for each migration. */
+export interface MigrateOptions extends MigrationRules, CallOptions {
+  /** False: a database that does not exist is an error. @default true */
+  readonly create?: boolean | undefined
+  /** Called after each migration that this call has applied. */
+  readonly onApplied?: ((name: string) => void) | undefined
+}
+
+/** What {@link Migrations.apply} did. All lists hold names. */
+export interface MigrateResult {
+  /** This call ran them. Those that another runner applied meanwhile are not among them. */
+  readonly applied: readonly string[]
+  /** This call recorded them without running them. */
+  readonly recorded: readonly string[]
+  /** The database has them, and they are not among those given. */
+  readonly missing: readonly string[]
+  /** Whether the database slept before this call wrote to it. */
+  readonly woke: boolean
+}
+
+/** Migrations that are read and checked. One object serves any number of databases, also at the same time. */
+export interface Migrations {
+  /** In their order. */
+  readonly list: readonly PreparedMigration[]
+  /** Files that were left out because they undo a migration. */
+  readonly skipped: readonly string[]
+  /** Checks rules once, before they are used for many databases. @throws DbClusterError `INVALID_REQUEST` if they name no migration */
+  checkRules(rules: MigrationRules): void
+  /**
+   * Compares a database with the migrations. It wakes no database and creates none.
+   * @throws DbClusterError `DATABASE_NOT_FOUND`
+   */
+  status(db: Database, options?: MigrationRules & CallOptions): Promise<MigrationStatus>
+  /**
+   * Applies those that a database lacks, each once and in a transaction of its own. If it lacks none, that takes one read, which does
+   * not wake it. After any error, the call may be repeated.
+   * @throws DbClusterError `CONFLICT` for a migration that is changed, missing or out of order; or the error of a statement, with
+   * `migration`, `file` and `line` in its `details`. The migrations before that one stay applied
+   */
+  apply(db: Database, options?: MigrateOptions): Promise<MigrateResult>
+}
+
+/** Pauses before a transaction is sent again: after an unknown outcome, or an error that says that nothing was applied. */
+const RETRY_PAUSES_MS = [250, 1_000, 3_000]
+
+/**
+ * Reads and checks migrations, and sends nothing.
+ * @throws DbClusterError `FILE_INVALID` with the file and line; `INVALID_REQUEST` for more than 10,000
+ */
+export const prepareMigrations = async (input: MigrationsInput): Promise<Migrations> => {
+  const { sources, skipped } = sourcesOf(input)
+  const list: PreparedMigration[] = []
+  for (const source of sources) list.push(await prepareMigration(source))
+  return {
+    list,
+    skipped,
+    checkRules: (rules) => void withNames(list, rules),
+    status: async (db, options = {}) =>
+      (await inspect(db, list, withNames(list, options), { peek: true, ...callOptionsOf(options) })).status,
+    apply: async (db, options = {}) => apply(db, list, withNames(list, options)),
+  }
+}
+
+const apply = async (
+  db: Database,
+  list: readonly PreparedMigration[],
+  options: MigrateOptions,
+): Promise<MigrateResult> => {
+  const call = callOptionsOf(options)
+  const done = { applied: [] as string[], recorded: [] as string[], woke: false }
+  let { ledger, status } = await inspectToApply(db, list, options)
+  for (let retries = 0, mayBeApplied = false; ; ) {
+    if (status.conflict !== undefined) throw status.conflict
+    const toRecord = list.filter(({ name }) => status.toRecord.includes(name))
+    const next = toRecord[0] ?? list.find(({ name }) => name === status.pending[0])
+    if (next === undefined) return { missing: status.missing, ...done }
+    const step = toRecord.length > 0 ? toRecord : [next]
+    let isOurs = true
+    try {
+      const sent = { ledger, ...call }
+      const { meta } = await (toRecord.length > 0 ? record(db, step, sent) : run(db, next, sent))
+      done.woke ||= meta.wokeMs !== undefined
+      ledger = new Map([...ledger, ...step.map(({ name, sha256 }) => [name, sha256] as const)])
+      status = compare(list, ledger, { ...options, baseline: undefined })
+    } catch (error) {
+      if (!isDbClusterError(error) || error.code === 'CANCELLED') throw error
+      mayBeApplied ||= error.code === 'OUTCOME_UNKNOWN'
+      const pauseMs = error.code === 'OUTCOME_UNKNOWN' || error.retryable ? RETRY_PAUSES_MS[retries++] : undefined
+      if (pauseMs !== undefined) await pause(pauseMs, options.signal ?? new Cancellation())
+      // Whatever the error says, another runner or an earlier attempt may have come first. Only the ledger shows that.
+      const now = await inspectToApply(db, list, options).catch(() => undefined)
+      const isThere = now?.ledger.get(next.name) === next.sha256
+      const hasGrown = now !== undefined && now.ledger.size > ledger.size
+      if (!isThere && !hasGrown && pauseMs === undefined) throw explainFailure(next, error)
+      if (now !== undefined) ({ ledger, status } = now)
+      if (!isThere) continue
+      isOurs = mayBeApplied
+    }
+    retries = 0
+    mayBeApplied = false
+    if (isOurs && toRecord.length > 0) done.recorded.push(...step.map(({ name }) => name))
+    else if (isOurs) {
+      done.applied.push(next.name)
+      options.onApplied?.(next.name)
+    }
+  }
+}
+
+interface Inspection {
+  readonly ledger: Ledger
+  readonly status: MigrationStatus
+}
+
+const inspect = async (
+  db: Database,
+  list: readonly PreparedMigration[],
+  rules: MigrationRules,
+  read: PeekOptions,
+): Promise<Inspection> => {
+  // The tables come first: those that another runner creates after this read come with a row in the ledger.
+  const isInUse = rules.baseline !== undefined && (await hasTables(db, read))
+  const ledger = await readLedger(db, read)
+  const baseline = isInUse && ledger.size === 0 ? rules.baseline : undefined
+  return { ledger, status: compare(list, ledger, { ...rules, baseline }) }
+}
+
+/** Reads with a peek. An ordinary read follows if the database is missing, or if no node can read it while it sleeps. */
+const inspectToApply = async (
+  db: Database,
+  list: readonly PreparedMigration[],
+  options: MigrateOptions,
+): Promise<Inspection> => {
+  const call = callOptionsOf(options)
+  try {
+    return await inspect(db, list, options, { peek: true, ...call })
+  } catch (error) {
+    if (!isDbClusterError(error)) throw error
+    const mayCreate = error.code === 'DATABASE_NOT_FOUND' && options.create !== false
+    if (!mayCreate && error.details?.asleep !== true) throw error
+    return await inspect(db, list, options, call)
+  }
+}
+
+const callOptionsOf = ({ signal, timeoutMs, requestId }: CallOptions): CallOptions => ({
+  ...(signal && { signal }),
+  ...(timeoutMs !== undefined && { timeoutMs }),
+  ...(requestId !== undefined && { requestId }),
+})
+
+/** Rules may name a migration by its file. @throws DbClusterError `INVALID_REQUEST` if they name one that is not there */
+const withNames = <T extends MigrationRules>(list: readonly PreparedMigration[], rules: T): T => {
+  const find = (given: string): string => {
+    const wanted = nameOf(given.replace(/\/$/, ''))
+    if (list.some(({ name }) => name === wanted)) return wanted
+    throw new DbClusterError('INVALID_REQUEST', `there is no migration ${JSON.stringify(given)}`, {
+      hint: `give a whole name, such as ${list.at(-1)?.name ?? '0001_create_users'}`,
+    })
+  }
+  const { baseline, acceptChanged } = rules
+  return {
+    ...rules,
+    baseline: baseline === undefined ? undefined : find(baseline),
+    acceptChanged: acceptChanged?.map(find),
+  }
+}

@@ -1,0 +1,83 @@
+import { fileError } from './file-error.js'
+
+/** One statement of a migration. */
+export interface FileStatement {
+  /** From its first to its last token, without the semicolon. */
+  readonly sql: string
+  /** Of its first token, from 1. */
+  readonly line: number
+  /** Without white space and comments. Each sign is a token of its own. */
+  readonly tokens: readonly string[]
+}
+
+/** White space, a comment, a quoted text or name, a word, or any other character (https://sqlite.org/src/file/src/tokenize.c). */
+const TOKEN =
+  /([ \t\n\f\ufeff]+)|(--[^\n]*|\/\*[\s\S]*?\*\/)|(?:'[^']*')+|(?:"[^"]*")+|(?:`[^`]*`)+|\[[^\]]*\]|[\w$\u0080-\uffff]+|\/\*|[\s\S]/g
+const UNCLOSED = /^(?:['"`[]|\/\*)$/
+
+/** The marks of goose, sql-migrate and dbmate. */
+const TOOL_MARK = /^--\s*(?:\+goose\s+|\+migrate\s+|migrate:\s*)(up|down)\b/i
+/** `-- Down`, `-- Down Migration` and `-- !Downs`. Inside of a statement, such a line is an ordinary comment. */
+const PLAIN_MARK = /^--[-=#\s]*!?(up|down)s?(?: migration)?[-=#:\s]*$/i
+/** The marks of tern and MyBatis, which have none for the way up. */
+const UNDO_MARK = /^--(?:-- create above \/ drop below|\s*\/\/\s*@UNDO)/i
+/** Drizzle writes it between two statements. */
+const BREAKPOINT = /^--> statement-breakpoint/
+
+/**
+ * Splits a migration into its statements, and leaves out its down sections.
+ * @param text with `\n` at the ends of lines
+ * @throws DbClusterError `FILE_INVALID` for a quote or comment that is not closed
+ */
+export const upStatements = (file: string, text: string): readonly FileStatement[] => {
+  const statements: FileStatement[] = []
+  let open: OpenStatement | undefined
+  const close = (): void => {
+    if (open) statements.push({ sql: text.slice(open.start, open.end), line: open.line, tokens: open.tokens })
+    open = undefined
+  }
+  let line = 1
+  let beginsLine = true
+  let isUp = true
+  for (const { 0: token, 1: space, 2: comment, index } of text.matchAll(TOKEN)) {
+    if (comment !== undefined) {
+      const section = beginsLine ? sectionOf(comment, open !== undefined) : undefined
+      if (section !== undefined) isUp = section === 'up'
+      if (section !== undefined || BREAKPOINT.test(comment)) close()
+    } else if (space === undefined && isUp) {
+      if (UNCLOSED.test(token)) throw fileError({ file, line }, `${token} is not closed`, 'add the closing sign')
+      if (token === ';' && (open === undefined || mayEnd(open.tokens))) close()
+      else {
+        open ??= { start: index, end: index, line, tokens: [] }
+        open.tokens.push(token)
+        open.end = index + token.length
+      }
+    }
+    const newlines = token.includes('\n') ? token.split('\n').length - 1 : 0
+    line += newlines
+    beginsLine = space !== undefined && (beginsLine || newlines > 0)
+  }
+  close()
+  return statements
+}
+
+interface OpenStatement {
+  readonly start: number
+  end: number
+  readonly line: number
+  readonly tokens: string[]
+}
+
+const sectionOf = (comment: string, isInStatement: boolean): string | undefined => {
+  if (UNDO_MARK.test(comment)) return 'down'
+  const mark = TOOL_MARK.exec(comment) ?? (isInStatement ? null : PLAIN_MARK.exec(comment))
+  return mark?.[1]?.toLowerCase()
+}
+
+/** A trigger ends with the first END behind a semicolon. The arguments of a virtual table may have semicolons too. */
+const mayEnd = (tokens: readonly string[]): boolean => {
+  const head = tokens.slice(0, 3).join(' ')
+  if (/^CREATE (?:TEMP |TEMPORARY )?TRIGGER\b/i.test(head)) return /^; END$/i.test(tokens.slice(-2).join(' '))
+  if (!/^CREATE VIRTUAL TABLE$/i.test(head)) return true
+  return tokens.reduce((depth, token) => depth + Number(token === '(') - Number(token === ')'), 0) <= 0
+}

@@ -1,0 +1,119 @@
+import { createHash } from 'node:crypto'
+import { expect, test } from '@jest/globals'
+import { prepareMigrations } from '../src/index.js'
+
+const prepare = async (content: string | Uint8Array) => {
+  const [migration] = (await prepareMigrations({ '1_a.sql': content })).list
+  if (migration === undefined) throw new Error('no migration')
+  return migration
+}
+const textsOf = async (sql: string): Promise<readonly string[]> => (await prepare(sql)).statements.map((one) => one.sql)
+const ofFiles = (files: readonly string[]) => prepareMigrations(Object.fromEntries(files.map((file) => [file, ''])))
+
+const TEXT = "-- Grüße\nCREATE TABLE t (a);\n\nINSERT INTO t\n  VALUES ('é\n;');\n"
+const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le')
+
+test.each([
+  ['a byte order mark', Buffer.from(`\ufeff${TEXT}`)],
+  ['CRLF', TEXT.replaceAll('\n', '\r\n')],
+  ['CR', TEXT.replaceAll('\n', '\r')],
+  ['UTF-16 LE', utf16(`\ufeff${TEXT}`)],
+  ['UTF-16 BE', utf16(`\ufeff${TEXT}`).swap16()],
+  ['UTF-16 without a mark', utf16(TEXT)],
+  ['no last semicolon', TEXT.slice(0, -2)],
+  ['a comment at its end', `${TEXT}/* done; */ -- it's done`],
+  ['Ctrl-Z at its end', `${TEXT}\x1a`],
+  ['a down section', `${TEXT}-- migrate:down\nDROP TABLE t; it's`],
+])('a file with %s is the same migration', async (_, content) => {
+  expect(await prepare(content)).toEqual({
+    name: '1_a',
+    file: '1_a.sql',
+    // Databases have stored this hash.
+    sha256: createHash('sha256').update("CREATE TABLE t ( a );\nINSERT INTO t VALUES ( 'é\n;' );\n").digest('hex'),
+    statements: [
+      { sql: 'CREATE TABLE t (a)', line: 2 },
+      { sql: "INSERT INTO t\n  VALUES ('é\n;')", line: 4 },
+    ],
+    foreignKeys: true,
+  })
+})
+
+test('white space counts only inside of quotes', async () => {
+  const { sha256 } = await prepare("INSERT INTO t VALUES('a b')")
+  expect((await prepare("INSERT  INTO t /**/ VALUES (\n'a b' ) ;")).sha256).toBe(sha256)
+  expect((await prepare("INSERT INTO t VALUES('a  b')")).sha256).not.toBe(sha256)
+})
+
+test.each([
+  '-- +goose Up\n-- +goose StatementBegin\nA;\n-- +goose StatementEnd\n-- +goose Down\nB;',
+  '-- +goose Down\nB;\n-- +goose Up\nA;',
+  '-- +migrate Up notransaction\nA\n-- +migrate Down\nB',
+  '-- migrate:up transaction:false\nA;\n  -- migrate:down\nB;',
+  '-------\n-- Up\n-------\nA;\n-------\n-- Down\n-------\nB;',
+  '-- Up Migration\nA;\n-- Down Migration\nB;',
+  'A;\n---- create above / drop below ----\nB;',
+  'A;\n-- //@UNDO\nB;',
+  'BEGIN IMMEDIATE TRANSACTION; SAVEPOINT s; A; RELEASE s; END; PRAGMA foreign_keys = ON;',
+  '--> statement-breakpoint\nA--> statement-breakpoint\n',
+])('only A runs of %j', async (sql) => {
+  expect(await textsOf(sql)).toEqual(['A'])
+})
+
+test.each([
+  "INSERT INTO t VALUES ('\n-- +goose Down\n')",
+  'CREATE TABLE t (\n-- down\na, -- down\nb)',
+  'CREATE TRIGGER g AFTER INSERT ON t BEGIN SELECT CASE WHEN 1 THEN 2 END; DELETE FROM [a;b]; END',
+  'create virtual table v using m(a;b)',
+  'UPDATE "a;""" SET `;` = 1 /* ; */ + 1',
+])('%j is one statement', async (sql) => {
+  expect(await textsOf(`${sql}; B; -- down\n-- down the road\nC`)).toEqual([sql, 'B', 'C'])
+})
+
+test('foreign keys are off in a file that asks for it or drops a table', async () => {
+  const prisma = 'PRAGMA defer_foreign_keys=ON; PRAGMA foreign_keys=OFF; A; PRAGMA foreign_key_check; PRAGMA optimize'
+  expect(await textsOf(prisma)).toEqual(['PRAGMA defer_foreign_keys=ON', 'A'])
+  for (const sql of [prisma, "pragma main.foreign_keys('0')", 'A; drop table t'])
+    expect((await prepare(sql)).foreignKeys).toBe(false)
+  expect((await prepare("PRAGMA foreign_keys=1; SELECT 'DROP TABLE t'")).foreignKeys).toBe(true)
+})
+
+test.each([
+  [Buffer.from("A;\nINSERT INTO t VALUES ('é')", 'latin1'), '1_a.sql:2: the text is not UTF-8'],
+  [utf16('A;').toString(), '1_a.sql:1: the text has a NUL character'],
+  ["A;\n\nB 'x;", "1_a.sql:3: ' is not closed"],
+  ['A; /* B;', '1_a.sql:1: /* is not closed'],
+  ['\nBEGIN; A;', '1_a.sql:2: BEGIN has no COMMIT'],
+  ['BEGIN; A;\nROLLBACK', '1_a.sql:2: a migration cannot roll back'],
+  ['DROP TABLE t;\nSELECT a FROM u', '1_a.sql:2: a migration that drops a table'],
+])('a file that cannot be used is refused with its line (%#)', async (content, message) => {
+  await expect(prepare(content)).rejects.toMatchObject({
+    code: 'FILE_INVALID',
+    message: expect.stringContaining(message),
+  })
+})
+
+test('files are sorted by their numbers, and those that undo one are left out', async () => {
+  const ups = [
+    'V1__a.sql',
+    'V1_1__b.sql',
+    'x/2_c.up.sql',
+    '3_scale_down.sql',
+    '04-d-up.sql',
+    'x\\10_e\\migration.sql',
+    '11_f/up.sql',
+  ]
+  const downs = ['x/2_c.down.sql', '04-d-down.sql', '11_f/down.sql', 'U1__a.sql', '5.undo.g.sql', 'down/6_h.sql']
+  const { list, skipped } = await ofFiles([...downs, ...ups.toReversed()])
+  expect(list.map(({ name }) => name)).toEqual(['V1__a', 'V1_1__b', '2_c', '3_scale_down', '04-d-up', '10_e', '11_f'])
+  expect(skipped).toEqual(downs)
+})
+
+test('an array keeps its order, and has the names that its files would have', async () => {
+  const { list } = await prepareMigrations(['users.sql', 'orders'].map((name) => ({ name, sql: '' })))
+  expect(list.map(({ name }) => name)).toEqual(['users', 'orders'])
+})
+
+test('files without a number, and two of one name, are refused', async () => {
+  await expect(ofFiles(['1_a.sql', 'schema.sql'])).rejects.toThrow('schema.sql: the name does not begin with a number')
+  await expect(ofFiles(['1_a.sql', '1_a/up.sql'])).rejects.toThrow('1_a/up.sql: it has the same name as 1_a.sql')
+})
