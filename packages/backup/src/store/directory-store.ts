@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { type FileHandle, mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises'
+import { type FileHandle, mkdir, open, readdir, rename, rm, rmdir, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { DbClusterError } from '@dbcluster/protocol'
 import type { BackupStore, StoredEntry } from './backup-store.js'
@@ -11,6 +11,7 @@ import { withinLimit } from './within-limit.js'
 const INCOMING = '.incoming'
 /** What a process that was killed left there goes after this time: no upload lasts so long. */
 const ABANDONED_MS = 86_400_000
+const MOVE_ATTEMPTS = 5
 const READ_BYTES = 1024 * 1024
 /** So much is written before it is made durable: a whole file at once takes longer than one call may. */
 const SYNC_EVERY_BYTES = 16 * 1024 * 1024
@@ -39,8 +40,7 @@ export class DirectoryStore implements BackupStore {
         await call(() => file.close())
       }
       const path = join(this.place, key)
-      await call(() => mkdir(dirname(path), { recursive: true, mode: 0o700 }))
-      await call(() => rename(temporary, path))
+      await call(() => moveInto(temporary, path))
       await call(() => syncDirectory(dirname(path)))
     } catch (error) {
       await call(() => rm(temporary, { force: true })).catch(() => undefined)
@@ -93,7 +93,11 @@ export class DirectoryStore implements BackupStore {
   }
 
   async delete(key: string, signal: AbortSignal): Promise<void> {
-    await this.#caller(`delete ${key}`, signal)(() => rm(join(this.place, key), { force: true }))
+    const call = this.#caller(`delete ${key}`, signal)
+    const path = join(this.place, key)
+    await call(() => rm(path, { force: true }))
+    // A history leaves a folder behind for every 10,000 entries. This fails unless the folder is empty.
+    if (key.includes('/')) await call(() => rmdir(dirname(path)).catch(() => undefined))
   }
 
   /** Bounds each call to the file system, and says what was tried when it fails. */
@@ -144,6 +148,17 @@ const writeAll = async (file: FileHandle, content: AsyncIterable<Uint8Array>, ca
     unsynced = 0
   }
   await call(() => file.sync())
+}
+
+/** Another node may remove the folder as an empty one, just after it was created. */
+const moveInto = async (from: string, to: string, attempts = MOVE_ATTEMPTS): Promise<void> => {
+  try {
+    await mkdir(dirname(to), { recursive: true, mode: 0o700 })
+    await rename(from, to)
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT' || attempts === 1) throw error
+    await moveInto(from, to, attempts - 1)
+  }
 }
 
 /** A new name is on disk only once its directory is. */

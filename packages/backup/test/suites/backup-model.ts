@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { isDbClusterError } from '@dbcluster/protocol'
@@ -17,6 +17,7 @@ import {
 import { MemoryStore, type StoreCall, storeIsDown } from '../support/memory-store.js'
 import { Cluster, type Member, type Random } from '../support/model/cluster.js'
 import { Oracle } from '../support/model/oracle.js'
+import { playSeeds } from '../support/model/play-seeds.js'
 
 const STEPS = 60
 const MINUTE_MS = 60_000
@@ -27,19 +28,8 @@ const PAUSES_MS = [MINUTE_MS, 25 * MINUTE_MS, 2 * HOUR_MS, 2 * HOUR_MS, 2 * DAY_
  * `DBCLUSTER_TEST_SEED` plays one seed alone.
  * @throws Error with the seed, the fault and the steps that led to it
  */
-export const playBackupModel = async (firstSeed: number, count: number): Promise<void> => {
-  const only = process.env.DBCLUSTER_TEST_SEED
-  for (const seed of only === undefined ? Array.from({ length: count }, (_, at) => firstSeed + at) : [Number(only)]) {
-    const play = new Play(randomOf(seed))
-    try {
-      await play.run()
-    } catch (cause) {
-      throw new Error(`DBCLUSTER_TEST_SEED=${seed}: ${(cause as Error).message}\n${play.steps.join(', ')}`, { cause })
-    } finally {
-      rmSync(play.folder, { recursive: true })
-    }
-  }
-}
+export const playBackupModel = (firstSeed: number, count: number): Promise<void> =>
+  playSeeds(firstSeed, count, (random) => new Play(random))
 
 /** One history. */
 class Play {
@@ -227,15 +217,4 @@ const isRecord = (key: string): boolean => key.startsWith('databases/') && key.e
 
 const unlessStoreFailed = (error: unknown): undefined => {
   if (!isDbClusterError(error) || error.code !== 'BACKUP_STORE_FAILED') throw error
-}
-
-/** A Weyl sequence, mixed by the last step of MurmurHash3. */
-const randomOf = (seed: number): Random => {
-  let state = Math.imul(seed, 0x2545f491)
-  return (count) => {
-    state = (state + 0x9e3779b9) | 0
-    const first = Math.imul(state ^ (state >>> 16), 0x85ebca6b)
-    const second = Math.imul(first ^ (first >>> 13), 0xc2b2ae35)
-    return Math.floor((((second ^ (second >>> 16)) >>> 0) / 2 ** 32) * count)
-  }
 }

@@ -10,16 +10,23 @@ import type { BackupStore } from '../../src/store/backup-store.js'
 export const HOUR_MS = 3_600_000
 export const DAY_MS = 24 * HOUR_MS
 export const KEEP_MS = 30 * DAY_MS
+export const HISTORY = { intervalMs: 2_000, keepMs: 7 * DAY_MS }
 export const NETWORK = 'a'.repeat(32)
 export const DATABASE = 'myapp_users'
 export const signal = new AbortController().signal
 
 const logger: Logger = { error() {}, warn() {}, info() {}, debug() {}, child: () => logger }
 
-/** The real backups of one node, with a copy each hour and a retention of 30 days. No timer runs. */
+/** The real backups of one node, with a copy each hour and a retention of 30 days. With `history`, it keeps one for 7 days. No timer runs. */
 export const createBackups = (store: BackupStore, folder: string, given: Partial<BackupsComponents>): Backups =>
   new Backups(
-    { store, directory: mkdtempSync(join(folder, 'node-')), intervalMs: HOUR_MS, keepMs: KEEP_MS },
+    {
+      store,
+      directory: mkdtempSync(join(folder, 'node-')),
+      intervalMs: HOUR_MS,
+      keepMs: KEEP_MS,
+      history: given.history && HISTORY,
+    },
     {
       network: () => ({ id: NETWORK, rank: 0, content: () => ({ nodes: [], databases: [], keys: [] }) }),
       subjects: async () => [],

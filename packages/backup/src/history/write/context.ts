@@ -19,6 +19,8 @@ export interface HistorySource extends HistoryComponents {
 export interface HistoryCounts {
   /** Times that it found a log cut behind the last segment. */
   gaps: number
+  /** When it found the last one. */
+  lastGapAtMs?: number
   segments: number
   /** What those segments take in the store. */
   storedBytes: number

@@ -239,7 +239,8 @@ export class HistoryWriter {
     if (subject?.clusterId !== clusterId || stateOf(subject.database, subject.generation) !== 'ended') return
     this.#names.delete(clusterId)
     this.#subjects.delete(subject.database)
-    source.logs.hold(subject.database, undefined)
+    // The next database of this name needs its whole log, also before a tick has seen it.
+    source.logs.hold(subject.database, 0)
   }
 
   #onPresent(subject: Subject): void {

@@ -151,11 +151,12 @@ export class LogTail {
   async #passCut(cursor: Cursor, { firstIndex }: ReplicaRead, signal: AbortSignal): Promise<Cursor> {
     const cutIndex = firstIndex - 1
     if (cutIndex <= cursor.scanned) return cursor
-    const { counts, logger, onBroken } = this.#components
+    const { counts, logger, onBroken, nowMs } = this.#components
     if (cursor.scanned > cursor.index) await this.#put(cursor, { last: cursor.scanned, records: [] }, signal)
     // An image behind the cut means that a node has met this gap before.
     if (cursor.index > 0 && cursor.imageIndex < cutIndex) {
       counts.gaps += 1
+      counts.lastGapAtMs = nowMs()
       const lost = { database: this.#subject.database, from: cursor.scanned + 1, to: cutIndex }
       logger.warn('The history has a gap: the log was cut before its entries were stored. A new image follows', lost)
     }

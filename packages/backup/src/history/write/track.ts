@@ -87,7 +87,10 @@ export class Track {
     this.#leftAtMs = subject === undefined ? (this.#leftAtMs ?? this.#components.nowMs()) : undefined
     this.#isDone = false
     if (canonicalText(this.#subject.settings ?? {}) !== canonicalText(before.settings ?? {})) this.doubtPlan()
-    if (subject === undefined || subject.rest !== before.rest) this.#shipping.retryNow()
+    if (subject !== undefined && subject.rest === before.rest) return
+    this.#shipping.retryNow()
+    // Any node of a sleeping database may ship or purge it.
+    this.tail.distrust()
   }
 
   /** Has the store surveyed again. */

@@ -1,0 +1,205 @@
+import { expect, test } from '@jest/globals'
+import { DATABASE, DAY_MS, HOUR_MS, signal } from './support/backup-node.js'
+import { useHistoryWorld } from './support/history-world.js'
+
+const world = useHistoryWorld()
+const { ranges, images, restored, setStoreDown } = world
+const MINUTE_MS = 60_000
+
+const createEvent = () => {
+  let resolve = (): void => undefined
+  const promise = new Promise<void>((given) => {
+    resolve = given
+  })
+  return { promise, resolve }
+}
+
+/** A database with one write, and an image at index 4. */
+const begin = async () => {
+  const content = world.net.write()
+  await world.net.tick()
+  expect([ranges(), await images()]).toEqual([['1-3', '4-4'], 1])
+  return { net: world.net, content }
+}
+
+test('reads make no segment, and the next segment covers their indexes', async () => {
+  const { net, content } = await begin()
+  net.read(10)
+  await net.tick()
+  expect(ranges()).toHaveLength(2)
+  const betweenMs = net.nowMs
+  const later = net.write()
+  await net.tick()
+  net.read(5_000)
+  await net.tick()
+  expect(ranges().slice(2)).toEqual(['5-15', '16-5015'])
+  expect([await restored(betweenMs), await restored()]).toEqual([content, later])
+})
+
+test('a backlog goes in segments of bounded size, each dated by its last entry', async () => {
+  const { net } = await begin()
+  for (let write = 0; write < 3; write += 1) net.write({ bytes: 3 * 1024 * 1024 })
+  let puts = 0
+  world.store.before = ({ method }) => {
+    if (method === 'put') puts += 1
+    if (puts > 2) throw new Error('the disk is full')
+  }
+  await net.tick()
+  setStoreDown(false)
+  expect(ranges().slice(2)).toEqual(['5-5', '6-6'])
+  expect(await net.restore()).toMatchObject({ timeMs: net.database().writes.at(-2)?.appendedAtMs })
+})
+
+test('after a day without the store and a new leader, the history has no gap', async () => {
+  const { net } = await begin()
+  setStoreDown(true)
+  const first = net.write()
+  const firstMs = net.nowMs
+  await net.tick()
+  await net.tick(DAY_MS)
+  expect(net.node().status()).toMatchObject({ failing: 1, history: { lagMs: DAY_MS + 2_010 } })
+  net.write()
+  net.snapshot()
+  net.stop(0)
+  setStoreDown(false)
+  await net.tick()
+  expect(ranges()[2]).toBe('5-6')
+  expect(await restored(firstMs)).toBe(first)
+  expect(net.node(1).status()).toMatchObject({ failing: 0, history: { lagMs: 0, gaps: 0 } })
+})
+
+test('all replicas may cut what the store has, and no more', async () => {
+  const { net } = await begin()
+  net.write()
+  await net.tick()
+  world.store.before = ({ method }) => {
+    if (method === 'put') throw new Error('the store is full')
+  }
+  net.write()
+  await net.tick(MINUTE_MS)
+  net.snapshot()
+  expect(net.database().replicas.map(({ firstIndex }) => firstIndex)).toEqual([6, 6, 6])
+})
+
+test('a cut log is one gap, and an image follows at once', async () => {
+  const { net } = await begin()
+  net.write()
+  const lostMs = net.nowMs
+  net.snapshot({ ignoresHolds: true })
+  const content = net.write()
+  await net.tick()
+  await net.tick()
+  expect(ranges().slice(2)).toEqual(['6-6', '7-7'])
+  expect([net.node().status().history?.gaps, await images(), await restored()]).toEqual([1, 2, content])
+  await expect(restored(lostMs)).rejects.toMatchObject({ code: 'HISTORY_GAP' })
+})
+
+test('the last leader stores the rest of a database that falls asleep, and no image', async () => {
+  const { net } = await begin()
+  const content = net.write()
+  net.sleep()
+  await net.tick()
+  expect(ranges().slice(2)).toEqual(['5-6'])
+  await net.pass(HOUR_MS)
+  await net.pass(HOUR_MS)
+  expect([ranges().length, await images(), await restored()]).toEqual([3, 1, content])
+  expect([0, 1, 2].map((id) => net.node(id).status().lateMs)).toEqual([0, 0, 0])
+})
+
+test('a restarted node of a later rank stores the rest when the others are away', async () => {
+  const { net } = await begin()
+  const content = net.write()
+  net.sleep()
+  for (const id of [0, 2]) net.stop(id)
+  net.start(1)
+  await net.pass(MINUTE_MS)
+  expect(ranges()).toHaveLength(2)
+  await net.pass(20 * MINUTE_MS)
+  expect([ranges()[2], await images(), await restored()]).toEqual(['5-6', 1, content])
+})
+
+test('the last writes of a deleted database are stored', async () => {
+  const { net } = await begin()
+  const content = net.write()
+  const betweenMs = net.nowMs
+  net.write()
+  net.delete()
+  await net.tick()
+  expect([ranges()[2], await restored(betweenMs)]).toEqual(['5-6', content])
+})
+
+test('shipNow covers all that is applied, and answers only for a replica that has everything', async () => {
+  const { net } = await begin()
+  net.read(2)
+  expect(await net.node(0).shipNow(DATABASE, signal)).toEqual({ generation: 1, recovery: 0, index: 6 })
+  expect(ranges()[2]).toBe('5-6')
+  expect(await net.node(1).shipNow(DATABASE, signal)).toBeUndefined()
+  net.sleep()
+  net.database().replicaOn(2).applied = 6
+  expect(await net.node(2).shipNow(DATABASE, signal)).toBeUndefined()
+  expect(await net.node(1).shipNow(DATABASE, signal)).toMatchObject({ index: 7 })
+})
+
+test('a tick reads no sleeping database', async () => {
+  const { net } = await begin()
+  for (let number = 0; number < 200; number += 1) net.database(`app_${number}`).isAsleep = true
+  const read = new Set<string>()
+  net.before = (_, database) => read.add(database)
+  await net.tick()
+  expect([...read]).toEqual([DATABASE])
+})
+
+test.each(['read', 'copy'])('a %s that hangs delays no other database', async (hanging) => {
+  const { net } = await begin()
+  const [reached, released] = [createEvent(), createEvent()]
+  net.before = (call, database) => {
+    if (call !== hanging || database !== 'app_slow') return undefined
+    reached.resolve()
+    return released.promise
+  }
+  net.write({ name: 'app_slow' })
+  const stuck = net.node().shipDue()
+  await reached.promise
+  net.write()
+  net.write({ name: 'app_slow' })
+  net.nowMs += 2_000
+  await net.node().shipDue()
+  expect([ranges()[2], ranges('app_slow')]).toEqual(['5-5', hanging === 'copy' ? ['1-3', '4-4'] : []])
+  released.resolve()
+  await stuck
+})
+
+test('a clock that goes back does not stop the shipping', async () => {
+  const { net } = await begin()
+  net.write()
+  await net.tick(-HOUR_MS)
+  expect(ranges()[2]).toBe('5-5')
+})
+
+test('below the level, nodes copy as they do without a history', async () => {
+  const { net } = world
+  net.level = 2
+  net.write()
+  await net.pass(2_000)
+  const content = net.write()
+  net.sleep()
+  await net.pass(MINUTE_MS)
+  expect([ranges(), await images(), world.store.keys('.json').length, await restored()]).toEqual([[], 0, 2, content])
+  net.level = 3
+  net.start(2)
+  await net.pass(MINUTE_MS)
+  expect(await images()).toBe(0)
+  net.read()
+  await net.tick()
+  expect(await images()).toBe(1)
+})
+
+test('a database whose log cannot be read is still copied', async () => {
+  const { net } = await begin()
+  net.before = (call) => call === 'read' && Promise.reject(new Error('an unknown page'))
+  const content = net.write()
+  await net.pass(2_000)
+  await net.pass(HOUR_MS)
+  expect(await restored()).toBe(content)
+  expect(await net.node().failing(signal)).toMatchObject([{ reason: expect.stringContaining('an unknown page') }])
+})

@@ -1,0 +1,176 @@
+import { isDbClusterError } from '@dbcluster/protocol'
+import { DATABASE, DAY_MS, HISTORY, HOUR_MS, KEEP_MS, NETWORK, signal } from '../support/backup-node.js'
+import { MemoryStore, storeIsDown } from '../support/memory-store.js'
+import type { Random } from '../support/model/cluster.js'
+import { HistoryNetwork } from '../support/model/history-network.js'
+import { playSeeds } from '../support/model/play-seeds.js'
+
+const STEPS = 60
+const PAUSES_MS = [60_000, 25 * 60_000, 2 * HOUR_MS, DAY_MS, 3 * DAY_MS]
+
+/**
+ * Plays random weeks of a database against the real histories of three nodes. Each moment in the window must restore what the
+ * database held then, or fail as a gap; and a gap needs a log that was cut against its hold, or a recovery.
+ */
+export const playHistoryModel = (firstSeed: number, count: number): Promise<void> =>
+  playSeeds(firstSeed, count, (random) => new Play(random))
+
+class Play {
+  readonly steps: string[] = []
+  readonly #store = new MemoryStore()
+  readonly #net = new HistoryNetwork(this.#store)
+  readonly folder = this.#net.folder
+  readonly #random: Random
+  /** What the database held from each time on. A deleted one counts with its last state. */
+  readonly #truth: { readonly fromMs: number; readonly content: number }[] = []
+  /** When entries were lost. Half of the plays lose none. */
+  readonly #lossesMs: number[] = []
+  readonly #birthsMs: number[] = []
+  readonly #mayLose: boolean
+  #purgedAtMs = 0
+  #exists = false
+  /** Of 100 calls to the store. */
+  #failing = 0
+
+  constructor(random: Random) {
+    this.#random = random
+    this.#mayLose = random(2) === 0
+    const mayFail = (): void => {
+      if (this.#failing > 0 && random(100) < this.#failing) throw storeIsDown()
+    }
+    Object.assign(this.#store, { before: mayFail, after: mayFail })
+  }
+
+  async run(): Promise<void> {
+    const actions = Object.entries(this.#actions()).flatMap(([name, [weight, act]]) =>
+      Array.from({ length: weight }, () => ({ name, act })),
+    )
+    for (let step = 0; step < STEPS; step += 1) {
+      if (!this.#exists) this.#write()
+      const { name, act } = this.#pick(actions)
+      const id = this.#pick([...this.#net.nodes.keys()])
+      this.steps.push(`${name} ${id}`)
+      this.#net.nowMs += 100
+      await Promise.resolve(act(id)).catch(unlessStoreFailed)
+      this.#net.nowMs += 100
+      await this.#judge(this.#pick(this.#truth).fromMs + 5, false).catch(unlessStoreFailed)
+    }
+    await this.#settle()
+  }
+
+  #actions(): Record<string, readonly [weight: number, act: (id: number) => unknown]> {
+    const net = this.#net
+    const lose = (act: () => void): void => {
+      if (!this.#mayLose) return
+      this.#lossesMs.push(net.nowMs)
+      act()
+    }
+    return {
+      write: [12, () => this.#write()],
+      read: [2, () => net.read(this.#pick([1, 7_000]))],
+      tick: [10, () => net.tick()],
+      wait: [5, () => this.#wait(this.#pick(PAUSES_MS))],
+      sleep: [3, () => net.sleep()],
+      snapshot: [3, () => net.snapshot()],
+      elect: [2, (id) => net.elect(id)],
+      stop: [2, (id) => net.nodes.size > 2 && net.stop(id)],
+      start: [3, () => net.start(this.#random(3))],
+      cut: [1, () => lose(() => net.snapshot({ ignoresHolds: true }))],
+      recover: [1, () => lose(() => net.recover())],
+      replace: [1, () => this.#delete()],
+      ship: [1, (id) => net.node(id).shipNow(DATABASE, signal)],
+      backUpNow: [1, () => net.node(net.database().leader).backUpNow(DATABASE, { signal })],
+      purge: [this.#random(2), () => this.#purge()],
+      clean: [2, (id) => net.node(id).deleteExpired(signal)],
+      changeStore: [2, () => this.#changeStore()],
+    }
+  }
+
+  #write(): void {
+    if (!this.#exists) this.#birthsMs.push(this.#net.nowMs)
+    const content = this.#net.write()
+    this.#truth.push({ fromMs: this.#net.nowMs - 10, content })
+    this.#exists = true
+  }
+
+  #delete(): void {
+    this.#net.delete()
+    this.#exists = false
+  }
+
+  #purge(): Promise<unknown> {
+    this.#purgedAtMs = this.#net.nowMs
+    return this.#net.node(this.#net.database().leader).purgeHistory(DATABASE, signal)
+  }
+
+  #changeStore(): void {
+    this.#failing = this.#failing > 0 ? 0 : this.#pick([10, 100])
+  }
+
+  /** Nodes do not wait for hours before their next check. */
+  async #wait(durationMs: number): Promise<void> {
+    await this.#net.pass(HISTORY.intervalMs)
+    await this.#net.pass(durationMs)
+  }
+
+  /** @param isSettled whether the nodes have had the time to store everything */
+  async #judge(atMs: number, isSettled: boolean): Promise<void> {
+    const net = this.#net
+    const isKept = atMs > net.nowMs - HISTORY.keepMs && atMs > this.#purgedAtMs
+    if (!isKept) return
+    const heldAt = (timeMs: number): number => this.#truth.findLast(({ fromMs }) => fromMs <= timeMs)?.content ?? 0
+    try {
+      const restored = await net.restore(atMs)
+      if (restored?.content === heldAt(atMs)) return
+      const found = `at ${atMs} a restore gave ${JSON.stringify(restored)}, and the database held ${heldAt(atMs)}`
+      if (isSettled && this.#lossesMs.length === 0) throw new Error(found)
+      // The store may lack the moment. The restore must then say so, and give the true state of the time that it names.
+      if (restored === undefined) return
+      if (restored.notes.length === 0 || restored.content !== heldAt(restored.timeMs ?? 0)) throw new Error(found)
+    } catch (error) {
+      if (!isDbClusterError(error) || error.code !== 'HISTORY_GAP') throw error
+      const fromMs = Date.parse(String(error.details?.from))
+      // A log that was cut before the first image leaves the entries until that image without a beginning.
+      const bornMs = this.#birthsMs.findLast((timeMs) => timeMs <= atMs) ?? 0
+      const backups = await net.node(Math.min(...net.nodes.keys())).list(DATABASE, signal)
+      const sinceMs = backups.some(({ takenAtMs }) => takenAtMs > bornMs && takenAtMs <= fromMs) ? fromMs : bornMs
+      if (isSettled && !this.#lossesMs.some((lossMs) => lossMs >= sinceMs))
+        throw new Error(`at ${atMs} there is a gap without a loss: ${error.message}`)
+    }
+  }
+
+  /** With all nodes and a store that works, each moment is there. Months later, only the last image is left. */
+  async #settle(): Promise<void> {
+    const net = this.#net
+    this.steps.push('settle')
+    this.#failing = 0
+    for (const id of [0, 1, 2]) if (!net.nodes.has(id)) net.start(id)
+    for (let hours = 0; hours < 2; hours += 1) await this.#wait(HOUR_MS)
+    await net.node().deleteExpired(signal)
+    for (const { fromMs } of this.#truth) await this.#judge(fromMs + 5, true)
+    const backups = await net.node().list(DATABASE, signal)
+    const gaps = await net.node().historyReader.gaps({ network: NETWORK, database: DATABASE, backups }, signal)
+    if (gaps.length > 0 && this.#lossesMs.length === 0) throw new Error(`gaps without a loss: ${JSON.stringify(gaps)}`)
+    for (let months = 0; months < 3; months += 1) {
+      const [restored, last] = [await net.restore(), this.#truth.at(-1)]
+      if (months < 1 || this.#exists)
+        if (restored?.content !== last?.content) throw new Error(`the last state is ${JSON.stringify(restored)}`)
+      await this.#wait(KEEP_MS + DAY_MS)
+      await net.node().deleteExpired(signal)
+    }
+    const left = this.#store.keys('.json')
+    if (left.length !== Number(this.#exists)) throw new Error(`the store is left with ${left.join(' ')}`)
+    const written = [...this.#store.entries.keys()].filter(
+      (key) => key.startsWith('history/') && !key.endsWith('-0-0.gz'),
+    )
+    if (written.length > 0) throw new Error(`the store is left with ${written.join(' ')}`)
+  }
+
+  #pick<T>(items: readonly T[]): T {
+    return items[this.#random(items.length)] as T
+  }
+}
+
+const unlessStoreFailed = (error: unknown): void => {
+  if (!isDbClusterError(error) || error.code !== 'BACKUP_STORE_FAILED') throw error
+}

@@ -1,0 +1,252 @@
+import { mkdtempSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { HISTORY_LEVEL } from '@dbcluster/protocol'
+import type { Backups } from '../../../src/backups.js'
+import type { BackupsComponents, CopiedDatabase, WantedCopy } from '../../../src/backups-components.js'
+import type { HistorySource } from '../../../src/history/write/context.js'
+import { restorableFrom } from '../../../src/restorable.js'
+import { restAfter, type Subject } from '../../../src/schedule/backup-plan.js'
+import type { BackupStore } from '../../../src/store/backup-store.js'
+import {
+  aboutOf,
+  createBackups,
+  DATABASE,
+  fetchContent,
+  HISTORY,
+  NETWORK,
+  signal,
+  writeContent,
+} from '../backup-node.js'
+import { applyWrite, RaftDatabase } from './raft-database.js'
+
+/** A node that runs. */
+interface RunningNode {
+  readonly backups: Backups
+  readonly holds: Map<string, number | undefined>
+}
+
+/** What a restore gave. */
+export interface Restored {
+  readonly content: number
+  readonly timeMs: number | undefined
+  readonly notes: readonly string[]
+}
+
+/** Three nodes with their real backups and histories, and databases without rqlited. Nodes that are up have applied everything. */
+export class HistoryNetwork {
+  readonly folder = mkdtempSync(join(tmpdir(), 'dbcluster-history-'))
+  nowMs = Date.UTC(2027, 0, 1)
+  level = HISTORY_LEVEL
+  sqliteVersion = '3.45.1'
+  /** Runs before each read of a log, and before each copy. */
+  before: (call: 'read' | 'copy', database: string) => unknown = () => undefined
+  readonly nodes = new Map<number, RunningNode>()
+  /** The last generation of each name, and those that have ended. */
+  readonly #last = new Map<string, RaftDatabase>()
+  readonly #ended: RaftDatabase[] = []
+  readonly #store: BackupStore
+  #written = 0
+
+  constructor(store: BackupStore) {
+    this.#store = store
+    for (const id of [0, 1, 2]) this.start(id)
+  }
+
+  node(id = 0): Backups {
+    return (this.nodes.get(id) as RunningNode).backups
+  }
+
+  /** Creates it if the name is free. */
+  database(name = DATABASE): RaftDatabase {
+    const last = this.#last.get(name)
+    if (last !== undefined && last.endedAtMs === undefined) return last
+    const created = new RaftDatabase(name, (last?.generation ?? 0) + 1)
+    created.leader = Math.min(...this.nodes.keys())
+    this.#last.set(name, created)
+    return created
+  }
+
+  /** Adds entries that write nothing, as strong reads and elections do. It wakes the database. */
+  read(count = 1, name = DATABASE): RaftDatabase {
+    const database = this.database(name)
+    if (database.isAsleep) database.run += 1
+    database.isAsleep = false
+    database.lastIndex += count
+    for (const id of this.nodes.keys()) database.replicaOn(id).applied = database.lastIndex
+    return database
+  }
+
+  /** @returns what the database holds then */
+  write({ name = DATABASE, bytes = 4 } = {}): number {
+    const database = this.read(1, name)
+    const command = Buffer.alloc(bytes)
+    this.#written += 1
+    command.writeUInt32BE(this.#written)
+    this.nowMs += 10
+    database.writes.push({ index: database.lastIndex, term: 1, appendedAtMs: this.nowMs, command })
+    this.nowMs += 10
+    return database.contentAt()
+  }
+
+  /** The replicas cut their logs as far as their holds let them. Before its first hold, a replica keeps all. */
+  snapshot({ name = DATABASE, ignoresHolds = false } = {}): void {
+    for (const [id, { holds }] of this.nodes) {
+      const replica = this.database(name).replicaOn(id)
+      const held = ignoresHolds ? undefined : holds.has(name) ? holds.get(name) : 0
+      replica.firstIndex = Math.max(replica.firstIndex, Math.min(replica.applied, held ?? replica.applied) + 1)
+    }
+  }
+
+  sleep(name = DATABASE): void {
+    this.read(1, name).isAsleep = true
+    this.snapshot({ name })
+  }
+
+  elect(id: number): void {
+    this.read().leader = id
+  }
+
+  /** The log begins anew behind a snapshot. */
+  recover(): void {
+    this.read().recovery += 1
+    this.#forgetHolds()
+    for (const replica of this.database().replicas) replica.firstIndex = this.database().lastIndex + 1
+    this.read()
+  }
+
+  delete(): void {
+    const database = this.database()
+    database.endedAtMs = this.nowMs
+    this.#ended.push(database)
+    this.#forgetHolds()
+  }
+
+  stop(id: number): void {
+    this.nodes.delete(id)
+    for (const database of this.#living()) if (database.leader === id) database.leader = Math.min(...this.nodes.keys())
+  }
+
+  /** A node that starts remembers nothing. */
+  start(id: number): void {
+    const holds = new Map<string, number | undefined>()
+    this.nodes.set(id, { holds, backups: createBackups(this.#store, this.folder, this.#componentsOf(id, holds)) })
+    for (const database of this.#living()) database.replicaOn(id).applied = database.lastIndex
+  }
+
+  /** Lets time pass, and then each node ship. */
+  async tick(durationMs = HISTORY.intervalMs): Promise<void> {
+    this.nowMs += durationMs
+    for (const { backups } of this.nodes.values()) await backups.shipDue()
+  }
+
+  /** The same, and each node makes the backups that are due. */
+  async pass(durationMs: number): Promise<void> {
+    await this.tick(durationMs)
+    for (const { backups } of this.nodes.values()) await backups.backUpDue()
+  }
+
+  /** Restores from the store alone, as after the loss of all nodes. @throws DbClusterError `HISTORY_GAP` */
+  async restore(atMs?: number): Promise<Restored | undefined> {
+    const backups = this.node(Math.min(...this.nodes.keys()))
+    const about = { database: DATABASE, network: NETWORK }
+    const copies = restorableFrom({ ...about, stored: await backups.list(DATABASE, signal), quarantined: [] })
+    const init = { ...about, copies, atMs, skipsEmpty: true, createsTable: () => true }
+    const plan = await backups.historyReader.plan(init, signal)
+    if (plan === undefined) return undefined
+    const { copy, replay, timeMs, notes } = plan
+    let content = replay?.chain.afterIndex === 0 ? 0 : ((await fetchContent(backups, this.folder, copy)) ?? 0)
+    for await (const entry of replay ? backups.historyReader.replay(replay, signal).entries : [])
+      content = applyWrite(content, entry)
+    return { content, timeMs, notes }
+  }
+
+  /** A hold ends with the log that it was for. */
+  #forgetHolds(): void {
+    for (const { holds } of this.nodes.values()) holds.delete(DATABASE)
+  }
+
+  #living(): readonly RaftDatabase[] {
+    return [...this.#last.values()].filter(({ endedAtMs }) => endedAtMs === undefined)
+  }
+
+  #componentsOf(id: number, holds: RunningNode['holds']): Partial<BackupsComponents> {
+    const current = (): readonly Subject[] =>
+      this.#living().map(({ name: database, generation, clusterId, isAsleep, run, settings }) => {
+        const life = isAsleep ? { rest: restAfter(run, settings), rank: (id + 1) % 3 } : { rank: 0 }
+        return { database, generation, clusterId, settings, ...life }
+      })
+    const ended = async (): Promise<readonly Subject[]> =>
+      this.#ended.map((one) => ({
+        ...{ database: one.name, generation: one.generation, clusterId: one.clusterId, rest: 'ended' },
+        ...{ rank: (id - one.leader + 3) % 3, removedAtMs: one.endedAtMs as number },
+        position: { recovery: one.recovery, index: one.replicaOn(id).applied },
+      }))
+    return {
+      nowMs: () => this.nowMs,
+      subjects: async () => [...current(), ...(await ended())],
+      generationOf: (name) => this.#last.get(name)?.generation,
+      stateOf: (name, generation) =>
+        this.#ended.some((one) => one.name === name && one.generation === generation) ? 'ended' : 'living',
+      copy: (wanted, file) => this.#copy(id, wanted, file),
+      history: { ...this.#logsOf(id, holds), ended, changes: changesOf(current) },
+    }
+  }
+
+  #logsOf(id: number, holds: RunningNode['holds']): Omit<HistorySource, 'ended' | 'changes'> {
+    const living = (name: string) => this.#living().find((one) => one.name === name)
+    return {
+      logs: {
+        read: async (name, range) => {
+          await this.before('read', name)
+          const database = living(name)
+          if (database === undefined) return undefined
+          const { clusterId, recovery, isAsleep, leader } = database
+          return { ...database.read(id, range), clusterId, recovery, isAsleep, isLeader: !isAsleep && leader === id }
+        },
+        hold: (name, index) => void holds.set(name, index),
+      },
+      removedReplicas: {
+        readLog: async (clusterId, range) => this.#ended.find((one) => one.clusterId === clusterId)?.read(id, range),
+      },
+      annotate: async (_, entries) => entries,
+      confirmAsleep: async (name) => (living(name)?.isAsleep === true ? living(name)?.lastIndex : undefined),
+      sqliteVersion: this.sqliteVersion,
+      shipsLog: true,
+      level: () => this.level,
+    }
+  }
+
+  async #copy(id: number, wanted: WantedCopy, file: string): Promise<CopiedDatabase | undefined> {
+    const { database: name, endedCluster, asImage: isImage } = wanted
+    await this.before('copy', name)
+    const database = endedCluster
+      ? this.#ended.find(({ clusterId }) => clusterId === endedCluster)
+      : this.#living().find((one) => one.name === name && (one.isAsleep || one.leader === id))
+    if (database === undefined) return undefined
+    const { generation, clusterId, recovery, isAsleep, run, settings, endedAtMs } = database
+    // The leader first passes a read through its log.
+    if (!isAsleep && endedAtMs === undefined) this.read(1, name)
+    const index = database.replicaOn(id).applied
+    writeContent(file, database.contentAt(index))
+    const about = {
+      ...{ ...aboutOf(generation), database: name, cluster_id: clusterId, ...(settings && { settings }) },
+      ...(isAsleep && endedAtMs === undefined && { asleep_since_run: run }),
+      ...(isImage && { sqlite_version: this.sqliteVersion }),
+    }
+    return { about, position: { recovery, index }, endedAtMs, isImage }
+  }
+}
+
+const changesOf = (current: () => readonly Subject[]): HistorySource['changes'] => {
+  let known = new Map<string, string>()
+  return () => {
+    const subjects = current()
+    const changes = new Map<string, Subject | undefined>([...known.keys()].map((id) => [id, undefined]))
+    for (const subject of subjects)
+      if (known.get(subject.clusterId) === JSON.stringify(subject)) changes.delete(subject.clusterId)
+      else changes.set(subject.clusterId, subject)
+    known = new Map(subjects.map((subject) => [subject.clusterId, JSON.stringify(subject)]))
+    return changes
+  }
+}

@@ -1,0 +1,50 @@
+import type { LogEntry, LogRead, SettingValues } from '@dbcluster/protocol'
+
+/** What a database holds after a write. A write that is lost, repeated or out of order gives another number. */
+export const applyWrite = (content: number, { command }: Pick<LogEntry, 'command'>): number =>
+  (Math.imul(content, 31) + Buffer.from(command).readUInt32BE()) >>> 0 || 1
+
+/** One generation of a database on three nodes: a committed log, and how much of it each replica has. */
+export class RaftDatabase {
+  readonly name: string
+  readonly generation: number
+  readonly clusterId: string
+  recovery = 0
+  /** The first two entries of a log are no writes. */
+  lastIndex = 2
+  leader = 0
+  run = 1
+  isAsleep = false
+  settings: SettingValues | undefined
+  endedAtMs: number | undefined
+  /** By node. */
+  readonly replicas = [0, 1, 2].map(() => ({ firstIndex: 1, applied: 2 }))
+  readonly writes: LogEntry[] = []
+
+  constructor(name: string, generation: number) {
+    this.name = name
+    this.generation = generation
+    this.clusterId = `${name.replaceAll('_', '')}x${generation}`
+  }
+
+  /** 0: it has never had a table. */
+  contentAt(index = this.lastIndex): number {
+    return this.writes.filter((write) => write.index <= index).reduce(applyWrite, 0)
+  }
+
+  replicaOn(node: number): { firstIndex: number; applied: number } {
+    return this.replicas[node] as { firstIndex: number; applied: number }
+  }
+
+  read(node: number, { afterIndex, maxBytes }: { readonly afterIndex: number; readonly maxBytes: number }): LogRead {
+    const { firstIndex, applied } = this.replicaOn(node)
+    const all = this.writes.filter(({ index }) => index > afterIndex && index >= firstIndex && index <= applied)
+    let bytes = 0
+    const entries = all.filter(({ command }, at) => {
+      bytes += command.length
+      return at === 0 || bytes <= maxBytes
+    })
+    const isComplete = entries.length === all.length
+    return { firstIndex, entries, isComplete, throughIndex: isComplete ? applied : (entries.at(-1)?.index ?? 0) }
+  }
+}
