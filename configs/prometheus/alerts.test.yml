@@ -17,6 +17,8 @@ tests:
       - { series: 'dbcluster_node_disk_free_bytes{job="dbcluster", instance="db1"}', values: "50x30" }
       - { series: 'dbcluster_node_disk_size_bytes{job="dbcluster", instance="db1"}', values: "100x30" }
       - { series: 'dbcluster_node_backup_late_seconds{job="dbcluster", instance="db1"}', values: "600x30" }
+      - { series: 'dbcluster_node_history_lag_seconds{job="dbcluster", instance="db1"}', values: "60x30" }
+      - { series: 'dbcluster_node_history_gaps_total{job="dbcluster", instance="db1"}', values: "2x30" }
       - {
           series: 'dbcluster_node_client_requests_total{job="dbcluster", instance="db1", code="ok"}',
           values: "0+600x30",
@@ -34,6 +36,8 @@ tests:
       - { eval_time: 30m, alertname: DbclusterNodeNotAdmitted }
       - { eval_time: 30m, alertname: DbclusterDiskAlmostFull }
       - { eval_time: 30m, alertname: DbclusterBackupsLate }
+      - { eval_time: 30m, alertname: DbclusterHistoryLags }
+      - { eval_time: 30m, alertname: DbclusterHistoryGap }
       - { eval_time: 30m, alertname: DbclusterRequestsFail }
 
   - name: two of three nodes are down
@@ -97,3 +101,22 @@ tests:
         eval_time: 70m
         exp_samples:
           - { labels: '{alertname="DbclusterBackupsLate", instance="db2"}', value: 1 }
+
+  - name: a node cannot store the history for 20 minutes, and then finds a gap
+    interval: 1m
+    input_series:
+      - { series: 'dbcluster_node_history_lag_seconds{job="dbcluster", instance="db2"}', values: "0+60x20 0x80" }
+      - { series: 'dbcluster_node_history_gaps_total{job="dbcluster", instance="db2"}', values: "0x20 1x80" }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 6m
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="DbclusterHistoryLags", instance="db2"}', value: 1 }
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - { labels: '{alertname="DbclusterHistoryGap", instance="db2"}', value: 1 }
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 90m

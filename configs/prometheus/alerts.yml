@@ -98,6 +98,30 @@ groups:
             that the node reaches the store, and that the store has room.
           runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#backups-are-late
 
+      - alert: DbclusterHistoryLags
+        expr: max by (job, instance) (dbcluster_node_history_lag_seconds) > 60
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The node {{ $labels.instance }} has not stored the writes of {{ $value | humanizeDuration }}"
+          description: >-
+            The loss of all replicas would lose these writes. The log of the node says why: "The history could not be
+            stored". Check that the node reaches the backup store, and that the store has room.
+          runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#the-history-lags
+
+      - alert: DbclusterHistoryGap
+        expr: max by (job, instance) (increase(dbcluster_node_history_gaps_total[1h])) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The node {{ $labels.instance }} has found a gap in the history of a database"
+          description: >-
+            Moments in a gap cannot be restored; later ones can. The log of the node names the database: "The history has a
+            gap". `dbcluster db history` shows the borders.
+          runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#the-history-has-a-gap
+
       - alert: DbclusterRequestsFail
         expr: >-
           sum by (job) (rate(dbcluster_node_client_requests_total{code=~"DATABASE_UNAVAILABLE|DATABASE_WAKING|INTERNAL|NO_LEADER|OUTCOME_UNKNOWN|OVERLOADED|TIMEOUT"}[5m]))

@@ -1,6 +1,7 @@
 import { compareText, type Problem } from '@dbcluster/protocol'
 import { type Static, Type } from '@sinclair/typebox'
-import { CONDITIONS, type Condition, MAJORITY_LOST, NOT_ADMITTED } from './conditions.js'
+import type { Condition } from './condition.js'
+import { CONDITIONS, MAJORITY_LOST, NOT_ADMITTED } from './conditions.js'
 import { type Found, toProblem } from './problems.js'
 import type { Situation } from './situation.js'
 

@@ -1,51 +1,16 @@
-import type { Problem } from '@dbcluster/protocol'
-import type { DatabaseState, Member, Situation, Vitals } from './situation.js'
+import { BACKUPS_LATE, HISTORY_HAS_GAP, HISTORY_LAGS } from './backup-conditions.js'
+import { type Condition, isSilent, measured } from './condition.js'
+import type { DatabaseState, Member, Situation } from './situation.js'
 import { counted, listed, percent } from './words.js'
-
-/** One case in which a condition holds. */
-export interface Finding {
-  /** Peer id of the node that it is about. A condition has at most one finding for each node, or one for the network. */
-  readonly node?: string
-  /** Names of the databases that it is about. */
-  readonly databases?: readonly string[]
-  /** A clause for the overview's sentence. Absent: the counts of databases say it. */
-  readonly headline?: string
-  readonly summary: string
-  readonly nextStep: string
-}
-
-/** Something that can be wrong. Each has a rule of the same name in `configs/prometheus/alerts.yml`. */
-export interface Condition {
-  readonly name: string
-  readonly severity: Problem['severity']
-  /** The number that its rule compares with. */
-  readonly threshold: number
-  /** `for` of its rule. */
-  readonly forMs: number
-  /** How long it must hold before the webhook is called. @default forMs */
-  readonly webhookAfterMs?: number
-  /** The next step for an application. Absent: only operators see the condition. */
-  readonly appStep?: string
-  find(situation: Situation): readonly Finding[]
-  /** Whether it may hold although nothing is found, because a node is silent. The webhook then reports no end. */
-  isHidden?(situation: Situation, node: string | undefined): boolean
-  /** What the webhook says when it is over. @param node the node's name, if it was about one */
-  ended(node: string): string
-}
 
 const MINUTE_MS = 60_000
 /** Longer than the restart of a node's process takes. */
 const OUTAGE_AFTER_MS = 20_000
 const DISK_FREE_MIN = 0.1
-const BACKUP_LATE_MAX_SECONDS = 3_600
 const FAILED_SHARE_MAX = 0.01
 
 const down = ({ members }: Situation): readonly Member[] => members.filter(({ isUp }) => !isUp)
 const isAnyDown = (situation: Situation): boolean => down(situation).length > 0
-const isSilent = ({ members }: Situation, node: string | undefined): boolean =>
-  members.some(({ peerId, vitals }) => peerId === node && vitals === undefined)
-const measured = ({ members }: Situation): readonly (Vitals & { readonly node: string })[] =>
-  members.flatMap(({ peerId, vitals }) => (vitals === undefined ? [] : [{ node: peerId, ...vitals }]))
 const namesOf = (databases: readonly DatabaseState[]): readonly string[] => databases.map(({ name }) => name)
 
 /** The only condition that a node evaluates before it is admitted: it may know little of the network. */
@@ -215,29 +180,6 @@ const DISK_ALMOST_FULL: Condition = {
   ended: (node) => `The disk of ${node} has enough free space again.`,
 }
 
-const BACKUPS_LATE: Condition = {
-  name: 'DbclusterBackupsLate',
-  severity: 'warning',
-  threshold: BACKUP_LATE_MAX_SECONDS,
-  forMs: 5 * MINUTE_MS,
-  find: (situation) =>
-    measured(situation)
-      .filter(({ backupLateMs }) => backupLateMs > 1_000 * BACKUP_LATE_MAX_SECONDS)
-      .map(({ node, backupLateMs }) => {
-        const headline = `the backups of ${situation.names.label(node)} are late`
-        const late = counted(Math.floor(backupLateMs / (60 * MINUTE_MS)), 'hour', 'hours')
-        return {
-          node,
-          headline,
-          summary: `A backup that ${situation.names.label(node)} should make is more than ${late} late.`,
-          nextStep:
-            'Look for "A backup failed" in its log. Check that it reaches the backup store, and that the store has room.',
-        }
-      }),
-  isHidden: isSilent,
-  ended: (node) => `The backups of ${node} are up to date again.`,
-}
-
 const REQUESTS_FAIL: Condition = {
   name: 'DbclusterRequestsFail',
   severity: 'warning',
@@ -271,5 +213,7 @@ export const CONDITIONS: readonly Condition[] = [
   REPLICAS_MISSING,
   NODES_DISCONNECTED,
   REQUESTS_FAIL,
+  HISTORY_LAGS,
+  HISTORY_HAS_GAP,
   BACKUPS_LATE,
 ]

@@ -1,5 +1,6 @@
 import type { Problem } from '@dbcluster/protocol'
-import { CONDITIONS, type Condition, type Finding, NOT_ADMITTED } from './conditions.js'
+import type { Condition, Finding } from './condition.js'
+import { CONDITIONS, NOT_ADMITTED } from './conditions.js'
 import type { Situation } from './situation.js'
 
 /** A finding, its condition, and since when this node has seen it. */

@@ -18,6 +18,15 @@ export interface BackupsStatus {
   readonly failures: number
   /** How long the store has lacked a backup that is due. */
   readonly lateMs: number
+  /** Absent: the node keeps no history. The counts are since its start. */
+  readonly history?: {
+    /** Age of the oldest write that the node has not stored. */
+    readonly lagMs: number
+    readonly gaps: number
+    readonly lastGapAtMs?: number
+    readonly segments: number
+    readonly storedBytes: number
+  }
 }
 
 /** A node's places for awake replicas. */
@@ -129,6 +138,24 @@ export const registerGauges = (registry: Registry, gauges: NodeGauges, labels: D
     'How long the store has lacked a backup that this node should have made',
     () => gauges.backups().lateMs / 1_000,
   )
+  gauge(
+    'dbcluster_node_history_lag_seconds',
+    'Age of the oldest write that this node has not stored in the history',
+    () => (gauges.backups().history?.lagMs ?? 0) / 1_000,
+  )
+  const ofHistory = (name: string, help: string, field: 'gaps' | 'segments' | 'storedBytes'): Counter =>
+    new Counter({
+      name,
+      help,
+      registers,
+      collect() {
+        this.reset()
+        this.inc(gauges.backups().history?.[field] ?? 0)
+      },
+    })
+  ofHistory('dbcluster_node_history_gaps_total', 'Gaps that this node found in the histories that it stores', 'gaps')
+  ofHistory('dbcluster_node_history_segments_total', 'Segments of histories that this node stored', 'segments')
+  ofHistory('dbcluster_node_history_stored_bytes_total', 'Compressed size of those segments', 'storedBytes')
   gauge(
     'dbcluster_node_guests_disconnected',
     'Applications and gateways disconnected for the memory that they made this node hold, since it was started',

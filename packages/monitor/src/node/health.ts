@@ -1,6 +1,8 @@
 import { diskSpace } from '@dbcluster/base'
 import { Health } from '../health/health.js'
+import type { Vitals } from '../health/situation.js'
 import { postTo } from '../health/webhook.js'
+import type { BackupsStatus } from '../metrics/register-gauges.js'
 import type { Watched } from './part.js'
 
 /** The overview, the map of replicas, and the webhook. */
@@ -19,8 +21,16 @@ export const watchHealth = (watched: Watched): Health => {
         ({ freeBytes, totalBytes }) => ({ free: freeBytes, size: totalBytes }),
         () => null,
       ),
-      backupLateMs: backups?.status().lateMs ?? 0,
+      ...backupVitalsOf(backups?.status(), Date.now()),
     }),
     post: webhookUrl === undefined ? undefined : postTo(webhookUrl),
   })
+}
+
+/** A gap is reported by its age, because the clocks of nodes differ. */
+const backupVitalsOf = (status: BackupsStatus | undefined, nowMs: number): Pick<Vitals, 'backupLateMs' | 'history'> => {
+  const { lateMs: backupLateMs = 0, history } = status ?? {}
+  if (history === undefined) return { backupLateMs }
+  const { lagMs, lastGapAtMs } = history
+  return { backupLateMs, history: { lagMs, ...(lastGapAtMs !== undefined && { gapAgeMs: nowMs - lastGapAtMs }) } }
 }

@@ -54,6 +54,7 @@ export class FakeNetwork {
   /** By database: the node that leads it. */
   readonly leaders = new Map<string, string>()
   readonly diskFree = new Map<string, number>()
+  readonly history = new Map<string, { readonly lagMs: number; readonly gapAgeMs?: number }>()
   readonly backupLateMs = new Map<string, number>()
   /** Pairs such as `ab` without a connection. */
   readonly cuts = new Set<string>()
@@ -141,6 +142,7 @@ export class FakeNetwork {
       measure: async () => ({
         disk: { free: this.diskFree.get(peerId) ?? 50, size: 100 },
         backupLateMs: this.backupLateMs.get(peerId) ?? 0,
+        history: this.history.get(peerId) ?? { lagMs: 0 },
       }),
       post: this.#withUrl.includes(peerId) ? (body) => this.#post(peerId, body) : undefined,
     })

@@ -88,6 +88,18 @@ describe('problems', () => {
     expect(await summaries('a')).toEqual(['Nodes are up, but have no connection: db-a to db-b.'])
   })
 
+  test('a history that lags by more than a minute is a problem, and a gap is one for an hour', async () => {
+    start()
+    network.history.set('b', { lagMs: 60_000, gapAgeMs: 3_600_000 })
+    expect(await summaries('a')).toEqual([])
+    network.history.set('b', { lagMs: 60_001, gapAgeMs: 3_599_999 })
+    expect(await summaries('a')).toEqual([
+      'db-b has not stored the writes of more than 1 minute in the history.',
+      expect.stringContaining('db-b has found a gap'),
+    ])
+    expect(await network.overview('a', keyOf('x'))).toMatchObject({ problems: [] })
+  })
+
   test('disks, backups and failed requests of other nodes count from their thresholds on, for operators only', async () => {
     start()
     network.diskFree.set('b', 10)

@@ -33,6 +33,7 @@ describe('metrics of a node', () => {
     metrics.watch({
       ...QUIET_GAUGES,
       databases: () => 7,
+      backups: () => ({ ...QUIET_GAUGES.backups(), history: { lagMs: 2_500, gaps: 1, segments: 9, storedBytes: 800 } }),
       health: () => ({ unavailable: 1, replicasMissing: 4 }),
       sizes: async () => new Map([['demo_users', 4_096]]),
       disk: async () => ({ free: 10, size: 100 }),
@@ -58,6 +59,10 @@ describe('metrics of a node', () => {
     expect(lines.filter((line) => line.includes('unreadable'))).toEqual([])
     expect(lines).toEqual(
       expect.arrayContaining([
+        'dbcluster_node_history_lag_seconds 2.5',
+        'dbcluster_node_history_gaps_total 1',
+        'dbcluster_node_history_segments_total 9',
+        'dbcluster_node_history_stored_bytes_total 800',
         'dbcluster_node_requests_total{operation="query",code="ok"} 1',
         'dbcluster_node_requests_total{operation="query",code="TIMEOUT"} 1',
         'dbcluster_node_database_requests_total{database="demo_users"} 2',
