@@ -57,6 +57,7 @@ export type {
   ReplicaHost,
   ReplicaHostComponents,
   ReplicaHostInit,
+  ReplicaHostWithLogs,
   ReplicaNews,
   ReplicaPorts,
 } from './host/replica-host.js'

@@ -5,7 +5,7 @@ import type { ReplicaTiming } from '../arguments/timing.js'
 import type { RqliteBinary } from '../binary/describe-rqlited.js'
 import type { RqliteClient } from '../client/rqlite-client.js'
 import { createReplicaHost } from '../host/create-replica-host.js'
-import type { HostedReplicaRequest, ReplicaHost, ReplicaNews } from '../host/replica-host.js'
+import type { HostedReplicaRequest, ReplicaHostWithLogs, ReplicaNews } from '../host/replica-host.js'
 import { replicaSpecOf } from '../host/replica-spec-of.js'
 import { Snapshots } from '../host/snapshots.js'
 import { createNodeProcessHost } from '../process/node-process-host.js'
@@ -34,7 +34,7 @@ interface LabReplicaInit {
 
 /** One replica of a lab, with a host of its own, as if it were on a node of its own. */
 export class LabReplica {
-  readonly host: ReplicaHost
+  readonly host: ReplicaHostWithLogs
   readonly dataDir: string
   readonly directory: string
   /** May change while the replica is stopped. */

@@ -1,13 +1,12 @@
 import { randomBytes } from 'node:crypto'
-import { once } from 'node:events'
 import { mkdir, readdir, rm } from 'node:fs/promises'
-import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { JsonRows, ReplicaAssignment } from '@dbcluster/protocol'
 import type { ReplicaTiming } from '../arguments/timing.js'
 import type { RqliteBinary } from '../binary/describe-rqlited.js'
 import { createSystemClock } from '../process/clock.js'
+import { loopbackPorts } from '../process/loopback-ports.js'
 import { createNodeProcessHost } from '../process/node-process-host.js'
 import { replicaFiles } from '../process/replica-files.js'
 import { stopStrays } from '../process/stop-strays.js'
@@ -85,11 +84,7 @@ export class Lab {
 
   /** Two ports that are free now. */
   async assign(raftId: string): Promise<ReplicaAssignment> {
-    const servers = [0, 1].map(() => createServer().listen(0, '127.0.0.1'))
-    await Promise.all(servers.map((server) => once(server, 'listening')))
-    const [httpPort = 0, raftPort = 0] = servers.map((server) => (server.address() as AddressInfo).port)
-    await Promise.all(servers.map((server) => once(server.close(), 'close')))
-    return { peerId: raftId, raftId, host: '127.0.0.1', httpPort, raftPort }
+    return { peerId: raftId, raftId, host: '127.0.0.1', ...(await loopbackPorts()) }
   }
 
   /** Polls until a condition holds. @throws Error with the last failure when the time is over */

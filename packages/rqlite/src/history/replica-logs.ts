@@ -17,7 +17,7 @@ export interface LogOrigin {
 
 /** A part of a replica's log. `throughIndex` is below `afterIndex` if the replica has not come that far. */
 export interface ReplicaLogRead extends LogRead, LogOrigin {
-  /** A leader that lost contact may report this for 10 s more, while its log does not grow. */
+  /** It leads, and has applied all entries of earlier leaders. A leader that lost contact may report this for 10 s more. */
   readonly isLeader: boolean
   readonly isAsleep: boolean
 }
@@ -36,7 +36,7 @@ export interface ImageRequest {
 
 /** What to replay, and onto which image. */
 export interface ReplayRequest {
-  /** A SQLite file without a write-ahead log, which nobody has open. It may be gone after a failure. */
+  /** A SQLite file without a write-ahead log, which nobody has open. A file of 0 bytes is an empty database. It may be gone after a failure. */
   readonly file: string
   /** As the database had them. */
   readonly foreignKeys: boolean
@@ -70,7 +70,7 @@ export interface ReplicaLogs {
   /**
    * Turns an image into the state after the entries, in place. An rqlited of its own applies them, in `replays/` of the data directory.
    * Two replays run at a time, and 64 may wait.
-   * @throws DbClusterError `DISK_FULL`, `RQLITED_START_FAILED`, `RQLITED_REFUSED`, `SHUTTING_DOWN`; what `entries` throws; the reason of the signal
+   * @throws DbClusterError `DISK_FULL`, `OVERLOADED`, `RQLITED_START_FAILED`, `RQLITED_REFUSED`, `SHUTTING_DOWN`; what `entries` throws; the reason of the signal
    */
   replay(request: ReplayRequest): Promise<void>
 }

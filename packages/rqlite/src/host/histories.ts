@@ -35,11 +35,15 @@ export const prepareHistory = async (directory: string, request: HistoryRequest)
   return settleHistory(directory, self)
 }
 
+/** The recovery that the directory of a stopped replica is of. */
+export const recoveryOnDisk = async (directory: string): Promise<number> =>
+  recoveryIn(await readMarkedFile(replicaFiles(directory).history)) ?? 0
+
 /** Ends what an earlier start left half done. @returns the recovery that the directory is of */
 const settleHistory = async (directory: string, { id }: RaftPeer): Promise<number> => {
-  const { recover, history } = replicaFiles(directory)
+  const { recover } = replicaFiles(directory)
   const ordered = recoveryIn(await readMarkedFile(recover))
-  const own = recoveryIn(await readMarkedFile(history)) ?? 0
+  const own = await recoveryOnDisk(directory)
   if (ordered === undefined) return own
   const voters = await votersOnDisk(directory)
   const isDone = voters?.length === 1 && voters[0]?.id === id

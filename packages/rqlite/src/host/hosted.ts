@@ -1,6 +1,7 @@
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import type { ReplicaProcess } from '../process/replica-process.js'
 import type { HostedReplica, HostedReplicaListener } from './replica-host.js'
+import type { SnapshotSubject } from './snapshots.js'
 
 /** Up to where the log of a replica is known to name no other voters than its newest snapshot. */
 export interface KeptVoters {
@@ -27,6 +28,13 @@ export interface Hosted {
   /** The voters that its newest snapshot names, as far as this host has seen to it. */
   votersKept?: KeptVoters | undefined
 }
+
+/** What a snapshot needs of it. */
+export const subjectOf = ({ spec, process }: Hosted): SnapshotSubject => ({
+  name: spec.database,
+  directory: spec.directory,
+  client: process.client,
+})
 
 /** What the query path may know of it. */
 export const replicaOf = ({ process, ordinal, file, raftId, clusterId, stillLeads }: Hosted): HostedReplica => {

@@ -1,18 +1,19 @@
 import { join } from 'node:path'
-import type { DbClusterError, StopRecord } from '@dbcluster/protocol'
+import type { StopRecord } from '@dbcluster/protocol'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import type { RaftView } from '../client/types.js'
+import { HostedLogs } from '../history/hosted-logs.js'
 import { votersOnDisk } from '../internals/voters-on-disk.js'
 import { createSystemClock } from '../process/clock.js'
-import { createReplicaProcess } from '../process/create-replica-process.js'
 import { createNodeProcessHost } from '../process/node-process-host.js'
 import type { ProcessHost } from '../process/process-host.js'
 import { replicaFiles } from '../process/replica-files.js'
 import type { ReplicaProcess } from '../process/replica-process.js'
 import { stopStrays } from '../process/stop-strays.js'
+import { createHosted } from './create-hosted.js'
 import { dial } from './dial.js'
 import { noRoom, runningHere, tellFailure } from './host-errors.js'
-import { type Hosted, replicaOf } from './hosted.js'
+import { type Hosted, replicaOf, subjectOf } from './hosted.js'
 import { type ReplicaDirectory, replicaDirectories } from './inspect.js'
 import { keepVoters } from './keep-voters.js'
 import { lastStateOf } from './last-state.js'
@@ -36,11 +37,10 @@ import type {
 import { replicaSpecOf } from './replica-spec-of.js'
 import { type RoomWatch, watchRoom } from './room-watch.js'
 import { type SeedPreparation, Seeds } from './seeds.js'
-import { type SnapshotSubject, Snapshots } from './snapshots.js'
+import { Snapshots } from './snapshots.js'
 import { standForElection } from './stand-for-election.js'
 import { isOfMember } from './start-of.js'
 import { StartQueue } from './start-queue.js'
-import { stillLeads } from './still-leads.js'
 import { leaveStopRecord, readStopRecord } from './stop-record.js'
 import { makeRoom, type Owner, takeName } from './take-name.js'
 import { hasOpenSnapshot } from './take-snapshot.js'
@@ -64,6 +64,7 @@ export class ProcessReplicaHost implements ReplicaHost {
   readonly #rebuilds: Rebuilds
   readonly #snapshots: Snapshots
   readonly seeds: Seeds
+  readonly logs: HostedLogs
   readonly dial: ReplicaHost['dial'] = async (host, port, name) =>
     (await dial({ host, port }, name === undefined ? undefined : runningHere(this.#hosted, name).spec)) === 'up'
 
@@ -72,19 +73,21 @@ export class ProcessReplicaHost implements ReplicaHost {
     this.#components = components
     this.#marks = new LaunchMarks(init.dataDir)
     this.#processes = components.processes ?? createNodeProcessHost()
-    const { logger } = components
-    this.#snapshots = new Snapshots({ ...components, capabilities: init.binary.capabilities, policy: init.snapshots })
+    const [{ capabilities }, heldAfter] = [init.binary, (name: string) => this.logs.holds.of(name)]
+    this.#snapshots = new Snapshots({ ...components, capabilities, policy: init.snapshots, heldAfter })
     this.seeds = new Seeds({ ...init, ...components, processes: this.#processes })
     this.#starts = new StartQueue({ limit: init.startsAtOnce })
-    this.#room = watchRoom(init, { logger, onShort: (freeBytes) => this.#rebuilds.onShort(freeBytes) })
+    this.#room = watchRoom(init, { ...components, onShort: (freeBytes) => this.#rebuilds.onShort(freeBytes) })
     this.#rebuilds = new Rebuilds({
       dataDir: init.dataDir,
-      logger,
+      logger: components.logger,
       turns: this.#turns,
       hosted: this.#hosted,
       hadRoomAtMs: () => this.#room.hadRoomAtMs,
       end: (name) => this.#end(name, true),
     })
+    const parts = { hosted: this.#hosted, turns: this.#turns, snapshots: this.#snapshots, room: this.#room }
+    this.logs = new HostedLogs(init, { ...components, ...parts, processes: this.#processes })
   }
 
   start(request: HostedReplicaRequest, listener: HostedReplicaListener): void {
@@ -99,7 +102,7 @@ export class ProcessReplicaHost implements ReplicaHost {
       const hosted = this.#hosted.get(name)
       if (hosted === undefined) return this.#stopStrays(name).then(() => this.stopRecord(name))
       await untilApplied(hosted.process.client, lastIndex)
-      const view = await this.#lastView(name, hosted)
+      const view = await this.#lastView(hosted)
       await this.#end(name)
       const record = await leaveStopRecord(this.#directory(name), { clusterId: hosted.clusterId, run }, view)
       if (record !== undefined) await this.#snapshots.freeLog(name, this.#directory(name))
@@ -139,7 +142,7 @@ export class ProcessReplicaHost implements ReplicaHost {
     const hosted = this.#hosted.get(name)
     if (hosted === undefined) return undefined
     const view = await viewOf(hosted.process.client)
-    keepVoters(hosted, view, this.#subject(name, hosted.process), this.#snapshots, this.#turns)
+    keepVoters(hosted, view, subjectOf(hosted), this.#snapshots, this.#turns)
     return view
   }
 
@@ -157,8 +160,8 @@ export class ProcessReplicaHost implements ReplicaHost {
   }
 
   async shortenLog(name: string): Promise<void> {
-    const process = this.#hosted.get(name)?.process
-    if (process) await this.#turns.queue(name, () => this.#snapshots.takeForNewcomer(this.#subject(name, process)))
+    const hosted = this.#hosted.get(name)
+    if (hosted) await this.#turns.queue(name, () => this.#snapshots.takeForNewcomer(subjectOf(hosted)))
   }
 
   stopRecord(name: string): Promise<StopRecord | undefined> {
@@ -170,6 +173,7 @@ export class ProcessReplicaHost implements ReplicaHost {
   }
 
   inspect(except?: readonly string[]): Promise<readonly ReplicaDirectory[]> {
+    void this.logs.replays.clearLeftovers() // Each node gets here when it starts, also one without a replica.
     return replicaDirectories(this.#init.dataDir, except)
   }
 
@@ -180,18 +184,19 @@ export class ProcessReplicaHost implements ReplicaHost {
     const stop = (name: string): Promise<void> =>
       this.#turns.take(name, async () => {
         const hosted = this.#hosted.get(name)
-        if (hosted?.process.state.phase === 'ready') await this.#lastView(name, hosted)
+        if (hosted?.process.state.phase === 'ready') await this.#lastView(hosted)
         await this.#end(name)
       })
-    await Promise.all([...this.#hosted.keys()].map((name) => whenQuiet(name, () => stop(name))))
+    const stops = [...this.#hosted.keys()].map((name) => whenQuiet(name, () => stop(name)))
+    await Promise.all([...stops, this.logs.replays.stop()])
     // Removals, and starts that were called off, may still be changing directories.
     await this.#turns.ended()
   }
 
   /** Takes a snapshot of a replica that is about to stop. @returns how it stands then; undefined without a snapshot */
-  async #lastView(name: string, { process }: Hosted): Promise<RaftView | undefined> {
-    const isKept = !(await this.#room.look()) && (await this.#snapshots.take(this.#subject(name, process)))
-    return isKept ? viewOf(process.client) : undefined
+  async #lastView(hosted: Hosted): Promise<RaftView | undefined> {
+    const isKept = !(await this.#room.look()) && (await this.#snapshots.take(subjectOf(hosted)))
+    return isKept ? viewOf(hosted.process.client) : undefined
   }
 
   async #start(request: HostedReplicaRequest, listener: HostedReplicaListener, superseded: AbortSignal): Promise<void> {
@@ -237,17 +242,15 @@ export class ProcessReplicaHost implements ReplicaHost {
   }
 
   #launch(request: HostedReplicaRequest, spec: ReplicaSpec, listener: HostedReplicaListener): ReplicaProcess {
-    const { database: name, raftId, clusterId } = spec
-    const { logger } = this.#components
-    const onFault = (error: DbClusterError): void => this.#rebuilds.onFault(name, process, error)
-    const init = { spec, binary: this.#init.binary, onFault, onSealed: () => listener({ type: 'replicaSealed' }) }
-    const process: ReplicaProcess = createReplicaProcess(init)({ logger, host: this.#processes })
-    const end = new AbortController()
-    this.#launches += 1
-    const about = { file: this.file(name), raftId, clusterId, spec, listener, ordinal: this.#launches }
-    this.#hosted.set(name, { ...about, process, end, stillLeads: stillLeads(spec, process.client, end.signal) })
+    const [{ database: name }, { logger }, { binary }] = [spec, this.#components, this.#init]
+    const onFault = this.#rebuilds.onFault.bind(this.#rebuilds, name)
+    const [ordinal, processes] = [++this.#launches, this.#processes]
+    const hosted = createHosted(spec, { binary, logger, listener, onFault, ordinal, processes })
+    const { process, end } = hosted
+    this.#hosted.set(name, hosted)
+    this.logs.holds.onLaunch(name, spec.start)
     listenTo(process, request, { listener, logger, signal: end.signal, recovery: spec.recovery ?? 0 })
-    this.#snapshots.keep(this.#subject(name, process), end.signal, (work) => this.#turns.queue(name, work))
+    this.#snapshots.keep(subjectOf(hosted), end.signal, (work) => this.#turns.queue(name, work))
     process.start()
     if (request.rank === 0 || spec.start.kind === 'bootstrap') void standForElection(spec, process.client, end.signal)
     return process
@@ -269,6 +272,7 @@ export class ProcessReplicaHost implements ReplicaHost {
   async #forget(name: string): Promise<void> {
     await this.#marks.forget(name)
     this.#rebuilds.forget(name)
+    this.logs.holds.forget(name)
     this.#components.ports.release(name)
   }
 
@@ -288,10 +292,6 @@ export class ProcessReplicaHost implements ReplicaHost {
     await hosted.process.stop({ kill: isSuspect || hasOpenSnapshot(this.#directory(name)) })
     await hosted.process.client.close()
     if (this.#hosted.get(name) === hosted) this.#hosted.delete(name)
-  }
-
-  #subject(name: string, { client }: ReplicaProcess): SnapshotSubject {
-    return { name, client, directory: this.#directory(name) }
   }
 
   #directory(name: string): string {

@@ -1,10 +1,12 @@
 import { stat } from 'node:fs/promises'
-import type { CopyPosition, SettingValues } from '@dbcluster/protocol'
+import type { CopyPosition, LogRead, SettingValues } from '@dbcluster/protocol'
+import { readCommitted } from '../history/read-committed.js'
+import type { LogRange } from '../history/replica-logs.js'
 import { raftLogEnd } from '../internals/raft-log.js'
 import { snapshotIndexByName } from '../internals/snapshot-files.js'
-import { readMarkedFile } from '../process/marked-files.js'
 import { readMember } from '../process/raft-state.js'
 import { replicaFiles } from '../process/replica-files.js'
+import { recoveryOnDisk } from './histories.js'
 import { readLastState } from './last-state.js'
 import { type QuarantineEntry, quarantined } from './quarantine.js'
 import { readStopRecord } from './stop-record.js'
@@ -53,6 +55,19 @@ export class RemovedReplicas {
     this.#known = found
     return [...found.values()].filter((replica) => replica !== undefined)
   }
+
+  /**
+   * Reads the log of the replica of a cluster, up to the last entry that it is known to have applied.
+   * @returns undefined when no such replica is in quarantine
+   * @throws Error when its log cannot be read
+   */
+  async readLog(clusterId: string, range: LogRange): Promise<LogRead | undefined> {
+    await this.list()
+    const [directory, replica] = [...this.#known].findLast(([, one]) => one?.clusterId === clusterId) ?? []
+    if (directory === undefined || replica?.position === undefined) return undefined
+    const { index, estimated } = replica.position
+    return readCommitted({ directory, appliedIndex: estimated ? await snapshotIndexByName(directory) : index }, range)
+  }
 }
 
 const lookInto = async ({ name, setAsideMs, directory }: QuarantineEntry): Promise<RemovedReplica | undefined> => {
@@ -77,8 +92,8 @@ const lookInto = async ({ name, setAsideMs, directory }: QuarantineEntry): Promi
 }
 
 const positionOf = async (directory: string, appliedIndex: number | undefined): Promise<CopyPosition> => {
-  const { history, wal } = replicaFiles(directory)
-  const { recovery = 0 } = ((await readMarkedFile(history)) ?? {}) as { readonly recovery?: number }
+  const { wal } = replicaFiles(directory)
+  const recovery = await recoveryOnDisk(directory)
   const index = appliedIndex ?? (await readStopRecord(directory))?.lastIndex
   if (index !== undefined) return { recovery, index }
   // rqlited empties the write-ahead log with each snapshot and at each start, so this file has nothing that came after the snapshot.

@@ -4,6 +4,7 @@ import type { ReplicaTiming, TimingProfile } from '../arguments/timing.js'
 import type { RqliteBinary } from '../binary/describe-rqlited.js'
 import type { RqliteClient } from '../client/rqlite-client.js'
 import type { RaftView } from '../client/types.js'
+import type { ReplicaLogs } from '../history/replica-logs.js'
 import type { ProcessHost } from '../process/process-host.js'
 import type { ReplicaSecurity } from '../security/replica-security.js'
 import type { ReplicaDirectory } from './inspect.js'
@@ -26,6 +27,11 @@ export interface ReplicaHostInit {
   readonly roomFloorBytes?: number
   /** When replicas that run are due for a snapshot. @default rqlited's own: 4 MiB of WAL or 8,192 log entries */
   readonly snapshots?: Partial<SnapshotPolicy>
+  /**
+   * A replica keeps its whole log until the first `ReplicaLogs.hold`, but at most for 10 minutes after its start. Set it where the node
+   * ships history. @default false
+   */
+  readonly holdsLogs?: boolean
 }
 
 /** Where the ports of a replica that is known from before are taken, and given back. */
@@ -122,6 +128,11 @@ export interface PlannedStop {
   readonly run: number
   /** Where the leader's log ended. @default 0 */
   readonly lastIndex?: number
+}
+
+/** A host that also gives access to the Raft logs of its replicas. */
+export interface ReplicaHostWithLogs extends ReplicaHost {
+  readonly logs: ReplicaLogs
 }
 
 /** Runs the rqlited processes of one node, one for each database that has a replica here. */

@@ -9,7 +9,7 @@ const LOOK_EVERY_MS = 250
 const BACK_AT = 2
 
 /** For what a replica writes until it is stopped, and for the node's own store. */
-const FLOOR_BYTES = 16 * 1024 * 1024
+export const FLOOR_BYTES = 16 * 1024 * 1024
 
 export interface RoomWatchInit {
   readonly directory: string

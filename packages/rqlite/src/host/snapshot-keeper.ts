@@ -19,6 +19,8 @@ export interface SnapshotPolicy {
    * @default 8 MiB
    */
   readonly logBytes?: number
+  /** Bytes of the log that stay in addition, for entries that `ReplicaLogs.hold` keeps. @default 1 GiB */
+  readonly heldBytes?: number
 }
 
 export const DEFAULT_SNAPSHOT_POLICY: Required<SnapshotPolicy> = {
@@ -26,6 +28,7 @@ export const DEFAULT_SNAPSHOT_POLICY: Required<SnapshotPolicy> = {
   walBytes: 4 * 1024 * 1024,
   entries: 8_192,
   logBytes: 8 * 1024 * 1024,
+  heldBytes: 1024 * 1024 * 1024,
 }
 
 /** A status costs rqlited more than a file's size costs us. */
@@ -36,6 +39,8 @@ const MOST_LOOKS_SKIPPED = 32
 export interface SnapshotKeeperInit extends Required<SnapshotPolicy> {
   readonly directory: string
   readonly client: RqliteClient
+  /** The history still needs the entries after this index. @default it needs none */
+  readonly heldAfter?: () => number | undefined
   /** Takes one. @returns whether that succeeded */
   readonly take: () => Promise<boolean>
   readonly signal: AbortSignal
@@ -77,14 +82,15 @@ const syncReceived = async (directory: string, syncedAtMs: number): Promise<numb
 }
 
 const isDue = async (
-  { directory, client, walBytes, entries, logBytes }: SnapshotKeeperInit,
+  { directory, client, walBytes, entries, logBytes, heldBytes, heldAfter }: SnapshotKeeperInit,
   askIt: boolean,
 ): Promise<boolean> => {
   const held = await stat(replicaFiles(directory).wal).then(
     ({ size }) => size,
     () => 0,
   )
-  if (held >= walBytes || (await logBudget(directory, logBytes)).isExceeded) return true
+  if (held >= walBytes || (await logBudget(directory, { logBytes, heldBytes, heldAfter: heldAfter?.() })).isExceeded)
+    return true
   if (!askIt) return false
   try {
     const { lastLogIndex, snapshotIndex } = await client.status()

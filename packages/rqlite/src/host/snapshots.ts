@@ -8,6 +8,7 @@ import { replicaFiles } from '../process/replica-files.js'
 import { freeLog, logBudget } from './log-budget.js'
 import { DEFAULT_SNAPSHOT_POLICY, keepSnapshots, type SnapshotPolicy } from './snapshot-keeper.js'
 import { type SnapshotOf, takeSnapshot } from './take-snapshot.js'
+import { viewOf } from './view-of.js'
 
 export interface SnapshotsInit {
   readonly capabilities: RqliteCapabilities
@@ -15,6 +16,8 @@ export interface SnapshotsInit {
   readonly policy: Partial<SnapshotPolicy> | undefined
   /** Ends the reads of a SQLite file. @default nobody reads */
   readonly releaseFile?: (path: string) => Promise<unknown>
+  /** After which index the history still needs the entries of a replica. @default it needs none */
+  readonly heldAfter?: (name: string) => number | undefined
 }
 
 /** A replica that runs. */
@@ -38,6 +41,10 @@ const READ_GRACE_MS = 1_000
  */
 export const isChangeOfMembersLast = ({ fsmIndex, commitIndex }: RaftView): boolean => fsmIndex < commitIndex
 
+/** The same, but exact: it reads the entries that are not applied yet. */
+const isChangeOfMembersPending = async (directory: string, view: RaftView): Promise<boolean> =>
+  view.fsmIndex < view.lastLogIndex && hasConfigurationAfter(directory, view.fsmIndex).catch(() => true)
+
 /** The snapshots of a host's replicas. */
 export class Snapshots {
   readonly #init: SnapshotsInit
@@ -50,16 +57,36 @@ export class Snapshots {
 
   /**
    * Takes one now.
-   * @param entriesMax keeps no more of the log than this, even if the budget allows more
+   * @param entriesMax keeps no more of the log than this and the held entries, even if the budget allows more
    * @returns whether everything applied is in a snapshot then
    */
-  async take({ name, directory, client }: SnapshotSubject, entriesMax = Number.POSITIVE_INFINITY): Promise<boolean> {
+  take(subject: SnapshotSubject, entriesMax = Number.POSITIVE_INFINITY): Promise<boolean> {
+    return this.#take(subject, entriesMax, isChangeOfMembersLast)
+  }
+
+  /** Takes one also while committed writes wait to be applied. @returns whether that succeeded */
+  takeAmidWrites(subject: SnapshotSubject): Promise<boolean> {
+    return this.#take(subject, Number.POSITIVE_INFINITY, (view) => isChangeOfMembersPending(subject.directory, view))
+  }
+
+  /** Whether Raft would refuse one until the next command. */
+  async isRefused({ directory, client }: SnapshotSubject): Promise<boolean> {
+    const view = await viewOf(client)
+    return view !== undefined && isChangeOfMembersPending(directory, view)
+  }
+
+  async #take(
+    { name, directory, client }: SnapshotSubject,
+    entriesMax: number,
+    mustWait: (view: RaftView) => boolean | Promise<boolean>,
+  ): Promise<boolean> {
     const { capabilities, logger } = this.#init
     try {
       const view = await client.status({ timeoutMs: STATUS_LIMIT_MS })
-      if (isChangeOfMembersLast(view)) return false
-      const { trailingEntries } = await logBudget(directory, this.#policy.logBytes)
-      const of = { directory, client, capabilities, trailingEntries: Math.min(trailingEntries, entriesMax) }
+      if (await mustWait(view)) return false
+      const budget = await logBudget(directory, { ...this.#policy, heldAfter: this.#init.heldAfter?.(name) })
+      const trailingEntries = budget.heldEntries + Math.min(budget.trailingEntries, entriesMax)
+      const of = { directory, client, capabilities, trailingEntries }
       await this.#takeEndingReads(of)
       if (await hasSkippedVoters(directory, view)) await this.#takeEndingReads({ ...of, isWhole: true })
       return true
@@ -75,12 +102,14 @@ export class Snapshots {
    */
   async takeForNewcomer(subject: SnapshotSubject): Promise<void> {
     const { lastLogIndex } = await subject.client.status()
-    if (lastLogIndex >= NEWCOMER.worthFrom) await this.take(subject, NEWCOMER.trailingEntries)
+    // Any cut will do. Held entries need a margin for the writes that arrive during the snapshot.
+    const margin = Math.floor((this.#init.heldAfter?.(subject.name) ?? 0) / 2)
+    if (lastLogIndex >= NEWCOMER.worthFrom) await this.take(subject, Math.max(NEWCOMER.trailingEntries, margin))
   }
 
   /** Frees the log of a replica that has stopped, and whose snapshot is synced. */
   async freeLog(name: string, directory: string): Promise<void> {
-    await freeLog(directory).catch((error: unknown) =>
+    await freeLog(directory, this.#init.heldAfter?.(name)).catch((error: unknown) =>
       this.#init.logger.warn('The Raft log of a sleeping replica keeps its size', {
         database: name,
         error: String(error),
@@ -99,7 +128,8 @@ export class Snapshots {
   ): void {
     if (!this.#init.capabilities.failedSnapshotLeavesHole) return
     const take = (): Promise<boolean> => inTurn(async () => signal.aborted || (await this.take(subject)))
-    void keepSnapshots({ ...this.#policy, ...subject, take, signal })
+    const heldAfter = (): number | undefined => this.#init.heldAfter?.(subject.name)
+    void keepSnapshots({ ...this.#policy, ...subject, take, heldAfter, signal })
   }
 
   /** Ends long reads where rqlited would wait for them. Their callers get an error that says to retry. */

@@ -20,7 +20,7 @@ export const BOLT = {
 } as const
 
 /** Deeper than any log: a file that leads further is damaged. */
-const LEVELS_MAX = 16
+export const LEVELS_MAX = 16
 
 /** A leaf without entries. */
 const EMPTY = Buffer.alloc(BOLT.head)
@@ -33,7 +33,9 @@ export interface BoltEntry {
   readonly child: number
 }
 
-interface Meta {
+/** What a meta page says about its transaction. */
+export interface Meta {
+  readonly transaction: number
   readonly pageBytes: number
   readonly root: number
   readonly freelist: number
@@ -118,20 +120,29 @@ export class BoltFile {
 
 /** Of the two meta pages the one of the last transaction counts. */
 const newestMeta = async (file: FileHandle): Promise<Meta> => {
-  const read = async (at: number): Promise<Meta & { readonly transaction: number }> => {
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(80), 0, 80, at)
-    if (bytesRead < 80 || buffer.readUInt32LE(BOLT.head) !== BOLT.magic)
-      throw new Error('raft.db has no format that is known here')
-    const number = (offset: number): number => Number(buffer.readBigUInt64LE(offset))
-    const pageBytes = buffer.readUInt32LE(24)
-    return { pageBytes, root: number(32), freelist: number(48), pages: number(56), transaction: number(64) }
+  const read = async (at: number): Promise<Meta> => {
+    const { buffer, bytesRead } = await file.read(Buffer.alloc(META_BYTES), 0, META_BYTES, at)
+    return metaIn(buffer.subarray(0, bytesRead))
   }
   const first = await read(0)
   const second = await read(first.pageBytes)
   return first.transaction > second.transaction ? first : second
 }
 
-const entriesOf = (page: Buffer): readonly BoltEntry[] => {
+/** The part of a meta page that is used. */
+export const META_BYTES = 80
+
+/** @throws Error when the bytes are no meta page */
+export const metaIn = (page: Buffer): Meta => {
+  if (page.length < META_BYTES || page.readUInt32LE(BOLT.head) !== BOLT.magic)
+    throw new Error('raft.db has no format that is known here')
+  const number = (offset: number): number => Number(page.readBigUInt64LE(offset))
+  const pageBytes = page.readUInt32LE(24)
+  return { pageBytes, root: number(32), freelist: number(48), pages: number(56), transaction: number(64) }
+}
+
+/** The entries of a leaf or a branch. */
+export const entriesOf = (page: Buffer): readonly BoltEntry[] => {
   const isLeaf = (page.readUInt16LE(8) & BOLT.leaf) !== 0
   if (!isLeaf && (page.readUInt16LE(8) & BOLT.branch) === 0) throw damaged()
   return Array.from({ length: page.readUInt16LE(10) }, (_, index) => {
@@ -143,4 +154,5 @@ const entriesOf = (page: Buffer): readonly BoltEntry[] => {
   })
 }
 
-const damaged = (): Error => new Error('raft.db is damaged')
+/** The error for pages that make no sense. */
+export const damaged = (): Error => new Error('raft.db is damaged')

@@ -7,6 +7,9 @@ import { rqliteFiles } from './data-directory.js'
 import { raftLogFile } from './raft-log.js'
 import { syncFile } from './sync-to-disk.js'
 
+/** The log entry for which a first snapshot stands. */
+export const FIRST_SNAPSHOT = { term: 1, index: 1 } as const
+
 /** As rqlited names them: term, index, and when it was taken. */
 const ID = '1-1-0'
 
@@ -23,20 +26,24 @@ const firstSnapshotFile = (directory: string): string =>
   join(rqliteFiles(replicaFiles(directory).data).snapshots[0], `${ID}.db`)
 
 /**
- * Completes the first Raft state of a replica around its SQLite file: a snapshot that names all voters, and an empty log.
+ * Completes the first Raft state of a replica around its SQLite file: a snapshot that names all members, and an empty log.
  * Replicas with the same snapshot are a cluster as soon as they start, and the leader has nothing to send them.
  * rqlited 8 and 9 read this format, and rqlited 10 converts it.
  */
-export const completeFirstSnapshot = async (directory: string, voters: readonly ReplicaAssignment[]): Promise<void> => {
+export const completeFirstSnapshot = async (
+  directory: string,
+  members: readonly ReplicaAssignment[],
+  suffrage: 'voter' | 'nonvoter' = 'voter',
+): Promise<void> => {
   const path = firstSnapshotFile(directory)
   await syncFile(path)
-  const Servers = voters.map(({ raftId, host, raftPort }) => ({
-    Suffrage: 0,
+  const Servers = members.map(({ raftId, host, raftPort }) => ({
+    Suffrage: suffrage === 'voter' ? 0 : 1,
     ID: raftId,
     Address: hostAndPort(host, raftPort),
   }))
   await writeJsonFile(join(dirname(path), ID, 'meta.json'), {
-    ...{ Version: 1, ID, Index: 1, Term: 1, Peers: null },
+    ...{ Version: 1, ID, Index: FIRST_SNAPSHOT.index, Term: FIRST_SNAPSHOT.term, Peers: null },
     ...{ Configuration: { Servers }, ConfigurationIndex: 1, Size: (await stat(path)).size },
   })
 }

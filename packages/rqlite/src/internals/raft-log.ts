@@ -26,7 +26,8 @@ export const keyOf = (index: number): Buffer => {
   return key
 }
 
-const indexOf = (key: Buffer | undefined): number => Number(key?.readBigUInt64BE(0) ?? 0)
+/** The index of the entry with this key; 0 without a key. */
+export const indexOf = (key: Buffer | undefined): number => Number(key?.readBigUInt64BE(0) ?? 0)
 
 const readLog = <T>(directory: string, read: (file: BoltFile, log: Buffer | undefined) => Promise<T>): Promise<T> =>
   BoltFile.read(raftLogFile(directory), async (file) => read(file, (await file.buckets()).get(LOG_BUCKET)))

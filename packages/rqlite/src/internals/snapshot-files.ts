@@ -25,11 +25,29 @@ export const snapshotSince = async (directory: string, sinceMs: number): Promise
   return false
 }
 
-/** The log index of the newest snapshot, or 0. rqlited names a snapshot after its term, its index and its time. */
-export const snapshotIndexByName = async (directory: string): Promise<number> => {
-  const names = await Promise.all(filesOf(directory).snapshots.map((path) => readdir(path).catch(() => [])))
-  return Math.max(0, ...names.flat().map((name) => Number(/^\d+-(\d+)-\d+$/.exec(name)?.[1] ?? 0)))
+/** What the name of a snapshot says: the last entry in it, and when rqlited had made its checkpoint (Unix, in milliseconds). */
+export interface SnapshotName {
+  readonly term: number
+  readonly index: number
+  readonly takenAtMs: number
 }
+
+/** The newest snapshot of a replica; undefined if it has none. */
+export const newestSnapshotName = async (directory: string): Promise<SnapshotName | undefined> => {
+  const names = await Promise.all(filesOf(directory).snapshots.map((path) => readdir(path).catch(() => [])))
+  return names
+    .flat()
+    .filter((name) => /^\d+-\d+-\d+$/.test(name))
+    .map((name) => {
+      const [term = 0, index = 0, takenAtMs = 0] = name.split('-').map(Number)
+      return { term, index, takenAtMs }
+    })
+    .sort((a, b) => b.index - a.index || b.takenAtMs - a.takenAtMs)[0]
+}
+
+/** The log index of the newest snapshot, or 0. */
+export const snapshotIndexByName = async (directory: string): Promise<number> =>
+  (await newestSnapshotName(directory))?.index ?? 0
 
 /** Makes the next snapshot hold the whole database. Sets rqlited's own flag, in the directory that this version uses. */
 export const requireWholeSnapshot = async (directory: string): Promise<void> => {

@@ -7,7 +7,7 @@ import type { Decree, ReplicaAssignment } from '@dbcluster/protocol'
 import {
   createReplicaHost,
   type HostedReplicaListener,
-  type ReplicaHost,
+  type ReplicaHostWithLogs,
   type ReplicaStart,
   type ReplicaTiming,
   type RqliteBinary,
@@ -26,7 +26,7 @@ export type Told = 'ready' | 'gathered' | 'failed' | 'lost'
 /** One node's host, and what it was told to do and told. */
 export interface TestHost {
   readonly dataDir: string
-  readonly host: ReplicaHost
+  readonly host: ReplicaHostWithLogs
   readonly told: { readonly what: Told; readonly detail: string }[]
   /** Ports that were released. */
   readonly freed: string[]
@@ -60,6 +60,7 @@ export const createHostBench = async (
   places: Readonly<Record<string, string>> = {},
   snapshots: Partial<SnapshotPolicy> = {},
   timing: ReplicaTiming | 'local' = 'local',
+  holdsLogs = false,
 ): Promise<HostBench> => {
   const directory = await mkdtemp(join(tmpdir(), 'dbcluster-host-'))
   const made: TestHost[] = []
@@ -77,7 +78,7 @@ export const createHostBench = async (
       reserve: () => undefined,
       release: (name: string) => void freed.push(`released ${name}`),
     }
-    const host = createReplicaHost({ dataDir, binary, timing, roomFloorBytes: 1024 * 1024, snapshots })({
+    const host = createReplicaHost({ dataDir, binary, timing, roomFloorBytes: 1024 * 1024, snapshots, holdsLogs })({
       logger: silentLogger,
       ports,
       security: testSecurity('key'),

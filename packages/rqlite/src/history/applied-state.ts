@@ -1,0 +1,43 @@
+import type { Hosted } from '../host/hosted.js'
+import { viewOf } from '../host/view-of.js'
+import { LiveRaftLog } from '../internals/live-raft-log.js'
+
+/** While a log does not grow, a status can only show that a leader has lost its role. */
+const STATUS_AGE_MAX_MS = 10_000
+
+/** How far a running replica has applied its log. */
+export interface AppliedState {
+  readonly appliedIndex: number
+  /** It leads, and has applied all entries of earlier leaders. */
+  readonly isLeader: boolean
+  /** Which process of the replica reported this, and when. */
+  readonly launch: number
+  readonly askedAtMs: number
+}
+
+/**
+ * Asks a replica how far it has applied its log. The status comes first, because the log of an isolated leader has entries that are never
+ * committed. A status takes far more time than a read of the log, so the last answer counts while the log ends at its index.
+ * @returns undefined when rqlited does not answer
+ */
+export const appliedStateOf = async (
+  { process, spec }: Hosted,
+  last: AppliedState | undefined,
+): Promise<AppliedState | undefined> => {
+  const [launch, askedAtMs] = [process.state.launches, performance.now()]
+  const isRecent = last?.launch === launch && askedAtMs - last.askedAtMs < STATUS_AGE_MAX_MS
+  if (isRecent && (await LiveRaftLog.read(spec.directory, (log) => log.indexAt(-1))) === last.appliedIndex) return last
+  const view = await viewOf(process.client)
+  if (view === undefined) return undefined
+  return LiveRaftLog.read(spec.directory, async (log) => {
+    // rqlited counts only commands. Raft's own entries change no data, so they are applied as soon as they are committed.
+    let [appliedIndex, term] = [view.fsmIndex, 0]
+    for await (const entry of log.entries(appliedIndex)) {
+      const isNext = entry.index === appliedIndex + 1 && entry.index <= view.commitIndex && !entry.isCommand
+      if (entry.index !== appliedIndex && !isNext) break
+      appliedIndex = entry.index
+      term = entry.term
+    }
+    return { appliedIndex, isLeader: view.isLeader && term === view.term, launch, askedAtMs }
+  })
+}

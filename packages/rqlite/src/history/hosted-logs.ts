@@ -1,0 +1,137 @@
+import { join } from 'node:path'
+import { LruMap } from '@dbcluster/base'
+import { recoveryOnDisk } from '../host/histories.js'
+import type { Hosted } from '../host/hosted.js'
+import type { ReplicaHostInit } from '../host/replica-host.js'
+import type { RoomWatch } from '../host/room-watch.js'
+import type { Snapshots } from '../host/snapshots.js'
+import { readStopRecord } from '../host/stop-record.js'
+import type { Turns } from '../host/turns.js'
+import { BoltBusyError } from '../internals/live-bolt-file.js'
+import { readMember } from '../process/raft-state.js'
+import { type AppliedState, appliedStateOf } from './applied-state.js'
+import { LogHolds } from './log-holds.js'
+import { readCommitted, type VerifiedRun } from './read-committed.js'
+import { Replays, type ReplaysInit } from './replays.js'
+import type {
+  ImageRequest,
+  LogRange,
+  ReplayRequest,
+  ReplicaImage,
+  ReplicaLogRead,
+  ReplicaLogs,
+} from './replica-logs.js'
+import { takeImage } from './take-image.js'
+
+/** A replica that is not among these reads its log to the end once more. */
+const VERIFIED_RUNS_MAX = 1_000
+
+/** The parts of a host that its logs need. */
+export interface HostedLogsComponents extends Pick<ReplaysInit, 'security' | 'processes' | 'logger'> {
+  readonly hosted: ReadonlyMap<string, Hosted>
+  readonly turns: Turns
+  readonly snapshots: Snapshots
+  readonly room: Pick<RoomWatch, 'short'>
+}
+
+/** The logs of the replicas that one host runs. */
+export class HostedLogs implements ReplicaLogs {
+  readonly holds: LogHolds
+  readonly replays: Replays
+  readonly #init: ReplicaHostInit
+  readonly #components: HostedLogsComponents
+  readonly #applied = new WeakMap<Hosted, AppliedState>()
+  readonly #verified = new LruMap<VerifiedRun>(VERIFIED_RUNS_MAX)
+
+  constructor(init: ReplicaHostInit, components: HostedLogsComponents) {
+    this.#init = init
+    this.#components = components
+    this.holds = new LogHolds(init.holdsLogs === true)
+    this.replays = new Replays({ ...init, ...components })
+  }
+
+  async read(name: string, range: LogRange): Promise<ReplicaLogRead | undefined> {
+    const hosted = this.#components.hosted.get(name)
+    try {
+      return await (hosted === undefined ? this.#readAsleep(name, range) : this.#readAwake(hosted, range))
+    } catch (error) {
+      if (error instanceof BoltBusyError || (error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
+      throw error
+    }
+  }
+
+  hold(name: string, afterIndex: number | undefined): void {
+    const { hosted, turns, snapshots } = this.#components
+    if (!this.holds.set(name, afterIndex) || afterIndex === 0 || hosted.has(name)) return
+    // A sleeping replica may have kept a large log for the last hold.
+    const free = async (): Promise<void> => {
+      const directory = this.#directory(name)
+      if (!hosted.has(name) && (await readStopRecord(directory)) !== undefined) await snapshots.freeLog(name, directory)
+    }
+    void turns.queue(name, free).catch(() => undefined)
+  }
+
+  takeImage(name: string, { to, signal }: ImageRequest): Promise<ReplicaImage | undefined> {
+    const { turns, snapshots, room } = this.#components
+    return turns.queue(name, async (stopping) => {
+      signal?.throwIfAborted()
+      const hosted = this.#components.hosted.get(name)
+      // On a full disk, the file may lack a write.
+      if (hosted === undefined || stopping.aborted || room.short) return undefined
+      const hasOwnSnapshots = !this.#init.binary.capabilities.failedSnapshotLeavesHole
+      const tools = { snapshots, hasOwnSnapshots, signal: signal ? AbortSignal.any([signal, stopping]) : stopping }
+      try {
+        const index = await takeImage(hosted, to, tools)
+        return index === undefined
+          ? undefined
+          : { index, clusterId: hosted.clusterId, recovery: hosted.spec.recovery ?? 0 }
+      } catch (error) {
+        signal?.throwIfAborted()
+        if (stopping.aborted) return undefined
+        throw error
+      }
+    })
+  }
+
+  replay(request: ReplayRequest): Promise<void> {
+    return this.replays.run(request)
+  }
+
+  async #readAwake(hosted: Hosted, range: LogRange): Promise<ReplicaLogRead | undefined> {
+    const { directory, clusterId, raftId, recovery = 0 } = hosted.spec
+    const state = await appliedStateOf(hosted, this.#applied.get(hosted))
+    if (state === undefined) return undefined
+    this.#applied.set(hosted, state)
+    const { appliedIndex, isLeader } = state
+    const read = await readCommitted(
+      { directory, appliedIndex, verified: this.#run(clusterId, raftId, recovery) },
+      range,
+    )
+    // After its end, the directory may be that of another replica.
+    return hosted.end.signal.aborted ? undefined : { ...read, clusterId, recovery, isLeader, isAsleep: false }
+  }
+
+  async #readAsleep(name: string, range: LogRange): Promise<ReplicaLogRead | undefined> {
+    const directory = this.#directory(name)
+    const record = await readStopRecord(directory)
+    if (record === undefined) return undefined
+    const { clusterId, lastIndex: appliedIndex } = record
+    const recovery = await recoveryOnDisk(directory)
+    const verified = this.#run(clusterId, (await readMember(directory))?.raftId, recovery)
+    const read = await readCommitted({ directory, appliedIndex, verified }, range)
+    const after = await readStopRecord(directory)
+    const isSame = after?.clusterId === clusterId && after.lastIndex === appliedIndex
+    return isSame ? { ...read, clusterId, recovery, isLeader: false, isAsleep: true } : undefined
+  }
+
+  #run(clusterId: string, raftId: string | undefined, recovery: number): VerifiedRun {
+    const key = `${clusterId} ${raftId} ${recovery}`
+    const run = this.#verified.get(key) ?? { first: 0, last: 0 }
+    this.#verified.set(key, run)
+    return run
+  }
+
+  #directory(name: string): string {
+    return join(this.#init.dataDir, name)
+  }
+}

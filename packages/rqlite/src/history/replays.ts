@@ -1,0 +1,131 @@
+import { randomBytes } from 'node:crypto'
+import { readdir, rm, stat, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { DbClusterError } from '@dbcluster/protocol'
+import type { ReplicaHostInit } from '../host/replica-host.js'
+import { FLOOR_BYTES } from '../host/room-watch.js'
+import { replicaFiles } from '../process/replica-files.js'
+import { emptyDatabase } from './empty-database.js'
+import { batchesOf, type ReplaySetting, replay } from './replay.js'
+import type { ReplayRequest } from './replica-logs.js'
+
+/** In the data directory. No database can have this name. */
+const REPLAYS = 'replays'
+
+/** Each replay keeps a processor busy, and holds its database twice on disk. */
+const RUNNING_MAX = 2
+const WAITING_MAX = 64
+
+/** A replay gives up at this multiple of the free space at which the host stops its replicas. */
+const FLOORS = 4
+
+/** What the replays of a host work with. */
+export type ReplaysInit = Pick<ReplicaHostInit, 'dataDir' | 'roomFloorBytes'> &
+  Pick<ReplaySetting, 'binary' | 'security' | 'processes' | 'logger'>
+
+/** The replays of one host: it limits them, and leaves no process or file of them behind. */
+export class Replays {
+  readonly #init: ReplaysInit
+  readonly #stop = new AbortController()
+  readonly #running = new Set<Promise<void>>()
+  readonly #waiting = new Set<() => void>()
+  #places = RUNNING_MAX
+  #cleared: Promise<void> | undefined
+
+  constructor(init: ReplaysInit) {
+    this.#init = init
+  }
+
+  /** See `ReplicaLogs.replay`. */
+  run(request: ReplayRequest): Promise<void> {
+    const signal = request.signal ? AbortSignal.any([request.signal, this.#stop.signal]) : this.#stop.signal
+    const running = this.#run(request, signal).finally(() => this.#running.delete(running))
+    this.#running.add(running)
+    return running
+  }
+
+  /** Kills the processes and removes the files that a killed node has left. Only the first call does anything. Never rejects. */
+  clearLeftovers(): Promise<void> {
+    const { dataDir, processes, logger } = this.#init
+    const clear = async (): Promise<void> => {
+      for (const name of await readdir(join(dataDir, REPLAYS)).catch(() => [])) {
+        const directory = join(dataDir, REPLAYS, name)
+        for (const process of await processes.findByLastArgument(replicaFiles(directory).data)) {
+          process.signal('SIGKILL')
+          await process.exited
+        }
+        await rm(directory, { recursive: true, force: true })
+      }
+    }
+    this.#cleared ??= clear().catch((error: unknown) =>
+      logger.warn('Cannot remove what an interrupted replay has left', { error: String(error) }),
+    )
+    return this.#cleared
+  }
+
+  /** Aborts all replays, and refuses new ones. Resolves when their processes are gone. */
+  async stop(): Promise<void> {
+    this.#stop.abort(
+      new DbClusterError('SHUTTING_DOWN', 'the node stops, and has ended the replay', { hint: 'try again' }),
+    )
+    await Promise.allSettled([...this.#running])
+  }
+
+  async #run(request: ReplayRequest, signal: AbortSignal): Promise<void> {
+    const { dataDir, roomFloorBytes = FLOOR_BYTES } = this.#init
+    const rest = batchesOf(request.entries)
+    try {
+      signal.throwIfAborted()
+      if ((await stat(request.file)).size === 0) await writeFile(request.file, emptyDatabase())
+      const { value: first } = await rest.next()
+      if (first === undefined) return
+      await this.clearLeftovers()
+      await this.#enter(signal)
+      const directory = join(dataDir, REPLAYS, randomBytes(8).toString('hex'))
+      try {
+        await replay(
+          request,
+          { first, rest },
+          { ...this.#init, directory, signal, freeBytesMin: FLOORS * roomFloorBytes },
+        )
+      } finally {
+        await rm(directory, { recursive: true, force: true }).finally(() => this.#leave())
+      }
+    } finally {
+      await rest.return()
+    }
+  }
+
+  async #enter(signal: AbortSignal): Promise<void> {
+    signal.throwIfAborted()
+    if (this.#places > 0) {
+      this.#places -= 1
+      return
+    }
+    if (this.#waiting.size >= WAITING_MAX)
+      throw new DbClusterError('OVERLOADED', `${WAITING_MAX} replays are waiting on this node`, {
+        hint: 'try again when some restores have ended',
+      })
+    await new Promise<void>((resolve, reject) => {
+      const admit = (): void => {
+        signal.removeEventListener('abort', giveUp)
+        resolve()
+      }
+      const giveUp = (): void => {
+        this.#waiting.delete(admit)
+        reject(signal.reason)
+      }
+      signal.addEventListener('abort', giveUp, { once: true })
+      this.#waiting.add(admit)
+    })
+  }
+
+  #leave(): void {
+    const [admit] = this.#waiting
+    if (admit === undefined) this.#places += 1
+    else {
+      this.#waiting.delete(admit)
+      admit()
+    }
+  }
+}
