@@ -38,7 +38,7 @@ import { replicaSpecOf } from './replica-spec-of.js'
 import { type RoomWatch, watchRoom } from './room-watch.js'
 import { type SeedPreparation, Seeds } from './seeds.js'
 import { Snapshots } from './snapshots.js'
-import { standForElection } from './stand-for-election.js'
+import { standIfFirst } from './stand-for-election.js'
 import { isOfMember } from './start-of.js'
 import { StartQueue } from './start-queue.js'
 import { leaveStopRecord, readStopRecord } from './stop-record.js'
@@ -252,7 +252,7 @@ export class ProcessReplicaHost implements ReplicaHost {
     listenTo(process, request, { listener, logger, signal: end.signal, recovery: spec.recovery ?? 0 })
     this.#snapshots.keep(subjectOf(hosted), end.signal, (work) => this.#turns.queue(name, work))
     process.start()
-    if (request.rank === 0 || spec.start.kind === 'bootstrap') void standForElection(spec, process.client, end.signal)
+    void standIfFirst(request, spec, { client: process.client, signal: end.signal })
     return process
   }
 
