@@ -81,6 +81,7 @@ test.each([
   [Buffer.from("A;\nINSERT INTO t VALUES ('é')", 'latin1'), '1_a.sql:2: the text is not UTF-8'],
   [utf16('A;').toString(), '1_a.sql:1: the text has a NUL character'],
   ["A;\n\nB 'x;", "1_a.sql:3: ' is not closed"],
+  ["A '\u00a0';\nCREATE TABLE t (a\u00a0TEXT)", '1_a.sql:2: "a\u00a0TEXT" has a non-breaking'],
   ['A; /* B;', '1_a.sql:1: /* is not closed'],
   ['\nBEGIN; A;', '1_a.sql:2: BEGIN has no COMMIT'],
   ['BEGIN; A;\nROLLBACK', '1_a.sql:2: a migration cannot roll back'],

@@ -14,6 +14,8 @@ export interface FileStatement {
 const TOKEN =
   /([ \t\n\f\ufeff]+)|(--[^\n]*|\/\*[\s\S]*?\*\/)|(?:'[^']*')+|(?:"[^"]*")+|(?:`[^`]*`)+|\[[^\]]*\]|[\w$\u0080-\uffff]+|\/\*|[\s\S]/g
 const UNCLOSED = /^(?:['"`[]|\/\*)$/
+/** SQL that is copied from a web page. SQLite would take `name TEXT` with such a space for one name, without an error. */
+const WORD_WITH_SPACE = /^(?!['"`[]).*[\u00a0\u2000-\u200b\u202f\u3000]/
 
 /** The marks of goose, sql-migrate and dbmate. */
 const TOOL_MARK = /^--\s*(?:\+goose\s+|\+migrate\s+|migrate:\s*)(up|down)\b/i
@@ -27,7 +29,7 @@ const BREAKPOINT = /^--> statement-breakpoint/
 /**
  * Splits a migration into its statements, and leaves out its down sections.
  * @param text with `\n` at the ends of lines
- * @throws DbClusterError `FILE_INVALID` for a quote or comment that is not closed
+ * @throws DbClusterError `FILE_INVALID` for a quote or comment that is not closed, and for a special space outside of them
  */
 export const upStatements = (file: string, text: string): readonly FileStatement[] => {
   const statements: FileStatement[] = []
@@ -45,7 +47,7 @@ export const upStatements = (file: string, text: string): readonly FileStatement
       if (section !== undefined) isUp = section === 'up'
       if (section !== undefined || BREAKPOINT.test(comment)) close()
     } else if (space === undefined && isUp) {
-      if (UNCLOSED.test(token)) throw fileError({ file, line }, `${token} is not closed`, 'add the closing sign')
+      checkToken(token, file, line)
       if (token === ';' && (open === undefined || mayEnd(open.tokens))) close()
       else {
         open ??= { start: index, end: index, line, tokens: [] }
@@ -66,6 +68,13 @@ interface OpenStatement {
   end: number
   readonly line: number
   readonly tokens: string[]
+}
+
+const checkToken = (token: string, file: string, line: number): void => {
+  if (UNCLOSED.test(token)) throw fileError({ file, line }, `${token} is not closed`, 'add the closing sign')
+  if (!WORD_WITH_SPACE.test(token)) return
+  const cause = `${JSON.stringify(token.slice(0, 60))} has a non-breaking or other special space`
+  throw fileError({ file, line }, cause, 'replace it with an ordinary space, or put the name in double quotes')
 }
 
 const sectionOf = (comment: string, isInStatement: boolean): string | undefined => {
