@@ -1,10 +1,13 @@
 import { parseArgs } from 'node:util'
 import { benchBlob } from './bench-blob.js'
+import { benchBranch } from './bench-branch.js'
 import { benchCreate } from './bench-create.js'
 import { benchCrowd } from './bench-crowd.js'
 import { benchFailover } from './bench-failover.js'
 import { benchFlood } from './bench-flood.js'
+import { benchHistory } from './bench-history.js'
 import { benchLibsql } from './bench-libsql.js'
+import { benchMigrate } from './bench-migrate.js'
 import { benchQuery } from './bench-query.js'
 import { benchScale } from './bench-scale.js'
 import { benchSql } from './bench-sql.js'
@@ -34,6 +37,9 @@ const BENCHMARKS = {
     runs: 1_000,
     what: 'a write to each of so many real databases, with few places to be awake',
   },
+  migrate: { run: benchMigrate, runs: 1_000, what: 'a migration of so many sleeping databases, killed and run again' },
+  branch: { run: benchBranch, runs: 20, what: 'from asking for a branch of 1 MB to its first acknowledged write' },
+  history: { run: benchHistory, runs: 7, what: 'inserts with a history beside inserts without a store' },
   failover: {
     run: benchFailover,
     runs: 20,
@@ -66,6 +72,12 @@ Of crowd:
   --databases N     the same as --runs
   --profile DIR     writes CPU profiles of the nodes there
   --max-awake N     places on each node (20); each port range has five times as many ports
+
+Of migrate:
+  --databases N     the same as --runs
+
+Of history:
+  --seconds N       the measured time of each turn (8)
 
 Of throughput:
   --goals           the cells that have a goal, each with its baselines, in eight minutes; the options below narrow it
