@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import type { RqliteBinary } from '../binary/describe-rqlited.js'
 import { RECOMMENDED_RQLITE, RECOMMENDED_RQLITE_URL } from '../binary/versions.js'
 import type { Check, CheckResult } from './check.js'
+import { HISTORY_CHECKS } from './history-checks.js'
 import { clearLab, type FileConnection, Lab } from './lab.js'
 import {
   changedAddresses,
@@ -19,6 +20,7 @@ import { fileReads, longReads, snapshots, stops } from './storage-checks.js'
 
 const CHECKS: readonly Check[] = [
   ...[status, creation, fileReads, snapshots, stops, longReads, changedVoters, changedAddresses, startFromFile],
+  ...HISTORY_CHECKS,
   ...[election, errorTexts, values, credentials, clientCertificates, sqlFunctions, sqliteVersion],
 ]
 

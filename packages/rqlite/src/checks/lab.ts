@@ -5,6 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import type { JsonRows, ReplicaAssignment } from '@dbcluster/protocol'
 import type { ReplicaTiming } from '../arguments/timing.js'
 import type { RqliteBinary } from '../binary/describe-rqlited.js'
+import { clearReplays } from '../history/replays.js'
 import { createSystemClock } from '../process/clock.js'
 import { loopbackPorts } from '../process/loopback-ports.js'
 import { createNodeProcessHost } from '../process/node-process-host.js'
@@ -111,7 +112,9 @@ export class Lab {
 /** Removes the directory of a lab whose process was killed, and stops the replicas that still run in it. */
 export const clearLab = async (directory: string): Promise<void> => {
   const strays = { host: createNodeProcessHost({ pollMs: POLL_MS }), clock: createSystemClock(), logger: QUIET }
-  for (const name of await readdir(directory).catch(() => []))
+  for (const name of await readdir(directory).catch(() => [])) {
     await stopStrays(replicaFiles(join(directory, name, DATABASE)), strays)
+    await clearReplays(join(directory, name), strays.host)
+  }
   await rm(directory, { recursive: true, force: true })
 }

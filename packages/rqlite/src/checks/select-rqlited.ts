@@ -2,6 +2,7 @@ import { describeRqlited, type RqliteBinary } from '../binary/describe-rqlited.j
 import { type FindRqlitedInit, findRqlited } from '../binary/find-rqlited.js'
 import { RECOMMENDED_RQLITE } from '../binary/versions.js'
 import { type AdmitRqlitedInit, admitRqlited } from './admit-rqlited.js'
+import { HISTORY_CHECKS } from './history-checks.js'
 
 /**
  * Finds the rqlited that a node runs, checks it unless it is a tested one, and warns of what it lacks.
@@ -31,5 +32,6 @@ export const selectRqlited = async (
       advice: `let only the other nodes reach the Raft ports, or use rqlite ${RECOMMENDED_RQLITE}`,
     })
   }
-  return binary
+  const fails = (check: string): boolean => results.some(({ name, status }) => name === check && status !== 'ok')
+  return { ...binary, shipsLog: !HISTORY_CHECKS.some(({ name }) => fails(name)) }
 }

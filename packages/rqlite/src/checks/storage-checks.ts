@@ -118,7 +118,8 @@ export const longReads: Check = {
   },
 }
 
-const idsIn = (file: FileConnection): readonly unknown[] => {
+/** The keys in the table of a lab. */
+export const idsIn = (file: FileConnection): readonly unknown[] => {
   const { rows } = file.read({ sql: 'SELECT id FROM t ORDER BY id', params: [] }, { rowsMax: 100, bytesMax: 10_000 })
   return (JSON.parse(rows) as unknown[][]).flat()
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { DbClusterError } from '@dbcluster/protocol'
 import type { ReplicaHostInit } from '../host/replica-host.js'
 import { FLOOR_BYTES } from '../host/room-watch.js'
+import type { ProcessHost } from '../process/process-host.js'
 import { replicaFiles } from '../process/replica-files.js'
 import { emptyDatabase } from './empty-database.js'
 import { batchesOf, type ReplaySetting, replay } from './replay.js'
@@ -47,17 +48,7 @@ export class Replays {
   /** Kills the processes and removes the files that a killed node has left. Only the first call does anything. Never rejects. */
   clearLeftovers(): Promise<void> {
     const { dataDir, processes, logger } = this.#init
-    const clear = async (): Promise<void> => {
-      for (const name of await readdir(join(dataDir, REPLAYS)).catch(() => [])) {
-        const directory = join(dataDir, REPLAYS, name)
-        for (const process of await processes.findByLastArgument(replicaFiles(directory).data)) {
-          process.signal('SIGKILL')
-          await process.exited
-        }
-        await rm(directory, { recursive: true, force: true })
-      }
-    }
-    this.#cleared ??= clear().catch((error: unknown) =>
+    this.#cleared ??= clearReplays(dataDir, processes).catch((error: unknown) =>
       logger.warn('Cannot remove what an interrupted replay has left', { error: String(error) }),
     )
     return this.#cleared
@@ -127,5 +118,17 @@ export class Replays {
       this.#waiting.delete(admit)
       admit()
     }
+  }
+}
+
+/** Kills the processes of all replays in a data directory, and removes their files. */
+export const clearReplays = async (dataDir: string, processes: ProcessHost): Promise<void> => {
+  for (const name of await readdir(join(dataDir, REPLAYS)).catch(() => [])) {
+    const directory = join(dataDir, REPLAYS, name)
+    for (const process of await processes.findByLastArgument(replicaFiles(directory).data)) {
+      process.signal('SIGKILL')
+      await process.exited
+    }
+    await rm(directory, { recursive: true, force: true })
   }
 }

@@ -12,6 +12,7 @@ import {
   type ReplicaTiming,
   type RqliteBinary,
   type SnapshotPolicy,
+  type TimingProfile,
 } from '../../src/index.js'
 import { eventually } from './eventually.js'
 import { silentLogger } from './silent-logger.js'
@@ -59,7 +60,7 @@ export const createHostBench = async (
   binary: RqliteBinary,
   places: Readonly<Record<string, string>> = {},
   snapshots: Partial<SnapshotPolicy> = {},
-  timing: ReplicaTiming | 'local' = 'local',
+  timing: ReplicaTiming | TimingProfile = 'local',
   holdsLogs = false,
 ): Promise<HostBench> => {
   const directory = await mkdtemp(join(tmpdir(), 'dbcluster-host-'))
