@@ -2,7 +2,6 @@ import { rm } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { loadAuthenticator, OPERATOR_PURPOSE } from '@dbcluster/auth'
-import { createNodeBackups } from '@dbcluster/backup'
 import type { NodeConfig } from '@dbcluster/config'
 import { admissionWait, type Coordinator, createCoordinator, followRoster } from '@dbcluster/coordinator'
 import { createCopies } from '@dbcluster/copies'
@@ -18,7 +17,7 @@ import {
   LEASE_PROTOCOL,
   type Logger,
 } from '@dbcluster/protocol'
-import { checkFreeSpace, QueryGates, QueryService, Throttle } from '@dbcluster/query'
+import { QueryGates, QueryService, Throttle } from '@dbcluster/query'
 import { Connection, FileReader } from '@dbcluster/reader'
 import {
   createReplicaHost,
@@ -42,7 +41,6 @@ import {
   measureProcessTree,
   openNodeKeys,
   randomHex,
-  readSecretFile,
   systemClock,
 } from '@dbcluster/runtime'
 import { ServingProcesses } from '@dbcluster/serving'
@@ -50,6 +48,7 @@ import { createSqlPlanner } from '@dbcluster/sql'
 import { announceStart } from './announce-start.js'
 import { describeSelf } from './describe-self.js'
 import { metadataOf } from './forget-metadata.js'
+import { openBackups } from './open-backups.js'
 import { openNetwork } from './open-network.js'
 import { portSource } from './port-source.js'
 import { replicaSecrets } from './replica-secrets.js'
@@ -128,7 +127,8 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   const reader = new FileReader(readers)
   onStop(() => reader.close())
   const sqliteOptions = await sqliteOptionsOf(binary.path)
-  const replicas = createReplicaHost({ dataDir, binary, timing: config.rqlite.timing })({
+  const keepsHistory = config.backup?.history !== undefined && binary.shipsLog !== false
+  const replicas = createReplicaHost({ dataDir, binary, timing: config.rqlite.timing, holdsLogs: keepsHistory })({
     logger,
     ports,
     security: createReplicaSecurity(replicaSecrets(keys)),
@@ -181,20 +181,9 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   // What an earlier run has left: those who wanted it have got an error.
   for (const path of [transfersDirectory, seedsDirectory]) await rm(path, { recursive: true, force: true })
   const copies = createCopies({ program: programs.copies, version: VERSION })
-  const copyWhole: QueryService['copyWhole'] = (name, how) => query.copyWhole(name, how)
   const removedReplicas = new RemovedReplicas(dataDir)
-  const forBackups = {
-    coordinator,
-    copyWhole,
-    copies,
-    removedReplicas,
-    checkRoom: checkFreeSpace,
-    readSecretFile,
-    logger,
-  }
-  const backups =
-    config.backup &&
-    (await createNodeBackups({ dataDir, ...config.backup }, { ...forBackups, peerId: identity.peerId }))
+  const forBackups = { coordinator, copies, removedReplicas, logger, binary, logs: replicas.logs }
+  const backups = await openBackups(config, { ...forBackups, peerId: identity.peerId, query: () => query })
   const audit = createAuditLog({ logger, ...config.audit })
   onStop(() => audit.close())
   const monitor: Monitor = createMonitor(
@@ -211,7 +200,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
       flushServing: () => serving?.flushUsage(),
     },
   )
-  const query = new QueryService({
+  const query: QueryService = new QueryService({
     coordinator,
     network,
     replicas,
@@ -223,6 +212,9 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     removedReplicas,
     gates,
     backups,
+    keepsHistory,
+    logs: binary.shipsLog === false ? undefined : replicas.logs,
+    sqliteVersion: binary.sqliteVersion,
     monitor: monitor.answers,
     usage: monitor.counter,
     authenticator: await loadAuthenticator({

@@ -3,7 +3,6 @@ import {
   beginsWithDigit,
   type DatabaseRecord,
   DbClusterError,
-  internalName,
   type OperationResults,
   SCALE_LEVEL,
   splitInternalName,
@@ -12,7 +11,7 @@ import {
 } from '@dbcluster/protocol'
 import { atOneHolder } from '../routing/forwarder.js'
 import type { RequestContext } from '../routing/request-context.js'
-import { failuresOf, nameOfNode } from './backup-failures.js'
+import { nameOfNode } from './backup-failures.js'
 import type { AdminNode } from './components.js'
 
 /** @throws DbClusterError `BACKUPS_OFF` */
@@ -48,34 +47,6 @@ const onThisNode = (node: AdminNode, cause: unknown): DbClusterError => {
     hint,
     details: { ...details, peer_id: peerId },
     cause,
-  })
-}
-
-/**
- * Begins to read all backups of a database, and to ask the nodes of its replicas whether they can make the next one.
- * @throws DbClusterError `BACKUPS_OFF`; `BACKUP_STORE_FAILED` if it failed within a second
- */
-export const checkBackups = async (
-  node: AdminNode,
-  context: RequestContext,
-  database: string,
-): Promise<TransferStatus> => {
-  const { app } = context.principal
-  const name = internalName(app, database)
-  const backups = backupsOf(node)
-  return node.transfers.begin({ app, database }, async ({ signal, report }) => {
-    const onProgress = (bytes: number): void => report({ phase: 'checking', bytes })
-    const { backups: checked, damages } = await backups.check(name, { signal, onProgress })
-    const damaged = damages.map(({ backup, reason }) => ({ taken_at: describeBackup(backup).taken_at, reason }))
-    const last = checked.at(-1)
-    return {
-      phase: 'done',
-      bytes: null,
-      checked: checked.length,
-      damaged,
-      failures: await failuresOf(node, context, name),
-      ...(last && { backup: describeBackup(last) }),
-    }
   })
 }
 

@@ -2,7 +2,7 @@ import type { Authenticator } from '@dbcluster/auth'
 import type { Backups } from '@dbcluster/backup'
 import type { Coordinator } from '@dbcluster/coordinator'
 import type { Answers } from '@dbcluster/monitor'
-import type { RemovedReplicas, ReplicaSizes } from '@dbcluster/rqlite'
+import type { RemovedReplicas, ReplicaLogs, ReplicaSizes } from '@dbcluster/rqlite'
 import type { Dialect } from '@dbcluster/sql'
 import type { DatabaseComponents } from '../database/components.js'
 import type { LocalDatabases } from '../database/local-databases.js'
@@ -38,6 +38,10 @@ export interface AdminComponents extends DatabaseComponents {
   readonly sizes: Pick<ReplicaSizes, 'of'>
   /** Replicas in this node's quarantine whose databases were deleted or replaced, the oldest first. */
   readonly removedReplicas: Pick<RemovedReplicas, 'list'>
+  /** Takes images of replicas, and replays histories. Without it, the node does neither. */
+  readonly logs?: Pick<ReplicaLogs, 'takeImage' | 'replay'> | undefined
+  /** Of this node's rqlited. A restore warns if a history was written with another one. */
+  readonly sqliteVersion?: string | undefined
   /** Absent if the node has no store for backups. */
   readonly backups?: Backups | undefined
   /** Answers requests for usage, health and capacity. Without it, they are refused. */

@@ -1,54 +1,121 @@
-import { describeBackup, hasHadTable, type Restorable, restorableFrom } from '@dbcluster/backup'
+import { stat } from 'node:fs/promises'
+import { describeBackup, hasHadTable, type Restorable, type RestorePlan, restorableFrom } from '@dbcluster/backup'
 import {
   type BackupInfo,
   chooseBackup,
   DbClusterError,
+  formatPosition,
+  type HistoryPosition,
+  type HistoryRecord,
   internalName,
+  type Moment,
   type Operation,
   type OperationResults,
+  parsePosition,
+  type TransferStatus,
 } from '@dbcluster/protocol'
 import { checkFreeSpace } from '../database/disk.js'
 import { forward, peerAnswers } from '../routing/forwarder.js'
 import type { RequestContext } from '../routing/request-context.js'
+import { backupsOf } from './backups.js'
 import type { AdminNode } from './components.js'
+import { shipLastWrites } from './history/at-holder.js'
+import { describeEntry } from './history/describe-entry.js'
+import { type Rebuilt, rebuild } from './history/rebuild.js'
 import { beginDatabase, type FetchSeed } from './transfers/begin-database.js'
+import type { TransferWork } from './transfers/transfer.js'
 
 /** Time limit for other nodes to list their quarantine. */
 const ANSWER_WITHIN_MS = 5_000
 
 /**
- * Begins to restore a database from a backup, or from a replica in quarantine. The node that has such a replica does the work.
- * @throws DbClusterError `BACKUP_NOT_FOUND`, `BACKUP_STORE_FAILED`, and what `beginDatabase` throws
+ * Begins to restore a database from a backup and its history, or from a replica in quarantine.
+ * @throws DbClusterError what {@link fromPast} and `beginDatabase` throw
  */
-export const restore = async (
+export const restore = (
   node: AdminNode,
   context: RequestContext,
   operation: Extract<Operation, { op: 'restore' }>,
-): Promise<OperationResults['restore']> => {
-  const { database, as, atMs = Number.POSITIVE_INFINITY, replace = false, network } = operation
+): Promise<TransferStatus> =>
+  fromPast(node, context, operation, (fetchSeed) =>
+    beginDatabase(node, context, {
+      op: 'restore',
+      database: operation.as,
+      replace: operation.replace ?? false,
+      fetchSeed,
+    }),
+  )
+
+/**
+ * Finds a past state of a database, and begins the work that needs it. If it is in the quarantine of another node, that node gets the
+ * operation instead.
+ * @throws DbClusterError `BACKUP_NOT_FOUND`, `HISTORY_GAP`, `BACKUPS_OFF`, `BACKUP_STORE_FAILED`
+ */
+export const fromPast = async (
+  node: AdminNode,
+  context: RequestContext,
+  operation: Extract<Operation, { op: 'restore' | 'branch' }>,
+  begin: (fetchSeed: FetchSeed) => Promise<TransferStatus>,
+): Promise<TransferStatus> => {
+  const { database, atMs } = operation
   const name = internalName(context.principal.app, database)
-  const found =
+  const network = 'network' in operation ? operation.network : undefined
+  const before = positionOf(node, operation)
+  // Before the store is listed, so that an image of this moment finds the segments that lead to it.
+  const shipped = network === undefined ? await shipLastWrites(node, context, database) : undefined
+  const copies =
     network === undefined
       ? await restorableOf(node, context, database)
       : await ofNetwork(node, context, { network, name })
-  const infos = found.map(({ info }) => info)
-  const info = chooseBackup(infos, atMs)
-  const chosen = found.find((copy) => copy.info === info)
-  if (chosen === undefined) throw noBackup(node, database, infos.map(({ taken_at }) => taken_at).sort()[0])
-  const peerId = chosen.info.quarantine?.peer_id ?? node.network.peerId
-  if (peerId !== node.network.peerId) {
-    // The other node sees only its own quarantine. The exact time makes it take this very copy.
-    const exact = { ...operation, atMs: Date.parse(chosen.info.taken_at) }
-    const { result } = await forward(node.network, peerId, context, { readOnly: false, operation: exact })
-    return result as OperationResults['restore']
+  const own = node.coordinator.roster?.networkId ?? ''
+  const wanted = {
+    database: name,
+    network: own,
+    copies,
+    atMs,
+    before,
+    shipped,
+    skipsEmpty: network === undefined,
+    createsTable,
   }
-  return beginDatabase(node, context, {
-    op: 'restore',
-    database: as,
-    replace,
-    fetchSeed: fetchSeed(node, name, chosen),
-  })
+  const plan =
+    node.backups === undefined || context.hops > 0
+      ? withoutHistory(copies, atMs)
+      : await node.backups.historyReader.plan(wanted, context.deadline.signal)
+  if (plan === undefined) throw noBackup(node, database, copies.map(({ info }) => info.taken_at).sort()[0])
+  const { quarantine, taken_at } = plan.copy.info
+  if (quarantine === undefined || quarantine.peer_id === node.network.peerId) return begin(fetchSeed(node, name, plan))
+  // The other node sees only its own quarantine. The exact time makes it take this very copy.
+  const exact = { ...operation, atMs: Date.parse(taken_at) }
+  return (await forward(node.network, quarantine.peer_id, context, { readOnly: false, operation: exact }))
+    .result as TransferStatus
 }
+
+/** @throws DbClusterError `INVALID_VALUE`, `INVALID_REQUEST`, `BACKUPS_OFF` */
+const positionOf = (node: AdminNode, { atMs, before }: Moment): HistoryPosition | undefined => {
+  if (before === undefined) return undefined
+  const position = parsePosition(before, 'before')
+  if (atMs !== undefined)
+    throw new DbClusterError('INVALID_REQUEST', `both a time and the position ${before} are given`, {
+      hint: 'give only one of at and before',
+    })
+  backupsOf(node)
+  return position
+}
+
+const withoutHistory = (copies: readonly Restorable[], atMs = Number.POSITIVE_INFINITY): RestorePlan | undefined => {
+  const chosen = chooseBackup(
+    copies.map(({ info }) => info),
+    atMs,
+  )
+  const copy = copies.find(({ info }) => info === chosen)
+  return copy && { copy, timeMs: Date.parse(copy.info.taken_at), notes: [] }
+}
+
+const createsTable = (record: HistoryRecord): boolean =>
+  describeEntry(record, { values: false, match: 'CREATE ' }).some(
+    ({ outcome }) => outcome === 'applied' || outcome === 'unknown',
+  )
 
 /** A network comes back as it was: a database that was empty stays empty, and does not get the rows of a deleted one. */
 const ofNetwork = async (
@@ -62,23 +129,46 @@ const ofNetwork = async (
   })
 
 const fetchSeed =
-  (node: AdminNode, name: string, { info, stored }: Restorable): FetchSeed =>
-  async (to, { directory, signal, report }) => {
-    const { backups, copies, removedReplicas } = node
+  (node: AdminNode, name: string, plan: RestorePlan): FetchSeed =>
+  async (to, work) => {
+    const { info, stored } = plan.copy
+    const { signal, report } = work
     report({ phase: 'fetching', bytes: info.stored_bytes })
-    if (stored !== undefined && backups !== undefined) {
-      const { bytes, settings } = await backups.fetch(stored, to, signal)
-      return { bytes, settings, backup: info, ...(await copies.countCopy(to, { signal })) }
+    const onProgress = (progress: number): void => report({ phase: 'loading', bytes: null, progress })
+    const { settings, reached, notes } =
+      stored === undefined
+        ? await fetchRemoved(node, { name, info, to }, work)
+        : await rebuild(node, { from: stored, ...plan.replay }, { to, signal, onProgress })
+    const position = info.position && {
+      generation: info.generation,
+      ...info.position,
+      ...(reached && { index: reached.index }),
     }
-    const removed = (await removedReplicas.list()).findLast(
-      (replica) => replica.name === name && replica.removedAtMs === Date.parse(info.taken_at),
-    )
-    if (removed === undefined) throw noBackup(node, name)
-    await checkFreeSpace(directory, removed.bytes)
-    await copies.copyDatabase(removed.file, to, { signal })
-    const { bytes, settings } = removed
-    return { bytes, settings, backup: info, ...(await copies.countCopy(to, { signal })) }
+    const timeMs = plan.timeMs ?? (reached?.nextAtMs ?? node.nowMs()) - 1
+    const allNotes = [...plan.notes, ...notes]
+    return {
+      bytes: (await stat(to)).size,
+      settings,
+      backup: info,
+      reached: { ...(position && { position: formatPosition(position) }), time: new Date(timeMs).toISOString() },
+      ...(await node.copies.countCopy(to, { signal })),
+      ...(allNotes.length > 0 && { notes: allNotes }),
+    }
   }
+
+const fetchRemoved = async (
+  node: AdminNode,
+  { name, info, to }: { readonly name: string; readonly info: BackupInfo; readonly to: string },
+  { directory, signal }: TransferWork,
+): Promise<Rebuilt> => {
+  const removed = (await node.removedReplicas.list()).findLast(
+    (replica) => replica.name === name && replica.removedAtMs === Date.parse(info.taken_at),
+  )
+  if (removed === undefined) throw noBackup(node, name)
+  await checkFreeSpace(directory, removed.bytes)
+  await node.copies.copyDatabase(removed.file, to, { signal })
+  return { settings: removed.settings, notes: [] }
+}
 
 const noBackup = ({ backups }: AdminNode, database: string, first?: string): DbClusterError => {
   const before = first === undefined ? '' : ` from before ${first}`

@@ -8,8 +8,9 @@ import {
   type OperationName,
   SCALE_LEVEL,
 } from '@dbcluster/protocol'
-import { backUpNow, checkBackups, restoreNetwork } from '../admin/backups.js'
+import { backUpNow, restoreNetwork } from '../admin/backups.js'
 import { branch } from '../admin/branch.js'
+import { checkBackups } from '../admin/check-backups.js'
 import { ensureDatabase, notFound } from '../admin/create-database.js'
 import { purgeHistory, shipHistory } from '../admin/history/at-holder.js'
 import { listHistory } from '../admin/history/list-history.js'

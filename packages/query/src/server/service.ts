@@ -12,7 +12,9 @@ import {
   encodeMessage,
   type ForwardRequest,
   ForwardRequestSchema,
+  type HistoryRecord,
   LeaseMessageSchema,
+  type LogEntry,
   type Principal,
   type ResultMeta,
   timeLimitMs,
@@ -135,6 +137,11 @@ export class QueryService {
   /** Copies a database (by its internal name), as {@link copyWhole} does. */
   copyWhole(name: string, options: CopyOptions): Promise<CopiedState | undefined> {
     return copyWhole(this.#node, name, options)
+  }
+
+  /** Entries of a database's log as its history stores them. */
+  annotate(name: string, entries: readonly LogEntry[]): Promise<readonly HistoryRecord[]> {
+    return this.#node.databases.annotate(name, entries)
   }
 
   /** The hash of the content of a sleeping replica; undefined if the database wakes first. */

@@ -1,16 +1,77 @@
-import { type DatabaseRecord, DbClusterError, type HistoryPosition, type TransferStatus } from '@dbcluster/protocol'
+import { Deadline } from '@dbcluster/base'
+import {
+  type DatabaseRecord,
+  DbClusterError,
+  HISTORY_LEVEL,
+  type HistoryPosition,
+  internalName,
+  type TransferStatus,
+} from '@dbcluster/protocol'
+import { checkUnprotected } from '../../database/restrictions.js'
+import { atOneHolder } from '../../routing/forwarder.js'
 import type { RequestContext } from '../../routing/request-context.js'
+import { backupsOf } from '../backups.js'
 import type { AdminNode } from '../components.js'
 
-/** The error of a node that keeps no history. */
-export const historyOff = (): DbClusterError =>
-  new DbClusterError('BACKUPS_OFF', 'this node keeps no history of writes', {
-    hint: 'set backup.directory or backup.s3_bucket in the configuration of every node',
+/** A database that takes longer to store its last writes is read from the store as it is. */
+const SHIP_WITHIN_MS = 5_000
+
+/**
+ * Has the last writes of a database stored by the node whose replica has everything. It wakes no database.
+ * @throws DbClusterError `BACKUPS_OFF`, `DATABASE_UNAVAILABLE`, `BACKUP_STORE_FAILED`
+ */
+export const shipHistory = (
+  node: AdminNode,
+  context: RequestContext,
+  record: DatabaseRecord,
+): Promise<HistoryPosition> =>
+  atOneHolder(node.network, context, record, async () => {
+    const shipped = await backupsOf(node).shipNow(record.name, context.deadline.signal)
+    if (shipped !== undefined) return shipped
+    throw new DbClusterError('NOT_REPLICA', `the replica of ${record.name} on this node may lack the last writes`, {
+      hint: 'try again: another node stores them',
+    })
   })
 
-/** @throws DbClusterError `BACKUPS_OFF` */
-export const shipHistory = (_: AdminNode, __: RequestContext, ___: DatabaseRecord): Promise<HistoryPosition> =>
-  Promise.reject(historyOff())
+/**
+ * Brings the store up to date before it is read, so that a write that was just acknowledged is in it.
+ * @returns undefined if the database is gone or does not answer. Its history is still of use then
+ */
+export const shipLastWrites = async (
+  node: AdminNode,
+  context: RequestContext,
+  database: string,
+): Promise<HistoryPosition | undefined> => {
+  const record = node.coordinator.database(internalName(context.principal.app, database))
+  if (record === undefined || context.hops > 0 || node.backups?.keepsHistory !== true) return undefined
+  const deadline = new Deadline(Math.min(SHIP_WITHIN_MS, context.deadline.leftMs() / 2))
+  const request = { ...context.request, operation: { op: 'shipHistory', database } } as const
+  return deadline
+    .wait(shipHistory(node, { ...context, request, deadline }, record))
+    .catch(() => undefined)
+    .finally(() => deadline.end())
+}
 
-/** @throws DbClusterError `BACKUPS_OFF` */
-export const purgeHistory = (): Promise<TransferStatus> => Promise.reject(historyOff())
+/**
+ * Begins to delete the backups and the history of a database. One that exists gets a new image first.
+ * @throws DbClusterError `BACKUPS_OFF`, `DATABASE_PROTECTED`, `UPGRADE_REQUIRED`, `DATABASE_UNAVAILABLE`
+ */
+export const purgeHistory = (
+  node: AdminNode,
+  context: RequestContext,
+  { database }: { readonly database: string },
+): Promise<TransferStatus> => {
+  const { app } = context.principal
+  const name = internalName(app, database)
+  const backups = backupsOf(node)
+  node.coordinator.requireLevel?.(HISTORY_LEVEL, 'a purge of the history')
+  const here = (): Promise<TransferStatus> =>
+    node.transfers.begin({ app, database }, async ({ signal, report }) => {
+      report({ phase: 'storing', bytes: null })
+      return { phase: 'done', bytes: null, purged: await backups.purgeHistory(name, signal) }
+    })
+  const record = node.coordinator.database(name)
+  if (record === undefined) return here()
+  checkUnprotected(record)
+  return atOneHolder(node.network, context, record, here)
+}

@@ -1,5 +1,47 @@
-import type { HistoryPage } from '@dbcluster/protocol'
-import { historyOff } from './at-holder.js'
+import {
+  DbClusterError,
+  HISTORY_LEVEL,
+  type HistoryPage,
+  type HistoryRecord,
+  internalName,
+  LIMITS,
+  type Operation,
+  parsePosition,
+} from '@dbcluster/protocol'
+import type { RequestContext } from '../../routing/request-context.js'
+import { backupsOf } from '../backups.js'
+import type { AdminNode } from '../components.js'
+import { notFound } from '../create-database.js'
+import { shipLastWrites } from './at-holder.js'
+import { describeEntry } from './describe-entry.js'
 
-/** @throws DbClusterError `BACKUPS_OFF` */
-export const listHistory = (): Promise<HistoryPage> => Promise.reject(historyOff())
+/**
+ * A page of the writes of a database, also of a deleted one.
+ * @throws DbClusterError `BACKUPS_OFF`, `UPGRADE_REQUIRED`, `DATABASE_NOT_FOUND`, `INVALID_VALUE`, `BACKUP_STORE_FAILED`
+ */
+export const listHistory = async (
+  node: AdminNode,
+  context: RequestContext,
+  operation: Extract<Operation, { op: 'history' }>,
+): Promise<HistoryPage> => {
+  const { database, sinceMs, untilMs, match, values = false, limit = LIMITS.historyPageDefault } = operation
+  const before = operation.cursor === undefined ? undefined : parsePosition(operation.cursor, 'cursor')
+  const after = operation.after === undefined ? undefined : parsePosition(operation.after, 'after')
+  const store = backupsOf(node)
+  node.coordinator.requireLevel?.(HISTORY_LEVEL, 'the history of a database')
+  if (!store.keepsHistory)
+    throw new DbClusterError('BACKUPS_OFF', 'this node keeps no history of writes', {
+      hint: 'set backup.history_days above 0 on every node; if it is, `dbcluster doctor` says whether its rqlited is the cause',
+    })
+  const name = internalName(context.principal.app, database)
+  if (node.coordinator.record(name) === undefined) throw notFound(database)
+  if (before === undefined) await shipLastWrites(node, context, database)
+  const { signal } = context.deadline
+  const { network } = store.catalog()
+  const backups = await store.listOf(network, name, signal)
+  const describe = (record: HistoryRecord) => describeEntry(record, { values, match })
+  return store.historyReader.page(
+    { network, database: name, backups, before, after, sinceMs, untilMs, limit, describe },
+    signal,
+  )
+}

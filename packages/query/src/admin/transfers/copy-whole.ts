@@ -1,6 +1,8 @@
+import { dirname } from 'node:path'
 import { Deadline } from '@dbcluster/base'
 import { type CopyPosition, toDbClusterError } from '@dbcluster/protocol'
 import { type CopyTarget, copyFile } from '../../database/copy-file.js'
+import { checkFreeSpace, sizeOf } from '../../database/disk.js'
 import { hasHistory, historyOf } from '../../database/placement.js'
 import type { AdminNode } from '../components.js'
 
@@ -10,12 +12,16 @@ export interface CopiedState {
   readonly asleepSinceRun?: number
   /** The copy holds at least this much. Absent where the caller knew that the replica is complete. */
   readonly position?: CopyPosition
+  /** The copy is exactly the state at its position. */
+  readonly isImage?: true
 }
 
 /** How a copy is made. */
 export interface CopyOptions extends CopyTarget {
   /** Whether the running replica is known to have everything. @default only if it leads, and has applied its log */
   readonly isComplete?: boolean
+  /** Whether the copy must be exactly the state at an index. A running replica takes a snapshot for that. @default false */
+  readonly asImage?: boolean | undefined
 }
 
 const LEADER_LIMIT_MS = 5_000
@@ -35,11 +41,17 @@ export const copyWhole = async (
   const record = coordinator.record(name)
   if (record === undefined) return undefined
   const before = historyOf(record)
-  const copied = await (replicas.get(name) === undefined ? copyAsleep : copyAwake)(node, name, options)
+  const copyRunning = options.asImage === true ? takeImage : copyAwake
+  const copied = await (replicas.get(name) === undefined ? copyAsleep : copyRunning)(node, name, options)
   // The copy may be of the database that has replaced this one, or of another history of it.
   if (copied === undefined || !hasHistory(coordinator.record(name), before)) return undefined
   const { index, ...state } = copied
-  return index === undefined ? state : { ...state, position: { recovery: before.recovery, index } }
+  if (index === undefined) return state
+  return {
+    ...state,
+    position: { recovery: before.recovery, index },
+    ...(options.asImage === true && { isImage: true }),
+  }
 }
 
 /** A copy, and up to where its replica had applied the Raft log. */
@@ -55,6 +67,18 @@ const copyAsleep = async (
     await copyFile(copies, { path, ending }, options)
     return { asleepSinceRun: stopped.run, index: stopped.lastIndex }
   })
+}
+
+const takeImage = async (node: AdminNode, name: string, options: CopyOptions): Promise<Copied | undefined> => {
+  const { replicas, logs } = node
+  const { to, signal, files = 1 } = options
+  const applied = options.isComplete === true ? 0 : await appliedByLeader(node, name)
+  if (applied === undefined) return undefined
+  const incarnation = replicas.get(name)?.incarnation
+  await checkFreeSpace(dirname(to), files * (await sizeOf(replicas.file(name))))
+  const image = await logs?.takeImage(name, { to, signal })
+  // An rqlited that has just started has not applied its whole log yet.
+  return image && replicas.get(name)?.incarnation === incarnation ? { index: image.index } : undefined
 }
 
 const copyAwake = async (node: AdminNode, name: string, options: CopyOptions): Promise<Copied | undefined> => {
@@ -76,7 +100,7 @@ const copyAwake = async (node: AdminNode, name: string, options: CopyOptions): P
  * Waits until the replica here has applied all that was acknowledged. To lead is not enough: a new leader may still replay its log.
  * @returns the applied index; undefined if the replica does not lead, or is falling asleep
  */
-const appliedByLeader = async ({ gates, databases }: AdminNode, name: string): Promise<number | undefined> => {
+export const appliedByLeader = async ({ gates, databases }: AdminNode, name: string): Promise<number | undefined> => {
   const replica = databases.running(name)
   if (replica === undefined) return undefined
   const deadline = new Deadline(LEADER_LIMIT_MS)
