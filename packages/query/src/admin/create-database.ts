@@ -47,7 +47,8 @@ export const checkQuota = (
   pending = 0,
 ): void => {
   const limit = admission.databasesPerApp
-  if (limit === 0 || (coordinator.countDatabases?.(app) ?? coordinator.databases(`${app}_`).length) + pending < limit) return
+  if (limit === 0 || (coordinator.countDatabases?.(app) ?? coordinator.databases(`${app}_`).length) + pending < limit)
+    return
   throw new DbClusterError('QUOTA_EXCEEDED', `the app ${app} has ${limit} databases, which is its limit`, {
     hint: 'delete a database that you do not need, or raise limits.databases_per_app on the nodes',
     details: { limit },
