@@ -157,6 +157,12 @@ describe('the history shows the caller, the statement as it was written, and its
     expect(await node.history({})).toEqual([applied(statement.sql, 3)])
   })
 
+  test('of a write in a batch that the node has replaced by a failure', async () => {
+    const sql = 'DELETE FROM t WHERE id = ? RETURNING missing'
+    await node.run(batch({ sql, args: [1] }, 'DELETE FROM child'))
+    expect(await node.history()).toEqual([failed(sql, 'SQL_ERROR'), applied('DELETE FROM child', 0)])
+  })
+
   test('of a write through a follower', async () => {
     await node.run(execute('DELETE FROM t'), { viaFollower: true })
     expect(await node.history()).toEqual([applied('DELETE FROM t', 3)])
@@ -257,8 +263,7 @@ describe('every way to write', () => {
 })
 
 test('a forwarded write has its caller in the Raft log of rqlited', async () => {
-  const optional = { keepsHistory: true }
-  const world = createWorld({ replicas: { app_users: rqlited.replica }, records: [recordOf('app_users')], optional })
+  const world = createWorld({ replicas: { app_users: rqlited.replica }, records: [recordOf('app_users')] })
   await world.result(execute('DELETE FROM t'), { hops: 1, principal: { subject: 'key:far' } })
   await world.service.drain()
   const log = await readFile(join(dirname(rqlited.replica.file), 'raft.db'), 'latin1')

@@ -214,6 +214,8 @@ export const createWorld = (init: WorldInit = {}): World => {
     logger: recordingLogger(lines),
     nowMs: init.nowMs ?? Date.now,
     admission: { ...ADMISSION, ...init.admission },
+    // So the tests of all ways to write also show that notes change no result.
+    keepsHistory: true,
     ...init.optional,
     audit: { record: (entry) => void audited.push(entry) },
   }

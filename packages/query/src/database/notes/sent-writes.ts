@@ -46,7 +46,8 @@ export const notedWrites = (
     const { sql: text, params = [] } = statements[at] as RqliteStatement
     const before = start ?? (text === sql ? 0 : text.indexOf(sql))
     const { plan, args = [] } = statement.given ?? statement
-    const { count } = plan.parameters
+    // A query that fails stands in for a write that cannot run. It has none of the arguments.
+    const count = sql.startsWith('SELECT ') ? 0 : plan.parameters.count
     // The names of random values take numbers between those of the caller's names.
     const isRenumbered = (statement.drawnBytes ?? 0) > 0 && !Array.isArray(args)
     writes.push({
