@@ -84,6 +84,11 @@ describe('an entry', () => {
   })
 })
 
+test("a note never follows a caller's statement, whose text SQLite may store or return", () => {
+  for (const sql of ['CREATE VIEW v AS SELECT 1', 'SELECT 1 + 1', 'PRAGMA user_version=1'])
+    expect(withNote([VERSION, { sql }], { id: 'a', isGroup: false, writes: [] })).toBeUndefined()
+})
+
 describe('an outcome', () => {
   /** Sends a write to an rqlited that responds when the test says so. */
   const send = (notebook: Notebook) => {
