@@ -140,6 +140,14 @@ test('shipNow covers all that is applied, and answers only for a replica that ha
   expect(await net.node(1).shipNow(DATABASE, signal)).toMatchObject({ index: 7 })
 })
 
+test('shipNow leaves the writes to the leader, whose node knows their outcomes', async () => {
+  const { net } = await begin()
+  const before = ranges()
+  net.write()
+  expect(await net.node(1).shipNow(DATABASE, signal)).toBeUndefined()
+  expect(ranges()).toEqual(before)
+})
+
 test('a tick reads no sleeping database', async () => {
   const { net } = await begin()
   for (let number = 0; number < 200; number += 1) net.database(`app_${number}`).isAsleep = true

@@ -98,7 +98,12 @@ export class HistoryWriter {
    */
   async shipNow(database: string, signal: AbortSignal): Promise<HistoryPosition | undefined> {
     const subject = this.#subjectOf(database)
-    const standing = subject && (await this.#tailOf(subject).ship({ coversAll: true, signal }))
+    // A follower stores nothing here: only the leader's node knows the outcomes of the writes.
+    const seen = subject && (await this.#tailOf(subject).ship({ signal }))
+    const standing =
+      subject !== undefined && seen?.isLeader === true
+        ? await this.#tailOf(subject).ship({ coversAll: true, signal })
+        : seen
     if (subject === undefined || standing === undefined) {
       await this.#shipQuarantined((one) => one.database === database, signal)
       return undefined
