@@ -1,0 +1,156 @@
+import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { HistoryPage } from '@dbcluster/protocol'
+import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { CommandTerminal, runCommand } from '../support/command.js'
+import { makeRowsSoon, rowsAt } from '../support/rows.js'
+
+let cluster: TestCluster
+let store: string
+const start = () => startTestCluster({ sets: [`backup.directory=${store}`] })
+
+beforeAll(async () => {
+  store = await mkdtemp(join(tmpdir(), 'dbcluster-history-'))
+  cluster = await start()
+})
+afterAll(async () => {
+  await cluster?.stop()
+  await rm(store, { recursive: true })
+})
+
+const WAYS = {
+  operator: () => ['--data-dir', cluster.nodes[1]?.dataDir ?? '', '--app', 'demo'],
+  key: () => ['--url', cluster.gateway.url],
+}
+const place = () => ({ directory: cluster.directory, variables: { DBCLUSTER_API_KEY: cluster.key } })
+
+const execute = (database: string, sql: string, args: number[] = []) =>
+  cluster.ask(0, { op: 'execute', database, statement: { sql, args } })
+
+/** A database with the rows 1 to 3, whose history has begun. */
+const makeWithImage = async (database: string): Promise<void> => {
+  await makeRowsSoon(cluster, database, [1, 2, 3])
+  await eventually(`${database} has an image`, async () =>
+    (await cluster.ask(0, { op: 'backupsOf', database })).backups.some(({ image }) => image),
+  )
+}
+
+describe.each(['operator', 'key'] as const)('as %s', (way) => {
+  const run = (...args: readonly string[]) => runCommand(place(), [...args, ...WAYS[way]()])
+  const dbcluster = async (...args: readonly string[]): Promise<string> => {
+    const { code, stdout, stderr } = await run(...args)
+    if (code !== 0) throw new Error(stderr + stdout)
+    return stdout
+  }
+  const shop = `shop-${way}`
+  let position: string
+  let betweenWrites: string
+
+  test('db history finds a DELETE, and db restore --before undoes it', async () => {
+    await makeWithImage(shop)
+    await execute(shop, 'INSERT INTO rows VALUES (?)', [4])
+    betweenWrites = new Date().toISOString()
+    await execute(shop, "INSERT INTO rows SELECT 5 WHERE 'secret\x1b[2J' IS NOT NULL")
+    await execute(shop, 'DELETE FROM rows')
+    await expect(execute(shop, "INSERT INTO rows VALUES ('text')")).rejects.toThrow()
+
+    const all = await eventually('the last write is shown', async () => {
+      const text = await dbcluster('db', 'history', shop, '--since', '1h')
+      return text.includes('failed') && text
+    })
+    expect(all).toMatch(/ 5 rows +DELETE FROM rows\n.* failed: SQLITE_MISMATCH +INSERT INTO rows VALUES \(\?\)\n$/)
+    expect(all).not.toContain('secret')
+    const withValues = await dbcluster('db', 'history', shop, '--values')
+    expect(withValues).toContain('VALUES (?)  -- 4\n')
+    expect(withValues).toContain("'secret␛[2J'")
+    const found: HistoryPage = JSON.parse(await dbcluster('db', 'history', shop, '--match', 'delete', '--json'))
+    expect(found.entries).toMatchObject([{ sql: 'DELETE FROM rows', rows: 5, caller: expect.any(String) }])
+    position = found.entries[0]?.position ?? ''
+
+    expect(await dbcluster('db', 'restore', shop, '--before', position, '--as', `${shop}-ok`)).toMatch(
+      /held at position 1\.0\.\d+, \S+Z \(generation 1\): 5 rows in 1 table\n$/,
+    )
+    expect(await rowsAt(cluster, 2, `${shop}-ok`)).toEqual([1, 2, 3, 4, 5])
+  })
+
+  test('db history --follow prints each new write that matches once', async () => {
+    const terminal = new CommandTerminal(place(), [
+      'db',
+      'history',
+      shop,
+      '--follow',
+      '--match',
+      'DELETE',
+      ...WAYS[way](),
+    ])
+    try {
+      await terminal.shows('DELETE FROM rows')
+      await execute(shop, 'INSERT INTO rows VALUES (8), (9)')
+      await execute(shop, 'DELETE FROM rows WHERE n = 8')
+      expect(await terminal.shows('WHERE n = ?')).toMatch(/^\n1\.0\.\d+ .* 1 row +DELETE FROM rows WHERE n = \?$/)
+    } finally {
+      terminal.type('\x03')
+      await terminal.ended()
+    }
+  })
+
+  test('db branch copies the present and the past', async () => {
+    expect(await dbcluster('db', 'branch', shop, `${shop}-now`, '--expires', '2d')).toContain('It is deleted at')
+    expect(await rowsAt(cluster, 0, `${shop}-now`)).toEqual([9])
+    const { labels, expires_at } = await cluster.ask(0, { op: 'settings', database: `${shop}-now` })
+    expect(labels).toEqual({ branch_of: shop })
+    expect((Date.parse(expires_at ?? '') - Date.now()) / 86_400_000).toBeCloseTo(2, 1)
+    await dbcluster('db', 'branch', shop, `${shop}-then`, '--before', position)
+    expect(await rowsAt(cluster, 0, `${shop}-then`)).toEqual([1, 2, 3, 4, 5])
+  })
+
+  test('a replacement that was confirmed goes to the time, and not to the image before it', async () => {
+    const command = ['db', 'restore', shop, '--at', betweenWrites, '--replace', ...WAYS[way]()]
+    expect(await runCommand(place(), command, `${shop}\n`)).toMatchObject({ code: 0 })
+    expect(await rowsAt(cluster, 0, shop)).toEqual([1, 2, 3, 4])
+  })
+
+  test('backup check replays the history, and backup list marks the images', async () => {
+    expect(await dbcluster('backup', 'check', shop)).toMatch(/ ok\n.*replayed: \d+\n$/s)
+    expect(await dbcluster('backup', 'list', shop)).toMatch(/ store +image$/m)
+  })
+
+  test('db history purge asks first, and then no old value is left in the history', async () => {
+    const refused = await run('db', 'history', 'purge', shop)
+    expect([refused.code, refused.stdout]).toEqual([1, expect.stringContaining('Raft logs')])
+    expect(await dbcluster('db', 'history', shop, '--values')).toContain('secret')
+    expect(await dbcluster('db', 'history', 'purge', shop, '--yes')).toMatch(
+      /deleted [1-9]\d* backups? and [1-9]\d* segments?/,
+    )
+    expect(await dbcluster('db', 'history', shop, '--values')).not.toContain('secret')
+    expect(await rowsAt(cluster, 0, shop)).toEqual([1, 2, 3, 4])
+  })
+})
+
+test('backup restore-all --at brings a lost network back to a time, also a database called purge', async () => {
+  await cluster.stop()
+  await rm(store, { recursive: true })
+  store = await mkdtemp(join(tmpdir(), 'dbcluster-history-'))
+  cluster = await start()
+  await makeWithImage('purge')
+  await execute('purge', 'INSERT INTO rows VALUES (4)')
+  const time = new Date().toISOString()
+  await runCommand(place(), ['db', 'shell', 'purge', 'DELETE FROM rows', ...WAYS.key()])
+  await eventually('the store has the DELETE', async () =>
+    (await runCommand(place(), ['db', 'history', 'purge', ...WAYS.key()])).stdout.includes('DELETE'),
+  )
+  await eventually('the store knows of the database', async () => (await storedNetwork()).includes('demo_purge'))
+  await cluster.stop()
+
+  cluster = await start()
+  const result = await runCommand(place(), ['backup', 'restore-all', '--at', time, ...WAYS.operator().slice(0, 2)])
+  expect(result).toMatchObject({ code: 0, stdout: expect.stringMatching(/^demo_purge: .* at position .*: 4 rows/m) })
+  expect(await rowsAt(cluster, 0, 'purge')).toEqual([1, 2, 3, 4])
+})
+
+const storedNetwork = async (): Promise<string> => {
+  const files = (await readdir(store, { recursive: true })).filter((path) => /^networks\/.*\.json$/.test(path)).sort()
+  return readFile(join(store, files.at(-1) ?? ''), 'utf8')
+}
