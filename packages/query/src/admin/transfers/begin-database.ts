@@ -1,10 +1,7 @@
-import { randomBytes } from 'node:crypto'
-import { mkdirSync } from 'node:fs'
 import { mkdir, rm, stat } from 'node:fs/promises'
-import { join } from 'node:path'
 import { authorize } from '@dbcluster/auth'
 import type { LoadedCopy } from '@dbcluster/copies'
-import { inheritedOrigin, settingValuesOf } from '@dbcluster/metadata'
+import { settingValuesOf } from '@dbcluster/metadata'
 import {
   type DatabaseRecord,
   type ImportSettings,
@@ -16,15 +13,22 @@ import {
   toDbClusterError,
 } from '@dbcluster/protocol'
 import { quoteIdentifier } from '@dbcluster/sql'
-import { checkFreeSpace, checkImportSize, usedBytesOf } from '../../database/disk.js'
+import { checkFreeSpace, checkImportSize } from '../../database/disk.js'
 import { checkUnprotected, checkWritable, sizeLimitOf } from '../../database/restrictions.js'
-import { databaseFull } from '../../database/writes/size-limit.js'
 import type { RequestContext } from '../../routing/request-context.js'
 import type { AdminNode } from '../components.js'
 import { checkMayCreate, checkQuota } from '../create-database.js'
 import { restoreSettings } from '../settings.js'
 import { checkEmpty, runOwn, seedIfEmpty } from './empty-target.js'
-import { seedDatabase } from './seed-database.js'
+import {
+  audited,
+  checkSeedSize,
+  predecessorOf,
+  type SeedFile,
+  seedDatabase,
+  seedRequest,
+  withSeedFile,
+} from './seed-database.js'
 import type { Stage, TransferWork } from './transfer.js'
 import { STATUS_WAIT_MS } from './transfers.js'
 import { unpackUpload } from './unpack-upload.js'
@@ -64,68 +68,34 @@ export const beginDatabase = async (
   const record = checkAccess(node, context, wanted)
   // Saves the upload. The check that counts comes when the file is ready.
   if (record !== undefined && wanted.replace !== true) await checkEmpty(node, context, { database, record })
-  const begin = async (work: TransferWork): Promise<Stage> => {
-    try {
-      const done = await makeDatabase(node, context, { ...wanted, work })
-      node.trail.creation(context, undefined, `${op}Database`)
-      return done
-    } catch (error) {
-      node.trail.creation(context, toDbClusterError(error).code, `${op}Database`)
-      throw error
-    }
-  }
+  const begin = audited(node, context, `${op}Database`, (work) =>
+    withSeedFile(node, (seed) => makeDatabase(node, context, { ...wanted, ...seed, work })),
+  )
   return node.transfers.begin({ app: context.principal.app, database }, begin, FIRST_ANSWER_MS[op])
 }
 
 const makeDatabase = async (
   node: AdminNode,
   context: RequestContext,
-  { work, ...wanted }: SeededDatabase & { readonly work: TransferWork },
+  { work, seed, file, ...wanted }: SeededDatabase & SeedFile & { readonly work: TransferWork },
 ): Promise<Stage> => {
-  const { replicas, seedsDirectory } = node
   const name = internalName(context.principal.app, wanted.database)
-  const seed = randomBytes(16).toString('hex')
-  const file = join(seedsDirectory, `${seed}.sqlite`)
-  // Without a pause: the caller may send its file as soon as it knows the transfer.
-  mkdirSync(seedsDirectory, { recursive: true, mode: 0o700 })
-  try {
-    const { computedIndexes = [], settings = {}, ...found } = await wanted.fetchSeed(file, work)
-    const isReplaced = checkAccess(node, context, wanted) !== undefined && wanted.replace === true
-    const predecessor = predecessorOf(node, name)
-    // Settings that somebody has given the name win over those of a backup.
-    const restored = predecessor && settingValuesOf(predecessor) ? {} : settings
-    // A backup comes back as it was. Above its limit, it then takes only deletions.
-    if (wanted.op === 'import' || (predecessor !== undefined && restored.max_size === undefined))
-      await checkSeedSize(file, name, sizeLimitOf(node, predecessor))
-    work.signal.throwIfAborted()
-    const { bytes } = found
-    work.report(() => {
-      const progress = replicas.seeds.progress(seed)
-      return { phase: 'replicating', bytes, ...(progress === undefined ? {} : { progress }) }
-    })
-    const request = { kind: 'seed', name, seed, bytes: await replicas.seeds.bytes(seed) } as const
-    if (isReplaced) await seedDatabase(node, request, work.signal)
-    else await seedIfEmpty(node, context, { database: wanted.database, request, signal: work.signal })
-    const failures = [
-      ...(await reindex(node, context, { database: wanted.database, indexes: computedIndexes })),
-      ...(await restoreSettings(node, name, restored)),
-    ]
-    return { phase: 'done', ...found, ...(failures.length > 0 && { notes: [...(found.notes ?? []), ...failures] }) }
-  } finally {
-    await rm(file, { force: true })
-  }
-}
-
-/** The record whose settings a new database of this name inherits. Another import may have deleted that database already. */
-const predecessorOf = ({ coordinator }: AdminNode, name: string): DatabaseRecord | undefined => {
-  const record = coordinator.record(name)
-  return inheritedOrigin(record) === undefined ? undefined : record
-}
-
-/** @throws DbClusterError `DATABASE_FULL` */
-const checkSeedSize = async (file: string, name: string, limitBytes: number): Promise<void> => {
-  const usedBytes = limitBytes === 0 ? 0 : await usedBytesOf(file)
-  if (usedBytes > limitBytes) throw databaseFull(name, limitBytes, `the ${usedBytes} bytes of this file`)
+  const { computedIndexes = [], settings = {}, ...found } = await wanted.fetchSeed(file, work)
+  const isReplaced = checkAccess(node, context, wanted) !== undefined && wanted.replace === true
+  const predecessor = predecessorOf(node, name)
+  // Settings that somebody has given the name win over those of a backup.
+  const restored = predecessor && settingValuesOf(predecessor) ? {} : settings
+  // A backup comes back as it was. Above its limit, it then takes only deletions.
+  if (wanted.op === 'import' || (predecessor !== undefined && restored.max_size === undefined))
+    await checkSeedSize(file, name, sizeLimitOf(node, predecessor))
+  const request = await seedRequest(node, work, { name, seed, bytes: found.bytes })
+  if (isReplaced) await seedDatabase(node, request, work.signal)
+  else await seedIfEmpty(node, context, { database: wanted.database, request, signal: work.signal })
+  const failures = [
+    ...(await reindex(node, context, { database: wanted.database, indexes: computedIndexes })),
+    ...(await restoreSettings(node, name, restored)),
+  ]
+  return { phase: 'done', ...found, ...(failures.length > 0 && { notes: [...(found.notes ?? []), ...failures] }) }
 }
 
 /**

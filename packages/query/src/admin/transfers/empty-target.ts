@@ -126,5 +126,5 @@ export const runOwn = async (
 
 const notEmpty = (database: string): DbClusterError =>
   new DbClusterError('CONFLICT', `there is a database ${JSON.stringify(database)} already, and it is not empty`, {
-    hint: 'choose a new name, or say that this database is replaced: replace=true, --replace. `.import` of the shell adds CSV to a database that has tables',
+    hint: 'choose a new name, or delete this database. An import or a restore can replace it: replace=true, --replace. `.import` of the shell adds CSV to a database that has tables',
   })

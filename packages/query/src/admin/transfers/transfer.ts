@@ -16,6 +16,8 @@ export interface TransferSubject {
   readonly app: string
   /** As the app knows it. */
   readonly database: string
+  /** Set if the transfer makes a branch, with the size of its source. Branches have limits of their own. */
+  readonly branch?: { readonly bytes: number }
 }
 
 /** What the work of a transfer is given. */
@@ -107,6 +109,11 @@ export class Transfer {
   /** Whether its work has ended with the phase `done`. It waits only for the caller to read the result. */
   get isDone(): boolean {
     return this.#stage().phase === 'done'
+  }
+
+  /** Whether its work has ended with an error. */
+  get hasFailed(): boolean {
+    return this.#error !== undefined
   }
 
   /**

@@ -8,10 +8,10 @@ import {
   type TransferWork,
 } from './transfer.js'
 
-/** Transfers that a node has at once. */
-const TRANSFERS_MAX = 16
-/** Transfers of one app. The rest stay free for other apps. */
-const TRANSFERS_PER_APP = 4
+/** Transfers that a node has at once, and those of one app. The rest stay free for other apps. */
+const FILES = { perNode: 16, perApp: 4, what: 'exports and imports' } as const
+/** The same for branches. A test suite makes one for each of its workers, and most are small. */
+const BRANCHES = { perNode: 64, perApp: 32, what: 'branches' } as const
 /** Results of one app that wait for their callers. Beyond that, the oldest is dropped. */
 const RESULTS_PER_APP = 256
 /** A transfer without a request for this long ends, and its files are deleted. */
@@ -74,6 +74,13 @@ export class Transfers {
     })
   }
 
+  /** The branches that this node is making. */
+  branches(): readonly TransferSubject[] {
+    return [...this.#transfers.values()].flatMap(({ subject, isDone, hasFailed }) =>
+      subject.branch === undefined || isDone || hasFailed ? [] : subject,
+    )
+  }
+
   /** Stops a transfer and deletes its files. */
   async end(transfer: Transfer): Promise<void> {
     await transfer.end()
@@ -86,14 +93,16 @@ export class Transfers {
     await Promise.all([...this.#transfers.values()].map((transfer) => this.end(transfer)))
   }
 
-  #checkCount({ app }: TransferSubject): void {
-    const working = [...this.#transfers.values()].filter(({ isDone }) => !isDone)
-    const own = working.filter(({ subject }) => subject.app === app).length
-    if (own < TRANSFERS_PER_APP && working.length < TRANSFERS_MAX) return
-    const whose =
-      own < TRANSFERS_PER_APP
-        ? `${TRANSFERS_MAX} exports and imports`
-        : `${TRANSFERS_PER_APP} exports and imports of ${app}`
+  #files(): readonly TransferSubject[] {
+    return [...this.#transfers.values()].flatMap(({ subject, isDone }) => (subject.branch || isDone ? [] : subject))
+  }
+
+  #checkCount({ app, branch }: TransferSubject): void {
+    const { perNode, perApp, what } = branch === undefined ? FILES : BRANCHES
+    const working = branch === undefined ? this.#files() : this.branches()
+    const own = working.filter((subject) => subject.app === app).length
+    if (own < perApp && working.length < perNode) return
+    const whose = own < perApp ? `${perNode} ${what}` : `${perApp} ${what} of ${app}`
     throw new DbClusterError('CONCURRENCY_LIMITED', `this node has ${whose} in progress, which is its limit`, {
       hint: 'wait until one of them has ended',
       details: { retry_after: 1 },
