@@ -46,7 +46,9 @@ test('a restore gives the state before a write, and the state at a time, also ac
   await backups.restore('shop', { before: entries[0]?.position, as: 'undone' })
   expect(await rowsAt(cluster, 0, 'undone')).toEqual([1, 2, 3])
 
-  expect(await backups.restore('shop', { at: early, as: 'early' })).toMatchObject({ reached: { time: early.toISOString() } })
+  expect(await backups.restore('shop', { at: early, as: 'early' })).toMatchObject({
+    reached: { time: early.toISOString() },
+  })
   expect(await rowsAt(cluster, 0, 'early')).toEqual([1, 2])
   expect(await backups.restore('shop', { at: late, as: 'late' })).toMatchObject({ rows: 3 })
   expect(await backups.restore('shop', { as: 'last' })).toMatchObject({ tables: 1, rows: 0 })
@@ -61,7 +63,9 @@ test('a database from a backup has a history too, and a moment whose segment is 
   await hasImage('undone')
   const segments = async (): Promise<readonly string[]> => {
     await cluster.ask(0, { op: 'shipHistory', database: 'undone' })
-    return (await readdir(store, { recursive: true })).filter((path) => /_undone\/.*\.gz$/.test(path) && path.startsWith('history'))
+    return (await readdir(store, { recursive: true })).filter(
+      (path) => /_undone\/.*\.gz$/.test(path) && path.startsWith('history'),
+    )
   }
   await writeSoon(cluster, 0, 'undone', 4)
   const kept = await segments()
