@@ -10,7 +10,7 @@ export interface HistoryPosition {
   readonly index: number
 }
 
-/** A past state of a database. With neither field, it is the last one. */
+/** A past state of a database. It has one of the two fields, or none. */
 export interface Moment {
   /** What the database held at this time. */
   readonly atMs?: number

@@ -78,9 +78,13 @@ export const fromPast = async (
     skipsEmpty: network === undefined,
     createsTable,
   }
+  const backup = withoutHistory(copies, atMs)
+  // Scripts make a backup, try something, and restore without a time to undo it. The present state would be of no use to them.
+  const isServing = backup?.copy.stored?.network === own && backup.copy.info.generation === shipped?.generation
+  const wantsBackup = isServing && atMs === undefined && before === undefined
   const plan =
-    node.backups === undefined || context.hops > 0
-      ? withoutHistory(copies, atMs)
+    node.backups === undefined || context.hops > 0 || wantsBackup
+      ? backup
       : await node.backups.historyReader.plan(wanted, context.deadline.signal)
   if (plan === undefined) throw noBackup(node, database, copies.map(({ info }) => info.taken_at).sort()[0])
   const { quarantine, taken_at } = plan.copy.info

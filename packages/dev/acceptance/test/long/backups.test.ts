@@ -21,7 +21,8 @@ beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'dbcluster-backups-'))
   store = await mkdtemp(join(folder, 'store-'))
   // A busy machine needs long to make all replicas of a large database.
-  const sets = [`backup.directory=${store}`, 'database.creation_timeout=5m']
+  // Without a history, the only upload in progress is the one that a test has begun.
+  const sets = [`backup.directory=${store}`, 'backup.history_days=0', 'database.creation_timeout=5m']
   cluster = await startTestCluster({ databasesMax: SLEEPERS + 10, sets })
 })
 afterAll(async () => {

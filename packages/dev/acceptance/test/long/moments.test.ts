@@ -51,7 +51,7 @@ test('a restore gives the state before a write, and the state at a time, also ac
   })
   expect(await rowsAt(cluster, 0, 'early')).toEqual([1, 2])
   expect(await backups.restore('shop', { at: late, as: 'late' })).toMatchObject({ rows: 3 })
-  expect(await backups.restore('shop', { as: 'last' })).toMatchObject({ tables: 1, rows: 0 })
+  expect(await backups.restore('shop', { at: await now(), as: 'last' })).toMatchObject({ tables: 1, rows: 0 })
 
   const checked = await backups.check('shop')
   expect(checked).toMatchObject({ damaged: [], gaps: [] })
@@ -69,7 +69,9 @@ test('a database from a backup has a history too, and a moment whose segment is 
   }
   await writeSoon(cluster, 0, 'undone', 4)
   const kept = await segments()
-  expect(await backups.restore('undone', { as: 'four' })).toMatchObject({ rows: 4 })
+  expect(await backups.restore('undone', { at: await now(), as: 'four' })).toMatchObject({ rows: 4 })
+  // Without a time, a database that serves goes back to its last backup.
+  expect(await backups.restore('undone', { as: 'three' })).toMatchObject({ rows: 3 })
   await writeSoon(cluster, 0, 'undone', 5)
   const at = await now()
   const lost = (await segments()).filter((path) => !kept.includes(path))

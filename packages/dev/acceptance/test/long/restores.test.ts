@@ -14,7 +14,8 @@ let cluster: TestCluster
 let store: string
 beforeAll(async () => {
   store = await mkdtemp(join(tmpdir(), 'dbcluster-backups-'))
-  cluster = await startTestCluster({ gateway: false, sets: [`backup.directory=${store}`] })
+  // These tests are about whole copies. `moments` and `history-commands` have restores from the history.
+  cluster = await startTestCluster({ gateway: false, sets: [`backup.directory=${store}`, 'backup.history_days=0'] })
 })
 afterAll(async () => {
   await cluster?.stop()

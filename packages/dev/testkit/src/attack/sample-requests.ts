@@ -85,6 +85,9 @@ export const sampleRequests = (database: string): readonly SampleRequest[] => [
   transfer('backup', 'backup', { database }),
   transfer('checkBackups', 'check', { database }),
   transfer('restore', 'restore', { database, as: 'attacked' }),
+  transfer('branch', 'branch', { database, as: 'branched' }),
+  { ...get('history', `/v1/history/${database}`), endpoint: 'GET /v1/history/{database}' },
+  { endpoint: 'DELETE /v1/history/{database}', op: 'purgeHistory', method: 'DELETE', path: `/v1/history/${database}` },
   get('backups', '/v1/backups'),
   { ...get('backupsOf', `/v1/backups/${database}`), endpoint: 'GET /v1/backups/{database}' },
   {
