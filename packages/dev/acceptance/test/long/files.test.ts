@@ -139,6 +139,9 @@ test('the data version in a backup of an earlier release is no application id, a
   const [path, recordPath] = [join('store', name), join('store', name.replace('.sqlite.gz', '.json'))]
   const content = gunzipSync(readFileSync(join(folder, path)))
   content.writeUInt32BE(1_656_869_061, 68)
+  // An image has the header of a replica. The earlier release wrote its copies with SQLite 3.53 and a rollback journal.
+  content.fill(1, 18, 20)
+  content.writeUInt32BE(3_053_000, 96)
   const packed = gzipSync(content, { level: 1 })
   const record = JSON.parse(readFileSync(join(folder, recordPath), 'utf8')) as object
   const sha256 = createHash('sha256').update(content).digest('hex')
