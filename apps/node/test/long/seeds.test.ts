@@ -9,7 +9,7 @@ let nodeB: LocalNode
 let file: Buffer
 
 beforeAll(async () => {
-  network = await createLocalNetwork()
+  network = await createLocalNetwork({ creationTimeoutMs: 30_000 })
   nodeA = await network.start('NodeA')
   nodeB = await network.start('NodeB')
   await network.start('NodeC')
@@ -28,22 +28,29 @@ test('a new database begins with what a file holds, on all its replicas', async 
   expect(await rowsOf('app_new')).toEqual([1, 2, 3])
 })
 
-test('a file that rqlited cannot open is refused with its reason, and the name stays free', async () => {
-  // A token that this SQLite does not know, as in the file of a newer one.
-  const newer = Buffer.from(file.toString('latin1').replace('1000000', '1x00000'), 'latin1')
-  const seeding = nodeA.coordinator.ask({
-    kind: 'seed',
-    name: 'app_newer',
-    seed: await nodeA.writeSeed(newer),
-    bytes: file.length,
-  })
-  await expect(seeding).rejects.toMatchObject({
-    code: 'CREATION_FAILED',
-    message: expect.stringContaining('unrecognized token: "1x00000"'),
-  })
-  const { record } = await nodeB.coordinator.ask({ kind: 'ensure', name: 'app_newer' })
-  expect(record.decree.seed).toBeUndefined()
-})
+// One rqlited tries the file of another SQLite first. A file of its own version goes to all replicas at once.
+test.each([
+  ['a newer', 'app_newer', 3_099_000],
+  ['the same', 'app_damaged', undefined],
+])(
+  'a file of %s SQLite that rqlited cannot open is refused with its reason, and the name stays free',
+  async (_, name, writer) => {
+    const bad = Buffer.from(file.toString('latin1').replace('1000000', '1x00000'), 'latin1')
+    if (writer !== undefined) bad.writeUInt32BE(writer, 96)
+    const seeding = nodeA.coordinator.ask({
+      kind: 'seed',
+      name,
+      seed: await nodeA.writeSeed(bad),
+      bytes: file.length,
+    })
+    await expect(seeding).rejects.toMatchObject({
+      code: 'CREATION_FAILED',
+      message: expect.stringContaining('unrecognized token: "1x00000"'),
+    })
+    const { record } = await nodeB.coordinator.ask({ kind: 'ensure', name })
+    expect(record.decree.seed).toBeUndefined()
+  },
+)
 
 test('a database that lives is replaced once the new one is whole, and serves until then', async () => {
   await nodeA.coordinator.ask({ kind: 'ensure', name: 'app_old' })

@@ -11,8 +11,10 @@ export const tooFewNodes = (context: CoreContext, creation: CreationState): DbCl
   const failure = failures.at(-1)
   const { declined } = round.tally
   const { peerId: own } = context.self
-  // No other node can take the place of the one that has the file.
-  if (wanted?.seed !== undefined && failure?.peerId === own) return gaveUp(context, creation)
+  // More nodes would not help: none can take the place of the one with the file, and a bad file fails on all.
+  const hasRoom = round.isGranted && round.tally.offers.length >= (wanted?.replicationFactor ?? 0) && !declined.has(own)
+  if (wanted?.seed !== undefined && failure !== undefined && (failure.peerId === own || hasRoom))
+    return gaveUp(context, creation)
   if (wanted?.seed !== undefined && declined.has(own)) {
     const hint = 'its first replica is on the node with the file: import that through another node'
     const reason = round.busy.includes(own) ? 'it is still removing an earlier one' : declined.get(own)
