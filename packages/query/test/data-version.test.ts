@@ -1,5 +1,6 @@
 import type { InteractResult, Operation, RowsResult } from '@dbcluster/protocol'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { raiseVersion } from '../src/database/writes/data-version.js'
 import { startReplica, type TestReplica } from './support/rqlited.js'
 import { createWorld, recordOf, type World } from './support/world.js'
 
@@ -40,4 +41,14 @@ test.each<[string, Operation]>([
     code: 'SQLITE_BUSY_SNAPSHOT',
   })
   expect((await world.result<RowsResult>({ op: 'query', database, statement: READ })).rows).toEqual([[amount + 1]])
+})
+
+test('no data version looks like an application id that a person has chosen', () => {
+  const headers = Array.from({ length: 5_000 }, () => {
+    const field = Buffer.alloc(4)
+    field.writeInt32BE(Number(raiseVersion().sql.split('=')[1]))
+    return field.toString('latin1')
+  })
+  expect(headers.filter((text) => text.startsWith('\0') || /^\w+$/.test(text))).toEqual([])
+  expect(new Set(headers).size).toBeGreaterThan(4_990)
 })

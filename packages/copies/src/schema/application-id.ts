@@ -6,7 +6,7 @@ import { schemaObjects } from './schema-objects.js'
 
 /** The SQLite of the rqlited that comes with dbcluster. */
 const WRITER_OF_REPLICAS = '3.45.1'
-/** The SQLite that last wrote each backup of release 0.2.0. Later backups have no data version. */
+/** The SQLite that last wrote each backup of release 0.2.0. Of later backups, only images have a data version. */
 const WRITER_OF_BACKUPS = /^3\.53\./
 
 /** Where an imported database came from. */
@@ -23,7 +23,7 @@ export interface Origin {
 export const ownersApplicationId = (database: Database): number => Number(firstValue(database, OWNERS_APPLICATION_ID))
 
 /**
- * The owner's `application_id` of an imported file. A replica's file and an old backup have the data version in their header, and
+ * The owner's `application_id` of an imported file. A replica's file, an image and an old backup have the data version in their header, and
  * the owner's number in its stored form, if there is one.
  */
 export const importedApplicationId = (database: Database, origin: Origin): number => {
@@ -41,7 +41,7 @@ const hasDataVersion = (database: Database, { from, engine, mayBeBackup }: Origi
   const head = headOf({ path: from, encoding: 'utf-8', start: 0 })
   if (head.toString('latin1', 0, 16) !== 'SQLite format 3\0') return false
   if (schemaObjects(database).some(({ sql }) => originalDefinition(sql) !== sql)) return true
-  // People choose small numbers, or letters such as GPKG. One in 70 data versions looks like that.
+  // People choose small numbers, or letters such as GPKG. Only data versions of release 0.2.0 and earlier can look like that, one in 70.
   if (head[68] === 0 || /^\w{4}$/.test(head.toString('latin1', 68, 72))) return false
   const number = head.readUInt32BE(96)
   const writer = [1e6, 1e3, 1].map((unit) => Math.floor(number / unit) % 1e3).join('.')

@@ -10,9 +10,16 @@ import type { RqliteStatement } from '@dbcluster/rqlite'
  */
 const VERSION_MAX = 2 ** 31
 
+/** Images keep the version in their header. An import would take a small number or four letters there for the owner's `application_id`. */
+const newVersion = (): number => {
+  const version = randomInt(2 ** 24, VERSION_MAX)
+  const text = String.fromCharCode(version >> 24, (version >> 16) & 0xff, (version >> 8) & 0xff, version & 0xff)
+  return /\W/.test(text) ? version : newVersion()
+}
+
 /** Gives the data a new version. It comes last, so that a reader that sees the version also sees all rows of the request. */
 export const raiseVersion = (): RqliteStatement => ({
-  sql: `PRAGMA application_id=${randomInt(1, VERSION_MAX)}`,
+  sql: `PRAGMA application_id=${newVersion()}`,
 })
 
 /** What {@link checkVersion} fails with; SQLite quotes it back. */
