@@ -53,6 +53,10 @@ test.each([
   '-- Up Migration\nA;\n-- Down Migration\nB;',
   'A;\n---- create above / drop below ----\nB;',
   'A;\n-- //@UNDO\nB;',
+  ...['-- Rollback', '-- Down migration (rollback)', '-- Migration Down', '/* Down */', '-- @down'].map(
+    (mark) => `-- Up\nA;\n${mark}\nB;`,
+  ),
+  'A;\n-- Rollback:\n-- B;',
   'BEGIN IMMEDIATE TRANSACTION; SAVEPOINT s; A; RELEASE s; END; PRAGMA foreign_keys = ON;',
   '--> statement-breakpoint\nA--> statement-breakpoint\n',
 ])('only A runs of %j', async (sql) => {
@@ -83,6 +87,8 @@ test.each([
   ["A;\n\nB 'x;", "1_a.sql:3: ' is not closed"],
   ["A '\u00a0';\nCREATE TABLE t (a\u00a0TEXT)", '1_a.sql:2: "a\u00a0TEXT" has a non-breaking'],
   ['A; /* B;', '1_a.sql:1: /* is not closed'],
+  ['A;\n-- down\nALTER TABLE votes ADD down;', '1_a.sql:3: the comment above may mean'],
+  ['A;\n-- Rollback\nDROP TABLE t;', '1_a.sql:3: the comment above may mean'],
   ['\nBEGIN; A;', '1_a.sql:2: BEGIN has no COMMIT'],
   ['BEGIN; A;\nROLLBACK', '1_a.sql:2: a migration cannot roll back'],
   ['DROP TABLE t;\nSELECT a FROM u', '1_a.sql:2: a migration that drops a table'],
@@ -117,4 +123,21 @@ test('an array keeps its order, and has the names that its files would have', as
 test('files without a number, and two of one name, are refused', async () => {
   await expect(ofFiles(['1_a.sql', 'schema.sql'])).rejects.toThrow('schema.sql: the name does not begin with a number')
   await expect(ofFiles(['1_a.sql', '1_a/up.sql'])).rejects.toThrow('1_a/up.sql: it has the same name as 1_a.sql')
+})
+
+test.each([
+  ['2_x copy.sql', 'be its copy'],
+  ['2_x (1).sql', 'be its copy'],
+  ['2_x_old.sql', 'be its copy'],
+  ['2_rollback.sql', 'undo it'],
+  ['02_down_x.sql', 'undo it'],
+])('%s is refused beside 2_x.sql', async (file, reason) => {
+  await expect(ofFiles(['2_x.sql', file])).rejects.toThrow(
+    `${file}: it has the number of 2_x.sql, and seems to ${reason}`,
+  )
+})
+
+test('other files of one number all run', async () => {
+  const { list, skipped } = await ofFiles(['2_x.sql', '2_x_index.sql', '2_downloads.sql', '2_x_revert.sql'])
+  expect([list.map(({ name }) => name), skipped]).toEqual([['2_downloads', '2_x', '2_x_index'], ['2_x_revert.sql']])
 })

@@ -29,6 +29,9 @@ const DOWN =
 const IN_FOLDER = /\/(?:migration|up)\.sql$/i
 /** `0002`, `20261217103000`, `2026-12-17-103000`, or Flyway's `V1_2`. */
 const VERSION = /^V?(\d+(?:[._-]\d+)*)/i
+const UNDO_WORD = /(?<![a-z])(?:down|undo|rollback|revert)(?![a-z])/i
+/** What file managers and people add to the name of a copy. */
+const COPY_SUFFIX = /^(?:[ (]|[-_.](?:copy|old|bak|backup|orig)\b)/i
 
 /**
  * The migrations of an input in their order, and the files that undo one.
@@ -50,6 +53,7 @@ export const sourcesOf = (
   const skipped = new Set([...files].filter((file) => isDown(file, files)))
   const sources = all.filter(({ file }) => !skipped.has(file))
   checkNames(sources)
+  if (!isList(input)) checkNumbers(sources)
   return { sources: isList(input) ? sources : sorted(sources), skipped: [...skipped] }
 }
 
@@ -74,7 +78,7 @@ const toSource = (file: unknown, content: unknown, at: number): MigrationSource 
 
 /** `0003_scale_down.sql` is a migration of its own, unless the file that it would undo is there. */
 const isDown = (file: string, files: ReadonlySet<string>): boolean => {
-  const [, base, dash, extension] = /^(.*)([-_])(?:down|undo|rollback)(\.sql)$/is.exec(file) ?? []
+  const [, base, dash, extension] = /^(.*)([-_])(?:down|undo|rollback|revert)(\.sql)$/is.exec(file) ?? []
   const hasPartner = base !== undefined && ['', `${dash}up`, `${dash}UP`].some((up) => files.has(base + up + extension))
   return hasPartner || DOWN.test(withSlashes(file))
 }
@@ -87,6 +91,26 @@ const checkNames = (sources: readonly MigrationSource[]): void => {
     const other = files.get(name)
     if (other !== undefined) throw fileError({ file }, `it has the same name as ${other}`, 'rename or remove one')
     files.set(name, file)
+  }
+}
+
+/** After a merge, two migrations may have one number. But the second file may also undo the first one, or be its copy. */
+const checkNumbers = (sources: readonly MigrationSource[]): void => {
+  const byNumber = new Map<string, MigrationSource[]>()
+  for (const source of sources) byNumber.set(sortKeyOf(source), [...(byNumber.get(sortKeyOf(source)) ?? []), source])
+  for (const source of sources) {
+    const { name } = source
+    const undoes = UNDO_WORD.test(name)
+    const isCopyOf = (other: MigrationSource): boolean =>
+      name.startsWith(other.name) && COPY_SUFFIX.test(name.slice(other.name.length))
+    const other = byNumber.get(sortKeyOf(source))?.find((one) => one !== source && (undoes || isCopyOf(one)))
+    if (other === undefined) continue
+    const cause = `it has the number of ${other.file}, and seems to ${undoes ? 'undo it' : 'be its copy'}`
+    throw fileError(
+      { file: source.file },
+      cause,
+      'move it out of the folder, or give it a number of its own if it is to run',
+    )
   }
 }
 

@@ -19,8 +19,9 @@ const WORD_WITH_SPACE = /^(?!['"`[]).*[\u00a0\u2000-\u200b\u202f\u3000]/
 
 /** The marks of goose, sql-migrate and dbmate. */
 const TOOL_MARK = /^--\s*(?:\+goose\s+|\+migrate\s+|migrate:\s*)(up|down)\b/i
-/** `-- Down`, `-- Down Migration` and `-- !Downs`. Inside of a statement, such a line is an ordinary comment. */
-const PLAIN_MARK = /^--[-=#\s]*!?(up|down)s?(?: migration)?[-=#:\s]*$/i
+/** Comments such as `-- Down`, `-- Migration down (rollback)` and `-- !Downs`. Inside of a statement, they are no marks. */
+const PLAIN_MARK =
+  /^\W*(?:migration\W+)?(up|down|rollback|undo|revert)s?(?:\W+(?:migration|rollback|script|section))*\W*$/i
 /** The marks of tern and MyBatis, which have none for the way up. */
 const UNDO_MARK = /^--(?:-- create above \/ drop below|\s*\/\/\s*@UNDO)/i
 /** Drizzle writes it between two statements. */
@@ -29,7 +30,7 @@ const BREAKPOINT = /^--> statement-breakpoint/
 /**
  * Splits a migration into its statements, and leaves out its down sections.
  * @param text with `\n` at the ends of lines
- * @throws DbClusterError `FILE_INVALID` for a quote or comment that is not closed, and for a special space outside of them
+ * @throws DbClusterError `FILE_INVALID` for a quote or comment that is not closed, a special space outside of them, and an unclear mark
  */
 export const upStatements = (file: string, text: string): readonly FileStatement[] => {
   const statements: FileStatement[] = []
@@ -40,14 +41,14 @@ export const upStatements = (file: string, text: string): readonly FileStatement
   }
   let line = 1
   let beginsLine = true
-  let isUp = true
+  let section: Section = 'unmarked'
   for (const { 0: token, 1: space, 2: comment, index } of text.matchAll(TOKEN)) {
     if (comment !== undefined) {
-      const section = beginsLine ? sectionOf(comment, open !== undefined) : undefined
-      if (section !== undefined) isUp = section === 'up'
-      if (section !== undefined || BREAKPOINT.test(comment)) close()
-    } else if (space === undefined && isUp) {
-      checkToken(token, file, line)
+      const next: Section | undefined = beginsLine ? sectionAfter(comment, section, open !== undefined) : undefined
+      section = next ?? section
+      if (next !== undefined || BREAKPOINT.test(comment)) close()
+    } else if (space === undefined && section !== 'down') {
+      checkToken(token, section, { file, line })
       if (token === ';' && (open === undefined || mayEnd(open.tokens))) close()
       else {
         open ??= { start: index, end: index, line, tokens: [] }
@@ -63,6 +64,9 @@ export const upStatements = (file: string, text: string): readonly FileStatement
   return statements
 }
 
+/** `unclear`: behind a comment such as `-- down`, in a file that has not marked its way up. */
+type Section = 'unmarked' | 'up' | 'down' | 'unclear'
+
 interface OpenStatement {
   readonly start: number
   end: number
@@ -70,17 +74,23 @@ interface OpenStatement {
   readonly tokens: string[]
 }
 
-const checkToken = (token: string, file: string, line: number): void => {
-  if (UNCLOSED.test(token)) throw fileError({ file, line }, `${token} is not closed`, 'add the closing sign')
+const checkToken = (token: string, section: Section, place: { readonly file: string; readonly line: number }): void => {
+  if (section === 'unclear') {
+    const hint = 'if so, begin the file with the line -- Up; if not, reword that comment'
+    throw fileError(place, 'the comment above may mean that this statement undoes the migration', hint)
+  }
+  if (UNCLOSED.test(token)) throw fileError(place, `${token} is not closed`, 'add the closing sign')
   if (!WORD_WITH_SPACE.test(token)) return
   const cause = `${JSON.stringify(token.slice(0, 60))} has a non-breaking or other special space`
-  throw fileError({ file, line }, cause, 'replace it with an ordinary space, or put the name in double quotes')
+  throw fileError(place, cause, 'replace it with an ordinary space, or put the name in double quotes')
 }
 
-const sectionOf = (comment: string, isInStatement: boolean): string | undefined => {
+const sectionAfter = (comment: string, present: Section, isInStatement: boolean): Section | undefined => {
   if (UNDO_MARK.test(comment)) return 'down'
-  const mark = TOOL_MARK.exec(comment) ?? (isInStatement ? null : PLAIN_MARK.exec(comment))
-  return mark?.[1]?.toLowerCase()
+  const ofTool = TOOL_MARK.exec(comment)
+  const word = (ofTool ?? (isInStatement ? null : PLAIN_MARK.exec(comment)))?.[1]?.toLowerCase()
+  if (word === undefined || word === 'up') return word
+  return ofTool !== null || present === 'up' || present === 'down' ? 'down' : 'unclear'
 }
 
 /** A trigger ends with the first END behind a semicolon. The arguments of a virtual table may have semicolons too. */
