@@ -9,6 +9,8 @@ const TEXT_SHOWN_CHARS = 10_000
 /** A value as it is written in SQL. */
 export const toLiteral = (value: SqlValue): string => {
   if (value === null) return 'NULL'
+  // A NUL would end the statement.
+  if (typeof value === 'string' && value.includes('\0')) return `CAST(${toLiteral(Buffer.from(value))} AS TEXT)`
   if (typeof value === 'string') return `'${value.replaceAll("'", "''")}'`
   if (value instanceof Uint8Array) return `x'${Buffer.from(value).toString('hex')}'`
   // SQLite has no word for infinity, and reads this as one.

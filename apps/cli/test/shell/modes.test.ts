@@ -51,6 +51,12 @@ test.each<[ModeName, string]>([
   expect(format(mode, USERS)).toBe(expected)
 })
 
+test('insert writes a text with a NUL in a form that can be run', () => {
+  expect(format('insert', { columns: ['a'], rows: [['a\0é']] })).toBe(
+    `INSERT INTO "t" VALUES(CAST(x'6100c3a9' AS TEXT));`,
+  )
+})
+
 test('list, tabs and csv take names, a separator and a text for NULL', () => {
   const rows: Rows = { columns: ['a', 'b'], rows: [['x;y', null]] }
   expect(format('csv', rows, { headers: true, separator: ';', nullText: '-' })).toBe('a;b\n"x;y";-')
