@@ -123,6 +123,14 @@ test('the question before a replacement keeps the time if there is a history, an
   })
 })
 
+test('without a moment, the question names the backup that a serving database goes back to', async () => {
+  const backups = [{ taken_at: timeOf(1), stored_bytes: 1, generation: 1, image: true }]
+  expect(await chooseState(answering({ backups }), SHOP, {})).toEqual({
+    text: expect.stringContaining(`the backup of ${timeOf(1)}`),
+    moment: {},
+  })
+})
+
 test('a restore says the state that it reached, not the image that it began with', () => {
   const backup = { taken_at: timeOf(1), stored_bytes: 1, generation: 2 }
   expect(

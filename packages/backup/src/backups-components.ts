@@ -54,6 +54,8 @@ export interface BackupsComponents {
    * @returns undefined when this node's replica may lack something
    */
   copy(wanted: WantedCopy, file: string, signal: AbortSignal): Promise<CopiedDatabase | undefined>
+  /** Describes a database for its first image. Undefined unless the name still belongs to the one from this seed. */
+  aboutSeeded?(database: string, seed: string): AboutCopy | undefined
   /** Opens a copy and checks it. @throws DbClusterError `FILE_INVALID` when it is damaged */
   checkCopy(file: string, signal: AbortSignal): Promise<void>
   /** @throws DbClusterError `DISK_FULL` unless a file of this size fits into this directory */

@@ -1,18 +1,20 @@
 import { randomBytes } from 'node:crypto'
 import { mkdir, rm } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { DbClusterError, type HistoryPosition, toDbClusterError } from '@dbcluster/protocol'
+import { type BackupInfo, DbClusterError, type HistoryPosition, toDbClusterError } from '@dbcluster/protocol'
 import type { BackupsComponents, BackupsInit, BackupsStatus } from './backups-components.js'
 import { BackupCatalog, type SavedBackup } from './catalog/backup-catalog.js'
 import type { BackupRecord } from './catalog/backup-record.js'
 import { cleanCatalog } from './catalog/clean-catalog.js'
 import { backupsInOrder } from './catalog/copy-order.js'
 import type { Backup } from './catalog/listing.js'
+import { isPurged, lastPurgeOf } from './catalog/purge-mark.js'
 import { checkBackups, type Damage } from './check-backups.js'
 import { findBackups } from './find-backups.js'
 import { HistoryStore } from './history/history-store.js'
 import { HistoryReader } from './history/read/history-reader.js'
 import { cleanHistory } from './history/write/clean-history.js'
+import { FirstImages, type MakeDatabase, type Seed } from './history/write/first-images.js'
 import { HistoryWriter } from './history/write/history-writer.js'
 import { type Purged, purgeDatabase } from './history/write/purge.js'
 import { NetworkBackups } from './network/network-backups.js'
@@ -33,6 +35,7 @@ export class Backups {
   readonly #components: BackupsComponents
   readonly #keeper: BackupKeeper
   readonly #copier: Copier
+  readonly #firstImages: FirstImages
   readonly #segments: HistoryStore
   readonly #writer: HistoryWriter | undefined
   /** The records of networks, beside the databases. */
@@ -55,6 +58,12 @@ export class Backups {
       { ...init, keepEndedMs: this.#keepEndedMs() },
       { ...shared, copy: (...given) => components.copy(...given), history: () => this.#activeWriter() },
     )
+    this.#firstImages = new FirstImages({
+      ...components,
+      directory: init.directory,
+      signal: this.#ending.signal,
+      save: (copy, signal) => this.#copier.save(copy, signal),
+    })
     this.#writer =
       init.history &&
       source &&
@@ -62,6 +71,7 @@ export class Backups {
         ...{ ...shared, source, segments: this.#segments, stateOf: components.stateOf },
         ...{ intervalMs: init.history.intervalMs, settingsIntervalMs: init.intervalMs },
         isMember: () => components.network() !== undefined,
+        firstImageSettled: (database) => this.#firstImages.settled(database),
         takeImage: async (database, signal) =>
           (await this.#copier.copy({ database }, { needsPosition: true, signal }))?.saved.backup,
       })
@@ -93,7 +103,7 @@ export class Backups {
   async stop(): Promise<void> {
     clearInterval(this.#cleaner)
     this.#ending.abort(new Error('the node stops'))
-    await Promise.all([this.#keeper.stop(), this.#writer?.stop()])
+    await Promise.all([this.#keeper.stop(), this.#writer?.stop(), this.#firstImages.settled()])
   }
 
   /** Copies the databases that are due. After `start`, a timer does that. */
@@ -113,6 +123,18 @@ export class Backups {
    */
   async shipNow(database: string, signal: AbortSignal): Promise<HistoryPosition | undefined> {
     return this.#activeWriter()?.shipNow(database, signal)
+  }
+
+  /** Runs `make`, and stores the file as the first image of the new database if this node keeps a history. */
+  withFirstImage<T>(seed: Seed, make: MakeDatabase<T>): Promise<T> {
+    return this.keepsHistory ? this.#firstImages.around(seed, make) : make(() => undefined)
+  }
+
+  /** The copies in quarantine that no purge has covered. @throws DbClusterError `BACKUP_STORE_FAILED` */
+  async unpurged(database: string, copies: readonly BackupInfo[], signal: AbortSignal): Promise<readonly BackupInfo[]> {
+    if (copies.length === 0) return copies
+    const mark = lastPurgeOf((await this.catalog().listing(database, signal)).purges)
+    return copies.filter((copy) => !isPurged({ ...copy, takenAtMs: Date.parse(copy.taken_at) }, mark))
   }
 
   /**

@@ -85,6 +85,7 @@ export const createNodeBackups = async (
     (await removedReplicas.list()).map(({ name, ...replica }) => ({ ...replica, database: name, rest: 'ended' }))
   const follower = coordinator.onChanged && new MetadataFollower(peerId, () => coordinator.databases(''))
   coordinator.onChanged?.((change) => follower?.onChange(change))
+  const version = components.history && { sqlite_version: components.history.sqliteVersion }
   return new Backups(
     {
       store: await openBackupStore(store, components),
@@ -104,9 +105,12 @@ export const createNodeBackups = async (
         const state = await components.copyWhole(database, { to: file, signal, ...(asImage && { asImage }) })
         if (state === undefined) return undefined
         const isImage = asImage === true && (state.isImage === true || state.asleepSinceRun !== undefined)
-        const version = isImage && components.history && { sqlite_version: components.history.sqliteVersion }
-        const about = { ...aboutOf(record, settingValuesOf(record)), ...asleep(state), ...version }
+        const about = { ...aboutOf(record, settingValuesOf(record)), ...asleep(state), ...(isImage && version) }
         return { about, position: state.position, isImage }
+      },
+      aboutSeeded: (database, seed) => {
+        const record = coordinator.record(database)
+        return record?.decree.seed === seed ? { ...aboutOf(record, settingValuesOf(record)), ...version } : undefined
       },
       history: history && historySourceOf(components, ended),
       generationOf: (database) => coordinator.record(database)?.decree.generation,

@@ -52,3 +52,14 @@ const standingInQuarantine = ({ generation, position, taken_at, quarantine }: Ba
   takenAtMs: Date.parse(taken_at),
   rank: quarantine?.rank ?? 0,
 })
+
+/** Whether both are copies of one life of a name. A copy in quarantine names no network. */
+export const isSameGeneration = (a: Restorable, b: Restorable | undefined): boolean =>
+  a.info.generation === b?.info.generation &&
+  (a.stored?.network ?? b.stored?.network) === (b.stored?.network ?? a.stored?.network)
+
+/** Whether its database was deleted or replaced at its time. */
+export const hasEnded = ({ stored }: Restorable): boolean => stored?.isFinal ?? true
+
+/** Milliseconds since 1970. */
+export const takenAtMs = ({ info }: Restorable): number => Date.parse(info.taken_at)

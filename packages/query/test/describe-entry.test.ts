@@ -40,6 +40,15 @@ describe('an entry', () => {
     expect(describeEntry(record, { match: 'SECRET', values: true })).toHaveLength(1)
   })
 
+  test.each([
+    ['delete from orders', 1],
+    ['FROM `orders`  WHERE id=', 1],
+    ['delete from users', 0],
+  ])('is searched for %j without regard to case, spacing and quotes', (match, count) => {
+    const record = recordOf(['DELETE FROM "orders"\nWHERE "id" = 7'])
+    for (const values of [false, true]) expect(describeEntry(record, { match, values })).toHaveLength(count)
+  })
+
   test('cuts long statements and arguments, and no character', () => {
     const params = [`${'a'.repeat(998)}😀b`, ...Array.from({ length: 200 }, () => 1)]
     const [write] = describeEntry(recordOf([`DELETE FROM t WHERE a IN (${'?,'.repeat(9_000)})`], undefined, params), {

@@ -47,6 +47,11 @@ describe('without a store for backups', () => {
     expect(world.audited.map(({ action, outcome }) => [action, outcome])).toEqual([['restoreDatabase', 'done']])
   })
 
+  test('a later time gives the last state, and says that the database had ended', async () => {
+    expect((await restore(worldWith(), END_MS + 1)).notes).toEqual([expect.stringContaining('deleted or replaced at')])
+    expect((await restore(worldWith(), END_MS)).notes).toBeUndefined()
+  })
+
   test('a generation without tables, which any request creates after a deletion, is passed over', async () => {
     const empty = join(folder, 'empty.sqlite')
     writeFileSync(empty, Buffer.alloc(4_096))
@@ -85,7 +90,7 @@ test.each([
     records: [recordOf('app_other', [HERE, 'nodeB'])],
     answer: (peerId, message) => {
       const { operation } = (message as ForwardRequest).request
-      if (operation.op === 'restore') passedOn.push(peerId)
+      if (operation.op === 'restore') passedOn.push([peerId, (operation.atMs ?? 0) - Date.parse(theirs.taken_at)])
       const result =
         operation.op === 'backupsOf'
           ? { backups: [theirs] }
@@ -96,5 +101,10 @@ test.each([
   const members = [HERE, 'nodeB'].map((peerId) => ({ peerId, incarnation: 'a'.repeat(16) }))
   Object.assign(world.components.coordinator, { roster: { networkId: 'n', epoch: 1, members } })
   expect((await restore(world)).backup).toEqual(theirs)
-  expect(passedOn).toEqual(['nodeB'])
+  // That node adds the note for any time but the exact one.
+  await restore(world, END_MS + 60_000)
+  expect(passedOn).toEqual([
+    ['nodeB', 0],
+    ['nodeB', 1],
+  ])
 })

@@ -19,7 +19,7 @@ interface RestoreOptions extends ConnectionOptions, MomentOptions {
 
 /** `dbcluster db restore`. */
 export const addRestoreCommand = (db: Command, init: ProcessInit): void => {
-  momentOptions(databaseOptions(db.command('restore')), 'the last one')
+  momentOptions(databaseOptions(db.command('restore')), 'the last backup')
     .description('make a database from its backups and its history')
     .argument('<name>', 'name of the database that was backed up, such as users; it may have been deleted')
     .option('--as <name>', 'name of the new database, such as users-before (default: the same name)')
@@ -77,10 +77,9 @@ export const chooseState = async (
   const backup = chooseBackup(backups, at ?? Number.POSITIVE_INFINITY)
   // The history goes on after an image, so the time of a backup would lose the writes since then.
   const hasHistory = backups.some(({ image, generation }) => image === true && generation === backup?.generation)
-  if (backup === undefined || hasHistory) return { text, moment }
+  if (backup === undefined || (hasHistory && at !== undefined)) return { text, moment }
+  const backedUp = `what the backup of ${backup.taken_at} (generation ${backup.generation}) has`
+  if (hasHistory) return { text: `${backedUp} (if ${name} is deleted or unavailable: its last stored state)`, moment }
   // A newer backup may appear while the question waits.
-  return {
-    text: `what the backup of ${backup.taken_at} (generation ${backup.generation}) has`,
-    moment: { atMs: Date.parse(backup.taken_at) },
-  }
+  return { text: backedUp, moment: { atMs: Date.parse(backup.taken_at) } }
 }

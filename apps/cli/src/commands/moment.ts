@@ -14,7 +14,7 @@ export interface MomentOptions {
 export const atOption = (otherwise: string): Option =>
   timeOption(
     '--at <time>',
-    `the state at this time, such as 2026-12-17T16:30Z, or 10m for 10 minutes ago (default: ${otherwise})`,
+    `the state at this time, such as 2026-12-17T16:30Z, now, or 10m for 10 minutes ago (default: ${otherwise})`,
   )
 
 /** Adds `--at` and `--before`. @param otherwise what the command takes without them */

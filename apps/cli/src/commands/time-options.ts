@@ -34,12 +34,12 @@ export const durationOption = (text: string): number => {
 }
 
 /**
- * Reads a time, or a duration that counts from `nowMs`. A time without a zone is local, and a date alone begins in UTC.
+ * Reads a time, `now`, or a duration that counts from `nowMs`. A time without a zone is local, and a date alone begins in UTC.
  * @param direction -1: a duration means "ago"
  * @throws InvalidArgumentError
  */
 export const readTime = (text: string, nowMs: number, direction: 1 | -1): TypedTime => {
-  const durationMs = readDuration(text)
+  const durationMs = text === 'now' ? 0 : readDuration(text)
   const time = durationMs === undefined ? readDate(text) : { ms: nowMs + direction * durationMs, isGuessed: false }
   if (time !== undefined && time.ms >= 0 && time.ms <= LAST_MS) return time
   throw new InvalidArgumentError(

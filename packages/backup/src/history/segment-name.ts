@@ -29,6 +29,9 @@ export interface SegmentName extends SegmentRange {
   readonly timeline: Timeline
 }
 
+/** The file that a database begins from stands for this entry of its log. */
+export const SEED_INDEX = 1
+
 /** Where all histories are. */
 const HISTORY = 'history'
 /** A folder has the segments that begin within so many indexes, so that no listing is long. */

@@ -87,19 +87,22 @@ export class Copier {
         options.needsPosition === true || (isImage && !(await history.reaches(database, position, signal)))
       const isFinal = endedAtMs !== undefined
       const copy = { about, position, nowMs, takenAtMs, isFinal, isImage, needsPosition, onStored }
-      const saved = await this.#components.catalog().save({ ...copy, file }, signal)
-      return (await this.#removeIfPurged(saved, signal)) ? undefined : { ...copy, saved }
+      const saved = await this.save({ ...copy, file }, signal)
+      return saved && { ...copy, saved }
     } finally {
       await rm(file, { force: true })
     }
   }
 
-  async #removeIfPurged({ backup }: SavedBackup, signal: AbortSignal): Promise<boolean> {
+  /** Stores a copy. @returns undefined if the database was purged meanwhile */
+  async save(copy: Copy, signal: AbortSignal): Promise<SavedBackup | undefined> {
     const catalog = this.#components.catalog()
+    const saved = await catalog.save(copy, signal)
+    const { backup } = saved
     const { purges } = await catalog.listing(backup.database, signal)
-    if (!isPurged({ ...backup, position: backup.note?.position }, lastPurgeOf(purges))) return false
+    if (!isPurged({ ...backup, position: backup.note?.position }, lastPurgeOf(purges))) return saved
     await catalog.remove(backup, signal)
-    return true
+    return undefined
   }
 
   /** A backup that makes another one needless: another node may have made it, or this one before its restart. */

@@ -10,7 +10,7 @@ const PAUSES_MS = [60_000, 25 * 60_000, 2 * HOUR_MS, DAY_MS, 3 * DAY_MS]
 
 /**
  * Plays random weeks of a database against the real histories of three nodes. Each moment in the window must restore what the
- * database held then, or fail as a gap; and a gap needs a log that was cut against its hold, or a recovery.
+ * database held then, or fail as a gap; and a gap needs a log that was cut against its hold, a recovery, or a file that the store has refused.
  */
 export const playHistoryModel = (firstSeed: number, count: number): Promise<void> =>
   playSeeds(firstSeed, count, (random) => new Play(random))
@@ -23,7 +23,7 @@ class Play {
   readonly #random: Random
   /** What the database held from each time on. A deleted one counts with its last state. */
   readonly #truth: { readonly fromMs: number; readonly content: number }[] = []
-  /** When entries were lost. Half of the plays lose none. */
+  /** When entries were lost. Half of the plays cut no log, and have no recovery. */
   readonly #lossesMs: number[] = []
   readonly #birthsMs: number[] = []
   readonly #mayLose: boolean
@@ -77,7 +77,8 @@ class Play {
       start: [3, () => net.start(this.#random(3))],
       cut: [1, () => lose(() => net.snapshot({ ignoresHolds: true }))],
       recover: [1, () => lose(() => net.recover())],
-      replace: [1, () => this.#delete()],
+      delete: [1, () => this.#delete()],
+      replace: [1, () => this.#replace()],
       ship: [1, (id) => net.node(id).shipNow(DATABASE, signal)],
       backUpNow: [1, () => net.node(net.database().leader).backUpNow(DATABASE, { signal })],
       purge: [this.#random(2), () => this.#purge()],
@@ -91,6 +92,15 @@ class Play {
     const content = this.#net.write()
     this.#truth.push({ fromMs: this.#net.nowMs - 10, content })
     this.#exists = true
+  }
+
+  async #replace(): Promise<void> {
+    const [content, endedMs] = [1 + this.#random(1_000_000), this.#net.nowMs]
+    // The file is offered to the store only once.
+    if (this.#failing > 0) this.#lossesMs.push(endedMs)
+    await this.#net.replace(content)
+    this.#birthsMs.push(endedMs)
+    this.#truth.push({ fromMs: this.#net.nowMs, content })
   }
 
   #delete(): void {
@@ -125,7 +135,7 @@ class Play {
       const found = `at ${atMs} a restore gave ${JSON.stringify(restored)}, and the database held ${heldAt(atMs)}`
       if (isSettled && this.#lossesMs.length === 0) throw new Error(found)
       // The store may lack the moment. The restore must then say so, and give the true state of the time that it names.
-      if (restored === undefined) return
+      if (restored === undefined || (!isSettled && restored.notes[0]?.includes('may lack its last writes'))) return
       if (restored.notes.length === 0 || restored.content !== heldAt(restored.timeMs ?? 0)) throw new Error(found)
     } catch (error) {
       if (!isDbClusterError(error) || error.code !== 'HISTORY_GAP') throw error

@@ -67,7 +67,7 @@ export const benchHistory = async (
 
     // The store is measured first: the restored database gets a history of its own.
     const segments = await segmentsIn(store)
-    const { rows: restored } = await client.backups.restore(DATABASE, { as: 'restored' })
+    const { rows: restored } = await client.backups.restore(DATABASE, { as: 'restored', at: new Date() })
     const inserted = sides.withHistory.inserted()
     if (segments.count === 0 || restored !== inserted)
       throw new Error(

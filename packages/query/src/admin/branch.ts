@@ -27,6 +27,7 @@ import {
   type SeedFile,
   seedDatabase,
   seedRequest,
+  withFirstImage,
   withSeedFile,
 } from './transfers/seed-database.js'
 import type { Stage, TransferWork } from './transfers/transfer.js'
@@ -117,8 +118,11 @@ const makeBranch = async (
     settings,
   }
   const { signal } = work
-  if (mayReplaceEmpty(context, wanted)) await seedIfEmpty(node, context, { database: as, request, signal })
-  else await seedDatabase(node, { ...request, replacesUpTo: 0 }, signal)
+  await withFirstImage(node, { database: name, seed, file }, async (onBegun) => {
+    if (mayReplaceEmpty(context, wanted)) await seedIfEmpty(node, context, { database: as, request, signal })
+    else await seedDatabase(node, { ...request, replacesUpTo: 0 }, signal)
+    onBegun()
+  })
   return { phase: 'done', ...found }
 }
 

@@ -2,6 +2,7 @@ import type { Authenticator } from '@dbcluster/auth'
 import type { Backups } from '@dbcluster/backup'
 import type { Coordinator } from '@dbcluster/coordinator'
 import type { Answers } from '@dbcluster/monitor'
+import type { Logger } from '@dbcluster/protocol'
 import type { RemovedReplicas, ReplicaLogs, ReplicaSizes } from '@dbcluster/rqlite'
 import type { Dialect } from '@dbcluster/sql'
 import type { DatabaseComponents } from '../database/components.js'
@@ -46,6 +47,7 @@ export interface AdminComponents extends DatabaseComponents {
   readonly backups?: Backups | undefined
   /** Answers requests for usage, health and capacity. Without it, they are refused. */
   readonly monitor?: Answers | undefined
+  readonly logger: Logger
   readonly authenticator: Authenticator
   readonly admission: AdmissionLimits
   /** The time, in milliseconds since 1970. */

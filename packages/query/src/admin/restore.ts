@@ -1,8 +1,15 @@
 import { stat } from 'node:fs/promises'
-import { describeBackup, hasHadTable, type Restorable, type RestorePlan, restorableFrom } from '@dbcluster/backup'
+import {
+  describeBackup,
+  hasHadTable,
+  planWithoutHistory,
+  type Restorable,
+  type RestorePlan,
+  restorableFrom,
+} from '@dbcluster/backup'
+import { databaseHealth, toldCondition } from '@dbcluster/metadata'
 import {
   type BackupInfo,
-  chooseBackup,
   DbClusterError,
   formatPosition,
   type HistoryPosition,
@@ -67,30 +74,26 @@ export const fromPast = async (
     network === undefined
       ? await restorableOf(node, context, database)
       : await ofNetwork(node, context, { network, name })
-  const own = node.coordinator.roster?.networkId ?? ''
   const wanted = {
     database: name,
-    network: own,
+    network: node.coordinator.roster?.networkId ?? '',
     copies,
     atMs,
     before,
     shipped,
+    serving: network === undefined ? servingGeneration(node, name) : undefined,
     skipsEmpty: network === undefined,
     createsTable,
   }
-  const backup = withoutHistory(copies, atMs)
-  // Scripts make a backup, try something, and restore without a time to undo it. The present state would be of no use to them.
-  const isServing = backup?.copy.stored?.network === own && backup.copy.info.generation === shipped?.generation
-  const wantsBackup = isServing && atMs === undefined && before === undefined
   const plan =
-    node.backups === undefined || context.hops > 0 || wantsBackup
-      ? backup
+    node.backups === undefined || context.hops > 0
+      ? planWithoutHistory(wanted)
       : await node.backups.historyReader.plan(wanted, context.deadline.signal)
   if (plan === undefined) throw noBackup(node, database, copies.map(({ info }) => info.taken_at).sort()[0])
   const { quarantine, taken_at } = plan.copy.info
   if (quarantine === undefined || quarantine.peer_id === node.network.peerId) return begin(fetchSeed(node, name, plan))
-  // The other node sees only its own quarantine. The exact time makes it take this very copy.
-  const exact = { ...operation, atMs: Date.parse(taken_at) }
+  // The other node sees only its own quarantine. The time makes it take this very copy, and with a millisecond more it adds the note.
+  const exact = { ...operation, atMs: Date.parse(taken_at) + (plan.notes.length > 0 ? 1 : 0) }
   return (await forward(node.network, quarantine.peer_id, context, { readOnly: false, operation: exact }))
     .result as TransferStatus
 }
@@ -107,13 +110,15 @@ const positionOf = (node: AdminNode, { atMs, before }: Moment): HistoryPosition 
   return position
 }
 
-const withoutHistory = (copies: readonly Restorable[], atMs = Number.POSITIVE_INFINITY): RestorePlan | undefined => {
-  const chosen = chooseBackup(
-    copies.map(({ info }) => info),
-    atMs,
+/** Goes by the metadata, so that a slow response does not change what is restored. */
+const servingGeneration = ({ coordinator, network }: AdminNode, name: string): number | undefined => {
+  const record = coordinator.database(name)
+  if (record === undefined) return undefined
+  const reached = new Set([network.peerId, ...network.connectedPeers()])
+  const { status } = databaseHealth(record, (peerId) =>
+    reached.has(peerId) ? toldCondition(record, peerId) : 'unreachable',
   )
-  const copy = copies.find(({ info }) => info === chosen)
-  return copy && { copy, timeMs: Date.parse(copy.info.taken_at), notes: [] }
+  return status === 'unavailable' ? undefined : record.decree.generation
 }
 
 const createsTable = (record: HistoryRecord): boolean =>
@@ -179,7 +184,7 @@ const noBackup = ({ backups }: AdminNode, database: string, first?: string): DbC
   const hint =
     backups === undefined
       ? 'this node has no store for backups (`backup` in its configuration), and no node that answers has the database in quarantine'
-      : '`dbcluster backup list` shows the databases that have backups, and with a name their times; `--network ID` restores from an earlier network'
+      : '`dbcluster backup list` shows the databases that have backups, and with a name their times; a new database gets its first one within seconds; `--network ID` restores from an earlier network'
   return new DbClusterError('BACKUP_NOT_FOUND', `there is no backup of ${database}${before}`, { hint })
 }
 
@@ -200,7 +205,10 @@ export const restorableOf = async (
     context.hops > 0 ? [] : backups?.list(name, context.deadline.signal),
     inOtherQuarantines(node, context, database),
   ])
-  return restorableFrom({ stored, quarantined: [...others, ...own], network: coordinator.roster?.networkId })
+  const all = [...others, ...own]
+  const quarantined =
+    backups === undefined || context.hops > 0 ? all : await backups.unpurged(name, all, context.deadline.signal)
+  return restorableFrom({ stored, quarantined, network: coordinator.roster?.networkId })
 }
 
 const inQuarantine = async ({ removedReplicas, network }: AdminNode, wanted: string): Promise<readonly BackupInfo[]> =>

@@ -1,6 +1,7 @@
 import type { HistoryRecord } from '@dbcluster/protocol'
+import type { Backup } from '../../catalog/listing.js'
 import type { HistoryStore } from '../history-store.js'
-import type { Timeline } from '../segment-name.js'
+import { SEED_INDEX, type Timeline } from '../segment-name.js'
 import { findChain, recordsOf } from './chain.js'
 
 interface Reading {
@@ -27,6 +28,25 @@ export const beginningOf = async (
     return { index: segment.first, timeMs: Math.min(record?.appendedAtMs ?? segment.throughMs, segment.throughMs) }
   }
   return undefined
+}
+
+/**
+ * The time up to the first image, if a database began from a file that did not reach the store. Nothing records when it began: that
+ * may have been the end of the generation before.
+ */
+export const gapAfterSeed = async (
+  reading: Reading & { readonly backups: readonly Backup[] },
+  timeline: Timeline,
+): Promise<{ readonly fromMs: number; readonly toMs: number } | undefined> => {
+  const backups = reading.backups.filter(({ network }) => network === timeline.network)
+  const at = backups.findIndex(({ generation }) => generation === timeline.generation)
+  const [previous, first] = [backups[at - 1], backups[at]]
+  if (timeline.recovery > 0 || first?.note?.isImage !== true || first.note.position?.index === SEED_INDEX)
+    return undefined
+  const began = await beginningOf(reading, timeline)
+  if (began?.index !== SEED_INDEX + 1) return undefined
+  const endedMs = previous?.isFinal === true ? previous.takenAtMs : Number.POSITIVE_INFINITY
+  return { fromMs: Math.min(endedMs, began.timeMs - 1), toMs: first.takenAtMs }
 }
 
 /** Whether a database that had no table at an index got one later. */

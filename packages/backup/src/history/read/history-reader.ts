@@ -4,7 +4,9 @@ import type { HistoryStore } from '../history-store.js'
 import type { Timeline } from '../segment-name.js'
 import { anchorsOf, type Chain, findChain, isBeyond, type ReplayEnd, recordsOf } from './chain.js'
 import { beginningOf } from './generations.js'
-import { planRestore, type RestoreInit, type RestorePlan } from './plan-restore.js'
+import { planAt } from './plan-at.js'
+import { planBefore } from './plan-before.js'
+import type { RestoreInit, RestorePlan } from './planning.js'
 import { type PageInit, readPage } from './read-page.js'
 import { describeGap, type WalkInit, walkBack } from './walk-back.js'
 
@@ -45,13 +47,14 @@ export class HistoryReader {
     this.#init = init
   }
 
-  /** See {@link planRestore}. */
+  /** Finds the way to a past state: see {@link planAt} and {@link planBefore}. */
   async plan(init: RestoreInit, signal: AbortSignal): Promise<RestorePlan | undefined> {
     const nowMs = this.#init.nowMs()
     const backups = init.copies.flatMap(({ stored }) => stored ?? [])
     const timelines = await this.#timelines(init.database, backups, signal)
     const keptSinceMs = nowMs - this.#init.keepMs
-    return planRestore({ ...init, store: this.#store, signal, backups, timelines, nowMs, keptSinceMs })
+    const planning = { ...init, store: this.#store, signal, backups, timelines, nowMs, keptSinceMs }
+    return init.before === undefined ? planAt(planning) : planBefore(planning, init.before)
   }
 
   /** The entries of a chain up to an end. They throw `BACKUP_DAMAGED`, and `BACKUP_NOT_FOUND` if a segment has just been deleted. */

@@ -1,8 +1,9 @@
 import { compareHistoryPositions, type HistoryGap, type HistoryPosition } from '@dbcluster/protocol'
 import type { Backup } from '../../catalog/listing.js'
 import type { HistoryStore } from '../history-store.js'
-import type { SegmentName, Timeline } from '../segment-name.js'
+import { SEED_INDEX, type SegmentName, type Timeline } from '../segment-name.js'
 import { afterRecovery, anchorsOf } from './chain.js'
+import { gapAfterSeed } from './generations.js'
 
 /** A time whose writes the store lacks. */
 export interface Gap {
@@ -40,7 +41,7 @@ export const describeGap = ({ fromMs, toMs }: Gap): HistoryGap => ({
   to: toMs === undefined ? null : new Date(toMs).toISOString(),
 })
 
-/** The segments of a database and the gaps between them, the newest first. It reads only names. */
+/** The segments of a database and the gaps between them, the newest first. */
 export async function* walkBack(store: HistoryStore, init: WalkInit, signal: AbortSignal): AsyncGenerator<Step> {
   const { before, backups, keptSinceMs } = init
   const timelines = await store.timelines(init, signal)
@@ -66,6 +67,8 @@ export async function* walkBack(store: HistoryStore, init: WalkInit, signal: Abo
       if (segment !== undefined) yield { segment, below, earlierMs }
       below = first
     }
+    const gap = below === SEED_INDEX + 1 ? await gapAfterSeed({ store, signal, backups }, timeline) : undefined
+    if (gap !== undefined && gap.toMs > Math.max(keptSinceMs, gap.fromMs)) yield { gap }
   }
 }
 

@@ -12,6 +12,8 @@ const ROUTINE_AT_ONCE = 1
 
 /** What images are made with. */
 export interface ImagesComponents extends SurveyContext {
+  /** Resolves when this node no longer stores the file that the database began from. */
+  firstImageSettled(database: string): Promise<void>
   /** Stores an image of the present position. @returns undefined if this node's replica may lack something */
   takeImage(database: string, signal: AbortSignal): Promise<Backup | undefined>
 }
@@ -39,9 +41,10 @@ export class Images {
    * @throws DbClusterError `BACKUP_STORE_FAILED`, `DISK_FULL`
    */
   review(surveyed: Surveyed, signal: AbortSignal): Promise<Survey | undefined> {
-    const { takeImage, nowMs } = this.#components
+    const { firstImageSettled, takeImage, nowMs } = this.#components
     const { database, clusterId } = surveyed.subject
     return this.#reviews.run(clusterId, async () => {
+      await firstImageSettled(database)
       const found = await this.survey(surveyed, signal)
       const atMs = nowMs()
       if (imageDueMs(found, atMs) > atMs) return found

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { HISTORY_LEVEL } from '@dbcluster/protocol'
 import type { Backups } from '../../../src/backups.js'
 import type { BackupsComponents, CopiedDatabase, WantedCopy } from '../../../src/backups-components.js'
+import type { RestoreInit } from '../../../src/history/read/planning.js'
 import type { HistorySource } from '../../../src/history/write/context.js'
 import { restorableFrom } from '../../../src/restorable.js'
 import { restAfter, type Subject } from '../../../src/schedule/backup-plan.js'
@@ -122,6 +123,24 @@ export class HistoryNetwork {
     this.#forgetHolds()
   }
 
+  /** A database from a file takes the place of the present one. */
+  async replace(content: number): Promise<void> {
+    const file = join(this.folder, 'seed')
+    writeContent(file, content)
+    await this.node(Math.min(...this.nodes.keys())).withFirstImage(
+      { database: DATABASE, seed: 'a', file },
+      async (onBegun) => {
+        this.delete()
+        this.database().seed = content
+        for (const replica of this.database().replicas) replica.firstIndex = 2
+        this.nowMs += 1
+        onBegun()
+        // rqlited goes on with this file.
+        writeContent(file, content + 1)
+      },
+    )
+  }
+
   stop(id: number): void {
     this.nodes.delete(id)
     for (const database of this.#living()) if (database.leader === id) database.leader = Math.min(...this.nodes.keys())
@@ -147,11 +166,11 @@ export class HistoryNetwork {
   }
 
   /** Restores from the store alone, as after the loss of all nodes. @throws DbClusterError `HISTORY_GAP` */
-  async restore(atMs?: number): Promise<Restored | undefined> {
+  async restore(atMs?: number, more: Partial<RestoreInit> = {}): Promise<Restored | undefined> {
     const backups = this.node(Math.min(...this.nodes.keys()))
     const about = { database: DATABASE, network: NETWORK }
     const copies = restorableFrom({ ...about, stored: await backups.list(DATABASE, signal), quarantined: [] })
-    const init = { ...about, copies, atMs, skipsEmpty: true, createsTable: () => true }
+    const init = { ...about, copies, atMs, skipsEmpty: true, createsTable: () => true, ...more }
     const plan = await backups.historyReader.plan(init, signal)
     if (plan === undefined) return undefined
     const { copy, replay, timeMs, notes } = plan
@@ -188,6 +207,10 @@ export class HistoryNetwork {
       generationOf: (name) => this.#last.get(name)?.generation,
       stateOf: (name, generation) =>
         this.#ended.some((one) => one.name === name && one.generation === generation) ? 'ended' : 'living',
+      aboutSeeded: (name) => {
+        const { generation, clusterId } = this.database(name)
+        return { ...aboutOf(generation), cluster_id: clusterId, sqlite_version: this.sqliteVersion }
+      },
       copy: (wanted, file) => this.#copy(id, wanted, file),
       history: { ...this.#logsOf(id, holds), ended, changes: changesOf(current) },
     }

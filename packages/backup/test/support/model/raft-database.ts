@@ -16,6 +16,8 @@ export class RaftDatabase {
   run = 1
   isAsleep = false
   settings: SettingValues | undefined
+  /** What the file held that it began from. */
+  seed = 0
   endedAtMs: number | undefined
   /** By node. */
   readonly replicas = [0, 1, 2].map(() => ({ firstIndex: 1, applied: 2 }))
@@ -29,7 +31,7 @@ export class RaftDatabase {
 
   /** 0: it has never had a table. */
   contentAt(index = this.lastIndex): number {
-    return this.writes.filter((write) => write.index <= index).reduce(applyWrite, 0)
+    return this.writes.filter((write) => write.index <= index).reduce(applyWrite, this.seed)
   }
 
   replicaOn(node: number): { firstIndex: number; applied: number } {

@@ -118,6 +118,10 @@ describe.each(['operator', 'key'] as const)('as %s', (way) => {
   })
 
   test('db history purge asks first, and then no old value is left in the history', async () => {
+    expect(await run('db', 'history', 'purge', 'shpo', '--yes')).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('no database "shpo"'),
+    })
     const refused = await run('db', 'history', 'purge', shop)
     expect([refused.code, refused.stdout]).toEqual([1, expect.stringContaining('Raft logs')])
     expect(await dbcluster('db', 'history', shop, '--values')).toContain('secret')
@@ -127,6 +131,23 @@ describe.each(['operator', 'key'] as const)('as %s', (way) => {
     expect(await dbcluster('db', 'history', shop, '--values')).not.toContain('secret')
     expect(await rowsAt(cluster, 0, shop)).toEqual([1, 2, 3, 4])
   })
+})
+
+test('writes right after an import can be undone, and so can those right after that undo', async () => {
+  const client = cluster.httpClient()
+  await client.databases.import('fresh', Buffer.from('CREATE TABLE rows (n); INSERT INTO rows VALUES (1), (2), (3);'))
+  for (const generation of [1, 2]) {
+    await execute('fresh', 'INSERT INTO rows VALUES (?)', [3 + generation])
+    await execute('fresh', 'DELETE FROM rows')
+    await eventually('the file is stored', async () =>
+      (await client.backups.of('fresh')).some((one) => one.generation === generation && one.position?.index === 1),
+    )
+    const { entries, gaps } = await cluster.ask(0, { op: 'history', database: 'fresh', match: 'delete' })
+    expect(gaps).toEqual([])
+    await client.backups.restore('fresh', { before: entries[0]?.position, replace: true })
+  }
+  expect(await rowsAt(cluster, 0, 'fresh')).toEqual([1, 2, 3, 4, 5])
+  await client.databases.delete('fresh')
 })
 
 test('backup restore-all --at brings a lost network back to a time, also a database called purge', async () => {

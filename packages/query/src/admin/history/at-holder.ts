@@ -6,12 +6,14 @@ import {
   type HistoryPosition,
   internalName,
   type TransferStatus,
+  toDbClusterError,
 } from '@dbcluster/protocol'
 import { checkUnprotected } from '../../database/restrictions.js'
 import { atOneHolder } from '../../routing/forwarder.js'
 import type { RequestContext } from '../../routing/request-context.js'
 import { backupsOf } from '../backups.js'
 import type { AdminNode } from '../components.js'
+import { notFound } from '../create-database.js'
 
 /** A database that takes longer to store its last writes is read from the store as it is. */
 const SHIP_WITHIN_MS = 5_000
@@ -48,13 +50,17 @@ export const shipLastWrites = async (
   const request = { ...context.request, operation: { op: 'shipHistory', database } } as const
   return deadline
     .wait(shipHistory(node, { ...context, request, deadline }, record))
-    .catch(() => undefined)
+    .catch((thrown: unknown) => {
+      const { code, message: error } = toDbClusterError(thrown)
+      node.logger.info('The history is read without its last writes', { database: record.name, code, error })
+      return undefined
+    })
     .finally(() => deadline.end())
 }
 
 /**
  * Begins to delete the backups and the history of a database. One that exists gets a new image first.
- * @throws DbClusterError `BACKUPS_OFF`, `DATABASE_PROTECTED`, `UPGRADE_REQUIRED`, `DATABASE_UNAVAILABLE`
+ * @throws DbClusterError `BACKUPS_OFF`, `DATABASE_NOT_FOUND`, `DATABASE_PROTECTED`, `UPGRADE_REQUIRED`, `DATABASE_UNAVAILABLE`
  */
 export const purgeHistory = (
   node: AdminNode,
@@ -65,6 +71,7 @@ export const purgeHistory = (
   const name = internalName(app, database)
   const backups = backupsOf(node)
   node.coordinator.requireLevel?.(HISTORY_LEVEL, 'a purge of the history')
+  checkHasExisted(node, name, database)
   const here = (): Promise<TransferStatus> =>
     node.transfers.begin({ app, database }, async ({ signal, report }) => {
       report({ phase: 'storing', bytes: null })
@@ -74,4 +81,13 @@ export const purgeHistory = (
   if (record === undefined) return here()
   checkUnprotected(record)
   return atOneHolder(node.network, context, record, here)
+}
+
+/** A deleted database has a history too. @throws DbClusterError `DATABASE_NOT_FOUND` if no database has ever had the name */
+export const checkHasExisted = ({ coordinator }: AdminNode, name: string, database: string): void => {
+  if (coordinator.record(name) !== undefined) return
+  throw notFound(
+    database,
+    '`dbcluster db list` shows the databases, and `dbcluster backup list --deleted` the deleted ones',
+  )
 }

@@ -14,7 +14,7 @@ const ENTRY_MAX_CHARS = 512 * 1024
 export interface DescribeOptions {
   /** Whether literals, arguments and comments are shown. Without them, a statement is its fingerprint. @default false */
   readonly values?: boolean | undefined
-  /** Only writes whose shown text has this part, in any case. The limits of an entry apply to those. @default all */
+  /** Only writes whose shown text has this part, whatever its case, spacing and quotes of names. The limits of an entry apply to those. @default all */
   readonly match?: string | undefined
 }
 
@@ -29,7 +29,7 @@ const ROLLED_BACK: Fate = { outcome: 'rolled_back', rows: null }
  * @throws DbClusterError `INVALID_VALUE` if the entry holds no command of rqlite
  */
 export const describeEntry = (record: HistoryRecord, options: DescribeOptions = {}): readonly HistoryWrite[] => {
-  const match = options.match?.toLowerCase() ?? ''
+  const match = searchForm(options.match ?? '')
   const show = options.values === true ? showValues : hideValues()
   const shown: HistoryWrite[] = []
   const rest: Omit<HistoryWrite, 'sql'>[] = []
@@ -39,7 +39,7 @@ export const describeEntry = (record: HistoryRecord, options: DescribeOptions = 
     const fate = fateOf(record.outcome, index)
     const isFull = shown.length >= ENTRY_MAX_WRITES || chars >= ENTRY_MAX_CHARS
     const text = isFull && match === '' ? undefined : show(write, fate)
-    if (text !== undefined && !text.sql.toLowerCase().includes(match)) continue
+    if (text !== undefined && match !== '' && !searchForm(text.sql).includes(match)) continue
     if (isFull || text === undefined) rest.push({ caller, ...fate })
     else {
       shown.push({ caller, ...text, ...fate })
@@ -48,6 +48,14 @@ export const describeEntry = (record: HistoryRecord, options: DescribeOptions = 
   }
   return rest.length === 0 ? shown : [...shown, summaryOf(rest)]
 }
+
+/** Tools quote names, and fingerprints have their own spaces around signs. */
+const searchForm = (text: string): string =>
+  text
+    .toLowerCase()
+    .replace(/["`[\]]/g, '')
+    .replace(/\s+/g, ' ')
+    .replace(/ ?([(),=<>!+*/|-]) ?/g, '$1')
 
 const writesOf = ({ command, outcome }: HistoryRecord): readonly (FoundWrite & { readonly caller?: string })[] => {
   const statements = decodeCommand(command)?.statements ?? []

@@ -11,8 +11,7 @@ import {
 import type { RequestContext } from '../../routing/request-context.js'
 import { backupsOf } from '../backups.js'
 import type { AdminNode } from '../components.js'
-import { notFound } from '../create-database.js'
-import { shipLastWrites } from './at-holder.js'
+import { checkHasExisted, shipLastWrites } from './at-holder.js'
 import { describeEntry } from './describe-entry.js'
 
 /**
@@ -34,7 +33,7 @@ export const listHistory = async (
       hint: 'set backup.history_days above 0 on every node; if it is, `dbcluster doctor` says whether its rqlited is the cause',
     })
   const name = internalName(context.principal.app, database)
-  if (node.coordinator.record(name) === undefined) throw notFound(database)
+  checkHasExisted(node, name, database)
   if (before === undefined) await shipLastWrites(node, context, database)
   const { signal } = context.deadline
   const { network } = store.catalog()

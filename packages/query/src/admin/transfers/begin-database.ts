@@ -27,6 +27,7 @@ import {
   type SeedFile,
   seedDatabase,
   seedRequest,
+  withFirstImage,
   withSeedFile,
 } from './seed-database.js'
 import type { Stage, TransferWork } from './transfer.js'
@@ -89,12 +90,15 @@ const makeDatabase = async (
   if (wanted.op === 'import' || (predecessor !== undefined && restored.max_size === undefined))
     await checkSeedSize(file, name, sizeLimitOf(node, predecessor))
   const request = await seedRequest(node, work, { name, seed, bytes: found.bytes })
-  if (isReplaced) await seedDatabase(node, request, work.signal)
-  else await seedIfEmpty(node, context, { database: wanted.database, request, signal: work.signal })
-  const failures = [
-    ...(await reindex(node, context, { database: wanted.database, indexes: computedIndexes })),
-    ...(await restoreSettings(node, name, restored)),
-  ]
+  const failures = await withFirstImage(node, { database: name, seed, file }, async (onBegun) => {
+    if (isReplaced) await seedDatabase(node, request, work.signal)
+    else await seedIfEmpty(node, context, { database: wanted.database, request, signal: work.signal })
+    onBegun()
+    return [
+      ...(await reindex(node, context, { database: wanted.database, indexes: computedIndexes })),
+      ...(await restoreSettings(node, name, restored)),
+    ]
+  })
   return { phase: 'done', ...found, ...(failures.length > 0 && { notes: [...(found.notes ?? []), ...failures] }) }
 }
 

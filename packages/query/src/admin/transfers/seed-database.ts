@@ -51,6 +51,13 @@ export const withSeedFile = async <T>(
   }
 }
 
+/** Runs `make`, which calls `onBegun` when the database exists. With a history, the seed becomes the first image. */
+export const withFirstImage = <T>(
+  { backups }: Pick<AdminNode, 'backups'>,
+  seed: SeedFile & { readonly database: string },
+  make: (onBegun: () => void) => Promise<T>,
+): Promise<T> => backups?.withFirstImage(seed, make) ?? make(() => undefined)
+
 /** The record whose settings a new database of this name inherits. Another import may have deleted that database already. */
 export const predecessorOf = (
   { coordinator }: Pick<AdminNode, 'coordinator'>,

@@ -1,0 +1,244 @@
+import { readdirSync } from 'node:fs'
+import { type HistoryRecord, type HistoryWrite, parsePosition } from '@dbcluster/protocol'
+import { describe, expect, test } from '@jest/globals'
+import type { PageInit } from '../src/history/read/read-page.js'
+import { DATABASE, HOUR_MS, NETWORK, signal } from './support/backup-node.js'
+import { useHistoryWorld } from './support/history-world.js'
+
+const world = useHistoryWorld()
+const timeOf = (timeMs: number): string => new Date(timeMs).toISOString()
+
+/** One write in a segment of its own. The first one of a database is followed by an image. */
+const write = async () => {
+  const { net } = world
+  const content = net.write()
+  const { generation, recovery, lastIndex: index } = net.database()
+  const afterMs = net.nowMs
+  await net.tick()
+  return {
+    content,
+    afterMs,
+    storedMs: net.nowMs,
+    position: { generation, recovery, index },
+    text: `${generation}.${recovery}.${index}`,
+  }
+}
+type Write = Awaited<ReturnType<typeof write>>
+const writeFour = async () => [await write(), await write(), await write(), await write()] as const
+
+const segmentOf = ({ position: { index } }: Write): string =>
+  [...world.store.entries.keys()].find((key) => new RegExp(`^history/.*/\\d+-0+${index}-`).test(key)) ?? ''
+const before = ({ position }: Pick<Write, 'position'>) => world.net.restore(undefined, { before: position })
+const backUp = async (): Promise<number> => (await world.net.node().backUpNow(DATABASE, { signal })).backup.takenAtMs
+
+const page = async (init: Partial<PageInit> = {}) => {
+  const backups = await world.net.node().list(DATABASE, signal)
+  const describe = ({ index }: HistoryRecord) => [{ sql: `write ${index}` } as HistoryWrite]
+  const wanted = { network: NETWORK, database: DATABASE, backups, limit: 100, describe, ...init }
+  const { entries, ...rest } = await world.net.node().historyReader.page(wanted, signal)
+  return { ...rest, positions: entries.map(({ position }) => position) }
+}
+
+describe('a restore before a position', () => {
+  test('has all earlier writes and no other, also before the first image', async () => {
+    const [a, b, c, d] = await writeFour()
+    await backUp()
+    const contents = []
+    for (const one of [a, b, c, d]) contents.push((await before(one))?.content)
+    expect(contents).toEqual([0, a.content, b.content, c.content])
+  })
+
+  test('reaches an earlier generation, whose indexes the later one has used again', async () => {
+    const [, b, c] = await writeFour()
+    world.net.delete()
+    await world.net.pass(HOUR_MS)
+    const [, laterB, laterC] = await writeFour()
+    expect(laterC.position).toEqual({ ...c.position, generation: 2 })
+    expect([(await before(c))?.content, (await before(laterC))?.content]).toEqual([b.content, laterB.content])
+  })
+
+  test.each([
+    ['1.0.99', 'ends before 1.0.99'],
+    ['2.0.3', 'has no image from before 2.0.3'],
+    ['1.1.3', 'has no image from before 1.1.3'],
+  ])('fails for %s, which the history does not have', async (text, message) => {
+    await writeFour()
+    await expect(before({ position: parsePosition(text, 'before') })).rejects.toMatchObject({
+      code: 'BACKUP_NOT_FOUND',
+      message: expect.stringContaining(message),
+    })
+  })
+})
+
+describe('a restore without a moment', () => {
+  test('takes the last backup of a database that serves, whether or not that has answered', async () => {
+    const a = await write()
+    expect(await world.net.restore(undefined, { serving: 1 })).toMatchObject({ content: a.content, notes: [] })
+    const b = await write()
+    for (const shipped of [b.position, undefined])
+      expect(await world.net.restore(undefined, { serving: 1, shipped })).toMatchObject({
+        content: a.content,
+        notes: [expect.stringContaining('The history has later writes')],
+      })
+  })
+
+  test('takes the last stored state of any other, and says where the history ends', async () => {
+    const [, , , d] = await writeFour()
+    for (const serving of [undefined, 2])
+      expect(await world.net.restore(undefined, { serving })).toEqual({
+        content: d.content,
+        timeMs: d.storedMs,
+        notes: [expect.stringContaining(`ends at ${timeOf(d.storedMs)}`)],
+      })
+  })
+})
+
+test('a time after the last segment is exact only if the database has confirmed that it has no more', async () => {
+  const [, , , { content, position: shipped, storedMs }] = await writeFour()
+  const { net } = world
+  await net.tick(HOUR_MS)
+  const atMs = net.nowMs - 1
+  expect(await net.restore(atMs, { shipped, serving: 1 })).toEqual({ content, timeMs: atMs, notes: [] })
+  expect(await net.restore(atMs)).toEqual({ content, timeMs: storedMs, notes: [expect.stringContaining('ends at')] })
+  expect(await net.restore(atMs + HOUR_MS, { shipped })).toEqual({
+    content,
+    timeMs: net.nowMs,
+    notes: [expect.stringContaining('in the future')],
+  })
+  await expect(net.restore(atMs, { shipped: { ...shipped, index: 99 } })).rejects.toMatchObject({ code: 'HISTORY_GAP' })
+})
+
+test('a lost segment is a gap until the next image, with the same borders in restores and pages', async () => {
+  const [, b, c, d] = await writeFour()
+  world.store.entries.delete(segmentOf(c))
+  const expectGap = async (to: string | null): Promise<void> => {
+    const details = { from: timeOf(b.storedMs), to }
+    await expect(world.net.restore(d.afterMs)).rejects.toMatchObject({ code: 'HISTORY_GAP', details })
+    await expect(before(d)).rejects.toMatchObject({ code: 'HISTORY_GAP', details })
+    expect((await page()).gaps).toEqual([details])
+  }
+  await expectGap(null)
+  const toMs = await backUp()
+  await expectGap(timeOf(toMs))
+  expect([await world.restored(b.storedMs), await world.restored(toMs)]).toEqual([b.content, d.content])
+  expect((await page({ untilMs: b.afterMs })).gaps).toEqual([])
+})
+
+test('a damaged segment fails the restores that need it, and no earlier one', async () => {
+  const [, b, , d] = await writeFour()
+  world.store.entries.get(segmentOf(d))?.fill(0, 12, 20)
+  await expect(world.net.restore(d.afterMs)).rejects.toMatchObject({ code: 'BACKUP_DAMAGED' })
+  expect(await world.restored(b.afterMs)).toBe(b.content)
+})
+
+describe('a database that a file has replaced', () => {
+  const replace = async ({ isStoreDown }: { isStoreDown: boolean }) => {
+    const { net } = world
+    const old = await write()
+    const endedMs = net.nowMs + 100
+    net.nowMs = endedMs
+    world.setStoreDown(isStoreDown)
+    await net.replace(777)
+    world.setStoreDown(false)
+    net.nowMs += 100
+    return { net, old, endedMs, untouchedMs: net.nowMs }
+  }
+
+  test('can be restored from its first moment on, and is stored only once', async () => {
+    const { net, old, endedMs, untouchedMs } = await replace({ isStoreDown: false })
+    const first = await write()
+    await net.pass(HOUR_MS)
+    expect(await net.restore(endedMs - 1)).toMatchObject({ content: old.content })
+    expect(await net.restore(untouchedMs)).toEqual({ content: 777, timeMs: untouchedMs, notes: [] })
+    expect([(await before(first))?.content, await world.restored(first.afterMs)]).toEqual([777, first.content])
+    expect([(await page()).gaps, await world.images()]).toEqual([[], 2])
+    expect(readdirSync(net.folder)).not.toContain('a.sqlite')
+  })
+
+  test('has a gap up to its first image if the file did not reach the store', async () => {
+    const { net, old, endedMs, untouchedMs } = await replace({ isStoreDown: true })
+    const first = await write()
+    await net.pass(HOUR_MS)
+    const details = { from: timeOf(endedMs), to: timeOf(first.storedMs) }
+    await expect(net.restore(untouchedMs)).rejects.toMatchObject({ code: 'HISTORY_GAP', details })
+    expect((await page()).gaps).toEqual([details])
+    expect([await world.restored(endedMs), await world.restored(first.storedMs)]).toEqual([old.content, first.content])
+  })
+})
+
+test('a deleted database does not pass for its successor while that has no backup', async () => {
+  const { net } = world
+  const old = await write()
+  net.delete()
+  await net.pass(HOUR_MS)
+  const content = net.write()
+  const [atMs, shipped] = [net.nowMs, await net.node().shipNow(DATABASE, signal)]
+  await expect(net.restore(atMs, { shipped })).rejects.toMatchObject({ code: 'HISTORY_GAP', details: { to: null } })
+  expect(await net.restore()).toMatchObject({
+    content: old.content,
+    notes: [expect.stringContaining('2 has no backup')],
+  })
+  // Any request creates a database without tables.
+  expect(await net.restore(atMs, { createsTable: () => false })).toMatchObject({ content: old.content })
+  await net.tick()
+  expect(await world.restored(atMs)).toBe(content)
+})
+
+test('a stale last copy of a deleted database says that the history goes on after it', async () => {
+  const { net } = world
+  const content = net.write()
+  net.stop(1)
+  net.write()
+  await net.node().shipNow(DATABASE, signal)
+  net.delete()
+  net.start(1)
+  for (const id of [0, 2]) net.stop(id)
+  for (let hours = 0; hours < 2; hours += 1) await net.pass(HOUR_MS)
+  expect(await net.restore()).toMatchObject({ content, notes: [expect.stringContaining('may lack its last writes')] })
+})
+
+test('a purge also takes the replicas in quarantine from restores', async () => {
+  const { net } = world
+  await write()
+  await net.replace(777)
+  const copies = [1, 2].map((generation) => ({
+    generation,
+    taken_at: timeOf(net.nowMs),
+    stored_bytes: 1,
+    position: { recovery: 0, index: 99 },
+  }))
+  expect(await net.node().unpurged(DATABASE, copies, signal)).toEqual(copies)
+  await net.node().purgeHistory(DATABASE, signal)
+  expect(await net.node().unpurged(DATABASE, copies, signal)).toEqual(copies.slice(1))
+})
+
+describe('pages', () => {
+  test.each([1, 3])('of %i have each write once, the newest first, across a recovery and a deletion', async (limit) => {
+    const writes = [...(await writeFour())]
+    world.net.recover()
+    writes.push(...(await writeFour()))
+    world.net.delete()
+    await world.net.pass(HOUR_MS)
+    writes.push(...(await writeFour()))
+    let last = await page({ limit })
+    expect(last.positions).toHaveLength(limit)
+    const seen = [...last.positions]
+    while (last.cursor !== null) {
+      last = await page({ limit, before: parsePosition(last.cursor, 'cursor') })
+      seen.push(...last.positions)
+    }
+    expect(seen).toEqual(writes.map(({ text }) => text).reverse())
+  })
+
+  test('keep to their times, and to the position after which they begin', async () => {
+    const [a, b, c, d] = await writeFour()
+    expect((await page({ sinceMs: a.afterMs, untilMs: c.afterMs })).positions).toEqual([c.text, b.text])
+    expect((await page({ after: b.position })).positions).toEqual([d.text, c.text])
+  })
+
+  test('end with a cursor after 200 segments, also if nothing matched', async () => {
+    const [, b] = await writeFour()
+    for (let segments = 3; segments < 200; segments += 1) await write()
+    expect(await page({ describe: () => [] })).toEqual({ positions: [], gaps: [], cursor: b.text })
+  })
+})
