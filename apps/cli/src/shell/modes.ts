@@ -3,7 +3,7 @@ import { quoteIdentifier } from '@dbcluster/sql'
 import { drawGrid, GRID_STYLES } from './grid.js'
 import { drawQueryPlan } from './query-plan.js'
 import { widthOf, withoutControls } from './text-width.js'
-import { toLiteral, toShown, toText } from './value-text.js'
+import { toLiteral, toScriptValue, toShown, toText } from './value-text.js'
 
 /** Rows to print. */
 export interface Rows {
@@ -36,7 +36,7 @@ const MODES = {
   csv: (result, options) => separated(result, options, { separator: ',', toField: toCsvField }),
   quote: ({ rows }) => rows.map((row) => row.map(toLiteral).join(',')).join('\n'),
   insert: ({ rows }, { table }) =>
-    rows.map((row) => `INSERT INTO ${quoteIdentifier(table)} VALUES(${row.map(toLiteral).join(',')});`).join('\n'),
+    rows.map((row) => `INSERT INTO ${quoteIdentifier(table)} VALUES(${row.map(toScriptValue).join(',')});`).join('\n'),
   json: ({ columns, rows }) => {
     const names = columns.map((name) => JSON.stringify(name))
     // Written by hand, because columns may have the same name.

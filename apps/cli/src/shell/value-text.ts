@@ -9,13 +9,17 @@ const TEXT_SHOWN_CHARS = 10_000
 /** A value as it is written in SQL. */
 export const toLiteral = (value: SqlValue): string => {
   if (value === null) return 'NULL'
-  // A NUL would end the statement.
-  if (typeof value === 'string' && value.includes('\0')) return `CAST(${toLiteral(Buffer.from(value))} AS TEXT)`
   if (typeof value === 'string') return `'${value.replaceAll("'", "''")}'`
   if (value instanceof Uint8Array) return `x'${Buffer.from(value).toString('hex')}'`
   // SQLite has no word for infinity, and reads this as one.
   return String(value).replace('Infinity', '9e999')
 }
+
+/** The same for a script that a shell reads again. A NUL would end its statement, and a carriage return would pass for a line end. */
+export const toScriptValue = (value: SqlValue): string =>
+  typeof value === 'string' && (value.includes('\0') || value.includes('\r'))
+    ? `CAST(${toLiteral(Buffer.from(value))} AS TEXT)`
+    : toLiteral(value)
 
 /** A value as plain text, for other programs: texts as they are, blobs as SQL has them. */
 export const toText = (value: SqlValue, nullText: string): string => {

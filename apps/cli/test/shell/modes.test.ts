@@ -51,9 +51,9 @@ test.each<[ModeName, string]>([
   expect(format(mode, USERS)).toBe(expected)
 })
 
-test('insert writes a text with a NUL in a form that can be run', () => {
-  expect(format('insert', { columns: ['a'], rows: [['a\0é']] })).toBe(
-    `INSERT INTO "t" VALUES(CAST(x'6100c3a9' AS TEXT));`,
+test('insert writes texts with a NUL or a carriage return so that a shell reads them unchanged', () => {
+  expect(format('insert', { columns: ['a', 'b'], rows: [['a\0é', '\r\n']] })).toBe(
+    `INSERT INTO "t" VALUES(CAST(x'6100c3a9' AS TEXT),CAST(x'0d0a' AS TEXT));`,
   )
 })
 
