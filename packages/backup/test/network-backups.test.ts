@@ -50,6 +50,16 @@ test('a new network finds the last record of the one that is gone', async () => 
   })
 })
 
+test('a database that is younger than the last record is found by its backup', async () => {
+  await networkOf('a', { databases: [] }).backUp(signal)
+  const file = join(store.place, 'copy.sqlite')
+  writeContent(file, 1)
+  const about = { ...aboutOf(1), replication_factor: 5 }
+  await new BackupCatalog(store, 'a'.repeat(32)).save({ file, takenAtMs: nowMs + 1_000, about }, signal)
+  const { content } = await networkOf('b').find(undefined, signal)
+  expect(content.databases).toEqual([{ ...users, replication_factor: 5 }])
+})
+
 test('with several networks in the store one has to be named; without any the answer says where to look', async () => {
   await expect(networkOf('c').find(undefined, signal)).rejects.toMatchObject({ code: 'BACKUP_NOT_FOUND' })
   await networkOf('a').backUp(signal)

@@ -1,6 +1,7 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import { BackupCatalog } from '../catalog/backup-catalog.js'
 import { groupsOf } from '../catalog/copy-order.js'
+import type { Backup } from '../catalog/listing.js'
 import type { LastBackup, Subject } from '../schedule/backup-plan.js'
 import type { BackupStore } from '../store/backup-store.js'
 import { unlessDamaged } from '../store/store-errors.js'
@@ -86,7 +87,7 @@ export class NetworkBackups {
 
   /**
    * A node that was cut off from the others may have written the last record, and that record may be damaged. So all records count:
-   * a key that any of them revokes is revoked, and a database that only earlier ones name is kept unless the store shows its end.
+   * a key that any of them revokes is revoked, and a database that the last one lacks is kept unless the store shows its end.
    */
   async #merge(last: SavedNetwork, signal: AbortSignal): Promise<FoundNetwork> {
     const records: FoundNetwork[] = []
@@ -101,8 +102,15 @@ export class NetworkBackups {
       ({ id }) => id,
     )
     const named = new Map(all.flatMap((content) => content.databases).map((one) => [one.name, one]))
-    const existing = await this.#withoutEnd(last.network, signal)
-    for (const { name } of newest.content.databases) existing.add(name)
+    const catalog = new BackupCatalog(this.#store, last.network)
+    const unended = await withoutEnd(catalog, signal)
+    // A new database has its first backup before a record names it.
+    for (const [name, backup] of unended) {
+      if (named.has(name)) continue
+      const { replication_factor = 3, foreign_keys = true } = (await unlessDamaged(catalog.read(backup, signal))) ?? {}
+      named.set(name, { name, replication_factor, foreign_keys })
+    }
+    const existing = new Set([...unended.keys(), ...newest.content.databases.map(({ name }) => name)])
     const content = {
       nodes: newest.content.nodes,
       databases: [...named.values()].filter(({ name }) => existing.has(name)),
@@ -110,15 +118,16 @@ export class NetworkBackups {
     }
     return { ...newest, content }
   }
+}
 
-  /** The databases of a network whose last generation in the store has no recorded end. */
-  async #withoutEnd(network: string, signal: AbortSignal): Promise<Set<string>> {
-    const { backups, ends } = await new BackupCatalog(this.#store, network).listing(undefined, signal)
-    const ended = new Map<string, number>()
-    for (const { database, generation } of [...ends, ...backups.filter(({ isFinal }) => isFinal)])
-      ended.set(database, Math.max(generation, ended.get(database) ?? 0))
-    return new Set(backups.filter((one) => one.generation > (ended.get(one.database) ?? 0)).map((one) => one.database))
-  }
+/** The last backup of each database whose last generation in the store has no recorded end. */
+const withoutEnd = async (catalog: BackupCatalog, signal: AbortSignal): Promise<ReadonlyMap<string, Backup>> => {
+  const { backups, ends } = await catalog.listing(undefined, signal)
+  const ended = new Map<string, number>()
+  for (const { database, generation } of [...ends, ...backups.filter(({ isFinal }) => isFinal)])
+    ended.set(database, Math.max(generation, ended.get(database) ?? 0))
+  const unended = backups.filter((one) => one.generation > (ended.get(one.database) ?? 0))
+  return new Map(unended.map((one) => [one.database, one]))
 }
 
 /** For log lines: no database can have this name. */
