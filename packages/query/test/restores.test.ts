@@ -47,6 +47,13 @@ describe('without a store for backups', () => {
     expect(world.audited.map(({ action, outcome }) => [action, outcome])).toEqual([['restoreDatabase', 'done']])
   })
 
+  test('a restore right after the deletion waits until the replica is in quarantine', async () => {
+    const world = worldWith({ records: [{ ...recordOf('app_users'), deleted: true }] })
+    let listings = 0
+    world.components.removedReplicas.list = async () => (++listings > 2 ? [removed] : [])
+    expect(await restore(world)).toMatchObject({ rows: 2 })
+  })
+
   test('a later time gives the last state, and says that the database had ended', async () => {
     expect((await restore(worldWith(), END_MS + 1)).notes).toEqual([expect.stringContaining('deleted or replaced at')])
     expect((await restore(worldWith(), END_MS)).notes).toBeUndefined()

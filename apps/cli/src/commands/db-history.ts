@@ -142,7 +142,8 @@ const follow = async (follower: HistoryFollower, onPage: (page: HistoryPage) => 
 }
 
 const WHAT_STAYS =
-  'Old values stay on the nodes: in the Raft logs of the replicas, and in replicas in quarantine (database.quarantine_retention).'
+  'Old values stay on the nodes: in the Raft logs of the replicas, and in replicas in quarantine (database.quarantine_retention). ' +
+  'They also stay in branches, and in the backups of earlier networks.'
 
 const purge = async (line: BackupLine, name: string, { yes }: HistoryOptions): Promise<void> => {
   const { app, database } = await line.findName(name)
@@ -154,8 +155,7 @@ const purge = async (line: BackupLine, name: string, { yes }: HistoryOptions): P
     )
   }
   const begun = line.ask<'purgeHistory'>({ op: 'purgeHistory', database }, app)
-  const { purged, backup } = await showTransfer(begun, { ask: line.ask, app, name })
+  const { purged } = await showTransfer(begun, { ask: line.ask, app, name })
   const counts = `${formatCount(purged?.backups ?? 0, 'backup')} and ${formatCount(purged?.segments ?? 0, 'segment')}`
-  const start = backup === undefined ? '' : `; it now begins with the image of ${backup.taken_at}`
-  print([`${name}: deleted ${counts} of the history${start}`, ...(yes === true ? [WHAT_STAYS] : [])])
+  print([`${name}: deleted ${counts} of the history`, ...(yes === true ? [WHAT_STAYS] : [])])
 }

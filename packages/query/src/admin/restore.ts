@@ -1,12 +1,5 @@
 import { stat } from 'node:fs/promises'
-import {
-  describeBackup,
-  hasHadTable,
-  planWithoutHistory,
-  type Restorable,
-  type RestorePlan,
-  restorableFrom,
-} from '@dbcluster/backup'
+import { describeBackup, planWithoutHistory, type Restorable, type RestorePlan } from '@dbcluster/backup'
 import { databaseHealth, toldCondition } from '@dbcluster/metadata'
 import {
   type BackupInfo,
@@ -17,23 +10,20 @@ import {
   internalName,
   type Moment,
   type Operation,
-  type OperationResults,
   parsePosition,
   type TransferStatus,
 } from '@dbcluster/protocol'
 import { checkFreeSpace } from '../database/disk.js'
-import { forward, peerAnswers } from '../routing/forwarder.js'
+import { forward } from '../routing/forwarder.js'
 import type { RequestContext } from '../routing/request-context.js'
 import { backupsOf } from './backups.js'
 import type { AdminNode } from './components.js'
 import { shipLastWrites } from './history/at-holder.js'
 import { describeEntry } from './history/describe-entry.js'
 import { type Rebuilt, rebuild } from './history/rebuild.js'
+import { restorableOnceRemoved } from './restorable.js'
 import { beginDatabase, type FetchSeed } from './transfers/begin-database.js'
 import type { TransferWork } from './transfers/transfer.js'
-
-/** Time limit for other nodes to list their quarantine. */
-const ANSWER_WITHIN_MS = 5_000
 
 /**
  * Begins to restore a database from a backup and its history, or from a replica in quarantine.
@@ -72,7 +62,7 @@ export const fromPast = async (
   const shipped = network === undefined ? await shipLastWrites(node, context, database) : undefined
   const copies =
     network === undefined
-      ? await restorableOf(node, context, database)
+      ? await restorableOnceRemoved(node, context, database)
       : await ofNetwork(node, context, { network, name })
   const wanted = {
     database: name,
@@ -186,56 +176,4 @@ const noBackup = ({ backups }: AdminNode, database: string, first?: string): DbC
       ? 'this node has no store for backups (`backup` in its configuration), and no node that answers has the database in quarantine'
       : '`dbcluster backup list` shows the databases that have backups, and with a name their times; a new database gets its first one within seconds; `--network ID` restores from an earlier network'
   return new DbClusterError('BACKUP_NOT_FOUND', `there is no backup of ${database}${before}`, { hint })
-}
-
-/**
- * The copies that a database can be restored from, oldest first: backups in the store, and replicas in quarantine. For a forwarded
- * request, a node reports only its own quarantine.
- * @throws DbClusterError `BACKUP_STORE_FAILED`
- */
-export const restorableOf = async (
-  node: AdminNode,
-  context: RequestContext,
-  database: string,
-): Promise<readonly Restorable[]> => {
-  const { backups, coordinator } = node
-  const name = internalName(context.principal.app, database)
-  const [own, stored = [], others] = await Promise.all([
-    inQuarantine(node, name),
-    context.hops > 0 ? [] : backups?.list(name, context.deadline.signal),
-    inOtherQuarantines(node, context, database),
-  ])
-  const all = [...others, ...own]
-  const quarantined =
-    backups === undefined || context.hops > 0 ? all : await backups.unpurged(name, all, context.deadline.signal)
-  return restorableFrom({ stored, quarantined, network: coordinator.roster?.networkId })
-}
-
-const inQuarantine = async ({ removedReplicas, network }: AdminNode, wanted: string): Promise<readonly BackupInfo[]> =>
-  Promise.all(
-    (await removedReplicas.list())
-      .filter(({ name }) => name === wanted)
-      .map(async ({ generation, rank, position, removedAtMs, bytes, file }) => ({
-        taken_at: new Date(removedAtMs).toISOString(),
-        stored_bytes: bytes,
-        generation,
-        ...(position && { position }),
-        // A file that cannot be read must not hide the other copies.
-        ...((await hasHadTable(file).catch(() => true)) ? {} : { empty: true as const }),
-        quarantine: { peer_id: network.peerId, rank },
-      })),
-  )
-
-const inOtherQuarantines = async (
-  { coordinator, network }: AdminNode,
-  context: RequestContext,
-  database: string,
-): Promise<readonly BackupInfo[]> => {
-  const members = new Set((coordinator.roster?.members ?? []).map(({ peerId }) => peerId))
-  const others = network.connectedPeers().filter((peerId) => members.has(peerId))
-  const answers = await peerAnswers<OperationResults['backupsOf']>(network, others, context, {
-    operation: { op: 'backupsOf', database },
-    timeoutMs: ANSWER_WITHIN_MS,
-  })
-  return [...answers.values()].flatMap(({ backups }) => backups)
 }

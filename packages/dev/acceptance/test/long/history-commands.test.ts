@@ -120,7 +120,7 @@ describe.each(['operator', 'key'] as const)('as %s', (way) => {
   test('db history purge asks first, and then no old value is left in the history', async () => {
     expect(await run('db', 'history', 'purge', 'shpo', '--yes')).toMatchObject({
       code: 1,
-      stderr: expect.stringContaining('no database "shpo"'),
+      stderr: expect.stringMatching(/no database .*shpo/),
     })
     const refused = await run('db', 'history', 'purge', shop)
     expect([refused.code, refused.stdout]).toEqual([1, expect.stringContaining('Raft logs')])
@@ -147,7 +147,13 @@ test('writes right after an import can be undone, and so can those right after t
     await client.backups.restore('fresh', { before: entries[0]?.position, replace: true })
   }
   expect(await rowsAt(cluster, 0, 'fresh')).toEqual([1, 2, 3, 4, 5])
+})
+
+test('a restore right after a deletion has the last write', async () => {
+  const client = cluster.httpClient()
+  await execute('fresh', 'INSERT INTO rows VALUES (6)')
   await client.databases.delete('fresh')
+  expect(await client.backups.restore('fresh')).toMatchObject({ rows: 6 })
 })
 
 test('backup restore-all --at brings a lost network back to a time, also a database called purge', async () => {

@@ -1,0 +1,105 @@
+import { type Backup, hasHadTable, type Restorable, restorableFrom } from '@dbcluster/backup'
+import { type BackupInfo, internalName, type OperationResults } from '@dbcluster/protocol'
+import { holdersOf } from '../database/placement.js'
+import { peerAnswers } from '../routing/forwarder.js'
+import type { RequestContext } from '../routing/request-context.js'
+import type { AdminNode } from './components.js'
+
+/** Time limit for other nodes to list their quarantine. */
+const ANSWER_WITHIN_MS = 5_000
+/** Time limit for the replicas of a deleted database to reach the quarantine. A replica that was lost never does. */
+const REMOVAL_WITHIN_MS = 10_000
+const REMOVAL_POLL_MS = 200
+
+interface Found {
+  readonly name: string
+  readonly stored: readonly Backup[]
+  readonly quarantined: readonly BackupInfo[]
+}
+
+/**
+ * The copies that a database can be restored from, oldest first: backups in the store, and replicas in quarantine. For a forwarded
+ * request, a node reports only its own quarantine.
+ * @throws DbClusterError `BACKUP_STORE_FAILED`
+ */
+export const restorableOf = async (
+  node: AdminNode,
+  context: RequestContext,
+  database: string,
+): Promise<readonly Restorable[]> => usable(node, context, await find(node, context, database))
+
+/**
+ * The same, for a restore. A deletion is confirmed before its replicas have stopped, and only they have the last writes. So it waits
+ * for them.
+ */
+export const restorableOnceRemoved = async (
+  node: AdminNode,
+  context: RequestContext,
+  database: string,
+): Promise<readonly Restorable[]> => {
+  const { deadline, hops } = context
+  const spareMs = Math.max(deadline.leftMs() - REMOVAL_WITHIN_MS, deadline.leftMs() / 2)
+  for (;;) {
+    const found = await find(node, context, database)
+    if (hops > 0 || !isBeingRemoved(node, found) || deadline.leftMs() <= spareMs) return usable(node, context, found)
+    await deadline.pause(REMOVAL_POLL_MS)
+  }
+}
+
+const isBeingRemoved = ({ coordinator, network }: AdminNode, { name, stored, quarantined }: Found): boolean => {
+  const record = coordinator.record(name)
+  if (record?.deleted !== true || !record.established) return false
+  const isOfIt = ({ generation }: Backup | BackupInfo): boolean => generation === record.decree.generation
+  if (stored.some((one) => one.isFinal && one.network === coordinator.roster?.networkId && isOfIt(one))) return false
+  const done = new Set(quarantined.filter(isOfIt).map(({ quarantine }) => quarantine?.peer_id))
+  const reached = new Set([network.peerId, ...network.connectedPeers()])
+  return holdersOf(record).some((peerId) => reached.has(peerId) && !done.has(peerId))
+}
+
+const find = async (node: AdminNode, context: RequestContext, database: string): Promise<Found> => {
+  const name = internalName(context.principal.app, database)
+  const [own, stored = [], others] = await Promise.all([
+    inQuarantine(node, name),
+    context.hops > 0 ? [] : node.backups?.list(name, context.deadline.signal),
+    inOtherQuarantines(node, context, database),
+  ])
+  return { name, stored, quarantined: [...others, ...own] }
+}
+
+const usable = async (
+  { backups, coordinator }: AdminNode,
+  { deadline, hops }: RequestContext,
+  { name, stored, quarantined: all }: Found,
+): Promise<readonly Restorable[]> => {
+  const quarantined = backups === undefined || hops > 0 ? all : await backups.unpurged(name, all, deadline.signal)
+  return restorableFrom({ stored, quarantined, network: coordinator.roster?.networkId })
+}
+
+const inQuarantine = async ({ removedReplicas, network }: AdminNode, wanted: string): Promise<readonly BackupInfo[]> =>
+  Promise.all(
+    (await removedReplicas.list())
+      .filter(({ name }) => name === wanted)
+      .map(async ({ generation, rank, position, removedAtMs, bytes, file }) => ({
+        taken_at: new Date(removedAtMs).toISOString(),
+        stored_bytes: bytes,
+        generation,
+        ...(position && { position }),
+        // A file that cannot be read must not hide the other copies.
+        ...((await hasHadTable(file).catch(() => true)) ? {} : { empty: true as const }),
+        quarantine: { peer_id: network.peerId, rank },
+      })),
+  )
+
+const inOtherQuarantines = async (
+  { coordinator, network }: AdminNode,
+  context: RequestContext,
+  database: string,
+): Promise<readonly BackupInfo[]> => {
+  const members = new Set((coordinator.roster?.members ?? []).map(({ peerId }) => peerId))
+  const others = network.connectedPeers().filter((peerId) => members.has(peerId))
+  const answers = await peerAnswers<OperationResults['backupsOf']>(network, others, context, {
+    operation: { op: 'backupsOf', database },
+    timeoutMs: ANSWER_WITHIN_MS,
+  })
+  return [...answers.values()].flatMap(({ backups }) => backups)
+}
