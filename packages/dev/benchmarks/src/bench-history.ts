@@ -9,13 +9,12 @@ import { processTree } from './processor-time.js'
 import { QUIET } from './quiet.js'
 import { markdownTable } from './report.js'
 import { Samples } from './samples.js'
-import { DATABASE, UNLIMITED } from './throughput/clusters.js'
+import { DATABASE, profiled, UNLIMITED } from './throughput/clusters.js'
 import type { TurnReport } from './throughput/load.js'
 import { type LoadProcess, startLoadProcess } from './throughput/load-process.js'
 import { positive } from './throughput/options.js'
 import { TABLES } from './throughput/workloads.js'
 
-const CONNECTIONS = [1, 64]
 /** Writes with a history should reach this share of those without. */
 const GOAL = 0.95
 /** Longer than `backup.history_interval`, so that the last segment of a turn is stored before the next turn. */
@@ -38,13 +37,18 @@ interface Pair {
 /** Inserts in a network with a history, and in one without a store, in turns. A restore then proves that the store has them all. */
 export const benchHistory = async (
   rounds: number,
-  options: { readonly seconds?: string | undefined },
+  options: { readonly [K in 'seconds' | 'connections' | 'profile']?: string | undefined },
 ): Promise<string> => {
   const seconds = positive('seconds', options.seconds ?? '8')
+  const counts = (options.connections ?? '1,64').split(',').map((text) => positive('connections', text))
   const store = await mkdtemp(join(tmpdir(), 'dbcluster-bench-history-'))
   try {
     await using plain = await startTestCluster({ gateway: false, sets: SETS })
-    await using kept = await startTestCluster({ gateway: false, sets: [...SETS, `backup.directory=${store}`] })
+    await using kept = await startTestCluster({
+      gateway: false,
+      sets: [...SETS, `backup.directory=${store}`],
+      ...(options.profile && { launcher: profiled(options.profile) }),
+    })
     using load = startLoadProcess()
     const sides = { without: await sideOf(plain, load), withHistory: await sideOf(kept, load) }
     await using client = createClient({ url: sides.withHistory.url, apiKey: kept.key })
@@ -54,7 +58,7 @@ export const benchHistory = async (
     for (const side of Object.values(sides)) await side.run(64, WARM_UP_SECONDS)
 
     const rows: (readonly string[])[] = []
-    for (const connections of CONNECTIONS) {
+    for (const connections of counts) {
       const pairs: Pair[] = []
       for (let round = 0; round < rounds; round += 1) {
         process.stderr.write(`${connections} connections, round ${round + 1} of ${rounds}\n`)
@@ -73,6 +77,8 @@ export const benchHistory = async (
       throw new Error(
         `${inserted} rows were inserted; ${segments.count} segments were stored, and ${restored} rows restored`,
       )
+    // A process writes its profile when it ends by itself.
+    if (options.profile !== undefined) await Promise.all(kept.nodes.map((node) => node.kill('SIGTERM')))
     return [
       '# Writes with a history',
       '',

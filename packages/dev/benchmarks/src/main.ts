@@ -78,6 +78,8 @@ Of migrate:
 
 Of history:
   --seconds N       the measured time of each turn (8)
+  --connections 1,64
+  --profile DIR     writes CPU profiles of the nodes with a history there
 
 Of throughput:
   --goals           the cells that have a goal, each with its baselines, in eight minutes; the options below narrow it
