@@ -25,6 +25,7 @@ const dump = (node: string): Invocation => ({ f: 'replica.dump', key: 'd', value
 const goodRun = (): Script =>
   new Script()
     .does({ f: 'backup.create', key: 'd' }, { ok: 'noon' })
+    .does({ f: 'moment.note', key: 'd' }, { ok: 'one' })
     .does(
       {
         f: 'marks.write',
@@ -59,6 +60,7 @@ const atTheEnd = (run: Script): Script =>
     .does(audit('strong'), book([9, 11], 1))
     .does({ f: 'marks.read', key: 'd/marks', level: 'strong' }, { ok: [[1, 0]] })
     .does({ f: 'backup.restore', key: 'd', value: 'noon' }, { ok: [{ f: 'list.read', key: 'd/list', output: [] }] })
+    .does({ f: 'moment.restore', key: 'd', value: 'one' }, { ok: { reached: 'one', replayed: true, content: [] } })
     .does(dump('n0'), { ok: { hash: 'a', rows: 4 } })
     .does(dump('n1'), { ok: { hash: 'a', rows: 4 } })
     .does(dump('n2'), { ok: { hash: 'a', rows: 4 } })

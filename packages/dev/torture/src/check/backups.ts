@@ -20,7 +20,8 @@ export const checkBackups = (operations: readonly Operation[], header: RunHeader
     for (const backup of backups) {
       if (backup.invocation.key !== invocation.key || backup.output !== invocation.value) continue
       judged.push(backup)
-      for (const finding of compare(operations, header, backup, output)) findings.add(`${describe(backup)}: ${finding}`)
+      for (const finding of compareRestored(operations, header, backup, output))
+        findings.add(`${describe(backup)}: ${finding}`)
     }
   }
   if (judged.length === 0) findings.add('no backup was restored')
@@ -29,7 +30,8 @@ export const checkBackups = (operations: readonly Operation[], header: RunHeader
   return findings.verdict('a restore gives what was there', judged.length, note)
 }
 
-const compare = (
+/** What is wrong with a restored database, if it is taken for a `strong` read during the operation `backup`. */
+export const compareRestored = (
   operations: readonly Operation[],
   header: RunHeader,
   backup: Operation,

@@ -4,6 +4,7 @@ import { checkAcknowledged } from './acknowledged.js'
 import { checkBackups } from './backups.js'
 import { checkBank } from './bank.js'
 import { checkLinearizable } from './linearizable.js'
+import { checkMoments } from './moments.js'
 import { checkProblems } from './problems.js'
 import { checkReplicas } from './replicas.js'
 import { checkSeenValues } from './seen-values.js'
@@ -25,6 +26,7 @@ export const judge = (events: readonly HistoryEvent[]): readonly Verdict[] => {
     checkBank(operations, header.run),
     checkTransactions(operations, quietFrom),
     checkBackups(operations, header.run, quietFrom),
+    checkMoments(operations, header.run),
     checkStaleness(operations, events),
     checkReplicas(operations, header.run.databases),
     checkProblems(operations, events),

@@ -54,8 +54,20 @@ export type Invocation =
   | { readonly f: 'backup.create'; readonly key: string }
   /** Restores the backup with the time `value` under a new name, and reads every key. */
   | { readonly f: 'backup.restore'; readonly key: string; readonly value: string }
+  /** Reads the clock, which the nodes share with the run. It sends no request. */
+  | { readonly f: 'moment.note'; readonly key: string }
+  /** Lists the gaps that the nodes report for the history of a database. */
+  | { readonly f: 'moment.gaps'; readonly key: string }
+  /** Restores the moment `value` under a new name, and reads every key. */
+  | { readonly f: 'moment.restore'; readonly key: string; readonly value: string }
   /** The hash of everything that the replica on one node holds; asked for when nothing is written any more. */
   | { readonly f: 'replica.dump'; readonly key: string; readonly value: string }
+
+/** A time whose writes the backup store lacks. `to` is null while no image has followed. */
+export interface Gap {
+  readonly from: string
+  readonly to: string | null
+}
 
 /** What each kind of read brings back. */
 export interface Outputs {
@@ -68,6 +80,13 @@ export interface Outputs {
   /** The time of the backup, which identifies it. */
   readonly 'backup.create': string
   readonly 'backup.restore': readonly { readonly f: FullRead; readonly key: string; readonly output: unknown }[]
+  /** A time after the first line of the operation, and before its last. */
+  readonly 'moment.note': string
+  readonly 'moment.gaps': readonly Gap[]
+  /** `gap` has the borders that a `HISTORY_GAP` named. `replayed`: the state is beyond the image that the restore began from. */
+  readonly 'moment.restore':
+    | { readonly gap: Gap }
+    | { readonly reached: string; readonly replayed: boolean; readonly content: Outputs['backup.restore'] }
   readonly 'replica.dump': { readonly hash: string; readonly rows: number }
 }
 

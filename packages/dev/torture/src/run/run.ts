@@ -125,7 +125,7 @@ const onCluster = async (init: RunInit, cluster: TortureCluster): Promise<RunRes
   const field = new Field({ cluster, history, random, load, databases: DATABASES, crowd: CROWD, onFault })
 
   const nemesis = torment(field, init.faults, ending.signal)
-  const backingUp = backups.takeUntil(ending.signal)
+  const backingUp = Promise.all([backups.takeUntil(ending.signal), backups.noteMomentsUntil(ending.signal)])
   const crowding = crowd.writeUntil(ending.signal)
   await timeIsUp
   ending.abort()
@@ -138,6 +138,7 @@ const onCluster = async (init: RunInit, cluster: TortureCluster): Promise<RunRes
   await finale({ field, history, choices, handles: survivor ?? new Map() })
   await crowd.readAll()
   await backups.restoreSome()
+  await backups.restoreMoments()
   history.add({ type: 'activity', counts: activityOf(cluster.members) })
   progress.stop()
   await history.close()

@@ -2,7 +2,10 @@ import type { Database } from '@dbcluster/client'
 import type { Invocation, Level, Outputs, Transfer } from '../history/event.js'
 
 /** Reads and writes through the SDK; dumps, backups and libSQL transactions go other ways. */
-export type ClientInvocation = Exclude<Invocation, { f: 'replica.dump' | 'marks.write' | `backup.${string}` }>
+export type ClientInvocation = Exclude<
+  Invocation,
+  { f: 'replica.dump' | 'marks.write' | `${'backup' | 'moment'}.${string}` }
+>
 
 /** A swap that found another value than it was told to replace: nothing was done, and that is no error. */
 export const OTHER_VALUE = 'OTHER_VALUE'
