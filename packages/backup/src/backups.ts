@@ -53,7 +53,11 @@ export class Backups {
     this.#segments = new HistoryStore(init.store)
     const { logger, history: source } = components
     const shared = { logger, catalog: () => this.catalog(), nowMs: () => components.nowMs() }
-    this.historyReader = new HistoryReader(this.#segments, { keepMs: init.history?.keepMs ?? 0, nowMs: shared.nowMs })
+    this.historyReader = new HistoryReader(this.#segments, {
+      keepMs: init.history?.keepMs ?? 0,
+      intervalMs: init.intervalMs,
+      nowMs: shared.nowMs,
+    })
     this.#copier = new Copier(
       { ...init, keepEndedMs: this.#keepEndedMs() },
       { ...shared, copy: (...given) => components.copy(...given), history: () => this.#activeWriter() },

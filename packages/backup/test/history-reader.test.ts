@@ -2,6 +2,7 @@ import { readdirSync } from 'node:fs'
 import { type HistoryRecord, type HistoryWrite, parsePosition } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
 import type { PageInit } from '../src/history/read/read-page.js'
+import { restorableFrom } from '../src/restorable.js'
 import { DATABASE, HOUR_MS, NETWORK, signal } from './support/backup-node.js'
 import { useHistoryWorld } from './support/history-world.js'
 
@@ -78,8 +79,27 @@ describe('a restore without a moment', () => {
     for (const shipped of [b.position, undefined])
       expect(await world.net.restore(undefined, { serving: 1, shipped })).toMatchObject({
         content: a.content,
-        notes: [expect.stringContaining('The history has later writes')],
+        notes: [expect.stringContaining('the history has later writes')],
       })
+  })
+
+  test('goes back by the interval of backups at most', async () => {
+    const [, , , d] = await writeFour()
+    await world.net.tick(2 * HOUR_MS)
+    expect(await world.net.restore(undefined, { serving: 1 })).toMatchObject({ content: d.content })
+    await write()
+    expect(await world.net.restore(undefined, { serving: 1 })).toMatchObject({
+      content: d.content,
+      timeMs: world.net.nowMs - HOUR_MS,
+    })
+  })
+
+  test('does not go back to the image from before the first table', async () => {
+    world.net.read()
+    await world.net.tick()
+    const content = world.net.write()
+    const shipped = await world.net.node().shipNow(DATABASE, signal)
+    expect(await world.net.restore(undefined, { serving: 1, shipped })).toMatchObject({ content })
   })
 
   test('takes the last stored state of any other, and says where the history ends', async () => {
@@ -158,11 +178,16 @@ describe('a database that a file has replaced', () => {
   test('has a gap up to its first image if the file did not reach the store', async () => {
     const { net, old, endedMs, untouchedMs } = await replace({ isStoreDown: true })
     const first = await write()
-    await net.pass(HOUR_MS)
-    const details = { from: timeOf(endedMs), to: timeOf(first.storedMs) }
+    const details = { from: timeOf(old.storedMs), to: timeOf(first.storedMs) }
     await expect(net.restore(untouchedMs)).rejects.toMatchObject({ code: 'HISTORY_GAP', details })
+    await net.pass(HOUR_MS)
+    // The time of the last copy is that at which its replica had stopped.
+    await expect(net.restore(endedMs - 1)).rejects.toMatchObject({ code: 'HISTORY_GAP', details })
     expect((await page()).gaps).toEqual([details])
-    expect([await world.restored(endedMs), await world.restored(first.storedMs)]).toEqual([old.content, first.content])
+    expect([await world.restored(old.storedMs), await world.restored(first.storedMs)]).toEqual([
+      old.content,
+      first.content,
+    ])
   })
 })
 
@@ -182,6 +207,16 @@ test('a deleted database does not pass for its successor while that has no backu
   expect(await net.restore(atMs, { createsTable: () => false })).toMatchObject({ content: old.content })
   await net.tick()
   expect(await world.restored(atMs)).toBe(content)
+})
+
+test('a deleted database does not pass for a successor that is only in quarantine', async () => {
+  const { net } = world
+  await write()
+  net.delete()
+  await net.pass(HOUR_MS)
+  const quarantined = [{ generation: 2, taken_at: timeOf(net.nowMs), stored_bytes: 1 }]
+  const copies = restorableFrom({ stored: await net.node().list(DATABASE, signal), quarantined, network: NETWORK })
+  await expect(net.restore(net.nowMs - 1, { copies })).rejects.toMatchObject({ code: 'HISTORY_GAP' })
 })
 
 test('a stale last copy of a deleted database says that the history goes on after it', async () => {

@@ -2,7 +2,7 @@ import { DbClusterError, parsePosition } from '@dbcluster/protocol/client'
 
 /** Chooses a past state of a database. Give one of the two. */
 export interface MomentOptions {
-  /** What the database held at this time. @default a branch: the present. A restore: the last backup, if the database serves */
+  /** What the database held at this time. @default a branch: the present. A restore: the last backup, if the database is awake */
   readonly at?: Date | string | undefined
   /** What it held just before the write at this `position` of its history, such as `1.0.5812`. */
   readonly before?: string | undefined

@@ -79,7 +79,8 @@ export const chooseState = async (
   const hasHistory = backups.some(({ image, generation }) => image === true && generation === backup?.generation)
   if (backup === undefined || (hasHistory && at !== undefined)) return { text, moment }
   const backedUp = `what the backup of ${backup.taken_at} (generation ${backup.generation}) has`
-  if (hasHistory) return { text: `${backedUp} (if ${name} is deleted or unavailable: its last stored state)`, moment }
+  if (hasHistory)
+    return { text: `${backedUp} (or a later state, if that backup is old or ${name} is not awake)`, moment }
   // A newer backup may appear while the question waits.
   return { text: backedUp, moment: { atMs: Date.parse(backup.taken_at) } }
 }

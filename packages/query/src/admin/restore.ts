@@ -100,7 +100,7 @@ const positionOf = (node: AdminNode, { atMs, before }: Moment): HistoryPosition 
   return position
 }
 
-/** Goes by the metadata, so that a slow response does not change what is restored. */
+/** Undefined unless the database is awake. It goes by the metadata, so that a slow response does not change what is restored. */
 const servingGeneration = ({ coordinator, network }: AdminNode, name: string): number | undefined => {
   const record = coordinator.database(name)
   if (record === undefined) return undefined
@@ -108,7 +108,7 @@ const servingGeneration = ({ coordinator, network }: AdminNode, name: string): n
   const { status } = databaseHealth(record, (peerId) =>
     reached.has(peerId) ? toldCondition(record, peerId) : 'unreachable',
   )
-  return status === 'unavailable' ? undefined : record.decree.generation
+  return status === 'unavailable' || status === 'hibernating' ? undefined : record.decree.generation
 }
 
 const createsTable = (record: HistoryRecord): boolean =>

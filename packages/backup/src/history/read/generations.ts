@@ -9,6 +9,12 @@ interface Reading {
   readonly signal: AbortSignal
 }
 
+/** With all that the store has of a database, the oldest first. */
+interface Stored extends Reading {
+  readonly backups: readonly Backup[]
+  readonly timelines: readonly Timeline[]
+}
+
 /** Segments that are searched for a first table. An application that goes on writing for so long has probably created one. */
 const SEARCHED_MAX = 200
 
@@ -31,11 +37,11 @@ export const beginningOf = async (
 }
 
 /**
- * The time up to the first image, if a database began from a file that did not reach the store. Nothing records when it began: that
- * may have been the end of the generation before.
+ * The time up to the first image, if a database began from a file that did not reach the store. Nothing records when it began, so the
+ * gap begins when the generation before was last seen.
  */
 export const gapAfterSeed = async (
-  reading: Reading & { readonly backups: readonly Backup[] },
+  reading: Stored,
   timeline: Timeline,
 ): Promise<{ readonly fromMs: number; readonly toMs: number } | undefined> => {
   const backups = reading.backups.filter(({ network }) => network === timeline.network)
@@ -45,8 +51,21 @@ export const gapAfterSeed = async (
     return undefined
   const began = await beginningOf(reading, timeline)
   if (began?.index !== SEED_INDEX + 1) return undefined
-  const endedMs = previous?.isFinal === true ? previous.takenAtMs : Number.POSITIVE_INFINITY
-  return { fromMs: Math.min(endedMs, began.timeMs - 1), toMs: first.takenAtMs }
+  const seenMs = previous === undefined ? Number.POSITIVE_INFINITY : await lastSeenMs(reading, previous)
+  return { fromMs: Math.min(seenMs, began.timeMs - 1), toMs: first.takenAtMs }
+}
+
+/** The last time at which the generation of a copy is known to have served. Its last copy can be seconds younger than its successor. */
+export const lastSeenMs = async (
+  { store, signal, backups, timelines }: Stored,
+  copy: Pick<Backup, 'network' | 'generation' | 'takenAtMs'>,
+): Promise<number> => {
+  const isOfIt = (one: Backup | Timeline): boolean => one.network === copy.network && one.generation === copy.generation
+  const backup = backups.findLast((one) => isOfIt(one) && !one.isFinal)
+  if (backup === undefined) return copy.takenAtMs
+  const timeline = timelines.findLast(isOfIt)
+  const segment = timeline && (await store.last(timeline, signal))
+  return Math.max(backup.takenAtMs, segment?.throughMs ?? 0)
 }
 
 /** Whether a database that had no table at an index got one later. */

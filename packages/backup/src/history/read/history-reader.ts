@@ -14,6 +14,8 @@ import { describeGap, type WalkInit, walkBack } from './walk-back.js'
 export interface HistoryReaderInit {
   /** How long segments are kept. 0: this node keeps no history. */
   readonly keepMs: number
+  /** A restore without a moment goes back so far at most. */
+  readonly intervalMs: number
   nowMs(): number
 }
 
@@ -52,8 +54,9 @@ export class HistoryReader {
     const nowMs = this.#init.nowMs()
     const backups = init.copies.flatMap(({ stored }) => stored ?? [])
     const timelines = await this.#timelines(init.database, backups, signal)
-    const keptSinceMs = nowMs - this.#init.keepMs
-    const planning = { ...init, store: this.#store, signal, backups, timelines, nowMs, keptSinceMs }
+    const { keepMs, intervalMs } = this.#init
+    const keptSinceMs = nowMs - keepMs
+    const planning = { ...init, store: this.#store, signal, backups, timelines, nowMs, intervalMs, keptSinceMs }
     return init.before === undefined ? planAt(planning) : planBefore(planning, init.before)
   }
 

@@ -1,6 +1,6 @@
 import { hasEnded, isSameGeneration, type Restorable, takenAtMs } from '../../restorable.js'
 import { SEED_INDEX } from '../segment-name.js'
-import { beginningOf, gapAfterSeed, hasTableInHistory } from './generations.js'
+import { beginningOf, gapAfterSeed, hasTableInHistory, lastSeenMs } from './generations.js'
 import { inGap, type Planning, type Start, timelineOf } from './planning.js'
 
 /*
@@ -18,12 +18,17 @@ interface Search {
 
 /**
  * @returns the beginning of the next generation, if the time is between that and its first copy
- * @throws DbClusterError `HISTORY_GAP` if it began from a file that the store lacks
+ * @throws DbClusterError `HISTORY_GAP` if the store lacks that beginning
  */
 export const beforeFirstCopy = async (planning: Planning, search: Search): Promise<Start | undefined> => {
-  const { atMs } = search
+  const { atMs, previous } = search
   const copy = firstCopyOfNext(search)
-  if (copy?.stored === undefined || takenAtMs(copy) <= atMs) return undefined
+  if (copy === undefined || takenAtMs(copy) <= atMs) return undefined
+  if (copy.stored === undefined) {
+    // It was deleted before the store had a copy, so its beginning is not known yet.
+    if (previous === undefined || !hasEnded(previous) || takenAtMs(copy) <= planning.keptSinceMs) return undefined
+    throw inGap(planning, { fromMs: takenAtMs(previous), toMs: undefined })
+  }
   const key = { ...copy.stored, recovery: 0 }
   const timeline = timelineOf(planning, key)
   const began = await beginningOf(planning, timeline)
@@ -57,8 +62,10 @@ export const uncopiedGeneration = async (
     if (timeline.network !== network || generation <= previous.info.generation || copied.has(generation)) continue
     const began = await beginningOf(planning, timeline)
     if (began === undefined) continue
+    const stored = planning.backups.findLast((one) => one.network === network && one.generation < generation)
+    const before = stored ?? { network, generation: previous.info.generation, takenAtMs: takenAtMs(previous) }
     // A database from a file has its rows before its first write.
-    const fromMs = began.index > 1 && hasEnded(previous) ? takenAtMs(previous) : began.timeMs - 1
+    const fromMs = began.index > 1 ? await lastSeenMs(planning, before) : began.timeMs - 1
     if (fromMs < atMs && (await hasTableInHistory(planning, timeline, 0))) return { generation, fromMs }
   }
   return undefined

@@ -38,7 +38,9 @@ export const planAt = async (planning: Planning): Promise<RestorePlan | undefine
     return { ...plan, notes: [note, ...plan.notes] }
   }
   if (planning.atMs === undefined)
-    return copy.stored?.network === network && copy.info.generation === serving ? lastBackup(copy, plan) : plan
+    return copy.stored?.network === network && copy.info.generation === serving
+      ? lastBackup(planning, copy, plan)
+      : plan
   if (atMs <= planning.nowMs) return plan
   return { ...plan, notes: [`${timeOf(atMs)} is in the future, so this is the last state`, ...plan.notes] }
 }
@@ -60,14 +62,19 @@ const chooseCopy = (copies: readonly Restorable[], atMs: number): Restorable | u
 }
 
 /**
- * Scripts make a backup, try something, and restore without a time to undo it. The present state would be of no use to them.
+ * Scripts make a backup, try something, and restore without a time to undo it. The present state would be of no use to them. But they
+ * count on a backup in each `backup.interval`, and images are rarer. So the history makes up for an older one.
  * @param latest the plan for the last stored state
  */
-const lastBackup = (copy: Restorable, latest: RestorePlan): RestorePlan => {
+const lastBackup = async (planning: Planning, copy: Restorable, latest: RestorePlan): Promise<RestorePlan> => {
+  if (copy.stored?.note?.isEmpty === true) return latest
   const index = copy.info.position?.index ?? 0
-  const hasLater = latest.replay?.chain.segments.some(({ last, writes }) => last > index && writes > 0) === true
-  const note = 'this is the last backup. The history has later writes: give a time to include them'
-  return { copy, timeMs: takenAtMs(copy), notes: hasLater ? [note] : [] }
+  const later = latest.replay?.chain.segments.findLast(({ last, writes }) => last > index && writes > 0)
+  if (later === undefined) return asItIs(planning, copy)
+  const oldestMs = planning.nowMs - planning.intervalMs
+  if (later.throughMs <= oldestMs) return latest
+  const plan = takenAtMs(copy) < oldestMs ? await fromCopy(planning, copy, oldestMs) : asItIs(planning, copy)
+  return { ...plan, notes: ['the history has later writes: give a time to include them'] }
 }
 
 /** @param copy the newest one at the time */

@@ -27,7 +27,7 @@ export interface RestoreInit {
   readonly before?: HistoryPosition | undefined
   /** The database has just confirmed that it had no writes beyond this position. */
   readonly shipped?: HistoryPosition | undefined
-  /** The generation that has a majority of its replicas. Without a moment, it goes back to its last backup. */
+  /** The generation that is awake, with a majority of its replicas. Without a moment, it goes back to its last backup. */
   readonly serving?: number | undefined
   /** Whether a generation whose copies are empty gives way to an earlier one. */
   readonly skipsEmpty: boolean
@@ -53,6 +53,8 @@ export interface Planning extends RestoreInit {
   readonly backups: readonly Backup[]
   readonly timelines: readonly Timeline[]
   readonly nowMs: number
+  /** `backup.interval` */
+  readonly intervalMs: number
   /** Segments before this time may have expired. */
   readonly keptSinceMs: number
 }

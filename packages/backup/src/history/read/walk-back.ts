@@ -67,7 +67,8 @@ export async function* walkBack(store: HistoryStore, init: WalkInit, signal: Abo
       if (segment !== undefined) yield { segment, below, earlierMs }
       below = first
     }
-    const gap = below === SEED_INDEX + 1 ? await gapAfterSeed({ store, signal, backups }, timeline) : undefined
+    const gap =
+      below === SEED_INDEX + 1 ? await gapAfterSeed({ store, signal, backups, timelines }, timeline) : undefined
     if (gap !== undefined && gap.toMs > Math.max(keptSinceMs, gap.fromMs)) yield { gap }
   }
 }
