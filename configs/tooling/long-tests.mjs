@@ -18,8 +18,19 @@ const JEST = ['--experimental-vm-modules', '--no-warnings', join(ROOT, 'node_mod
 const FILE_LIMIT_MS = 30 * 60_000 * Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1)
 /** These files run however little time there is, by package. They guard against lost data, or are the only tests of their subject. */
 const ALWAYS = {
-  acceptance: ['transactions', 'steady', 'failures', 'tenants', 'upgrade', 'libsql', 'shell', 'sql', 'files'],
-  backup: ['backup-model'],
+  acceptance: [
+    'transactions',
+    'steady',
+    'failures',
+    'tenants',
+    'upgrade',
+    'libsql',
+    'shell',
+    'sql',
+    'files',
+    'moments',
+  ],
+  backup: ['backup-model', 'history-model'],
   cli: ['commands'],
   dashboard: ['dashboard'],
   network: ['peers'],
