@@ -68,6 +68,27 @@ test('after a day without the store and a new leader, the history has no gap', a
   expect(net.node(1).status()).toMatchObject({ failing: 0, history: { lagMs: 0, gaps: 0 } })
 })
 
+test('a follower stores the writes while the rqlited of a killed node leads', async () => {
+  const { net } = await begin()
+  net.nodes.delete(0)
+  for (let round = 0; round < 2; round += 1) {
+    const content = net.write()
+    await net.tick(MINUTE_MS / 2)
+    await net.tick(MINUTE_MS / 2)
+    expect(await restored()).toBe(content)
+  }
+})
+
+test("a follower leaves a new write to the leader's node, which knows its outcome", async () => {
+  const { net } = await begin()
+  net.read()
+  await net.tick(MINUTE_MS)
+  net.nowMs += MINUTE_MS
+  net.write()
+  await net.node(1).shipDue()
+  expect(ranges()).toHaveLength(2)
+})
+
 test('all replicas may cut what the store has, and no more', async () => {
   const { net } = await begin()
   net.write()

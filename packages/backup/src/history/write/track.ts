@@ -140,7 +140,8 @@ export class Track {
     if (standing === undefined || standing.isAsleep) return false
     if (standing.isLeader && this.#leading === undefined) this.doubtPlan()
     this.#leading = standing.isLeader ? standing : undefined
-    if (!standing.isLeader) await this.#follower.follow(standing, signal)
+    if (!standing.isLeader && (await this.#follower.follow(standing, signal)))
+      await this.tail.ship({ coversAll: true, signal })
     return standing.isLeader
   }
 
