@@ -127,6 +127,16 @@ test('the last leader stores the rest of a database that falls asleep, and no im
   expect([0, 1, 2].map((id) => net.node(id).status().lateMs)).toEqual([0, 0, 0])
 })
 
+test('the rest of a sleeping database is stored although no tick has seen its last leader lead', async () => {
+  const { net } = await begin()
+  net.stop(0)
+  const content = net.write()
+  net.sleep()
+  await net.tick()
+  await net.tick()
+  expect([ranges().slice(2), await restored()]).toEqual([['5-6'], content])
+})
+
 test('a restarted node of a later rank stores the rest when the others are away', async () => {
   const { net } = await begin()
   const content = net.write()

@@ -34,6 +34,7 @@ export class Track {
   #isImaging = false
   /** Since when the replica neither runs nor sleeps. */
   #leftAtMs: number | undefined
+  #restChangedAtMs = 0
   /** Present while the replica leads, and after it has led to the end of its run. */
   #leading: { readonly recovery: number } | undefined
   /** Says when the store has to be surveyed again; only the survey makes an image due. Absent: now. */
@@ -88,6 +89,7 @@ export class Track {
     this.#isDone = false
     if (canonicalText(this.#subject.settings ?? {}) !== canonicalText(before.settings ?? {})) this.doubtPlan()
     if (subject !== undefined && subject.rest === before.rest) return
+    this.#restChangedAtMs = this.#components.nowMs()
     this.#shipping.retryNow()
     // Any node of a sleeping database may ship or purge it.
     this.tail.distrust()
@@ -145,15 +147,20 @@ export class Track {
     return standing.isLeader
   }
 
-  /** The last leader's node does it at once, because it knows the outcomes. The schedule of backups makes up for a node that cannot. */
+  /**
+   * The last leader's node does it at once, because it knows the outcomes. For a sleeping database the others follow an interval later:
+   * a replica may have led only between two ticks, or have stepped down before it stopped.
+   */
   async #shipRest(signal: AbortSignal): Promise<boolean> {
-    const { shipEnded, nowMs } = this.#components
+    const { shipEnded, intervalMs, tickMs, nowMs } = this.#components
     const [subject, leftAtMs] = [this.#subject, this.#leftAtMs]
     const isOurs = this.#leading !== undefined || this.tail.pendingSinceMs !== undefined
     let isDone = true
     if (leftAtMs !== undefined)
       isDone = (isOurs && (await shipEnded(subject.clusterId, signal))) || Math.abs(nowMs() - leftAtMs) > LEAVING_MAX_MS
-    else if (isOurs) await this.tail.ship({ signal })
+    else if (isOurs || Math.abs(nowMs() - this.#restChangedAtMs) >= intervalMs - tickMs / 2)
+      await this.tail.ship({ signal })
+    else isDone = false
     this.#isDone = isDone && subject === this.#subject && leftAtMs === this.#leftAtMs
     return false
   }
