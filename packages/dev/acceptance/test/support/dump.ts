@@ -11,12 +11,12 @@ const COLUMNS = `SELECT m.name, x.name FROM sqlite_schema AS m, pragma_table_xin
   WHERE m.type = 'table' AND x.hidden <> 1 ORDER BY m.name, x.cid`
 const WITH_ROWID = "SELECT name FROM pragma_table_list WHERE schema = 'main' AND type = 'table' AND NOT wr"
 
-/** The whole database as text: every schema object, and every value in SQLite's own notation. */
-export const dump = async (read: Read): Promise<string> => {
+/** The whole database as text: every schema object, and every value in SQLite's own notation, or as `show` selects it. */
+export const dump = async (read: Read, show = (column: string): string => `quote(${column})`): Promise<string> => {
   const columns = new Map<string, string[]>()
   for (const [table] of await read(WITH_ROWID)) columns.set(String(table), ['rowid'])
   for (const [table, column] of await read(COLUMNS)) {
-    const quoted = `quote("${String(column).replaceAll('"', '""')}")`
+    const quoted = show(`"${String(column).replaceAll('"', '""')}"`)
     columns.set(String(table), [...(columns.get(String(table)) ?? []), quoted])
   }
   const parts = [await read(SCHEMA)]
