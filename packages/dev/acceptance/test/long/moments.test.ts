@@ -1,40 +1,70 @@
-import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { basename, join } from 'node:path'
+import { gunzipSync, gzipSync } from 'node:zlib'
 import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { hibernate } from '../support/asleep.js'
 import { runCommand } from '../support/command.js'
+import { hasImage, now } from '../support/history/moments.js'
+import { createSwitchedStore, type SwitchedStore } from '../support/history/switched-store.js'
+import { killAll, leaderOf, nodeAt } from '../support/placement.js'
 import { makeRowsSoon, rowsAt, writeSoon } from '../support/rows.js'
 
-let store: string
+const LOSS_MAX_MS = 5_000
+
+let store: SwitchedStore
 let cluster: TestCluster
-const start = (): Promise<TestCluster> => startTestCluster({ sets: [`backup.directory=${store}`] })
+const start = (): Promise<TestCluster> => startTestCluster({ sets: [store.set] })
 beforeAll(async () => {
-  store = await mkdtemp(join(tmpdir(), 'dbcluster-backups-'))
+  store = await createSwitchedStore()
   cluster = await start()
 })
 afterAll(async () => {
   await cluster?.stop()
-  await rm(store, { recursive: true })
+  await store.remove()
 })
 
-const hasImage = (database: string): Promise<unknown> =>
-  eventually(`${database} has an image`, async () =>
-    (await cluster.httpClient().backups.of(database)).some(({ image }) => image === true),
-  )
+const dbcluster = (...args: readonly string[]) =>
+  runCommand(cluster, [...args, '--data-dir', nodeAt(cluster, 0).dataDir])
 
-/** A time that is after all acknowledged writes, and before the next one. */
-const now = async (): Promise<Date> => {
-  const atMs = Date.now() + 1
-  await eventually('the clock has moved on', () => Date.now() > atMs)
-  return new Date(atMs)
+const segmentsOf = async (database: string): Promise<readonly string[]> => {
+  await eventually('the store has all writes', () => cluster.ask(0, { op: 'shipHistory', database }))
+  return store.files(new RegExp(`^history/.*_${database}/.*\\.gz$`))
 }
+
+const restoredRows = async (
+  database: string,
+  at?: Date | string,
+  client = cluster.httpClient(),
+): Promise<readonly unknown[]> => {
+  const as = `${database}-${Date.now()}`
+  await client.backups.restore(database, { at, as })
+  return rowsAt(cluster, 0, as).finally(() => cluster.ask(0, { op: 'delete', database: as }))
+}
+
+/** Makes an image with the row 1, segments with the row 2, and another image. The moment is just before that one. */
+const betweenImages = async (
+  database: string,
+): Promise<{ readonly at: Date; readonly segments: readonly string[] }> => {
+  await makeRowsSoon(cluster, database, [1])
+  await hasImage(cluster, database)
+  await cluster.httpClient().backups.create(database)
+  const earlier = await segmentsOf(database)
+  await writeSoon(cluster, 0, database, 2)
+  const at = await now()
+  const segments = (await segmentsOf(database)).filter((path) => !earlier.includes(path))
+  await cluster.httpClient().backups.create(database)
+  return { at, segments }
+}
+
+/** The size stays: a node would notice another one by itself. */
+const damage = async (file: string): Promise<void> => writeFile(file, (await readFile(file)).fill(0xff, 40, 50))
 
 test('a restore gives the state before a write, and the state at a time, also across a sleep', async () => {
   const { backups } = cluster.httpClient()
   await makeRowsSoon(cluster, 'shop', [1, 2])
   const early = await now()
-  await hasImage('shop')
+  await hasImage(cluster, 'shop')
   await cluster.ask(0, { op: 'hibernate', database: 'shop' })
   await writeSoon(cluster, 1, 'shop', 3)
   const late = await now()
@@ -60,24 +90,18 @@ test('a restore gives the state before a write, and the state at a time, also ac
 
 test('a database from a backup has a history too, and a moment whose segment is gone is refused', async () => {
   const { backups } = cluster.httpClient()
-  await hasImage('undone')
-  const segments = async (): Promise<readonly string[]> => {
-    await cluster.ask(0, { op: 'shipHistory', database: 'undone' })
-    return (await readdir(store, { recursive: true })).filter(
-      (path) => /_undone\/.*\.gz$/.test(path) && path.startsWith('history'),
-    )
-  }
+  await hasImage(cluster, 'undone')
   await writeSoon(cluster, 0, 'undone', 4)
-  const kept = await segments()
+  const kept = await segmentsOf('undone')
   expect(await backups.restore('undone', { at: await now(), as: 'four' })).toMatchObject({ rows: 4 })
   // Without a time, a database that serves goes back to its last backup.
   expect(await backups.restore('undone', { as: 'three' })).toMatchObject({ rows: 3 })
   await writeSoon(cluster, 0, 'undone', 5)
   const at = await now()
-  const lost = (await segments()).filter((path) => !kept.includes(path))
+  const lost = (await segmentsOf('undone')).filter((path) => !kept.includes(path))
   await writeSoon(cluster, 0, 'undone', 6)
-  await segments()
-  await Promise.all(lost.map((path) => rm(join(store, path))))
+  await segmentsOf('undone')
+  await Promise.all(lost.map((path) => rm(path)))
 
   await expect(backups.restore('undone', { at, as: 'never' })).rejects.toMatchObject({ code: 'HISTORY_GAP' })
   await backups.create('undone')
@@ -88,25 +112,139 @@ test('a database from a backup has a history too, and a moment whose segment is 
   expect(await backups.restore('undone', { at: gaps[0]?.to ?? '', as: 'to' })).toMatchObject({ rows: 6 })
 })
 
-test('all nodes are killed under load, and a new network lacks at most the last 5 s', async () => {
-  await makeRowsSoon(cluster, 'busy', [0])
-  await hasImage('busy')
-  await eventually('the store has the network with it', async () => {
-    const records = (await readdir(store, { recursive: true })).filter((path) => /^networks\/.*\.json$/.test(path))
-    const texts = await Promise.all(records.map((path) => readFile(join(store, path), 'utf8').catch(() => '')))
-    return texts.some((text) => text.includes('demo_busy'))
+test('a check finds a history whose replay differs from the next image', async () => {
+  const { segments } = await betweenImages('altered')
+  expect(await dbcluster('backup', 'check', 'demo_altered')).toMatchObject({ code: 0 })
+  // The segments stay valid, and only lose their entries.
+  for (const file of segments) {
+    const [head = ''] = String(gunzipSync(await readFile(file))).split('\n')
+    await writeFile(file, gzipSync(`${JSON.stringify({ ...JSON.parse(head), entries: [] })}\n`))
+  }
+  expect(await dbcluster('backup', 'check', 'demo_altered')).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining('a replay of the history does not give the image'),
   })
-  const acknowledgedAtMs: number[] = [0]
-  for (const untilMs = Date.now() + 12_000; Date.now() < untilMs; acknowledgedAtMs.push(Date.now()))
-    await writeSoon(cluster, 0, 'busy', acknowledgedAtMs.length)
-  const killedAtMs = Date.now()
-  await Promise.all(cluster.nodes.map((node) => node.kill('SIGKILL')))
+})
+
+test('a damaged segment fails a check and the restores that need it, and no later restore', async () => {
+  const { at, segments } = await betweenImages('torn')
+  await Promise.all(segments.map(damage))
+  expect(await dbcluster('backup', 'check', 'demo_torn')).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining(`${basename(String(segments[0]))} of the history is damaged`),
+  })
+  await expect(restoredRows('torn', at)).rejects.toMatchObject({ code: 'BACKUP_DAMAGED' })
+  await writeSoon(cluster, 0, 'torn', 3)
+  expect(await restoredRows('torn', await now())).toEqual([1, 2, 3])
+})
+
+test('a damaged image fails a check and the restores that need it, and the next backup takes its place', async () => {
+  const { backups } = cluster.httpClient()
+  const { at } = await betweenImages('notes')
+  await damage(String((await store.files(/^databases\/.*_notes\/.*\.gz$/)).at(-1)))
+  expect((await backups.check('notes')).damaged).toHaveLength(1)
+  await expect(restoredRows('notes', await now())).rejects.toMatchObject({ code: 'BACKUP_DAMAGED' })
+  expect(await restoredRows('notes', at)).toEqual([1, 2])
+
+  expect(await backups.create('notes')).toMatchObject({ is_new: true })
+  await writeSoon(cluster, 0, 'notes', 3)
+  expect(await restoredRows('notes', await now())).toEqual([1, 2, 3])
+  expect(await backups.check('notes')).toMatchObject({ damaged: [], gaps: [] })
+})
+
+test('while the store is down, backups fail and writes go on; it then gets the history of a database that was deleted meanwhile', async () => {
+  const [database, { backups }] = ['orders', cluster.httpClient()]
+  await makeRowsSoon(cluster, database, [1])
+  await hasImage(cluster, database)
+  const at = await store.downDuring(async () => {
+    await writeSoon(cluster, 0, database, 2)
+    const moment = await now()
+    for (const call of [backups.create, backups.check, restoredRows])
+      await expect(call(database)).rejects.toMatchObject({ code: 'BACKUP_STORE_FAILED' })
+    await writeSoon(cluster, 0, database, 3)
+    await cluster.ask(0, { op: 'delete', database })
+    return moment
+  })
+  expect(await restoredRows(database)).toEqual([1, 2, 3])
+  await eventually('the store has its last copy', async () => (await store.files(/_orders\/.*-final-.*\.json$/))[0], {
+    everyMs: 200,
+  })
+  expect(await restoredRows(database, at)).toEqual([1, 2])
+  expect(await restoredRows(database)).toEqual([1, 2, 3])
+  expect(await backups.check(database)).toMatchObject({ damaged: [], gaps: [], failures: [] })
+})
+
+test('neither the replica of a node that was down nor an empty database of the same name passes for a deleted one', async () => {
+  const database = 'ledger'
+  await makeRowsSoon(cluster, database, [1])
+  await hasImage(cluster, database)
+  const absent = nodeAt(cluster, await leaderOf(cluster, 0, database))
+  const other = (absent.index + 1) % 3
+  await killAll(absent)
+  await writeSoon(cluster, other, database, 2)
+  const at = await now()
+  await writeSoon(cluster, other, database, 3)
+  await cluster.ask(other, { op: 'delete', database })
+  await absent.start()
+  const atAbsent = cluster.client(absent.index)
+  await cluster.settled()
+  await eventually('the node has set its replica aside', async () =>
+    (await readdir(join(absent.dataDir, 'quarantine'))).some((name) => name.startsWith('demo_ledger.')),
+  )
+  expect(await restoredRows(database, undefined, atAbsent)).toEqual([1, 2, 3])
+
+  await cluster.ask(0, { op: 'query', database, statement: { sql: 'SELECT 1' } })
+  await eventually('the empty database is backed up', () => cluster.httpClient().backups.create(database))
+  expect(await restoredRows(database, undefined, atAbsent)).toEqual([1, 2, 3])
+  expect(await restoredRows(database, at, atAbsent)).toEqual([1, 2])
+})
+
+test('a write that has blocked a database for good is not replayed after its deletion', async () => {
+  const db = await cluster.httpClient().database('blocked')
+  const endless = 'WITH c(x) AS (SELECT 1 UNION ALL SELECT x FROM c) SELECT count(*) FROM c'
+  await makeRowsSoon(cluster, 'blocked', [1])
+  await hasImage(cluster, 'blocked')
+  await db.execute(`CREATE TRIGGER g AFTER UPDATE ON rows BEGIN SELECT (${endless}); END`)
+  await expect(db.execute('UPDATE rows SET n = 2', [], { timeoutMs: 1_000 })).rejects.toMatchObject({
+    code: 'OUTCOME_UNKNOWN',
+  })
+  await cluster.ask(0, { op: 'delete', database: 'blocked' })
+  expect(await restoredRows('blocked')).toEqual([1])
+  expect(await cluster.httpClient().backups.check('blocked')).toMatchObject({ damaged: [] })
+})
+
+test('all nodes are destroyed under load, and a new network lacks at most the last 5 s of each database', async () => {
+  const busy = ['busy-0', 'busy-1', 'busy-2'].map((database) => ({ database, acknowledgedAtMs: [0] }))
+  for (const database of [...busy.map((one) => one.database), 'sleeping']) {
+    await makeRowsSoon(cluster, database, [0])
+    await hasImage(cluster, database)
+  }
+  await writeSoon(cluster, 0, 'sleeping', 1)
+  await hibernate(cluster, 0, 'sleeping')
+  let killedAtMs = Number.POSITIVE_INFINITY
+  const writing = busy.map(async ({ database, acknowledgedAtMs }, node) => {
+    while (Date.now() < killedAtMs) {
+      const statement = { sql: 'INSERT OR IGNORE INTO rows VALUES (?)', args: [acknowledgedAtMs.length] }
+      await cluster.ask(node, { op: 'execute', database, statement }, { timeoutMs: 3_000 }).then(
+        () => acknowledgedAtMs.push(Date.now()),
+        () => undefined,
+      )
+    }
+  })
+  await eventually('each has been written for much longer than it may lose', () =>
+    busy.every(({ acknowledgedAtMs: times }) => Number(times.at(-1)) - Number(times[1]) > 2 * LOSS_MAX_MS),
+  ).finally(() => {
+    killedAtMs = Date.now()
+  })
+  await Promise.all([...cluster.nodes.map(killAll), ...writing])
   await cluster.stop()
 
   cluster = await start()
-  const restored = await runCommand(cluster, ['backup', 'restore-all', '--data-dir', cluster.nodes[0]?.dataDir ?? ''])
-  expect(restored).toMatchObject({ code: 0 })
-  const rows = await rowsAt(cluster, 0, 'busy')
-  expect(rows).toEqual(acknowledgedAtMs.map((_, row) => row).slice(0, rows.length))
-  expect(killedAtMs - (acknowledgedAtMs[rows.length] ?? killedAtMs)).toBeLessThanOrEqual(5_000)
+  expect(await dbcluster('backup', 'restore-all')).toMatchObject({ code: 0 })
+  expect(await rowsAt(cluster, 0, 'sleeping')).toEqual([0, 1])
+  for (const { database, acknowledgedAtMs } of busy) {
+    const rows = await rowsAt(cluster, 0, database)
+    expect(rows).toEqual([...rows.keys()])
+    expect(killedAtMs - (acknowledgedAtMs[rows.length] ?? killedAtMs)).toBeLessThanOrEqual(LOSS_MAX_MS)
+  }
 })
