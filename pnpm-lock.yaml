@@ -888,6 +888,9 @@ importers:
       playwright-core:
         specifier: 'catalog:'
         version: 1.66.0
+      s3rver:
+        specifier: 'catalog:'
+        version: 3.7.1
       typeorm:
         specifier: 'catalog:'
         version: 1.1.1
