@@ -31,15 +31,18 @@ export interface DecodedCommand {
 
 /**
  * Decodes the command of a log entry, compressed or not.
+ * @param options.onlyLast leaves out all statements but the last, which saves most of the time
  * @returns undefined for a command that runs no SQL on the writing connection, such as a read through Raft
  * @throws DbClusterError `INVALID_VALUE` when the bytes are no command, or expand to more than 256 MiB
  */
-export const decodeCommand = (command: Uint8Array): DecodedCommand | undefined => {
+export const decodeCommand = (command: Uint8Array, { onlyLast = false } = {}): DecodedCommand | undefined => {
   try {
     const request = requestIn(fieldsOf(command))
     if (request === undefined) return undefined
     const isTransaction = numberIn(request, REQUEST.transaction) !== 0
-    const all = allBytesIn(request, REQUEST.statements).map(statementOf)
+    const all = allBytesIn(request, REQUEST.statements)
+      .slice(onlyLast ? -1 : 0)
+      .map(statementOf)
     return { isTransaction, statements: isTransaction && all[0]?.sql === TAKE_WRITE_LOCK.sql ? all.slice(1) : all }
   } catch (cause) {
     throw new DbClusterError('INVALID_VALUE', `a log entry of ${command.length} bytes holds no command of rqlite`, {

@@ -58,11 +58,17 @@ export const withNote = (
 }
 
 /** The note of a request. Undefined if it has none, or one that cannot be read. */
-export const noteIn = (statements: readonly { readonly sql: string }[]): Note | undefined => {
-  const text = WITH_NOTE.exec(statements.at(-1)?.sql ?? '')?.[1]
+export const noteIn = (statements: readonly { readonly sql: string }[]): Note | undefined =>
+  readNote(statements.at(-1)?.sql, (stored) => unpack(stored, statements))
+
+/** The id of that note, from the last statement alone. */
+export const noteIdIn = (sql: string | undefined): string | undefined => readNote(sql, ([id]) => id)
+
+const readNote = <T>(sql: string | undefined, read: (stored: Stored) => T): T | undefined => {
+  const text = WITH_NOTE.exec(sql ?? '')?.[1]
   if (text === undefined) return undefined
   try {
-    return unpack(JSON.parse(Buffer.from(text, 'base64url').toString()) as Stored, statements)
+    return read(JSON.parse(Buffer.from(text, 'base64url').toString()) as Stored)
   } catch {
     return undefined
   }

@@ -4,7 +4,7 @@ import { monotonicMs } from '@dbcluster/base'
 import type { EntryOutcome, HistoryRecord, LogEntry } from '@dbcluster/protocol'
 import { type DecodedCommand, decodeCommand, type RqliteResult, type RqliteStatement } from '@dbcluster/rqlite'
 import { UNDO } from '../writes/write-units.js'
-import { noteIn, withNote } from './note.js'
+import { noteIdIn, withNote } from './note.js'
 import { entryOutcome, failedOutcome, notedWrites, type SentWrites } from './sent-writes.js'
 
 /** The memory of an outcome beside its results, and that of a result. */
@@ -66,7 +66,7 @@ export class Notebook {
     for (const entry of entries) {
       const command = decoded(entry)
       if (command === undefined || !isTrial(command))
-        kept.push({ entry, id: command && noteIn(command.statements)?.id })
+        kept.push({ entry, id: noteIdIn(command?.statements.at(-1)?.sql) })
       if (monotonicMs() - busySinceMs < BUSY_MAX_MS) continue
       await nextTurn()
       busySinceMs = monotonicMs()
@@ -110,7 +110,7 @@ const isTrial = ({ isTransaction, statements }: DecodedCommand): boolean =>
 
 const decoded = ({ command }: LogEntry): DecodedCommand | undefined => {
   try {
-    return decodeCommand(command)
+    return decodeCommand(command, { onlyLast: true })
   } catch {
     return undefined
   }
