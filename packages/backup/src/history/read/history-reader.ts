@@ -14,8 +14,8 @@ import { describeGap, type WalkInit, walkBack } from './walk-back.js'
 export interface HistoryReaderInit {
   /** How long segments are kept. 0: this node keeps no history. */
   readonly keepMs: number
-  /** A restore without a moment goes back so far at most. */
-  readonly intervalMs: number
+  /** A restore without a moment goes back so far at most. @default no limit */
+  readonly intervalMs?: number
   nowMs(): number
 }
 
@@ -54,7 +54,7 @@ export class HistoryReader {
     const nowMs = this.#init.nowMs()
     const backups = init.copies.flatMap(({ stored }) => stored ?? [])
     const timelines = await this.#timelines(init.database, backups, signal)
-    const { keepMs, intervalMs } = this.#init
+    const { keepMs, intervalMs = Number.POSITIVE_INFINITY } = this.#init
     const keptSinceMs = nowMs - keepMs
     const planning = { ...init, store: this.#store, signal, backups, timelines, nowMs, intervalMs, keptSinceMs }
     return init.before === undefined ? planAt(planning) : planBefore(planning, init.before)
