@@ -1,7 +1,7 @@
 /** A user with nothing but Node.js, npm and git, who installs dbcluster in empty directories and starts a cluster. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { run } from '../check-report.mjs'
@@ -13,16 +13,20 @@ const INSTALLED_WITHIN_MS = 1_200_000
 const STARTED_WITHIN_MS = 300_000
 const STOPPED_WITHIN_MS = 60_000
 
-/** The PATH without pnpm and without the commands of this repository. */
+const HIDDEN_COMMANDS = ['pnpm', 'dbcluster']
+
+/** The PATH without pnpm and without the commands of this repository. Other programs of their directories stay, as links. */
 const barePath = (home) => {
+  const withoutHidden = (entry, at) => {
+    if (!HIDDEN_COMMANDS.some((name) => existsSync(join(entry, name)))) return entry
+    const links = join(home, `bin-${at}`)
+    mkdirSync(links)
+    for (const name of readdirSync(entry))
+      if (!HIDDEN_COMMANDS.includes(name)) symlinkSync(join(entry, name), join(links, name))
+    return links
+  }
   const entries = (process.env.PATH ?? '').split(delimiter).filter((entry) => !entry.includes('node_modules'))
-  const bin = join(home, 'bin')
-  mkdirSync(bin)
-  // They may share a directory with pnpm.
-  for (const name of ['node', 'npm', 'npx', 'git'])
-    symlinkSync(entries.map((entry) => join(entry, name)).find(existsSync), join(bin, name))
-  const isBare = (entry) => !['pnpm', 'dbcluster'].some((name) => existsSync(join(entry, name)))
-  return [bin, ...entries.filter(isBare)].join(delimiter)
+  return entries.map(withoutHidden).join(delimiter)
 }
 
 const isGroupRunning = (pid) => {
