@@ -100,8 +100,9 @@ const sideOf = async (cluster: TestCluster, load: LoadProcess) => {
   const address = { kind: 'api', url, key: cluster.key, database: DATABASE } as const
   let inserted = 0
   const run = async (connections: number, seconds: number): Promise<TurnReport> => {
-    const pids = [...cluster.nodes.flatMap(({ pid }) => processTree(pid)), ...cluster.rqliteds().map(({ pid }) => pid)]
-    const processes = { cluster: [...new Set(pids)] }
+    const rqlited = cluster.rqliteds().map(({ pid }) => pid)
+    const nodes = cluster.nodes.flatMap(({ pid }) => processTree(pid)).filter((pid) => !rqlited.includes(pid))
+    const processes = { nodes, rqlited }
     const report = await load.run({ address, workload: 'insert', connections, seconds, processes })
     inserted += report.inserted
     await pause(REST_MS)
@@ -117,7 +118,9 @@ const HEADER = [
   'ratio',
   'lowest',
   'highest',
-  'without, processor µs a write',
+  'nodes without, processor µs a write',
+  'with',
+  'rqlited without',
   'with',
 ]
 
@@ -134,7 +137,9 @@ const rowOf = (connections: number, pairs: readonly Pair[]): readonly string[] =
     String(connections),
     ...medians(({ perSecond }) => perSecond),
     ...[0.5, 0, 1].map((share) => percentile(share, ratio).toFixed(2)),
-    ...medians(({ cpuMs, requests }) => (1_000 * (cpuMs.cluster ?? 0)) / requests),
+    ...['nodes', 'rqlited'].flatMap((kind) =>
+      medians(({ cpuMs, requests }) => (1_000 * (cpuMs[kind] ?? 0)) / requests),
+    ),
   ]
 }
 
