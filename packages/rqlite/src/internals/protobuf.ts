@@ -31,16 +31,18 @@ export const fieldsOf = (message: Uint8Array): readonly ProtobufField[] => {
     }
     throw malformed()
   }
+  /** Most tags and lengths have one byte, and need no bigint. */
+  const small = (): number => ((bytes[at] ?? 0x80) < 0x80 ? bytes.readUInt8(at++) : Number(varint()))
   const read = (wire: number): bigint | Buffer => {
     if (wire === WIRE.varint) return varint()
-    if (wire === WIRE.bytes) return take(Number(varint()))
+    if (wire === WIRE.bytes) return take(small())
     if (wire === WIRE.fixed64) return take(8)
     if (wire === WIRE.fixed32) return take(4)
     throw malformed()
   }
   const fields: ProtobufField[] = []
   while (at < bytes.length) {
-    const tag = Number(varint())
+    const tag = small()
     fields.push({ number: tag >>> 3, value: read(tag & 7) })
   }
   return fields
@@ -53,8 +55,11 @@ export const numberIn = (fields: readonly ProtobufField[], number: number): numb
 }
 
 /** The values of a repeated field of bytes, texts or messages. */
-export const allBytesIn = (fields: readonly ProtobufField[], number: number): readonly Buffer[] =>
-  fields.flatMap(({ number: own, value }) => (own === number && typeof value !== 'bigint' ? [value] : []))
+export const allBytesIn = (fields: readonly ProtobufField[], number: number): readonly Buffer[] => {
+  const values: Buffer[] = []
+  for (const { number: own, value } of fields) if (own === number && typeof value !== 'bigint') values.push(value)
+  return values
+}
 
 /** The value of a field of bytes, a text or a message; empty if it is absent. */
 export const bytesIn = (fields: readonly ProtobufField[], number: number): Buffer =>
