@@ -1,6 +1,6 @@
 import { DbClusterError, type HistoryPosition, type HistoryRecord, splitInternalName } from '@dbcluster/protocol'
 import type { Backup } from '../../catalog/listing.js'
-import type { Restorable } from '../../restorable.js'
+import { type Restorable, takenAtMs } from '../../restorable.js'
 import type { HistoryStore } from '../history-store.js'
 import type { Timeline } from '../segment-name.js'
 import {
@@ -14,7 +14,7 @@ import {
 } from './chain.js'
 import { describeGap, type Gap } from './walk-back.js'
 
-/** What is to be restored, and what the node knows of it. */
+/** The request for a restore, and the known copies and position of its database. */
 export interface RestoreInit {
   /** Internal name. */
   readonly database: string
@@ -42,7 +42,7 @@ export interface RestorePlan {
   readonly replay?: { readonly chain: Chain; readonly end: ReplayEnd }
   /** When the database held the state. Absent: just before the entry at which the replay stops. */
   readonly timeMs?: number
-  /** For the user: how the state differs from the one that was requested. */
+  /** For the user: how the state differs from the requested moment. */
   readonly notes: readonly string[]
 }
 
@@ -98,10 +98,27 @@ export const gapAfter = (planning: Planning, start: Start, chain: Chain): Gap | 
 }
 
 /** The last time at which the database is known to have had no writes beyond a chain. */
-export const endOf = ({ backups }: Planning, start: Start, { segments, lastIndex }: Chain): number => {
-  const copy = anchorsOf(backups, start.key).findLast(({ index }) => index <= lastIndex)
-  return Math.max(start.timeMs, segments.at(-1)?.throughMs ?? 0, copy?.backup.takenAtMs ?? 0)
+export const endOf = (planning: Planning, start: Start, { segments, lastIndex }: Chain): number => {
+  const known = [
+    ...anchorsOf(planning.backups, start.key).map(({ backup, index }) => ({ index, timeMs: backup.takenAtMs })),
+    ...leaderInQuarantine(planning, start.key),
+  ]
+  const copy = known.findLast(({ index }) => index <= lastIndex)
+  return Math.max(start.timeMs, segments.at(-1)?.throughMs ?? 0, copy?.timeMs ?? 0)
 }
+
+/** Shows where a timeline ended, before the store has its last copy. A follower may lack the last writes. */
+const leaderInQuarantine = (
+  { copies, network }: Planning,
+  key: TimelineKey,
+): readonly Pick<Start, 'index' | 'timeMs'>[] =>
+  copies.flatMap((copy) => {
+    const { quarantine, generation, position } = copy.info
+    if (quarantine?.rank !== 0 || position === undefined || position.estimated === true) return []
+    return isSameTimeline({ network, generation, ...position }, key)
+      ? { index: position.index, timeMs: takenAtMs(copy) }
+      : []
+  })
 
 /** The error for a moment in a gap. */
 export const inGap = (planning: Planning, gap: Gap): DbClusterError => {
