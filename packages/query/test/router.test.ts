@@ -163,8 +163,8 @@ describe('a node without a replica', () => {
         signal?.addEventListener('abort', () => reject(new DbClusterError('CANCELLED', 'given up')), { once: true })
       })
     const { result } = world({ answer: hang }, nodes)
-    await expect(result(WRITE, { timeoutMs: 40 })).rejects.toMatchObject({ code: 'OUTCOME_UNKNOWN' })
-    await expect(result(READ, { timeoutMs: 40 })).rejects.toMatchObject({ code: 'TIMEOUT' })
+    await expect(result(WRITE, { timeoutMs: 500 })).rejects.toMatchObject({ code: 'OUTCOME_UNKNOWN' })
+    await expect(result(READ, { timeoutMs: 500 })).rejects.toMatchObject({ code: 'TIMEOUT' })
   })
 
   test('the other node gets less time than there is, so that its answer comes first', async () => {

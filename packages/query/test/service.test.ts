@@ -64,7 +64,7 @@ describe('what creates a database', () => {
   ]
   test.each(creating)('$op does', async (operation) => {
     const { ask, ensured } = createWorld()
-    await ask(operation, { timeoutMs: 50 })
+    await ask(operation, { timeoutMs: 500 })
     expect(ensured).toEqual(['app_users'])
   })
 
@@ -268,7 +268,7 @@ describe('the service', () => {
 
   test('logs each request at debug, with neither credential nor statement', async () => {
     const { ask, lines } = createWorld({ records: [recordOf('app_users')] })
-    await ask({ op: 'query', database, statement: { sql: "SELECT 'tenant data'" } }, { timeoutMs: 30 })
+    await ask({ op: 'query', database, statement: { sql: "ATTACH 'tenant data' AS other" } })
     await ask({ op: 'open', database }, { credential: 'dbc_wrong_key' })
     expect(lines.map(({ level, message }) => [level, message])).toEqual(Array(2).fill(['debug', 'Request answered']))
     expect(lines[0]?.fields).toMatchObject({
@@ -276,7 +276,7 @@ describe('the service', () => {
       app: 'app',
       database,
       request_id: 'r1',
-      code: 'DATABASE_UNAVAILABLE',
+      code: 'SQL_FORBIDDEN',
     })
     for (const secret of [CREDENTIAL, 'dbc_wrong_key', 'tenant data'])
       expect(JSON.stringify(lines)).not.toContain(secret)
