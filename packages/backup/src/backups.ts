@@ -121,12 +121,24 @@ export class Backups {
   }
 
   /**
-   * Stores all that the replica on this node has applied. For a deleted database, that is the replica in quarantine.
+   * Stores all that the replica on this node has applied.
    * @returns the end of the history if this replica leads, or sleeps with everything; else undefined
    * @throws DbClusterError `BACKUP_STORE_FAILED`
    */
   async shipNow(database: string, signal: AbortSignal): Promise<HistoryPosition | undefined> {
     return this.#activeWriter()?.shipNow(database, signal)
+  }
+
+  /**
+   * The same for this node's replica of a deleted or replaced database.
+   * @returns its position; undefined if the quarantine lacks it, or its backups have expired
+   */
+  async shipEnded(database: string, generation: number, signal: AbortSignal): Promise<HistoryPosition | undefined> {
+    const oldestMs = this.#components.nowMs() - this.#keepEndedMs()
+    const isWanted = (one: Subject): boolean =>
+      one.database === database && one.generation === generation && (one.removedAtMs ?? 0) >= oldestMs
+    const position = (await this.#activeWriter()?.shipQuarantined(isWanted, signal))?.position
+    return position && { generation, recovery: position.recovery, index: position.index }
   }
 
   /** Runs `make`, and stores the file as the first image of the new database if this node keeps a history. */

@@ -219,27 +219,26 @@ test('a deleted database does not pass for a successor that is only in quarantin
   await expect(net.restore(net.nowMs - 1, { copies })).rejects.toMatchObject({ code: 'HISTORY_GAP' })
 })
 
-test.each([
-  ['is exact if the leader ended where the history does', 0, 0, true],
-  ['has a note if the leader had more entries', 0, 1, false],
-  ['has a note if only a follower is in quarantine', 1, 0, false],
-])('a time just before a deletion %s', async (_, rank, more, isExact) => {
+test('a time just before a deletion goes by the replica in quarantine', async () => {
   const { net } = world
   const [, , , { content, position, storedMs }] = await writeFour()
   await net.tick(HOUR_MS)
-  const removed = {
-    generation: 1,
-    taken_at: timeOf(net.nowMs),
-    stored_bytes: 1,
-    position: { recovery: 0, index: position.index + more },
-    quarantine: { peer_id: 'a', rank },
-  }
   const stored = await net.node().list(DATABASE, signal)
-  const copies = restorableFrom({ stored, quarantined: [removed], network: NETWORK })
-  expect(await net.restore(net.nowMs - 1, { copies })).toEqual({
+  const removed = { generation: 1, taken_at: timeOf(net.nowMs), stored_bytes: 1 }
+  const restoreWith = (rank: number, index: number) => {
+    const quarantined = [{ ...removed, position: { recovery: 0, index }, quarantine: { peer_id: 'a', rank } }]
+    return net.restore(net.nowMs - 1, { copies: restorableFrom({ stored, quarantined, network: NETWORK }) })
+  }
+  expect(await restoreWith(0, position.index)).toEqual({ content, timeMs: net.nowMs - 1, notes: [] })
+  // The leader may have had more than a follower.
+  expect(await restoreWith(1, position.index)).toEqual({
     content,
-    timeMs: isExact ? net.nowMs - 1 : storedMs,
-    notes: isExact ? [] : [expect.stringContaining('the history ends at')],
+    timeMs: storedMs,
+    notes: [expect.stringContaining('the history ends at')],
+  })
+  await expect(restoreWith(1, position.index + 1)).rejects.toMatchObject({
+    code: 'HISTORY_GAP',
+    details: { from: timeOf(storedMs), to: removed.taken_at },
   })
 })
 

@@ -159,6 +159,27 @@ test('the last writes of a deleted database are stored', async () => {
   expect([ranges()[2], await restored(betweenMs)]).toEqual(['5-6', content])
 })
 
+test("a follower's node stores them if the leader's node is down", async () => {
+  const { net } = await begin()
+  net.write()
+  net.delete()
+  net.stop(0)
+  await net.tick()
+  expect(ranges()[2]).toBeUndefined()
+  await net.tick(10_000)
+  expect(ranges()[2]).toBe('5-5')
+})
+
+test('shipEnded stores them at once, also when the name has a new database', async () => {
+  const { net } = await begin()
+  net.write()
+  net.delete()
+  net.write()
+  expect(await net.node().shipEnded(DATABASE, 2, signal)).toBeUndefined()
+  expect(await net.node().shipEnded(DATABASE, 1, signal)).toEqual({ generation: 1, recovery: 0, index: 5 })
+  expect(ranges()[2]).toBe('5-5')
+})
+
 test('shipNow covers all that is applied, and answers only for a replica that has everything', async () => {
   const { net } = await begin()
   net.read(2)

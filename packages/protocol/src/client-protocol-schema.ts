@@ -35,6 +35,7 @@ const network = Type.Optional(Type.String({ pattern: '^[0-9a-f]{32}$' }))
 const peek = Type.Optional(Type.Boolean())
 const as = Type.String({ maxLength: 256 })
 const time = Type.Optional(TimestampSchema)
+const generation = Type.Optional(Type.Integer({ minimum: 1, maximum: Number.MAX_SAFE_INTEGER }))
 const position = Type.Optional(Type.String({ maxLength: 64 }))
 const statements = Type.Array(StatementSchema, { minItems: 1 })
 
@@ -158,7 +159,7 @@ export const operations = Type.Union([
     closed,
   ),
   Type.Object({ op: Type.Literal('purgeHistory'), ...database }, closed),
-  Type.Object({ op: Type.Literal('shipHistory'), ...database }, closed),
+  Type.Object({ op: Type.Literal('shipHistory'), ...database, generation }, closed),
   Type.Object({ op: Type.Literal('branch'), ...database, as, atMs: time, before: position, expiresAtMs: time }, closed),
   Type.Object(
     { op: Type.Literal('moveReplica'), ...database, to: NodeSchema, from: Type.Optional(NodeSchema) },

@@ -40,8 +40,8 @@ export type HistoryOperation =
   | ({ readonly op: 'history'; readonly database: string } & HistoryRequest)
   /** Makes an image of the database, and deletes all backups and all history before it. */
   | { readonly op: 'purgeHistory'; readonly database: string }
-  /** Between nodes: stores the last writes of a database now. */
-  | { readonly op: 'shipHistory'; readonly database: string }
+  /** Between nodes: stores the last writes of a database now; with `generation`, those of that replica in the node's quarantine. */
+  | { readonly op: 'shipHistory'; readonly database: string; readonly generation?: number }
   /** Makes the database `as` from what `database` holds now, or held at a moment. */
   | ({
       readonly op: 'branch'

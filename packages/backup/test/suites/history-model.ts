@@ -80,6 +80,7 @@ class Play {
       delete: [1, () => this.#delete()],
       replace: [1, () => this.#replace()],
       ship: [1, (id) => net.node(id).shipNow(DATABASE, signal)],
+      shipEnded: [1, (id) => net.node(id).shipEnded(DATABASE, 1 + this.#random(4), signal)],
       backUpNow: [1, () => net.node(net.database().leader).backUpNow(DATABASE, { signal })],
       purge: [this.#random(2), () => this.#purge()],
       clean: [2, (id) => net.node(id).deleteExpired(signal)],

@@ -6,8 +6,8 @@ import type { RequestContext } from '../routing/request-context.js'
 import { failuresOf } from './backup-failures.js'
 import { backupsOf } from './backups.js'
 import type { AdminNode } from './components.js'
-import { shipLastWrites } from './history/at-holder.js'
 import { rebuild } from './history/rebuild.js'
+import { shipLastWrites } from './history/ship-history.js'
 import type { TransferWork } from './transfers/transfer.js'
 
 /** These are about the history; all other errors end the check. */

@@ -18,9 +18,9 @@ import { forward } from '../routing/forwarder.js'
 import type { RequestContext } from '../routing/request-context.js'
 import { backupsOf } from './backups.js'
 import type { AdminNode } from './components.js'
-import { shipLastWrites } from './history/at-holder.js'
 import { describeEntry } from './history/describe-entry.js'
 import { type Rebuilt, rebuild } from './history/rebuild.js'
+import { shipLastWrites, shipQuarantined } from './history/ship-history.js'
 import { restorableOnceRemoved } from './restorable.js'
 import { beginDatabase, type FetchSeed } from './transfers/begin-database.js'
 import type { TransferWork } from './transfers/transfer.js'
@@ -64,6 +64,7 @@ export const fromPast = async (
     network === undefined
       ? await restorableOnceRemoved(node, context, database)
       : await ofNetwork(node, context, { network, name })
+  await shipQuarantined(node, context, database, copies)
   const wanted = {
     database: name,
     network: node.coordinator.roster?.networkId ?? '',

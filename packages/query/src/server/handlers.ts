@@ -12,8 +12,9 @@ import { backUpNow, restoreNetwork } from '../admin/backups.js'
 import { branch } from '../admin/branch.js'
 import { checkBackups } from '../admin/check-backups.js'
 import { ensureDatabase, notFound } from '../admin/create-database.js'
-import { purgeHistory, shipHistory } from '../admin/history/at-holder.js'
 import { listHistory } from '../admin/history/list-history.js'
+import { purgeHistory } from '../admin/history/purge-history.js'
+import { shipEnded, shipHistory } from '../admin/history/ship-history.js'
 import { manageKeys } from '../admin/keys.js'
 import { listBackups } from '../admin/list-backups.js'
 import { listDatabases } from '../admin/lists.js'
@@ -156,7 +157,11 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
   // The history, and branches.
   history: timed(listHistory),
   purgeHistory: untimed(purgeHistory),
-  shipHistory: timed((node, context, { database }) => shipHistory(node, context, existing(node, context, database))),
+  shipHistory: timed((node, context, { database, generation }) =>
+    generation === undefined
+      ? shipHistory(node, context, existing(node, context, database))
+      : shipEnded(node, context, { database, generation }),
+  ),
   branch: untimed(branch),
 
   // Credentials.

@@ -86,39 +86,40 @@ export const chainOf = (planning: Planning, { key, index }: Start, end: ReplayEn
 export const gapAfter = (planning: Planning, start: Start, chain: Chain): Gap | undefined => {
   const { backups, shipped, network, timelines } = planning
   const { key } = start
-  const later =
-    anchorsOf(backups, key).find(({ index }) => index > chain.lastIndex)?.backup ?? afterRecovery(backups, key)
+  const toMs =
+    statesOf(planning, key).find(({ index }) => index > chain.lastIndex)?.timeMs ??
+    afterRecovery(backups, key)?.takenAtMs
   const isRecovery = (one: TimelineKey): boolean =>
     isSameTimeline({ ...one, recovery: key.recovery }, key) && one.recovery > key.recovery
   const head = shipped && { network, ...shipped }
   const isAhead =
     head !== undefined && (isRecovery(head) || (isSameTimeline(head, key) && head.index > chain.lastIndex))
-  if (later === undefined && !chain.isBroken && !isAhead && !timelines.some(isRecovery)) return undefined
-  return { fromMs: endOf(planning, start, chain), toMs: later?.takenAtMs }
+  if (toMs === undefined && !chain.isBroken && !isAhead && !timelines.some(isRecovery)) return undefined
+  return { fromMs: endOf(planning, start, chain), toMs }
 }
 
 /** The last time at which the database is known to have had no writes beyond a chain. */
 export const endOf = (planning: Planning, start: Start, { segments, lastIndex }: Chain): number => {
-  const known = [
-    ...anchorsOf(planning.backups, start.key).map(({ backup, index }) => ({ index, timeMs: backup.takenAtMs })),
-    ...leaderInQuarantine(planning, start.key),
-  ]
-  const copy = known.findLast(({ index }) => index <= lastIndex)
-  return Math.max(start.timeMs, segments.at(-1)?.throughMs ?? 0, copy?.timeMs ?? 0)
+  const state = statesOf(planning, start.key).findLast(({ index, mayLag }) => index <= lastIndex && !mayLag)
+  return Math.max(start.timeMs, segments.at(-1)?.throughMs ?? 0, state?.timeMs ?? 0)
 }
 
-/** Shows where a timeline ended, before the store has its last copy. A follower may lack the last writes. */
-const leaderInQuarantine = (
-  { copies, network }: Planning,
-  key: TimelineKey,
-): readonly Pick<Start, 'index' | 'timeMs'>[] =>
-  copies.flatMap((copy) => {
+/** The index that a copy had at its time. */
+interface State extends Pick<Start, 'index' | 'timeMs'> {
+  /** A follower in quarantine may lack the last writes. */
+  readonly mayLag?: boolean
+}
+
+/** The states of a timeline that the store and the quarantine show, the oldest first. */
+const statesOf = ({ backups, copies, network }: Planning, key: TimelineKey): readonly State[] => [
+  ...anchorsOf(backups, key).map(({ backup, index }) => ({ index, timeMs: backup.takenAtMs })),
+  ...copies.flatMap((copy) => {
     const { quarantine, generation, position } = copy.info
-    if (quarantine?.rank !== 0 || position === undefined || position.estimated === true) return []
-    return isSameTimeline({ network, generation, ...position }, key)
-      ? { index: position.index, timeMs: takenAtMs(copy) }
-      : []
-  })
+    if (quarantine === undefined || position === undefined || position.estimated === true) return []
+    if (!isSameTimeline({ network, generation, ...position }, key)) return []
+    return { index: position.index, timeMs: takenAtMs(copy), mayLag: quarantine.rank > 0 }
+  }),
+]
 
 /** The error for a moment in a gap. */
 export const inGap = (planning: Planning, gap: Gap): DbClusterError => {

@@ -50,7 +50,8 @@ export class HistoryWriter {
       tickMs: Math.min(components.intervalMs, TICK_MAX_MS),
       isCurrent: ({ database, clusterId, rest }) =>
         rest !== 'ended' && this.#subjects.get(database)?.clusterId === clusterId,
-      shipEnded: (clusterId, signal) => this.#shipQuarantined((one) => one.clusterId === clusterId, signal),
+      shipEnded: async (clusterId, signal) =>
+        (await this.shipQuarantined((one) => one.clusterId === clusterId, signal)) !== undefined,
       onFailed: () => {
         this.failures += 1
       },
@@ -93,7 +94,7 @@ export class HistoryWriter {
   }
 
   /**
-   * Stores all that the replica on this node has applied, or what is left here of earlier databases of the name.
+   * Stores all that the replica on this node has applied.
    * @returns the end of the history, if this replica leads or sleeps with everything
    */
   async shipNow(database: string, signal: AbortSignal): Promise<HistoryPosition | undefined> {
@@ -104,10 +105,7 @@ export class HistoryWriter {
       subject !== undefined && seen?.isLeader === true
         ? await this.#tailOf(subject).ship({ coversAll: true, signal })
         : seen
-    if (subject === undefined || standing === undefined) {
-      await this.#shipQuarantined((one) => one.database === database, signal)
-      return undefined
-    }
+    if (subject === undefined || standing === undefined) return undefined
     const { recovery, throughIndex: index, isLeader, isAsleep } = standing
     const hasAll = isLeader || (isAsleep && (await this.#components.source.confirmAsleep(database)) === index)
     return hasAll ? { generation: subject.generation, recovery, index } : undefined
@@ -160,6 +158,13 @@ export class HistoryWriter {
   /** Stores the rest of a deleted or replaced database. */
   async shipEnded(subject: Subject, signal: AbortSignal): Promise<void> {
     await this.#shipIfReadable(subject, { signal })
+  }
+
+  /** The same for a replica that is looked up in the quarantine. @returns undefined if it is not there */
+  async shipQuarantined(isWanted: (subject: Subject) => boolean, signal: AbortSignal): Promise<Subject | undefined> {
+    const subject = (await this.#components.source.ended()).findLast(isWanted)
+    if (subject !== undefined) await this.shipEnded(subject, signal)
+    return subject
   }
 
   /** The store has changed, or may have: what is known of one database, or of all, is checked again. */
@@ -221,13 +226,6 @@ export class HistoryWriter {
       })
       return undefined
     }
-  }
-
-  /** @returns whether the quarantine has such a replica */
-  async #shipQuarantined(isWanted: (subject: Subject) => boolean, signal: AbortSignal): Promise<boolean> {
-    const subject = (await this.#components.source.ended()).findLast(isWanted)
-    if (subject !== undefined) await this.shipEnded(subject, signal)
-    return subject !== undefined
   }
 
   #takeChanges(): void {

@@ -11,6 +11,8 @@ const SHIP_RETRY_MAX_MS = 30_000
 const IMAGE_RETRY_MAX_MS = 3_600_000
 /** A replica that has stopped running is asleep or in quarantine after this time, or it has failed. */
 const LEAVING_MAX_MS = 60_000
+/** Followers leave the rest of a deleted database to the leader's node for so long. That node may be down. */
+const LEADER_FIRST_MS = 10_000
 
 /** What a track works with. */
 export interface TrackComponents extends TailComponents {
@@ -156,9 +158,11 @@ export class Track {
     const [subject, leftAtMs] = [this.#subject, this.#leftAtMs]
     const isOurs = this.#leading !== undefined || this.tail.pendingSinceMs !== undefined
     let isDone = true
-    if (leftAtMs !== undefined)
-      isDone = (isOurs && (await shipEnded(subject.clusterId, signal))) || Math.abs(nowMs() - leftAtMs) > LEAVING_MAX_MS
-    else if (isOurs || Math.abs(nowMs() - this.#restChangedAtMs) >= intervalMs - tickMs / 2)
+    if (leftAtMs !== undefined) {
+      const goneMs = Math.abs(nowMs() - leftAtMs)
+      const isDue = isOurs || goneMs >= LEADER_FIRST_MS
+      isDone = (isDue && (await shipEnded(subject.clusterId, signal))) || goneMs > LEAVING_MAX_MS
+    } else if (isOurs || Math.abs(nowMs() - this.#restChangedAtMs) >= intervalMs - tickMs / 2)
       await this.tail.ship({ signal })
     else isDone = false
     this.#isDone = isDone && subject === this.#subject && leftAtMs === this.#leftAtMs

@@ -174,6 +174,24 @@ test('while the store is down, backups fail and writes go on; it then gets the h
   expect(await backups.check(database)).toMatchObject({ damaged: [], gaps: [], failures: [] })
 })
 
+test.each(['deleted', 'replaced'])(
+  'the last moments of a database can be restored right after it was %s',
+  async (database) => {
+    const { databases } = cluster.httpClient()
+    await makeRowsSoon(cluster, database, [1])
+    await hasImage(cluster, database)
+    const at = await store.downDuring(async () => {
+      await writeSoon(cluster, 0, database, 2)
+      const moment = await now()
+      await writeSoon(cluster, 0, database, 3)
+      if (database === 'deleted') await databases.delete(database)
+      else await databases.import(database, Buffer.from('CREATE TABLE other (a);'), { replace: true })
+      return moment
+    })
+    expect(await restoredRows(database, at)).toEqual([1, 2])
+  },
+)
+
 test('neither the replica of a node that was down nor an empty database of the same name passes for a deleted one', async () => {
   const database = 'ledger'
   await makeRowsSoon(cluster, database, [1])

@@ -11,8 +11,9 @@ import {
 import type { RequestContext } from '../../routing/request-context.js'
 import { backupsOf } from '../backups.js'
 import type { AdminNode } from '../components.js'
-import { checkHasExisted, shipLastWrites } from './at-holder.js'
 import { describeEntry } from './describe-entry.js'
+import { checkHasExisted } from './purge-history.js'
+import { shipLastWrites } from './ship-history.js'
 
 /**
  * A page of the writes of a database, also of a deleted one.
