@@ -13,15 +13,23 @@ test('a folder is read as tools write it', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'dbcluster-migrate-'))
   const files = ['10_c/migration.sql', '10_c/down.sql', '2_b.up.sql', '2_b.down.sql', '1_a.SQL', '._1_a.sql']
   try {
-    for (const file of [...files, 'meta/_journal.json', 'seeds/1_rows.sql', 'migration_lock.toml']) {
+    for (const file of [
+      ...files,
+      'meta/_journal.json',
+      'seeds/dev/1_rows.sql',
+      '2026/12/V3__d.sql',
+      'migration_lock.toml',
+    ]) {
       await mkdir(dirname(join(folder, file)), { recursive: true })
       await writeFile(join(folder, file), 'SELECT 1')
     }
     const { migrations, skipped } = await readMigrationFolder(folder, '.')
-    expect(migrations.list.map(({ name }) => name)).toEqual(['1_a', '2_b', '10_c'])
-    expect(skipped).toEqual(['2_b.down.sql', '10_c/down.sql', 'seeds/1_rows.sql'])
+    expect(migrations.list.map(({ name }) => name)).toEqual(['1_a', '2_b', 'V3__d', '10_c'])
+    expect(skipped).toEqual(['2_b.down.sql', '10_c/down.sql', 'seeds/dev/1_rows.sql'])
     await expect(readMigrationFolder(folder, 'meta')).rejects.toThrow('meta has no migrations')
     await expect(readMigrationFolder(folder, 'gone')).rejects.toThrow('gone cannot be read: it does not exist')
+    await writeFile(join(folder, '4_backfill.go'), '')
+    await expect(readMigrationFolder(folder, '.')).rejects.toThrow('4_backfill.go is a program')
   } finally {
     await rm(folder, { recursive: true })
   }

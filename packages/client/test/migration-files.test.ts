@@ -53,10 +53,16 @@ test.each([
   '-- Up Migration\nA;\n-- Down Migration\nB;',
   'A;\n---- create above / drop below ----\nB;',
   'A;\n-- //@UNDO\nB;',
-  ...['-- Rollback', '-- Down migration (rollback)', '-- Migration Down', '/* Down */', '-- @down'].map(
+  ...['-- Rollback', '-- Down migration (rollback)', '-- Migration Down', '/* Down */', '-- @down', '-- Down SQL'].map(
     (mark) => `-- Up\nA;\n${mark}\nB;`,
   ),
   'A;\n-- Rollback:\n-- B;',
+  '-- migrate up\nA;\n-- migrate down\nB;',
+  '-- upgrade --\nA;\n-- downgrade --\nB;',
+  '-- !Ups\nA;\n-- !Downs\nB;',
+  '-- +goose Up\n-- Undo\nA;\n-- +goose Down\n-- Up\nB;',
+  '-- Up\n-- rollbacks\n-- Таблица для undo\nA;\n-- Down\n-- Rollback\n-- UPS\n-- Откат Up\nB;',
+  '-- Revert the last change\nA;',
   'BEGIN IMMEDIATE TRANSACTION; SAVEPOINT s; A; RELEASE s; END; PRAGMA foreign_keys = ON;',
   '--> statement-breakpoint\nA--> statement-breakpoint\n',
 ])('only A runs of %j', async (sql) => {
@@ -89,6 +95,13 @@ test.each([
   ['A; /* B;', '1_a.sql:1: /* is not closed'],
   ['A;\n-- down\nALTER TABLE votes ADD down;', '1_a.sql:3: the comment above may mean'],
   ['A;\n-- Rollback\nDROP TABLE t;', '1_a.sql:3: the comment above may mean'],
+  ['-- Up\nA;\n-- Undo all of that\nB;', '1_a.sql:4: the comment above may mean'],
+  ['A;\n-- Down: drop the table\nB;', '1_a.sql:3: the comment above may mean'],
+  ['-- Up\n-- Rollback:\n-- B;\nA;', '1_a.sql:4: the comment above may mean'],
+  ['-- Up\nA;\n-- Undo\nB;\n-- Down', '1_a.sql:5: the down section has already begun'],
+  ['-- Up\nA;\n-- Down\nB;\n-- Up\nC;', '1_a.sql:5: the down section has already begun'],
+  ['-- +goose Up\n-- +goose ENVSUB ON\nA;', '1_a.sql:2: ENVSUB'],
+  ['-- Up migration for t\nA;\n-- Down migration for t\nB;', '1_a.sql:4: the comment above may mean'],
   ['\nBEGIN; A;', '1_a.sql:2: BEGIN has no COMMIT'],
   ['BEGIN; A;\nROLLBACK', '1_a.sql:2: a migration cannot roll back'],
   ['DROP TABLE t;\nSELECT a FROM u', '1_a.sql:2: a migration that drops a table'],
@@ -140,4 +153,17 @@ test.each([
 test('other files of one number all run', async () => {
   const { list, skipped } = await ofFiles(['2_x.sql', '2_x_index.sql', '2_downloads.sql', '2_x_revert.sql'])
   expect([list.map(({ name }) => name), skipped]).toEqual([['2_downloads', '2_x', '2_x_index'], ['2_x_revert.sql']])
+})
+
+test('a file that says it goes up is never left out', async () => {
+  const { skipped } = await ofFiles(['1_app.rollback.up.sql', '2.do.undo.sql', '3_upgrade.sql', '3_downgrade.sql'])
+  expect(skipped).toEqual(['3_downgrade.sql'])
+})
+
+test('a name that begins with a digit does not hide a shared number', async () => {
+  await expect(ofFiles(['1_2fa.sql', '1_rollback.sql'])).rejects.toThrow('it has the number of 1_2fa.sql')
+})
+
+test("goose's StatementEnd ends a statement without a semicolon", async () => {
+  expect(await textsOf('-- +goose Up\n-- +goose StatementBegin\nA\n-- +goose StatementEnd\nB;')).toEqual(['A', 'B'])
 })

@@ -1,5 +1,5 @@
 import { readdir, readFile, stat } from 'node:fs/promises'
-import { join, resolve } from 'node:path'
+import { join, posix, resolve } from 'node:path'
 import { type Migrations, prepareMigrations } from '@dbcluster/client'
 import { DbClusterError, LIMITS } from '@dbcluster/protocol'
 import { formatBytes } from './units.js'
@@ -14,8 +14,11 @@ export interface MigrationFolder {
 /** All files are in memory at once. */
 const FOLDER_MAX_BYTES = 256 * 1024 * 1024
 const SQL_FILE = /\.sql$/i
-/** The file of a migration that has a folder of its own, as Prisma, Drizzle and Diesel write it. */
-const OF_OWN_FOLDER = /^(?:migration|up)\.sql$/i
+/** A file of the folder itself; one in a folder of its own, as Prisma, Drizzle and Diesel write it; or Flyway's, in any folder. */
+const MIGRATION = /^[^/]*$|^[^/]*\/(?:migration|up)\.sql$|\/V\d[\d._]*__[^/]*$/i
+const PROGRAM = /^V?\d[^/]*\.(?:go|[cm]?[jt]s|py|rb|java|kt|php|sh)$/i
+/** Links may form a circle. */
+const DEPTH_MAX = 5
 const LAYOUT_HINT = 'name the folder that has files such as 0001_create_users.sql, or folders with a migration.sql'
 
 /**
@@ -37,14 +40,20 @@ export const readMigrationFolder = async (directory: string, given: string): Pro
     (await readdir(join(folder, path)).catch(unreadable(path))).filter((name) => !name.startsWith('.')).sort()
   const statOf = (path: string) => stat(join(folder, path)).catch(unreadable(path))
 
-  const paths: string[] = []
-  const others: string[] = []
-  for (const name of await namesIn('')) {
-    if ((await statOf(name)).isDirectory()) {
-      for (const inner of (await namesIn(name)).filter((one) => SQL_FILE.test(one)))
-        (OF_OWN_FOLDER.test(inner) ? paths : others).push(`${name}/${inner}`)
-    } else if (SQL_FILE.test(name)) paths.push(name)
+  const filesIn = async (path: string, depth: number): Promise<readonly string[]> => {
+    const found: (readonly string[])[] = []
+    for (const name of await namesIn(path)) {
+      const inner = posix.join(path, name)
+      if (!(await statOf(inner)).isDirectory()) found.push([inner])
+      else if (depth < DEPTH_MAX && name !== 'node_modules') found.push(await filesIn(inner, depth + 1))
+    }
+    return found.flat()
   }
+
+  const all = await filesIn('', 0)
+  refusePrograms(all)
+  const paths = all.filter((path) => SQL_FILE.test(path) && MIGRATION.test(path))
+  const others = all.filter((path) => SQL_FILE.test(path) && !MIGRATION.test(path))
   const files: Record<string, Uint8Array> = {}
   let bytes = 0
   for (const path of paths) {
@@ -56,6 +65,15 @@ export const readMigrationFolder = async (directory: string, given: string): Pro
   const migrations = await prepareMigrations(files)
   if (migrations.list.length > 0) return { migrations, skipped: [...migrations.skipped, ...others] }
   throw new DbClusterError('INVALID_REQUEST', `${given} has no migrations`, { hint: LAYOUT_HINT })
+}
+
+/** Later files may depend on what such a migration does. */
+const refusePrograms = (paths: readonly string[]): void => {
+  const program = paths.find((path) => PROGRAM.test(path))
+  if (program === undefined) return
+  throw new DbClusterError('FILE_INVALID', `${program} is a program, and only SQL migrations can be applied`, {
+    hint: 'write it as a .sql file, or move it out of the folder',
+  })
 }
 
 const checkSize = (path: string, fileBytes: number, allBytes: number): void => {

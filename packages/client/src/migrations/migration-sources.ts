@@ -25,11 +25,13 @@ const NAME_MAX_CHARS = 255
 /** The files of golang-migrate, Diesel, Postgrator, yoyo and Flyway that undo a migration, and folders of such files. */
 const DOWN =
   /(?:^|[./])(?:down|undo|rollback|revert)(?:\.[^/]*)?\.sql$|(?:^|\/)(?:U\d[\d._]*__|(?:down|undo|rollback|revert)\/)[^/]*$/i
+/** These go up, whatever else their names say. */
+const UP = /\.up\.sql$|(?:^|\/)\d+\.do\.[^/]*$/i
 /** Prisma, Drizzle and Diesel have a folder for each migration. */
 const IN_FOLDER = /\/(?:migration|up)\.sql$/i
 /** `0002`, `20261217103000`, `2026-12-17-103000`, or Flyway's `V1_2`. */
 const VERSION = /^V?(\d+(?:[._-]\d+)*)/i
-const UNDO_WORD = /(?<![a-z])(?:down|undo|rollback|revert)(?![a-z])/i
+const UNDO_WORD = /(?<![a-z])(?:down|downgrade|undo|rollback|revert)(?![a-z])/i
 /** What file managers and people add to the name of a copy. */
 const COPY_SUFFIX = /^(?:[ (]|[-_.](?:copy|old|bak|backup|orig)\b)/i
 
@@ -78,9 +80,11 @@ const toSource = (file: unknown, content: unknown, at: number): MigrationSource 
 
 /** `0003_scale_down.sql` is a migration of its own, unless the file that it would undo is there. */
 const isDown = (file: string, files: ReadonlySet<string>): boolean => {
-  const [, base, dash, extension] = /^(.*)([-_])(?:down|undo|rollback|revert)(\.sql)$/is.exec(file) ?? []
-  const hasPartner = base !== undefined && ['', `${dash}up`, `${dash}UP`].some((up) => files.has(base + up + extension))
-  return hasPartner || DOWN.test(withSlashes(file))
+  const [, base, dash, extension] = /^(.*)([-_])(?:down|downgrade|undo|rollback|revert)(\.sql)$/is.exec(file) ?? []
+  const hasPartner =
+    base !== undefined &&
+    ['', `${dash}up`, `${dash}UP`, `${dash}upgrade`].some((up) => files.has(base + up + extension))
+  return !UP.test(withSlashes(file)) && (hasPartner || DOWN.test(withSlashes(file)))
 }
 
 const checkNames = (sources: readonly MigrationSource[]): void => {
@@ -96,14 +100,17 @@ const checkNames = (sources: readonly MigrationSource[]): void => {
 
 /** After a merge, two migrations may have one number. But the second file may also undo the first one, or be its copy. */
 const checkNumbers = (sources: readonly MigrationSource[]): void => {
+  // The 2 in `0001_2fa` belongs to the title.
+  const numberOf = (source: MigrationSource): string =>
+    sortKeyOf({ ...source, name: source.name.replace(/[._-]\d+[a-z].*/is, '') })
   const byNumber = new Map<string, MigrationSource[]>()
-  for (const source of sources) byNumber.set(sortKeyOf(source), [...(byNumber.get(sortKeyOf(source)) ?? []), source])
+  for (const source of sources) byNumber.set(numberOf(source), [...(byNumber.get(numberOf(source)) ?? []), source])
   for (const source of sources) {
     const { name } = source
     const undoes = UNDO_WORD.test(name)
     const isCopyOf = (other: MigrationSource): boolean =>
       name.startsWith(other.name) && COPY_SUFFIX.test(name.slice(other.name.length))
-    const other = byNumber.get(sortKeyOf(source))?.find((one) => one !== source && (undoes || isCopyOf(one)))
+    const other = byNumber.get(numberOf(source))?.find((one) => one !== source && (undoes || isCopyOf(one)))
     if (other === undefined) continue
     const cause = `it has the number of ${other.file}, and seems to ${undoes ? 'undo it' : 'be its copy'}`
     throw fileError(

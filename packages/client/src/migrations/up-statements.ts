@@ -1,4 +1,5 @@
 import { fileError } from './file-error.js'
+import { type Place, Sections } from './sections.js'
 
 /** One statement of a migration. */
 export interface FileStatement {
@@ -17,15 +18,9 @@ const UNCLOSED = /^(?:['"`[]|\/\*)$/
 /** SQL that is copied from a web page. SQLite would take `name TEXT` with such a space for one name, without an error. */
 const WORD_WITH_SPACE = /^(?!['"`[]).*[\u00a0\u2000-\u200b\u202f\u3000]/
 
-/** The marks of goose, sql-migrate and dbmate. */
-const TOOL_MARK = /^--\s*(?:\+goose\s+|\+migrate\s+|migrate:\s*)(up|down)\b/i
-/** Comments such as `-- Down`, `-- Migration down (rollback)` and `-- !Downs`. Inside of a statement, they are no marks. */
-const PLAIN_MARK =
-  /^\W*(?:migration\W+)?(up|down|rollback|undo|revert)s?(?:\W+(?:migration|rollback|script|section))*\W*$/i
-/** The marks of tern and MyBatis, which have none for the way up. */
-const UNDO_MARK = /^--(?:-- create above \/ drop below|\s*\/\/\s*@UNDO)/i
-/** Drizzle writes it between two statements. */
-const BREAKPOINT = /^--> statement-breakpoint/
+/** Drizzle and goose write these behind a statement. */
+const BREAKPOINT = /^--(?:> statement-breakpoint|\s*\+goose\s+StatementEnd)/i
+const SUBSTITUTION = /^--\s*\+goose\s+ENVSUB\s+ON/i
 
 /**
  * Splits a migration into its statements, and leaves out its down sections.
@@ -41,14 +36,18 @@ export const upStatements = (file: string, text: string): readonly FileStatement
   }
   let line = 1
   let beginsLine = true
-  let section: Section = 'unmarked'
+  const sections = new Sections()
+  const readComment = (comment: string, place: Place): void => {
+    if (SUBSTITUTION.test(comment))
+      throw fileError(place, 'ENVSUB of goose is not supported', 'write the values into the file, and remove this line')
+    if (BREAKPOINT.test(comment) || (beginsLine && sections.readToolMark(comment))) close()
+    else if (beginsLine && open === undefined) sections.readComment(comment, place)
+  }
   for (const { 0: token, 1: space, 2: comment, index } of text.matchAll(TOKEN)) {
-    if (comment !== undefined) {
-      const next: Section | undefined = beginsLine ? sectionAfter(comment, section, open !== undefined) : undefined
-      section = next ?? section
-      if (next !== undefined || BREAKPOINT.test(comment)) close()
-    } else if (space === undefined && section !== 'down') {
-      checkToken(token, section, { file, line })
+    const place = { file, line }
+    if (comment !== undefined) readComment(comment, place)
+    else if (space === undefined && sections.readSql(place)) {
+      checkToken(token, place)
       if (token === ';' && (open === undefined || mayEnd(open.tokens))) close()
       else {
         open ??= { start: index, end: index, line, tokens: [] }
@@ -64,9 +63,6 @@ export const upStatements = (file: string, text: string): readonly FileStatement
   return statements
 }
 
-/** `unclear`: behind a comment such as `-- down`, in a file that has not marked its way up. */
-type Section = 'unmarked' | 'up' | 'down' | 'unclear'
-
 interface OpenStatement {
   readonly start: number
   end: number
@@ -74,23 +70,11 @@ interface OpenStatement {
   readonly tokens: string[]
 }
 
-const checkToken = (token: string, section: Section, place: { readonly file: string; readonly line: number }): void => {
-  if (section === 'unclear') {
-    const hint = 'if so, begin the file with the line -- Up; if not, reword that comment'
-    throw fileError(place, 'the comment above may mean that this statement undoes the migration', hint)
-  }
+const checkToken = (token: string, place: Place): void => {
   if (UNCLOSED.test(token)) throw fileError(place, `${token} is not closed`, 'add the closing sign')
   if (!WORD_WITH_SPACE.test(token)) return
   const cause = `${JSON.stringify(token.slice(0, 60))} has a non-breaking or other special space`
   throw fileError(place, cause, 'replace it with an ordinary space, or put the name in double quotes')
-}
-
-const sectionAfter = (comment: string, present: Section, isInStatement: boolean): Section | undefined => {
-  if (UNDO_MARK.test(comment)) return 'down'
-  const ofTool = TOOL_MARK.exec(comment)
-  const word = (ofTool ?? (isInStatement ? null : PLAIN_MARK.exec(comment)))?.[1]?.toLowerCase()
-  if (word === undefined || word === 'up') return word
-  return ofTool !== null || present === 'up' || present === 'down' ? 'down' : 'unclear'
 }
 
 /** A trigger ends with the first END behind a semicolon. The arguments of a virtual table may have semicolons too. */
