@@ -55,7 +55,9 @@ describe('without a store for backups', () => {
   })
 
   test('a later time gives the last state, and says that the database had ended', async () => {
-    expect((await restore(worldWith(), END_MS + 1)).notes).toEqual([expect.stringContaining('deleted or replaced at')])
+    expect((await restore(worldWith(), END_MS + 1)).notes).toEqual([
+      expect.stringContaining('deleted or replaced no later than'),
+    ])
     expect((await restore(worldWith(), END_MS)).notes).toBeUndefined()
   })
 

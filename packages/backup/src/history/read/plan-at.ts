@@ -147,7 +147,7 @@ const asItIs = (planning: Pick<Planning, 'database' | 'atMs' | 'nowMs'>, copy: R
   const { atMs, nowMs } = planning
   const timeMs = takenAtMs(copy)
   if (atMs === undefined || atMs === timeMs || atMs > nowMs) return { copy, timeMs, notes: [] }
-  const ended = `${nameOf(planning)} was deleted or replaced at ${timeOf(timeMs)}: this is what it held then`
+  const ended = `${nameOf(planning)} was deleted or replaced no later than ${timeOf(timeMs)}: this is what it held then`
   return { copy, timeMs, notes: [hasEnded(copy) ? ended : notKept(atMs, timeMs)] }
 }
 
