@@ -28,9 +28,9 @@ const worldWith = (init: WorldInit = {}): World => {
   return world
 }
 
-const restore = async ({ result }: World, atMs?: number): Promise<TransferStatus> => {
+const restore = async ({ result }: World, atMs?: number, as = 'users'): Promise<TransferStatus> => {
   const time = atMs === undefined ? {} : { atMs }
-  let status = await result<TransferStatus>({ op: 'restore', database: 'users', as: 'users', ...time })
+  let status = await result<TransferStatus>({ op: 'restore', database: 'users', as, ...time })
   while (status.phase !== 'done') status = await result({ op: 'transfer', transfer: status.transfer })
   return status
 }
@@ -52,6 +52,16 @@ describe('without a store for backups', () => {
     let listings = 0
     world.components.removedReplicas.list = async () => (++listings > 2 ? [removed] : [])
     expect(await restore(world)).toMatchObject({ rows: 2 })
+  })
+
+  test('so does a restore right after a replacement', async () => {
+    const old = recordOf('app_users')
+    const world = worldWith({
+      records: [{ ...old, decree: { ...old.decree, generation: 2, clusterId: 'd'.repeat(32) } }],
+    })
+    let listings = 0
+    world.components.removedReplicas.list = async () => (++listings > 2 ? [removed] : [])
+    expect(await restore(world, undefined, 'earlier')).toMatchObject({ rows: 2 })
   })
 
   test('a later time gives the last state, and says that the database had ended', async () => {

@@ -1,5 +1,5 @@
 import { type Backup, hasHadTable, type Restorable, restorableFrom } from '@dbcluster/backup'
-import { type BackupInfo, internalName, type OperationResults } from '@dbcluster/protocol'
+import { type BackupInfo, type DatabaseRecord, internalName, type OperationResults } from '@dbcluster/protocol'
 import { holdersOf } from '../database/placement.js'
 import { peerAnswers } from '../routing/forwarder.js'
 import type { RequestContext } from '../routing/request-context.js'
@@ -29,8 +29,8 @@ export const restorableOf = async (
 ): Promise<readonly Restorable[]> => usable(node, context, await find(node, context, database))
 
 /**
- * The same, for a restore. A deletion is confirmed before its replicas have stopped, and only they have the last writes. So it waits
- * for them.
+ * The same, for a restore. A deletion or replacement is confirmed before the old replicas have stopped, and only they have the last
+ * writes. So it waits for them.
  */
 export const restorableOnceRemoved = async (
   node: AdminNode,
@@ -40,21 +40,39 @@ export const restorableOnceRemoved = async (
   const { deadline, hops } = context
   const spareMs = Math.max(deadline.leftMs() - REMOVAL_WITHIN_MS, deadline.leftMs() / 2)
   for (;;) {
+    // Read first: a replica that is removed during the search may be missing from its result.
+    const record = node.coordinator.record(internalName(context.principal.app, database))
     const found = await find(node, context, database)
-    if (hops > 0 || !isBeingRemoved(node, found) || deadline.leftMs() <= spareMs) return usable(node, context, found)
+    if (hops > 0 || !isBeingRemoved(node, record, found) || deadline.leftMs() <= spareMs)
+      return usable(node, context, found)
     await deadline.pause(REMOVAL_POLL_MS)
   }
 }
 
-const isBeingRemoved = ({ coordinator, network }: AdminNode, { name, stored, quarantined }: Found): boolean => {
-  const record = coordinator.record(name)
-  if (record?.deleted !== true || !record.established) return false
-  const isOfIt = ({ generation }: Backup | BackupInfo): boolean => generation === record.decree.generation
-  if (stored.some((one) => one.isFinal && one.network === coordinator.roster?.networkId && isOfIt(one))) return false
-  const done = new Set(quarantined.filter(isOfIt).map(({ quarantine }) => quarantine?.peer_id))
+const isBeingRemoved = (
+  { coordinator, network }: AdminNode,
+  record: DatabaseRecord | undefined,
+  { stored, quarantined }: Found,
+): boolean => {
+  if (record?.established !== true) return false
+  const ended = record.decree.generation - (record.deleted ? 0 : 1)
+  const backups = stored.filter((one) => one.generation === ended && one.network === coordinator.roster?.networkId)
+  if (ended === 0 || backups.some(({ isFinal }) => isFinal)) return false
+  const done = new Set(quarantined.filter((one) => one.generation === ended).map((one) => one.quarantine?.peer_id))
   const reached = new Set([network.peerId, ...network.connectedPeers()])
-  return holdersOf(record).some((peerId) => reached.has(peerId) && !done.has(peerId))
+  const awaited = record.deleted ? holdersOf(record) : formerHolders(record, backups.length > 0)
+  return awaited.some((peerId) => reached.has(peerId) && !done.has(peerId))
 }
+
+/**
+ * The nodes whose last report is about an earlier database of the name. Those without a new replica never report again, so they count only
+ * while the store awaits the last copy.
+ */
+const formerHolders = (record: DatabaseRecord, awaitsLastCopy: boolean): readonly string[] =>
+  Object.entries(record.replicas)
+    .filter(([, { value }]) => value.clusterId !== record.decree.clusterId && value.status !== 'lost')
+    .map(([peerId]) => peerId)
+    .filter((peerId) => awaitsLastCopy || holdersOf(record).includes(peerId))
 
 const find = async (node: AdminNode, context: RequestContext, database: string): Promise<Found> => {
   const name = internalName(context.principal.app, database)
