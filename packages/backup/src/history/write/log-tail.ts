@@ -33,8 +33,8 @@ export interface TailComponents extends WriterContext {
   /** Whether the name of a database still belongs to this cluster. */
   isCurrent(subject: Subject): boolean
   onStored?(range: SegmentRange): void
-  /** The history cannot be replayed beyond this place without a new image. */
-  onBroken?(): void
+  /** The history has changed in a way that `onStored` did not report, such as a gap or a recovery. An image may be due. */
+  onUncounted?(): void
 }
 
 interface Cursor extends StoredEnd {
@@ -132,7 +132,7 @@ export class LogTail {
   #beginTimeline(recovery: number): void {
     if (this.#recovery !== undefined) {
       this.#hold(0)
-      this.#components.onBroken?.()
+      this.#components.onUncounted?.()
     }
     this.#recovery = recovery
     this.#cursor = undefined
@@ -144,6 +144,8 @@ export class LogTail {
     const end = await findStoredEnd(this.#components, timeline, signal)
     const known = this.#cursor
     if (known !== undefined && known.index >= end.index) return
+    // Another node has stored a segment, or the response to one of ours was lost.
+    if (known !== undefined) this.#components.onUncounted?.()
     this.#moveTo({ ...end, timeline, scanned: Math.max(end.index, known?.scanned ?? 0) })
   }
 
@@ -151,7 +153,7 @@ export class LogTail {
   async #passCut(cursor: Cursor, { firstIndex }: ReplicaRead, signal: AbortSignal): Promise<Cursor> {
     const cutIndex = firstIndex - 1
     if (cutIndex <= cursor.scanned) return cursor
-    const { counts, logger, onBroken, nowMs } = this.#components
+    const { counts, logger, onUncounted, nowMs } = this.#components
     if (cursor.scanned > cursor.index) await this.#put(cursor, { last: cursor.scanned, records: [] }, signal)
     // An image behind the cut means that a node has met this gap before.
     if (cursor.index > 0 && cursor.imageIndex < cutIndex) {
@@ -161,7 +163,7 @@ export class LogTail {
       logger.warn('The history has a gap: the log was cut before its entries were stored. A new image follows', lost)
     }
     const passed = this.#moveTo({ ...cursor, index: cutIndex, scanned: cutIndex })
-    onBroken?.()
+    onUncounted?.()
     return passed
   }
 

@@ -56,7 +56,7 @@ export class Track {
       onStored: (range) => {
         this.#growth = addGrowth(this.#growth, growthOf(range))
       },
-      onBroken: () => this.doubtPlan(),
+      onUncounted: () => this.doubtPlan(),
     })
     this.#follower = new FollowerHold(subject, components)
     const firstMs = components.tickMs
