@@ -401,7 +401,9 @@ withChromium('the dashboard over real nodes', () => {
       'notes sleeps, and two periods are over',
       async () => {
         await rows?.button('Refresh').click()
-        return (await notes.status()).status === 'hibernating' && performance.now() - sinceMs > 2 * SLEEP_MS
+        // The status changes before the last process has ended.
+        const isAsleep = (await notes.status()).status === 'hibernating' && cluster.rqliteds().length === 0
+        return isAsleep && performance.now() - sinceMs > 2 * SLEEP_MS
       },
       { everyMs: 500 },
     )
