@@ -7,7 +7,7 @@ import type { AdminNode } from '../components.js'
 import { notFound } from '../create-database.js'
 
 /**
- * Begins to delete the backups and the history of a database. One that exists gets a new image first.
+ * Begins to delete the backups and the history of a database. An existing database gets a new image first.
  * @throws DbClusterError `BACKUPS_OFF`, `DATABASE_NOT_FOUND`, `DATABASE_PROTECTED`, `UPGRADE_REQUIRED`, `DATABASE_UNAVAILABLE`
  */
 export const purgeHistory = (
