@@ -9,8 +9,9 @@ import { DbClusterError } from './errors.js'
  * | 1 | 0.1.0 | |
  * | 2 | 0.2.0 | the message `NODE_LEVEL`; level marks in the store and in the files of replicas |
  * | 3 | 0.3.0 | reports of usage, health and capacity; `peek` in forwarded reads; read leases for followers; open transactions without foreign keys; settings of imports, and `spreadsheet` in exports; views that read the clock; settings in records, with `origin` in decrees and the messages `DATABASE_SETTINGS_*`; zones, disks, repairs and the balancer in the record of a node, and moves of replicas; names that begin with a digit; pages of the inventory; claims and earlier addresses of replicas; places in the record of a node, `waits` in the state of a replica, and drains for a place; the history, images, branches, `expires_at`, and `settings` in decrees |
+ * | 4 | 0.4.0 | what the constants below name |
  */
-export const LEVEL = 3
+export const LEVEL = 4
 
 /** The level from which members ask each other for reports, and forward `peek`. */
 export const MONITOR_LEVEL = 3
@@ -32,6 +33,9 @@ export const SCALE_LEVEL = 3
 
 /** The level from which nodes ship the Raft log to the backup store, and make branches. */
 export const HISTORY_LEVEL = 3
+
+/** The level from which callers choose the id of a job, list jobs, and promote a database. */
+export const JOBS_LEVEL = 4
 
 /** The level of a node that announces none, and of data without a mark. */
 export const FIRST_LEVEL = 1
