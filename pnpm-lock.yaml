@@ -1483,6 +1483,9 @@ importers:
       '@dbcluster/base':
         specifier: workspace:*
         version: link:../base
+      '@dbcluster/client':
+        specifier: workspace:*
+        version: link:../client
       '@dbcluster/ports':
         specifier: workspace:*
         version: link:../ports

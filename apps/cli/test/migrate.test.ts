@@ -28,6 +28,8 @@ test('a folder is read as tools write it', async () => {
     expect(skipped).toEqual(['2_b.down.sql', '10_c/down.sql', 'seeds/dev/1_rows.sql'])
     await expect(readMigrationFolder(folder, 'meta')).rejects.toThrow('meta has no migrations')
     await expect(readMigrationFolder(folder, 'gone')).rejects.toThrow('gone cannot be read: it does not exist')
+    await writeFile(join(folder, 'meta/_journal.json'), '{"entries":[{"tag":"1_a"}]}')
+    expect((await readMigrationFolder(folder, '.')).migrations.list).toMatchObject([{ name: '1_a' }])
     await writeFile(join(folder, '4_backfill.go'), '')
     await expect(readMigrationFolder(folder, '.')).rejects.toThrow('4_backfill.go is a program')
   } finally {

@@ -47,6 +47,7 @@ test('white space counts only inside of quotes', async () => {
 test.each([
   '-- +goose Up\n-- +goose StatementBegin\nA;\n-- +goose StatementEnd\n-- +goose Down\nB;',
   '-- +goose Down\nB;\n-- +goose Up\nA;',
+  '-- +micrate Up\nA;\n-- +micrate Down\nB;',
   '-- +migrate Up notransaction\nA\n-- +migrate Down\nB',
   '-- migrate:up transaction:false\nA;\n  -- migrate:down\nB;',
   '-------\n-- Up\n-------\nA;\n-------\n-- Down\n-------\nB;',
@@ -166,4 +167,49 @@ test('a name that begins with a digit does not hide a shared number', async () =
 
 test("goose's StatementEnd ends a statement without a semicolon", async () => {
   expect(await textsOf('-- +goose Up\n-- +goose StatementBegin\nA\n-- +goose StatementEnd\nB;')).toEqual(['A', 'B'])
+})
+
+const namesOf = async (files: Record<string, string>) => {
+  const { list, skipped } = await prepareMigrations(files)
+  return [list.map(({ name }) => name), skipped]
+}
+
+test("Drizzle's journal says which files run, and in which order", async () => {
+  const journal = JSON.stringify({ entries: [{ tag: '0002_c' }, { tag: '0001_b' }] })
+  const files = { 'd/0001_b.sql': '', 'd/0001_lost.sql': '', 'd/0002_c.sql': '', 'd/meta/_journal.json': journal }
+  expect(await namesOf(files)).toEqual([['0002_c', '0001_b'], ['d/0001_lost.sql']])
+  await expect(namesOf({ '0001_b.sql': '', 'meta/_journal.json': journal })).rejects.toThrow('it lists 0002_c')
+  for (const broken of [`<<<<<<< HEAD\n${journal}`, '', 'null', '{"entries":[null]}'])
+    await expect(namesOf({ ...files, 'd/meta/_journal.json': broken })).rejects.toThrow('it is no journal')
+})
+
+test.each([
+  ['Prisma', '20260102090000_a', '20260103_b', '/migration.sql', ''],
+  ['Diesel', '20260102090000_a', '2026-01-03-090000_b', '/up.sql', ''],
+  ['dbmate', '20260102090000_a', '20260103_b', '.sql', '-- migrate:up'],
+  ['goose', '20260103_b', '20260102090000_a', '.sql', '-- +goose Up'],
+])('dates of different lengths have the order that %s gives them', async (_, first, second, end, sql) => {
+  expect(await namesOf({ [second + end]: sql, [first + end]: sql })).toEqual([[first, second], []])
+})
+
+test("beside Prisma's lock file, only folders run, in the order of their names", async () => {
+  const files = { '2_a/migration.sql': '', '10_b/migration.sql': '', '3_stray.sql': '' }
+  const lock = { 'migration_lock.toml': 'provider = "sqlite"' }
+  expect(await namesOf({ ...files, ...lock })).toEqual([['10_b', '2_a'], ['3_stray.sql']])
+})
+
+const PLACEHOLDER = `INSERT INTO t VALUES ('$${'{owner}'}');`
+
+test.each([
+  ['V1__a.sql', `A;\n${PLACEHOLDER}`],
+  ['1_a.sql', `--liquibase formatted sql\n${PLACEHOLDER}`],
+  ['1_a.sql', '--liquibase formatted sql\n--changeset ann:1 context:test\nA;'],
+  ['1_a.sql', `A;\n${PLACEHOLDER}\n-- //@UNDO`],
+  ['1_a.sql', "A;\nB '{{.owner}}';\n---- create above / drop below ----"],
+])('what only its own tool can evaluate is refused: %s %j', async (file, sql) => {
+  await expect(namesOf({ [file]: sql })).rejects.toMatchObject({ code: 'FILE_INVALID', details: { file, line: 2 } })
+})
+
+test('in other files, a placeholder is text', async () => {
+  expect(await textsOf(PLACEHOLDER)).toEqual([PLACEHOLDER.slice(0, -1)])
 })

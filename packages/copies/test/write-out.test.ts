@@ -166,9 +166,12 @@ describe('tables that are named like those of other systems', () => {
   })
 
   test.each(['database', 'file'] as const)('are imported from a %s, unless the whole name is a known one', (make) => {
-    const others = ['_cf_KV', '_cf_mine', '_litestream_seq', '_rqlite_x'].map((name) => `CREATE TABLE ${name} (a);`)
+    const records = ['__drizzle_migrations', '_prisma_migrations', 'd1_migrations', 'dbcluster_migrations']
+    const others = [...records, '_cf_KV', '_cf_mine', '_litestream_seq', '_rqlite_x'].map(
+      (name) => `CREATE TABLE ${name} (a);`,
+    )
     const { path } = bench.load(bench[make](`${MIGRATIONS} ${others.join('')}`))
-    expect(tablesOf(path)).toEqual(['_cf_mine', 'libsql_migrations'])
+    expect(tablesOf(path)).toEqual([...records, '_cf_mine', 'libsql_migrations'].sort())
     expect(bench.rows(path, 'SELECT id FROM libsql_migrations')).toEqual([['0001']])
   })
 })

@@ -7,7 +7,7 @@ import { formatBytes } from './units.js'
 /** The migrations of a folder. */
 export interface MigrationFolder {
   readonly migrations: Migrations
-  /** SQL files that are not applied: those that undo a migration, and those of other folders in it. */
+  /** SQL files that are not applied: those that undo a migration or that their tool omits, and those of other folders in it. */
   readonly skipped: readonly string[]
 }
 
@@ -15,7 +15,9 @@ export interface MigrationFolder {
 const FOLDER_MAX_BYTES = 256 * 1024 * 1024
 const SQL_FILE = /\.sql$/i
 /** A file of the folder itself; one in a folder of its own, as Prisma, Drizzle and Diesel write it; or Flyway's, in any folder. */
-const MIGRATION = /^[^/]*$|^[^/]*\/(?:migration|up)\.sql$|\/V\d[\d._]*__[^/]*$/i
+const MIGRATION = /^[^/]*$|^[^/]*\/(?:migration|up)\.sql$|\/(?:V\d[\d._]*|R)__[^/]*$/i
+/** With these, Drizzle and Prisma decide which files run, and in which order. */
+const TOOL_FILES = ['meta/_journal.json', 'migration_lock.toml']
 const PROGRAM = /^V?\d[^/]*\.(?:go|[cm]?[jt]s|py|rb|java|kt|php|sh)$/i
 /** Links may form a circle. */
 const DEPTH_MAX = 5
@@ -52,7 +54,7 @@ export const readMigrationFolder = async (directory: string, given: string): Pro
 
   const all = await filesIn('', 0)
   refusePrograms(all)
-  const paths = all.filter((path) => SQL_FILE.test(path) && MIGRATION.test(path))
+  const paths = all.filter((path) => (SQL_FILE.test(path) && MIGRATION.test(path)) || TOOL_FILES.includes(path))
   const others = all.filter((path) => SQL_FILE.test(path) && !MIGRATION.test(path))
   const files: Record<string, Uint8Array> = {}
   let bytes = 0

@@ -47,8 +47,8 @@ export const statementLines = ({ outcomes }: Run, { list }: Migrations): readonl
   const pending = new Set(outcomes.filter(isBehind).flatMap(({ status }) => status?.pending ?? []))
   return list
     .filter(({ name }) => pending.has(name))
-    .flatMap(({ file, statements, foreignKeys }) => [
-      `${withoutControls(file)}: ${counted(statements.length, 'statement')}${foreignKeys ? '' : ', with foreign keys off'}`,
+    .flatMap(({ file, statements, foreignKeys, keysDependOnSchema }) => [
+      `${withoutControls(file)}: ${counted(statements.length, 'statement')}${foreignKeys ? '' : ', with foreign keys off'}${keysDependOnSchema ? ' if one refers to a dropped table' : ''}`,
       ...statements.map(({ sql, line }) => {
         const text = sql.replace(/\s+/g, ' ')
         const shown = text.length > SHOWN_CHARS ? `${text.slice(0, SHOWN_CHARS)}…` : text

@@ -63,12 +63,13 @@ export const addMigrateCommand = (program: Command, init: ProcessInit): void => 
     .option('--accept-changed <file>', 'record the new text of an applied file, and do not run it', repeated)
     .option('--allow-out-of-order', 'apply a file although the database has a later one')
     .option('--allow-missing', 'go on although a database has files that the folder lacks')
+    .option('--allow-drop', 'let files drop or empty a table with rows in a database without a record of migrations')
     .option('--json', 'the result as JSON')
     .addHelpText('after', HELP)
     .action(async (folder: string, names: readonly string[], options: Options) => {
       const { migrations, skipped } = await readMigrationFolder(init.directory, folder)
-      const { match, label, baseline, acceptChanged, allowMissing, allowOutOfOrder } = options
-      const rules = { baseline, acceptChanged, allowMissing, allowOutOfOrder }
+      const { match, label, baseline, acceptChanged, allowMissing, allowOutOfOrder, allowDrop } = options
+      const rules = { baseline, acceptChanged, allowMissing, allowOutOfOrder, allowDrop }
       migrations.checkRules(rules)
       if (skipped.length > 0) print(process.stderr, [`Left out, as no migrations: ${listed(skipped)}`])
       const run = await withTargets({ names, match, label }, { ...init, ...options }, (client, targets) =>

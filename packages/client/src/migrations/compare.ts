@@ -8,6 +8,8 @@ export interface MigrationRules {
   readonly allowOutOfOrder?: boolean | undefined
   /** Applies migrations although the database has others that are not among those given. @default false */
   readonly allowMissing?: boolean | undefined
+  /** Lets migrations drop or empty a table with rows in a database that has no record of migrations. @default false */
+  readonly allowDrop?: boolean | undefined
   /** Changed migrations whose new hash is recorded. They do not run again. @default none */
   readonly acceptChanged?: readonly string[] | undefined
   /**
@@ -23,7 +25,7 @@ export interface MigrationStatus {
   readonly applied: readonly string[]
   /** They would run, in this order. */
   readonly pending: readonly string[]
-  /** They would be recorded without running, because of `baseline` or `acceptChanged`. */
+  /** They would be recorded without running, because of `baseline`, `acceptChanged`, or the record of another tool. */
   readonly toRecord: readonly string[]
   /** They were applied with other statements than they have now. */
   readonly changed: readonly string[]
@@ -38,33 +40,33 @@ export interface MigrationStatus {
 /** Names that a message lists. */
 const SHOWN_NAMES = 5
 
-/** Compares migrations with a ledger. @param rules with names of migrations, and a `baseline` only if it applies to this database */
+/** Compares migrations with a ledger. The database also has those in `assumed`. @param rules with names of migrations */
 export const compare = (
   migrations: readonly PreparedMigration[],
-  ledger: Ledger,
+  { ledger, assumed }: { readonly ledger: Ledger; readonly assumed?: ReadonlySet<string> },
   rules: MigrationRules,
 ): MigrationStatus => {
   const names = migrations.map(({ name }) => name)
   const given = new Set(names)
-  const assumed = names.slice(0, rules.baseline === undefined ? 0 : names.indexOf(rules.baseline) + 1)
+  const lacks = (name: string): boolean => !ledger.has(name) && assumed?.has(name) !== true
   const applied = names.filter((name) => ledger.has(name))
   const differing = migrations.flatMap(({ name, sha256 }) => ((ledger.get(name) ?? sha256) === sha256 ? [] : name))
   const isAccepted = (name: string): boolean => rules.acceptChanged?.includes(name) === true
-  const last = applied.at(-1)
+  const last = names.filter((name) => !lacks(name)).at(-1)
   const status = {
     applied,
-    pending: names.slice(assumed.length).filter((name) => !ledger.has(name)),
-    toRecord: [...assumed, ...differing.filter(isAccepted)],
+    pending: names.filter(lacks),
+    toRecord: [...names.filter((name) => !ledger.has(name) && !lacks(name)), ...differing.filter(isAccepted)],
     changed: differing.filter((name) => !isAccepted(name)),
-    outOfOrder: names.slice(0, last === undefined ? 0 : names.indexOf(last)).filter((name) => !ledger.has(name)),
+    outOfOrder: names.slice(0, last === undefined ? 0 : names.indexOf(last)).filter(lacks),
     missing: [...ledger.keys()].filter((name) => !given.has(name)),
   }
-  const conflict = conflictOf(status, rules)
+  const conflict = conflictOf(status, rules, last)
   return conflict === undefined ? status : { conflict, ...status }
 }
 
-const conflictOf = (status: MigrationStatus, rules: MigrationRules): DbClusterError | undefined => {
-  const { pending, changed, outOfOrder, missing, applied } = status
+const conflictOf = (status: MigrationStatus, rules: MigrationRules, last?: string): DbClusterError | undefined => {
+  const { pending, changed, outOfOrder, missing } = status
   const conflict = (message: string, hint: string): DbClusterError =>
     new DbClusterError('CONFLICT', message, { hint, details: { changed, outOfOrder, missing } })
   if (changed.length > 0) {
@@ -82,10 +84,11 @@ const conflictOf = (status: MigrationStatus, rules: MigrationRules): DbClusterEr
   }
   if (outOfOrder.length === 0 || rules.allowOutOfOrder === true) return undefined
   return conflict(
-    `${listed(outOfOrder)} comes before ${applied.at(-1)}, which this database already has`,
+    `${listed(outOfOrder)} comes before ${last}, which this database already has`,
     'give it a higher number if no database has it yet; or apply it now: --allow-out-of-order, in the SDK allowOutOfOrder',
   )
 }
 
-const listed = (names: readonly string[]): string =>
+/** The first names of a list. */
+export const listed = (names: readonly string[]): string =>
   names.slice(0, SHOWN_NAMES).join(', ') + (names.length > SHOWN_NAMES ? ` and ${names.length - SHOWN_NAMES} more` : '')

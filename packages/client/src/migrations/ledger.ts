@@ -3,6 +3,7 @@ import type { CallOptions } from '../caller.js'
 import type { Database, PeekOptions } from '../database.js'
 import type { StatementInput } from '../statements.js'
 import { lineAt, placeText } from './file-error.js'
+import { markAdopted, type OtherRecord } from './other-records.js'
 import type { PreparedMigration } from './prepare-migration.js'
 
 /** What a database has recorded in its table `dbcluster_migrations`: the hash of each migration, by its name. */
@@ -52,14 +53,14 @@ export const hasTables = async (db: Database, options: PeekOptions): Promise<boo
 export const record = (
   db: Database,
   migrations: readonly PreparedMigration[],
-  { ledger, ...options }: CallOptions & { readonly ledger: Ledger },
+  { ledger, adopted, ...options }: CallOptions & { readonly ledger: Ledger; readonly adopted: readonly OtherRecord[] },
 ) => {
   const added = migrations.filter(({ name }) => !ledger.has(name))
   const rows = JSON.stringify(migrations.map(({ name, sha256 }) => [name, sha256]))
   const upsert = `INSERT INTO dbcluster_migrations (name, sha256, applied_at)
     SELECT value->>0, value->>1, ${NOW} FROM json_each(?) WHERE true ON CONFLICT (name) DO UPDATE SET sha256 = excluded.sha256`
   const guard = added.slice(0, 1).map(({ name }) => claim(name, ledger.size, "''"))
-  return db.transaction([CREATE, ...guard, [upsert, [rows]]], options)
+  return db.transaction([CREATE, ...guard, [upsert, [rows]], ...adopted.map(markAdopted)], options)
 }
 
 /**
@@ -94,7 +95,8 @@ export const explainFailure = (migration: PreparedMigration, cause: DbClusterErr
   const { name, file, statements } = migration
   const statement = statements[(cause.statementIndex ?? -1) - OWN_BEFORE]
   const offset = Number(cause.details?.offset ?? 0)
-  const place = { file, ...(statement && { line: statement.line + lineAt(statement.sql, offset) - 1 }) }
+  const line = statement ? statement.line + lineAt(statement.sql, offset) - 1 : cause.details?.line
+  const place = { file, ...(typeof line === 'number' && { line }) }
   const { code, message, hint } = (!migration.foreignKeys && ownFailure(migration, cause)) || cause
   return new DbClusterError(code, `${placeText(place)}: ${message.replace(/ \(at character \d+\)$/, '')}`, {
     hint,

@@ -1,5 +1,6 @@
 import { DbClusterError } from '@dbcluster/protocol/client'
 import { fileError } from './file-error.js'
+import { isToolFile, listedByJournal, listedByPrisma, sortedByDate } from './tool-order.js'
 
 /** One migration. */
 export interface Migration {
@@ -9,7 +10,10 @@ export interface Migration {
   readonly sql: string
 }
 
-/** Migrations in their order; or the contents of files by their paths, which are sorted by the numbers in their names. */
+/**
+ * Migrations in their order; or the contents of files by their paths, which are sorted as their tool does. The files may include
+ * Drizzle's `meta/_journal.json` and Prisma's `migration_lock.toml`.
+ */
 export type MigrationsInput = readonly Migration[] | Readonly<Record<string, string | Uint8Array>>
 
 /** A migration before it is read. */
@@ -17,6 +21,8 @@ export interface MigrationSource {
   readonly name: string
   readonly file: string
   readonly content: string | Uint8Array
+  /** Its time in Drizzle's journal. */
+  readonly journalMs?: number | undefined
 }
 
 const MIGRATIONS_MAX = 10_000
@@ -36,7 +42,7 @@ const UNDO_WORD = /(?<![a-z])(?:down|downgrade|undo|rollback|revert)(?![a-z])/i
 const COPY_SUFFIX = /^(?:[ (]|[-_.](?:copy|old|bak|backup|orig)\b)/i
 
 /**
- * The migrations of an input in their order, and the files that undo one.
+ * The migrations of an input in their order, and the files that undo one or that their tool does not run.
  * @throws DbClusterError `FILE_INVALID`, `INVALID_REQUEST`; TypeError for an input of another type
  */
 export const sourcesOf = (
@@ -51,12 +57,15 @@ export const sourcesOf = (
     })
   }
   const all = entries.map(([file, content], at) => toSource(file, content, at))
-  const files = new Set(all.map(({ file }) => file))
-  const skipped = new Set([...files].filter((file) => isDown(file, files)))
-  const sources = all.filter(({ file }) => !skipped.has(file))
+  const files = new Set(all.map(({ file }) => file).filter((file) => !isToolFile(file)))
+  const listed = isList(input) ? undefined : (listedByJournal(all) ?? listedByPrisma(all))
+  const sources = listed ?? all.filter(({ file }) => files.has(file) && !isDown(file, files))
   checkNames(sources)
-  if (!isList(input)) checkNumbers(sources)
-  return { sources: isList(input) ? sources : sorted(sources), skipped: [...skipped] }
+  const used = new Set(sources.map(({ file }) => file))
+  const skipped = [...files].filter((file) => !used.has(file))
+  if (isList(input) || listed !== undefined) return { sources, skipped }
+  checkNumbers(sources)
+  return { sources: sortedByDate(sources) ?? sorted(sources), skipped }
 }
 
 /** The name that databases record for a file: without its folder and extension, or the name of its own folder. */

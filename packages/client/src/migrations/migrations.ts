@@ -3,9 +3,11 @@ import type { CallOptions } from '../caller.js'
 import type { Database, PeekOptions } from '../database.js'
 import { pause } from '../deadline.js'
 import { compare, type MigrationRules, type MigrationStatus } from './compare.js'
-import { explainFailure, hasTables, type Ledger, readLedger, record, run } from './ledger.js'
+import { keepsForeignKeys } from './foreign-keys.js'
+import { inspect } from './inspect.js'
+import { explainFailure, record, run } from './ledger.js'
 import { type MigrationsInput, nameOf, sourcesOf } from './migration-sources.js'
-import { type PreparedMigration, prepareMigration } from './prepare-migration.js'
+import { type CheckedMigration, type PreparedMigration, prepareMigration } from './prepare-migration.js'
 
 /** Settings of {@link Migrations.apply}. `timeoutMs` is the time for each migration. */
 export interface MigrateOptions extends MigrationRules, CallOptions {
@@ -31,7 +33,7 @@ export interface MigrateResult {
 export interface Migrations {
   /** In their order. */
   readonly list: readonly PreparedMigration[]
-  /** Files that were left out because they undo a migration. */
+  /** Files that were left out because they undo a migration, or because their own tool would not run them. */
   readonly skipped: readonly string[]
   /** Checks rules once, before they are used for many databases. @throws DbClusterError `INVALID_REQUEST` if they name no migration */
   checkRules(rules: MigrationRules): void
@@ -43,7 +45,7 @@ export interface Migrations {
   /**
    * Applies those that a database lacks, each once and in a transaction of its own. If it lacks none, that takes one read, which does
    * not wake it. After any error, the call may be repeated.
-   * @throws DbClusterError `CONFLICT` for a migration that is changed, missing or out of order; or the error of a statement, with
+   * @throws DbClusterError `CONFLICT` for a migration that is changed, missing or out of order, or that the database may already have; or the error of a statement, with
    * `migration`, `file` and `line` in its `details`. The migrations before that one stay applied
    */
   apply(db: Database, options?: MigrateOptions): Promise<MigrateResult>
@@ -58,26 +60,28 @@ const RETRY_PAUSES_MS = [250, 1_000, 3_000]
  */
 export const prepareMigrations = async (input: MigrationsInput): Promise<Migrations> => {
   const { sources, skipped } = sourcesOf(input)
-  const list: PreparedMigration[] = []
+  const list: CheckedMigration[] = []
   for (const source of sources) list.push(await prepareMigration(source))
   return {
-    list,
+    list: list.map(({ changes, textHashes, journalMs, ...prepared }) => prepared),
     skipped,
     checkRules: (rules) => void withNames(list, rules),
     status: async (db, options = {}) =>
-      (await inspect(db, list, withNames(list, options), { peek: true, ...callOptionsOf(options) })).status,
+      (await inspect({ db, list, rules: withNames(list, options), read: { peek: true, ...callOptionsOf(options) } }))
+        .status,
     apply: async (db, options = {}) => apply(db, list, withNames(list, options)),
   }
 }
 
 const apply = async (
   db: Database,
-  list: readonly PreparedMigration[],
+  list: readonly CheckedMigration[],
   options: MigrateOptions,
 ): Promise<MigrateResult> => {
   const call = callOptionsOf(options)
   const done = { applied: [] as string[], recorded: [] as string[], woke: false }
-  let { ledger, status } = await inspectToApply(db, list, options)
+  const inspectNow = () => peeking(options, (read) => inspect({ db, list, rules: options, read }))
+  let { ledger, status, adopted } = await inspectNow()
   for (let retries = 0, mayBeApplied = false; ; ) {
     if (status.conflict !== undefined) throw status.conflict
     const toRecord = list.filter(({ name }) => status.toRecord.includes(name))
@@ -87,21 +91,24 @@ const apply = async (
     let isOurs = true
     try {
       const sent = { ledger, ...call }
-      const { meta } = await (toRecord.length > 0 ? record(db, step, sent) : run(db, next, sent))
+      const keys = () => peeking(options, (read) => keepsForeignKeys(db, next, read))
+      const { meta } = await (toRecord.length > 0
+        ? record(db, step, { adopted, ...sent })
+        : run(db, { ...next, foreignKeys: await keys() }, sent))
       done.woke ||= meta.wokeMs !== undefined
       ledger = new Map([...ledger, ...step.map(({ name, sha256 }) => [name, sha256] as const)])
-      status = compare(list, ledger, { ...options, baseline: undefined })
+      status = compare(list, { ledger }, options)
     } catch (error) {
       if (!isDbClusterError(error) || error.code === 'CANCELLED') throw error
       mayBeApplied ||= error.code === 'OUTCOME_UNKNOWN'
       const pauseMs = error.code === 'OUTCOME_UNKNOWN' || error.retryable ? RETRY_PAUSES_MS[retries++] : undefined
       if (pauseMs !== undefined) await pause(pauseMs, options.signal ?? new Cancellation())
       // Whatever the error says, another runner or an earlier attempt may have come first. Only the ledger shows that.
-      const now = await inspectToApply(db, list, options).catch(() => undefined)
+      const now = await inspectNow().catch(() => undefined)
       const isThere = now?.ledger.get(next.name) === next.sha256
       const hasGrown = now !== undefined && now.ledger.size > ledger.size
       if (!isThere && !hasGrown && pauseMs === undefined) throw explainFailure(next, error)
-      if (now !== undefined) ({ ledger, status } = now)
+      if (now !== undefined) ({ ledger, status, adopted } = now)
       if (!isThere) continue
       isOurs = mayBeApplied
     }
@@ -115,38 +122,16 @@ const apply = async (
   }
 }
 
-interface Inspection {
-  readonly ledger: Ledger
-  readonly status: MigrationStatus
-}
-
-const inspect = async (
-  db: Database,
-  list: readonly PreparedMigration[],
-  rules: MigrationRules,
-  read: PeekOptions,
-): Promise<Inspection> => {
-  // The tables come first: those that another runner creates after this read come with a row in the ledger.
-  const isInUse = rules.baseline !== undefined && (await hasTables(db, read))
-  const ledger = await readLedger(db, read)
-  const baseline = isInUse && ledger.size === 0 ? rules.baseline : undefined
-  return { ledger, status: compare(list, ledger, { ...rules, baseline }) }
-}
-
 /** Reads with a peek. An ordinary read follows if the database is missing, or if no node can read it while it sleeps. */
-const inspectToApply = async (
-  db: Database,
-  list: readonly PreparedMigration[],
-  options: MigrateOptions,
-): Promise<Inspection> => {
+const peeking = async <T>(options: MigrateOptions, work: (read: PeekOptions) => Promise<T>): Promise<T> => {
   const call = callOptionsOf(options)
   try {
-    return await inspect(db, list, options, { peek: true, ...call })
+    return await work({ peek: true, ...call })
   } catch (error) {
     if (!isDbClusterError(error)) throw error
     const mayCreate = error.code === 'DATABASE_NOT_FOUND' && options.create !== false
     if (!mayCreate && error.details?.asleep !== true) throw error
-    return await inspect(db, list, options, call)
+    return await work(call)
   }
 }
 

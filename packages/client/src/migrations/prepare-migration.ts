@@ -2,6 +2,8 @@ import { LIMITS } from '@dbcluster/protocol/client'
 import { decodeText } from './decode-text.js'
 import { fileError } from './file-error.js'
 import type { MigrationSource } from './migration-sources.js'
+import { refuseTemplates } from './refuse-templates.js'
+import { changeOf, type TableChange } from './table-changes.js'
 import { type FileStatement, upStatements } from './up-statements.js'
 
 /** A migration as it is sent. */
@@ -16,6 +18,16 @@ export interface PreparedMigration {
   readonly statements: readonly { readonly sql: string; readonly line: number }[]
   /** False for a migration that drops a table or has `PRAGMA foreign_keys = OFF`. */
   readonly foreignKeys: boolean
+  /** It drops a table and has no such PRAGMA. So it keeps foreign keys in a database where none refers to that table. */
+  readonly keysDependOnSchema?: true
+}
+
+/** A migration with what is needed to compare it with a database. */
+export interface CheckedMigration extends PreparedMigration, Pick<MigrationSource, 'journalMs'> {
+  /** `expectsKeys` is false between the file's own `PRAGMA foreign_keys = OFF` and `ON`. */
+  readonly changes: readonly (TableChange & { readonly expectsKeys: boolean })[]
+  /** Of the whole file, as Drizzle computes it: as given, with LF, and with CRLF. */
+  readonly textHashes: readonly string[]
 }
 
 /*
@@ -27,7 +39,8 @@ const COMMIT = /^(?:COMMIT|END)(?: TRANSACTION(?: \S+)?)?$/i
 const CONTROL =
   /^(?:BEGIN(?: DEFERRED| IMMEDIATE| EXCLUSIVE)?(?: TRANSACTION(?: \S+)?)?|SAVEPOINT \S+|RELEASE(?: SAVEPOINT)? \S+)$/i
 const KEYS_PRAGMA = /^PRAGMA (?:main \. )?foreign_key(?:s|_check)(?: [=(] \S+)?(?: \))?$/i
-const KEYS_OFF = /^(?:DROP TABLE\b|PRAGMA (?:main \. )?foreign_keys [=(] ['"]?(?:OFF|NO|FALSE|0)\b)/i
+const KEYS_OFF = /^PRAGMA (?:main \. )?foreign_keys [=(] ['"]?(?:OFF|NO|FALSE|0)\b/i
+const SETS_KEYS = /^PRAGMA (?:main \. )?foreign_keys [=(]/i
 /** PRAGMAs that change the database, and those that the nodes must refuse because they would change what statements do. */
 const PRAGMA_WITH_EFFECT =
   /^PRAGMA (?:main \. )?(?:(?:user_version|application_id|defer_foreign_keys) [=(]|(?:legacy_alter_table|writable_schema|ignore_check_constraints|recursive_triggers|case_sensitive_like) [=(] (?!['"]?(?:OFF|NO|FALSE|0)\b))/i
@@ -35,19 +48,35 @@ const PRAGMA_WITH_EFFECT =
 const PLACEHOLDER = /^SELECT '[^']*'$/i
 
 /** Reads and checks one migration. @throws DbClusterError `FILE_INVALID` */
-export const prepareMigration = async ({ name, file, content }: MigrationSource): Promise<PreparedMigration> => {
+export const prepareMigration = async (source: MigrationSource): Promise<CheckedMigration> => {
+  const { name, file, content, journalMs } = source
   if (content.length > LIMITS.requestMaxBytes) {
     const cause = `it has ${content.length} bytes, and no request may have more than ${LIMITS.requestMaxBytes}`
     throw fileError({ file }, cause, 'split it into several files')
   }
-  const all = upStatements(file, decodeText(file, content))
+  const text = decodeText(file, content)
+  const all = upStatements(file, text)
+  refuseTemplates(source, text, all)
   checkTransactions(file, all)
-  const foreignKeys = !all.some((statement) => KEYS_OFF.test(headOf(statement)))
+  const changes = changesOf(all)
+  const saysOff = all.some((statement) => KEYS_OFF.test(headOf(statement)))
+  const foreignKeys = !saysOff && !changes.some(({ kind }) => kind === 'drop')
   const statements = all
     .filter((statement) => ![COMMIT, CONTROL, KEYS_PRAGMA].some((pattern) => pattern.test(headOf(statement))))
     .filter((statement) => foreignKeys || runsWithoutKeys(file, statement))
     .map(({ sql, line }) => ({ sql, line }))
-  return { name, file, sha256: await hashOf(all), statements, foreignKeys }
+  const keys = { foreignKeys, ...(!foreignKeys && !saysOff && { keysDependOnSchema: true as const }) }
+  const textHashes = await Promise.all([content, text, text.replaceAll('\n', '\r\n')].map(sha256Of))
+  return { name, file, sha256: await hashOf(all), statements, ...keys, changes, textHashes, journalMs }
+}
+
+const changesOf = (statements: readonly FileStatement[]): CheckedMigration['changes'] => {
+  let expectsKeys = true
+  return statements.flatMap((statement) => {
+    if (SETS_KEYS.test(headOf(statement))) expectsKeys = !KEYS_OFF.test(headOf(statement))
+    const change = changeOf(statement)
+    return change === undefined ? [] : { expectsKeys, ...change }
+  })
 }
 
 const headOf = ({ tokens }: FileStatement): string => tokens.slice(0, 8).join(' ')
@@ -80,8 +109,11 @@ const runsWithoutKeys = (file: string, statement: FileStatement): boolean => {
 }
 
 /** Databases store this hash. So neither it nor the tokens of a text may ever change. */
-const hashOf = async (statements: readonly FileStatement[]): Promise<string> => {
-  const text = statements.map(({ tokens }) => `${tokens.join(' ')};\n`).join('')
-  const digest = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(text))
+const hashOf = (statements: readonly FileStatement[]): Promise<string> =>
+  sha256Of(statements.map(({ tokens }) => `${tokens.join(' ')};\n`).join(''))
+
+const sha256Of = async (content: string | Uint8Array): Promise<string> => {
+  const bytes = typeof content === 'string' ? new TextEncoder().encode(content) : new Uint8Array(content)
+  const digest = await crypto.subtle.digest('SHA-256', bytes)
   return Array.from(new Uint8Array(digest), (byte) => byte.toString(16).padStart(2, '0')).join('')
 }

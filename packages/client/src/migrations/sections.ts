@@ -6,8 +6,8 @@ export interface Place {
   readonly line: number
 }
 
-/** The marks of goose, sql-migrate and dbmate. */
-const TOOL_MARK = /^--\s*(?:\+goose\s+|\+migrate\s+|migrate:\s*)(up|down)\b/i
+/** The marks of dbmate, and of goose and the tools that follow it, such as sql-migrate and micrate. */
+const TOOL_MARK = /^--\s*(?:\+[a-z][\w-]*\s+|migrate:\s*)(up|down)\b/i
 /** The marks of tern and MyBatis, which have none for the way up. */
 const UNDO_MARK = /^--(?:-- create above \/ drop below|\s*\/\/\s*@UNDO)/i
 /** The words of comments such as `-- Down` and `-- Migration down (rollback)`. */

@@ -119,7 +119,7 @@ export const describeSchemaMigrations = (cluster: () => TestCluster): void =>
         foreignKeys: false,
       })
       const migrations = await after(
-        'DROP TABLE early; DELETE FROM orders WHERE user = 9; INSERT INTO orders (user) VALUES (8)',
+        'PRAGMA foreign_keys=OFF; DROP TABLE early; DELETE FROM orders WHERE user = 9; INSERT INTO orders (user) VALUES (8)',
       )
       expect(await migrations.apply(db, { baseline: '10_rebuild' })).toMatchObject({
         recorded: ['1_shop', '2_rows', '10_rebuild'],

@@ -1,0 +1,161 @@
+/** The SDK's migrations against one node's query path and a real rqlited. */
+import { createHash } from 'node:crypto'
+import { createClientOver, type Database, prepareMigrations, type Transport } from '@dbcluster/client'
+import { fromErrorBody } from '@dbcluster/protocol'
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
+import { startReplica, type TestReplica } from './support/rqlited.js'
+import { createWorld, recordOf, type World } from './support/world.js'
+
+let rqlited: TestReplica
+let world: World
+let db: Database
+/** Runs once, behind the next request. */
+let afterRequest: (() => Promise<unknown>) | undefined
+
+beforeAll(async () => {
+  rqlited = await startReplica()
+  world = createWorld({ replicas: { app_users: rqlited.replica }, records: [recordOf('app_users')] })
+  const call = async (operation: Parameters<World['ask']>[0]): Promise<unknown> => {
+    const between = afterRequest
+    afterRequest = undefined
+    const response = await world.ask(operation)
+    await between?.()
+    if (!response.ok) throw fromErrorBody(response.error)
+    return response
+  }
+  db = await createClientOver({ call } as Transport).database('users', { open: false })
+})
+afterAll(async () => {
+  await world.service.drain()
+  await rqlited.stop()
+})
+
+const column = async (sql: string) => (await db.query(sql)).values.flat()
+const given = (sql: string) => db.transaction(sql.split(';'))
+
+beforeEach(async () => {
+  const drops = (await db.schema()).tables.map(({ name }) => ({ sql: `DROP TABLE "${name}"` }))
+  const all = [{ sql: 'PRAGMA foreign_keys=OFF' }, ...drops, { sql: 'PRAGMA foreign_keys=ON' }]
+  await rqlited.replica.client.execute(all)
+  await given("CREATE TABLE items (a); INSERT INTO items VALUES ('kept')")
+})
+
+describe('a database that another tool has migrated', () => {
+  const INIT = 'DROP TABLE IF EXISTS items;\nCREATE TABLE items (a);\n'
+  const FILES = { '0001_init.sql': INIT, '0002_more.sql': "INSERT INTO items VALUES ('more')" }
+  const JOURNAL = JSON.stringify({
+    entries: [
+      { tag: '0001_init', when: 1_700_000_000_123 },
+      { tag: '0002_more', when: 1_700_000_000_456 },
+    ],
+  })
+  const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex')
+  const wrangler = (name: string): string => `CREATE TABLE IF NOT EXISTS d1_migrations
+    (id INTEGER PRIMARY KEY, name TEXT UNIQUE, applied_at TIMESTAMP); INSERT INTO d1_migrations (name) VALUES ('${name}')`
+  const drizzle = (hash: string, at = 5): string => `CREATE TABLE __drizzle_migrations
+    (id SERIAL PRIMARY KEY, hash text NOT NULL, created_at numeric); INSERT INTO __drizzle_migrations VALUES (NULL, '${hash}', ${at})`
+  const prisma = (rolledBackAt: string): string => `CREATE TABLE _prisma_migrations
+    (migration_name TEXT, finished_at DATETIME, rolled_back_at DATETIME);
+    INSERT INTO _prisma_migrations VALUES ('0001_init', 1700000000000, NULL), ('0002_more', NULL, ${rolledBackAt})`
+
+  test.each([
+    ['Wrangler', wrangler('0001_init.sql'), {}],
+    ['Drizzle, by its hash', drizzle(sha256(INIT)), {}],
+    ['Drizzle on Windows', drizzle(sha256(INIT.replaceAll('\n', '\r\n'))), {}],
+    ['Drizzle, by its time', drizzle('', 1_700_000_000_123), { 'meta/_journal.json': JOURNAL }],
+    ['Drizzle, by its name', `${drizzle('')}; ALTER TABLE __drizzle_migrations ADD name DEFAULT '0001_init'`, {}],
+    ['Prisma', prisma('1700000000001'), {}],
+  ])('does not get a file again that it got from %s', async (_, record, more) => {
+    await given(record)
+    const migrations = await prepareMigrations({ ...FILES, ...more })
+    expect(await migrations.status(db)).toMatchObject({ toRecord: ['0001_init'], pending: ['0002_more'] })
+    expect(await migrations.apply(db)).toMatchObject({ recorded: ['0001_init'], applied: ['0002_more'] })
+    expect(await column('SELECT a FROM items')).toEqual(['kept', 'more'])
+  })
+
+  test.each([
+    ['goose_db_version', 'CREATE TABLE goose_db_version (version_id); INSERT INTO goose_db_version VALUES (0), (1)'],
+    ['my_migrations', 'CREATE TABLE my_migrations (name, applied_at); INSERT INTO my_migrations VALUES (1, 1)'],
+    ['d1_migrations', 'CREATE TABLE d1_migrations (other); INSERT INTO d1_migrations VALUES (1)'],
+    ['has not finished 0002_more', prisma('NULL')],
+    ['0001_renamed', wrangler('0001_renamed.sql')],
+    ['the hash abc', drizzle('abc')],
+  ])('needs a baseline if its record leaves a doubt: %s', async (message, record) => {
+    await given(record)
+    const migrations = await prepareMigrations(FILES)
+    await expect(migrations.apply(db, { allowDrop: true })).rejects.toMatchObject({
+      code: 'CONFLICT',
+      message: expect.stringContaining(message),
+      hint: expect.stringContaining('--baseline'),
+    })
+    await migrations.apply(db, { baseline: '0001_init' })
+    expect(await column('SELECT a FROM items')).toEqual(['kept', 'more'])
+  })
+
+  test('may get further files from that tool, whose record cannot replace a lost one', async () => {
+    await given(wrangler('0001_init.sql'))
+    await (await prepareMigrations(FILES)).apply(db)
+    await given(wrangler('0003_again.sql'))
+    const migrations = await prepareMigrations({ ...FILES, '0003_again.sql': INIT })
+    expect(await migrations.apply(db)).toMatchObject({ recorded: ['0003_again'], applied: [] })
+    await given('DROP TABLE dbcluster_migrations')
+    await expect(migrations.apply(db)).rejects.toThrow('has lost its table dbcluster_migrations')
+  })
+
+  test.each([
+    INIT,
+    'ALTER TABLE main."Items" RENAME TO [o]; CREATE TABLE items (a); DROP TABLE `O`',
+    'DELETE FROM items',
+  ])('loses no rows without a record, unless that is allowed: %j', async (sql) => {
+    const migrations = await prepareMigrations({ '1_a.sql': 'CREATE TABLE IF NOT EXISTS t (a)', '2_b.sql': sql })
+    await expect(migrations.apply(db)).rejects.toThrow('2_b.sql:1 would remove the rows of items')
+    expect(await migrations.status(db)).toMatchObject({ applied: [], conflict: { code: 'CONFLICT' } })
+    await migrations.apply(db, { allowDrop: true })
+    expect(await column('SELECT a FROM items')).toEqual([])
+  })
+
+  test('is not assumed for empty tables, or for rows that another runner has just written', async () => {
+    await given(`DELETE FROM items; CREATE TABLE schema_migrations (version); CREATE TABLE dbcluster_migrations
+      (name PRIMARY KEY, sha256 NOT NULL, applied_at); CREATE TABLE bird_migrations (bird); INSERT INTO bird_migrations VALUES (1)`)
+    const migrations = await prepareMigrations(FILES)
+    afterRequest = () => migrations.apply(db)
+    expect(await migrations.apply(db)).toMatchObject({ applied: [] })
+    expect(await column('SELECT a FROM items')).toEqual(['more'])
+  })
+})
+
+describe('a file that drops a table', () => {
+  const ROLES = `CREATE TABLE roles (id INTEGER PRIMARY KEY, name); CREATE TABLE grants (role REFERENCES "Roles" ON DELETE CASCADE);
+    INSERT INTO roles VALUES (1, 'admin'); INSERT INTO grants VALUES (1)`
+  const SWAP = "DELETE FROM roles WHERE id = 1; INSERT INTO roles (name) VALUES ('guest')"
+  const REBUILD =
+    'CREATE TABLE n (id INTEGER PRIMARY KEY, name); INSERT INTO n SELECT * FROM roles; DROP TABLE roles; ALTER TABLE n RENAME TO roles'
+  const apply = async (sql: string) => (await prepareMigrations({ '1_a.sql': sql })).apply(db, { allowDrop: true })
+
+  test.each([
+    ['cascades if nothing refers to it', ROLES, `${SWAP}; DROP TABLE items; DROP TABLE IF EXISTS gone`, []],
+    [
+      'cascades if the child goes first',
+      `${ROLES}; CREATE TABLE p (a PRIMARY KEY); CREATE TABLE c (a REFERENCES p)`,
+      `DROP TABLE c; DROP TABLE p; ${SWAP}`,
+      [],
+    ],
+    ['keeps the rows that refer to it', ROLES, REBUILD, [1]],
+    ['keeps them if it has made the reference itself', 'DELETE FROM items', `${ROLES}; ${REBUILD}`, [1]],
+    ['does not cascade if it says so', ROLES, `PRAGMA foreign_keys = OFF; ${SWAP}; DROP TABLE items`, [1]],
+    ['may delete the children itself', ROLES, `DELETE FROM grants; ${SWAP}; ${REBUILD}`, []],
+  ])('%s', async (_, before, sql, grants) => {
+    await given(before)
+    await apply(sql)
+    expect(await column('SELECT role FROM grants')).toEqual(grants)
+  })
+
+  test.each([`${REBUILD};\n${SWAP}`, `PRAGMA foreign_keys=OFF; ${REBUILD}; PRAGMA foreign_keys=ON;\n${SWAP}`])(
+    'is refused if it needs foreign keys both off and on (%#)',
+    async (sql) => {
+      await given(ROLES)
+      await expect(apply(sql)).rejects.toMatchObject({ code: 'SQLITE_CONSTRAINT_FOREIGNKEY', details: { line: 2 } })
+      expect(await column('SELECT name FROM roles')).toEqual(['admin'])
+    },
+  )
+})
