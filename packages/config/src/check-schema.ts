@@ -24,7 +24,9 @@ const within = ([from, to]: readonly [number, number], value: number | undefined
 
 /** Validators also fill in defaults. What isn't of the right shape is left to `format`. */
 const createCompiler = (): Ajv2020 => {
-  const ajv = new Ajv2020({ allErrors: true, useDefaults: true, allowUnionTypes: true })
+  // Every program compiles at its start. Checking our own schema and optimizing the code would double that time.
+  const quickly = { meta: false, validateSchema: false, code: { optimize: false } }
+  const ajv = new Ajv2020({ allErrors: true, useDefaults: true, allowUnionTypes: true, ...quickly })
   for (const [name, format] of Object.entries(TEXT_FORMATS)) ajv.addFormat(name, format.matches)
   ajv.addKeyword({
     keyword: 'durationRange',

@@ -61,11 +61,29 @@ const describe = (error: ErrorObject): string => {
   return `${at} ${error.message ?? 'is invalid'}${extra}`
 }
 
+/** Compiling a large schema is slow, so all checkers of one schema share the result. */
+const COMPILED = new WeakMap<TSchema, ValidateFunction>()
+
+/** Ajv's optimizing pass takes much of the time of a compilation, and V8 does the same work anyway. */
+const AJV_OPTIONS = {
+  strict: false,
+  meta: false,
+  validateSchema: false,
+  discriminator: true,
+  code: { optimize: false },
+}
+
+const compile = (schema: TSchema): ValidateFunction => {
+  const compiled = COMPILED.get(schema) ?? new Ajv2020(AJV_OPTIONS).compile(schema)
+  COMPILED.set(schema, compiled)
+  return compiled
+}
+
 /** Compiles a schema, at its first use. */
 export const createChecker = <S extends TSchema>(schema: S): Checker<Static<S>> => {
   let compiled: ValidateFunction | undefined
   const validate = (value: unknown): boolean => {
-    compiled ??= new Ajv2020({ strict: false, meta: false, validateSchema: false, discriminator: true }).compile(schema)
+    compiled ??= compile(schema)
     return compiled(value) as boolean
   }
   return {

@@ -7,6 +7,9 @@ import { suggestField } from './suggest-field.js'
 const PROBLEMS_MAX = 10
 const SHOWN_MAX_CHARS = 60
 
+/** Without the meta-schema, which Ajv would compile again at the first request of each route. */
+const AJV_OPTIONS = { allErrors: true, strict: false, verbose: true, meta: false, validateSchema: false }
+
 /** Validates input against a schema, and reports all problems at once. @throws DbClusterError `INVALID_REQUEST` */
 export type InputChecker<S extends TObject> = (input: unknown) => Static<S>
 
@@ -15,7 +18,7 @@ export const createInputChecker = <S extends TObject>(schema: S): InputChecker<S
   let validate: ValidateFunction | undefined
   const fields = Object.keys(schema.properties)
   return (input) => {
-    validate ??= new Ajv2020({ allErrors: true, strict: false, verbose: true }).compile(schema)
+    validate ??= new Ajv2020(AJV_OPTIONS).compile(schema)
     if (validate(input)) return input as Static<S>
     const problems = relevantErrors(validate.errors ?? []).map(describe)
     throw new DbClusterError('INVALID_REQUEST', [...new Set(problems)].slice(0, PROBLEMS_MAX).join('; '), {
