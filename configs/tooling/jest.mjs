@@ -16,7 +16,7 @@ const LONG_LIMIT_MS = 15 * MINUTE_MS
  * so that one package's tests need no build of the others.
  */
 export const jestConfig = (overrides = {}) => ({
-  testEnvironment: 'node',
+  testEnvironment: fileURLToPath(new URL('./tests/environment.mjs', import.meta.url)),
   testEnvironmentOptions: { customExportConditions: ['@dbcluster/source', 'node', 'node-addons'] },
   extensionsToTreatAsEsm: ['.ts'],
   setupFiles: [fileURLToPath(new URL('./promise-with-resolvers.mjs', import.meta.url))],
@@ -35,6 +35,6 @@ export const jestConfig = (overrides = {}) => ({
   testPathIgnorePatterns: ['/node_modules/', ...(namesLong ? [] : [`<rootDir>/${LONG}`])],
   testTimeout: namesLong ? LONG_LIMIT_MS : 5 * MINUTE_MS,
   passWithNoTests: true,
-  reporters: ['default', fileURLToPath(new URL('./tally-reporter.mjs', import.meta.url))],
+  reporters: ['default', fileURLToPath(new URL('./tests/tally-reporter.mjs', import.meta.url))],
   ...overrides,
 })

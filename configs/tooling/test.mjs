@@ -1,59 +1,80 @@
-/**
- * Installs, builds the apps, runs the tests of every package and app, and ends with the line `N passed, N failed`.
- * The arguments `test` and `test:long` name the tests to run. `--filter=@dbcluster/sql` selects a package, and `--minutes=20` limits
- * the time in which files of long tests are begun. Other arguments that begin with a dash go to turbo, which runs the quick tests.
- */
+/** Installs, builds the apps, runs tests of all packages from one queue, and ends with the line `N passed, N failed`. */
 import './bootstrap/check-node-version.mjs'
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { build, turbo } from './bootstrap/build.mjs'
-import { ensureInstalled, workspaceFolders } from './bootstrap/install.mjs'
+import { join, resolve } from 'node:path'
+import { parseArgs } from 'node:util'
+import { build } from './bootstrap/build.mjs'
+import { ensureInstalled } from './bootstrap/install.mjs'
+import { ROOT } from './bootstrap/paths.mjs'
 import { pnpmEnvironment } from './bootstrap/pnpm.mjs'
 import { say } from './bootstrap/say.mjs'
-import { runLongTests } from './long-tests.mjs'
-import { describeFailures, withTally } from './tally.mjs'
+import { findTestFiles, jobsOf } from './tests/jobs.mjs'
+import { LANES_MAX } from './tests/queue.mjs'
+import { runTests } from './tests/run-tests.mjs'
 
-/** Packages whose tests run at the same time. Small machines have two cores, and tests with processes often wait. */
-const CONCURRENCY = 3
+const USAGE = `npm run test|test:long|test:all -- [FILE or FOLDER...] [options]
+  --filter=NAME  only the tests of this package, such as @dbcluster/sql
+  --jobs=N       run N processes at a time, 1 to ${LANES_MAX}; default: as many as keep the processors busy
+  --minutes=N    begin no file after this time
+  --verbose      also print the output of files that pass`
 
-/** The runner ends the quick tests after this time, so that a hanging test cannot block CI. */
-const LIMIT_MS = 60 * 60_000
-
-const words = process.argv.slice(2).filter((argument) => argument !== '--')
-const scripts = words.filter((word) => !word.startsWith('-'))
-const selection = words.filter((word) => word.startsWith('-') && !word.startsWith('--minutes='))
-const valuesOf = (option) => words.filter((word) => word.startsWith(option)).map((word) => word.slice(option.length))
-
-const runQuickTests = (env) =>
-  withTally(env, async (tallyEnv, countsOf) => {
-    const options = ['--only', '--force', '--continue', `--concurrency=${CONCURRENCY}`, '--ui=stream']
-    const code = await turbo(['test', ...options, '--log-order=grouped', ...selection], tallyEnv, LIMIT_MS)
-    let [passed, failed] = [0, 0]
-    for (const folder of workspaceFolders()) {
-      const { scripts: own = {}, name } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
-      const missing = own.test !== undefined && selection.length === 0 ? 1 : 0
-      const failures = [{ file: 'test', message: 'ended without a result' }]
-      const counts = countsOf(folder) ?? { passed: 0, failed: missing, failures }
-      if (counts.failed > 0)
-        process.stdout.write(`${name}: ${counts.failed} failed\n${describeFailures(counts.failures)}`)
-      passed += counts.passed
-      failed += counts.failed
-    }
-    if (code === 124) process.stdout.write(`the tests were ended after ${LIMIT_MS / 60_000} min\n`)
-    return { passed, failed: code === 0 ? failed : Math.max(1, failed), skipped: 0 }
-  })
-
-const env = await pnpmEnvironment()
-const isReady = (await ensureInstalled(env)) === 0 && (await build(['node', 'gateway', 'dbcluster'], env)) === 0
-const total = { passed: 0, failed: isReady ? 0 : 1, skipped: 0 }
-for (const script of isReady ? scripts : []) {
-  say(`running ${script} in every package`)
-  const [minutes] = valuesOf('--minutes=').map(Number)
-  const packages = valuesOf('--filter=')
-  const counts = await (script === 'test' ? runQuickTests(env) : runLongTests({ env, packages, minutes }))
-  for (const key of Object.keys(total)) total[key] += counts[key]
+const SCRIPTS = ['test', 'test:long']
+const OPTIONS = {
+  filter: { type: 'string', multiple: true },
+  jobs: { type: 'string' },
+  minutes: { type: 'string' },
+  verbose: { type: 'boolean' },
 }
+
+/** A file that is named runs whether it is quick or long. */
+const selectFiles = (words, packages) => {
+  const all = findTestFiles().filter(({ packageName }) => packages?.includes(packageName) ?? true)
+  const places = words.filter((word) => !SCRIPTS.includes(word))
+  const selected = (places.length === 0 ? [ROOT] : places).flatMap((word) => {
+    const place = resolve(process.env.INIT_CWD ?? '.', word)
+    const found = all.filter(
+      ({ path, script }) =>
+        join(ROOT, path) === place || (words.includes(script) && join(ROOT, path).startsWith(`${place}/`)),
+    )
+    if (found.length === 0) throw new Error(`found no tests${packages ? ` of ${packages.join(', ')}` : ''} at ${place}`)
+    return found
+  })
+  return [...new Set(selected)]
+}
+
+const readArguments = () => {
+  try {
+    const args = process.argv.slice(2).filter((word) => word !== '--')
+    const { values, positionals } = parseArgs({ args, options: OPTIONS, allowPositionals: true })
+    const integer = (name, from, to) => {
+      const text = values[name]
+      if (text === undefined) return undefined
+      if (/^\d+$/.test(text) && Number(text) >= from && Number(text) <= to) return Number(text)
+      throw new Error(`--${name} must be a whole number from ${from} to ${to}, not "${text}"`)
+    }
+    const [atOnce, minutes] = [integer('jobs', 1, LANES_MAX), integer('minutes', 0, 10_000)]
+    return { files: selectFiles(positionals, values.filter), atOnce, minutes, verbose: values.verbose }
+  } catch (error) {
+    process.stderr.write(`${error.message}\n\n${USAGE}\n`)
+    process.exit(2)
+  }
+}
+
+const run = async ({ files, ...options }) => {
+  const env = await pnpmEnvironment()
+  // Long tests attack nodes with a program that imports the built network package.
+  const libraries = files.some(({ script }) => script === 'test:long') ? ['@dbcluster/network'] : []
+  const isReady =
+    env.DBCLUSTER_APPS_BUILT === '1' ||
+    ((await ensureInstalled(env)) === 0 && (await build(['node', 'gateway', 'dbcluster', ...libraries], env)) === 0)
+  if (!isReady) return { passed: 0, failed: 1, skipped: 0 }
+  // Jobs have process groups of their own, which a handler of `exit` ends.
+  for (const [signal, code] of Object.entries({ SIGHUP: 129, SIGINT: 130, SIGTERM: 143 }))
+    process.on(signal, () => process.exit(code))
+  say(`running ${files.length} test files`)
+  return runTests(jobsOf(files), { ...options, env })
+}
+
+const { passed, failed, skipped } = await run(readArguments())
 say('done')
-const { passed, failed, skipped } = total
 process.stdout.write(`${passed} passed, ${failed} failed${skipped === 0 ? '' : `, ${skipped} skipped`}\n`)
 process.exitCode = failed === 0 ? 0 : 1

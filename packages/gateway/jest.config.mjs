@@ -1,3 +1,4 @@
 import { jestConfig } from '../../configs/tooling/jest.mjs'
 
-export default jestConfig()
+// Its `afterEach` must apply to all files of a group, not only to the first that imports it.
+export default jestConfig({ setupFilesAfterEnv: ['<rootDir>/test/support/make.ts'] })

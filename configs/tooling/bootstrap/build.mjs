@@ -1,13 +1,10 @@
 import { join } from 'node:path'
 import { buildStamps } from './build-stamps.mjs'
 import { ROOT } from './paths.mjs'
-import { runCommand, runQuietly } from './run-command.mjs'
+import { runQuietly } from './run-command.mjs'
 import { say } from './say.mjs'
 
 const TURBO = join(ROOT, 'node_modules', '.bin', 'turbo')
-
-/** Runs turbo with its output shown; it is told to end after `limitMs`. */
-export const turbo = (args, env, limitMs) => runCommand(TURBO, ['run', ...args], { env, limitMs })
 
 /**
  * Builds packages (by name; none = all) and what they need, where something has changed. Shows one line per

@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 export interface EventuallyInit {
   /** @default 120_000 */
   readonly limitMs?: number
-  /** @default 20 */
+  /** @default a tenth of the time waited so far, from 20 to 200: each poll costs the nodes processor time */
   readonly everyMs?: number
 }
 
@@ -15,9 +15,9 @@ export interface EventuallyInit {
 export const eventually = async <T>(
   what: string,
   look: () => T | Promise<T>,
-  { limitMs = 120_000, everyMs = 20 }: EventuallyInit = {},
+  { limitMs = 120_000, everyMs }: EventuallyInit = {},
 ): Promise<Exclude<T, false | undefined>> => {
-  const endMs = performance.now() + limitMs
+  const startedAtMs = performance.now()
   for (;;) {
     let last: unknown
     try {
@@ -26,10 +26,11 @@ export const eventually = async <T>(
     } catch (error) {
       last = error
     }
-    if (performance.now() > endMs) {
+    const waitedMs = performance.now() - startedAtMs
+    if (waitedMs > limitMs) {
       const reason = last === undefined ? '' : `; at last: ${last instanceof Error ? last.message : String(last)}`
       throw new Error(`not within ${limitMs} ms: ${what}${reason}`, { cause: last })
     }
-    await pause(everyMs)
+    await pause(everyMs ?? Math.min(200, Math.max(20, waitedMs / 10)))
   }
 }

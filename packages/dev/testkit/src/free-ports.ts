@@ -1,9 +1,16 @@
 import { createServer, type Server } from 'node:net'
 
 /** Below the ports that systems give to outgoing connections (Linux: 32768 and up), above those of known services. */
-const FIRST_PORT = 10_000
-const LAST_PORT = 32_000
-const ATTEMPTS_MAX = 50
+const ALL_PORTS = { first: 10_000, count: 22_000 }
+
+/** A port that is free now may belong to a stopped node of another test. So the test runner gives each process a share, such as `2/8`. */
+const [LANE = 0, LANES = 1] = process.env.DBCLUSTER_TEST_LANE?.split('/').map(Number) ?? []
+const PORTS = Math.floor(ALL_PORTS.count / LANES)
+const FIRST_PORT = ALL_PORTS.first + LANE * PORTS
+const LAST_PORT = FIRST_PORT + PORTS - 1
+
+/** Ranges follow each other, so that the clusters of one test do not overlap either. */
+let nextPort = FIRST_PORT + Math.floor(Math.random() * PORTS)
 
 /** A run of ports, both ends included. */
 export interface PortRange {
@@ -17,8 +24,9 @@ export interface PortRange {
  */
 export const findPortRanges = async (count: number, size: number): Promise<readonly PortRange[]> => {
   const ranges: PortRange[] = []
-  for (let attempt = 0; attempt < ATTEMPTS_MAX && ranges.length < count; attempt += 1) {
-    const start = FIRST_PORT + Math.floor(Math.random() * (LAST_PORT - FIRST_PORT - size))
+  for (let attempt = 0; attempt < PORTS / size && ranges.length < count; attempt += 1) {
+    const start = nextPort + size - 1 > LAST_PORT ? FIRST_PORT : nextPort
+    nextPort = start + size
     const range = { start, end: start + size - 1 }
     const apart = ranges.every((other) => range.end < other.start || range.start > other.end)
     if (apart && (await allFree(range))) ranges.push(range)

@@ -16,6 +16,12 @@ export interface Writers {
 }
 
 const GIVE_UP_MS = 4_000
+/**
+ * Writers run at full speed while a test waits in `reached` and for this time afterwards, so the fault that follows hits writes in
+ * flight. Then they slow down, and leave the processor to the nodes that start.
+ */
+const FULL_SPEED_MS = 500
+const SLOW_PAUSE_MS = 200
 
 /** Starts writers on `rows (n INTEGER PRIMARY KEY)`; no number is written twice. @param first the lowest number */
 export const startWriters = async (
@@ -31,6 +37,7 @@ export const startWriters = async (
   let next = first
   let longestPauseMs = 0
   let lastMs = performance.now()
+  let awaitedAtMs = lastMs
   const write = async (db: Database): Promise<void> => {
     while (!leaving.signal.aborted) {
       const n = next
@@ -45,6 +52,7 @@ export const startWriters = async (
         errors.add((error as { readonly code?: string }).code ?? String(error))
         await pause(5)
       }
+      if (performance.now() - awaitedAtMs > FULL_SPEED_MS) await pause(SLOW_PAUSE_MS)
     }
   }
   const running = handles.flatMap((db) => Array.from({ length: each }, () => write(db)))
@@ -55,7 +63,10 @@ export const startWriters = async (
       return longestPauseMs
     },
     reached: async (count) => {
-      while (acknowledged.length < count) await pause(5)
+      do {
+        awaitedAtMs = performance.now()
+        await pause(5)
+      } while (acknowledged.length < count)
     },
     stop: async () => {
       leaving.abort()

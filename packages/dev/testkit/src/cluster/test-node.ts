@@ -105,7 +105,7 @@ export class TestNode {
         if (!this.running) return true
         return existsSync(this.#announcementFile) && this.#announcement().pid === this.pid
       },
-      { limitMs: this.#startLimitMs },
+      { limitMs: this.#startLimitMs, everyMs: 20 },
     )
     this.#process.checkRunning()
   }

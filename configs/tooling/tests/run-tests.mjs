@@ -1,0 +1,59 @@
+import { jobOfFile } from './jobs.mjs'
+import { LANES_MAX, runQueue } from './queue.mjs'
+import { runJob } from './run-job.mjs'
+import { jobLine, longestFirst } from './times.mjs'
+
+const MINUTE_MS = 60_000
+/** A job that hangs is ended after this time, for each repetition. */
+const JOB_LIMIT_MS = 20 * MINUTE_MS * Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1)
+/** Jobs that run when the time is up may take this much longer. */
+const GRACE_MS = 7 * MINUTE_MS
+
+const print = (text) => process.stdout.write(`${text}\n`)
+const failuresOf = (tests) => tests.filter(({ status }) => status === 'failed')
+
+/**
+ * Runs jobs and reports each when it ends. Tests kill processes and count seconds on a busy machine. So a file that failed runs once
+ * more, alone, and is named as unstable if it passes then.
+ * @param init `minutes`: no job begins after this time. `verbose`: also print the output of jobs that pass
+ * @returns the numbers of passed and failed tests, and of skipped files
+ */
+export const runTests = async (jobs, { env, minutes = Number.POSITIVE_INFINITY, atOnce, verbose }) => {
+  const untilMs = performance.now() + minutes * MINUTE_MS
+  /** The tests of each try, by the path of their file. */
+  const tries = new Map()
+  const run = async (job, lane) => {
+    const leftMs = untilMs - performance.now()
+    if (leftMs <= 0) return
+    const result = await runJob(job, {
+      env: { ...env, DBCLUSTER_APPS_BUILT: '1', DBCLUSTER_TEST_LANE: `${lane}/${LANES_MAX}` },
+      limitMs: Math.min(JOB_LIMIT_MS, leftMs + GRACE_MS),
+    })
+    print(jobLine(job, result))
+    if (verbose || failuresOf(result.tests).length > 0) print(result.output)
+    for (const { name, files } of split(job))
+      tries.set(name, [...(tries.get(name) ?? []), result.tests.filter(({ file }) => file === files[0])])
+  }
+  await runQueue(longestFirst(jobs), run, atOnce)
+
+  const files = jobs.flatMap(split)
+  const failed = files.filter(({ name }) => failuresOf(tries.get(name)?.[0] ?? []).length > 0)
+  if (failed.length > 0) print('running the failed files once more, one at a time')
+  await runQueue(failed, run, 1)
+  for (const { name } of failed) printFailures(name, tries.get(name))
+  const skipped = files.filter(({ name }) => !tries.has(name))
+  for (const { name } of skipped) print(`SKIPPED, not begun within ${minutes} min: ${name}`)
+  const tests = [...tries.values()].flatMap((ofFile) => ofFile.at(-1))
+  const passed = tests.filter(({ status }) => status === 'passed').length
+  return { passed, failed: failuresOf(tests).length, skipped: skipped.length }
+}
+
+const split = ({ folder, files }) => files.map((file) => jobOfFile({ folder, file }))
+
+/** Failures are repeated at the end of the output, where they are easy to find. */
+const printFailures = (path, tries) => {
+  const last = failuresOf(tries.at(-1))
+  print(`${path}: ${last.length === 0 ? 'UNSTABLE, passed at the second try' : `${last.length} failed`}`)
+  for (const { name, message } of last.length === 0 ? failuresOf(tries[0]) : last)
+    print(`  ${name}\n${message.replaceAll(/^/gm, '      ')}`)
+}
