@@ -3,6 +3,7 @@ import { readPairs, settingPairs } from '../src/commands/db-set.js'
 
 test.each([
   [['max_size=10MiB', 'read_only=true', 'protected=false'], { max_size: '10MiB', read_only: true, protected: false }],
+  [['integer_arguments=true'], { integer_arguments: true }],
   [['max_size=', 'hibernation_timeout=null', 'labels='], { max_size: null, hibernation_timeout: null, labels: null }],
   [['labels.a=x=1,y', 'labels.b=', 'labels=c=null,d=2'], { labels: { a: 'x=1,y', b: null, c: 'null', d: '2' } }],
 ])('%j is a change', (pairs, change) => expect(readPairs(pairs)).toEqual(change))

@@ -28,6 +28,7 @@ export const settingsOf = (record: DatabaseRecord | undefined): DatabaseSettings
     readOnly: values.read_only === true,
     protected: values.protected === true,
     labels,
+    ...(values.integer_arguments === true && { integerArguments: true }),
     ...(typeof values.hibernation_timeout === 'number' && { hibernationTimeoutMs: values.hibernation_timeout }),
     ...(typeof values.expires_at === 'number' && { expiresAtMs: values.expires_at }),
     ...(typeof values.max_size === 'number' && { maxSizeBytes: values.max_size }),

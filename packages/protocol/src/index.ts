@@ -90,6 +90,7 @@ export { type KeyGrant, type KeyRecord, KeyRecordSchema } from './key-record.js'
 export { LEASE_PROTOCOL, type LeaseMessage, LeaseMessageSchema, type LeaseOffer, LeaseOfferSchema } from './leases.js'
 export {
   announceVersion,
+  BINDING_LEVEL,
   FILES_LEVEL,
   FIRST_LEVEL,
   HISTORY_LEVEL,

@@ -37,6 +37,9 @@ export const HISTORY_LEVEL = 3
 /** The level from which callers choose the id of a job, list jobs, and promote a database. */
 export const JOBS_LEVEL = 4
 
+/** The level from which a database has the setting `integer_arguments`. */
+export const BINDING_LEVEL = 4
+
 /** The level of a node that announces none, and of data without a mark. */
 export const FIRST_LEVEL = 1
 

@@ -1,6 +1,6 @@
 import type { Operation, OperationName } from './client-protocol.js'
 import type { Scope } from './credential-info.js'
-import { FILES_LEVEL, FIRST_LEVEL, HISTORY_LEVEL, MONITOR_LEVEL, SCALE_LEVEL } from './levels.js'
+import { BINDING_LEVEL, FILES_LEVEL, FIRST_LEVEL, HISTORY_LEVEL, MONITOR_LEVEL, SCALE_LEVEL } from './levels.js'
 import { LIMITS } from './limits.js'
 import { selects } from './lists.js'
 import { beginsWithDigit } from './names.js'
@@ -134,6 +134,7 @@ export const timeLimitMs = (op: OperationName): number =>
 
 /** The level that a node must know to understand an operation. */
 export const levelFor = (operation: Operation): number => {
+  if ('integer_arguments' in operation) return BINDING_LEVEL
   if (selects(operation) || hasNameWithDigit(operation)) return SCALE_LEVEL
   if ('before' in operation) return HISTORY_LEVEL
   if ('peek' in operation) return MONITOR_LEVEL

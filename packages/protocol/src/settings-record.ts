@@ -4,8 +4,8 @@ import { LIMITS } from './limits.js'
 
 const closed = { additionalProperties: false } as const
 
-/** Five settings and the labels. Each member may add all of them while the network is split. */
-const ENTRIES_MAX = (5 + LIMITS.labels) * LIMITS.rosterMembers
+/** Six settings and the labels. Each member may add all of them while the network is split. */
+const ENTRIES_MAX = (6 + LIMITS.labels) * LIMITS.rosterMembers
 
 /** The name of a setting, such as `max_size`, or `labels.` and the key of a label. */
 export const SettingKeySchema = Type.String({ minLength: 1, maxLength: 'labels.'.length + LIMITS.labelKeyChars })
@@ -68,6 +68,8 @@ export interface DatabaseSettings {
   readonly readOnly: boolean
   /** It is neither deleted nor replaced. */
   readonly protected: boolean
+  /** Whole numbers are bound as INTEGERs, also those that a client sends as REALs. */
+  readonly integerArguments?: true
   /** When the nodes delete it, in milliseconds since 1970. Absent: never. */
   readonly expiresAtMs?: number
   readonly labels: Readonly<Record<string, string>>

@@ -21,6 +21,9 @@ export const SETTINGS_CHANGE_FIELDS = {
   }),
   read_only: field<'read_only'>(['boolean'], { description: 'it takes no writes, and is not replaced' }),
   protected: field<'protected'>(['boolean'], { description: 'it is neither deleted nor replaced' }),
+  integer_arguments: field<'integer_arguments'>(['boolean'], {
+    description: 'whole numbers are bound as INTEGERs, also those that a client sends as REALs',
+  }),
   expires_at: field<'expires_at'>(['string'], {
     maxLength: 64,
     description: 'when the nodes delete the database: a time with its zone, or a duration from now; null: never',

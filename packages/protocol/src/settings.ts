@@ -10,6 +10,8 @@ export interface Settings {
   readonly read_only: boolean
   /** It is neither deleted nor replaced. */
   readonly protected: boolean
+  /** Whole numbers are bound as INTEGERs, also those that a client sends as REALs. Nodes below level 4 do not report it. */
+  readonly integer_arguments?: boolean
   /** When the nodes delete it, as ISO 8601 in UTC. Null: never. */
   readonly expires_at: string | null
   readonly labels: Readonly<Record<string, string>>
@@ -23,6 +25,7 @@ export interface SettingsChange {
   readonly max_size?: string | number | null
   readonly read_only?: boolean | null
   readonly protected?: boolean | null
+  readonly integer_arguments?: boolean | null
   /** A time with its zone, such as `2030-01-31T12:00:00Z`, or a duration from now, such as `2d` or `1h30m`. */
   readonly expires_at?: string | null
   /** Labels that are not named stay. Null removes one, or all. */
@@ -37,6 +40,7 @@ export const SETTING_NAMES = [
   'protected',
   'expires_at',
   'labels',
+  'integer_arguments',
 ] as const
 
 /** A database with all its settings. */

@@ -1,10 +1,17 @@
 import { actorOf, MetadataTable } from '@dbcluster/metadata'
-import type { InteractResult, Operation, RowsResult, SettingValues, StatementResult } from '@dbcluster/protocol'
+import {
+  DbClusterError,
+  type InteractResult,
+  type Operation,
+  type RowsResult,
+  type SettingValues,
+  type StatementResult,
+} from '@dbcluster/protocol'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
 import { readChange } from '../src/admin/read-change.js'
 import { USED_BYTES } from '../src/database/writes/size-limit.js'
 import { startReplica, type TestReplica } from './support/rqlited.js'
-import { createWorld, HERE, recordOf, type World } from './support/world.js'
+import { CREDENTIAL, createWorld, HERE, recordOf, type World } from './support/world.js'
 
 const database = 'users'
 const LIMIT = 200_000
@@ -193,6 +200,52 @@ describe('read_only and protected', () => {
     for (const operation of [{ op: 'delete', database } as const, ...replace])
       await expect(world.result(operation)).rejects.toMatchObject({ code: 'DATABASE_PROTECTED' })
     await execute(insert(1))
+  })
+})
+
+describe('integer_arguments', () => {
+  const whole = { $real: 42 }
+  const statement = { sql: 'SELECT CAST(? AS TEXT), typeof(?), ?', args: [whole, -0, 1.5] }
+  const statements = [statement]
+
+  test.each<Operation>([
+    { op: 'query', database, statement },
+    { op: 'batch', database, statements },
+    { op: 'transaction', database, statements: [statement, { sql: insert(1) }] },
+    { op: 'interact', database, statements, end: 'commit' },
+  ])('decides how $op binds a whole REAL', async (operation) => {
+    const row = async (): Promise<unknown> => {
+      const result = await world.result<RowsResult & { results?: RowsResult[] }>(operation)
+      return (result.results?.[0] ?? result).rows[0]
+    }
+    expect(await row()).toEqual(['42.0', 'real', 1.5])
+    set({ integer_arguments: true })
+    expect(await row()).toEqual(['42', 'real', 1.5])
+  })
+
+  test('reaches serving processes with their leases', async () => {
+    set({ integer_arguments: true })
+    const lease = await world.service.grant({ credential: CREDENTIAL, database, requests: 0, proven: true })
+    expect(lease).toMatchObject({ integerArguments: true })
+  })
+
+  test('is refused at level 3, whose nodes would ignore it', async () => {
+    const requireLevel = (level: number): void => {
+      if (level > 3) throw new DbClusterError('UPGRADE_REQUIRED', 'the network has level 3')
+    }
+    const mixed = createWorld({ records: [recordOf('app_users')], requireLevel })
+    const change = mixed.result({ op: 'changeSettings', database, integer_arguments: true })
+    await expect(change).rejects.toMatchObject({ code: 'UPGRADE_REQUIRED' })
+  })
+
+  test('lets an upsert find the key that an earlier release stored', async () => {
+    await together('transaction', 'CREATE TABLE other (k TEXT PRIMARY KEY, n)', 'INSERT INTO other VALUES (42, 1)')
+    set({ integer_arguments: true })
+    const upsert = { sql: 'INSERT INTO other VALUES (:k, 1) ON CONFLICT DO UPDATE SET n = n + 1', args: { k: whole } }
+    await world.result({ op: 'execute', database, statement: upsert })
+    const { transaction = '' } = await world.result<InteractResult>({ op: 'interact', database, statements: [upsert] })
+    await world.result({ op: 'interact', database, transaction, statements: [upsert], end: 'commit' })
+    expect(await together('batch', 'SELECT * FROM other')).toMatchObject([{ rows: [['42', 4]] }])
   })
 })
 

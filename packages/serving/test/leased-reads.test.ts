@@ -104,6 +104,13 @@ describe('reads at once', () => {
     ])
   })
 
+  it('bind a whole REAL as the lease says', async () => {
+    const over = { statement: { sql: 'SELECT typeof(?)', args: [{ $real: 42 }] } }
+    expect(await rows('', 'key', over)).toEqual([['real']])
+    grant = () => ({ ...grantFor(60_000), integerArguments: true })
+    expect(await rows('', 'other', over)).toEqual([['integer']])
+  })
+
   it('leave a peek to the node, and ask for no grant', async () => {
     expect(await rows(BY_KEY, 'key', { peek: true })).toBeUndefined()
     expect(asked).toEqual([])

@@ -10,6 +10,8 @@ interface SetOptions extends ConnectionOptions {
   readonly json?: true
 }
 
+const SWITCHES = ['read_only', 'protected', 'integer_arguments']
+
 const HELP = `
 Settings:
   max_size=10MiB           writes that would make the database larger fail; 0: no limit
@@ -17,6 +19,7 @@ Settings:
   read_only=true           it takes no writes, and is not replaced
   protected=true           it is neither deleted nor replaced
   expires_at=2d            the nodes delete it then: a duration from now, or a time such as 2030-01-31T12:00:00Z
+  integer_arguments=true   a libSQL client's 42 is bound as an INTEGER, as in release 0.1.0, and not as 42.0
   labels.KEY=TEXT          one label; labels=KEY=TEXT,KEY=TEXT sets several
 
 KEY= without a value unsets a setting or a label, and labels= removes all labels.
@@ -53,7 +56,7 @@ export const readPairs = (pairs: readonly string[]): SettingsChange => {
     else if (!SETTING_NAMES.some((name) => name === key)) throw unknownSetting(key)
     else if (isUnset) change.set(key, null)
     else if (key === 'labels') for (const [one, value] of text.split(',').map(splitPair)) labels.set(one, value || null)
-    else change.set(key, key === 'read_only' || key === 'protected' ? readSwitch(key, text) : text)
+    else change.set(key, SWITCHES.includes(key) ? readSwitch(key, text) : text)
   }
   if (labels.size > 0 && change.has('labels'))
     throw invalid('labels= removes all labels, so it cannot stand beside others', 'use two commands')
@@ -75,6 +78,7 @@ const valuesOf = (settings: Settings): readonly (readonly [string, string | bool
   ['max_size', settings.max_size === null ? null : formatMaxSize(settings.max_size)],
   ['read_only', settings.read_only],
   ['protected', settings.protected],
+  ['integer_arguments', settings.integer_arguments === true],
   ['expires_at', settings.expires_at],
   ...Object.entries(settings.labels).map(([key, text]) => [`labels.${key}`, text] as const),
 ]

@@ -12,6 +12,7 @@ export const SETTINGS_FIELDS = {
   max_size: nullable('integer', { description: 'bytes; 0: no limit; null: the default of the nodes' }),
   read_only: Type.Boolean(),
   protected: Type.Boolean(),
+  integer_arguments: Type.Optional(Type.Boolean()),
   expires_at: nullable('string', {
     description: 'when the nodes delete the database; null: never',
     examples: ['2030-01-31T12:00:00.000Z'],

@@ -35,7 +35,7 @@ export const readChange = (
   if (timeout !== undefined) values.hibernation_timeout = timeout === null ? null : readTimeout(timeout)
   if (size !== undefined) values.max_size = size === null ? null : readSize(size)
   if (expiry !== undefined) values.expires_at = expiry === null ? null : readExpiry(expiry, nowMs)
-  for (const name of ['read_only', 'protected'] as const)
+  for (const name of ['read_only', 'protected', 'integer_arguments'] as const)
     if (change[name] !== undefined) values[name] = change[name] || null
   if (change.labels === null) for (const key of Object.keys(labels)) values[LABEL_PREFIX + key] = null
   for (const [key, text] of Object.entries(change.labels ?? {})) {

@@ -1,5 +1,7 @@
+import { setTimeout as pause } from 'node:timers/promises'
 import { settingsOf } from '@dbcluster/metadata'
 import {
+  BINDING_LEVEL,
   type DatabaseRecord,
   formatDuration,
   type Settings,
@@ -9,6 +11,7 @@ import {
   splitInternalName,
   toDbClusterError,
 } from '@dbcluster/protocol'
+import { LEASE_MS } from '../database/leases/read-lease.js'
 import type { AdminNode } from './components.js'
 import { readChange } from './read-change.js'
 
@@ -20,6 +23,7 @@ export const shownSettings = (record: DatabaseRecord): Settings => {
     max_size: maxSizeBytes ?? null,
     read_only: settings.readOnly,
     protected: settings.protected,
+    integer_arguments: settings.integerArguments === true,
     expires_at: expiresAtMs === undefined ? null : new Date(expiresAtMs).toISOString(),
     labels: settings.labels,
   }
@@ -33,7 +37,7 @@ export const settingsResult = (record: DatabaseRecord): SettingsResult => ({
 
 /**
  * Changes all the given settings, or none. Resolves when the change is in force on the connected nodes.
- * @throws DbClusterError `INVALID_VALUE`, and the errors of the request `changeSettings`
+ * @throws DbClusterError `INVALID_VALUE`, `UPGRADE_REQUIRED`, and the errors of the request `changeSettings`
  */
 export const changeSettings = async (
   { coordinator, nowMs }: Pick<AdminNode, 'coordinator' | 'nowMs'>,
@@ -41,7 +45,11 @@ export const changeSettings = async (
   given: SettingsChange,
 ): Promise<SettingsResult> => {
   const change = readChange(given, settingsOf(record).labels, nowMs())
-  return settingsResult((await coordinator.ask({ kind: 'changeSettings', name: record.name, change })).record)
+  if (change.integer_arguments === true) coordinator.requireLevel?.(BINDING_LEVEL, 'the setting integer_arguments')
+  const changed = await coordinator.ask({ kind: 'changeSettings', name: record.name, change })
+  // Serving processes keep the former value until their leases end.
+  if ('integer_arguments' in change) await pause(LEASE_MS)
+  return settingsResult(changed.record)
 }
 
 /**

@@ -1,5 +1,6 @@
 import { authorize } from '@dbcluster/auth'
 import { Deadline, monotonicMs } from '@dbcluster/base'
+import { settingsOf } from '@dbcluster/metadata'
 import type { UsageAccount } from '@dbcluster/monitor/usage'
 import { DbClusterError, internalName, type LeaseMessage, type LeaseOffer, type RateState } from '@dbcluster/protocol'
 import type { QueryLimits } from '../database/components.js'
@@ -25,6 +26,8 @@ export interface GrantedLease extends Pick<ReadLease, 'file' | 'term' | 'untilMs
   readonly rate?: RateState
   /** What the reads count for. Absent: they are not counted. */
   readonly account?: UsageAccount
+  /** The database has the setting `integer_arguments`. */
+  readonly integerArguments?: true | undefined
 }
 
 /** A serving process's request for a lease. */
@@ -65,7 +68,10 @@ export const grantToProcess = async (
   if (lease === undefined) return undefined
   const { file, term, untilMs } = lease
   const account = accountOf(principal, database, record)
-  return { file, limits, term, sinceMs, untilMs, account, servedBy: network.peerId, ...(rate && { rate }) }
+  // The settings may have changed during the wait.
+  const { integerArguments } = settingsOf(coordinator.database(name))
+  const servedBy = network.peerId
+  return { file, limits, term, sinceMs, untilMs, account, servedBy, integerArguments, ...(rate && { rate }) }
 }
 
 /**

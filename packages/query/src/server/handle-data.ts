@@ -1,4 +1,5 @@
 import { authorize } from '@dbcluster/auth'
+import { settingsOf } from '@dbcluster/metadata'
 import {
   type DatabaseRecord,
   type DataOperation,
@@ -15,6 +16,7 @@ import { ensureDatabase, notFound } from '../admin/create-database.js'
 import { exportWork } from '../admin/transfers/begin-export.js'
 import { type CheckedOperation, checkStatements } from '../database/check-statements.js'
 import { atStatement } from '../database/failures.js'
+import { withIntegerArguments } from '../database/integer-arguments.js'
 import { checkWritable } from '../database/restrictions.js'
 import { isPeek } from '../routing/peek.js'
 import type { RequestContext } from '../routing/request-context.js'
@@ -28,17 +30,14 @@ export interface Handled {
 }
 
 /** Handles an operation on the rows or the schema of a database: checks its statements, finds or creates the database, and routes it. */
-export const handleData = async (
-  node: QueryNode,
-  context: RequestContext,
-  operation: DataOperation,
-): Promise<Handled> => {
+export const handleData = async (node: QueryNode, context: RequestContext, given: DataOperation): Promise<Handled> => {
   const { principal, deadline, hops } = context
+  const known = node.coordinator.database(internalName(principal.app, given.database))
+  const operation = settingsOf(known).integerArguments ? withIntegerArguments(given) : given
   // A node of an earlier release refuses the field. The first node checks the level for all others.
   if ('peek' in operation && hops === 0) node.coordinator.requireLevel?.(MONITOR_LEVEL, 'peek')
   if (operation.op === 'interact' && 'foreignKeys' in operation && hops === 0)
     node.coordinator.requireLevel?.(MIGRATION_LEVEL, 'a transaction without foreign keys that reads or stays open')
-  const known = node.coordinator.database(internalName(principal.app, operation.database))
   let checked: CheckedOperation
   try {
     checked = checkStatements(node, operation)

@@ -9,6 +9,7 @@ import {
 import type { Caller, FileReader } from '@dbcluster/reader'
 import type { SqlPlanner } from '@dbcluster/sql'
 import { type CheckedStatement, checkStatements } from '../database/check-statements.js'
+import { withIntegerArguments } from '../database/integer-arguments.js'
 import type { HeldLease } from '../database/leases/read-lease.js'
 import { answerRead, levelOf, type ReadOperation } from '../database/reads/answer-read.js'
 import { type ReadContext, read } from '../database/reads/read.js'
@@ -61,7 +62,7 @@ export const leasedRead = async (
   { operation: given, lease, released, startedMs, time }: LeasedRead,
 ): Promise<{ readonly result: unknown; readonly meta: ResultMeta } | undefined> => {
   if (leasedLevel(given) === undefined) return undefined
-  const operation = given as ReadOperation
+  const operation = lease.integerArguments ? withIntegerArguments(given as ReadOperation) : (given as ReadOperation)
   const { limits, file, account, servedBy, rate } = lease
   const { reader, planner, usage } = components
   const statements = readsOf({ planner, limits }, operation)

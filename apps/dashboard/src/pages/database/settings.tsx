@@ -42,6 +42,7 @@ export const SettingsCard = ({
           'Read-only': settings.read_only ? 'yes' : 'no',
           Protected: settings.protected ? 'yes' : 'no',
           Expires: settings.expires_at ? formatTime(settings.expires_at) : 'never',
+          ...(settings.integer_arguments === true && { 'Integer arguments': 'yes' }),
         }}
       />
       {labels.length > 0 && (
@@ -67,6 +68,7 @@ const formOf = ({ hibernation_timeout, max_size, expires_at, labels, ...switches
   expires_at: expires_at ?? '',
   read_only: switches.read_only,
   protected: switches.protected,
+  integer_arguments: switches.integer_arguments === true,
   labels: Object.entries(labels)
     .map(([key, text]) => `${key}=${text}`)
     .join('\n'),
@@ -115,6 +117,7 @@ const SettingsDialog = ({ of, settings, onClose }: SettingsProps & { readonly on
       />
       <Checkbox label="Read-only: refuse all writes" {...field('read_only')} />
       <Checkbox label="Protected: refuse deletion and replacement" {...field('protected')} />
+      <Checkbox label="Integer arguments: bind 42.0 as 42, as release 0.1.0 did" {...field('integer_arguments')} />
       <div class="field">
         <label for={labelsId}>Labels, one key=text per line</label>
         <textarea
@@ -134,7 +137,8 @@ const changeOf = (before: Form, after: Form): SettingsChange => {
   const change: Record<string, unknown> = {}
   for (const key of ['hibernation_timeout', 'max_size', 'expires_at'] as const)
     if (after[key] !== before[key]) change[key] = after[key].trim() || null
-  for (const key of ['read_only', 'protected'] as const) if (after[key] !== before[key]) change[key] = after[key]
+  for (const key of ['read_only', 'protected', 'integer_arguments'] as const)
+    if (after[key] !== before[key]) change[key] = after[key]
   const [had, has] = [readLabels(before.labels), readLabels(after.labels)]
   const edited = [...had.keys(), ...has.keys()].filter((key) => had.get(key) !== has.get(key))
   if (edited.length > 0) change.labels = Object.fromEntries(edited.map((key) => [key, has.get(key) ?? null]))

@@ -12,6 +12,7 @@ const DEFAULTS = {
   hibernation_timeout: null,
   max_size: null,
   read_only: false,
+  integer_arguments: false,
   protected: false,
   expires_at: null,
   labels: {},
