@@ -108,6 +108,22 @@ describe('when a database falls asleep, its replicas are compared', () => {
     expect(back.all('hashContent')).toEqual([])
   })
 
+  test('also if all nodes restart several times a day', () => {
+    sleep()
+    hash({ NodeA: SAME, NodeB: SAME, NodeC: SAME })
+    cluster.nowMs += DAY_MS
+    for (const peerId of NODES) {
+      const { raft } = node(peerId)
+      cluster.restart(peerId).raft = raft
+    }
+    cluster.pass(10_000)
+    cluster.nowMs += DAY_MS / 24
+    node('NodeA').dispatch({ type: 'queryHeld', name: NAME })
+    cluster.pass(3_000)
+    sleep()
+    expect(node('NodeA').all('hashContent')).toHaveLength(1)
+  })
+
   test('but not with hashes that another version has made', () => {
     sleep()
     hash({ NodeA: SAME, NodeC: SAME })

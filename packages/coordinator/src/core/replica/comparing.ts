@@ -7,6 +7,13 @@ import { keyOf, runOf } from './replica.js'
 
 /** How often the replicas of one database are compared at most. */
 const COMPARE_EVERY_MS = 24 * 60 * 60_000
+const QUIET_AFTER_START_MS = 10 * 60_000
+
+/**
+ * The `hashedMs` of a replica that sleeps when its node starts. It is compared when it next falls asleep, because a node may never run
+ * for a whole day. The first minutes are left out, so that a start does not hash all sleepers at once.
+ */
+export const hashedMsAtStart = (nowMs: number): number => nowMs + QUIET_AFTER_START_MS - COMPARE_EVERY_MS
 
 /**
  * Compares what the replicas of a database hold while it sleeps. They have applied the same log, so they should hold the same. They

@@ -4,7 +4,7 @@ import { pollRaft } from '../database/repair/watching.js'
 import { keepAwake, reportWait, seekPlace } from '../places/seeking.js'
 import { stopSurplus } from '../places/survivors.js'
 import { abandon } from './abandoning.js'
-import { compare } from './comparing.js'
+import { compare, hashedMsAtStart } from './comparing.js'
 import { disownedBy } from './disowned.js'
 import { clear, leave, leaveWhenDisowned } from './leaving.js'
 import { becomeMember, stopWaiting } from './newcomers.js'
@@ -34,8 +34,7 @@ const begin: Rule = (pass) => {
   const { name, asleep } = saved
   resumePorts(pass)
   pass.emit({ type: 'closeGate', name })
-  // It was compared when it fell asleep: not all databases at once, whenever a node starts.
-  if (asleep) pass.become({ phase: 'asleep', isOpen: false, hashedMs: pass.nowMs })
+  if (asleep) pass.become({ phase: 'asleep', isOpen: false, hashedMs: hashedMsAtStart(pass.nowMs) })
   else if (isSurplus && known.established && saved.role === undefined) stopSurplus(pass)
   else bringUp(pass)
   return true
