@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises'
+import { decodeUtf8 } from '@dbcluster/base'
 import { DbClusterError, type Logger } from '@dbcluster/protocol'
 import { type Authenticator, type AuthenticatorInit, createAuthenticator } from './authenticator.js'
 import type { JwtIssuer } from './jwt-issuer.js'
@@ -46,9 +47,12 @@ const readIssuer = async ({ keyFile, jwks, ...issuer }: IssuerSource, logger: Lo
 }
 
 const readKeyFile = (path: string): Promise<string> =>
-  readFile(path, 'utf8').catch((cause: Error) => {
-    throw new DbClusterError('CONFIG_INVALID', `the key of a JWT issuer cannot be read: ${cause.message}`, {
-      hint: 'key_file in auth.jwt names a file that this process may read',
-      cause,
+  readFile(path)
+    .then(decodeUtf8)
+    .catch((cause: Error) => {
+      throw new DbClusterError('CONFIG_INVALID', `the key of a JWT issuer cannot be read: ${cause.message}`, {
+        hint: 'key_file in auth.jwt names a UTF-8 file that this process may read',
+        details: { file: path },
+        cause,
+      })
     })
-  })

@@ -1,6 +1,7 @@
 export { type Backoff, backoffMs, withJitter } from './backoff.js'
 export { BurstDetector } from './burst-detector.js'
 export { Deadline } from './deadline.js'
+export { decodeUtf8, isUtf16 } from './decode-utf8.js'
 export { type DiskSpace, diskSpace, freeBytes } from './disk-space.js'
 export { LruMap, type LruMapInit } from './lru-map.js'
 export { monotonicMs } from './monotonic-ms.js'

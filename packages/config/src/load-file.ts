@@ -1,6 +1,8 @@
 import { readFileSync, statSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { isUtf16 } from '@dbcluster/base'
 import type { Static, TObject } from '@sinclair/typebox'
+import { checkEncoding } from './check-encoding.js'
 import { checkSchema, type Finding } from './check-schema.js'
 import { type Override, readEnvironment, readSets } from './document/overrides.js'
 import { FILE_MAX_BYTES, readYaml, type YamlDocument } from './document/yaml-document.js'
@@ -54,7 +56,7 @@ export const loadFile = <S extends TObject>(
     return override === undefined ? document.locate(path, part) : { source: override.source }
   }
   const merged = (): Record<string, unknown> => merge(document.values, overrides)
-  const findings = document.usable ? checkSchema(program.schema, merged()) : []
+  const findings = document.usable ? [...checkEncoding(merged()), ...checkSchema(program.schema, merged())] : []
   for (const { code, path, part, message } of findings)
     faults.push({ code, key: formatPath(path), message, ...locate(path, part) })
 
@@ -99,7 +101,8 @@ const openDocument = ({ file, text, directory }: ConfigSources): YamlDocument =>
     const path = resolve(directory, file)
     const { size } = statSync(path)
     if (size > FILE_MAX_BYTES) return unreadable(`the file has ${size} bytes, expected at most ${FILE_MAX_BYTES}`)
-    return readYaml(readFileSync(path, 'utf8'), source)
+    const bytes = readFileSync(path)
+    return isUtf16(bytes) ? unreadable('the file is UTF-16; save it as UTF-8') : readYaml(bytes.toString(), source)
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error)
     return unreadable(`the file can't be read (${reason}); looked from ${directory}`)

@@ -14,6 +14,7 @@ import {
   loadOrCreateKeys,
   type NetworkKeys,
   type RotationStep,
+  readSecretFile,
   rotateKey,
   writeFileAtomic,
 } from '../src/index.js'
@@ -231,4 +232,9 @@ describe('files', () => {
     expect(await freeBytes(home)).toBeGreaterThan(0)
     await expect(freeBytes(join(home, 'none'))).rejects.toThrow('ENOENT')
   })
+})
+
+test('a secret in another encoding is refused', async () => {
+  writeFileSync(join(home, 'secret'), 'clé', 'latin1')
+  await expect(readSecretFile(join(home, 'secret'), logger)).rejects.toThrow('not UTF-8')
 })

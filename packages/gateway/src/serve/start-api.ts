@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises'
+import { decodeUtf8 } from '@dbcluster/base'
 import { DbClusterError } from '@dbcluster/protocol'
 import type { GatewayInit } from '../config.js'
 import { createGateway, type GatewayComponents } from '../gateway.js'
@@ -23,9 +24,11 @@ export const startApi = async (init: ApiInit, components: GatewayComponents): Pr
 }
 
 const readPem = (file: string): Promise<string> =>
-  readFile(file, 'utf8').catch((cause: unknown) => {
-    throw new DbClusterError('CONFIG_INVALID', `${file} cannot be read`, {
-      hint: 'tls_cert_file and tls_key_file name PEM files that this process may read',
-      cause,
+  readFile(file)
+    .then(decodeUtf8)
+    .catch((cause: Error) => {
+      throw new DbClusterError('CONFIG_INVALID', `${file} cannot be read: ${cause.message}`, {
+        hint: 'tls_cert_file and tls_key_file name PEM files that this process may read',
+        cause,
+      })
     })
-  })

@@ -1,4 +1,5 @@
 import { chmod, readFile, stat } from 'node:fs/promises'
+import { decodeUtf8 } from '@dbcluster/base'
 import { DbClusterError, type Logger } from '@dbcluster/protocol'
 
 const octal = (mode: number): string => `0${(mode & 0o777).toString(8)}`
@@ -13,13 +14,13 @@ export const readSecretFile = async (file: string, logger: Logger): Promise<stri
   try {
     const { mode } = await stat(file)
     if ((mode & 0o077) !== 0) await closeToOthers(file, mode, logger)
-    return await readFile(file, 'utf8')
+    return decodeUtf8(await readFile(file))
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return undefined
     if (cause instanceof DbClusterError) throw cause
     const reason = cause instanceof Error ? cause.message : String(cause)
     throw new DbClusterError('KEY_INVALID', `the key file ${file} can't be read: ${reason}`, {
-      hint: 'it must be a file that the user of this process may read',
+      hint: 'it must be a UTF-8 file that the user of this process may read',
       details: { file },
       cause,
     })
