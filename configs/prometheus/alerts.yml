@@ -86,6 +86,17 @@ groups:
             `dbcluster node drain`.
           runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#a-disk-is-almost-full
 
+      - alert: DbclusterBackupStoreWrong
+        expr: max by (job, instance) (dbcluster_node_backup_store_wrong) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The node {{ $labels.instance }} does not find the backup store that it has used"
+          description: >-
+            The node stores nothing. Mount the store. If it was replaced on purpose, run `dbcluster backup accept-store`.
+          runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#a-node-has-another-backup-store
+
       - alert: DbclusterBackupsLate
         expr: max by (job, instance) (dbcluster_node_backup_late_seconds) > 3600
         for: 5m

@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { loadNodeConfig, type NodeConfig } from '@dbcluster/config'
 import { lockDataDirectory } from '@dbcluster/runtime'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
+import { acceptStore } from '../src/commands/backup-accept-store.js'
 import {
   checkClock,
   checkDataDirectory,
@@ -126,6 +127,15 @@ test('a directory for backups must exist', async () => {
   )
   expect((await checkBackupStore(configOf('node.data_dir=data', 'backup.directory=.'), signal)).status).toBe('ok')
   expect(readdirSync(directory)).toEqual([])
+})
+
+test('a directory for backups must be the one that the node remembers, until another one is accepted', async () => {
+  const config = configOf('node.data_dir=.', 'backup.directory=.')
+  writeFileSync(join(directory, 'backup-store.json'), JSON.stringify({ place: directory, id: 'a'.repeat(32) }))
+  await expect(checkBackupStore(config, signal)).rejects.toThrow('is not the backup store that this node has used')
+  await acceptStore(directory)
+  expect((await checkBackupStore(config, signal)).status).toBe('ok')
+  await expect(acceptStore(directory)).rejects.toThrow('remembers no backup store')
 })
 
 test('a bucket must take an entry, which is deleted again', async () => {

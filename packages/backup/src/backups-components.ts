@@ -8,6 +8,7 @@ import type { OwnNetwork } from './network/network-backups.js'
 import type { KeeperComponents, KeeperStatus } from './schedule/backup-keeper.js'
 import type { Subject } from './schedule/backup-plan.js'
 import type { BackupStore } from './store/backup-store.js'
+import type { StoreStatus } from './store/known-store.js'
 
 /** Settings of `Backups`. */
 export interface BackupsInit {
@@ -76,4 +77,6 @@ export interface BackupsComponents {
 export interface BackupsStatus extends KeeperStatus {
   /** Absent: the node has no history. */
   readonly history?: HistoryStatus
+  /** Absent: the store has no identity yet. */
+  readonly store?: StoreStatus
 }

@@ -21,13 +21,12 @@ import { NetworkBackups } from './network/network-backups.js'
 import { BackupKeeper } from './schedule/backup-keeper.js'
 import type { Subject } from './schedule/backup-plan.js'
 import { Copier, replicaMayLack } from './schedule/copier.js'
+import { runUpkeep } from './schedule/upkeep.js'
+import { KnownStore } from './store/known-store.js'
 import { probeStore } from './store/probe-store.js'
 
-const DAY_MS = 86_400_000
 /** How long the last backup of a database that was deleted or replaced is kept at least. */
-const KEEP_LAST_MS = 7 * DAY_MS
-/** How often a node deletes what is too old. */
-const CLEAN_EVERY_MS = DAY_MS / 4
+const KEEP_LAST_MS = 7 * 86_400_000
 
 /** The backups that a node makes, and those that it finds. */
 export class Backups {
@@ -44,11 +43,13 @@ export class Backups {
   readonly historyReader: HistoryReader
   readonly #ending = new AbortController()
   #catalog: BackupCatalog | undefined
-  #cleaner: NodeJS.Timeout | undefined
+  readonly #knownStore: KnownStore | undefined
+  #upkeep: Promise<void> | undefined
 
   constructor(init: BackupsInit, components: BackupsComponents) {
     this.#init = init
     this.#components = components
+    this.#knownStore = init.store instanceof KnownStore ? init.store : undefined
     this.networks = new NetworkBackups(init.store, { own: () => components.network(), nowMs: components.nowMs })
     this.#segments = new HistoryStore(init.store)
     const { logger, history: source } = components
@@ -97,17 +98,14 @@ export class Backups {
     await mkdir(this.#init.directory, { recursive: true, mode: 0o700 })
     this.#keeper.start()
     this.#writer?.start(this.#ending.signal)
-    this.#cleaner = setInterval(() => {
-      const failed = (error: unknown): void =>
-        this.#components.logger.warn('Old backups could not be deleted', { error: String(error) })
-      void this.deleteExpired(this.#ending.signal).catch(failed)
-    }, CLEAN_EVERY_MS)
+    const { signal } = this.#ending
+    const work = { deleteExpired: () => this.deleteExpired(signal), recheck: () => this.#recheck(signal) }
+    this.#upkeep = runUpkeep({ ...this.#components, ...work, store: this.#knownStore }, signal)
   }
 
   async stop(): Promise<void> {
-    clearInterval(this.#cleaner)
     this.#ending.abort(new Error('the node stops'))
-    await Promise.all([this.#keeper.stop(), this.#writer?.stop(), this.#firstImages.settled()])
+    await Promise.all([this.#keeper.stop(), this.#writer?.stop(), this.#firstImages.settled(), this.#upkeep])
   }
 
   /** Copies the databases that are due. After `start`, a timer does that. */
@@ -166,8 +164,7 @@ export class Backups {
   async deleteExpired(signal: AbortSignal): Promise<void> {
     const { nowMs, stateOf } = this.#components
     const catalog = this.catalog()
-    await this.#keeper.recheck((backup) => catalog.isPresent(backup, signal))
-    this.#writer?.recheck()
+    await this.#recheck(signal)
     const { keepMs, history } = this.#init
     const cleaning = { nowMs: nowMs(), keepMs, keepEndedMs: this.#keepEndedMs(), stateOf, signal }
     // Without a history of its own, this node leaves those of other nodes for as long as backups stay.
@@ -189,11 +186,12 @@ export class Backups {
   }
 
   status(): BackupsStatus {
-    const status = this.#keeper.status()
+    const store = this.#knownStore?.status
+    const status = { ...this.#keeper.status(), ...(store && { store }) }
     if (this.#writer === undefined) return status
     const { lateMs, ...history } = this.#writer.status()
     const failures = status.failures + this.#writer.failures
-    return { failing: this.#failing().length, failures, lateMs: Math.max(lateMs, status.lateMs), history }
+    return { ...status, failing: this.#failing().length, failures, lateMs: Math.max(lateMs, status.lateMs), history }
   }
 
   /**
@@ -266,6 +264,12 @@ export class Backups {
     throw new DbClusterError('NOT_ADMITTED', 'this node is not a member of a network yet, so it has no backups', {
       hint: '`dbcluster node list` says what it waits for',
     })
+  }
+
+  async #recheck(signal: AbortSignal): Promise<void> {
+    await this.#keeper.recheck((backup) => this.catalog().isPresent(backup, signal))
+    this.#keeper.retryNow()
+    this.#writer?.recheck()
   }
 
   async #subjects(): Promise<readonly Subject[]> {

@@ -1,6 +1,14 @@
 import { dirname, join } from 'node:path'
 import { settingValuesOf } from '@dbcluster/metadata'
-import type { CopyPosition, DatabaseRecord, KeyRecord, NodeRecord, Roster, SettingValues } from '@dbcluster/protocol'
+import {
+  type CopyPosition,
+  type DatabaseRecord,
+  type KeyRecord,
+  type NodeRecord,
+  type Roster,
+  type SettingValues,
+  STORE_IDENTITY_LEVEL,
+} from '@dbcluster/protocol'
 import { Backups } from './backups.js'
 import type { BackupsComponents, BackupsInit, CopiedDatabase } from './backups-components.js'
 import type { AboutCopy } from './catalog/backup-record.js'
@@ -11,7 +19,11 @@ import type { NetworkContent } from './network/network-record.js'
 import type { Subject } from './schedule/backup-plan.js'
 import { type MetadataChange, MetadataFollower } from './schedule/metadata-follower.js'
 import { subjectsOf } from './schedule/subjects-of.js'
+import { KnownStore } from './store/known-store.js'
 import { openBackupStore, type StoreComponents, type StoreSettings } from './store/open-store.js'
+
+/** A share can be unmounted at any moment. A bucket cannot, and each request to it has a price. */
+const BUCKET_TRUST_MS = 60_000
 
 /** The settings of a node's backups. */
 export interface NodeBackupsInit extends Pick<BackupsInit, 'intervalMs' | 'keepMs' | 'history'> {
@@ -23,6 +35,8 @@ export interface NodeBackupsInit extends Pick<BackupsInit, 'intervalMs' | 'keepM
 /** What the node knows of its network. */
 interface Coordinator {
   readonly roster: Roster | undefined
+  /** Without it, the store gets no identity. */
+  readonly level?: number
   databases(prefix: string): readonly DatabaseRecord[]
   /** Also that of a deleted database. */
   record(name: string): DatabaseRecord | undefined
@@ -88,7 +102,12 @@ export const createNodeBackups = async (
   const version = components.history && { sqlite_version: components.history.sqliteVersion }
   return new Backups(
     {
-      store: await openBackupStore(store, components),
+      store: new KnownStore(await openBackupStore(store, components), {
+        dataDir,
+        trustMs: 'directory' in store ? 0 : BUCKET_TRUST_MS,
+        isEnabled: () => (coordinator.level ?? 0) >= STORE_IDENTITY_LEVEL,
+        logger,
+      }),
       intervalMs,
       keepMs,
       history,

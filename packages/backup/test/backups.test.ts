@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeEach, describe, expect, test } from '@jest/globals'
+import { afterAll, beforeEach, describe, expect, jest, test } from '@jest/globals'
 import type { Backups } from '../src/backups.js'
 import type { BackupsComponents } from '../src/backups-components.js'
 import {
@@ -184,3 +184,29 @@ test('a node reports the databases that it cannot back up, also before it has tr
   expect(await backups.failing(signal)).toEqual([])
   expect(await restored()).toBe(1)
 })
+
+test.each([0, 5])(
+  'old backups expire soon after a start, if the node is admitted after %i minutes',
+  async (minutes) => {
+    const { network: id } = backups.catalog()
+    await backUp()
+    await backUp({ day: 101, content: 2 })
+    now.day = 200
+    let isAdmitted = false
+    const content = () => ({ nodes: [], databases: [], keys: [] })
+    const restarted = nodeWith({ network: () => (isAdmitted ? { id, rank: 0, content } : undefined) })
+    const cleanings = jest.spyOn(restarted, 'deleteExpired')
+    jest.useFakeTimers({ doNotFake: ['setImmediate', 'nextTick'] })
+    try {
+      await restarted.start()
+      await jest.advanceTimersByTimeAsync(minutes * 60_000)
+      isAdmitted = true
+      await jest.advanceTimersByTimeAsync((minutes + 2) * 60_000)
+      await cleanings.mock.results.at(-1)?.value
+      expect(await restarted.list(DATABASE, signal)).toHaveLength(1)
+    } finally {
+      await restarted.stop()
+      jest.useRealTimers()
+    }
+  },
+)

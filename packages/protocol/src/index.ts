@@ -101,6 +101,7 @@ export {
   MONITOR_LEVEL,
   readVersion,
   SCALE_LEVEL,
+  STORE_IDENTITY_LEVEL,
   VIEW_CLOCK_LEVEL,
   versionTooOld,
 } from './levels.js'

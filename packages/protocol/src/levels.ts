@@ -40,6 +40,9 @@ export const JOBS_LEVEL = 4
 /** The level from which a database has the setting `integer_arguments`. */
 export const BINDING_LEVEL = 4
 
+/** The level from which the backup store has an identity, which nodes remember and report. */
+export const STORE_IDENTITY_LEVEL = 4
+
 /** The level of a node that announces none, and of data without a mark. */
 export const FIRST_LEVEL = 1
 

@@ -6,10 +6,12 @@ import {
   toDbClusterError,
 } from '@dbcluster/protocol'
 import type { Command } from 'commander'
+import { acceptStore } from './backup-accept-store.js'
 import { checkBackups } from './backup-check.js'
 import { type BackupLine, chooseDatabases, type NamedDatabase, withBackups } from './backup-line.js'
 import { type RestoreAllOptions, restoreAll } from './backup-restore-all.js'
 import { unpackBackup } from './backup-unpack.js'
+import { chooseDataDir } from './choose-data-dir.js'
 import { followTransfer } from './follow-transfer.js'
 import type { ConnectionOptions, ProcessInit } from './key-connection.js'
 import { type FilterOptions, fetchPages, filterOptions, filtersOf } from './list-pages.js'
@@ -68,6 +70,12 @@ export const addBackupCommand = (program: Command, init: ProcessInit): void => {
         if (!(await checkBackups(line, databases, options.json === true))) process.exitCode = 1
       }),
     )
+
+  backup
+    .command('accept-store')
+    .description('let one node use the backup store that has replaced its own at the same path')
+    .addOption(nodeOption())
+    .action(async ({ dataDir }: { readonly dataDir?: string }) => acceptStore(await chooseDataDir(init, dataDir)))
 
   backup
     .command('unpack')

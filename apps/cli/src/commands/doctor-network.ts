@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createOperatorToken, OPERATOR_PURPOSE } from '@dbcluster/auth'
-import { probeStore, S3Store } from '@dbcluster/backup'
+import { checkStoreIdentity, DirectoryStore, probeStore, S3Store } from '@dbcluster/backup'
 import { createLibp2pTransport } from '@dbcluster/client/libp2p'
 import type { NodeConfig } from '@dbcluster/config'
 import { isDbClusterError, type Logger, toDbClusterError } from '@dbcluster/protocol'
@@ -143,22 +143,27 @@ const checkPeer = async (
   }
 }
 
-/** Writes a small entry to the store, and deletes it. */
-export const checkBackupStore = async ({ backup }: NodeConfig, signal: AbortSignal): Promise<Finding> => {
+/** Whether the store is the one that the node remembers, and takes a small entry. */
+export const checkBackupStore = async ({ backup, node }: NodeConfig, signal: AbortSignal): Promise<Finding> => {
   if (backup === undefined)
     return {
       status: 'warning',
       message: 'this node makes no backups',
       hint: 'set backup.directory or backup.s3_bucket',
     }
-  // Not through the store: folders that it made for another user would lock the node out.
-  if ('directory' in backup.store) return checkWritable(backup.store.directory, 'backup.directory')
+  const inTime = AbortSignal.any([signal, AbortSignal.timeout(STORE_MS)])
+  if ('directory' in backup.store) {
+    await checkStoreIdentity(new DirectoryStore(backup.store.directory), node.dataDir, inTime)
+    // Not through the store: folders that it made for another user would lock the node out.
+    return checkWritable(backup.store.directory, 'backup.directory')
+  }
   const { s3 } = backup.store
   const file = s3.secretAccessKeyFile ?? ''
   const secretAccessKey = s3.secretAccessKey ?? (await readSecretFile(file, listener()))?.trim()
   if (secretAccessKey === undefined)
     return { status: 'failed', message: `there is no file ${file}`, hint: 'correct backup.s3_secret_access_key_file' }
   const store = new S3Store({ ...s3, secretAccessKey })
-  await probeStore(store, AbortSignal.any([signal, AbortSignal.timeout(STORE_MS)]))
+  await checkStoreIdentity(store, node.dataDir, inTime)
+  await probeStore(store, inTime)
   return { status: 'ok', message: `${store.place} can be written` }
 }

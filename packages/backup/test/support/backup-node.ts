@@ -15,7 +15,7 @@ export const NETWORK = 'a'.repeat(32)
 export const DATABASE = 'myapp_users'
 export const signal = new AbortController().signal
 
-const logger: Logger = { error() {}, warn() {}, info() {}, debug() {}, child: () => logger }
+export const logger: Logger = { error() {}, warn() {}, info() {}, debug() {}, child: () => logger }
 
 /** The real backups of one node, with a copy each hour and a retention of 30 days. With `history`, it keeps one for 7 days. No timer runs. */
 export const createBackups = (store: BackupStore, folder: string, given: Partial<BackupsComponents>): Backups =>

@@ -7,6 +7,34 @@ const HISTORY_LAG_MAX_SECONDS = 60
 /** A gap never closes. It is a problem for as long as the range of its rule. */
 const GAP_SHOWN_MS = 60 * MINUTE_MS
 
+/** A node finds another store than it remembers, or than most nodes have. The rule for Prometheus sees only the former. */
+export const BACKUP_STORE_WRONG: Condition = {
+  name: 'DbclusterBackupStoreWrong',
+  severity: 'warning',
+  threshold: 0,
+  forMs: MINUTE_MS,
+  find: (situation) => {
+    const stores = measured(situation).flatMap(({ node, backupStore }) => (backupStore ? { node, ...backupStore } : []))
+    const used = stores.filter(({ isWrong }) => !isWrong)
+    return stores.flatMap(({ node, ids, isWrong }) => {
+      const sharing = used.filter((other) => other.ids.some((id) => ids.includes(id)))
+      if (!isWrong && sharing.length > used.length / 2) return []
+      const label = situation.names.label(node)
+      return {
+        node,
+        headline: `${label} has another backup store`,
+        summary: isWrong
+          ? `${label} does not find the backup store that it has used, and stores nothing.`
+          : `${label} writes to another backup store than other nodes, so no store has all backups.`,
+        nextStep:
+          'Mount the same store on all nodes. If this node then refuses it, run `dbcluster backup accept-store` there.',
+      }
+    })
+  },
+  isHidden: isSilent,
+  ended: (node) => `${node} has the right backup store again.`,
+}
+
 /** The store lacks a backup that is due. */
 export const BACKUPS_LATE: Condition = {
   name: 'DbclusterBackupsLate',

@@ -29,7 +29,7 @@ export interface HealthComponents {
   /** Why this node is not admitted. Called only while that is so. */
   readonly admissionWait: () => NonNullable<Situation['waiting']>
   /** It must not reject. */
-  readonly measure: () => Promise<Pick<Vitals, 'disk' | 'backupLateMs' | 'history'>>
+  readonly measure: () => Promise<Pick<Vitals, 'disk' | 'backupLateMs' | 'backupStore' | 'history'>>
   /** Absent: this node has no webhook. */
   readonly post: Post | undefined
   readonly logger: Logger

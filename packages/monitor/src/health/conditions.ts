@@ -1,4 +1,4 @@
-import { BACKUPS_LATE, HISTORY_HAS_GAP, HISTORY_LAGS } from './backup-conditions.js'
+import { BACKUP_STORE_WRONG, BACKUPS_LATE, HISTORY_HAS_GAP, HISTORY_LAGS } from './backup-conditions.js'
 import { type Condition, isSilent, measured } from './condition.js'
 import type { DatabaseState, Member, Situation } from './situation.js'
 import { counted, listed, percent } from './words.js'
@@ -213,6 +213,7 @@ export const CONDITIONS: readonly Condition[] = [
   REPLICAS_MISSING,
   NODES_DISCONNECTED,
   REQUESTS_FAIL,
+  BACKUP_STORE_WRONG,
   HISTORY_LAGS,
   HISTORY_HAS_GAP,
   BACKUPS_LATE,

@@ -12,6 +12,8 @@ export interface Vitals {
   /** The file system of the data directory, in bytes. Null: it cannot be read. */
   readonly disk: { readonly free: number; readonly size: number } | null
   readonly backupLateMs: number
+  /** The ids of its backup store, and whether it remembers another one. Absent below `STORE_IDENTITY_LEVEL`. */
+  readonly backupStore?: { readonly ids: readonly string[]; readonly isWrong: boolean }
   /** Absent: the node keeps no history. Without `gapAgeMs`, it has found no gap since its start. */
   readonly history?: { readonly lagMs: number; readonly gapAgeMs?: number }
   readonly requests: RequestCounts

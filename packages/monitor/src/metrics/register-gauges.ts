@@ -18,6 +18,8 @@ export interface BackupsStatus {
   readonly failures: number
   /** How long the store has lacked a backup that is due. */
   readonly lateMs: number
+  /** The ids of the store, and whether the node remembers another one. */
+  readonly store?: { readonly ids: readonly string[]; readonly isWrong: boolean }
   /** Absent: the node keeps no history. The counts are since its start. */
   readonly history?: {
     /** Age of the oldest write that the node has not stored. */
@@ -137,6 +139,9 @@ export const registerGauges = (registry: Registry, gauges: NodeGauges, labels: D
     'dbcluster_node_backup_late_seconds',
     'How long the store has lacked a backup that this node should have made',
     () => gauges.backups().lateMs / 1_000,
+  )
+  gauge('dbcluster_node_backup_store_wrong', '1 while the backup store is not the one that this node has used', () =>
+    Number(gauges.backups().store?.isWrong === true),
   )
   gauge(
     'dbcluster_node_history_lag_seconds',

@@ -28,9 +28,13 @@ export const watchHealth = (watched: Watched): Health => {
 }
 
 /** A gap is reported by its age, because the clocks of nodes differ. */
-const backupVitalsOf = (status: BackupsStatus | undefined, nowMs: number): Pick<Vitals, 'backupLateMs' | 'history'> => {
-  const { lateMs: backupLateMs = 0, history } = status ?? {}
-  if (history === undefined) return { backupLateMs }
+const backupVitalsOf = (
+  status: BackupsStatus | undefined,
+  nowMs: number,
+): Pick<Vitals, 'backupLateMs' | 'backupStore' | 'history'> => {
+  const { lateMs: backupLateMs = 0, history, store } = status ?? {}
+  const ofBackups = { backupLateMs, ...(store && { backupStore: store }) }
+  if (history === undefined) return ofBackups
   const { lagMs, lastGapAtMs } = history
-  return { backupLateMs, history: { lagMs, ...(lastGapAtMs !== undefined && { gapAgeMs: nowMs - lastGapAtMs }) } }
+  return { ...ofBackups, history: { lagMs, ...(lastGapAtMs !== undefined && { gapAgeMs: nowMs - lastGapAtMs }) } }
 }

@@ -55,6 +55,7 @@ export class FakeNetwork {
   readonly leaders = new Map<string, string>()
   readonly diskFree = new Map<string, number>()
   readonly history = new Map<string, { readonly lagMs: number; readonly gapAgeMs?: number }>()
+  readonly backupStores = new Map<string, { ids: string[]; isWrong: boolean }>()
   readonly backupLateMs = new Map<string, number>()
   /** Pairs such as `ab` without a connection. */
   readonly cuts = new Set<string>()
@@ -142,6 +143,7 @@ export class FakeNetwork {
       measure: async () => ({
         disk: { free: this.diskFree.get(peerId) ?? 50, size: 100 },
         backupLateMs: this.backupLateMs.get(peerId) ?? 0,
+        backupStore: this.backupStores.get(peerId) ?? { ids: ['shared'], isWrong: false },
         history: this.history.get(peerId) ?? { lagMs: 0 },
       }),
       post: this.#withUrl.includes(peerId) ? (body) => this.#post(peerId, body) : undefined,

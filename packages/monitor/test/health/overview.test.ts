@@ -88,6 +88,15 @@ describe('problems', () => {
     expect(await summaries('a')).toEqual(['Nodes are up, but have no connection: db-a to db-b.'])
   })
 
+  test('a node with another backup store than it remembers, or than the others have, is a problem', async () => {
+    start()
+    network.backupStores.set('b', { ids: ['second', 'shared'], isWrong: false })
+    network.backupStores.set('c', { ids: ['own'], isWrong: false })
+    expect(await summaries('a')).toEqual([expect.stringContaining('db-c writes to another backup store')])
+    network.backupStores.set('c', { ids: [], isWrong: true })
+    expect(await summaries('a')).toEqual([expect.stringContaining('db-c does not find the backup store')])
+  })
+
   test('a history that lags by more than a minute is a problem, and a gap is one for an hour', async () => {
     start()
     network.history.set('b', { lagMs: 60_000, gapAgeMs: 3_600_000 })

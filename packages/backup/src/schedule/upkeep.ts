@@ -1,0 +1,57 @@
+import { backoffMs } from '@dbcluster/base'
+import type { BackupsComponents } from '../backups-components.js'
+import type { KnownStore } from '../store/known-store.js'
+
+const POLL_EVERY_MS = 10_000
+const CLEAN_EVERY_MS = 6 * 3_600_000
+/** A node may never run for six hours. So it first cleans after once to twice this time, when the work of its start is over. */
+const FIRST_CLEAN_MS = 60_000
+
+interface UpkeepComponents extends Pick<BackupsComponents, 'logger' | 'random'> {
+  readonly store: KnownStore | undefined
+  deleteExpired(): Promise<void>
+  /** Makes all that the store lacks due. */
+  recheck(): Promise<void>
+}
+
+/** Deletes old backups and compares the store's identity, until the signal aborts. @returns when the last of that work has ended */
+export const runUpkeep = async (components: UpkeepComponents, signal: AbortSignal): Promise<void> => {
+  await Promise.all([keepCleaning(components, signal), keepPolling(components, signal)])
+}
+
+const keepCleaning = async (
+  { store, deleteExpired, logger, random }: UpkeepComponents,
+  signal: AbortSignal,
+): Promise<void> => {
+  let failures = 0
+  for (let pauseMs = FIRST_CLEAN_MS * (1 + random()); await pause(pauseMs, signal); ) {
+    try {
+      await deleteExpired().finally(() => store?.renewMark(signal))
+      failures = 0
+      pauseMs = CLEAN_EVERY_MS
+    } catch (error) {
+      if (!signal.aborted) logger.warn('Old backups could not be deleted', { error: String(error) })
+      pauseMs = backoffMs(failures++, { firstMs: 5 * FIRST_CLEAN_MS, maxMs: CLEAN_EVERY_MS })
+    }
+  }
+}
+
+/** The store logs when it is the wrong one, and backups log its other failures. */
+const keepPolling = async ({ store, recheck }: UpkeepComponents, signal: AbortSignal): Promise<void> => {
+  if (store === undefined) return
+  do await store.poll(recheck, signal).catch(() => undefined)
+  while (await pause(POLL_EVERY_MS, signal))
+}
+
+/** @returns false if the signal has aborted */
+const pause = (ms: number, signal: AbortSignal): Promise<boolean> =>
+  new Promise((resolve) => {
+    const end = (): void => {
+      clearTimeout(timer)
+      signal.removeEventListener('abort', end)
+      resolve(!signal.aborted)
+    }
+    const timer = setTimeout(end, ms)
+    if (signal.aborted) end()
+    else signal.addEventListener('abort', end)
+  })

@@ -1,0 +1,133 @@
+import { randomBytes } from 'node:crypto'
+import { Mutex, monotonicMs } from '@dbcluster/base'
+import { LIMITS, type Logger } from '@dbcluster/protocol'
+import { type BackupStore, foldersIn, type StoredEntry } from './backup-store.js'
+import { idsOf, markStore, recallStore, rememberStore, wrongStore } from './store-identity.js'
+
+/** What a node has last found at the place of its store. */
+export interface StoreStatus {
+  /** Two nodes have the same store if they share an id. */
+  readonly ids: readonly string[]
+  /** It is not the store that the node remembers, so the node does not use it. */
+  readonly isWrong: boolean
+}
+
+interface KnownStoreInit {
+  readonly dataDir: string
+  /** How long a successful comparison holds. */
+  readonly trustMs: number
+  /** Whether the level of the network has identities of stores. */
+  readonly isEnabled: () => boolean
+  readonly logger: Logger
+}
+
+/** A store whose calls fail unless it is the one that this node has used before. A mount point without its share is not. */
+export class KnownStore implements BackupStore {
+  readonly place: string
+  readonly #store: BackupStore
+  readonly #init: KnownStoreInit
+  readonly #identifying = new Mutex()
+  #id: string | undefined
+  #trustedUntilMs = 0
+  #status: StoreStatus | undefined
+  #wasWrong = false
+
+  constructor(store: BackupStore, init: KnownStoreInit) {
+    this.place = store.place
+    this.#store = store
+    this.#init = init
+  }
+
+  /** Undefined before the first comparison. */
+  get status(): StoreStatus | undefined {
+    return this.#status
+  }
+
+  async put(key: string, content: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
+    await this.#check('write', signal)
+    await this.#store.put(key, content, signal)
+  }
+
+  async *get(key: string, signal: AbortSignal): AsyncGenerator<Uint8Array> {
+    await this.#check('read', signal)
+    yield* this.#store.get(key, signal)
+  }
+
+  async list(folder: string, signal: AbortSignal): Promise<readonly StoredEntry[]> {
+    await this.#check('read', signal)
+    return this.#store.list(folder, signal)
+  }
+
+  async folders(folder: string, signal: AbortSignal): Promise<readonly string[]> {
+    await this.#check('read', signal)
+    return foldersIn(this.#store, folder, signal)
+  }
+
+  async delete(key: string, signal: AbortSignal): Promise<void> {
+    await this.#check('write', signal)
+    await this.#store.delete(key, signal)
+  }
+
+  /**
+   * Compares the store although nothing uses it, and notices `forgetStore`.
+   * @param onReturned runs if the store is right after it was wrong, and at the next poll again if it fails
+   */
+  async poll(onReturned: () => Promise<void>, signal: AbortSignal): Promise<void> {
+    await this.#check('poll', signal)
+    if (!this.#wasWrong) return
+    await onReturned()
+    this.#wasWrong = false
+  }
+
+  /** Writes the mark again, so that a rule of the store that deletes old entries never reaches it. */
+  async renewMark(signal: AbortSignal): Promise<void> {
+    if (this.#id !== undefined) await markStore(this, this.#id, signal)
+  }
+
+  async #check(use: 'read' | 'write' | 'poll', signal: AbortSignal): Promise<void> {
+    if (!this.#init.isEnabled() || monotonicMs() < this.#trustedUntilMs) return
+    // A store that hangs fails each caller here, before they would queue.
+    const ids = await idsOf(this.#store, signal)
+    const isKnown = this.#id !== undefined && ids.includes(this.#id)
+    if (isKnown && use !== 'poll') this.#found(ids, false)
+    else await this.#identifying.run(() => this.#identify(ids, use !== 'read', signal))
+  }
+
+  /** A read marks no store, so a new network can restore from one that it cannot write to. */
+  async #identify(listed: readonly string[], mayMark: boolean, signal: AbortSignal): Promise<void> {
+    const { dataDir, logger } = this.#init
+    const known = await recallStore(dataDir, this.place).catch((error: unknown) => {
+      this.#id = undefined
+      this.#found(listed, true)
+      throw error
+    })
+    // The caller before this one may have marked it since.
+    let ids = known !== undefined && listed.includes(known) ? listed : await idsOf(this.#store, signal)
+    if (known === undefined && ids.length === 0 && mayMark) {
+      await markStore(this.#store, randomBytes(16).toString('hex'), signal)
+      ids = await idsOf(this.#store, signal)
+      logger.info('The backup store had no identity, and has got one', { place: this.place })
+    }
+    const id = known ?? ids[0]
+    if (id === undefined) return
+    this.#wasWrong ||= id !== (this.#id ?? id)
+    this.#id = id
+    this.#found(ids, !ids.includes(id))
+    if (!ids.includes(id)) throw wrongStore(dataDir, this.place, id)
+    if (known !== undefined) return
+    // A full disk must not stop the history. The next poll tries again.
+    await rememberStore(dataDir, this.place, id).catch((error: unknown) =>
+      logger.warn('The identity of the backup store could not be saved', { error: String(error) }),
+    )
+  }
+
+  #found(ids: readonly string[], isWrong: boolean): void {
+    if (isWrong && this.#status?.isWrong !== true) {
+      const advice = 'mount the store; if it was replaced on purpose, run `dbcluster backup accept-store`'
+      this.#init.logger.error('The backup store is not the one that this node has used', { place: this.place, advice })
+    }
+    this.#status = { ids: ids.slice(0, LIMITS.rosterMembers), isWrong }
+    this.#wasWrong ||= isWrong
+    this.#trustedUntilMs = isWrong ? 0 : monotonicMs() + this.#init.trustMs
+  }
+}

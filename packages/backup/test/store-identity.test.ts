@@ -1,0 +1,110 @@
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { LEVEL } from '@dbcluster/protocol'
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
+import { type Backups, createNodeBackups, forgetStore, type NodeBackupsComponents } from '../src/index.js'
+import { DATABASE, HOUR_MS, KEEP_MS, logger, NETWORK, signal } from './support/backup-node.js'
+
+let folder: string
+const at = (name: string): string => join(folder, name)
+/** Nodes reach their store through the link `mnt`. */
+const mount = (name: string): void => {
+  mkdirSync(at(name), { recursive: true })
+  rmSync(at('mnt'), { force: true })
+  symlinkSync(at(name), at('mnt'))
+}
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'dbcluster-identity-'))
+  mount('share')
+})
+afterEach(() => {
+  jest.useRealTimers()
+  rmSync(folder, { recursive: true })
+})
+
+/** The backups of a node without databases. It stores the record of its network. */
+const open = ({ node = 'a', level = LEVEL, store = 'mnt' } = {}): Promise<Backups> => {
+  mkdirSync(at(node), { recursive: true })
+  const none = () => []
+  const roster = { networkId: 'b'.repeat(32), members: [{ peerId: node }] }
+  const coordinator = { level, roster, databases: none, nodes: none, keys: none }
+  const components = { coordinator, logger, peerId: node, removedReplicas: { list: none } }
+  const init = { dataDir: at(node), store: { directory: at(store) }, intervalMs: HOUR_MS, keepMs: KEEP_MS }
+  return createNodeBackups(init, components as unknown as NodeBackupsComponents)
+}
+const write = (backups: Backups) => backups.networks.backUp(signal)
+const WRONG = { code: 'BACKUP_STORE_FAILED', message: expect.stringContaining('is not the backup store') }
+
+test('a node neither writes to an empty mount point nor believes it, also after a restart', async () => {
+  const running = await open()
+  await write(running)
+  mount('empty')
+  const restarted = await open()
+  for (const backups of [running, restarted]) {
+    await expect(write(backups)).rejects.toMatchObject(WRONG)
+    await expect(backups.list(DATABASE, signal)).rejects.toMatchObject(WRONG)
+    expect(backups.status().store?.isWrong).toBe(true)
+  }
+  expect(readdirSync(at('empty'))).toEqual([])
+  mount('share')
+  await write(restarted)
+  expect(restarted.status().store?.isWrong).toBe(false)
+})
+
+test('nodes that begin together report the same store, and one with a directory of its own does not', async () => {
+  mkdirSync(at('own'))
+  const nodes = await Promise.all([open(), open({ node: 'b' }), open({ node: 'c', store: 'own' })])
+  for (const _ of [1, 2]) await Promise.all(nodes.map(write))
+  const [a, b, c] = nodes.map((backups) => backups.status().store?.ids)
+  expect(a).toEqual(b)
+  expect(c).toHaveLength(1)
+  expect(a).not.toContain(c?.[0])
+})
+
+test('the store of an earlier release can be read without a write, and gets its identity only at the new level', async () => {
+  cpSync(new URL('fixtures/store-0.1.0', import.meta.url), at('share'), { recursive: true })
+  const early = await open({ level: 3 })
+  await write(early)
+  expect([early.status().store, readdirSync(at('a'))]).toEqual([undefined, []])
+  const backups = await open()
+  expect(await backups.networks.find(undefined, signal)).toMatchObject({ network: NETWORK })
+  expect(readdirSync(at('share'))).not.toContain('identity')
+  await backups.failing(signal)
+  expect(readdirSync(at('share'))).toContain('identity')
+  expect(await early.listOf(NETWORK, DATABASE, signal)).toHaveLength(4)
+})
+
+test('a copy of the store, and another configured directory, are taken', async () => {
+  await write(await open())
+  cpSync(at('share'), at('copy'), { recursive: true })
+  mount('copy')
+  await write(await open())
+  mkdirSync(at('new'))
+  await write(await open({ store: 'new' }))
+  expect(readdirSync(at('new'))).toContain('networks')
+})
+
+test('a damaged memory of the store accepts none', async () => {
+  await write(await open())
+  writeFileSync(at('a/backup-store.json'), '{')
+  await expect(write(await open())).rejects.toThrow('backup-store.json cannot be read')
+})
+
+test('a running node fills the store that an operator accepts', async () => {
+  jest.useFakeTimers({ doNotFake: ['setImmediate', 'nextTick'] })
+  const backups = await open()
+  await backups.backUpDue()
+  mount('new')
+  await expect(write(backups)).rejects.toMatchObject(WRONG)
+  expect([await forgetStore(at('a')), await forgetStore(at('a'))]).toEqual([true, false])
+  await backups.start()
+  // This ends the pause after the last backup, and runs no timer.
+  jest.setSystemTime(Date.now() + HOUR_MS)
+  while (!readdirSync(at('new')).includes('networks')) {
+    await jest.advanceTimersByTimeAsync(0)
+    await backups.backUpDue()
+  }
+  await backups.stop()
+  expect(backups.status().store?.isWrong).toBe(false)
+})
