@@ -3,6 +3,7 @@ import type { AddressInfo } from 'node:net'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { bucketUrl } from '../src/s3/s3-config.js'
 import { S3Store } from '../src/s3/s3-store.js'
+import { idsOf, markStore } from '../src/store/store-identity.js'
 import { behavesLikeABackupStore } from './suites/backup-store.js'
 import { type S3Server, startS3Server } from './support/s3-server.js'
 
@@ -15,6 +16,13 @@ afterAll(() => server.close())
 
 describe('a bucket', () => {
   behavesLikeABackupStore(async () => new S3Store(await server.bucket()))
+
+  test('keeps its identity', async () => {
+    const store = new S3Store(await server.bucket())
+    expect(await idsOf(store, signal)).toEqual([])
+    await markStore(store, 'a'.repeat(32), signal)
+    expect(await idsOf(store, signal)).toEqual(['a'.repeat(32)])
+  })
 
   test('that is missing is named', async () => {
     const store = new S3Store({ ...(await server.bucket()), bucket: 'no-such-bucket' })

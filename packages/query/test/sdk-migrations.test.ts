@@ -23,7 +23,7 @@ beforeAll(async () => {
     if (!response.ok) throw fromErrorBody(response.error)
     return response
   }
-  db = await createClientOver({ call } as Transport).database('users', { open: false })
+  db = await createClientOver({ call } as unknown as Transport).database('users', { open: false })
 })
 afterAll(async () => {
   await world.service.drain()
