@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { extname, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { createReport, ROOT, run, workspacePackages } from './check-report.mjs'
+import { versionFaults } from './version-faults.mjs'
 
 /** A file above this is two files (the house style asks for 60 to 150 lines). */
 const SOURCE_LINES_MAX = 300
@@ -91,4 +92,5 @@ await report.check('no private key', () =>
 )
 await report.check('every version comes from the catalog', looseVersions)
 await report.check('the root installs from a git URL as the package dbcluster', rootFaults)
+await report.check('version, levels and changelog agree', () => versionFaults(texts, workspacePackages()))
 report.finish()

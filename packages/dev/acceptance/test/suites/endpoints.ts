@@ -196,7 +196,7 @@ export const describeEndpoints = (of: () => TestCluster): void =>
           awake: expect.any(Number),
           max_awake: expect.any(Number),
           rqlite_version: expect.stringMatching(/^\d/),
-          version: expect.stringMatching(/^\d+\.\d+\.\d+$/),
+          version: expect.stringMatching(/^\d+\.\d+\.\d+(?:-dev)?$/),
           level: LEVEL,
         })),
       )
