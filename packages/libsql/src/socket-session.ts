@@ -24,6 +24,8 @@ export interface SocketSessionComponents {
   /** @throws DbClusterError when the credential is worth nothing */
   readonly verify: (credential: string | undefined) => Promise<void>
   readonly send: (message: string) => void
+  /** Closes the socket after a refused `hello`. @default it stays open, and its messages are ignored */
+  readonly onRefused?: () => void
   /** Counts rows that wait for the client, beside the socket's own budget. @default nothing else counts them */
   readonly hold?: Hold
 }
@@ -32,6 +34,8 @@ interface OpenStream {
   readonly stream: SqlStream
   /** Runs the requests of the stream in order. */
   readonly queue: Mutex
+  /** The executor of the request that is running. A `hello` changes it for later requests. */
+  readonly current: { executor: Executor }
 }
 
 /** Rows that count for the budget until they are freed. */
@@ -41,6 +45,7 @@ interface Charged<T> {
 }
 
 interface Cursor {
+  readonly stream: number
   readonly entries: Promise<Charged<readonly CursorEntry[]>>
   at: number
 }
@@ -55,13 +60,17 @@ export class SocketSession {
   readonly #streams = new Map<number, OpenStream>()
   readonly #cursors = new Map<number, Cursor>()
   readonly #budget: AnswerBudget
+  readonly #credential: string | undefined
+  readonly #unanswered = new Set<Promise<void>>()
   #executor: Executor
-  /** Clients take no other answer before that to `hello`, and none at all if that was an error. */
+  #isClosed = false
+  /** Each message waits for the last `hello` before it. After a refusal, all are ignored. */
   #isWelcome: Promise<boolean> = Promise.resolve(true)
 
   /** @param credential of the HTTP request that opened the socket; the client can send another one */
   constructor(components: SocketSessionComponents, credential: string | undefined) {
     this.#components = components
+    this.#credential = credential
     this.#budget = new AnswerBudget(components.hold)
     this.#executor = components.executorFor(credential)
   }
@@ -70,30 +79,37 @@ export class SocketSession {
   async receive(text: string): Promise<void> {
     const message = messages.check(parse(text))
     if (message.type === 'hello') {
-      this.#isWelcome = this.#hello(message.jwt ?? undefined)
+      this.#isWelcome = this.#hello(message.jwt ?? this.#credential)
       await this.#isWelcome
       return
     }
     const { request_id, request } = message
-    const answer = await this.#answered(request)
-    if (await this.#isWelcome) this.#send({ request_id, ...answer })
+    if (!(await this.#isWelcome) || this.#isClosed) return
+    const sent = this.#answered(request).then((answer) => this.#send({ request_id, ...answer }))
+    this.#unanswered.add(sent)
+    await sent.finally(() => this.#unanswered.delete(sent))
   }
 
-  /** Rolls back what is open. */
+  /** Rolls back what is open, and ignores further messages. */
   async close(): Promise<void> {
-    for (const id of [...this.#cursors.keys()]) this.#closeCursor(id)
+    this.#isClosed = true
     const streams = [...this.#streams.keys()]
     await Promise.allSettled(streams.map((id) => this.#closeStream(id)))
   }
 
   async #hello(credential: string | undefined): Promise<boolean> {
-    this.#executor = this.#components.executorFor(credential)
+    if (!(await this.#isWelcome) || this.#isClosed) return false
     try {
       await this.#components.verify(credential)
+      this.#executor = this.#components.executorFor(credential)
       this.#send({ type: 'hello_ok' })
       return true
     } catch (error) {
+      // Clients read nothing after this error, and must learn the outcome of their earlier writes.
+      await Promise.allSettled(this.#unanswered)
       this.#send({ type: 'hello_error', error: writeError(toDbClusterError(error)) })
+      this.#components.onRefused?.()
+      await this.close()
       return false
     }
   }
@@ -149,12 +165,19 @@ export class SocketSession {
       throw new DbClusterError('INVALID_VALUE', `stream ${id} is open already`, { hint: 'choose another stream_id' })
     }
     checkRoom(this.#streams, 'streams')
-    const stream = new SqlStream({ executor: this.#executor, planner: this.#components.planner })
-    this.#streams.set(id, { stream, queue: new Mutex() })
+    const current = { executor: this.#executor }
+    const executor: Executor = {
+      each: (statements) => current.executor.each(statements),
+      together: (statements, foreignKeys) => current.executor.together(statements, foreignKeys),
+      interact: (interaction) => current.executor.interact(interaction),
+    }
+    const stream = new SqlStream({ executor, planner: this.#components.planner })
+    this.#streams.set(id, { stream, current, queue: new Mutex() })
   }
 
   async #closeStream(id: number): Promise<undefined> {
     if (!this.#streams.has(id)) return
+    for (const [cursor, { stream }] of this.#cursors) if (stream === id) this.#closeCursor(cursor)
     const closed = this.#inTurn(id, (stream) => stream.close())
     this.#streams.delete(id)
     await closed
@@ -167,7 +190,7 @@ export class SocketSession {
     this.#closeCursor(id)
     checkRoom(this.#cursors, 'cursors')
     const entries = this.#inTurn(stream, async (open) => cursorEntries(batch, await open.run(batch, this.#budget)))
-    this.#cursors.set(id, { entries, at: 0 })
+    this.#cursors.set(id, { stream, entries, at: 0 })
     await entries
   }
 
@@ -193,7 +216,9 @@ export class SocketSession {
     const open = this.#streams.get(id)
     if (open === undefined) throw new DbClusterError('INVALID_VALUE', `there is no stream ${id}`)
     const { stream } = open
+    const executor = this.#executor
     return open.queue.run(async () => {
+      open.current.executor = executor
       try {
         return { value: await work(stream), free: stream.takeCharges() }
       } catch (error) {

@@ -69,7 +69,9 @@ export class ResourceLimiter {
     const count = (bytes: number): void => {
       usage.bytes += bytes
       this.#bytes += bytes
-      if (usage.requests === 0 && usage.bytes === 0) this.#usages.delete(credential)
+      // Rows may arrive after their socket has ended. The credential may have a newer entry by then.
+      if (usage.requests === 0 && usage.bytes === 0 && this.#usages.get(credential) === usage)
+        this.#usages.delete(credential)
     }
     return {
       reserveBody: (bytes) => {

@@ -3,7 +3,7 @@ import type { Duplex } from 'node:stream'
 import { SocketSession } from '@dbcluster/libsql'
 import { DbClusterError, isDbClusterError, type Logger } from '@dbcluster/protocol'
 import { createSqlPlanner } from '@dbcluster/sql'
-import { type RawData, type WebSocket, WebSocketServer } from 'ws'
+import { type WebSocket, WebSocketServer } from 'ws'
 import { type CallComponents, callNodes } from '../call-nodes.js'
 import type { GuardComponents } from '../guards/guards.js'
 import type { Reservation } from '../guards/resource-limiter.js'
@@ -24,6 +24,7 @@ const PING_INTERVAL_MS = 30_000
 /** RFC 6455, section 7.4.1. */
 const GOING_AWAY = 1001
 const PROTOCOL_ERROR = 1002
+const POLICY_VIOLATION = 1008
 
 /** Collaborators of {@link LibsqlSockets}. */
 export interface SocketsComponents extends GuardComponents, CallComponents {
@@ -83,55 +84,68 @@ export class LibsqlSockets {
       return () => disconnectListeners.delete(listener)
     }
     const { limiter, logger } = this.#components
-    let currentCredential = ''
+    const bearer = /^bearer +(\S+) *$/i.exec(headers.authorization ?? '')?.[1]
+    let counted: { readonly credential: string; readonly reservation: Reservation } | undefined
+    /** The socket counts as one request of its latest credential, however many requests it carries. */
+    const countFor = (credential: string): Reservation => {
+      if (counted?.credential === credential) return counted.reservation
+      const reservation = limiter.reserve(credential)
+      counted?.reservation.release()
+      counted = { credential, reservation }
+      return reservation
+    }
     const session = new SocketSession(
       {
         planner: this.#planner,
-        executorFor: (credential = '') => {
-          currentCredential = credential
-          return new NodeExecutor(this.#components, { credential, requestId, onDisconnect, database })
-        },
+        executorFor: (credential = '') =>
+          new NodeExecutor(this.#components, { credential, requestId, onDisconnect, database }),
         verify: async (credential = '') => {
+          countFor(credential)
           // Every release knows this operation, and its answer does not grow with the number of databases.
           await callNodes(this.#components, { op: 'networkStatus' }, { credential, requestId, onDisconnect })
         },
-        hold: (bytes) => reservation?.reserveResponse(bytes) ?? (() => undefined),
+        onRefused: () => webSocket.close(POLICY_VIOLATION, 'the hello was refused'),
+        hold: (bytes) => counted?.reservation.reserveResponse(bytes) ?? (() => undefined),
         send: (message) => {
           if (webSocket.readyState === webSocket.OPEN) webSocket.send(message)
           if (webSocket.bufferedAmount > UNREAD_MAX_BYTES) webSocket.terminate()
         },
       },
-      /^bearer +(\S+) *$/i.exec(headers.authorization ?? '')?.[1],
+      bearer,
     )
-    let reservation: Reservation | undefined
     let inFlight = 0
-    const receive = async (data: RawData): Promise<void> => {
-      const text = String(data)
-      // The socket counts as one request for the concurrency limit, however many requests it carries.
-      reservation ??= limiter.reserve(currentCredential)
-      const free = reservation.reserveResponse(text.length)
+    const fail = (error: unknown): void => {
+      const reason = isDbClusterError(error) ? error : new DbClusterError('INTERNAL', String(error))
+      logger.debug('A WebSocket was closed', { request_id: requestId, code: reason.code, reason: reason.message })
+      webSocket.close(PROTOCOL_ERROR, reason.code)
+      void session.close()
+    }
+    const receive = async (text: string): Promise<void> => {
+      let free: (() => void) | undefined
       inFlight += 1
       if (inFlight >= IN_FLIGHT_MAX) webSocket.pause()
       try {
+        // Until it has a credential, a socket shares its limits with no other.
+        free = (counted?.reservation ?? countFor(bearer ?? requestId)).reserveResponse(text.length)
         await session.receive(text)
+      } catch (error) {
+        // At once: the next message may be in the same packet, and must not run without this one.
+        fail(error)
       } finally {
-        free()
+        free?.()
         inFlight -= 1
         if (webSocket.isPaused) webSocket.resume()
       }
     }
     webSocket.on('message', (data) => {
-      receive(data).catch((error: unknown) => {
-        const reason = isDbClusterError(error) ? error : new DbClusterError('INTERNAL', String(error))
-        logger.debug('A WebSocket was closed', { request_id: requestId, code: reason.code, reason: reason.message })
-        webSocket.close(PROTOCOL_ERROR, reason.code)
-      })
+      // A socket that is closing could not send the answer.
+      if (webSocket.readyState === webSocket.OPEN) void receive(String(data))
     })
     const stopPinging = keepAlive(webSocket)
     webSocket.on('error', () => webSocket.terminate())
     webSocket.on('close', () => {
       stopPinging()
-      reservation?.release()
+      counted?.reservation.release()
       for (const listener of disconnectListeners) listener()
       void session.close()
     })
