@@ -15,12 +15,20 @@ export interface JwtVerifierConfig {
   readonly nowMs: () => number
 }
 
+/** The key that verified a token. */
+interface Signer {
+  readonly issuer: TrustedIssuer
+  readonly kid: string | undefined
+  readonly key: KeyObject
+}
+
 interface Verified {
+  readonly signer: Signer
   readonly principal: Principal
   readonly untilMs: number
 }
 
-/** Verifies tokens, each once: until it expires, the same text is known by its hash. */
+/** Verifies tokens. It remembers each by its hash, until the token expires or its key set is read again. */
 export class JwtVerifier {
   readonly #config: JwtVerifierConfig
   readonly #verified = new LruMap<Verified>(VERIFIED_TOKENS_MAX)
@@ -34,23 +42,25 @@ export class JwtVerifier {
     // The hash and not the token, so that no usable credential stays in memory.
     const name = createHash('sha256').update(token).digest('base64')
     const known = this.#verified.get(name)
-    if (known !== undefined && this.#config.nowMs() < known.untilMs) return known.principal
+    if (known !== undefined && this.#config.nowMs() < known.untilMs && (await isCurrent(known.signer)))
+      return known.principal
     this.#verified.delete(name)
-    const { claims, operator } = await this.#claims(token)
+    const { claims, signer } = await this.#claims(token)
+    const { operator } = signer.issuer
     const principal = Object.freeze({ ...principalOf(claims), ...(operator === undefined ? {} : { operator }) })
-    this.#verified.set(name, { principal, untilMs: (claims.exp ?? 0) * 1_000 + this.#config.clockToleranceMs })
+    this.#verified.set(name, { signer, principal, untilMs: (claims.exp ?? 0) * 1_000 + this.#config.clockToleranceMs })
     return principal
   }
 
   /** The claims, by the first issuer whose key fits; else the refusal that tells the most. */
-  async #claims(token: string): Promise<{ readonly claims: JWTPayload; readonly operator: true | undefined }> {
+  async #claims(token: string): Promise<{ readonly claims: JWTPayload; readonly signer: Signer }> {
     const { alg, kid } = headerOf(token)
     const issuers = this.#config.issuers.filter(({ algorithms }) => algorithms.includes(alg))
     let refusal = unauthenticated('signature', 'no issuer that is trusted here signed the token')
     for (const issuer of issuers) {
       for (const key of await issuer.keys.candidates(kid)) {
         const outcome = await this.#verifyBy(issuer, key, token)
-        if ('claims' in outcome) return { claims: outcome.claims, operator: issuer.operator }
+        if ('claims' in outcome) return { claims: outcome.claims, signer: { issuer, kid, key } }
         if (outcome.refusal.details?.reason !== ('signature' satisfies RefusalReason)) refusal = outcome.refusal
       }
     }
@@ -77,6 +87,9 @@ export class JwtVerifier {
     }
   }
 }
+
+const isCurrent = async ({ issuer, kid, key }: Signer): Promise<boolean> =>
+  (await issuer.keys.candidates(kid)).includes(key)
 
 const headerOf = (token: string): { readonly alg: string; readonly kid: string | undefined } => {
   try {

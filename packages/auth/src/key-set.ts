@@ -9,8 +9,10 @@ export type FetchKeySet = () => Promise<string>
 export const KEY_SET_MAX_BYTES = 256 * 1024
 /** Keys of one set that are used. */
 const KEYS_MAX = 32
-/** A set is read again after so long, in the background: how long a withdrawn key may go on. */
+/** How long a withdrawn key may go on. After this time, tokens wait until the set has been read again. */
 const FRESH_MS = 300_000
+/** From this age on, a set is read in the background, so that the tokens of a busy node never wait. */
+const REFRESH_MS = FRESH_MS - 30_000
 /** Between two reads, also when a token names a key that is not there: made-up names don't reach the issuer's server. */
 const COOLDOWN_MS = 15_000
 /** A set that could not be read again for so long is no longer believed. */
@@ -44,6 +46,8 @@ export const createKeySet = ({ algorithm, fetchKeySet, nowMs, onSkippedKeys }: K
   let reported = '[]'
   let readAtMs = Number.NEGATIVE_INFINITY
   let triedAtMs = Number.NEGATIVE_INFINITY
+  /** Start of the last read that has ended, also if it failed: an issuer that is down must not delay every token. */
+  let checkedAtMs = Number.NEGATIVE_INFINITY
   let reading: Promise<void> | undefined
 
   const read = (): Promise<void> => {
@@ -58,6 +62,7 @@ export const createKeySet = ({ algorithm, fetchKeySet, nowMs, onSkippedKeys }: K
       } catch {
         // Told by the fetching side, which knows whence; the keys that are there go on until they are too old.
       } finally {
+        checkedAtMs = triedAtMs
         reading = undefined
       }
     })()
@@ -69,8 +74,9 @@ export const createKeySet = ({ algorithm, fetchKeySet, nowMs, onSkippedKeys }: K
   return {
     candidates: async (kid) => {
       const mayRead = reading !== undefined || nowMs() - triedAtMs >= COOLDOWN_MS
-      if (matching(kid).length === 0 && mayRead) await read()
-      else if (nowMs() - readAtMs >= FRESH_MS && mayRead) void read()
+      const mustRead = matching(kid).length === 0 || nowMs() - checkedAtMs >= FRESH_MS
+      if (mustRead && mayRead) await read()
+      else if (nowMs() - readAtMs >= REFRESH_MS && mayRead) void read()
       return matching(kid).map(({ key }) => key)
     },
   }

@@ -65,6 +65,29 @@ test('keys go on while the issuer is down, for a day', async () => {
   await expect(authenticate(await sign(first.privateKey, 'first'))).rejects.toMatchObject({ code: 'UNAUTHENTICATED' })
 })
 
+test.each(['a new token', 'a token that passed before'])(
+  'after 5 minutes, a withdrawn key does not verify %s',
+  async (which) => {
+    const { state, authenticate } = world([first.jwk, second.jwk])
+    const [used, kept] = [await sign(first.privateKey, 'first'), await sign(second.privateKey, 'second')]
+    await Promise.all([used, kept].map(authenticate))
+    state.text = JSON.stringify({ keys: [second.jwk] })
+    state.nowMs += 300_000
+    const token = which === 'a new token' ? await sign(first.privateKey, 'first') : used
+    await expect(authenticate(token)).rejects.toMatchObject(refused)
+    expect(await authenticate(kept)).toMatchObject({ app: 'shop' })
+  },
+)
+
+test('tokens do not wait for an issuer that failed a moment ago', async () => {
+  const answers = [async () => JSON.stringify({ keys: [first.jwk] }), () => Promise.reject(new Error('down'))]
+  const { state, authenticate } = world([], { keySet: () => answers.shift()?.() ?? new Promise(() => undefined) })
+  for (const passedMs of [0, 300_000, 20_000]) {
+    state.nowMs += passedMs
+    expect(await authenticate(await sign(first.privateKey, 'first'))).toMatchObject({ app: 'shop' })
+  }
+})
+
 test('many tokens at once cost one read', async () => {
   const { state, authenticate } = world([first.jwk])
   const tokens = await Promise.all(Array.from({ length: 20 }, () => sign(first.privateKey, 'first')))
