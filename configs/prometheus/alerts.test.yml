@@ -131,3 +131,19 @@ tests:
           - { labels: '{alertname="DbclusterHistoryGap", instance="db2"}', value: 1 }
       - expr: ALERTS{alertstate="firing"}
         eval_time: 90m
+
+  - name: the network fills up
+    interval: 1m
+    input_series:
+      - { series: 'dbcluster_node_database_room_ratio{job="dbcluster", instance="db1"}', values: "0.11x9 0.1x9 0x9" }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 14m
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 16m
+        exp_samples:
+          - { labels: '{alertname="DbclusterNetworkAlmostFull"}', value: 1 }
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 22m
+        exp_samples:
+          - { labels: '{alertname="DbclusterNetworkFull"}', value: 1 }

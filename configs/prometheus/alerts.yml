@@ -97,6 +97,28 @@ groups:
             The node stores nothing. Mount the store. If it was replaced on purpose, run `dbcluster backup accept-store`.
           runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#a-node-has-another-backup-store
 
+      - alert: DbclusterNetworkFull
+        expr: min by (job) (dbcluster_node_database_room_ratio) == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "There is no room for new databases"
+          description: >-
+            Existing databases keep working. Raise `database.max_databases`, add nodes, or delete databases.
+          runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#the-network-is-full
+
+      - alert: DbclusterNetworkAlmostFull
+        expr: (min by (job) (dbcluster_node_database_room_ratio) > 0) <= 0.1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the room for databases is left"
+          description: >-
+            Creations fail when it is used up. Raise `database.max_databases`, add nodes, or delete databases.
+          runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#the-network-is-full
+
       - alert: DbclusterBackupsLate
         expr: max by (job, instance) (dbcluster_node_backup_late_seconds) > 3600
         for: 5m

@@ -56,6 +56,8 @@ export interface OverviewResult {
   readonly nodes: { readonly total: number; readonly up: number }
   /** The worst first. Empty when all is well. */
   readonly problems: readonly Problem[]
+  /** Risky settings of nodes, each with its next step. Only for operators, and absent if there are none. */
+  readonly warnings?: readonly string[]
   /** The newest first, at most 50. */
   readonly events: readonly NetworkEvent[]
 }

@@ -35,9 +35,9 @@ export const addStatusCommand = (program: Command, place: ProcessInit): void => 
     )
 }
 
-/** The sentence, the nodes, and the problems. */
+/** The sentence, the nodes, the problems and the warnings. */
 export const describeStatus = (
-  { summary, problems }: Pick<OverviewResult, 'summary' | 'problems'>,
+  { summary, problems, warnings = [] }: Pick<OverviewResult, 'summary' | 'problems' | 'warnings'>,
   // A node that waits for its admission is among the problems.
   { waiting: _, ...network }: NetworkStatus,
   nowMs: number,
@@ -46,6 +46,7 @@ export const describeStatus = (
     `${summary}.`,
     ...(network.nodes.length > 0 ? [describeNodes(network)] : []),
     ...problems.map((problem) => describeProblem(problem, nowMs)),
+    ...warnings.map((warning) => `WARNING: ${warning}`),
   ].join('\n\n')
 
 const describeProblem = ({ severity, summary, since, next_step }: Problem, nowMs: number): string =>

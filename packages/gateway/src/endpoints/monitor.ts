@@ -126,6 +126,9 @@ export const monitorEndpoints: readonly Endpoint[] = [
       }),
       nodes: Type.Object({ total: Type.Integer(), up: Type.Integer() }),
       problems: Type.Array(Problem, { description: 'the worst first' }),
+      warnings: Type.Optional(
+        Type.Array(Type.String(), { description: 'risky settings of nodes; only for operators' }),
+      ),
       events: Type.Array(Event, { description: 'the newest first' }),
     }),
   }),

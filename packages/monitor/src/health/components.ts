@@ -28,8 +28,12 @@ export interface HealthComponents {
   readonly reports: Pick<Reports, 'define'>
   /** Why this node is not admitted. Called only while that is so. */
   readonly admissionWait: () => NonNullable<Situation['waiting']>
+  /** Of new databases. @default 3 */
+  readonly replicationFactor?: number
   /** It must not reject. */
-  readonly measure: () => Promise<Pick<Vitals, 'disk' | 'backupLateMs' | 'backupStore' | 'history'>>
+  readonly measure: () => Promise<
+    Pick<Vitals, 'disk' | 'backupLateMs' | 'backupStore' | 'history' | 'acceptsAnyAudience'>
+  >
   /** Absent: this node has no webhook. */
   readonly post: Post | undefined
   readonly logger: Logger

@@ -1,5 +1,6 @@
 import { BACKUP_STORE_WRONG, BACKUPS_LATE, HISTORY_HAS_GAP, HISTORY_LAGS } from './backup-conditions.js'
 import { type Condition, isSilent, measured } from './condition.js'
+import { NETWORK_ALMOST_FULL, NETWORK_FULL } from './room-conditions.js'
 import type { DatabaseState, Member, Situation } from './situation.js'
 import { counted, listed, percent } from './words.js'
 
@@ -207,6 +208,7 @@ const REQUESTS_FAIL: Condition = {
 export const CONDITIONS: readonly Condition[] = [
   MAJORITY_LOST,
   DATABASES_UNAVAILABLE,
+  NETWORK_FULL,
   NOT_ADMITTED,
   NODE_DOWN,
   DISK_ALMOST_FULL,
@@ -217,4 +219,5 @@ export const CONDITIONS: readonly Condition[] = [
   HISTORY_LAGS,
   HISTORY_HAS_GAP,
   BACKUPS_LATE,
+  NETWORK_ALMOST_FULL,
 ]

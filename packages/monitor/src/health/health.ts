@@ -14,7 +14,7 @@ import { Alerts, isCaller } from './alerts.js'
 import { Changes } from './changes.js'
 import type { HealthComponents } from './components.js'
 import { EventLog, type Happening } from './event-log.js'
-import { overviewOf } from './overview.js'
+import { overviewOf, warningsOf } from './overview.js'
 import { forApp, ProblemFinder } from './problems.js'
 import { hasActiveReplica, replicaMapOf } from './replica-map.js'
 import { membersUp } from './situation.js'
@@ -136,7 +136,8 @@ export class Health {
     const situation = this.#survey.situation(reports, seesAll ? this.census : this.#records(view))
     const found = this.#finder.find(situation, this.#components.nowMs())
     const overview = overviewOf(situation, principal.operator === true ? found : forApp(found))
-    return { ...overview, events: this.#events.recent(view, situation.names) }
+    const warnings = principal.operator === true && warningsOf(situation)
+    return { ...overview, ...warnings, events: this.#events.recent(view, situation.names) }
   }
 
   async #replicaMap(view: View, request: ListRequest): Promise<ReplicaMap> {

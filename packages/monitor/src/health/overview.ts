@@ -1,7 +1,8 @@
 import type { OverviewResult } from '@dbcluster/protocol'
+import { measured } from './condition.js'
 import { type Found, toProblem } from './problems.js'
 import type { Situation } from './situation.js'
-import { counted } from './words.js'
+import { counted, listed } from './words.js'
 
 /** Problems that the sentence names. */
 const HEADLINES_MAX = 2
@@ -27,6 +28,19 @@ export const overviewOf = (situation: Situation, found: readonly Found[]): Omit<
     databases,
     nodes: { total: members.length, up: members.filter(({ isUp }) => isUp).length },
     problems: found.map(toProblem),
+  }
+}
+
+/** Risky settings. They are no problems, so a network that has always had them raises no alert. */
+export const warningsOf = (situation: Situation): Pick<OverviewResult, 'warnings'> => {
+  const nodes = measured(situation).flatMap(({ node, acceptsAnyAudience }) =>
+    acceptsAnyAudience === true ? situation.names.label(node) : [],
+  )
+  if (nodes.length === 0) return {}
+  return {
+    warnings: [
+      `JWTs that were made for other services are accepted by ${listed(nodes)}. Set \`audience\` for each issuer in \`auth.jwt\`.`,
+    ],
   }
 }
 

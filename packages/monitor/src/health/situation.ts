@@ -2,6 +2,7 @@ import { databaseHealth, effectiveReplicas, type ReplicaCondition, toldCondition
 import { compareText, type DatabaseRecord, type NodeRecord, nodeLabel } from '@dbcluster/protocol'
 import type { Census } from '../census.js'
 import type { RequestCounts } from './request-window.js'
+import type { Room } from './room.js'
 
 /** What one node measures, and no other node can know. */
 export interface Vitals {
@@ -16,6 +17,8 @@ export interface Vitals {
   readonly backupStore?: { readonly ids: readonly string[]; readonly isWrong: boolean }
   /** Absent: the node keeps no history. Without `gapAgeMs`, it has found no gap since its start. */
   readonly history?: { readonly lagMs: number; readonly gapAgeMs?: number }
+  /** One of its JWT issuers has no audience. Nodes of level 3 neither report nor read this. */
+  readonly acceptsAnyAudience?: boolean
   readonly requests: RequestCounts
 }
 
@@ -62,6 +65,7 @@ export interface Situation {
   readonly databases: readonly DatabaseState[]
   /** Further databases, which are healthy. They are only counted. */
   readonly healthy?: { readonly total: number; readonly awake: number }
+  readonly room?: Room | undefined
   readonly names: NodeNames
 }
 

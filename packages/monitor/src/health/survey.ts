@@ -4,6 +4,7 @@ import { Census } from '../census.js'
 import { type Alerts, type CallerState, NOTICES_MAX, type Notice, NoticeSchema } from './alerts.js'
 import type { HealthComponents } from './components.js'
 import { RequestWindow } from './request-window.js'
+import { roomOf } from './room.js'
 import { databaseState, membersUp, nodeNames, type Situation, statesOf, type Vitals } from './situation.js'
 
 /** The node reuses the members' reports for this time, so further dashboards add no requests to other nodes. */
@@ -113,7 +114,7 @@ export class Survey {
 
   /** The situation of the network and of these databases. */
   situation(reports: HealthReports, databases: Census | readonly DatabaseRecord[]): Situation {
-    const { coordinator, network, admissionWait } = this.#components
+    const { coordinator, network, admissionWait, replicationFactor = 3 } = this.#components
     const { members } = this
     const nodes = coordinator.nodes()
     const stopping = new Set(nodes.filter(({ info }) => info.value.stopping === true).map(({ peerId }) => peerId))
@@ -131,6 +132,7 @@ export class Survey {
       ...(databases instanceof Census
         ? statesOf(databases, up)
         : { databases: databases.map((record) => databaseState(record, up)) }),
+      room: roomOf(nodes, members, replicationFactor),
       names: nodeNames(nodes, members),
     }
   }

@@ -2,6 +2,7 @@ import { diskSpace } from '@dbcluster/base'
 import { databaseHealth, toldCondition } from '@dbcluster/metadata'
 import { LEVEL } from '@dbcluster/protocol'
 import { type Census, namesOf } from '../census.js'
+import { roomOf } from '../health/room.js'
 import type { Watched } from '../node/part.js'
 import { DATABASE_LABELS_MAX } from './database-labels.js'
 import type { DatabasesHealth, NodeGauges } from './register-gauges.js'
@@ -15,6 +16,8 @@ export interface GaugeSources extends Pick<Watched, 'backups' | 'version' | 'rql
   /** Bytes of a replica's directory. */
   readonly diskBytes: (name: string) => Promise<number>
   readonly dataDir: string
+  /** Of new databases. @default 3 */
+  readonly replicationFactor?: number
 }
 
 /** Gauges of one node. They ask no other node, so a scrape is quick, and works when the others are down. */
@@ -27,6 +30,7 @@ export const nodeGauges = ({
   version,
   rqliteVersion,
   backups,
+  replicationFactor = 3,
 }: GaugeSources): NodeGauges => {
   /** All replicas here, if each can have a label. Otherwise those that are awake, and these recently used ones. */
   const measured = (used: readonly string[]): readonly string[] => {
@@ -43,6 +47,10 @@ export const nodeGauges = ({
     disk: async () => {
       const { freeBytes, totalBytes } = await diskSpace(dataDir)
       return { free: freeBytes, size: totalBytes }
+    },
+    room: () => {
+      const members = coordinator.roster?.members.map(({ peerId }) => peerId) ?? []
+      return coordinator.admitted ? roomOf(coordinator.nodes?.() ?? [], members, replicationFactor)?.share : undefined
     },
     places: () => coordinator.places,
     admitted: () => coordinator.admitted,

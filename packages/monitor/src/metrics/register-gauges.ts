@@ -50,6 +50,8 @@ export interface NodeGauges {
   /** Databases that this node knows of. */
   databases(): number
   health(): DatabasesHealth
+  /** The share of the network's room for databases that is free. Undefined while too few nodes take replicas. */
+  room?(): number | undefined
   /** Bytes on disk of replicas on this node, by database. A node with many leaves out those that sleep and are not among `used`. */
   sizes(used?: readonly string[]): Promise<ReadonlyMap<string, number>>
   /** The file system of the data directory, in bytes. */
@@ -94,6 +96,11 @@ export const registerGauges = (registry: Registry, gauges: NodeGauges, labels: D
     'dbcluster_node_replicas_missing',
     'Replicas that databases of the network lack, as this node sees it',
     () => gauges.health().replicasMissing,
+  )
+  gauge(
+    'dbcluster_node_database_room_ratio',
+    'Share of the databases that max_databases allows in the network that can still be created',
+    () => gauges.room?.() ?? 1,
   )
   gauge('dbcluster_node_admitted', '1 while this node is a member of the network, else 0', () =>
     Number(gauges.admitted()),

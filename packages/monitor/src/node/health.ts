@@ -16,7 +16,9 @@ export const watchHealth = (watched: Watched): Health => {
     logger,
     nowMs: Date.now,
     admissionWait,
+    replicationFactor: config.database.replicationFactor,
     measure: async () => ({
+      acceptsAnyAudience: config.auth?.jwt.some(({ audience }) => audience === undefined) === true,
       disk: await diskSpace(config.node.dataDir).then(
         ({ freeBytes, totalBytes }) => ({ free: freeBytes, size: totalBytes }),
         () => null,

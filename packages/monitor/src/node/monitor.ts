@@ -31,8 +31,15 @@ export const createMonitor = (given: MonitorComponents, sources: UsageSources): 
     start: () => {
       for (const part of parts) part.start()
       const { diskBytes } = hostedActivity(watched)
+      const { replicationFactor } = given.config.database
       given.metrics.watch(
-        nodeGauges({ ...given, census: health.census, diskBytes, dataDir: given.config.node.dataDir }),
+        nodeGauges({
+          ...given,
+          census: health.census,
+          diskBytes,
+          dataDir: given.config.node.dataDir,
+          replicationFactor,
+        }),
       )
     },
     stop: async () => {

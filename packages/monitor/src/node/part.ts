@@ -22,6 +22,7 @@ interface WatchedConfig {
     readonly replicationFactor: number
     readonly hibernationTimeoutMs: number
   }
+  readonly auth?: { readonly jwt: readonly { readonly audience?: string | undefined }[] }
   readonly limits: { readonly databasesPerApp: number }
   readonly alerts: { readonly webhookUrl: string | undefined }
   readonly log: { readonly slowQueryMs: number }

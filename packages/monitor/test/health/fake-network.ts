@@ -40,7 +40,7 @@ export const ASLEEP = { a: 'stopped', b: 'stopped', c: 'stopped' } as const
 export const nodeRecord = (peerId: string, info: Partial<NodeInfo> = {}): NodeRecord => ({
   kind: 'node',
   peerId,
-  info: { value: { name: `db-${peerId}`, ...info } as NodeInfo, clock: {} },
+  info: { value: { name: `db-${peerId}`, databases: 0, maxDatabases: 100, ...info } as NodeInfo, clock: {} },
   clock: {},
 })
 
@@ -57,6 +57,8 @@ export class FakeNetwork {
   readonly history = new Map<string, { readonly lagMs: number; readonly gapAgeMs?: number }>()
   readonly backupStores = new Map<string, { ids: string[]; isWrong: boolean }>()
   readonly backupLateMs = new Map<string, number>()
+  /** Nodes with a JWT issuer that has no audience. */
+  readonly anyAudience = new Set<string>()
   /** Pairs such as `ab` without a connection. */
   readonly cuts = new Set<string>()
   /** Calls that the webhook accepted. */
@@ -140,7 +142,9 @@ export class FakeNetwork {
       logger: SILENT,
       nowMs: () => this.nowMs,
       admissionWait: () => ({ reason: 'no node is connected', advice: 'check the peers' }),
+      replicationFactor: 3,
       measure: async () => ({
+        acceptsAnyAudience: this.anyAudience.has(peerId),
         disk: { free: this.diskFree.get(peerId) ?? 50, size: 100 },
         backupLateMs: this.backupLateMs.get(peerId) ?? 0,
         backupStore: this.backupStores.get(peerId) ?? { ids: ['shared'], isWrong: false },

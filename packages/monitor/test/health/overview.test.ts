@@ -55,6 +55,53 @@ test.each<readonly [string, readonly DatabaseRecord[]]>([
   expect((await network.overview('a')).summary).toBe(sentence)
 })
 
+test('operators get a warning, and no problem, for nodes that accept JWTs of any audience', async () => {
+  start()
+  expect((await network.overview('a')).warnings).toBeUndefined()
+  network.anyAudience.add('b')
+  expect(await network.overview('a')).toMatchObject({
+    problems: [],
+    warnings: [expect.stringMatching(/db-b.*`audience`/)],
+  })
+  expect((await network.overview('a', keyOf('x'))).warnings).toBeUndefined()
+})
+
+describe('max_databases', () => {
+  const [FULL, ALMOST] = ['DbclusterNetworkFull', 'DbclusterNetworkAlmostFull']
+  const fill = (counts: readonly number[], ofLast = {}): void => {
+    for (const [at, databases] of counts.entries())
+      network.change(nodeRecord('abcd'.charAt(at), { databases, maxDatabases: 100, ...(at === 3 && ofLast) }))
+  }
+
+  test.each<readonly [readonly number[], object, readonly string[]]>([
+    [[89, 89, 89], {}, []],
+    [[90, 90, 90], {}, [ALMOST]],
+    [[100, 100, 100], {}, [FULL]],
+    [[120, 0, 0], {}, [FULL]],
+    [[100, 50, 50, 50], {}, []],
+    [[100, 100, 100, 0], {}, [FULL]],
+    [[100, 50, 50, 50], { draining: true }, [FULL]],
+    [[100, 50, 50, 50], { diskLow: true }, [FULL]],
+    [[0, 0, 0, 0], { maxDatabases: 0 }, []],
+    [[0, 0], {}, []],
+  ])('of 100, with the replicas %j and a last node %j, gives %j', async (counts, ofLast, expected) => {
+    network = new FakeNetwork({ nodes: 'abcd'.slice(0, counts.length) })
+    fill(counts, ofLast)
+    expect((await network.overview('a')).problems.map(({ condition }) => condition)).toEqual(expected)
+  })
+
+  test('is announced before and at the limit, and apps learn only of the limit', async () => {
+    start()
+    fill([95, 95, 95])
+    expect(await summaries('a')).toEqual([expect.stringContaining('room for 5 more databases')])
+    expect(await summaries('a', keyOf('x'))).toEqual([])
+    expect(await network.pass(320)).toEqual(['db-a firing: NetworkAlmostFull'])
+    fill([100, 100, 100])
+    expect((await network.overview('a', keyOf('x'))).summary).toMatch(/^There is no room for new databases/)
+    expect(await network.pass(120)).toEqual(['db-a firing: NetworkFull'])
+  })
+})
+
 describe('problems', () => {
   test('a dead node is one problem at once, also while requests fail and a replica is being replaced', async () => {
     start(database('x_one', AWAKE), database('x_two', ASLEEP), database('x_three', { a: 'active', b: 'active' }))

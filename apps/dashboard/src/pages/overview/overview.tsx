@@ -26,6 +26,11 @@ export const OverviewPage = ({ query }: { readonly query: URLSearchParams }): JS
             {value.problems.map((problem) => (
               <ProblemNotice key={`${problem.condition} ${problem.node}`} problem={problem} />
             ))}
+            {value.warnings?.map((warning) => (
+              <Notice key={warning} tone="warning">
+                <WithCode text={warning} />
+              </Notice>
+            ))}
             <ReplicaMapCard />
             <div class={who.databases === null ? 'columns' : undefined}>
               {who.databases === null && <Activity period={query.get('period') === 'day' ? 'day' : 'hour'} />}
@@ -66,7 +71,9 @@ const Verdict = ({
 
 const ProblemNotice = ({ problem }: { readonly problem: Problem }): JSX.Element => (
   <Notice tone={problem.severity}>
-    <strong>{problem.summary}</strong>{' '}
+    <strong>
+      <WithCode text={problem.summary} />
+    </strong>{' '}
     <span class="dim">
       Began <Age time={problem.since} />.
     </span>
