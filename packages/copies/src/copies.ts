@@ -48,10 +48,15 @@ export interface Copies {
   /**
    * Copies a database as it is at one moment, while its rqlited goes on writing, or has stopped.
    * @param from path of `db.sqlite`
-   * @param options `betweenRequests`: while a batch is applied, the copy waits up to 3 s for its end
+   * @param options `betweenRequests`: while a batch is applied, the copy waits up to 3 s for its end. `asImage`: the copy keeps the
+   * data version and the WAL mode, so that later entries of the log can be replayed on it
    * @throws DbClusterError `DISK_FULL`; the signal's reason
    */
-  copyDatabase(from: string, to: string, options: Cancellable & { readonly betweenRequests?: boolean }): Promise<void>
+  copyDatabase(
+    from: string,
+    to: string,
+    options: Cancellable & { readonly betweenRequests?: boolean; readonly asImage?: boolean },
+  ): Promise<void>
   /**
    * Writes what a copy holds, with the schema as its owner wrote it.
    * @throws DbClusterError `DISK_FULL`, `TABLE_NOT_FOUND`; the signal's reason
@@ -109,8 +114,8 @@ export interface Copies {
 }
 
 export const createCopies = ({ program, version }: CopiesInit): Copies => ({
-  copyDatabase: (from, to, { signal, betweenRequests = false }) =>
-    runJob({ type: 'copyDatabase', from, betweenRequests }, { program, to, signal }),
+  copyDatabase: (from, to, { signal, betweenRequests = false, asImage = false }) =>
+    runJob({ type: 'copyDatabase', from, betweenRequests, asImage }, { program, to, signal }),
   writeOut: ({ copy, to, format, table, spreadsheet = false }, { signal }) =>
     runJob({ type: 'writeOut', copy, format, table, spreadsheet }, { program, to, signal }),
   loadCopy: ({ to, settings = {}, defaultTable = 'data', ...about }, { signal, onProgress }) =>

@@ -38,6 +38,7 @@ export type {
   ImageRequest,
   LogOrigin,
   LogRange,
+  ReplayEntry,
   ReplayRequest,
   ReplicaImage,
   ReplicaLogRead,

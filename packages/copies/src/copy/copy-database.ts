@@ -32,8 +32,10 @@ export const copyDatabase = (job: Jobs['copyDatabase'], { result }: JobContext):
   }
   // SQLite puts the log into the file when it opens it, and deletes it when it is not needed any more.
   const copy = openDatabase(result)
-  // An import of the copy must not take the data version for the owner's application id.
-  copy.exec('PRAGMA journal_mode = DELETE; PRAGMA application_id = 0')
+  // An image keeps the header of its replica: a replay needs the data version, and an import recognises such a header.
+  if (job.asImage === true) copy.exec('PRAGMA schema_version; PRAGMA wal_checkpoint(TRUNCATE)')
+  // An import of any other copy must not take the data version for the owner's application id.
+  else copy.exec('PRAGMA journal_mode = DELETE; PRAGMA application_id = 0')
   copy.close()
 }
 

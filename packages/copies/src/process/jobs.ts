@@ -5,7 +5,7 @@ import type { Rehearsal, RehearsalInit } from '../load/rehearse.js'
 
 /** The input of each kind of job. */
 export interface Jobs {
-  readonly copyDatabase: { readonly from: string; readonly betweenRequests?: boolean }
+  readonly copyDatabase: { readonly from: string; readonly betweenRequests?: boolean; readonly asImage?: boolean }
   readonly writeOut: {
     readonly copy: string
     readonly format: CopyFormat

@@ -19,17 +19,19 @@ export interface CopyTarget {
   readonly signal: AbortSignal
   /** Files of this size that must fit on the disk. @default 1 */
   readonly files?: number
+  /** Whether the copy must be exactly the state at an index, with its data version. @default false */
+  readonly asImage?: boolean | undefined
 }
 
 /** Copies a database as it is at one moment. @throws DbClusterError `DISK_FULL`, `DATABASE_UNAVAILABLE`, and why the copy failed */
 export const copyFile = async (
   copies: Pick<Copies, 'copyDatabase'>,
   { path, ending, betweenRequests = false }: CopySource,
-  { to, signal, files = 1 }: CopyTarget,
+  { to, signal, files = 1, asImage = false }: CopyTarget,
 ): Promise<void> => {
   await checkFreeSpace(dirname(to), files * (await sizeOf(path)))
   try {
-    await copies.copyDatabase(path, to, { signal: AbortSignal.any([signal, ending]), betweenRequests })
+    await copies.copyDatabase(path, to, { signal: AbortSignal.any([signal, ending]), betweenRequests, asImage })
   } catch (cause) {
     if (!ending.aborted || signal.aborted) throw cause
     throw new DbClusterError('DATABASE_UNAVAILABLE', 'the replica on this node is starting or stopping', {

@@ -22,6 +22,8 @@ import { lastLogLines, replicaFiles } from '../process/replica-files.js'
 import { startError } from '../process/start-error.js'
 import { raftTls } from '../security/raft-tls.js'
 import type { ReplicaSecurity } from '../security/replica-security.js'
+import { checkedCommands, refuseDivergence } from './divergence.js'
+import type { ReplayEntry } from './replica-logs.js'
 
 /** Only a snapshot empties the write-ahead log. Without one, 50,000 single inserts leave 400 MB there. */
 const SNAPSHOT_DUE = { entries: 5_000, commandBytes: 64 * 1024 * 1024, walBytes: 64 * 1024 * 1024 } as const
@@ -101,19 +103,21 @@ export class ReplayProcess {
     }
   }
 
-  /** Sends commands as committed entries, and waits until they are applied. */
-  async apply(commands: readonly Uint8Array[]): Promise<void> {
+  /** Sends entries as committed, and waits until they are applied. @throws DbClusterError `BACKUP_DAMAGED` for a wrong data version */
+  async apply(entries: readonly ReplayEntry[]): Promise<void> {
+    const commands = entries.flatMap(checkedCommands)
     const leader = hostAndPort(LOOPBACK, this.#spec.raftPort)
     await this.#send(appendEntries({ leader, term: FIRST_SNAPSHOT.term, afterIndex: this.#lastIndex, commands }))
     this.#lastIndex += commands.length
-    this.#sinceSnapshot.entries += commands.length
+    this.#sinceSnapshot.entries += entries.length
     for (const { length } of commands) this.#sinceSnapshot.commandBytes += length
     for (const beganMs = performance.now(); ; ) {
       await pause(lookAgainMs(performance.now() - beganMs, POLLS), undefined, { signal: this.#signal })
       const { fsmIndex } = await this.#client.status({ signal: this.#signal })
       if (await this.#isSnapshotDue()) await this.#snapshot()
-      if (fsmIndex >= this.#lastIndex) return
+      if (fsmIndex >= this.#lastIndex) break
     }
+    if (commands.length > entries.length) await refuseDivergence(this.#client, this.#signal)
   }
 
   /** Moves all changes into the SQLite file. @throws DbClusterError `RQLITED_REFUSED` if some stay in the write-ahead log */

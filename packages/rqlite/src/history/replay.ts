@@ -1,11 +1,11 @@
 import { copyFile, rename, rm, stat } from 'node:fs/promises'
 import { freeBytes } from '@dbcluster/base'
-import { DbClusterError, isDbClusterError, type LogEntry } from '@dbcluster/protocol'
+import { DbClusterError, isDbClusterError } from '@dbcluster/protocol'
 import { beginFirstSnapshot } from '../internals/first-snapshot.js'
 import { syncFile } from '../internals/sync-to-disk.js'
 import { replicaFiles } from '../process/replica-files.js'
 import { ReplayProcess, type ReplayProcessInit } from './replay-process.js'
-import type { ReplayRequest } from './replica-logs.js'
+import type { ReplayEntry, ReplayRequest } from './replica-logs.js'
 
 /** One request to rqlited. A larger command goes alone. */
 const BATCH_MAX = { entries: 1_000, bytes: 8 * 1024 * 1024 } as const
@@ -21,17 +21,18 @@ export interface ReplaySetting extends Omit<ReplayProcessInit, 'foreignKeys' | '
   readonly freeBytesMin: number
 }
 
-/** The commands of one request. */
-export type Batch = readonly Uint8Array[]
+/** The entries of one request. */
+export type Batch = readonly ReplayEntry[]
 
 /**
  * Groups entries for requests to rqlited.
  * @throws DbClusterError `INVALID_VALUE` when an index does not grow: a command would be applied twice, or too late
  */
 export async function* batchesOf(entries: ReplayRequest['entries']): AsyncGenerator<Batch, void> {
-  let batch: Uint8Array[] = []
+  let batch: ReplayEntry[] = []
   let [bytes, lastIndex] = [0, 0]
-  for await (const { index, command } of entries as AsyncIterable<LogEntry>) {
+  for await (const entry of entries) {
+    const { index, command } = entry
     if (index <= lastIndex)
       throw new DbClusterError('INVALID_VALUE', `entry ${index} follows entry ${lastIndex} in a replay`, {
         hint: 'pass each entry once, in the order of the indexes',
@@ -41,7 +42,7 @@ export async function* batchesOf(entries: ReplayRequest['entries']): AsyncGenera
       batch = []
       bytes = 0
     }
-    batch.push(command)
+    batch.push(entry)
     bytes += command.length
     lastIndex = index
   }

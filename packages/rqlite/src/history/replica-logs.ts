@@ -34,6 +34,12 @@ export interface ImageRequest {
   readonly signal?: AbortSignal | undefined
 }
 
+/** An entry to replay. */
+export interface ReplayEntry extends LogEntry {
+  /** The `application_id` that the database had after it. With another one, the replay fails. @default not checked */
+  readonly dataVersion?: number
+}
+
 /** What to replay, and onto which image. */
 export interface ReplayRequest {
   /** A SQLite file without a write-ahead log, which nobody has open. A file of 0 bytes is an empty database. It may be gone after a failure. */
@@ -41,7 +47,7 @@ export interface ReplayRequest {
   /** As the database had them. */
   readonly foreignKeys: boolean
   /** The commands that follow the image, in the order of their indexes. */
-  readonly entries: AsyncIterable<LogEntry> | Iterable<LogEntry>
+  readonly entries: AsyncIterable<ReplayEntry> | Iterable<ReplayEntry>
   readonly signal?: AbortSignal | undefined
   /** Called with the number of entries that are applied so far. */
   readonly onProgress?: ((entries: number) => void) | undefined
@@ -70,7 +76,7 @@ export interface ReplicaLogs {
   /**
    * Turns an image into the state after the entries, in place. An rqlited of its own applies them, in `replays/` of the data directory.
    * Two replays run at a time, and 64 may wait.
-   * @throws DbClusterError `DISK_FULL`, `OVERLOADED`, `RQLITED_START_FAILED`, `RQLITED_REFUSED`, `SHUTTING_DOWN`; what `entries` throws; the reason of the signal
+   * @throws DbClusterError `BACKUP_DAMAGED`, `DISK_FULL`, `OVERLOADED`, `RQLITED_START_FAILED`, `RQLITED_REFUSED`, `SHUTTING_DOWN`; what `entries` throws; the reason of the signal
    */
   replay(request: ReplayRequest): Promise<void>
 }

@@ -1,7 +1,7 @@
 /** Reads the commands in rqlite's Raft log (`command/proto/command.proto`). Versions 8 to 10 number these fields alike. */
 import { gunzipSync } from 'node:zlib'
 import { DbClusterError, normalizeInteger, type SqlArgs, type SqlValue } from '@dbcluster/protocol'
-import { allBytesIn, bytesIn, fieldsOf, numberIn, type ProtobufField } from './protobuf.js'
+import { allBytesIn, bytesIn, encodeField, fieldsOf, numberIn, type ProtobufField } from './protobuf.js'
 import { TAKE_WRITE_LOCK } from './write-lock.js'
 
 const COMMAND = { type: 1, subCommand: 2, compressed: 3 } as const
@@ -60,6 +60,13 @@ export const decodeCommand = (command: Uint8Array, { onlyLast = false } = {}): D
 export const mayWrite = (command: Uint8Array): boolean => {
   const type = numberIn(fieldsOf(command), COMMAND.type)
   return type !== TYPE.query && type !== TYPE.noop
+}
+
+/** The command that runs one text on the writing connection, outside of a transaction. */
+export const encodeCommand = (sql: string): Uint8Array => {
+  const request = encodeField(REQUEST.statements, encodeField(STATEMENT.sql, Buffer.from(sql)))
+  const subCommand = encodeField(SUB_COMMAND.request, request)
+  return Buffer.concat([encodeField(COMMAND.type, TYPE.execute), encodeField(COMMAND.subCommand, subCommand)])
 }
 
 const requestIn = (command: readonly ProtobufField[]): readonly ProtobufField[] | undefined => {

@@ -1,4 +1,4 @@
-/** Reads the wire format of Protocol Buffers (https://protobuf.dev/programming-guides/encoding/), without a schema. */
+/** Reads and writes the wire format of Protocol Buffers (https://protobuf.dev/programming-guides/encoding/), without a schema. */
 
 /** One field of a message. A varint is a bigint; all other types are their bytes. */
 export interface ProtobufField {
@@ -66,3 +66,12 @@ export const bytesIn = (fields: readonly ProtobufField[], number: number): Buffe
   allBytesIn(fields, number).at(-1) ?? Buffer.alloc(0)
 
 const malformed = (): Error => new Error('the bytes are no message of Protocol Buffers')
+
+/** Writes one field: a varint below 2 ** 32, or bytes. */
+export const encodeField = (number: number, value: number | Uint8Array): Buffer =>
+  typeof value === 'number'
+    ? Buffer.from([number * 8 + WIRE.varint, value].flatMap(varintOf))
+    : Buffer.concat([Buffer.from([number * 8 + WIRE.bytes, value.length].flatMap(varintOf)), value])
+
+const varintOf = (value: number): number[] =>
+  value < 0x80 ? [value] : [(value & 0x7f) | 0x80, ...varintOf(value >>> 7)]

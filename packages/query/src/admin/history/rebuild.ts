@@ -3,6 +3,7 @@ import type { Stretch } from '@dbcluster/backup'
 import { DbClusterError, type SettingValues } from '@dbcluster/protocol'
 import { backupsOf } from '../backups.js'
 import type { AdminNode } from '../components.js'
+import { recoverVersion, withVersions } from './replayed-versions.js'
 
 /** What is known of a file that was made from a backup. */
 export interface Rebuilt {
@@ -31,7 +32,8 @@ export const rebuild = async (
   { to, signal, onProgress }: Target,
 ): Promise<Rebuilt> => {
   const backups = backupsOf(node)
-  const { settings, foreign_keys: foreignKeys, sqlite_version: written } = await backups.fetch(from, to, signal)
+  const record = await backups.fetch(from, to, signal)
+  const { settings, foreign_keys: foreignKeys, sqlite_version: written } = record
   if (chain === undefined) return { settings, notes: [] }
   if (node.logs === undefined)
     throw new DbClusterError('RQLITED_REFUSED', 'this node cannot replay a history', {
@@ -39,10 +41,14 @@ export const rebuild = async (
     })
   if (chain.afterIndex === 0) await truncate(to)
   const writes = chain.segments.reduce((sum, segment) => sum + segment.writes, 0)
-  const { entries, reached } = backups.historyReader.replay({ chain, end }, signal)
+  const read = () => backups.historyReader.replay({ chain, end }, signal)
+  const mayLackVersion = chain.afterIndex > 0 && record.asleep_since_run !== undefined
+  const notes = mayLackVersion ? await recoverVersion(to, read().entries) : []
+  const { entries: records, reached } = read()
+  const entries = withVersions(records)
   await node.logs.replay({ file: to, foreignKeys, entries, signal, onProgress: (done) => onProgress(done / writes) })
   const own = node.sqliteVersion
   const differs = reached().index > chain.afterIndex && written !== undefined && own !== undefined && written !== own
   const note = `the history was written with SQLite ${written} and replayed with ${own}: a statement that failed then may have succeeded`
-  return { settings, reached: reached(), notes: differs ? [note] : [] }
+  return { settings, reached: reached(), notes: differs ? [...notes, note] : notes }
 }

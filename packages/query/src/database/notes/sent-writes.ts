@@ -1,5 +1,5 @@
 import { type DbClusterError, type EntryOutcome, isDbClusterError } from '@dbcluster/protocol'
-import type { RqliteResult, RqliteStatement } from '@dbcluster/rqlite'
+import { isReplicaFault, type RqliteResult, type RqliteStatement } from '@dbcluster/rqlite'
 import { isRead, otherTriggersIn, shortageIn } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import { explainMarker } from '../failures.js'
@@ -75,6 +75,8 @@ export const entryOutcome = (
     // The sender gets the same error when it reads the results.
     return undefined
   }
+  // The check of the version may have failed on this replica alone.
+  if (outcomes.length === 0 && answer.some(({ error }) => error && isReplicaFault(error.code))) return undefined
   const results: (number | string)[] = []
   let isRolledBack = sent.isAtomic && outcomes.length < places.length
   for (const [index, outcome] of outcomes.entries()) {
