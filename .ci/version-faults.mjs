@@ -23,6 +23,13 @@ export const versionFaults = (texts, packages) => {
       manifest.version === version,
       `${folder} must have the version ${version}`,
     ]),
+    // A range takes a version with -dev only if it names it.
+    ...packages.flatMap(({ folder, manifest }) =>
+      Object.entries(manifest.peerDependencies ?? {}).map(([name, range]) => [
+        coming === version || !range.startsWith('workspace:>') || range.endsWith(` || ${version}`),
+        `${folder}: the range of ${name} must end in "|| ${version}"`,
+      ]),
+    ),
     coming === version
       ? [released[0] === version, `CHANGELOG.md must begin with ${version}, or the version must end in -dev`]
       : [isBefore(released[0], coming), `${released[0]} is released, so the version must be above ${version}`],
