@@ -22,6 +22,10 @@ import {
 /** Nodes that any release can run on the same directories. Their keys follow from public words, so no fixture contains one. */
 export interface StoredNetwork {
   readonly nodes: readonly TestNode[]
+  /** The directory of the backups. */
+  readonly store: string
+  /** The gateway, and an admin key. */
+  readonly access: { readonly url: string; readonly apiKey: string }
   /** Starts the nodes and a gateway, and waits until all nodes are healthy. @param release @default today's programs */
   start(release?: EarlierRelease): Promise<HttpHelper>
   /** Ends every process with SIGKILL. */
@@ -33,6 +37,9 @@ export interface StoredNetwork {
 /** What precedes the 32 bytes of an Ed25519 key in PKCS #8, and the key pair in libp2p's protobuf. */
 const PKCS8 = Buffer.from('302e020100300506032b657004220420', 'hex')
 const PROTOBUF = Buffer.from('08011240', 'hex')
+
+/** Nothing in a fixture may expire. */
+const KEEP_ALL = ['backup.history_days=36500', 'backup.retention_days=36500']
 
 const seedOf = (word: string): Buffer => createHash('sha256').update(word).digest()
 
@@ -52,12 +59,15 @@ const writeKeys = ({ dataDir, index }: TestNode): void => {
 }
 
 /** Makes the directories of so many nodes, each of which holds a replica of every database. */
-export const createStoredNetwork = async (count: number): Promise<StoredNetwork> => {
+export const createStoredNetwork = async (count: number, { hasStore = false } = {}): Promise<StoredNetwork> => {
   const directory = mkdtempSync(join(realpathSync(tmpdir()), 'dbcluster-test-'))
   const reaper = startReaper(directory)
   const [control = { start: 0, end: 0 }, ...ranges] = await findPortRanges(1 + 2 * count, PORTS_PER_RANGE)
   const admin = createApiKey({ app: 'demo', scope: 'admin' })
   const sets = [`database.replication_factor=${count}`, 'database.hibernation_timeout=1h']
+  const store = join(directory, 'store')
+  mkdirSync(store)
+  if (hasStore) sets.push(`backup.directory=${store}`, ...KEEP_ALL)
   const configOf = (index: number): string => join(directory, `node-${index}.yaml`)
   const nodes = Array.from({ length: count }, (_, index) => {
     return new TestNode({
@@ -111,5 +121,6 @@ export const createStoredNetwork = async (count: number): Promise<StoredNetwork>
       return left.length === 0
     })
   }
-  return { nodes, start, kill, dispose: () => reaper.reap() }
+  const access = { url: `http://127.0.0.1:${control.start + count}`, apiKey: admin.key }
+  return { nodes, store, access, start, kill, dispose: () => reaper.reap() }
 }

@@ -1,0 +1,70 @@
+/** Histories in which an open transaction follows each kind of image, and what their restores must give. */
+import { type Client, createClient } from '@dbcluster/client'
+import { expect } from '@jest/globals'
+import { createClient as createLibsqlClient } from '@libsql/client/http'
+import type { StoredNetwork } from '../support/stored-network.js'
+
+type Access = StoredNetwork['access']
+
+const SCHEMA = 'CREATE TABLE people (id INTEGER PRIMARY KEY, name, paid DEFAULT 0)'
+const MISTAKE = 'DELETE FROM people'
+
+/** Each is named after the image that its transaction follows. */
+export const HISTORIES = ['of-branch', 'of-import', 'of-restore', 'while-asleep', 'while-awake']
+
+/** Makes the databases, and empties them by mistake. */
+export const writeHistories = async (access: Access): Promise<void> => {
+  const client = createClient(access)
+  const [asleep, awake] = await Promise.all([client.database('while-asleep'), client.database('while-awake')])
+  for (const database of [asleep, awake]) await database.execute(SCHEMA)
+  await client.backups.create(awake.name)
+  // An image that equals the last one would not be stored.
+  await client.backups.create(asleep.name)
+  await asleep.execute('CREATE INDEX by_name ON people (name)')
+  await asleep.hibernate()
+  expect(await client.backups.create(asleep.name)).toMatchObject({ is_new: true, backup: { image: true } })
+  await asleep.branch('of-branch')
+  await client.backups.restore(asleep.name, { as: 'of-restore' })
+  await client.databases.import('of-import', new Blob([`${SCHEMA};`]))
+  for (const name of HISTORIES) {
+    await writePeople(access, name)
+    await positionOfMistake(client, name)
+  }
+  await client.close()
+}
+
+const writePeople = async ({ url, apiKey }: Access, name: string): Promise<void> => {
+  const database = createLibsqlClient({ url: `${url}/db/${name}/`, authToken: apiKey })
+  const transaction = await database.transaction('write')
+  await transaction.execute("INSERT INTO people (name) VALUES ('ann')")
+  await transaction.commit()
+  await database.execute("INSERT INTO people (name) VALUES ('bob')")
+  await database.execute('UPDATE people SET paid = 1 WHERE id = 1')
+  await database.execute(MISTAKE)
+  database.close()
+}
+
+/** A request for the history also stores its last writes. */
+const positionOfMistake = async (client: Client, name: string): Promise<string | undefined> => {
+  const { entries } = await (await client.database(name, { open: false })).history({ match: MISTAKE })
+  expect(entries).toHaveLength(1)
+  return entries[0]?.position
+}
+
+/** Each history of {@link writeHistories} gives all rows from before the mistake. */
+export const expectHistories = async (access: Access): Promise<void> => {
+  const client = createClient(access)
+  const found: Record<string, unknown> = {}
+  for (const name of HISTORIES) {
+    const as = `${name}-restored`
+    await client.backups.restore(name, { as, before: await positionOfMistake(client, name) })
+    found[name] = (await (await client.database(as)).query('SELECT * FROM people')).rows
+  }
+  const rows = [
+    { id: 1, name: 'ann', paid: 1 },
+    { id: 2, name: 'bob', paid: 0 },
+  ]
+  expect(found).toEqual(Object.fromEntries(HISTORIES.map((name) => [name, rows])))
+  expect(await client.backups.check('while-asleep')).toMatchObject({ damaged: [], gaps: [] })
+  await client.close()
+}
