@@ -26,7 +26,7 @@ export interface EarlierRelease {
  * Installs and builds a release from the history of this repository. That takes a minute; later calls find it in the user's cache.
  * @throws Error when the clone lacks the commit, or the install or build fails
  */
-export const earlierRelease = async (commit: '01cdc4c' | 'f5d3292'): Promise<EarlierRelease> => {
+export const earlierRelease = async (commit: '01cdc4c' | 'f5d3292' | 'ef6d3d2d'): Promise<EarlierRelease> => {
   const root = join(CACHE, commit)
   if (!existsSync(root)) await build(commit, root)
   const program = (app: string, file = 'main.js'): string => join(root, 'apps', app, 'dist', file)

@@ -2,6 +2,7 @@
 import { earlierRelease } from '@dbcluster/testkit'
 import { test } from '@jest/globals'
 import { expectData, FORMATS, saveFixture, writeData } from '../suites/stored-data.js'
+import { expectHistories, writeHistories } from '../suites/stored-history.js'
 import { createStoredNetwork } from '../support/stored-network.js'
 
 const writesFixtures = process.env.DBCLUSTER_WRITE_FIXTURES === '1'
@@ -10,12 +11,14 @@ test.each([...FORMATS])(
   'nodes of $commit are killed, and today’s open all that they wrote',
   async ({ format, commit }) => {
     const release = await earlierRelease(commit)
-    const network = await createStoredNetwork(writesFixtures ? 1 : 3)
+    const network = await createStoredNetwork(writesFixtures ? 1 : 3, { hasStore: format >= 3 })
     try {
       await writeData(await network.start(release), format)
+      if (format >= 3) await writeHistories(network.access)
       await network.kill()
-      if (writesFixtures) for (const { dataDir } of network.nodes) saveFixture(dataDir, format)
+      if (writesFixtures) saveFixture(network, format)
       await expectData(await network.start(), format)
+      if (format >= 3) await expectHistories(network.access)
     } finally {
       await network.dispose()
     }

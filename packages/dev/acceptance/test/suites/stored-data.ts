@@ -5,13 +5,16 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { keyIdOf } from '@dbcluster/auth'
-import { eventually, type HttpAnswer, type HttpHelper } from '@dbcluster/testkit'
+import { eventually, type HttpAnswer, type HttpHelper, type TestNode } from '@dbcluster/testkit'
 import { expect } from '@jest/globals'
+import type { StoredNetwork } from '../support/stored-network.js'
+import { HISTORIES } from './stored-history.js'
 
-/** Each format of a data directory, and the release that writes it. Imports came with format 2. */
+/** Each format of a data directory, and the release that writes it. Imports came with format 2, and the history with 3. */
 export const FORMATS = [
   { format: 1, commit: '01cdc4c' },
   { format: 2, commit: 'f5d3292' },
+  { format: 3, commit: 'ef6d3d2d' },
 ] as const
 
 const SCHEMA = 'CREATE TABLE t (id INTEGER PRIMARY KEY AUTOINCREMENT, value, at TEXT DEFAULT CURRENT_TIMESTAMP)'
@@ -27,6 +30,8 @@ const VALUES: readonly (readonly [argument: unknown, quoted: string])[] = [
   ['', "''"],
   [null, 'NULL'],
 ]
+
+const SETTINGS = { protected: true, labels: { plan: 'pro' } }
 
 const keyOf = (secret: string) => {
   const hash = `sha256:${createHash('sha256').update(secret).digest('hex')}`
@@ -52,6 +57,7 @@ export const writeData = async (http: HttpHelper, format: number): Promise<void>
     const queries = VALUES.map(([value]) => ({ sql: 'INSERT INTO t (value) VALUES (?)', args: [value] }))
     await ok(http.post('transaction', { database, queries }))
   }
+  if (format >= 3) await ok(http.post('settings', { database: 'asleep', ...SETTINGS }))
   await ok(http.post('hibernate', { database: 'asleep' }))
   if (format >= 2) {
     const text = [SCHEMA, ...VALUES.map(([, quoted]) => `INSERT INTO t (value) VALUES (${quoted})`), ''].join(';\n')
@@ -67,7 +73,8 @@ export const writeData = async (http: HttpHelper, format: number): Promise<void>
 /** All that {@link writeData} wrote is there, and each database takes a write. */
 export const expectData = async (http: HttpHelper, format: number): Promise<void> => {
   const databases = ['asleep', 'awake', ...(format >= 2 ? ['imported'] : [])]
-  expect(await ok(http.get('list'))).toEqual({ databases })
+  expect(await ok(http.get('list'))).toEqual({ databases: [...databases, ...(format >= 3 ? HISTORIES : [])] })
+  if (format >= 3) expect(await ok(http.get('settings?database=asleep'))).toMatchObject(SETTINGS)
   expect((await http.get('status?database=deleted')).status).toBe(404)
   const query = (database: string, sql: string) => ok(http.post('query', { database, sql }))
   const expectDatabase = async (database: string): Promise<void> => {
@@ -88,14 +95,15 @@ export const expectData = async (http: HttpHelper, format: number): Promise<void
   )
 }
 
-const fixtureOf = (format: number): string =>
-  fileURLToPath(new URL(`../fixtures/format-${format}.tar.gz`, import.meta.url))
+const fixtureOf = (format: number, suffix = ''): string =>
+  fileURLToPath(new URL(`../fixtures/format-${format}${suffix}.tar.gz`, import.meta.url))
 
 /** Keys, what a node derives from them at each start, and logs, which name the machine. */
 const LEFT_OUT = ['keys', 'security', '*.log.*', 'rqlited.log', 'audit.log', 'LOG', 'LOG.old']
 
-/** Keeps the data directory of a single node as the fixture of its format. Needs GNU tar. */
-export const saveFixture = (dataDir: string, format: number): void => {
+/** Keeps the data directory of a single node, and its store, as the fixture of its format. Needs GNU tar. */
+export const saveFixture = ({ nodes, store }: StoredNetwork, format: number): void => {
+  const { dataDir } = nodes[0] as TestNode
   // The record of a process has its arguments, with paths of this machine.
   for (const name of readdirSync(dataDir, { recursive: true, encoding: 'utf8' })) {
     const file = join(dataDir, name)
@@ -103,8 +111,11 @@ export const saveFixture = (dataDir: string, format: number): void => {
   }
   const options = ['--owner=0', '--group=0', '--numeric-owner', ...LEFT_OUT.map((name) => `--exclude=${name}`)]
   execFileSync('tar', [...options, '-czf', fixtureOf(format), '-C', dataDir, '.'])
+  if (format >= 3) execFileSync('tar', [...options, '-czf', fixtureOf(format, '-store'), '-C', store, '.'])
 }
 
 /** Unpacks the fixture of a format. */
-export const loadFixture = (dataDir: string, format: number): void =>
-  void execFileSync('tar', ['-xzf', fixtureOf(format), '-C', dataDir])
+export const loadFixture = ({ nodes, store }: StoredNetwork, format: number): void => {
+  for (const { dataDir } of nodes) execFileSync('tar', ['-xzf', fixtureOf(format), '-C', dataDir])
+  if (format >= 3) execFileSync('tar', ['-xzf', fixtureOf(format, '-store'), '-C', store])
+}
