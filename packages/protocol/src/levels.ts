@@ -43,6 +43,9 @@ export const BINDING_LEVEL = 4
 /** The level from which the backup store has an identity, which nodes remember and report. */
 export const STORE_IDENTITY_LEVEL = 4
 
+/** The level from which a majority checks the guards of a database before its deletion, and a seal ends with its import. */
+export const GUARDS_LEVEL = 4
+
 /** The level of a node that announces none, and of data without a mark. */
 export const FIRST_LEVEL = 1
 

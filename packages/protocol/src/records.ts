@@ -48,6 +48,10 @@ export const DecreeSchema = Type.Object(
     origin: Type.Optional(Type.Integer({ minimum: 1 })),
     /** The settings that the database has from its first moment. Needs `SCALE_LEVEL`. */
     settings: Type.Optional(SettingValuesSchema),
+    /** The generation that lived when this one was proposed. Needs `GUARDS_LEVEL`. */
+    replaces: Type.Optional(Type.Integer({ minimum: 1 })),
+    /** It replaces that generation only if it has no tables, so `protected` does not forbid it. Needs `GUARDS_LEVEL`. */
+    ifEmpty: Type.Optional(Type.Literal(true)),
   },
   closed,
 )

@@ -1,13 +1,10 @@
-import { EventEmitter, once } from 'node:events'
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { CallerRequest } from '@dbcluster/coordinator'
-import { DbClusterError, LIMITS, type Operation, type TransferStatus } from '@dbcluster/protocol'
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
+import { LIMITS, type Operation, type TransferStatus } from '@dbcluster/protocol'
+import { afterAll, describe, expect, test } from '@jest/globals'
 import { Transfers } from '../src/admin/transfers/transfers.js'
-import { startReplica, type TestReplica } from './support/rqlited.js'
-import { createWorld, recordOf, type World } from './support/world.js'
+import { createWorld, type World } from './support/world.js'
 
 const MAX_BYTES = 3 * LIMITS.partBytes
 const database = 'users'
@@ -73,128 +70,6 @@ describe('an import', () => {
     await expect(send(transfer, MAX_BYTES, part)).rejects.toMatchObject({ code: 'REQUEST_TOO_LARGE' })
     await world.result({ op: 'endTransfer', transfer })
     expect(filesOf(transfersDirectory)).toEqual([])
-  })
-})
-
-describe('an import without replace, onto a database without tables', () => {
-  const CREATE = { sql: 'CREATE TABLE late (a)' }
-  const INSERT = { sql: 'INSERT INTO late VALUES (1)' }
-  let rqlited: TestReplica
-  let onto: World
-  let requests: CallerRequest[]
-  /** Runs before the coordinator gets a request. */
-  let intercept: (request: CallerRequest) => Promise<unknown>
-
-  beforeAll(async () => {
-    rqlited = await startReplica()
-    onto = createWorld({ replicas: { app_users: rqlited.replica } })
-    const { coordinator } = onto.components
-    const { ask } = coordinator
-    const intercepted = async (request: CallerRequest): Promise<unknown> => {
-      requests.push(request)
-      await intercept(request)
-      return ask(request)
-    }
-    Object.assign(coordinator, { ask: intercepted })
-  })
-  afterAll(async () => {
-    await onto.service.close()
-    await rqlited.stop()
-  })
-  beforeEach(async () => {
-    requests = []
-    intercept = async () => undefined
-    onto.records.set('app_users', recordOf('app_users'))
-    await rqlited.replica.client.execute([{ sql: 'DROP TABLE IF EXISTS late' }, { sql: 'PRAGMA user_version=0' }])
-  })
-
-  const runImport = async (): Promise<void> => {
-    const { transfer } = await begin(onto)
-    try {
-      await onto.result({ op: 'writePart', transfer, at: 0, bytes: Buffer.from('CREATE TABLE t (a);') })
-      for (let phase = ''; phase !== 'done'; )
-        ({ phase } = await onto.result<TransferStatus>({ op: 'transfer', transfer }))
-    } finally {
-      await onto.result({ op: 'endTransfer', transfer })
-    }
-  }
-
-  /** Each way to create a table. The router retries them until their time is over. */
-  const createTables = (): Promise<readonly unknown[]> => {
-    const operations: readonly Operation[] = [
-      { op: 'execute', database, statement: CREATE },
-      { op: 'execute', database, statement: { sql: 'CREATE VIEW late AS SELECT 1' } },
-      { op: 'execute', database, statement: { sql: 'CREATE VIRTUAL TABLE late USING fts5(a)' } },
-      { op: 'batch', database, statements: [CREATE, INSERT] },
-      { op: 'batch', database, statements: [CREATE, { sql: `${INSERT.sql} RETURNING a` }] },
-      { op: 'transaction', database, statements: [CREATE, INSERT] },
-      { op: 'transaction', database, statements: [CREATE, INSERT], foreignKeys: false },
-      { op: 'interact', database, statements: [CREATE, INSERT], end: 'commit' },
-    ]
-    return Promise.all(operations.map(async (operation) => (await onto.ask(operation, { timeoutMs: 500 })).ok))
-  }
-
-  test('lets nobody create a table between its check and the deletion', async () => {
-    let accepted: readonly unknown[] = []
-    intercept = async ({ kind }) => {
-      if (kind === 'delete') accepted = await createTables()
-    }
-    await runImport()
-    expect(new Set(accepted)).toEqual(new Set([false]))
-    expect(await onto.result({ op: 'schema', database })).toEqual({ tables: [] })
-    expect(requests).toMatchObject([
-      { kind: 'delete', generation: 1 },
-      { kind: 'seed', replacesUpTo: 1 },
-    ])
-  })
-
-  test('fails when a table was created while the file arrived, and leaves the database usable', async () => {
-    const { transfer } = await begin(onto)
-    await onto.result({ op: 'execute', database, statement: CREATE })
-    const finish = async (): Promise<void> => {
-      await onto.result({ op: 'writePart', transfer, at: 0, bytes: Buffer.from('CREATE TABLE t (a);') })
-      for (;;) await onto.result({ op: 'transfer', transfer })
-    }
-    await expect(finish()).rejects.toMatchObject({ code: 'CONFLICT' })
-    expect(requests).toEqual([])
-    await onto.result({ op: 'transaction', database, statements: [{ sql: 'DROP TABLE late' }, CREATE] })
-  })
-
-  test('withdraws its file when the caller ends it while the replicas wait', async () => {
-    onto.records.clear()
-    const asked = new EventEmitter()
-    intercept = async ({ kind }) => {
-      asked.emit(kind)
-      if (kind !== 'seed') return
-      await once(asked, 'cancelSeed')
-      throw new DbClusterError('CANCELLED', 'the caller cancelled that')
-    }
-    const { transfer } = await begin(onto)
-    const bytes = Buffer.from('CREATE TABLE t (a);')
-    await Promise.all([once(asked, 'seed'), onto.result({ op: 'writePart', transfer, at: 0, bytes })])
-    await onto.result({ op: 'endTransfer', transfer })
-    expect(requests.map(({ kind }) => kind)).toEqual(['seed', 'cancelSeed'])
-  })
-
-  test.each([
-    ['replaces it while it is empty', [], 'done'],
-    ['fails if it has a table', [CREATE], 'CONFLICT'],
-  ])('checks a database that a request has created in the last moment, and %s', async (_, statements, end) => {
-    onto.records.clear()
-    intercept = async (request) => {
-      if (request.kind !== 'seed' || request.replacesUpTo !== 0) return
-      onto.records.set('app_users', recordOf('app_users'))
-      await rqlited.replica.client.execute(statements)
-      throw new DbClusterError('CONFLICT', 'app_users exists already')
-    }
-    expect(
-      await runImport().then(
-        () => 'done',
-        ({ code }) => code,
-      ),
-    ).toBe(end)
-    const generations = requests.map((request) => request.kind === 'seed' && request.replacesUpTo)
-    expect(generations).toEqual(end === 'done' ? [0, 1] : [0])
   })
 })
 

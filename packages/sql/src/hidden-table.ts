@@ -7,7 +7,7 @@ import { type PlanLimits, planStatement, type StatementPlan } from './plan.js'
 import { pragmaOf } from './pragma-syntax.js'
 
 const LISTS = /^(?:sqlite_schema|sqlite_master|pragma_table_list)$/
-/** The table of the owner's application id has this prefix, and so do the temporary tables of rqlited's connection. */
+/** The tables of the owner's application id and of a seal have this prefix, and so do the temporary tables of rqlited's connection. */
 const isShown = (name: string): string => `(${name} GLOB '_dbcluster_*') IS NOT 1`
 
 /** Whether a statement may list the tables of its database. */

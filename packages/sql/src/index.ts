@@ -78,6 +78,7 @@ export {
   returnsOwnRows,
   withoutReturning,
 } from './returning.js'
+export { SEAL_PRAGMA, SEAL_TABLE, sealedGeneration } from './seal.js'
 export {
   type FinishedStatements,
   firstStatement,

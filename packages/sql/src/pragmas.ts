@@ -3,6 +3,7 @@ import type { Cursor } from './cursor.js'
 import { asciiLower } from './identifier.js'
 import { parsePragma } from './pragma-syntax.js'
 import { refusal } from './refusals.js'
+import { SEAL_PRAGMA } from './seal.js'
 
 /** What may follow the name of an allowed PRAGMA: nothing, or one argument. */
 type ArgumentShape = 'none' | 'optional' | 'sets'
@@ -64,6 +65,7 @@ export const isAllowedPragmaFunction = (name: string): boolean => ALLOWED.has(as
  */
 export const readPragma = (cursor: Cursor): boolean => {
   const { schema, name, argument, offset } = parsePragma(cursor)
+  if (name === SEAL_PRAGMA && argument !== undefined) return true
   const shape = name === NO_EFFECT ? 'none' : ALLOWED.get(name)
   const hint = OTHER_WAYS.get(name) ?? HINT
   if (schema !== 'main') {

@@ -20,6 +20,16 @@ export interface EnsuredDatabase {
   readonly created: boolean
 }
 
+/** A seal that a seed waits for. */
+export interface DueSeal {
+  /** The database to seal. */
+  readonly record: DatabaseRecord
+  /** The generation that is to replace it. */
+  readonly generation: number
+  /** The network is below `GUARDS_LEVEL`, and knows only the seal that nothing lifts. */
+  readonly isFinal: boolean
+}
+
 interface OperatorAnswer {
   readonly details: Readonly<Record<string, unknown>>
 }
@@ -34,19 +44,27 @@ export interface CallerRequests {
   /**
    * Creates it from the SQLite file `<data_dir>/seeds/<seed>.sqlite` on this node, which has so many bytes; the caller deletes that
    * afterwards. The answer comes once all replicas hold what the file does. A database of this name serves until then, and is replaced at
-   * that moment; its replicas are set aside. After an error nothing has changed. `INSUFFICIENT_NODES`, `CREATION_FAILED` with what
+   * that moment; its replicas are set aside. After any error but `OUTCOME_UNKNOWN`, this request changes nothing, now or later.
+   * `DATABASE_PROTECTED`, `DATABASE_READ_ONLY`, `INSUFFICIENT_NODES`, `CREATION_FAILED` with what
    * rqlited has against the file, `CONFLICT` when another database of this name was created meanwhile.
-   * @param about.seed 32 hex characters
+   * @param about.seed 32 hex characters. Requests with the same id, on any nodes, make one database, and all get it
+   * @param about.ifEmpty it replaces a database only after `sealSeed`, and then also a protected one
    * @param about.replacesUpTo the last generation that it may replace, 0 for none; a later one gives `CONFLICT`. Absent: any
    * @param about.foreignKeys absent: as this node is configured
    * @param about.settings those that it has from its first moment. They need `SCALE_LEVEL`
    */
   seed(
     about: Named & { readonly seed: string; readonly bytes: number; readonly replacesUpTo?: number } & Partial<
-        Pick<Decree, 'foreignKeys' | 'settings'>
+        Pick<Decree, 'foreignKeys' | 'settings' | 'ifEmpty'>
       >,
   ): EnsuredDatabase
-  /** Withdraws the request `seed` with this file. That request then fails with `CANCELLED`, unless all replicas have the file already. */
+  /**
+   * Follows a request `seed` with `ifEmpty`. It is answered when a seal is due, or without one when that request has ended. The caller
+   * seals the database and asks again, or cancels the seed.
+   * @param about.sealed the generation for which the caller has sealed it; 0 at first
+   */
+  sealSeed(about: Named & { readonly seed: string; readonly sealed: number }): { readonly due: DueSeal | undefined }
+  /** Withdraws the request `seed` with this file. That request then fails with `CANCELLED`, unless the final vote has begun. */
   cancelSeed(about: Named & { readonly seed: string }): object
   /**
    * Ends a database for good. `DATABASE_NOT_FOUND`, `TIMEOUT` when no majority answered

@@ -184,6 +184,7 @@ const inSteps =
 const REQUESTS: { readonly [K in CallerRequest['kind']]: RequestHandler<K> } = {
   ensure: ({ creations }, askId, { name }) => creations.ensure(askId, name),
   seed: ({ creations }, askId, request) => creations.seed(askId, request),
+  sealSeed: ({ creations }, askId, request) => creations.sealSeed(askId, request),
   cancelSeed: ({ context, creations }, askId, { name, seed }) => {
     creations.of(name)?.cancel(seed)
     context.emit({ type: 'answer', askId, result: { ok: true } })
@@ -237,7 +238,8 @@ const EVENTS: { readonly [T in CoordinatorEvent['type']]: EventHandler<T> } = {
     replicas.update(event, (pass) => pass.report({ status: 'active', voters: event.voters })),
   replicaFailed: ({ replicas }, event) => replicas.update(event, (pass) => onFailed(pass, event)),
   replicaLost: ({ replicas }, event) => replicas.update(event, (pass) => lose(pass, event.reason)),
-  replicaSealed: ({ deletions }, { name, clusterId }) => deletions.onSealed(name, clusterId),
+  replicaSealed: ({ creations, deletions }, { name, clusterId, isPending }) =>
+    isPending ? creations.close(name) : deletions.onSealed(name, clusterId),
   queryHeld: ({ context, replicas }, { name }) => {
     // Where no replica is, the query finds out for itself.
     if (replicas.get(name) === undefined) context.emit({ type: 'openGate', name, woke: false })

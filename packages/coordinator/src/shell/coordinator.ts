@@ -26,6 +26,7 @@ import type { OwnReplica } from '../core/replica/awake-because.js'
 import { DeprecatedMethods } from '../deprecated.js'
 import type { CoordinatorComponents, EffectOf } from './components.js'
 import { EffectPerformer, type Notification } from './effects.js'
+import { interrupted } from './interrupted.js'
 import { loadMemory } from './memory.js'
 import { ValuePool } from './value-pool.js'
 
@@ -56,7 +57,7 @@ export class Coordinator extends DeprecatedMethods {
   readonly #components: CoordinatorComponents
   readonly #performer: EffectPerformer
   /** Callers on this node that wait for an answer of the core. */
-  readonly #callers = new Map<string, (result: CallerResult) => void>()
+  readonly #callers = new Map<string, { readonly kind: CallerRequest['kind']; answer(result: CallerResult): void }>()
   readonly #listeners = new Set<ChangeListener>()
   readonly #checker = createNodeMessageChecker()
   readonly #pool = new ValuePool(POOL_LIMIT)
@@ -122,7 +123,7 @@ export class Coordinator extends DeprecatedMethods {
 
   /**
    * Does what a caller on this node asks for; {@link CallerRequests} says what there is.
-   * @throws DbClusterError `SHUTTING_DOWN`, `STORE_WRITE_FAILED`, and what stood against it
+   * @throws DbClusterError `SHUTTING_DOWN`, `STORE_WRITE_FAILED`, and what stood against it; `OUTCOME_UNKNOWN` if this node stops during a change
    */
   async ask<K extends CallerRequest['kind']>(
     request: CallerRequest & { readonly kind: K },
@@ -130,7 +131,7 @@ export class Coordinator extends DeprecatedMethods {
     if (this.#core === undefined) throw isStopping()
     const askId = this.#components.randomHex(16)
     const result = await new Promise<CallerResult>((resolve) => {
-      this.#callers.set(askId, resolve)
+      this.#callers.set(askId, { kind: request.kind, answer: resolve })
       this.#dispatch({ type: 'asked', askId, request })
     })
     if (!result.ok) throw result.error
@@ -212,7 +213,7 @@ export class Coordinator extends DeprecatedMethods {
 
   /** Fails all waiting callers, because the core has stopped. */
   #refuseCallers(error: DbClusterError): void {
-    for (const answer of this.#callers.values()) answer({ ok: false, error })
+    for (const { kind, answer } of this.#callers.values()) answer({ ok: false, error: interrupted(kind, error) })
     this.#callers.clear()
   }
 
@@ -229,7 +230,7 @@ export class Coordinator extends DeprecatedMethods {
           logger.debug('Gossip was not published', { error: String(error) })
         })
       case 'answer':
-        this.#callers.get(news.askId)?.(news.result)
+        this.#callers.get(news.askId)?.answer(news.result)
         return void this.#callers.delete(news.askId)
       default:
         for (const listener of this.#listeners) listener(news)

@@ -1,4 +1,4 @@
-import { APPLICATION_ID_TABLE, quoteIdentifier } from '@dbcluster/sql'
+import { quoteIdentifier } from '@dbcluster/sql'
 import { type Database, firstValue, openCopy, rowsOf } from '../open-database.js'
 import type { JobResults, Jobs } from '../process/jobs.js'
 
@@ -14,8 +14,7 @@ export const countCopy = ({ file }: Jobs['countCopy']): JobResults['countCopy'] 
 export const countRows = (database: Database): JobResults['countCopy'] => {
   const tables = rowsOf<[string, string]>(
     database,
-    `SELECT name, type FROM pragma_table_list WHERE schema = 'main' AND type IN ('table', 'virtual') AND name NOT LIKE 'sqlite~_%' ESCAPE '~' AND name <> ?`,
-    APPLICATION_ID_TABLE,
+    `SELECT name, type FROM pragma_table_list WHERE schema = 'main' AND type IN ('table', 'virtual') AND name NOT LIKE 'sqlite~_%' ESCAPE '~' AND name NOT GLOB '_dbcluster_*'`,
   )
   const counts = tables.map(([name, type]) => {
     try {

@@ -62,7 +62,7 @@ export const CreateResponseSchema = Type.Object(
     declined: Type.Optional(DeclineReasonSchema),
     /** Refused because this higher ballot was promised. */
     highest: Type.Optional(BallotSchema),
-    /** Refused because this is known: the record that exists, or the tombstone of this generation. */
+    /** The database that lives, with its settings. With a refusal, it may be the tombstone of this generation. */
     record: Type.Optional(DatabaseRecordSchema),
     /** Refused because the asker's roster is old. */
     roster: Type.Optional(RosterSchema),

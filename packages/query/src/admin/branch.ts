@@ -19,13 +19,12 @@ import { checkQuota, notFound } from './create-database.js'
 import { checkExpiry } from './read-change.js'
 import { fromPast } from './restore.js'
 import type { FetchSeed } from './transfers/begin-database.js'
-import { checkEmpty, seedIfEmpty } from './transfers/empty-target.js'
+import { checkEmpty, seedDatabase, seedIfEmpty } from './transfers/empty-target.js'
 import {
   audited,
   checkSeedSize,
   predecessorOf,
   type SeedFile,
-  seedDatabase,
   seedRequest,
   withFirstImage,
   withSeedFile,

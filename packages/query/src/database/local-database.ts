@@ -15,6 +15,7 @@ import { checkWritable } from './restrictions.js'
 import { WriteLock } from './transactions/write-lock.js'
 import { GroupCommit } from './writes/group-commit.js'
 import { SchemaCache } from './writes/schema-cache.js'
+import { type Seal, sealOf } from './writes/seal.js'
 import { SizeWatch } from './writes/size-limit.js'
 
 /** How a request with writes is sent. */
@@ -78,6 +79,11 @@ export class LocalDatabase {
     else if (this.#running === undefined || this.#running.hosted.incarnation !== hosted.incarnation)
       this.#running = new RunningReplica(this.name, hosted)
     return this.#running
+  }
+
+  /** @throws DbClusterError `NOT_REPLICA` unless the replica runs */
+  get seal(): Seal {
+    return sealOf(this.#components.coordinator, this.name, this.requireRunning().hosted)
   }
 
   /** Whether a job still uses the file, or the replica runs. */

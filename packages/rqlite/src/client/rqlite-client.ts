@@ -46,8 +46,8 @@ export interface RqliteClientInit {
   readonly directory?: string
   /** Called for writes that failed on this replica, and may have succeeded on the others. @default nobody */
   readonly onFault?: (error: DbClusterError) => void
-  /** Called when a write fails because an import has sealed the database. @default nobody */
-  readonly onSealed?: () => void
+  /** Called when a write fails because an import has sealed the database. A seal is pending, or final. @default nobody */
+  readonly onSealed?: (isPending: boolean) => void
 }
 
 /**

@@ -2,29 +2,50 @@ import { DbClusterError } from '@dbcluster/protocol'
 import type { RqliteResult } from './types.js'
 
 /*
- * An import may replace a database that has no tables. It first seals that database, with a transaction in the database's own Raft
+ * An import may replace a database that has no tables. Before the final vote it seals that database, with a transaction in the database's own Raft
  * log. So each request that creates a table either comes earlier, and then the seal fails, or comes later, and fails itself.
- * Nothing lifts a seal, because the deletion may complete at any later time. A node that finds one completes the deletion.
+ *
+ * A seal names the cluster and the generation that is to replace it. It has no effect once that generation is known to be void.
+ * Below `GUARDS_LEVEL`, nodes know only the final seal. Nothing lifts that one, and a node that finds it deletes the database.
  */
 
-/** The `user_version` of a sealed database. Nodes of all releases accept this PRAGMA from a caller. */
+/** The `user_version` of a database with the final seal. Nodes of all releases accept this PRAGMA from a caller. */
 const SEALED_VERSION = -1_684_169_587
 const SEALED_MARKER = 'dbcluster sealed database'
 
 const IS_EMPTY = `NOT EXISTS (SELECT 1 FROM sqlite_schema WHERE type IN ('table', 'view') AND name NOT GLOB 'sqlite_*' AND name NOT GLOB '_dbcluster*')`
 const IF_SEALED = `FROM pragma_user_version WHERE user_version = ${SEALED_VERSION} AND ${IS_EMPTY}`
 
-/** Seals a database, as the statements of a caller's transaction. It fails with `ASSERTION_FAILED` if there is a table or a view. */
+const SEALS = "FROM pragma_table_info('_dbcluster_seal')"
+
+/** A statement of a caller's transaction that fails with `ASSERTION_FAILED` if there is a table or a view. */
+export const ASSERT_EMPTY = { sql: `SELECT ${IS_EMPTY}`, assert: true } as const
+
+/** The statements that replicas run to seal a cluster for a generation. {@link sealGuard} must come first, so that a seal in force stays. */
+export const storeSeal = (clusterId: string, generation: number): readonly [string, string] => [
+  'DROP TABLE IF EXISTS _dbcluster_seal',
+  `CREATE TABLE _dbcluster_seal("${clusterId}_${generation}")`,
+]
+
+/**
+ * A query that fails in a sealed database, and has no rows in any other. It must come before each statement that creates a table.
+ * @param clusterId a seal of another cluster has come with a copy, and does not count
+ * @param voidUpTo no generation up to this one can replace the cluster
+ */
+export const sealGuard = (clusterId: string, voidUpTo: number): string =>
+  `${SEAL_GUARD} UNION ALL SELECT json_extract('{}', '${SEALED_MARKER}' || name) ${SEALS} WHERE name GLOB '${clusterId}_*' AND CAST(substr(name, ${clusterId.length + 2}) AS INTEGER) > ${voidUpTo} AND ${IS_EMPTY}`
+
+/** Sets the final seal, as the statements of a caller's transaction. It fails with `ASSERTION_FAILED` if there is a table or a view. */
 export const SEAL_STATEMENTS: readonly { readonly sql: string; readonly assert?: true }[] = [
-  { sql: `SELECT ${IS_EMPTY}`, assert: true },
+  ASSERT_EMPTY,
   { sql: `PRAGMA user_version = ${SEALED_VERSION}` },
 ]
 
-/** A query that fails in a sealed database, and has no rows in any other. It must come before each statement that creates a table. */
+/** A query that fails in a database with the final seal, and has no rows in any other. */
 export const SEAL_GUARD = `SELECT json_extract('{}', '${SEALED_MARKER}' || user_version) ${IF_SEALED}`
 
 /**
- * Fails a whole request if {@link SEAL_GUARD} has stopped a statement. A sealed database has no tables, so nothing else was applied.
+ * Fails a whole request if {@link sealGuard} has stopped a statement. A sealed database has no tables, so nothing else was applied.
  * @param read reads from the replica that ran the request
  * @param onSealed called if the replica confirms the seal. The text of an error is not enough: any statement can fail with it
  * @throws DbClusterError `DATABASE_UNAVAILABLE`, after which a node sends the request again
@@ -32,13 +53,17 @@ export const SEAL_GUARD = `SELECT json_extract('{}', '${SEALED_MARKER}' || user_
 export const refuseIfSealed = async (
   results: readonly RqliteResult[],
   read: (sql: string) => Promise<RqliteResult['rows']>,
-  onSealed: (() => void) | undefined,
+  onSealed: ((isPending: boolean) => void) | undefined,
 ): Promise<void> => {
-  if (!results.some(({ error }) => error?.message.includes(SEALED_MARKER))) return
-  // The deletion may have stopped the replica already.
-  const rows = await read(`SELECT 1 ${IF_SEALED}`).catch(() => undefined)
-  if (rows?.length === 0) return
-  if (rows !== undefined) onSealed?.()
+  const message = results.find(({ error }) => error?.message.includes(SEALED_MARKER))?.error?.message
+  if (message === undefined) return
+  // The replacement may have stopped the replica already.
+  const rows = await read(`SELECT NULL ${IF_SEALED} UNION ALL SELECT substr(name, 1, 32) ${SEALS}`).catch(
+    () => undefined,
+  )
+  const seal = rows?.find(([clusterId]) => clusterId === null || message.includes(`${SEALED_MARKER}${clusterId}`))
+  if (seal !== undefined) onSealed?.(seal[0] !== null)
+  else if (rows !== undefined) return
   throw new DbClusterError('DATABASE_UNAVAILABLE', 'an import or a restore is replacing this empty database', {
     hint: 'nothing was applied: send it again in a moment',
     details: { outcome: 'notApplied' },

@@ -23,7 +23,7 @@ export interface HostedInit {
 export const createHosted = (spec: ReplicaSpec, init: HostedInit): Hosted => {
   const { binary, logger, listener, ordinal } = init
   const onFault = (error: DbClusterError): void => init.onFault(process, error)
-  const onSealed = (): void => listener({ type: 'replicaSealed' })
+  const onSealed = (isPending: boolean): void => listener({ type: 'replicaSealed', isPending })
   const process: ReplicaProcess = createReplicaProcess({ spec, binary, onFault, onSealed })({
     logger,
     host: init.processes,

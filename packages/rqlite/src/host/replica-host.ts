@@ -83,8 +83,8 @@ export type ReplicaNews =
   | { readonly type: 'replicaFailed'; readonly error: string; readonly cause?: 'portsTaken' | 'noRoom' }
   /** Its directory is not the one it left: it was not started, and must be removed as a voter and added anew. */
   | { readonly type: 'replicaLost'; readonly reason: string }
-  /** A write has found that an import sealed the database. It has no tables and can get none, so it must be deleted. */
-  | { readonly type: 'replicaSealed' }
+  /** A write has found that an import sealed the database. A pending seal ends with its import. After a final one, the database must be deleted. */
+  | { readonly type: 'replicaSealed'; readonly isPending?: boolean }
 
 export type HostedReplicaListener = (news: ReplicaNews) => void
 

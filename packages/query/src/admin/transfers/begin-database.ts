@@ -19,13 +19,12 @@ import type { RequestContext } from '../../routing/request-context.js'
 import type { AdminNode } from '../components.js'
 import { checkMayCreate, checkQuota } from '../create-database.js'
 import { restoreSettings } from '../settings.js'
-import { checkEmpty, runOwn, seedIfEmpty } from './empty-target.js'
+import { checkEmpty, runOwn, seedDatabase, seedIfEmpty } from './empty-target.js'
 import {
   audited,
   checkSeedSize,
   predecessorOf,
   type SeedFile,
-  seedDatabase,
   seedRequest,
   withFirstImage,
   withSeedFile,

@@ -8,14 +8,18 @@ import {
   type OperationResults,
   toDbClusterError,
 } from '@dbcluster/protocol'
-import { SEAL_STATEMENTS } from '@dbcluster/rqlite'
+import { ASSERT_EMPTY, SEAL_STATEMENTS } from '@dbcluster/rqlite'
+import { SEAL_PRAGMA } from '@dbcluster/sql'
 import { checkStatements } from '../../database/check-statements.js'
+import type { DatabaseComponents } from '../../database/components.js'
 import type { RequestContext } from '../../routing/request-context.js'
-import type { AdminNode } from '../components.js'
-import { seedDatabase } from './seed-database.js'
+import type { LocalWork, Router } from '../../routing/router.js'
 
-/** Any request creates a missing database, so another empty one may take the name before the file does. */
-const ATTEMPTS_MAX = 3
+/** The parts of a node that run its own statements. */
+interface TargetNode extends Pick<DatabaseComponents, 'coordinator' | 'planner' | 'limits'> {
+  readonly router: Pick<Router, 'route'>
+  readonly operations: LocalWork
+}
 
 /** The database that has the name to which a file goes. */
 interface Target {
@@ -26,7 +30,7 @@ interface Target {
 
 /** @throws DbClusterError `CONFLICT` if the database has a table or a view */
 export const checkEmpty = async (
-  node: AdminNode,
+  node: TargetNode,
   context: RequestContext,
   { database, record }: Target,
 ): Promise<void> => {
@@ -37,10 +41,13 @@ export const checkEmpty = async (
 /**
  * Creates a database from a file, if the name is free or its database has no tables. Programs create such an empty database when
  * they open a name, so it may be replaced. A table that was ever committed under the name is never removed.
+ *
+ * The new database is made beside the empty one, which is sealed only when all new replicas have the file. `replacesUpTo` does not
+ * apply: a request may create the empty database at any moment.
  * @throws DbClusterError `CONFLICT` if there is a table; the errors of the request `seed`
  */
 export const seedIfEmpty = async (
-  node: AdminNode,
+  node: TargetNode,
   context: RequestContext,
   {
     database,
@@ -48,67 +55,69 @@ export const seedIfEmpty = async (
     signal,
   }: Pick<Target, 'database'> & { readonly request: CallerRequest<'seed'>; readonly signal: AbortSignal },
 ): Promise<void> => {
-  const { coordinator } = node
-  const { name } = request
-  let sealed = 0
+  signal.throwIfAborted()
+  const { replacesUpTo: _, ...wanted } = request
+  const unsealed = new AbortController()
+  const seeded = seedDatabase(node, { ...wanted, ifEmpty: true }, AbortSignal.any([signal, unsealed.signal]))
+  // The outcome does not wait for a seal. One that comes after the end has no effect.
+  void sealWhenDue(node, context, { database, request }).catch((error: unknown) => unsealed.abort(error))
   try {
-    for (let attempt = 1; ; attempt += 1) {
-      const record = coordinator.database(name)
-      if (record !== undefined) {
-        await seal(node, context, { database, record })
-        sealed = record.decree.generation
-        // After the deletion, requests wait for the new database. A later attempt skips it, or it could lose the same race again.
-        if (attempt === 1) await deleteSealed(node, name, sealed)
-      }
-      try {
-        await seedDatabase(node, { ...request, replacesUpTo: sealed }, signal)
-        return
-      } catch (error) {
-        if (toDbClusterError(error).code !== 'CONFLICT' || attempt === ATTEMPTS_MAX) throw error
-      }
+    await seeded
+  } catch (error) {
+    throw toDbClusterError(error).code === 'CANCELLED' && unsealed.signal.aborted ? unsealed.signal.reason : error
+  }
+}
+
+/**
+ * Has the coordinator make a database from a file, until the signal withdraws that.
+ * @throws DbClusterError `CANCELLED`, and the errors of the request `seed`
+ */
+export const seedDatabase = async (
+  { coordinator }: Pick<TargetNode, 'coordinator'>,
+  request: CallerRequest<'seed'>,
+  signal: AbortSignal,
+): Promise<void> => {
+  signal.throwIfAborted()
+  const { name, seed } = request
+  // It fails only on a node that stops. The request below then fails too.
+  const cancel = (): void => void coordinator.ask({ kind: 'cancelSeed', name, seed }).catch(() => undefined)
+  signal.addEventListener('abort', cancel)
+  try {
+    await coordinator.ask(request)
+  } finally {
+    signal.removeEventListener('abort', cancel)
+  }
+}
+
+/** Seals the living database for each generation in which the seed gathers. @throws DbClusterError `CONFLICT` if it has a table */
+const sealWhenDue = async (
+  node: TargetNode,
+  context: RequestContext,
+  { database, request: { name, seed } }: Pick<Target, 'database'> & { readonly request: CallerRequest<'seed'> },
+): Promise<void> => {
+  for (let sealed = 0; ; ) {
+    const { due } = await node.coordinator.ask({ kind: 'sealSeed', name, seed, sealed })
+    if (due === undefined) return
+    const { record, generation, isFinal } = due
+    const statements = isFinal ? [...SEAL_STATEMENTS] : [ASSERT_EMPTY, { sql: `PRAGMA ${SEAL_PRAGMA} = ${generation}` }]
+    try {
+      await runOwn(node, context, { record, operation: { op: 'transaction', database, statements } })
+    } catch (thrown) {
+      const { code, message } = toDbClusterError(thrown)
+      if (code === 'ASSERTION_FAILED') throw notEmpty(database)
+      if (code !== 'OUTCOME_UNKNOWN') throw thrown
+      throw new DbClusterError('DATABASE_UNAVAILABLE', `could not confirm that ${database} is empty: ${message}`, {
+        hint: 'the file was not used: send it again',
+        cause: thrown,
+      })
     }
-  } catch (error) {
-    if (sealed > 0) await makeEmptyAgain(node, name, sealed)
-    throw error
+    sealed = generation
   }
 }
-
-/** No request can create a table in the database after this. @throws DbClusterError `CONFLICT` if it has one */
-const seal = async (node: AdminNode, context: RequestContext, { database, record }: Target): Promise<void> => {
-  try {
-    await runOwn(node, context, {
-      record,
-      operation: { op: 'transaction', database, statements: [...SEAL_STATEMENTS] },
-    })
-  } catch (thrown) {
-    const { code, message } = toDbClusterError(thrown)
-    if (code === 'ASSERTION_FAILED') throw notEmpty(database)
-    if (code !== 'OUTCOME_UNKNOWN') throw thrown
-    throw new DbClusterError('DATABASE_UNAVAILABLE', `could not confirm that ${database} is empty: ${message}`, {
-      hint: 'the file was not used: send it again',
-      cause: thrown,
-    })
-  }
-}
-
-/** A node that has met the seal may have been faster. */
-const deleteSealed = async ({ coordinator }: AdminNode, name: string, generation: number): Promise<void> => {
-  try {
-    await coordinator.ask({ kind: 'delete', name, generation })
-  } catch (error) {
-    if (toDbClusterError(error).code !== 'DATABASE_NOT_FOUND') throw error
-  }
-}
-
-/** If this fails, the next requests to the database do the same. */
-const makeEmptyAgain = (node: AdminNode, name: string, sealed: number): Promise<unknown> =>
-  deleteSealed(node, name, sealed)
-    .then(() => node.coordinator.ask({ kind: 'ensure', name }))
-    .catch(() => undefined)
 
 /** Runs an operation with its own time limit: the request that began the transfer may be over. */
 export const runOwn = async (
-  node: AdminNode,
+  node: TargetNode,
   context: RequestContext,
   { record, operation }: { readonly record: DatabaseRecord; readonly operation: DataOperation },
 ): Promise<unknown> => {

@@ -5,6 +5,7 @@ import {
   listsTables,
   originalDefinition,
   REWRITTEN_TEXTS_QUERY,
+  SEAL_TABLE,
   usesCatalogTexts,
   withOriginalTexts,
   withoutHiddenTable,
@@ -27,7 +28,7 @@ export const withCatalogAsWritten = async (
   if (!statements.some(({ plan }) => usesCatalogTexts(plan) || listsTables(plan))) return statements
   const found = await readOne(source, { sql: REWRITTEN_TEXTS_QUERY, params: [] })
   const stored = found && valuesOf(found).rows.map(([sql]) => String(sql))
-  const hides = stored?.some((sql) => sql.includes(APPLICATION_ID_TABLE)) === true
+  const hides = stored?.some((sql) => sql.includes(APPLICATION_ID_TABLE) || sql.includes(SEAL_TABLE)) === true
   return (
     stored &&
     statements.map((one) => ({

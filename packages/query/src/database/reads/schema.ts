@@ -1,9 +1,9 @@
 import { type OperationResults, type RowsResult, valuesOf } from '@dbcluster/protocol'
-import { APPLICATION_ID_TABLE, originalDefinition } from '@dbcluster/sql'
+import { originalDefinition } from '@dbcluster/sql'
 import { type ReadSource, readOne } from './read.js'
 
 const TABLES = `SELECT name, type, sql, coalesce(rootpage, 0) = 0 FROM sqlite_schema
-  WHERE type IN ('table', 'view') AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\' AND name <> '${APPLICATION_ID_TABLE}'
+  WHERE type IN ('table', 'view') AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\' AND name NOT GLOB '_dbcluster_*'
   AND sql IS NOT NULL ORDER BY rowid`
 const COLUMNS = `SELECT m.name, p.name FROM sqlite_schema AS m, pragma_table_xinfo(m.name) AS p
   WHERE p.hidden <> 1 AND m.type = 'table' AND m.rootpage > 0 AND m.name NOT LIKE 'sqlite\\_%' ESCAPE '\\' ORDER BY m.rowid, p.cid`

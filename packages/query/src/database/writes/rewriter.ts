@@ -15,7 +15,9 @@ import {
   pastAfter,
   RANDOM_ROWS_MAX_BYTES,
   redefine,
+  SEAL_TABLE,
   type StatementPlan,
+  sealedGeneration,
   surelyInserts,
   usesCatalogTexts,
   withOriginalTexts,
@@ -94,7 +96,7 @@ export class Rewriter {
   async rewrite(readsOnCopy = this.#options.readsOnCopy === true): Promise<readonly CheckedStatement[]> {
     const statements = this.#statements
     const { transaction, repeatable, onCopy: keepsRandom } = this.#options
-    const { level, foreignKeys, dialect } = this.#execution
+    const { level, foreignKeys, dialect, database } = this.#execution
     const hasWrites = statements.some(({ plan }) => !isRead(plan))
     const goesToRqlited = ({ plan }: CheckedStatement): boolean =>
       hasWrites && keepsRandom !== true && !(readsOnCopy && isRead(plan))
@@ -104,7 +106,7 @@ export class Rewriter {
     const needsSchema = (one: CheckedStatement): boolean =>
       (isFixed(one) && needsKnownSchema(one.plan, one.args)) || usesCatalogTexts(one.plan) || listsTables(one.plan)
     let schema = statements.some(needsSchema) ? await this.#schema() : NOTHING_KNOWN
-    let hides = schema.has(APPLICATION_ID_TABLE)
+    let hides = schema.has(APPLICATION_ID_TABLE) || schema.has(SEAL_TABLE)
     let past = NO_PAST
     let drawn = 0
     const drawing = this.#drawing ?? statements.filter(({ plan }) => mayDraw(plan)).length
@@ -128,6 +130,12 @@ export class Rewriter {
         const [sql = '', ...after] = idWrites
         return Object.assign({}, statement, { plan: { ...statement.plan, sql }, after, given: statement })
       }
+      const sealed = sealedGeneration(statement.plan)
+      if (sealed !== undefined) {
+        const { guard: check, store } = database.seal
+        const [sql, ...after] = store(sealed)
+        return Object.assign({}, statement, { plan: { ...statement.plan, sql }, check, after, given: statement })
+      }
       if (!isFixed(statement)) {
         const { plan, args } = goesToRqlited(statement) ? dialect.rewrite(statement, schema) : statement
         return Object.assign({}, statement, { plan: shown(plan), args, writtenSql })
@@ -144,7 +152,8 @@ export class Rewriter {
       const plan = shown(made.plan)
       if (transaction) past = pastAfter(past, plan, schema)
       const setsRowid = surelyInserts(plan, schema)
-      const check = foreignKeys ? checkReferences(plan, schema) : undefined
+      const creates = plan.kind === 'ddl' && plan.verb.startsWith('CREATE') && goesToRqlited(statement)
+      const check = creates ? database.seal.guard : foreignKeys ? checkReferences(plan, schema) : undefined
       const redefined = plan.kind === 'ddl' ? redefine(schema, plan, { triggers, limits }) : undefined
       const renewed =
         plan.verb === 'REINDEX' && goesToRqlited(statement) ? dialect.afterReindex(plan, schema) : undefined

@@ -1,7 +1,6 @@
-import { compareCanonical } from '@dbcluster/metadata'
+import { compareCanonical, howToChange } from '@dbcluster/metadata'
 import { type DatabaseRecord, DbClusterError, formatSize, splitInternalName } from '@dbcluster/protocol'
 import { isRead, type StatementPlan } from '@dbcluster/sql'
-import { howToChange } from '../restrictions.js'
 
 /*
  * The size limit is a query behind a write, in the same transaction and the same entry of the Raft log. It has the limit in its text,

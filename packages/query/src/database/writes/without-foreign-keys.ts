@@ -1,5 +1,5 @@
 import { DbClusterError } from '@dbcluster/protocol'
-import { type RqliteResult, type RqliteStatement, SEAL_GUARD } from '@dbcluster/rqlite'
+import type { RqliteResult, RqliteStatement } from '@dbcluster/rqlite'
 import { CLOCK_QUERY, isRead, setClock, withLiterals } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import type { Execution } from '../execution.js'
@@ -76,7 +76,7 @@ export const runWithoutForeignKeys = async (
   // A statement that was tried before keeps its time.
   const clocks = statements.map(({ moment }, at) => moment?.().nowMs ?? nowMs + at)
   // rqlite checks the first statement of a text. If that only reads, it runs the last one alone.
-  let text = `DELETE FROM ${NOTES};${SEAL_GUARD};${BEGIN_WRITE.sql};${check}`
+  let text = `DELETE FROM ${NOTES};${execution.database.seal.guard};${BEGIN_WRITE.sql};${check}`
   const places = statements.map((statement, at): Place => {
     const { plan, args, changed, after = [], ceilingBytes } = statement
     const sql = withLiterals(plan, args)

@@ -1,12 +1,6 @@
 import { DbClusterError, type RowsResult, type WriteResult } from '@dbcluster/protocol'
 import type { ReadStatement } from '@dbcluster/reader'
-import {
-  outcomeOf as certaintyOf,
-  isReplicaFault,
-  type RqliteResult,
-  type RqliteStatement,
-  SEAL_GUARD,
-} from '@dbcluster/rqlite'
+import { outcomeOf as certaintyOf, isReplicaFault, type RqliteResult, type RqliteStatement } from '@dbcluster/rqlite'
 import { isRead, setClock, significantTokens } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import type { SentWrites } from '../notes/sent-writes.js'
@@ -105,7 +99,7 @@ export const writeUnits = (
 ): WriteUnits => {
   const returnsRows =
     wantsRows || planned.some(({ plan, assert }) => plan.returning || (isRead(plan) && assert !== true))
-  const needsTable = returnsRows || planned.some((one) => mayKeepOldId(one) || checkOf(one) !== undefined)
+  const needsTable = returnsRows || planned.some((one) => mayKeepOldId(one) || one.check !== undefined)
   // It is also what keeps rqlite from taking the request for a read.
   const statements: RqliteStatement[] = needsTable ? [TEMPORARY] : []
   const push = (statement: RqliteStatement): number => statements.push(statement) - 1
@@ -119,8 +113,7 @@ export const writeUnits = (
   }
   const forgets = forgetsId(planned)
   const units = planned.map((one, index): Unit => {
-    const { plan, bound } = one
-    const check = checkOf(one)
+    const { plan, bound, check } = one
     const asQuery = returnsRows && (transaction || plan.returning)
     const as = (statement: RqliteStatement): RqliteStatement =>
       asQuery ? { ...statement, sql: `${AS_QUERY}${statement.sql}` } : statement
@@ -177,10 +170,6 @@ const forgetsId = (planned: readonly PlannedStatement[]): ((index: number) => bo
   const lastUse = planned.length > 2 ? planned.findLastIndex(({ plan }) => /last_insert_rowid/i.test(plan.sql)) : -1
   return (index) => mayKeepOldId(planned[index] as PlannedStatement) && (index <= first || index > lastUse)
 }
-
-/** The query that comes before a statement, and fails if the statement must not run. */
-const checkOf = ({ plan, check }: PlannedStatement): string | undefined =>
-  check ?? (plan.kind === 'ddl' && plan.verb.startsWith('CREATE') ? SEAL_GUARD : undefined)
 
 const mayKeepOldId = ({ plan, setsRowid }: PlannedStatement): boolean =>
   plan.isInsert && setsRowid !== true && !callsPast(plan.sql)

@@ -1,5 +1,5 @@
 import { inheritedOrigin } from '@dbcluster/metadata'
-import { type Decree, type ReplicaAssignment, SCALE_LEVEL } from '@dbcluster/protocol'
+import { type Decree, GUARDS_LEVEL, type ReplicaAssignment, SCALE_LEVEL } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
 import { highestVote, isVoid, voidDecree } from '../../network/consensus/proposal.js'
 import { type Candidate, candidateOf, chooseNodes, totalCrowding } from '../placement/spread.js'
@@ -24,26 +24,32 @@ export type Decision =
 
 /** Paxos says what must be proposed; where it leaves the choice, what was begun is completed rather than replaced. */
 export const decide = (context: CoreContext, creation: CreationState): Decision => {
-  const { round, wanted, aim } = creation
+  const { round, seeding, aim } = creation
   if (!round.isGranted) return 'tooFewNodes'
   const { decree, established } = highestVote(round.tally.votes) ?? {}
   if (decree !== undefined && established) return { phase: 'establishing', decree }
+  // A creation from a file ends with its request.
+  const isOurs = seeding?.clusterIds.has(decree?.clusterId ?? '') ?? decree?.seed === undefined
   if (decree !== undefined && mayGather(context, creation, decree)) {
-    // A creation from a file ends with the node that has the file, because its caller is gone.
-    const isOurs = decree.seed === wanted?.seed
-    if ((isOurs || decree.seed === undefined) && hasGathered(creation.record, decree))
-      return { phase: 'establishing', decree }
+    if (decree.seed === undefined && hasGathered(creation.record, decree)) return { phase: 'establishing', decree }
     if (isOurs && aim !== undefined) return { phase: 'reserving', decree }
   }
-  if (aim === undefined)
-    return decree === undefined ? 'nothing' : { phase: 'establishing', decree: voidDecree(decree, round.ballot) }
+  // A generation beside a living database belongs to one request, because seals and guards refer to it.
+  if (decree !== undefined && (aim === undefined || (round.slot.after !== undefined && !isOurs)))
+    return { phase: 'establishing', decree: voidDecree(decree, round.ballot) }
+  if (aim === undefined) return 'nothing'
   const replicas = chooseReplicas(context, creation)
   if (replicas === undefined) return 'tooFewNodes'
   const { slot, ballot } = round
   const { rqliteMajor } = context.config
   const fresh = { generation: slot.generation, ballot, clusterId: context.freshId(), ...aim, rqliteMajor, replicas }
   const origin = context.level >= SCALE_LEVEL ? inheritedOrigin(context.table.database(creation.name)) : undefined
-  return { phase: 'reserving', decree: origin === undefined ? fresh : { ...fresh, origin } }
+  const replaces = context.level >= GUARDS_LEVEL ? slot.after : undefined
+  const ifEmpty = replaces !== undefined && seeding?.request.ifEmpty
+  return {
+    phase: 'reserving',
+    decree: { ...fresh, ...(origin && { origin }), ...(replaces && { replaces }), ...(ifEmpty && { ifEmpty }) },
+  }
 }
 
 /** Whether a reserved cluster can still gather. If so, this proposer completes it, even if another node proposed it. */

@@ -103,3 +103,7 @@ export const gaveUp = (context: CoreContext, creation: CreationState): DbCluster
     hint: 'see the logs of the nodes that were chosen for the replicas, then send the request again',
   })
 }
+
+/** Whether the failure of another proposer is ours too. The time limit, the cancellation and the file of its callers are not. */
+export const appliesToAll = ({ code }: DbClusterError): boolean =>
+  !['CREATION_FAILED', 'CANCELLED', 'CONFLICT', 'DATABASE_PROTECTED', 'DATABASE_READ_ONLY'].includes(code)

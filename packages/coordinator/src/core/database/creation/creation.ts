@@ -5,8 +5,16 @@ import type { CoreContext } from '../../context.js'
 import { isVoid } from '../../network/consensus/proposal.js'
 import type { Health } from '../../network/health.js'
 import { chooseReplicas, decide, wouldSpreadBetter } from './creation-decision.js'
-import { beingSeeded, cancelled, gaveUp, tooFewNodes, tooLateToSeed, undecided } from './creation-errors.js'
-import type { Caller, CreationState } from './creation-state.js'
+import {
+  appliesToAll,
+  beingSeeded,
+  cancelled,
+  gaveUp,
+  tooFewNodes,
+  tooLateToSeed,
+  undecided,
+} from './creation-errors.js'
+import { type Caller, type CreationState, takesAny } from './creation-state.js'
 import { failedReplica, hasGathered, nextGeneration, nodesWithoutPlace, otherSeeder } from './generations.js'
 import { Round } from './round.js'
 
@@ -21,9 +29,6 @@ interface CreationComponents {
   readonly health: Pick<Health, 'isSomebodyExpected' | 'misses'>
 }
 
-/** Any database of the name will do. */
-const takesAny = ({ wanted }: Caller): boolean => wanted.seed === undefined
-
 /**
  * This node as the proposer of the next generation of one name. Events only change its state. The next tick reads
  * that, and takes the next step. SPEC.md has the phases and what ends each.
@@ -32,6 +37,7 @@ export class Creation implements CreationState {
   readonly name: string
   callers: Caller[]
   readonly wanted: Caller['wanted'] | undefined
+  readonly seeding: Caller['seeding']
   /** Why the creation is given up. Its callers get the error when their cluster can no longer be chosen. */
   givenUp: DbClusterError | undefined
   /** Nothing is left to do in this generation. Callers that still wait get the next one. */
@@ -51,7 +57,7 @@ export class Creation implements CreationState {
   #untilMs: number
   /** Until when replicas that load a file extend `#untilMs`. */
   readonly #loadingUntilMs: number
-  /** The callers at the time when it was given up. Later ones wait for the next generation. */
+  /** The callers at the time when it was given up. Later ones without a file wait for the next generation. */
   #failedFor: readonly Caller[] | undefined
   /** A decree of ours was published, so replicas of it may run. */
   #isPublished = false
@@ -68,6 +74,7 @@ export class Creation implements CreationState {
     this.name = name
     this.callers = callers
     this.wanted = first?.wanted
+    this.seeding = first?.seeding
     this.#untilMs = first?.untilMs ?? context.nowMs + context.config.creationTimeoutMs
     this.#loadingUntilMs = this.#untilMs + LOADING_GRACE_MS
     this.round = new Round(context, name)
@@ -88,6 +95,7 @@ export class Creation implements CreationState {
   propose(isPatient = false): void {
     const { name, attempt, aim, round } = this
     if (!this.#context.admitted) return this.#fail(this.#context.notAdmitted(`create ${name}`))
+    if (this.seeding?.hasTwin) this.#extend()
     if (isPatient || otherSeeder(this.#context, name) !== undefined || this.#isQueuedByAnother) return this.#wait()
     const purpose = aim === undefined ? 'void' : 'create'
     const about = { database: name, generation: round.slot.generation, round: round.ballot.round, attempt, purpose }
@@ -100,13 +108,12 @@ export class Creation implements CreationState {
     this.hasNews = true
   }
 
-  /** The node that creates the database in our place has failed. The time limit and the cancellation of its callers do not apply to ours. */
+  /** The node that creates the database in our place has failed. */
   onAbort(from: string, error: DbClusterError): void {
-    if (error.code === 'CREATION_FAILED' || error.code === 'CANCELLED') return
-    if (this.round.phase === 'waiting' && from === this.coordinator) this.#fail(error)
+    if (this.round.phase === 'waiting' && from === this.coordinator && appliesToAll(error)) this.#fail(error)
   }
 
-  /** Gives up the database from this file, unless its cluster has gathered. */
+  /** Gives up the database from this file, unless a majority may have chosen it. */
   cancel(seed: string): void {
     if (!this.isOver && this.aim?.seed === seed) this.#fail(cancelled(this.name))
   }
@@ -123,7 +130,7 @@ export class Creation implements CreationState {
   }
 
   #advance(): void {
-    const { name, round, attempt } = this
+    const { name, round, attempt, seeding } = this
     const { phase, decree, slot } = round
     const record = this.#context.usable(name)
     if (record !== undefined) {
@@ -131,12 +138,15 @@ export class Creation implements CreationState {
       const result = { ok: true, record, created: true } as const
       this.#answer((caller) => takesAny(caller) || caller.wanted.seed === seed, result)
       // What is to take the place of that one may still be in the making.
-      if (generation >= slot.generation) return this.#end(tooLateToSeed(name))
+      if (generation > (slot.after ?? 0))
+        return this.#end(seeding?.request.ifEmpty ? this.givenUp : tooLateToSeed(name))
     }
+    const refusal = this.aim && seeding?.refusal
     const isLate = this.#context.nowMs >= this.#phaseUntilMs
     // A proposer whose replicas have all joined tries again at once, the first time; the others wait.
     const isFirst = phase === 'establishing' && attempt === 0
-    if (nextGeneration(this.#context, name).generation > slot.generation) this.#end()
+    if (nextGeneration(this.#context, name).generation > slot.generation) this.#end(this.givenUp ?? refusal)
+    else if (refusal !== undefined) this.#fail(refusal)
     else if (round.isOutdated || (round.isOvertaken && isFirst)) this.#retry()
     else if (round.isOvertaken) this.#wait()
     else if (phase === 'promising') this.#weigh(isLate)
@@ -205,8 +215,8 @@ export class Creation implements CreationState {
     // A file takes as long as it takes to reach all replicas.
     const isLoading = decree.seed !== undefined && decree.replicas.every(({ peerId }) => this.#context.isLive(peerId))
     if (isLoading && failed === undefined && this.abandoned.size === 0 && record?.decree.clusterId === decree.clusterId)
-      this.#untilMs = Math.max(this.#untilMs, Math.min(nowMs + config.creationTimeoutMs, this.#loadingUntilMs))
-    if (hasGathered(record, decree)) return this.#ask('establishing', decree)
+      this.#extend()
+    if (hasGathered(record, decree) && !this.seeding?.awaitsSeal(decree)) return this.#ask('establishing', decree)
     const hasWaited = this.#awaitsPlaces
     this.#awaitsPlaces = nodesWithoutPlace(this.#context, record, decree).length > 0
     if (failed !== undefined) this.failures.push(failed)
@@ -216,6 +226,12 @@ export class Creation implements CreationState {
     else if (isLoading && nowMs < this.#untilMs) return this.#waitUntil(nowMs + config.gatherMs)
     this.abandoned.add(decree.clusterId)
     this.#retry()
+  }
+
+  /** Replicas are loading the file, so the time limit moves on. */
+  #extend(): void {
+    const { nowMs, config } = this.#context
+    this.#untilMs = Math.max(this.#untilMs, Math.min(nowMs + config.creationTimeoutMs, this.#loadingUntilMs))
   }
 
   /** Another live node has proposed this database, and its replicas wait for places. A second proposer would only disturb it. */
@@ -236,7 +252,7 @@ export class Creation implements CreationState {
   #fail(error: DbClusterError): void {
     const { name, wanted, givenUp } = this
     this.round.abort(error)
-    if (givenUp !== undefined) return this.#end(wanted?.seed === undefined ? givenUp : undecided(name, givenUp))
+    if (givenUp !== undefined) return this.#end()
     if (wanted !== undefined)
       this.#context.log('warn', 'Database creation failed', { database: name, error: error.message })
     if (!this.#isPublished || !this.#context.admitted) return this.#end(error)
@@ -249,15 +265,21 @@ export class Creation implements CreationState {
   }
 
   /** Callers that wanted this very database get the error. Without an error they continue to wait, like the other callers. */
-  #end(error = this.givenUp): void {
+  #end(cause = this.givenUp): void {
+    const { name, seeding } = this
     this.isOver = true
-    const failed = (this.#failedFor ?? this.callers).filter(({ wanted }) => wanted.seed === this.wanted?.seed)
+    const isOpen = seeding !== undefined && (seeding.mayBeChosen || (cause !== undefined && seeding.hasTwin))
+    const error = isOpen ? undecided(name, cause ?? tooLateToSeed(name)) : cause
+    const failed =
+      seeding === undefined ? (this.#failedFor ?? this.callers) : this.callers.filter((caller) => !takesAny(caller))
     if (error !== undefined) this.#answer((caller) => failed.includes(caller), { ok: false, error })
   }
 
   #answer(isMeant: (caller: Caller) => boolean, result: CallerResult<'ensure'>): void {
-    for (const { askId } of this.callers.filter(isMeant))
+    for (const { askId, seeding } of this.callers.filter(isMeant)) {
       if (askId !== undefined) this.#context.emit({ type: 'answer', askId, result })
+      seeding?.end()
+    }
     this.callers = this.callers.filter((caller) => !isMeant(caller))
   }
 
@@ -271,6 +293,7 @@ export class Creation implements CreationState {
   /** Asks the acceptors. Longer with each attempt: on a busy machine answers to the one before come too late. */
   #ask(phase: 'promising' | 'reserving' | 'establishing', decree?: Decree): void {
     const { nowMs, config } = this.#context
+    if (decree !== undefined) this.seeding?.onProposed(decree, phase === 'establishing')
     this.round.ask(phase, decree)
     this.#askedMs = nowMs
     this.#waitUntil(nowMs + config.collectMs * (1 + this.attempt))

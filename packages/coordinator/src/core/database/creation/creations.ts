@@ -5,9 +5,10 @@ import { type CoreContext, Part } from '../../context.js'
 import type { Leases } from '../../network/consensus/leases.js'
 import type { Health } from '../../network/health.js'
 import { Creation } from './creation.js'
-import { beingSeeded, tooLateToSeed } from './creation-errors.js'
+import { beingSeeded } from './creation-errors.js'
 import type { Caller } from './creation-state.js'
 import { nextGeneration, otherSeeder } from './generations.js'
+import { Seeding } from './seeding.js'
 
 /** Databases that may be created through this node at once. */
 const MAX_NAMES = 10_000
@@ -58,19 +59,29 @@ export class Creations extends Part {
 
   /** Makes the database from a SQLite file on this node. */
   seed(askId: string, request: CallerRequest<'seed'>): void {
-    const { name, seed, bytes, settings, replacesUpTo = Number.POSITIVE_INFINITY } = request
-    // A generation that this node does not know yet is found by the vote, with the same error.
-    if ((this.context.usable(name)?.decree.generation ?? 0) > replacesUpTo)
-      return this.#answer(askId, { ok: false, error: tooLateToSeed(name) })
+    const { name, seed, bytes, settings } = request
+    const record = this.context.usable(name)
+    if (record?.decree.seed === seed) return this.#answer(askId, { ok: true, record, created: false })
     const running = this.#running.get(name)
-    const isBusy = running?.wanted?.seed !== undefined || otherSeeder(this.context, name) !== undefined
-    const error = isBusy ? beingSeeded(this.context, name) : this.#refusal(name)
+    const same = running?.callers.find(({ wanted }) => wanted.seed === seed)
+    if (same !== undefined) return void running?.callers.push({ ...same, askId })
+    const seeding = new Seeding(this.context, request)
+    const isBusy = running?.seeding !== undefined || (otherSeeder(this.context, name) !== undefined && !seeding.hasTwin)
+    const error = seeding.refusal ?? (isBusy ? beingSeeded(this.context, name) : this.#refusal(name))
     if (error !== undefined) return this.#answer(askId, { ok: false, error })
     const { untilMs, wanted } = this.#callerOf(askId)
     const { foreignKeys = wanted.foreignKeys } = request
     const seeded = { replicationFactor: this.#replicasOfSeed(name), foreignKeys, seed, ...(settings && { settings }) }
-    const seeder = { askId, untilMs: untilMs + bytes / SEED_BYTES_PER_MS, wanted: seeded }
+    const seeder = { askId, untilMs: untilMs + bytes / SEED_BYTES_PER_MS, wanted: seeded, seeding }
     this.#begin(name, [seeder, ...(running?.callers ?? [])]).propose()
+  }
+
+  sealSeed(askId: string, { name, seed, sealed }: CallerRequest<'sealSeed'>): void {
+    const creation = this.#running.get(name)
+    if (creation?.seeding?.request.seed !== seed)
+      return this.context.emit({ type: 'answer', askId, result: { ok: true, due: undefined } })
+    creation.seeding.onSealAsked(askId, sealed)
+    creation.hasNews = true
   }
 
   /**
@@ -79,9 +90,13 @@ export class Creations extends Part {
    */
   resolve(recordName: string): void {
     const name = finalName(recordName)
-    const isUnfinished = nextGeneration(this.context, name).record?.name === recordName
+    if (nextGeneration(this.context, name).record?.name === recordName) this.close(name)
+  }
+
+  /** The same for the next generation of a name, of which this node may have no record. A live node with a file ends its own. */
+  close(name: string): void {
     const isOurs = this.context.admitted && otherSeeder(this.context, name) === undefined
-    if (isUnfinished && isOurs && !this.#running.has(name)) this.#begin(name, []).propose()
+    if (isOurs && !this.#running.has(name)) this.#begin(name, []).propose()
   }
 
   onConnected(peerId: string): void {

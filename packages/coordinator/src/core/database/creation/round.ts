@@ -66,8 +66,8 @@ export class Round {
     const { generation, ballot, established, granted, record, roster, highest } = message
     const isOurs = generation === this.slot.generation && ballot.round === this.ballot.round
     if (!isOurs || established !== this.#established) return
-    if (granted) return this.tally.count(from, message)
     if (record !== undefined) this.#context.merge([record])
+    if (granted) return this.tally.count(from, message)
     const isBehind = roster !== undefined && roster.epoch < this.#epoch
     if (isBehind && this.#question !== undefined && !this.#askedAgain.has(from)) {
       this.#askedAgain.add(from)

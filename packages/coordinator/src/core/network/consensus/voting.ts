@@ -17,7 +17,7 @@ type Key = Pick<CreateRequest, 'name' | 'generation' | 'ballot' | 'epoch'>
 
 const keyOf = ({ name, generation, ballot, epoch }: Key): Key => ({ name, generation, ballot, epoch })
 
-/** What this node remembers with its vote. Without a vote: what a proposer has to learn. */
+/** What this node remembers with its vote, if it gives one, and what a proposer has to learn. */
 interface Vote {
   readonly memory?: AcceptorMemory
   readonly highest?: Ballot
@@ -41,9 +41,9 @@ export class Voting extends Part {
   }
 
   onCreateRequest(from: string, message: CreateRequest): void {
-    const { memory, ...refusal } = this.#vote(message, (known) => promise(known, message))
+    const { memory, ...news } = this.#vote(message, (known) => promise(known, message))
     const reply = { ...keyOf(message), type: 'DATABASE_CREATE_RESPONSE' } as const
-    if (memory === undefined) return this.context.send(from, { ...reply, granted: false, ...refusal })
+    if (memory === undefined) return this.context.send(from, { ...reply, granted: false, ...news })
     const { leases } = this.#components
     leases.onVote(message, memory.accepted?.decree)
     const answer = (room: Partial<NodeMessageOf<'DATABASE_CREATE_RESPONSE'>>): void => {
@@ -51,7 +51,7 @@ export class Voting extends Part {
       const present = memoryOf(this.context.acceptors.get(message.name), message.generation)
       if (present === undefined) return
       const vote = present.accepted && { accepted: present.accepted }
-      this.context.send(from, { ...reply, granted: true, ...vote, ...room })
+      this.context.send(from, { ...reply, granted: true, ...news, ...vote, ...room })
     }
     const declined = this.#components.declineReason(message)
     if (declined !== undefined) return answer({ declined })
@@ -59,11 +59,11 @@ export class Voting extends Part {
   }
 
   onConfirm(from: string, message: NodeMessageOf<'DATABASE_CREATE_CONFIRM'>): void {
-    const { memory, ...refusal } = this.#vote(message, (known) => accept(known, message, message))
+    const { memory, ...news } = this.#vote(message, (known) => accept(known, message, message))
     const { established, decree } = message
     if (memory !== undefined) this.#components.leases.onVote(message, decree)
     const reply = { ...keyOf(message), type: 'DATABASE_CREATE_RESPONSE', established } as const
-    this.context.send(from, { ...reply, granted: memory !== undefined, ...refusal })
+    this.context.send(from, { ...reply, granted: memory !== undefined, ...news })
   }
 
   onDelete(from: string, message: NodeMessageOf<'DATABASE_DELETE_REQUEST'>): void {
@@ -78,16 +78,23 @@ export class Voting extends Part {
   }
 
   /** Votes by this rule, if this node may vote at all. @returns what it remembers from now on, or else what the asker has to learn */
-  #vote({ name, generation, epoch }: Key, rule: (known: AcceptorEntry | undefined) => Verdict): Vote {
+  #vote(
+    { name, generation, epoch, after }: Key & Pick<CreateRequest, 'after'>,
+    rule: (known: AcceptorEntry | undefined) => Verdict,
+  ): Vote {
     const outOfEpoch = this.#outOfEpoch(epoch)
     if (outOfEpoch !== undefined) return outOfEpoch
     const record = this.context.table.database(name)
     const known = record?.decree.generation ?? 0
     const isOver = known > generation || (known === generation && (record?.deleted || record?.established))
-    const verdict = isOver ? undefined : rule(this.context.acceptors.get(name))
+    const entry = this.context.acceptors.get(name)
+    // The proposer has missed a replacement, and has checked its conditions against the wrong database.
+    const isBehind = entry?.next !== undefined && entry.generation > (after ?? generation)
+    const verdict = isOver || isBehind ? undefined : rule(entry)
     if (verdict?.granted) {
       this.context.rememberAcceptor(verdict.entry)
-      return { memory: verdict.memory }
+      const living = this.context.usable(name)
+      return { memory: verdict.memory, ...(living && { record: living }) }
     }
     if (verdict?.highest !== undefined) return { highest: verdict.highest }
     return record === undefined ? {} : { record }

@@ -1,0 +1,94 @@
+import { refusalIfProtected, refusalIfReadOnly } from '@dbcluster/metadata'
+import { type DatabaseRecord, type DbClusterError, type Decree, successorName } from '@dbcluster/protocol'
+import type { CallerRequest, DueSeal } from '../../caller-requests.js'
+import type { CoreContext } from '../../context.js'
+import { isVoid } from '../../network/consensus/proposal.js'
+import { tooLateToSeed } from './creation-errors.js'
+import { nextGeneration, otherSeeder } from './generations.js'
+
+/** Why the settings of a database forbid its replacement. */
+export const refusalToReplace = (
+  record: DatabaseRecord | undefined,
+  { ifEmpty }: Pick<Decree, 'ifEmpty'>,
+): DbClusterError | undefined => (ifEmpty ? undefined : refusalIfProtected(record)) ?? refusalIfReadOnly(record)
+
+/** A request `seed`, through all the generations that it tries: what it may replace, and whether it may have done so. */
+export class Seeding {
+  readonly request: CallerRequest<'seed'>
+  /** The clusters that this request has proposed. It completes no others. */
+  readonly clusterIds = new Set<string>()
+  readonly #context: CoreContext
+  /** The generation for which the caller has sealed the living database. */
+  #sealed = 0
+  /** The open requests `sealSeed`. The first one seals. */
+  readonly #sealers: string[] = []
+  /** The generation for which a caller was asked to seal. */
+  #requested = 0
+  /** The generation in which this node has asked for establishing votes for the file. */
+  #voted: number | undefined
+
+  constructor(context: CoreContext, request: CallerRequest<'seed'>) {
+    this.#context = context
+    this.request = request
+  }
+
+  /** Why the file may not replace the database that lives. Promises and votes bring what this node has missed. */
+  get refusal(): DbClusterError | undefined {
+    const { name, seed, replacesUpTo = Number.POSITIVE_INFINITY } = this.request
+    const record = this.#context.table.database(name)
+    if (!record?.established) return undefined
+    // A late duplicate must not bring a deleted database back.
+    if (record.deleted) return record.decree.seed === seed ? tooLateToSeed(name) : undefined
+    return record.decree.generation > replacesUpTo ? tooLateToSeed(name) : refusalToReplace(record, this.request)
+  }
+
+  /** Whether another node runs a request with the same id. */
+  get hasTwin(): boolean {
+    const { name, seed } = this.request
+    const isSame = nextGeneration(this.#context, name).record?.decree.seed === seed
+    return isSame && otherSeeder(this.#context, name) !== undefined
+  }
+
+  /** Whether a majority may have chosen the file, or may still do so. */
+  get mayBeChosen(): boolean {
+    const { name, seed } = this.request
+    const hasLost = (record: DatabaseRecord | undefined): boolean =>
+      record !== undefined &&
+      record.decree.generation === this.#voted &&
+      (isVoid(record.decree) || (record.established && record.decree.seed !== seed))
+    if ([name, successorName(name)].some((one) => hasLost(this.#context.table.database(one)))) this.#voted = undefined
+    return this.#voted !== undefined
+  }
+
+  /** This node asks the acceptors to vote for a decree. */
+  onProposed(decree: Decree, isFinal: boolean): void {
+    if (decree.seed !== this.request.seed || isVoid(decree)) return
+    if (isFinal) this.#voted = decree.generation
+    else this.clusterIds.add(decree.clusterId)
+  }
+
+  onSealAsked(askId: string, sealed: number): void {
+    this.#sealers.push(askId)
+    this.#sealed = Math.max(this.#sealed, sealed)
+  }
+
+  /** Whether a cluster that has gathered still needs the seal of the living database. If so, the caller is asked for it. */
+  awaitsSeal({ generation, ifEmpty }: Decree): boolean {
+    const record = this.#context.usable(this.request.name)
+    if (!this.request.ifEmpty || record === undefined || this.#sealed === generation) return false
+    const askId = this.#requested < generation ? this.#sealers.shift() : undefined
+    if (askId === undefined) return true
+    this.#requested = generation
+    this.#answer(askId, { record, generation, isFinal: ifEmpty === undefined })
+    return true
+  }
+
+  /** The request has its answer, so no seal is due. */
+  end(): void {
+    for (const askId of this.#sealers.splice(0)) this.#answer(askId, undefined)
+  }
+
+  #answer(askId: string, due: DueSeal | undefined): void {
+    this.#context.emit({ type: 'answer', askId, result: { ok: true, due } })
+  }
+}

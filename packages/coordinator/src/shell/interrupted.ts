@@ -1,0 +1,30 @@
+import { DbClusterError } from '@dbcluster/protocol'
+import type { CallerRequest } from '../core/caller-requests.js'
+
+/** Whether other nodes may complete a change that the caller must know about. Any query may create an empty database, or wake one. */
+const MAY_GO_ON: Readonly<Record<CallerRequest['kind'], boolean>> = {
+  ensure: false,
+  seed: true,
+  sealSeed: false,
+  cancelSeed: false,
+  delete: true,
+  hibernate: false,
+  proveAsleep: false,
+  putKey: false,
+  changeSettings: true,
+  drain: false,
+  forget: true,
+  recoverNetwork: true,
+  setReplication: true,
+  move: true,
+  recover: true,
+}
+
+/** The error of a request that was in progress when this node stopped. */
+export const interrupted = (kind: CallerRequest['kind'], cause: DbClusterError): DbClusterError =>
+  MAY_GO_ON[kind]
+    ? new DbClusterError('OUTCOME_UNKNOWN', `the change has begun, and may still take effect: ${cause.message}`, {
+        hint: 'check the state through another node, then repeat the request if need be',
+        cause,
+      })
+    : cause
