@@ -16,7 +16,7 @@ jobs:
   release:
     if: github.repository == 'dbcluster/dbcluster'
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 100
     steps:
       - uses: actions/checkout@v4
         with:

@@ -42,6 +42,8 @@ export const writeTypes = () => {
   const config = join(cache, 'tsconfig.types.json')
   const compilerOptions = {
     noEmit: false,
+    // `pnpm typecheck` does that. Here, each package would check the sources of its dependencies again.
+    noCheck: true,
     declaration: true,
     emitDeclarationOnly: true,
     rootDir: join(folder, 'src'),
