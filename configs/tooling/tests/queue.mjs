@@ -9,7 +9,8 @@ export const LANES_MAX = 8
 
 /** Many tests mostly wait. So the queue adds a job when the processors were less busy than this share for one period. */
 const BUSY_SHARE = 0.8
-const PERIOD_MS = 2_000
+const PERIOD_MS = 1_500
+const SAMPLE_MS = 100
 
 const busyMs = () => cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0)
 
@@ -23,11 +24,15 @@ export const runQueue = async (jobs, run, atOnce) => {
   const least = atOnce ?? Math.min(PROCESSORS, most)
   const running = new Map()
   const waitForRoom = async () => {
+    const samples = []
     while (running.size >= least) {
-      const [fromMs, busyBeforeMs] = [performance.now(), busyMs()]
-      const isWholePeriod = await Promise.race([pause(PERIOD_MS, true, { ref: false }), ...running.values()])
-      const share = (busyMs() - busyBeforeMs) / (performance.now() - fromMs) / PROCESSORS
-      if (isWholePeriod && share < BUSY_SHARE && running.size < most) return
+      samples.push({ atMs: performance.now(), busyMs: busyMs() })
+      if (samples.length > PERIOD_MS / SAMPLE_MS) {
+        const [from, to] = [samples.shift(), samples.at(-1)]
+        const share = (to.busyMs - from.busyMs) / (to.atMs - from.atMs) / PROCESSORS
+        if (share < BUSY_SHARE && running.size < most) return
+      }
+      await pause(SAMPLE_MS)
     }
   }
   for (const job of jobs) {

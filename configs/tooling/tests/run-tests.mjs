@@ -1,3 +1,4 @@
+import { attempt } from '../workspace.mjs'
 import { jobOfFile } from './jobs.mjs'
 import { LANES_MAX, runQueue } from './queue.mjs'
 import { runJob } from './run-job.mjs'
@@ -10,6 +11,8 @@ const JOB_LIMIT_MS = 20 * MINUTE_MS * Number(process.env.DBCLUSTER_TEST_REPEAT ?
 const GRACE_MS = 7 * MINUTE_MS
 
 const print = (text) => process.stdout.write(`${text}\n`)
+/** Costly random tests play a part of their seeds in a run. This number chooses the part, and stays the same for a commit. */
+const partOfCommit = () => Number.parseInt(attempt('git', ['rev-parse', 'HEAD']).stdout?.slice(0, 4) || '0', 16)
 const failuresOf = (tests) => tests.filter(({ status }) => status === 'failed')
 
 /**
@@ -20,13 +23,15 @@ const failuresOf = (tests) => tests.filter(({ status }) => status === 'failed')
  */
 export const runTests = async (jobs, { env, minutes = Number.POSITIVE_INFINITY, atOnce, verbose }) => {
   const untilMs = performance.now() + minutes * MINUTE_MS
+  const common = { DBCLUSTER_TEST_PART: String(partOfCommit()), ...env, DBCLUSTER_APPS_BUILT: '1' }
+  print(`DBCLUSTER_TEST_PART=${common.DBCLUSTER_TEST_PART}`)
   /** The tests of each try, by the path of their file. */
   const tries = new Map()
   const run = async (job, lane) => {
     const leftMs = untilMs - performance.now()
     if (leftMs <= 0) return
     const result = await runJob(job, {
-      env: { ...env, DBCLUSTER_APPS_BUILT: '1', DBCLUSTER_TEST_LANE: `${lane}/${LANES_MAX}` },
+      env: { ...common, DBCLUSTER_TEST_LANE: `${lane}/${LANES_MAX}` },
       limitMs: Math.min(JOB_LIMIT_MS, leftMs + GRACE_MS),
     })
     print(jobLine(job, result))

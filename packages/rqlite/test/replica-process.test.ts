@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import { readFile, readlink, rm, stat } from 'node:fs/promises'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
@@ -20,9 +21,13 @@ afterEach(() => bench.dispose())
 
 const ready = (process: ReplicaProcess): Promise<void> => process.ready(AbortSignal.timeout(120_000))
 const pidOf = (process: ReplicaProcess): number => process.state.pid ?? 0
+/** A process that has ended takes signals until its parent has collected it. */
 const isAlive = (pid: number): boolean => {
   try {
-    return process.kill(pid, 0)
+    return (
+      process.kill(pid, 0) &&
+      (process.platform !== 'linux' || !readFileSync(`/proc/${pid}/stat`, 'utf8').includes(') Z '))
+    )
   } catch {
     return false
   }

@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { createLocalNetwork, type LocalNetwork, type LocalNode } from '../support/local-network.js'
 
@@ -35,7 +36,7 @@ test(`a database of ${MEGABYTES} MB takes the place of one that serves until the
       isDone = true
     })
   let served = 0
-  while (!isDone) if ((await count()) === 1) served += 1
+  for (; !isDone; await pause(50)) if ((await count()) === 1) served += 1
   await seeding
   expect(await count()).toBe(MEGABYTES)
   expect(served).toBeGreaterThan(0)

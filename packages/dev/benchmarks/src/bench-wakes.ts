@@ -47,6 +47,7 @@ export const benchWakes = async (runs: number): Promise<string> => {
           used.told += told
       })
       await eventually('all replicas are up', async () => cluster.rqliteds().length === 3 * DATABASES, {
+        everyMs: 20,
         limitMs: LIMIT_MS,
       })
       used.nodes += nodesMs(cluster) - before

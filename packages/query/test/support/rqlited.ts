@@ -14,9 +14,11 @@ export interface TestReplica {
   stop(): Promise<void>
 }
 
+/** Once for all replicas: it reads the whole file. */
+const binary = await describeRqlited(await findRqlited({ configuredPath: process.env.DBCLUSTER_RQLITED }))
+
 /** Starts one, ready to serve. `DBCLUSTER_RQLITED` names another binary than the embedded one. */
 export const startReplica = async (): Promise<TestReplica> => {
-  const binary = await describeRqlited(await findRqlited({ configuredPath: process.env.DBCLUSTER_RQLITED }))
   const directory = await mkdtemp(join(tmpdir(), 'dbcluster-query-'))
   const [httpPort = 0, raftPort = 0] = await freePorts(2)
   const spec = {

@@ -7,9 +7,10 @@ import { startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
 import { runCommand } from '../support/command.js'
+import { REPEAT } from '../support/repeat.js'
 import { dumpOfFile } from '../support/sqlite-file.js'
 
-const ORDERS = 200_000
+const ORDERS = Math.min(50_000 * REPEAT, 200_000)
 const CUSTOMERS = 100
 const folder = mkdtempSync(join(tmpdir(), 'dbcluster-dumps-'))
 

@@ -104,6 +104,8 @@ const isSound = async (database: string, before: unknown): Promise<void> => {
   await eventually('no directory of another attempt is left', () =>
     cluster.nodes.every(({ dataDir }) => !readdirSync(dataDir).includes(`${cluster.app}_${database}.next`)),
   )
+  // Otherwise the node would recover it after each later kill.
+  await eventually('it is deleted', () => cluster.ask(WITNESS, { op: 'delete', database }))
 }
 
 describe.each(STEPS)('the node is killed %s', (step, reach) => {

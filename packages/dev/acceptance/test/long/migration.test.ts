@@ -29,7 +29,7 @@ beforeAll(async () => {
     await exited
   }
   await eventually('rqlited is ready', async () => (await fetch(`${url}/readyz`)).ok)
-  cluster = await startTestCluster({ sets: ['http.listen=127.0.0.1:0'] })
+  cluster = await startTestCluster()
 })
 afterAll(async () => {
   await cluster?.stop()

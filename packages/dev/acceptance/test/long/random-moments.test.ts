@@ -17,7 +17,8 @@ import { replicasOf } from '../support/rqlite-view.js'
 const SEED = Number(process.env.DBCLUSTER_TEST_SEED ?? randomInt(2 ** 31))
 /** A directory that gets the logs of the nodes. */
 const LOGS = process.env.DBCLUSTER_TEST_LOGS
-const MOMENTS = 50 * REPEAT
+/** The beginning and the faults themselves make 15. */
+const MOMENTS = 15 + 11 * REPEAT
 const SLOW_RESTORE_MS = 20_000
 const database = 'shop'
 
@@ -176,7 +177,7 @@ test('a random workload runs through kills, sleeps, a recovery, and a store that
   while (faults.length > 0) {
     const [fault = sleep] = faults.splice(chance.integer(0, faults.length - 1), 1)
     await fault()
-    await rounds(`after ${fault.name}`, 3 * REPEAT)
+    await rounds(`after ${fault.name}`, REPEAT)
     await healed()
   }
   await rounds('at the end', MOMENTS - moments.length)

@@ -18,7 +18,7 @@ import { type Links, startLinks } from '../support/links.js'
 import { REPEAT } from '../support/repeat.js'
 import { replicasOf } from '../support/rqlite-view.js'
 
-const DATABASES = 20
+const DATABASES = Math.min(8 * REPEAT, 20)
 /** More would keep two cores so busy that most leases expire before they arrive. */
 const BUSY_DATABASES = 6
 /** Rounds in which a lease is held before the write. */

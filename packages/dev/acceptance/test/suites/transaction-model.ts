@@ -11,13 +11,13 @@ import { type Api, DUMP, RESET, SCHEMA, type Script, scriptsOf } from '../suppor
 /** Nodes try the transactions of a small database on a copy in memory, and those of a larger one through rqlited. */
 const BALLAST = 'CREATE TABLE ballast AS SELECT zeroblob(3000000)'
 
-const FIRST_SEED = Number(process.env.DBCLUSTER_TEST_SEED ?? 0)
-
 interface ModelInit {
   /** Each round is one test. @default 1 */
   readonly rounds?: number
   /** Of one round. */
   readonly seeds: number
+  /** @default 0 */
+  readonly firstSeed?: number
   /** Databases on which seeds are played side by side. Even seeds get small ones. */
   readonly databases: number
 }
@@ -26,8 +26,10 @@ interface ModelInit {
  * Random transactions of several applications at once, through every API, judged by plain SQLite. The cluster's nodes serve HTTP.
  * A seed fixes the scripts, and the machine their timing. `DBCLUSTER_TEST_SEED` is the first seed.
  */
-export const testTransactionModel = (cluster: () => TestCluster, { rounds = 1, seeds, databases }: ModelInit): void => {
-  const firsts = Array.from({ length: rounds }, (_, round) => FIRST_SEED + round * seeds)
+export const testTransactionModel = (cluster: () => TestCluster, init: ModelInit): void => {
+  const { rounds = 1, seeds, databases } = init
+  const firstSeed = Number(process.env.DBCLUSTER_TEST_SEED ?? init.firstSeed ?? 0)
+  const firsts = Array.from({ length: rounds }, (_, round) => firstSeed + round * seeds)
   const tables: Table[] = []
   test.each(firsts)(
     `each transaction is whole or absent, and commits what it saw: ${seeds} seeds from %d`,

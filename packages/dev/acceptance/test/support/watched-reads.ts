@@ -23,6 +23,7 @@ export interface WatchedReads {
 /** A `weak` read may lack what was acknowledged during the lease of a deposed leader and 100 ms. This is more than that. */
 const WEAK_BEHIND_MS = 1_500
 const SAMPLE_MS = 20
+const READ_PAUSE_MS = 10
 const GIVE_UP_MS = 4_000
 
 /** @param acknowledged inserts into `rows` so far, which only grow */
@@ -52,7 +53,7 @@ export const watchReads = (clients: readonly Client[], database: string, acknowl
       } catch {
         // Nobody leads, or the node is starting.
       }
-      await pause(1)
+      await pause(READ_PAUSE_MS)
     }
   }
   const running = clients.flatMap((_, via) => [read(via, 'weak'), read(via, 'strong')])

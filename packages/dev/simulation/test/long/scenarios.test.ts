@@ -1,3 +1,6 @@
 import { describeScenarios } from '../suites/scenarios.js'
 
-describeScenarios({ first: 2, last: 15 * Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1) })
+const SEEDS = 5
+const first = 1 + SEEDS * (Number(process.env.DBCLUSTER_TEST_PART ?? 0) % 3)
+
+describeScenarios({ first, last: first - 1 + SEEDS * Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1) })
