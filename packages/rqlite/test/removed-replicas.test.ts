@@ -12,6 +12,7 @@ const removed = async (of: TestHost) => {
   await of.host.remove(NAME, { reason: 'deleted', ended: 1, settings: { max_size: 1 } })
   const [replica] = await new RemovedReplicas(of.dataDir).list()
   expect(replica?.settings).toEqual({ max_size: 1 })
+  expect(replica?.foreignKeys).toBe(true)
   return replica?.position
 }
 

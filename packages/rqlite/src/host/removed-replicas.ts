@@ -4,6 +4,7 @@ import { readCommitted } from '../history/read-committed.js'
 import type { LogRange } from '../history/replica-logs.js'
 import { raftLogEnd } from '../internals/raft-log.js'
 import { snapshotIndexByName } from '../internals/snapshot-files.js'
+import { readProcessRecord } from '../process/process-record.js'
 import { readMember } from '../process/raft-state.js'
 import { replicaFiles } from '../process/replica-files.js'
 import { recoveryOnDisk } from './histories.js'
@@ -25,6 +26,8 @@ export interface RemovedReplica {
   readonly position?: CopyPosition | undefined
   /** Those that the database had in the end. */
   readonly settings?: SettingValues | undefined
+  /** Whether its rqlited enforced foreign keys. Absent: the record of that process is lost. */
+  readonly foreignKeys?: boolean | undefined
   /** Path of its SQLite file. */
   readonly file: string
   /** Its size, with that of its log. */
@@ -78,6 +81,7 @@ const lookInto = async ({ name, setAsideMs, directory }: QuarantineEntry): Promi
   if (last === undefined || member === undefined || bytes === 0) return undefined
   const { generation, rank, appliedIndex, settings } = last
   const position = await positionOf(directory, appliedIndex).catch(() => undefined)
+  const started = await readProcessRecord(replicaFiles(directory)).catch(() => undefined)
   return {
     name,
     clusterId: member.clusterId,
@@ -86,6 +90,7 @@ const lookInto = async ({ name, setAsideMs, directory }: QuarantineEntry): Promi
     rank,
     position,
     settings,
+    foreignKeys: started?.foreignKeys,
     file,
     bytes,
   }
