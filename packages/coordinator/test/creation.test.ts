@@ -286,14 +286,14 @@ describe('a deletion', () => {
     expect(errorOf(cluster.node('NodeA').answers.get('delete')).code).toBe('DATABASE_NOT_FOUND')
   })
 
-  test('without a majority is not done, and says so', () => {
+  test('without a majority has an unknown outcome below level 4', () => {
     const cluster = LocalCluster.of(['NodeA', 'NodeB', 'NodeC'])
     cluster.ensure('NodeA', 'app_users')
     cluster.hold = (letter) => letter.from === 'NodeA' && letter.to !== 'NodeA'
     cluster.node('NodeA').dispatch({ type: 'asked', askId: 'delete', request: { kind: 'delete', name: 'app_users' } })
     cluster.run()
     cluster.pass(11_000)
-    expect(errorOf(cluster.node('NodeA').answers.get('delete')).code).toBe('TIMEOUT')
+    expect(errorOf(cluster.node('NodeA').answers.get('delete')).code).toBe('OUTCOME_UNKNOWN')
     expect(cluster.node('NodeA').core.table.database('app_users')?.deleted).toBe(false)
   })
 

@@ -56,7 +56,7 @@ describe('a database that lost its majority', () => {
     const { cluster, raft } = start()
     lose(cluster, raft)
     cluster.node('NodeB').rqlited = 'hangs'
-    expect(recover(cluster, true, 30_000)).toMatchObject({ ok: false, error: { code: 'TIMEOUT' } })
+    expect(recover(cluster, true, 30_000)).toMatchObject({ ok: false, error: { code: 'OUTCOME_UNKNOWN' } })
     raft.lastIndexes.set('NodeA', 20)
     recover(cluster, true, 30_000)
     expect(recoveriesOf(cluster.node('NodeB'))).toHaveLength(1)
@@ -112,7 +112,7 @@ describe('a database that lost its majority', () => {
     const { cluster, raft } = start()
     lose(cluster, raft)
     cluster.node('NodeB').rqlited = 'fails'
-    expect(recover(cluster, true, 40_000)).toMatchObject({ ok: false, error: { code: 'TIMEOUT' } })
+    expect(recover(cluster, true, 40_000)).toMatchObject({ ok: false, error: { code: 'OUTCOME_UNKNOWN' } })
     expect(raft.history).toEqual([])
     cluster.node('NodeB').rqlited = 'works'
     expect(recover(cluster, true)).toMatchObject({ ok: true, details: { chosen: 'NodeB', recovered: true } })
@@ -123,7 +123,7 @@ describe('a database that lost its majority', () => {
     const { cluster, raft } = start()
     lose(cluster, raft)
     cluster.node('NodeB').rqlited = 'hangs'
-    expect(recover(cluster, true, 40_000)).toMatchObject({ ok: false, error: { code: 'TIMEOUT' } })
+    expect(recover(cluster, true, 40_000)).toMatchObject({ ok: false, error: { code: 'OUTCOME_UNKNOWN' } })
     // Its rqlited never was of a new history: the others may come back, and it is one of them.
     expect(written(cluster, 'NodeB')).not.toHaveProperty('recovery')
     const node = restart(cluster, 'NodeB')

@@ -67,13 +67,15 @@ export interface CallerRequests {
   /** Withdraws the request `seed` with this file. That request then fails with `CANCELLED`, unless the final vote has begun. */
   cancelSeed(about: Named & { readonly seed: string }): object
   /**
-   * Ends a database for good. `DATABASE_NOT_FOUND`, `TIMEOUT` when no majority answered
-   * @param about.generation ends only this one, to make way for an import, which inherits its settings. Absent: the one that lives
+   * Ends a database for good. `DATABASE_NOT_FOUND`, `DATABASE_PROTECTED`. Without a majority, `TIMEOUT` if nothing has changed, and
+   * `OUTCOME_UNKNOWN` if it may still be deleted
+   * @param about.generation ends only this one, which has the final seal. Its settings do not prevent that, and pass to the next one.
+   * Absent: the one that lives
    */
   delete(about: Named & { readonly generation?: number }): { readonly record: DatabaseRecord }
   /**
    * Sends a database of which this node holds a replica to sleep; answered when all its replicas are stopped. `CONFLICT` while queries
-   * are in progress, `DATABASE_NOT_FOUND`, `TIMEOUT`
+   * are in progress, `DATABASE_NOT_FOUND`, `OUTCOME_UNKNOWN`
    */
   hibernate(about: Named): object
   /**
@@ -102,7 +104,7 @@ export interface CallerRequests {
   /** Changes how many replicas a database has. */
   setReplication(about: Named & { readonly replicationFactor: number }): OperatorAnswer
   /**
-   * Begins to move a replica to the node `to`. The details name the node that it leaves. `NODE_NOT_FOUND`, `CONFLICT`, `TIMEOUT`
+   * Begins to move a replica to the node `to`. The details name the node that it leaves. `NODE_NOT_FOUND`, `CONFLICT`, `OUTCOME_UNKNOWN`
    * @param about.from absent: the worst placed replica
    */
   move(about: Named & { readonly to: string; readonly from?: string | undefined }): OperatorAnswer

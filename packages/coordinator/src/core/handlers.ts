@@ -55,6 +55,8 @@ const MESSAGES: { readonly [T in NodeMessageType]: MessageHandler<T> } = {
     leases.onAbort(from, message)
     creations.of(message.name)?.onAbort(from, fromErrorBody(message.error))
   },
+  DATABASE_END_PROPOSE: fromMember(({ voting }, from, message) => voting.onEndProposed(from, message)),
+  DATABASE_END_VOTE: fromMember(({ endings }, from, message) => endings.onVote(from, message)),
   DATABASE_DELETE_REQUEST: ({ voting }, from, message) => voting.onDelete(from, message),
   DATABASE_DELETE_RESPONSE: ({ deletions }, from, message) => deletions.onResponse(from, message),
   DATABASE_SETTINGS_REQUEST: fromMember(({ settings }, from, message) => settings.onRequest(from, message)),
@@ -189,7 +191,7 @@ const REQUESTS: { readonly [K in CallerRequest['kind']]: RequestHandler<K> } = {
     creations.of(name)?.cancel(seed)
     context.emit({ type: 'answer', askId, result: { ok: true } })
   },
-  delete: ({ deletions }, askId, request) => deletions.ask(askId, request),
+  delete: ({ endings }, askId, request) => endings.ask(askId, request),
   hibernate: inSteps(hibernating),
   proveAsleep: onProofAsked,
   putKey,

@@ -1,6 +1,7 @@
 import type { CoreContext } from './context.js'
 import { Creations } from './database/creation/creations.js'
 import { Deletions } from './database/creation/deletion.js'
+import { Endings } from './database/creation/endings.js'
 import { Expiries } from './database/expiries.js'
 import { Balancer } from './database/placement/balancer.js'
 import { Moves } from './database/placement/moves.js'
@@ -27,9 +28,10 @@ export const createParts = (context: CoreContext, memory: Memory) => {
   const leases = new Leases(context)
   const creations = new Creations(context, { health, leases })
   const deletions = new Deletions(context)
+  const endings = new Endings(context, deletions)
   const operating = new Operating(context)
-  const settings = new Settings(context, { levels, deletions })
-  const expiries = new Expiries(context, { settings, deletions })
+  const settings = new Settings(context, { levels, endings, creations })
+  const expiries = new Expiries(context, { settings, endings })
   const setBack: SetBack = new SetBack(context, memory.counts, {
     hasAwakeReplicas: () => replicas.count('up') > 0,
     onMayStart: () => replicas.onChange(),
@@ -44,6 +46,7 @@ export const createParts = (context: CoreContext, memory: Memory) => {
   const repairs = new RepairQueue(context, { replicas, health })
   const voting = new Voting(context, {
     leases,
+    mayBeReplaced: (name) => creations.awaitsOutcome(name, ({ established }) => established),
     declineReason: (request) => declineReason({ context, replicas, leases }, request),
   })
   // When something is due, the parts act in this order.
@@ -52,6 +55,7 @@ export const createParts = (context: CoreContext, memory: Memory) => {
     levels,
     membership,
     creations,
+    endings,
     deletions,
     replicas,
     places,

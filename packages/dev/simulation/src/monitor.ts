@@ -4,7 +4,7 @@ import { checkDurable } from './checks/durability.js'
 import { Knowledge } from './checks/knowledge.js'
 import { Outcomes } from './checks/outcomes.js'
 import { checkSetAside, checkSpawn } from './checks/spawns.js'
-import { VOID_CLUSTER_ID, Votes } from './checks/votes.js'
+import { type ChosenSlot, VOID_CLUSTER_ID, Votes } from './checks/votes.js'
 import type { Directory } from './model/directory.js'
 import type { ClusterRecord } from './model/raft/cluster-ledger.js'
 import type { Write } from './model/raft/entry.js'
@@ -39,6 +39,8 @@ export class Monitor implements Observer {
   onRecovered: (record: ClusterRecord, log: RaftLog) => void = () => {}
   /** A majority chose a cluster that began from a file with this content. */
   onSeeded: (name: string, clusterId: string, content: readonly Write[]) => void = () => {}
+  /** A majority chose a cluster, void, or the end of a generation. */
+  onChosen: (slot: ChosenSlot) => void = () => {}
   /** Sees every effect, for a trace of the run. */
   trace: (line: () => string) => void = () => {}
   readonly votes: Votes
@@ -57,6 +59,7 @@ export class Monitor implements Observer {
       onChosen: (slot) => {
         this.outcomes.chosen(slot)
         this.knowledge.add(slot)
+        this.onChosen(slot)
         if (slot.seed !== undefined && slot.clusterId !== VOID_CLUSTER_ID)
           this.onSeeded(slot.name, slot.clusterId, world.seeds.get(slot.seed) ?? [])
       },

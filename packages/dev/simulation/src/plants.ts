@@ -21,7 +21,7 @@ const instead = (replace: (effect: CoordinatorEffect) => readonly CoordinatorEff
   effects: (_node, effects) => effects.flatMap((effect) => replace(effect) ?? [effect]),
 })
 
-/** One fault or more for each of the design's invariants I1 to I10. */
+/** One fault or more for each of the design's invariants I1 to I10, and I15. */
 export const PLANTS: readonly Plant[] = [
   {
     name: 'every vote is counted twice, as another member’s too',
@@ -35,6 +35,17 @@ export const PLANTS: readonly Plant[] = [
         return other === undefined ? [event] : [event, { ...event, from: other.peerId }]
       },
     },
+  },
+  {
+    name: 'a deletion is carried out without its vote on the guards',
+    breaks: 'I15 ',
+    scenario: 'guards',
+    seed: 1,
+    sabotage: instead((effect) => {
+      if (effect.type !== 'send' || effect.message.type !== 'DATABASE_END_PROPOSE') return undefined
+      const { ballot: _, step: __, ...about } = effect.message
+      return [{ ...effect, message: { ...about, type: 'DATABASE_DELETE_REQUEST' } }]
+    }),
   },
   {
     name: 'votes leave before they are on disk',

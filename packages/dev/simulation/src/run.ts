@@ -11,6 +11,7 @@ import { newAddresses } from './scenarios/addresses.js'
 import { duel, mayhem, pausedCoordinator } from './scenarios/coordinators.js'
 import { growth, plain, ten, thirty } from './scenarios/creation.js'
 import { expiry } from './scenarios/expiry.js'
+import { guards } from './scenarios/guards.js'
 import { lostMajority } from './scenarios/lost-majority.js'
 import { fadingMemory, lostStore, rosters } from './scenarios/memory.js'
 import { forgotten, operators } from './scenarios/operators.js'
@@ -72,6 +73,7 @@ export const SCENARIOS: ReadonlyMap<string, Scenario> = new Map(
     seedStorm,
     settings,
     expiry,
+    guards,
     mayhem,
   ].map((scenario) => [scenario.name, scenario]),
 )

@@ -93,6 +93,41 @@ export const CreateAskSchema = Type.Object(
 
 const ending = { ...name, generation: Type.Integer({ minimum: 1 }), epoch: Type.Integer({ minimum: 1 }) }
 
+/** What an acceptor has promised and accepted on whether a generation ends. Needs `GUARDS_LEVEL`. */
+export const EndStateSchema = Type.Object(
+  {
+    promised: BallotSchema,
+    accepted: Type.Optional(Type.Object({ ballot: BallotSchema, ends: Type.Boolean() }, closed)),
+    /** A majority has kept the database under the promised ballot. Until then, the acceptor confirms no settings. */
+    settled: Type.Boolean(),
+  },
+  closed,
+)
+
+/** Paxos on whether a generation ends: phase 1, phase 2 with either value, or the news that `keep` was chosen. Needs `GUARDS_LEVEL`. */
+export const EndProposeSchema = Type.Object(
+  {
+    type: Type.Literal('DATABASE_END_PROPOSE'),
+    ...ending,
+    ballot: BallotSchema,
+    step: Type.Union([Type.Literal('promise'), Type.Literal('end'), Type.Literal('keep'), Type.Literal('kept')]),
+    record: DatabaseRecordSchema,
+  },
+  closed,
+)
+
+/** The sender's state, unless it may not vote. The record has its settings. */
+export const EndVoteSchema = Type.Object(
+  {
+    type: Type.Literal('DATABASE_END_VOTE'),
+    ...ending,
+    state: Type.Optional(EndStateSchema),
+    record: DatabaseRecordSchema,
+    roster: Type.Optional(RosterSchema),
+  },
+  closed,
+)
+
 /** Ends a generation: the only value its slot can take, so one round to a majority decides. */
 export const DeleteRequestSchema = Type.Object(
   { type: Type.Literal('DATABASE_DELETE_REQUEST'), ...ending, record: DatabaseRecordSchema },

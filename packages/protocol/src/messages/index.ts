@@ -21,6 +21,8 @@ const SCHEMAS = [
   creation.CreateResponseSchema,
   creation.CreateConfirmSchema,
   creation.CreateAbortSchema,
+  creation.EndProposeSchema,
+  creation.EndVoteSchema,
   creation.DeleteRequestSchema,
   creation.DeleteResponseSchema,
   life.IdleNotificationSchema,

@@ -2,7 +2,7 @@ import { type Static, Type } from '@sinclair/typebox'
 import { BallotSchema } from '../ballot.js'
 import { InternalNameSchema } from '../internal-name-schema.js'
 import { RosterMemberSchema, RosterSchema } from '../records.js'
-import { AcceptedSchema } from './creation.js'
+import { AcceptedSchema, EndStateSchema } from './creation.js'
 
 const closed = { additionalProperties: false } as const
 
@@ -11,6 +11,7 @@ const memory = {
   generation: Type.Integer({ minimum: 1 }),
   promised: BallotSchema,
   accepted: Type.Optional(AcceptedSchema),
+  ending: Type.Optional(EndStateSchema),
   /** This generation ended. */
   deleted: Type.Boolean(),
 }

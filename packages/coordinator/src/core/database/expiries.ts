@@ -2,7 +2,7 @@ import { effectiveReplicas, settingsOf } from '@dbcluster/metadata'
 import type { DatabaseRecord } from '@dbcluster/protocol'
 import { type CoreContext, Part } from '../context.js'
 import { Deadlines } from '../deadlines.js'
-import type { Deletions } from './creation/deletion.js'
+import type { Endings } from './creation/endings.js'
 import type { Settings } from './settings.js'
 
 /** The node of each further replica waits this much longer, so that usually only one node acts. */
@@ -16,7 +16,7 @@ const READS_MAX = 16
 
 interface ExpiriesComponents {
   readonly settings: Pick<Settings, 'read'>
-  readonly deletions: Pick<Deletions, 'expire'>
+  readonly endings: Pick<Endings, 'expire'>
 }
 
 /**
@@ -66,7 +66,7 @@ export class Expiries extends Part {
       if (!hasExpired || !result.ok) return
       const expires_at = new Date(settingsOf(record).expiresAtMs ?? 0).toISOString()
       context.log('info', 'Deleting a database that has expired', { database: name, expires_at })
-      this.#components.deletions.expire(name, record.decree.generation)
+      this.#components.endings.expire(name, record.decree.generation)
     })
     // The settings have had their tick in this round.
     context.isDue(context.nowMs)

@@ -4,7 +4,9 @@ import type { CallerRequest, CallerResult } from '../caller-requests.js'
 import { type CoreContext, Part } from '../context.js'
 import type { Levels } from '../network/roster/levels.js'
 import { refusalToStayAwake } from '../places/shortage.js'
-import type { Deletions } from './creation/deletion.js'
+import type { Creations } from './creation/creations.js'
+import type { Endings } from './creation/endings.js'
+import { refusalToReplace } from './creation/seeding.js'
 import { notFound } from './repair/operating.js'
 
 /** How long a change waits for connected members that hold no replica of the database. */
@@ -25,13 +27,16 @@ interface Exchange {
   readonly beganAtMs: number
   /** The change was written a second time. */
   readonly isRepeat: boolean
+  /** Of the database into which it was written. Another one may take the name. */
+  readonly clusterId: string | undefined
   readonly confirmed: Set<string>
   againMs: number
 }
 
 interface SettingsComponents {
   readonly levels: Pick<Levels, 'require'>
-  readonly deletions: Pick<Deletions, 'isOpen'>
+  readonly endings: Pick<Endings, 'mayEnd'>
+  readonly creations: Pick<Creations, 'awaitsOutcome'>
 }
 
 /**
@@ -59,8 +64,7 @@ export class Settings extends Part {
 
   onRequest(from: string, { exchangeId, record: theirs }: NodeMessageOf<'DATABASE_SETTINGS_REQUEST'>): void {
     this.context.merge([theirs])
-    // The change comes too late to prevent this deletion, so it must not be confirmed.
-    if (this.#components.deletions.isOpen(theirs.name)) return
+    if (this.#mayComeTooLate(theirs.name)) return
     const record = this.context.table.database(theirs.name) ?? theirs
     this.context.send(from, { type: 'DATABASE_SETTINGS_RESPONSE', exchangeId, record })
   }
@@ -80,6 +84,17 @@ export class Settings extends Part {
     }
   }
 
+  /** This node has voted on a deletion or a replacement that may have missed the settings. It confirms them only after the outcome. */
+  #mayComeTooLate(name: string): boolean {
+    const { endings, creations } = this.#components
+    const record = this.context.usable(name)
+    if (record === undefined) return false
+    return (
+      endings.mayEnd(record) ||
+      creations.awaitsOutcome(name, ({ decree }) => refusalToReplace(record, decree) !== undefined)
+    )
+  }
+
   #begin(request: Request, answer: Exchange['answer']): void {
     const before = this.#check(request)
     if (before instanceof DbClusterError) answer({ ok: false, error: before })
@@ -89,7 +104,8 @@ export class Settings extends Part {
   #write({ answer, request, before, isRepeat }: Pick<Exchange, 'answer' | 'request' | 'before' | 'isRepeat'>): void {
     const { table, nowMs, self } = this.context
     this.context.share(table.putSettings(request.name, request.change))
-    const progress = { beganAtMs: nowMs, confirmed: new Set([self.peerId]), againMs: 0 }
+    const clusterId = table.database(request.name)?.decree.clusterId
+    const progress = { clusterId, beganAtMs: nowMs, confirmed: new Set([self.peerId]), againMs: 0 }
     this.#exchanges.set(this.context.freshId(), { answer, request, before, isRepeat, ...progress })
   }
 
@@ -102,9 +118,13 @@ export class Settings extends Part {
     const silent = context.liveMembers().filter((peerId) => !confirmed.has(peerId))
     const holders = effectiveReplicas(record).map(({ peerId }) => peerId)
     const isInForce = context.isMajorityWithUs(confirmed) && !silent.some((peerId) => holders.includes(peerId))
-    const isDoomed = this.#components.deletions.isOpen(request.name)
-    if (isInForce && !isDoomed && (silent.length === 0 || context.isDue(beganAtMs + OTHERS_MS)))
-      return exchange.isRepeat || hasChange(record, request) ? this.#finish(exchange, record) : 'repeat'
+    const isFinal = exchange.isRepeat && record.decree.clusterId === exchange.clusterId
+    if (
+      isInForce &&
+      !this.#mayComeTooLate(request.name) &&
+      (silent.length === 0 || context.isDue(beganAtMs + OTHERS_MS))
+    )
+      return isFinal || hasChange(record, request) ? this.#finish(exchange, record) : 'repeat'
     if (context.isDue(beganAtMs + LIMIT_MS)) return { ok: false, error: unconfirmed(context, exchange) }
     if (context.isDue(exchange.againMs)) {
       exchange.againMs = context.nowMs + context.config.retryMs
@@ -199,7 +219,7 @@ const noMajority = (context: CoreContext): DbClusterError =>
 
 const unconfirmed = (context: CoreContext, { request, confirmed }: Exchange): DbClusterError => {
   const nodes = context.members.flatMap(({ peerId }) => (confirmed.has(peerId) ? [] : context.labelOf(peerId)))
-  const message = `${nodes.join(', ')} did not confirm the settings of ${request.name} within ${LIMIT_MS} ms`
+  const message = `${nodes.join(', ') || 'this node'} did not confirm the settings of ${request.name} within ${LIMIT_MS} ms`
   return new DbClusterError('OUTCOME_UNKNOWN', message, {
     hint: 'the change is in force on the other nodes, and reaches these when they respond. Repeat it to be certain',
   })

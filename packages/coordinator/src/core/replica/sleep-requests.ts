@@ -73,6 +73,6 @@ const keptAwake = (name: string): DbClusterError =>
   })
 
 const late = (name: string): DbClusterError =>
-  new DbClusterError('TIMEOUT', `not all replicas of ${name} stopped within ${LIMIT_MS} ms`, {
+  new DbClusterError('OUTCOME_UNKNOWN', `not all replicas of ${name} stopped within ${LIMIT_MS} ms`, {
     hint: 'the status of the database shows which: they are stopped as soon as they can be',
   })

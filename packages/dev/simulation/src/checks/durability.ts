@@ -47,6 +47,13 @@ const missingForMessage = (node: SimNode, message: NodeMessage): string | undefi
       const kept = accepted !== undefined && compareBallots(accepted.ballot, message.ballot) === 0
       return kept && (accepted.established || !message.established) ? undefined : `the vote on ${message.name}`
     }
+    case 'DATABASE_END_VOTE': {
+      const { promised = ZERO_BALLOT, accepted } = memoryFor(node, message)?.ending ?? {}
+      const isKept =
+        compareBallots(promised, message.state?.promised ?? ZERO_BALLOT) >= 0 &&
+        compareBallots(accepted?.ballot ?? ZERO_BALLOT, message.state?.accepted?.ballot ?? ZERO_BALLOT) >= 0
+      return isKept ? undefined : `the vote on the end of ${message.name}`
+    }
     case 'DATABASE_DELETE_RESPONSE': {
       const entry = node.store.get(`acceptor/${message.name}`) as AcceptorEntry | undefined
       return !message.done || entry?.deleted || (entry?.generation ?? 0) > 1 ? undefined : `the end of ${message.name}`

@@ -1,5 +1,5 @@
 import { wantedReplicas } from '@dbcluster/metadata'
-import { DbClusterError, finalName, type NodeMessageOf } from '@dbcluster/protocol'
+import { type Accepted, DbClusterError, finalName, type NodeMessageOf } from '@dbcluster/protocol'
 import type { CallerRequest, CallerResult } from '../../caller-requests.js'
 import { type CoreContext, Part } from '../../context.js'
 import type { Leases } from '../../network/consensus/leases.js'
@@ -97,6 +97,16 @@ export class Creations extends Part {
   close(name: string): void {
     const isOurs = this.context.admitted && otherSeeder(this.context, name) === undefined
     if (isOurs && !this.#running.has(name)) this.#begin(name, []).propose()
+  }
+
+  /** Whether this node has such a vote for a successor of the living database, and lacks the outcome. If so, it gets that decided. */
+  awaitsOutcome(name: string, matches: (vote: Accepted) => boolean): boolean {
+    const { generation, after } = nextGeneration(this.context, name)
+    const entry = this.context.acceptors.get(name)
+    const vote = (entry?.next ?? entry)?.accepted
+    if (after === undefined || vote === undefined || vote.decree.generation < generation || !matches(vote)) return false
+    this.close(name)
+    return true
   }
 
   onConnected(peerId: string): void {

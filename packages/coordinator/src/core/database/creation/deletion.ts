@@ -1,5 +1,5 @@
 import { DbClusterError, type NodeMessageOf } from '@dbcluster/protocol'
-import type { CallerRequest, CallerResult } from '../../caller-requests.js'
+import type { CallerResult } from '../../caller-requests.js'
 import { Part } from '../../context.js'
 
 /** The end of one generation of a name. */
@@ -13,33 +13,31 @@ interface Deletion {
   againMs: number
 }
 
-/** Ends databases: a tombstone that a majority of the acceptors remembers before anybody acts on it. */
+/** Carries deletions out: a tombstone that a majority of the acceptors remembers before anybody acts on it. */
 export class Deletions extends Part {
   readonly #open = new Map<string, Deletion>()
   #nextCheckMs = 0
 
-  ask(askId: string, { name, generation: wanted }: CallerRequest<'delete'>): void {
-    const generation = this.context.usable(name)?.decree.generation
-    if (generation !== undefined && generation === (wanted ?? generation)) {
-      const open = wanted === undefined ? this.#begin(name, generation) : this.#makeWay(name, generation)
-      return void open.askIds.push(askId)
-    }
-    const error = new DbClusterError('DATABASE_NOT_FOUND', `there is no database ${name} to delete`, {
-      hint: 'GET /v1/database/list shows the databases of this app',
-    })
-    this.context.emit({ type: 'answer', askId, result: { ok: false, error } })
+  /** Ends a generation, whatever its settings are. */
+  begin(name: string, generation: number, askIds: readonly string[] = []): void {
+    const known = this.#open.get(name)
+    if (known?.generation === generation) return void known.askIds.push(...askIds)
+    if (known !== undefined) this.#advance(name, known)
+    const untilMs = this.context.nowMs + this.context.config.creationTimeoutMs
+    this.#open.set(name, { generation, untilMs, askIds: [...askIds], votes: new Map(), againMs: 0 })
+    this.context.isDue(0)
   }
 
-  /** An import has sealed this cluster. Its node deletes the database next, but that node may have died. */
+  /** Ends a generation with the final seal. The requests carry the record, so any node that completes this keeps the settings too. */
+  makeWay(name: string, generation: number, askIds: readonly string[] = []): void {
+    this.context.share(this.context.table.keepSettings(name))
+    this.begin(name, generation, askIds)
+  }
+
+  /** This cluster has the final seal, so it can never get a table. The node of its import may have died. */
   onSealed(name: string, clusterId: string): void {
     const decree = this.context.usable(name)?.decree
-    if (decree?.clusterId === clusterId) this.#makeWay(name, decree.generation)
-  }
-
-  /** Ends a generation whose `expires_at` has come. */
-  expire(name: string, generation: number): void {
-    this.#begin(name, generation)
-    this.context.isDue(this.context.nowMs)
+    if (decree?.clusterId === clusterId) this.makeWay(name, decree.generation)
   }
 
   /** Whether this node is collecting the votes for the end of this database. */
@@ -69,28 +67,13 @@ export class Deletions extends Part {
       // Without a record nothing is known yet: one that lives may still arrive.
       if (entry?.deleted && table.database(name) === undefined) continue
       if (!entry?.deleted || this.#isOver(name, entry.generation)) acceptors.ended.delete(name)
-      else if (admitted) this.#begin(name, entry.generation)
+      else if (admitted) this.begin(name, entry.generation)
     }
   }
 
   #isOver(name: string, generation: number): boolean {
     const record = this.context.table.database(name)
     return record === undefined || record.deleted || record.decree.generation > generation
-  }
-
-  /** A deletion for an import. Its requests carry the record, so any node that completes it keeps the settings too. */
-  #makeWay(name: string, generation: number): Deletion {
-    this.context.share(this.context.table.keepSettings(name))
-    return this.#begin(name, generation)
-  }
-
-  #begin(name: string, generation: number): Deletion {
-    const known = this.#open.get(name)
-    if (known?.generation === generation) return known
-    const untilMs = this.context.nowMs + this.context.config.creationTimeoutMs
-    const open = { generation, untilMs, askIds: [], votes: new Map<string, number>(), againMs: 0 }
-    this.#open.set(name, open)
-    return open
   }
 
   #advance(name: string, open: Deletion): void {
@@ -104,10 +87,10 @@ export class Deletions extends Part {
     if (record === undefined) return
     if (this.#isOver(name, generation)) return this.#end(name, open, { ok: true, record })
     if (this.context.isDue(open.untilMs)) {
-      const nodes = `${votes} nodes within ${config.creationTimeoutMs} ms, which is no majority`
-      const error = new DbClusterError('TIMEOUT', `deleting ${name} was confirmed by ${nodes}`, {
-        hint: 'start the missing nodes, then delete the database again; the deletion may have begun already',
-      })
+      const error = mayBeDeleted(
+        name,
+        `${votes} nodes confirmed that within ${config.creationTimeoutMs} ms, which is no majority`,
+      )
       return this.#end(name, open, { ok: false, error })
     }
     if (!this.context.isDue(open.againMs)) return
@@ -120,3 +103,9 @@ export class Deletions extends Part {
     for (const askId of askIds) this.context.emit({ type: 'answer', askId, result })
   }
 }
+
+/** A deletion has votes that any node may complete. */
+export const mayBeDeleted = (name: string, why: string): DbClusterError =>
+  new DbClusterError('OUTCOME_UNKNOWN', `${name} may be deleted, now or later: ${why}`, {
+    hint: 'when a majority of the nodes is up, see whether the database exists. Delete it again, or protect it to keep it',
+  })

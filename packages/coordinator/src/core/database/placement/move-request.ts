@@ -30,10 +30,10 @@ export function* moving(view: NetworkView, request: CallerRequest<'move'>): Step
     source = chosen
     if (context.nowMs >= untilMs)
       return new DbClusterError(
-        'TIMEOUT',
+        'OUTCOME_UNKNOWN',
         `${context.labelOf(source.peerId)} did not begin the move within ${LIMIT_MS} ms`,
         {
-          hint: 'it may have too many moves in progress: try again later',
+          hint: 'it may have too many moves in progress, or begin this one late: see the status of the database, then try again',
         },
       )
     context.send(source.peerId, { type: 'DATABASE_MOVE', name, raftId: source.raftId, to })

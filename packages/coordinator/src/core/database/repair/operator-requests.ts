@@ -19,8 +19,9 @@ interface Components {
   readonly rosterChanges: Pick<RosterChanges, 'propose' | 'advancedAtMs'>
 }
 
+/** Other nodes may have received the request. */
 const timeout = (what: string, hint: string): DbClusterError =>
-  new DbClusterError('TIMEOUT', `${what} within ${LIMIT_MS} ms`, { hint })
+  new DbClusterError('OUTCOME_UNKNOWN', `${what} within ${LIMIT_MS} ms; the change may still take effect`, { hint })
 
 /** An operator empties this node, or does so no longer. */
 export const onDrain = (

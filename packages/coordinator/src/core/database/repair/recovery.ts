@@ -58,9 +58,9 @@ export function* recovering(
   while (recoveryOf(context.usable(name) ?? record) < recovery) {
     if (context.nowMs >= nowMs + LIMIT_MS)
       return new DbClusterError(
-        'TIMEOUT',
+        'OUTCOME_UNKNOWN',
         `the replica of ${name} on ${context.labelOf(chosen.peerId)} did not serve within ${LIMIT_MS} ms`,
-        { hint: 'see the log of that node, then ask again' },
+        { hint: 'the recovery may still complete: see the log of that node, then ask again' },
       )
     yield
   }

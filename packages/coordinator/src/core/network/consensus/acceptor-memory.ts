@@ -5,6 +5,7 @@ import {
   compareBallots,
   ZERO_BALLOT,
 } from '@dbcluster/protocol'
+import { joinEndStates } from './end-state.js'
 
 /** The memory of a generation before the first request about it. */
 export const blankMemory = (name: string, generation: number): AcceptorMemory => ({
@@ -55,12 +56,14 @@ export const learn = (known: AcceptorEntry | undefined, other: AcceptorEntry): A
 const joinMemories = (a: AcceptorMemory, b: AcceptorMemory | undefined): AcceptorMemory => {
   if (b === undefined) return a
   const accepted = laterVote(a.accepted, b.accepted)
+  const ending = joinEndStates(a.ending, b.ending)
   return {
     name: a.name,
     generation: a.generation,
     promised: compareBallots(a.promised, b.promised) >= 0 ? a.promised : b.promised,
     deleted: a.deleted || b.deleted,
     ...(accepted === undefined ? {} : { accepted }),
+    ...(ending && { ending }),
   }
 }
 

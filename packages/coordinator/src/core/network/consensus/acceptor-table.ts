@@ -9,6 +9,8 @@ export class AcceptorTable extends Map<string, AcceptorEntry> {
   readonly #names = new SortedKeys()
   /** Names whose entries say that they ended. `Deletions` takes out those that need no more work. */
   readonly ended = new Set<string>()
+  /** Names with an open vote on their end. `Endings` takes out those that need no more work. */
+  readonly unsettled = new Set<string>()
 
   /** Whether a copy of it takes more than one page. */
   get isLarge(): boolean {
@@ -18,6 +20,7 @@ export class AcceptorTable extends Map<string, AcceptorEntry> {
   override set(name: string, entry: AcceptorEntry): this {
     if (!this.has(name)) this.#names.add(name)
     if (entry.deleted) this.ended.add(name)
+    if (entry.ending?.settled === false || entry.next?.ending?.settled === false) this.unsettled.add(name)
     return super.set(name, entry)
   }
 

@@ -7,6 +7,7 @@ import {
   type Decree,
 } from '@dbcluster/protocol'
 import { blankMemory, memoryOf, newestGeneration, withMemory } from './acceptor-memory.js'
+import type { EndState } from './end-state.js'
 
 /** Which decree of a name a message is about, and under which ballot. */
 export interface Slot {
@@ -75,6 +76,20 @@ export const accept = (
     established: vote.established || (sameCluster && before?.established === true),
   }
   return grant(known, slot, { ...memory, promised: slot.ballot, accepted })
+}
+
+/** The entry with the state of the vote on the end of a generation; undefined if a later generation has lived since. */
+export const withEndState = (
+  known: AcceptorEntry | undefined,
+  { name, generation }: Omit<Slot, 'ballot'>,
+  ending: EndState,
+): AcceptorEntry | undefined => {
+  const before = memoryOf(known, generation)
+  const memory = { ...(before ?? blankMemory(name, generation)), ending }
+  if (known === undefined || before !== undefined || newestGeneration(known) < generation)
+    return withMemory(known, memory, 0)
+  // A proposer that had missed this generation may have asked about a later one.
+  return known.next === undefined && !known.deleted ? { ...memory, next: known } : undefined
 }
 
 /** Remembers that a generation ended: the only value that slot can take, so no ballot is needed. */

@@ -8,8 +8,9 @@ import type {
   Roster,
 } from '@dbcluster/protocol'
 import { type CoreContext, Part } from '../../context.js'
-import { accept, end, promise, type Verdict } from './acceptor.js'
+import { accept, end, promise, type Slot, type Verdict, withEndState } from './acceptor.js'
 import { memoryOf } from './acceptor-memory.js'
+import { endStateAfter } from './end-state.js'
 import type { Leases } from './leases.js'
 
 type CreateRequest = NodeMessageOf<'DATABASE_CREATE_REQUEST'>
@@ -27,6 +28,8 @@ interface Vote {
 
 interface VotingComponents {
   readonly leases: Pick<Leases, 'begin' | 'onVote'>
+  /** Whether a successor may have been chosen. A deletion waits for that, or it would end the wrong generation. */
+  mayBeReplaced(name: string): boolean
   /** Why this node takes no replica of this database now. */
   declineReason(request: CreateRequest): DeclineReason | undefined
 }
@@ -41,7 +44,7 @@ export class Voting extends Part {
   }
 
   onCreateRequest(from: string, message: CreateRequest): void {
-    const { memory, ...news } = this.#vote(message, (known) => promise(known, message))
+    const { memory, ...news } = this.#vote(message, (known) => promise(known, this.#slotOf(message)))
     const reply = { ...keyOf(message), type: 'DATABASE_CREATE_RESPONSE' } as const
     if (memory === undefined) return this.context.send(from, { ...reply, granted: false, ...news })
     const { leases } = this.#components
@@ -59,11 +62,29 @@ export class Voting extends Part {
   }
 
   onConfirm(from: string, message: NodeMessageOf<'DATABASE_CREATE_CONFIRM'>): void {
-    const { memory, ...news } = this.#vote(message, (known) => accept(known, message, message))
+    const { memory, ...news } = this.#vote(message, (known) => accept(known, this.#slotOf(message), message))
     const { established, decree } = message
     if (memory !== undefined) this.#components.leases.onVote(message, decree)
     const reply = { ...keyOf(message), type: 'DATABASE_CREATE_RESPONSE', established } as const
     this.context.send(from, { ...reply, granted: memory !== undefined, ...news })
+  }
+
+  onEndProposed(from: string, message: NodeMessageOf<'DATABASE_END_PROPOSE'>): void {
+    const { context } = this
+    const { name, generation, epoch, step } = message
+    context.merge([message.record])
+    const record = context.table.database(name) ?? message.record
+    const reply = { type: 'DATABASE_END_VOTE', name, generation, epoch, record } as const
+    const refusal = this.#outOfEpoch(epoch)
+    const known = context.acceptors.get(name)
+    const before = memoryOf(known, generation)?.ending
+    const state = endStateAfter(before, message)
+    const entry = withEndState(known, message, state)
+    if (refusal !== undefined || entry === undefined || context.usable(name)?.decree.generation !== generation)
+      return context.send(from, { ...reply, ...refusal })
+    if (step === 'promise' && this.#components.mayBeReplaced(name)) return
+    if (state !== before) context.rememberAcceptor(entry)
+    if (step !== 'kept') context.send(from, { ...reply, state })
   }
 
   onDelete(from: string, message: NodeMessageOf<'DATABASE_DELETE_REQUEST'>): void {
@@ -75,6 +96,11 @@ export class Voting extends Part {
     this.context.merge([message.record])
     this.context.rememberAcceptor(end(this.context.acceptors.get(name), message))
     this.context.send(from, { ...reply, done: true })
+  }
+
+  /** The memory of the database that lives stays, also if the proposer has missed that database. */
+  #slotOf(slot: Slot): Slot {
+    return { after: this.context.usable(slot.name)?.decree.generation ?? 0, ...slot }
   }
 
   /** Votes by this rule, if this node may vote at all. @returns what it remembers from now on, or else what the asker has to learn */

@@ -1,0 +1,60 @@
+import { type Ballot, compareBallots, type DatabaseRecord, type NodeMessageOf } from '@dbcluster/protocol'
+import type { CoreContext } from '../../context.js'
+import { type EndState, joinEndStates } from '../../network/consensus/end-state.js'
+import { nextBallot } from '../../network/consensus/proposal.js'
+import { ballotBefore } from '../../network/roster/next-roster.js'
+
+type Step = NodeMessageOf<'DATABASE_END_PROPOSE'>['step']
+
+/** One ballot on whether a generation ends. */
+export class EndRound {
+  step: Step = 'promise'
+  /** The highest promise and vote that acceptors have reported. */
+  seen: EndState | undefined
+  readonly #context: CoreContext
+  readonly #ballot: Ballot
+  readonly #epoch: number
+  /** Acceptors that have taken this step. */
+  readonly #granted = new Set<string>()
+  #againMs = 0
+
+  /** @param known its ballot is above these */
+  constructor(context: CoreContext, known: readonly (Ballot | undefined)[]) {
+    this.#context = context
+    this.#epoch = context.roster?.epoch ?? 0
+    this.#ballot = nextBallot(context.self.peerId, [ballotBefore(this.#epoch), ...known])
+  }
+
+  onVote(from: string, { epoch, state }: NodeMessageOf<'DATABASE_END_VOTE'>): void {
+    if (state === undefined || epoch !== this.#epoch) return
+    this.seen = joinEndStates(this.seen, state)
+    const isOurs = (ballot: Ballot | undefined): boolean =>
+      ballot !== undefined && compareBallots(ballot, this.#ballot) === 0
+    if (isOurs(state.promised) && (this.step === 'promise' || isOurs(state.accepted?.ballot))) this.#granted.add(from)
+  }
+
+  /**
+   * Takes the next step, or repeats this one.
+   * @param wantsEnd by the settings in the record, which has those of all acceptors that have promised
+   * @returns what a majority chose, or `lost` to a higher ballot or a new roster; undefined while the round goes on
+   */
+  advance(record: DatabaseRecord, wantsEnd: boolean): 'end' | 'kept' | 'lost' | undefined {
+    const context = this.#context
+    const isOvertaken = compareBallots(this.seen?.promised ?? this.#ballot, this.#ballot) > 0
+    if (isOvertaken || context.roster?.epoch !== this.#epoch) return 'lost'
+    if (context.isMajority(this.#granted.size, this.#epoch)) {
+      if (this.step === 'end') return 'end'
+      if (this.step === 'keep') this.step = 'kept'
+      else this.step = this.seen?.accepted?.ends || wantsEnd ? 'end' : 'keep'
+      this.#granted.clear()
+      this.#againMs = 0
+    }
+    if (!context.isDue(this.#againMs)) return undefined
+    this.#againMs = context.nowMs + context.config.retryMs
+    const key = { name: record.name, generation: record.decree.generation, epoch: this.#epoch, ballot: this.#ballot }
+    for (const peerId of context.liveMembers())
+      if (!this.#granted.has(peerId))
+        context.send(peerId, { type: 'DATABASE_END_PROPOSE', ...key, step: this.step, record })
+    return this.step === 'kept' ? 'kept' : undefined
+  }
+}
