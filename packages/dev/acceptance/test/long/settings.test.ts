@@ -147,3 +147,34 @@ test('the settings of a sleeper reach the store by themselves, and come back wit
   await dbcluster('db', 'restore', 'demo_books')
   expect(await settingsAt(0, 'books')).toEqual({ ...settings, protected: false, database: 'books' })
 })
+
+test('a protected, empty database outlives a failed import, and a deletion that began without a majority', async () => {
+  const database = 'guarded'
+  const { clusterId } = await cluster.ask(0, { op: 'open', database })
+  await eventually('all nodes know it', () => Promise.all([1, 2].map((node) => settingsAt(node, database))))
+  const [first, others] = [nodeAt(cluster, 0), [nodeAt(cluster, 1), nodeAt(cluster, 2)]]
+  for (const node of others) await killAll(node)
+  await expect(cluster.ask(0, { op: 'delete', database }, { timeoutMs: 1_000 })).rejects.toMatchObject({
+    code: 'OUTCOME_UNKNOWN',
+  })
+  await killAll(first)
+  await Promise.all(others.map((node) => node.start()))
+  await eventually('it is protected', () => dbcluster('db', 'set', 'demo_guarded', 'protected=true'))
+
+  await eventually('it serves', () => execute(1, database, 'PRAGMA user_version = 7'))
+  await expect(cluster.client(1).databases.import(database, dumpOf(1))).rejects.toMatchObject({
+    code: 'INSUFFICIENT_NODES',
+  })
+  await execute(1, database, 'CREATE TABLE kept (a)')
+
+  await first.start()
+  await cluster.settled()
+  await expect(cluster.ask(0, { op: 'delete', database })).rejects.toMatchObject({ code: 'DATABASE_PROTECTED' })
+  // Each node confirms a change only when it has no open vote on a deletion.
+  await dbcluster('db', 'set', 'demo_guarded', 'labels.kept=yes')
+  expect(await cluster.ask(0, { op: 'open', database })).toEqual({ created: false, clusterId })
+
+  await execute(1, database, 'DROP TABLE kept')
+  await cluster.client(1).databases.import(database, dumpOf(1))
+  expect(await settingsAt(1, database)).toMatchObject({ protected: true })
+})

@@ -107,5 +107,5 @@ export class Deletions extends Part {
 /** A deletion has votes that any node may complete. */
 export const mayBeDeleted = (name: string, why: string): DbClusterError =>
   new DbClusterError('OUTCOME_UNKNOWN', `${name} may be deleted, now or later: ${why}`, {
-    hint: 'when a majority of the nodes is up, see whether the database exists. Delete it again, or protect it to keep it',
+    hint: 'when a majority of the nodes is up, see whether the database exists, and delete it again if need be',
   })
