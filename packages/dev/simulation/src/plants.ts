@@ -66,10 +66,11 @@ export const PLANTS: readonly Plant[] = [
     seed: 1,
     sabotage: {
       events: (node, event) => {
-        const isEnd =
-          event.type === 'messageReceived' &&
-          event.message.type === 'METADATA_UPDATE' &&
-          event.message.records.some((record) => record.kind === 'database' && record.deleted)
+        if (event.type !== 'messageReceived') return [event]
+        const { message } = event
+        const voted = message.type === 'DATABASE_END_VOTE' ? [message.record] : []
+        const records = message.type === 'METADATA_UPDATE' ? message.records : voted
+        const isEnd = records.some((record) => record.kind === 'database' && record.deleted)
         return node.peerId === 'NodeB' && isEnd ? [] : [event]
       },
     },

@@ -4,7 +4,7 @@ import type { CoreContext } from '../../context.js'
 import { highestVote, isVoid, voidDecree } from '../../network/consensus/proposal.js'
 import { type Candidate, candidateOf, chooseNodes, totalCrowding } from '../placement/spread.js'
 import type { CreationState } from './creation-state.js'
-import { failedReplica, hasGathered } from './generations.js'
+import { failedReplica, hasGathered, nodesWithoutPlace } from './generations.js'
 
 /** Starts of one node's replica that may fail within one creation before that node is passed over. */
 const FAILURES_PER_NODE = 2
@@ -57,6 +57,13 @@ const mayGather = (context: CoreContext, { abandoned, record }: CreationState, d
   if (isVoid(decree) || abandoned.has(decree.clusterId)) return false
   if (failedReplica(record, decree) !== undefined) return false
   return decree.replicas.every(({ peerId }) => context.isLive(peerId))
+}
+
+/** Another live node has proposed this database, and its replicas wait for places. A second proposer would only disturb it. */
+export const isQueuedByAnother = (context: CoreContext, { record, aim }: CreationState): boolean => {
+  if (record === undefined || record.deleted || aim === undefined) return false
+  const isAnother = context.connected.has(record.decree.ballot.proposer)
+  return isAnother && nodesWithoutPlace(context, record, record.decree).length > 0
 }
 
 /** Offers of nodes that may be tried. */

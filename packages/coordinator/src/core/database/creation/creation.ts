@@ -4,7 +4,7 @@ import type { CallerResult } from '../../caller-requests.js'
 import type { CoreContext } from '../../context.js'
 import { isVoid } from '../../network/consensus/proposal.js'
 import type { Health } from '../../network/health.js'
-import { chooseReplicas, decide, wouldSpreadBetter } from './creation-decision.js'
+import { chooseReplicas, decide, isQueuedByAnother, wouldSpreadBetter } from './creation-decision.js'
 import {
   appliesToAll,
   beingSeeded,
@@ -96,7 +96,8 @@ export class Creation implements CreationState {
     const { name, attempt, aim, round } = this
     if (!this.#context.admitted) return this.#fail(this.#context.notAdmitted(`create ${name}`))
     if (this.seeding?.hasTwin) this.#extend()
-    if (isPatient || otherSeeder(this.#context, name) !== undefined || this.#isQueuedByAnother) return this.#wait()
+    const isQueued = isQueuedByAnother(this.#context, this)
+    if (isPatient || otherSeeder(this.#context, name) !== undefined || isQueued) return this.#wait()
     const purpose = aim === undefined ? 'void' : 'create'
     const about = { database: name, generation: round.slot.generation, round: round.ballot.round, attempt, purpose }
     this.#context.log('debug', 'Proposing a database', about)
@@ -232,14 +233,6 @@ export class Creation implements CreationState {
   #extend(): void {
     const { nowMs, config } = this.#context
     this.#untilMs = Math.max(this.#untilMs, Math.min(nowMs + config.creationTimeoutMs, this.#loadingUntilMs))
-  }
-
-  /** Another live node has proposed this database, and its replicas wait for places. A second proposer would only disturb it. */
-  get #isQueuedByAnother(): boolean {
-    const { record, aim } = this
-    if (record === undefined || record.deleted || aim === undefined) return false
-    const isAnother = this.#context.connected.has(record.decree.ballot.proposer)
-    return isAnother && nodesWithoutPlace(this.#context, record, record.decree).length > 0
   }
 
   #retry(): void {
