@@ -72,7 +72,8 @@ export interface TransactionResult {
   readonly meta: ExecuteResult['meta']
 }
 
-const WRITE = /^(?:\s|--[^\n]*(?:\n|$)|\/\*[\s\S]*?\*\/)*(?:insert|replace|update|delete|create|drop|alter|reindex)\b/i
+const WRITE =
+  /^(?:\s|--[^\n]*(?:\n|$)|\/\*(?:[^*]|\*(?!\/))*\*\/)*(?:insert|replace|update|delete|create|drop|alter|reindex)\b/i
 
 /**
  * One database of the app. Every method throws `DbClusterError` (look at `code`), and takes `signal` and `timeoutMs`

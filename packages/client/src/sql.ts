@@ -63,7 +63,7 @@ const tag = (strings: TemplateStringsArray, ...values: readonly SqlInterpolation
   return SqlFragment.make(text, args)
 }
 
-const READ = /^\s*(?:select|with|values)\b/i
+const READ = /^(?:\s|--[^\n]*\n|\/\*(?:[^*]|\*(?!\/))*\*\/)*(?:select|with|values)\b/i
 
 const assert = (condition: SqlFragment): SqlFragment => {
   if (!SqlFragment.is(condition)) throw new TypeError('sql.assert takes a fragment: sql.assert(sql`EXISTS(SELECT …)`)')

@@ -33,6 +33,7 @@ describe('the sql tag', () => {
     [sql`EXISTS(SELECT 1)`, 'SELECT EXISTS(SELECT 1)'],
     [sql`  select 1`, '  select 1'],
     [sql`WITH a AS (SELECT 1) SELECT * FROM a`, 'WITH a AS (SELECT 1) SELECT * FROM a'],
+    [sql`/* why */ SELECT 1`, '/* why */ SELECT 1'],
     [sql`selected = ${1}`, 'SELECT selected = ?'],
   ])('an assertion is a read', (condition, text) => {
     expect(sql.assert(condition).toStatement()).toMatchObject({ sql: text, assert: true })

@@ -144,6 +144,11 @@ describe('texts that sqlite3 loads, too', () => {
       [[1n]],
     ],
     [
+      'comments before the names of system tables',
+      'CREATE TABLE /**/ _dbcluster_x (a); INSERT -- own\nINTO _dbcluster_x VALUES (1); DELETE /* (all) */ FROM sqlite_sequence; CREATE TABLE t (a);',
+      [],
+    ],
+    [
       'what .recover writes first',
       ".dbconfig defensive off\nBEGIN;\nPRAGMA writable_schema = on;\nPRAGMA encoding = 'UTF-8';\nCREATE TABLE t (a);\nINSERT OR IGNORE INTO 't'(_rowid_, \"a\") VALUES (1, 1);\nCOMMIT;",
       [[1n]],

@@ -70,7 +70,7 @@ const raises = (literal: string): string =>
 const DAMAGED_INDEX = [
   'CREATE TABLE t (id INTEGER PRIMARY KEY, v)',
   "INSERT INTO t VALUES (1, 'some words')",
-  "CREATE VIRTUAL TABLE words USING fts5(v, content='t', content_rowid='id')",
+  "CREATE VIRTUAL /* for the search */ TABLE words USING fts5(v, content='t', content_rowid='id')",
   'DELETE FROM words WHERE rowid = 1',
 ]
 

@@ -1,3 +1,4 @@
+import { hasPiece } from './find-code.js'
 import { asciiLower, nameOf } from './identifier.js'
 import { significantTokens } from './lexer.js'
 import { type PlanLimits, planStatement, type StatementPlan } from './plan.js'
@@ -35,7 +36,7 @@ export const applicationIdWrites = ({ sql, verb, kind }: StatementPlan): readonl
 /** The plan of a statement that reads the owner's number wherever the given one would read the header. */
 export const readingOwnersApplicationId = (plan: StatementPlan, limits: PlanLimits): StatementPlan => {
   const { sql } = plan
-  if (plan.kind === 'ddl' || plan.explain || !/application_id/i.test(sql) || sql.includes(COMMON_TABLE)) return plan
+  if (plan.kind === 'ddl' || plan.explain || !/application_id/i.test(sql) || hasPiece(sql, COMMON_TABLE)) return plan
   if (plan.verb === 'PRAGMA')
     return pragmaOf(sql)?.name !== 'application_id' ? plan : planStatement(OWNERS_APPLICATION_ID, limits)
   const tokens = significantTokens(sql)
@@ -56,7 +57,7 @@ export const readingOwnersApplicationId = (plan: StatementPlan, limits: PlanLimi
 
 /** Whether a name stands for the owner's number in a statement that {@link readingOwnersApplicationId} has rewritten. */
 export const isOwnersApplicationId = (name: string, sql: string): boolean =>
-  name === FUNCTION && sql.includes(COMMON_TABLE)
+  name === FUNCTION && hasPiece(sql, COMMON_TABLE)
 
 const nameAt = (sql: string, token: Token | undefined): string | undefined =>
   token?.type === 'word' || token?.type === 'quoted' || token?.type === 'string'

@@ -64,6 +64,7 @@ export {
 } from './dialect/engine.js'
 export { explainDialect } from './dialect/errors.js'
 export { decodeExactRows, type ExactRead, wrapForExactValues } from './exact-values.js'
+export { firstCallOf, hasPhrase } from './find-code.js'
 export { listsTables, withoutHiddenTable } from './hidden-table.js'
 export { quoteIdentifier } from './identifier.js'
 export { significantTokens, tokenAt, tokenize } from './lexer.js'

@@ -1,6 +1,7 @@
 import { verbOf } from './determinism/insert-shape.js'
 import { type Source, sourceOf, splitAtCommas } from './determinism/source.js'
 import { exactColumn, exactIntegerColumn, exactTextColumn } from './exact-values.js'
+import { hasPhrase } from './find-code.js'
 import { asciiLower, nameOf, quoteIdentifier } from './identifier.js'
 import { significantTokens } from './lexer.js'
 import { numberParameters } from './parameters.js'
@@ -45,15 +46,15 @@ export const returningAsQuery = (plan: StatementPlan): string => clauseOf(plan).
 export const returnsOwnRows = (plan: StatementPlan): boolean => clauseOf(plan).returnsOwnRows
 
 const COLUMN = /^(?:(?:\w+|"[^"]+"|`[^`]+`)\.)?([a-z_]\w*|"[^"]+"|`[^`]+`)$/i
-/** Rows that were in the database before. Texts in quotes match too. */
-const OTHER_ROWS = /\bselect\b|\bdo\s+update\b/i
+/** Rows that were in the database before. */
+const OTHER_ROWS = ['SELECT', 'DO UPDATE']
 /** Words before a parenthesis that make no large value. */
 const SMALL_FUNCTIONS: ReadonlySet<string> = new Set(
   'conflict date datetime julianday json lower strftime time unixepoch upper'.split(' '),
 )
 
 const hasOwnRows = (source: Source, clauseAt: number): boolean => {
-  if (OTHER_ROWS.test(source.sql)) return false
+  if (OTHER_ROWS.some((phrase) => hasPhrase(source.sql, phrase))) return false
   const items = splitAtCommas(source, { from: clauseAt + 1, end: source.tokens.length }).map(source.slice)
   if (!items.every((item) => item === '*' || COLUMN.test(item))) return false
   for (let at = clauseAt - 1; at > 0 && source.keyword(at) !== 'VALUES'; at--) {

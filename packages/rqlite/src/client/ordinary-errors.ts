@@ -79,7 +79,8 @@ const causeOf = async ({ code, message }: DbClusterError, evidence: Evidence): P
   const has = (pattern: RegExp): boolean => texts.some((sql) => pattern.test(sql))
   if (texts.some((sql) => raises(sql, message))) return { code: 'SQL_ERROR' }
   if (code === 'SQLITE_FULL' && has(/\bautoincrement\b/i) && (await hasNoKeyLeft(evidence))) return NO_KEY_LEFT
-  if (code === 'SQLITE_CORRUPT' && has(/\bvirtual\s+table\b/i) && (await isFileIntact(evidence))) return DAMAGED_INDEX
+  if (code === 'SQLITE_CORRUPT' && has(/\bvirtual\s*(?:table\b|\/\*|--)/i) && (await isFileIntact(evidence)))
+    return DAMAGED_INDEX
   return undefined
 }
 

@@ -1,4 +1,5 @@
 import { LIMITS } from '@dbcluster/protocol'
+import { hasPiece } from '../find-code.js'
 import { quoteIdentifier, quoteString } from '../identifier.js'
 import { type PlanLimits, planStatement, type StatementPlan } from '../plan.js'
 import type { TokenRange } from '../split.js'
@@ -50,7 +51,7 @@ export const withOriginalTexts = (
 }
 
 const editsOf = (plan: StatementPlan, stored: readonly string[]): readonly Edit[] => {
-  if (plan.explain || plan.verb === 'PRAGMA' || !readsCatalog(plan) || plan.sql.includes(RESTORED)) return []
+  if (plan.explain || plan.verb === 'PRAGMA' || !readsCatalog(plan) || hasPiece(plan.sql, RESTORED)) return []
   const scopes = new Scopes(sourceOf(plan.sql), new Map())
   const { source, outline } = scopes
   if (!outline.cores.some((core) => scopes.tablesOf(core).some(({ name }) => CATALOG.has(name)))) return []

@@ -1,3 +1,4 @@
+import { firstCallOf } from '../find-code.js'
 import { asciiLower, quoteIdentifier } from '../identifier.js'
 import type { TokenRange } from '../split.js'
 import { withoutAffinity } from '../without-affinity.js'
@@ -34,7 +35,9 @@ const insteadOfNull = (
 ): readonly Edit[] => {
   const known = schema.get(table)
   const defaults =
-    known?.defaults.filter(({ notNull, expression }) => notNull === true && !/random/i.test(expression)) ?? []
+    known?.defaults.filter(
+      ({ notNull, expression }) => notNull === true && firstCallOf(expression, ['random', 'randomblob']) === undefined,
+    ) ?? []
   if (rows.kind !== 'values' || defaults.length === 0) return []
   const names = columns?.names ?? known?.columns ?? []
   const expressions = names.map((name) => defaults.find(({ column }) => asciiLower(column) === name)?.expression)

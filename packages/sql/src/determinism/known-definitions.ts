@@ -97,7 +97,7 @@ const changedTable = ({ kind, verb, target, sql }: StatementPlan): string | unde
   const source = sourceOf(sql)
   const { keyword, at } = alterActionOf(source)
   if (keyword !== 'RENAME') return asciiLower(target)
-  return source.keyword(at - 1) === 'TO' ? source.name(at) : undefined
+  return source.keyword(at - 1) === 'TO' ? source.identifier(at) : undefined
 }
 
 const definitionsAfter = (known: readonly SchemaRow[], plan: StatementPlan): readonly SchemaRow[] => {

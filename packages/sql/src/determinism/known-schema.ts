@@ -1,3 +1,4 @@
+import { hasPhrase } from '../find-code.js'
 import { asciiLower, nameOf } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
 import { type Source, sourceOf } from './source.js'
@@ -54,7 +55,7 @@ export const withDefinitions = (
 /** What the rows of sqlite_schema tell. */
 export const knownSchemaOf = (rows: readonly SchemaRow[]): KnownSchema => {
   const ignoring = new Set(
-    rows.filter(({ type, sql }) => type === 'trigger' && /\bIGNORE\b/i.test(sql)).map(({ table }) => asciiLower(table)),
+    rows.filter(({ type, sql }) => type === 'trigger' && skipsRows(sql)).map(({ table }) => asciiLower(table)),
   )
   const tables = rows.filter(({ type }) => type === 'table')
   return withDefinitions(
@@ -66,6 +67,8 @@ export const knownSchemaOf = (rows: readonly SchemaRow[]): KnownSchema => {
     rows,
   )
 }
+
+const skipsRows = (trigger: string): boolean => hasPhrase(trigger, 'IGNORE')
 
 const ROWID_NAMES = ['rowid', 'oid', '_rowid_']
 const VIRTUAL_TABLE: KnownTable = {
@@ -83,7 +86,7 @@ export const knownTableOf = (sql: string): KnownTable => {
   // A virtual table: FTS keeps its rows under rowids that it lets SQLite choose.
   if (open === undefined) return VIRTUAL_TABLE
   const { columns, references, primaryKey, options } = readTableDefinition(source, open)
-  const hasRowid = !/\bROWID\b/i.test(source.slice(options))
+  const hasRowid = !hasPhrase(source.slice(options), 'WITHOUT')
   // With DESC behind PRIMARY KEY, the column is an ordinary one (https://sqlite.org/lang_createtable.html#rowid).
   const mayNameRowid =
     hasRowid && !source.tokens.some((_, at) => source.keyword(at) === 'DESC' && source.keyword(at - 1) === 'KEY')
@@ -95,10 +98,10 @@ export const knownTableOf = (sql: string): KnownTable => {
   })
   const keys = columns.filter(({ integerKey }) => integerKey).map(({ name }) => asciiLower(name))
   // With AUTOINCREMENT the largest rowid is an error for what comes after it.
-  const chosen = hasRowid && !/\bAUTOINCREMENT\b/i.test(sql)
+  const chosen = hasRowid && !hasPhrase(sql, 'AUTOINCREMENT')
   return {
     defaults,
-    surelyInserts: hasRowid && !/\bIGNORE\b/i.test(sql),
+    surelyInserts: hasRowid && !hasPhrase(sql, 'ON CONFLICT IGNORE'),
     columns: columns.filter(({ generated }) => !generated).map(({ name }) => asciiLower(name)),
     rowidNames: chosen ? [...ROWID_NAMES, ...keys] : [],
     key: hasRowid ? undefined : primaryKey,
@@ -123,7 +126,7 @@ export const tablesAfter = (schema: KnownSchema, plan: StatementPlan): KnownSche
     case 'ALTER TABLE':
       return known === undefined ? schema : afterAlter(next, name, known, sourceOf(plan.sql))
     case 'CREATE TRIGGER':
-      if (!/\bIGNORE\b/i.test(plan.sql)) return schema
+      if (!skipsRows(plan.sql)) return schema
       return new Map([...schema].map(([key, table]) => [key, { ...table, surelyInserts: false }]))
     default:
       return schema

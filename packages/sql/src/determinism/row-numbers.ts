@@ -164,7 +164,7 @@ export class RowNumbers {
     const source = this.#source
     const isUsed = (column: TokenRange, index: number): boolean => {
       if (!this.#hasCall(column)) return false
-      const alias = source.name(aliasOf(source, column) ?? -1)
+      const alias = source.identifier(aliasOf(source, column) ?? -1)
       const isAlias = (at: number): boolean => alias !== '' && source.name(at) === alias
       return (
         (['where', 'group', 'having'] as const).some((clause) => someToken(core.clauses.get(clause), isAlias)) ||
@@ -186,7 +186,9 @@ export class RowNumbers {
 
   #isRecursive(core: Core): boolean {
     const { nameAt } = core.query
-    return nameAt !== undefined && this.#scopes.tablesOf(core).some(({ name }) => name === this.#source.name(nameAt))
+    return (
+      nameAt !== undefined && this.#scopes.tablesOf(core).some(({ name }) => name === this.#source.identifier(nameAt))
+    )
   }
 
   /** A subquery cannot name the key of an outer table if one of its own tables has the same name. */

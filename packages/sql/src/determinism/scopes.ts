@@ -1,4 +1,4 @@
-import { asciiLower, nameOf } from '../identifier.js'
+import { asciiLower } from '../identifier.js'
 import type { TokenRange } from '../split.js'
 import type { KnownSchema } from './known-schema.js'
 import { beginsQuery, type Core, type Outline, outlineOf, type Place, type Query } from './queries.js'
@@ -46,7 +46,7 @@ export class Scopes {
     this.schema = schema
     this.outline = outlineOf(source)
     for (const { query } of this.outline.cores) {
-      if (query.nameAt !== undefined) this.#common.set(source.name(query.nameAt), query)
+      if (query.nameAt !== undefined) this.#common.set(source.identifier(query.nameAt), query)
     }
   }
 
@@ -67,7 +67,7 @@ export class Scopes {
   /** The aliases of a core's result columns, in lower case. */
   aliasesOf(core: Core): ReadonlySet<string> {
     const { source } = this
-    const named = (column: TokenRange): string => nameAt(source, aliasOf(source, column) ?? -1)
+    const named = (column: TokenRange): string => source.identifier(aliasOf(source, column) ?? -1)
     return remembered(this.#aliases, core, () => new Set(resultsOf(source, core).map(named).filter(Boolean)))
   }
 
@@ -178,16 +178,10 @@ const tableAt = (source: Source, { from, end }: TokenRange): TableUse => {
   const isQuery = source.type(from) === 'lparen'
   const open = isQuery ? from : named + 1
   const behind = open < end && source.type(open) === 'lparen' ? source.close(open) + 1 : open
-  const name = isQuery ? '' : nameAt(source, named)
+  const name = isQuery ? '' : source.identifier(named)
   const aliasAt = source.keyword(behind) === 'AS' ? behind + 1 : behind
-  const alias = aliasAt < end && !AFTER_TABLE.test(source.keyword(aliasAt)) ? nameAt(source, aliasAt) : ''
+  const alias = aliasAt < end && !AFTER_TABLE.test(source.keyword(aliasAt)) ? source.identifier(aliasAt) : ''
   return { name, alias: alias || name, range: { from, end: behind } }
-}
-
-/** As `source.name`, where a string is a name too. */
-const nameAt = (source: Source, at: number): string => {
-  const token = source.tokens[at]
-  return token?.type === 'string' ? asciiLower(nameOf(source.sql, token)) : source.name(at)
 }
 
 /** The list of a common table's columns, or else its query. */

@@ -14,6 +14,8 @@ export interface Source {
   keyword(at: number): string
   /** The identifier that it stands for, in lower case; empty when it is none. Strings are not. */
   name(at: number): string
+  /** As `name`, for a place at which SQLite takes a string for a name too. */
+  identifier(at: number): string
   /** The index of the parenthesis that closes the one at `open`; the number of tokens when none does. */
   close(open: number): number
   /** From the first to the last of these tokens, with what is between. */
@@ -36,6 +38,12 @@ export const sourceOf = (sql: string, tokens: readonly Token[] = significantToke
     name: (at) => {
       const token = tokens[at]
       return token?.type === 'word' || token?.type === 'quoted' ? asciiLower(nameOf(sql, token)) : ''
+    },
+    identifier: (at) => {
+      const token = tokens[at]
+      return token?.type === 'word' || token?.type === 'quoted' || token?.type === 'string'
+        ? asciiLower(nameOf(sql, token))
+        : ''
     },
     close: (open) => closes.get(open) ?? tokens.length,
     slice: ({ from, end }) => sql.slice(tokens[from]?.start ?? sql.length, tokens[end - 1]?.end ?? sql.length),

@@ -34,7 +34,7 @@ export const storedTrigger = (sql: string, schema: KnownSchema): string => {
 /** The table or view that a trigger or an index is on, in lower case. */
 export const tableOfTrigger = (source: Source): string => {
   const on = source.tokens.findIndex((_, at) => source.keyword(at) === 'ON')
-  return source.name(source.type(on + 2) === 'dot' ? on + 3 : on + 1)
+  return source.identifier(source.type(on + 2) === 'dot' ? on + 3 : on + 1)
 }
 
 /** The token of the name in CREATE TRIGGER or CREATE VIEW. */

@@ -78,7 +78,7 @@ export const referencesOf = (source: Source, { from, end }: TokenRange): readonl
     if (source.keyword(at) !== 'REFERENCES') continue
     const isChanging = actionsAfter(source, at, end).some((action) => ['CASCADE', 'SET'].includes(action))
     const names = columns.flatMap((column) => source.tokens[column] ?? []).map((token) => nameOf(source.sql, token))
-    if (isChanging) found.push({ to: source.name(at + 1), columns: names })
+    if (isChanging) found.push({ to: source.identifier(at + 1), columns: names })
   }
   return found
 }
@@ -134,14 +134,16 @@ const typeOf = (source: Source, { from, end }: TokenRange): string => {
 }
 
 /** Only the type INTEGER itself makes a primary key the rowid. */
-const isInteger = (source: Source, { from }: TokenRange): boolean => source.name(from + 1) === 'integer'
+const isInteger = (source: Source, { from }: TokenRange): boolean => source.identifier(from + 1) === 'integer'
 
 /** The columns that a column's definition or a constraint makes the primary key, in lower case. */
 const keyColumnsOf = (source: Source, { from, end }: TokenRange): readonly string[] => {
   for (let at = from; at < end; at++) {
     if (source.keyword(at) !== 'PRIMARY' || source.keyword(at + 1) !== 'KEY') continue
-    if (source.type(at + 2) !== 'lparen') return [source.name(from)]
-    return splitAtCommas(source, { from: at + 3, end: source.close(at + 2) }).map((column) => source.name(column.from))
+    if (source.type(at + 2) !== 'lparen') return [source.identifier(from)]
+    return splitAtCommas(source, { from: at + 3, end: source.close(at + 2) }).map((column) =>
+      source.identifier(column.from),
+    )
   }
   return []
 }

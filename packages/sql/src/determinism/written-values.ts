@@ -109,10 +109,10 @@ const isEnd = (source: Source, at: number): boolean =>
 /** `name = …` or `(names) = …` */
 const assignmentOf = (source: Source, { from, end }: TokenRange): readonly WrittenValue[] => {
   if (source.type(from) !== 'lparen') {
-    return [{ range: { from: from + 2, end }, columns: [source.name(from)], place: 0 }]
+    return [{ range: { from: from + 2, end }, columns: [source.identifier(from)], place: 0 }]
   }
   const close = source.close(from)
-  const columns = splitAtCommas(source, { from: from + 1, end: close }).map((name) => source.name(name.from))
+  const columns = splitAtCommas(source, { from: from + 1, end: close }).map((name) => source.identifier(name.from))
   const range = { from: close + 2, end }
   const isRow = source.type(range.from) === 'lparen' && !SUBQUERY.has(source.keyword(range.from + 1))
   if (columns.length === 1 || !isRow) return [{ range, columns, place: 0 }]

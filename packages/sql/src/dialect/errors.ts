@@ -1,4 +1,5 @@
 import { DbClusterError } from '@dbcluster/protocol'
+import { hasPhrase } from '../find-code.js'
 import type { StatementPlan } from '../plan.js'
 import { OLDEST_ENGINE } from './engine.js'
 import { missingFunction } from './missing-functions.js'
@@ -27,7 +28,7 @@ export const failure = (what: string): string => `json_extract('{}','${FAILURE}$
 const isFalseNull = (message: string, { verb, sql }: StatementPlan): boolean =>
   message === 'NOT NULL constraint failed' &&
   verb === 'ALTER TABLE' &&
-  !(/\bAS\s*\(/i.test(sql) && /\bNOT\s+NULL\b/i.test(sql))
+  !(hasPhrase(sql, 'AS (') && hasPhrase(sql, 'NOT NULL'))
 
 const FALSE_NULL = unsupported(
   'this ADD COLUMN in a table whose older rows get the REAL default of a NOT NULL column',

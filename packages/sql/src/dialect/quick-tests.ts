@@ -1,3 +1,4 @@
+import { tokenAt } from '../lexer.js'
 import type { StatementPlan } from '../plan.js'
 import { ARGUMENTS_MAX, FUNCTION_RULES } from './functions.js'
 import { OPTIONAL_FUNCTIONS } from './missing-functions.js'
@@ -10,7 +11,7 @@ const callsOf = (names: readonly RegExp[]): string =>
 
 const OPTIONAL = callsOf(OPTIONAL_FUNCTIONS.map(({ names }) => names))
 const NUMBERS = String.raw`\b\d[\da-fx.]{0,40}_|\.\d{3}|[\d.]e[-+]?\d{1,3}\b`
-const TRUTH_TEST = String.raw`\bis[\s(][\w\s(]{0,40}(?:true|false)\b`
+const TRUTH_TEST = String.raw`\bis\b[\w\s(]{0,41}(?:(?:true|false)\b|/\*|--)`
 const MAY_DIFFER = new RegExp(
   `${OPTIONAL}|${callsOf(FUNCTION_RULES.map(([names]) => names))}|${NUMBERS}|${TRUTH_TEST}|like|glob|->`,
   'i',
@@ -29,7 +30,9 @@ export const shapeOf = (sql: string): { readonly depth: number; readonly items: 
   let [depth, items, current] = [0, 0, 1]
   for (let at = 0; at < sql.length; at++) {
     const char = sql[at]
-    if (char === '(') {
+    if (char === "'" || char === '"' || char === '`' || char === '[' || char === '/' || char === '-')
+      at = tokenAt(sql, at).end - 1
+    else if (char === '(') {
       depth = Math.max(depth, outer.push(current))
       current = 1
     } else if (char === ')') current = outer.pop() ?? 1

@@ -12,7 +12,7 @@ import { type Database, rowsOf } from '../../open-database.js'
 import { dialectOf } from '../../schema/stored-schema.js'
 import { DumpPragmas } from './dump-pragmas.js'
 import { RowBatch } from './row-batch.js'
-import { ownTableOf, type SystemTable, systemTableOf } from './system-tables.js'
+import { headOf, ownTableOf, type SystemTable, systemTableOf } from './system-tables.js'
 
 /** The beginning of INSERTs, and what to do with their rows. */
 interface Head {
@@ -97,9 +97,10 @@ export class DumpScript {
   }
 
   #run(text: string): void {
+    const head = headOf(text)
     // A database whose last table with AUTOINCREMENT was dropped still has the table of its counters.
-    if (/^(?:CREATE|DELETE)\b[^(]*\bsqlite_sequence\b/i.test(text)) this.#database.exec(MAKE_SEQUENCE)
-    if (systemTableOf(text) !== undefined) return this.#noteSkipped(text)
+    if (/^(?:CREATE|DELETE)\b[^(]*\bsqlite_sequence\b/i.test(head)) this.#database.exec(MAKE_SEQUENCE)
+    if (systemTableOf(head) !== undefined) return this.#noteSkipped(head)
     const plan = this.#planner.plan(originalDefinition(text))
     if (plan.parameters.count > 0) {
       throw new DbClusterError('SQL_ERROR', 'the statement has parameters, and a file has no values for them')

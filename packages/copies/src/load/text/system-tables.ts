@@ -1,3 +1,5 @@
+import { tokenAt } from '@dbcluster/sql'
+
 /** What a dump does with a system's own table: it defines virtual tables, keeps statistics, or nothing that matters here. */
 export type SystemTable = 'definitions' | 'statistics' | 'other'
 
@@ -6,6 +8,17 @@ const INTO_SYSTEM_TABLE =
   /^(?:INSERT(?:\s+OR\s+\w+)?\s+INTO|REPLACE\s+INTO|CREATE\s+TABLE(?:\s+IF\s+NOT\s+EXISTS)?)\s+["'`[]?(sqlite_(?:schema|master|stat\d)|_dbcluster\w*|_rqlite\w*)\b/i
 /** SQLite makes this one by itself. Its rows are the application's. */
 const CREATE_SEQUENCE = /^CREATE\s+TABLE\s+IF\s+NOT\s+EXISTS\s+sqlite_sequence\b/i
+
+/** A statement up to its first parenthesis, with a space for each comment. */
+export const headOf = (sql: string): string => {
+  let head = ''
+  for (let start = 0; start < sql.length && sql[start] !== '('; ) {
+    const { type, end } = tokenAt(sql, start)
+    head += type === 'comment' ? ' ' : sql.slice(start, end)
+    start = end
+  }
+  return head
+}
 
 /** The name of the table of dbcluster or rqlite that a statement creates or fills, as the statement spells it. */
 export const ownTableOf = (sql: string): string | undefined => {

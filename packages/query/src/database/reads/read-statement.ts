@@ -1,6 +1,6 @@
 import { DbClusterError, type SqlArgs, type SqlArgument, type SqlValue, type Statement } from '@dbcluster/protocol'
 import type { ReadStatement } from '@dbcluster/reader'
-import { type StatementPlan, significantTokens, typedArguments } from '@dbcluster/sql'
+import { firstCallOf, type StatementPlan, typedArguments } from '@dbcluster/sql'
 
 /**
  * Binds a checked read for a connection that has seen no writes.
@@ -54,19 +54,12 @@ const withWholeTexts = (
   }
 }
 
-const PAST = /\b(?:last_insert_rowid|changes|total_changes)\b/i
-const PAST_NAME = new RegExp(`^${PAST.source}$`, 'i')
+const PAST = ['last_insert_rowid', 'changes', 'total_changes']
 
 /** What an earlier request did: each has a connection of its own, where these functions give 0. */
 const refusePast = (sql: string): void => {
-  if (!PAST.test(sql)) return
-  const tokens = significantTokens(sql)
-  const called = tokens.find(({ start, end }, at) => {
-    const next = tokens[at + 1]?.start ?? sql.length
-    return PAST_NAME.test(sql.slice(start, end)) && sql.charAt(next) === '('
-  })
-  if (called === undefined) return
-  const name = sql.slice(called.start, called.end).toLowerCase()
+  const name = firstCallOf(sql, PAST, { withoutArguments: true })
+  if (name === undefined) return
   throw new DbClusterError('NONDETERMINISTIC_SQL', `${name}() knows nothing of earlier requests`, {
     hint: 'the answer to a write has `last_insert_id` and `rows_affected`; or use RETURNING, or send both statements in one transaction',
   })

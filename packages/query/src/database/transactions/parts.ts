@@ -1,5 +1,5 @@
 import { DbClusterError, type Statement } from '@dbcluster/protocol'
-import { transactionControl } from '@dbcluster/sql'
+import { hasPhrase, transactionControl } from '@dbcluster/sql'
 
 /** Statements of a request that travel together. */
 export interface Part {
@@ -26,7 +26,8 @@ export const partsOf = (statements: readonly Statement[], commit: 'with' | 'afte
 
 /** SQLite keeps the rows before the one that failed; here they would be undone. @throws DbClusterError `SQL_FORBIDDEN` */
 export const refusePartialFailure = (sql: string): void => {
-  if (!/^(?:insert|update)\s+or\s+fail\b/i.test(sql)) return
+  if (/^(?:create|explain)\b/i.test(sql) || !(hasPhrase(sql, 'INSERT OR FAIL') || hasPhrase(sql, 'UPDATE OR FAIL')))
+    return
   throw new DbClusterError('SQL_FORBIDDEN', 'OR FAIL is not allowed in a transaction that stays open', {
     hint: 'use OR ABORT, which undoes the whole statement, or OR IGNORE, which passes over the row',
   })

@@ -1,7 +1,7 @@
 import { DbClusterError, type RowsResult, type WriteResult } from '@dbcluster/protocol'
 import type { ReadStatement } from '@dbcluster/reader'
 import { outcomeOf as certaintyOf, isReplicaFault, type RqliteResult, type RqliteStatement } from '@dbcluster/rqlite'
-import { isRead, setClock, significantTokens } from '@dbcluster/sql'
+import { firstCallOf, isRead, setClock } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import type { SentWrites } from '../notes/sent-writes.js'
 import type { StatementOutcome } from '../results.js'
@@ -36,18 +36,8 @@ const countsOfTried = (changed: number): RqliteStatement => ({
 export const AS_QUERY = 'SELECT 1;'
 
 /** Functions that report on the previous statement. The node must put none of its own statements in between. */
-const PAST = /^["`[]?(?:last_insert_rowid|changes)["`\]]?$/i
-const MAY_CALL_PAST = /last_insert_rowid|changes/i
-
-/** A table, a column or a text may have the same letters. */
 const callsPast = (sql: string): boolean =>
-  MAY_CALL_PAST.test(sql) &&
-  significantTokens(sql).some(
-    ({ start, end }, at, tokens) =>
-      tokens[at + 1]?.type === 'lparen' &&
-      (tokens[at + 2]?.type === 'rparen' || sql[tokens[at + 2]?.start ?? 0] === '*') &&
-      PAST.test(sql.slice(start, end)),
-  )
+  firstCallOf(sql, ['last_insert_rowid', 'changes'], { withoutArguments: true }) !== undefined
 
 /** A statement in the form that rqlite gets, and the way to decode its rows. */
 export interface PlannedStatement extends CheckedStatement {
@@ -167,7 +157,10 @@ const forgetsId = (planned: readonly PlannedStatement[]): ((index: number) => bo
   const first = planned.findIndex(
     ({ plan, setsRowid }) => setsRowid === true || (plan.isInsert && !callsPast(plan.sql)),
   )
-  const lastUse = planned.length > 2 ? planned.findLastIndex(({ plan }) => /last_insert_rowid/i.test(plan.sql)) : -1
+  const lastUse =
+    planned.length > 2
+      ? planned.findLastIndex(({ plan }) => firstCallOf(plan.sql, ['last_insert_rowid']) !== undefined)
+      : -1
   return (index) => mayKeepOldId(planned[index] as PlannedStatement) && (index <= first || index > lastUse)
 }
 
