@@ -1,0 +1,111 @@
+/** Three nodes of release 0.3.0 are upgraded one at a time, while its SDK and its gateway write (invariant I14). The tests follow one another. */
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { type Client, createClient } from '@dbcluster/client'
+import { errorTraits, LEVEL } from '@dbcluster/protocol'
+import { appProgram, earlierRelease, eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { allActive } from '../support/asleep.js'
+import { nodeAt } from '../support/placement.js'
+import { startWriters, type Writers } from '../support/writers.js'
+
+const old = await earlierRelease('ef6d3d2d')
+const NEW = appProgram('node')
+const NODES = [0, 1, 2]
+const store = mkdtempSync(join(tmpdir(), 'dbcluster-backups-'))
+
+let cluster: TestCluster
+let oldSdk: Client
+let writers: Writers
+
+beforeAll(async () => {
+  const sets = [`backup.directory=${store}`, 'http.listen=127.0.0.1:0', 'http.processes=1']
+  cluster = await startTestCluster({ programs: old, sets })
+  const sdk = await import(pathToFileURL(old.sdk).href)
+  const bootstrapPeers = cluster.nodes.flatMap((node) => node.multiaddrs)
+  oldSdk = sdk.createClient({ bootstrapPeers, networkKey: cluster.networkKey, apiKey: cluster.key })
+  // Without a constraint, a write that is applied twice shows.
+  await (await oldSdk.database('busy')).execute('CREATE TABLE rows (n)')
+  writers = await startWriters([oldSdk, cluster.httpClient()], 'busy', 1)
+})
+
+afterAll(async () => {
+  await writers?.stop()
+  await oldSdk?.close()
+  await cluster?.stop()
+  rmSync(store, { recursive: true, force: true })
+})
+
+const restart = async (index: number, program: string): Promise<void> => {
+  await nodeAt(cluster, index).kill('SIGTERM')
+  await nodeAt(cluster, index).start(program)
+  await cluster.settled()
+  await allActive(cluster, index, 'busy')
+  await writers.reached(writers.acknowledged.length + 5)
+}
+
+const clientAt = (node: number): Client => createClient({ url: nodeAt(cluster, node).url, apiKey: cluster.key })
+const levels = () => Promise.all(NODES.map(async (node) => (await cluster.ask(node, { op: 'networkStatus' })).level))
+
+const rowsOf = async (client: Client, name: string): Promise<readonly number[]> =>
+  (await (await client.database(name)).query<{ n: number }>('SELECT n FROM rows ORDER BY n')).rows.map(({ n }) => n)
+
+/** Imports into an empty database, backs it up, branches, protects, replaces and deletes it. */
+const manage = async (client: Client, name: string): Promise<void> => {
+  const [database, branch] = [await client.database(name), `${name}-branch`]
+  await client.databases.import(name, new Blob(['CREATE TABLE rows (n); INSERT INTO rows VALUES (1);']))
+  await database.execute('INSERT INTO rows VALUES (2)')
+  const { backup } = await client.backups.create(name)
+  await database.execute('INSERT INTO rows VALUES (3)')
+  await database.branch(branch)
+  await database.changeSettings({ protected: true })
+  await expect(client.databases.delete(name)).rejects.toMatchObject({ code: 'DATABASE_PROTECTED' })
+  await database.changeSettings({ protected: false })
+  await client.backups.restore(name, { replace: true, at: backup?.taken_at })
+  expect(await rowsOf(client, name)).toEqual([1, 2])
+  expect(await rowsOf(client, branch)).toEqual([1, 2, 3])
+  for (const one of [name, branch]) await client.databases.delete(one)
+  await expect(database.status()).rejects.toMatchObject({ code: 'DATABASE_NOT_FOUND' })
+}
+
+test('with two of three nodes upgraded, the network stays at level 3', async () => {
+  for (const node of [0, 1]) await restart(node, NEW)
+  expect(await levels()).toEqual([3, 3, 3])
+  await expect(
+    cluster.ask(0, { op: 'changeSettings', database: 'busy', integer_arguments: true }),
+  ).rejects.toMatchObject({ code: 'UPGRADE_REQUIRED' })
+})
+
+test.each([
+  ['new-node', () => clientAt(0)],
+  ['old-node', () => clientAt(2)],
+  ['libp2p', () => cluster.client()],
+])('today’s SDK manages databases in the mixed network: %s', (name, client) => manage(client(), name))
+
+test('a node can go back after that, and with the last upgrade the level rises', async () => {
+  await restart(0, old.node)
+  for (const node of [0, 2]) await restart(node, NEW)
+  await eventually('all nodes have the level', async () => (await levels()).every((level) => level === LEVEL))
+})
+
+test.each([
+  ['old-sdk', () => oldSdk],
+  ['old-gateway', () => cluster.httpClient()],
+])('programs of the release manage databases at the new level: %s', (name, client) => manage(client(), name))
+
+test('the database and its history have each acknowledged write once, and no message was refused', async () => {
+  const errors = [...writers.errors]
+  await writers.stop()
+  expect(errors.filter((code) => code !== 'OUTCOME_UNKNOWN' && !errorTraits(code).retryable)).toEqual([])
+  const client = clientAt(1)
+  await client.backups.restore('busy', { as: 'replayed', at: new Date() })
+  for (const name of ['busy', 'replayed']) {
+    const rows = await rowsOf(client, name)
+    expect(new Set(rows).size).toBe(rows.length)
+    expect(writers.acknowledged.filter((n) => !rows.includes(n))).toEqual([])
+  }
+  const lines = [...cluster.nodes, cluster.gateway].flatMap(({ output }) => output.split('\n'))
+  expect(lines.filter((line) => /Ignored an invalid|message was refused|Refused a node|banned/i.test(line))).toEqual([])
+})
