@@ -60,6 +60,7 @@ interface RemovedReplica {
   readonly rank: number
   readonly position?: CopyPosition | undefined
   readonly settings?: SettingValues | undefined
+  readonly foreignKeys?: boolean | undefined
   /** Path of its SQLite file. */
   readonly file: string
   readonly bytes: number
@@ -185,7 +186,7 @@ const contentOf = (coordinator: Coordinator, { members }: Roster): NetworkConten
   return { nodes, databases, keys }
 }
 
-/** Copies what a database held in the end. Its replication factor and foreign keys are those of the last database of this name. */
+/** Copies what a database held in the end. Its replication factor is that of the last database of this name. */
 const copyEnded = async (
   { copies, removedReplicas, checkRoom }: NodeBackupsComponents,
   { record, endedCluster }: { readonly record: DatabaseRecord; readonly endedCluster: string },
@@ -196,7 +197,9 @@ const copyEnded = async (
   const { clusterId: cluster_id, generation, removedAtMs, position, settings, bytes } = replica
   await checkRoom(dirname(file), bytes)
   await copies.copyDatabase(replica.file, file, { signal })
-  return { about: { ...aboutOf(record, settings), generation, cluster_id }, endedAtMs: removedAtMs, position }
+  const foreign_keys = replica.foreignKeys ?? record.decree.foreignKeys
+  const about = { ...aboutOf(record, settings), generation, cluster_id, foreign_keys }
+  return { about, endedAtMs: removedAtMs, position }
 }
 
 const aboutOf = ({ name, decree, placement }: DatabaseRecord, settings: SettingValues = {}): AboutCopy => {

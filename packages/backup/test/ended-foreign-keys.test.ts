@@ -1,0 +1,33 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, expect, test } from '@jest/globals'
+import { createNodeBackups, type NodeBackupsComponents } from '../src/index.js'
+import { DATABASE, HOUR_MS, KEEP_MS, logger, NETWORK, signal } from './support/backup-node.js'
+
+const dataDir = mkdtempSync(join(tmpdir(), 'dbcluster-ended-'))
+afterAll(() => rmSync(dataDir, { recursive: true }))
+
+test('the last backup of a replaced database has its own foreign keys, not those of its successor', async () => {
+  const none = () => []
+  const decree = { generation: 2, clusterId: 'd'.repeat(32), replicationFactor: 1, foreignKeys: true, rqliteMajor: 8 }
+  const ended = { name: DATABASE, clusterId: 'c'.repeat(32), generation: 1, foreignKeys: false }
+  const roster = { networkId: NETWORK, members: [{ peerId: 'a' }] }
+  const components = {
+    coordinator: { roster, record: () => ({ name: DATABASE, decree }), databases: none, nodes: none, keys: none },
+    removedReplicas: { list: () => [{ ...ended, rank: 0, removedAtMs: Date.now() - HOUR_MS, bytes: 4_096 }] },
+    copies: {
+      copyDatabase: (_: string, to: string) => writeFileSync(to, Buffer.alloc(4_096, 1)),
+      checkCopy: async () => {},
+    },
+    checkRoom: async () => {},
+    peerId: 'a',
+    logger,
+  }
+  for (const folder of ['store', 'backups']) mkdirSync(join(dataDir, folder))
+  const init = { dataDir, store: { directory: join(dataDir, 'store') }, intervalMs: HOUR_MS, keepMs: KEEP_MS }
+  const backups = await createNodeBackups(init, components as unknown as NodeBackupsComponents)
+  await backups.backUpDue()
+  const records = (await backups.list(DATABASE, signal)).map((backup) => backups.catalog().read(backup, signal))
+  expect(await Promise.all(records)).toMatchObject([{ generation: 1, foreign_keys: false }])
+})
