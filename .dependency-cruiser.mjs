@@ -83,7 +83,7 @@ const noNode = (name, from) =>
   }))
 
 /** The folders of `packages/query/src`, from the top down. */
-const QUERY_FOLDERS = ['server', 'admin', 'routing', 'database']
+const QUERY_FOLDERS = ['server', 'jobs', 'install', 'admin', 'routing', 'database']
 
 export default {
   forbidden: [
@@ -179,7 +179,11 @@ export default {
       severity: 'error',
       comment: `imports in query point down: ${QUERY_FOLDERS.join(', ')}`,
       from: { path: `^packages/query/src/${folder}/` },
-      to: { path: `^packages/query/src/(${QUERY_FOLDERS.slice(0, at + 1).join('|')}|index|deprecated)[/.]` },
+      to: {
+        path: `^packages/query/src/(${QUERY_FOLDERS.slice(0, at + 1).join('|')}|index|deprecated)[/.]`,
+        // The types of what the runner gives to its jobs.
+        pathNot: '/jobs/work[.]ts$',
+      },
     })),
     {
       name: 'resolvable',

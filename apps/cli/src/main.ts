@@ -8,6 +8,7 @@ import { addDashboardCommand } from './commands/dashboard.js'
 import { addDbCommand } from './commands/db.js'
 import { addDevCommand } from './commands/dev.js'
 import { addDoctorCommand } from './commands/doctor.js'
+import { addJobsCommand } from './commands/jobs.js'
 import { addKeysCommand } from './commands/keys.js'
 import { addMigrateCommand } from './commands/migrate.js'
 import { addNetworkCommand } from './commands/network.js'
@@ -43,6 +44,7 @@ addNetworkCommand(program, place)
 addCapacityCommand(program, place)
 addBackupCommand(program, place)
 addDbCommand(program, place)
+addJobsCommand(program, place)
 addMigrateCommand(program, place)
 addTopCommand(program, place)
 

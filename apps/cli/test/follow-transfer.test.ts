@@ -11,7 +11,7 @@ const nodeWith = (statuses: readonly TransferStatus[]) => {
   const left = [...statuses]
   const ask = (async ({ op }: Operation) => {
     asked.push(op)
-    return op === 'transfer' ? (left.shift() ?? copying) : { ended: true }
+    return op === 'transfer' ? (left.shift() ?? copying) : op === 'backup' ? copying : { ended: true }
   }) as unknown as AskNetwork
   return { ask, asked }
 }
@@ -23,15 +23,17 @@ test('work is followed until it is done, and its files are deleted', async () =>
   ])
   const phases: string[] = []
   const onProgress = ({ phase }: TransferStatus): void => void phases.push(phase)
-  expect((await followTransfer(Promise.resolve(copying), { ask, app: 'demo', onProgress })).phase).toBe('done')
+  expect((await followTransfer({ op: 'backup', database: 'shop' }, { ask, app: 'demo', onProgress })).phase).toBe(
+    'done',
+  )
   expect(phases).toEqual(['copying', 'storing'])
-  expect(asked).toEqual(['transfer', 'transfer', 'endTransfer'])
+  expect(asked).toEqual(['backup', 'transfer', 'transfer', 'endTransfer'])
 })
 
 test('Ctrl+C ends the work on the node', async () => {
   const { ask, asked } = nodeWith([])
   const onProgress = (): void => void process.emit('SIGINT')
-  const following = followTransfer(Promise.resolve(copying), { ask, app: 'demo', onProgress })
+  const following = followTransfer({ op: 'backup', database: 'shop' }, { ask, app: 'demo', onProgress })
   await expect(following).rejects.toMatchObject({ code: 'CANCELLED' })
   expect(asked.at(-1)).toBe('endTransfer')
 })

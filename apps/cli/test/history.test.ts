@@ -1,4 +1,10 @@
-import { type BackupInfo, type HistoryEntry, type HistoryRequest, parsePosition } from '@dbcluster/protocol'
+import {
+  type BackupInfo,
+  DbClusterError,
+  type HistoryEntry,
+  type HistoryRequest,
+  parsePosition,
+} from '@dbcluster/protocol'
 import { afterEach, expect, jest, test } from '@jest/globals'
 import { checkBackups } from '../src/commands/backup-check.js'
 import type { BackupLine } from '../src/commands/backup-line.js'
@@ -39,7 +45,13 @@ const historyOf = (log: readonly HistoryEntry[]) => {
   return { requests, fetchPage }
 }
 
-const answering = (answer: object) => ({ ask: async () => answer }) as unknown as BackupLine
+const answering = (answer: object) =>
+  ({
+    ask: async ({ op }: { op: string }) => {
+      if (op === 'previewRestore' && 'backups' in answer) throw new DbClusterError('UPGRADE_REQUIRED', 'too old')
+      return answer
+    },
+  }) as unknown as BackupLine
 const positionsOf = ({ entries }: { entries: readonly HistoryEntry[] }) => entries.map(({ position }) => position)
 
 test('a search goes on through empty pages, and stops at its limit', async () => {
@@ -129,6 +141,17 @@ test('without a moment, the question names the backup that a serving database go
     text: expect.stringContaining(`the backup of ${timeOf(1)}`),
     moment: {},
   })
+})
+
+test('the question shows the moment that the node would take, keeps it, and says if it is the present', async () => {
+  const preview = { time: timeOf(5), generation: 2, has_ended: false, is_present: true, notes: [] }
+  expect(await chooseState(answering(preview), SHOP, {})).toEqual({
+    text: `what shop held at ${timeOf(5)} (generation 2)`,
+    moment: { atMs: Date.parse(timeOf(5)) },
+    remarks: expect.stringContaining('present state'),
+  })
+  const ofDeleted = await chooseState(answering({ ...preview, has_ended: true, is_present: false }), SHOP, {})
+  expect([ofDeleted.moment, ofDeleted.remarks]).toEqual([{}, ''])
 })
 
 test('a restore says the state that it reached, not the image that it began with', () => {

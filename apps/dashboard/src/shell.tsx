@@ -3,6 +3,7 @@ import { useEffect, useRef } from 'preact/hooks'
 import { useModule } from './hooks.js'
 import { CapacityPage } from './pages/capacity.js'
 import { DatabasesPage } from './pages/databases/databases.js'
+import { JobsPage } from './pages/jobs.js'
 import { KeysPage } from './pages/keys.js'
 import { NodesPage } from './pages/nodes.js'
 import { OverviewPage } from './pages/overview/overview.js'
@@ -19,6 +20,7 @@ const MENU = [
   { page: 'nodes', label: 'Nodes', isFor: ({ who }: Session) => who.operator },
   { page: 'capacity', label: 'Capacity', isFor: ({ who }: Session) => who.operator },
   { page: 'keys', label: 'Keys', isFor: (session: Session) => session.mayManageKeys },
+  { page: 'jobs', label: 'Jobs', isFor: (session: Session) => session.mayManageKeys },
 ] as const
 
 /** The menu, and the page that the address names. */
@@ -82,7 +84,7 @@ const View = ({ route }: { readonly route: Route }): JSX.Element => {
     return (
       <Page title={entry.label}>
         <Empty title="Your credential cannot open this page">
-          {entry.page === 'keys'
+          {entry.page === 'keys' || entry.page === 'jobs'
             ? 'It takes a credential with the scope admin, for all databases of the app.'
             : 'It is for operators. Run `dbcluster dashboard` on the machine of a node.'}
         </Empty>
@@ -102,6 +104,8 @@ const View = ({ route }: { readonly route: Route }): JSX.Element => {
       return <CapacityPage query={route.query} />
     case 'keys':
       return <KeysPage />
+    case 'jobs':
+      return <JobsPage />
     case 'unknown':
       return (
         <Page title="Not found">

@@ -209,6 +209,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     copies,
     transfersDirectory,
     seedsDirectory,
+    jobsDirectory: join(dataDir, 'jobs'),
     removedReplicas,
     gates,
     backups,
@@ -258,6 +259,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   await coordinator.start({ founder: others.length === 0 && !(await hasStoreAside(metadataOf(dataDir))) })
   onStop(() => coordinator.stop())
   await markDataLevel(coordinator.level)
+  await query.loadJobs()
   await network.start()
   onStop(() => network.stop())
   onStop(() => query.drain())

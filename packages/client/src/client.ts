@@ -18,6 +18,7 @@ import { Caller, type CallOptions } from './caller.js'
 import { Database } from './database.js'
 import { createList, type DatabaseList } from './lists.js'
 import { type ClientBackups, createBackups } from './transfers/backups.js'
+import { type ClientJobs, createJobs } from './transfers/jobs.js'
 import type { FileSource } from './transfers/parts-of.js'
 import { type ImportResult, type SendImportOptions, sendImport } from './transfers/send-import.js'
 import type { Transport } from './transport.js'
@@ -56,6 +57,7 @@ export interface Client extends AsyncDisposable {
     delete(name: string, options?: CallOptions): Promise<void>
   }
   readonly backups: ClientBackups
+  readonly jobs: ClientJobs
   readonly network: {
     /** The nodes and the progress of repairs, as seen by the node that answers. */
     status(options?: CallOptions): Promise<{ readonly nodes: readonly NodeStatus[]; readonly repairs?: RepairProgress }>
@@ -97,6 +99,7 @@ export const createClientOver = (transport: Transport, credential?: string): Cli
       },
     },
     backups: createBackups(caller),
+    jobs: createJobs(caller),
     network: {
       status: async (options) => (await caller.call<'networkStatus'>({ op: 'networkStatus' }, options)).result,
       overview: async (options) => (await caller.call<'overview'>({ op: 'overview' }, options)).result,

@@ -1,7 +1,5 @@
 import type {
-  Consistency,
   DatabaseStatusResult,
-  ExportFormat,
   HistoryPage,
   MoveRequest,
   MoveStatus,
@@ -12,7 +10,9 @@ import type {
   TransferStatus,
   UsageResult,
 } from '@dbcluster/protocol/client'
+import { checkDatabaseName } from '@dbcluster/protocol/client'
 import type { Caller, CallOptions } from './caller.js'
+import type { ExportOptions, PeekOptions, QueryOptions, TransactionOptions } from './database-options.js'
 import { type BranchOptions, branchOperation, type HistoryOptions, historyOperation } from './history.js'
 import {
   type BatchOutcome,
@@ -28,43 +28,9 @@ import { type SqlFragment, type SqlInterpolation, sql as sqlTag } from './sql.js
 import type { SqlInputArgs } from './sql-values.js'
 import { type StatementInput, toStatement, toStatements } from './statements.js'
 import { Transaction } from './transaction.js'
-import { type BackupOptions, follow } from './transfers/follow.js'
-import { type OpenExportOptions, openExport } from './transfers/open-export.js'
+import { openExport } from './transfers/open-export.js'
+import { type BackupOptions, follow } from './transfers/run-job.js'
 import type { OperationOf } from './transport.js'
-
-/** Settings of a read that may leave no trace. */
-export interface PeekOptions extends CallOptions {
-  /**
-   * Only look: the read creates no database, wakes none, keeps none awake, and does not count as usage.
-   * @default false
-   */
-  readonly peek?: boolean
-}
-
-/** Settings of a read. */
-export interface QueryOptions extends PeekOptions {
-  /**
-   * How fresh the rows must be. A read is never less fresh.
-   * @default 'weak'
-   */
-  readonly consistency?: Consistency
-}
-
-/** Settings of an export. */
-export interface ExportOptions extends OpenExportOptions, Pick<CallOptions, 'requestId'> {
-  /** @default 'sqlite' */
-  readonly format?: ExportFormat
-  /** The table to write as CSV. */
-  readonly table?: string
-  /** CSV for a spreadsheet: a text such as `=1+1` or `007` gets an apostrophe before it, and stays a text. @default false */
-  readonly spreadsheet?: boolean
-}
-
-/** Settings of a transaction that is one request. */
-export interface TransactionOptions extends CallOptions {
-  /** False: foreign keys are off, as the rebuild of a table needs it. No statement may then return rows. @default true */
-  readonly foreignKeys?: boolean
-}
 
 /** What the statements of a transaction did. */
 export interface TransactionResult {
@@ -287,6 +253,14 @@ export class Database {
    */
   async branch(name: string, options: BranchOptions = {}): Promise<TransferStatus> {
     return follow(this.#caller, branchOperation(this.name, name, options), options)
+  }
+
+  /**
+   * Replaces the database `target` with what this one holds now. The target keeps its limits and labels. Takes an `admin` key.
+   * @throws DbClusterError `DATABASE_NOT_FOUND`, `DATABASE_PROTECTED`, `DATABASE_READ_ONLY`, `DATABASE_FULL`
+   */
+  async promote(target: string, options?: BackupOptions): Promise<TransferStatus> {
+    return follow(this.#caller, { op: 'promote', database: this.name, as: checkDatabaseName(target) }, options)
   }
 
   #call<O extends OperationName>(

@@ -1,7 +1,7 @@
 import { checkDatabaseName } from '@dbcluster/protocol/client'
 import type { CallOptions } from './caller.js'
 import { type MomentOptions, momentOf, timeOf } from './moment.js'
-import type { BackupOptions } from './transfers/follow.js'
+import type { BackupOptions } from './transfers/run-job.js'
 import type { OperationOf } from './transport.js'
 
 /** Selects writes from the history of a database. */

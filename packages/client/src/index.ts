@@ -19,6 +19,10 @@ export {
   type HistoryPage,
   type ImportSettings,
   isDbClusterError,
+  type JobFilter,
+  type JobInfo,
+  type JobKind,
+  type JobList,
   type ListFilters,
   type ListRequest,
   type MoveRequest,
@@ -34,6 +38,7 @@ export {
   type RepairProgress,
   type ReplicaMap,
   type ReplicaStatus,
+  type RestorePreview,
   type ResultMeta,
   type Settings,
   type SettingsChange,
@@ -56,12 +61,9 @@ export {
 } from './create-client.js'
 export type {
   Database,
-  ExportOptions,
-  PeekOptions,
-  QueryOptions,
-  TransactionOptions,
   TransactionResult,
 } from './database.js'
+export type { ExportOptions, PeekOptions, QueryOptions, TransactionOptions } from './database-options.js'
 export type { BranchOptions, HistoryOptions } from './history.js'
 export { createHttpTransport, type HttpTransportInit } from './http/transport.js'
 export type { Libp2pTransportInit } from './libp2p/init.js'
@@ -78,9 +80,10 @@ export type { StatementInput } from './statements.js'
 export type { Transaction } from './transaction.js'
 export type { AskNodes } from './transfers/ask-nodes.js'
 export type { ClientBackups, RestoreOptions } from './transfers/backups.js'
-export type { BackupOptions } from './transfers/follow.js'
+export { type ClientJobs, jobIn } from './transfers/jobs.js'
 export { type ExportedFile, openExport } from './transfers/open-export.js'
 export type { FileSource } from './transfers/parts-of.js'
+export { type BackupOptions, type JobOptions, runJob } from './transfers/run-job.js'
 export { type ImportResult, sendImport } from './transfers/send-import.js'
 export type {
   OperationOf,

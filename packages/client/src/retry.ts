@@ -1,4 +1,12 @@
 import { backoffMs as fullDelayMs, withJitter } from '@dbcluster/base/portable'
+import {
+  DbClusterError,
+  isDbClusterError,
+  isJobFailure,
+  mayChange,
+  mayRepeat,
+  type Operation,
+} from '@dbcluster/protocol/client'
 
 /** Most attempts of one call. The pauses between them add up to about 3 s, which is longer than an election. */
 export const ATTEMPTS_MAX = 10
@@ -31,6 +39,30 @@ const TRANSIENT: ReadonlySet<string> = new Set([
  */
 export const isWorthWaiting = (code: string): boolean => code !== 'DATABASE_UNAVAILABLE'
 
-/** Whether the client tries again after `code`. After an unknown outcome, it repeats reads only. */
+/** Whether the client tries again after `code`. After an unknown outcome, it repeats no write. */
 export const worthAnotherAttempt = (code: string, write: boolean): boolean =>
   TRANSIENT.has(code) || (code === 'OUTCOME_UNKNOWN' && !write)
+
+/** The failed attempts of one call. */
+export class Attempts {
+  readonly #operation: Operation
+  /** The error of an attempt that may have changed something. */
+  #doubt: DbClusterError | undefined
+
+  constructor(operation: Operation) {
+    this.#operation = operation
+  }
+
+  /** Notes a failed attempt. @returns whether another one may succeed */
+  failed(error: DbClusterError): boolean {
+    if (error.code === 'OUTCOME_UNKNOWN' && mayChange(this.#operation.op)) this.#doubt = error
+    return !isJobFailure(error) && worthAnotherAttempt(error.code, !mayRepeat(this.#operation))
+  }
+
+  /** The error of the whole call. A last attempt that changed nothing does not speak for an earlier one. */
+  outcome(last: unknown): unknown {
+    const doubt = this.#doubt
+    if (doubt === undefined || doubt === last || (isDbClusterError(last) && isJobFailure(last))) return last
+    return new DbClusterError(doubt.code, doubt.message, { ...doubt, cause: last })
+  }
+}

@@ -208,3 +208,54 @@ describe('making a client', () => {
     await expect(createClient(libp2p).connect()).rejects.toMatchObject({ code: 'KEY_INVALID' })
   })
 })
+
+describe('one call is one job', () => {
+  const running = { transfer: `node-${'a'.repeat(32)}`, job: 'a'.repeat(32), phase: 'replicating', bytes: 1 }
+  const done = { ...running, phase: 'done' }
+  const refusal = (code: string, more = {}) => answer(409, { error: { code, message: code, ...more } })
+  const listing = (jobs: readonly object[], unreachable: readonly string[] = []) => answer(200, { jobs, unreachable })
+  const tooOld = refusal('INVALID_REQUEST', { message: 'unknown field "job"' })
+  const [begun, ended, gone] = [answer(200, running), answer(200, { ended: true }), refusal('TRANSFER_NOT_FOUND')]
+  const failed = { state: 'failed', status: running, error: { code: 'DISK_FULL', message: 'full' } }
+
+  // The last column has a 1 for each request that begins the job with its id, and a 0 for each without.
+  test.each<[string, readonly Handler[], string, string]>([
+    ['a lost response', [cut, answer(200, done)], 'done', '11'],
+    ['a lost failure', [cut, refusal('NO_LEADER', { details: { job: running.job } })], 'NO_LEADER', '11'],
+    ['a lost refusal', [cut, refusal('CONFLICT'), listing([])], 'CONFLICT', '11'],
+    ['a lost response of a silent node', [cut, refusal('CONFLICT'), listing([], ['node'])], 'OUTCOME_UNKNOWN', '11'],
+    ['an older server', [tooOld, answer(200, done)], 'done', '10'],
+    ['a lost response of an older server', [tooOld, cut], 'OUTCOME_UNKNOWN', '10'],
+    ['a retry that reaches an older server', [cut, tooOld], 'OUTCOME_UNKNOWN', '11'],
+    [
+      'a failed poll of a job that is done',
+      [begun, gone, ended, listing([{ state: 'done', status: done }])],
+      'done',
+      '1',
+    ],
+    ['a failed poll of a job that has failed', [begun, gone, ended, listing([failed])], 'DISK_FULL', '1'],
+    ['a failed poll of a job whose node is gone', [begun, gone, ended, listing([], ['node'])], 'OUTCOME_UNKNOWN', '1'],
+  ])('with %s', async (...[, handlers, outcome, requests]) => {
+    const { url } = await serve(...handlers)
+    const ids: unknown[] = []
+    const recording: typeof fetch = (to, init) => {
+      if (String(to).endsWith('/restore')) ids.push(JSON.parse(String(init?.body)).job)
+      return fetch(to, init)
+    }
+    const restore = createClientOver(createHttpTransport({ url, fetch: recording })).backups.restore('users', {
+      replace: true,
+    })
+    expect(
+      await restore.then(
+        ({ phase }) => phase,
+        ({ code }) => code,
+      ),
+    ).toBe(outcome)
+    expect(ids).toEqual([...requests].map((hasId) => (hasId === '1' ? String(ids[0]) : undefined)))
+  })
+
+  test('a change of settings whose retry is refused has an unknown outcome', async () => {
+    const database = await databaseOf((await serve(opened, cut, refusal('INSUFFICIENT_NODES'))).url)
+    await expect(database.changeSettings({ protected: true })).rejects.toMatchObject({ code: 'OUTCOME_UNKNOWN' })
+  })
+})

@@ -3,7 +3,7 @@ import {
   Cancellation,
   DbClusterError,
   isDbClusterError,
-  isRepeatable,
+  mayChange,
   OPERATIONS,
   type OperationName,
 } from '@dbcluster/protocol'
@@ -82,8 +82,8 @@ const withHttpHint = (op: OperationName, error: unknown): unknown => {
 }
 
 const timeoutError = (op: OperationName, timeoutMs: number): DbClusterError =>
-  isRepeatable(op)
-    ? new DbClusterError('TIMEOUT', `${op} got no answer within ${timeoutMs} ms`, { hint: timeoutHint(op) })
-    : new DbClusterError('OUTCOME_UNKNOWN', `${op} got no answer within ${timeoutMs} ms`, {
+  mayChange(op)
+    ? new DbClusterError('OUTCOME_UNKNOWN', `${op} got no answer within ${timeoutMs} ms`, {
         hint: 'the write may have been applied: read the data before you repeat it',
       })
+    : new DbClusterError('TIMEOUT', `${op} got no answer within ${timeoutMs} ms`, { hint: timeoutHint(op) })

@@ -7,6 +7,9 @@ export type AuditAction =
   | 'importDatabase'
   | 'restoreDatabase'
   | 'branchDatabase'
+  | 'promoteDatabase'
+  | 'backUpDatabase'
+  | 'checkBackups'
   | 'access'
 
 /** One administrative act, or one refused attempt. Never secrets, never tenant data: names and ids only. */

@@ -23,6 +23,8 @@ export type BackupOperation =
       /** Id of the network that made the backup. Absent: this one, or else any. */
       readonly network?: string
     }
+  /** Finds the state that a restore with these fields would give, and changes nothing. */
+  | { readonly op: 'previewRestore'; readonly database: string; readonly atMs?: number; readonly network?: string }
   /** Every database that exists or has a backup, with its last one; of all apps or of one for an operator. */
   | ({ readonly op: 'backups'; readonly app?: string } & BackupListRequest)
   /** All backups of a database, also of one that was deleted. */
@@ -39,6 +41,7 @@ export type BackupOperation =
 export interface BackupResults {
   readonly backup: TransferStatus
   readonly restore: TransferStatus
+  readonly previewRestore: RestorePreview
   readonly backups: Paged & {
     readonly databases: readonly BackupSummary[]
     /** Only between nodes, in place of the databases: why the answering node cannot back up some of them. */
@@ -47,6 +50,19 @@ export interface BackupResults {
   readonly backupsOf: { readonly backups: readonly BackupInfo[] }
   readonly checkBackups: TransferStatus
   readonly restoreNetwork: RestoredNetwork
+}
+
+/** The state that a restore would give. */
+export interface RestorePreview {
+  /** RFC 3339: when the database held it. */
+  readonly time: string
+  readonly generation: number
+  /** That generation was deleted or replaced, or its network is gone. */
+  readonly has_ended: boolean
+  /** The database has had no write since then. False also where that is not known. */
+  readonly is_present: boolean
+  /** How the state differs from the requested moment. */
+  readonly notes: readonly string[]
 }
 
 /** A network that is made anew. */

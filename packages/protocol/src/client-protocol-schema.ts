@@ -2,6 +2,7 @@ import { type Static, type TSchema, Type } from '@sinclair/typebox'
 import { PeerIdSchema } from './ballot.js'
 import type { ClientRequest, Operation } from './client-protocol.js'
 import { CONSISTENCIES } from './consistency.js'
+import { JOB_ID_PATTERN, JOB_STATES } from './jobs.js'
 import { KeyDatabasesSchema, KeyHashSchema, KeyIdSchema, ScopeSchema, TimestampSchema } from './key-record.js'
 import { LIMITS } from './limits.js'
 import { LISTED_STATUSES } from './lists.js'
@@ -30,6 +31,7 @@ const NodeSchema = Type.String({ minLength: 1, maxLength: 128 })
 const database = { database: Type.String({ maxLength: 256 }) }
 /** A peer id, and what `transferId` puts behind it. */
 const transfer = { transfer: Type.String({ pattern: '^[A-Za-z0-9]{4,80}-[0-9a-f]{32}$' }) }
+const job = Type.Optional(Type.String({ pattern: JOB_ID_PATTERN }))
 const app = Type.Optional(Type.String({ maxLength: LIMITS.appNameChars }))
 const network = Type.Optional(Type.String({ pattern: '^[0-9a-f]{32}$' }))
 const peek = Type.Optional(Type.Boolean())
@@ -127,11 +129,12 @@ export const operations = Type.Union([
     { op: Type.Literal('recover'), ...database, confirm: Type.Optional(Type.String({ maxLength: 256 })) },
     closed,
   ),
-  Type.Object({ op: Type.Literal('backup'), ...database }, closed),
+  Type.Object({ op: Type.Literal('backup'), ...database, job }, closed),
   Type.Object(
     {
       op: Type.Literal('restore'),
       ...database,
+      job,
       as,
       atMs: time,
       before: position,
@@ -140,10 +143,12 @@ export const operations = Type.Union([
     },
     closed,
   ),
+  Type.Object({ op: Type.Literal('previewRestore'), ...database, atMs: time, network }, closed),
+  Type.Object({ op: Type.Literal('promote'), ...database, job, as }, closed),
   Type.Object({ op: Type.Literal('restoreNetwork'), network }, closed),
   Type.Object({ op: Type.Literal('backups'), app, exists: Type.Optional(Type.Boolean()), ...selection }, closed),
   Type.Object({ op: Type.Literal('backupsOf'), ...database }, closed),
-  Type.Object({ op: Type.Literal('checkBackups'), ...database }, closed),
+  Type.Object({ op: Type.Literal('checkBackups'), ...database, job }, closed),
   Type.Object(
     {
       op: Type.Literal('history'),
@@ -158,9 +163,12 @@ export const operations = Type.Union([
     },
     closed,
   ),
-  Type.Object({ op: Type.Literal('purgeHistory'), ...database }, closed),
+  Type.Object({ op: Type.Literal('purgeHistory'), ...database, job }, closed),
   Type.Object({ op: Type.Literal('shipHistory'), ...database, generation }, closed),
-  Type.Object({ op: Type.Literal('branch'), ...database, as, atMs: time, before: position, expiresAtMs: time }, closed),
+  Type.Object(
+    { op: Type.Literal('branch'), ...database, job, as, atMs: time, before: position, expiresAtMs: time },
+    closed,
+  ),
   Type.Object(
     { op: Type.Literal('moveReplica'), ...database, to: NodeSchema, from: Type.Optional(NodeSchema) },
     closed,
@@ -172,6 +180,7 @@ export const operations = Type.Union([
     {
       op: Type.Literal('export'),
       ...database,
+      job,
       format: Type.Union([Type.Literal('sqlite'), Type.Literal('sql'), Type.Literal('csv')]),
       table: Type.Optional(Type.String({ maxLength: 1_024 })),
       spreadsheet: Type.Optional(Type.Boolean()),
@@ -182,6 +191,7 @@ export const operations = Type.Union([
     {
       op: Type.Literal('import'),
       ...database,
+      job,
       replace: Type.Optional(Type.Boolean()),
       bytes: Type.Optional(Type.Integer({ minimum: 0 })),
       format: Type.Optional(Type.Union([Type.Literal('sql'), Type.Literal('csv')])),
@@ -190,6 +200,16 @@ export const operations = Type.Union([
       separator: Type.Optional(Type.String({ maxLength: 64 })),
       skip: Type.Optional(Type.Integer({ minimum: 0 })),
       decimal: Type.Optional(Type.Union([Type.Literal('.'), Type.Literal(',')])),
+    },
+    closed,
+  ),
+  Type.Object(
+    {
+      op: Type.Literal('jobs'),
+      app,
+      job,
+      state: Type.Optional(Type.Union(JOB_STATES.map((state) => Type.Literal(state)))),
+      limit: Type.Optional(Type.Integer({ minimum: 1, maximum: LIMITS.jobsListed })),
     },
     closed,
   ),

@@ -4,6 +4,7 @@ import type { KeyInfo, RateState, Scope, WhoamiResult } from './credential-info.
 import type { DatabaseStatusResult, InventoryResult } from './database-status.js'
 import type { ErrorBody } from './errors.js'
 import type { HistoryOperation, HistoryResults } from './history.js'
+import type { JobKind, JobList, JobRequest, JobsOperation } from './jobs.js'
 import type { ListRequest, Paged } from './lists.js'
 import type { MonitorOperation, MonitorResults } from './monitor-operations.js'
 import type { MoveRequest, MoveStatus, NodePlacement, RepairProgress } from './placement-status.js'
@@ -32,7 +33,9 @@ type SentStatement = Omit<Statement, 'args'> & { readonly args?: unknown[] | Rec
 export type JsonForm = 'arrays' | 'arraysAndObjects'
 
 /** What an application can ask of a node; `database` is the name as the app knows it, or {@link ONLY_DATABASE}. */
-export type Operation =
+export type Operation = WithJobId<PlainOperation>
+type WithJobId<O> = O extends { readonly op: JobKind } ? O & JobRequest : O
+type PlainOperation =
   | { readonly op: 'open'; readonly database: string }
   | {
       readonly op: 'query'
@@ -92,6 +95,7 @@ export type Operation =
   | { readonly op: 'recover'; readonly database: string; readonly confirm?: string }
   | BackupOperation
   | HistoryOperation
+  | JobsOperation
   | MonitorOperation
   | SettingsOperation
   | { readonly op: 'whoami' }
@@ -280,6 +284,7 @@ export interface OperationResults extends BackupResults, HistoryResults, Monitor
   readonly readPart: { readonly bytes: Uint8Array }
   readonly writePart: { readonly received: true }
   readonly endTransfer: { readonly ended: true }
+  readonly jobs: JobList
   readonly whoami: WhoamiResult
   readonly createKey: { readonly key: KeyInfo }
   readonly listKeys: { readonly keys: readonly KeyInfo[] }

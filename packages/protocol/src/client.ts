@@ -1,5 +1,5 @@
 // The part that the SDK holds in its bundle: nothing here leads to a dependency.
-export type { BackupInfo, BackupListRequest, BackupSummary } from './backup-info.js'
+export type { BackupInfo, BackupListRequest, BackupSummary, RestorePreview } from './backup-info.js'
 export { fromBase64 } from './base64.js'
 export { Cancellation, type CancelSignal } from './cancellation.js'
 export {
@@ -37,6 +37,7 @@ export type {
 export type { ErrorCode } from './error-codes.js'
 export { DbClusterError, type ErrorBody, fromErrorBody, isDbClusterError } from './errors.js'
 export { type HistoryEntry, type HistoryGap, type HistoryPage, parsePosition } from './history.js'
+export { decisiveJob, isJobFailure, type JobFilter, type JobInfo, type JobKind, type JobList } from './jobs.js'
 export { writeJson } from './json.js'
 export { type JsonRows, valuesOf } from './json-rows.js'
 export { FIRST_LEVEL } from './levels.js'
@@ -44,7 +45,16 @@ export { LIMITS } from './limits.js'
 export { eachPage, type ListFilters, type ListRequest, type Paged, selectionOf, selects } from './lists.js'
 export type { Logger } from './logger.js'
 export { checkAppName, checkDatabaseName } from './names.js'
-export { isRepeatable, levelFor, needsLeader, OPERATIONS, type OperationsWith, timeLimitMs } from './operations.js'
+export {
+  isRepeatable,
+  levelFor,
+  mayChange,
+  mayRepeat,
+  needsLeader,
+  OPERATIONS,
+  type OperationsWith,
+  timeLimitMs,
+} from './operations.js'
 export type { NetworkEvent, NodeReplicas, OverviewResult, Problem, ReplicaMap } from './overview.js'
 export type { MoveRequest, MoveStatus, RepairProgress } from './placement-status.js'
 export { formatMaxSize, type Settings, type SettingsChange, type SettingsResult } from './settings.js'

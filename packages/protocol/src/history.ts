@@ -42,6 +42,8 @@ export type HistoryOperation =
   | { readonly op: 'purgeHistory'; readonly database: string }
   /** Between nodes: stores the last writes of a database now; with `generation`, those of that replica in the node's quarantine. */
   | { readonly op: 'shipHistory'; readonly database: string; readonly generation?: number }
+  /** Replaces the database `as` with what `database` holds now. */
+  | { readonly op: 'promote'; readonly database: string; readonly as: string }
   /** Makes the database `as` from what `database` holds now, or held at a moment. */
   | ({
       readonly op: 'branch'
@@ -58,6 +60,7 @@ export interface HistoryResults {
   /** The store has the history up to here. */
   readonly shipHistory: HistoryPosition
   readonly branch: TransferStatus
+  readonly promote: TransferStatus
 }
 
 /** A page of a history. */

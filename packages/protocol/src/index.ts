@@ -8,6 +8,7 @@ export {
   chooseBackup,
   type DamagedBackup,
   type RestoredNetwork,
+  type RestorePreview,
 } from './backup-info.js'
 export { type Ballot, BallotSchema, compareBallots, compareText, PeerIdSchema, ZERO_BALLOT } from './ballot.js'
 export { fromBase64, toBase64 } from './base64.js'
@@ -84,6 +85,18 @@ export {
   parsePosition,
   WRITE_OUTCOMES,
 } from './history.js'
+export {
+  decisiveJob,
+  isJobFailure,
+  JOB_ID_PATTERN,
+  JOB_KINDS,
+  JOB_STATES,
+  type JobFilter,
+  type JobInfo,
+  type JobKind,
+  type JobList,
+  type JobsOperation,
+} from './jobs.js'
 export { RawJson, type WriteJsonOptions, writeJson } from './json.js'
 export { type JsonRows, valuesOf } from './json-rows.js'
 export { type KeyGrant, type KeyRecord, KeyRecordSchema } from './key-record.js'
@@ -150,6 +163,8 @@ export {
   hasNameWithDigit,
   isDataOperation,
   isRepeatable,
+  mayChange,
+  mayRepeat,
   needsLeader,
   OPERATIONS,
   type OperationsWith,
@@ -194,6 +209,7 @@ export {
   type ImportReport,
   type ImportSettings,
   importSettingsOf,
+  jobOfTransfer,
   nodeOfTransfer,
   type OrphanRows,
   settingsOfFileName,

@@ -12,6 +12,9 @@ export const LIMITS = {
   historyPage: 1_000,
   /** The same if the caller names no limit. */
   historyPageDefault: 100,
+  /** Jobs in one list, at most and by default. */
+  jobsListed: 1_000,
+  jobsListedDefault: 100,
   /** Databases that a capacity plan may be for. */
   plannedDatabases: 10_000_000,
   /** Size of one of them. */

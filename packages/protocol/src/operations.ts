@@ -1,6 +1,14 @@
 import type { Operation, OperationName } from './client-protocol.js'
 import type { Scope } from './credential-info.js'
-import { BINDING_LEVEL, FILES_LEVEL, FIRST_LEVEL, HISTORY_LEVEL, MONITOR_LEVEL, SCALE_LEVEL } from './levels.js'
+import {
+  BINDING_LEVEL,
+  FILES_LEVEL,
+  FIRST_LEVEL,
+  HISTORY_LEVEL,
+  JOBS_LEVEL,
+  MONITOR_LEVEL,
+  SCALE_LEVEL,
+} from './levels.js'
 import { LIMITS } from './limits.js'
 import { selects } from './lists.js'
 import { beginsWithDigit } from './names.js'
@@ -18,6 +26,8 @@ export interface OperationTraits {
   readonly creates?: true
   /** Doing it twice does no harm: it is sent again when its outcome is unknown. */
   readonly repeatable?: true
+  /** It is `repeatable`, and yet it changes a database: a lost response leaves its outcome unknown. */
+  readonly changes?: true
   /** It may take as long as a transaction. */
   readonly long?: true
   /** Nodes know it from this level on. Absent: all do. */
@@ -53,7 +63,7 @@ const TABLE = {
   hibernate:      { scope: 'write', repeatable: true, audit: 'hibernateDatabase', http: 'POST /v1/database/hibernate' },
   delete:         { scope: 'admin', audit: 'deleteDatabase', http: 'DELETE /v1/database/{name}' },
   settings:       { scope: 'read',  repeatable: true, level: SCALE_LEVEL, http: 'GET /v1/database/settings' },
-  changeSettings: { scope: 'admin', repeatable: true, level: SCALE_LEVEL, audit: 'changeSettings', http: 'POST /v1/database/settings' },
+  changeSettings: { scope: 'admin', repeatable: true, changes: true, level: SCALE_LEVEL, audit: 'changeSettings', http: 'POST /v1/database/settings' },
   setReplication: { scope: 'admin', audit: 'setReplication' },
   moveReplica:    { scope: 'operator', level: SCALE_LEVEL, audit: 'moveReplica', http: 'POST /v1/database/move' },
   recover:        { scope: 'admin', long: true, audit: 'recoverDatabase' },
@@ -65,20 +75,23 @@ const TABLE = {
   readPart:       { scope: 'read',  repeatable: true, http: 'GET /v1/transfers/{transfer}/{at}' },
   writePart:      { scope: 'write', repeatable: true, http: 'POST /v1/transfers/{transfer}/{at}' },
   endTransfer:    { scope: 'read',  repeatable: true, http: 'DELETE /v1/transfers/{transfer}' },
+  jobs:           { scope: 'read',  repeatable: true, level: JOBS_LEVEL, http: 'GET /v1/jobs' },
 
   // Backups.
   backups:        { scope: 'admin', repeatable: true, http: 'GET /v1/backups' },
   backupsOf:      { scope: 'admin', repeatable: true, http: 'GET /v1/backups/{database}' },
   backup:         { scope: 'admin', repeatable: true, http: 'POST /v1/transfers/backup' },
-  restore:        { scope: 'admin', repeatable: true, http: 'POST /v1/transfers/restore' },
+  previewRestore: { scope: 'admin', repeatable: true, level: JOBS_LEVEL, http: 'GET /v1/backups/{database}/preview' },
+  restore:        { scope: 'admin', http: 'POST /v1/transfers/restore' },
   restoreNetwork: { scope: 'operator', repeatable: true, long: true, audit: 'restoreNetwork' },
   checkBackups:   { scope: 'admin', repeatable: true, http: 'POST /v1/transfers/check' },
 
   // The history, and branches.
   history:        { scope: 'admin', repeatable: true, level: HISTORY_LEVEL, http: 'GET /v1/history/{database}' },
-  purgeHistory:   { scope: 'admin', repeatable: true, level: HISTORY_LEVEL, audit: 'purgeHistory', http: 'DELETE /v1/history/{database}' },
+  purgeHistory:   { scope: 'admin', repeatable: true, changes: true, level: HISTORY_LEVEL, audit: 'purgeHistory', http: 'DELETE /v1/history/{database}' },
   shipHistory:    { scope: 'admin', repeatable: true, level: HISTORY_LEVEL },
-  branch:         { scope: 'read',  repeatable: true, level: HISTORY_LEVEL, http: 'POST /v1/transfers/branch' },
+  branch:         { scope: 'read',  level: HISTORY_LEVEL, http: 'POST /v1/transfers/branch' },
+  promote:        { scope: 'admin', level: JOBS_LEVEL, http: 'POST /v1/transfers/promote' },
 
   // Usage, health and capacity.
   usage:          { scope: 'read',     repeatable: true, level: MONITOR_LEVEL, http: 'GET /v1/database/usage' },
@@ -128,6 +141,12 @@ export const needsLeader = (operation: Operation): boolean =>
 /** Whether doing an operation twice does no harm, so that it may be sent again when its outcome is unknown. */
 export const isRepeatable = (op: OperationName): boolean => OPERATIONS[op].repeatable === true
 
+/** Whether this very request may be sent again when its outcome is unknown. */
+export const mayRepeat = (operation: Operation): boolean => isRepeatable(operation.op) || hasJobId(operation)
+
+/** Whether a request without a response may have changed something. Its error is then `OUTCOME_UNKNOWN`. */
+export const mayChange = (op: OperationName): boolean => !isRepeatable(op) || OPERATIONS[op].changes === true
+
 /** Milliseconds that an operation may take, and that it gets when its caller names none. */
 export const timeLimitMs = (op: OperationName): number =>
   OPERATIONS[op].long === true ? LIMITS.transactionTimeoutMs : LIMITS.queryTimeoutMs
@@ -135,6 +154,7 @@ export const timeLimitMs = (op: OperationName): number =>
 /** The level that a node must know to understand an operation. */
 export const levelFor = (operation: Operation): number => {
   if ('integer_arguments' in operation) return BINDING_LEVEL
+  if (hasJobId(operation) || OPERATIONS[operation.op].level === JOBS_LEVEL) return JOBS_LEVEL
   if (selects(operation) || hasNameWithDigit(operation)) return SCALE_LEVEL
   if ('before' in operation) return HISTORY_LEVEL
   if ('peek' in operation) return MONITOR_LEVEL
@@ -146,6 +166,8 @@ export const hasNameWithDigit = (operation: Operation): boolean =>
   ('database' in operation && beginsWithDigit(operation.database)) ||
   ('as' in operation && beginsWithDigit(operation.as)) ||
   (operation.op === 'createKey' && operation.databases?.some(beginsWithDigit) === true)
+
+const hasJobId = (operation: Operation): boolean => 'job' in operation && operation.job !== undefined
 
 const hasFileSettings = (operation: Operation): boolean =>
   operation.op === 'import' ? Object.keys(importSettingsOf(operation)).length > 0 : 'spreadsheet' in operation

@@ -73,6 +73,8 @@ export interface Reached {
 export interface TransferStatus extends ImportReport {
   /** Names the transfer and its node. */
   readonly transfer: string
+  /** The id of its job. Absent: the node runs a release before 0.4.0. */
+  readonly job?: string
   readonly phase: TransferPhase
   /** Size of the file, or how much of it is done; null while that is not known. */
   readonly bytes: number | null
@@ -105,7 +107,7 @@ export interface TransferStatus extends ImportReport {
  * - import: `receiving` the file, `loading` its content into a database, `checking` that, `replicating` the new database, `done`
  * - backup: `copying` the database, `storing` the copy, `done`
  * - restore: `fetching` the backup, `loading` the history since then, `replicating` the new database, `done`
- * - branch: `copying` the database, `replicating` the new one, `done`; of the past, like a restore
+ * - branch, promotion: `copying` the database, `replicating` the new one, `done`; of the past, like a restore
  * - purge of a history: `storing` an image, `done`
  * - check of backups: `checking`, `done`
  */
@@ -126,7 +128,10 @@ export const TRANSFER_PHASES = [
 ] as const
 
 /** Names a transfer. Whoever knows the id still needs a credential of the same app. */
-export const transferId = (peerId: string, random: string): string => `${peerId}-${random}`
+export const transferId = (peerId: string, job: string): string => `${peerId}-${job}`
 
 /** Peer id of the node that has the transfer's file. */
 export const nodeOfTransfer = (transfer: string): string => transfer.split('-', 1)[0] ?? ''
+
+/** Id of the transfer's job. */
+export const jobOfTransfer = (transfer: string): string => transfer.split('-')[1] ?? ''

@@ -1,7 +1,5 @@
 export { Deadline, monotonicMs } from '@dbcluster/base'
 export type { AdmissionLimits } from './admin/components.js'
-export { withBytes } from './admin/transfers/part-file.js'
-export { Throttle } from './admin/transfers/throttle.js'
 export type { LocalReplicas, QueryLimits, QueryNetwork } from './database/components.js'
 export { checkFreeSpace } from './database/disk.js'
 export { FairScheduler } from './database/fair-scheduler.js'
@@ -21,6 +19,8 @@ export {
   Pace,
   readRows,
 } from './deprecated.js'
+export { withBytes } from './jobs/files/part-file.js'
+export { Throttle } from './jobs/files/throttle.js'
 export type { QueryComponents } from './server/components.js'
 export type { GrantedLease, LeaseRequest } from './server/grant-lease.js'
 export { type LeasedRead, type LeasedReadComponents, leasedLevel, leasedRead } from './server/leased-read.js'

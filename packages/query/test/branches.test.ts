@@ -93,7 +93,11 @@ describe('a branch', () => {
     const answer = (peerId: string) => {
       asked.push(peerId)
       if (peerId === 'nodeA') return { ok: false, error: { code: 'NOT_REPLICA', message: 'it follows' } }
-      return { ok: true, result: { phase: 'done' }, meta: { servedBy: peerId } }
+      return {
+        ok: true,
+        result: { transfer: `${peerId}-${'a'.repeat(32)}`, phase: 'done' },
+        meta: { servedBy: peerId },
+      }
     }
     begin({ records: [recordOf('app_shop', ['nodeA', 'nodeB'])], answer })
     await branch()
@@ -139,6 +143,7 @@ describe('a branch', () => {
     const imported = await world.ask({ op: 'import', database: 'other' })
     finish()
     expect(begun.flatMap((one) => (one.ok ? [] : one.error.code))).toEqual(Array(34 - count).fill(code))
-    expect(imported.ok).toBe(true)
+    // Imports have slots of their own, and share the quota.
+    expect(imported.ok).toBe(code === 'CONCURRENCY_LIMITED')
   })
 })

@@ -1,9 +1,6 @@
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { readdirSync, rmSync } from 'node:fs'
 import { LIMITS, type Operation, type TransferStatus } from '@dbcluster/protocol'
 import { afterAll, describe, expect, test } from '@jest/globals'
-import { Transfers } from '../src/admin/transfers/transfers.js'
 import { createWorld, type World } from './support/world.js'
 
 const MAX_BYTES = 3 * LIMITS.partBytes
@@ -70,38 +67,5 @@ describe('an import', () => {
     await expect(send(transfer, MAX_BYTES, part)).rejects.toMatchObject({ code: 'REQUEST_TOO_LARGE' })
     await world.result({ op: 'endTransfer', transfer })
     expect(filesOf(transfersDirectory)).toEqual([])
-  })
-})
-
-describe('files of a transfer are deleted', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'dbcluster-left-'))
-  afterAll(() => rmSync(directory, { recursive: true, force: true }))
-
-  /** Begins an upload that never ends; resolves when the transfer does. */
-  const beginUpload = (transfers: Transfers): Promise<void> =>
-    new Promise((resolve) => {
-      const work: Parameters<Transfers['begin']>[1] = async ({ receive }) => {
-        await receive(MAX_BYTES).finally(resolve)
-        return { phase: 'done', bytes: 0 }
-      }
-      transfers.begin({ app: 'app', database }, work).catch(() => undefined)
-    })
-
-  test('when its client has not been heard of for a while', async () => {
-    const transfers = new Transfers({ directory, peerId: 'peer', quietMs: () => 0, idleMs: 50 })
-    const ended = beginUpload(transfers)
-    expect(readdirSync(directory)).toHaveLength(1)
-    await ended
-    await transfers.close()
-    expect(filesOf(directory)).toEqual([])
-  })
-
-  test('when the node stops', async () => {
-    const transfers = new Transfers({ directory, peerId: 'peer', quietMs: () => 0 })
-    const ended = beginUpload(transfers)
-    expect(readdirSync(directory)).toHaveLength(1)
-    await transfers.close()
-    await ended
-    expect(filesOf(directory)).toEqual([])
   })
 })

@@ -1,6 +1,6 @@
 import { setImmediate as turnOfEventLoop } from 'node:timers/promises'
 import { expect, test } from '@jest/globals'
-import { Throttle } from '../src/admin/transfers/throttle.js'
+import { Throttle } from '../src/jobs/files/throttle.js'
 
 test('parts of files pass at once while nobody uses a database', async () => {
   const pace = new Throttle(() => 60_000)

@@ -1,11 +1,5 @@
 import type { OperationOf, Transport, TransportAnswer, TransportCallOptions, TransportStatus } from '@dbcluster/client'
-import {
-  type ClientRequest,
-  DbClusterError,
-  fromErrorBody,
-  isRepeatable,
-  type OperationName,
-} from '@dbcluster/protocol'
+import { type ClientRequest, DbClusterError, fromErrorBody, mayChange, type OperationName } from '@dbcluster/protocol'
 import { withBytes } from '@dbcluster/query'
 import type { LeasedReads } from './leased-reads.js'
 import type { NodeChannel } from './messages.js'
@@ -59,8 +53,8 @@ export class NodeTransport implements Transport {
 
 /** This process outlives a killed node for a moment. */
 const nodeEnded = (op: OperationName): DbClusterError =>
-  isRepeatable(op)
-    ? new DbClusterError('NODE_UNREACHABLE', 'the node ended before it answered', { hint: 'send it to another node' })
-    : new DbClusterError('OUTCOME_UNKNOWN', 'the node ended before it answered', {
+  mayChange(op)
+    ? new DbClusterError('OUTCOME_UNKNOWN', 'the node ended before it answered', {
         hint: 'the write may have been applied: read the data before you repeat it',
       })
+    : new DbClusterError('NODE_UNREACHABLE', 'the node ended before it answered', { hint: 'send it to another node' })

@@ -45,11 +45,14 @@ const checkOne = async (
   progress: ProgressLine,
 ): Promise<Checked> => {
   progress.show(`${name}: checking`)
-  const status = await followTransfer(ask<'checkBackups'>({ op: 'checkBackups', database }, app), {
-    ask,
-    app,
-    onProgress: ({ bytes }) => progress.show(`${name}: checking, ${formatBytes(bytes ?? 0)} read`),
-  })
+  const status = await followTransfer(
+    { op: 'checkBackups', database },
+    {
+      ask,
+      app,
+      onProgress: ({ bytes }) => progress.show(`${name}: checking, ${formatBytes(bytes ?? 0)} read`),
+    },
+  )
   const { checked = 0, damaged = [], failures = [], replayed = 0, gaps = [], backup } = status
   return { database: name, backups: checked, last_backup: backup?.taken_at ?? null, damaged, failures, replayed, gaps }
 }

@@ -74,8 +74,8 @@ const restoreOne = async (
   source: Moment & { readonly network: string },
 ): Promise<string> => {
   const { app, database } = splitInternalName(name)
-  const begun = ask<'restore'>({ op: 'restore', database, as: database, ...source }, app)
-  const done = `holds what it held ${describeRestored(await showTransfer(begun, { ask, app, name }))}`
+  const operation = { op: 'restore', database, as: database, ...source } as const
+  const done = `holds what it held ${describeRestored(await showTransfer(operation, { ask, app, name }))}`
   const status = await ask<'status'>({ op: 'status', database }, app)
   if (status.replication_factor === replication_factor) return done
   return await ask({ op: 'setReplication', database, replicationFactor: replication_factor }, app).then(

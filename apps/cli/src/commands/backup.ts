@@ -169,12 +169,15 @@ const backUpAll = async (line: BackupLine, databases: readonly NamedDatabase[]):
 const backUp = async (line: BackupLine, { name, app, database }: NamedDatabase): Promise<void> => {
   const progress = new ProgressLine(process.stderr)
   try {
-    const { is_new, backup } = await followTransfer(line.ask<'backup'>({ op: 'backup', database }, app), {
-      ask: line.ask,
-      app,
-      onProgress: ({ phase, bytes }) =>
-        progress.show(`${name}: ${phase}${bytes === null ? '' : ` ${formatBytes(bytes)}`}`),
-    })
+    const { is_new, backup } = await followTransfer(
+      { op: 'backup', database },
+      {
+        ask: line.ask,
+        app,
+        onProgress: ({ phase, bytes }) =>
+          progress.show(`${name}: ${phase}${bytes === null ? '' : ` ${formatBytes(bytes)}`}`),
+      },
+    )
     progress.clear()
     const what =
       is_new === true

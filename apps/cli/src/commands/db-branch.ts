@@ -33,17 +33,14 @@ export const addBranchCommand = (db: Command, init: ProcessInit): void => {
     .action((name: string, branch: string, { expires, ...options }: BranchOptions) =>
       withBackups({ ...init, ...options, needs: 'an API key of the application' }, async (line) => {
         const from = await line.findName(name)
-        const begun = line.ask<'branch'>(
-          {
-            op: 'branch',
-            database: from.database,
-            as: await findTarget(line, branch, from),
-            ...momentOf(options),
-            ...(expires !== undefined && { expiresAtMs: expires }),
-          },
-          from.app,
-        )
-        const done = await showTransfer(begun, { ask: line.ask, app: from.app, name: branch })
+        const operation = {
+          op: 'branch',
+          database: from.database,
+          as: await findTarget(line, branch, from),
+          ...momentOf(options),
+          ...(expires !== undefined && { expiresAtMs: expires }),
+        } as const
+        const done = await showTransfer(operation, { ask: line.ask, app: from.app, name: branch })
         process.stdout.write(`${branch} holds what ${name} held ${describeRestored(done)}\n`)
         if (expires === undefined) return
         const time = new Date(expires).toISOString()

@@ -1,6 +1,7 @@
 import { createReadStream, rmSync } from 'node:fs'
 import { type FileHandle, open, rename, rm, stat } from 'node:fs/promises'
 import { extname, resolve } from 'node:path'
+import { addAbortSignal } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import type { ExportFormat } from '@dbcluster/client'
 import { DbClusterError, type ImportSettings, importSettingsOf, settingsOfFileName } from '@dbcluster/protocol'
@@ -13,6 +14,7 @@ import type { ConnectionOptions, ProcessInit } from './key-connection.js'
 import { databaseOptions, integerOption } from './options.js'
 import { ProgressLine } from './progress-line.js'
 import { formatBytes, formatCount } from './units.js'
+import { untilInterrupted } from './until-interrupted.js'
 
 /** Standard output or input, in place of a file. */
 const STANDARD = '-'
@@ -164,14 +166,21 @@ const importFile = (given: string, file: string, init: ProcessInit & ImportOptio
     const progress = new ProgressLine(process.stderr)
     const shown = file === STANDARD ? 'standard input' : file
     try {
-      const result = await client.databases.import(name, size === undefined ? process.stdin : createReadStream(path), {
-        ...(init.format !== 'sql' && settingsOfFileName(file)),
-        ...importSettingsOf(init),
-        replace: init.replace === true,
-        bytes: size,
-        onProgress: (status) =>
-          progress.showStatus(name, status.phase === 'receiving' ? { ...status, phase: 'sending' } : status),
-      })
+      const result = await untilInterrupted((signal) =>
+        client.databases.import(
+          name,
+          addAbortSignal(signal, size === undefined ? process.stdin : createReadStream(path)),
+          {
+            signal,
+            ...(init.format !== 'sql' && settingsOfFileName(file)),
+            ...importSettingsOf(init),
+            replace: init.replace === true,
+            bytes: size,
+            onProgress: (status) =>
+              progress.showStatus(name, status.phase === 'receiving' ? { ...status, phase: 'sending' } : status),
+          },
+        ),
+      )
       progress.clear()
       const { tables, rows, left_out, orphans = [], notes = [] } = result
       if (init.json !== true) printNotes(process.stderr, shown, [...notes, ...orphans.map(describeOrphans)])

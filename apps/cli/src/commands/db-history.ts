@@ -154,8 +154,8 @@ const purge = async (line: BackupLine, name: string, { yes }: HistoryOptions): P
         `No earlier state can be restored from the store afterwards.\n${WHAT_STAYS}\n`,
     )
   }
-  const begun = line.ask<'purgeHistory'>({ op: 'purgeHistory', database }, app)
-  const { purged } = await showTransfer(begun, { ask: line.ask, app, name })
+  const operation = { op: 'purgeHistory', database } as const
+  const { purged } = await showTransfer(operation, { ask: line.ask, app, name })
   const counts = `${formatCount(purged?.backups ?? 0, 'backup')} and ${formatCount(purged?.segments ?? 0, 'segment')}`
   print([`${name}: deleted ${counts} of the history`, ...(yes === true ? [WHAT_STAYS] : [])])
 }

@@ -1,9 +1,9 @@
-import { chooseBackup, type Moment } from '@dbcluster/protocol'
+import { chooseBackup, type Moment, type RestorePreview, toDbClusterError } from '@dbcluster/protocol'
 import type { Command } from 'commander'
 import { confirmName } from './ask-user.js'
 import { type BackupLine, withBackups } from './backup-line.js'
 import type { DatabaseName } from './database-name.js'
-import { describeRestored } from './describe-restored.js'
+import { describeRestored, KEPT_IN_QUARANTINE } from './describe-restored.js'
 import { showTransfer } from './follow-transfer.js'
 import type { ConnectionOptions, ProcessInit } from './key-connection.js'
 import { findTarget, type MomentOptions, momentOf, momentOptions } from './moment.js'
@@ -36,27 +36,22 @@ const restore = async (line: BackupLine, name: string, options: RestoreOptions):
   const from = await line.findName(name)
   const target = await findTarget(line, as, from)
   let moment = momentOf(options)
-  if (replace && options.yes !== true) {
+  if (replace) {
     const choice = await chooseState(line, { ...from, name }, options)
-    await confirmName(
-      as,
-      `${as} will hold ${choice.text}, and nothing that was written later.\n` +
-        'The nodes keep what it holds now for 7 days (database.quarantine_retention).\n',
-    )
+    const consequence = `${as} will hold ${choice.text}, and nothing that was written later.\n${choice.remarks ?? ''}`
+    if (options.yes === true) process.stderr.write(consequence)
+    else await confirmName(as, `${consequence}${KEPT_IN_QUARANTINE}`)
     moment = choice.moment
   }
-  const begun = line.ask<'restore'>(
-    {
-      op: 'restore',
-      database: from.database,
-      as: target,
-      replace,
-      ...moment,
-      ...(network !== undefined && { network }),
-    },
-    from.app,
-  )
-  const done = await showTransfer(begun, { ask: line.ask, app: from.app, name: as })
+  const operation = {
+    op: 'restore',
+    database: from.database,
+    as: target,
+    replace,
+    ...moment,
+    ...(network !== undefined && { network }),
+  } as const
+  const done = await showTransfer(operation, { ask: line.ask, app: from.app, name: as })
   process.stdout.write(`${as} holds what ${name} held ${describeRestored(done)}\n`)
 }
 
@@ -65,11 +60,21 @@ export const chooseState = async (
   { ask }: Pick<BackupLine, 'ask'>,
   { name, app, database }: DatabaseName & { readonly name: string },
   options: Pick<RestoreOptions, 'at' | 'before' | 'network'>,
-): Promise<{ readonly text: string; readonly moment: Moment }> => {
+): Promise<{ readonly text: string; readonly moment: Moment; readonly remarks?: string }> => {
   const { at, before, network } = options
   const moment = momentOf(options)
   const source = network === undefined ? name : `${name} of network ${network}`
   if (before !== undefined) return { text: `what ${source} held just before ${before}`, moment }
+  const preview = await ask<'previewRestore'>(
+    { op: 'previewRestore', database, ...moment, ...(network !== undefined && { network }) },
+    app,
+  ).catch(unlessTooOld)
+  if (preview !== undefined) {
+    const { time, generation, has_ended } = preview
+    const text = `what ${source} held at ${time} (generation ${generation})`
+    // A living database may fall asleep or get a newer backup before the job begins.
+    return { text, moment: has_ended ? moment : { atMs: Date.parse(time) }, remarks: remarksOn(name, preview) }
+  }
   const text =
     at === undefined ? `the last stored state of ${source}` : `what ${source} held at ${new Date(at).toISOString()}`
   if (network !== undefined) return { text, moment }
@@ -83,4 +88,14 @@ export const chooseState = async (
     return { text: `${backedUp} (or a later state, if that backup is old or ${name} is not awake)`, moment }
   // A newer backup may appear while the question waits.
   return { text: backedUp, moment: { atMs: Date.parse(backup.taken_at) } }
+}
+
+const remarksOn = (name: string, { is_present, notes }: RestorePreview): string =>
+  [...notes, ...(is_present ? ['that is its present state; --at or --before go further back'] : [])]
+    .map((remark) => `${name}: ${remark}\n`)
+    .join('')
+
+/** A server before 0.4.0 has no preview. The list of backups comes close. */
+const unlessTooOld = (error: unknown): undefined => {
+  if (!['UPGRADE_REQUIRED', 'ROUTE_NOT_FOUND'].includes(toDbClusterError(error).code)) throw error
 }

@@ -6,6 +6,7 @@ import { addHistoryCommand } from './db-history.js'
 import { addLifeCommands } from './db-life.js'
 import { addListCommand } from './db-list.js'
 import { addMoveCommand } from './db-move.js'
+import { addPromoteCommand } from './db-promote.js'
 import { addRecoverCommand } from './db-recover.js'
 import { addRestoreCommand } from './db-restore.js'
 import { addSetCommand } from './db-set.js'
@@ -32,6 +33,7 @@ export const addDbCommand = (program: Command, place: ProcessInit): void => {
   addHistoryCommand(db, place)
   addRestoreCommand(db, place)
   addBranchCommand(db, place)
+  addPromoteCommand(db, place)
   addDeleteCommand(db, place)
 
   db.command('set-replication')

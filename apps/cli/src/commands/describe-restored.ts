@@ -17,3 +17,6 @@ export const describeRestored = ({ reached, backup, tables, rows }: TransferStat
       : `: ${formatCount(rows, 'row')} in ${formatCount(tables, 'table')}`,
   ].join('')
 }
+
+/** The end of the question before a replacement. */
+export const KEPT_IN_QUARANTINE = 'The nodes keep what it holds now for 7 days (database.quarantine_retention).\n'

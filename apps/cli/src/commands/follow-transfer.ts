@@ -1,9 +1,11 @@
-import { DbClusterError, type TransferStatus } from '@dbcluster/protocol'
+import { type OperationOf, runJob } from '@dbcluster/client'
+import type { JobKind, TransferStatus } from '@dbcluster/protocol'
 import { printNotes } from './import-report.js'
 import type { AskNetwork } from './key-connection.js'
 import { ProgressLine } from './progress-line.js'
+import { untilInterrupted } from './until-interrupted.js'
 
-/** How work on a node is followed. */
+/** How a job is followed. */
 export interface FollowInit {
   readonly ask: AskNetwork
   readonly app: string
@@ -12,47 +14,32 @@ export interface FollowInit {
 }
 
 /**
- * Waits until work that a node has begun is done. Ctrl+C ends it.
+ * Begins a job, and waits until it is done. Ctrl+C cancels it.
  * @throws DbClusterError why it failed; `CANCELLED`
  */
-export const followTransfer = async (
-  begun: Promise<TransferStatus>,
+export const followTransfer = (
+  operation: OperationOf<JobKind>,
   { ask, app, onProgress }: FollowInit,
-): Promise<TransferStatus> => {
-  let status = await begun
-  const { transfer } = status
-  let isCancelled = false
-  const cancel = (): void => {
-    isCancelled = true
-  }
-  process.once('SIGINT', cancel)
-  try {
-    while (status.phase !== 'done' && !isCancelled) {
-      onProgress(status)
-      status = await ask<'transfer'>({ op: 'transfer', transfer }, app)
-    }
-  } finally {
-    process.off('SIGINT', cancel)
-    // If the node does not hear this, it ends the work a minute later.
-    await ask<'endTransfer'>({ op: 'endTransfer', transfer }, app).catch(() => undefined)
-  }
-  if (status.phase === 'done') return status
-  throw new DbClusterError('CANCELLED', `cancelled in the phase "${status.phase}"`, {
-    hint:
-      status.phase === 'replicating'
-        ? 'if all replicas had the file already, the database was created or replaced all the same: check its rows'
-        : undefined,
-  })
-}
+): Promise<TransferStatus> =>
+  untilInterrupted((signal) =>
+    runJob(
+      async (step, stepSignal) => {
+        stepSignal?.throwIfAborted()
+        return ask(step, app)
+      },
+      operation,
+      { signal, onProgress },
+    ),
+  )
 
 /** Like {@link followTransfer}. It shows the progress, and then the notes, on standard error under `name`. */
 export const showTransfer = async (
-  begun: Promise<TransferStatus>,
+  operation: OperationOf<JobKind>,
   { name, ...init }: Omit<FollowInit, 'onProgress'> & { readonly name: string },
 ): Promise<TransferStatus> => {
   const progress = new ProgressLine(process.stderr)
   const onProgress = (status: TransferStatus): void => progress.showStatus(name, status)
-  const done = await followTransfer(begun, { ...init, onProgress }).finally(() => progress.clear())
+  const done = await followTransfer(operation, { ...init, onProgress }).finally(() => progress.clear())
   printNotes(process.stderr, name, done.notes ?? [])
   return done
 }

@@ -72,6 +72,7 @@ const SHAPES: { readonly [O in OperationsWith<'http'>]?: Shape<OperationOf<O>> }
   },
   import: { fields: ({ op: _, bytes: __, ...rest }) => rest },
   restore: { fields: ({ op: _, atMs, ...rest }) => ({ ...rest, at: timeText(atMs) }) },
+  previewRestore: { fields: ({ op: _, atMs, ...rest }) => ({ ...rest, at: timeText(atMs) }) },
   branch: {
     fields: ({ op: _, atMs, expiresAtMs, ...rest }) => ({
       ...rest,
@@ -106,7 +107,6 @@ export const requestOf = (operation: Operation): HttpCall => {
   if (fields.bytes instanceof Uint8Array) return { method, path, body: fields.bytes as Uint8Array<ArrayBuffer> }
   if (method === 'POST')
     return { method, path, body: writeJson(fields, { bigIntegers: 'tagged', infinities: 'tagged' }) }
-  if (method === 'DELETE') return { method, path }
   const { labels = {}, ...others } = fields
   const query = [
     ...Object.entries(others).filter(([, value]) => value !== undefined),

@@ -2,11 +2,11 @@ import {
   Cancellation,
   DbClusterError,
   isDbClusterError,
-  isRepeatable,
+  mayChange,
   type OperationName,
 } from '@dbcluster/protocol/client'
 import { type Deadline, pause, startDeadline } from '../deadline.js'
-import { ATTEMPTS_MAX, backoffMs, isWorthWaiting, worthAnotherAttempt } from '../retry.js'
+import { ATTEMPTS_MAX, Attempts, backoffMs, isWorthWaiting } from '../retry.js'
 import type { OperationOf, Transport, TransportAnswer, TransportCallOptions, TransportStatus } from '../transport.js'
 import { requestOf, resultOf } from './endpoints.js'
 import { certainlyNotSent, orTooOld, unreadableAnswer } from './faults.js'
@@ -73,6 +73,7 @@ class HttpTransport implements Transport {
     options: TransportCallOptions,
   ): Promise<TransportAnswer<O>> {
     const deadline = startDeadline({ closing: this.#closing, ...options })
+    const attempts = new Attempts(operation)
     try {
       for (let attempt = 1; ; attempt++) {
         if (deadline.signal.aborted) throw deadline.error(operation.op, false)
@@ -80,13 +81,14 @@ class HttpTransport implements Transport {
           return await this.#attempt(operation, options, { deadline, attempt })
         } catch (error) {
           if (!isDbClusterError(error)) throw error
-          if (attempt >= ATTEMPTS_MAX || !isWorthWaiting(error.code)) throw error
-          if (!worthAnotherAttempt(error.code, !isRepeatable(operation.op))) throw error
+          if (!attempts.failed(error) || attempt >= ATTEMPTS_MAX || !isWorthWaiting(error.code)) throw error
           const waitMs = Math.max(backoffMs(attempt, this.#random), retryAfterMs(error))
           if (waitMs >= deadline.remainingMs()) throw error
           await pause(waitMs, deadline.signal)
         }
       }
+    } catch (error) {
+      throw attempts.outcome(error)
     } finally {
       deadline.release()
     }
@@ -97,7 +99,7 @@ class HttpTransport implements Transport {
     { credential, requestId }: TransportCallOptions,
     { deadline, attempt }: { readonly deadline: Deadline; readonly attempt: number },
   ): Promise<TransportAnswer<O>> {
-    const write = !isRepeatable(operation.op)
+    const write = mayChange(operation.op)
     const { method, path, body: sent } = requestOf(operation)
     let response: Response
     let body: string | Uint8Array

@@ -6,8 +6,8 @@ import {
   DbClusterError,
   fromErrorBody,
   isDbClusterError,
-  isRepeatable,
   type JsonRows,
+  mayChange,
   type OperationName,
   type RowsResult,
   valuesOf,
@@ -48,7 +48,7 @@ export const exchange = async <O extends OperationName>(
   }
   if (!isResponse(response)) {
     throw new DbClusterError(
-      isRepeatable(operation.op) ? 'INTERNAL' : 'OUTCOME_UNKNOWN',
+      mayChange(operation.op) ? 'OUTCOME_UNKNOWN' : 'INTERNAL',
       `${peerId} sent an invalid answer`,
       {
         hint: 'the versions of node and client may be incompatible: update the older one',
@@ -68,7 +68,7 @@ export const exchange = async <O extends OperationName>(
 const localFault = (error: unknown, op: OperationName, deadline: Deadline): unknown => {
   if (!isDbClusterError(error)) return error
   if (error.code === 'NODE_UNREACHABLE') return error
-  if (deadline.signal.aborted || error.code === 'TIMEOUT') return deadline.error(op, !isRepeatable(op))
+  if (deadline.signal.aborted || error.code === 'TIMEOUT') return deadline.error(op, mayChange(op))
   return error
 }
 

@@ -2,13 +2,12 @@ import {
   Cancellation,
   DbClusterError,
   isDbClusterError,
-  isRepeatable,
   needsLeader,
   type Operation,
   type OperationName,
 } from '@dbcluster/protocol/client'
 import { type Deadline, pause, startDeadline } from '../deadline.js'
-import { ATTEMPTS_MAX, backoffMs, isWorthWaiting, worthAnotherAttempt } from '../retry.js'
+import { ATTEMPTS_MAX, Attempts, backoffMs, isWorthWaiting } from '../retry.js'
 import type { OperationOf, Transport, TransportAnswer, TransportCallOptions, TransportStatus } from '../transport.js'
 import { checkTexts } from './check-texts.js'
 import { exchange, type Nodes } from './exchange.js'
@@ -91,10 +90,13 @@ export class NodeTransport implements Transport {
   ): Promise<TransportAnswer<O>> {
     checkTexts(operation)
     const deadline = startDeadline({ closing: this.#closing, ...options })
+    const attempts = new Attempts(operation)
     try {
       if (deadline.signal.aborted) throw deadline.error(operation.op, false)
       await this.#start()
-      return await this.#attempts(operation, options, deadline)
+      return await this.#attempts(operation, options, { deadline, attempts })
+    } catch (error) {
+      throw attempts.outcome(error)
     } finally {
       deadline.release()
     }
@@ -103,7 +105,7 @@ export class NodeTransport implements Transport {
   async #attempts<O extends OperationName>(
     operation: OperationOf<O>,
     options: TransportCallOptions,
-    deadline: Deadline,
+    { deadline, attempts }: { readonly deadline: Deadline; readonly attempts: Attempts },
   ): Promise<TransportAnswer<O>> {
     const key = placementKey(operation, options.credential)
     const failed = new Set<string>()
@@ -125,7 +127,7 @@ export class NodeTransport implements Transport {
         if (!isDbClusterError(error)) throw error
         // Another node may be upgraded already.
         const isTooOld = error.code === 'UPGRADE_REQUIRED' && error.details?.needed !== undefined
-        if (!isTooOld && !worthAnotherAttempt(error.code, !isRepeatable(operation.op))) throw error
+        if (!isTooOld && !attempts.failed(error)) throw error
         if (attempt >= ATTEMPTS_MAX) throw error
         // If there is a node that has not failed yet, we ask it at once. If all have failed, we wait first.
         const fresh =

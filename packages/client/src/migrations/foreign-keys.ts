@@ -1,5 +1,6 @@
 import { DbClusterError } from '@dbcluster/protocol/client'
-import type { Database, PeekOptions } from '../database.js'
+import type { Database } from '../database.js'
+import type { PeekOptions } from '../database-options.js'
 import type { CheckedMigration } from './prepare-migration.js'
 import { folded, type Reference } from './table-changes.js'
 

@@ -1,5 +1,6 @@
 import { DbClusterError, isDbClusterError } from '@dbcluster/protocol/client'
-import type { Database, PeekOptions } from '../database.js'
+import type { Database } from '../database.js'
+import type { PeekOptions } from '../database-options.js'
 import { compare, listed, type MigrationRules, type MigrationStatus } from './compare.js'
 import { placeText } from './file-error.js'
 import { hasTables, type Ledger, readLedger } from './ledger.js'

@@ -1,6 +1,7 @@
 import { DbClusterError, isDbClusterError } from '@dbcluster/protocol/client'
 import type { CallOptions } from '../caller.js'
-import type { Database, PeekOptions } from '../database.js'
+import type { Database } from '../database.js'
+import type { PeekOptions } from '../database-options.js'
 import type { StatementInput } from '../statements.js'
 import { lineAt, placeText } from './file-error.js'
 import { markAdopted, type OtherRecord } from './other-records.js'

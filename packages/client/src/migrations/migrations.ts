@@ -1,6 +1,7 @@
 import { Cancellation, DbClusterError, isDbClusterError } from '@dbcluster/protocol/client'
 import type { CallOptions } from '../caller.js'
-import type { Database, PeekOptions } from '../database.js'
+import type { Database } from '../database.js'
+import type { PeekOptions } from '../database-options.js'
 import { pause } from '../deadline.js'
 import { compare, type MigrationRules, type MigrationStatus } from './compare.js'
 import { keepsForeignKeys } from './foreign-keys.js'

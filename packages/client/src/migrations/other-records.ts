@@ -1,4 +1,5 @@
-import type { Database, PeekOptions } from '../database.js'
+import type { Database } from '../database.js'
+import type { PeekOptions } from '../database-options.js'
 import type { Row } from '../results.js'
 import { nameOf } from './migration-sources.js'
 import type { CheckedMigration } from './prepare-migration.js'

@@ -3,12 +3,13 @@ import {
   type BackupListRequest,
   type BackupSummary,
   checkDatabaseName,
+  type RestorePreview,
   type TransferStatus,
 } from '@dbcluster/protocol/client'
 import type { Caller, CallOptions } from '../caller.js'
 import { createList, type DatabaseList } from '../lists.js'
 import { type MomentOptions, momentOf } from '../moment.js'
-import { type BackupOptions, follow } from './follow.js'
+import { type BackupOptions, follow } from './run-job.js'
 
 /** Settings of a restore. */
 export interface RestoreOptions extends MomentOptions, BackupOptions {
@@ -35,6 +36,8 @@ export interface ClientBackups extends DatabaseList<BackupSummary, BackupListReq
    * @throws DbClusterError `BACKUP_NOT_FOUND`, `BACKUP_DAMAGED`, `HISTORY_GAP`, `CONFLICT` when the name has tables and `replace` is not set
    */
   restore(name: string, options?: RestoreOptions): Promise<TransferStatus>
+  /** The state that a restore would give. It changes nothing. @throws DbClusterError `BACKUP_NOT_FOUND`, `HISTORY_GAP` */
+  preview(name: string, options?: Pick<RestoreOptions, 'at' | 'network'> & CallOptions): Promise<RestorePreview>
   /** Reads all backups of a database. They are fine if the result has a `backup`, and `damaged` and `failures` are empty. */
   check(name: string, options?: BackupOptions): Promise<TransferStatus>
 }
@@ -48,6 +51,10 @@ export const createBackups = (caller: Caller): ClientBackups => ({
     (await caller.call<'backupsOf'>({ op: 'backupsOf', database: checkDatabaseName(name) }, options)).result.backups,
   create: async (name, options) => follow(caller, { op: 'backup', database: checkDatabaseName(name) }, options),
   check: async (name, options) => follow(caller, { op: 'checkBackups', database: checkDatabaseName(name) }, options),
+  preview: async (name, { at, network, ...options } = {}) => {
+    const choice = { database: checkDatabaseName(name), ...momentOf({ at }), ...(network !== undefined && { network }) }
+    return (await caller.call<'previewRestore'>({ op: 'previewRestore', ...choice }, options)).result
+  },
   restore: async (name, { as = name, replace = false, network, ...options } = {}) => {
     const names = { database: checkDatabaseName(name), as: checkDatabaseName(as) }
     const choice = { ...momentOf(options), ...(network !== undefined && { network }) }

@@ -1,6 +1,7 @@
 import { LIMITS, type TransferStatus } from '@dbcluster/protocol/client'
 import type { OperationOf } from '../transport.js'
 import type { AskNodes } from './ask-nodes.js'
+import { beginJob } from './run-job.js'
 
 /** Parts that are asked for ahead of their reader, so that a long way to the node does not slow it down. */
 const PARTS_AHEAD = 4
@@ -29,7 +30,7 @@ export const openExport = async (
   operation: OperationOf<'export'>,
   { onProgress, signal }: OpenExportOptions = {},
 ): Promise<ExportedFile> => {
-  let status = await ask<'export'>(operation, signal)
+  let status = await beginJob(ask, operation, { signal })
   const { transfer } = status
   const read = async (at: number): Promise<Uint8Array> =>
     (await ask<'readPart'>({ op: 'readPart', transfer, at }, signal)).bytes

@@ -1,13 +1,14 @@
-import type { ImportReport, TransferStatus } from '@dbcluster/protocol/client'
+import { type ImportReport, LIMITS, type TransferStatus } from '@dbcluster/protocol/client'
 import type { OperationOf } from '../transport.js'
 import type { AskNodes } from './ask-nodes.js'
 import { type FileSource, partsOf, sizeOf } from './parts-of.js'
+import { type JobOptions, runJob } from './run-job.js'
 
 /** Parts that are on their way at once; the node keeps them in memory. */
 const PARTS_AT_ONCE = 2
 
 /** How an import is sent and followed. */
-export interface SendImportOptions {
+export interface SendImportOptions extends JobOptions {
   /**
    * Size of the file, for a source that does not tell it itself, such as a stream. Nodes that have no room for the file refuse it
    * before anything is sent.
@@ -15,8 +16,6 @@ export interface SendImportOptions {
   readonly bytes?: number | undefined
   /** Called with each stage and about once a second; while the file is sent, `bytes` is how much of it has arrived. */
   readonly onProgress?: ((status: TransferStatus) => void) | undefined
-  /** Ends the import. If all replicas have the file already, the database is created or replaced all the same. */
-  readonly signal?: AbortSignal | undefined
 }
 
 /** What an import has brought. */
@@ -32,28 +31,18 @@ export interface ImportResult extends ImportReport {
 export const sendImport = async (
   ask: AskNodes,
   operation: OperationOf<'import'>,
-  { source, bytes = sizeOf(source), onProgress, signal }: SendImportOptions & { readonly source: FileSource },
+  { source, bytes = sizeOf(source), ...options }: SendImportOptions & { readonly source: FileSource },
 ): Promise<ImportResult> => {
-  let status = await ask<'import'>({ ...operation, ...(bytes === undefined ? {} : { bytes }) }, signal)
-  const { transfer } = status
-  try {
-    await sendParts(source, async (at, part) => {
-      await ask<'writePart'>({ op: 'writePart', transfer, at, bytes: part }, signal)
+  const send = (transfer: string, onLastPart: () => void): Promise<void> =>
+    sendParts(source, async (at, part) => {
+      if (part.length < LIMITS.partBytes) onLastPart()
+      await ask<'writePart'>({ op: 'writePart', transfer, at, bytes: part }, options.signal)
       const sent = at + part.length
-      onProgress?.({ transfer, phase: 'receiving', bytes: sent, ...(bytes ? { progress: sent / bytes } : {}) })
+      options.onProgress?.({ transfer, phase: 'receiving', bytes: sent, ...(bytes ? { progress: sent / bytes } : {}) })
     })
-    for (;;) {
-      status = await ask<'transfer'>({ op: 'transfer', transfer }, signal)
-      if (status.phase === 'done') {
-        const { tables = 0, rows = 0, left_out, orphans, notes } = status
-        return { tables, rows, ...(left_out && { left_out }), ...(orphans && { orphans }), ...(notes && { notes }) }
-      }
-      onProgress?.(status)
-    }
-  } finally {
-    // If the node does not hear this, it deletes the file a minute later.
-    void ask<'endTransfer'>({ op: 'endTransfer', transfer }).catch(() => undefined)
-  }
+  const done = await runJob(ask, { ...operation, ...(bytes === undefined ? {} : { bytes }) }, { ...options, send })
+  const { tables = 0, rows = 0, left_out, orphans, notes } = done
+  return { tables, rows, ...(left_out && { left_out }), ...(orphans && { orphans }), ...(notes && { notes }) }
 }
 
 const sendParts = async (

@@ -1,6 +1,7 @@
 import { databaseEndpoints } from './databases.js'
 import type { Endpoint } from './endpoint.js'
 import { historyEndpoints } from './history.js'
+import { jobsEndpoint } from './jobs.js'
 import { keyEndpoints } from './keys.js'
 import { monitorEndpoints } from './monitor.js'
 import { settingsEndpoints } from './settings.js'
@@ -16,4 +17,5 @@ export const ENDPOINTS: readonly Endpoint[] = [
   ...keyEndpoints,
   ...transferEndpoints,
   ...historyEndpoints,
+  jobsEndpoint,
 ]

@@ -12,7 +12,7 @@ import { queryInput } from '../request/query-input.js'
 import { writeBody } from '../response/body.js'
 import { type EndpointSpec, JSON_TYPE } from './endpoint.js'
 import { DatabaseField } from './fields.js'
-import { BytesOutput, beginExport, ImportReportFields, ImportSettingsFields, REPLACES } from './transfers.js'
+import { BytesOutput, beginExport, ImportReportFields, ImportSettingsFields, JobField, REPLACES } from './transfers.js'
 
 /** An endpoint that uploads or downloads a file of any size. Its input is in the query string. */
 export interface FileEndpoint extends EndpointSpec {
@@ -36,6 +36,7 @@ const MEDIA_TYPES: Readonly<Record<ExportFormat, string>> = {
 const importInput = Type.Object(
   {
     database: DatabaseField,
+    job: JobField,
     replace: Type.Optional(Type.Union([Type.Literal('true'), Type.Literal('false')], { description: REPLACES })),
     ...ImportSettingsFields,
   },

@@ -1,4 +1,4 @@
-import { DbClusterError, isRepeatable, type OperationName, type ResultMeta } from '@dbcluster/protocol'
+import { DbClusterError, mayChange, type OperationName, type ResultMeta } from '@dbcluster/protocol'
 import { type CallComponents, callNodes, timeLimitOf } from '../call-nodes.js'
 import { createBufferedGuard, type GuardComponents } from '../guards/guards.js'
 import type { HttpRequest, HttpResponse } from '../http/request.js'
@@ -18,7 +18,7 @@ const TAGGED_TYPE = 'application/vnd.dbcluster+json'
 export const serveEndpoint = (endpoint: Endpoint, components: GuardComponents & CallComponents): GuardedRoute => ({
   method: endpoint.method,
   path: endpoint.path,
-  guard: createBufferedGuard(components, isRepeatable(endpoint.op)),
+  guard: createBufferedGuard(components, !mayChange(endpoint.op)),
   handle: async (request, admission) => {
     const { headers, requestId, onDisconnect } = request
     const timeoutMs = readTimeoutMs(headers, timeLimitOf(endpoint.op, components.config))

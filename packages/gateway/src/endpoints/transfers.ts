@@ -1,4 +1,4 @@
-import { checkDatabaseName, LIMITS, type Moment, TRANSFER_PHASES } from '@dbcluster/protocol'
+import { checkDatabaseName, JOB_ID_PATTERN, LIMITS, type Moment, TRANSFER_PHASES } from '@dbcluster/protocol'
 import { Type } from '@sinclair/typebox'
 import { defineEndpoint, type Endpoint } from './endpoint.js'
 import { DatabaseField, LIST_FIELDS, listRequest, NextCursorField, nullable, oneOf, readTime } from './fields.js'
@@ -86,9 +86,15 @@ export const momentOf = ({
   ...(before !== undefined && { before }),
 })
 
+/** The id that a caller gives to a job. */
+export const JobField = Type.Optional(
+  Type.String({ pattern: JOB_ID_PATTERN, description: '32 random hex digits; the same id gives the same job' }),
+)
+
 /** The status of a transfer. */
 export const TransferOutput = Type.Object({
   transfer: Type.String({ description: 'its id' }),
+  job: Type.Optional(Type.String({ description: 'the id of its job' })),
   phase: oneOf(TRANSFER_PHASES),
   bytes: nullable('integer', {
     description: 'size of the file, or how much of it is done; null while that is not known',
@@ -130,6 +136,10 @@ const transfer = Type.String({
   description: 'the id that an export or import was answered with',
 })
 
+const network = Type.Optional(
+  Type.String({ description: 'id of the earlier network that made the backup', pattern: '^[0-9a-f]{32}$' }),
+)
+
 const at = Type.String({
   pattern: '^\\d{1,15}$',
   description: `the number of its first byte, a multiple of ${LIMITS.partBytes}`,
@@ -140,6 +150,7 @@ export const beginExport = defineEndpoint('export', {
   summary: 'Begin an export that is read in parts',
   input: {
     database: DatabaseField,
+    job: JobField,
     format: Type.Optional(oneOf(['sqlite', 'sql', 'csv'], { default: 'sqlite' })),
     table: Type.Optional(Type.String({ minLength: 1, maxLength: 1_024, description: 'the table to write as csv' })),
     spreadsheet: Type.Optional(
@@ -173,6 +184,7 @@ export const transferEndpoints: readonly Endpoint[] = [
     summary: 'Begin an import whose file is sent in parts',
     input: {
       database: DatabaseField,
+      job: JobField,
       replace: Type.Optional(Type.Boolean({ description: REPLACES })),
       bytes: Type.Optional(
         Type.Integer({
@@ -219,19 +231,30 @@ export const transferEndpoints: readonly Endpoint[] = [
   }),
   defineEndpoint('backup', {
     summary: 'Begin to copy a database into the backup store',
-    input: { database: DatabaseField },
+    input: { database: DatabaseField, job: JobField },
     output: TransferOutput,
+  }),
+  defineEndpoint('previewRestore', {
+    summary: 'The state that a restore would give; it changes nothing',
+    input: { database: DatabaseField, at: MOMENT_FIELDS.at, network },
+    output: Type.Object({
+      time: Type.String({ description: 'RFC 3339; when the database held it' }),
+      generation: Type.Integer(),
+      has_ended: Type.Boolean({ description: 'that generation was deleted or replaced' }),
+      is_present: Type.Boolean({ description: 'the database has had no write since then' }),
+      notes: Type.Array(Type.String()),
+    }),
+    operation: ({ at, ...rest }) => ({ ...momentOf({ at }), ...rest }),
   }),
   defineEndpoint('restore', {
     summary: 'Begin to make a database from a backup',
     input: {
       database: DatabaseField,
+      job: JobField,
       as: Type.String({ ...DatabaseField, description: 'name of the new database' }),
       ...MOMENT_FIELDS,
       replace: Type.Optional(Type.Boolean({ description: 'it takes the place of the database of this name' })),
-      network: Type.Optional(
-        Type.String({ description: 'id of the earlier network that made the backup', pattern: '^[0-9a-f]{32}$' }),
-      ),
+      network,
     },
     output: TransferOutput,
     operation: ({ as, at, before, ...rest }) => ({
@@ -242,7 +265,7 @@ export const transferEndpoints: readonly Endpoint[] = [
   }),
   defineEndpoint('checkBackups', {
     summary: 'Begin to read all backups of a database, and to open the last one',
-    input: { database: DatabaseField },
+    input: { database: DatabaseField, job: JobField },
     output: TransferOutput,
   }),
 ]

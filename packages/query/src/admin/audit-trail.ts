@@ -4,6 +4,7 @@ import {
   type AuditEntry,
   type AuditLog,
   type ClientResponse,
+  isJobFailure,
   OPERATIONS,
   type SettingsChange,
 } from '@dbcluster/protocol'
@@ -11,12 +12,6 @@ import type { RequestContext } from '../routing/request-context.js'
 
 /** What is known about a request when it ends. Parts that could not be decoded are absent. */
 export type Call = Pick<RequestContext, 'from' | 'hops'> & Partial<RequestContext>
-
-/** The ways to create a database. */
-export type CreationAction = Extract<
-  AuditAction,
-  'createDatabase' | 'importDatabase' | 'restoreDatabase' | 'branchDatabase'
->
 
 /** Refusals that are logged per second. Further ones are only counted. */
 const REFUSALS_PER_SECOND = 20
@@ -36,21 +31,20 @@ export class AuditTrail {
     this.#nowMs = nowMs
   }
 
-  /** Records a request that has ended. */
+  /** Records a request that has ended. If it has begun a job, the runner records the outcome instead. */
   answered(call: Call, response: ClientResponse): void {
-    if (call.hops > 0) return
+    if (call.hops > 0 || (!response.ok && isJobFailure(response.error))) return
     const action = call.request === undefined ? undefined : OPERATIONS[call.request.operation.op].audit
     const code = response.ok ? undefined : response.error.code
     if (code !== undefined && REFUSALS.has(code)) return this.#refused(call, action ?? 'access', code)
-    if (action === undefined) return
+    if (action === undefined || (response.ok && 'job' in (response.result as object))) return
     const key = response.ok ? (response.result as { readonly key?: { readonly id: string } }).key?.id : undefined
-    this.#log.record({ ...aboutOf(call), action, outcome: code === undefined ? 'done' : 'failed', code, key })
+    this.#log.record({ ...aboutCall(call), action, outcome: code === undefined ? 'done' : 'failed', code, key })
   }
 
   /** Records the creation of a database, or the failed attempt. */
-  creation(call: Call, code?: string, action: CreationAction = 'createDatabase'): void {
-    const outcome = code === undefined ? 'done' : code === 'QUOTA_EXCEEDED' ? 'refused' : 'failed'
-    this.#log.record({ ...aboutOf(call), action, outcome, code })
+  creation(call: Call, code?: string): void {
+    this.#log.record({ ...aboutCall(call), action: 'createDatabase', outcome: outcomeOf(code), code })
   }
 
   #refused(call: Call, action: AuditAction, code: string): void {
@@ -63,13 +57,18 @@ export class AuditTrail {
     }
     const suppressed = this.#suppressed === 0 ? undefined : this.#suppressed
     this.#suppressed = 0
-    this.#log.record({ ...aboutOf(call), action, outcome: 'refused', code, suppressed })
+    this.#log.record({ ...aboutCall(call), action, outcome: 'refused', code, suppressed })
   }
 }
 
 type About = Omit<AuditEntry, 'action' | 'outcome' | 'code' | 'suppressed'>
 
-const aboutOf = ({ from, request, principal }: Call): About => {
+/** The outcome of work that makes a database, or of a job. @param code of its error */
+export const outcomeOf = (code: string | undefined): AuditEntry['outcome'] =>
+  code === undefined ? 'done' : code === 'QUOTA_EXCEEDED' ? 'refused' : 'failed'
+
+/** Who has requested what. */
+export const aboutCall = ({ from, request, principal }: Call): About => {
   const operation = request?.operation
   return {
     operation: operation?.op,

@@ -3,7 +3,7 @@ import { type BackupFailure, type OperationResults, splitInternalName } from '@d
 import { holdersOf } from '../database/placement.js'
 import { peerAnswers } from '../routing/forwarder.js'
 import type { RequestContext } from '../routing/request-context.js'
-import type { AdminNode } from './components.js'
+import type { StoreComponents } from './components.js'
 
 /** A store that takes longer to write three bytes counts as failing. */
 const PROBE_LIMIT_MS = 15_000
@@ -13,7 +13,7 @@ const ANSWER_LIMIT_MS = PROBE_LIMIT_MS + 5_000
 type Failing = NonNullable<OperationResults['backups']['failing']>
 
 /** The databases that this node should back up and cannot, with the reasons. */
-export const failingHere = async ({ backups, coordinator }: AdminNode): Promise<Failing> => {
+export const failingHere = async ({ backups, coordinator }: StoreComponents): Promise<Failing> => {
   const reason = 'its configuration has no store for backups'
   if (backups === undefined) return coordinator.databases('').map(({ name }) => ({ database: name, reason }))
   const probe = new AbortController()
@@ -28,7 +28,7 @@ export const failingHere = async ({ backups, coordinator }: AdminNode): Promise<
  * Nodes of version 0.1.0 report nothing.
  */
 export const failuresOf = async (
-  node: AdminNode,
+  node: StoreComponents,
   context: RequestContext,
   name: string,
 ): Promise<readonly BackupFailure[]> => {
@@ -52,5 +52,5 @@ export const failuresOf = async (
 }
 
 /** The name that the operator gave a node, or else its peer id. */
-export const nameOfNode = ({ coordinator }: AdminNode, peerId: string): string =>
+export const nameOfNode = ({ coordinator }: StoreComponents, peerId: string): string =>
   coordinator.nodes().find((node) => node.peerId === peerId)?.info.value.name ?? peerId

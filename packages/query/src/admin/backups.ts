@@ -1,52 +1,12 @@
-import { describeBackup } from '@dbcluster/backup'
-import {
-  beginsWithDigit,
-  type DatabaseRecord,
-  DbClusterError,
-  type OperationResults,
-  SCALE_LEVEL,
-  splitInternalName,
-  type TransferStatus,
-  toDbClusterError,
-} from '@dbcluster/protocol'
-import { atOneHolder } from '../routing/forwarder.js'
+import { beginsWithDigit, DbClusterError, type OperationResults, SCALE_LEVEL } from '@dbcluster/protocol'
 import type { RequestContext } from '../routing/request-context.js'
-import { nameOfNode } from './backup-failures.js'
-import type { AdminNode } from './components.js'
+import type { StoreComponents } from './components.js'
 
 /** @throws DbClusterError `BACKUPS_OFF` */
-export const backupsOf = ({ backups }: AdminNode): NonNullable<AdminNode['backups']> => {
+export const backupsOf = ({ backups }: Pick<StoreComponents, 'backups'>): NonNullable<StoreComponents['backups']> => {
   if (backups !== undefined) return backups
   throw new DbClusterError('BACKUPS_OFF', 'this node has no store for backups', {
     hint: 'set backup.directory or backup.s3_bucket in the configuration of every node',
-  })
-}
-
-/**
- * Has a database copied by the node whose replica has everything: the leader's, or any if it sleeps. It is not woken.
- * @throws DbClusterError `BACKUPS_OFF`, `DATABASE_UNAVAILABLE`; why it failed, if it did so within a second
- */
-export const backUpNow = (node: AdminNode, context: RequestContext, record: DatabaseRecord): Promise<TransferStatus> =>
-  atOneHolder(node.network, context, record, async () => {
-    return node.transfers.begin(splitInternalName(record.name), async ({ signal, report }) => {
-      const onStored = (bytes: number): void => report({ phase: 'storing', bytes })
-      try {
-        const { backup, isNew } = await backupsOf(node).backUpNow(record.name, { signal, onStored })
-        return { phase: 'done', bytes: backup.storedBytes, is_new: isNew, backup: describeBackup(backup) }
-      } catch (error) {
-        throw onThisNode(node, error)
-      }
-    })
-  })
-
-/** The caller does not know which node makes a backup, and a store may fail on one node only. */
-const onThisNode = (node: AdminNode, cause: unknown): DbClusterError => {
-  const { code, message, hint, details } = toDbClusterError(cause)
-  const { peerId } = node.network
-  return new DbClusterError(code, `node ${nameOfNode(node, peerId)}: ${message}`, {
-    hint,
-    details: { ...details, peer_id: peerId },
-    cause,
   })
 }
 
@@ -55,7 +15,7 @@ const onThisNode = (node: AdminNode, cause: unknown): DbClusterError => {
  * @throws DbClusterError `BACKUPS_OFF`, `BACKUP_NOT_FOUND`, `CONFLICT` if the store has several other networks, `NOT_ADMITTED`
  */
 export const restoreNetwork = async (
-  node: AdminNode,
+  node: StoreComponents,
   { deadline }: RequestContext,
   wanted: string | undefined,
 ): Promise<OperationResults['restoreNetwork']> => {

@@ -4,13 +4,7 @@ import type { Coordinator } from '@dbcluster/coordinator'
 import type { Answers } from '@dbcluster/monitor'
 import type { Logger } from '@dbcluster/protocol'
 import type { RemovedReplicas, ReplicaLogs, ReplicaSizes } from '@dbcluster/rqlite'
-import type { Dialect } from '@dbcluster/sql'
 import type { DatabaseComponents } from '../database/components.js'
-import type { LocalDatabases } from '../database/local-databases.js'
-import type { Operations } from '../database/operations.js'
-import type { Router } from '../routing/router.js'
-import type { AuditTrail } from './audit-trail.js'
-import type { Transfers } from './transfers/transfers.js'
 
 /** How much of a node one credential, and one database, may take: the section `limits` of its configuration. */
 export interface AdmissionLimits {
@@ -54,12 +48,5 @@ export interface AdminComponents extends DatabaseComponents {
   nowMs(): number
 }
 
-/** The components, and the state that the node keeps between requests. */
-export interface AdminNode extends AdminComponents {
-  readonly databases: LocalDatabases
-  readonly dialect: Dialect
-  readonly operations: Operations
-  readonly router: Router
-  readonly transfers: Transfers
-  readonly trail: AuditTrail
-}
+/** What a node needs to work with the backup store. */
+export type StoreComponents = Pick<AdminComponents, 'backups' | 'coordinator' | 'logger' | 'network'>

@@ -1,14 +1,25 @@
 import type { EnsuredDatabase } from '@dbcluster/coordinator'
-import { DbClusterError, internalName, toDbClusterError } from '@dbcluster/protocol'
+import {
+  type DatabaseRecord,
+  DbClusterError,
+  internalName,
+  type JobInfo,
+  splitInternalName,
+  toDbClusterError,
+} from '@dbcluster/protocol'
 import type { RequestContext } from '../routing/request-context.js'
-import type { AdminComponents, AdminNode } from './components.js'
+import type { AuditTrail } from './audit-trail.js'
+import type { AdminComponents } from './components.js'
+import type { JobListComponents } from './list-jobs.js'
+
+type QuotaComponents = Pick<AdminComponents, 'admission' | 'coordinator'>
 
 const CREATED_BY =
   'exec, query, transaction, schema and create-table create it on first access; list shows what is there'
 
 /** The database of this name. A missing one is created, if the principal may. @throws DbClusterError `DATABASE_NOT_FOUND`, `QUOTA_EXCEEDED` */
 export const ensureDatabase = async (
-  node: AdminNode,
+  node: QuotaComponents & JobListComponents & { readonly trail: AuditTrail },
   context: RequestContext,
   database: string,
 ): Promise<EnsuredDatabase> => {
@@ -18,7 +29,7 @@ export const ensureDatabase = async (
   if (record !== undefined) return { record, created: false }
   checkMayCreate(context, database)
   try {
-    checkQuota(node, context.principal.app)
+    checkQuota(context.principal.app, quotaOf(node, name, node.jobs.all()))
     const made = await context.deadline.wait(coordinator.ask({ kind: 'ensure', name }))
     if (made.created) trail.creation(context)
     return made
@@ -27,6 +38,34 @@ export const ensureDatabase = async (
     throw error
   }
 }
+
+/** @throws DbClusterError `DATABASE_NOT_FOUND` */
+export const existing = (
+  { coordinator }: Pick<AdminComponents, 'coordinator'>,
+  { principal }: RequestContext,
+  database: string,
+): DatabaseRecord => {
+  const record = coordinator.database(internalName(principal.app, database))
+  if (record === undefined) throw notFound(database)
+  return record
+}
+
+/** A deleted database has a history too. @throws DbClusterError `DATABASE_NOT_FOUND` if no database has ever had the name */
+export const checkHasExisted = (
+  { coordinator }: Pick<AdminComponents, 'coordinator'>,
+  name: string,
+  database: string,
+): void => {
+  if (coordinator.record(name) !== undefined) return
+  throw notFound(
+    database,
+    '`dbcluster db list` shows the databases, and `dbcluster backup list --deleted` the deleted ones',
+  )
+}
+
+/** For a forwarded request. The node that sent it knows the database, and this one will in a moment. */
+export const notKnownYet = (name: string): DbClusterError =>
+  new DbClusterError('NOT_REPLICA', `this node does not know ${name} yet`)
 
 export const notFound = (database: string, hint: string = CREATED_BY): DbClusterError =>
   new DbClusterError('DATABASE_NOT_FOUND', `there is no database ${JSON.stringify(database)}`, { hint })
@@ -37,18 +76,26 @@ export const checkMayCreate = ({ principal }: Pick<RequestContext, 'principal'>,
   throw notFound(database, 'the credential may not create it: use one that may, once')
 }
 
+/** How many databases an app may have, 0 for any number, and how many it has or is about to get. */
+export type Quota = Readonly<Record<'limit' | 'used', number>>
+
 /**
- * Creations in progress are not counted, so an app can exceed its quota by those.
- * @throws DbClusterError `QUOTA_EXCEEDED`
+ * The quota for a new database. Creations by a first request do not count until they are complete, so an app can exceed it by those.
+ * @param jobs the running ones among them hold a place for each other name that they create
  */
-export const checkQuota = (
-  { coordinator, admission }: Pick<AdminComponents, 'coordinator' | 'admission'>,
-  app: string,
-  pending = 0,
-): void => {
-  const limit = admission.databasesPerApp
-  if (limit === 0 || (coordinator.countDatabases?.(app) ?? coordinator.databases(`${app}_`).length) + pending < limit)
-    return
+export const quotaOf = ({ coordinator, admission }: QuotaComponents, name: string, jobs: readonly JobInfo[]): Quota => {
+  const { app } = splitInternalName(name)
+  const pending = jobs
+    .filter((job) => job.state === 'running' && job.app === app && (job.kind === 'import' || job.source !== undefined))
+    .map(({ database }) => internalName(app, database))
+    .filter((other) => other !== name && coordinator.database(other) === undefined)
+  const count = coordinator.countDatabases?.(app) ?? coordinator.databases(`${app}_`).length
+  return { limit: admission.databasesPerApp, used: count + new Set(pending).size }
+}
+
+/** @throws DbClusterError `QUOTA_EXCEEDED` */
+export const checkQuota = (app: string, { limit, used }: Quota): void => {
+  if (limit === 0 || used < limit) return
   throw new DbClusterError('QUOTA_EXCEEDED', `the app ${app} has ${limit} databases, which is its limit`, {
     hint: 'delete a database that you do not need, or raise limits.databases_per_app on the nodes',
     details: { limit },

@@ -3,7 +3,7 @@ import { type BackupSummary, compareText, type Operation, type OperationResults,
 import type { RequestContext } from '../routing/request-context.js'
 import { failingHere } from './backup-failures.js'
 import { backupsOf } from './backups.js'
-import type { AdminNode } from './components.js'
+import type { StoreComponents } from './components.js'
 import { selectionFor } from './lists.js'
 
 /** Databases whose backups are listed at the same time. */
@@ -15,7 +15,7 @@ const LISTED_AT_ONCE = 16
  * @throws DbClusterError `BACKUPS_OFF`, `BACKUP_STORE_FAILED`, `INVALID_VALUE`
  */
 export const listBackups = async (
-  node: AdminNode,
+  node: StoreComponents,
   { principal, deadline, hops }: RequestContext,
   request: Extract<Operation, { op: 'backups' }>,
 ): Promise<OperationResults['backups']> => {

@@ -1,12 +1,19 @@
 import { effectiveReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord, OperationResults } from '@dbcluster/protocol'
+import type { LocalDatabases } from '../database/local-databases.js'
 import { historyOf } from '../database/placement.js'
 import type { RequestContext } from '../routing/request-context.js'
-import type { AdminNode } from './components.js'
+import type { Router } from '../routing/router.js'
+import type { AdminComponents } from './components.js'
 
 /** Where a database's replicas are reached, the leader's node first where it is known. */
 export const locate = async (
-  { coordinator, network, router, databases }: AdminNode,
+  {
+    coordinator,
+    network,
+    router,
+    databases,
+  }: Pick<AdminComponents, 'coordinator' | 'network'> & { readonly router: Router; readonly databases: LocalDatabases },
   context: RequestContext,
   record: DatabaseRecord,
 ): Promise<OperationResults['locate']> => {

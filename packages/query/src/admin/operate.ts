@@ -7,7 +7,7 @@ import {
 } from '@dbcluster/protocol'
 import { forward } from '../routing/forwarder.js'
 import type { RequestContext } from '../routing/request-context.js'
-import type { AdminNode } from './components.js'
+import type { AdminComponents } from './components.js'
 
 /** Operations on nodes. They need the cluster key. */
 type NodeOperation = Extract<Operation, { op: 'drainNode' | 'forgetNode' | 'recoverNetwork' }>
@@ -17,7 +17,7 @@ type NodeOperation = Extract<Operation, { op: 'drainNode' | 'forgetNode' | 'reco
  * @throws DbClusterError `CONFLICT`, `NODE_UNREACHABLE`, `TIMEOUT`
  */
 export const operateNode = async (
-  { coordinator, network }: AdminNode,
+  { coordinator, network }: Pick<AdminComponents, 'coordinator' | 'network'>,
   context: RequestContext,
   operation: NodeOperation,
 ): Promise<unknown> => {
@@ -50,7 +50,7 @@ type ReplicaOperation = Extract<Operation, { op: 'setReplication' | 'recover' }>
 
 /** Changes how many replicas a database has, or recovers one that lost its majority. */
 export const operateDatabase = async (
-  { coordinator }: AdminNode,
+  { coordinator }: Pick<AdminComponents, 'coordinator' | 'network'>,
   name: string,
   operation: ReplicaOperation,
 ): Promise<OperationResults[ReplicaOperation['op']]> => {

@@ -3,7 +3,10 @@ import { type BackupInfo, type DatabaseRecord, internalName, type OperationResul
 import { holdersOf } from '../database/placement.js'
 import { peerAnswers } from '../routing/forwarder.js'
 import type { RequestContext } from '../routing/request-context.js'
-import type { AdminNode } from './components.js'
+import type { AdminComponents } from './components.js'
+
+/** Where a node finds the copies of a database. */
+export type RestorableComponents = Pick<AdminComponents, 'backups' | 'coordinator' | 'network' | 'removedReplicas'>
 
 /** Time limit for other nodes to list their quarantine. */
 const ANSWER_WITHIN_MS = 5_000
@@ -23,7 +26,7 @@ interface Found {
  * @throws DbClusterError `BACKUP_STORE_FAILED`
  */
 export const restorableOf = async (
-  node: AdminNode,
+  node: RestorableComponents,
   context: RequestContext,
   database: string,
 ): Promise<readonly Restorable[]> => usable(node, context, await find(node, context, database))
@@ -33,7 +36,7 @@ export const restorableOf = async (
  * writes. So it waits for them.
  */
 export const restorableOnceRemoved = async (
-  node: AdminNode,
+  node: RestorableComponents,
   context: RequestContext,
   database: string,
 ): Promise<readonly Restorable[]> => {
@@ -50,7 +53,7 @@ export const restorableOnceRemoved = async (
 }
 
 const isBeingRemoved = (
-  { coordinator, network }: AdminNode,
+  { coordinator, network }: RestorableComponents,
   record: DatabaseRecord | undefined,
   { stored, quarantined }: Found,
 ): boolean => {
@@ -74,7 +77,7 @@ const formerHolders = (record: DatabaseRecord, awaitsLastCopy: boolean): readonl
     .map(([peerId]) => peerId)
     .filter((peerId) => awaitsLastCopy || holdersOf(record).includes(peerId))
 
-const find = async (node: AdminNode, context: RequestContext, database: string): Promise<Found> => {
+const find = async (node: RestorableComponents, context: RequestContext, database: string): Promise<Found> => {
   const name = internalName(context.principal.app, database)
   const [own, stored = [], others] = await Promise.all([
     inQuarantine(node, name),
@@ -85,7 +88,7 @@ const find = async (node: AdminNode, context: RequestContext, database: string):
 }
 
 const usable = async (
-  { backups, coordinator }: AdminNode,
+  { backups, coordinator }: RestorableComponents,
   { deadline, hops }: RequestContext,
   { name, stored, quarantined: all }: Found,
 ): Promise<readonly Restorable[]> => {
@@ -93,7 +96,10 @@ const usable = async (
   return restorableFrom({ stored, quarantined, network: coordinator.roster?.networkId })
 }
 
-const inQuarantine = async ({ removedReplicas, network }: AdminNode, wanted: string): Promise<readonly BackupInfo[]> =>
+const inQuarantine = async (
+  { removedReplicas, network }: RestorableComponents,
+  wanted: string,
+): Promise<readonly BackupInfo[]> =>
   Promise.all(
     (await removedReplicas.list())
       .filter(({ name }) => name === wanted)
@@ -109,7 +115,7 @@ const inQuarantine = async ({ removedReplicas, network }: AdminNode, wanted: str
   )
 
 const inOtherQuarantines = async (
-  { coordinator, network }: AdminNode,
+  { coordinator, network }: RestorableComponents,
   context: RequestContext,
   database: string,
 ): Promise<readonly BackupInfo[]> => {

@@ -7,12 +7,10 @@ import {
   type Settings,
   type SettingsChange,
   type SettingsResult,
-  type SettingValues,
   splitInternalName,
-  toDbClusterError,
 } from '@dbcluster/protocol'
 import { LEASE_MS } from '../database/leases/read-lease.js'
-import type { AdminNode } from './components.js'
+import type { AdminComponents } from './components.js'
 import { readChange } from './read-change.js'
 
 /** The settings of a database, as the API shows them. */
@@ -40,7 +38,7 @@ export const settingsResult = (record: DatabaseRecord): SettingsResult => ({
  * @throws DbClusterError `INVALID_VALUE`, `UPGRADE_REQUIRED`, and the errors of the request `changeSettings`
  */
 export const changeSettings = async (
-  { coordinator, nowMs }: Pick<AdminNode, 'coordinator' | 'nowMs'>,
+  { coordinator, nowMs }: Pick<AdminComponents, 'coordinator' | 'nowMs'>,
   record: DatabaseRecord,
   given: SettingsChange,
 ): Promise<SettingsResult> => {
@@ -50,26 +48,4 @@ export const changeSettings = async (
   // Serving processes keep the former value until their leases end.
   if ('integer_arguments' in change) await pause(LEASE_MS)
   return settingsResult(changed.record)
-}
-
-/**
- * Gives a restored database the settings of its backup, except the expiry. The timeout comes separately, because the nodes may have
- * no place to keep the database awake.
- * @returns a note for each part that failed. The rows are restored without it
- */
-export const restoreSettings = async (
-  { coordinator }: Pick<AdminNode, 'coordinator'>,
-  name: string,
-  { hibernation_timeout, expires_at: _, ...others }: SettingValues,
-): Promise<readonly string[]> => {
-  const notes: string[] = []
-  for (const change of [others, hibernation_timeout === undefined ? {} : { hibernation_timeout }]) {
-    const keys = Object.keys(change).join(', ')
-    if (keys === '') continue
-    await coordinator.ask({ kind: 'changeSettings', name, change }).catch((error: unknown) => {
-      const { message } = toDbClusterError(error)
-      notes.push(`Could not restore ${keys}: ${message}. \`dbcluster db set ${name}\` shows and changes the settings`)
-    })
-  }
-  return notes
 }

@@ -23,14 +23,20 @@ import {
   toDbClusterError,
 } from '@dbcluster/protocol'
 import { readBuild } from '@dbcluster/sql'
+import type { LocalDatabases } from '../database/local-databases.js'
 import { holdersOf } from '../database/placement.js'
 import { sizeLimitOf } from '../database/restrictions.js'
 import { atOneHolder, peerAnswers } from '../routing/forwarder.js'
 import type { RequestContext } from '../routing/request-context.js'
 import { majorityGone } from '../routing/retry-policy.js'
-import type { AdminNode } from './components.js'
+import type { AdminComponents } from './components.js'
 import { nodesUp, selectionFor } from './lists.js'
 import { shownSettings } from './settings.js'
+
+interface StatusComponents
+  extends Pick<AdminComponents, 'coordinator' | 'gates' | 'maxSizeBytes' | 'network' | 'sizes'> {
+  readonly databases: LocalDatabases
+}
 
 /** After a wake, the other replicas report that they are up some milliseconds later than the first. */
 const SETTLE = { polls: 40, pauseMs: 50 } as const
@@ -42,7 +48,7 @@ const INVENTORY_WITHIN_MS = 5_000
  * only its own replica.
  */
 export const databaseStatus = async (
-  node: AdminNode,
+  node: StatusComponents,
   context: RequestContext,
   record: DatabaseRecord,
 ): Promise<DatabaseStatusResult> => {
@@ -93,7 +99,7 @@ const ownAddress = ({ decree, replicas }: DatabaseRecord, replica: ReplicaAssign
 
 /** Puts a database to sleep or wakes it, on the first of its nodes that can. Returns its status. */
 export const sleepOrWake = async (
-  node: AdminNode,
+  node: StatusComponents,
   context: RequestContext,
   { record, wanted }: { readonly record: DatabaseRecord; readonly wanted: 'hibernate' | 'wake' },
 ): Promise<DatabaseStatusResult> => {
@@ -125,7 +131,7 @@ export const sleepOrWake = async (
  * request, a node reports only its own replicas.
  */
 export const inventory = async (
-  node: AdminNode,
+  node: StatusComponents,
   context: RequestContext,
   request: Extract<Operation, { op: 'inventory' }>,
 ): Promise<InventoryResult> => {
@@ -171,7 +177,7 @@ export const inventory = async (
 
 /** The condition and the activity of this node's replica. */
 const ownReplica = async (
-  { coordinator, network, sizes, gates }: AdminNode,
+  { coordinator, network, sizes, gates }: StatusComponents,
   record: DatabaseRecord,
 ): Promise<ReplicaActivity> => {
   const { name } = record

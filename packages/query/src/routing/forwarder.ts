@@ -8,6 +8,7 @@ import {
   FORWARD_PROTOCOL,
   type ForwardRequest,
   fromErrorBody,
+  mayChange,
   type Operation,
   type ResultMeta,
   toDbClusterError,
@@ -113,7 +114,8 @@ export const atOneHolder = async <T>(
     context.deadline.check()
     try {
       if (peerId === network.peerId) return await here()
-      return (await forward(network, peerId, context, { readOnly: true })).result as T
+      return (await forward(network, peerId, context, { readOnly: !mayChange(context.request.operation.op) }))
+        .result as T
     } catch (thrown) {
       last = toDbClusterError(thrown)
       // A node that has just joined may have no record of the database yet.

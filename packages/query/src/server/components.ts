@@ -1,13 +1,28 @@
 import type { UsageCounter } from '@dbcluster/monitor/usage'
 import type { AuditLog } from '@dbcluster/protocol'
-import type { AdminComponents, AdminNode } from '../admin/components.js'
+import type { Dialect } from '@dbcluster/sql'
+import type { AuditTrail } from '../admin/audit-trail.js'
+import type { AdminComponents } from '../admin/components.js'
+import type { LocalDatabases } from '../database/local-databases.js'
+import type { Operations } from '../database/operations.js'
+import type { JobRunner } from '../jobs/runner.js'
+import type { Router } from '../routing/router.js'
 
 /** Everything that the query path works with. */
 export interface QueryComponents extends AdminComponents {
   /** Counts the statements that clients send to this node. Without it, nothing is counted. */
   readonly usage?: Pick<UsageCounter, 'count' | 'countRequest'> | undefined
   readonly audit: AuditLog
+  /** For the records of jobs. Without it, a restart forgets them. */
+  readonly jobsDirectory?: string
 }
 
 /** The components, and the state that the node keeps between requests. */
-export interface QueryNode extends QueryComponents, AdminNode {}
+export interface QueryNode extends QueryComponents {
+  readonly databases: LocalDatabases
+  readonly dialect: Dialect
+  readonly operations: Operations
+  readonly router: Router
+  readonly jobs: JobRunner
+  readonly trail: AuditTrail
+}

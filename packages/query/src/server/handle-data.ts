@@ -3,7 +3,6 @@ import { settingsOf } from '@dbcluster/metadata'
 import {
   type DatabaseRecord,
   type DataOperation,
-  DbClusterError,
   internalName,
   MIGRATION_LEVEL,
   MONITOR_LEVEL,
@@ -12,8 +11,7 @@ import {
   toDbClusterError,
 } from '@dbcluster/protocol'
 import { isRead, transactionControl } from '@dbcluster/sql'
-import { ensureDatabase, notFound } from '../admin/create-database.js'
-import { exportWork } from '../admin/transfers/begin-export.js'
+import { ensureDatabase, notFound, notKnownYet } from '../admin/create-database.js'
 import { type CheckedOperation, checkStatements } from '../database/check-statements.js'
 import { atStatement } from '../database/failures.js'
 import { withIntegerArguments } from '../database/integer-arguments.js'
@@ -48,8 +46,7 @@ export const handleData = async (node: QueryNode, context: RequestContext, given
   const { statements, onlyReads, readOnly } = checked
   if (!onlyReads) authorizeWrites(node, context, { operation, record: known })
   const record = known ?? (await create(node, context, operation))
-  const local = operation.op === 'export' ? exportWork(node, context, operation) : node.operations
-  const route = { record, operation, statements, readOnly, principal, deadline, context, local }
+  const route = { record, operation, statements, readOnly, principal, deadline, context, local: node.operations }
   const meter = meterOf(node, context, { operation, record })
   const { result, servedBy, attempts, wokeMs } = await node.router.route(route).catch((error: unknown) => {
     meter?.failed(statements, toDbClusterError(error))
@@ -80,12 +77,7 @@ const authorizeWrites = (
 /** Creates the missing database, if the operation may. */
 const create = async (node: QueryNode, context: RequestContext, operation: DataOperation): Promise<DatabaseRecord> => {
   const { database } = operation
-  // The node that forwarded the request knows the database. This one will in a moment.
-  if (context.hops > 0)
-    throw new DbClusterError(
-      'NOT_REPLICA',
-      `this node does not know ${internalName(context.principal.app, database)} yet`,
-    )
+  if (context.hops > 0) throw notKnownYet(internalName(context.principal.app, database))
   if (isPeek(operation)) throw notFound(database, 'a peek creates none; list shows what is there')
   if (OPERATIONS[operation.op].creates !== true) throw notFound(database)
   return (await ensureDatabase(node, context, database)).record

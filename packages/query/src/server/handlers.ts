@@ -1,22 +1,23 @@
 import { authorize } from '@dbcluster/auth'
 import {
-  type DatabaseRecord,
+  DbClusterError,
   hasNameWithDigit,
   internalName,
+  type JobKind,
+  mayChange,
+  nodeOfTransfer,
   OPERATIONS,
   type Operation,
   type OperationName,
   SCALE_LEVEL,
 } from '@dbcluster/protocol'
-import { backUpNow, restoreNetwork } from '../admin/backups.js'
-import { branch } from '../admin/branch.js'
-import { checkBackups } from '../admin/check-backups.js'
-import { ensureDatabase, notFound } from '../admin/create-database.js'
+import { restoreNetwork } from '../admin/backups.js'
+import { ensureDatabase, existing, notFound } from '../admin/create-database.js'
 import { listHistory } from '../admin/history/list-history.js'
-import { purgeHistory } from '../admin/history/purge-history.js'
 import { shipEnded, shipHistory } from '../admin/history/ship-history.js'
 import { manageKeys } from '../admin/keys.js'
 import { listBackups } from '../admin/list-backups.js'
+import { listJobs } from '../admin/list-jobs.js'
 import { listDatabases } from '../admin/lists.js'
 import { locate } from '../admin/locate.js'
 import { callMonitor, whoami } from '../admin/monitor.js'
@@ -24,13 +25,12 @@ import { moveReplica } from '../admin/move-replica.js'
 import { networkStatus } from '../admin/network-status.js'
 import { operateDatabase, operateNode } from '../admin/operate.js'
 import { restorableOf } from '../admin/restorable.js'
-import { restore } from '../admin/restore.js'
 import { changeSettings, settingsResult } from '../admin/settings.js'
 import { databaseStatus, inventory, sleepOrWake } from '../admin/status.js'
-import { beginDatabase, receiveUpload } from '../admin/transfers/begin-database.js'
-import { checkSpreadsheet } from '../admin/transfers/begin-export.js'
-import { serveTransfer } from '../admin/transfers/serve-transfer.js'
 import { checkUnprotected } from '../database/restrictions.js'
+import { previewRestore } from '../install/sources/past.js'
+import { beginJob } from '../jobs/begin-job.js'
+import { serveTransfer } from '../jobs/serve-transfer.js'
 import type { RequestContext } from '../routing/request-context.js'
 import type { QueryNode } from './components.js'
 import { type Handled, handleData } from './handle-data.js'
@@ -63,13 +63,19 @@ const untimed =
 
 /** The response does not wait for the work beyond the deadline. */
 const timed = <O extends OperationName>(work: Handler<O, unknown>): Handler<O> =>
-  untimed((node, context, operation) => context.deadline.wait(Promise.resolve(work(node, context, operation))))
+  untimed((node, context, operation) =>
+    context.deadline.wait(Promise.resolve(work(node, context, operation))).catch((cause: unknown) => {
+      if (cause !== context.deadline.error || !mayChange(operation.op)) throw cause
+      throw new DbClusterError('OUTCOME_UNKNOWN', `${operation.op} was not finished when its request ended`, {
+        hint: 'it may still happen: check the status before you repeat it',
+        cause,
+      })
+    }),
+  )
 
-/** @throws DbClusterError `DATABASE_NOT_FOUND` */
-const existing = ({ coordinator }: QueryNode, { principal }: RequestContext, database: string): DatabaseRecord => {
-  const record = coordinator.database(internalName(principal.app, database))
-  if (record === undefined) throw notFound(database)
-  return record
+const job: Handler<JobKind> = async (node, context, operation) => {
+  const result = await beginJob(node, context, operation)
+  return { result, meta: { servedBy: nodeOfTransfer(result.transfer) } }
 }
 
 const open: Handler<'open', unknown> = async (node, context, { database }) => {
@@ -111,10 +117,6 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
   schema: handleData,
   createTable: handleData,
   dropTable: handleData,
-  export: (node, context, operation) => {
-    checkSpreadsheet(node, context, operation)
-    return handleData(node, context, operation)
-  },
 
   // A database as a whole.
   open: untimed(open),
@@ -135,34 +137,33 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
   ),
 
   // Files and backups.
-  import: untimed(async (node, context, operation) =>
-    beginDatabase(node, context, { ...operation, fetchSeed: await receiveUpload(node, operation) }),
-  ),
+  export: job,
+  import: job,
+  jobs: untimed(listJobs),
   transfer: timed<'transfer'>(serveTransfer),
   readPart: timed<'readPart'>(serveTransfer),
   writePart: timed<'writePart'>(serveTransfer),
   endTransfer: timed<'endTransfer'>(serveTransfer),
-  backup: untimed((node, context, { database }) => backUpNow(node, context, existing(node, context, database))),
+  backup: job,
   backups: timed(listBackups),
   backupsOf: untimed(async (node, context, { database }) => ({
     backups: (await restorableOf(node, context, database)).map(({ info }) => info),
   })),
-  checkBackups: untimed((node, context, { database }) => checkBackups(node, context, database)),
-  restore: untimed((node, context, operation) => {
-    authorize(context.principal, OPERATIONS.restore.scope, operation.as)
-    return restore(node, context, operation)
-  }),
+  checkBackups: job,
+  previewRestore: timed(previewRestore),
+  restore: job,
   restoreNetwork: timed((node, context, { network }) => restoreNetwork(node, context, network)),
 
   // The history, and branches.
   history: timed(listHistory),
-  purgeHistory: untimed(purgeHistory),
+  purgeHistory: job,
   shipHistory: timed((node, context, { database, generation }) =>
     generation === undefined
       ? shipHistory(node, context, existing(node, context, database))
       : shipEnded(node, context, { database, generation }),
   ),
-  branch: untimed(branch),
+  branch: job,
+  promote: job,
 
   // Credentials.
   whoami: timed((_node, { principal }) => whoami(principal)),

@@ -22,18 +22,19 @@ import {
   toErrorBody,
 } from '@dbcluster/protocol'
 import { AuditTrail, type Call } from '../admin/audit-trail.js'
-import { type CopiedState, type CopyOptions, copyWhole } from '../admin/transfers/copy-whole.js'
-import { withBytes } from '../admin/transfers/part-file.js'
-import { Transfers } from '../admin/transfers/transfers.js'
+import { type CopiedState, type CopyOptions, copyWhole } from '../admin/copy-whole.js'
 import type { LocalReplicas } from '../database/components.js'
 import type { DatabaseActivity } from '../database/gates.js'
 import type { LeaseHolder } from '../database/local-database.js'
 import { LocalDatabases } from '../database/local-databases.js'
 import { Operations } from '../database/operations.js'
+import { withBytes } from '../jobs/files/part-file.js'
+import { JobRunner } from '../jobs/runner.js'
 import type { RequestContext } from '../routing/request-context.js'
 import { Router } from '../routing/router.js'
 import { Admission, type Admitted, IN_PROGRESS_MAX } from './admission.js'
 import type { QueryComponents, QueryNode } from './components.js'
+import { failureOf } from './failure.js'
 import { type GrantedLease, grantToFollower, grantToProcess, type LeaseRequest } from './grant-lease.js'
 import { handle } from './handlers.js'
 import { withDatabase } from './only-database.js'
@@ -72,7 +73,7 @@ export class QueryService {
 
   constructor(given: QueryComponents) {
     const components = { ...given, replicas: presentReplicas(given), planner: plannerOfNetwork(given) }
-    const { transfersDirectory: directory, network, gates } = components
+    const { network, gates } = components
     const databases = new LocalDatabases(components)
     const dialect = dialectOfNetwork(given)
     this.#node = {
@@ -81,7 +82,7 @@ export class QueryService {
       dialect,
       operations: new Operations(components, databases, dialect),
       router: new Router(components, databases),
-      transfers: new Transfers({ directory, peerId: network.peerId, quietMs: () => gates.quietMs() }),
+      jobs: new JobRunner({ ...components, peerId: network.peerId, quietMs: () => gates.quietMs() }),
       trail: new AuditTrail(components.audit, components.nowMs),
     }
     this.#admission = new Admission(components.admission, () => performance.now())
@@ -167,12 +168,18 @@ export class QueryService {
   drain(): Promise<void> {
     this.#draining = true
     this.#node.operations.close()
+    this.#node.jobs.drain()
     return this.#inFlight === 0 ? Promise.resolve() : new Promise((resolve) => this.#onIdle.push(resolve))
   }
 
-  /** Ends all exports and imports, and deletes their files. Nothing is served afterwards. */
+  /** Reads the jobs of an earlier run, and finds the outcome of the interrupted ones. Call it after the coordinator has started. */
+  loadJobs(): Promise<void> {
+    return this.#node.jobs.load(this.#node.coordinator)
+  }
+
+  /** Ends all jobs, and deletes their files. Nothing is served afterwards. */
   close(): Promise<void> {
-    return this.#node.transfers.close()
+    return this.#node.jobs.close()
   }
 
   /** @param read checks the message, and returns the request and its principal */
@@ -213,7 +220,7 @@ export class QueryService {
       const reported: ResultMeta = { servedBy: this.#node.network.peerId, durationMs, ...meta }
       response = { ok: true, result, meta: rate === undefined ? reported : { rate, ...reported } }
     } catch (thrown) {
-      response = this.#failure(thrown, served.request?.requestId)
+      response = failureOf(this.#node.logger, thrown, served.request?.requestId)
     } finally {
       served.deadline?.end()
       admitted?.leave()
@@ -236,21 +243,6 @@ export class QueryService {
         hint: 'send it again in a moment, or to another node',
       },
     )
-  }
-
-  #failure(thrown: unknown, requestId: string | undefined): ClientResponse {
-    const error = toDbClusterError(thrown)
-    if (error.code === 'INTERNAL') {
-      const { message, stack } = error
-      this.#node.logger.error('A request failed unexpectedly', { request_id: requestId, error: message, stack })
-    }
-    return {
-      ok: false,
-      error: {
-        ...toErrorBody(error.code === 'INTERNAL' ? UNEXPECTED : error),
-        ...(requestId === undefined ? {} : { request_id: requestId }),
-      },
-    }
   }
 
   /** Logs neither the credential nor the statement: both belong to the tenant. */
@@ -289,8 +281,3 @@ const deadlineOf = ({ timeoutMs, operation }: ClientRequest, signal?: CancelSign
   signal?.addEventListener('abort', deadline.cancel, { once: true })
   return deadline
 }
-
-/** The text of an internal error goes to the log only. It may hold paths, and does not help the client. */
-const UNEXPECTED = new DbClusterError('INTERNAL', 'the request failed inside the node', {
-  hint: 'report it with this request id; the log of the node has the cause',
-})

@@ -57,7 +57,7 @@ describe('an export', () => {
   test('leaves no file behind when it is ended', async () => {
     const { transfer } = await begin()
     const [random = ''] = transfer.split('-').slice(-1)
-    const kept = (): boolean => readdirSync(world.components.transfersDirectory).includes(random)
+    const kept = (): boolean => readdirSync(world.components.transfersDirectory).includes(`app-${random}`)
     expect(kept()).toBe(true)
     await world.result({ op: 'endTransfer', transfer })
     expect(kept()).toBe(false)

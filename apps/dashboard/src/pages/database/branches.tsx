@@ -13,6 +13,7 @@ import { Empty, Loaded } from '../../ui/page.js'
 import { Pager, Table } from '../../ui/table.js'
 import { DatabaseLink } from '../names.js'
 import { open } from './open.js'
+import { PromoteDialog } from './promote.js'
 import { toastReached } from './restore.js'
 
 /** The label that names the source of a branch. */
@@ -23,7 +24,8 @@ const POLL_MS = 10_000
 
 /** The databases that were branched from this one. */
 export const Branches = ({ of, query }: { readonly of: DatabaseRef; readonly query: URLSearchParams }): JSX.Element => {
-  const mayCreate = useSession().who.may_create
+  const { may_create: mayCreate, scope } = useSession().who
+  const [promoted, setPromoted] = useState<DatabaseRef | undefined>(undefined)
   const [isCreating, setCreating] = useState(false)
   const page = pageIn(query)
   const resource = useResource(
@@ -34,6 +36,11 @@ export const Branches = ({ of, query }: { readonly of: DatabaseRef; readonly que
     },
     [of, page],
     POLL_MS,
+  )
+  const promote = (branch: DatabaseRef): JSX.Element => (
+    <button type="button" aria-label={`Promote ${branch.database}`} onClick={() => setPromoted(branch)}>
+      Promote
+    </button>
   )
   return (
     <>
@@ -67,6 +74,7 @@ export const Branches = ({ of, query }: { readonly of: DatabaseRef; readonly que
                     { label: 'Expires', cell: ({ expires }) => expires },
                     { label: 'Data', kind: 'number wide', cell: ({ data_bytes }) => formatBytes(data_bytes) },
                     { label: 'Last query', kind: 'number wide', cell: ({ last_query }) => <Age time={last_query} /> },
+                    scope === 'admin' && { label: 'Actions', kind: 'bare number last', cell: (one) => promote(one) },
                   ]}
                 />
                 <Pager
@@ -82,6 +90,7 @@ export const Branches = ({ of, query }: { readonly of: DatabaseRef; readonly que
           </div>
         )}
       </Loaded>
+      {promoted && <PromoteDialog branch={promoted} target={of} onClose={() => setPromoted(undefined)} />}
       {isCreating && <BranchDialog of={of} onClose={() => setCreating(false)} />}
     </>
   )

@@ -88,6 +88,9 @@ export const sampleRequests = (database: string): readonly SampleRequest[] => [
   transfer('branch', 'branch', { database, as: 'branched' }),
   { ...get('history', `/v1/history/${database}`), endpoint: 'GET /v1/history/{database}' },
   { endpoint: 'DELETE /v1/history/{database}', op: 'purgeHistory', method: 'DELETE', path: `/v1/history/${database}` },
+  transfer('promote', 'promote', { database, as: 'attacked' }),
+  get('jobs', `/v1/jobs?job=${'0'.repeat(32)}`),
+  { ...get('previewRestore', `/v1/backups/${database}/preview`), endpoint: 'GET /v1/backups/{database}/preview' },
   get('backups', '/v1/backups'),
   { ...get('backupsOf', `/v1/backups/${database}`), endpoint: 'GET /v1/backups/{database}' },
   {

@@ -10,9 +10,9 @@ import {
 } from '@dbcluster/protocol'
 import type { RequestContext } from '../../routing/request-context.js'
 import { backupsOf } from '../backups.js'
-import type { AdminNode } from '../components.js'
+import type { StoreComponents } from '../components.js'
+import { checkHasExisted } from '../create-database.js'
 import { describeEntry } from './describe-entry.js'
-import { checkHasExisted } from './purge-history.js'
 import { shipLastWrites } from './ship-history.js'
 
 /**
@@ -20,7 +20,7 @@ import { shipLastWrites } from './ship-history.js'
  * @throws DbClusterError `BACKUPS_OFF`, `UPGRADE_REQUIRED`, `DATABASE_NOT_FOUND`, `INVALID_VALUE`, `BACKUP_STORE_FAILED`
  */
 export const listHistory = async (
-  node: AdminNode,
+  node: StoreComponents,
   context: RequestContext,
   operation: Extract<Operation, { op: 'history' }>,
 ): Promise<HistoryPage> => {

@@ -2,12 +2,16 @@ import { truncate } from 'node:fs/promises'
 import type { Stretch } from '@dbcluster/backup'
 import { DbClusterError, type SettingValues } from '@dbcluster/protocol'
 import { backupsOf } from '../backups.js'
-import type { AdminNode } from '../components.js'
+import type { AdminComponents } from '../components.js'
 import { recoverVersion, withVersions } from './replayed-versions.js'
+
+/** What a history is replayed with. */
+export type RebuildComponents = Pick<AdminComponents, 'backups' | 'copies' | 'logs' | 'sqliteVersion'>
 
 /** What is known of a file that was made from a backup. */
 export interface Rebuilt {
   readonly settings: SettingValues | undefined
+  readonly foreignKeys: boolean | undefined
   /** Where the replay has stopped. Absent: there was none. */
   readonly reached?: { readonly index: number; readonly nextAtMs: number | undefined }
   /** Warnings for the user. */
@@ -27,14 +31,14 @@ interface Target {
  * @throws DbClusterError `BACKUP_DAMAGED`, `BACKUP_NOT_FOUND`, `BACKUP_STORE_FAILED`, `DISK_FULL`, `RQLITED_REFUSED`
  */
 export const rebuild = async (
-  node: AdminNode,
+  node: RebuildComponents,
   { from, chain, end = {} }: Pick<Stretch, 'from'> & Partial<Stretch>,
   { to, signal, onProgress }: Target,
 ): Promise<Rebuilt> => {
   const backups = backupsOf(node)
   const record = await backups.fetch(from, to, signal)
   const { settings, foreign_keys: foreignKeys, sqlite_version: written } = record
-  if (chain === undefined) return { settings, notes: [] }
+  if (chain === undefined) return { settings, foreignKeys, notes: [] }
   if (node.logs === undefined)
     throw new DbClusterError('RQLITED_REFUSED', 'this node cannot replay a history', {
       hint: 'use another node, or give the exact time of a backup; `dbcluster doctor` names the check that its rqlited fails',
@@ -50,5 +54,5 @@ export const rebuild = async (
   const own = node.sqliteVersion
   const differs = reached().index > chain.afterIndex && written !== undefined && own !== undefined && written !== own
   const note = `the history was written with SQLite ${written} and replayed with ${own}: a statement that failed then may have succeeded`
-  return { settings, reached: reached(), notes: differs ? [...notes, note] : notes }
+  return { settings, foreignKeys, reached: reached(), notes: differs ? [...notes, note] : notes }
 }

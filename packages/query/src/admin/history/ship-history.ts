@@ -11,7 +11,7 @@ import {
 import { atOneHolder, forward } from '../../routing/forwarder.js'
 import type { RequestContext } from '../../routing/request-context.js'
 import { backupsOf } from '../backups.js'
-import type { AdminNode } from '../components.js'
+import type { StoreComponents } from '../components.js'
 
 /** A database that takes longer to store its last writes is read from the store as it is. */
 const SHIP_WITHIN_MS = 5_000
@@ -21,7 +21,7 @@ const SHIP_WITHIN_MS = 5_000
  * @throws DbClusterError `BACKUPS_OFF`, `DATABASE_UNAVAILABLE`, `BACKUP_STORE_FAILED`
  */
 export const shipHistory = (
-  node: AdminNode,
+  node: StoreComponents,
   context: RequestContext,
   record: DatabaseRecord,
 ): Promise<HistoryPosition> =>
@@ -38,7 +38,7 @@ export const shipHistory = (
  * @throws DbClusterError `BACKUPS_OFF`, `NOT_REPLICA`, `BACKUP_STORE_FAILED`
  */
 export const shipEnded = async (
-  node: AdminNode,
+  node: StoreComponents,
   { principal, deadline }: RequestContext,
   { database, generation }: { readonly database: string; readonly generation: number },
 ): Promise<HistoryPosition> => {
@@ -54,7 +54,7 @@ export const shipEnded = async (
  * @returns undefined if the database is gone or does not answer. Its history is still of use then
  */
 export const shipLastWrites = async (
-  node: AdminNode,
+  node: StoreComponents,
   context: RequestContext,
   database: string,
 ): Promise<HistoryPosition | undefined> => {
@@ -66,7 +66,7 @@ export const shipLastWrites = async (
 
 /** The same for deleted and replaced databases of that name, if their newest copies are in quarantine. */
 export const shipQuarantined = async (
-  node: AdminNode,
+  node: StoreComponents,
   context: RequestContext,
   database: string,
   copies: readonly Restorable[],
@@ -84,7 +84,7 @@ export const shipQuarantined = async (
 }
 
 const tryToShip = async <T>(
-  node: AdminNode,
+  node: StoreComponents,
   context: RequestContext,
   operation: Extract<Operation, { op: 'shipHistory' }>,
   ship: (limited: RequestContext) => Promise<T>,

@@ -25,6 +25,7 @@ export class Upload {
   /** Resolves with the path when the whole file is there. @throws the signal's reason */
   complete(signal: AbortSignal): Promise<string> {
     return new Promise((resolve, reject) => {
+      signal.throwIfAborted()
       this.#onComplete = resolve
       signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true })
     })

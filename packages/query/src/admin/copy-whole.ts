@@ -1,10 +1,17 @@
 import { dirname } from 'node:path'
 import { Deadline } from '@dbcluster/base'
 import { type CopyPosition, toDbClusterError } from '@dbcluster/protocol'
-import { type CopyTarget, copyFile } from '../../database/copy-file.js'
-import { checkFreeSpace, sizeOf } from '../../database/disk.js'
-import { hasHistory, historyOf } from '../../database/placement.js'
-import type { AdminNode } from '../components.js'
+import { type CopyTarget, copyFile } from '../database/copy-file.js'
+import { checkFreeSpace, sizeOf } from '../database/disk.js'
+import type { LocalDatabases } from '../database/local-databases.js'
+import { hasHistory, historyOf } from '../database/placement.js'
+import type { AdminComponents } from './components.js'
+
+/** What a replica is copied with. */
+export interface CopyComponents
+  extends Pick<AdminComponents, 'coordinator' | 'copies' | 'gates' | 'logs' | 'replicas'> {
+  readonly databases: LocalDatabases
+}
 
 /** How a database was when it was copied. */
 export interface CopiedState {
@@ -33,7 +40,7 @@ const LEADER_LIMIT_MS = 5_000
  * @throws DbClusterError `DISK_FULL`, and why the copy failed
  */
 export const copyWhole = async (
-  node: AdminNode,
+  node: CopyComponents,
   name: string,
   options: CopyOptions,
 ): Promise<CopiedState | undefined> => {
@@ -58,7 +65,7 @@ export const copyWhole = async (
 type Copied = Pick<CopiedState, 'asleepSinceRun'> & { readonly index: number | undefined }
 
 const copyAsleep = async (
-  { copies, coordinator, databases }: AdminNode,
+  { copies, coordinator, databases }: CopyComponents,
   name: string,
   options: CopyOptions,
 ): Promise<Copied | undefined> => {
@@ -69,7 +76,7 @@ const copyAsleep = async (
   })
 }
 
-const takeImage = async (node: AdminNode, name: string, options: CopyOptions): Promise<Copied | undefined> => {
+const takeImage = async (node: CopyComponents, name: string, options: CopyOptions): Promise<Copied | undefined> => {
   const { replicas, logs } = node
   const { to, signal, files = 1 } = options
   const applied = options.isComplete === true ? 0 : await appliedByLeader(node, name)
@@ -81,7 +88,7 @@ const takeImage = async (node: AdminNode, name: string, options: CopyOptions): P
   return image && replicas.get(name)?.incarnation === incarnation ? { index: image.index } : undefined
 }
 
-const copyAwake = async (node: AdminNode, name: string, options: CopyOptions): Promise<Copied | undefined> => {
+const copyAwake = async (node: CopyComponents, name: string, options: CopyOptions): Promise<Copied | undefined> => {
   const { copies, replicas } = node
   const incarnation = replicas.get(name)?.incarnation
   const index = options.isComplete === true ? undefined : await appliedByLeader(node, name)
@@ -100,7 +107,10 @@ const copyAwake = async (node: AdminNode, name: string, options: CopyOptions): P
  * Waits until the replica here has applied all that was acknowledged. To lead is not enough: a new leader may still replay its log.
  * @returns the applied index; undefined if the replica does not lead, or is falling asleep
  */
-export const appliedByLeader = async ({ gates, databases }: AdminNode, name: string): Promise<number | undefined> => {
+export const appliedByLeader = async (
+  { gates, databases }: CopyComponents,
+  name: string,
+): Promise<number | undefined> => {
   const replica = databases.running(name)
   if (replica === undefined) return undefined
   const deadline = new Deadline(LEADER_LIMIT_MS)

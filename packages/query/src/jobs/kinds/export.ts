@@ -3,20 +3,23 @@ import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import {
   type DatabaseRecord,
-  type DataOperation,
   DbClusterError,
   FILES_LEVEL,
+  internalName,
   type OperationResults,
   splitInternalName,
   type TransferStatus,
   toDbClusterError,
 } from '@dbcluster/protocol'
+import type { AdminComponents } from '../../admin/components.js'
+import { type CopyComponents, copyWhole } from '../../admin/copy-whole.js'
+import { existing, notKnownYet } from '../../admin/create-database.js'
+import { checkStatements } from '../../database/check-statements.js'
 import { hasHistory, nodeOf } from '../../database/placement.js'
 import { forward } from '../../routing/forwarder.js'
 import type { RequestContext } from '../../routing/request-context.js'
-import type { LocalWork } from '../../routing/router.js'
-import type { AdminNode } from '../components.js'
-import { copyWhole } from './copy-whole.js'
+import type { LocalWork, Router } from '../../routing/router.js'
+import type { JobOrder } from '../work.js'
 
 /** A replica that is further behind leaves the work to the leader's. */
 const CATCH_UP_MAX_MS = 1_000
@@ -24,16 +27,48 @@ const POLL_MS = 20
 /** Errors that the leader's node would return too. */
 const CERTAIN: ReadonlySet<string> = new Set(['CANCELLED', 'CONCURRENCY_LIMITED', 'TABLE_NOT_FOUND'])
 
-type ExportOperation = Extract<DataOperation, { readonly op: 'export' }>
+interface Components extends CopyComponents, Pick<AdminComponents, 'limits' | 'network' | 'planner'> {
+  readonly router: Pick<Router, 'route'>
+}
+
+/**
+ * Begins to write a database into a file, on a node whose replica has everything.
+ * @throws DbClusterError `DATABASE_NOT_FOUND`, `INVALID_REQUEST`; why it failed, if it did so within a second
+ */
+export const exportDatabase = async (
+  node: Components,
+  context: RequestContext,
+  order: JobOrder<'export'>,
+): Promise<TransferStatus> => {
+  const { principal, deadline, hops } = context
+  const { start: _, ...operation } = order
+  checkSpreadsheet(node, context, order)
+  const { statements, readOnly } = checkStatements(node, operation)
+  const name = internalName(principal.app, order.database)
+  if (hops > 0 && node.coordinator.database(name) === undefined) throw notKnownYet(name)
+  const record = existing(node, context, order.database)
+  const local = exportWork(node, context, order)
+  const { result } = await node.router.route({
+    record,
+    operation,
+    statements,
+    readOnly,
+    principal,
+    deadline,
+    context,
+    local,
+  })
+  return result as TransferStatus
+}
 
 /**
  * Checks the form for spreadsheets. A node of an earlier release refuses its field, so the first node checks the level for all others.
  * @throws DbClusterError `INVALID_REQUEST`, `UPGRADE_REQUIRED`
  */
-export const checkSpreadsheet = (
-  { coordinator }: AdminNode,
+const checkSpreadsheet = (
+  { coordinator }: Components,
   { hops }: RequestContext,
-  operation: ExportOperation,
+  operation: JobOrder<'export'>,
 ): void => {
   if (operation.spreadsheet === true && operation.format !== 'csv') {
     throw new DbClusterError('INVALID_REQUEST', `an export as ${operation.format} has no form for spreadsheets`, {
@@ -44,12 +79,12 @@ export const checkSpreadsheet = (
 }
 
 /** Begins an export on this node: from the leader, from a sleeping replica, or from a follower that has caught up. */
-export const exportWork = (node: AdminNode, context: RequestContext, operation: ExportOperation): LocalWork => ({
+const exportWork = (node: Components, context: RequestContext, operation: JobOrder<'export'>): LocalWork => ({
   async readFile({ record }) {
     const { name } = record
     if (!node.gates.isClosed(name)) return exportAtFollower(node, context, { record, operation })
     const lease = await node.databases.get(name).lease('strong', context.deadline)
-    return lease && beginExport(node, context, { name, operation })
+    return lease && beginExport(node, name, operation)
   },
   async run({ record: { name } }, viaFollower) {
     if (viaFollower)
@@ -58,7 +93,7 @@ export const exportWork = (node: AdminNode, context: RequestContext, operation: 
         `the node of the leader of ${name} cannot be reached, and only it can export`,
       )
     await node.databases.get(name).leaseForWrite('strong', context.deadline)
-    return beginExport(node, context, { name, operation })
+    return beginExport(node, name, operation)
   },
 })
 
@@ -68,13 +103,12 @@ export const exportWork = (node: AdminNode, context: RequestContext, operation: 
  * @throws DbClusterError `CONCURRENCY_LIMITED`; why it failed, if it did so within a second
  */
 const beginExport = (
-  node: AdminNode,
-  { principal }: RequestContext,
-  { name, operation }: { readonly name: string; readonly operation: ExportOperation },
+  node: Components,
+  name: string,
+  { format, table, spreadsheet = false, start }: JobOrder<'export'>,
 ): Promise<TransferStatus> => {
-  const { copies, gates, transfers } = node
-  const { database, format, table, spreadsheet = false } = operation
-  return transfers.begin({ app: principal.app, database }, async ({ directory, signal, report }) => {
+  const { copies, gates } = node
+  return start(async ({ directory, signal, report }) => {
     const [copy, to] = [join(directory, 'copy.sqlite'), join(directory, `export.${format}`)]
     // The database does not fall asleep before it is copied.
     const leave = gates.enterAsleep(name, 'export')
@@ -99,14 +133,14 @@ const changedMeanwhile = (name: string): DbClusterError =>
  * @throws DbClusterError `CONCURRENCY_LIMITED`, `TABLE_NOT_FOUND`
  */
 const exportAtFollower = async (
-  node: AdminNode,
+  node: Components,
   context: RequestContext,
-  { record, operation }: { readonly record: DatabaseRecord; readonly operation: ExportOperation },
+  { record, operation }: { readonly record: DatabaseRecord; readonly operation: JobOrder<'export'> },
 ): Promise<TransferStatus | undefined> => {
   const { name } = record
   try {
     if (context.hops > 0 || !(await hasCaughtUp(node, context, record))) return undefined
-    return await beginExport(node, context, { name, operation })
+    return await beginExport(node, name, operation)
   } catch (error) {
     if (CERTAIN.has(toDbClusterError(error).code)) throw error
     // A timeout may be that of the catch-up only.
@@ -117,7 +151,7 @@ const exportAtFollower = async (
 
 /** Whether our replica follows, and has applied everything that was acknowledged before this call. */
 const hasCaughtUp = async (
-  { network, databases }: AdminNode,
+  { network, databases }: Components,
   context: RequestContext,
   record: DatabaseRecord,
 ): Promise<boolean> => {

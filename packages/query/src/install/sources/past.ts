@@ -11,37 +11,31 @@ import {
   type Moment,
   type Operation,
   parsePosition,
+  type RestorePreview,
   type TransferStatus,
 } from '@dbcluster/protocol'
-import { checkFreeSpace } from '../database/disk.js'
-import { forward } from '../routing/forwarder.js'
-import type { RequestContext } from '../routing/request-context.js'
-import { backupsOf } from './backups.js'
-import type { AdminNode } from './components.js'
-import { describeEntry } from './history/describe-entry.js'
-import { type Rebuilt, rebuild } from './history/rebuild.js'
-import { shipLastWrites, shipQuarantined } from './history/ship-history.js'
-import { restorableOnceRemoved } from './restorable.js'
-import { beginDatabase, type FetchSeed } from './transfers/begin-database.js'
-import type { TransferWork } from './transfers/transfer.js'
+import { backupsOf } from '../../admin/backups.js'
+import type { AdminComponents, StoreComponents } from '../../admin/components.js'
+import { describeEntry } from '../../admin/history/describe-entry.js'
+import { type RebuildComponents, type Rebuilt, rebuild } from '../../admin/history/rebuild.js'
+import { shipLastWrites, shipQuarantined } from '../../admin/history/ship-history.js'
+import { type RestorableComponents, restorableOnceRemoved } from '../../admin/restorable.js'
+import { checkFreeSpace } from '../../database/disk.js'
+import type { JobContext } from '../../jobs/work.js'
+import { forward } from '../../routing/forwarder.js'
+import type { RequestContext } from '../../routing/request-context.js'
+import type { Source } from './source.js'
 
-/**
- * Begins to restore a database from a backup and its history, or from a replica in quarantine.
- * @throws DbClusterError what {@link fromPast} and `beginDatabase` throw
- */
-export const restore = (
-  node: AdminNode,
-  context: RequestContext,
-  operation: Extract<Operation, { op: 'restore' }>,
-): Promise<TransferStatus> =>
-  fromPast(node, context, operation, (fetchSeed) =>
-    beginDatabase(node, context, {
-      op: 'restore',
-      database: operation.as,
-      replace: operation.replace ?? false,
-      fetchSeed,
-    }),
-  )
+/** What a past state of a database is found and rebuilt with. */
+export type PastComponents = StoreComponents & RestorableComponents & RebuildComponents & Pick<AdminComponents, 'nowMs'>
+
+const UNCHANGED = 'this was the present state, so no write is undone: give a time or a position to go further back'
+
+/** The way to a past state. */
+interface Past extends RestorePlan {
+  /** The database has had no write since then. */
+  readonly isPresent: boolean
+}
 
 /**
  * Finds a past state of a database, and begins the work that needs it. If it is in the quarantine of another node, that node gets the
@@ -49,14 +43,45 @@ export const restore = (
  * @throws DbClusterError `BACKUP_NOT_FOUND`, `HISTORY_GAP`, `BACKUPS_OFF`, `BACKUP_STORE_FAILED`
  */
 export const fromPast = async (
-  node: AdminNode,
+  node: PastComponents,
   context: RequestContext,
   operation: Extract<Operation, { op: 'restore' | 'branch' }>,
-  begin: (fetchSeed: FetchSeed) => Promise<TransferStatus>,
+  begin: (source: Source) => Promise<TransferStatus>,
 ): Promise<TransferStatus> => {
-  const { database, atMs } = operation
+  const name = internalName(context.principal.app, operation.database)
+  const plan = await findPast(node, context, operation)
+  const { quarantine, taken_at } = plan.copy.info
+  if (quarantine === undefined || quarantine.peer_id === node.network.peerId) {
+    const isUnchanged = plan.isPresent && operation.as === operation.database
+    return begin(fetchPast(node, name, isUnchanged ? { ...plan, notes: [...plan.notes, UNCHANGED] } : plan))
+  }
+  // The other node sees only its own quarantine. The time makes it take this very copy, and with a millisecond more it adds the note.
+  const exact = { ...operation, atMs: Date.parse(taken_at) + (plan.notes.length > 0 ? 1 : 0) }
+  return (await forward(node.network, quarantine.peer_id, context, { readOnly: false, operation: exact }))
+    .result as TransferStatus
+}
+
+/** Says which state a restore would give. @throws DbClusterError as {@link fromPast} does */
+export const previewRestore = async (
+  node: PastComponents,
+  context: RequestContext,
+  operation: Extract<Operation, { op: 'previewRestore' }>,
+): Promise<RestorePreview> => {
+  const { copy, timeMs = node.nowMs(), isPresent, notes } = await findPast(node, context, operation)
+  const { coordinator } = node
+  const { generation } = copy.info
+  const living = coordinator.database(internalName(context.principal.app, operation.database))
+  const has_ended = living?.decree.generation !== generation || copy.stored?.network !== coordinator.roster?.networkId
+  return { time: new Date(timeMs).toISOString(), generation, has_ended, is_present: isPresent, notes }
+}
+
+const findPast = async (
+  node: PastComponents,
+  context: RequestContext,
+  operation: Moment & { readonly database: string; readonly network?: string },
+): Promise<Past> => {
+  const { database, atMs, network } = operation
   const name = internalName(context.principal.app, database)
-  const network = 'network' in operation ? operation.network : undefined
   const before = positionOf(node, operation)
   // Before the store is listed, so that an image of this moment finds the segments that lead to it.
   const shipped = network === undefined ? await shipLastWrites(node, context, database) : undefined
@@ -81,16 +106,23 @@ export const fromPast = async (
       ? planWithoutHistory(wanted)
       : await node.backups.historyReader.plan(wanted, context.deadline.signal)
   if (plan === undefined) throw noBackup(node, database, copies.map(({ info }) => info.taken_at).sort()[0])
-  const { quarantine, taken_at } = plan.copy.info
-  if (quarantine === undefined || quarantine.peer_id === node.network.peerId) return begin(fetchSeed(node, name, plan))
-  // The other node sees only its own quarantine. The time makes it take this very copy, and with a millisecond more it adds the note.
-  const exact = { ...operation, atMs: Date.parse(taken_at) + (plan.notes.length > 0 ? 1 : 0) }
-  return (await forward(node.network, quarantine.peer_id, context, { readOnly: false, operation: exact }))
-    .result as TransferStatus
+  return { ...plan, isPresent: shipped !== undefined && reaches(plan, shipped, operation) }
+}
+
+/** Whether a plan includes all writes up to the end of the log. */
+const reaches = ({ copy, replay, notes }: RestorePlan, end: HistoryPosition, { atMs, before }: Moment): boolean => {
+  const { generation, position, image } = copy.info
+  if (before !== undefined || generation !== end.generation || position?.recovery !== end.recovery) return false
+  // Reads add entries to the log too. Without a moment, the plan has a note if later entries are writes.
+  if (replay === undefined)
+    return position.index >= end.index || (image === true && atMs === undefined && notes.length === 0)
+  const { segments, lastIndex } = replay.chain
+  const untilMs = replay.end.atMs ?? Number.POSITIVE_INFINITY
+  return lastIndex >= end.index && segments.every(({ writes, throughMs }) => writes === 0 || throughMs <= untilMs)
 }
 
 /** @throws DbClusterError `INVALID_VALUE`, `INVALID_REQUEST`, `BACKUPS_OFF` */
-const positionOf = (node: AdminNode, { atMs, before }: Moment): HistoryPosition | undefined => {
+const positionOf = (node: PastComponents, { atMs, before }: Moment): HistoryPosition | undefined => {
   if (before === undefined) return undefined
   const position = parsePosition(before, 'before')
   if (atMs !== undefined)
@@ -102,7 +134,7 @@ const positionOf = (node: AdminNode, { atMs, before }: Moment): HistoryPosition 
 }
 
 /** Undefined unless the database is awake. It goes by the metadata, so that a slow response does not change what is restored. */
-const servingGeneration = ({ coordinator, network }: AdminNode, name: string): number | undefined => {
+const servingGeneration = ({ coordinator, network }: PastComponents, name: string): number | undefined => {
   const record = coordinator.database(name)
   if (record === undefined) return undefined
   const reached = new Set([network.peerId, ...network.connectedPeers()])
@@ -119,7 +151,7 @@ const createsTable = (record: HistoryRecord): boolean =>
 
 /** A network comes back as it was: a database that was empty stays empty, and does not get the rows of a deleted one. */
 const ofNetwork = async (
-  { backups }: AdminNode,
+  { backups }: PastComponents,
   { deadline }: RequestContext,
   { network, name }: { readonly network: string; readonly name: string },
 ): Promise<readonly Restorable[]> =>
@@ -128,14 +160,14 @@ const ofNetwork = async (
     return { info, stored }
   })
 
-const fetchSeed =
-  (node: AdminNode, name: string, plan: RestorePlan): FetchSeed =>
+const fetchPast =
+  (node: PastComponents, name: string, plan: RestorePlan): Source =>
   async (to, work) => {
     const { info, stored } = plan.copy
     const { signal, report } = work
     report({ phase: 'fetching', bytes: info.stored_bytes })
     const onProgress = (progress: number): void => report({ phase: 'loading', bytes: null, progress })
-    const { settings, reached, notes } =
+    const { settings, foreignKeys, reached, notes } =
       stored === undefined
         ? await fetchRemoved(node, { name, info, to }, work)
         : await rebuild(node, { from: stored, ...plan.replay }, { to, signal, onProgress })
@@ -146,20 +178,20 @@ const fetchSeed =
     }
     const timeMs = plan.timeMs ?? (reached?.nextAtMs ?? node.nowMs()) - 1
     const allNotes = [...plan.notes, ...notes]
-    return {
+    const found = {
       bytes: (await stat(to)).size,
-      settings,
       backup: info,
       reached: { ...(position && { position: formatPosition(position) }), time: new Date(timeMs).toISOString() },
       ...(await node.copies.countCopy(to, { signal })),
       ...(allNotes.length > 0 && { notes: allNotes }),
     }
+    return { report: found, settings, foreignKeys }
   }
 
 const fetchRemoved = async (
-  node: AdminNode,
+  node: PastComponents,
   { name, info, to }: { readonly name: string; readonly info: BackupInfo; readonly to: string },
-  { directory, signal }: TransferWork,
+  { directory, signal }: JobContext,
 ): Promise<Rebuilt> => {
   const removed = (await node.removedReplicas.list()).findLast(
     (replica) => replica.name === name && replica.removedAtMs === Date.parse(info.taken_at),
@@ -167,10 +199,10 @@ const fetchRemoved = async (
   if (removed === undefined) throw noBackup(node, name)
   await checkFreeSpace(directory, removed.bytes)
   await node.copies.copyDatabase(removed.file, to, { signal })
-  return { settings: removed.settings, notes: [] }
+  return { settings: removed.settings, foreignKeys: removed.foreignKeys, notes: [] }
 }
 
-const noBackup = ({ backups }: AdminNode, database: string, first?: string): DbClusterError => {
+const noBackup = ({ backups }: PastComponents, database: string, first?: string): DbClusterError => {
   const before = first === undefined ? '' : ` from before ${first}`
   const hint =
     backups === undefined

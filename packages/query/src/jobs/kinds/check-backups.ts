@@ -2,13 +2,15 @@ import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type Backup, describeBackup, type Stretch } from '@dbcluster/backup'
 import { type DamagedBackup, internalName, type TransferStatus, toDbClusterError } from '@dbcluster/protocol'
-import type { RequestContext } from '../routing/request-context.js'
-import { failuresOf } from './backup-failures.js'
-import { backupsOf } from './backups.js'
-import type { AdminNode } from './components.js'
-import { rebuild } from './history/rebuild.js'
-import { shipLastWrites } from './history/ship-history.js'
-import type { TransferWork } from './transfers/transfer.js'
+import { failuresOf } from '../../admin/backup-failures.js'
+import { backupsOf } from '../../admin/backups.js'
+import type { StoreComponents } from '../../admin/components.js'
+import { type RebuildComponents, rebuild } from '../../admin/history/rebuild.js'
+import { shipLastWrites } from '../../admin/history/ship-history.js'
+import type { RequestContext } from '../../routing/request-context.js'
+import type { JobContext, JobOrder } from '../work.js'
+
+type Components = StoreComponents & RebuildComponents
 
 /** These are about the history; all other errors end the check. */
 const DAMAGE: ReadonlySet<string> = new Set(['BACKUP_DAMAGED', 'BACKUP_NOT_FOUND', 'FILE_INVALID'])
@@ -19,15 +21,15 @@ const DAMAGE: ReadonlySet<string> = new Set(['BACKUP_DAMAGED', 'BACKUP_NOT_FOUND
  * @throws DbClusterError `BACKUPS_OFF`; `BACKUP_STORE_FAILED` if it failed within a second
  */
 export const checkBackups = async (
-  node: AdminNode,
+  node: Components,
   context: RequestContext,
-  database: string,
+  { database, start }: JobOrder<'checkBackups'>,
 ): Promise<TransferStatus> => {
   const { app } = context.principal
   const name = internalName(app, database)
   const backups = backupsOf(node)
   await shipLastWrites(node, context, database)
-  return node.transfers.begin({ app, database }, async (work) => {
+  return start(async (work) => {
     const { signal, report } = work
     const onProgress = (bytes: number): void => report({ phase: 'checking', bytes })
     const { backups: checked, damages } = await backups.check(name, { signal, onProgress })
@@ -52,9 +54,9 @@ interface Checked {
 }
 
 const checkHistory = async (
-  node: AdminNode,
+  node: Components,
   { name, checked, damaged: known }: Checked,
-  work: TransferWork,
+  work: JobContext,
 ): Promise<Pick<TransferStatus, 'damaged' | 'replayed' | 'gaps'>> => {
   const backups = backupsOf(node)
   const damaged = [...known]
@@ -73,7 +75,7 @@ const checkHistory = async (
 }
 
 /** Replays a stretch, and compares the result with the next image. @returns what is wrong, if anything */
-const faultOf = async (node: AdminNode, stretch: Stretch, work: TransferWork): Promise<string | undefined> => {
+const faultOf = async (node: Components, stretch: Stretch, work: JobContext): Promise<string | undefined> => {
   const { directory, signal, report } = work
   const [to, image] = [join(directory, 'replayed.sqlite'), join(directory, 'image.sqlite')]
   const hashOf = async (file: string): Promise<string> =>

@@ -10,13 +10,14 @@ import {
 } from '@dbcluster/protocol'
 import { ASSERT_EMPTY, SEAL_STATEMENTS } from '@dbcluster/rqlite'
 import { SEAL_PRAGMA } from '@dbcluster/sql'
-import { checkStatements } from '../../database/check-statements.js'
-import type { DatabaseComponents } from '../../database/components.js'
-import type { RequestContext } from '../../routing/request-context.js'
-import type { LocalWork, Router } from '../../routing/router.js'
+import { checkStatements } from '../database/check-statements.js'
+import type { DatabaseComponents } from '../database/components.js'
+import type { RequestContext } from '../routing/request-context.js'
+import type { LocalWork, Router } from '../routing/router.js'
+import { notEmpty } from './plan.js'
 
 /** The parts of a node that run its own statements. */
-interface TargetNode extends Pick<DatabaseComponents, 'coordinator' | 'planner' | 'limits'> {
+export interface TargetComponents extends Pick<DatabaseComponents, 'coordinator' | 'planner' | 'limits'> {
   readonly router: Pick<Router, 'route'>
   readonly operations: LocalWork
 }
@@ -28,14 +29,14 @@ interface Target {
   readonly record: DatabaseRecord
 }
 
-/** @throws DbClusterError `CONFLICT` if the database has a table or a view */
-export const checkEmpty = async (
-  node: TargetNode,
+/** Whether the database has a table or a view. */
+export const hasTables = async (
+  node: TargetComponents,
   context: RequestContext,
   { database, record }: Target,
-): Promise<void> => {
+): Promise<boolean> => {
   const result = await runOwn(node, context, { record, operation: { op: 'schema', database } })
-  if ((result as OperationResults['schema']).tables.length > 0) throw notEmpty(database)
+  return (result as OperationResults['schema']).tables.length > 0
 }
 
 /**
@@ -47,7 +48,7 @@ export const checkEmpty = async (
  * @throws DbClusterError `CONFLICT` if there is a table; the errors of the request `seed`
  */
 export const seedIfEmpty = async (
-  node: TargetNode,
+  node: TargetComponents,
   context: RequestContext,
   {
     database,
@@ -73,7 +74,7 @@ export const seedIfEmpty = async (
  * @throws DbClusterError `CANCELLED`, and the errors of the request `seed`
  */
 export const seedDatabase = async (
-  { coordinator }: Pick<TargetNode, 'coordinator'>,
+  { coordinator }: Pick<TargetComponents, 'coordinator'>,
   request: CallerRequest<'seed'>,
   signal: AbortSignal,
 ): Promise<void> => {
@@ -91,7 +92,7 @@ export const seedDatabase = async (
 
 /** Seals the living database for each generation in which the seed gathers. @throws DbClusterError `CONFLICT` if it has a table */
 const sealWhenDue = async (
-  node: TargetNode,
+  node: TargetComponents,
   context: RequestContext,
   { database, request: { name, seed } }: Pick<Target, 'database'> & { readonly request: CallerRequest<'seed'> },
 ): Promise<void> => {
@@ -117,7 +118,7 @@ const sealWhenDue = async (
 
 /** Runs an operation with its own time limit: the request that began the transfer may be over. */
 export const runOwn = async (
-  node: TargetNode,
+  node: TargetComponents,
   context: RequestContext,
   { record, operation }: { readonly record: DatabaseRecord; readonly operation: DataOperation },
 ): Promise<unknown> => {
@@ -132,8 +133,3 @@ export const runOwn = async (
     deadline.end()
   }
 }
-
-const notEmpty = (database: string): DbClusterError =>
-  new DbClusterError('CONFLICT', `there is a database ${JSON.stringify(database)} already, and it is not empty`, {
-    hint: 'choose a new name, or delete this database. An import or a restore can replace it: replace=true, --replace. `.import` of the shell adds CSV to a database that has tables',
-  })

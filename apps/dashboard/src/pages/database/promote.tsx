@@ -1,0 +1,42 @@
+import type { TransferStatus } from '@dbcluster/client'
+import type { JSX } from 'preact'
+import { useState } from 'preact/hooks'
+import { type DatabaseRef, databaseHref } from '../../routes.js'
+import { useSession } from '../../session.js'
+import { FormDialog } from '../../ui/dialog.js'
+import { Progress } from '../../ui/figures.js'
+import { open } from './open.js'
+import { toastReached } from './restore.js'
+
+interface PromoteProps {
+  readonly branch: DatabaseRef
+  readonly target: DatabaseRef
+  readonly onClose: () => void
+}
+
+/** Replaces a database with the present state of its branch. Then it opens the rows. */
+export const PromoteDialog = ({ branch, target, onClose }: PromoteProps): JSX.Element => {
+  const session = useSession()
+  const [status, setStatus] = useState<TransferStatus | undefined>(undefined)
+  const promote = async (): Promise<void> => {
+    setStatus(undefined)
+    const done = await (await open(session, branch)).promote(target.database, { onProgress: setStatus })
+    toastReached(`${target.database} holds the rows of ${branch.database}`, done)
+    location.assign(databaseHref(target, 'rows'))
+  }
+  return (
+    <FormDialog
+      title={`Promote ${branch.database}`}
+      verb="Promote"
+      confirm={target.database}
+      work={promote}
+      onClose={onClose}
+      progress={<Progress of={status} />}
+    >
+      <p>
+        What {branch.database} holds now takes the place of {target.database}. Nothing is merged: later writes to{' '}
+        {target.database} are no longer in it. It keeps its limits and labels.
+      </p>
+    </FormDialog>
+  )
+}

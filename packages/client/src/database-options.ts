@@ -1,0 +1,37 @@
+import type { Consistency, ExportFormat } from '@dbcluster/protocol/client'
+import type { CallOptions } from './caller.js'
+import type { OpenExportOptions } from './transfers/open-export.js'
+
+/** Settings of a read that may leave no trace. */
+export interface PeekOptions extends CallOptions {
+  /**
+   * Only look: the read creates no database, wakes none, keeps none awake, and does not count as usage.
+   * @default false
+   */
+  readonly peek?: boolean
+}
+
+/** Settings of a read. */
+export interface QueryOptions extends PeekOptions {
+  /**
+   * How fresh the rows must be. A read is never less fresh.
+   * @default 'weak'
+   */
+  readonly consistency?: Consistency
+}
+
+/** Settings of an export. */
+export interface ExportOptions extends OpenExportOptions, Pick<CallOptions, 'requestId'> {
+  /** @default 'sqlite' */
+  readonly format?: ExportFormat
+  /** The table to write as CSV. */
+  readonly table?: string
+  /** CSV for a spreadsheet: a text such as `=1+1` or `007` gets an apostrophe before it, and stays a text. @default false */
+  readonly spreadsheet?: boolean
+}
+
+/** Settings of a transaction that is one request. */
+export interface TransactionOptions extends CallOptions {
+  /** False: foreign keys are off, as the rebuild of a table needs it. No statement may then return rows. @default true */
+  readonly foreignKeys?: boolean
+}

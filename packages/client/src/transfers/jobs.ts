@@ -1,0 +1,38 @@
+import { DbClusterError, decisiveJob, type JobFilter, type JobInfo, type JobList } from '@dbcluster/protocol/client'
+import type { Caller, CallOptions } from '../caller.js'
+
+/** The exports, imports, backups, checks, restores, branches, promotions and purges of an app. Nodes keep an ended job for a day. */
+export interface ClientJobs {
+  /** The jobs that run, then those that have ended; the newest first. Takes an `admin` key. */
+  list(filter?: Omit<JobFilter, 'job'>, options?: CallOptions): Promise<JobList>
+  /** One job by its id. @throws DbClusterError `TRANSFER_NOT_FOUND`; `NODE_UNREACHABLE` if a node that is down may have it */
+  get(job: string, options?: CallOptions): Promise<JobInfo>
+  /** Stops a job. @returns its outcome: it is `done` if the cancellation came too late */
+  cancel(job: string, options?: CallOptions): Promise<JobInfo>
+}
+
+/** The part of a client that works with jobs. */
+export const createJobs = (caller: Caller): ClientJobs => {
+  const list = async (filter?: JobFilter, options?: CallOptions): Promise<JobList> =>
+    (await caller.call<'jobs'>({ ...filter, op: 'jobs' }, options)).result
+  const get: ClientJobs['get'] = async (job, options) => jobIn(await list({ job }, options), job)
+  return {
+    list,
+    get,
+    cancel: async (job, options) => {
+      const { state, status } = await get(job, options)
+      if (state === 'running') await caller.call({ op: 'endTransfer', transfer: status.transfer }, options)
+      return get(job, options)
+    },
+  }
+}
+
+/** The job in the list for its id. @throws DbClusterError `TRANSFER_NOT_FOUND`, `NODE_UNREACHABLE` */
+export const jobIn = ({ jobs, unreachable }: JobList, job: string): JobInfo => {
+  const found = decisiveJob(jobs)
+  if (found !== undefined) return found
+  const code = unreachable.length > 0 ? 'NODE_UNREACHABLE' : 'TRANSFER_NOT_FOUND'
+  throw new DbClusterError(code, `no node that answers has the job ${job}`, {
+    hint: '`dbcluster jobs` lists those of the last day',
+  })
+}

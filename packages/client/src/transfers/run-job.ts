@@ -1,0 +1,129 @@
+import {
+  DbClusterError,
+  decisiveJob,
+  fromErrorBody,
+  isDbClusterError,
+  isJobFailure,
+  type JobKind,
+  mayChange,
+  type TransferStatus,
+} from '@dbcluster/protocol/client'
+import { type Caller, type CallOptions, randomId } from '../caller.js'
+import type { OperationOf } from '../transport.js'
+import type { AskNodes } from './ask-nodes.js'
+
+/** How a job is followed. It takes as long as it needs. */
+export interface JobOptions {
+  /** 32 random hex digits. A call with the id of an earlier one gets that job's outcome. @default a new one */
+  readonly job?: string | undefined
+  /** Called about once a second. */
+  readonly onProgress?: ((status: TransferStatus) => void) | undefined
+  /** Cancels the job. If it is too late for that, the call succeeds. */
+  readonly signal?: AbortSignal | undefined
+}
+
+/** Settings of a backup, a restore, a branch, a promotion or a purge. */
+export interface BackupOptions extends JobOptions, Pick<CallOptions, 'requestId'> {}
+
+/** Sends the file of a job. It calls `onLastPart` before the node can have all of it. */
+type SendFile = (transfer: string, onLastPart: () => void) => Promise<void>
+
+/** A node before 0.4.0 does not mark the failures of jobs. These errors are about the way to it. */
+const LOST = ['NODE_UNREACHABLE', 'TIMEOUT', 'TRANSFER_NOT_FOUND', 'SHUTTING_DOWN']
+
+/** {@link runJob} for a method of the SDK. */
+export const follow = (
+  caller: Caller,
+  operation: OperationOf<JobKind>,
+  options?: BackupOptions,
+): Promise<TransferStatus> => runJob(caller.steps(options?.requestId), operation, options)
+
+/**
+ * Begins a job, and waits until it is done. One call is one job, however many responses are lost.
+ * @throws DbClusterError why it failed. It has changed nothing then, unless the code is `OUTCOME_UNKNOWN`
+ */
+export const runJob = async (
+  ask: AskNodes,
+  operation: OperationOf<JobKind>,
+  { send, ...options }: JobOptions & { readonly send?: SendFile } = {},
+): Promise<TransferStatus> => {
+  const { signal, onProgress } = options
+  let status = await beginJob(ask, operation, options)
+  const { transfer, job } = status
+  // Without this request, the node ends the job a minute later.
+  const end = (): Promise<unknown> => ask<'endTransfer'>({ op: 'endTransfer', transfer }).catch(() => undefined)
+  let mayComplete = send === undefined ? mayChange(operation.op) : status.phase !== 'receiving'
+  try {
+    if (!mayComplete)
+      await send?.(transfer, () => {
+        mayComplete = true
+      })
+    while (status.phase !== 'done') {
+      if (status.phase !== 'receiving') onProgress?.(status)
+      status = await ask<'transfer'>({ op: 'transfer', transfer }, signal)
+    }
+    void end()
+    return status
+  } catch (error) {
+    const ended = end()
+    const { code, details } = error as DbClusterError
+    // A program may exit right after it has cancelled.
+    if (signal?.aborted) await ended
+    if (!mayComplete || isJobFailure({ details }) || (job === undefined && !LOST.includes(code))) throw error
+    await ended
+    const last = job === undefined ? undefined : await lookUp(ask, job, error)
+    if (last?.phase === 'done') return last
+    throw unknownOutcome(operation, job, error)
+  }
+}
+
+/**
+ * Sends the request for a job with an id, so that the transport can retry it. An older server gets it without one.
+ * An abort waits for the response, which a node gives within a second: only the response names the transfer to end.
+ */
+export const beginJob = async (
+  ask: AskNodes,
+  operation: OperationOf<JobKind>,
+  { job: given = operation.job, signal }: JobOptions,
+): Promise<TransferStatus> => {
+  const job = given ?? randomId()
+  try {
+    return await ask<JobKind>({ ...operation, job }, signal?.aborted ? signal : undefined)
+  } catch (error) {
+    if (!isDbClusterError(error) || isJobFailure(error)) throw error
+    const takesNoId = error.code === 'UPGRADE_REQUIRED' || error.message.includes('"job"')
+    if (error.code !== 'OUTCOME_UNKNOWN') {
+      if (takesNoId && given === undefined) return ask<JobKind>(operation)
+      throw error
+    }
+    const status = await lookUp(ask, job, error.cause)
+    if (status === undefined) throw unknownOutcome(operation, job, error)
+    return status
+  }
+}
+
+/**
+ * The status of a job; undefined if that cannot be learnt.
+ * @param last the error of the last request. If that was a refusal and no node has the job, it is thrown
+ * @throws DbClusterError why the job failed
+ */
+const lookUp = async (ask: AskNodes, job: string, last: unknown): Promise<TransferStatus | undefined> => {
+  const list = await ask<'jobs'>({ op: 'jobs', job }).catch(() => undefined)
+  const known = decisiveJob(list?.jobs ?? [])
+  // This client cancels a job after an error of its own, which then says more.
+  const isOwnEnd =
+    known?.error?.code === 'CANCELLED' &&
+    last instanceof Error &&
+    (last as DbClusterError).code !== 'TRANSFER_NOT_FOUND'
+  if (known?.error !== undefined) throw isOwnEnd ? last : fromErrorBody(known.error)
+  const isRefusal = isDbClusterError(last) && last.status < 499 && !LOST.includes(last.code)
+  if (known === undefined && list?.unreachable.length === 0 && isRefusal) throw last
+  return known?.status
+}
+
+const unknownOutcome = ({ op }: OperationOf<JobKind>, job: string | undefined, cause: unknown): DbClusterError =>
+  new DbClusterError('OUTCOME_UNKNOWN', `the outcome of this ${op} is not known: ${(cause as Error).message}`, {
+    hint: `check the database before you repeat it${job === undefined ? '' : `; \`dbcluster jobs\` shows the job ${job}`}`,
+    details: job === undefined ? undefined : { job },
+    cause,
+  })

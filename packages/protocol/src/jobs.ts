@@ -1,0 +1,78 @@
+import type { ErrorBody } from './errors.js'
+import type { TransferStatus } from './transfer.js'
+
+/** The operations that begin a job: work on one node that may outlast its request. */
+export const JOB_KINDS = [
+  'export',
+  'import',
+  'backup',
+  'checkBackups',
+  'restore',
+  'branch',
+  'promote',
+  'purgeHistory',
+] as const
+
+/** See {@link JOB_KINDS}. */
+export type JobKind = (typeof JOB_KINDS)[number]
+
+/** A job that has `failed` has changed no database, unless its error is `OUTCOME_UNKNOWN`. */
+export const JOB_STATES = ['running', 'done', 'failed'] as const
+
+/** The id of a job: 128 random bits. */
+export const JOB_ID_PATTERN = '^[0-9a-f]{32}$'
+
+/** What every operation that begins a job may have. */
+export interface JobRequest {
+  /** The same id gives the same job, so the request can be retried. Needs `JOBS_LEVEL`. @default the node chooses one */
+  readonly job?: string
+}
+
+/** A job, as its node has stored it. */
+export interface JobInfo {
+  readonly job: string
+  readonly kind: JobKind
+  readonly app: string
+  /** The database that it makes or works on, as the app knows it. */
+  readonly database: string
+  /** The database that a restore, a branch or a promotion reads. */
+  readonly source?: string
+  readonly state: (typeof JOB_STATES)[number]
+  /** RFC 3339. */
+  readonly started_at: string
+  /** RFC 3339. Null while it runs. */
+  readonly ended_at: string | null
+  /** Its progress, and in the end its result. */
+  readonly status: TransferStatus
+  /** Why it failed. */
+  readonly error?: ErrorBody
+}
+
+/** Selects jobs. */
+export interface JobFilter {
+  readonly job?: string
+  readonly state?: JobInfo['state']
+  /** From 1 to `LIMITS.jobsListed`. @default `LIMITS.jobsListedDefault` */
+  readonly limit?: number
+}
+
+/** Lists the jobs of all nodes. An operator gets those of all apps, or of `app`. */
+export interface JobsOperation extends JobFilter {
+  readonly op: 'jobs'
+  readonly app?: string
+}
+
+/** The jobs that run, then those that have ended; the newest first. */
+export interface JobList {
+  readonly jobs: readonly JobInfo[]
+  /** Peer ids of the nodes that did not answer. Their jobs are missing. */
+  readonly unreachable: readonly string[]
+}
+
+/** Whether an error is the outcome of a job. Other errors say nothing about the job that a request was about. */
+export const isJobFailure = ({ details }: { readonly details?: ErrorBody['details'] }): boolean =>
+  details?.job !== undefined
+
+/** A retry may begin a job on a second node. Only one of them can succeed, so the job has failed only if all have. */
+export const decisiveJob = (sameId: readonly JobInfo[]): JobInfo | undefined =>
+  sameId.find(({ state }) => state === 'done') ?? sameId.find(({ state }) => state === 'running') ?? sameId[0]

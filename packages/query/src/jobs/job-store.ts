@@ -1,0 +1,73 @@
+import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { KeyedMutex } from '@dbcluster/base'
+import { type AuditEntry, type JobInfo, type Logger, toDbClusterError } from '@dbcluster/protocol'
+import type { Intent } from './work.js'
+
+/** What a node remembers of a job. Fields may be added; a reader ignores those that it does not know. */
+export interface JobRecord {
+  readonly info: JobInfo
+  /** The entry for the audit log, which gets its outcome in the end. */
+  readonly audit: Omit<AuditEntry, 'outcome' | 'code'>
+  readonly intent?: Intent
+}
+
+/** Names a job on its node. Callers choose ids, so each app has its own. */
+export const keyOf = ({ app, job }: Pick<JobInfo, 'app' | 'job'>): string => `${app}-${job}`
+
+/** One JSON file for each job. A fault of the disk is only logged: a full disk must not stop an export or a purge. */
+export class JobStore {
+  readonly #directory: string
+  readonly #logger: Logger
+  readonly #writes = new KeyedMutex()
+
+  constructor(directory: string, logger: Logger) {
+    this.#directory = directory
+    this.#logger = logger
+  }
+
+  /** The records of an earlier run, the oldest first. Unreadable ones are deleted. */
+  async load(): Promise<readonly JobRecord[]> {
+    const records: JobRecord[] = []
+    for (const name of await readdir(this.#directory).catch(() => [])) {
+      const file = join(this.#directory, name)
+      const record = await readRecord(file)
+      if (record !== undefined && file === this.#fileOf(record)) records.push(record)
+      else await this.#change(file, () => rm(file))
+    }
+    return records.sort((a, b) => Date.parse(a.info.started_at) - Date.parse(b.info.started_at))
+  }
+
+  save(record: JobRecord): Promise<void> {
+    const file = this.#fileOf(record)
+    return this.#change(file, async () => {
+      await mkdir(this.#directory, { recursive: true, mode: 0o700 })
+      await writeFile(`${file}.new`, JSON.stringify(record), { mode: 0o600, flush: true })
+      await rename(`${file}.new`, file)
+    })
+  }
+
+  delete(record: JobRecord): Promise<void> {
+    const file = this.#fileOf(record)
+    return this.#change(file, () => rm(file, { force: true }))
+  }
+
+  #fileOf({ info }: JobRecord): string {
+    return join(this.#directory, `${keyOf(info)}.json`)
+  }
+
+  #change(file: string, change: () => Promise<void>): Promise<void> {
+    return this.#writes.run(file, change).catch((error: unknown) => {
+      this.#logger.warn('The record of a job was not updated', { file, error: toDbClusterError(error).message })
+    })
+  }
+}
+
+const readRecord = async (file: string): Promise<JobRecord | undefined> => {
+  try {
+    const record = JSON.parse(await readFile(file, 'utf8')) as JobRecord
+    return typeof record.info.status.transfer === 'string' ? record : undefined
+  } catch {
+    return undefined
+  }
+}

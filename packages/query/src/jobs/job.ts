@@ -1,0 +1,165 @@
+import { mkdir, rm, stat } from 'node:fs/promises'
+import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
+import {
+  DbClusterError,
+  fromErrorBody,
+  isDbClusterError,
+  type JobInfo,
+  LIMITS,
+  type TransferStatus,
+  toErrorBody,
+} from '@dbcluster/protocol'
+import type { FilePart } from './files/part-file.js'
+import { Throttle } from './files/throttle.js'
+import { Upload } from './files/upload.js'
+import type { JobRecord } from './job-store.js'
+import type { JobContext, Stage, Work } from './work.js'
+
+/** One job on its node: its record, its progress, and the file that it receives or offers. The runner changes its state. */
+export class Job {
+  record: JobRecord
+  /** Resolves when the job is done or has failed. */
+  ended: Promise<void> = Promise.resolve()
+  /** Whether a caller has got its status, and so relies on it. */
+  isKnown = false
+  /** Whether its caller has ended the transfer. Only the list of jobs shows it then. */
+  isDismissed = false
+  readonly #directory: string
+  /** Each job has its own throttle, so a caller that sends too many requests delays only itself. */
+  readonly #throttle: Throttle
+  readonly #cancellation = new AbortController()
+  #stage: (() => Stage) | undefined
+  #download: { readonly path: string; readonly bytes: number } | undefined
+  /** Resolves once the work expects a file; with undefined if it never does. */
+  #upload: Promise<Upload | undefined> = Promise.resolve(undefined)
+  #touchedAtMs = performance.now()
+
+  /** @param quietMs the time since the last request to a database of this node */
+  constructor(record: JobRecord, directory: string, quietMs: () => number) {
+    this.record = record
+    this.#directory = directory
+    this.#throttle = new Throttle(quietMs)
+  }
+
+  get info(): JobInfo {
+    const { info } = this.record
+    if (this.#stage === undefined || !this.isActive) return info
+    return { ...info, status: { transfer: info.status.transfer, job: info.job, ...this.#stage() } }
+  }
+
+  /** Whether it holds a slot and disk space: it runs, or its file waits for the caller. */
+  get isActive(): boolean {
+    return this.record.info.state === 'running' || this.#download !== undefined
+  }
+
+  /** Time since the last request of the caller. Each request is served within seconds. */
+  get idleMs(): number {
+    return performance.now() - this.#touchedAtMs
+  }
+
+  /** Does the work, and deletes its files unless one is for the caller. */
+  async run(work: Work, fromRunner: Pick<JobContext, 'intend' | 'stopping'>): Promise<Stage> {
+    const directory = this.#directory
+    const { signal } = this.#cancellation
+    let expectFile = (_upload?: Upload): void => undefined
+    this.#upload = new Promise((resolve) => {
+      expectFile = resolve
+    })
+    const receive = (maxBytes: number): Promise<string> => {
+      const upload = new Upload(join(directory, 'upload'), maxBytes)
+      expectFile(upload)
+      return upload.complete(signal)
+    }
+    const report: JobContext['report'] = (stage) => {
+      this.#stage = typeof stage === 'function' ? stage : () => stage
+    }
+    try {
+      await mkdir(directory, { recursive: true, mode: 0o700 })
+      const result = await work({ id: this.info.job, directory, signal, report, receive, ...fromRunner })
+      if (typeof result !== 'string') return result
+      const { size: bytes } = await stat(result)
+      this.#download = { path: result, bytes }
+      report({ phase: 'ready', bytes })
+      return { phase: 'done', bytes }
+    } catch (error) {
+      // Node.js reports an abort with an error of its own.
+      throw signal.aborted && !isDbClusterError(error) ? signal.reason : error
+    } finally {
+      expectFile()
+      await (await this.#upload)?.close()
+      if (this.#download === undefined) await this.#removeFiles()
+    }
+  }
+
+  /**
+   * The progress, as soon as the job has ended or after `waitMs`.
+   * @throws DbClusterError why it failed
+   */
+  async status(waitMs: number): Promise<TransferStatus> {
+    this.#touchedAtMs = performance.now()
+    const waiting = new AbortController()
+    await Promise.race([this.ended, pause(waitMs, undefined, { signal: waiting.signal }).catch(() => undefined)])
+    waiting.abort()
+    this.#throwFailure()
+    this.isKnown = true
+    return this.info.status
+  }
+
+  /**
+   * The part of its file that begins at this byte.
+   * @param overLibp2p whether it goes to the caller that way
+   * @throws DbClusterError `CONFLICT` while there is no file; why the job failed
+   */
+  async part(at: number, overLibp2p: boolean): Promise<FilePart> {
+    this.#touchedAtMs = performance.now()
+    await this.#throttle.wait({ overLibp2p })
+    this.#throwFailure()
+    if (this.#download !== undefined) {
+      const { path, bytes } = this.#download
+      return { path, at, length: Math.max(0, Math.min(LIMITS.partBytes, bytes - at)) }
+    }
+    throw new DbClusterError('CONFLICT', `the file of this transfer is not ready: ${this.info.status.phase}`, {
+      hint: 'ask for its status until the phase is "ready"',
+    })
+  }
+
+  /**
+   * Takes a part of the caller's file.
+   * @param overLibp2p whether it came that way
+   * @throws DbClusterError `CONFLICT` when none is expected, `DISK_FULL`; why the job failed
+   */
+  async writePart(at: number, bytes: Uint8Array, overLibp2p: boolean): Promise<void> {
+    this.#touchedAtMs = performance.now()
+    // The caller may be faster than the checks that the work begins with.
+    const [upload] = await Promise.all([this.#upload, this.#throttle.wait({ overLibp2p })])
+    if (upload === undefined || this.#cancellation.signal.aborted) await this.ended
+    this.#throwFailure()
+    if (upload !== undefined) return upload.write(at, bytes)
+    throw new DbClusterError('CONFLICT', 'this transfer takes no file', { hint: 'begin an import first' })
+  }
+
+  /** Gives its waiting callers an error that is not stored as its outcome. */
+  refuse(error: DbClusterError): void {
+    this.record = { ...this.record, info: { ...this.info, state: 'failed', error: toErrorBody(error) } }
+  }
+
+  /** Stops its work and deletes its files. Work that is past its point of no return still ends as done. Idempotent. */
+  async cancel(reason: DbClusterError): Promise<void> {
+    this.#cancellation.abort(reason)
+    await this.ended
+    if (this.#download === undefined) return
+    await this.#removeFiles()
+    this.#download = undefined
+  }
+
+  /** A file that stays must not turn a success into a failure. The next start of the node removes it. */
+  #removeFiles(): Promise<void> {
+    return rm(this.#directory, { recursive: true, force: true }).catch(() => undefined)
+  }
+
+  #throwFailure(): void {
+    const { error } = this.record.info
+    if (error !== undefined) throw fromErrorBody(error)
+  }
+}

@@ -1,0 +1,37 @@
+import type { JobKind, Operation, TransferStatus } from '@dbcluster/protocol'
+
+/** The progress of a job, or its result. */
+export type Stage = Omit<TransferStatus, 'transfer' | 'job'>
+
+/** What an install stores before the network votes on it. After a restart, the metadata shows whether it came true. */
+export interface Intent {
+  /** The generation that the name had; 0 if it had none. */
+  readonly generation: number
+  readonly result: Stage
+}
+
+/** What the runner gives to the work of a job. */
+export interface JobContext {
+  readonly id: string
+  /** For its files. The runner removes it. */
+  readonly directory: string
+  /** Aborts when the job is cancelled, or the node stops. */
+  readonly signal: AbortSignal
+  /** Aborts only when the node stops. */
+  readonly stopping: AbortSignal
+  /** Sets the progress that the caller sees. A function is called for each status request. */
+  report(stage: Stage | (() => Stage)): void
+  /** Receives a file of at most `maxBytes` from the caller. @returns its path, once it is complete */
+  receive(maxBytes: number): Promise<string>
+  /** Resolves when the intent is stored. */
+  intend(intent: Intent): Promise<void>
+}
+
+/** The work of a job. @returns its result, or the path of a file for the caller */
+export type Work = (job: JobContext) => Promise<Stage | string>
+
+/** Runs the job of a request on this node. @throws DbClusterError `CONCURRENCY_LIMITED`; why it failed, if it did so at once */
+export type StartJob = (work: Work) => Promise<TransferStatus>
+
+/** The operation that begins a job, and the way to start it. */
+export type JobOrder<K extends JobKind> = Extract<Operation, { readonly op: K }> & { readonly start: StartJob }
