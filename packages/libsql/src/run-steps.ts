@@ -30,9 +30,21 @@ const runStep = async (connection: Connection, progress: Progress, step: Step): 
   else if (step.kind === 'blank') progress.push(DONE)
   else if (step.kind === 'foreignKeys') {
     // SQLite, too, ignores it within a transaction.
-    if (progress.autocommit) connection.session.foreignKeys = step.on
-    progress.push(DONE)
+    progress.push(progress.autocommit ? await switchForeignKeys(connection, step.on) : DONE)
   } else await (progress.autocommit ? runOutside : runWithin)(connection, progress, step)
+}
+
+/**
+ * An ON after the stream's own OFF returns to the database's setting, and cannot fail: clients send it after a migration that has
+ * committed. Any other ON goes to a node, which refuses it if the database has foreign keys off.
+ */
+const switchForeignKeys = async (connection: Connection, on: boolean): Promise<Outcome> => {
+  const { session } = connection
+  const needsNode = on && session.foreignKeys
+  session.foreignKeys = on
+  if (!needsNode) return DONE
+  const [outcome = DONE] = await untilRefusal(connection, [{ sql: 'PRAGMA foreign_keys=ON', args: [], isRead: true }])
+  return hasFailed(outcome) ? outcome : DONE
 }
 
 /** Whether steps begin a transaction that they do not commit. */

@@ -1,3 +1,4 @@
+import { DbClusterError } from '@dbcluster/protocol'
 import { createSqlPlanner } from '@dbcluster/sql'
 import { beforeEach, describe, expect, test } from '@jest/globals'
 import { answerPipeline, readBaton, readPipeline, SocketSession, SqlStream } from '../src/index.js'
@@ -97,6 +98,12 @@ describe.each([
       ...check,
     )
     expect([given, await each('COMMIT', COUNTS)]).toEqual([['0', 'c,2,p,0'], ['1,3']])
+  })
+
+  test('reports that a database cannot switch foreign keys on, but lets a migration end', async () => {
+    executor.each = async () => [{ error: new DbClusterError('SQL_FORBIDDEN', 'they are off') }]
+    expect(await each('PRAGMA foreign_keys=ON')).toEqual([expect.stringContaining('they are off')])
+    expect(await each('PRAGMA foreign_keys=OFF', 'PRAGMA foreign_keys=ON')).toEqual([])
   })
 
   test('keeps foreign keys off for a write behind a read', async () => {

@@ -1,9 +1,7 @@
 import { hasPiece } from './find-code.js'
-import { asciiLower, nameOf } from './identifier.js'
-import { significantTokens } from './lexer.js'
 import { type PlanLimits, planStatement, type StatementPlan } from './plan.js'
 import { pragmaOf } from './pragma-syntax.js'
-import type { Token } from './token.js'
+import { shadowFunction } from './shadow-function.js'
 
 /*
  * The header's `application_id` holds the data version, which nodes of all releases check. The number that the owner sets is the name of
@@ -39,30 +37,13 @@ export const readingOwnersApplicationId = (plan: StatementPlan, limits: PlanLimi
   if (plan.kind === 'ddl' || plan.explain || !/application_id/i.test(sql) || hasPiece(sql, COMMON_TABLE)) return plan
   if (plan.verb === 'PRAGMA')
     return pragmaOf(sql)?.name !== 'application_id' ? plan : planStatement(OWNERS_APPLICATION_ID, limits)
-  const tokens = significantTokens(sql)
-  const uses = [...tokens.keys()].filter((at) => nameAt(sql, tokens[at]) === FUNCTION)
-  if (uses.length === 0) return plan
-  // A common table has no schema and takes no arguments.
-  const dropped = uses.flatMap((at) => [
-    ...(tokens[at - 1]?.type === 'dot' && nameAt(sql, tokens[at - 2]) === 'main' ? [at - 2, at - 1] : []),
-    ...(tokens[at + 1]?.type === 'lparen' && tokens[at + 2]?.type === 'rparen' ? [at + 1, at + 2] : []),
-  ])
-  let text = sql
-  for (const token of dropped.reverse().flatMap((at) => tokens[at] ?? []))
-    text = `${text.slice(0, token.start)} ${text.slice(token.end)}`
-  if (nameAt(sql, tokens[0]) !== 'with') return planStatement(`WITH ${COMMON_TABLE} ${text}`, limits)
-  const end = tokens[nameAt(sql, tokens[1]) === 'recursive' ? 1 : 0]?.end
-  return planStatement(`${text.slice(0, end)} ${COMMON_TABLE},${text.slice(end)}`, limits)
+  const shadowed = shadowFunction(sql, FUNCTION, COMMON_TABLE)
+  return shadowed === undefined ? plan : planStatement(shadowed, limits)
 }
 
 /** Whether a name stands for the owner's number in a statement that {@link readingOwnersApplicationId} has rewritten. */
 export const isOwnersApplicationId = (name: string, sql: string): boolean =>
   name === FUNCTION && hasPiece(sql, COMMON_TABLE)
-
-const nameAt = (sql: string, token: Token | undefined): string | undefined =>
-  token?.type === 'word' || token?.type === 'quoted' || token?.type === 'string'
-    ? asciiLower(nameOf(sql, token))
-    : undefined
 
 /** As SQLite reads the argument (`sqlite3GetInt32`): its first digits, or 0 if they do not fit 32 bits. */
 const int32Of = (text: string): number => {

@@ -65,6 +65,7 @@ export {
 export { explainDialect } from './dialect/errors.js'
 export { decodeExactRows, type ExactRead, wrapForExactValues } from './exact-values.js'
 export { firstCallOf, hasPhrase } from './find-code.js'
+export { plannerWithoutForeignKeys } from './foreign-keys-off.js'
 export { listsTables, withoutHiddenTable } from './hidden-table.js'
 export { quoteIdentifier } from './identifier.js'
 export { significantTokens, tokenAt, tokenize } from './lexer.js'

@@ -1,6 +1,6 @@
 import type { Deadline } from '@dbcluster/base'
 import { type DatabaseRecord, type DataOperation, DbClusterError, type Principal } from '@dbcluster/protocol'
-import type { Dialect } from '@dbcluster/sql'
+import { type Dialect, plannerWithoutForeignKeys } from '@dbcluster/sql'
 import type { CheckedOperation } from './check-statements.js'
 import type { DatabaseComponents } from './components.js'
 import type { Execution } from './execution.js'
@@ -128,7 +128,7 @@ export class Operations {
     database.requireRunning()
     const dialect = this.#dialect
     return {
-      planner,
+      planner: foreignKeys ? planner : plannerWithoutForeignKeys(planner),
       dialect,
       limits,
       reader,

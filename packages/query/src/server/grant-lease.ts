@@ -28,6 +28,8 @@ export interface GrantedLease extends Pick<ReadLease, 'file' | 'term' | 'untilMs
   readonly account?: UsageAccount
   /** The database has the setting `integer_arguments`. */
   readonly integerArguments?: true | undefined
+  /** Whether the database enforces them. @default true */
+  readonly foreignKeys?: boolean
 }
 
 /** A serving process's request for a lease. */
@@ -70,8 +72,20 @@ export const grantToProcess = async (
   const account = accountOf(principal, database, record)
   // The settings may have changed during the wait.
   const { integerArguments } = settingsOf(coordinator.database(name))
+  const { foreignKeys } = record.decree
   const servedBy = network.peerId
-  return { file, limits, term, sinceMs, untilMs, account, servedBy, integerArguments, ...(rate && { rate }) }
+  return {
+    file,
+    limits,
+    term,
+    sinceMs,
+    untilMs,
+    account,
+    servedBy,
+    integerArguments,
+    foreignKeys,
+    ...(rate && { rate }),
+  }
 }
 
 /**

@@ -10,7 +10,7 @@ import {
   type ResultMeta,
   toDbClusterError,
 } from '@dbcluster/protocol'
-import { isRead, transactionControl } from '@dbcluster/sql'
+import { isRead, plannerWithoutForeignKeys, transactionControl } from '@dbcluster/sql'
 import { ensureDatabase, notFound, notKnownYet } from '../admin/create-database.js'
 import { type CheckedOperation, checkStatements } from '../database/check-statements.js'
 import { atStatement } from '../database/failures.js'
@@ -38,14 +38,16 @@ export const handleData = async (node: QueryNode, context: RequestContext, given
     node.coordinator.requireLevel?.(MIGRATION_LEVEL, 'a transaction without foreign keys that reads or stays open')
   let checked: CheckedOperation
   try {
-    checked = checkStatements(node, operation)
+    checked = checkStatements(checksFor(node, known), operation)
   } catch (error) {
     meterOf(node, context, { operation, record: known })?.refused(toDbClusterError(error))
     throw error
   }
-  const { statements, onlyReads, readOnly } = checked
-  if (!onlyReads) authorizeWrites(node, context, { operation, record: known })
+  const { onlyReads, readOnly } = checked
+  if (!onlyReads) authorizeWrites(checksFor(node, known), context, { operation, record: known })
   const record = known ?? (await create(node, context, operation))
+  // The node that has created the database has chosen its foreign keys.
+  const { statements } = record === known ? checked : checkStatements(checksFor(node, record), operation)
   const route = { record, operation, statements, readOnly, principal, deadline, context, local: node.operations }
   const meter = meterOf(node, context, { operation, record })
   const { result, servedBy, attempts, wokeMs } = await node.router.route(route).catch((error: unknown) => {
@@ -58,9 +60,16 @@ export const handleData = async (node: QueryNode, context: RequestContext, given
   return { result, meta: wokeMs === 0 ? meta : { ...meta, wokeMs } }
 }
 
+type Checks = Pick<QueryNode, 'planner' | 'limits'>
+
+const checksFor = (node: Checks, record: DatabaseRecord | undefined): Checks =>
+  record?.decree.foreignKeys === false
+    ? { planner: plannerWithoutForeignKeys(node.planner), limits: node.limits }
+    : node
+
 /** In an open transaction only the write is refused, so the error says which statement that is. */
 const authorizeWrites = (
-  { planner }: QueryNode,
+  { planner }: Checks,
   { principal }: RequestContext,
   { operation, record }: { readonly operation: DataOperation; readonly record: DatabaseRecord | undefined },
 ): void => {

@@ -7,7 +7,7 @@ import {
   toDbClusterError,
 } from '@dbcluster/protocol'
 import type { Caller, FileReader } from '@dbcluster/reader'
-import type { SqlPlanner } from '@dbcluster/sql'
+import { plannerWithoutForeignKeys, type SqlPlanner } from '@dbcluster/sql'
 import { type CheckedStatement, checkStatements } from '../database/check-statements.js'
 import { withIntegerArguments } from '../database/integer-arguments.js'
 import type { HeldLease } from '../database/leases/read-lease.js'
@@ -64,7 +64,8 @@ export const leasedRead = async (
   if (leasedLevel(given) === undefined) return undefined
   const operation = lease.integerArguments ? withIntegerArguments(given as ReadOperation) : (given as ReadOperation)
   const { limits, file, account, servedBy, rate } = lease
-  const { reader, planner, usage } = components
+  const { reader, usage } = components
+  const planner = lease.foreignKeys === false ? plannerWithoutForeignKeys(components.planner) : components.planner
   const statements = readsOf({ planner, limits }, operation)
   if (statements === undefined) return undefined
   const context: ReadContext =

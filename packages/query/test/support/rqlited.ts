@@ -18,7 +18,7 @@ export interface TestReplica {
 const binary = await describeRqlited(await findRqlited({ configuredPath: process.env.DBCLUSTER_RQLITED }))
 
 /** Starts one, ready to serve. `DBCLUSTER_RQLITED` names another binary than the embedded one. */
-export const startReplica = async (): Promise<TestReplica> => {
+export const startReplica = async ({ foreignKeys = true } = {}): Promise<TestReplica> => {
   const directory = await mkdtemp(join(tmpdir(), 'dbcluster-query-'))
   const [httpPort = 0, raftPort = 0] = await freePorts(2)
   const spec = {
@@ -31,7 +31,7 @@ export const startReplica = async (): Promise<TestReplica> => {
     raftPort,
     start: { kind: 'bootstrap' },
     timing: 'local',
-    foreignKeys: true,
+    foreignKeys,
   } as const
   const rqlited = createReplicaProcess({ spec, binary })({ logger: silentLogger })
   const sleep = async (): Promise<void> => {

@@ -1,4 +1,5 @@
 import { isOwnersApplicationId } from '../application-id.js'
+import { isForeignKeysOff } from '../foreign-keys-off.js'
 import { nameOf, quoteIdentifier } from '../identifier.js'
 import { refusal } from '../refusals.js'
 import type { TokenRange } from '../split.js'
@@ -102,7 +103,8 @@ class Rewriter {
     if (!isVolatileName(name)) return asItIs
     const offset = source.tokens[at]?.start ?? 0
     if (name.startsWith('pragma_')) {
-      if (!SCHEMA_PRAGMA_FUNCTIONS.has(name) && !isOwnersApplicationId(name, source.sql) && !countsOrphans(source, at))
+      const isShadowed = isOwnersApplicationId(name, source.sql) || isForeignKeysOff(name, source.sql)
+      if (!SCHEMA_PRAGMA_FUNCTIONS.has(name) && !isShadowed && !countsOrphans(source, at))
         this.#policy.replica(name, offset)
       return asItIs
     }
