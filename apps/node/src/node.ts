@@ -209,6 +209,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     copies,
     transfersDirectory,
     seedsDirectory,
+    reservationsFile: join(dataDir, 'reserved-names.json'),
     jobsDirectory: join(dataDir, 'jobs'),
     removedReplicas,
     gates,

@@ -32,10 +32,27 @@ export type BackupOperation =
   /** Reads all backups of a database from the store, and opens the last one. {@link TransferStatus} tells how far it is. */
   | { readonly op: 'checkBackups'; readonly database: string }
   /**
-   * Takes over the API keys of a network that is gone, from its record in the store, and tells which databases it had. For operators.
+   * Reserves the names of a network that is gone, takes over its API keys, and lists its databases. For operators.
    * `network` is its id, where the store has several.
    */
   | { readonly op: 'restoreNetwork'; readonly network?: string }
+  /** Changes the names that are reserved for that restore, on all nodes, and lists the requested ones. For operators. */
+  | ({ readonly op: 'reservations' } & ReservationsChange)
+
+/** Full names, such as `myapp_users`. */
+export interface ReservationsChange {
+  /** Each stays reserved until it has a database of a later generation than this. */
+  readonly reserve?: { readonly name: string; readonly generation: number }[]
+  readonly release?: string[] | 'all'
+}
+
+/** The reserved names after a change. */
+export interface Reservations {
+  /** Those that a caller has tried to use. */
+  readonly requested: readonly string[]
+  /** Those that the change has given up. */
+  readonly released: readonly string[]
+}
 
 /** Result of each, by name. */
 export interface BackupResults {
@@ -50,6 +67,7 @@ export interface BackupResults {
   readonly backupsOf: { readonly backups: readonly BackupInfo[] }
   readonly checkBackups: TransferStatus
   readonly restoreNetwork: RestoredNetwork
+  readonly reservations: Reservations
 }
 
 /** The state that a restore would give. */
@@ -73,12 +91,16 @@ export interface RestoredNetwork {
   readonly taken_at: string
   /** API keys that it had, revoked ones included. They are valid, or revoked, as they were. */
   readonly keys: number
-  /** Its databases. Their content is not restored yet. */
+  /** Whether all nodes have reserved the names. That needs level 4. */
+  readonly reserved?: boolean
+  /** Its databases. This operation restores none of them. */
   readonly databases: readonly {
     /** The full name: `myapp_users`. */
     readonly database: string
     readonly replication_factor: number
     readonly foreign_keys: boolean
+    /** Present if this network has restored it already. */
+    readonly restored?: { readonly replication_factor: number }
   }[]
 }
 

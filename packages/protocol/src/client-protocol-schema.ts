@@ -36,6 +36,10 @@ const app = Type.Optional(Type.String({ maxLength: LIMITS.appNameChars }))
 const network = Type.Optional(Type.String({ pattern: '^[0-9a-f]{32}$' }))
 const peek = Type.Optional(Type.Boolean())
 const as = Type.String({ maxLength: 256 })
+const reservable = { maxItems: LIMITS.reservedNames }
+const reservation = Type.Object({ name: as, generation: Type.Integer({ minimum: 0 }) }, closed)
+const reserve = Type.Optional(Type.Array(reservation, reservable))
+const release = Type.Optional(Type.Union([Type.Literal('all'), Type.Array(as, reservable)]))
 const time = Type.Optional(TimestampSchema)
 const generation = Type.Optional(Type.Integer({ minimum: 1, maximum: Number.MAX_SAFE_INTEGER }))
 const position = Type.Optional(Type.String({ maxLength: 64 }))
@@ -146,6 +150,7 @@ export const operations = Type.Union([
   Type.Object({ op: Type.Literal('previewRestore'), ...database, atMs: time, network }, closed),
   Type.Object({ op: Type.Literal('promote'), ...database, job, as }, closed),
   Type.Object({ op: Type.Literal('restoreNetwork'), network }, closed),
+  Type.Object({ op: Type.Literal('reservations'), reserve, release }, closed),
   Type.Object({ op: Type.Literal('backups'), app, exists: Type.Optional(Type.Boolean()), ...selection }, closed),
   Type.Object({ op: Type.Literal('backupsOf'), ...database }, closed),
   Type.Object({ op: Type.Literal('checkBackups'), ...database, job }, closed),

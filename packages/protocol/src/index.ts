@@ -7,6 +7,8 @@ export {
   type CopyPosition,
   chooseBackup,
   type DamagedBackup,
+  type Reservations,
+  type ReservationsChange,
   type RestoredNetwork,
   type RestorePreview,
 } from './backup-info.js'
@@ -113,6 +115,7 @@ export {
   LEVEL,
   MIGRATION_LEVEL,
   MONITOR_LEVEL,
+  RESERVATIONS_LEVEL,
   readVersion,
   SCALE_LEVEL,
   STORE_IDENTITY_LEVEL,

@@ -46,6 +46,9 @@ export const STORE_IDENTITY_LEVEL = 4
 /** The level from which a majority checks the guards of a database before its deletion, and a seal ends with its import. */
 export const GUARDS_LEVEL = 4
 
+/** The level from which nodes send and store the names that are reserved for the databases of a lost network. */
+export const RESERVATIONS_LEVEL = 4
+
 /** The level of a node that announces none, and of data without a mark. */
 export const FIRST_LEVEL = 1
 

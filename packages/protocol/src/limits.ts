@@ -4,6 +4,8 @@ export const LIMITS = {
   appNameChars: 32,
   /** Longest database name as the app knows it. */
   databaseNameChars: 64,
+  /** Names that wait for the restore of a network. They fit into one frame. */
+  reservedNames: 200_000,
   /** Databases that one credential may name. */
   databasesPerKey: 1_000,
   /** Databases on one page of a list. */

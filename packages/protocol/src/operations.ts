@@ -7,6 +7,7 @@ import {
   HISTORY_LEVEL,
   JOBS_LEVEL,
   MONITOR_LEVEL,
+  RESERVATIONS_LEVEL,
   SCALE_LEVEL,
 } from './levels.js'
 import { LIMITS } from './limits.js'
@@ -84,6 +85,7 @@ const TABLE = {
   previewRestore: { scope: 'admin', repeatable: true, level: JOBS_LEVEL, http: 'GET /v1/backups/{database}/preview' },
   restore:        { scope: 'admin', http: 'POST /v1/transfers/restore' },
   restoreNetwork: { scope: 'operator', repeatable: true, long: true, audit: 'restoreNetwork' },
+  reservations:   { scope: 'operator', repeatable: true, changes: true, level: RESERVATIONS_LEVEL },
   checkBackups:   { scope: 'admin', repeatable: true, http: 'POST /v1/transfers/check' },
 
   // The history, and branches.

@@ -1,8 +1,29 @@
-import { type Moment, type RestoredNetwork, splitInternalName, toDbClusterError } from '@dbcluster/protocol'
+import { setTimeout as pause } from 'node:timers/promises'
+import { runJob } from '@dbcluster/client'
+import {
+  internalName,
+  LIMITS,
+  type Moment,
+  type RestoredNetwork,
+  splitInternalName,
+  type TransferStatus,
+  toDbClusterError,
+} from '@dbcluster/protocol'
 import { describeRestored } from './describe-restored.js'
-import { showTransfer } from './follow-transfer.js'
+import { printNotes } from './import-report.js'
 import { momentOf } from './moment.js'
 import type { OperatorLine } from './operator-line.js'
+import { ProgressLine } from './progress-line.js'
+import { RestoreQueue } from './restore-queue.js'
+import { formatCount } from './units.js'
+import { untilInterrupted } from './until-interrupted.js'
+
+/** Half of the jobs that a node admits. */
+const AT_ONCE = 8
+/** The shortest time between two polls for requested names, and between two requests for a free slot. */
+const POLL_MS = 500
+/** A restore waits 10 minutes for other jobs to free a slot. */
+const SLOT_POLLS_MAX = 1_200
 
 /** Which state `backup restore-all` brings back. */
 export interface RestoreAllOptions {
@@ -12,54 +33,119 @@ export interface RestoreAllOptions {
   readonly at?: number
 }
 
+type Database = RestoredNetwork['databases'][number]
+
+interface Run extends Pick<OperatorLine, 'ask'> {
+  readonly source: Moment & { readonly network: string }
+  /** The ids of restores that an interrupted command has left running, by the name of their database. */
+  readonly running: ReadonlyMap<string, string>
+  readonly signal: AbortSignal
+}
+
+/** The databases that were not restored. */
+type Failures = Record<'missing' | 'taken', string[]>
+
 /**
- * Brings back the API keys and all databases of a network that is gone. Databases that have tables are left as they are, so the command
- * can be repeated. A database without tables is restored: any request of an application creates one.
- * @returns whether all databases are there
+ * Brings back the API keys and all databases of a network that is gone. The nodes reserve the names first, and know which databases
+ * are restored, so the command can be repeated.
+ * @returns whether all databases are there, and from the backup
  */
-export const restoreAll = async (line: OperatorLine, { network, at }: RestoreAllOptions): Promise<boolean> => {
-  const found = await line.ask({ op: 'restoreNetwork', ...(network === undefined ? {} : { network }) })
-  process.stdout.write(
-    `Network ${found.network}, as it was at ${found.taken_at}: API keys ${found.keys}, databases ${found.databases.length}\n`,
-  )
-  if (at !== undefined) {
-    const time = new Date(at).toISOString()
-    process.stdout.write(
-      `The databases get their content of ${time}. API keys and the list of databases do not go back.\n`,
-    )
-  }
+export const restoreAll = async ({ ask }: OperatorLine, { network, at }: RestoreAllOptions): Promise<boolean> => {
+  // First, so that a job that ends meanwhile is in one of the two responses.
+  const running = await runningRestores(ask)
+  const found = await ask({ op: 'restoreNetwork', ...(network === undefined ? {} : { network }) })
+  printStart(found, at)
   const source = { network: found.network, ...momentOf({ at }) }
-  let failures = 0
-  let kept = 0
-  for (const one of found.databases) {
-    const { database: name } = one
-    try {
-      process.stdout.write(`${name}: ${await restoreOne(line, one, source)}\n`)
-    } catch (thrown) {
-      const { code, message } = toDbClusterError(thrown)
-      if (code === 'CANCELLED') throw thrown
-      if ((code === 'CONFLICT' || code === 'BACKUP_NOT_FOUND') && (await hasTables(line, name))) {
-        process.stdout.write(`${name}: exists, and stays as it is\n`)
-        kept += 1
-        continue
+  const { missing, taken } = await untilInterrupted((signal) =>
+    restoreEach(found.databases, { ask, source, running, signal }),
+  )
+  // This only tidies up: a reservation has no effect on a database that is restored or has tables.
+  await ask({ op: 'reservations', release: taken }).catch(() => undefined)
+  if (taken.length > 0)
+    process.stderr.write(
+      `\nNot from the backup: ${formatCount(taken.length, 'database')}. To replace one: dbcluster db restore NAME --network ${found.network} --replace\nWith --as OTHER in place of --replace, you keep both.\n`,
+    )
+  if (missing.length > 0)
+    process.stderr.write(
+      `\nMissing: ${formatCount(missing.length, 'database')}. Run the command again to retry. A name stays reserved until it is restored, or you give it up: dbcluster backup release NAME\n`,
+    )
+  if (missing.length > 0 && at !== undefined)
+    process.stderr.write('Those that have no state of that time need another --at, or none for their last state.\n')
+  return missing.length + taken.length === 0
+}
+
+const printStart = (
+  { network, taken_at, keys, databases, reserved }: RestoredNetwork,
+  at: number | undefined,
+): void => {
+  process.stdout.write(
+    `Network ${network}, as it was at ${taken_at}: API keys ${keys}, databases ${databases.length}\n`,
+  )
+  if (reserved !== true)
+    process.stderr.write(
+      'Nodes before 0.4.0 reserve no names. Keep applications stopped until this command has ended.\n',
+    )
+  if (at === undefined) return
+  const time = new Date(at).toISOString()
+  process.stdout.write(
+    `The databases get their content of ${time}. API keys and the list of databases do not go back.\n`,
+  )
+}
+
+/** None in a network that cannot list its jobs. */
+const runningRestores = async (ask: Run['ask']): Promise<Run['running']> => {
+  const list = await ask({ op: 'jobs', state: 'running', limit: LIMITS.jobsListed }).catch(() => undefined)
+  const restores = (list?.jobs ?? []).filter(({ kind, database, source }) => kind === 'restore' && source === database)
+  return new Map(restores.map(({ app, database, job }) => [internalName(app, database), job]))
+}
+
+/** Restores several databases at once, and first those that applications wait for. @throws DbClusterError `CANCELLED` */
+const restoreEach = async (all: readonly Database[], run: Run): Promise<Failures> => {
+  const { ask, signal } = run
+  const databases = new Map(all.map((one) => [one.database, one]))
+  const queue = new RestoreQueue(databases.keys())
+  const progress = new ProgressLine(process.stderr)
+  const failures: Failures = { missing: [], taken: [] }
+  let [ended, nextPollMs, polled] = [0, 0, Promise.resolve()]
+  queue.prefer(run.running.keys())
+
+  const next = async (): Promise<Database | undefined> => {
+    if (performance.now() >= nextPollMs) {
+      nextPollMs = performance.now() + POLL_MS
+      // Only the order depends on the response.
+      polled = ask({ op: 'reservations' }).then(
+        ({ requested }) => queue.prefer(requested),
+        () => undefined,
+      )
+    }
+    await polled
+    return signal.aborted ? undefined : databases.get(queue.take() ?? '')
+  }
+  const work = async (): Promise<void> => {
+    for (let one = await next(); one !== undefined; one = await next()) {
+      const { database: name } = one
+      progress.show(`${ended} of ${formatCount(all.length, 'database')}`)
+      try {
+        const { text, notes } = await restoreOne(one, run).finally(() => progress.clear())
+        printNotes(process.stderr, name, notes)
+        process.stdout.write(`${name}: ${text}\n`)
+      } catch (thrown) {
+        const { code, message } = toDbClusterError(thrown)
+        failures[code === 'CONFLICT' && (await hasTables(ask, name)) ? 'taken' : 'missing'].push(name)
+        process.stderr.write(`${name}: ${message}\n`)
       }
-      failures += 1
-      process.stderr.write(`${name}: ${message}\n`)
+      ended += 1
+      queue.end(name)
     }
   }
-  if (kept > 0) {
-    const command = `dbcluster db restore NAME --network ${found.network} --as OTHER`
-    process.stdout.write(`\nTo get the backup of a database that stays: ${command}\n`)
-  }
-  if (failures > 0) process.stderr.write(`\n${failures} databases are missing. Run the command again to retry them.\n`)
-  if (failures > 0 && at !== undefined) {
-    process.stderr.write('Those that have no state of that time need another --at, or none for their last state.\n')
-  }
-  return failures === 0
+  await Promise.all(Array.from({ length: AT_ONCE }, work))
+  if (signal.aborted) process.stderr.write('\nThe other names stay reserved. Run the command again to restore them.\n')
+  signal.throwIfAborted()
+  return failures
 }
 
 /** False where that cannot be learnt: the database then counts as missing. */
-const hasTables = async ({ ask }: OperatorLine, name: string): Promise<boolean> => {
+const hasTables = async (ask: Run['ask'], name: string): Promise<boolean> => {
   const { app, database } = splitInternalName(name)
   return ask<'schema'>({ op: 'schema', database }, app).then(
     ({ tables }) => tables.length > 0,
@@ -67,19 +153,43 @@ const hasTables = async ({ ask }: OperatorLine, name: string): Promise<boolean> 
   )
 }
 
-/** @returns what to tell of it */
+/** Restores a database unless that is done, and gives it its replication factor. @returns what to print */
 const restoreOne = async (
-  { ask }: OperatorLine,
-  { database: name, replication_factor }: RestoredNetwork['databases'][number],
-  source: Moment & { readonly network: string },
-): Promise<string> => {
+  { database: name, replication_factor: wanted, restored }: Database,
+  run: Run,
+): Promise<{ readonly text: string; readonly notes: readonly string[] }> => {
   const { app, database } = splitInternalName(name)
-  const operation = { op: 'restore', database, as: database, ...source } as const
-  const done = `holds what it held ${describeRestored(await showTransfer(operation, { ask, app, name }))}`
-  const status = await ask<'status'>({ op: 'status', database }, app)
-  if (status.replication_factor === replication_factor) return done
-  return await ask({ op: 'setReplication', database, replicationFactor: replication_factor }, app).then(
-    () => done,
-    (error: unknown) => `${done}, on ${status.replication_factor} nodes: ${toDbClusterError(error).message}`,
+  const done = restored === undefined ? await runRestore(name, run) : undefined
+  const text = done === undefined ? 'is restored already' : `holds what it held ${describeRestored(done)}`
+  const notes = done?.notes ?? []
+  const { replication_factor: factor } = restored ?? (await run.ask<'status'>({ op: 'status', database }, app))
+  // An operator may have added replicas since an earlier run.
+  if (factor === wanted || (restored !== undefined && factor > wanted)) return { text, notes }
+  return run.ask({ op: 'setReplication', database, replicationFactor: wanted }, app).then(
+    () => ({ text, notes }),
+    (error: unknown) => ({ text: `${text}, on ${factor} nodes: ${toDbClusterError(error).message}`, notes }),
   )
+}
+
+const runRestore = async (name: string, { ask, source, running, signal }: Run): Promise<TransferStatus> => {
+  const { app, database } = splitInternalName(name)
+  const follow = (job?: string): Promise<TransferStatus> =>
+    runJob(
+      async (step, stepSignal) => {
+        stepSignal?.throwIfAborted()
+        return ask(step, app)
+      },
+      { op: 'restore', database, as: database, ...source },
+      { signal, job },
+    )
+  const earlier = running.has(name) ? await follow(running.get(name)).catch(() => undefined) : undefined
+  if (earlier !== undefined) return earlier
+  for (let polls = 0; ; polls += 1) {
+    try {
+      return await follow()
+    } catch (error) {
+      if (toDbClusterError(error).code !== 'CONCURRENCY_LIMITED' || polls === SLOT_POLLS_MAX) throw error
+      await pause(POLL_MS)
+    }
+  }
 }

@@ -9,6 +9,7 @@ import type { Command } from 'commander'
 import { acceptStore } from './backup-accept-store.js'
 import { checkBackups } from './backup-check.js'
 import { type BackupLine, chooseDatabases, type NamedDatabase, withBackups } from './backup-line.js'
+import { releaseNames } from './backup-release.js'
 import { type RestoreAllOptions, restoreAll } from './backup-restore-all.js'
 import { unpackBackup } from './backup-unpack.js'
 import { chooseDataDir } from './choose-data-dir.js'
@@ -96,6 +97,16 @@ export const addBackupCommand = (program: Command, init: ProcessInit): void => {
       withOperatorLine({ ...init, dataDir }, async (line) => {
         if (!(await restoreAll(line, options))) process.exitCode = 1
       }),
+    )
+
+  backup
+    .command('release')
+    .description('give up names that `backup restore-all` has reserved, so that applications can create them empty')
+    .argument('[names...]', 'such as myapp_users')
+    .addOption(nodeOption())
+    .option('--all', 'every name that is still reserved')
+    .action((names: readonly string[], { dataDir, all }: { readonly dataDir?: string; readonly all?: true }) =>
+      withOperatorLine({ ...init, dataDir }, (line) => releaseNames(line, names, all === true)),
     )
 }
 

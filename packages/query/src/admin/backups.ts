@@ -1,6 +1,9 @@
 import { beginsWithDigit, DbClusterError, type OperationResults, SCALE_LEVEL } from '@dbcluster/protocol'
 import type { RequestContext } from '../routing/request-context.js'
+import { changeReservations, type ReservationComponents } from './change-reservations.js'
 import type { StoreComponents } from './components.js'
+import { lastGeneration, reservesEverywhere } from './reserved-names.js'
+import { isRestoredFrom } from './seed-network.js'
 
 /** @throws DbClusterError `BACKUPS_OFF` */
 export const backupsOf = ({ backups }: Pick<StoreComponents, 'backups'>): NonNullable<StoreComponents['backups']> => {
@@ -11,17 +14,32 @@ export const backupsOf = ({ backups }: Pick<StoreComponents, 'backups'>): NonNul
 }
 
 /**
- * Takes over the API keys of a network that is gone. It can be repeated: a key that is known here stays as it is.
- * @throws DbClusterError `BACKUPS_OFF`, `BACKUP_NOT_FOUND`, `CONFLICT` if the store has several other networks, `NOT_ADMITTED`
+ * Reserves the names of a network that is gone, and then takes over its API keys. It can be repeated: a key that is known here stays as it is.
+ * @throws DbClusterError `BACKUPS_OFF`, `BACKUP_NOT_FOUND`, `CONFLICT` if the store has several other networks, `NOT_ADMITTED`; the
+ * errors of {@link changeReservations}
  */
 export const restoreNetwork = async (
-  node: StoreComponents,
-  { deadline }: RequestContext,
+  node: StoreComponents & ReservationComponents,
+  context: RequestContext,
   wanted: string | undefined,
 ): Promise<OperationResults['restoreNetwork']> => {
+  const { deadline } = context
   const { network, takenAtMs, content } = await backupsOf(node).networks.find(wanted, deadline.signal)
   if (content.keys.some(({ grant }) => grant?.databases?.some(beginsWithDigit)))
     node.coordinator.requireLevel?.(SCALE_LEVEL, 'a key for a database whose name begins with a digit')
+  const databases = content.databases.map(({ name, ...settings }) => {
+    const record = node.coordinator.database(name)
+    const isRestored = record !== undefined && isRestoredFrom(record, network)
+    const restored = isRestored && {
+      replication_factor: record.placement?.replicationFactor ?? record.decree.replicationFactor,
+    }
+    return { database: name, ...settings, ...(restored && { restored }) }
+  })
+  const reserve = databases
+    .filter(({ restored }) => restored === undefined)
+    .map(({ database: name }) => ({ name, generation: lastGeneration(node.coordinator, name) }))
+  const reserved = reservesEverywhere(node.coordinator)
+  if (reserve.length > 0) await changeReservations(node, context, { reserve })
   for (const { id, grant, revoked } of content.keys) {
     deadline.check()
     // A revoked key must not be valid even for a moment, so it is restored without its permissions.
@@ -31,6 +49,7 @@ export const restoreNetwork = async (
     network,
     taken_at: new Date(takenAtMs).toISOString(),
     keys: content.keys.length,
-    databases: content.databases.map(({ name, ...settings }) => ({ database: name, ...settings })),
+    reserved,
+    databases,
   }
 }

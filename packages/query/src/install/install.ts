@@ -14,16 +14,18 @@ import { quoteIdentifier } from '@dbcluster/sql'
 import type { AdminComponents } from '../admin/components.js'
 import { quotaOf } from '../admin/create-database.js'
 import { type JobListComponents, runningJobsOfApp } from '../admin/list-jobs.js'
+import { withNetwork } from '../admin/seed-network.js'
 import { usedBytesOf } from '../database/disk.js'
 import type { JobContext, Stage, StartJob } from '../jobs/work.js'
 import type { RequestContext } from '../routing/request-context.js'
-import { hasTables, runOwn, seedDatabase, seedIfEmpty, type TargetComponents } from './empty-target.js'
+import { checkUnreserved, type UnreservedComponents } from './check-unreserved.js'
+import { hasTables, runOwn, seedDatabase, seedIfEmpty } from './empty-target.js'
 import { awaitDecision, INSTALLED, seedOf } from './outcome.js'
 import { type InstallPlan, type InstallRequest, planInstall, type Situation } from './plan.js'
 import type { Fetched, Source } from './sources/source.js'
 
 /** What a file is installed with. */
-export type InstallComponents = TargetComponents &
+export type InstallComponents = UnreservedComponents &
   JobListComponents &
   Pick<AdminComponents, 'admission' | 'backups' | 'maxSizeBytes' | 'nowMs' | 'replicas' | 'seedsDirectory'>
 
@@ -52,21 +54,25 @@ export class Install {
 
   /** Refuses what cannot succeed, before any file is sent or copied. @throws DbClusterError what `planInstall` throws */
   async check(): Promise<void> {
+    await this.#checkUnreserved()
     const record = this.#node.coordinator.database(this.#name)
     if (this.#plan().replaces !== 'empty' || record === undefined) return
     this.#plan({ hasTables: await hasTables(this.#node, this.#context, { database: this.#request.target, record }) })
   }
 
-  /** Starts the job. It holds its place in the quota from this very turn of the event loop. */
-  start(source: Source, start: StartJob): Promise<TransferStatus> {
+  /**
+   * Starts the job. It holds its place in the quota from this very turn of the event loop.
+   * @param fromNetwork the network that made the backup, if the file is one of the target
+   */
+  start(source: Source, start: StartJob, fromNetwork?: string): Promise<TransferStatus> {
     this.#plan()
-    return start((job) => this.#run(source, job))
+    return start((job) => this.#run(source, job, fromNetwork))
   }
 
-  async #run(source: Source, job: JobContext): Promise<Stage> {
+  async #run(source: Source, job: JobContext, fromNetwork: string | undefined): Promise<Stage> {
     const { coordinator, seedsDirectory } = this.#node
     const subject = { app: this.#context.principal.app, job: job.id, database: this.#request.target }
-    const seed = seedOf(subject)
+    const seed = withNetwork(seedOf(subject), fromNetwork)
     const file = join(seedsDirectory, `${seed}.sqlite`)
     let result = INSTALLED
     try {
@@ -94,6 +100,7 @@ export class Install {
     const { seed, file, computedIndexes = [] } = fetched
     const { signal } = job
     const [usedBytes, bytes] = await Promise.all([usedBytesOf(file), replicas.seeds.bytes(seed)])
+    await this.#checkUnreserved()
     const ahead = await this.#jobsAhead(job.id)
     const { replaces, foreignKeys, settings } = this.#plan({ source: { ...fetched, usedBytes } }, ahead)
     const { first, later } = splitSettings(settings, coordinator.level)
@@ -119,6 +126,12 @@ export class Install {
     }
     // With a history, the seed becomes the first image.
     return backups?.withFirstImage({ database: this.#name, seed, file }, make) ?? make()
+  }
+
+  /** A reserved name takes only its own backup. */
+  async #checkUnreserved(): Promise<void> {
+    const { source, target } = this.#request
+    if (source !== target) await checkUnreserved(this.#node, this.#context, target)
   }
 
   /** @param jobs those that count against the quota */

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Coordinator } from '@dbcluster/coordinator'
 import { type DatabaseRecord, DbClusterError, internalName, type JobInfo, successorName } from '@dbcluster/protocol'
+import { hasSeed } from '../admin/seed-network.js'
 import type { Intent, Stage } from '../jobs/work.js'
 
 /*
@@ -31,7 +32,7 @@ export const seedOf = ({ app, job }: Pick<Install, 'app' | 'job'>): string =>
 
 /** Whether a database began from this seed. It may have been deleted since. */
 export const isInstalled = (record: DatabaseRecord | undefined, seed: string): boolean =>
-  record?.established === true && record.decree.seed === seed
+  record?.established === true && hasSeed(record, seed)
 
 /**
  * Waits until the network has decided on the seed of a job. An earlier run of this node, or a retry on another node, may have proposed it.
@@ -68,7 +69,7 @@ export const resultAfterRestart = async (
 const isProposed = (records: Records, name: string, seed: string): boolean => {
   const [own, successor] = [records.record(name), records.record(successorName(name))]
   const last = (successor?.decree.generation ?? 0) > (own?.decree.generation ?? 0) ? successor : own
-  return last?.decree.seed === seed && !last.established && !last.deleted
+  return last !== undefined && hasSeed(last, seed) && !last.established && !last.deleted
 }
 
 const unknown = ({ database }: Install, why: string): DbClusterError =>

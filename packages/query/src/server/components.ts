@@ -3,6 +3,7 @@ import type { AuditLog } from '@dbcluster/protocol'
 import type { Dialect } from '@dbcluster/sql'
 import type { AuditTrail } from '../admin/audit-trail.js'
 import type { AdminComponents } from '../admin/components.js'
+import type { ReservedNames } from '../admin/reserved-names.js'
 import type { LocalDatabases } from '../database/local-databases.js'
 import type { Operations } from '../database/operations.js'
 import type { JobRunner } from '../jobs/runner.js'
@@ -15,6 +16,8 @@ export interface QueryComponents extends AdminComponents {
   readonly audit: AuditLog
   /** For the records of jobs. Without it, a restart forgets them. */
   readonly jobsDirectory?: string
+  /** For the names that wait for the restore of a network. Without it, a restart forgets them. */
+  readonly reservationsFile?: string
 }
 
 /** The components, and the state that the node keeps between requests. */
@@ -24,5 +27,6 @@ export interface QueryNode extends QueryComponents {
   readonly operations: Operations
   readonly router: Router
   readonly jobs: JobRunner
+  readonly reserved: ReservedNames
   readonly trail: AuditTrail
 }

@@ -48,7 +48,7 @@ export interface LeaseRequest {
  * @returns undefined if the process has to send each request to the node
  */
 export const grantToProcess = async (
-  { authenticator, coordinator, databases, gates, network, limits }: QueryNode,
+  { authenticator, coordinator, databases, gates, network, limits, reserved }: QueryNode,
   { credential, database: given, requests, proven }: LeaseRequest,
   { admission, holder }: { readonly admission: Admission; readonly holder: LeaseHolder | undefined },
 ): Promise<GrantedLease | undefined> => {
@@ -57,7 +57,7 @@ export const grantToProcess = async (
   authorize(principal, 'read', database)
   const name = internalName(principal.app, database)
   const record = coordinator.database(name)
-  if (record === undefined) return undefined
+  if (record === undefined || reserved.has(name)) return undefined
   const isAsleep = gates.isClosed(name)
   // Requests that were served count even if no lease follows.
   const rate = admission.charge(principal, name, requests)

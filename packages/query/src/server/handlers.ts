@@ -3,6 +3,7 @@ import {
   DbClusterError,
   hasNameWithDigit,
   internalName,
+  isDataOperation,
   type JobKind,
   mayChange,
   nodeOfTransfer,
@@ -12,6 +13,7 @@ import {
   SCALE_LEVEL,
 } from '@dbcluster/protocol'
 import { restoreNetwork } from '../admin/backups.js'
+import { changeReservations } from '../admin/change-reservations.js'
 import { ensureDatabase, existing, notFound } from '../admin/create-database.js'
 import { listHistory } from '../admin/history/list-history.js'
 import { shipEnded, shipHistory } from '../admin/history/ship-history.js'
@@ -28,6 +30,7 @@ import { restorableOf } from '../admin/restorable.js'
 import { changeSettings, settingsResult } from '../admin/settings.js'
 import { databaseStatus, inventory, sleepOrWake } from '../admin/status.js'
 import { checkUnprotected } from '../database/restrictions.js'
+import { checkUnreserved } from '../install/check-unreserved.js'
 import { previewRestore } from '../install/sources/past.js'
 import { beginJob } from '../jobs/begin-job.js'
 import { serveTransfer } from '../jobs/serve-transfer.js'
@@ -47,14 +50,21 @@ export const handle = (node: QueryNode, context: RequestContext): Promise<Handle
   const { principal } = context
   const { operation } = context.request
   const { scope, readersToo } = OPERATIONS[operation.op]
-  if ('database' in operation) {
-    internalName(principal.app, operation.database)
-    authorize(principal, readersToo === true ? 'read' : scope, operation.database)
-  } else authorize(principal, scope)
+  const name = 'database' in operation ? internalName(principal.app, operation.database) : ''
+  if ('database' in operation) authorize(principal, readersToo === true ? 'read' : scope, operation.database)
+  else authorize(principal, scope)
   if (context.hops === 0 && hasNameWithDigit(operation))
     node.coordinator.requireLevel?.(SCALE_LEVEL, 'a database name that begins with a digit')
-  return (HANDLERS[operation.op] as Handler<OperationName>)(node, context, operation)
+  const handler = HANDLERS[operation.op] as Handler<OperationName>
+  if (context.hops > 0 || !usesRows(operation) || !node.reserved.has(name)) return handler(node, context, operation)
+  return context.deadline
+    .wait(checkUnreserved(node, context, operation.database))
+    .then(() => handler(node, context, operation))
 }
+
+/** Whether an operation creates its database, or reads or writes what it holds now. */
+const usesRows = (operation: Operation): operation is Operation & { readonly database: string } =>
+  isDataOperation(operation) || operation.op === 'open' || operation.op === 'branch' || operation.op === 'promote'
 
 /** For work that keeps to the deadline by itself, or that must say whether it has changed something. */
 const untimed =
@@ -152,6 +162,7 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
   checkBackups: job,
   previewRestore: timed(previewRestore),
   restore: job,
+  reservations: timed(changeReservations),
   restoreNetwork: timed((node, context, { network }) => restoreNetwork(node, context, network)),
 
   // The history, and branches.

@@ -23,6 +23,7 @@ import {
 } from '@dbcluster/protocol'
 import { AuditTrail, type Call } from '../admin/audit-trail.js'
 import { type CopiedState, type CopyOptions, copyWhole } from '../admin/copy-whole.js'
+import { ReservedNames } from '../admin/reserved-names.js'
 import type { LocalReplicas } from '../database/components.js'
 import type { DatabaseActivity } from '../database/gates.js'
 import type { LeaseHolder } from '../database/local-database.js'
@@ -83,6 +84,7 @@ export class QueryService {
       operations: new Operations(components, databases, dialect),
       router: new Router(components, databases),
       jobs: new JobRunner({ ...components, peerId: network.peerId, quietMs: () => gates.quietMs() }),
+      reserved: new ReservedNames(components),
       trail: new AuditTrail(components.audit, components.nowMs),
     }
     this.#admission = new Admission(components.admission, () => performance.now())
@@ -172,8 +174,9 @@ export class QueryService {
     return this.#inFlight === 0 ? Promise.resolve() : new Promise((resolve) => this.#onIdle.push(resolve))
   }
 
-  /** Reads the jobs of an earlier run, and finds the outcome of the interrupted ones. Call it after the coordinator has started. */
-  loadJobs(): Promise<void> {
+  /** Reads the jobs and reserved names of an earlier run, and concludes the interrupted jobs. Call it after the coordinator has started. */
+  async loadJobs(): Promise<void> {
+    await this.#node.reserved.load()
     return this.#node.jobs.load(this.#node.coordinator)
   }
 

@@ -258,7 +258,34 @@ test('all nodes are destroyed under load, and a new network lacks at most the la
   await cluster.stop()
 
   cluster = await start()
-  expect(await dbcluster('backup', 'restore-all')).toMatchObject({ code: 0 })
+  const create = (node: number, database: string) =>
+    cluster.ask(node, { op: 'execute', database, statement: { sql: 'CREATE TABLE IF NOT EXISTS rows (n)' } })
+  // No database has a state of that time, so all names stay reserved.
+  const early = await dbcluster('backup', 'restore-all', '--at', '2020-01-01T00:00:00Z')
+  expect(early).toMatchObject({ code: 1, stderr: expect.stringContaining('backup release') })
+  await nodeAt(cluster, 2).kill('SIGKILL')
+  await nodeAt(cluster, 2).start()
+  await cluster.settled()
+  await eventually('the node responds', () => cluster.ask(2, { op: 'list' }))
+  for (const node of [0, 1, 2])
+    await expect(create(node, 'sleeping')).rejects.toMatchObject({
+      message: expect.stringContaining('waits for its restore'),
+    })
+  await eventually(
+    'all nodes have released a name',
+    async () => (await dbcluster('backup', 'release', 'demo_busy-0')).code === 0,
+  )
+  await eventually('the name is taken', () => create(1, 'busy-0'))
+  const [taken] = await Promise.all([
+    dbcluster('backup', 'restore-all'),
+    eventually('an application that retries gets its database', () => create(2, 'sleeping')),
+  ])
+  expect(taken).toMatchObject({ code: 1, stderr: expect.stringContaining('Not from the backup: 1 database.') })
+  await cluster.ask(0, { op: 'delete', database: 'busy-0' })
+  expect(await dbcluster('backup', 'restore-all')).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('demo_sleeping: is restored already'),
+  })
   expect(await rowsAt(cluster, 0, 'sleeping')).toEqual([0, 1])
   for (const { database, acknowledgedAtMs } of busy) {
     const rows = await rowsAt(cluster, 0, database)

@@ -33,6 +33,7 @@ export const sampleOperations = (
   recover: { op: 'recover', database },
   backup: { op: 'backup', database },
   restore: { op: 'restore', database, as: 'attacked' },
+  reservations: { op: 'reservations' },
   restoreNetwork: { op: 'restoreNetwork' },
   backups: { op: 'backups' },
   backupsOf: { op: 'backupsOf', database },

@@ -40,20 +40,24 @@ interface Past extends RestorePlan {
 /**
  * Finds a past state of a database, and begins the work that needs it. If it is in the quarantine of another node, that node gets the
  * operation instead.
+ * @param begin also gets the network that made the backup
  * @throws DbClusterError `BACKUP_NOT_FOUND`, `HISTORY_GAP`, `BACKUPS_OFF`, `BACKUP_STORE_FAILED`
  */
 export const fromPast = async (
   node: PastComponents,
   context: RequestContext,
   operation: Extract<Operation, { op: 'restore' | 'branch' }>,
-  begin: (source: Source) => Promise<TransferStatus>,
+  begin: (source: Source, network: string | undefined) => Promise<TransferStatus>,
 ): Promise<TransferStatus> => {
   const name = internalName(context.principal.app, operation.database)
   const plan = await findPast(node, context, operation)
   const { quarantine, taken_at } = plan.copy.info
   if (quarantine === undefined || quarantine.peer_id === node.network.peerId) {
     const isUnchanged = plan.isPresent && operation.as === operation.database
-    return begin(fetchPast(node, name, isUnchanged ? { ...plan, notes: [...plan.notes, UNCHANGED] } : plan))
+    return begin(
+      fetchPast(node, name, isUnchanged ? { ...plan, notes: [...plan.notes, UNCHANGED] } : plan),
+      plan.copy.stored?.network,
+    )
   }
   // The other node sees only its own quarantine. The time makes it take this very copy, and with a millisecond more it adds the note.
   const exact = { ...operation, atMs: Date.parse(taken_at) + (plan.notes.length > 0 ? 1 : 0) }

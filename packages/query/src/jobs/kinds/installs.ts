@@ -39,9 +39,9 @@ export const restore = (
   const { database, as: target, replace = false, network } = operation
   const request = { kind: 'restore', source: database, target, replace, isFromNetwork: network !== undefined } as const
   const install = new Install(node, context, request)
-  return fromPast(node, context, operation, async (source) => {
+  return fromPast(node, context, operation, async (source, fromNetwork) => {
     await install.check()
-    return install.start(source, start)
+    return install.start(source, start, target === database ? fromNetwork : undefined)
   })
 }
 

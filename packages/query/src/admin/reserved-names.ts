@@ -1,0 +1,105 @@
+import { readFile } from 'node:fs/promises'
+import { Mutex } from '@dbcluster/base'
+import type { Coordinator } from '@dbcluster/coordinator'
+import {
+  DbClusterError,
+  LIMITS,
+  type Logger,
+  RESERVATIONS_LEVEL,
+  type Reservations,
+  type ReservationsChange,
+  toDbClusterError,
+} from '@dbcluster/protocol'
+import { writeJsonFile } from '@dbcluster/rqlite'
+
+interface Components {
+  readonly coordinator: Pick<Coordinator, 'record'> & { readonly level?: number | undefined }
+  readonly reservationsFile?: string
+  readonly logger: Logger
+}
+
+/**
+ * The names that this node keeps free for the databases of a lost network. A reservation names the last generation that the name had,
+ * and ends when the metadata has a later one. So a restore needs no further message to open its database.
+ */
+export class ReservedNames {
+  readonly #components: Components
+  readonly #writes = new Mutex()
+  readonly #requested = new Set<string>()
+  #generations = new Map<string, number>()
+  #isFileEmpty = true
+
+  constructor(components: Components) {
+    this.#components = components
+  }
+
+  /** Reads the reservations of an earlier run. */
+  async load(): Promise<void> {
+    const { reservationsFile: file, logger } = this.#components
+    if (file === undefined) return
+    try {
+      this.#generations = new Map(JSON.parse(await readFile(file, 'utf8')))
+      this.#isFileEmpty = this.#generations.size === 0
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return
+      logger.error('The reserved names are lost: if databases still wait for backup restore-all, run it again', {
+        file,
+        error: toDbClusterError(error).message,
+      })
+    }
+  }
+
+  /** @param name the internal one */
+  has(name: string): boolean {
+    const generation = this.#generations.get(name)
+    if (generation === undefined) return false
+    if (lastGeneration(this.#components.coordinator, name) <= generation) return true
+    this.#generations.delete(name)
+    return false
+  }
+
+  /** Notes that a caller waits for a reserved name. */
+  request(name: string): void {
+    this.#requested.add(name)
+  }
+
+  /** Resolves when the change is on disk. @throws DbClusterError `REQUEST_TOO_LARGE` */
+  change({ reserve = [], release = [] }: ReservationsChange): Promise<Reservations> {
+    return this.#writes.run(async () => {
+      const held = [...this.#generations].filter(([name]) => this.has(name))
+      const ending = new Set(release === 'all' ? this.#generations.keys() : release)
+      const released = [...ending].filter((name) => this.has(name))
+      const next = new Map(held.filter(([name]) => !ending.has(name)))
+      for (const { name, generation } of reserve) next.set(name, generation)
+      if (next.size > LIMITS.reservedNames)
+        throw new DbClusterError(
+          'REQUEST_TOO_LARGE',
+          `${next.size} names would be reserved, and the limit is ${LIMITS.reservedNames}`,
+          {
+            hint: '`dbcluster backup release --all` ends earlier reservations',
+          },
+        )
+      if (reserve.length + released.length > 0 || (next.size === 0 && !this.#isFileEmpty)) await this.#save(next)
+      this.#generations = next
+      for (const name of this.#requested) if (!next.has(name)) this.#requested.delete(name)
+      return { requested: [...this.#requested], released }
+    })
+  }
+
+  async #save(generations: ReadonlyMap<string, number>): Promise<void> {
+    const { reservationsFile, coordinator } = this.#components
+    if (reservationsFile === undefined || !reservesEverywhere(coordinator)) return
+    await writeJsonFile(reservationsFile, [...generations])
+    this.#isFileEmpty = generations.size === 0
+  }
+}
+
+/** Below their level, reservations stay in the memory of the node that makes them. */
+export const reservesEverywhere = ({ level = RESERVATIONS_LEVEL }: Components['coordinator']): boolean =>
+  level >= RESERVATIONS_LEVEL
+
+/** The generation of a name, also a deleted one; 0 unless its creation has succeeded. */
+export const lastGeneration = (coordinator: Components['coordinator'], name: string): number => {
+  const record = coordinator.record(name)
+  return record?.established === true ? record.decree.generation : 0
+}
