@@ -1,0 +1,46 @@
+import { randomInt } from 'node:crypto'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { chanceFrom } from '../support/chance.js'
+import { FeaturesModel } from '../support/features/model.js'
+import { REPEAT } from '../support/repeat.js'
+
+const SEED = Number(process.env.DBCLUSTER_TEST_SEED ?? randomInt(2 ** 31))
+const STEPS = 150 * REPEAT
+/** A run goes on until each kind of step has succeeded, but not beyond this number. */
+const STEPS_MAX = STEPS + 300
+const LIMIT_MS = 15 * 60_000 * Math.max(1, REPEAT)
+
+const store = mkdtempSync(join(tmpdir(), 'dbcluster-features-'))
+let cluster: TestCluster
+
+beforeAll(async () => {
+  process.stderr.write(`DBCLUSTER_TEST_SEED=${SEED}\n`)
+  cluster = await startTestCluster({
+    sets: [`backup.directory=${store}`, 'http.listen=127.0.0.1:0', 'http.processes=1'],
+    launcher: (index) => (index === 2 ? ['env', 'DBCLUSTER_DATABASE__FOREIGN_KEYS=false'] : []),
+  })
+})
+afterAll(async () => {
+  await cluster?.stop()
+  rmSync(store, { recursive: true, force: true })
+})
+
+test(
+  'every answer is true when all features meet, responses get lost and nodes are killed',
+  async () => {
+    const model = new FeaturesModel(cluster, chanceFrom(SEED))
+    try {
+      for (let step = 1; step <= (model.unproven.size > 0 ? STEPS_MAX : STEPS); step += 1) await model.step(step)
+      await model.finish()
+      expect([...model.unproven]).toEqual([])
+    } catch (error) {
+      process.stderr.write(`The steps of DBCLUSTER_TEST_SEED=${SEED}:\n${model.log.join('\n')}\n`)
+      throw error
+    }
+  },
+  LIMIT_MS,
+)

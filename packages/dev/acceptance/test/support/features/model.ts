@@ -1,0 +1,159 @@
+import { eventually, type TestCluster } from '@dbcluster/testkit'
+import { type Chance, pick } from '../chance.js'
+import { now } from '../history/moments.js'
+import { chooseFault, heal, isWhole, sendWith } from './faults.js'
+import { allowedStates, matchState } from './judge.js'
+import { observe } from './observe.js'
+import { isFilled, type State } from './state.js'
+import type { Call, Moment, Subject } from './step.js'
+import { STEPS } from './steps.js'
+
+const NAMES_IN_USE = 3
+/** The share of steps that a dangerous neighbour follows. */
+const NEIGHBOUR_SHARE = 0.8
+/** How long a lost response waits for its job to end. The retry then meets a finished job, or a running one. */
+const HOLD_MS = [0, 10_000, 10_000]
+
+interface Tracked extends Subject {
+  state: State | undefined
+  clusterId?: string | undefined
+  readonly past: Moment[]
+  /** A call with an unknown outcome may still give it one of these states. No further step uses it. */
+  inDoubt?: readonly (State | undefined)[]
+}
+
+interface Choice {
+  readonly kind: string
+  readonly call: Call
+  readonly subject: Tracked
+  readonly target: Tracked
+}
+
+/** Plays random steps on a cluster, and compares the database of each with plain SQLite before and after it. */
+export class FeaturesModel {
+  /** Each step with its fault and its answer. */
+  readonly log: string[] = []
+  /** The kinds of steps that have not succeeded yet. */
+  readonly unproven = new Set(Object.keys(STEPS))
+  readonly #cluster: TestCluster
+  readonly #chance: Chance
+  readonly #databases: Tracked[] = []
+  #last: Choice | undefined
+
+  constructor(cluster: TestCluster, chance: Chance) {
+    this.#cluster = cluster
+    this.#chance = chance
+  }
+
+  /** Plays one step. @throws Error if an answer or a database is wrong */
+  async step(stamp: number): Promise<void> {
+    const choice = this.#choose(stamp)
+    this.#last = choice
+    // The step could hide a late effect of an earlier one.
+    await this.#check(choice.target)
+    await this.#play(choice, stamp)
+    if (this.#chance.happens(0.6)) await this.#heal()
+  }
+
+  /** Starts all nodes and wakes all databases, so that pending work shows. @throws Error if a database is wrong */
+  async finish(): Promise<void> {
+    await this.#heal()
+    for (const { name, state } of this.#inUse())
+      if (state) await eventually(`${name} wakes`, () => this.#cluster.ask(0, { op: 'wake', database: name }))
+    for (const database of this.#databases) await this.#check(database)
+  }
+
+  #inUse(): readonly Tracked[] {
+    return this.#databases.filter(({ inDoubt }) => inDoubt === undefined)
+  }
+
+  #choose(stamp: number): Choice {
+    const [chance, last] = [this.#chance, this.#last]
+    while (this.#inUse().length < NAMES_IN_USE)
+      this.#databases.push({ name: `db${this.#databases.length}`, state: undefined, past: [], backups: [] })
+    const neighbours = last && !last.target.inDoubt && STEPS[last.kind]?.next
+    const lots = Object.entries(STEPS).flatMap(([kind, { weight }]) =>
+      Array<string>(weight + (this.unproven.has(kind) ? Math.floor(stamp / 10) : 0)).fill(kind),
+    )
+    for (;;) {
+      const [kind, subject] =
+        neighbours && chance.happens(NEIGHBOUR_SHARE)
+          ? [pick(chance, neighbours), last.target]
+          : [pick(chance, lots), pick(chance, this.#inUse())]
+      const other = pick(
+        chance,
+        this.#inUse().filter((one) => one !== subject),
+      )
+      const call = STEPS[kind]?.plan({ ...subject, other, chance, stamp })
+      if (call !== undefined) return { kind, call, subject, target: call.target === other.name ? other : subject }
+    }
+  }
+
+  async #play({ kind, call, subject, target }: Choice, stamp: number): Promise<void> {
+    const cluster = this.#cluster
+    const { name, state: before } = target
+    const risk = riskOf(call, before)
+    const fault = chooseFault(cluster, this.#chance, risk)
+    const limitMs = pick(this.#chance, HOLD_MS)
+    let installed: string | undefined
+    const onFirstLoss = async (body: string): Promise<void> => {
+      const willInstall = risk !== 'low' && isWhole(cluster) && !/"(error|receiving)"/.test(body)
+      if (willInstall) installed = await this.#successorOf({ ...target }, limitMs)
+    }
+    this.#note(`${stamp}. ${kind} ${subject.name} (${fault.text}) ${call.text ?? ''}`)
+    const failure = await sendWith(fault, call, { apiKey: cluster.key, database: subject.name, onFirstLoss })
+    this.#note(`    ${failure === undefined ? 'ok' : `${failure.code}: ${failure.message}`}`)
+
+    const allowed = allowedStates(call, before, failure)
+    const { lines, clusterId } = await observe(cluster, name)
+    const state = await matchState(name, lines, allowed)
+    if (installed !== undefined && installed !== clusterId) throw new Error(`one call has installed ${name} twice`)
+    if (failure === undefined) this.unproven.delete(kind)
+    else if (allowed.length > 1 && !call.after?.includes(state)) {
+      // The call may also still read its source.
+      subject.inDoubt = [subject.state]
+      target.inDoubt = allowed
+    }
+    if (state === before || (state !== undefined && !call.installs)) checkIdentity(target, clusterId)
+    target.clusterId = clusterId
+    target.state = state
+    if (state !== undefined) target.past.push({ at: await now(), state, clusterId })
+  }
+
+  /** The id of the next database with this name, if one appears in time. */
+  #successorOf({ name, clusterId }: Tracked, limitMs: number): Promise<string | undefined> {
+    const look = async () => {
+      const seen = await observe(this.#cluster, name)
+      return seen.clusterId !== clusterId && seen.clusterId
+    }
+    return eventually(`${name} is installed`, look, { limitMs, everyMs: 200 }).catch(() => undefined)
+  }
+
+  async #heal(): Promise<void> {
+    if (isWhole(this.#cluster)) return
+    this.#note('the killed node starts')
+    await heal(this.#cluster)
+  }
+
+  /** Nothing has changed since the last answer about this database. */
+  async #check(database: Tracked): Promise<void> {
+    const { lines, clusterId } = await observe(this.#cluster, database.name)
+    await matchState(database.name, lines, database.inDoubt ?? [database.state])
+    checkIdentity(database, clusterId)
+  }
+
+  #note(line: string): void {
+    this.log.push(`${new Date().toISOString().slice(11)} ${line}`)
+  }
+}
+
+/** Finds a replacement that has left the same rows. */
+const checkIdentity = ({ name, state, clusterId, inDoubt }: Tracked, seen: string | undefined): void => {
+  if (!inDoubt && isFilled(state) && seen !== clusterId) throw new Error(`${name} was replaced, and no answer said so`)
+}
+
+/** To fill an empty database takes the most stages, because the nodes must first prove that it stays empty. */
+const riskOf = ({ installs, refusals }: Call, before: State | undefined) => {
+  if (!installs || refusals?.some(Boolean)) return 'low'
+  return before === undefined || isFilled(before) ? 'medium' : 'high'
+}

@@ -1,0 +1,67 @@
+import type { Client, Database } from '@dbcluster/client'
+import type { Client as LibsqlClient } from '@libsql/client/http'
+import type { Chance } from '../chance.js'
+import type { State } from './state.js'
+
+/** One row of the table of steps. */
+export interface Step<Name extends string = string> {
+  /** How often it is chosen, in relation to the others. */
+  readonly weight: number
+  /** Its dangerous neighbours. Usually one of them comes next, on the same database. */
+  readonly next?: readonly Name[]
+  /** Sends nothing. @returns undefined if the step does not fit the scene */
+  plan(scene: Scene): Call | undefined
+}
+
+/** One name, and what the model knows about it. */
+export interface Subject {
+  readonly name: string
+  /** Undefined: no database has the name. */
+  readonly state: State | undefined
+  /** Its states after earlier steps, the oldest first. */
+  readonly past: readonly Moment[]
+  /** The backups that steps have made of it. */
+  readonly backups: Pick<Moment, 'at' | 'state'>[]
+}
+
+/** A time between two steps, and the state of a database then. */
+export interface Moment {
+  readonly at: Date
+  readonly state: State
+  /** Tells apart the databases that have had one name. */
+  readonly clusterId: string | undefined
+}
+
+/** The input of a plan: its database, and a second one for steps that need two. */
+export interface Scene extends Subject {
+  readonly other: Subject
+  readonly chance: Chance
+  /** The number of the step. It makes values unique. */
+  readonly stamp: number
+}
+
+/** One call of an application, and what may come of it. */
+export interface Call {
+  /** For the list of steps that a failure prints. */
+  readonly text?: string
+  /** The only database that it may change. @default that of the scene */
+  readonly target?: string
+  /** If there is a code, the call must fail and change nothing. A code also stands for those that begin with it. */
+  readonly refusals?: readonly (string | false | undefined)[]
+  /** Codes with which it may fail, beside those of a disturbed cluster. */
+  readonly excuses?: readonly string[]
+  /** A success leaves one of these states. They are read after `send`. @default it changes nothing */
+  readonly after?: readonly (State | undefined)[]
+  /** Further states that an unknown outcome may leave. */
+  readonly partly?: readonly State[]
+  /** A success puts a new database in the target's place. */
+  readonly installs?: boolean
+  send(clients: Clients): Promise<unknown>
+}
+
+/** Clients whose responses may get lost. `db` and `libsql` are for the database of the scene. */
+export interface Clients {
+  readonly client: Client
+  readonly db: Database
+  readonly libsql: LibsqlClient
+}

@@ -1,0 +1,31 @@
+import { branch, importFile, promote, restore, rewind, undelete } from './installs.js'
+import { backUp, configure, create, remove, sleep } from './lifecycle.js'
+import type { Step } from './step.js'
+import { alter, batch, execute, fill, interact, migrate, transaction } from './writes.js'
+
+const table = <Name extends string>(rows: Record<Name, Step<NoInfer<Name>>>): Readonly<Record<string, Step>> => rows
+
+/** All that the model does. A feature joins with one row, and then meets every other step and every fault. */
+// biome-ignore format: a table
+export const STEPS = table({
+  create:      { weight: 9, plan: create,      next: ['import', 'import', 'configure', 'fill'] },
+  configure:   { weight: 5, plan: configure,   next: ['import', 'delete', 'sleep', 'branch', 'execute'] },
+  sleep:       { weight: 8, plan: sleep,       next: ['backup'] },
+  backup:      { weight: 1, plan: backUp,      next: ['interact'] },
+  delete:      { weight: 5, plan: remove,      next: ['create', 'create', 'undelete'] },
+
+  fill:        { weight: 2, plan: fill },
+  execute:     { weight: 4, plan: execute },
+  alter:       { weight: 2, plan: alter },
+  batch:       { weight: 3, plan: batch },
+  transaction: { weight: 3, plan: transaction },
+  interact:    { weight: 1, plan: interact,    next: ['rewind'] },
+  migrate:     { weight: 2, plan: migrate },
+
+  import:      { weight: 1, plan: importFile },
+  restore:     { weight: 2, plan: restore,     next: ['execute', 'migrate', 'interact'] },
+  rewind:      { weight: 1, plan: rewind,      next: ['execute', 'batch', 'delete'] },
+  undelete:    { weight: 1, plan: undelete },
+  branch:      { weight: 6, plan: branch,      next: ['transaction', 'promote', 'delete'] },
+  promote:     { weight: 2, plan: promote,     next: ['execute', 'rewind'] },
+})
