@@ -102,6 +102,7 @@ export const describeWire = (
         if (result === done) await ended.promise
         expect(backend.operations.filter(({ op }) => op !== 'networkStatus')[0]).toEqual({
           database: 'users',
+          ...(result === done && { job: expect.stringMatching(/^[0-9a-f]{32}$/) }),
           ...operation,
         })
       }
@@ -383,6 +384,7 @@ export const describeWire = (
       const transfer = `12D3backend-${'a'.repeat(32)}`
       let ended = gate()
       backend.answer = ({ operation }) => {
+        if (operation.op === 'networkStatus') return { nodes: [] }
         if (operation.op === 'export') return { transfer, phase: 'copying', bytes: null }
         if (operation.op === 'transfer') return { transfer, phase: 'ready', bytes: file.length }
         if (operation.op === 'readPart') return { bytes: file.slice(operation.at, operation.at + LIMITS.partBytes) }
@@ -394,7 +396,12 @@ export const describeWire = (
       expect(Buffer.compare(Buffer.from(await new Response(stream).arrayBuffer()), file)).toBe(0)
       await ended.promise
       expect(phases).toEqual(['copying', 'ready'])
-      expect(backend.operations[0]).toEqual({ op: 'export', database: 'users', format: 'sql' })
+      expect(backend.operations.find(({ op }) => op !== 'networkStatus')).toEqual({
+        op: 'export',
+        job: expect.stringMatching(/^[0-9a-f]{32}$/),
+        database: 'users',
+        format: 'sql',
+      })
 
       ended = gate()
       backend.requests.length = 0
@@ -409,6 +416,7 @@ export const describeWire = (
       const leaving = new AbortController()
       backend.answer = ({ operation }) => {
         if (operation.op === 'endTransfer') ended.open()
+        if (operation.op === 'networkStatus') return { nodes: [] }
         if (operation.op === 'transfer') leaving.abort()
         return { transfer, phase: 'copying', bytes: null }
       }

@@ -21,7 +21,7 @@ beforeAll(async () => {
   await node.run({ op: 'execute', database, statement: { sql: 'CREATE TABLE t (a NOT NULL)' } })
 })
 afterAll(async () => {
-  await node.close()
+  node.close()
   await rqlited.stop()
   rmSync(folder, { recursive: true })
 })

@@ -235,7 +235,10 @@ describe('a node with a replica', () => {
   })
 
   test('leaves an export to the leader if that is slow to say how far its log is', async () => {
-    const { asked, answer } = scripted([refused('TIMEOUT'), answered({ phase: 'copying' }, 'nodeB')])
+    const { asked, answer } = scripted([
+      refused('TIMEOUT'),
+      answered({ transfer: `nodeB-${'a'.repeat(32)}`, phase: 'copying' }, 'nodeB'),
+    ])
     const { ask } = world({ answer, replicas: { app_users: fakeReplica({ leaderId: raftIdOf('nodeB') }) } })
     expect(await ask({ op: 'export', database, format: 'sqlite' })).toMatchObject({ ok: true })
     expect(asked.map(([, { request }]) => request.operation.op)).toEqual(['locate', 'export'])

@@ -72,12 +72,6 @@ export const undecided = (name: string, cause: DbClusterError): DbClusterError =
 export const cancelled = (name: string): DbClusterError =>
   new DbClusterError('CANCELLED', `${name} was not made from the file: the caller cancelled that`)
 
-/** Another database of this name came first. */
-export const tooLateToSeed = (name: string): DbClusterError =>
-  new DbClusterError('CONFLICT', `${name} exists already, so it is not made from a file`, {
-    hint: 'delete it first, or choose another name',
-  })
-
 /** A node makes this database from a file. Until that ends, no other node creates this name. */
 export const beingSeeded = (context: CoreContext, name: string): DbClusterError => {
   const node = otherSeeder(context, name) ?? context.self.peerId

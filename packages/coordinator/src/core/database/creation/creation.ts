@@ -5,18 +5,11 @@ import type { CoreContext } from '../../context.js'
 import { isVoid } from '../../network/consensus/proposal.js'
 import type { Health } from '../../network/health.js'
 import { chooseReplicas, decide, isQueuedByAnother, wouldSpreadBetter } from './creation-decision.js'
-import {
-  appliesToAll,
-  beingSeeded,
-  cancelled,
-  gaveUp,
-  tooFewNodes,
-  tooLateToSeed,
-  undecided,
-} from './creation-errors.js'
+import { appliesToAll, beingSeeded, cancelled, gaveUp, tooFewNodes, undecided } from './creation-errors.js'
 import { type Caller, type CreationState, takesAny } from './creation-state.js'
 import { failedReplica, hasGathered, nextGeneration, nodesWithoutPlace, otherSeeder } from './generations.js'
 import { Round } from './round.js'
+import { tooLateToSeed } from './seeding.js'
 
 /** Pauses before a proposer asks again for room on a node that still removes an earlier replica. Most removals end within the first. */
 const BUSY_PAUSES_MS = { firstMs: 100, maxMs: 1_000 } as const

@@ -1,9 +1,8 @@
 import { refusalIfProtected, refusalIfReadOnly } from '@dbcluster/metadata'
-import { type DatabaseRecord, type DbClusterError, type Decree, successorName } from '@dbcluster/protocol'
+import { type DatabaseRecord, DbClusterError, type Decree, successorName } from '@dbcluster/protocol'
 import type { CallerRequest, DueSeal } from '../../caller-requests.js'
 import type { CoreContext } from '../../context.js'
 import { isVoid } from '../../network/consensus/proposal.js'
-import { tooLateToSeed } from './creation-errors.js'
 import { nextGeneration, otherSeeder } from './generations.js'
 
 /** Why the settings of a database forbid its replacement. */
@@ -92,3 +91,9 @@ export class Seeding {
     this.#context.emit({ type: 'answer', askId, result: { ok: true, due } })
   }
 }
+
+/** Another database of this name came first. */
+export const tooLateToSeed = (name: string): DbClusterError =>
+  new DbClusterError('CONFLICT', `${name} exists already, so it is not made from a file`, {
+    hint: 'delete it first, or choose another name',
+  })

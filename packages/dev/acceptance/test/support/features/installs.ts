@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import type { Settings } from '@dbcluster/protocol'
 import { pick } from '../chance.js'
 import { farFuture } from './lifecycle.js'
@@ -42,7 +43,12 @@ export const branch: Step['plan'] = ({ name, state, other, chance }) => {
   if (!isFilled(state) || (isFilled(other.state) && chance.happens(0.9))) return undefined
   const expiresAt = chance.happens(0.5) ? farFuture() : undefined
   const own = other.state?.settings ?? { ...NO_SETTINGS, max_size: state.settings.max_size }
-  const settings = { ...own, expires_at: expiresAt ?? own.expires_at, labels: { ...own.labels, branch_of: name } }
+  const settings = {
+    ...own,
+    max_size: own.max_size ?? state.settings.max_size,
+    expires_at: expiresAt ?? own.expires_at,
+    labels: { ...own.labels, branch_of: name },
+  }
   const call = install(other, false, [])
   return {
     ...call,
@@ -89,12 +95,13 @@ const restoreOf = (scene: Scene, sources: readonly State[], at?: Date): Call => 
     const { branch_of: _, ...withoutLineage } = labels
     return { ...settings, expires_at: null, labels: target === scene ? labels : withoutLineage }
   }
-  const from = (states: readonly State[]) =>
-    install(
-      target,
-      replace,
-      states.map((state) => ({ ...state, settings: inherited(state.settings) })),
-    )
+  // A target that never had a setting gets those of the backup. The model does not know whether it once had one.
+  const mayInherit = isDeepStrictEqual(target.state?.settings, NO_SETTINGS) && (!replace || target === scene)
+  const from = (states: readonly State[]) => {
+    const restored = states.map((state) => ({ ...state, settings: inherited(state.settings) }))
+    const planned = install(target, replace, restored)
+    return mayInherit ? { ...planned, after: [...planned.after, ...restored] } : planned
+  }
   const call = from(sources)
   return {
     ...call,
