@@ -56,7 +56,7 @@ const TABLE = {
   dropTable:      { scope: 'write', leader: true, audit: 'dropTable', http: 'POST /v1/database/drop-table' },
 
   // A database as a whole.
-  open:           { scope: 'read',  creates: true, repeatable: true, http: 'POST /v1/database/open' },
+  open:           { scope: 'read',  creates: true, repeatable: true, changes: true, http: 'POST /v1/database/open' },
   list:           { scope: 'read',  repeatable: true, http: 'GET /v1/database/list' },
   status:         { scope: 'read',  repeatable: true, http: 'GET /v1/database/status' },
   locate:         { scope: 'read',  repeatable: true },
