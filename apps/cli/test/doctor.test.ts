@@ -129,7 +129,7 @@ test('a directory for backups must exist', async () => {
   expect(readdirSync(directory)).toEqual([])
 })
 
-test('a directory for backups must be the one that the node remembers, until another one is accepted', async () => {
+test('a directory for backups must have the identity that the node remembers, until another one is accepted', async () => {
   const config = configOf('node.data_dir=.', 'backup.directory=.')
   writeFileSync(join(directory, 'backup-store.json'), JSON.stringify({ place: directory, id: 'a'.repeat(32) }))
   await expect(checkBackupStore(config, signal)).rejects.toThrow('is not the backup store that this node has used')

@@ -10,7 +10,7 @@ const GROUP_FILES_MAX = 16
 /** A mocked module would stay mocked for the other files of a group. A file with a cluster takes long enough by itself. */
 const NEEDS_OWN_PROCESS = /unstable_mockModule|startTestCluster|test\.concurrent/
 
-/** Every test file of the workspace. `script` is the one that runs it, and `path` starts at the repository. */
+/** Every test file of the workspace. `script` names its npm script, and `path` starts at the repository. */
 export const findTestFiles = () =>
   workspaceFolders().flatMap((folder) => {
     const { name: packageName } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))

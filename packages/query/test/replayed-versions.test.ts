@@ -61,7 +61,7 @@ describe.each([true, false])('a failed transaction and two open ones, with forei
     expect(entries.filter(({ outcome }) => outcome).map(({ dataVersion }) => dataVersion)).toEqual(versions.slice(1))
   })
 
-  test('an image without a version gets the one that the first commit checks', async () => {
+  test('an image without a version gets the version that the first commit checks', async () => {
     expect(await recovered(records)).toEqual({ version: versions[0], notes: 0 })
     expect(await recovered(records, 7)).toEqual({ version: 7, notes: 0 })
   })

@@ -143,7 +143,7 @@ const checkPeer = async (
   }
 }
 
-/** Whether the store is the one that the node remembers, and takes a small entry. */
+/** Whether the store has the identity that the node remembers, and takes a small entry. */
 export const checkBackupStore = async ({ backup, node }: NodeConfig, signal: AbortSignal): Promise<Finding> => {
   if (backup === undefined)
     return {

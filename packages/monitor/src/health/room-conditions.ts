@@ -12,7 +12,7 @@ export const NETWORK_FULL: Condition = {
   severity: 'critical',
   threshold: 0,
   forMs: MINUTE_MS,
-  appStep: 'Existing databases keep working. Delete some, or tell the operator of the network.',
+  appStep: 'Existing databases keep working. Delete some, or contact the operator of the network.',
   find: ({ room }) => {
     if (room?.databases !== 0) return []
     const summary = 'No database can be created: too many nodes have reached `database.max_databases`.'

@@ -147,7 +147,7 @@ export const registerGauges = (registry: Registry, gauges: NodeGauges, labels: D
     'How long the store has lacked a backup that this node should have made',
     () => gauges.backups().lateMs / 1_000,
   )
-  gauge('dbcluster_node_backup_store_wrong', '1 while the backup store is not the one that this node has used', () =>
+  gauge('dbcluster_node_backup_store_wrong', '1 while the backup store lacks the id that this node remembers', () =>
     Number(gauges.backups().store?.isWrong === true),
   )
   gauge(

@@ -38,7 +38,7 @@ export const beginJob = async (
   const subject: JobSubject = { job, kind, app: principal.app, ...names }
   authorize(principal, OPERATIONS[kind].scope, subject.database)
   const start: StartJob = (work) => {
-    // A caller that has given up may have been told that there is no such job.
+    // A caller that has given up may have looked the job up, and found none.
     deadline.check()
     return node.jobs.start(subject, aboutCall(context), work)
   }
