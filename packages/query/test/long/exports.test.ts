@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { LIMITS, type Operation, type TransferStatus, transferId } from '@dbcluster/protocol'
+import { LIMITS, nodeOfTransfer, type Operation, type TransferStatus, transferId } from '@dbcluster/protocol'
 import type { HostedReplica } from '@dbcluster/rqlite'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { copyFile } from '../../src/database/copy-file.js'
@@ -148,15 +148,16 @@ describe('an export that was asked of the node of a follower', () => {
       answer: (servedBy, message) => {
         const { op } = (message as { readonly request: { readonly operation: Operation } }).request.operation
         asked.push(op)
+        const begun = { transfer: transferId(servedBy, 'a'.repeat(32)), phase: 'copying', bytes: null }
         return {
           ok: true,
-          result: op === 'locate' ? { replicas: [], applied: { clusterId, recovery: 0, index: 10 } } : {},
+          result: op === 'locate' ? { replicas: [], applied: { clusterId, recovery: 0, index: 10 } } : begun,
           meta: { servedBy },
         }
       },
     })
     const { transfer } = await result<TransferStatus>({ op: 'export', database, format: 'sqlite' })
-    if (transfer !== undefined) await result({ op: 'endTransfer', transfer })
+    if (nodeOfTransfer(transfer) === HERE) await result({ op: 'endTransfer', transfer })
     return asked
   }
 

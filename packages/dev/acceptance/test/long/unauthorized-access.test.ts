@@ -99,6 +99,10 @@ describe('whoever lacks the right key or token', () => {
     expect(openings).toEqual([])
   })
 
+  test('gets no list of jobs with a key that only reads', async () => {
+    expect(await cluster.http.request('/v1/jobs', { key: cluster.keys.reader ?? '' })).toMatchObject({ status: 403 })
+  })
+
   test('has changed nothing', async () => {
     await cluster.settled()
     expect(await cluster.client().databases.list()).toEqual([DATABASE])

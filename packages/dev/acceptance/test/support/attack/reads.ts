@@ -18,6 +18,8 @@ export const READS: readonly OperationName[] = [
   'overview',
   'replicaMap',
   'whoami',
+  // The sample names one job. The list needs the scope admin.
+  'jobs',
 ]
 
 /** What it may ask of a transfer, of which there is none. */
