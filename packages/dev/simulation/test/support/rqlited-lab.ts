@@ -23,6 +23,8 @@ interface Member {
 const ANSWER_MS = 1_500
 /** A process that does not end by SIGTERM within this time is no rqlited that works. */
 const EXIT_MS = 10_000
+/** A follower applies what is committed within this time, also on a busy machine. */
+const CATCH_UP_MS = 30_000
 /** Nothing listens there. */
 const NOBODY = '127.0.0.1:1'
 const { heartbeatMs, electionMs, leaderLeaseMs } = TIMING_PROFILES.local
@@ -88,7 +90,11 @@ export class RqlitedLab implements RaftLab {
 
   /** As a host does, so that a later start may be told other voters. */
   async keepVoters(members: readonly string[]): Promise<void> {
-    for (const member of members) await this.#member(member).client.snapshot()
+    for (const member of members) {
+      const snapshot = () => this.#member(member).client.snapshot()
+      // Raft refuses until the member has applied the last change of voters. The last attempt reports the reason.
+      if (!(await this.within(CATCH_UP_MS, () => snapshot().then(() => true)))) await snapshot()
+    }
   }
 
   async stop(member: string, signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
