@@ -91,11 +91,11 @@ test('every command of docs/backups.md works as it is written there', async () =
     '/var/lib/dbcluster': cluster.nodes[0]?.dataDir ?? '',
     '2026-12-17T16:30Z': backups.at(-1)?.taken_at ?? '',
   }
-  const ask = async (command: readonly string[]): Promise<string> => {
+  const ask = async (command: readonly string[], remarks = /^$/): Promise<string> => {
     const variables = { DBCLUSTER_API_KEY: cluster.key }
     const answers = command.includes('--replace') ? ['--yes'] : []
     const { code, stdout, stderr } = await runCommand({ directory: folder, variables }, [...command, ...answers])
-    expect([command, code, stderr]).toEqual([command, 0, ''])
+    expect([command, code, stderr]).toEqual([command, 0, expect.stringMatching(remarks)])
     return stdout
   }
   for (const section of ['Which database, from where', 'See backups, and make one now', 'Check backups'])
@@ -111,7 +111,7 @@ test('every command of docs/backups.md works as it is written there', async () =
   await ask(beside)
   expect(await rowsAt(cluster, 0, 'users-before')).toEqual([1, 2])
   await cluster.ask(0, { op: 'execute', database: 'users', statement: { sql: 'DELETE FROM rows' } })
-  await ask(replacing)
+  await ask(replacing, new RegExp(`^users will hold what users held at ${backups.at(-1)?.taken_at} .*\n$`))
   expect(await rowsAt(cluster, 0, 'users')).toEqual([1, 2])
   await cluster.ask(0, { op: 'execute', database: 'users', statement: { sql: 'INSERT INTO rows VALUES (3)' } })
   await cluster.ask(0, { op: 'delete', database: 'users' })
