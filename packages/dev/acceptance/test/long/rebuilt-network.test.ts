@@ -81,7 +81,7 @@ test('three nodes are destroyed, and a new network has every key and every row, 
   expect(await statusOf(revoked)).toBe(401)
 
   // Once more: nothing is made twice.
-  expect(await run(cluster, commands[0] ?? [])).toContain('users-0: exists, and stays as it is')
+  expect(await run(cluster, commands[0] ?? [])).toContain('users-0: is restored already')
 
   // The backups of the old network stay within reach when the new one has its own.
   const [network = ''] = /[0-9a-f]{32}/.exec(await run(cluster, commands[0] ?? [])) ?? []
@@ -93,7 +93,8 @@ test('three nodes are destroyed, and a new network has every key and every row, 
 
   // A name without tables does not pass for a database whose backup is lost.
   await rm(join(store, 'databases', network, 'demo_users-2'), { recursive: true })
-  await cluster.ask(1, { op: 'execute', database: 'users-2', statement: { sql: 'DROP TABLE rows' } })
+  await cluster.ask(1, { op: 'delete', database: 'users-2' })
+  await eventually('it is created again', () => cluster?.ask(1, { op: 'open', database: 'users-2' }))
   expect(await runCommand(cluster, commands[0] ?? [])).toMatchObject({
     code: 1,
     stderr: expect.stringContaining('demo_users-2: there is no backup'),
