@@ -53,8 +53,8 @@ export const JobsPage = (): JSX.Element => {
                   keyOf={({ app, status }) => `${app}/${status.transfer}`}
                   columns={[
                     { label: 'Database', cell: (job) => <DatabaseLink to={job} /> },
-                    { label: 'Job', cell: ({ kind, source }) => `${KIND_NAMES[kind]}${source ? ` of ${source}` : ''}` },
                     { label: 'State', cell: (job) => <State of={job} /> },
+                    { label: 'Job', cell: ({ kind, source }) => `${KIND_NAMES[kind]}${source ? ` of ${source}` : ''}` },
                     { label: 'Reason', kind: 'grow wide', cell: ({ error }) => error && asSentence(error.message) },
                     { label: 'Started', kind: 'number wide', cell: ({ started_at }) => <Age time={started_at} /> },
                     { label: 'Actions', kind: 'bare number last', cell: cancel },

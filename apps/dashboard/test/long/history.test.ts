@@ -142,6 +142,38 @@ withChromium('the history and branches in the dashboard, over real nodes', () =>
     expect(await ordersOf('shop')).toBe(ORDERS)
   })
 
+  test('a branch is promoted after the name of its source is typed', async () => {
+    await (await client.database('pr-17')).execute('DELETE FROM orders WHERE id > 3')
+    const tab = await openTab('#/databases/demo/shop/branches', cluster.key)
+    await tab.button('Promote pr-17').click()
+    await tab.shows('Nothing is merged')
+    expect(await tab.button('Promote').isDisabled()).toBe(true)
+    await tab.fill('Type shop to confirm', 'shop')
+    await tab.check('promote')
+    await tab.button('Promote').click()
+    await tab.shows('shop holds the rows of pr-17')
+    await tab.shows('1–3 of 3')
+    expect([await ordersOf('shop'), await ordersOf('pr-17')]).toEqual([3, 3])
+  })
+
+  test('an operator sees the jobs and why one failed, and stops an import', async () => {
+    await expect(client.databases.import('broken', 'CREATE TABLE t (a); INSERT INTO u VALUES (1);')).rejects.toThrow()
+    const tab = await Tab.open(browser, operator.link)
+    tabs.push(tab)
+    await tab.page.getByRole('link', { name: 'Jobs' }).click()
+    await tab.shows('Promotion of pr-17')
+    await tab.shows('no such table')
+    const { job = '' } = await cluster.ask(1, { op: 'import', database: 'never' })
+    await tab.shows('Running: receiving')
+    await tab.check('jobs')
+    await tab.page.setViewportSize({ width: 390, height: 860 })
+    await tab.check('jobs-narrow')
+    await tab.button('Stop the job of never').click()
+    await tab.button('Stop').click()
+    await tab.shows(/^Cancelled$/)
+    expect(await client.jobs.get(job)).toMatchObject({ error: { message: 'the job was cancelled' } })
+  })
+
   test('without a store, the tab says what to configure', async () => {
     const bare = await startTestCluster({ nodes: 1, gateway: false, sets: SERVES_HTTP })
     try {

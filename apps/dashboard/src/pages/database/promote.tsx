@@ -34,8 +34,8 @@ export const PromoteDialog = ({ branch, target, onClose }: PromoteProps): JSX.El
       progress={<Progress of={status} />}
     >
       <p>
-        What {branch.database} holds now takes the place of {target.database}. Nothing is merged: later writes to{' '}
-        {target.database} are no longer in it. It keeps its limits and labels.
+        What {branch.database} holds now takes the place of {target.database}. Nothing is merged: {target.database}{' '}
+        loses its writes since the branch was made. It keeps its limits and labels.
       </p>
     </FormDialog>
   )
