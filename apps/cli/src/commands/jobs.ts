@@ -20,15 +20,22 @@ interface JobsOptions extends ConnectionOptions, JobFilter {
   readonly json?: true
 }
 
+/** Callers choose the ids, so two applications may have the same one. */
+interface JobRef {
+  readonly job: string
+  readonly app?: string
+}
+
 /** `dbcluster jobs`. */
 export const addJobsCommand = (program: Command, init: ProcessInit): void => {
   const jobs = program.command('jobs').description('show and cancel imports, exports, backups, restores and branches')
   const subcommand = (name: string): Command =>
-    keyOptions(jobs.command(name, { isDefault: name === 'list' })).option('--json', 'print JSON')
+    keyOptions(jobs.command(name, { isDefault: name === 'list' }))
+      .option('--app <name>', 'only jobs of this application')
+      .option('--json', 'print JSON')
 
   subcommand('list')
     .description('list the jobs that run, then those of the last day')
-    .option('--app <name>', 'only those of this application')
     .addOption(new Option('--state <state>', 'only those in this state').choices(JOB_STATES))
     .option('--limit <count>', 'at most so many', integerOption(1, LIMITS.jobsListed), LIMITS.jobsListedDefault)
     .action((options: JobsOptions) => withBackups({ ...init, ...options }, (line) => list(line, options)))
@@ -37,19 +44,27 @@ export const addJobsCommand = (program: Command, init: ProcessInit): void => {
     .description('show one job, and why it failed')
     .argument('<id>', 'its id', jobId)
     .action((job: string, options: JobsOptions) =>
-      withBackups({ ...init, ...options }, async (line) => show(line, await find(line, job), options)),
+      withBackups({ ...init, ...options }, async (line) =>
+        show(line, await find(line, { job, ...appOf(options) }), options),
+      ),
     )
 
   subcommand('cancel')
     .description('stop a job; fails if it is done already')
     .argument('<id>', 'its id', jobId)
     .action((job: string, options: JobsOptions) =>
-      withBackups({ ...init, ...options }, async (line) => show(line, await cancel(line, job), options)),
+      withBackups({ ...init, ...options }, async (line) =>
+        show(line, await cancel(line, { job, ...appOf(options) }), options),
+      ),
     )
 }
 
-const list = async (line: BackupLine, { app, url, state, limit, json }: JobsOptions): Promise<void> => {
-  const filter = { ...(app && url === undefined && { app }), ...(state && { state }), ...(limit && { limit }) }
+/** Over HTTP, the credential names the application. */
+const appOf = ({ app, url }: JobsOptions): Pick<JobRef, 'app'> => (app && url === undefined ? { app } : {})
+
+const list = async (line: BackupLine, options: JobsOptions): Promise<void> => {
+  const { state, limit, json } = options
+  const filter = { ...appOf(options), ...(state && { state }), ...(limit && { limit }) }
   const found = await line.ask<'jobs'>({ op: 'jobs', ...filter })
   const text = found.jobs.length === 0 ? 'no jobs' : jobTable(line, found.jobs)
   process.stdout.write(`${json ? JSON.stringify(found) : text}\n`)
@@ -60,13 +75,13 @@ const list = async (line: BackupLine, { app, url, state, limit, json }: JobsOpti
   process.exitCode = 1
 }
 
-const find = async ({ ask }: BackupLine, job: string): Promise<JobInfo> =>
-  jobIn(await ask<'jobs'>({ op: 'jobs', job }), job)
+const find = async ({ ask }: BackupLine, ref: JobRef): Promise<JobInfo> =>
+  jobIn(await ask<'jobs'>({ op: 'jobs', ...ref }), ref.job)
 
-const cancel = async (line: BackupLine, job: string): Promise<JobInfo> => {
-  const { app, state, status } = await find(line, job)
+const cancel = async (line: BackupLine, ref: JobRef): Promise<JobInfo> => {
+  const { job, app, state, status } = await find(line, ref)
   if (state === 'running') await line.ask({ op: 'endTransfer', transfer: status.transfer }, app)
-  const ended = await find(line, job)
+  const ended = await find(line, ref)
   if (ended.state === 'failed') return ended
   throw new DbClusterError('CONFLICT', `the job ${job} is ${ended.state}, and was not cancelled`, {
     hint: '`dbcluster db restore` with --at takes a database back to an earlier moment',

@@ -1,9 +1,10 @@
 import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { HistoryPage } from '@dbcluster/protocol'
+import type { HistoryPage, JobList } from '@dbcluster/protocol'
 import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { hibernate } from '../support/asleep.js'
 import { CommandTerminal, runCommand } from '../support/command.js'
 import { makeRowsSoon, rowsAt } from '../support/rows.js'
 
@@ -45,11 +46,14 @@ describe.each(['operator', 'key'] as const)('as %s', (way) => {
     return stdout
   }
   const shop = `shop-${way}`
+  /** On a busy machine, the first attempt to create the database may fail. */
+  let generation: number | undefined
   let position: string
   let betweenWrites: string
 
   test('db history finds a DELETE, and db restore --before undoes it', async () => {
     await makeWithImage(shop)
+    generation = (await cluster.ask(0, { op: 'backupsOf', database: shop })).backups.at(-1)?.generation
     await execute(shop, 'INSERT INTO rows VALUES (?)', [4])
     betweenWrites = new Date().toISOString()
     await execute(shop, "INSERT INTO rows SELECT 5 WHERE 'secret\x1b[2J' IS NOT NULL")
@@ -70,7 +74,9 @@ describe.each(['operator', 'key'] as const)('as %s', (way) => {
     position = found.entries[0]?.position ?? ''
 
     expect(await dbcluster('db', 'restore', shop, '--before', position, '--as', `${shop}-ok`)).toMatch(
-      /held at position 1\.0\.\d+, \S+Z \(generation 1\): 5 rows in 1 table\n$/,
+      new RegExp(
+        `held at position ${generation}\\.0\\.\\d+, \\S+Z \\(generation ${generation}\\): 5 rows in 1 table\n$`,
+      ),
     )
     expect(await rowsAt(cluster, 2, `${shop}-ok`)).toEqual([1, 2, 3, 4, 5])
   })
@@ -89,7 +95,9 @@ describe.each(['operator', 'key'] as const)('as %s', (way) => {
       await terminal.shows('DELETE FROM rows')
       await execute(shop, 'INSERT INTO rows VALUES (8), (9)')
       await execute(shop, 'DELETE FROM rows WHERE n = 8')
-      expect(await terminal.shows('WHERE n = ?')).toMatch(/^\n1\.0\.\d+ .* 1 row +DELETE FROM rows WHERE n = \?$/)
+      expect(await terminal.shows('WHERE n = ?')).toMatch(
+        new RegExp(`^\n${generation}\\.0\\.\\d+ .* 1 row +DELETE FROM rows WHERE n = \\?$`),
+      )
     } finally {
       terminal.type('\x03')
       await terminal.ended()
@@ -108,8 +116,41 @@ describe.each(['operator', 'key'] as const)('as %s', (way) => {
 
   test('a replacement that was confirmed goes to the time, and not to the image before it', async () => {
     const command = ['db', 'restore', shop, '--at', betweenWrites, '--replace', ...WAYS[way]()]
-    expect(await runCommand(place(), command, `${shop}\n`)).toMatchObject({ code: 0 })
+    const { code, stdout, stderr } = await runCommand(place(), command, `${shop}\n`)
+    expect([code, stdout]).toEqual([0, expect.stringContaining(`will hold what ${shop} held at ${betweenWrites}`)])
+    expect(stdout + stderr).not.toContain('present state')
     expect(await rowsAt(cluster, 0, shop)).toEqual([1, 2, 3, 4])
+  })
+
+  test('db promote asks first, and takes the present rows of a branch but not its settings', async () => {
+    const [branch, target] = [`${shop}-now`, `${shop}-ok`]
+    await execute(branch, 'INSERT INTO rows VALUES (10)')
+    expect(await run('db', 'promote', branch, target)).toMatchObject({ code: 1 })
+    expect(await rowsAt(cluster, 0, target)).toEqual([1, 2, 3, 4, 5])
+    expect(await dbcluster('db', 'promote', branch, target, '--yes')).toMatch(/ held at position \d+\.0\.\d+, \S+Z /)
+    for (const name of [branch, target]) expect(await rowsAt(cluster, 0, name)).toEqual([9, 10])
+    const { labels, expires_at } = await cluster.ask(0, { op: 'settings', database: target })
+    expect([labels, expires_at]).toEqual([{}, null])
+  })
+
+  test('a replacement without a moment says first when it would give the present state', async () => {
+    const database = `${shop}-now`
+    await hibernate(cluster, 0, database)
+    expect(await run('db', 'restore', database, '--replace')).toMatchObject({
+      code: 1,
+      stdout: expect.stringContaining(`${database}: that is its present state`),
+    })
+  })
+
+  test('jobs lists, shows and cancels jobs, but cannot cancel a job that is done', async () => {
+    const { job = '' } = await cluster.ask(2, { op: 'import', database: 'never' })
+    expect(await dbcluster('jobs')).toMatch(new RegExp(`^ID .*\n${job} +import +never .* running: receiving\n`))
+    expect(await dbcluster('jobs', 'cancel', job)).toContain('failed: CANCELLED\nthe job was cancelled\n')
+    const { jobs }: JobList = JSON.parse(await dbcluster('jobs', '--state', 'done', '--limit', '1', '--json'))
+    expect(jobs).toMatchObject([{ kind: 'promote', database: `${shop}-ok`, source: `${shop}-now` }])
+    const done = jobs[0]?.job ?? ''
+    expect(await dbcluster('jobs', 'show', done)).toMatch(/ promote .* done\n$/)
+    expect(await run('jobs', 'cancel', done)).toMatchObject({ code: 1, stderr: expect.stringContaining('is done') })
   })
 
   test('backup check replays the history, and backup list marks the images', async () => {
