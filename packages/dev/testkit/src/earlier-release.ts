@@ -4,6 +4,7 @@ import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { withLock } from './process/with-lock.js'
 import { REPOSITORY } from './repository.js'
 
 const run = promisify(execFile)
@@ -28,7 +29,8 @@ export interface EarlierRelease {
  */
 export const earlierRelease = async (commit: '01cdc4c' | 'f5d3292' | 'ef6d3d2d'): Promise<EarlierRelease> => {
   const root = join(CACHE, commit)
-  if (!existsSync(root)) await build(commit, root)
+  await mkdir(CACHE, { recursive: true })
+  if (!existsSync(root)) await withLock(`${root}.lock`, () => build(commit, root))
   const program = (app: string, file = 'main.js'): string => join(root, 'apps', app, 'dist', file)
   return {
     root,
@@ -41,7 +43,7 @@ export const earlierRelease = async (commit: '01cdc4c' | 'f5d3292' | 'ef6d3d2d')
 
 /** Builds aside and renames, so that the cache never holds half a release. */
 const build = async (commit: string, root: string): Promise<void> => {
-  await mkdir(CACHE, { recursive: true })
+  if (existsSync(root)) return
   const cwd = await mkdtemp(`${root}-`)
   try {
     const archive = join(cwd, 'source.tar')
