@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util'
 import type { Settings } from '@dbcluster/protocol'
 import { pick } from '../chance.js'
 import { farFuture } from './lifecycle.js'
@@ -95,12 +94,12 @@ const restoreOf = (scene: Scene, sources: readonly State[], at?: Date): Call => 
     const { branch_of: _, ...withoutLineage } = labels
     return { ...settings, expires_at: null, labels: target === scene ? labels : withoutLineage }
   }
-  // A target that never had a setting gets those of the backup. The model does not know whether it once had one.
-  const mayInherit = isDeepStrictEqual(target.state?.settings, NO_SETTINGS) && (!replace || target === scene)
+  // A target that never had a setting gets those of the backup.
+  const inherits = !target.wasConfigured && (!replace || target === scene)
   const from = (states: readonly State[]) => {
     const restored = states.map((state) => ({ ...state, settings: inherited(state.settings) }))
     const planned = install(target, replace, restored)
-    return mayInherit ? { ...planned, after: [...planned.after, ...restored] } : planned
+    return inherits ? { ...planned, after: restored } : planned
   }
   const call = from(sources)
   return {

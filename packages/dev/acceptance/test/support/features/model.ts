@@ -1,10 +1,11 @@
+import { isDeepStrictEqual } from 'node:util'
 import { eventually, type TestCluster } from '@dbcluster/testkit'
 import { type Chance, pick } from '../chance.js'
 import { now } from '../history/moments.js'
 import { chooseFault, heal, isWhole, sendWith } from './faults.js'
 import { allowedStates, matchState } from './judge.js'
 import { observe } from './observe.js'
-import { isFilled, type State } from './state.js'
+import { isFilled, NO_SETTINGS, type State } from './state.js'
 import type { Call, Moment, Subject } from './step.js'
 import { STEPS } from './steps.js'
 
@@ -16,6 +17,7 @@ const HOLD_MS = [0, 10_000, 10_000]
 
 interface Tracked extends Subject {
   state: State | undefined
+  wasConfigured?: boolean
   clusterId?: string | undefined
   readonly past: Moment[]
   /** A call with an unknown outcome may still give it one of these states. No further step uses it. */
@@ -117,6 +119,8 @@ export class FeaturesModel {
     if (state === before || (state !== undefined && !call.installs)) checkIdentity(target, clusterId)
     target.clusterId = clusterId
     target.state = state
+    target.wasConfigured =
+      state !== undefined && (target.wasConfigured || !isDeepStrictEqual(state.settings, NO_SETTINGS))
     if (state !== undefined) target.past.push({ at: await now(), state, clusterId })
   }
 

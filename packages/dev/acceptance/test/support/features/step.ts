@@ -18,6 +18,8 @@ export interface Subject {
   readonly name: string
   /** Undefined: no database has the name. */
   readonly state: State | undefined
+  /** Whether it has had a setting since its creation. A replacement keeps that. */
+  readonly wasConfigured?: boolean
   /** Its states after earlier steps, the oldest first. */
   readonly past: readonly Moment[]
   /** The backups that steps have made of it. */
