@@ -226,6 +226,12 @@ describe('one call is one job', () => {
     ['a lost response of a silent node', [cut, refusal('CONFLICT'), listing([], ['node'])], 'OUTCOME_UNKNOWN', '11'],
     ['an older server', [tooOld, answer(200, done)], 'done', '10'],
     ['a lost response of an older server', [tooOld, cut], 'OUTCOME_UNKNOWN', '10'],
+    [
+      'a refused poll at an older server',
+      [tooOld, answer(200, { ...running, job: undefined }), refusal('UNAUTHENTICATED')],
+      'OUTCOME_UNKNOWN',
+      '10',
+    ],
     ['a retry that reaches an older server', [cut, tooOld], 'OUTCOME_UNKNOWN', '11'],
     [
       'a failed poll of a job that is done',

@@ -1,7 +1,7 @@
 /** The SDK's migrations against one node's query path and a real rqlited. */
 import { createHash } from 'node:crypto'
 import { createClientOver, type Database, prepareMigrations, type Transport } from '@dbcluster/client'
-import { fromErrorBody } from '@dbcluster/protocol'
+import { DbClusterError, fromErrorBody } from '@dbcluster/protocol'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
 import { startReplica, type TestReplica } from './support/rqlited.js'
 import { createWorld, recordOf, type World } from './support/world.js'
@@ -158,4 +158,21 @@ describe('a file that drops a table', () => {
       expect(await column('SELECT name FROM roles')).toEqual(['admin'])
     },
   )
+})
+
+test.each(['FORBIDDEN', 'CANCELLED'] as const)('a migration stays in doubt if its retry is %s', async (last) => {
+  const codes = ['OUTCOME_UNKNOWN', last] as const
+  let sent = 0
+  const call = async (operation: Parameters<World['ask']>[0]): Promise<unknown> => {
+    if (JSON.stringify(operation).includes('UPDATE items')) throw new DbClusterError(codes[sent++] ?? last, 'no')
+    const response = await world.ask(operation)
+    if (!response.ok) throw fromErrorBody(response.error)
+    return response
+  }
+  const lossy = await createClientOver({ call } as unknown as Transport).database('users', { open: false })
+  await expect((await prepareMigrations({ '1_a.sql': 'UPDATE items SET a = 1' })).apply(lossy)).rejects.toMatchObject({
+    code: 'OUTCOME_UNKNOWN',
+    details: { migration: '1_a' },
+    cause: { code: last },
+  })
 })

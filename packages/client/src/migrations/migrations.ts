@@ -47,7 +47,7 @@ export interface Migrations {
    * Applies those that a database lacks, each once and in a transaction of its own. If it lacks none, that takes one read, which does
    * not wake it. After any error, the call may be repeated.
    * @throws DbClusterError `CONFLICT` for a migration that is changed, missing or out of order, or that the database may already have; or the error of a statement, with
-   * `migration`, `file` and `line` in its `details`. The migrations before that one stay applied
+   * `migration`, `file` and `line` in its `details`. The migrations before that one stay applied. `OUTCOME_UNKNOWN` if any attempt at it had that outcome
    */
   apply(db: Database, options?: MigrateOptions): Promise<MigrateResult>
 }
@@ -83,8 +83,10 @@ const apply = async (
   const done = { applied: [] as string[], recorded: [] as string[], woke: false }
   const inspectNow = () => peeking(options, (read) => inspect({ db, list, rules: options, read }))
   let { ledger, status, adopted } = await inspectNow()
-  for (let retries = 0, mayBeApplied = false; ; ) {
-    if (status.conflict !== undefined) throw status.conflict
+  /** The migration of which an attempt may have been applied, or may still be. */
+  let inDoubt: CheckedMigration | undefined
+  for (let retries = 0; ; ) {
+    if (status.conflict !== undefined) throw withDoubt(status.conflict, inDoubt)
     const toRecord = list.filter(({ name }) => status.toRecord.includes(name))
     const next = toRecord[0] ?? list.find(({ name }) => name === status.pending[0])
     if (next === undefined) return { missing: status.missing, ...done }
@@ -100,27 +102,39 @@ const apply = async (
       ledger = new Map([...ledger, ...step.map(({ name, sha256 }) => [name, sha256] as const)])
       status = compare(list, { ledger }, options)
     } catch (error) {
-      if (!isDbClusterError(error) || error.code === 'CANCELLED') throw error
-      mayBeApplied ||= error.code === 'OUTCOME_UNKNOWN'
+      if (!isDbClusterError(error)) throw error
+      if (error.code === 'CANCELLED') throw withDoubt(error, inDoubt)
+      if (error.code === 'OUTCOME_UNKNOWN') inDoubt = next
       const pauseMs = error.code === 'OUTCOME_UNKNOWN' || error.retryable ? RETRY_PAUSES_MS[retries++] : undefined
       if (pauseMs !== undefined) await pause(pauseMs, options.signal ?? new Cancellation())
       // Whatever the error says, another runner or an earlier attempt may have come first. Only the ledger shows that.
       const now = await inspectNow().catch(() => undefined)
       const isThere = now?.ledger.get(next.name) === next.sha256
       const hasGrown = now !== undefined && now.ledger.size > ledger.size
-      if (!isThere && !hasGrown && pauseMs === undefined) throw explainFailure(next, error)
+      if (!isThere && !hasGrown && pauseMs === undefined) throw withDoubt(explainFailure(next, error), inDoubt)
       if (now !== undefined) ({ ledger, status, adopted } = now)
       if (!isThere) continue
-      isOurs = mayBeApplied
+      isOurs = inDoubt === next
     }
     retries = 0
-    mayBeApplied = false
+    inDoubt = undefined
     if (isOurs && toRecord.length > 0) done.recorded.push(...step.map(({ name }) => name))
     else if (isOurs) {
       done.applied.push(next.name)
       options.onApplied?.(next.name)
     }
   }
+}
+
+/** A last attempt that changed nothing does not speak for an earlier one. */
+const withDoubt = (last: DbClusterError, inDoubt: PreparedMigration | undefined): DbClusterError => {
+  if (inDoubt === undefined || last.code === 'OUTCOME_UNKNOWN') return last
+  const { name, file } = inDoubt
+  return new DbClusterError('OUTCOME_UNKNOWN', `${name} may be applied, and its retry failed: ${last.message}`, {
+    hint: 'apply the migrations again: none runs twice',
+    details: { migration: name, file },
+    cause: last,
+  })
 }
 
 /** Reads with a peek. An ordinary read follows if the database is missing, or if no node can read it while it sleeps. */

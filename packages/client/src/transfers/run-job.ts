@@ -30,6 +30,8 @@ type SendFile = (transfer: string, onLastPart: () => void) => Promise<void>
 
 /** A node before 0.4.0 does not mark the failures of jobs. These errors are about the way to it. */
 const LOST = ['NODE_UNREACHABLE', 'TIMEOUT', 'TRANSFER_NOT_FOUND', 'SHUTTING_DOWN']
+/** These refuse a poll, while the job goes on. */
+const REFUSED = ['UNAUTHENTICATED', 'RATE_LIMITED', 'CONCURRENCY_LIMITED', 'OVERLOADED']
 
 /** {@link runJob} for a method of the SDK. */
 export const follow = (
@@ -69,7 +71,8 @@ export const runJob = async (
     const { code, details } = error as DbClusterError
     // A program may exit right after it has cancelled.
     if (signal?.aborted) await ended
-    if (!mayComplete || isJobFailure({ details }) || (job === undefined && !LOST.includes(code))) throw error
+    const isUnmarkedFailure = job === undefined && !LOST.includes(code) && !REFUSED.includes(code)
+    if (!mayComplete || isJobFailure({ details }) || isUnmarkedFailure) throw error
     await ended
     const last = job === undefined ? undefined : await lookUp(ask, job, error)
     if (last?.phase === 'done') return last
