@@ -37,6 +37,8 @@ interface Coordinator {
   readonly roster: Roster | undefined
   /** Without it, the store gets no identity. */
   readonly level?: number
+  /** Puts the id of the store into this node's record. */
+  announceStore?(id: string): void
   databases(prefix: string): readonly DatabaseRecord[]
   /** Also that of a deleted database. */
   record(name: string): DatabaseRecord | undefined
@@ -107,6 +109,8 @@ export const createNodeBackups = async (
         dataDir,
         trustMs: 'directory' in store ? 0 : BUCKET_TRUST_MS,
         isEnabled: () => (coordinator.level ?? 0) >= STORE_IDENTITY_LEVEL,
+        idsOfPeers: () => storesOfPeers(coordinator, peerId),
+        onUsed: (id) => coordinator.announceStore?.(id),
         logger,
       }),
       intervalMs,
@@ -162,6 +166,13 @@ const historySourceOf = (
     confirmAsleep: async (name) =>
       (await coordinator.ask?.({ kind: 'proveAsleep', name }).catch(() => undefined))?.proof?.lastIndex,
   }
+}
+
+const storesOfPeers = (coordinator: Coordinator, self: string): readonly string[] | undefined => {
+  const infos = new Map(coordinator.nodes().map(({ peerId, info }) => [peerId, info.value]))
+  const peers = coordinator.roster?.members.filter(({ peerId }) => peerId !== self)
+  if (!peers?.every(({ peerId }) => infos.has(peerId))) return undefined
+  return peers.flatMap(({ peerId }) => infos.get(peerId)?.backupStore ?? [])
 }
 
 const ownNetwork = (coordinator: Coordinator, peerId: string, revision: number | undefined): OwnNetwork | undefined => {

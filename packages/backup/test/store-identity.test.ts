@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { LEVEL } from '@dbcluster/protocol'
@@ -7,6 +7,8 @@ import { type Backups, createNodeBackups, forgetStore, type NodeBackupsComponent
 import { DATABASE, HOUR_MS, KEEP_MS, logger, NETWORK, signal } from './support/backup-node.js'
 
 let folder: string
+/** The members of the network, each with the store that it has announced. */
+const announced = new Map<string, string | undefined>()
 const at = (name: string): string => join(folder, name)
 /** Nodes reach their store through the link `mnt`. */
 const mount = (name: string): void => {
@@ -17,6 +19,7 @@ const mount = (name: string): void => {
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'dbcluster-identity-'))
   mount('share')
+  announced.clear()
 })
 afterEach(() => {
   jest.useRealTimers()
@@ -27,8 +30,11 @@ afterEach(() => {
 const open = ({ node = 'a', level = LEVEL, store = 'mnt' } = {}): Promise<Backups> => {
   mkdirSync(at(node), { recursive: true })
   const none = () => []
-  const roster = { networkId: 'b'.repeat(32), members: [{ peerId: node }] }
-  const coordinator = { level, roster, databases: none, nodes: none, keys: none }
+  announced.set(node, undefined)
+  const nodes = () => [...announced].map(([peerId, backupStore]) => ({ peerId, info: { value: { backupStore } } }))
+  const announceStore = (id: string | undefined) => announced.set(node, id)
+  const roster = { networkId: 'b'.repeat(32), members: nodes() }
+  const coordinator = { level, roster, databases: none, nodes, keys: none, announceStore }
   const components = { coordinator, logger, peerId: node, removedReplicas: { list: none } }
   const init = { dataDir: at(node), store: { directory: at(store) }, intervalMs: HOUR_MS, keepMs: KEEP_MS }
   return createNodeBackups(init, components as unknown as NodeBackupsComponents)
@@ -55,6 +61,7 @@ test('a node neither writes to an empty mount point nor believes it, also after 
 test('nodes that begin together report the same store, and one with a directory of its own does not', async () => {
   mkdirSync(at('own'))
   const nodes = await Promise.all([open(), open({ node: 'b' }), open({ node: 'c', store: 'own' })])
+  await write(nodes[2])
   for (const _ of [1, 2]) await Promise.all(nodes.map(write))
   const [a, b, c] = nodes.map((backups) => backups.status().store?.ids)
   expect(a).toEqual(b)
@@ -85,6 +92,36 @@ test('a copy of the store, and another configured directory, are taken', async (
   expect(readdirSync(at('new'))).toContain('networks')
 })
 
+test.each([
+  ['the share is mounted', () => mount('share')],
+  ['an operator accepts it', () => forgetStore(at('c'))],
+])('a new node leaves an empty directory alone if other nodes share a store, until %s', async (_, mend) => {
+  for (const node of ['a', 'b']) await write(await open({ node }))
+  mount('empty')
+  const backups = await open({ node: 'c' })
+  await expect(backups.list(DATABASE, signal)).rejects.toMatchObject(WRONG)
+  await expect(write(backups)).rejects.toMatchObject(WRONG)
+  expect(readdirSync(at('empty'))).toEqual([])
+  await mend()
+  await write(backups)
+})
+
+test('a new node marks no store before it has the records of the members', async () => {
+  await open()
+  const backups = await open({ node: 'b' })
+  announced.delete('a')
+  await expect(write(backups)).rejects.toMatchObject({ code: 'BACKUP_STORE_FAILED' })
+  expect(readdirSync(at('share'))).toEqual([])
+})
+
+test('each node may have a directory of its own', async () => {
+  for (const node of ['a', 'b', 'c']) {
+    mount(`of-${node}`)
+    await write(await open({ node }))
+  }
+  expect(new Set(announced.values()).size).toBe(3)
+})
+
 test('a damaged memory of the store accepts none', async () => {
   await write(await open())
   writeFileSync(at('a/backup-store.json'), '{')
@@ -107,4 +144,10 @@ test('a running node fills the store that an operator accepts', async () => {
   }
   await backups.stop()
   expect(backups.status().store?.isWrong).toBe(false)
+})
+
+test('the systemd unit waits for remote file systems', () => {
+  const unit = readFileSync(new URL('../../../apps/node/dbcluster-node.service', import.meta.url), 'utf8')
+  expect(unit).toMatch(/^Wants=.*remote-fs\.target/m)
+  expect(unit).toMatch(/^After=.*remote-fs\.target/m)
 })

@@ -179,6 +179,8 @@ export const NodeInfoSchema = Type.Object(
     repairs: Type.Optional(RepairProgressSchema),
     /** Whether its balancer is switched off, waits for its turn, or moves a replica. Absent: it has nothing to move. */
     balancer: Type.Optional(Type.Union([Type.Literal('off'), Type.Literal('waiting'), Type.Literal('moving')])),
+    /** The id of the backup store that it uses. Needs `STORE_IDENTITY_LEVEL`. */
+    backupStore: Type.Optional(Type.String({ pattern: '^[0-9a-f]{32}$' })),
     /** Members of the roster that do not answer it. Absent: all do. */
     misses: Type.Optional(Type.Array(PeerIdSchema, { maxItems: LIMITS.rosterMembers })),
   },

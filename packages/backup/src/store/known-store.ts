@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto'
 import { Mutex, monotonicMs } from '@dbcluster/base'
-import { LIMITS, type Logger } from '@dbcluster/protocol'
+import { DbClusterError, LIMITS, type Logger } from '@dbcluster/protocol'
 import { type BackupStore, foldersIn, type StoredEntry } from './backup-store.js'
-import { idsOf, markStore, recallStore, rememberStore, wrongStore } from './store-identity.js'
+import { hasHadStore, idsOf, markStore, recallStore, rememberStore, wrongStore } from './store-identity.js'
 
 /** What a node has last found at the place of its store. */
 export interface StoreStatus {
@@ -18,6 +18,10 @@ interface KnownStoreInit {
   readonly trustMs: number
   /** Whether the level of the network has identities of stores. */
   readonly isEnabled: () => boolean
+  /** The id that each other member reports. Undefined until this node has the records of all members. */
+  readonly idsOfPeers: () => readonly string[] | undefined
+  /** Gets the id for this node's own report. */
+  readonly onUsed: (id: string) => void
   readonly logger: Logger
 }
 
@@ -101,24 +105,35 @@ export class KnownStore implements BackupStore {
       this.#found(listed, true)
       throw error
     })
+    // Read before the listing, which then has each mark that a peer has written to the same store.
+    const ofPeers = this.#init.idsOfPeers()
     // The caller before this one may have marked it since.
     let ids = known !== undefined && listed.includes(known) ? listed : await idsOf(this.#store, signal)
-    if (known === undefined && ids.length === 0 && mayMark) {
+    const isNew = known === undefined && ids.length === 0 && (await this.#isUnused(signal))
+    // One peer proves no shared store: each node may have a directory of its own.
+    const expected = isNew ? ofPeers?.find((id, at) => ofPeers.includes(id, at + 1)) : known
+    if (expected === undefined && ids.length === 0 && mayMark) {
+      if (isNew && ofPeers === undefined) throw tooEarly(this.place)
       await markStore(this.#store, randomBytes(16).toString('hex'), signal)
       ids = await idsOf(this.#store, signal)
       logger.info('The backup store had no identity, and has got one', { place: this.place })
     }
-    const id = known ?? ids[0]
+    const id = expected ?? ids[0]
     if (id === undefined) return
     this.#wasWrong ||= id !== (this.#id ?? id)
     this.#id = id
     this.#found(ids, !ids.includes(id))
-    if (!ids.includes(id)) throw wrongStore(dataDir, this.place, id)
-    if (known !== undefined) return
     // A full disk must not stop the history. The next poll tries again.
-    await rememberStore(dataDir, this.place, id).catch((error: unknown) =>
-      logger.warn('The identity of the backup store could not be saved', { error: String(error) }),
-    )
+    if (known === undefined)
+      await rememberStore(dataDir, this.place, id).catch((error: unknown) =>
+        logger.warn('The identity of the backup store could not be saved', { error: String(error) }),
+      )
+    if (!ids.includes(id)) throw wrongStore(dataDir, this.place, id)
+  }
+
+  /** Whether this node has never had a store, and this one holds no backup. */
+  async #isUnused(signal: AbortSignal): Promise<boolean> {
+    return !(await hasHadStore(this.#init.dataDir)) && (await foldersIn(this.#store, 'databases', signal)).length === 0
   }
 
   #found(ids: readonly string[], isWrong: boolean): void {
@@ -127,7 +142,17 @@ export class KnownStore implements BackupStore {
       this.#init.logger.error('The backup store is not the one that this node has used', { place: this.place, advice })
     }
     this.#status = { ids: ids.slice(0, LIMITS.rosterMembers), isWrong }
+    if (!isWrong && ids[0] !== undefined) this.#init.onUsed(ids[0])
     this.#wasWrong ||= isWrong
     this.#trustedUntilMs = isWrong ? 0 : monotonicMs() + this.#init.trustMs
   }
 }
+
+const tooEarly = (place: string): DbClusterError =>
+  new DbClusterError(
+    'BACKUP_STORE_FAILED',
+    `${place} is empty, and this node does not know the store of its network yet`,
+    {
+      hint: 'try again when the node has joined its network',
+    },
+  )

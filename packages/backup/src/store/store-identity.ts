@@ -1,4 +1,4 @@
-import { readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { readdir, readFile, rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DbClusterError } from '@dbcluster/protocol'
 import { type BackupStore, foldersIn } from './backup-store.js'
@@ -7,7 +7,11 @@ import { writeJson } from './small-entries.js'
 const FOLDER = 'identity'
 const ID = /^[0-9a-f]{32}$/
 
-const memoryFile = (dataDir: string): string => join(dataDir, 'backup-store.json')
+const MEMORY = 'backup-store.json'
+/** What `forgetStore` leaves, so that the node does not take the id of its peers again. */
+const FORMER = 'backup-store.former.json'
+
+const memoryFile = (dataDir: string): string => join(dataDir, MEMORY)
 const acceptHint = (dataDir: string): string =>
   `mount the store; if it was replaced on purpose, run \`dbcluster backup accept-store --data-dir ${dataDir}\``
 
@@ -39,6 +43,10 @@ export const recallStore = async (dataDir: string, place: string): Promise<strin
   }
 }
 
+/** Whether a node has ever remembered a store, at any place. */
+export const hasHadStore = async (dataDir: string): Promise<boolean> =>
+  (await readdir(dataDir)).some((name) => name === MEMORY || name === FORMER)
+
 /** Writes what {@link recallStore} reads. */
 export const rememberStore = async (dataDir: string, place: string, id: string): Promise<void> => {
   const file = memoryFile(dataDir)
@@ -48,7 +56,7 @@ export const rememberStore = async (dataDir: string, place: string, id: string):
 
 /** Makes the node of a data directory accept the store that it finds next. @returns whether it remembered one */
 export const forgetStore = (dataDir: string): Promise<boolean> =>
-  rm(memoryFile(dataDir)).then(
+  rename(memoryFile(dataDir), join(dataDir, FORMER)).then(
     () => true,
     (cause: NodeJS.ErrnoException) => {
       if (cause.code === 'ENOENT') return false
@@ -64,7 +72,7 @@ export const forgetStore = (dataDir: string): Promise<boolean> =>
 export const wrongStore = (dataDir: string, place: string, id: string): DbClusterError =>
   new DbClusterError(
     'BACKUP_STORE_FAILED',
-    `${place} is not the backup store that this node has used: it lacks ${FOLDER}/${id}`,
+    `${place} is not the backup store that this node has used, or learnt from its peers: it lacks ${FOLDER}/${id}`,
     {
       hint: acceptHint(dataDir),
       details: { place },

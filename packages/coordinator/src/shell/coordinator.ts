@@ -10,6 +10,7 @@ import {
   type KeyRecord,
   METADATA_TOPIC,
   NODE_PROTOCOL,
+  type NodeInfo,
   type NodeMessage,
   type NodeRecord,
   type Roster,
@@ -61,6 +62,7 @@ export class Coordinator extends DeprecatedMethods {
   readonly #listeners = new Set<ChangeListener>()
   readonly #checker = createNodeMessageChecker()
   readonly #pool = new ValuePool(POOL_LIMIT)
+  #backupStore: string | undefined
   #core: CoordinatorCore | undefined
   #unsubscribe: (() => void)[] = []
   #cancelTimer: () => void = () => {}
@@ -97,18 +99,33 @@ export class Coordinator extends DeprecatedMethods {
         if (state !== 'suspect') this.#dispatch({ type: 'peerChecked', peerId, healthy: state === 'healthy' })
       }),
     ]
-    this.#dispatch({ type: 'started', founder: founder && memory.roster === undefined, info: describeSelf() })
+    this.#dispatch({
+      type: 'started',
+      founder: founder && memory.roster === undefined,
+      info: this.#withStore(describeSelf()),
+    })
     for (const peerId of messenger.connectedPeers()) this.#dispatch({ type: 'peerConnected', peerId })
   }
 
   /** What `describeSelf` gives has changed. */
   refreshSelf(): void {
-    this.#dispatch({ type: 'selfChanged', info: this.#components.describeSelf() })
+    this.#dispatch({ type: 'selfChanged', info: this.#withStore(this.#components.describeSelf()) })
+  }
+
+  /** Publishes the id of the backup store that this node uses. Call it only from `STORE_IDENTITY_LEVEL` on. */
+  announceStore(id: string): void {
+    if (id === this.#backupStore) return
+    this.#backupStore = id
+    const info = this.#core?.info
+    if (info !== undefined) this.#dispatch({ type: 'selfChanged', info: this.#withStore(info) })
   }
 
   /** From now on nothing new is placed here; running creations go on. */
   stopOffering(): void {
-    this.#dispatch({ type: 'selfChanged', info: { ...this.#components.describeSelf(), stopping: true } })
+    this.#dispatch({
+      type: 'selfChanged',
+      info: { ...this.#withStore(this.#components.describeSelf()), stopping: true },
+    })
   }
 
   /** Performs the queued effects, then stops listening. The host stops the replicas. */
@@ -212,6 +229,10 @@ export class Coordinator extends DeprecatedMethods {
   }
 
   /** Fails all waiting callers, because the core has stopped. */
+  #withStore(info: NodeInfo): NodeInfo {
+    return this.#backupStore === undefined ? info : { ...info, backupStore: this.#backupStore }
+  }
+
   #refuseCallers(error: DbClusterError): void {
     for (const { kind, answer } of this.#callers.values()) answer({ ok: false, error: interrupted(kind, error) })
     this.#callers.clear()
