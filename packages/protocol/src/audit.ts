@@ -10,6 +10,7 @@ export type AuditAction =
   | 'promoteDatabase'
   | 'backUpDatabase'
   | 'checkBackups'
+  | 'releaseNames'
   | 'access'
 
 /** One administrative act, or one refused attempt. Never secrets, never tenant data: names and ids only. */
@@ -34,6 +35,8 @@ export interface AuditEntry {
   readonly node?: string | undefined
   /** The change of settings that was requested, as JSON. Of labels it has only the keys. */
   readonly settings?: string | undefined
+  /** The reserved names to release, with commas between them, or `all`. A long list is cut. */
+  readonly names?: string | undefined
   readonly requestId?: string | undefined
   /** Peer id that the request came from: an application's or a gateway's. */
   readonly from: string

@@ -147,3 +147,12 @@ test('at level 3 a node reserves the names for itself, and neither sends nor sto
   expect((await restoreNetwork(here)).reserved).toBeFalsy()
   expect([await here.ask(OPEN), await other.ask(OPEN), readdirSync(folder)]).toMatchObject([RESERVED, { ok: true }, []])
 })
+
+test('a release is audited once, and a poll is not', async () => {
+  const [here, other] = await startTwo()
+  await here.result({ op: 'reservations' })
+  await here.result({ op: 'reservations', release: ['app_a', 'app_b'] })
+  expect([...here.audited, ...other.audited]).toMatchObject([
+    { action: 'releaseNames', outcome: 'done', names: 'app_a,app_b' },
+  ])
+})

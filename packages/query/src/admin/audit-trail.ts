@@ -6,6 +6,7 @@ import {
   type ClientResponse,
   isJobFailure,
   OPERATIONS,
+  type Operation,
   type SettingsChange,
 } from '@dbcluster/protocol'
 import type { RequestContext } from '../routing/request-context.js'
@@ -34,7 +35,7 @@ export class AuditTrail {
   /** Records a request that has ended. If it has begun a job, the runner records the outcome instead. */
   answered(call: Call, response: ClientResponse): void {
     if (call.hops > 0 || (!response.ok && isJobFailure(response.error))) return
-    const action = call.request === undefined ? undefined : OPERATIONS[call.request.operation.op].audit
+    const action = call.request === undefined ? undefined : actionOf(call.request.operation)
     const code = response.ok ? undefined : response.error.code
     if (code !== undefined && REFUSALS.has(code)) return this.#refused(call, action ?? 'access', code)
     if (action === undefined || (response.ok && 'job' in (response.result as object))) return
@@ -61,6 +62,12 @@ export class AuditTrail {
   }
 }
 
+/** Other requests for reservations are polls, or a part of `restoreNetwork`. */
+const actionOf = (operation: Operation): AuditAction | undefined => {
+  if (operation.op !== 'reservations') return OPERATIONS[operation.op].audit
+  return operation.release?.length ? 'releaseNames' : undefined
+}
+
 type About = Omit<AuditEntry, 'action' | 'outcome' | 'code' | 'suppressed'>
 
 /** The outcome of work that makes a database, or of a job. @param code of its error */
@@ -80,6 +87,7 @@ export const aboutCall = ({ from, request, principal }: Call): About => {
     key: operation !== undefined && 'id' in operation ? operation.id : undefined,
     node: operation !== undefined && 'peerId' in operation ? operation.peerId : undefined,
     settings: operation?.op === 'changeSettings' ? describeChange(operation) : undefined,
+    names: operation?.op === 'reservations' ? operation.release?.toString().slice(0, CHANGE_MAX_CHARS) : undefined,
     requestId: request?.requestId,
     from,
   }
