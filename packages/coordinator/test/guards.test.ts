@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import type { CallerRequest } from '../src/index.js'
-import { EMPTY_MEMORY, type Letter, LocalCluster, rosterOf } from './support/local-cluster.js'
+import { EMPTY_MEMORY, isA, type Letter, LocalCluster, rosterOf } from './support/local-cluster.js'
 
 const NODES = ['NodeA', 'NodeB', 'NodeC']
 const name = 'app_users'
@@ -9,9 +9,9 @@ const SEED = { kind: 'seed', name, seed: '5eed'.repeat(8), bytes: 1 } as const
 const PROTECTED = { protected: true } as const
 type Change = CallerRequest<'changeSettings'>['change']
 
-const withDatabase = (): LocalCluster => {
+const withDatabase = (version = '0.4.0+4'): LocalCluster => {
   const cluster = new LocalCluster()
-  cluster.version = '0.4.0+4'
+  cluster.version = version
   for (const peerId of NODES) cluster.add(peerId, { ...EMPTY_MEMORY, roster: rosterOf(NODES) })
   cluster.pass(1_000)
   cluster.ensure('NodeA', name)
@@ -138,4 +138,53 @@ test('a deletion at a node that has missed a replacement ends the new database',
   const deleted = ask(cluster, 'NodeA', DELETE)
   expect(generations(cluster)).toEqual([undefined, undefined, undefined])
   expect(deleted()).toBe('ok')
+})
+
+test('below the level of guards, a protection does not refuse a deletion that is being carried out', () => {
+  const cluster = withDatabase('0.3.0+3')
+  cluster.hold = isA('DATABASE_DELETE_RESPONSE')
+  ask(cluster, 'NodeA', DELETE)
+  set(cluster, PROTECTED)
+  const again = ask(cluster, 'NodeB', DELETE)
+  cluster.hold = () => false
+  expect([...generations(cluster), again()]).toEqual([undefined, undefined, undefined, 'ok'])
+})
+
+test('below the level of guards, a node refuses to delete what it knows as protected', () => {
+  const cluster = withDatabase('0.3.0+3')
+  set(cluster, PROTECTED)
+  expect(ask(cluster, 'NodeA', DELETE)()).toBe('DATABASE_PROTECTED')
+})
+
+describe('two nodes join, and are a majority with NodeA', () => {
+  const hasSettings = ({ message }: Letter): boolean =>
+    message.type === 'METADATA_UPDATE' && message.records.some((record) => 'settings' in record)
+
+  const join = (cluster: LocalCluster): void => {
+    for (const peerId of ['NodeD', 'NodeE']) cluster.add(peerId, EMPTY_MEMORY)
+    cluster.pass(10_000)
+    expect(cluster.node('NodeA').core.members).toHaveLength(5)
+  }
+
+  test('they keep a protection that NodeA has missed', () => {
+    const cluster = withDatabase()
+    link(cluster, false)
+    expect(set(cluster, PROTECTED)()).toBe('ok')
+    link(cluster, true)
+    cluster.hold = hasSettings
+    join(cluster)
+    for (const peerId of ['NodeB', 'NodeC']) cluster.drop(peerId)
+    expect(ask(cluster, 'NodeA', DELETE)()).toBe('DATABASE_PROTECTED')
+  })
+
+  test('a node that has missed them gets no confirmation from a majority of the old roster', () => {
+    const cluster = withDatabase()
+    cluster.hold = ({ to }) => to === 'NodeB'
+    join(cluster)
+    for (const peerId of ['NodeA', 'NodeD', 'NodeE']) cluster.drop(peerId)
+    cluster.hold = () => false
+    const changed = set(cluster, PROTECTED)
+    cluster.pass(16_000)
+    expect(changed()).toBe('OUTCOME_UNKNOWN')
+  })
 })

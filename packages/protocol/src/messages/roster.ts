@@ -1,7 +1,7 @@
 import { type Static, Type } from '@sinclair/typebox'
 import { BallotSchema } from '../ballot.js'
 import { InternalNameSchema } from '../internal-name-schema.js'
-import { RosterMemberSchema, RosterSchema } from '../records.js'
+import { DatabaseRecordSchema, RosterMemberSchema, RosterSchema } from '../records.js'
 import { AcceptedSchema, EndStateSchema } from './creation.js'
 
 const closed = { additionalProperties: false } as const
@@ -83,6 +83,8 @@ const page = {
   readId: Type.String({ maxLength: 64 }),
   /** In the order of their names. */
   entries: Type.Array(AcceptorEntrySchema, { maxItems: 1_000 }),
+  /** The databases with settings in the same range of names, in order. Needs `GUARDS_LEVEL`. */
+  records: Type.Optional(Type.Array(DatabaseRecordSchema, { maxItems: 1_000 })),
   last: Type.Boolean(),
 }
 

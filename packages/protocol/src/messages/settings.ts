@@ -12,6 +12,11 @@ export const SettingsRequestSchema = Type.Object(
 
 /** The change is on the sender's disk, and in force there. The record has what else the sender knows. */
 export const SettingsResponseSchema = Type.Object(
-  { type: Type.Literal('DATABASE_SETTINGS_RESPONSE'), ...exchange },
+  {
+    type: Type.Literal('DATABASE_SETTINGS_RESPONSE'),
+    ...exchange,
+    /** Of the sender's roster. Needs `GUARDS_LEVEL`. */
+    epoch: Type.Optional(Type.Integer({ minimum: 1 })),
+  },
   closed,
 )

@@ -1,5 +1,12 @@
 import { effectiveReplicas, LABEL_PREFIX, settingsOf, settingValuesOf } from '@dbcluster/metadata'
-import { type DatabaseRecord, DbClusterError, LIMITS, type NodeMessageOf, SCALE_LEVEL } from '@dbcluster/protocol'
+import {
+  type DatabaseRecord,
+  DbClusterError,
+  GUARDS_LEVEL,
+  LIMITS,
+  type NodeMessageOf,
+  SCALE_LEVEL,
+} from '@dbcluster/protocol'
 import type { CallerRequest, CallerResult } from '../caller-requests.js'
 import { type CoreContext, Part } from '../context.js'
 import type { Levels } from '../network/roster/levels.js'
@@ -66,11 +73,16 @@ export class Settings extends Part {
     this.context.merge([theirs])
     if (this.#mayComeTooLate(theirs.name)) return
     const record = this.context.table.database(theirs.name) ?? theirs
-    this.context.send(from, { type: 'DATABASE_SETTINGS_RESPONSE', exchangeId, record })
+    const { roster, level } = this.context
+    const epoch = roster !== undefined && level >= GUARDS_LEVEL ? { epoch: roster.epoch } : {}
+    this.context.send(from, { type: 'DATABASE_SETTINGS_RESPONSE', exchangeId, record, ...epoch })
   }
 
-  onResponse(from: string, { exchangeId, record }: NodeMessageOf<'DATABASE_SETTINGS_RESPONSE'>): void {
+  onResponse(from: string, { exchangeId, record, epoch = 0 }: NodeMessageOf<'DATABASE_SETTINGS_RESPONSE'>): void {
     this.context.merge([record])
+    const { roster } = this.context
+    // A majority of our roster may no longer be one. The sender responds with its newer roster.
+    if (roster !== undefined && epoch > roster.epoch) return this.context.send(from, { type: 'NODE_ROSTER', roster })
     this.#exchanges.get(exchangeId)?.confirmed.add(from)
   }
 

@@ -42,7 +42,7 @@ export class Endings extends Part {
     if (sealed !== undefined) return this.#deletions.makeWay(name, generation, [askId])
     const untilMs = context.nowMs + context.config.creationTimeoutMs
     if (context.level >= GUARDS_LEVEL) return void this.#want(name, generation).callers.push({ askId, untilMs })
-    const error = refusalIfProtected(record)
+    const error = this.mayEnd(record) ? undefined : refusalIfProtected(record)
     if (error === undefined) this.#deletions.begin(name, generation, [askId])
     else this.#answer(askId, { ok: false, error })
   }

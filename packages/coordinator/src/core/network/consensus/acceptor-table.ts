@@ -2,7 +2,7 @@ import { SortedKeys } from '@dbcluster/metadata'
 import type { AcceptorEntry } from '@dbcluster/protocol'
 
 /** Entries in one message. */
-const ENTRIES_PER_PAGE = 200
+export const ENTRIES_PER_PAGE = 200
 
 /** What an acceptor remembers, by name. It never forgets a name. */
 export class AcceptorTable extends Map<string, AcceptorEntry> {

@@ -3,6 +3,7 @@ import type { AcceptorEntry, NodeMessageOf, Roster } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
 import { learn } from './acceptor-memory.js'
 import { AcceptorTable } from './acceptor-table.js'
+import { lastNameOf, pageAfter } from './memory-page.js'
 
 /**
  * Gathers what a majority of one epoch's acceptors remember, page by page, and hands it over. Whatever that epoch or an earlier one
@@ -46,10 +47,12 @@ export class MemoryReader {
   }
 
   /** Takes in one page, and asks for the next. */
-  onPage(from: string, { readId, entries, last }: NodeMessageOf<'NODE_ACCEPTOR_PAGE'>): void {
-    const after = entries.at(-1)?.name ?? ''
+  onPage(from: string, page: NodeMessageOf<'NODE_ACCEPTOR_PAGE'>): void {
+    const { readId, entries, records = [], last } = page
+    const after = lastNameOf(page)
     if (readId !== this.readId || !this.#advance(this.#reading, from, { after, last })) return
     for (const entry of entries) this.#entries.set(entry.name, learn(this.#entries.get(entry.name), entry))
+    this.#context.merge(records)
     if (last) this.#done.add(from)
     else this.#read(from, after)
   }
@@ -89,7 +92,11 @@ export class MemoryReader {
 
   #store(to: string, after: string): void {
     this.#storing.set(to, after)
-    this.#context.send(to, { type: 'NODE_ACCEPTOR_STORE', readId: this.readId, ...this.#entries.page(after) })
+    this.#context.send(to, {
+      type: 'NODE_ACCEPTOR_STORE',
+      readId: this.readId,
+      ...pageAfter(this.#context, this.#entries, after),
+    })
   }
 }
 

@@ -1,5 +1,6 @@
 import type { NodeMessageOf, Roster } from '@dbcluster/protocol'
 import { type CoreContext, Part } from '../../context.js'
+import { lastNameOf, pageAfter } from '../consensus/memory-page.js'
 import { MemoryReader, rememberAll } from '../consensus/memory-reader.js'
 import type { Sync } from '../sync.js'
 import { admissionWait } from './admission-wait.js'
@@ -121,7 +122,7 @@ export class Membership extends Part {
     if (roster === undefined || !mayVote) return
     if (roster.epoch !== epoch) return this.context.send(from, { type: 'NODE_ROSTER', roster })
     if (after !== '') this.#components.rosterChanges.onCopyBy(from)
-    this.context.send(from, { type: 'NODE_ACCEPTOR_PAGE', readId, ...acceptors.page(after) })
+    this.context.send(from, { type: 'NODE_ACCEPTOR_PAGE', readId, ...pageAfter(this.context, acceptors, after) })
   }
 
   onPage(from: string, message: NodeMessageOf<'NODE_ACCEPTOR_PAGE'>): void {
@@ -129,15 +130,17 @@ export class Membership extends Part {
     this.#survivors?.onPage(from, message)
   }
 
-  onStore(from: string, { readId, entries, last }: NodeMessageOf<'NODE_ACCEPTOR_STORE'>): void {
+  onStore(from: string, page: NodeMessageOf<'NODE_ACCEPTOR_STORE'>): void {
     if (!this.context.isMember(from)) return
+    const { readId, entries, records = [], last } = page
     rememberAll(this.context, entries)
+    this.context.merge(records)
     if (!last) {
       // More pages follow. A request to another member would start a second copy.
       this.#nextAskMs = this.context.nowMs + COPY_HOLDS_MS
       this.#components.rosterChanges.onCopyBy(from)
     }
-    this.context.send(from, { type: 'NODE_ACCEPTOR_STORED', readId, after: entries.at(-1)?.name ?? '', last })
+    this.context.send(from, { type: 'NODE_ACCEPTOR_STORED', readId, after: lastNameOf(page), last })
   }
 
   #remind(): void {
