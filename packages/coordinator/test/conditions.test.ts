@@ -116,7 +116,7 @@ test('a file is not used again if its node misses that it was chosen and deleted
 describe('a file for an empty, protected database', () => {
   const SEAL = { kind: 'sealSeed', name, seed: SEED.seed, sealed: 0 } as const
 
-  const gathered = (): LocalCluster => {
+  const reserved = (): LocalCluster => {
     const cluster = withDatabase()
     ask(cluster, 'NodeA', { kind: 'changeSettings', name, change: { protected: true } })
     expect(ask(cluster, 'NodeD', { ...SEED, ifEmpty: true })).toBeUndefined()
@@ -125,7 +125,7 @@ describe('a file for an empty, protected database', () => {
   }
 
   test('takes its place only after the seal', () => {
-    const cluster = gathered()
+    const cluster = reserved()
     cluster.pass(20_000)
     expect(recordIn(cluster)?.decree.generation).toBe(1)
     expect(ask(cluster, 'NodeD', { ...SEAL, sealed: 2 })).toEqual({ ok: true, due: undefined })
@@ -134,12 +134,18 @@ describe('a file for an empty, protected database', () => {
     })
   })
 
+  test('needs no place before the seal, for which the empty database must be awake', () => {
+    const cluster = reserved()
+    const claims = [...cluster.nodes.values()].map(({ core }) => core.parts.places.counts)
+    expect(claims.reduce((sum, { used, waiting }) => sum + used + waiting, 0)).toBe(3)
+  })
+
   test.each<[string, (cluster: LocalCluster) => unknown]>([
     ['is cancelled', (cluster) => ask(cluster, 'NodeD', { kind: 'cancelSeed', name, seed: SEED.seed })],
     ['loses its node', (cluster) => cluster.drop('NodeD')],
     ['is forgotten in a restart', (cluster) => cluster.restart('NodeD')],
   ])('leaves it as it was, and voids the generation of the seal, if it %s', (_, fail) => {
-    const cluster = gathered()
+    const cluster = reserved()
     const { decree, settings } = recordIn(cluster) ?? {}
     fail(cluster)
     cluster.pass(8_000)

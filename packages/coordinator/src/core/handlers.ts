@@ -186,7 +186,10 @@ const inSteps =
 const REQUESTS: { readonly [K in CallerRequest['kind']]: RequestHandler<K> } = {
   ensure: ({ creations }, askId, { name }) => creations.ensure(askId, name),
   seed: ({ creations }, askId, request) => creations.seed(askId, request),
-  sealSeed: ({ creations }, askId, request) => creations.sealSeed(askId, request),
+  sealSeed: ({ creations, replicas }, askId, request) => {
+    creations.sealSeed(askId, request)
+    replicas.onRecord(request)
+  },
   cancelSeed: ({ context, creations }, askId, { name, seed }) => {
     creations.of(name)?.cancel(seed)
     context.emit({ type: 'answer', askId, result: { ok: true } })

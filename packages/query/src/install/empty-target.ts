@@ -43,7 +43,7 @@ export const hasTables = async (
  * Creates a database from a file, if the name is free or its database has no tables. Programs create such an empty database when
  * they open a name, so it may be replaced. A table that was ever committed under the name is never removed.
  *
- * The new database is made beside the empty one, which is sealed only when all new replicas have the file. `replacesUpTo` does not
+ * The new database is made beside the empty one, which is sealed when the coordinator asks for it. `replacesUpTo` does not
  * apply: a request may create the empty database at any moment.
  * @throws DbClusterError `CONFLICT` if there is a table; the errors of the request `seed`
  */

@@ -65,10 +65,23 @@ export const claimOf = (pass: ReconcileContext): Claim | undefined => {
 }
 
 /** Whether a replica without a place would start now if it had one. */
-export const wantsPlace = ({ replica, context, nowMs }: ReconcileContext): boolean =>
-  replica.phase === 'asleep'
+export const wantsPlace = (pass: ReconcileContext): boolean => {
+  const { replica, context, nowMs } = pass
+  return replica.phase === 'asleep'
     ? replica.wish !== undefined
-    : replica.phase === 'up' && replica.actAtMs <= nowMs && context.mayStart
+    : replica.phase === 'up' && replica.actAtMs <= nowMs && context.mayStart && !awaitsSeal(pass)
+}
+
+/**
+ * An empty database must be awake for its seal, so its successor takes no place before that. The first replica is on the node that
+ * seals. The others wait for its first report.
+ */
+export const awaitsSeal = (pass: ReconcileContext): boolean => {
+  const { known, context, hosting } = pass
+  if (known?.established !== false || !known.decree.ifEmpty) return false
+  const first = known.decree.replicas[0]?.peerId ?? ''
+  return first === context.self.peerId ? hosting.creations.lacksSeal(known) : pass.stateOf(first) === undefined
+}
 
 /** Why a database does not give its places up for others; undefined if it does. */
 export const pinnedBy = (pass: ReconcileContext): string | undefined =>

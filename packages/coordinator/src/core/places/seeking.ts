@@ -2,7 +2,7 @@ import { settingsOf } from '@dbcluster/metadata'
 import { SCALE_LEVEL } from '@dbcluster/protocol'
 import type { ReconcileContext } from '../replica/reconcile-context.js'
 import { wake, wakeFor } from '../replica/waking.js'
-import { hasPlace, peersOf, wantsPlace } from './claim.js'
+import { awaitsSeal, hasPlace, peersOf, wantsPlace } from './claim.js'
 
 /*
  * How a replica gets a place. A sleeper waits for it asleep, so its file can still be read, and a wake that no query waits for any more
@@ -41,7 +41,7 @@ export const reportWait = (pass: ReconcileContext): boolean => {
   const isAwaited =
     bootstrapperOf(pass) === context.self.peerId || peersOf(pass).some(({ peerId }) => pass.stateOf(peerId)?.waits)
   const isNews = own === undefined ? !replica.hasPlace || isAwaited : replica.hasPlace && own.waits === true
-  if (!isNews || pass.reported !== undefined) return false
+  if (!isNews || pass.reported !== undefined || awaitsSeal(pass)) return false
   pass.report({ status: 'starting', ...(replica.hasPlace ? {} : { waits: true }) })
   return true
 }

@@ -210,7 +210,10 @@ export class Creation implements CreationState {
     const isLoading = decree.seed !== undefined && decree.replicas.every(({ peerId }) => this.#context.isLive(peerId))
     if (isLoading && failed === undefined && this.abandoned.size === 0 && record?.decree.clusterId === decree.clusterId)
       this.#extend()
-    if (hasGathered(record, decree) && !this.seeding?.awaitsSeal(decree)) return this.#ask('establishing', decree)
+    const isGathered = hasGathered(record, decree)
+    // Nothing lifts the seal of a decree without `ifEmpty`, so that one comes as late as possible.
+    const awaitsSeal = (isGathered || decree.ifEmpty) && this.seeding?.awaitsSeal(decree)
+    if (isGathered && !awaitsSeal) return this.#ask('establishing', decree)
     const hasWaited = this.#awaitsPlaces
     this.#awaitsPlaces = nodesWithoutPlace(this.#context, record, decree).length > 0
     if (failed !== undefined) this.failures.push(failed)

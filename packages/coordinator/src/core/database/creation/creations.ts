@@ -1,5 +1,5 @@
 import { wantedReplicas } from '@dbcluster/metadata'
-import { type Accepted, DbClusterError, finalName, type NodeMessageOf } from '@dbcluster/protocol'
+import { type Accepted, type DatabaseRecord, DbClusterError, finalName, type NodeMessageOf } from '@dbcluster/protocol'
 import type { CallerRequest, CallerResult } from '../../caller-requests.js'
 import { type CoreContext, Part } from '../../context.js'
 import type { Leases } from '../../network/consensus/leases.js'
@@ -82,6 +82,11 @@ export class Creations extends Part {
       return this.context.emit({ type: 'answer', askId, result: { ok: true, due: undefined } })
     creation.seeding.onSealAsked(askId, sealed)
     creation.hasNews = true
+  }
+
+  /** Whether a request on this node has yet to seal the database that this successor is to fill. */
+  lacksSeal({ name, decree }: DatabaseRecord): boolean {
+    return this.context.usable(finalName(name)) !== undefined && this.of(name)?.seeding?.lacksSeal(decree) === true
   }
 
   /**

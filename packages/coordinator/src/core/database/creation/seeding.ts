@@ -71,7 +71,12 @@ export class Seeding {
     this.#sealed = Math.max(this.#sealed, sealed)
   }
 
-  /** Whether a cluster that has gathered still needs the seal of the living database. If so, the caller is asked for it. */
+  /** Whether the caller has yet to seal the living database for this decree. */
+  lacksSeal({ generation }: Decree): boolean {
+    return this.#sealed !== generation
+  }
+
+  /** Whether a cluster still needs the seal of the living database. If so, the caller is asked for it. */
   awaitsSeal({ generation, ifEmpty }: Decree): boolean {
     const record = this.#context.usable(this.request.name)
     if (!this.request.ifEmpty || record === undefined || this.#sealed === generation) return false
