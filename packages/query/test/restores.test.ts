@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { BackupInfo, ForwardRequest, TransferStatus } from '@dbcluster/protocol'
+import { type BackupInfo, DbClusterError, type ForwardRequest, type TransferStatus } from '@dbcluster/protocol'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { createWorld, HERE, recordOf, type World, type WorldInit } from './support/world.js'
 
@@ -54,7 +54,16 @@ describe('without a store for backups', () => {
     expect(await restore(world)).toMatchObject({ rows: 2 })
   })
 
-  test('so does a restore right after a replacement', async () => {
+  test('a network below its level does not take a database with integer_arguments', async () => {
+    const requireLevel = (level: number): void => {
+      if (level > 3) throw new DbClusterError('UPGRADE_REQUIRED', 'a node is too old')
+    }
+    const world = worldWith({ requireLevel, removed: [{ ...removed, settings: { integer_arguments: true } }] })
+    await expect(restore(world)).rejects.toMatchObject({ code: 'UPGRADE_REQUIRED' })
+    expect(world.records.size).toBe(0)
+  })
+
+  test('a restore right after a replacement waits for the quarantine too', async () => {
     const old = recordOf('app_users')
     const world = worldWith({
       records: [{ ...old, decree: { ...old.decree, generation: 2, clusterId: 'd'.repeat(32) } }],
@@ -126,4 +135,21 @@ test.each([
     ['nodeB', 0],
     ['nodeB', 1],
   ])
+})
+
+test.each([
+  [9, true],
+  [8, false],
+])('with a log that ends at 9, the preview of a backup at %i says is_present: %s', async (index, is_present) => {
+  const copy = { info: { generation: 1, position: { recovery: 0, index } } }
+  const backups = {
+    keepsHistory: true,
+    list: async () => [],
+    unpurged: async () => [],
+    shipNow: async () => ({ generation: 1, recovery: 0, index: 9 }),
+    historyReader: { plan: async () => ({ copy, timeMs: END_MS, notes: [] }) },
+  } as unknown as World['components']['backups']
+  const { result } = worldWith({ removed: [], records: [recordOf('app_users')], optional: { backups } })
+  const time = '2026-12-17T00:00:00.000Z'
+  expect(await result({ op: 'previewRestore', database: 'users' })).toMatchObject({ time, is_present })
 })

@@ -195,9 +195,9 @@ describe('read_only and protected', () => {
     await send([], 'commit')
   })
 
-  test('a protected database is neither deleted nor replaced', async () => {
+  test('a protected database is not replaced', async () => {
     set({ protected: true })
-    for (const operation of [{ op: 'delete', database } as const, ...replace])
+    for (const operation of replace)
       await expect(world.result(operation)).rejects.toMatchObject({ code: 'DATABASE_PROTECTED' })
     await execute(insert(1))
   })

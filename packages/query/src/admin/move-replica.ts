@@ -5,7 +5,7 @@ type Coordinator = AdminComponents['coordinator']
 
 /**
  * Begins to move one replica. The status of the database shows the move until it is over.
- * @throws DbClusterError `NODE_NOT_FOUND`, `INVALID_REQUEST`, `CONFLICT`, `TIMEOUT`, `UPGRADE_REQUIRED`
+ * @throws DbClusterError `NODE_NOT_FOUND`, `INVALID_REQUEST`, `CONFLICT`, `OUTCOME_UNKNOWN`, `UPGRADE_REQUIRED`
  */
 export const moveReplica = async (
   coordinator: Coordinator,

@@ -14,7 +14,7 @@ type NodeOperation = Extract<Operation, { op: 'drainNode' | 'forgetNode' | 'reco
 
 /**
  * Drains a node, removes one from the roster, or recovers a roster that has lost its majority.
- * @throws DbClusterError `CONFLICT`, `NODE_UNREACHABLE`, `TIMEOUT`
+ * @throws DbClusterError `CONFLICT`, `NODE_UNREACHABLE`, `OUTCOME_UNKNOWN`
  */
 export const operateNode = async (
   { coordinator, network }: Pick<AdminComponents, 'coordinator' | 'network'>,

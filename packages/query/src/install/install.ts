@@ -2,6 +2,7 @@ import { mkdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { CallerRequest } from '@dbcluster/coordinator'
 import {
+  BINDING_LEVEL,
   internalName,
   JOBS_LEVEL,
   type JobInfo,
@@ -78,10 +79,13 @@ export class Install {
     try {
       await mkdir(seedsDirectory, { recursive: true, mode: 0o700 })
       const fetched = await source(file, job)
-      result = { phase: 'done', ...fetched.report }
-      await job.intend({ generation: coordinator.record(this.#name)?.decree.generation ?? 0, result })
-      const notes = [...(result.notes ?? []), ...(await this.#install({ ...fetched, seed, file }, job))]
-      return notes.length === 0 ? result : { ...result, notes }
+      const done: Stage = { phase: 'done', ...fetched.report }
+      result = done
+      const intend = (notes: readonly string[]): Promise<void> => {
+        result = withNotes(done, notes)
+        return job.intend({ generation: coordinator.record(this.#name)?.decree.generation ?? 0, result })
+      }
+      return withNotes(done, await this.#install({ ...fetched, seed, file }, job, intend))
     } catch (error) {
       const isUndecided = toDbClusterError(error).code === 'OUTCOME_UNKNOWN'
       if (!isUndecided && (await awaitDecision(coordinator, subject, job.stopping))) return result
@@ -91,10 +95,15 @@ export class Install {
     }
   }
 
-  /** Plans again, now with the file, and has the network make the database. @returns notes for the user */
+  /**
+   * Plans again, now with the file, and has the network make the database.
+   * @param intend stores the notes that apply if this node stops after the vote
+   * @returns notes for the user
+   */
   async #install(
     fetched: Fetched & { readonly seed: string; readonly file: string },
     job: JobContext,
+    intend: (notes: readonly string[]) => Promise<void>,
   ): Promise<readonly string[]> {
     const { backups, coordinator, replicas } = this.#node
     const { seed, file, computedIndexes = [] } = fetched
@@ -103,6 +112,8 @@ export class Install {
     await this.#checkUnreserved()
     const ahead = await this.#jobsAhead(job.id)
     const { replaces, foreignKeys, settings } = this.#plan({ source: { ...fetched, usedBytes } }, ahead)
+    if (settings.integer_arguments !== undefined)
+      coordinator.requireLevel?.(BINDING_LEVEL, 'a database with the setting integer_arguments')
     const { first, later } = splitSettings(settings, coordinator.level)
     const request: CallerRequest<'seed'> = {
       kind: 'seed',
@@ -117,6 +128,7 @@ export class Install {
       const progress = replicas.seeds.progress(seed)
       return { phase: 'replicating', bytes: fetched.report.bytes, ...(progress !== undefined && { progress }) }
     })
+    await intend(leftUndone(this.#name, computedIndexes, later))
     const make = async (onBegun?: () => void): Promise<readonly string[]> => {
       if (replaces === 'empty')
         await seedIfEmpty(this.#node, this.#context, { database: this.#request.target, request, signal })
@@ -171,7 +183,7 @@ export class Install {
     if (record === undefined) return []
     const notes: string[] = []
     for (const index of indexes) {
-      const sql = `REINDEX main.${quoteIdentifier(index)}`
+      const sql = reindexOf(index)
       const operation = { op: 'execute', database: this.#request.target, statement: { sql } } as const
       await runOwn(this.#node, this.#context, { record, operation }).catch((error: unknown) => {
         const { message } = toDbClusterError(error)
@@ -193,6 +205,22 @@ export class Install {
     }
   }
 }
+
+const reindexOf = (index: string): string => `REINDEX main.${quoteIdentifier(index)}`
+
+const withNotes = (result: Stage, more: readonly string[]): Stage =>
+  more.length === 0 ? result : { ...result, notes: [...(result.notes ?? []), ...more] }
+
+/** The work that follows the vote. A job does not resume, so the user must do it after an interruption. */
+const leftUndone = (name: string, indexes: readonly string[], later: SettingValues): readonly string[] => [
+  ...indexes.map(
+    (index) => `The job was interrupted. Run ${reindexOf(index)}, because rqlited's SQLite may compute other entries`,
+  ),
+  ...Object.keys(later).map(
+    (key) =>
+      `The job was interrupted, and may not have restored ${key}. \`dbcluster db set ${name}\` shows and changes it`,
+  ),
+]
 
 /** Settings go into the decree if the network knows that field. A timeout of 0 follows later, because the nodes may have no place for it. */
 const splitSettings = (settings: SettingValues, level = SCALE_LEVEL): Record<'first' | 'later', SettingValues> => {

@@ -22,7 +22,7 @@ export const INSTALLED: Stage = {
   phase: 'done',
   bytes: null,
   notes: [
-    'the database is complete, but the report of its job is not available, so its tables and rows are not counted',
+    'the database is complete, but the report of its job is not available, so its tables and rows are not counted. After an import with indexes on computed values, run REINDEX',
   ],
 }
 

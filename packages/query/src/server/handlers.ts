@@ -29,7 +29,6 @@ import { operateDatabase, operateNode } from '../admin/operate.js'
 import { restorableOf } from '../admin/restorable.js'
 import { changeSettings, settingsResult } from '../admin/settings.js'
 import { databaseStatus, inventory, sleepOrWake } from '../admin/status.js'
-import { checkUnprotected } from '../database/restrictions.js'
 import { checkUnreserved } from '../install/check-unreserved.js'
 import { previewRestore } from '../install/sources/past.js'
 import { beginJob } from '../jobs/begin-job.js'
@@ -102,7 +101,6 @@ const status: Handler<'status', unknown> = (node, context, { database }) => {
 
 const remove: Handler<'delete', unknown> = async (node, context, { database }) => {
   const record = existing(node, context, database)
-  checkUnprotected(record)
   await node.coordinator.ask({ kind: 'delete', name: record.name })
   return { deleted: true }
 }

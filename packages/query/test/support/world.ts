@@ -80,7 +80,7 @@ export interface WorldInit {
   readonly planner?: SqlPlannerInit
   readonly limits?: Partial<QueryComponents['limits']>
   /** Components that a node may lack. */
-  readonly optional?: Pick<QueryComponents, 'usage' | 'keepsHistory' | 'backups' | 'reservationsFile'>
+  readonly optional?: Pick<QueryComponents, 'usage' | 'keepsHistory' | 'backups' | 'reservationsFile' | 'jobsDirectory'>
   readonly requireLevel?: (level: number, feature: string) => void
   /** What other nodes answer; an error that it throws is the network's. @default nobody can be reached */
   readonly answer?: Answer
