@@ -76,6 +76,15 @@ describe('what differs by time, chance or replica', () => {
     expect(await databaseHashes(cluster, database)).toEqual(before)
   })
 
+  test('includes the id after the largest one, whatever a comment says about AUTOINCREMENT', async () => {
+    const execute = (sql: string) => cluster.ask(0, { op: 'execute', database, statement: { sql } })
+    await execute('CREATE TABLE commented (id INTEGER PRIMARY KEY, -- no AUTOINCREMENT\n v)')
+    expect(await failure(execute('INSERT INTO commented VALUES (9223372036854775807, 1)'))).toBe('NONDETERMINISTIC_SQL')
+    await execute('INSERT INTO commented (v) VALUES (2)')
+    before = await databaseHashes(cluster, database)
+    expect(distinct(before)).toEqual(SAME)
+  })
+
   test(`sleeps and wakes ${SLEEPS} times, with a row more each time, and is what it was`, async () => {
     for (let round = 0; round < SLEEPS; round += 1) {
       const [writer, reader] = [round % 3, (round + 1) % 3]
