@@ -39,7 +39,7 @@ const REQUESTS: Record<JobKind, Operation> = {
 
 const folder = mkdtempSync(join(tmpdir(), 'dbcluster-jobs-'))
 const file = join(folder, 'db.sqlite')
-const worlds: World[] = []
+const worlds: (World & { readonly caller: AbortController })[] = []
 
 beforeAll(async () => {
   writeFileSync(join(folder, 'dump.sql'), DUMP)
@@ -47,7 +47,11 @@ beforeAll(async () => {
   await copies.loadCopy({ from: join(folder, 'dump.sql'), to: file }, { signal: new AbortController().signal })
 })
 afterEach(async () => {
-  for (const { service } of worlds.splice(0)) await service.close()
+  for (const { service, caller } of worlds.splice(0)) {
+    // An interrupted export waits for a wake, which these doubles never answer.
+    caller.abort()
+    await service.close()
+  }
 })
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
@@ -88,7 +92,8 @@ const startNode = (kind: JobKind, init: WorldInit = {}) => {
     optional: { jobsDirectory, seedsDirectory, transfersDirectory, copies, ...(usesStore && { backups }) } as never,
     ...init,
   })
-  worlds.push(world)
+  const caller = new AbortController()
+  worlds.push({ caller, ...world })
   const { coordinator, replicas, gates } = world.components
   const { ask } = coordinator
   Object.assign(coordinator, {
@@ -104,7 +109,7 @@ const startNode = (kind: JobKind, init: WorldInit = {}) => {
 
   /** Sends the request, and follows the job to its end. */
   const run = async (operation = REQUESTS[kind]): Promise<TransferStatus> => {
-    let status = await world.result<TransferStatus>(operation)
+    let status = await world.result<TransferStatus>(operation, { signal: caller.signal })
     const { transfer } = status
     if (status.phase === 'receiving') await world.result({ op: 'writePart', transfer, at: 0, bytes: Buffer.from(DUMP) })
     while (status.phase !== 'done' && status.phase !== 'ready')
