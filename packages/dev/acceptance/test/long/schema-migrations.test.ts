@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { prepareMigrations } from '@dbcluster/client'
-import { appProgram, eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { appProgram, eventually, signalProcess, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { expectShop, SHOP } from '../suites/schema-migrations.js'
 import { hibernate } from '../support/asleep.js'
@@ -88,7 +88,7 @@ test('each file is applied once, though a runner is killed, two race, and a node
   })
   await once(killed.stdout, 'data').finally(() => killed.kill('SIGKILL'))
   await once(killed, 'close')
-  expect((await overHttp(...ALL, '--status')).code).toBe(2)
+  expect(await overHttp(...ALL, '--status')).toMatchObject({ code: 2, stderr: expect.not.stringContaining('  in ') })
 
   const racing = Promise.all([overHttp(...ALL, '--json'), asOperator('--app', 'demo', ...ALL, '--json')])
   const victim = cluster.nodes[2]
@@ -96,7 +96,7 @@ test('each file is applied once, though a runner is killed, two race, and a node
     victim?.rqliteds().some(({ database }) => database > 'demo_tenant-4'),
   )
   await victim?.kill('SIGKILL')
-  for (const { pid } of victim?.rqliteds() ?? []) process.kill(pid, 'SIGKILL')
+  for (const rqlited of victim?.rqliteds() ?? []) signalProcess(rqlited, 'SIGKILL')
   await victim?.start()
   for (const { code, stdout } of await racing)
     expect([code, JSON.parse(stdout)]).toMatchObject([0, { counts: { failed: 0 } }])
