@@ -3,6 +3,7 @@ import { QUIET } from './quiet.js'
 import { latencyTable } from './report.js'
 import { Samples } from './samples.js'
 import { profiled } from './throughput/clusters.js'
+import { positiveInteger } from './throughput/options.js'
 
 const AT_ONCE = 16
 const DEFAULT_MAX_AWAKE = 20
@@ -15,8 +16,8 @@ export const benchCrowd = async (
   runs: number,
   options: { readonly [K in 'databases' | 'max-awake' | 'profile']?: string | undefined },
 ): Promise<string> => {
-  const databases = positive('databases', options.databases ?? runs)
-  const maxAwake = positive('max-awake', options['max-awake'] ?? DEFAULT_MAX_AWAKE)
+  const databases = positiveInteger('databases', options.databases ?? runs)
+  const maxAwake = positiveInteger('max-awake', options['max-awake'] ?? DEFAULT_MAX_AWAKE)
   const sinceMs = performance.now()
   const seconds = (): string => ((performance.now() - sinceMs) / 1_000).toFixed(0)
   const result = await runCrowd({
@@ -47,12 +48,6 @@ export const benchCrowd = async (
     ...failures.slice(0, 20).map((failure) => `- ${failure}`),
     '',
   ].join('\n')
-}
-
-const positive = (option: string, given: string | number): number => {
-  if (!Number.isInteger(Number(given)) || Number(given) < 1)
-    throw new Error(`--${option} ${given}: a positive integer is expected`)
-  return Number(given)
 }
 
 const samplesOf = (values: readonly number[]): Samples => {

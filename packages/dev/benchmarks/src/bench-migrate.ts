@@ -1,9 +1,5 @@
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { mkdir, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
-import { createInterface } from 'node:readline'
-import { appProgram, eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { runMigrate, writeMigration } from './migrate-command.js'
 import { QUIET } from './quiet.js'
 import { markdownTable } from './report.js'
 import { hibernate, inLanes } from './sleepers.js'
@@ -44,8 +40,7 @@ export const benchMigrate = async (
   })
   const names = Array.from({ length: count }, (_, at) => `tenant-${at}`)
   await makeSleepers(cluster, names)
-  await mkdir(join(cluster.directory, 'migrations'))
-  await writeFile(join(cluster.directory, 'migrations', '0001_rebuild.sql'), MIGRATION)
+  await writeMigration(cluster, '0001_rebuild.sql', MIGRATION)
 
   const before = await runCommand(cluster, ['--status'])
   const woken = cluster.rqliteds().length
@@ -92,25 +87,8 @@ const makeSleepers = async (cluster: TestCluster, names: readonly string[]): Pro
   await eventually('all replicas have stopped', () => cluster.rqliteds().length === 0)
 }
 
-/** @param killAfter the number of migrated databases after which the command gets SIGKILL */
-const runCommand = async (cluster: TestCluster, more: readonly string[], killAfter?: number) => {
-  const args = ['migrate', 'migrations', '--match', 'tenant-*', '--url', cluster.gateway.url, ...more]
-  const sinceMs = performance.now()
-  const child = spawn(process.execPath, [appProgram('cli'), ...args], {
-    cwd: cluster.directory,
-    env: { DBCLUSTER_API_KEY: cluster.key, NO_COLOR: '1' },
-    stdio: ['ignore', 'pipe', 'inherit'],
-  })
-  const closed = once(child, 'close') as Promise<[number | null, string | null]>
-  let migrated = 0
-  let lastLine = ''
-  for await (const line of createInterface({ input: child.stdout })) {
-    lastLine = line
-    if (line.includes(': applied ') && ++migrated === killAfter) child.kill('SIGKILL')
-  }
-  const [code, signal] = await closed
-  return { end: code ?? signal, migrated, lastLine, seconds: (performance.now() - sinceMs) / 1_000 }
-}
+const runCommand = (cluster: TestCluster, more: readonly string[], killAfter?: number) =>
+  runMigrate(cluster, ['--match', 'tenant-*', '--url', cluster.gateway.url, ...more], killAfter)
 
 const wrongDatabases = async ({ http }: TestCluster, names: readonly string[]): Promise<readonly string[]> => {
   const wrong: string[] = []

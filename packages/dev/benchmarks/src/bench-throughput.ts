@@ -9,12 +9,13 @@ import { followerOf, locate } from './throughput/locate.js'
 import { type ThroughputConfig, type ThroughputValues, throughputConfig } from './throughput/options.js'
 import { clusterOf } from './throughput/targets.js'
 import { detailTable, goalTable, isAnyFarBelow, summaryTables } from './throughput/throughput-report.js'
+import { untilSteady } from './throughput/until-steady.js'
 import { MANY_DATABASES } from './throughput/workloads.js'
 
 /** How often the short check repeats all rounds while a ratio is far below its goal: something else may have used the machine. */
 const MEASURED_AGAIN = 2
 /** V8 compiles the code of a workload while it runs. On two cores that takes up to 10 s, and throughput doubles meanwhile. */
-const WARM_UP = { connections: 64, seconds: 2, turnsMax: 6, riseMin: 1.1, bareSeconds: 0.3 } as const
+const WARM_UP = { connections: 64, seconds: 2, turnsMax: 6, riseMin: 1.1, flatTurns: 1, bareSeconds: 0.3 } as const
 /** Each of the many databases gets only a small share of a turn's requests. */
 const MANY_TIMES_LONGER = 4
 
@@ -68,6 +69,7 @@ const measure = async (
   await measureRounds()
   for (let again = 0; again < againMax && isAnyFarBelow(all); again += 1) await measureRounds()
   for (const name of new Set(cells.map(({ target }) => clusterOf(target)).reverse())) {
+    await clusters.switchTo(name)
     const rows = await countInserted(clusters, name)
     if (rows !== inserted[name]) throw new Error(`${name}: ${inserted[name]} acknowledged inserts, but ${rows} rows`)
   }
@@ -77,11 +79,7 @@ const measure = async (
 /** Runs the load until its rate stops rising. */
 const warmUp = async (run: (seconds: number) => Promise<TurnReport>, { target, workload }: Cell): Promise<void> => {
   if (clusterOf(target) !== 'ours') return void (await run(workload === 'many' ? WARM_UP.seconds : WARM_UP.bareSeconds))
-  for (let turn = 0, last = 0; turn < WARM_UP.turnsMax; turn += 1) {
-    const { perSecond } = await run(WARM_UP.seconds)
-    if (perSecond < last * WARM_UP.riseMin) return
-    last = perSecond
-  }
+  await untilSteady(async () => (await run(WARM_UP.seconds)).perSecond, WARM_UP)
 }
 
 /** A process writes its profile when it ends by itself. */

@@ -87,8 +87,8 @@ const readAsleep = async ({ nodes: [node], key }: TestCluster, consistency: Cons
   await post(`${node?.url}/v1/database/query`, { database: DATABASE, sql: READ, consistency }, { 'x-api-key': key })
 }
 
-/** @returns what the node says of its wait, which the gateway passes on */
-const wake = async ({ http }: TestCluster): Promise<number> => {
+/** Wakes the database `bench` with a write. @returns what the node says of its wait, which the gateway passes on */
+export const wake = async ({ http }: Pick<TestCluster, 'http'>): Promise<number> => {
   const { status, text, body, headers } = await http.post('exec', { database: DATABASE, sql: TOUCH })
   const [, wokeMs] = /wake;dur=([\d.]+)/.exec(headers.get('server-timing') ?? '') ?? []
   const { rows } = (body ?? {}) as { readonly rows?: readonly unknown[] }

@@ -7,6 +7,7 @@ import { benchFailover } from './bench-failover.js'
 import { benchFlood } from './bench-flood.js'
 import { benchHistory } from './bench-history.js'
 import { benchLibsql } from './bench-libsql.js'
+import { benchMany } from './bench-many.js'
 import { benchMigrate } from './bench-migrate.js'
 import { benchQuery } from './bench-query.js'
 import { benchScale } from './bench-scale.js'
@@ -18,14 +19,16 @@ import { benchUsage } from './bench-usage.js'
 import { benchWake } from './bench-wake.js'
 import { benchWakes } from './bench-wakes.js'
 import { describeMachine } from './machine.js'
+import { MANY_OPTIONS, MANY_USAGE } from './many/options.js'
 import { SCALE_OPTIONS, SCALE_PARTS } from './scale/options.js'
-import { THROUGHPUT_OPTIONS } from './throughput/options.js'
+import { OptionError, positiveInteger, THROUGHPUT_OPTIONS } from './throughput/options.js'
 import { TARGETS } from './throughput/targets.js'
 import { WORKLOADS } from './throughput/workloads.js'
 
 const BENCHMARKS = {
   create: { run: benchCreate, runs: 20, what: 'from asking for a new database to its first acknowledged write' },
   throughput: { run: benchThroughput, runs: 3, what: 'requests a second and processor time, with the goals for them' },
+  many: { run: benchMany, runs: 3, what: 'many databases beside one, and beside bare clusters, with the targets' },
   usage: { run: benchUsage, runs: 20, what: 'the share of a read by key that counting takes; a run is a second' },
   query: { run: benchQuery, runs: 500, what: 'a read of one row, and a write' },
   libsql: { run: benchLibsql, runs: 300, what: 'the protocol of libSQL clients beside the HTTP API, and transactions' },
@@ -67,6 +70,8 @@ ${Object.entries(BENCHMARKS)
   .join('\n')}
 
   --runs N      other than so many creations, requests, wake-ups, lost leaders or rounds (--rounds N is the same)
+
+${MANY_USAGE}
 
 Of crowd:
   --databases N     the same as --runs
@@ -113,6 +118,7 @@ const main = async (): Promise<void> => {
       help: { type: 'boolean', short: 'h' },
       ...THROUGHPUT_OPTIONS,
       ...SCALE_OPTIONS,
+      ...MANY_OPTIONS,
     },
     allowPositionals: true,
   })
@@ -122,12 +128,15 @@ const main = async (): Promise<void> => {
     return void process.stdout.write(USAGE)
   }
   const { run, runs } = BENCHMARKS[name]
-  const wanted = Number(values.rounds ?? values.runs ?? runs)
-  if (!Number.isInteger(wanted) || wanted < 1) throw new Error(`--runs ${wanted}: a positive integer is expected`)
+  const wanted = positiveInteger('runs', values.rounds ?? values.runs ?? runs)
   const before = describeMachine()
   process.stdout.write(`${await run(wanted, values)}\n${before}\n`)
 }
 
-await main()
+await main().catch((error: NodeJS.ErrnoException) => {
+  if (!(error instanceof OptionError || String(error.code).startsWith('ERR_PARSE_ARGS'))) throw error
+  process.stderr.write(`${error.message}\n`)
+  process.exitCode = 1
+})
 // Pools of HTTP connections would keep the process for their keep-alive time.
 process.exit()

@@ -7,6 +7,7 @@ import {
   startBareCluster,
   startTestCluster,
   type TestCluster,
+  type TestClusterInit,
 } from '@dbcluster/testkit'
 import { leadingNode } from '../leading-node.js'
 import { QUIET } from '../quiet.js'
@@ -20,13 +21,18 @@ export const DATABASE = 'bench'
 export const UNLIMITED = ['limits.requests_per_second=0', 'limits.concurrent_requests=1000']
 /** With the shorter times of `local` a leader is replaced under load without need. */
 const TIMING = 'lan'
-const STARTS_AT_ONCE = 5
+/** Databases that start side by side. */
+export const STARTS_AT_ONCE = 5
 const PORTS_PER_CLUSTER = 6
 
-/** Our nodes, and one hand-started cluster of each kind for each database. All have the same tables. */
-export interface Clusters extends AsyncDisposable, Readonly<Record<BareName, readonly BareCluster[]>> {
+/** What a load can go to. */
+export interface Servers extends Readonly<Record<BareName, readonly BareCluster[]>> {
   readonly ours: TestCluster
   readonly databases: readonly string[]
+}
+
+/** Our nodes, and one hand-started cluster of each kind for each database. All have the same tables. */
+export interface Clusters extends AsyncDisposable, Servers {
   /** With many databases, lets the other kinds rest. @returns whether this kind was resting */
   switchTo(name: BareName | 'ours'): Promise<boolean>
 }
@@ -41,19 +47,7 @@ interface ClustersInit {
 
 /** Starts the clusters and fills their tables. */
 export const startClusters = async ({ targets, databaseCount, profile }: ClustersInit): Promise<Clusters> => {
-  const ours = await startTestCluster({
-    gateway: targets.includes('gateway'),
-    sets: [
-      ...QUIET.sets,
-      ...UNLIMITED,
-      `rqlite.timing=${TIMING}`,
-      'database.hibernation_timeout=0',
-      'http.listen=127.0.0.1:0',
-      'http.concurrent_requests=1000',
-    ],
-    gatewaySets: [...QUIET.gatewaySets, 'gateway.concurrent_requests=1000'],
-    ...(profile === undefined ? {} : { launcher: profiled(profile) }),
-  })
+  const ours = await startOurs({ gateway: targets.includes('gateway') }, profile)
   const databases = Array.from({ length: databaseCount }, (_, at) => (at === 0 ? DATABASE : `${DATABASE}${at}`))
   const started: Record<BareName, BareCluster[]> = { bare: [], plain: [] }
   const stop = async (): Promise<void> => {
@@ -85,8 +79,28 @@ export const startClusters = async ({ targets, databaseCount, profile }: Cluster
   }
 }
 
-/** @param started gets each cluster when it runs, so that the caller can stop it after a failure */
-const startBare = async (name: BareName, count: number, started: BareCluster[]): Promise<void> => {
+/** Starts three nodes that serve HTTP without rate limits. Their databases do not sleep after a time. */
+export const startOurs = (init: TestClusterInit, profile: string | undefined): Promise<TestCluster> =>
+  startTestCluster({
+    ...init,
+    sets: [
+      ...QUIET.sets,
+      ...UNLIMITED,
+      `rqlite.timing=${TIMING}`,
+      'database.hibernation_timeout=0',
+      'http.listen=127.0.0.1:0',
+      'http.concurrent_requests=1000',
+      ...(init.sets ?? []),
+    ],
+    gatewaySets: [...QUIET.gatewaySets, 'gateway.concurrent_requests=1000'],
+    ...(profile === undefined ? {} : { launcher: profiled(profile) }),
+  })
+
+/**
+ * Starts hand-started clusters and fills their tables.
+ * @param started gets each cluster when it runs, so that the caller can stop it after a failure
+ */
+export const startBare = async (name: BareName, count: number, started: BareCluster[]): Promise<void> => {
   const binary = await bareBinary()
   const security = name === 'bare' ? bareSecurity() : undefined
   await inGroups(await findPortRanges(count, PORTS_PER_CLUSTER), async ({ start }) => {
@@ -100,7 +114,7 @@ const startBare = async (name: BareName, count: number, started: BareCluster[]):
 }
 
 /** Waits for the whole group before it throws: no start is still running then. */
-const inGroups = async <Item>(items: readonly Item[], work: (item: Item) => Promise<void>): Promise<void> => {
+export const inGroups = async <Item>(items: readonly Item[], work: (item: Item) => Promise<void>): Promise<void> => {
   for (let at = 0; at < items.length; at += STARTS_AT_ONCE) {
     const group = items.slice(at, at + STARTS_AT_ONCE).map(work)
     await Promise.allSettled(group)
@@ -109,8 +123,7 @@ const inGroups = async <Item>(items: readonly Item[], work: (item: Item) => Prom
 }
 
 /** The rows that inserts have added to all databases of one kind of cluster. */
-export const countInserted = async (clusters: Clusters, name: BareName | 'ours'): Promise<number> => {
-  await clusters.switchTo(name)
+export const countInserted = async (clusters: Servers, name: BareName | 'ours'): Promise<number> => {
   const statement = { sql: 'SELECT count(*) FROM events' }
   const ofOurs = (database: string) => clusters.ours.ask(0, { op: 'query', database, statement, consistency: 'strong' })
   const ofBare = async (cluster: BareCluster) =>

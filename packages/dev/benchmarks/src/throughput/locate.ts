@@ -1,7 +1,7 @@
 import type { BareCluster, BareMember, TestCluster, TestNode } from '@dbcluster/testkit'
 import { leadingNode } from '../leading-node.js'
 import { processTree } from '../processor-time.js'
-import { type Clusters, DATABASE } from './clusters.js'
+import { DATABASE, type Servers } from './clusters.js'
 import type { Turn } from './load.js'
 import type { HttpAddress } from './protocols.js'
 import { TARGETS, type TargetName } from './targets.js'
@@ -9,7 +9,7 @@ import { TARGETS, type TargetName } from './targets.js'
 type Location = Pick<Turn, 'address' | 'processes'>
 
 /** Where the load of a target goes now, and which processes work for it. Leaders may change between two turns. */
-export const locate = async (target: TargetName, clusters: Clusters): Promise<Location> => {
+export const locate = async (target: TargetName, clusters: Servers): Promise<Location> => {
   const { role, way } = TARGETS[target]
   if (way === 'bare' || way === 'plain') return locateBare(clusters[way], role)
   const { ours, databases } = clusters

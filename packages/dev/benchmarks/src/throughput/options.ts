@@ -3,6 +3,9 @@ import { goalOf } from './goals.js'
 import { baselineOf, TARGET_NAMES, TARGETS } from './targets.js'
 import { WORKLOADS } from './workloads.js'
 
+/** A mistake on the command line. It is printed without a stack. */
+export class OptionError extends Error {}
+
 /** Options of the command line, as `parseArgs` takes them. */
 export const THROUGHPUT_OPTIONS = {
   goals: { type: 'boolean' },
@@ -33,7 +36,7 @@ export interface ThroughputConfig {
   readonly cells: readonly Cell[]
 }
 
-/** @throws Error for a value that means nothing, and for options that leave nothing to measure */
+/** @throws OptionError for a value that means nothing, and for options that leave nothing to measure */
 export const throughputConfig = (values: ThroughputValues): ThroughputConfig => {
   const { quick = false, goals = false } = values
   const counts = (values.connections ?? (quick || goals ? '1,64' : '1,64,256'))
@@ -47,7 +50,7 @@ export const throughputConfig = (values: ThroughputValues): ThroughputConfig => 
       return goals ? withBaselines(wanted.filter((cell) => goalOf(cell) !== undefined)) : wanted
     }),
   )
-  if (cells.length === 0) throw new Error('these options leave nothing to measure: see --help')
+  if (cells.length === 0) throw new OptionError('these options leave nothing to measure: see --help')
   return { seconds: positive('seconds', values.seconds ?? (goals ? '0.7' : quick ? '1' : '2')), cells }
 }
 
@@ -66,14 +69,21 @@ const withBaselines = (cells: readonly Cell[]): readonly Cell[] =>
     return cell === undefined ? [] : [{ ...cell, target }]
   })
 
-/** The number of an option. @throws Error unless it is above 0 */
+/** The number of an option. @throws OptionError unless it is above 0 */
 export const positive = (option: string, text: string): number => {
   const value = Number(text)
-  if (value > 0) return value
-  throw new Error(`--${option} ${text}: a positive number is expected`)
+  if (value > 0 && Number.isFinite(value)) return value
+  throw new OptionError(`--${option} ${text}: a positive number is expected`)
 }
 
-/** The names that an option lists; all without it. @throws Error for an unknown one */
+/** The count of an option. @throws OptionError unless it is a whole number above 0 */
+export const positiveInteger = (option: string, given: string | number): number => {
+  const value = Number(given)
+  if (Number.isInteger(value) && value > 0) return value
+  throw new OptionError(`--${option} ${given}: a positive integer is expected`)
+}
+
+/** The names that an option lists; all without it. @throws OptionError for an unknown one */
 export const chosen = <Name extends string>(
   option: string,
   all: Readonly<Record<Name, unknown>>,
@@ -82,6 +92,6 @@ export const chosen = <Name extends string>(
   const names = Object.keys(all) as Name[]
   const wanted = text?.split(',') ?? names
   const unknown = wanted.find((name) => !Object.hasOwn(all, name))
-  if (unknown !== undefined) throw new Error(`--${option} ${unknown}: there are ${names.join(', ')}`)
+  if (unknown !== undefined) throw new OptionError(`--${option} ${unknown}: there are ${names.join(', ')}`)
   return names.filter((name) => wanted.includes(name))
 }

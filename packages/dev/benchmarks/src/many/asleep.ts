@@ -1,0 +1,23 @@
+import type { HttpAddress } from '../throughput/protocols.js'
+import type { Fleet } from './fleet.js'
+import type { Baseline, Row } from './measure-rows.js'
+import { rates, SPREAD_READS } from './rates.js'
+
+/** Reads that are spread over many sleeping databases. The row fails if a read wakes one. */
+export const asleepRow = (fleet: Fleet, baseline: Baseline): Row => ({
+  title: `reads over ${fleet.config.sleepers} sleeping databases, each with its own token, to reads of one`,
+  unit: 'reads/s',
+  target: { min: 0.5 },
+  baseline,
+  measure: async (figures) => {
+    const servers = await fleet.asleep(fleet.config.sleepers)
+    const urls = servers.ours.nodes.map(({ url }) => url)
+    const addresses = servers.databases.flatMap((database) => {
+      const key = fleet.tokenFor(database)
+      return urls.map((url): HttpAddress => ({ kind: 'api', url, key, database }))
+    })
+    const load = { ...SPREAD_READS, address: { kind: 'spread', addresses } } as const
+    figures.value = (await rates(servers, [load], fleet.config))[0]
+    await fleet.checkProcesses()
+  },
+})

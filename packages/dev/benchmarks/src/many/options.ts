@@ -1,0 +1,69 @@
+import { resolve } from 'node:path'
+import { chosen, OptionError, positive, positiveInteger } from '../throughput/options.js'
+
+/** In the order in which they run: later parts use the databases of earlier ones, and the faults come last. */
+const PARTS = ['writes', 'libsql', 'awake', 'idle', 'mixed', 'asleep', 'migrate', 'stop', 'kill', 'freeze'] as const
+/** What can be measured by itself. */
+export type ManyPart = (typeof PARTS)[number]
+
+const DEFAULTS = { awake: '100', sleepers: '1000', mixed: '20,60', led: '30', migrations: '200', seconds: '4' }
+
+/** Options of the command line, as `parseArgs` takes them. */
+export const MANY_OPTIONS = {
+  parts: { type: 'string' },
+  awake: { type: 'string' },
+  sleepers: { type: 'string' },
+  mixed: { type: 'string' },
+  led: { type: 'string' },
+  migrations: { type: 'string' },
+  seconds: { type: 'string' },
+  profile: { type: 'string' },
+} as const
+
+/** Their section of `--help`. */
+export const MANY_USAGE = `Of many, which exits with 1 when a part fails:
+  --parts ${PARTS.join(',')}
+  --awake N         databases of the parts awake and idle (${DEFAULTS.awake})
+  --sleepers N      databases of the part asleep, each with its own token (${DEFAULTS.sleepers})
+  --mixed N,N       databases and bare clusters of the part mixed; one row for each count (${DEFAULTS.mixed})
+  --migrations N    databases of the part migrate (${DEFAULTS.migrations})
+  --led N           busy databases that the node leads in the parts stop, kill and freeze (${DEFAULTS.led})
+  --seconds N       the measured time of each turn (${DEFAULTS.seconds})
+  --profile DIR     writes CPU profiles of the nodes there`
+
+/** The options as they were given. */
+export type ManyValues = { readonly [K in keyof typeof MANY_OPTIONS]?: string }
+
+/** What is measured. {@link MANY_USAGE} explains the fields. */
+export interface ManyConfig {
+  readonly parts: readonly ManyPart[]
+  readonly awake: number
+  readonly sleepers: number
+  readonly mixed: readonly number[]
+  readonly led: number
+  readonly migrations: number
+  readonly seconds: number
+  readonly runs: number
+  readonly profile: string | undefined
+}
+
+/** @throws OptionError for a value that means nothing, and for an option of another benchmark */
+export const manyConfig = (runs: number, values: ManyValues): ManyConfig => {
+  const known = [...Object.keys(MANY_OPTIONS), 'runs', 'rounds']
+  const foreign = Object.keys(values).find((name) => !known.includes(name))
+  if (foreign !== undefined) throw new OptionError(`--${foreign} is not an option of many: see --help`)
+  if (values.profile === '') throw new OptionError('--profile: a directory is expected')
+  const given = { ...DEFAULTS, ...values }
+  const parts = Object.fromEntries(PARTS.map((part) => [part, true])) as Record<ManyPart, true>
+  return {
+    parts: chosen('parts', parts, given.parts),
+    awake: positiveInteger('awake', given.awake),
+    sleepers: positiveInteger('sleepers', given.sleepers),
+    mixed: given.mixed.split(',').map((text) => positiveInteger('mixed', text)),
+    led: positiveInteger('led', given.led),
+    migrations: positiveInteger('migrations', given.migrations),
+    seconds: positive('seconds', given.seconds),
+    runs,
+    profile: given.profile && resolve(given.profile),
+  }
+}

@@ -1,0 +1,95 @@
+import type { BareCluster } from '@dbcluster/testkit'
+import { countInserted, inGroups, type Servers, startBare } from '../throughput/clusters.js'
+import { type Cell, median } from '../throughput/comparison.js'
+import type { TurnReport } from '../throughput/load.js'
+import { type LoadProcess, startLoadProcess } from '../throughput/load-process.js'
+import { locate } from '../throughput/locate.js'
+import { type Address, protocolOf } from '../throughput/protocols.js'
+import { clusterOf, TARGETS } from '../throughput/targets.js'
+import { untilSteady } from '../throughput/until-steady.js'
+import { WORKLOADS } from '../throughput/workloads.js'
+import type { ManyConfig } from './options.js'
+import { progress } from './progress.js'
+import { STALL_MS, within } from './within.js'
+
+/** Reads by key, each of a random database at a random node. */
+export const SPREAD_READS: Cell = { target: 'spread', workload: 'key', connections: 63 }
+/** One flat turn may be noise, and a baseline that is still cold would flatter each ratio. */
+const WARM_UP = { secondsMax: 2, turnsMax: 15, riseMin: 1.05, flatTurns: 2 } as const
+
+interface Load extends Cell {
+  /** @default the target's address, with the cluster's key */
+  readonly address?: Address
+}
+
+/**
+ * Warms each load up, and then runs them in turns.
+ * @returns the median requests per second of each load
+ * @throws Error for a failed request, a wrong answer, or rows that do not match the acknowledged inserts
+ */
+export const rates = async (
+  servers: Servers,
+  loads: readonly Load[],
+  { runs, seconds }: ManyConfig,
+): Promise<readonly number[]> => {
+  using sender = startLoadProcess()
+  const all = []
+  for (const load of loads) {
+    const series = await beginSeries(servers, load, sender)
+    await untilSteady(() => series.turn('warm-up', Math.min(seconds, WARM_UP.secondsMax)), WARM_UP)
+    all.push({ ...series, measured: [] as number[] })
+  }
+  for (let run = 1; run <= runs; run += 1) {
+    for (const { turn, measured } of all) measured.push(await turn(`run ${run}`, seconds))
+  }
+  for (const { checkInserts } of all) await checkInserts()
+  return all.map(({ measured }) => median(measured))
+}
+
+/** Runs one bare cluster for each database while the work lasts. */
+export const withBare = async <T>(servers: Servers, work: (servers: Servers) => Promise<T>): Promise<T> => {
+  const bare: BareCluster[] = []
+  try {
+    progress('  the bare clusters start')
+    await startBare('bare', servers.databases.length, bare)
+    return await work({ ...servers, bare })
+  } finally {
+    await Promise.all(bare.map((cluster) => cluster.stop()))
+  }
+}
+
+const beginSeries = async (servers: Servers, load: Load, sender: LoadProcess) => {
+  const { title } = TARGETS[load.target]
+  const locateLoad = async () => ({ ...(await locate(load.target, servers)), ...load })
+  const countRows = async () => (load.workload === 'key' ? 0 : countInserted(servers, clusterOf(load.target)))
+  const { address } = await locateLoad()
+  await inGroups<Address>(address.kind === 'spread' ? address.addresses : [address], touch)
+  let expected = await countRows()
+  return {
+    turn: async (label: string, seconds: number): Promise<number> => {
+      const turn = { seconds, ...(await locateLoad()) }
+      const report = await within(`a turn at ${title}`, sender.run(turn), STALL_MS + seconds * 1_000)
+      expected += report.inserted
+      progress(`  ${title}, ${label}: ${describe(report)}`)
+      return report.perSecond
+    },
+    checkInserts: async (): Promise<void> => {
+      const rows = await countRows()
+      if (rows !== expected) throw new Error(`${title}: ${expected} acknowledged inserts, but ${rows} rows`)
+    },
+  }
+}
+
+const touch = async (address: Address): Promise<void> => {
+  const protocol = await protocolOf(address)
+  const [question, line] = [WORKLOADS.key.ask(1), protocol.connect()]
+  const answer = await within('a first read', line.ask(protocol.prepare(question))).finally(() => line.close())
+  if (!question.isRight(protocol.outcome(answer))) throw new Error(`a wrong answer to a first read: ${answer}`)
+}
+
+const describe = ({ perSecond, p50Ms, p99Ms, cpuMs, requests }: TurnReport): string => {
+  const used = Object.entries(cpuMs).flatMap(([name, ms]) =>
+    ms > 0 ? `${name} ${((1_000 * ms) / requests).toFixed(0)}` : [],
+  )
+  return `${perSecond.toFixed(0)}/s, p50 ${p50Ms.toFixed(1)} ms, p99 ${p99Ms.toFixed(1)} ms; processor µs each: ${used.join(', ')}`
+}

@@ -1,0 +1,37 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdir, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+import { appProgram, type TestCluster } from '@dbcluster/testkit'
+
+const FOLDER = 'migrations'
+
+/** Writes a file to the folder that {@link runMigrate} applies. */
+export const writeMigration = async ({ directory }: TestCluster, name: string, sql: string): Promise<void> => {
+  await mkdir(join(directory, FOLDER), { recursive: true })
+  await writeFile(join(directory, FOLDER, name), sql)
+}
+
+/**
+ * Runs `dbcluster migrate` to its end.
+ * @param killAfter the number of migrated databases after which the command gets SIGKILL
+ */
+export const runMigrate = async (cluster: TestCluster, options: readonly string[], killAfter?: number) => {
+  const args = ['migrate', FOLDER, ...options]
+  const sinceMs = performance.now()
+  const child = spawn(process.execPath, [appProgram('cli'), ...args], {
+    cwd: cluster.directory,
+    env: { DBCLUSTER_API_KEY: cluster.key, NO_COLOR: '1' },
+    stdio: ['ignore', 'pipe', 'inherit'],
+  })
+  const closed = once(child, 'close') as Promise<[number | null, string | null]>
+  let migrated = 0
+  let lastLine = ''
+  for await (const line of createInterface({ input: child.stdout })) {
+    lastLine = line
+    if (line.includes(': applied ') && ++migrated === killAfter) child.kill('SIGKILL')
+  }
+  const [code, signal] = await closed
+  return { end: code ?? signal, migrated, lastLine, seconds: (performance.now() - sinceMs) / 1_000 }
+}
