@@ -53,6 +53,11 @@ export class Attempts {
     this.#operation = operation
   }
 
+  /** The operation for the next attempt. The node has to know that an earlier one may have begun its job. */
+  next<O extends object>(operation: O): O {
+    return this.#doubt !== undefined && 'job' in operation ? { ...operation, repeated: true } : operation
+  }
+
   /** Notes a failed attempt. @returns whether another one may succeed */
   failed(error: DbClusterError): boolean {
     if (error.code === 'OUTCOME_UNKNOWN' && mayChange(this.#operation.op)) this.#doubt = error

@@ -32,6 +32,7 @@ const database = { database: Type.String({ maxLength: 256 }) }
 /** A peer id, and what `transferId` puts behind it. */
 const transfer = { transfer: Type.String({ pattern: '^[A-Za-z0-9]{4,80}-[0-9a-f]{32}$' }) }
 const job = Type.Optional(Type.String({ pattern: JOB_ID_PATTERN }))
+const jobRequest = { job, repeated: Type.Optional(Type.Boolean()), digest: job }
 const app = Type.Optional(Type.String({ maxLength: LIMITS.appNameChars }))
 const network = Type.Optional(Type.String({ pattern: '^[0-9a-f]{32}$' }))
 const peek = Type.Optional(Type.Boolean())
@@ -133,12 +134,12 @@ export const operations = Type.Union([
     { op: Type.Literal('recover'), ...database, confirm: Type.Optional(Type.String({ maxLength: 256 })) },
     closed,
   ),
-  Type.Object({ op: Type.Literal('backup'), ...database, job }, closed),
+  Type.Object({ op: Type.Literal('backup'), ...database, ...jobRequest }, closed),
   Type.Object(
     {
       op: Type.Literal('restore'),
       ...database,
-      job,
+      ...jobRequest,
       as,
       atMs: time,
       before: position,
@@ -148,12 +149,12 @@ export const operations = Type.Union([
     closed,
   ),
   Type.Object({ op: Type.Literal('previewRestore'), ...database, atMs: time, network }, closed),
-  Type.Object({ op: Type.Literal('promote'), ...database, job, as }, closed),
+  Type.Object({ op: Type.Literal('promote'), ...database, ...jobRequest, as }, closed),
   Type.Object({ op: Type.Literal('restoreNetwork'), network }, closed),
   Type.Object({ op: Type.Literal('reservations'), reserve, release }, closed),
   Type.Object({ op: Type.Literal('backups'), app, exists: Type.Optional(Type.Boolean()), ...selection }, closed),
   Type.Object({ op: Type.Literal('backupsOf'), ...database }, closed),
-  Type.Object({ op: Type.Literal('checkBackups'), ...database, job }, closed),
+  Type.Object({ op: Type.Literal('checkBackups'), ...database, ...jobRequest }, closed),
   Type.Object(
     {
       op: Type.Literal('history'),
@@ -168,10 +169,10 @@ export const operations = Type.Union([
     },
     closed,
   ),
-  Type.Object({ op: Type.Literal('purgeHistory'), ...database, job }, closed),
+  Type.Object({ op: Type.Literal('purgeHistory'), ...database, ...jobRequest }, closed),
   Type.Object({ op: Type.Literal('shipHistory'), ...database, generation }, closed),
   Type.Object(
-    { op: Type.Literal('branch'), ...database, job, as, atMs: time, before: position, expiresAtMs: time },
+    { op: Type.Literal('branch'), ...database, ...jobRequest, as, atMs: time, before: position, expiresAtMs: time },
     closed,
   ),
   Type.Object(
@@ -185,7 +186,7 @@ export const operations = Type.Union([
     {
       op: Type.Literal('export'),
       ...database,
-      job,
+      ...jobRequest,
       format: Type.Union([Type.Literal('sqlite'), Type.Literal('sql'), Type.Literal('csv')]),
       table: Type.Optional(Type.String({ maxLength: 1_024 })),
       spreadsheet: Type.Optional(Type.Boolean()),
@@ -196,7 +197,7 @@ export const operations = Type.Union([
     {
       op: Type.Literal('import'),
       ...database,
-      job,
+      ...jobRequest,
       replace: Type.Optional(Type.Boolean()),
       bytes: Type.Optional(Type.Integer({ minimum: 0 })),
       format: Type.Optional(Type.Union([Type.Literal('sql'), Type.Literal('csv')])),

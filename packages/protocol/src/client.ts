@@ -37,7 +37,15 @@ export type {
 export type { ErrorCode } from './error-codes.js'
 export { DbClusterError, type ErrorBody, fromErrorBody, isDbClusterError } from './errors.js'
 export { type HistoryEntry, type HistoryGap, type HistoryPage, parsePosition } from './history.js'
-export { decisiveJob, isJobFailure, type JobFilter, type JobInfo, type JobKind, type JobList } from './jobs.js'
+export {
+  decisiveJob,
+  isJobActive,
+  isJobFailure,
+  type JobFilter,
+  type JobInfo,
+  type JobKind,
+  type JobList,
+} from './jobs.js'
 export { writeJson } from './json.js'
 export { type JsonRows, valuesOf } from './json-rows.js'
 export { FIRST_LEVEL } from './levels.js'

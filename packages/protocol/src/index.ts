@@ -89,6 +89,7 @@ export {
 } from './history.js'
 export {
   decisiveJob,
+  isJobActive,
   isJobFailure,
   JOB_ID_PATTERN,
   JOB_KINDS,

@@ -26,6 +26,10 @@ export const JOB_ID_PATTERN = '^[0-9a-f]{32}$'
 export interface JobRequest {
   /** The same id gives the same job, so the request can be retried. Needs `JOBS_LEVEL`. @default the node chooses one */
   readonly job?: string
+  /** An earlier request with this id may have begun the job. While a node is silent, a failure is then `OUTCOME_UNKNOWN`. */
+  readonly repeated?: boolean
+  /** Set by a node that forwards the request: {@link JobInfo.digest}. */
+  readonly digest?: string
 }
 
 /** A job, as its node has stored it. */
@@ -37,6 +41,8 @@ export interface JobInfo {
   readonly database: string
   /** The database that a restore, a branch or a promotion reads. */
   readonly source?: string
+  /** A hash of its request, if the caller chose the id. It tells a retry from another request. */
+  readonly digest?: string
   readonly state: (typeof JOB_STATES)[number]
   /** RFC 3339. */
   readonly started_at: string
@@ -72,6 +78,9 @@ export interface JobList {
 /** Whether an error is the outcome of a job. Other errors say nothing about the job that a request was about. */
 export const isJobFailure = ({ details }: { readonly details?: ErrorBody['details'] }): boolean =>
   details?.job !== undefined
+
+/** Whether a job holds a slot, and can be cancelled: it runs, or the file of an export waits for its caller. */
+export const isJobActive = ({ state, status }: JobInfo): boolean => state === 'running' || status.phase === 'ready'
 
 /** A retry may begin a job on a second node. Only one of them can succeed, so the job has failed only if all have. */
 export const decisiveJob = (sameId: readonly JobInfo[]): JobInfo | undefined =>

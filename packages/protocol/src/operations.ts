@@ -156,7 +156,7 @@ export const timeLimitMs = (op: OperationName): number =>
 /** The level that a node must know to understand an operation. */
 export const levelFor = (operation: Operation): number => {
   if ('integer_arguments' in operation) return BINDING_LEVEL
-  if (hasJobId(operation) || OPERATIONS[operation.op].level === JOBS_LEVEL) return JOBS_LEVEL
+  if (hasJobId(operation) || 'repeated' in operation || OPERATIONS[operation.op].level === JOBS_LEVEL) return JOBS_LEVEL
   if (selects(operation) || hasNameWithDigit(operation)) return SCALE_LEVEL
   if ('before' in operation) return HISTORY_LEVEL
   if ('peek' in operation) return MONITOR_LEVEL

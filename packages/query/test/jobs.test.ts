@@ -162,8 +162,10 @@ describe.each(JOB_KINDS)('a job of the kind %s', (kind) => {
     await node.result({ op: 'endTransfer', transfer })
     expect([node.steps.length, node.files(), node.outcomes()]).toEqual([1, [], [[audit, 'done', undefined]]])
     const next = await restart(kind, node)
-    expect(await next.run()).toMatchObject({ transfer, phase: 'done' })
-    expect([await next.list(), next.steps, next.audited]).toEqual([await node.list(), [], []])
+    const repeated = await next.run().catch((error: unknown) => error)
+    expect(repeated).toMatchObject(kind === 'export' ? { code: 'TRANSFER_NOT_FOUND' } : { transfer, phase: 'done' })
+    const refusals = kind === 'export' ? [[audit, 'failed', 'TRANSFER_NOT_FOUND']] : []
+    expect([await next.list(), next.steps, next.outcomes()]).toEqual([await node.list(), [], refusals])
   })
 
   test('that has failed holds nothing, stays failed, and is audited once', async () => {
@@ -279,6 +281,38 @@ describe('with a job on another node', () => {
   test('the older one gets the last place of the quota', async () => {
     const { run } = startBeside({ admission: { databasesPerApp: 2 } })
     await expect(run({ op: 'import', database: 'other' })).rejects.toMatchObject({ code: 'QUOTA_EXCEEDED' })
+  })
+})
+
+describe('a repeated id', () => {
+  test.each([
+    ['DISK_FULL', false, [HERE, 'nodeSilent']],
+    ['DISK_FULL', true, [HERE]],
+    ['OUTCOME_UNKNOWN', true, [HERE, 'nodeSilent']],
+  ])('fails with %s if its mark is %s and the members are %j', async (code, repeated, members) => {
+    const { components, step, run, list } = startNode('restore')
+    Object.assign(components.coordinator, { roster: { members: members.map((peerId) => ({ peerId })) } })
+    step.reject(new DbClusterError('DISK_FULL', 'the disk is full'))
+    await expect(run({ ...REQUESTS.restore, repeated } as Operation)).rejects.toMatchObject({ code })
+    expect(await list()).toMatchObject([{ error: { code } }])
+    const refused = run({ op: 'promote', database: 'shop', as: 'none', job: 'b'.repeat(32), repeated })
+    await expect(refused).rejects.toMatchObject({ code: code === 'DISK_FULL' ? 'DATABASE_NOT_FOUND' : code })
+  })
+
+  test('is refused with another moment', async () => {
+    const { step, run } = startNode('restore')
+    step.resolve()
+    await run()
+    await expect(run({ ...REQUESTS.restore, atMs: 5 } as Operation)).rejects.toMatchObject({ code: 'CONFLICT' })
+  })
+
+  test('is refused with another file', async () => {
+    const { result } = startNode('import')
+    const send = (byte: number) =>
+      result({ op: 'writePart', transfer, at: 0, bytes: Buffer.alloc(LIMITS.partBytes, byte) })
+    await result(REQUESTS.import)
+    expect([await send(1), await send(1)]).toEqual([{ received: true }, { received: true }])
+    await expect(send(2)).rejects.toMatchObject({ code: 'CONFLICT' })
   })
 })
 

@@ -2,6 +2,7 @@ import { jobIn } from '@dbcluster/client'
 import {
   DbClusterError,
   internalName,
+  isJobActive,
   JOB_ID_PATTERN,
   JOB_STATES,
   type JobFilter,
@@ -79,10 +80,11 @@ const find = async ({ ask }: BackupLine, ref: JobRef): Promise<JobInfo> =>
   jobIn(await ask<'jobs'>({ op: 'jobs', ...ref }), ref.job)
 
 const cancel = async (line: BackupLine, ref: JobRef): Promise<JobInfo> => {
-  const { job, app, state, status } = await find(line, ref)
-  if (state === 'running') await line.ask({ op: 'endTransfer', transfer: status.transfer }, app)
+  const found = await find(line, ref)
+  const { job, app, status } = found
+  if (isJobActive(found)) await line.ask({ op: 'endTransfer', transfer: status.transfer }, app)
   const ended = await find(line, ref)
-  if (ended.state === 'failed') return ended
+  if (ended.state === 'failed' || status.phase === 'ready') return ended
   throw new DbClusterError('CONFLICT', `the job ${job} is ${ended.state}, and was not cancelled`, {
     hint: '`dbcluster db restore` with --at takes a database back to an earlier moment',
   })
@@ -111,7 +113,7 @@ const jobTable = ({ nameOf }: BackupLine, jobs: readonly JobInfo[]): string =>
 
 const describeState = ({ state, error, status: { phase, progress } }: JobInfo): string => {
   if (error !== undefined) return `${state}: ${error.code}`
-  if (state === 'done') return state
+  if (state === 'done') return phase === 'ready' ? 'done: its file waits' : state
   return `${state}: ${phase}${progress === undefined ? '' : ` ${Math.floor(100 * progress)} %`}`
 }
 

@@ -78,7 +78,7 @@ class HttpTransport implements Transport {
       for (let attempt = 1; ; attempt++) {
         if (deadline.signal.aborted) throw deadline.error(operation.op, false)
         try {
-          return await this.#attempt(operation, options, { deadline, attempt })
+          return await this.#attempt<O>(attempts.next(operation), options, { deadline, attempt })
         } catch (error) {
           if (!isDbClusterError(error)) throw error
           if (!attempts.failed(error) || attempt >= ATTEMPTS_MAX || !isWorthWaiting(error.code)) throw error

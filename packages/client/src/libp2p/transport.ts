@@ -118,7 +118,7 @@ export class NodeTransport implements Transport {
         const sending = { deadline, ...options }
         const checking = this.#levels.check(peerId, operation, sending)
         if (checking !== undefined) await checking
-        const answer = await exchange<O>(this.#nodes, peerId, operation, sending)
+        const answer = await exchange<O>(this.#nodes, peerId, attempts.next(operation), sending)
         this.#learn(operation, key, { servedBy: answer.meta.servedBy, credential: options.credential })
         return { result: answer.result, meta: { ...answer.meta, attempts: (answer.meta.attempts ?? 1) + attempt - 1 } }
       } catch (error) {

@@ -1,4 +1,11 @@
-import { DbClusterError, decisiveJob, type JobFilter, type JobInfo, type JobList } from '@dbcluster/protocol/client'
+import {
+  DbClusterError,
+  decisiveJob,
+  isJobActive,
+  type JobFilter,
+  type JobInfo,
+  type JobList,
+} from '@dbcluster/protocol/client'
 import type { Caller, CallOptions } from '../caller.js'
 
 /** The exports, imports, backups, checks, restores, branches, promotions and purges of an app. Nodes keep an ended job for a day. */
@@ -7,7 +14,7 @@ export interface ClientJobs {
   list(filter?: Omit<JobFilter, 'job'>, options?: CallOptions): Promise<JobList>
   /** One job by its id. @throws DbClusterError `TRANSFER_NOT_FOUND`; `NODE_UNREACHABLE` if a node that is down may have it */
   get(job: string, options?: CallOptions): Promise<JobInfo>
-  /** Stops a job. @returns its outcome: it is `done` if the cancellation came too late */
+  /** Stops a job, or deletes the file of an export. @returns its outcome: it is `done` if the cancellation came too late */
   cancel(job: string, options?: CallOptions): Promise<JobInfo>
 }
 
@@ -20,8 +27,8 @@ export const createJobs = (caller: Caller): ClientJobs => {
     list,
     get,
     cancel: async (job, options) => {
-      const { state, status } = await get(job, options)
-      if (state === 'running') await caller.call({ op: 'endTransfer', transfer: status.transfer }, options)
+      const found = await get(job, options)
+      if (isJobActive(found)) await caller.call({ op: 'endTransfer', transfer: found.status.transfer }, options)
       return get(job, options)
     },
   }

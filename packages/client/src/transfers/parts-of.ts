@@ -9,11 +9,15 @@ export type FileSource =
   | ReadableStream<Uint8Array>
   | AsyncIterable<Uint8Array>
 
-/** A file as parts of equal size; the last one is shorter, and may be empty. */
-export async function* partsOf(source: FileSource): AsyncGenerator<Uint8Array<ArrayBuffer>, void, undefined> {
+/** A file as parts of equal size; the last one is shorter, and may be empty. @param onChunk is called whenever the source yields */
+export async function* partsOf(
+  source: FileSource,
+  onChunk?: () => void,
+): AsyncGenerator<Uint8Array<ArrayBuffer>, void, undefined> {
   let part = new Uint8Array(LIMITS.partBytes)
   let filled = 0
   for await (const chunk of chunksOf(source)) {
+    onChunk?.()
     for (let at = 0; at < chunk.length; ) {
       const piece = chunk.subarray(at, at + part.length - filled)
       part.set(piece, filled)

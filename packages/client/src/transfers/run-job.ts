@@ -74,7 +74,7 @@ export const runJob = async (
     const isUnmarkedFailure = job === undefined && !LOST.includes(code) && !REFUSED.includes(code)
     if (!mayComplete || isJobFailure({ details }) || isUnmarkedFailure) throw error
     await ended
-    const last = job === undefined ? undefined : await lookUp(ask, job, error)
+    const last = job === undefined ? undefined : await lookUp(ask, { job, transfer }, error)
     if (last?.phase === 'done') return last
     throw unknownOutcome(operation, job, error)
   }
@@ -91,7 +91,10 @@ export const beginJob = async (
 ): Promise<TransferStatus> => {
   const job = given ?? randomId()
   try {
-    return await ask<JobKind>({ ...operation, job }, signal?.aborted ? signal : undefined)
+    return await ask<JobKind>(
+      { ...operation, job, ...(given && { repeated: true }) },
+      signal?.aborted ? signal : undefined,
+    )
   } catch (error) {
     if (!isDbClusterError(error) || isJobFailure(error)) throw error
     const takesNoId = error.code === 'UPGRADE_REQUIRED' || error.message.includes('"job"')
@@ -99,7 +102,7 @@ export const beginJob = async (
       if (takesNoId && given === undefined) return ask<JobKind>(operation)
       throw error
     }
-    const status = await lookUp(ask, job, error.cause)
+    const status = await lookUp(ask, { job }, error.cause)
     if (status === undefined) throw unknownOutcome(operation, job, error)
     return status
   }
@@ -110,7 +113,11 @@ export const beginJob = async (
  * @param last the error of the last request. If that was a refusal and no node has the job, it is thrown
  * @throws DbClusterError why the job failed
  */
-const lookUp = async (ask: AskNodes, job: string, last: unknown): Promise<TransferStatus | undefined> => {
+const lookUp = async (
+  ask: AskNodes,
+  { job, transfer }: { readonly job: string; readonly transfer?: string },
+  last: unknown,
+): Promise<TransferStatus | undefined> => {
   const list = await ask<'jobs'>({ op: 'jobs', job }).catch(() => undefined)
   const known = decisiveJob(list?.jobs ?? [])
   // This client cancels a job after an error of its own, which then says more.
@@ -118,6 +125,9 @@ const lookUp = async (ask: AskNodes, job: string, last: unknown): Promise<Transf
     known?.error?.code === 'CANCELLED' &&
     last instanceof Error &&
     (last as DbClusterError).code !== 'TRANSFER_NOT_FOUND'
+  // A silent node may run the same job.
+  if (known?.error !== undefined && list?.unreachable.length !== 0 && known.status.transfer !== transfer)
+    return undefined
   if (known?.error !== undefined) throw isOwnEnd ? last : fromErrorBody(known.error)
   const isRefusal = isDbClusterError(last) && last.status < 499 && !LOST.includes(last.code)
   if (known === undefined && list?.unreachable.length === 0 && isRefusal) throw last

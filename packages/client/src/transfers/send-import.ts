@@ -6,6 +6,8 @@ import { type JobOptions, runJob } from './run-job.js'
 
 /** Parts that are on their way at once; the node keeps them in memory. */
 const PARTS_AT_ONCE = 2
+/** A node cancels a job after a minute without a request. A slow source may take longer than that to fill a part. */
+const KEEP_ALIVE_MS = 20_000
 
 /** How an import is sent and followed. */
 export interface SendImportOptions extends JobOptions {
@@ -34,7 +36,7 @@ export const sendImport = async (
   { source, bytes = sizeOf(source), ...options }: SendImportOptions & { readonly source: FileSource },
 ): Promise<ImportResult> => {
   const send = (transfer: string, onLastPart: () => void): Promise<void> =>
-    sendParts(source, async (at, part) => {
+    sendParts(partsOf(source, keepAlive(ask, transfer)), async (at, part) => {
       if (part.length < LIMITS.partBytes) onLastPart()
       await ask<'writePart'>({ op: 'writePart', transfer, at, bytes: part }, options.signal)
       const sent = at + part.length
@@ -45,14 +47,26 @@ export const sendImport = async (
   return { tables, rows, ...(left_out && { left_out }), ...(orphans && { orphans }), ...(notes && { notes }) }
 }
 
+const keepAlive = (ask: AskNodes, transfer: string): (() => void) => {
+  let askedAtMs = performance.now()
+  return () => {
+    if (performance.now() - askedAtMs < KEEP_ALIVE_MS) return
+    askedAtMs = performance.now()
+    // The next part gets the same error.
+    ask<'transfer'>({ op: 'transfer', transfer }).catch(() => undefined)
+  }
+}
+
 const sendParts = async (
-  source: FileSource,
+  parts: AsyncIterable<Uint8Array<ArrayBuffer>>,
   send: (at: number, bytes: Uint8Array<ArrayBuffer>) => Promise<void>,
 ): Promise<void> => {
   const sending = new Set<Promise<void>>()
   let at = 0
-  for await (const bytes of partsOf(source)) {
-    if (sending.size >= PARTS_AT_ONCE) await Promise.race(sending)
+  for await (const bytes of parts) {
+    // The last part completes the file, so the node must have accepted all others.
+    if (bytes.length < LIMITS.partBytes) await Promise.all(sending)
+    else if (sending.size >= PARTS_AT_ONCE) await Promise.race(sending)
     const sent = send(at, bytes)
     sending.add(sent)
     sent.then(

@@ -2,7 +2,7 @@ import { checkDatabaseName, LIMITS, WRITE_OUTCOMES } from '@dbcluster/protocol'
 import { Type } from '@sinclair/typebox'
 import { defineEndpoint, type Endpoint } from './endpoint.js'
 import { DatabaseField, nullable, oneOf, readTime } from './fields.js'
-import { GapsField, JobField, MOMENT_FIELDS, momentOf, TransferOutput } from './transfers.js'
+import { GapsField, JOB_FIELDS, MOMENT_FIELDS, momentOf, TransferOutput } from './transfers.js'
 
 const time = (description: string) => Type.Optional(Type.String({ maxLength: 40, description }))
 const position = (description: string) => Type.Optional(Type.String({ maxLength: 64, description }))
@@ -51,14 +51,14 @@ export const historyEndpoints: readonly Endpoint[] = [
   }),
   defineEndpoint('purgeHistory', {
     summary: 'Begin to make an image of a database, and to delete all backups and all history before it',
-    input: { database: DatabaseField, job: JobField },
+    input: { database: DatabaseField, ...JOB_FIELDS },
     output: TransferOutput,
   }),
   defineEndpoint('branch', {
     summary: 'Begin to make a database from what another one holds now, or held at a moment',
     input: {
       database: DatabaseField,
-      job: JobField,
+      ...JOB_FIELDS,
       as: Type.String({ ...DatabaseField, description: 'name of the branch' }),
       ...MOMENT_FIELDS,
       expires_at: time('RFC 3339; the branch is deleted then'),
@@ -75,7 +75,7 @@ export const historyEndpoints: readonly Endpoint[] = [
     summary: 'Begin to replace a database with what another one holds now',
     input: {
       database: DatabaseField,
-      job: JobField,
+      ...JOB_FIELDS,
       as: Type.String({ ...DatabaseField, description: 'the database that is replaced' }),
     },
     operation: ({ as, ...rest }) => ({ ...rest, as: checkDatabaseName(as) }),

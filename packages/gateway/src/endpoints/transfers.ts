@@ -91,6 +91,12 @@ export const JobField = Type.Optional(
   Type.String({ pattern: JOB_ID_PATTERN, description: '32 random hex digits; the same id gives the same job' }),
 )
 
+/** What each request that begins a job may have. */
+export const JOB_FIELDS = {
+  job: JobField,
+  repeated: Type.Optional(Type.Boolean({ description: 'an earlier request with this id may have begun the job' })),
+}
+
 /** The status of a transfer. */
 export const TransferOutput = Type.Object({
   transfer: Type.String({ description: 'its id' }),
@@ -150,7 +156,7 @@ export const beginExport = defineEndpoint('export', {
   summary: 'Begin an export that is read in parts',
   input: {
     database: DatabaseField,
-    job: JobField,
+    ...JOB_FIELDS,
     format: Type.Optional(oneOf(['sqlite', 'sql', 'csv'], { default: 'sqlite' })),
     table: Type.Optional(Type.String({ minLength: 1, maxLength: 1_024, description: 'the table to write as csv' })),
     spreadsheet: Type.Optional(
@@ -184,7 +190,7 @@ export const transferEndpoints: readonly Endpoint[] = [
     summary: 'Begin an import whose file is sent in parts',
     input: {
       database: DatabaseField,
-      job: JobField,
+      ...JOB_FIELDS,
       replace: Type.Optional(Type.Boolean({ description: REPLACES })),
       bytes: Type.Optional(
         Type.Integer({
@@ -231,7 +237,7 @@ export const transferEndpoints: readonly Endpoint[] = [
   }),
   defineEndpoint('backup', {
     summary: 'Begin to copy a database into the backup store',
-    input: { database: DatabaseField, job: JobField },
+    input: { database: DatabaseField, ...JOB_FIELDS },
     output: TransferOutput,
   }),
   defineEndpoint('previewRestore', {
@@ -250,7 +256,7 @@ export const transferEndpoints: readonly Endpoint[] = [
     summary: 'Begin to make a database from a backup',
     input: {
       database: DatabaseField,
-      job: JobField,
+      ...JOB_FIELDS,
       as: Type.String({ ...DatabaseField, description: 'name of the new database' }),
       ...MOMENT_FIELDS,
       replace: Type.Optional(Type.Boolean({ description: 'it takes the place of the database of this name' })),
@@ -265,7 +271,7 @@ export const transferEndpoints: readonly Endpoint[] = [
   }),
   defineEndpoint('checkBackups', {
     summary: 'Begin to read all backups of a database, and to open the last one',
-    input: { database: DatabaseField, job: JobField },
+    input: { database: DatabaseField, ...JOB_FIELDS },
     output: TransferOutput,
   }),
 ]

@@ -1,12 +1,16 @@
-import { randomBytes } from 'node:crypto'
+import { createHash, randomBytes } from 'node:crypto'
 import { authorize } from '@dbcluster/auth'
+import { canonicalText } from '@dbcluster/metadata'
 import {
+  DbClusterError,
   decisiveJob,
   fromErrorBody,
   internalName,
   isJobFailure,
   JOBS_LEVEL,
   type JobKind,
+  type JobList,
+  mayChange,
   OPERATIONS,
   type Operation,
   type TransferStatus,
@@ -19,9 +23,11 @@ import { INSTALLED, isInstalled, seedOf } from '../install/outcome.js'
 import type { RequestContext } from '../routing/request-context.js'
 import { type JobComponents, KINDS, type Kind } from './kinds.js'
 import { checkSameJob, type JobRunner, type JobSubject } from './runner.js'
+import { noTransfer } from './serve-transfer.js'
 import type { StartJob } from './work.js'
 
 type Components = JobComponents & { readonly jobs: JobRunner }
+type JobOperation = Operation & { readonly op: JobKind }
 
 /**
  * Begins the job of a request. If its id is known on any node, the response is that job's.
@@ -30,41 +36,74 @@ type Components = JobComponents & { readonly jobs: JobRunner }
 export const beginJob = async (
   node: Components,
   context: RequestContext,
-  operation: Operation & { readonly op: JobKind },
+  { repeated = false, digest: forwarded, ...operation }: JobOperation,
 ): Promise<TransferStatus> => {
-  const { principal, deadline, hops } = context
+  const { principal, hops } = context
   const { op: kind, database, job = randomBytes(16).toString('hex') } = operation
   const names = 'as' in operation ? { database: operation.as, source: database } : { database }
-  const subject: JobSubject = { job, kind, app: principal.app, ...names }
-  authorize(principal, OPERATIONS[kind].scope, subject.database)
-  const start: StartJob = (work) => {
-    // A caller that has given up may have looked the job up, and found none.
-    deadline.check()
-    return node.jobs.start(subject, aboutCall(context), work)
-  }
-  const begin = (): Promise<TransferStatus> =>
-    (KINDS[kind] as Kind<JobKind>).begin(node, context, { ...operation, start })
-  if (operation.job === undefined) return begin()
+  const about: JobSubject = { job, kind, app: principal.app, ...names }
+  authorize(principal, OPERATIONS[kind].scope, about.database)
+  if (operation.job === undefined) return begin(node, context, { operation, subject: about })
   if (hops === 0) node.coordinator.requireLevel?.(JOBS_LEVEL, 'a job with an id')
+  const digest = (hops > 0 && forwarded) || digestOf(operation)
+  const subject = { digest, ...about }
+  const lookUp = (): Promise<JobList> => listJobs(node, context, { op: 'jobs', app: subject.app, job })
+  const list = await lookUp()
+  // A node that forwards the request has looked already, and leaves the mark only if a doubt remains.
+  const isInDoubt = repeated && (kind === 'import' || mayChange(kind)) && (hops > 0 || list.unreachable.length > 0)
+  const marked = { ...operation, digest, ...(isInDoubt && { repeated }) }
+  const known = earlierAttempt(node, subject, list)
+  if (known !== undefined) return known
   try {
-    return (await earlierAttempt(node, context, subject)) ?? (await begin())
+    return await begin(node, context, { operation: marked, subject })
   } catch (error) {
+    if (isJobFailure(toDbClusterError(error))) throw error
     // An earlier attempt may have begun meanwhile, and be the reason for this refusal.
-    const earlier = isJobFailure(toDbClusterError(error)) ? undefined : await earlierAttempt(node, context, subject)
-    if (earlier === undefined) throw error
+    const earlier = earlierAttempt(node, subject, await lookUp())
+    if (earlier === undefined) throw isInDoubt && hops === 0 ? inDoubt(subject, error) : error
     return earlier
   }
 }
 
-/** The status of the job with this id, if there is one. @throws DbClusterError `CONFLICT`; why it failed */
-const earlierAttempt = async (
+const begin = (
   node: Components,
   context: RequestContext,
-  subject: JobSubject,
-): Promise<TransferStatus | undefined> => {
+  { operation, subject }: { readonly operation: JobOperation; readonly subject: JobSubject },
+): Promise<TransferStatus> => {
+  const start: StartJob = (work) => {
+    // A caller that has given up may have been told that there is no such job.
+    context.deadline.check()
+    const doubtful: typeof work = (job) => work(job).catch((error: unknown) => Promise.reject(inDoubt(subject, error)))
+    return node.jobs.start(subject, aboutCall(context), operation.repeated === true ? doubtful : work)
+  }
+  const kind = KINDS[operation.op] as Kind<JobKind>
+  return kind.begin(node, { ...context, request: { ...context.request, operation } }, { ...operation, start })
+}
+
+/** A caller computes an expiry again for each call, and need not know the size of its file. */
+const digestOf = (operation: JobOperation): string => {
+  const counts = ([field, value]: [string, unknown]): boolean =>
+    field !== 'expiresAtMs' && field !== 'bytes' && value !== undefined && !(field === 'replace' && value === false)
+  const request = Object.fromEntries(Object.entries(operation).filter(counts))
+  return createHash('sha256').update(canonicalText(request)).digest('hex').slice(0, 32)
+}
+
+/** The failure of a second attempt says nothing about the first. */
+const inDoubt = ({ job }: JobSubject, cause: unknown): DbClusterError => {
+  const { code, message } = toDbClusterError(cause)
+  const why = code === 'INTERNAL' ? 'it was ended inside the node' : message
+  return new DbClusterError('OUTCOME_UNKNOWN', `a silent node may run this job too, and it failed here: ${why}`, {
+    hint: `\`dbcluster jobs show ${job}\` has the outcome when all nodes respond`,
+    cause,
+  })
+}
+
+/** The status of the job with this id, if there is one. @throws DbClusterError `CONFLICT`, `TRANSFER_NOT_FOUND`; why it failed */
+const earlierAttempt = (node: Components, subject: JobSubject, { jobs }: JobList): TransferStatus | undefined => {
   const { app, job, database } = subject
-  const known = decisiveJob((await listJobs(node, context, { op: 'jobs', app, job })).jobs)
+  const known = decisiveJob(jobs)
   if (known !== undefined) checkSameJob(known, subject)
+  if (known?.kind === 'export' && known.status.phase === 'done') throw noTransfer(known.status.transfer)
   if (known !== undefined && known.error === undefined) return known.status
   if (isInstalled(node.coordinator.record(internalName(app, database)), seedOf(subject)))
     return { transfer: transferId(node.network.peerId, job), job, ...INSTALLED }

@@ -49,7 +49,7 @@ export interface JobRunnerInit {
 }
 
 /** Which job a request wants. */
-export type JobSubject = Pick<JobInfo, 'job' | 'kind' | 'app' | 'database' | 'source'>
+export type JobSubject = Pick<JobInfo, 'job' | 'kind' | 'app' | 'database' | 'source' | 'digest'>
 
 /** The jobs of a node. It admits, runs and cancels them, and stores and audits each outcome once. */
 export class JobRunner {
@@ -219,7 +219,8 @@ export class JobRunner {
 
 /** @throws DbClusterError `CONFLICT` if the id was used for other work */
 export const checkSameJob = (known: JobInfo, wanted: JobSubject): void => {
-  if (known.kind === wanted.kind && known.database === wanted.database && known.source === wanted.source) return
+  const hasSameNames = known.database === wanted.database && known.source === wanted.source
+  if (known.kind === wanted.kind && hasSameNames && (known.digest ?? wanted.digest) === wanted.digest) return
   throw new DbClusterError('CONFLICT', `the id ${wanted.job} belongs to another job`, {
     hint: 'choose a new random id for each job, and repeat an id only with the same request',
   })

@@ -55,10 +55,14 @@ const findJob = (jobs: JobRunner, { principal }: RequestContext, transfer: strin
   const job = jobs.get({ app: principal.app, job: jobOfTransfer(transfer) })
   const hasLostFile = job?.info.kind === 'export' && job.info.state === 'done' && !job.isActive
   if (job !== undefined && isJobOf(principal, job.info) && !job.isDismissed && !hasLostFile) return job
-  throw new DbClusterError('TRANSFER_NOT_FOUND', `there is no transfer ${transfer}`, {
+  throw noTransfer(transfer)
+}
+
+/** The error for a transfer that has ended, or whose file is deleted. */
+export const noTransfer = (transfer: string): DbClusterError =>
+  new DbClusterError('TRANSFER_NOT_FOUND', `there is no transfer ${transfer}`, {
     hint: `it was ended, or nothing was asked of it for ${IDLE_MS / 1_000} s. \`dbcluster jobs\` shows its outcome`,
   })
-}
 
 const atItsNode = async (
   { coordinator, network, jobs }: Components,

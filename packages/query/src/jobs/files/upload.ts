@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto'
 import { type FileHandle, open } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { DbClusterError, LIMITS } from '@dbcluster/protocol'
@@ -8,6 +9,8 @@ export class Upload {
   readonly #path: string
   readonly #maxBytes: number
   readonly #handle: Promise<FileHandle>
+  /** The hash of each part, by its first byte. Two files under one id must not be mixed. */
+  readonly #hashes = new Map<number, string>()
   readonly #received = new Set<number>()
   /** Bytes that are there. */
   #bytes = 0
@@ -31,15 +34,21 @@ export class Upload {
     })
   }
 
-  /** @throws DbClusterError `INVALID_REQUEST`, `REQUEST_TOO_LARGE`, `DISK_FULL` */
+  /** @throws DbClusterError `INVALID_REQUEST`, `REQUEST_TOO_LARGE`, `DISK_FULL`, `CONFLICT` */
   async write(at: number, bytes: Uint8Array): Promise<void> {
-    if (this.#received.has(at)) return
     if (at % LIMITS.partBytes !== 0 || !(bytes instanceof Uint8Array) || bytes.length > LIMITS.partBytes) {
       throw new DbClusterError('INVALID_REQUEST', `a part that begins at byte ${at} is not one of this file`, {
         hint: `send parts of ${LIMITS.partBytes} bytes; the last one is shorter`,
       })
     }
     checkImportSize(at + bytes.length, this.#maxBytes)
+    const hash = createHash('sha256').update(bytes).digest('base64')
+    if (hash !== (this.#hashes.get(at) ?? hash))
+      throw new DbClusterError('CONFLICT', `this import has other bytes from byte ${at} on already`, {
+        hint: 'choose a new id for each file',
+      })
+    this.#hashes.set(at, hash)
+    if (this.#received.has(at)) return
     await checkFreeSpace(dirname(this.#path), bytes.length)
     const handle = await this.#handle
     await handle.write(bytes, 0, bytes.length, at)
