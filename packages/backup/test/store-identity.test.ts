@@ -93,7 +93,7 @@ test('a copy of the store, and another configured directory, are taken', async (
 })
 
 test.each([
-  ['the share is mounted', () => mount('share')],
+  ['the share is mounted', async () => mount('share')],
   ['an operator accepts it', () => forgetStore(at('c'))],
 ])('a new node leaves an empty directory alone if other nodes share a store, until %s', async (_, mend) => {
   for (const node of ['a', 'b']) await write(await open({ node }))

@@ -83,11 +83,12 @@ test('a label selects a database, which sleeps again afterwards', async () => {
 
 test('each file is applied once, though a runner is killed, two race, and a node dies meanwhile', async () => {
   const killed = spawn(process.execPath, [appProgram('cli'), ...operatorArgs('--app', 'demo', ...ALL)], {
-    cwd: cluster.directory,
+    // Under `npm test`, the command would look for the folder where that was typed.
+    env: { ...process.env, INIT_CWD: cluster.directory },
     stdio: ['ignore', 'pipe', 'inherit'],
   })
-  await once(killed.stdout, 'data').finally(() => killed.kill('SIGKILL'))
-  await once(killed, 'close')
+  killed.stdout.once('data', () => killed.kill('SIGKILL'))
+  expect(await once(killed, 'close')).toEqual([null, 'SIGKILL'])
   expect(await overHttp(...ALL, '--status')).toMatchObject({ code: 2, stderr: expect.not.stringContaining('  in ') })
 
   const racing = Promise.all([overHttp(...ALL, '--json'), asOperator('--app', 'demo', ...ALL, '--json')])

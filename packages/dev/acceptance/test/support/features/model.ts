@@ -12,6 +12,8 @@ import { STEPS } from './steps.js'
 const NAMES_IN_USE = 3
 /** The share of steps that a dangerous neighbour follows. */
 const NEIGHBOUR_SHARE = 0.8
+/** From this step on, a neighbour that has never succeeded comes before the others. */
+const OVERDUE_AFTER = 50
 /** How long a lost response waits for its job to end. The retry then meets a finished job, or a running one. */
 const HOLD_MS = [0, 10_000, 10_000]
 
@@ -73,7 +75,9 @@ export class FeaturesModel {
     const [chance, last] = [this.#chance, this.#last]
     while (this.#inUse().length < NAMES_IN_USE)
       this.#databases.push({ name: `db${this.#databases.length}`, state: undefined, past: [], backups: [] })
-    const neighbours = last && !last.target.inDoubt && STEPS[last.kind]?.next
+    const next = last && !last.target.inDoubt && STEPS[last.kind]?.next
+    const overdue = next && stamp > OVERDUE_AFTER ? next.filter((kind) => this.unproven.has(kind)) : []
+    const neighbours = overdue.length > 0 ? overdue : next
     const lots = Object.entries(STEPS).flatMap(([kind, { weight }]) =>
       Array<string>(weight + (this.unproven.has(kind) ? Math.floor(stamp / 10) : 0)).fill(kind),
     )
