@@ -83,7 +83,7 @@ export class FeaturesModel {
     )
     for (;;) {
       const [kind, subject] =
-        neighbours && chance.happens(NEIGHBOUR_SHARE)
+        last && neighbours && chance.happens(NEIGHBOUR_SHARE)
           ? [pick(chance, neighbours), last.target]
           : [pick(chance, lots), pick(chance, this.#inUse())]
       const other = pick(
