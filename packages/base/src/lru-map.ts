@@ -25,6 +25,11 @@ export class LruMap<V> {
     this.#init = init
   }
 
+  /** The number of entries. */
+  get size(): number {
+    return this.#entries.size
+  }
+
   /** Returns the value and marks it as the most recently used. */
   get(key: string): V | undefined {
     const value = this.#entries.get(key)

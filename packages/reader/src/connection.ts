@@ -78,6 +78,11 @@ export class Connection {
     }
   }
 
+  /** Limits the pages that SQLite keeps in memory. */
+  limitCache(kibibytes: number): void {
+    this.#database.exec(`PRAGMA cache_size = ${-kibibytes}`)
+  }
+
   /** Clears the prepared statements if the schema has changed. */
   refresh(): void {
     if (this.#currentSchemaVersion() !== this.#schemaVersion) this.#reloadSchema()

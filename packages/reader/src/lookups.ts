@@ -1,12 +1,14 @@
 import { LruMap } from '@dbcluster/base'
 import type { JsonRows } from '@dbcluster/protocol'
 import { Connection } from './connection.js'
+import { openFilesMax } from './open-files-max.js'
 import { ReadFailure } from './read-failure.js'
 import { readTogether } from './read-together.js'
 import type { DatabaseFile, ReadOutcome, ReadStatement, ReadsJob, ResultLimits } from './types.js'
 
-/** Files that are open at a time. The least recently used one is closed first. */
-const CONNECTIONS_MAX = 200
+/** So many files get SQLite's page cache of 2 MB. Further files get a small one, which limits the memory of all together. */
+const LARGE_CACHES = 100
+const SMALL_CACHE_KIB = 128
 /** A reader process reads larger results, because copying them would block this process. */
 const LOOKUP_MAX_BYTES = 256 * 1024
 
@@ -18,7 +20,8 @@ interface Opened {
 
 /** Runs cheap reads in this process: rows by key, and small tables. */
 export class Lookups {
-  readonly #connections = new LruMap<Opened>(CONNECTIONS_MAX, { onEvict: (opened) => this.#close(opened) })
+  /** The least recently used file is closed first. */
+  readonly #connections = new LruMap<Opened>(openFilesMax(), { onEvict: (opened) => this.#close(opened) })
   /** Connections with an open transaction, while reads run together. */
   #together: Set<Connection> | undefined
 
@@ -106,6 +109,7 @@ export class Lookups {
     this.release(file.path)
     const connection = new Connection(file, LOOKUP_MAX_BYTES)
     this.#connections.set(file.path, { connection, file })
+    if (this.#connections.size > LARGE_CACHES) connection.limitCache(SMALL_CACHE_KIB)
     return connection
   }
 
