@@ -2,7 +2,7 @@ import { checkAppName, checkDatabaseName, DbClusterError, type KeyRecord, type P
 import type { ApiKeyRecord } from './api-key.js'
 import { type JwtIssuer, readIssuer } from './jwt-issuer.js'
 import { JwtVerifier } from './jwt-verifier.js'
-import { principalOfKey } from './key-principal.js'
+import { expiryOfKey, principalOfKey } from './key-principal.js'
 import { operatorIssuer } from './operator-token.js'
 import { isScope } from './scope.js'
 import { unauthenticated } from './unauthenticated.js'
@@ -33,6 +33,8 @@ export interface Authenticator {
    * @throws DbClusterError `FORBIDDEN` when the key belongs to another app
    */
   authenticate(credential: string | undefined): Promise<Principal>
+  /** How long a credential that was just accepted needs no further check, unless it is a key that gets revoked. */
+  validForMs?(credential: string): number
   /** The app of a key that the configuration has. */
   configuredApp(id: string): string | undefined
 }
@@ -55,6 +57,10 @@ export const createAuthenticator = (init: AuthenticatorInit): Authenticator => {
   })
   return {
     configuredApp: (id) => keys.get(id)?.app,
+    validForMs: (credential) => {
+      const key = credential.slice(credential.indexOf(':') + 1)
+      return Math.max(0, (key.startsWith('dbc_') ? expiryOfKey(lookup, key) : verifier.validUntilMs(key)) - nowMs())
+    },
     authenticate: async (credential) => {
       if (credential === undefined || credential === '')
         throw unauthenticated('missing', 'the request has no credential')

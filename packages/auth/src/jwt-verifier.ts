@@ -39,8 +39,7 @@ export class JwtVerifier {
 
   /** @throws DbClusterError `UNAUTHENTICATED` */
   async verify(token: string): Promise<Principal> {
-    // The hash and not the token, so that no usable credential stays in memory.
-    const name = createHash('sha256').update(token).digest('base64')
+    const name = nameOf(token)
     const known = this.#verified.get(name)
     if (known !== undefined && this.#config.nowMs() < known.untilMs && (await isCurrent(known.signer)))
       return known.principal
@@ -50,6 +49,12 @@ export class JwtVerifier {
     const principal = Object.freeze({ ...principalOf(claims), ...(operator === undefined ? {} : { operator }) })
     this.#verified.set(name, { signer, principal, untilMs: (claims.exp ?? 0) * 1_000 + this.#config.clockToleranceMs })
     return principal
+  }
+
+  /** When a token that was just verified expires, or its key must be read again; 0 for any other token. */
+  validUntilMs(token: string): number {
+    const { untilMs = 0, signer } = this.#verified.peek(nameOf(token)) ?? {}
+    return Math.min(untilMs, signer?.issuer.keys.freshUntilMs?.() ?? untilMs)
   }
 
   /** The claims, by the first issuer whose key fits; else the refusal that tells the most. */
@@ -87,6 +92,9 @@ export class JwtVerifier {
     }
   }
 }
+
+/** The hash and not the token, so that no usable credential stays in memory. */
+const nameOf = (token: string): string => createHash('sha256').update(token).digest('base64')
 
 const isCurrent = async ({ issuer, kid, key }: Signer): Promise<boolean> =>
   (await issuer.keys.candidates(kid)).includes(key)

@@ -40,3 +40,10 @@ export const principalOfKey = ({ configured, findKey, nowMs }: KeyLookup, creden
     ...(databases === undefined ? {} : { databases: [...databases] }),
   }
 }
+
+/** When a key expires, in milliseconds since 1970. It does not check the secret. */
+export const expiryOfKey = ({ configured, findKey }: KeyLookup, credential: string): number => {
+  const id = parseApiKey(credential)?.id ?? ''
+  const grant: Grant | undefined = findKey(id)?.grant ?? configured.get(id)
+  return grant === undefined ? 0 : (grant.expiresAtMs ?? Number.POSITIVE_INFINITY)
+}

@@ -72,6 +72,7 @@ export const createKeySet = ({ algorithm, fetchKeySet, nowMs, onSkippedKeys }: K
     nowMs() - readAtMs > BELIEVED_MS ? [] : kid === undefined ? keys : keys.filter((key) => key.kid === kid)
 
   return {
+    freshUntilMs: () => Math.min(checkedAtMs + FRESH_MS, readAtMs + BELIEVED_MS),
     candidates: async (kid) => {
       const mayRead = reading !== undefined || nowMs() - triedAtMs >= COOLDOWN_MS
       const mustRead = matching(kid).length === 0 || nowMs() - checkedAtMs >= FRESH_MS

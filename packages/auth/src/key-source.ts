@@ -9,6 +9,8 @@ export type PublicKeyAlgorithm = Exclude<JwtAlgorithm, 'HS256'>
 export interface KeySource {
   /** Keys that may have signed a token with this `kid`, which may be absent. Each fits the issuer's algorithm. */
   candidates(kid: string | undefined): Promise<readonly KeyObject[]>
+  /** When the keys must be read again before they verify a token. @default never */
+  freshUntilMs?(): number
 }
 
 /** RFC 7518, section 3.2: a key at least as long as the hash. */

@@ -28,7 +28,7 @@ const world = (keys: readonly object[], over: Partial<JwtIssuer> = {}) => {
     jwt: [{ algorithm: 'EdDSA', keySet, ...over }],
     nowMs: () => state.nowMs,
   })
-  return { state, authenticate: (token: string) => authenticator.authenticate(token) }
+  return { state, authenticator, authenticate: (token: string) => authenticator.authenticate(token) }
 }
 const refused = { code: 'UNAUTHENTICATED', details: { reason: 'signature' } }
 
@@ -133,4 +133,16 @@ test('an ES256 issuer takes its keys from a mixed set, and reports the others on
   state.nowMs += 20_000
   await expect(authenticate(await sign(ec.privateKey, 'unknown', 'ES256'))).rejects.toMatchObject(refused)
   expect([state.reads, reports]).toEqual([2, [[{ kid: 'first', reason: expect.stringContaining('ed25519') }]]])
+})
+
+test('an accepted token needs no further check until its key set must be read again, or it expires', async () => {
+  const { state, authenticator, authenticate } = world([first.jwk])
+  const token = await sign(first.privateKey, 'first')
+  expect(authenticator.validForMs?.(token)).toBe(0)
+  await authenticate(token)
+  state.nowMs += 260_000
+  expect(authenticator.validForMs?.(`shop:${token}`)).toBe(40_000)
+  state.nowMs = START_MS + 1_000_000_000
+  await authenticate(token)
+  expect(authenticator.validForMs?.(token)).toBe(5_000)
 })

@@ -113,3 +113,11 @@ describe('an operator’s token', () => {
     expect(await authenticator.authenticate(token)).not.toHaveProperty('operator')
   })
 })
+
+test.each([
+  [{}, Number.POSITIVE_INFINITY],
+  [{ expiresAtMs: NOW_MS + 7 }, 7],
+])('an accepted key with %j needs no further check for %d ms', (init, validForMs) => {
+  const { key, authenticator } = world(init)
+  expect(authenticator.validForMs?.(key)).toBe(validForMs)
+})
