@@ -6,7 +6,8 @@ import type { ProcessHost } from '../process/process-host.js'
 import { replicaFiles } from '../process/replica-files.js'
 import type { ReplicaProcess } from '../process/replica-process.js'
 import type { Hosted } from './hosted.js'
-import type { HostedReplicaListener } from './replica-host.js'
+import { onProcessReplaced } from './on-process-replaced.js'
+import type { HostedReplicaListener, ReplicaHostComponents } from './replica-host.js'
 import { stillLeads } from './still-leads.js'
 
 /** What a host gives each replica that it runs. */
@@ -16,6 +17,7 @@ export interface HostedInit {
   readonly processes: ProcessHost
   readonly listener: HostedReplicaListener
   readonly ordinal: number
+  readonly releaseFile: ReplicaHostComponents['releaseFile']
   readonly onFault: (process: ReplicaProcess, error: DbClusterError) => void
 }
 
@@ -31,5 +33,7 @@ export const createHosted = (spec: ReplicaSpec, init: HostedInit): Hosted => {
   const end = new AbortController()
   const { raftId, clusterId, directory } = spec
   const about = { file: replicaFiles(directory).database, raftId, clusterId, spec, listener, ordinal }
+  // A lease can stand for long, and may have been taken while the process was stopping.
+  onProcessReplaced(process, () => void init.releaseFile?.(about.file).catch(() => undefined))
   return { ...about, process, end, stillLeads: stillLeads(spec, process.client, end.signal) }
 }

@@ -148,7 +148,7 @@ export class ProcessReplicaHost implements ReplicaHost {
 
   async proveVoters(name: string): Promise<RaftView | undefined> {
     const client = this.#hosted.get(name)?.process.client
-    return client && proveVoters(client, VIEW_LIMIT_MS)
+    return client && proveVoters(client, VIEW_LIMIT_MS, (view) => this.#components.beforeVotersChange?.(name, view))
   }
 
   async removeVoter(name: string, raftId: string): Promise<void> {
@@ -242,10 +242,10 @@ export class ProcessReplicaHost implements ReplicaHost {
   }
 
   #launch(request: HostedReplicaRequest, spec: ReplicaSpec, listener: HostedReplicaListener): ReplicaProcess {
-    const [{ database: name }, { logger }, { binary }] = [spec, this.#components, this.#init]
+    const [{ database: name }, { logger, releaseFile }, { binary }] = [spec, this.#components, this.#init]
     const onFault = this.#rebuilds.onFault.bind(this.#rebuilds, name)
     const [ordinal, processes] = [++this.#launches, this.#processes]
-    const hosted = createHosted(spec, { binary, logger, listener, onFault, ordinal, processes })
+    const hosted = createHosted(spec, { binary, logger, listener, onFault, ordinal, processes, releaseFile })
     const { process, end } = hosted
     this.#hosted.set(name, hosted)
     this.logs.holds.onLaunch(name, spec.start)

@@ -43,6 +43,8 @@ export interface ReplicaPorts {
 export interface ReplicaHostComponents {
   /** Resolves when nobody reads a replica's SQLite file: until then its rqlited is neither stopped nor started. @default nobody does */
   readonly releaseFile?: (path: string) => Promise<unknown>
+  /** Each change of voters follows a `proveVoters`. That waits for this function, and fails with it. @default nothing to wait for */
+  readonly beforeVotersChange?: (name: string, committed: RaftView) => Promise<void>
   readonly logger: Logger
   readonly ports: ReplicaPorts
   readonly security: ReplicaSecurity
