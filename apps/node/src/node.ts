@@ -3,21 +3,14 @@ import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { loadAuthenticator, OPERATOR_PURPOSE } from '@dbcluster/auth'
 import type { NodeConfig } from '@dbcluster/config'
-import { admissionWait, type Coordinator, createCoordinator, followRoster } from '@dbcluster/coordinator'
+import { admissionWait, createCoordinator, followRoster } from '@dbcluster/coordinator'
 import { createCopies } from '@dbcluster/copies'
 import { addProcessMetrics } from '@dbcluster/gateway'
 import { hasStoreAside, openStore } from '@dbcluster/metadata'
 import { createMonitor, createNodeMetrics, LogTap, type Monitor, serveMetrics } from '@dbcluster/monitor/node'
-import type { Network } from '@dbcluster/network'
 import { createNetPortProbe, createPortAllocator, rangeSize } from '@dbcluster/ports'
-import {
-  CLIENT_PROTOCOL,
-  type DbClusterError,
-  FORWARD_PROTOCOL,
-  LEASE_PROTOCOL,
-  type Logger,
-} from '@dbcluster/protocol'
-import { QueryGates, QueryService, Throttle } from '@dbcluster/query'
+import type { DbClusterError, Logger } from '@dbcluster/protocol'
+import { openLeaseMemory, QueryGates, QueryService, Throttle } from '@dbcluster/query'
 import { Connection, FileReader } from '@dbcluster/reader'
 import {
   createReplicaHost,
@@ -30,6 +23,7 @@ import {
   ReplicaSizes,
   selectRqlited,
   sqliteOptionsOf,
+  timingOf,
 } from '@dbcluster/rqlite'
 import {
   createAuditLog,
@@ -52,6 +46,7 @@ import { openBackups } from './open-backups.js'
 import { openNetwork } from './open-network.js'
 import { portSource } from './port-source.js'
 import { replicaSecrets } from './replica-secrets.js'
+import { serveQueries } from './serve-queries.js'
 import { VERSION } from './version.js'
 
 /** What a node is made of. */
@@ -96,6 +91,8 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   const lock = await lockDataDirectory(dataDir)
   onStop(() => lock.release())
   const markDataLevel = openDataLevel(dataDir, logger)
+  const periodMs = timingOf(config.rqlite.timing).electionMs
+  const leaseMemory = await openLeaseMemory(join(dataDir, 'leases.json'), periodMs, logger)
   const { keyFile: networkKeyFile, clusterKeyFile } = config.network
   const { bootstrapPeers } = config.discovery
   const { keys, identity, others } = await openNodeKeys({
@@ -134,6 +131,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     security: createReplicaSecurity(replicaSecrets(keys)),
     processes,
     releaseFile: (path) => Promise.all([reader.release(path), serving?.release(path), query.releaseFile(path)]),
+    beforeVotersChange: (name, committed) => query.leases.beforeVotersChange(name, committed),
     pace: () => {
       const throttle = new Throttle(() => gates.quietMs())
       return { turn: () => throttle.wait() }
@@ -213,6 +211,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     jobsDirectory: join(dataDir, 'jobs'),
     removedReplicas,
     gates,
+    leaseMemory,
     backups,
     keepsHistory,
     logs: binary.shipsLog === false ? undefined : replicas.logs,
@@ -280,12 +279,4 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   onStop(await disk.start(() => coordinator.refreshSelf()))
   coordinator.refreshSelf()
   await announceStart(config.node, { coordinator, network, httpUrl, logger })
-}
-
-/** Applications bring a credential; what comes by the other protocols was vouched for by a member of the roster. */
-const serveQueries = (network: Network, coordinator: Coordinator, query: QueryService): void => {
-  network.handle(CLIENT_PROTOCOL, (incoming) => query.handleClient(incoming), { audience: 'everyone' })
-  const fromMembers = { allow: (peerId: string) => coordinator.trusts(peerId) }
-  network.handle(FORWARD_PROTOCOL, (incoming) => query.handleForward(incoming), fromMembers)
-  network.handle(LEASE_PROTOCOL, (incoming) => query.handleLease(incoming), fromMembers)
 }

@@ -103,7 +103,17 @@ export {
 export { RawJson, type WriteJsonOptions, writeJson } from './json.js'
 export { type JsonRows, valuesOf } from './json-rows.js'
 export { type KeyGrant, type KeyRecord, KeyRecordSchema } from './key-record.js'
-export { LEASE_PROTOCOL, type LeaseMessage, LeaseMessageSchema, type LeaseOffer, LeaseOfferSchema } from './leases.js'
+export {
+  LEASE_PACKET_MESSAGES,
+  LEASE_PROTOCOL,
+  type LeaseMessage,
+  LeaseMessageSchema,
+  type LeaseOffer,
+  LeaseOfferSchema,
+  type LeasePacket,
+  LeasePacketSchema,
+  STANDING_LEASE_PROTOCOL,
+} from './leases.js'
 export {
   announceVersion,
   BINDING_LEVEL,
@@ -119,6 +129,7 @@ export {
   RESERVATIONS_LEVEL,
   readVersion,
   SCALE_LEVEL,
+  STANDING_LEASE_LEVEL,
   STORE_IDENTITY_LEVEL,
   VIEW_CLOCK_LEVEL,
   versionTooOld,

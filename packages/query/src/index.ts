@@ -4,7 +4,8 @@ export type { LocalReplicas, QueryLimits, QueryNetwork } from './database/compon
 export { checkFreeSpace } from './database/disk.js'
 export { FairScheduler } from './database/fair-scheduler.js'
 export { type DatabaseActivity, QueryGates } from './database/gates.js'
-export type { LeaseHolder } from './database/local-database.js'
+export type { LeaseHolder } from './database/leases/lease-holders.js'
+export { type LeaseMemory, openLeaseMemory } from './database/leases/lease-memory.js'
 export { readStatement } from './database/reads/read-statement.js'
 export {
   checkRoom,
@@ -22,6 +23,7 @@ export {
 export { withBytes } from './jobs/files/part-file.js'
 export { Throttle } from './jobs/files/throttle.js'
 export type { QueryComponents } from './server/components.js'
-export type { GrantedLease, LeaseRequest } from './server/grant-lease.js'
+export type { GrantedLease, LeaseRenewal, LeaseReport, LeaseRequest } from './server/grant-lease.js'
+export type { LeaseService } from './server/lease-service.js'
 export { type LeasedRead, type LeasedReadComponents, leasedLevel, leasedRead } from './server/leased-read.js'
 export { type Answering, type IncomingRequest, QueryService } from './server/service.js'

@@ -2,20 +2,16 @@ import { Deadline } from '@dbcluster/base'
 import type { OperationOf, TransportAnswer, TransportCallOptions } from '@dbcluster/client'
 import type { Consistency, Operation, OperationName } from '@dbcluster/protocol'
 import { FairScheduler, type LeasedRead, type LeasedReadComponents, leasedLevel, leasedRead } from '@dbcluster/query'
-import { type Leases, LeaseTable, type RequestLease } from './leases.js'
+import { type LeaseSource, type Leases, LeaseTable } from './leases.js'
 
 /** What a serving process answers reads with. */
-export interface LeasedReadsComponents extends LeasedReadComponents {
-  readonly requestLease: RequestLease
-  /** Reads within 100 ms that go to the node before a lease is requested. @default 3 */
-  readonly busyReads?: number
-}
+export type LeasedReadsComponents = LeasedReadComponents & LeaseSource
 
 type Answer<O extends OperationName> = TransportAnswer<O> | undefined
 
 /**
- * Answers reads from the files of this node's replicas, without a request to the node for each. The node grants a short lease for
- * that, and this class renews it while reads go on. Everything else goes to the node.
+ * Answers reads from the files of this node's replicas, without a request to the node for each. The node grants leases for
+ * that. Everything else goes to the node.
  */
 export class LeasedReads {
   readonly #components: LeasedReadsComponents
@@ -24,7 +20,7 @@ export class LeasedReads {
 
   constructor(components: LeasedReadsComponents) {
     this.#components = components
-    this.#table = new LeaseTable(components.requestLease, components.busyReads)
+    this.#table = new LeaseTable(components)
   }
 
   /** The rows of a query that takes microseconds, if this process holds a lease. It needs no timer and no signal. */
@@ -52,6 +48,8 @@ export class LeasedReads {
     const startedMs = performance.now()
     const leases = this.#table.of(credential, operation.database)
     if (!needsBarrier(level) && !leases.isAvailable()) return undefined
+    // A lease may have to wait for other nodes. This level must not.
+    if (level === 'none' && leases.current() === undefined) return undefined
     const deadline = new Deadline(timeoutMs)
     if (signal?.aborted === true) deadline.cancel()
     signal?.addEventListener('abort', deadline.cancel, { once: true })

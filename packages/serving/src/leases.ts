@@ -1,34 +1,47 @@
-import { BurstDetector, LruMap, monotonicMs } from '@dbcluster/base'
+import { BurstDetector, backoffMs, LruMap, monotonicMs } from '@dbcluster/base'
 import type { GrantedLease, LeaseRequest } from '@dbcluster/query'
+import { Renewals, type Reporter, type RequestRenewal } from './renewals.js'
 
-/** Pairs of credential and database whose leases are kept. The least recently used one is dropped first. */
-const LEASES_MAX = 1_000
-/** Files whose last revocation is remembered. */
-const FILES_MAX = 100_000
-/** A lease with less time left is renewed in the background. */
+/** Pairs of credential and database whose leases are kept, and their characters. The least recently used one is dropped first. */
+const LEASES_MAX = { count: 10_000, characters: 8 * 1024 ** 2 } as const
+/** Files and keys whose last revocation is remembered. */
+const REVOCATIONS_MAX = 100_000
+/** A lease with less time left is requested again in the background. */
 const RENEW_MS = 40
-/** Interval between requests while the node grants no lease. */
-const RETRY_MS = 100
+/** Intervals between requests while the node grants no lease. */
+const RETRY = { firstMs: 50, maxMs: 1_000 } as const
 /** The same for `strong` reads. Only the leader's node grants those, and leaders change seldom. */
 const PROVEN_RETRY_MS = 500
+/** The reader checks this often whether a file that is written to has another schema, under which a read may no longer be cheap. */
+const FILE_CHECK_MS = 100
 
 /** A lease pays after this many reads within this time. Fewer reads are cheaper to send to the node. */
-const BUSY = { reads: 3, withinMs: 100 } as const
+const BUSY = { reads: 2, withinMs: 60_000 } as const
 
-/** Requests a lease from the node. Never rejects. */
-export type RequestLease = (request: LeaseRequest) => Promise<GrantedLease | undefined>
+/** Where a process gets its leases. */
+export interface LeaseSource {
+  /** Never rejects. */
+  readonly requestLease: (request: LeaseRequest) => Promise<GrantedLease | undefined>
+  readonly requestRenewal: RequestRenewal
+  /** Reads within a minute that go to the node before a lease is requested. @default 2 */
+  readonly busyReads?: number
+}
 
 /** The leases of this process. */
 export class LeaseTable {
-  readonly request: RequestLease
+  readonly request: LeaseSource['requestLease']
+  readonly renewals: Renewals
   readonly busyReads: number
-  readonly #leases = new LruMap<Leases>(LEASES_MAX)
-  /** When the leases on each file were last revoked, by `monotonicMs`. */
-  readonly #revokedAtMs = new LruMap<number>(FILES_MAX)
+  readonly #leases = new LruMap<Leases>(LEASES_MAX.count, {
+    size: { max: LEASES_MAX.characters, of: (_, key) => key.length },
+  })
+  /** When the leases on each file, or of each key, were last revoked, by `monotonicMs`. */
+  readonly #revokedAtMs = new LruMap<number>(REVOCATIONS_MAX)
   #lastRevokedAtMs = Number.NEGATIVE_INFINITY
 
-  constructor(request: RequestLease, busyReads: number = BUSY.reads) {
-    this.request = request
+  constructor({ requestLease, requestRenewal, busyReads = BUSY.reads }: LeaseSource) {
+    this.request = requestLease
+    this.renewals = new Renewals(requestRenewal, (subject) => this.revoke(subject))
     this.busyReads = busyReads
   }
 
@@ -41,28 +54,30 @@ export class LeaseTable {
     return leases
   }
 
-  /** Ends all leases on a file, also those that are still on their way from the node. */
-  revoke(path: string): void {
+  /** Ends all leases on a file, or of a key, also those that are still on their way from the node. */
+  revoke(pathOrSubject: string): void {
     this.#lastRevokedAtMs = monotonicMs()
-    this.#revokedAtMs.set(path, this.#lastRevokedAtMs)
+    this.#revokedAtMs.set(pathOrSubject, this.#lastRevokedAtMs)
   }
 
-  isRevoked({ file, sinceMs }: GrantedLease): boolean {
-    return (
-      sinceMs <= this.#lastRevokedAtMs && sinceMs <= (this.#revokedAtMs.peek(file.path) ?? Number.NEGATIVE_INFINITY)
-    )
+  isRevoked({ file, account, sinceMs }: GrantedLease): boolean {
+    if (sinceMs > this.#lastRevokedAtMs) return false
+    const isLater = (key = ''): boolean => sinceMs <= (this.#revokedAtMs.peek(key) ?? Number.NEGATIVE_INFINITY)
+    return isLater(file.path) || isLater(account?.subject)
   }
 }
 
 /** The leases of one credential on one database, each following the last. */
-export class Leases {
+export class Leases implements Reporter {
   readonly #table: LeaseTable
   readonly #subject: Pick<LeaseRequest, 'credential' | 'database'>
   readonly #reads: BurstDetector
   #lease: GrantedLease | undefined
   /** Requests that were answered here, and that the node has not counted yet. */
   #served = 0
-  #renewal: Promise<void> | undefined
+  #fileCheckedAtMs = 0
+  #refusals = 0
+  #replacement: Promise<void> | undefined
   #nextProven: Promise<GrantedLease | undefined> | undefined
   /** Set after a refusal. Reads then go to the node at once, and a request is sent in the background after this time. */
   #retryAtMs: number | undefined
@@ -74,18 +89,20 @@ export class Leases {
     this.#reads = new BurstDetector(table.busyReads, BUSY.withinMs)
   }
 
-  /** The lease for a read that arrives now, if there is one. While reads come often, this requests the next lease in time. */
+  /** The lease for a read that arrives now, if there is one. While reads go on, this requests the next lease in time. */
   current(nowMs = monotonicMs()): GrantedLease | undefined {
-    const lease = this.#validAt(nowMs)
-    const isDue = (lease?.untilMs ?? 0) - nowMs < RENEW_MS && (this.#retryAtMs ?? nowMs) <= nowMs
-    if (isDue && this.#reads.isBurst(nowMs)) this.#renewal ??= this.#renew()
-    return lease
+    const state = this.#stateAt(nowMs)
+    const endsMs = state === 'ended' ? nowMs : Math.max(this.#lease?.untilMs ?? 0, this.#lease?.standing?.untilMs ?? 0)
+    const isDue = endsMs - nowMs < RENEW_MS && (this.#retryAtMs ?? nowMs) <= nowMs
+    if (isDue && this.#reads.isBurst(nowMs)) this.#replacement ??= this.#replace()
+    return state === 'valid' ? this.#withCheckedFile(nowMs) : undefined
   }
 
   /** Whether a read has a lease, or should wait for one. If not, it goes to the node, and counts as a reason for the next lease. */
   isAvailable(): boolean {
     const nowMs = monotonicMs()
-    if (this.current(nowMs) !== undefined || (this.#renewal !== undefined && this.#retryAtMs === undefined)) return true
+    if (this.current(nowMs) !== undefined || this.#stateAt(nowMs) === 'unknown') return true
+    if (this.#replacement !== undefined && this.#retryAtMs === undefined) return true
     this.#reads.record(nowMs)
     return false
   }
@@ -93,8 +110,8 @@ export class Leases {
   /** The current lease, or else the next one. */
   async next(): Promise<GrantedLease | undefined> {
     const nowMs = monotonicMs()
-    if (this.current(nowMs) === undefined) await this.#renewal
-    return this.#validAt(nowMs)
+    if (this.current(nowMs) === undefined) await (this.#replacement ?? this.#table.renewals.pending)
+    return this.#stateAt(nowMs) === 'valid' ? this.#withCheckedFile(nowMs) : undefined
   }
 
   /** A lease after a read through Raft that starts after this call. The reads of one turn of the event loop share a request. */
@@ -107,17 +124,47 @@ export class Leases {
   served(): void {
     this.#served += 1
     this.#reads.record(monotonicMs())
+    if (this.#lease?.standing !== undefined) this.#table.renewals.report(this)
   }
 
-  #validAt(atMs: number): GrantedLease | undefined {
+  takeReads(): ReturnType<Reporter['takeReads']> {
+    const [standing, count] = [this.#lease?.standing, this.#served]
+    if (standing === undefined || count === 0) return undefined
+    this.#served = 0
+    return [standing.name, standing.caller, count]
+  }
+
+  onRate(rate: Parameters<Reporter['onRate']>[0]): void {
+    if (rate === 'spent') this.#lease = undefined
+    else if (rate !== 'unlimited' && this.#lease !== undefined) this.#lease = { ...this.#lease, rate }
+  }
+
+  /** `unknown`: it waits for the next renewal. */
+  #stateAt(atMs: number): 'valid' | 'unknown' | 'ended' {
     const lease = this.#lease
-    return lease !== undefined && atMs < lease.untilMs && !this.#table.isRevoked(lease) ? lease : undefined
+    if (lease === undefined || this.#table.isRevoked(lease)) return 'ended'
+    const { standing, untilMs } = lease
+    const state =
+      standing !== undefined && atMs < standing.untilMs ? this.#table.renewals.check(standing, atMs) : 'ended'
+    return atMs < untilMs ? 'valid' : state
   }
 
-  async #renew(): Promise<void> {
+  /** The reader checks a file when it gets a new object for it. */
+  #withCheckedFile(nowMs: number): GrantedLease | undefined {
+    const lease = this.#lease
+    if (lease?.standing?.isWritten !== true || nowMs - this.#fileCheckedAtMs < FILE_CHECK_MS) return lease
+    this.#fileCheckedAtMs = nowMs
+    this.#lease = { ...lease, file: { ...lease.file } }
+    return this.#lease
+  }
+
+  async #replace(): Promise<void> {
     this.#lease = await this.#request(false)
-    this.#renewal = undefined
-    this.#retryAtMs = this.#lease === undefined ? monotonicMs() + RETRY_MS : undefined
+    this.#replacement = undefined
+    // A lease that ended with its proof serves only the reads that waited for it.
+    const isRefused = this.#lease?.standing === undefined && (this.#lease?.untilMs ?? 0) <= monotonicMs()
+    this.#retryAtMs = isRefused ? monotonicMs() + backoffMs(this.#refusals, RETRY) : undefined
+    this.#refusals = isRefused ? this.#refusals + 1 : 0
   }
 
   async #requestProven(): Promise<GrantedLease | undefined> {

@@ -2,7 +2,7 @@ import type { Channel } from '@dbcluster/base'
 import type { ApiInit } from '@dbcluster/gateway'
 import type { UsageDelivery } from '@dbcluster/monitor/usage'
 import type { ClientRequest, ClientResponse, LogFields } from '@dbcluster/protocol'
-import type { GrantedLease, LeaseRequest } from '@dbcluster/query'
+import type { GrantedLease, LeaseRenewal, LeaseReport, LeaseRequest } from '@dbcluster/query'
 import type { ReaderPoolInit } from '@dbcluster/reader'
 import type { Figures } from './metrics.js'
 
@@ -24,7 +24,7 @@ export interface ServingInit {
 export interface ServingMethods {
   /** @returns the URL that the process listens on. @throws DbClusterError `LISTEN_FAILED`, `CONFIG_INVALID` */
   start(init: ServingInit): string
-  /** Ends the leases on the file at this path, because the leader is about to write. */
+  /** Ends the leases on the file at this path, because another node may write. */
   revoke(path: string): void
   /** Closes the file at this path, because rqlited is about to close or replace it. */
   release(path: string): void
@@ -40,6 +40,7 @@ export interface NodeMethods {
   /** Runs a client's request. It can be cancelled. */
   answer(request: ClientRequest): ClientResponse
   grant(request: LeaseRequest): GrantedLease | undefined
+  renew(report: LeaseReport): LeaseRenewal | undefined
   /** The metrics of all serving processes together, as text for Prometheus. */
   summedMetrics(): string
   addUsage(delivery: UsageDelivery): void

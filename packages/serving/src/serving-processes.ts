@@ -23,7 +23,7 @@ export interface ServingProcessesInit extends ServingInit {
 
 /** Collaborators of {@link ServingProcesses}. */
 export interface ServingProcessesComponents {
-  readonly query: Pick<QueryService, 'answer' | 'grant'>
+  readonly query: Pick<QueryService, 'answer' | 'grant'> & Partial<Pick<QueryService, 'leases'>>
   /** Gets the counts of the reads that the processes answer by themselves. */
   readonly ledger?: Pick<UsageLedger, 'add'>
   /** Peer id of this node. */
@@ -137,6 +137,7 @@ export class ServingProcesses {
         return response
       },
       grant,
+      renew: (report) => query.leases?.renew(report),
       summedMetrics: () => this.metrics(),
       addUsage: (delivery) => ledger?.add(delivery),
       log: ({ level, message, fields }) => logger[level](message, fields),

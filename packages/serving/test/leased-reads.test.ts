@@ -50,6 +50,7 @@ beforeEach(() => {
   reads = new LeasedReads({
     reader,
     busyReads: 0,
+    requestRenewal: async () => undefined,
     planner: createSqlPlanner(),
     usage: { count: (_account, request) => void counted.push(request), countRequest: () => undefined },
     requestLease: async (request) => {
@@ -176,9 +177,9 @@ describe('reads at once', () => {
 it('sends occasional reads to the node, and requests a lease when they come often', async () => {
   jest.useFakeTimers({ doNotFake: ['setImmediate', 'nextTick'] })
   const requestLease = jest.fn(async () => grant())
-  reads = new LeasedReads({ reader, planner: createSqlPlanner(), requestLease })
+  reads = new LeasedReads({ reader, planner: createSqlPlanner(), requestLease, requestRenewal: async () => undefined })
   for (let read = 0; read < 5; read += 1) {
-    jest.advanceTimersByTime(60)
+    jest.advanceTimersByTime(61_000)
     expect(await rows()).toBeUndefined()
   }
   expect(requestLease).not.toHaveBeenCalled()

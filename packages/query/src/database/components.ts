@@ -4,6 +4,7 @@ import type { FileReader } from '@dbcluster/reader'
 import type { ReplicaHost } from '@dbcluster/rqlite'
 import type { SqlPlanner } from '@dbcluster/sql'
 import type { QueryGates } from './gates.js'
+import type { LeaseMemory } from './leases/lease-memory.js'
 
 /** The replicas that this node hosts. */
 export type LocalReplicas = Pick<ReplicaHost, 'get' | 'file' | 'stopRecord' | 'readFile' | 'seeds'>
@@ -17,6 +18,8 @@ export interface QueryNetwork {
     payload: Uint8Array,
     options?: { readonly signal?: AbortSignal; readonly timeoutMs?: number },
   ): Promise<Uint8Array>
+  /** Standing leases need it. */
+  notify?(peerId: string, protocol: string, payload: Uint8Array): void
   multiaddrs(): readonly string[]
   connectedPeers(): readonly string[]
   health(peerId: string): {
@@ -53,6 +56,8 @@ export interface DatabaseComponents {
    */
   readonly reader: Pick<FileReader, 'read' | 'schemaVersion' | 'copy'> &
     Partial<Pick<FileReader, 'readTogether' | 'applicationId'>>
+  /** From `openLeaseMemory`. Without it, this node takes no part in standing leases, and polls rqlited for its `weak` reads. */
+  readonly leaseMemory?: LeaseMemory
   /** One gate in front of each replica here. */
   readonly gates: QueryGates
   readonly planner: SqlPlanner

@@ -1,14 +1,14 @@
-import { BurstDetector, type Deadline, monotonicMs } from '@dbcluster/base'
-import { type Consistency, DbClusterError, type LeaseOffer } from '@dbcluster/protocol'
+import { type Deadline, monotonicMs } from '@dbcluster/base'
+import { type Consistency, DbClusterError } from '@dbcluster/protocol'
 import type { ExecuteOptions, RqliteResult, RqliteStatement } from '@dbcluster/rqlite'
 import type { DatabaseComponents } from './components.js'
 import { notLeader, writeFailure } from './failures.js'
-import { FollowerLease } from './leases/follower-lease.js'
-import { CLOCK_MARGIN_MS, LeaseGrantor } from './leases/lease-grantor.js'
-import { LeaseHolders, waitUntil } from './leases/lease-holders.js'
-import { BUSY_READS, type HeldLease, LEASE_MS, RENEW_MS, type ReadLease } from './leases/read-lease.js'
+import { type LeaseHolder, LeaseHolders } from './leases/lease-holders.js'
+import { type HeldLease, LEASE_MS, RENEW_MS, type ReadLease } from './leases/read-lease.js'
+import { ReplicaLeases } from './leases/replica-leases.js'
 import { RunningReplica } from './leases/running-replica.js'
-import { type SleepingLease, sleepingLease } from './leases/sleeping-file.js'
+import type { SleepingLease } from './leases/sleeping-file.js'
+import type { StandingLeases } from './leases/standing-leases.js'
 import type { Notebook } from './notes/notebook.js'
 import type { SentWrites } from './notes/sent-writes.js'
 import { checkWritable } from './restrictions.js'
@@ -27,12 +27,6 @@ export interface CommitOptions extends Pick<ExecuteOptions, 'transaction' | 'ret
   readonly writes?: SentWrites | undefined
 }
 
-/** Another process of this node that reads files under leases. */
-export interface LeaseHolder {
-  /** Resolves when the process starts no more reads of this file under the leases that it has or has requested. */
-  revoke(path: string): Promise<unknown>
-}
-
 /**
  * One database of which this node holds a replica, awake or asleep. Every read of its file takes a lease here, and every write goes
  * through {@link commit}.
@@ -42,6 +36,7 @@ export class LocalDatabase {
   readonly name: string
   /** Of the replica's SQLite file. */
   readonly path: string
+  readonly leases: ReplicaLeases
   /** Lets an open transaction write alone. */
   readonly writeLock = new WriteLock()
   /** Collects single writes into one {@link commit}. */
@@ -53,31 +48,34 @@ export class LocalDatabase {
 
   readonly #components: DatabaseComponents
   readonly #notebook: Notebook
-  readonly #grantor: LeaseGrantor
-  readonly #followerLease: FollowerLease
-  readonly #processes = new LeaseHolders<LeaseHolder>()
+  readonly #processes: LeaseHolders
   /** Work on the sleeping file in other processes, which {@link release} waits for. */
   readonly #jobs = new Set<Promise<unknown>>()
-  readonly #reads = new BurstDetector(BUSY_READS, LEASE_MS)
   #running: RunningReplica | undefined
   #release = new AbortController()
   #revocations = 0
 
-  constructor(components: DatabaseComponents, name: string, notebook: Notebook) {
+  constructor(
+    components: DatabaseComponents,
+    name: string,
+    { notebook, leases }: { readonly notebook: Notebook; readonly leases: StandingLeases },
+  ) {
     this.name = name
     this.path = components.replicas.file(name)
     this.#components = components
     this.#notebook = notebook
-    this.#grantor = new LeaseGrantor(components, name)
-    this.#followerLease = new FollowerLease(components, name)
+    this.leases = new ReplicaLeases(components, name, leases)
+    this.#processes = new LeaseHolders(this.path)
   }
 
   /** The replica, if its rqlited runs. */
   get running(): RunningReplica | undefined {
     const hosted = this.#components.replicas.get(this.name)
-    if (hosted === undefined) this.#running = undefined
-    else if (this.#running === undefined || this.#running.hosted.incarnation !== hosted.incarnation)
-      this.#running = new RunningReplica(this.name, hosted)
+    const known = this.#running
+    if (known !== undefined && hosted !== undefined && known.hosted.incarnation === hosted.incarnation) return known
+    this.#running = hosted && new RunningReplica(this.name, hosted)
+    // The file was checked for another process.
+    if (known !== undefined) this.leases.standing.end()
     return this.#running
   }
 
@@ -101,8 +99,8 @@ export class LocalDatabase {
   }
 
   /**
-   * Permission to answer a client's read from the file: as the leader, as the follower of a busy database, or asleep.
-   * @param minLeftMs a lease with less time left is renewed first
+   * Permission to answer a client's read from the file: as the leader, as a follower, or asleep.
+   * @param minLeftMs a lease that does not stand lasts at least this long
    * @returns undefined if the leader's node has to answer, or if the database has to wake
    * @throws DbClusterError `NOT_REPLICA`, `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`
    */
@@ -110,14 +108,9 @@ export class LocalDatabase {
     if (this.#components.gates.isClosed(this.name)) return deadline.wait(this.#sleepingLease(level))
     const replica = this.requireRunning()
     const released = this.#release.signal
-    const nowMs = monotonicMs()
-    const isBusy = minLeftMs > 0 || this.#reads.isBurst(nowMs)
-    this.#reads.record(nowMs)
     let lease: ReadLease | undefined
-    if (level === 'none' || !replica.follows) lease = await leaseOf(replica, level, { deadline, minLeftMs })
-    if (level === 'weak' && isBusy && lease !== undefined) replica.renewInTime()
-    else if (level === 'weak' && isBusy && replica.follows)
-      lease = await this.#followerLease.acquire(replica, deadline, minLeftMs)
+    if (level === 'weak') lease = await this.leases.awake(replica, deadline, minLeftMs)
+    else if (level === 'none' || !replica.follows) lease = await leaseOf(replica, level, deadline)
     return lease && { released, ...lease }
   }
 
@@ -128,7 +121,10 @@ export class LocalDatabase {
    */
   async leaseForWrite(level: Consistency, deadline: Deadline): Promise<HeldLease> {
     const released = this.#release.signal
-    const lease = await leaseOf(this.requireRunning(), level, { deadline, minLeftMs: 0 })
+    const replica = this.requireRunning()
+    // The commit needs this lease anyway. Taken first, its read through Raft serves both.
+    if (level === 'weak') await this.leases.lead(replica, deadline)
+    const lease = await leaseOf(replica, level, deadline)
     if (lease === undefined) throw notLeader(this.name)
     return { file: lease.file, released }
   }
@@ -138,58 +134,43 @@ export class LocalDatabase {
    * error, nothing was applied: open transactions try their statements that way.
    * @throws DbClusterError `OUTCOME_UNKNOWN` if they may have been applied; `RESULT_TOO_LARGE` if they were; `DATABASE_READ_ONLY`
    */
-  async commit(statements: readonly RqliteStatement[], options: CommitOptions): Promise<readonly RqliteResult[]> {
-    const { deadline, viaFollower = false, transaction = false, returnsRows = false, writes } = options
-    const replica = this.requireRunning()
-    let sentAtMs: number | undefined
-    let hasSucceeded = false
-    try {
-      await this.#grantor.beginWrite(viaFollower ? undefined : replica, deadline)
-      deadline.check()
+  commit(statements: readonly RqliteStatement[], options: CommitOptions): Promise<readonly RqliteResult[]> {
+    return this.leases.standing.write(async () => {
+      const way = { deadline: options.deadline, viaFollower: options.viaFollower ?? false }
+      const replica = this.requireRunning()
+      await this.leases.beforeCommit(replica, way)
+      way.deadline.check()
       checkWritable(this.#components.coordinator.database(this.name))
-      const { signal } = deadline
-      const timeoutMs = Math.max(1, Math.ceil(deadline.leftMs()))
-      sentAtMs = monotonicMs()
-      const call = { transaction, returnsRows, forward: viaFollower, signal, timeoutMs }
-      const results = await (writes !== undefined && this.#components.keepsHistory === true
-        ? this.#notebook.send(statements, writes, (noted) => replica.client.execute(noted, call))
-        : replica.client.execute(statements, call))
-      hasSucceeded = true
+      const results = await this.#send(replica, statements, options).catch(async (error: DbClusterError) => {
+        // This error says that the write was applied.
+        if (error.code === 'RESULT_TOO_LARGE') await this.leases.afterCommit(replica, way)
+        throw error
+      })
+      const isRolledBack = options.transaction === true && results.at(-1)?.error !== undefined
+      if (!isRolledBack) await this.leases.afterCommit(replica, way)
       return results
-    } catch (error) {
-      throw sentAtMs === undefined ? error : writeFailure(error, deadline, transaction)
-    } finally {
-      replica.appliedEntry(hasSucceeded && !viaFollower ? sentAtMs : undefined)
-      this.#grantor.endWrite(hasSucceeded || sentAtMs === undefined)
-      // The leader's node may be alive and cut off from this one. It knows nothing of this write, so its leases must expire.
-      if (viaFollower && sentAtMs !== undefined) await waitUntil(monotonicMs() + LEASE_MS + CLOCK_MARGIN_MS)
-    }
+    })
   }
 
   /**
    * A {@link lease} for another process of this node.
-   * @param holder without one, the lease cannot be revoked, so a follower lends none
+   * @param holder without one, the lease cannot be revoked. It then does not stand, and a follower lends none
    */
   async lend(level: Consistency, deadline: Deadline, holder?: LeaseHolder): Promise<ReadLease | undefined> {
     const revocations = this.#revocations
     const lease = await this.lease(level, deadline, RENEW_MS)
     if (lease === undefined || lease.released.aborted || revocations !== this.#revocations) return undefined
-    if (holder === undefined) return lease.role === 'follower' ? undefined : lease
-    this.#processes.add(holder, lease.untilMs, () => holder.revoke(this.path))
-    return lease
+    const { role, file, term, epochs } = lease
+    const lent = { role, file, term, untilMs: Math.min(lease.untilMs, monotonicMs() + LEASE_MS) }
+    if (holder === undefined) return role === 'follower' ? undefined : lent
+    this.#processes.add(holder)
+    return epochs === undefined ? lent : { epochs, ...lent }
   }
 
-  /** A lease for the node of a follower, if the replica here leads. */
-  grant(peerId: string, deadline: Deadline): Promise<LeaseOffer | undefined> {
-    return this.#grantor.grant(peerId, this.requireRunning(), { deadline, released: this.#release.signal })
-  }
-
-  /** The leader's node is about to write. Resolves when no process of this node uses an earlier lease. */
-  async revoke(): Promise<void> {
+  /** Ends the leases of serving processes. @returns a promise if one may still be in use */
+  revoke(): Promise<unknown> | undefined {
     this.#revocations += 1
-    this.#followerLease.revoke()
-    if (this.#running?.lastView?.raft.isLeader === true) this.#running.forget()
-    await this.#processes.revoke()
+    return this.#processes.revoke()
   }
 
   /**
@@ -214,25 +195,43 @@ export class LocalDatabase {
   async release(): Promise<void> {
     this.#release.abort()
     this.#release = new AbortController()
-    this.#followerLease.revoke()
-    this.#grantor.revokeSoon()
+    this.leases.standing.end()
     this.schema.clear()
     await Promise.allSettled(this.#jobs)
   }
 
+  async #send(
+    replica: RunningReplica,
+    statements: readonly RqliteStatement[],
+    { deadline, viaFollower = false, transaction = false, returnsRows = false, writes }: CommitOptions,
+  ): Promise<readonly RqliteResult[]> {
+    const timeoutMs = Math.max(1, Math.ceil(deadline.leftMs()))
+    const call = { transaction, returnsRows, forward: viaFollower, signal: deadline.signal, timeoutMs }
+    const sentAtMs = monotonicMs()
+    let hasSucceeded = false
+    try {
+      const results = await (writes !== undefined && this.#components.keepsHistory === true
+        ? this.#notebook.send(statements, writes, (noted) => replica.client.execute(noted, call))
+        : replica.client.execute(statements, call))
+      hasSucceeded = true
+      return results
+    } catch (error) {
+      throw writeFailure(error, deadline, transaction)
+    } finally {
+      replica.appliedEntry(hasSucceeded && !viaFollower ? sentAtMs : undefined)
+      this.leases.policy.onWritten(hasSucceeded)
+    }
+  }
+
   async #sleepingLease(level: Consistency): Promise<(SleepingLease & { readonly released: AbortSignal }) | undefined> {
     const released = this.#release.signal
-    const lease = await sleepingLease(this.#components, this.name, level)
+    const lease = await this.leases.asleep(level)
     return lease === undefined || released.aborted ? undefined : { released, ...lease }
   }
 }
 
-/** The lease of a replica that leads, or of any replica at the level `none`. */
-const leaseOf = (
-  replica: RunningReplica,
-  level: Consistency,
-  { deadline, minLeftMs }: { readonly deadline: Deadline; readonly minLeftMs: number },
-): Promise<ReadLease | undefined> => {
-  if (level === 'weak') return replica.leaderLease(deadline, minLeftMs)
+/** The lease of a replica whose rqlited confirms that it leads, or of any replica at the level `none`. */
+const leaseOf = (replica: RunningReplica, level: Consistency, deadline: Deadline): Promise<ReadLease | undefined> => {
+  if (level === 'weak') return replica.leaderLease(deadline)
   return level === 'none' ? replica.staleLease(deadline) : replica.provenLease(deadline)
 }

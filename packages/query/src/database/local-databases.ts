@@ -1,9 +1,13 @@
 import { monotonicMs } from '@dbcluster/base'
-import type { HistoryRecord, LogEntry } from '@dbcluster/protocol'
+import { settingsOf } from '@dbcluster/metadata'
+import type { DatabaseRecord, HistoryRecord, LogEntry } from '@dbcluster/protocol'
 import type { DatabaseComponents } from './components.js'
+import { createNodeLeases } from './leases/node-leases.js'
 import type { RunningReplica } from './leases/running-replica.js'
+import type { StandingLeases } from './leases/standing-leases.js'
 import { LocalDatabase } from './local-database.js'
 import { Notebook } from './notes/notebook.js'
+import { historyKeyOf } from './placement.js'
 
 /** The object of a database without a running replica is dropped after this time. No request lasts so long. */
 const UNUSED_MS = 10 * 60_000
@@ -11,10 +15,13 @@ const UNUSED_MS = 10 * 60_000
 interface Entry {
   readonly database: LocalDatabase
   usedAtMs: number
+  /** The record that its leases were given under. */
+  record: DatabaseRecord | undefined
 }
 
 /** The {@link LocalDatabase} of each name. There is never more than one for a name. */
 export class LocalDatabases {
+  readonly leases: StandingLeases
   readonly #components: DatabaseComponents
   readonly #entries = new Map<string, Entry>()
   readonly #notebook = new Notebook()
@@ -22,6 +29,13 @@ export class LocalDatabases {
 
   constructor(components: DatabaseComponents) {
     this.#components = components
+    this.leases = createNodeLeases(components, {
+      endReads: (name) => this.#entries.get(name)?.database.revoke(),
+      versionToGrant: (name) => {
+        const running = components.gates.isClosed(name) ? undefined : this.running(name)
+        return running && this.get(name).leases.versionToGrant(running)
+      },
+    })
   }
 
   /** @param name an internal name */
@@ -30,7 +44,8 @@ export class LocalDatabases {
     if (nowMs - this.#sweptAtMs > UNUSED_MS) this.#sweep(nowMs)
     let entry = this.#entries.get(name)
     if (entry === undefined) {
-      entry = { database: new LocalDatabase(this.#components, name, this.#notebook), usedAtMs: nowMs }
+      const database = new LocalDatabase(this.#components, name, { notebook: this.#notebook, leases: this.leases })
+      entry = { database, usedAtMs: nowMs, record: this.#components.coordinator.database(name) }
       this.#entries.set(name, entry)
     }
     entry.usedAtMs = nowMs
@@ -51,9 +66,25 @@ export class LocalDatabases {
     return this.#notebook.annotate(entries)
   }
 
-  /** Gives up the leases on a database, as {@link LocalDatabase.revoke} does. */
+  /** Another node leads, and is about to write. It runs release 0.3.0, and knows no standing leases. */
   async revoke(name: string): Promise<void> {
-    await this.#entries.get(name)?.database.revoke()
+    const database = this.#entries.get(name)?.database
+    if (database?.running?.lastView?.raft.isLeader === true) database.running.forget()
+    await database?.revoke()
+  }
+
+  /** Ends the leases on a database that was deleted, replaced or recovered, and those that carry an old setting. */
+  onRecordChanged({ name }: DatabaseRecord): void {
+    const [entry, record] = [this.#entries.get(name), this.#components.coordinator.database(name)]
+    this.leases.dispatch({ type: 'recordChanged', name, history: historyKeyOf(record) })
+    if (entry === undefined) return
+    if (settingsOf(record).integerArguments !== settingsOf(entry.record).integerArguments) void entry.database.revoke()
+    entry.record = record
+  }
+
+  /** Returns all promises, so that no write of another node waits for this one. */
+  endLeases(): void {
+    for (const { database } of this.#entries.values()) database.leases.standing.end()
   }
 
   /** Releases the database that has this file, as {@link LocalDatabase.release} does. */
@@ -63,7 +94,10 @@ export class LocalDatabases {
 
   #sweep(nowMs: number): void {
     this.#sweptAtMs = nowMs
-    for (const [name, { database, usedAtMs }] of this.#entries)
-      if (nowMs - usedAtMs > UNUSED_MS && !database.isInUse) this.#entries.delete(name)
+    for (const [name, { database, usedAtMs }] of this.#entries) {
+      if (nowMs - usedAtMs <= UNUSED_MS || database.isInUse) continue
+      database.leases.standing.end()
+      this.#entries.delete(name)
+    }
   }
 }

@@ -1,3 +1,4 @@
+import { peerOfRaftId } from '@dbcluster/coordinator'
 import { effectiveReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord } from '@dbcluster/protocol'
 
@@ -11,6 +12,14 @@ export const historyOf = ({ decree, placement }: DatabaseRecord): History => ({
   clusterId: decree.clusterId,
   recovery: placement?.recovery ?? 0,
 })
+
+/** The history as text; empty without a database. */
+export const historyKeyOf = (record: DatabaseRecord | undefined): string =>
+  record === undefined ? '' : `${record.decree.clusterId}.${record.placement?.recovery ?? 0}`
+
+/** The node of each voter of a Raft configuration, sorted. */
+export const nodesOfVoters = (voters: readonly { readonly id: string }[]): readonly string[] =>
+  voters.map(({ id }) => peerOfRaftId(id)).sort()
 
 /** Whether a database still has this history. */
 export const hasHistory = (record: DatabaseRecord | undefined, { clusterId, recovery }: History): boolean =>

@@ -1,4 +1,4 @@
-import { DbClusterError, type Principal, type RateState } from '@dbcluster/protocol'
+import { DbClusterError, type RateState } from '@dbcluster/protocol'
 import type { AdmissionLimits } from '../admin/components.js'
 import { callerOf } from '../database/fair-scheduler.js'
 import { Shares } from '../database/shares.js'
@@ -65,15 +65,12 @@ export class Admission {
 
   /**
    * Counts requests of a credential to a database that another process of this node has served meanwhile.
-   * @returns what the credential has left
-   * @throws DbClusterError `RATE_LIMITED` when nothing is left
+   * @returns what the credential has left; `spent` if it or the database has nothing left
    */
-  charge(principal: Principal, name: string, requests: number): RateState | undefined {
+  charge(caller: string, name: string, requests: number): RateState | 'spent' | 'unlimited' {
     const database = this.#databaseRate?.charge(`database/${name}`, requests)
-    const rate = this.#keyRate?.charge(`key/${callerOf(principal)}`, requests)
-    const spent = [database, rate].find((state) => state?.remaining === 0)
-    if (spent === undefined) return rate
-    throw new DbClusterError('RATE_LIMITED', `${spent.limit} requests a second were made`, { hint: 'send fewer' })
+    const rate = this.#keyRate?.charge(`key/${caller}`, requests)
+    return database?.remaining === 0 || rate?.remaining === 0 ? 'spent' : (rate ?? 'unlimited')
   }
 
   #leave(counted: string): void {

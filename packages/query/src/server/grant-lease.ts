@@ -2,11 +2,11 @@ import { authorize } from '@dbcluster/auth'
 import { Deadline, monotonicMs } from '@dbcluster/base'
 import { settingsOf } from '@dbcluster/metadata'
 import type { UsageAccount } from '@dbcluster/monitor/usage'
-import { DbClusterError, internalName, type LeaseMessage, type LeaseOffer, type RateState } from '@dbcluster/protocol'
+import { internalName, type RateState } from '@dbcluster/protocol'
 import type { QueryLimits } from '../database/components.js'
+import { callerOf } from '../database/fair-scheduler.js'
+import type { LeaseHolder } from '../database/leases/lease-holders.js'
 import { LEASE_MS, type ReadLease } from '../database/leases/read-lease.js'
-import type { LeaseHolder } from '../database/local-database.js'
-import { hasHistory, holdersOf } from '../database/placement.js'
 import type { Admission } from './admission.js'
 import type { QueryNode } from './components.js'
 import { accountOf } from './count-usage.js'
@@ -14,6 +14,8 @@ import { databaseFor } from './only-database.js'
 
 /** The longest wait for a lease. It covers a read through Raft, and a replica that is falling asleep. */
 const GRANT_LIMIT_MS = 10_000
+/** After this time a serving process requests a lease again. So the node need not remember a revoked key for longer. */
+const STANDS_MS = 120_000
 
 /** A lease for a serving process. It lets the process answer the reads of one credential from one database. */
 export interface GrantedLease extends Pick<ReadLease, 'file' | 'term' | 'untilMs'> {
@@ -30,6 +32,17 @@ export interface GrantedLease extends Pick<ReadLease, 'file' | 'term' | 'untilMs
   readonly integerArguments?: true | undefined
   /** Whether the database enforces them. @default true */
   readonly foreignKeys?: boolean
+  /** With it, the lease lasts beyond `untilMs` while the process has a {@link LeaseRenewal} with support for all these epochs. */
+  readonly standing?: {
+    readonly epochs: readonly string[]
+    /** When the credential must be checked again. */
+    readonly untilMs: number
+    /** Whether the file changes under the lease, as the leader's does. */
+    readonly isWritten: boolean
+    /** For the report of its reads. */
+    readonly name: string
+    readonly caller: string
+  }
 }
 
 /** A serving process's request for a lease. */
@@ -37,89 +50,106 @@ export interface LeaseRequest {
   readonly credential: string | undefined
   /** The app's name for it. */
   readonly database: string
-  /** Requests that the process has answered since its last request. They count for the rate limits. */
+  /** Requests that the process has answered and not reported yet. They count for the rate limits. */
   readonly requests: number
   /** Whether a read through Raft must come first, as the levels `strong` and `linearizable` promise. */
   readonly proven: boolean
 }
 
-/**
- * Grants a lease to a serving process. The node checks credential, limits and freshness once for each lease, not for each read.
- * @returns undefined if the process has to send each request to the node
- */
-export const grantToProcess = async (
-  { authenticator, coordinator, databases, gates, network, limits, reserved }: QueryNode,
-  { credential, database: given, requests, proven }: LeaseRequest,
-  { admission, holder }: { readonly admission: Admission; readonly holder: LeaseHolder | undefined },
-): Promise<GrantedLease | undefined> => {
-  const principal = await authenticator.authenticate(credential)
-  const database = databaseFor(principal, given)
-  authorize(principal, 'read', database)
-  const name = internalName(principal.app, database)
-  const record = coordinator.database(name)
-  if (record === undefined || reserved.has(name)) return undefined
-  const isAsleep = gates.isClosed(name)
-  // Requests that were served count even if no lease follows.
-  const rate = admission.charge(principal, name, requests)
-  if (isAsleep ? coordinator.ownReplica(name).stopped === undefined : databases.running(name) === undefined)
-    return undefined
-  const sinceMs = monotonicMs()
-  const lease = await insideGate(gates.enterAsleep(name, 'query'), (deadline) =>
-    databases.get(name).lend(proven ? 'strong' : 'weak', deadline, holder),
-  )
-  if (lease === undefined) return undefined
-  const { file, term, untilMs } = lease
-  const account = accountOf(principal, database, record)
-  // The settings may have changed during the wait.
-  const { integerArguments } = settingsOf(coordinator.database(name))
-  const { foreignKeys } = record.decree
-  const servedBy = network.peerId
-  return {
-    file,
-    limits,
-    term,
-    sinceMs,
-    untilMs,
-    account,
-    servedBy,
-    integerArguments,
-    foreignKeys,
-    ...(rate && { rate }),
+/** What a serving process has done under its standing leases. */
+export interface LeaseReport {
+  /** `atMs` of its last renewal; 0 before the first. */
+  readonly sinceMs: number
+  readonly reads: readonly (readonly [name: string, caller: string, count: number])[]
+}
+
+/** Renews all standing leases of a serving process at once. Times are by `monotonicMs`. */
+export interface LeaseRenewal {
+  readonly atMs: number
+  readonly untilMs: number
+  /** When the support of each epoch expires. */
+  readonly supports: Readonly<Record<string, number>>
+  /** The subjects of the keys that were revoked since the last renewal. */
+  readonly revoked: readonly string[]
+  /** What is left of the rate, for each item of the report. `spent` ends that lease. */
+  readonly rates: readonly (RateState | 'spent' | 'unlimited')[]
+}
+
+/** Grants and renews the leases of serving processes. The node checks a credential once for each lease, not for each read. */
+export class ProcessLeases {
+  readonly #node: QueryNode
+  readonly #admission: Admission
+  #revoked: { readonly subject: string; readonly atMs: number }[] = []
+
+  constructor(node: QueryNode, admission: Admission) {
+    this.#node = node
+    this.#admission = admission
   }
-}
 
-/**
- * Grants a lease to the node of a follower.
- * @returns undefined if there is none now
- * @throws DbClusterError `NOT_LEADER`, `NOT_REPLICA`: the other node should look for the leader again
- */
-export const grantToFollower = async (
-  { coordinator, databases, gates }: QueryNode,
-  peerId: string,
-  request: Extract<LeaseMessage, { type: 'acquire' }>,
-): Promise<LeaseOffer | undefined> => {
-  const { name } = request
-  const record = coordinator.database(name)
-  if (record === undefined || !hasHistory(record, request) || !holdersOf(record).includes(peerId)) return undefined
-  if (databases.running(name) === undefined)
-    throw new DbClusterError('NOT_REPLICA', `this node holds no running replica of ${name}`)
-  const leave = gates.enter(name, 'query')
-  return leave && insideGate(leave, (deadline) => databases.get(name).grant(peerId, deadline))
-}
+  /** @returns undefined if the process has to send each request to the node */
+  async grant(request: LeaseRequest, holder: LeaseHolder | undefined): Promise<GrantedLease | undefined> {
+    const { authenticator, coordinator, network, limits, reserved } = this.#node
+    const { credential, requests, proven } = request
+    const sinceMs = monotonicMs()
+    const principal = await authenticator.authenticate(credential)
+    const trustedUntilMs = sinceMs + Math.min(STANDS_MS, authenticator.validForMs?.(credential ?? '') ?? 0)
+    const database = databaseFor(principal, request.database)
+    authorize(principal, 'read', database)
+    const [name, caller] = [internalName(principal.app, database), callerOf(principal)]
+    const record = coordinator.database(name)
+    if (record === undefined || reserved.has(name)) return undefined
+    // Requests that were served count even if no lease follows.
+    const rate = this.#admission.charge(caller, name, requests)
+    const lease = rate === 'spent' ? undefined : await this.#lend(name, proven, holder)
+    // The record may have changed during the wait.
+    const present = coordinator.database(name)
+    if (lease === undefined || present?.decree.clusterId !== record.decree.clusterId) return undefined
+    const { file, term, epochs, role, untilMs } = lease
+    return {
+      file,
+      limits,
+      term,
+      sinceMs,
+      untilMs,
+      account: accountOf(principal, database, record),
+      servedBy: network.peerId,
+      integerArguments: settingsOf(present).integerArguments,
+      foreignKeys: record.decree.foreignKeys,
+      ...(typeof rate === 'object' && { rate }),
+      ...(epochs && { standing: { epochs, untilMs: trustedUntilMs, isWritten: role === 'leader', name, caller } }),
+    }
+  }
 
-/** Stays inside the gate of a database until the lease has expired, so that an awake database does not fall asleep under it. */
-const insideGate = async <T>(
-  leave: () => void,
-  getLease: (deadline: Deadline) => Promise<T | undefined>,
-): Promise<T | undefined> => {
-  const deadline = new Deadline(GRANT_LIMIT_MS)
-  let lease: T | undefined
-  try {
-    lease = await getLease(deadline)
-    return lease
-  } finally {
-    deadline.end()
-    if (lease === undefined) leave()
-    else setTimeout(leave, LEASE_MS)
+  /** Counts the reported reads for the limits, and as use of their databases. */
+  renew({ sinceMs, reads }: LeaseReport): LeaseRenewal {
+    const { databases, gates } = this.#node
+    const atMs = monotonicMs()
+    const rates = reads.map(([name, caller, count]) => {
+      gates.enterAsleep(name, 'query')()
+      return this.#admission.charge(caller, name, count)
+    })
+    const revoked = this.#revoked.filter((key) => key.atMs >= sinceMs).map(({ subject }) => subject)
+    return { atMs, untilMs: atMs + LEASE_MS, supports: databases.leases.supports(), revoked, rates }
+  }
+
+  onKeyRevoked(id: string): void {
+    const atMs = monotonicMs()
+    if (atMs - (this.#revoked[0]?.atMs ?? atMs) > STANDS_MS)
+      this.#revoked = this.#revoked.filter((key) => atMs - key.atMs <= STANDS_MS)
+    this.#revoked.push({ subject: `key:${id}`, atMs })
+  }
+
+  async #lend(name: string, proven: boolean, holder: LeaseHolder | undefined): Promise<ReadLease | undefined> {
+    const { coordinator, databases, gates } = this.#node
+    const replica = gates.isClosed(name) ? coordinator.ownReplica(name).stopped : databases.running(name)
+    if (replica === undefined) return undefined
+    const leave = gates.enterAsleep(name, 'query')
+    const deadline = new Deadline(GRANT_LIMIT_MS)
+    try {
+      return await databases.get(name).lend(proven ? 'strong' : 'weak', deadline, holder)
+    } finally {
+      deadline.end()
+      leave()
+    }
   }
 }

@@ -26,7 +26,7 @@ import { type CopiedState, type CopyOptions, copyWhole } from '../admin/copy-who
 import { ReservedNames } from '../admin/reserved-names.js'
 import type { LocalReplicas } from '../database/components.js'
 import type { DatabaseActivity } from '../database/gates.js'
-import type { LeaseHolder } from '../database/local-database.js'
+import type { LeaseHolder } from '../database/leases/lease-holders.js'
 import { LocalDatabases } from '../database/local-databases.js'
 import { Operations } from '../database/operations.js'
 import { withBytes } from '../jobs/files/part-file.js'
@@ -36,8 +36,9 @@ import { Router } from '../routing/router.js'
 import { Admission, type Admitted, IN_PROGRESS_MAX } from './admission.js'
 import type { QueryComponents, QueryNode } from './components.js'
 import { failureOf } from './failure.js'
-import { type GrantedLease, grantToFollower, grantToProcess, type LeaseRequest } from './grant-lease.js'
+import { type GrantedLease, type LeaseRequest, ProcessLeases } from './grant-lease.js'
 import { handle } from './handlers.js'
+import { createLeaseService, type LeaseService } from './lease-service.js'
 import { withDatabase } from './only-database.js'
 import { dialectOfNetwork, plannerOfNetwork } from './planner-of-network.js'
 import { queryPlan } from './query-plan.js'
@@ -61,7 +62,9 @@ type Served = { -readonly [K in keyof Call]: Call[K] }
 
 /** The server of the client protocol, and of requests between nodes. A failed request gets a `ClientResponse` with its error. */
 export class QueryService {
+  readonly leases: LeaseService
   readonly #node: QueryNode
+  readonly #processes: ProcessLeases
   readonly #admission: Admission
   readonly #clientChecker = createChecker(ClientRequestSchema)
   readonly #forwardChecker = createChecker(ForwardRequestSchema)
@@ -88,6 +91,8 @@ export class QueryService {
       trail: new AuditTrail(components.audit, components.nowMs),
     }
     this.#admission = new Admission(components.admission, () => performance.now())
+    this.#processes = new ProcessLeases(this.#node, this.#admission)
+    this.leases = createLeaseService(this.#node, this.#processes)
   }
 
   /** As {@link handleClient}, without encoding: for the HTTP API of this node, which gives the result `withBytes`. */
@@ -114,12 +119,11 @@ export class QueryService {
     return this.#handle(incoming, (message) => this.#forwardChecker.check(message) as ForwardRequest)
   }
 
-  /** A request on `LEASE_PROTOCOL`. Let it come from members only. @throws DbClusterError `NOT_LEADER`, `INVALID_REQUEST` */
-  async handleLease({ from, payload }: IncomingRequest): Promise<Uint8Array> {
+  /** A request on `LEASE_PROTOCOL`. Accept it from members only. A follower gets no lease this way. @throws DbClusterError `INVALID_REQUEST` */
+  async handleLease({ payload }: IncomingRequest): Promise<Uint8Array> {
     const message = this.#leaseChecker.check(decodeMessage(payload))
     if (message.type === 'revoke') await this.#node.databases.revoke(message.name)
-    const offer = message.type === 'acquire' && !this.#draining && (await grantToFollower(this.#node, from, message))
-    return encodeMessage(offer || null)
+    return encodeMessage(null)
   }
 
   /**
@@ -129,7 +133,7 @@ export class QueryService {
    */
   async grant(request: LeaseRequest, holder?: LeaseHolder): Promise<GrantedLease | undefined> {
     if (this.#draining) return undefined
-    return grantToProcess(this.#node, request, { admission: this.#admission, holder }).catch(() => undefined)
+    return this.#processes.grant(request, holder).catch(() => undefined)
   }
 
   /** The steps of SQLite's plan for a statement, as {@link queryPlan} gets them. */
@@ -171,6 +175,7 @@ export class QueryService {
     this.#draining = true
     this.#node.operations.close()
     this.#node.jobs.drain()
+    this.#node.databases.endLeases()
     return this.#inFlight === 0 ? Promise.resolve() : new Promise((resolve) => this.#onIdle.push(resolve))
   }
 

@@ -68,6 +68,8 @@ export const raftIdOf = (peerId: string): string => (peerId === HERE ? 'raft-her
 export type Answer = (peerId: string, message: unknown, signal: AbortSignal | undefined) => unknown
 
 export interface WorldInit {
+  /** @default HERE */
+  readonly peerId?: string
   readonly replicas?: Readonly<Record<string, HostedReplica>>
   /** @default a real one */
   readonly reader?: QueryComponents['reader']
@@ -80,7 +82,10 @@ export interface WorldInit {
   readonly planner?: SqlPlannerInit
   readonly limits?: Partial<QueryComponents['limits']>
   /** Components that a node may lack. */
-  readonly optional?: Pick<QueryComponents, 'usage' | 'keepsHistory' | 'backups' | 'reservationsFile' | 'jobsDirectory'>
+  readonly optional?: Pick<
+    QueryComponents,
+    'usage' | 'keepsHistory' | 'backups' | 'reservationsFile' | 'jobsDirectory' | 'leaseMemory'
+  >
   readonly requireLevel?: (level: number, feature: string) => void
   /** What other nodes answer; an error that it throws is the network's. @default nobody can be reached */
   readonly answer?: Answer
@@ -191,7 +196,7 @@ export const createWorld = (init: WorldInit = {}): World => {
       ...(init.requireLevel && { requireLevel: init.requireLevel }),
     },
     network: {
-      peerId: HERE,
+      peerId: init.peerId ?? HERE,
       multiaddrs: () => [`/ip4/127.0.0.1/tcp/4001/p2p/${HERE}`],
       connectedPeers: () => [...new Set(placed)].filter((peerId) => peerId !== HERE),
       health: () => ({ state: 'healthy', lastSeenAt: undefined }),

@@ -1,32 +1,33 @@
 import { monotonicMs } from '@dbcluster/base'
+import { LEASE_MS } from './read-lease.js'
 
-interface Holding {
-  readonly untilMs: number
-  readonly revoke: () => Promise<unknown>
+/** Another process of this node that reads files under leases. */
+export interface LeaseHolder {
+  /** Resolves when the process starts no more reads of this file under the leases that it has or has requested. */
+  revoke(path: string): Promise<unknown>
 }
 
-/** Those who hold a lease on one database: the followers' nodes for the leader's node, and the serving processes for any node. */
-export class LeaseHolders<Holder> {
-  readonly #holdings = new Map<Holder, Holding>()
+/** The serving processes that hold a lease on one file. */
+export class LeaseHolders {
+  readonly #path: string
+  readonly #holders = new Set<LeaseHolder>()
   #revoking: Promise<unknown> | undefined
 
-  /**
-   * @param untilMs by `monotonicMs`
-   * @param revoke resolves when the holder uses no lease any more. It may reject, or never settle
-   */
-  add(holder: Holder, untilMs: number, revoke: () => Promise<unknown>): void {
-    const before = this.#holdings.get(holder)?.untilMs ?? untilMs
-    this.#holdings.set(holder, { untilMs: Math.max(before, untilMs), revoke })
+  constructor(path: string) {
+    this.#path = path
+  }
+
+  add(holder: LeaseHolder): void {
+    this.#holders.add(holder)
   }
 
   /**
-   * Revokes all leases. A holder that does not respond delays this until its lease expires, and only once.
+   * Revokes all leases. A process that does not respond delays this until its last renewal expires: it gets the revocation before the next.
    * @returns a promise that resolves when no lease from before the call is in use; undefined if that is so already
    */
   revoke(): Promise<unknown> | undefined {
-    const nowMs = monotonicMs()
-    const held = [...this.#holdings.values()].filter(({ untilMs }) => untilMs > nowMs)
-    this.#holdings.clear()
+    const held = [...this.#holders].map((holder) => holder.revoke(this.#path))
+    this.#holders.clear()
     if (held.length === 0) return this.#revoking
     const revoking = Promise.all([this.#revoking, ...held.map(returnedOrExpired)]).finally(() => {
       if (this.#revoking === revoking) this.#revoking = undefined
@@ -36,15 +37,15 @@ export class LeaseHolders<Holder> {
   }
 }
 
-const returnedOrExpired = ({ untilMs, revoke }: Holding): Promise<void> =>
+const returnedOrExpired = (revoked: Promise<unknown>): Promise<void> =>
   new Promise((resolve) => {
-    const cancel = callAt(untilMs, resolve)
+    const cancel = callAt(monotonicMs() + LEASE_MS, resolve)
     const returned = (): void => {
       cancel()
       resolve()
     }
     // After a failure the holder may still use its lease.
-    revoke().then(returned, () => undefined)
+    revoked.then(returned, () => undefined)
   })
 
 /** Resolves at a time of `monotonicMs`, and never before. */

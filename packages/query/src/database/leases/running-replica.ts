@@ -2,7 +2,7 @@ import { type Deadline, monotonicMs } from '@dbcluster/base'
 import { DbClusterError, splitInternalName, toDbClusterError } from '@dbcluster/protocol'
 import type { DatabaseFile } from '@dbcluster/reader'
 import type { HostedReplica, RaftView, RqliteClient } from '@dbcluster/rqlite'
-import { LEASE_MS, RENEW_MS, type ReadLease } from './read-lease.js'
+import { LEASE_MS, type ReadLease } from './read-lease.js'
 
 /** A process that does not report its status within this time counts as unavailable. */
 const POLL_LIMIT_MS = 2_000
@@ -45,6 +45,11 @@ export class RunningReplica {
 
   get client(): RqliteClient {
     return this.hosted.client
+  }
+
+  /** It is a new object whenever the file may have changed. */
+  get file(): DatabaseFile {
+    return this.#file
   }
 
   /** The last view, however old. */
@@ -96,10 +101,23 @@ export class RunningReplica {
     return { role: 'leader', file: this.#file, term: raft.term, untilMs: requestedAtMs + LEASE_MS }
   }
 
-  /** Renews the view in the background if it ends soon, so that the next reads need not wait. */
-  renewInTime(): void {
-    const leftMs = (this.#view?.requestedAtMs ?? 0) + LEASE_MS - monotonicMs()
-    if (leftMs < RENEW_MS && this.#polling === undefined) this.#poll().catch(() => undefined)
+  /** What rqlited reported at most {@link LEASE_MS} ago. The voters may be older. @throws DbClusterError `DATABASE_UNAVAILABLE` */
+  async recentRaft(): Promise<RaftView> {
+    return (await this.#freshView(undefined, 0)).raft
+  }
+
+  /** What rqlited reports after this call. @throws DbClusterError `DATABASE_UNAVAILABLE` */
+  async presentRaft(): Promise<RaftView> {
+    return (await this.#requestView({ isFull: true })).raft
+  }
+
+  /** Sends a {@link readBarrier}. @returns what rqlited reports after it */
+  async proveLeadership(): Promise<RaftView> {
+    const term = this.#view?.raft.term
+    await this.readBarrier()
+    const raft = await this.presentRaft()
+    if (raft.term === term) this.#appliedInTerm = term
+    return raft
   }
 
   /** A lease for `strong` reads that arrived before this call. @throws DbClusterError as {@link readBarrier} does; `TIMEOUT` */
@@ -121,7 +139,8 @@ export class RunningReplica {
 
   /** A follower replaces its file when it installs a snapshot, without notice. A new object makes the reader check for that. */
   followerFile(): DatabaseFile {
-    return { ...this.#file }
+    this.#file = { ...this.#file }
+    return this.#file
   }
 
   /**
@@ -179,12 +198,12 @@ export class RunningReplica {
       this.#view = { raft: view.raft, requestedAtMs: ledAtMs, sinceMs: view.sinceMs }
   }
 
-  async #freshView(deadline: Deadline, minLeftMs: number): Promise<View> {
+  async #freshView(deadline: Deadline | undefined, minLeftMs: number): Promise<View> {
     const nowMs = monotonicMs()
     const leftMs = (view: View): number => view.requestedAtMs + LEASE_MS - nowMs
     let view = this.#view
     // A poll that is in progress may be too old already. The one after it is not.
-    while (view === undefined || leftMs(view) <= minLeftMs) view = await deadline.wait(this.#poll())
+    while (view === undefined || leftMs(view) <= minLeftMs) view = await (deadline?.wait(this.#poll()) ?? this.#poll())
     return view
   }
 
@@ -196,11 +215,12 @@ export class RunningReplica {
     return this.#polling
   }
 
-  async #requestView(): Promise<View> {
+  async #requestView({ isFull = false } = {}): Promise<View> {
     try {
       const requestedAtMs = monotonicMs()
       const last = this.#view
-      const stillLeads = last?.raft.isLeader === true && (await this.hosted.stillLeads?.(last.raft.term)) === true
+      const stillLeads =
+        !isFull && last?.raft.isLeader === true && (await this.hosted.stillLeads?.(last.raft.term)) === true
       const raft = stillLeads ? last.raft : await this.client.status({ timeoutMs: POLL_LIMIT_MS })
       const isSame = last?.raft.term === raft.term && last.raft.isLeader === raft.isLeader
       this.#view = { raft, requestedAtMs, sinceMs: isSame ? last.sinceMs : monotonicMs() }

@@ -3,6 +3,8 @@ import { type Consistency, type StopRecord, splitInternalName } from '@dbcluster
 import type { DatabaseComponents } from '../components.js'
 import { LEASE_MS, type ReadLease } from './read-lease.js'
 
+type Components = Pick<DatabaseComponents, 'coordinator' | 'replicas'>
+
 /** A lease on the file of a sleeping replica, and the record of its stop. */
 export interface SleepingLease extends ReadLease {
   readonly stopped: StopRecord
@@ -14,10 +16,11 @@ export interface SleepingLease extends ReadLease {
  * @returns undefined if the database is awake or waking, if the replica here had not applied everything, or without that majority
  */
 export const sleepingLease = async (
-  { coordinator, replicas }: Pick<DatabaseComponents, 'coordinator' | 'replicas'>,
+  components: Components,
   name: string,
   level: Consistency,
 ): Promise<SleepingLease | undefined> => {
+  const { coordinator } = components
   const untilMs = monotonicMs() + LEASE_MS
   const known = coordinator.ownReplica(name).stopped
   // For a replica that is still stopping, the proof waits until it has stopped.
@@ -25,6 +28,15 @@ export const sleepingLease = async (
     level === 'none' && known !== undefined
       ? known
       : (await coordinator.ask({ kind: 'proveAsleep', name }).catch(() => undefined))?.proof
+  return leaseOnStopped(components, name, { stopped: proven, untilMs })
+}
+
+/** A lease on the file, if the directory is still as this stop has left it. */
+export const leaseOnStopped = async (
+  { coordinator, replicas }: Components,
+  name: string,
+  { stopped: proven, untilMs }: { readonly stopped: StopRecord | undefined; readonly untilMs: number },
+): Promise<SleepingLease | undefined> => {
   if (proven === undefined) return undefined
   // A record that cannot be read proves nothing. The read then wakes the database, and the start of the replica reports the cause.
   const onDisk = await replicas.stopRecord(name).catch(() => undefined)

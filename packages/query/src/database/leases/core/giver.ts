@@ -1,0 +1,151 @@
+import { type Emit, isOfHistory, type LeaseConfig, type MessageOf, type Sender } from './types.js'
+
+/** The holder counts only this share of its support, because its clock may run slower. */
+const CLOCK_SHARE = 0.98
+/** A holder that has missed more recalls gets a new epoch instead of their repetition. That ends all its promises from this node. */
+const MISSED_RECALLS_MAX = 64
+
+/** The support that this node gives to one run of a node. */
+interface Support {
+  readonly peerId: string
+  readonly epoch: string
+  untilMs: number
+  /** Unconfirmed recalls by the id of their lease, the oldest first. */
+  readonly recalls: Map<string, { readonly name: string; readonly atMs: number }>
+}
+
+interface Given {
+  readonly name: string
+  readonly id: string
+  readonly writer: string
+  readonly version: number | undefined
+  readonly support: Support
+}
+
+/** A node as a voter: it gives promises and support, and recalls promises. */
+export class Giver {
+  readonly #config: LeaseConfig
+  readonly #emit: Emit
+  /** By the holder's run. */
+  readonly #supports = new Map<string, Support>()
+  /** By the name of the database, and the id of the lease. */
+  readonly #given = new Map<string, Map<string, Given>>()
+  /** Promises that are sent when those for other writers have ended. */
+  readonly #unsent = new Set<Given>()
+  #epochs = 0
+
+  constructor(config: LeaseConfig, emit: Emit) {
+    this.#config = config
+    this.#emit = emit
+  }
+
+  get hasUnsent(): boolean {
+    return this.#unsent.size > 0
+  }
+
+  onHeartbeat(from: Sender, { sentAtMs }: MessageOf<'heartbeat'>, nowMs: number): void {
+    const { periodMs } = this.#config
+    const support = this.#supportOf(from, nowMs)
+    for (const [id, { name, atMs }] of support.recalls)
+      if (nowMs - atMs > periodMs / 4)
+        this.#emit({ type: 'send', to: from.peerId, message: { type: 'recall', name, id } })
+    const [oldest] = support.recalls.values()
+    // This node may have relied on the expiry. New support would revive the recalled promise.
+    if (oldest !== undefined && nowMs >= support.untilMs) return
+    support.untilMs = Math.max(support.untilMs, (oldest?.atMs ?? nowMs) + periodMs)
+    const untilMs = sentAtMs + CLOCK_SHARE * (support.untilMs - nowMs)
+    const message = { type: 'support', run: from.run, epoch: support.epoch, untilMs } as const
+    this.#emit({ type: 'send', to: from.peerId, message })
+  }
+
+  /** The last request wins. Only a node with a reason sends one: its replica leads, or the database has just been seen asleep. */
+  onRequest(from: Sender, request: MessageOf<'request'> & { readonly version?: number }, nowMs: number): void {
+    const { name, id, writer, version } = request
+    const support = this.#supportOf(from, nowMs)
+    if (support.recalls.has(id)) return
+    // A node has one lease on a database. Its earlier promise is recalled only to forget it.
+    const isReplaced = (other: Given): boolean => other.support.peerId === from.peerId && other.id !== id
+    this.#recall(name, nowMs, (other) => other.writer !== writer || isReplaced(other))
+    const given: Given = { name, id, writer, version, support }
+    this.#given.set(name, (this.#given.get(name) ?? new Map<string, Given>()).set(id, given))
+    this.#unsent.add(given)
+  }
+
+  onReturn(from: Sender, { name, id }: MessageOf<'return'>): void {
+    this.#supports.get(from.run)?.recalls.delete(id)
+    this.#forget(name, id)
+  }
+
+  /** Recalls the promises on other histories of the database. */
+  keepOnly(name: string, history: string, nowMs: number): void {
+    this.#recall(name, nowMs, ({ writer }) => !isOfHistory(writer, history))
+  }
+
+  /** Recalls the promises not to write. */
+  recallGrants(name: string, nowMs: number): void {
+    this.#recall(name, nowMs, isGrant)
+  }
+
+  /** Whether a follower may still rely on a promise not to write. */
+  hasGrants(name: string, nowMs: number): boolean {
+    return this.#mayBeInUse(name, nowMs, isGrant)
+  }
+
+  /** Sends the promises that no longer have to wait. */
+  sendDue(nowMs: number): void {
+    for (const given of this.#unsent) {
+      const { name, id, writer, version, support } = given
+      const isWanted = this.#given.get(name)?.get(id) === given && !support.recalls.has(id)
+      if (isWanted && this.#mayBeInUse(name, nowMs, (other) => other.writer !== writer)) continue
+      this.#unsent.delete(given)
+      const message = {
+        type: 'promise',
+        name,
+        id,
+        epoch: support.epoch,
+        ...(version !== undefined && { version }),
+      } as const
+      if (isWanted) this.#emit({ type: 'send', to: support.peerId, message })
+    }
+  }
+
+  #mayBeInUse(name: string, nowMs: number, matches: (given: Given) => boolean): boolean {
+    // An earlier run of this node may have promised anything.
+    if (nowMs < this.#config.startsAtMs) return true
+    for (const given of this.#given.get(name)?.values() ?? []) {
+      const { id, support } = given
+      if (support.recalls.has(id) && nowMs >= support.untilMs) this.#forget(name, id)
+      else if (matches(given)) return true
+    }
+    return false
+  }
+
+  #recall(name: string, nowMs: number, matches: (given: Given) => boolean): void {
+    for (const given of this.#given.get(name)?.values() ?? []) {
+      const { id, support } = given
+      if (!matches(given) || support.recalls.has(id)) continue
+      support.recalls.set(id, { name, atMs: nowMs })
+      this.#emit({ type: 'send', to: support.peerId, message: { type: 'recall', name, id } })
+    }
+  }
+
+  #forget(name: string, id: string): void {
+    const given = this.#given.get(name)
+    given?.delete(id)
+    if (given?.size === 0) this.#given.delete(name)
+  }
+
+  #supportOf({ peerId, run }: Sender, nowMs: number): Support {
+    const known = this.#supports.get(run)
+    if (known !== undefined && (nowMs < known.untilMs || known.recalls.size <= MISSED_RECALLS_MAX)) return known
+    for (const [earlier, support] of this.#supports)
+      if (support.peerId === peerId && nowMs >= support.untilMs) this.#supports.delete(earlier)
+    this.#epochs += 1
+    const untilMs = run === this.#config.run ? Number.POSITIVE_INFINITY : nowMs
+    const support: Support = { peerId, epoch: `${this.#config.run}.${this.#epochs}`, untilMs, recalls: new Map() }
+    this.#supports.set(run, support)
+    return support
+  }
+}
+
+const isGrant = ({ version }: Given): boolean => version !== undefined

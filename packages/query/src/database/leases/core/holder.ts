@@ -1,0 +1,198 @@
+import {
+  areSameVoters,
+  type Basis,
+  type Emit,
+  type Ended,
+  isOfHistory,
+  type LeaseConfig,
+  type MessageOf,
+  majorityOf,
+  type Terms,
+} from './types.js'
+
+const HEARTBEATS_PER_PERIOD = 4
+const NEVER = Number.NEGATIVE_INFINITY
+
+/** A lease that has a majority of promises with support. */
+export interface Held extends Terms {
+  /** While it stays the same, no other writer has acknowledged a write since the lease was first held. */
+  readonly id: string
+  /** Of a follower's lease: the version of the writer's data. */
+  readonly version: number | undefined
+}
+
+interface Lease extends Held {
+  readonly name: string
+  readonly asked: Set<string>
+  /** The epoch of each promise, by its giver. */
+  readonly promises: Map<string, string>
+  version: number | undefined
+  /** Whether it has had enough promises for the check of the file to begin. */
+  isGathered: boolean
+  /** Since when a caller waits for its support, or for its grantor. */
+  stalledSinceMs: number | undefined
+}
+
+/** A node as the holder of leases: it gathers promises, and sends the heartbeats that keep them valid. */
+export class Holder {
+  readonly #config: LeaseConfig
+  readonly #emit: Emit
+  readonly #leases = new Map<string, Lease>()
+  /** By the giver. */
+  readonly #supports = new Map<string, { readonly epoch: string; readonly untilMs: number }>()
+  /** When each giver got its last heartbeat. */
+  readonly #heartbeatsMs = new Map<string, number>()
+  #ids = 0
+
+  constructor(config: LeaseConfig, emit: Emit) {
+    this.#config = config
+    this.#emit = emit
+  }
+
+  /** Whether a lease is held, suspended or requested. */
+  has(name: string): boolean {
+    return this.#leases.has(name)
+  }
+
+  held(name: string, nowMs: number): Held | undefined {
+    const lease = this.#leases.get(name)
+    if (lease === undefined || !this.#isHeld(lease, nowMs)) return undefined
+    lease.stalledSinceMs = undefined
+    return lease
+  }
+
+  /** The majority of a lease that has the most time left. */
+  basis(name: string): Basis {
+    const lease = this.#leases.get(name)
+    if (lease === undefined) return { epochs: [], untilMs: NEVER }
+    const rankOf = (voter: string): number =>
+      voter === lease.grantor ? Number.MAX_VALUE : Math.min(this.#untilMs(lease, voter), Number.MAX_VALUE / 2)
+    const majority = lease.voters.toSorted((a, b) => rankOf(b) - rankOf(a) || 0).slice(0, majorityOf(lease.voters))
+    const others = majority.filter((voter) => voter !== this.#config.peerId)
+    return {
+      epochs: others.map((voter) => lease.promises.get(voter) ?? ''),
+      untilMs: Math.min(...others.map((voter) => this.#untilMs(lease, voter))),
+    }
+  }
+
+  /** When the support of each epoch expires. */
+  supports(): Readonly<Record<string, number>> {
+    return Object.fromEntries([...this.#supports.values()].map(({ epoch, untilMs }) => [epoch, untilMs]))
+  }
+
+  /** Requests a lease, or repeats the requests. */
+  want(name: string, terms: Terms, nowMs: number): void {
+    let lease = this.#leases.get(name)
+    if (lease !== undefined && isSame(lease, terms) && this.#isHeld(lease, nowMs)) return
+    if (lease === undefined || !isSame(lease, terms) || this.#isStuck(lease, nowMs)) lease = this.#begin(name, terms)
+    if (lease.isGathered) lease.stalledSinceMs ??= nowMs
+    const { voters, grantor, isGathered } = lease
+    // With three voters, a follower's own promise and the grantor's are enough.
+    const others = grantor !== undefined && majorityOf(voters) <= 2 ? [this.#config.peerId] : voters
+    for (const voter of new Set(others)) if (voter !== grantor) this.#ask(lease, voter, nowMs)
+    if (grantor !== undefined && isGathered) this.#ask(lease, grantor, nowMs)
+  }
+
+  onPromise(from: string, { name, id, epoch, version }: MessageOf<'promise'>, nowMs: number): void {
+    const lease = this.#leases.get(name)
+    if (lease?.id !== id || lease.promises.has(from)) return
+    const { voters, grantor, promises } = lease
+    if (from === grantor) lease.version = version
+    // A promise says nothing about the time before it. Only a lease that holds without it knows that nobody wrote.
+    else if (lease.isGathered && !this.#isHeld(lease, nowMs)) return
+    promises.set(from, epoch)
+    const count = voters.filter((voter) => promises.has(voter) || voter === grantor).length
+    if (lease.isGathered || count < majorityOf(voters)) return
+    lease.isGathered = true
+    if (grantor !== undefined) this.#ask(lease, grantor, nowMs)
+  }
+
+  onSupport(from: string, { run, epoch, untilMs }: MessageOf<'support'>): void {
+    if (run === this.#config.run && untilMs > (this.#supports.get(from)?.untilMs ?? NEVER))
+      this.#supports.set(from, { epoch, untilMs })
+  }
+
+  onRecall(from: string, { name, id }: MessageOf<'recall'>): void {
+    if (this.#leases.get(name)?.id === id) this.end(name)
+    else this.#emit({ type: 'endReads', lease: { name, id, givers: [from] } })
+  }
+
+  /** Ends a lease for good. A promise that is still on its way is ignored. */
+  end(name: string): void {
+    const lease = this.#leases.get(name)
+    if (lease === undefined) return
+    this.#leases.delete(name)
+    this.#emit({ type: 'endReads', lease: { name, id: lease.id, givers: [...lease.asked] } })
+  }
+
+  /** Ends a lease on another history of the database. */
+  keepOnly(name: string, history: string): void {
+    if (!isOfHistory(this.#leases.get(name)?.writer ?? '', history)) this.end(name)
+  }
+
+  onReadsEnded({ name, id, givers }: Ended): void {
+    for (const to of givers) this.#emit({ type: 'send', to, message: { type: 'return', name, id } })
+  }
+
+  /** Ends the gathered leases that have this voter. */
+  endWith(voter: string): void {
+    for (const { name, voters, isGathered } of this.#leases.values())
+      if (isGathered && voters.includes(voter)) this.end(name)
+  }
+
+  sendHeartbeats(nowMs: number): void {
+    const intervalMs = this.#config.periodMs / HEARTBEATS_PER_PERIOD
+    for (const [giver, atMs] of this.#heartbeatsMs) if (nowMs - atMs >= intervalMs) this.#sendHeartbeat(giver, nowMs)
+  }
+
+  #begin(name: string, terms: Terms): Lease {
+    this.end(name)
+    this.#ids += 1
+    const id = `${this.#config.run}.${this.#ids}`
+    const state = { version: undefined, isGathered: false, stalledSinceMs: undefined }
+    const lease: Lease = { name, id, asked: new Set(), promises: new Map(), ...state, ...terms }
+    this.#leases.set(name, lease)
+    return lease
+  }
+
+  #ask(lease: Lease, voter: string, nowMs: number): void {
+    const { name, id, writer, voters, grantor } = lease
+    if (voter !== this.#config.peerId) this.#sendHeartbeat(voter, nowMs)
+    if (lease.promises.has(voter)) return
+    lease.asked.add(voter)
+    const message = { type: 'request', name, id, writer, ...(voter === grantor && { voters: [...voters] }) } as const
+    this.#emit({ type: 'send', to: voter, message })
+  }
+
+  #sendHeartbeat(to: string, nowMs: number): void {
+    this.#heartbeatsMs.set(to, nowMs)
+    this.#emit({ type: 'send', to, message: { type: 'heartbeat', sentAtMs: nowMs } })
+  }
+
+  /** A lease without support gets half a period to resume. It gets none if a new one would have support at once. */
+  #isStuck({ stalledSinceMs, isGathered, grantor, voters }: Lease, nowMs: number): boolean {
+    if (nowMs - (stalledSinceMs ?? nowMs) >= this.#config.periodMs / 2) return true
+    const supports = (voter: string): boolean =>
+      voter === this.#config.peerId || nowMs < (this.#supports.get(voter)?.untilMs ?? NEVER)
+    return isGathered && grantor === undefined && majorityOf(voters) <= voters.filter(supports).length
+  }
+
+  #isHeld(lease: Lease, nowMs: number): boolean {
+    const { voters, grantor } = lease
+    if (grantor !== undefined && nowMs >= this.#untilMs(lease, grantor)) return false
+    let count = 0
+    for (const voter of voters) if (nowMs < this.#untilMs(lease, voter)) count += 1
+    return count >= majorityOf(voters)
+  }
+
+  #untilMs({ promises }: Lease, voter: string): number {
+    const epoch = promises.get(voter)
+    if (epoch === undefined) return NEVER
+    if (voter === this.#config.peerId) return Number.POSITIVE_INFINITY
+    const support = this.#supports.get(voter)
+    return support?.epoch === epoch ? support.untilMs : NEVER
+  }
+}
+
+/** Whether a lease has this writer and these voters. */
+export const isSame = (a: Terms, b: Terms): boolean => a.writer === b.writer && areSameVoters(a.voters, b.voters)

@@ -1,0 +1,66 @@
+import type { LeasePacket } from '@dbcluster/protocol'
+
+export type Message = LeasePacket['messages'][number]
+export type MessageOf<Type extends Message['type']> = Extract<Message, { readonly type: Type }>
+
+/** One run of a node. */
+export interface Sender {
+  readonly peerId: string
+  /** Random, and new at each start. */
+  readonly run: string
+}
+
+/** The settings of a node's leases. */
+export interface LeaseConfig extends Sender {
+  /** How long the response to one heartbeat supports its sender. */
+  readonly periodMs: number
+  /** When all support from earlier runs of this node has expired. */
+  readonly startsAtMs: number
+  /** Nodes that are known to use standing leases. */
+  readonly confirmed: readonly string[]
+}
+
+/** What a lease says: only this writer can acknowledge writes while a majority of these voters promises so. */
+export interface Terms {
+  /** From {@link writerOf}. Promises exclude each other if their writers differ. */
+  readonly writer: string
+  /** The node of each voter of Raft's configuration, sorted. */
+  readonly voters: readonly string[]
+  /** Of a follower's lease: the writer's node, which also has to promise not to write. */
+  readonly grantor?: string
+}
+
+/** The support that a lease rests on. It holds as long as each of these epochs has time left. */
+export interface Basis {
+  readonly epochs: readonly string[]
+  /** When the first of them expires, unless a heartbeat extends it. */
+  readonly untilMs: number
+}
+
+/** A lease that this node no longer uses, and the nodes that get their promises back. */
+export interface Ended {
+  readonly name: string
+  readonly id: string
+  readonly givers: readonly string[]
+}
+
+/** What the core needs of its shell. */
+export type Effect =
+  | { readonly type: 'send'; readonly to: string; readonly message: Message }
+  /** Revoke the leases of this node's serving processes, then report `readsEnded`. */
+  | { readonly type: 'endReads'; readonly lease: Ended }
+  /** Report `versionRead` at once, if the follower is to get a lease. */
+  | { readonly type: 'readVersion'; readonly from: Sender; readonly request: MessageOf<'request'> }
+  | { readonly type: 'storeConfirmed'; readonly confirmed: readonly string[] }
+
+export type Emit = (effect: Effect) => void
+
+/** @param history changes when the database is replaced or recovered */
+export const writerOf = (history: string, who: string): string => `${history}/${who}`
+
+export const isOfHistory = (writer: string, history: string): boolean => writer.startsWith(writerOf(history, ''))
+
+export const majorityOf = (voters: readonly string[]): number => Math.floor(voters.length / 2) + 1
+
+export const areSameVoters = (a: readonly string[], b: readonly string[]): boolean =>
+  a.length === b.length && a.every((voter, at) => voter === b[at])

@@ -1,0 +1,203 @@
+import { BurstDetector, type Deadline, monotonicMs } from '@dbcluster/base'
+import { type Consistency, DbClusterError, FIRST_LEVEL, LEASE_LEVEL, toDbClusterError } from '@dbcluster/protocol'
+import type { DatabaseFile } from '@dbcluster/reader'
+import type { RaftView } from '@dbcluster/rqlite'
+import type { DatabaseComponents } from '../components.js'
+import { notLeader } from '../failures.js'
+import { historyKeyOf, holdersOf, nodeOf, nodesOfVoters } from '../placement.js'
+import { DatabaseLease, type Leader, type Members } from './database-lease.js'
+import { GrantPolicy } from './grant-policy.js'
+import { waitUntil } from './lease-holders.js'
+import { LEASE_MS, type ReadLease } from './read-lease.js'
+import type { RunningReplica } from './running-replica.js'
+import { leaseOnStopped, type SleepingLease, sleepingLease } from './sleeping-file.js'
+import type { StandingLeases } from './standing-leases.js'
+
+/** A follower or a sleeping replica requests a lease after so many reads within this time. A single read is cheaper without. */
+export const IN_USE = { reads: 2, withinMs: 60_000 } as const
+/** How long a lease of release 0.3.0 can last, on a clock that runs a little slower. */
+const OLD_LEASE_MS = LEASE_MS + 2
+/** Raft's bootstrap takes term 1, so no other replica has led before the leader of this term. */
+const FIRST_TERM = 2
+
+type Components = Pick<DatabaseComponents, 'coordinator' | 'reader' | 'replicas'>
+
+/** How a write goes. */
+interface Way {
+  readonly deadline: Deadline
+  readonly viaFollower: boolean
+}
+
+/** Connects the standing lease on a database to its replica here: the rqlited, the file, and the record. */
+export class ReplicaLeases {
+  readonly standing: DatabaseLease
+  readonly policy = new GrantPolicy()
+  readonly #components: Components
+  readonly #name: string
+  readonly #reads = new BurstDetector(IN_USE.reads, IN_USE.withinMs)
+  /** The term in which the leader here last checked its file. */
+  #term = 0
+  #endedFor: string | undefined
+
+  constructor(components: Components, name: string, leases: StandingLeases) {
+    this.standing = new DatabaseLease(leases, name)
+    this.#components = components
+    this.#name = name
+  }
+
+  /**
+   * A lease for `weak` reads of a running replica.
+   * @param minLeftMs a lease that does not stand lasts at least this long
+   * @returns undefined if the leader's node has to answer
+   * @throws DbClusterError `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`
+   */
+  async awake(replica: RunningReplica, deadline: Deadline, minLeftMs: number): Promise<ReadLease | undefined> {
+    if (replica.follows) return this.#asFollower(replica)
+    this.policy.onRead()
+    let basis = this.standing.basis('leader')
+    if (basis === undefined) {
+      try {
+        await this.lead(replica, deadline)
+      } catch (error) {
+        // Raft may still have its majority, because an rqlited outlives its node.
+        if (toDbClusterError(error).details?.lease === false) return replica.provenLease(deadline)
+        throw error
+      }
+      basis = this.standing.basis('leader')
+    }
+    if (basis !== undefined) return { role: 'leader', file: replica.file, term: this.#term, ...basis }
+    return replica.leaderLease(deadline, minLeftMs)
+  }
+
+  /** Takes the writer's lease. @throws DbClusterError as {@link awake} does */
+  async lead(replica: RunningReplica, deadline: Deadline): Promise<void> {
+    if (!this.standing.isEnabled) return
+    this.#checkTerm(replica)
+    if (!this.standing.leads) await deadline.wait(this.standing.lead(this.#leaderOf(replica)))
+  }
+
+  /** A lease on the file of a sleeping replica, as {@link sleepingLease} gives it. For `weak` reads of a database in use, it stands. */
+  async asleep(level: Consistency): Promise<SleepingLease | undefined> {
+    const [components, name, { standing }] = [this.#components, this.#name, this]
+    if (level !== 'weak' || !standing.isEnabled) return sleepingLease(components, name, level)
+    const proven = { untilMs: monotonicMs() }
+    const prove = async (): Promise<(Members & { readonly lease: SleepingLease }) | undefined> => {
+      const lease = await sleepingLease(components, name, level)
+      return lease && { lease, ...this.#membersOf(lease.stopped) }
+    }
+    const stands = standing.basis('asleep') !== undefined
+    const { stopped } = components.coordinator.ownReplica(name)
+    const lease = stands
+      ? await leaseOnStopped(components, name, { stopped, ...proven })
+      : (await (this.#isInUse() ? standing.sleep(prove) : prove()))?.lease
+    if (stands && lease === undefined) standing.end()
+    return lease && { ...lease, ...(standing.basis('asleep') ?? proven) }
+  }
+
+  /** The version of the leader's data, if a follower is to get a lease now. */
+  versionToGrant(replica: RunningReplica): number | undefined {
+    const grants = this.standing.mayGrant && this.policy.grants(() => replica.readBarrier())
+    return grants ? this.#versionOf(replica.file) : undefined
+  }
+
+  /** Resolves when a write may be sent. @throws DbClusterError as {@link awake} does */
+  async beforeCommit(replica: RunningReplica, { deadline, viaFollower }: Way): Promise<void> {
+    // The replica may have been elected since it was last seen following.
+    if (!viaFollower && replica.lastView?.raft.isLeader === false) replica.forget()
+    if (!this.standing.isEnabled) return viaFollower ? undefined : this.#outlastOldLeases(replica, deadline)
+    if (viaFollower) return this.standing.checkReachable(this.#membersOf(await deadline.wait(replica.recentRaft())))
+    this.#checkTerm(replica)
+    if (!this.standing.mayCommit) await deadline.wait(this.standing.beforeCommit(this.#leaderOf(replica)))
+  }
+
+  /** Resolves when a committed write may be acknowledged. @throws DbClusterError `OUTCOME_UNKNOWN` */
+  async afterCommit(replica: RunningReplica, { deadline, viaFollower }: Way): Promise<void> {
+    if (!this.standing.isEnabled) return viaFollower ? waitUntil(monotonicMs() + OLD_LEASE_MS) : undefined
+    if (!viaFollower && this.standing.leads) return
+    const members = async (): Promise<Members> => this.#membersOf(await replica.presentRaft())
+    await deadline.wait(this.standing.afterCommit(members, viaFollower)).catch((cause: unknown) => {
+      const why = toDbClusterError(cause).message
+      throw new DbClusterError('OUTCOME_UNKNOWN', `the write has run, but other nodes may not show it yet: ${why}`, {
+        hint: 'read the data with the consistency strong before you repeat the write',
+        details: { outcome: 'unknown' },
+        cause,
+      })
+    })
+  }
+
+  /** Ends the leases of all nodes, once for each configuration. @throws DbClusterError `DATABASE_UNAVAILABLE` */
+  async beforeVotersChange(committed: Pick<RaftView, 'term' | 'voters'>): Promise<void> {
+    const members = this.#membersOf(committed)
+    const configuration = [members.history, committed.term, ...committed.voters.map(({ id }) => id)].join()
+    if (!this.standing.isEnabled || configuration === this.#endedFor) return
+    await this.standing.endEverywhere(members)
+    this.#endedFor = configuration
+  }
+
+  #membersOf({ voters }: { readonly voters: readonly { readonly id: string }[] }): Members {
+    return { history: historyKeyOf(this.#components.coordinator.database(this.#name)), voters: nodesOfVoters(voters) }
+  }
+
+  #asFollower(replica: RunningReplica): ReadLease | undefined {
+    if (!this.standing.isEnabled) return undefined
+    let basis = this.standing.basis('follower')
+    if (basis === undefined && this.#isInUse()) {
+      this.#follow(replica)
+      basis = this.standing.basis('follower')
+    }
+    return basis && { role: 'follower', file: replica.file, term: replica.lastView?.raft.term ?? 0, ...basis }
+  }
+
+  #follow(replica: RunningReplica): void {
+    // An empty file has the version 0, like a database that was never written to. So the version alone is not enough.
+    if (!replica.hasCaughtUp) return void replica.catchUp()
+    const record = this.#components.coordinator.database(this.#name)
+    const leader = record && nodeOf(record, replica.lastView?.raft.leaderId)
+    const isRunning = this.#components.replicas.get(this.#name)?.pid !== undefined
+    if (record === undefined || leader === undefined || !isRunning) return
+    const members = { history: historyKeyOf(record), voters: holdersOf(record).toSorted() }
+    this.standing.follow(leader, members, () => this.#versionOf(replica.followerFile()))
+  }
+
+  #leaderOf(replica: RunningReplica): Leader {
+    return {
+      members: async () => {
+        const raft = await replica.recentRaft()
+        if (!raft.isLeader) throw notLeader(this.#name)
+        return this.#membersOf(raft)
+      },
+      prove: async () => {
+        const raft = await replica.proveLeadership()
+        this.#term = raft.term
+        return nodesOfVoters(raft.voters)
+      },
+    }
+  }
+
+  /** A replica that has followed in between may have replaced its file by a snapshot. */
+  #checkTerm({ lastView }: RunningReplica): void {
+    if (lastView !== undefined && lastView.raft.term !== this.#term && this.standing.leads) this.standing.end()
+  }
+
+  /** During an upgrade, an earlier leader or a sleeping replica may have granted leases that this node cannot recall. */
+  async #outlastOldLeases(replica: RunningReplica, deadline: Deadline): Promise<void> {
+    if ((this.#components.coordinator.level ?? FIRST_LEVEL) < LEASE_LEVEL) return
+    const view = replica.lastView ?? (await replica.viewNow(deadline))
+    if (view?.raft.isLeader === true && view.raft.term > FIRST_TERM) await waitUntil(view.sinceMs + OLD_LEASE_MS)
+  }
+
+  #isInUse(): boolean {
+    const nowMs = monotonicMs()
+    this.#reads.record(nowMs)
+    return this.#reads.isBurst(nowMs)
+  }
+
+  /** The version of the data in a file (`writes/data-version.ts`); undefined if the file cannot be read now. */
+  #versionOf(file: DatabaseFile): number | undefined {
+    try {
+      return this.#components.reader.applicationId?.(file)
+    } catch {
+      return undefined
+    }
+  }
+}

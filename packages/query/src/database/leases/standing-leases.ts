@@ -1,0 +1,199 @@
+import { DbClusterError, LEASE_PACKET_MESSAGES, type LeasePacket } from '@dbcluster/protocol'
+import { type Held, isSame } from './core/holder.js'
+import { LeaseCore, type LeaseEvent } from './core/lease-core.js'
+import { type Basis, type Effect, type LeaseConfig, type Message, majorityOf, type Terms } from './core/types.js'
+
+/** Heartbeats stop when no lease was used for this long. The leases then wait for the next heartbeat; they do not end. */
+const IDLE_MS = 10_000
+const TICKS_PER_PERIOD = 8
+/** Requests for promises are repeated this often in a period. */
+const REQUESTS_PER_PERIOD = 4
+/** Two nodes that recall each other's promises pause for a random time below this share of a period. It doubles at each attempt. */
+const FIRST_PAUSE_SHARE = 1 / 200
+
+/** What the leases of a node need of it. */
+export interface StandingLeasesComponents {
+  nowMs(): number
+  /** @returns a function that cancels the call */
+  callAfter(delayMs: number, call: () => void): () => void
+  /** At least 0, and less than 1. */
+  random(): number
+  /** Whether the network has the level of standing leases. */
+  isEnabled(): boolean
+  reaches(peerId: string): boolean
+  /** The packet may be lost, late or repeated. */
+  send(peerId: string, packet: LeasePacket): void
+  /** Revokes the leases of serving processes. @returns a promise if one may still be in use. It never rejects */
+  endReads(name: string): Promise<unknown> | undefined
+  /** The version of the data here, if a follower is to get a lease now. */
+  versionToGrant(name: string): number | undefined
+  storeConfirmed(confirmed: readonly string[]): void
+}
+
+/** The shell of {@link LeaseCore}: it performs the effects, and lets callers wait for a lease. */
+export class StandingLeases {
+  readonly config: LeaseConfig
+  readonly #components: StandingLeasesComponents
+  readonly #core: LeaseCore
+  readonly #outbox = new Map<string, Message[]>()
+  /** Each is called after each event. A database has at most one for its lease, and one for each write. */
+  readonly #waiters = new Set<() => void>()
+  #usedAtMs = Number.NEGATIVE_INFINITY
+  #isTicking = false
+
+  constructor(config: LeaseConfig, components: StandingLeasesComponents) {
+    this.config = config
+    this.#components = components
+    this.#core = new LeaseCore(config)
+  }
+
+  get isEnabled(): boolean {
+    return this.#components.isEnabled()
+  }
+
+  nowMs(): number {
+    return this.#components.nowMs()
+  }
+
+  /** The lease on a database, if it has enough support now. */
+  held(name: string): Held | undefined {
+    return this.#core.holder.held(name, this.#use())
+  }
+
+  /** The support that a held lease rests on; undefined while a voter's node may write without a lease. */
+  basis(name: string, { voters, grantor }: Held): Basis | undefined {
+    // Two followers may never have heard from each other. Their grantor has heard from all.
+    return grantor !== undefined || this.#core.areConfirmed(voters) ? this.#core.holder.basis(name) : undefined
+  }
+
+  /** When the support of each epoch expires. */
+  supports(): Readonly<Record<string, number>> {
+    this.#use()
+    return this.#core.holder.supports()
+  }
+
+  /** @throws DbClusterError `DATABASE_UNAVAILABLE` unless this node has connections to a majority */
+  checkReachable(name: string, voters: readonly string[]): void {
+    const reached = voters.filter((voter) => voter === this.config.peerId || this.#components.reaches(voter))
+    if (reached.length < majorityOf(voters)) throw noLease(name)
+  }
+
+  /**
+   * Waits until this node holds a lease. The lease may have ended again when the caller continues.
+   * @returns its id
+   * @throws DbClusterError `DATABASE_UNAVAILABLE` after `untilMs`
+   */
+  async acquire(name: string, terms: Terms, untilMs: number): Promise<string> {
+    const { periodMs } = this.config
+    const intervalMs = periodMs / REQUESTS_PER_PERIOD
+    let id: string | undefined
+    const isDecided = (): boolean => {
+      const held = this.held(name)
+      if (held !== undefined && isSame(held, terms)) id = held.id
+      return id !== undefined || !this.#core.holder.has(name)
+    }
+    for (let pauseMs = FIRST_PAUSE_SHARE * periodMs; this.nowMs() < untilMs; pauseMs *= 2) {
+      this.dispatch({ type: 'wanted', name, terms })
+      await this.#waitFor(isDecided, intervalMs)
+      if (id !== undefined) return id
+      if (!this.#core.holder.has(name))
+        await this.#waitFor(() => false, Math.min(pauseMs, intervalMs) * this.#components.random())
+    }
+    if (isDecided() && id !== undefined) return id
+    throw noLease(name)
+  }
+
+  /** Whether a follower may rely on this node's promise not to write. */
+  hasGrants(name: string): boolean {
+    return this.#core.giver.hasGrants(name, this.#use())
+  }
+
+  /** Resolves when no follower does. That takes a period at most. */
+  async recallGrants(name: string): Promise<void> {
+    const areReturned = (): boolean => !this.hasGrants(name)
+    while (!areReturned()) {
+      this.dispatch({ type: 'writeBegan', name })
+      await this.#waitFor(areReturned, this.config.periodMs)
+    }
+  }
+
+  receive(peerId: string, { run, messages }: LeasePacket): void {
+    if (this.isEnabled) this.dispatch({ type: 'received', from: { peerId, run }, messages })
+  }
+
+  dispatch(event: LeaseEvent): void {
+    for (const effect of this.#core.step(event, this.nowMs())) this.#perform(effect)
+    for (const check of this.#waiters) check()
+    if (this.#core.giver.hasUnsent) this.#use()
+  }
+
+  #perform(effect: Effect): void {
+    switch (effect.type) {
+      case 'send':
+        return this.#enqueue(effect.to, effect.message)
+      case 'endReads': {
+        const report = (): void => this.dispatch({ type: 'readsEnded', lease: effect.lease })
+        const ending = this.#components.endReads(effect.lease.name)
+        return ending === undefined ? report() : void ending.then(report)
+      }
+      case 'readVersion': {
+        const { from, request } = effect
+        const version = this.#components.versionToGrant(request.name)
+        return version === undefined ? undefined : this.dispatch({ type: 'versionRead', from, request, version })
+      }
+      case 'storeConfirmed':
+        return this.#components.storeConfirmed(effect.confirmed)
+    }
+  }
+
+  /** The messages that one event causes share a packet. */
+  #enqueue(to: string, message: Message): void {
+    if (this.#outbox.size === 0) void Promise.resolve().then(() => this.#flush())
+    const messages = this.#outbox.get(to) ?? []
+    messages.push(message)
+    this.#outbox.set(to, messages)
+  }
+
+  #flush(): void {
+    const outbox = [...this.#outbox].filter(([to]) => this.#components.reaches(to))
+    this.#outbox.clear()
+    for (const [to, messages] of outbox)
+      while (messages.length > 0)
+        this.#components.send(to, { run: this.config.run, messages: messages.splice(0, LEASE_PACKET_MESSAGES) })
+  }
+
+  async #waitFor(isDone: () => boolean, limitMs: number): Promise<void> {
+    if (isDone()) return
+    return new Promise((resolve) => {
+      const end = (): void => {
+        cancel()
+        this.#waiters.delete(check)
+        resolve()
+      }
+      const check = (): void => (isDone() ? end() : undefined)
+      const cancel = this.#components.callAfter(limitMs, end)
+      this.#waiters.add(check)
+    })
+  }
+
+  /** Keeps the heartbeats going. @returns the time */
+  #use(): number {
+    this.#usedAtMs = this.nowMs()
+    if (!this.#isTicking) this.#components.callAfter(0, () => this.#tick())
+    this.#isTicking = true
+    return this.#usedAtMs
+  }
+
+  #tick(): void {
+    this.dispatch({ type: 'ticked' })
+    this.#isTicking = this.nowMs() - this.#usedAtMs < IDLE_MS
+    if (this.#isTicking) this.#components.callAfter(this.config.periodMs / TICKS_PER_PERIOD, () => this.#tick())
+  }
+}
+
+/** The error of a node that got no majority of promises. */
+export const noLease = (name: string): DbClusterError =>
+  new DbClusterError('DATABASE_UNAVAILABLE', `too few of the nodes that hold ${name} respond to this node`, {
+    hint: 'more than half of them must run and reach each other. Start the others; if they stay down, end their rqlited processes before a recovery',
+    details: { lease: false },
+  })

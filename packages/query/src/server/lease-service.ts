@@ -1,0 +1,58 @@
+import {
+  createChecker,
+  decodeMessage,
+  type LeasePacket,
+  LeasePacketSchema,
+  type MetadataRecord,
+  toDbClusterError,
+} from '@dbcluster/protocol'
+import type { RaftView } from '@dbcluster/rqlite'
+import type { QueryNode } from './components.js'
+import type { LeaseRenewal, LeaseReport, ProcessLeases } from './grant-lease.js'
+
+/** What a node with the component `leaseMemory` must connect, so that its leases can stand. */
+export interface LeaseService {
+  /** Takes a packet on `STANDING_LEASE_PROTOCOL`. Accept it from members only. */
+  receive(incoming: { readonly from: string; readonly payload: Uint8Array }): void
+  /** Ends the leases that a changed database or a revoked key has outdated. */
+  onRecordChanged(record: MetadataRecord): void
+  /**
+   * Ends the leases of all nodes on a database. Its voters may change by one afterwards.
+   * @throws DbClusterError `DATABASE_UNAVAILABLE`
+   */
+  beforeVotersChange(name: string, committed: Pick<RaftView, 'term' | 'voters'>): Promise<void>
+  /** Renews the standing leases of a serving process. The process must get earlier revocations before this result. */
+  renew(report: LeaseReport): LeaseRenewal
+}
+
+export const createLeaseService = (
+  { databases, logger }: Pick<QueryNode, 'databases' | 'logger'>,
+  processes: ProcessLeases,
+): LeaseService => {
+  const packets = createChecker(LeasePacketSchema)
+  return {
+    receive: ({ from, payload }) => {
+      let packet: LeasePacket
+      try {
+        packet = packets.check(decodeMessage(payload))
+      } catch (error) {
+        return logger.warn('Ignored an invalid message from another node', { from, error: String(error) })
+      }
+      databases.leases.receive(from, packet)
+    },
+    onRecordChanged: (record) => {
+      if (record.kind === 'database') databases.onRecordChanged(record)
+      if (record.kind === 'key' && record.revoked) processes.onKeyRevoked(record.id)
+    },
+    beforeVotersChange: (name, committed) =>
+      databases
+        .get(name)
+        .leases.beforeVotersChange(committed)
+        .catch((error: unknown) => {
+          const { message, hint } = toDbClusterError(error)
+          logger.warn('The replicas of a database cannot change now', { database: name, error: message, advice: hint })
+          throw error
+        }),
+    renew: (report) => processes.renew(report),
+  }
+}
