@@ -77,23 +77,9 @@ describe('a run in which all is well', () => {
     expect(verdicts.filter(({ judged }) => judged === 0)).toEqual([])
   })
 
-  test('a weak read may be stale for as long as a leader may not know that it was voted out', () => {
-    expect(
-      findings(
-        atTheEnd(
-          goodRun()
-            .does(append(4), { fail: 'NO_LEADER' })
-            .does(list('weak'), { ok: [1, 3] }),
-        ),
-      ),
-    ).toBe('')
-    const run = goodRun().does(write(7), { ok: null }).does(read('weak'), { ok: 2 })
-    expect(findings(atTheEnd(run))).toBe('')
-  })
-
-  test('and longer, when it was paused meanwhile', () => {
-    const run = goodRun().does(write(7), { ok: null }).fault('pause-node', 'begin').wait(20).fault('pause-node', 'end')
-    expect(findings(atTheEnd(run.does(read('weak'), { ok: 2 })))).toBe('')
+  test('a weak read need not have a write that failed', () => {
+    const run = goodRun().does(append(4), { fail: 'NO_LEADER' })
+    expect(findings(atTheEnd(run.does(list('weak'), { ok: [1, 3] })))).toBe('')
   })
 })
 
@@ -142,6 +128,17 @@ describe('is found out', () => {
       'a weak read that is stale in peace',
       /missing in .*register.read/,
       atTheEnd(goodRun().does(write(7), { ok: null }).wait(5).does(read('weak'), { ok: 2 })),
+    ],
+    [
+      'a weak read that is stale for a moment, during a pause',
+      /missing in .*register.read/,
+      atTheEnd(
+        goodRun()
+          .fault('pause-node', 'begin')
+          .does(write(7), { ok: null })
+          .does(read('weak'), { ok: 2 })
+          .fault('pause-node', 'end'),
+      ),
     ],
     [
       'a weak list that is stale in peace',

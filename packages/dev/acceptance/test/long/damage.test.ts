@@ -59,8 +59,9 @@ describe("a replica's SQLite file", () => {
   test('that the disk has damaged is made anew as soon as somebody reads the damaged part', async () => {
     const database = 'bitrot'
     const statement = { sql: 'SELECT count(*), sum(length(v)) FROM large' }
+    // A follower's file would answer a weak read.
     const read = async (): Promise<unknown> =>
-      (await cluster.ask(0, { op: 'query', database, statement }, { timeoutMs: 5_000 })).rows[0]
+      (await cluster.ask(0, { op: 'query', database, statement, consistency: 'strong' }, { timeoutMs: 5_000 })).rows[0]
     await make(database)
     const fill = `CREATE TABLE large AS WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 20000)
       SELECT i, hex(zeroblob(250)) AS v FROM n`

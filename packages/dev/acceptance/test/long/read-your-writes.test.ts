@@ -19,18 +19,18 @@ import { REPEAT } from '../support/repeat.js'
 import { replicasOf } from '../support/rqlite-view.js'
 
 const DATABASES = Math.min(8 * REPEAT, 20)
-/** More would keep two cores so busy that most leases expire before they arrive. */
+/** More would keep two cores too busy. */
 const BUSY_DATABASES = 6
 /** Rounds in which a lease is held before the write. */
-const ROUNDS = Number(process.env.DBCLUSTER_TEST_ROUNDS ?? 200 * REPEAT)
+const ROUNDS = Number(process.env.DBCLUSTER_TEST_ROUNDS ?? 120 * REPEAT)
 const SEED = Number(process.env.DBCLUSTER_TEST_SEED ?? Math.floor(Math.random() * 2 ** 31))
-const ROUNDS_LIMIT_MS = 120_000 + 200 * ROUNDS
+const ROUNDS_LIMIT_MS = 120_000 + 400 * ROUNDS
 /** Idle replicas use half of two cores. In a long run, a database plays so many times in a row, and then sleeps until its next turn. */
 const PLAYS_AWAKE = 25
 const IS_LONG = ROUNDS > 1_000
-const LEASE_MS = 100
-/** Shorter and longer than a lease, but too short for an election with the timing `lan`. */
-const FAULT_MS = [20, 400] as const
+const PERIOD_MS = 1_000
+/** Shorter and longer than the support of a node. */
+const FAULT_MS = [20, 1.3 * PERIOD_MS] as const
 const PEACE_MS = [200, 800] as const
 /** Nodes dial more and more slowly when their connections are short-lived, and have no leases meanwhile. */
 const LOSS_EVERY_MS = 15_000
@@ -154,9 +154,8 @@ test(
     process.stdout.write(`${JSON.stringify({ seed: SEED, faults: faults.length, ...tally })}\n`)
     expect(tally.stale).toEqual([])
     expect(Object.keys(tally.errors)).not.toContain('SQL_ERROR')
-    // On a busy machine many leases expire on their way, and the time may end first.
+    // On a busy machine the time may end first.
     expect(tally.leased).toBeGreaterThanOrEqual(ROUNDS / 10)
-    expect(tally.excused).toBeLessThan(tally.rounds / 10)
   },
   ROUNDS_LIMIT_MS + 120_000,
 )
@@ -173,9 +172,9 @@ test("a follower's node that does not answer neither blocks a write, nor delays 
     const writeQuickly = async (): Promise<number | undefined> => {
       const startedMs = performance.now()
       const n = await counter.write('single', leader)
-      return performance.now() - startedMs < 0.75 * LEASE_MS ? n : undefined
+      return performance.now() - startedMs < PERIOD_MS / 4 ? n : undefined
     }
-    return eventually('a write takes less time than a lease', writeQuickly, { everyMs: 2 * LEASE_MS })
+    return eventually('a write takes less time than a period', writeQuickly, { everyMs: PERIOD_MS })
   })
   const { n } = await eventually("the follower's node answers", () => counter.read('query', follower, 'at the end'))
   expect(n).toBe(last)

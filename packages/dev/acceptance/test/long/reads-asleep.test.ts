@@ -35,7 +35,8 @@ test(`reads of a database that sleeps see every acknowledged write, while writes
       while (!isOver) {
         const [least, wasAsleep] = [acknowledged, replicasOf(cluster, DATABASE).length === 0]
         const ask = chance.happens(0.5) ? rowsAt : rowsByHttp
-        const rows = await ask(cluster, node, DATABASE, chance.happens(0.5) ? 'linearizable' : 'strong')
+        const exact = chance.happens(0.5) ? 'linearizable' : 'strong'
+        const rows = await ask(cluster, node, DATABASE, chance.happens(0.6) ? 'weak' : exact)
         expect(Number(rows.at(-1))).toBeGreaterThanOrEqual(least)
         if (wasAsleep && replicasOf(cluster, DATABASE).length === 0) asleep += 1
       }

@@ -28,7 +28,10 @@ const stateOf = async (cluster: TestCluster, database: string): Promise<unknown>
         clusterId: status.cluster_id,
         replicas: status.replicas.map(({ peer_id, raft_port }) => `${peer_id} ${raft_port}`).sort(),
         rows: await rowsAt(cluster, index, database),
-        files: readdirSync(dataDir).sort(),
+        // A node writes this file when it first gets a lease message from a peer.
+        files: readdirSync(dataDir)
+          .filter((file) => !file.startsWith('leases.json'))
+          .sort(),
       }
     }),
   )

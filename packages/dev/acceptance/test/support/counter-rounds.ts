@@ -12,9 +12,9 @@ const BURST = 4
 const QUIET_MS = 160
 /** A round goes on without a lease after this time. */
 const LEASE_WAIT_MS = 2_000
-/** Longer than a lease, so that writes meet leases of every age, and renewed ones. */
+/** So that writes also meet leases that a serving process has renewed. */
 const HOLD_MAX_MS = 130
-/** The Raft term is checked before so many rounds, and after each stale read. */
+/** The Raft term is checked before so many rounds. */
 const ROUNDS_IN_A_ROW = 8
 
 type ReadWay = keyof typeof READS
@@ -29,8 +29,6 @@ export class Tally {
   /** Those of them in which the follower's node served the last read before the write. */
   leased = 0
   termChanges = 0
-  /** Rounds with a stale read while the Raft term changed. `weak` allows that. */
-  excused = 0
   /** Requests that failed, by their message. */
   readonly errors: Record<string, number> = {}
   readonly stale: string[] = []
@@ -78,13 +76,11 @@ export class CounterRounds {
       const stale = this.#stale.splice(0)
       if (stale.length === 0) continue
       const report = `${this.database} (${roles}): ${stale.join('; ')}. Last faults: ${describeFaults()}`
-      if (await this.findLeader()) this.#tally.excused += 1
-      else this.#tally.stale.push(report)
+      this.#tally.stale.push(report)
     }
   }
 
-  /** @returns whether the Raft term has changed since the last call */
-  async findLeader(): Promise<boolean> {
+  async findLeader(): Promise<void> {
     const { term, node } = await eventually(`the replicas of ${this.database} agree on a leader`, async () => {
       const replicas = replicasOf(this.#cluster, this.database)
       const states = await Promise.all(replicas.map(async (one) => ({ node: one.node, ...(await raftStateOf(one)) })))
@@ -96,7 +92,6 @@ export class CounterRounds {
     this.#term = term
     this.leader = nodeAt(this.#cluster, node)
     this.follower = nodeAt(this.#cluster, this.follower === this.leader ? (node + 1) % 3 : this.follower.index)
-    return changed
   }
 
   /** Reads at the follower's node. @returns whether that node served the read from its own file */

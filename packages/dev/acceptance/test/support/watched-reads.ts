@@ -20,9 +20,6 @@ export interface WatchedReads {
   stop(): Promise<void>
 }
 
-/** A `weak` read may lack what was acknowledged during the lease of a deposed leader and 100 ms. This is more than that. */
-const WEAK_BEHIND_MS = 1_500
-const SAMPLE_MS = 20
 const READ_PAUSE_MS = 10
 const GIVE_UP_MS = 4_000
 
@@ -31,17 +28,10 @@ export const watchReads = (clients: readonly Client[], database: string, acknowl
   const stopping = new AbortController()
   const counts = new Map<string, number>()
   const stale: StaleRead[] = []
-  /** How many there were, the oldest sample first. */
-  const samples: { readonly atMs: number; readonly count: number }[] = []
-  const sampling = setInterval(() => samples.push({ atMs: performance.now(), count: acknowledged() }), SAMPLE_MS)
-  const acknowledgedLately = (): number => {
-    const beforeMs = performance.now() - WEAK_BEHIND_MS
-    return samples.findLast(({ atMs }) => atMs < beforeMs)?.count ?? 0
-  }
   const read = async (via: number, level: 'weak' | 'strong'): Promise<void> => {
     const db = await (clients[via] as Client).database(database)
     while (!stopping.signal.aborted) {
-      const expected = level === 'strong' ? acknowledged() : acknowledgedLately()
+      const expected = acknowledged()
       try {
         const { rows } = await db.query('SELECT count(*) AS n FROM rows', [], {
           consistency: level,
@@ -67,7 +57,6 @@ export const watchReads = (clients: readonly Client[], database: string, acknowl
     stop: async () => {
       stopping.abort()
       await Promise.all(running)
-      clearInterval(sampling)
     },
   }
 }

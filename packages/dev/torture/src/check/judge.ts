@@ -27,7 +27,7 @@ export const judge = (events: readonly HistoryEvent[]): readonly Verdict[] => {
     checkTransactions(operations, quietFrom),
     checkBackups(operations, header.run, quietFrom),
     checkMoments(operations, header.run),
-    checkStaleness(operations, events),
+    checkStaleness(operations),
     checkReplicas(operations, header.run.databases),
     checkProblems(operations, events),
   ]

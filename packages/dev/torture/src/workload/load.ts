@@ -21,11 +21,11 @@ const IMPATIENT_TIMEOUT_MS = 250
 const IMPATIENT_SHARE = 0.05
 /** One database after the other is mostly read for this time. Then follows one such time in which all are written as usual. */
 const READ_PHASE_MS = 4_000
-/** A follower gets a lease 100 ms after a write, and needs up to 100 ms to apply that write. */
-const RARE_WRITE_PAUSE_MS = [250, 600] as const
+/** A follower gets a lease a second after a write, or sooner after many reads. */
+const RARE_WRITE_PAUSE_MS = [400, 1_600] as const
 const READERS = 2
-/** A node requests a lease only while reads come often. So a reader sends bursts, each to one node. */
-const BURST_READS = 16
+/** Leases are granted where reads outnumber writes. So a reader sends bursts, each to one node. */
+const BURST_READS = 32
 const PAUSE_IN_BURST_MS = [1, 10] as const
 const PAUSE_AFTER_BURST_MS = [100, 400] as const
 
