@@ -141,7 +141,9 @@ export class LocalDatabase {
       await this.leases.beforeCommit(replica, way)
       way.deadline.check()
       checkWritable(this.#components.coordinator.database(this.name))
-      const results = await this.#send(replica, statements, options).catch(async (error: DbClusterError) => {
+      const sending = this.#send(replica, statements, options)
+      if (way.viaFollower) this.leases.standing.keepDuring(sending)
+      const results = await sending.catch(async (error: DbClusterError) => {
         // This error says that the write was applied.
         if (error.code === 'RESULT_TOO_LARGE') await this.leases.afterCommit(replica, way)
         throw error

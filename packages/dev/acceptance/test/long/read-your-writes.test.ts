@@ -142,7 +142,7 @@ test(
         await inLongRun('wake', counter)
         busy[place] = counter
         for (let play = 0; play < (IS_LONG ? PLAYS_AWAKE : 1) && !isOver(); play += 1)
-          await counter.play(chance, isOver, () => faults.slice(-2).join(', '))
+          await counter.play(chance, isOver, () => faults.slice(-6).join(', '))
         await inLongRun('hibernate', counter)
         waiting.push(counter)
       }

@@ -137,6 +137,20 @@ export class DatabaseLease {
     await this.#leases.recallGrants(this.#name)
   }
 
+  /** Resolves when the follower here may pass a write on. @throws DbClusterError `DATABASE_UNAVAILABLE` */
+  async beforeCommitViaFollower(members: Members): Promise<void> {
+    this.#leases.checkReachable(this.#name, members.voters)
+    await this.#fence(members, this.#writer(true), CLAIM_PERIODS * this.#leases.config.periodMs)
+  }
+
+  /**
+   * Keeps the promises while a write goes through the follower here. The leader's node knows nothing of that write. It could
+   * otherwise grant a lease on the old version, and show the new one itself.
+   */
+  keepDuring(sending: Promise<unknown>): void {
+    this.#leases.delayReturns(this.#name, sending)
+  }
+
   /**
    * Resolves when a committed write may be acknowledged. A node that has lost its lease meanwhile takes it again: that ends all leases
    * whose files were checked before the commit.
@@ -146,8 +160,7 @@ export class DatabaseLease {
    */
   async afterCommit(members: () => Promise<Members>, viaFollower: boolean): Promise<void> {
     if (!viaFollower && this.leads) return
-    const { peerId } = this.#leases.config
-    await this.#fence(await members(), viaFollower ? `${peerId} via follower` : peerId)
+    await this.#fence(await members(), this.#writer(viaFollower))
   }
 
   /**
@@ -157,11 +170,6 @@ export class DatabaseLease {
    */
   async endEverywhere(members: Members): Promise<void> {
     await this.#fence(members, `${this.#leases.config.run} at ${this.#leases.nowMs()}`)
-  }
-
-  /** @throws DbClusterError `DATABASE_UNAVAILABLE` if this node cannot get a lease now */
-  checkReachable({ voters }: Members): void {
-    this.#leases.checkReachable(this.#name, voters)
   }
 
   /** Ends the lease of this node, and returns its promises. */
@@ -181,7 +189,7 @@ export class DatabaseLease {
     while (!this.leads) {
       if (this.#leases.nowMs() >= untilMs) throw noLease(this.#name)
       const members = await leader.members()
-      this.checkReachable(members)
+      this.#leases.checkReachable(this.#name, members.voters)
       const id = await this.#leases.acquire(this.#name, termsOf(members, peerId), untilMs)
       // A lease that only lacked support keeps its check.
       if (id !== this.#checked?.id && areSameVoters(await leader.prove(), members.voters))
@@ -189,8 +197,13 @@ export class DatabaseLease {
     }
   }
 
-  #fence(members: Members, writer: string): Promise<unknown> {
-    const untilMs = this.#leases.nowMs() + FENCE_LIMIT_MS
+  #writer(viaFollower: boolean): string {
+    const { peerId } = this.#leases.config
+    return viaFollower ? `${peerId} via follower` : peerId
+  }
+
+  #fence(members: Members, writer: string, limitMs = FENCE_LIMIT_MS): Promise<unknown> {
+    const untilMs = this.#leases.nowMs() + limitMs
     return this.#inTurn(() => this.#leases.acquire(this.#name, termsOf(members, writer), untilMs))
   }
 

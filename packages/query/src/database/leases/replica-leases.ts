@@ -105,7 +105,10 @@ export class ReplicaLeases {
     // The replica may have been elected since it was last seen following.
     if (!viaFollower && replica.lastView?.raft.isLeader === false) replica.forget()
     if (!this.standing.isEnabled) return viaFollower ? undefined : this.#outlastOldLeases(replica, deadline)
-    if (viaFollower) return this.standing.checkReachable(this.#membersOf(await deadline.wait(replica.recentRaft())))
+    if (viaFollower) {
+      const members = this.#membersOf(await deadline.wait(replica.recentRaft()))
+      return deadline.wait(this.standing.beforeCommitViaFollower(members))
+    }
     this.#checkTerm(replica)
     if (!this.standing.mayCommit) await deadline.wait(this.standing.beforeCommit(this.#leaderOf(replica)))
   }

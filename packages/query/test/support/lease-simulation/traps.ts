@@ -87,7 +87,8 @@ export const TRAPS = {
     await world.run(2 * PERIOD_MS)
     world.cuts.delete('ac')
     world.cuts.delete('ca')
-    await reading(world, 'a')
+    world.on('a', (node) => node.read())
+    await world.run(PERIOD_MS)
   },
   'a write that waits through two elections': async (seed) => {
     const world = await reading(new World(seed, 3), 'a')
@@ -97,6 +98,31 @@ export const TRAPS = {
     await world.run(2 * PERIOD_MS)
     world.elect('a')
     await world.run(2 * PERIOD_MS)
+  },
+  'a read at the leader while a write goes through a follower': async (seed) => {
+    const world = await reading(new World(seed, 3), 'ab')
+    world.delaysMs.push(300)
+    world.on('c', (node) => node.write(true))
+    for (let ms = 0; ms < PERIOD_MS; ms += 20) {
+      // The response is slow too.
+      if (ms === 280) world.delaysMs.push(300)
+      await world.run(20)
+      // The leader's file shows the write before it is acknowledged. No later read may lack it.
+      world.node('a').disk.file = world.committed
+      if (world.node('a').mayRead) world.acknowledged = world.committed
+      for (const reader of 'ab') world.on(reader, (node) => node.read())
+    }
+  },
+  'two followers that write through a leader without its node': async (seed) => {
+    const world = await reading(new World(seed, 3), 'a')
+    let done = 0
+    world.node('a').isDead = true
+    for (const writer of 'bcbc')
+      world.on(writer, async (node) => {
+        for (let count = 0; count < 10; count += 1) await node.write(true)
+        done += 1
+      })
+    if (!(await world.run(4 * PERIOD_MS, () => done === 4))) throw new Error('stall: the followers recall each other')
   },
   'a leader that remembers old voters': async (seed) => {
     const world = new World(seed, 3)
