@@ -17,3 +17,10 @@ test('the voters that are proved are those from before the proof: later ones may
   const proved = await proveVoters(client as RqliteClient, 1_000)
   expect([proved?.lastLogIndex, proved?.voters.map(({ id }) => id)]).toEqual([7, ['a', 'b']])
 })
+
+test('no voters are proved unless the confirmation succeeds, so none changes behind a lease', async () => {
+  const view = viewWith(['a', 'b'], 7)
+  const client = { status: async () => view, readThroughRaft: async () => undefined } as unknown as RqliteClient
+  expect(await proveVoters(client, 1_000, async (committed) => expect(committed).toBe(view))).toBe(view)
+  expect(await proveVoters(client, 1_000, () => Promise.reject(new Error('no majority')))).toBeUndefined()
+})

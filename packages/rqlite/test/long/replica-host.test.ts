@@ -242,3 +242,12 @@ describe('a start that waits for its turn', () => {
     expect(await one.host.stopRecord(NAME)).toBeUndefined()
   })
 })
+
+test('readers close the file when its rqlited dies, and again when the next one starts', async () => {
+  const [{ host, released }] = await bench.cluster()
+  const { pid, file } = host.get(NAME) ?? {}
+  released.length = 0
+  process.kill(Number(pid), 'SIGKILL')
+  await eventually('another rqlited runs', () => (host.get(NAME)?.pid ?? pid) !== pid)
+  expect(released).toEqual([file, file])
+})

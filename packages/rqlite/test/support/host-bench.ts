@@ -31,6 +31,8 @@ export interface TestHost {
   readonly told: { readonly what: Told; readonly detail: string }[]
   /** Ports that were released. */
   readonly freed: string[]
+  /** Files that readers had to close. */
+  readonly released: string[]
   readonly decree: Decree
   assignment: ReplicaAssignment
   /** The recovery that a newcomer comes into, or that the next start makes. */
@@ -75,6 +77,7 @@ export const createHostBench = async (
     const dataDir = join(places[id] ?? directory, id)
     const told: TestHost['told'] = []
     const freed: string[] = []
+    const released: string[] = []
     const ports = {
       reserve: () => undefined,
       release: (name: string) => void freed.push(`released ${name}`),
@@ -83,6 +86,7 @@ export const createHostBench = async (
       logger: silentLogger,
       ports,
       security: testSecurity('key'),
+      releaseFile: async (path) => released.push(path),
       pace: () => ({ turn: () => pause(5) }),
     })
     const listener: HostedReplicaListener = ({ type, ...about }) => {
@@ -94,6 +98,7 @@ export const createHostBench = async (
       host,
       told,
       freed,
+      released,
       decree,
       assignment: await assign(id),
       recovery: 0,

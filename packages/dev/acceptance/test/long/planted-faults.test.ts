@@ -38,8 +38,8 @@ const FAULTS: readonly PlantedFault[] = [
     fault: 'voters are told as they are after the proof',
     package: 'rqlite',
     file: 'src/host/prove-voters.ts',
-    text: 'return same ? before : undefined',
-    becomes: 'return same ? after : undefined',
+    text: '() => before,',
+    becomes: '() => after,',
     noticedBy: 'test/prove-voters.test.ts',
   },
   {
