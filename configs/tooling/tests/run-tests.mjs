@@ -18,7 +18,7 @@ const failuresOf = (tests) => tests.filter(({ status }) => status === 'failed')
 /**
  * Runs jobs and reports each when it ends. Tests kill processes and count seconds on a busy machine. So a file that failed runs once
  * more, alone, and is named as unstable if it passes then.
- * @param init `minutes`: no job begins after this time. `verbose`: also print the output of jobs that pass
+ * @param init `minutes`: no first try begins after this time. `verbose`: also print the output of jobs that pass
  * @returns the numbers of passed and failed tests, and of skipped files
  */
 export const runTests = async (jobs, { env, minutes = Number.POSITIVE_INFINITY, atOnce, verbose }) => {
@@ -27,14 +27,17 @@ export const runTests = async (jobs, { env, minutes = Number.POSITIVE_INFINITY, 
   print(`DBCLUSTER_TEST_PART=${common.DBCLUSTER_TEST_PART}`)
   /** The tests of each try, by the path of their file. */
   const tries = new Map()
-  const run = async (job, lane) => {
+  /** What the second tries will take. They get half of the grace, and the rest is kept free before the time is up. */
+  let retriesMs = 0
+  const run = async (job, lane, isRetry = false) => {
     const leftMs = untilMs - performance.now()
-    if (leftMs <= 0) return
+    if (leftMs <= (isRetry ? -GRACE_MS : Math.max(0, retriesMs - GRACE_MS / 2))) return
     const result = await runJob(job, {
       env: { ...common, DBCLUSTER_TEST_LANE: `${lane}/${LANES_MAX}` },
       limitMs: Math.min(JOB_LIMIT_MS, leftMs + GRACE_MS),
     })
     print(jobLine(job, result))
+    if (failuresOf(result.tests).length > 0) retriesMs += 1_000 * result.seconds
     if (verbose || failuresOf(result.tests).length > 0) print(result.output)
     for (const { name, files } of split(job))
       tries.set(name, [...(tries.get(name) ?? []), result.tests.filter(({ file }) => file === files[0])])
@@ -44,7 +47,7 @@ export const runTests = async (jobs, { env, minutes = Number.POSITIVE_INFINITY, 
   const files = jobs.flatMap(split)
   const failed = files.filter(({ name }) => failuresOf(tries.get(name)?.[0] ?? []).length > 0)
   if (failed.length > 0) print('running the failed files once more, one at a time')
-  await runQueue(failed, run, 1)
+  await runQueue(failed, (job, lane) => run(job, lane, true), 1)
   for (const { name } of failed) printFailures(name, tries.get(name))
   const skipped = files.filter(({ name }) => !tries.has(name))
   for (const { name } of skipped) print(`SKIPPED, not begun within ${minutes} min: ${name}`)
