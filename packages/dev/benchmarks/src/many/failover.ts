@@ -9,7 +9,7 @@ import { within } from './within.js'
 
 /** The period of the timing `lan`. */
 const PERIOD_MS = 1_000
-/** A node leads a third of the databases. The search tries at most so many for each one that it needs. */
+/** A node leads a third of the databases. The search tries at most so many for each needed database. */
 const CANDIDATES_EACH = 10
 
 const FAULTS = {
