@@ -39,6 +39,8 @@ export interface NetworkInit {
   readonly discoveryIntervalMs?: number
   /** How often each peer is checked. @default 10_000 */
   readonly healthCheckIntervalMs?: number
+  /** A peer is `silent` at most this long after a request with `onSilent`. It has two thirds of the time to answer a probe. @default 1_500 */
+  readonly silenceMs?: number
 }
 
 /** Settings after defaults and checks. */
@@ -56,6 +58,7 @@ export interface NetworkConfig {
   readonly guestMaxBytes: number
   readonly discoveryIntervalMs: number
   readonly healthCheckIntervalMs: number
+  readonly silenceMs: number
 }
 
 /** @throws DbClusterError `KEY_INVALID` or `CONFIG_INVALID` naming the setting and its value */
@@ -79,6 +82,7 @@ export const resolveConfig = (init: NetworkInit): NetworkConfig => {
     guestMaxBytes: positive('guestMaxBytes', init.guestMaxBytes ?? BOUNDS.guestBytes),
     discoveryIntervalMs: positive('discoveryIntervalMs', init.discoveryIntervalMs ?? 30_000),
     healthCheckIntervalMs: positive('healthCheckIntervalMs', init.healthCheckIntervalMs ?? 10_000),
+    silenceMs: positive('silenceMs', init.silenceMs ?? 1_500),
   }
 }
 

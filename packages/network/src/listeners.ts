@@ -9,6 +9,10 @@ export class Listeners<A extends readonly unknown[]> {
     this.#logger = logger
   }
 
+  get size(): number {
+    return this.#listeners.size
+  }
+
   /** Adds a listener; the returned function removes it. */
   add(listener: (...args: A) => void): () => void {
     const own = (...args: A): void => listener(...args)

@@ -32,6 +32,11 @@ export interface RequestOptions {
   readonly signal?: CancelSignal
   /** @default 30_000 */
   readonly timeoutMs?: number
+  /**
+   * Makes the host probe the peer while the response is late. Called six times in each `silenceMs` while the peer is
+   * `silent`. The request keeps waiting. @default no probes
+   */
+  readonly onSilent?: (() => void) | undefined
 }
 
 /** What the health checks say about one peer. */
@@ -40,6 +45,11 @@ export interface PeerHealth {
   readonly state: HealthState
   /** Checks missed in a row. */
   readonly missed: number
+  /**
+   * Present while a connected peer answers neither a request with `onSilent` nor probes. It may only have stalled, so this
+   * is a hint for routing. It does not affect `state`, and `onHealthChanged` does not report it.
+   */
+  readonly silent?: true
   /** When it last answered, by the wall clock. */
   readonly lastSeenAt: Date | undefined
   /** @deprecated Use `lastSeenAt`. Milliseconds since this host was made, on a clock that never jumps. */

@@ -12,6 +12,7 @@ import { Connections } from './peers/connections.js'
 import { HealthChecker } from './peers/health-checker.js'
 import { Mismatches } from './peers/mismatches.js'
 import { Redialer } from './peers/redialer.js'
+import { SilenceWatcher } from './peers/silence-watcher.js'
 import { Violations } from './peers/violations.js'
 import { GuestMemory } from './requests/guest-memory.js'
 import { Protocols } from './requests/protocols.js'
@@ -55,6 +56,7 @@ export class Parts {
   readonly violations: Violations
   readonly redialer: Redialer
   readonly health: HealthChecker
+  readonly silence = new SilenceWatcher(this)
 
   // What is exchanged with them.
   readonly requests = new Requests(this)

@@ -109,6 +109,7 @@ export class FrameStream {
   #received(data: Uint8Array | Iterable<Uint8Array>): void {
     const { parts, peerId, onFrame } = this.#init
     parts.health.heard(peerId)
+    parts.silence.heard(peerId)
     try {
       for (const chunk of data instanceof Uint8Array ? [data] : data) {
         parts.memory.passed(chunk.length)

@@ -37,6 +37,7 @@ export const stopHost = async ({
   protocols,
   redialer,
   requests,
+  silence,
 }: Parts): Promise<void> => {
   const { libp2p } = connections
   if (libp2p === undefined) return
@@ -46,6 +47,7 @@ export const stopHost = async ({
   connections.libp2p = undefined
   await protocols.leave(libp2p)
   requests.endAll('the host is stopping')
+  silence.stop()
   await libp2p.stop()
 }
 

@@ -1,3 +1,4 @@
+import { BOUNDS } from '../bounds.js'
 import type { PeerHealth } from '../network.js'
 import type { Parts } from '../parts.js'
 import { checkTimeoutMs, type HealthEvent, judgeUnanswered, nextHealth, UNKNOWN_HEALTH } from './health.js'
@@ -47,7 +48,13 @@ export class HealthChecker {
 
   of(peerId: string): PeerHealth {
     if (peerId === this.#parts.self) return { state: 'healthy', missed: 0, lastSeenAt: new Date() }
-    return this.#peers.get(peerId)?.health ?? { ...UNKNOWN_HEALTH, lastSeenAt: undefined }
+    const health = this.#peers.get(peerId)?.health ?? { lastSeenAt: undefined, ...UNKNOWN_HEALTH }
+    return this.#parts.silence.isSilent(peerId) ? { silent: true, ...health } : health
+  }
+
+  /** Sends an empty request, which nodes of all releases answer at once. */
+  probe(peerId: string, timeoutMs: number = BOUNDS.healthCheckTimeoutMs): Promise<unknown> {
+    return this.#parts.requests.request(peerId, HEALTH_PROTOCOL, NOTHING, { timeoutMs })
   }
 
   /** Begins to check this peer, at once if it is connected. */
@@ -75,14 +82,14 @@ export class HealthChecker {
   }
 
   async #check(peerId: string): Promise<void> {
-    const { connections, requests, config } = this.#parts
+    const { connections, config } = this.#parts
     const checked = this.#peers.get(peerId)
     if (checked === undefined || checked.isChecking) return
     if (!connections.isConnected(peerId)) return this.#apply(peerId, 'missed')
     checked.isChecking = true
     const startedMs = performance.now()
     const timeoutMs = checkTimeoutMs(config.healthCheckIntervalMs)
-    const event = await requests.request(peerId, HEALTH_PROTOCOL, NOTHING, { timeoutMs }).then(
+    const event = await this.probe(peerId, timeoutMs).then(
       () => 'answered' as const,
       () => {
         const heardMeanwhile = checked.lastHeardMs > startedMs

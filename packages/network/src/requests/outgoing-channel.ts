@@ -54,15 +54,20 @@ export class OutgoingChannel {
     return this.#pending.size
   }
 
-  request(payload: Uint8Array, { signal, timeoutMs = LIMITS.queryTimeoutMs }: RequestOptions): Promise<Uint8Array> {
+  request(
+    payload: Uint8Array,
+    { signal, onSilent, timeoutMs = LIMITS.queryTimeoutMs }: RequestOptions,
+  ): Promise<Uint8Array> {
     const refusal = this.#refusal(payload, signal)
     if (refusal !== undefined) return Promise.reject(refusal)
     const id = this.#newId()
     return new Promise((resolve, reject) => {
       const outgoing = this.#frames.write({ type: FRAME.request, id, payload })
+      const unwatch = onSilent && this.#parts.silence.watch(this.#target.peerId, onSilent)
       const settle = (outcome: Uint8Array | DbClusterError): void => {
         this.#pending.delete(id)
         clearTimeout(timer)
+        unwatch?.()
         signal?.removeEventListener('abort', onAbort)
         if (outcome instanceof Uint8Array) resolve(outcome)
         else reject(outcome)

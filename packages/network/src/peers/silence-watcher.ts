@@ -1,0 +1,85 @@
+import { Listeners } from '../listeners.js'
+import type { Parts } from '../parts.js'
+
+/** `silenceMs` has so many ticks. The watcher counts ticks and not time, so a stall of this process counts as one at most. */
+const SILENT_TICKS = 6
+/** The first tick may come right after the request. */
+const PROBE_TICKS = 2
+
+interface Watched {
+  /** One for each unanswered request. */
+  readonly listeners: Listeners<[]>
+  /** Ticks since the last bytes from the peer. */
+  ticks: number
+  /** Nothing has arrived since the last request. The watch then goes on, even if that request has timed out. */
+  owesResponse: boolean
+  isProbing: boolean
+}
+
+/** Probes peers whose responses are late, to distinguish a slow request from a peer that sends nothing at all. */
+export class SilenceWatcher {
+  readonly #parts: Parts
+  /** Connected peers, and peers with unanswered requests. */
+  readonly #peers = new Map<string, Watched>()
+  #timer: NodeJS.Timeout | undefined
+
+  constructor(parts: Parts) {
+    this.#parts = parts
+  }
+
+  /** Watches a peer for one request. @returns the function to call when the request has ended */
+  watch(peerId: string, onSilent: () => void): () => void {
+    const { logger, config } = this.#parts
+    let watched = this.#peers.get(peerId)
+    if (watched === undefined) {
+      watched = { listeners: new Listeners(logger), ticks: 0, owesResponse: true, isProbing: false }
+      this.#peers.set(peerId, watched)
+    }
+    watched.owesResponse = true
+    this.#timer ??= setInterval(() => this.#tick(), config.silenceMs / SILENT_TICKS).unref()
+    return watched.listeners.add(onSilent)
+  }
+
+  isSilent(peerId: string): boolean {
+    return (this.#peers.get(peerId)?.ticks ?? 0) >= SILENT_TICKS
+  }
+
+  /** Any bytes from a peer end its silence. */
+  heard(peerId: string): void {
+    const watched = this.#peers.get(peerId)
+    if (watched === undefined) return
+    watched.ticks = 0
+    watched.owesResponse = false
+  }
+
+  stop(): void {
+    clearInterval(this.#timer)
+    this.#timer = undefined
+    this.#peers.clear()
+  }
+
+  #tick(): void {
+    const connected = this.#parts.connections.peers()
+    for (const [peerId, watched] of [...this.#peers]) {
+      // A dial has its own timeout, and a new connection shows that the peer responds.
+      if (!connected.includes(peerId)) this.heard(peerId)
+      if (watched.listeners.size === 0 && !watched.owesResponse) {
+        this.#peers.delete(peerId)
+        continue
+      }
+      watched.ticks += 1
+      if (watched.ticks >= PROBE_TICKS && !watched.isProbing) this.#probe(peerId, watched)
+      if (watched.ticks >= SILENT_TICKS) watched.listeners.emit()
+    }
+    if (this.#peers.size === 0) this.stop()
+  }
+
+  #probe(peerId: string, watched: Watched): void {
+    const onEnd = (): void => {
+      watched.isProbing = false
+    }
+    watched.isProbing = true
+    watched.owesResponse = true
+    void this.#parts.health.probe(peerId).then(onEnd, onEnd)
+  }
+}
