@@ -7,6 +7,8 @@ export interface Deadline {
   remainingMs(): number
   /** The error for the caller: why the signal aborted. */
   error(what: string, mayBeApplied: boolean): DbClusterError
+  /** Aborts the signal now. */
+  abort(): void
   /** Frees the timer; call it always. */
   release(): void
 }
@@ -46,6 +48,7 @@ export const startDeadline = ({ timeoutMs, signal, closing }: DeadlineInit): Dea
             hint: 'set a longer timeoutMs, or check the status of the database',
           })
     },
+    abort,
     release: () => {
       clearTimeout(timer)
       closing.removeEventListener('abort', abort)

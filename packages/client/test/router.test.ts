@@ -1,5 +1,6 @@
 import type { Operation } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
+import { mayHedge } from '../src/libp2p/hedged-read.js'
 import { Placements } from '../src/libp2p/placements.js'
 import { Router } from '../src/libp2p/router.js'
 import { ATTEMPTS_MAX, backoffMs, worthAnotherAttempt } from '../src/retry.js'
@@ -9,10 +10,17 @@ const read: Operation = { op: 'query', database: 'users', statement: { sql: 'S' 
 const staleRead: Operation = { op: 'query', database: 'users', statement: { sql: 'S' }, consistency: 'none' }
 
 describe('the router', () => {
-  const make = (connected: readonly string[]) => {
+  const make = (connected: readonly string[], silent: readonly string[] = []) => {
     const placements = new Placements()
     placements.set('k', ['leader', 'follower'])
-    return { placements, router: new Router(placements, () => connected) }
+    return {
+      placements,
+      router: new Router(
+        placements,
+        () => connected,
+        (peer) => silent.includes(peer),
+      ),
+    }
   }
 
   test('goes to the leader, then the other replicas, then anybody, then round again', () => {
@@ -28,6 +36,21 @@ describe('the router', () => {
     expect(router.choose(write, 'k', failed)).toBe('leader')
   })
 
+  test.each<[string, Operation, string]>([
+    ['a write', write, 'follower'],
+    ['a new transaction', { op: 'interact', database: 'users', statements: [] }, 'follower'],
+    ['an open transaction', { op: 'interact', database: 'users', statements: [], transaction: 't' }, 'leader'],
+    ['a job', { op: 'transfer', transfer: `leader-${'a'.repeat(32)}` }, 'leader'],
+  ])('chooses for %s while the leader is silent', (_name, operation, expected) => {
+    expect(make(['follower', 'leader'], ['leader']).router.choose(operation, 'k', new Set())).toBe(expected)
+  })
+
+  test('prefers a node that has failed to a silent one, and the leader if all are silent', () => {
+    const both = ['follower', 'leader']
+    expect(make(both, ['leader']).router.choose(write, 'k', new Set(['follower']))).toBe('follower')
+    expect(make(both, both).router.choose(write, 'k', new Set())).toBe('leader')
+  })
+
   test('never chooses a node that is not connected, and none when none is', () => {
     expect(make(['other']).router.choose(write, 'k', new Set())).toBe('other')
     expect(make([]).router.choose(write, 'k', new Set())).toBeUndefined()
@@ -39,6 +62,16 @@ describe('the router', () => {
     expect(new Set(times.map(() => router.choose(staleRead, 'k', new Set())))).toEqual(new Set(['leader', 'follower']))
     expect(new Set(times.map(() => router.choose({ op: 'list' }, undefined, new Set()))).size).toBe(3)
   })
+})
+
+test.each<[Operation, boolean]>([
+  [read, true],
+  [{ op: 'list' }, true],
+  [write, false],
+  [{ op: 'hibernate', database: 'users' }, false],
+  [{ op: 'transfer', transfer: 't' }, false],
+])('%j may go to two nodes at once: %s', (operation, expected) => {
+  expect(mayHedge(operation)).toBe(expected)
 })
 
 describe('placements', () => {

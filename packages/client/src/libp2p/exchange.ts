@@ -23,12 +23,22 @@ export interface Nodes extends Pick<NetworkPackage, 'decodeMessage' | 'encodeMes
   readonly network: Network
 }
 
+/** What a request needs beside its operation. */
+export interface Sending extends Pick<TransportCallOptions, 'credential' | 'requestId'> {
+  readonly deadline: Deadline
+  /** Called repeatedly while the node is silent. */
+  readonly onSilent?: (() => void) | undefined
+}
+
+/** Every request has a listener, so that the network probes its node and later requests can avoid it. */
+const keepWaiting = (): void => undefined
+
 /** One attempt: one request frame to one node, and its answer. */
 export const exchange = async <O extends OperationName>(
   { network, encodeMessage, decodeMessage }: Nodes,
   peerId: string,
   operation: OperationOf<O>,
-  { credential, requestId, deadline }: Pick<TransportCallOptions, 'credential' | 'requestId'> & { deadline: Deadline },
+  { credential, requestId, deadline, onSilent = keepWaiting }: Sending,
 ): Promise<TransportAnswer<O>> => {
   const timeoutMs = Math.max(1, deadline.remainingMs())
   // JSON is the shortest way for rows, also where their values are wanted.
@@ -41,7 +51,7 @@ export const exchange = async <O extends OperationName>(
   }
   let response: unknown
   try {
-    const options = { signal: deadline.signal, timeoutMs }
+    const options = { signal: deadline.signal, timeoutMs, onSilent }
     response = decodeMessage(await network.request(peerId, CLIENT_PROTOCOL, encodeMessage(request), options))
   } catch (error) {
     throw localFault(error, operation.op, deadline)

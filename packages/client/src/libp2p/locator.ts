@@ -21,7 +21,8 @@ export class Locator {
   }
 
   locate(key: string, database: string, credential: string | undefined): void {
-    const [peerId] = this.#nodes.network.connectedPeers()
+    const { network } = this.#nodes
+    const peerId = network.connectedPeers().find((peer) => !network.health(peer).silent)
     if (peerId === undefined || this.#running.has(key) || this.#running.size >= LOCATES_MAX) return
     this.#running.add(key)
     void this.#ask(peerId, database, credential)

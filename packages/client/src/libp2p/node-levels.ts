@@ -1,5 +1,5 @@
 import { DbClusterError, FIRST_LEVEL, levelFor, type Operation } from '@dbcluster/protocol/client'
-import { exchange, type Nodes } from './exchange.js'
+import { exchange, type Nodes, type Sending } from './exchange.js'
 
 /** Keeps new operations away from nodes of an older release, which would refuse them as malformed. */
 export class NodeLevels {
@@ -16,7 +16,7 @@ export class NodeLevels {
    * Checks that a node knows an operation. Returns no promise where nothing has to be asked, as for all of the first release.
    * @throws DbClusterError `UPGRADE_REQUIRED`, and what the node answers when it is asked for its status
    */
-  check(peerId: string, operation: Operation, options: Parameters<typeof exchange>[3]): Promise<void> | undefined {
+  check(peerId: string, operation: Operation, options: Sending): Promise<void> | undefined {
     const needed = levelFor(operation)
     if (needed <= (this.#levels.get(peerId) ?? FIRST_LEVEL)) return undefined
     return exchange<'networkStatus'>(this.#nodes, peerId, { op: 'networkStatus' }, options).then(({ result }) => {

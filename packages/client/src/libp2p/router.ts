@@ -5,9 +5,11 @@ import type { Placements } from './placements.js'
 export class Router {
   readonly #placements: Placements
   readonly #connectedPeers: () => readonly string[]
+  readonly #isSilent: (peerId: string) => boolean
   #turn = 0
 
-  constructor(placements: Placements, connectedPeers: () => readonly string[]) {
+  constructor(placements: Placements, connectedPeers: () => readonly string[], isSilent: (peerId: string) => boolean) {
+    this.#isSilent = isSilent
     this.#placements = placements
     this.#connectedPeers = connectedPeers
   }
@@ -15,6 +17,7 @@ export class Router {
   /**
    * The best connected node that has not failed in this call: first the leader's node, then nodes with another replica,
    * then the others in turn. For a transfer, first the node that has its file. If all have failed, the best one again.
+   * Skips silent nodes unless all are silent, or the request belongs to a transfer or an open transaction there.
    * `undefined` if no node is connected.
    */
   choose(operation: Operation, key: string | undefined, failed: ReadonlySet<string>): string | undefined {
@@ -26,7 +29,12 @@ export class Router {
     const replicas = known.filter((peer) => connected.includes(peer))
     const others = connected.filter((peer) => !known.includes(peer))
     const order = [...(needsLeader(operation) ? replicas : rotate(replicas, this.#turn)), ...rotate(others, this.#turn)]
-    return order.find((peer) => !failed.has(peer)) ?? order[0]
+    const isBound = 'transfer' in operation || (operation.op === 'interact' && operation.transaction !== undefined)
+    const isUsable = (peer: string): boolean => !this.#isSilent(peer) || (isBound && peer === known[0])
+    const isFresh = (peer: string): boolean => !failed.has(peer)
+    return (
+      order.find((peer) => isFresh(peer) && isUsable(peer)) ?? order.find(isUsable) ?? order.find(isFresh) ?? order[0]
+    )
   }
 }
 

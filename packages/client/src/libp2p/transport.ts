@@ -11,6 +11,7 @@ import { ATTEMPTS_MAX, Attempts, backoffMs, isWorthWaiting } from '../retry.js'
 import type { OperationOf, Transport, TransportAnswer, TransportCallOptions, TransportStatus } from '../transport.js'
 import { checkTexts } from './check-texts.js'
 import { exchange, type Nodes } from './exchange.js'
+import { hedgedRead, mayHedge } from './hedged-read.js'
 import { Locator } from './locator.js'
 import { NodeLevels } from './node-levels.js'
 import { Placements } from './placements.js'
@@ -37,6 +38,7 @@ export class NodeTransport implements Transport {
   readonly #closing = new Cancellation()
   /** Addresses of nodes that do not seem to have our network key or version; none once a node is connected. */
   readonly #mismatches = new Map<string, string>()
+  readonly #isSilent = (peerId: string): boolean => this.#network.health(peerId).silent === true
   #starting: Promise<void> | undefined
   #started = false
   #wasConnected = false
@@ -46,7 +48,7 @@ export class NodeTransport implements Transport {
     this.#nodes = nodes
     this.#network = network
     this.#config = config
-    this.#router = new Router(this.#placements, () => network.connectedPeers())
+    this.#router = new Router(this.#placements, () => network.connectedPeers(), this.#isSilent)
     this.#locator = new Locator(nodes, this.#placements, this.#closing)
     this.#levels = new NodeLevels(nodes)
     network.onKeyMismatch((address, cause) => this.#mismatches.set(address, cause))
@@ -98,6 +100,8 @@ export class NodeTransport implements Transport {
     } catch (error) {
       throw attempts.outcome(error)
     } finally {
+      // A hedged read may still wait at other nodes.
+      deadline.abort()
       deadline.release()
     }
   }
@@ -109,18 +113,27 @@ export class NodeTransport implements Transport {
   ): Promise<TransportAnswer<O>> {
     const key = placementKey(operation, options.credential)
     const failed = new Set<string>()
+    let sent = 0
+    const send = async (peerId: string, onSilent?: () => void): Promise<TransportAnswer<O>> => {
+      sent += 1
+      const sending = { deadline, onSilent, ...options }
+      const checking = this.#levels.check(peerId, operation, sending)
+      if (checking !== undefined) await checking
+      return await exchange<O>(this.#nodes, peerId, attempts.next(operation), sending)
+    }
+    const choose = (asked: ReadonlySet<string>): string | undefined => this.#router.choose(operation, key, asked)
+    let lastResort: string | undefined
     for (let attempt = 1; ; attempt++) {
       if (this.#network.connectedPeers().length === 0) await this.#anyPeer(deadline)
-      const peerId = this.#router.choose(operation, key, failed)
+      const peerId = lastResort ?? choose(failed)
       if (peerId === undefined) throw this.#unreachable(deadline)
       if (deadline.signal.aborted) throw deadline.error(operation.op, false)
       try {
-        const sending = { deadline, ...options }
-        const checking = this.#levels.check(peerId, operation, sending)
-        if (checking !== undefined) await checking
-        const answer = await exchange<O>(this.#nodes, peerId, attempts.next(operation), sending)
+        const answer = await (mayHedge(operation)
+          ? hedgedRead(peerId, { send, choose, isSilent: this.#isSilent })
+          : send(peerId))
         this.#learn(operation, key, { servedBy: answer.meta.servedBy, credential: options.credential })
-        return { result: answer.result, meta: { ...answer.meta, attempts: (answer.meta.attempts ?? 1) + attempt - 1 } }
+        return { result: answer.result, meta: { ...answer.meta, attempts: (answer.meta.attempts ?? 1) + sent - 1 } }
       } catch (error) {
         // A node that did not answer in time may stand still: the next call asks another one.
         if (key !== undefined && isDbClusterError(error) && error.status >= 500) this.#placements.drop(key)
@@ -130,11 +143,14 @@ export class NodeTransport implements Transport {
         if (!isTooOld && !attempts.failed(error)) throw error
         if (attempt >= ATTEMPTS_MAX) throw error
         // If there is a node that has not failed yet, we ask it at once. If all have failed, we wait first.
-        const fresh =
-          !failed.has(peerId) && this.#network.connectedPeers().some((peer) => peer !== peerId && !failed.has(peer))
         failed.add(peerId)
-        if (!fresh && (isTooOld || !isWorthWaiting(error.code))) throw error
-        const waitMs = fresh ? 0 : backoffMs(attempt, this.#config.random)
+        const untried = this.#network.connectedPeers().filter((peer) => !failed.has(peer))
+        const fresh = !untried.every(this.#isSilent)
+        const isFinal = isTooOld || !isWorthWaiting(error.code)
+        if (isFinal && untried.length === 0) throw error
+        // A silent node may only have stalled, so it gets the request before the call fails.
+        lastResort = !fresh && (isFinal || attempt === ATTEMPTS_MAX - 1) ? untried[0] : undefined
+        const waitMs = fresh || lastResort !== undefined ? 0 : backoffMs(attempt, this.#config.random)
         if (waitMs >= deadline.remainingMs()) throw error
         if (waitMs > 0) await pause(waitMs, deadline.signal)
         if (deadline.signal.aborted) throw deadline.error(operation.op, false)
