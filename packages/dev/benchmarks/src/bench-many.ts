@@ -1,45 +1,65 @@
+import { readFile, writeFile } from 'node:fs/promises'
 import { bareBinary } from '@dbcluster/testkit'
 import { asleepRow } from './many/asleep.js'
-import { awakeRow, readsOfAwake } from './many/awake.js'
 import { failoverRow } from './many/failover.js'
 import { Fleet } from './many/fleet.js'
-import { idleRow } from './many/idle.js'
 import { libsqlRow } from './many/libsql.js'
 import { manyReport } from './many/many-report.js'
 import { measureRows, type Row } from './many/measure-rows.js'
 import { migrateRow } from './many/migrate.js'
-import { mixedRow } from './many/mixed.js'
-import { type ManyPart, type ManyValues, manyConfig } from './many/options.js'
+import { type ManyConfig, type ManyPart, type ManyValues, manyConfig } from './many/options.js'
+import { plot } from './many/plot.js'
+import { findPoint, parsePoints, pointsReport } from './many/points.js'
 import { progress } from './many/progress.js'
+import { sweep } from './many/sweep.js'
+import { planSweep, READS_OF_ONE, sweepResults } from './many/sweep-plan.js'
 import { writesRow } from './many/writes.js'
 
-/** Many databases beside one, and beside bare clusters. Exits with 1 if a row could not be measured. */
+/**
+ * Many databases beside one, and beside bare clusters. Exits with 1 if a figure could not be measured or drawn.
+ * @returns the report; nothing with `--from`
+ */
 export const benchMany = async (runs: number, values: ManyValues): Promise<string> => {
   const config = manyConfig(runs, values)
+  const report = config.from === undefined ? await measure(config) : ''
+  await draw(config, report).catch((error: Error) => {
+    progress(`no plot: ${error.message}`)
+    process.exitCode = 1
+  })
+  return report
+}
+
+const draw = async ({ plot: file, from }: ManyConfig, report: string): Promise<void> => {
+  if (file === undefined) return
+  const points = parsePoints(from === undefined ? report : await readFile(from, 'utf8'))
+  if (points.length === 0) throw new Error('the output has no figures of the parts awake, idle, mixed or beside')
+  await writeFile(file, plot(points))
+  progress(`the plot is in ${file}`)
+}
+
+const measure = async (config: ManyConfig): Promise<string> => {
   const { version } = await bareBinary()
   await using fleet = new Fleet(config)
-  const readsOfOne = (): Promise<number> => readsOfAwake(fleet, 1)
-  const parts: Record<ManyPart, Row | readonly Row[]> = {
-    writes: writesRow(fleet),
-    libsql: libsqlRow(fleet),
-    awake: awakeRow(fleet, readsOfOne),
-    idle: idleRow(fleet),
-    mixed: config.mixed.map((count) => mixedRow(fleet, count)),
-    asleep: asleepRow(fleet, readsOfOne),
+  const measureParts = (rows: Partial<Record<ManyPart, Row>>) =>
+    measureRows(
+      config.parts.flatMap((part) => rows[part] ?? []),
+      { progress, onFailure: () => fleet.recover() },
+    )
+  const first = await measureParts({ writes: writesRow(fleet), libsql: libsqlRow(fleet) })
+  const points = await sweep(fleet, planSweep(config))
+  const last = await measureParts({
+    asleep: asleepRow(fleet, findPoint(points, READS_OF_ONE)),
     migrate: migrateRow(fleet),
     stop: failoverRow(fleet, 'stop'),
     kill: failoverRow(fleet, 'kill'),
     freeze: failoverRow(fleet, 'freeze'),
-  }
-  const rows = config.parts.flatMap((part) => parts[part])
-  const results = await measureRows(rows, { progress, onFailure: () => fleet.discard() })
-  if (results.some(({ failure }) => failure !== undefined)) process.exitCode = 1
+  })
+  const results = [...first, ...sweepResults(config, points), ...last]
+  if ([...results, ...points].some(({ failure }) => failure !== undefined)) process.exitCode = 1
   return [
     '# Many databases',
-    '',
-    manyReport(results),
-    '',
-    `rqlite ${version}, three nodes, timing \`lan\`, \`--runs ${runs} --seconds ${config.seconds}\`.`,
-    '',
-  ].join('\n')
+    ...(results.length === 0 ? [] : [manyReport(results)]),
+    ...(points.length === 0 ? [] : [pointsReport(points)]),
+    `rqlite ${version}, three nodes, timing \`lan\`, \`--runs ${config.runs} --seconds ${config.seconds}\`.\n`,
+  ].join('\n\n')
 }

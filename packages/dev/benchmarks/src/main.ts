@@ -130,7 +130,8 @@ const main = async (): Promise<void> => {
   const { run, runs } = BENCHMARKS[name]
   const wanted = positiveInteger('runs', values.rounds ?? values.runs ?? runs)
   const before = describeMachine()
-  process.stdout.write(`${await run(wanted, values)}\n${before}\n`)
+  const report = await run(wanted, values)
+  if (report !== '') process.stdout.write(`${report}\n${before}\n`)
 }
 
 await main().catch((error: NodeJS.ErrnoException) => {

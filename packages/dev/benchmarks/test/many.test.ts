@@ -2,6 +2,9 @@ import { expect, test } from '@jest/globals'
 import { manyReport } from '../src/many/many-report.js'
 import { measureRows, type Result, type Row } from '../src/many/measure-rows.js'
 import { manyConfig } from '../src/many/options.js'
+import { plot } from '../src/many/plot.js'
+import { type Point, parsePoints, pointsReport } from '../src/many/points.js'
+import { planSweep } from '../src/many/sweep-plan.js'
 import { within } from '../src/many/within.js'
 import { untilSteady } from '../src/throughput/until-steady.js'
 
@@ -10,7 +13,7 @@ const HEADING = { title: 'reads', unit: 'reads/s', target: { min: 0.7 } }
 test('without options, all parts run with the counts of the targets', () => {
   const config = manyConfig(3, {})
   expect(config).toMatchObject({ awake: 100, sleepers: 1_000, mixed: [20, 60], led: 30, migrations: 200, runs: 3 })
-  expect(config.parts).toHaveLength(10)
+  expect(config.parts).toHaveLength(11)
 })
 
 test('parts run in the order that shares their databases', () => {
@@ -27,6 +30,8 @@ test.each([
   ['migrations', '', '--migrations : a positive integer'],
   ['seconds', 'Infinity', '--seconds Infinity: a positive number'],
   ['profile', '', '--profile: a directory'],
+  ['plot', 'a.png', '--plot a.png: a file'],
+  ['from', 'a.md', '--from needs --plot'],
   ['databases', '5', '--databases is not an option of many'],
 ])('--%s "%s" is refused', (option, value, message) => {
   expect(() => manyConfig(1, { [option]: value })).toThrow(message)
@@ -59,28 +64,33 @@ test('the reason of a failure is one line, without headers and stack', () => {
   ).toBe('- Failed: reads: HTTP/1.1 504 {"code":"TIMEOUT"}')
 })
 
-test('baselines run first and once, and a failure ends only its own row', async () => {
-  const steps: string[] = []
-  const step = (name: string, figure?: number) => async () => {
-    steps.push(name)
-    if (figure === undefined) throw new Error(name)
-    return figure
-  }
-  const row = (baseline: () => Promise<number>, value: () => Promise<number>): Row => ({
-    ...HEADING,
-    baseline,
-    measure: async (figures) => {
-      figures.value = await value()
-    },
-  })
-  const one = step('one', 10)
-  const rows = [row(one, step('overload')), row(step('no baseline'), step('skipped', 1)), row(one, step('many', 8))]
-  const results = await measureRows(rows, {
-    progress: () => undefined,
-    onFailure: async () => void steps.push('reset'),
-  })
-  expect(steps).toEqual(['one', 'no baseline', 'reset', 'overload', 'reset', 'many'])
-  expect(results).toMatchObject([{ base: 10, failure: 'overload' }, { failure: 'no baseline' }, { base: 10, value: 8 }])
+test('a failure ends only its own row', async () => {
+  const rows: Row[] = [
+    { ...HEADING, measure: () => Promise.reject(new Error('overload')) },
+    { ...HEADING, measure: async (figures) => void Object.assign(figures, { value: 8 }) },
+  ]
+  let resets = 0
+  const results = await measureRows(rows, { progress: () => undefined, onFailure: async () => void resets++ })
+  expect(results).toMatchObject([{ failure: 'overload' }, { value: 8 }])
+  expect(resets).toBe(1)
+})
+
+test('each figure is measured once, and the number of databases only rises on each side', () => {
+  const plan = planSweep(manyConfig(1, { parts: 'awake,asleep,mixed', mixed: '60,20' }))
+  expect(plan.map(({ side, metric, count }) => `${side} ${metric} ${count}`).join(', ')).toBe(
+    'ours reads 1, ours mixed 20, ours mixed 60, ours reads 100, bare mixed 20, bare mixed 60',
+  )
+})
+
+test('the plot of saved outputs has the latest figures, names failures, and omits what did not run', () => {
+  const ours: Point = { side: 'ours', metric: 'reads', count: 20 }
+  const earlier = pointsReport([
+    { ...ours, value: 99_999 },
+    { ...ours, side: 'bare', failure: 'timeout' },
+  ])
+  const svg = plot(parsePoints(`${earlier}\n${pointsReport([{ ...ours, value: 12_345 }])}`))
+  expect(svg).toMatch(/20 databases.*>12,345<.*>failed</s)
+  expect(svg).not.toMatch(/99,999|idle|NaN/)
 })
 
 test('work that hangs becomes a failure', async () => {

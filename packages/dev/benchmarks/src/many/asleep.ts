@@ -1,15 +1,17 @@
 import type { HttpAddress } from '../throughput/protocols.js'
 import type { Fleet } from './fleet.js'
-import type { Baseline, Row } from './measure-rows.js'
+import type { Row } from './measure-rows.js'
+import type { Point } from './points.js'
 import { rates, SPREAD_READS } from './rates.js'
 
 /** Reads that are spread over many sleeping databases. The row fails if a read wakes one. */
-export const asleepRow = (fleet: Fleet, baseline: Baseline): Row => ({
+export const asleepRow = (fleet: Fleet, baseline: Point | undefined): Row => ({
   title: `reads over ${fleet.config.sleepers} sleeping databases, each with its own token, to reads of one`,
   unit: 'reads/s',
   target: { min: 0.5 },
-  baseline,
   measure: async (figures) => {
+    if (baseline?.value === undefined) throw new Error(`no baseline: ${baseline?.failure}`)
+    figures.base = baseline.value
     const servers = await fleet.asleep(fleet.config.sleepers)
     const urls = servers.ours.nodes.map(({ url }) => url)
     const addresses = servers.databases.flatMap((database) => {

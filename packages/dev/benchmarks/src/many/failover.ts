@@ -1,7 +1,7 @@
-import { processesBelow, signalProcess, type TestNode } from '@dbcluster/testkit'
+import { eventually, processesBelow, signalProcess, type TestNode } from '@dbcluster/testkit'
 import { leadingNode } from '../leading-node.js'
-import { inGroups } from '../throughput/clusters.js'
-import type { Fleet } from './fleet.js'
+import { inGroups, type Servers } from '../throughput/clusters.js'
+import { type Fleet, NODES } from './fleet.js'
 import { longestWaitMs } from './longest-wait.js'
 import type { Row } from './measure-rows.js'
 import { progress } from './progress.js'
@@ -9,8 +9,9 @@ import { within } from './within.js'
 
 /** The period of the timing `lan`. */
 const PERIOD_MS = 1_000
-/** A node leads a third of the databases. The search tries at most so many for each needed database. */
-const CANDIDATES_EACH = 10
+/** Nodes move leaders while their numbers differ by at least `difference`, and by more than `factor`. */
+const UNEVEN = { difference: 4, factor: 1.5 } as const
+const EVEN_WAIT = { limitMs: 60_000, everyMs: 2_000 } as const
 
 const FAULTS = {
   stop: { title: 'stops in order', signal: 'SIGTERM', periods: 0.5 },
@@ -25,49 +26,48 @@ export const failoverRow = (fleet: Fleet, fault: keyof typeof FAULTS): Row => ({
   target: { max: FAULTS[fault].periods },
   measure: async (figures) => {
     figures.base = PERIOD_MS
-    let databases: readonly string[] = []
     for (let run = 0; run < fleet.config.runs; run += 1) {
-      const { ours } = await fleet.asleep(0)
-      const led = await wakeLedByOne(fleet, databases)
-      const { leader } = led
-      databases = led.databases
+      await fleet.restartNodes()
+      // Nodes even out their leaders, so one node leads enough databases only if the others do too.
+      const servers = await fleet.awake(NODES * fleet.config.led)
+      const { ours } = servers
+      const { leader, led } = await busiestLeader(servers)
+      const databases = led.slice(0, fleet.config.led)
       const strike = async (): Promise<void> => {
         const leaders = await Promise.all(databases.map((database) => leadingNode(ours, database)))
         progress(
-          `  node-${leader.index} leads ${leaders.filter((one) => one === leader).length} databases, and ${FAULTS[fault].title}`,
+          `  node-${leader.index} leads ${leaders.filter((one) => one === leader).length} busy databases, and ${FAULTS[fault].title}`,
         )
         if (fault === 'stop') await within('the node stops', leader.kill(FAULTS.stop.signal))
         else signalMachine(leader, FAULTS[fault].signal)
       }
       try {
-        const waitMs = await longestWaitMs(ours, { ...led, strike, seconds: fleet.config.seconds })
+        const waitMs = await longestWaitMs(ours, { leader, databases, strike, seconds: fleet.config.seconds })
         figures.value = Math.max(figures.value ?? 0, waitMs)
       } finally {
         signalMachine(leader, 'SIGKILL')
         await leader.kill('SIGKILL')
       }
-      await leader.start()
-      await ours.settled()
-      for (const database of databases) await fleet.wake(database)
     }
   },
 })
 
-/** No request chooses a leader. So this wakes databases, the likely ones first, and keeps those that the first one's node leads. */
-const wakeLedByOne = async (fleet: Fleet, likely: readonly string[]) => {
-  const { led } = fleet.config
-  const [first = '', ...candidates] = new Set([...likely, ...fleet.names(CANDIDATES_EACH * led)])
-  const leader = await fleet.wake(first)
-  const databases = [first]
-  while (databases.length < led) {
-    if (candidates.length === 0)
-      throw new Error(`node-${leader.index} leads only ${databases.length} of the ${led} databases needed`)
-    await inGroups(candidates.splice(0, led - databases.length), async (database) => {
-      if ((await fleet.wake(database)) === leader) databases.push(database)
-      else await fleet.sleep(database)
-    })
+/** The node that leads most databases, once leaders have stopped moving or the wait for that is over. */
+const busiestLeader = async ({ ours, databases }: Servers) => {
+  const survey = async () => {
+    const leaders = new Map<string, TestNode>()
+    await inGroups(databases, async (database) => void leaders.set(database, await leadingNode(ours, database)))
+    const shares = ours.nodes.map((leader) => ({
+      leader,
+      led: databases.filter((name) => leaders.get(name) === leader),
+    }))
+    const counts = shares.map(({ led }) => led.length)
+    progress(`  the nodes lead ${counts.join(', ')} databases`)
+    const [most, fewest] = [Math.max(...counts), Math.min(...counts)]
+    const isEven = most - fewest < UNEVEN.difference || most <= UNEVEN.factor * fewest
+    return { isEven, ...shares.reduce((best, share) => (share.led.length > best.led.length ? share : best)) }
   }
-  return { leader, databases }
+  return eventually('even leaders', () => survey().then((found) => found.isEven && found), EVEN_WAIT).catch(survey)
 }
 
 /** Signals the node and all its processes, as if its machine had failed. */

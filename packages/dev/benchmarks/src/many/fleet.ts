@@ -9,6 +9,8 @@ import { STALL_MS, within } from './within.js'
 
 /** Matches the first `--migrations` databases, and no others. */
 export const MIGRATED = `${DATABASE}*`
+/** Each node has a replica of each database. */
+export const NODES = 3
 /** The most that a node accepts. */
 const DATABASES_MAX = 60_000
 const PROGRESS_EVERY = 20
@@ -68,7 +70,7 @@ export class Fleet implements AsyncDisposable {
   /** Wakes or creates a database. @returns the node that leads it */
   async wake(database: string): Promise<TestNode> {
     const ours = await this.#started()
-    if (this.#created.has(database)) await restOfOurs(ours, [database]).end()
+    if (this.#created.has(database)) await eventually(`wake ${database}`, () => ours.ask(0, { op: 'wake', database }))
     else {
       const statements = [...TABLES, FILL].map((sql) => ({ sql }))
       await ours.ask(0, { op: 'transaction', database, statements }, { timeoutMs: STALL_MS })
@@ -94,6 +96,26 @@ export class Fleet implements AsyncDisposable {
     const ours = await this.#started()
     const [running, expected] = [ours.rqliteds().length, this.#awake.size * ours.nodes.length]
     if (running !== expected) throw new Error(`${running} rqlited run, but ${expected} should`)
+  }
+
+  /** Starts the nodes that a fault has ended, and waits for their replicas. */
+  async restartNodes(): Promise<void> {
+    const ours = await this.#started()
+    for (const node of ours.nodes.filter(({ running }) => !running)) {
+      progress(`  node-${node.index} starts again`)
+      await node.start()
+      progress('  the nodes connect')
+      await ours.settled()
+      progress('  the replicas return')
+      await inGroups([...this.#awake], async (name) => void (await this.wake(name)))
+    }
+  }
+
+  /** After a failure, keeps the cluster if all nodes run and all databases go to sleep: creating them again takes minutes. */
+  async recover(): Promise<void> {
+    const ours = await this.#cluster?.catch(() => undefined)
+    if (ours?.nodes.every(({ running }) => running)) await this.asleep(0).catch(() => this.discard())
+    else await this.discard()
   }
 
   /** Stops the cluster. The next use starts a new one. */
@@ -132,7 +154,7 @@ export class Fleet implements AsyncDisposable {
 const startNodes = ({ awake, mixed, led, profile }: ManyConfig, key: string): Promise<TestCluster> => {
   progress('  the nodes start')
   // A node keeps one place for repairs.
-  const places = Math.max(awake, led, ...mixed) + STARTS_AT_ONCE + 1
+  const places = Math.max(awake, NODES * led, ...mixed) + STARTS_AT_ONCE + 1
   const sets = [
     `database.max_databases=${DATABASES_MAX}`,
     `database.max_awake=${places}`,

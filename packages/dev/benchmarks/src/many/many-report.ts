@@ -33,10 +33,12 @@ const cellsOf = ({
   return [title, unit, ...[value, base, ratio].map(format), bound, failure === undefined ? verdict : 'failed']
 }
 
-const format = (value: number): string => {
+/** Three digits, or a whole number; empty for a missing figure. */
+export const format = (value: number): string => {
   if (!Number.isFinite(value)) return ''
   return value >= 100 ? Math.round(value).toLocaleString('en-US') : value.toPrecision(3)
 }
 
-const oneLine = (text: string): string =>
+/** Shortens the reason of a failure. */
+export const oneLine = (text: string): string =>
   text.replaceAll(NOISE, '').replaceAll(/\s+/g, ' ').trim().slice(0, REASON_MAX_CHARACTERS)

@@ -1,8 +1,20 @@
 import { resolve } from 'node:path'
 import { chosen, OptionError, positive, positiveInteger } from '../throughput/options.js'
 
-/** In the order in which they run: later parts use the databases of earlier ones, and the faults come last. */
-const PARTS = ['writes', 'libsql', 'awake', 'idle', 'mixed', 'asleep', 'migrate', 'stop', 'kill', 'freeze'] as const
+/** Later parts use the databases of earlier ones, and the faults come last. */
+const PARTS = [
+  'writes',
+  'libsql',
+  'awake',
+  'idle',
+  'mixed',
+  'beside',
+  'asleep',
+  'migrate',
+  'stop',
+  'kill',
+  'freeze',
+] as const
 /** What can be measured by itself. */
 export type ManyPart = (typeof PARTS)[number]
 
@@ -18,6 +30,8 @@ export const MANY_OPTIONS = {
   migrations: { type: 'string' },
   seconds: { type: 'string' },
   profile: { type: 'string' },
+  plot: { type: 'string' },
+  from: { type: 'string' },
 } as const
 
 /** Their section of `--help`. */
@@ -25,11 +39,13 @@ export const MANY_USAGE = `Of many, which exits with 1 when a part fails:
   --parts ${PARTS.join(',')}
   --awake N         databases of the parts awake and idle (${DEFAULTS.awake})
   --sleepers N      databases of the part asleep, each with its own token (${DEFAULTS.sleepers})
-  --mixed N,N       databases and bare clusters of the part mixed; one row for each count (${DEFAULTS.mixed})
+  --mixed N,N       databases and bare clusters of the parts mixed and beside (${DEFAULTS.mixed})
   --migrations N    databases of the part migrate (${DEFAULTS.migrations})
   --led N           busy databases that the node leads in the parts stop, kill and freeze (${DEFAULTS.led})
   --seconds N       the measured time of each turn (${DEFAULTS.seconds})
-  --profile DIR     writes CPU profiles of the nodes there`
+  --profile DIR     writes CPU profiles of the nodes there
+  --plot FILE.svg   draws the figures of the parts awake, idle, mixed and beside
+  --from FILE       with --plot: draws the saved output of one or more runs, and measures nothing`
 
 /** The options as they were given. */
 export type ManyValues = { readonly [K in keyof typeof MANY_OPTIONS]?: string }
@@ -45,6 +61,8 @@ export interface ManyConfig {
   readonly seconds: number
   readonly runs: number
   readonly profile: string | undefined
+  readonly plot: string | undefined
+  readonly from: string | undefined
 }
 
 /** @throws OptionError for a value that means nothing, and for an option of another benchmark */
@@ -53,6 +71,11 @@ export const manyConfig = (runs: number, values: ManyValues): ManyConfig => {
   const foreign = Object.keys(values).find((name) => !known.includes(name))
   if (foreign !== undefined) throw new OptionError(`--${foreign} is not an option of many: see --help`)
   if (values.profile === '') throw new OptionError('--profile: a directory is expected')
+  if (values.plot?.endsWith('.svg') === false)
+    throw new OptionError(`--plot ${values.plot}: a file that ends in .svg is expected`)
+  if (values.from !== undefined && values.plot === undefined) throw new OptionError('--from needs --plot')
+  // pnpm runs the command in the directory of this package.
+  const directory = process.env.INIT_CWD ?? ''
   const given = { ...DEFAULTS, ...values }
   const parts = Object.fromEntries(PARTS.map((part) => [part, true])) as Record<ManyPart, true>
   return {
@@ -65,5 +88,7 @@ export const manyConfig = (runs: number, values: ManyValues): ManyConfig => {
     seconds: positive('seconds', given.seconds),
     runs,
     profile: given.profile && resolve(given.profile),
+    plot: given.plot && resolve(directory, given.plot),
+    from: given.from && resolve(directory, given.from),
   }
 }

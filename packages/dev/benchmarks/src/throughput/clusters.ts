@@ -113,13 +113,18 @@ export const startBare = async (name: BareName, count: number, started: BareClus
   })
 }
 
-/** Waits for the whole group before it throws: no start is still running then. */
+/** Works on a few items at a time. After a failure it begins no more, and throws when the others have ended. */
 export const inGroups = async <Item>(items: readonly Item[], work: (item: Item) => Promise<void>): Promise<void> => {
-  for (let at = 0; at < items.length; at += STARTS_AT_ONCE) {
-    const group = items.slice(at, at + STARTS_AT_ONCE).map(work)
-    await Promise.allSettled(group)
-    await Promise.all(group)
-  }
+  const queue = [...items]
+  const lanes = Array.from({ length: STARTS_AT_ONCE }, async () => {
+    try {
+      while (queue.length > 0) await work(queue.shift() as Item)
+    } finally {
+      queue.length = 0
+    }
+  })
+  await Promise.allSettled(lanes)
+  await Promise.all(lanes)
 }
 
 /** The rows that inserts have added to all databases of one kind of cluster. */
