@@ -168,7 +168,7 @@ export const createLocalNetwork = async (config: Partial<CoordinatorInit> = {}):
     },
     copy: async (name) => {
       const pieces: Uint8Array[] = []
-      for await (const piece of (await leaderOf(name)).backup('sqlite')) pieces.push(piece)
+      for await (const piece of (await leaderOf(name)).backup('sqlite', { timeoutMs: 600_000 })) pieces.push(piece)
       return Buffer.concat(pieces)
     },
     stop: async () => {
