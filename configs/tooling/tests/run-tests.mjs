@@ -48,9 +48,9 @@ export const runTests = async (jobs, { env, minutes = Number.POSITIVE_INFINITY, 
   const failed = files.filter(({ name }) => failuresOf(tries.get(name)?.[0] ?? []).length > 0)
   if (failed.length > 0) print('running the failed files once more, one at a time')
   await runQueue(failed, (job, lane) => run(job, lane, true), 1)
-  for (const { name } of failed) printFailures(name, tries.get(name))
   const skipped = files.filter(({ name }) => !tries.has(name))
   for (const { name } of skipped) print(`SKIPPED, not begun within ${minutes} min: ${name}`)
+  for (const { name } of failed) printFailures(name, tries.get(name))
   const tests = [...tries.values()].flatMap((ofFile) => ofFile.at(-1))
   const passed = tests.filter(({ status }) => status === 'passed').length
   return { passed, failed: failuresOf(tests).length, skipped: skipped.length }
