@@ -86,6 +86,7 @@ export class Connection {
   /** Clears the prepared statements if the schema has changed. */
   refresh(): void {
     if (this.#currentSchemaVersion() !== this.#schemaVersion) this.#reloadSchema()
+    this.#isSchemaChecked = true
   }
 
   /** Changes with each change of the schema. */

@@ -106,9 +106,6 @@ export class FileReader {
         reject(error)
       }
     }
-    const [first] = all
-    // To begin a transaction and to end it takes as long as a read.
-    if (first !== undefined && all.length === 1) read(first)
-    else this.#lookups.together(() => all.forEach(read))
+    this.#lookups.together(() => all.forEach(read))
   }
 }

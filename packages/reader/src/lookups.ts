@@ -11,6 +11,8 @@ const LARGE_CACHES = 100
 const SMALL_CACHE_KIB = 128
 /** A reader process reads larger results, because copying them would block this process. */
 const LOOKUP_MAX_BYTES = 256 * 1024
+/** How long the transaction on a fixed file stays open. A snapshot of that replica waits for it. */
+const KEEP_MS = 500
 
 interface Opened {
   readonly connection: Connection
@@ -24,6 +26,9 @@ export class Lookups {
   readonly #connections = new LruMap<Opened>(openFilesMax(), { onEvict: (opened) => this.#close(opened) })
   /** Connections with an open transaction, while reads run together. */
   #together: Set<Connection> | undefined
+  /** Connections with an open transaction on a fixed file. */
+  readonly #kept = new Set<Connection>()
+  #timer: NodeJS.Timeout | undefined
 
   /**
    * The rows of a cheap statement. Undefined if it is not cheap or cannot run here.
@@ -52,7 +57,12 @@ export class Lookups {
   #attempt<T>(file: DatabaseFile, read: (connection: Connection) => T): T | undefined {
     try {
       const connection = this.#connection(file)
-      if (this.#together?.has(connection) === false) this.#together.add(connection.begin())
+      if (this.#together?.has(connection) !== true && !this.#kept.has(connection)) {
+        if (file.isFixed === true) this.#keep(connection.begin())
+        else this.#together?.add(connection.begin())
+        // Under another schema, the read may no longer be cheap.
+        connection.refresh()
+      }
       return read(connection)
     } catch (error) {
       if (!(error instanceof ReadFailure) || error.reason === 'bytes') return undefined
@@ -97,12 +107,25 @@ export class Lookups {
 
   #close({ connection }: Opened): void {
     this.#together?.delete(connection)
+    this.#kept.delete(connection)
     connection.close()
+  }
+
+  /** Reads over many databases seldom share a turn of the event loop, so each would lock its file. */
+  #keep(connection: Connection): void {
+    const endAll = (): void => {
+      for (const kept of this.#kept) kept.end()
+      this.#kept.clear()
+      this.#timer = undefined
+    }
+    this.#timer ??= setTimeout(endAll, KEEP_MS).unref()
+    this.#kept.add(connection)
   }
 
   #connection(file: DatabaseFile): Connection {
     const known = this.#connections.get(file.path)
     if (known !== undefined && this.#isCurrent(known, file)) {
+      if (known.file !== file && this.#kept.delete(known.connection)) known.connection.end()
       known.file = file
       return known.connection
     }
@@ -114,9 +137,6 @@ export class Lookups {
   }
 
   #isCurrent({ connection, file }: Opened, wanted: DatabaseFile): boolean {
-    if (file === wanted) return true
-    if (file.run !== wanted.run || !connection.isCurrent()) return false
-    connection.refresh()
-    return true
+    return file === wanted || (file.run === wanted.run && connection.isCurrent())
   }
 }

@@ -8,6 +8,8 @@ export interface DatabaseFile {
   readonly run: string
   /** Whose database it is. Each tenant has a share of the reader processes. @default the same for all */
   readonly tenant?: string
+  /** No read with this very object needs newer data than the first one. Cheap reads then share a transaction for a moment. @default false */
+  readonly isFixed?: boolean
 }
 
 /** One statement that only reads, with its arguments. */

@@ -53,6 +53,32 @@ const COUNT = 'SELECT abs(count(*)) FROM t'
 const turnEnds = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
 
 describe('a file reader', () => {
+  it('keeps its transaction on a fixed file for a moment, and never for another object', async () => {
+    const [lookups, fixed] = [new Lookups(), { ...written.file, isFixed: true }]
+    const statement = { sql: 'SELECT name FROM t WHERE id = 1', params: [] }
+    const nameIn = (file: typeof fixed) => lookups.read(file, statement, LIMITS)?.rows
+    const next = { ...fixed }
+    nameIn(fixed)
+    written.write(`UPDATE t SET name = 'new'`)
+    expect([nameIn(fixed), nameIn(next)]).toEqual(['[["one"]]', '[["new"]]'])
+    written.write(`UPDATE t SET name = 'last'`)
+    while (nameIn(next) !== '[["last"]]') await new Promise((resolve) => setTimeout(resolve, 50))
+    lookups.close()
+  })
+
+  it('leaves a read to a process as soon as its index is gone', () => {
+    const lookups = new Lookups()
+    const statement = { sql: 'SELECT id FROM t WHERE name = ?', params: ['one'] }
+    written.write('CREATE UNIQUE INDEX by_name ON t (name)')
+    written.write(
+      'INSERT INTO t WITH RECURSIVE n(i) AS (SELECT 3 UNION ALL SELECT i + 1 FROM n LIMIT 20000) SELECT i, i FROM n',
+    )
+    expect(lookups.read(written.file, statement, LIMITS)?.rows).toBe('[[1]]')
+    written.write('DROP INDEX by_name')
+    expect(lookups.read(written.file, statement, LIMITS)).toBeUndefined()
+    lookups.close()
+  })
+
   it('reads by key at once, and everything else in a process', async () => {
     const statement = { sql: 'SELECT name FROM t WHERE id = ?', params: [2] }
     const lookups = new Lookups()
