@@ -1,7 +1,14 @@
 import { Deadline } from '@dbcluster/base'
 import type { OperationOf, TransportAnswer, TransportCallOptions } from '@dbcluster/client'
 import type { Consistency, Operation, OperationName } from '@dbcluster/protocol'
-import { FairScheduler, type LeasedRead, type LeasedReadComponents, leasedLevel, leasedRead } from '@dbcluster/query'
+import {
+  FairScheduler,
+  InProgress,
+  type LeasedRead,
+  type LeasedReadComponents,
+  leasedLevel,
+  leasedRead,
+} from '@dbcluster/query'
 import { type LeaseSource, type Leases, LeaseTable } from './leases.js'
 
 /** What a serving process answers reads with. */
@@ -16,6 +23,7 @@ type Answer<O extends OperationName> = TransportAnswer<O> | undefined
 export class LeasedReads {
   readonly #components: LeasedReadsComponents
   readonly #table: LeaseTable
+  readonly #inProgress = new InProgress()
   readonly #scheduler = new FairScheduler(() => performance.now())
 
   constructor(components: LeasedReadsComponents) {
@@ -38,7 +46,7 @@ export class LeasedReads {
 
   /**
    * The result of an operation that only reads; undefined if the node has to answer.
-   * @throws DbClusterError SQLite's error; `RESULT_TOO_LARGE`, `TIMEOUT`, `CANCELLED`
+   * @throws DbClusterError SQLite's error; `CONCURRENCY_LIMITED`, `RESULT_TOO_LARGE`, `TIMEOUT`, `CANCELLED`
    */
   async answer<O extends OperationName>(given: OperationOf<O>, options: TransportCallOptions): Promise<Answer<O>> {
     const operation = given as Operation
@@ -56,8 +64,14 @@ export class LeasedReads {
     try {
       const lease = await deadline.wait(needsBarrier(level) ? leases.proven() : leases.next())
       if (lease === undefined) return undefined
-      const done = await this.#scheduler.take(credential ?? '', deadline)
-      return await this.#read<O>(leases, { operation, lease, startedMs, time: { deadline, timeoutMs } }).finally(done)
+      const { concurrency = [] } = lease
+      this.#inProgress.check(concurrency)
+      this.#inProgress.add(concurrency, 1)
+      const read = { operation, lease, startedMs, time: { deadline, timeoutMs } }
+      return await this.#scheduler
+        .take(credential ?? '', deadline)
+        .then((done) => this.#read<O>(leases, read).finally(done))
+        .finally(() => this.#inProgress.add(concurrency, -1))
     } finally {
       deadline.end()
     }

@@ -12,8 +12,6 @@ const RENEW_MS = 40
 const RETRY = { firstMs: 50, maxMs: 1_000 } as const
 /** The same for `strong` reads. Only the leader's node grants those, and leaders change seldom. */
 const PROVEN_RETRY_MS = 500
-/** The reader checks this often whether a file that is written to has another schema, under which a read may no longer be cheap. */
-const FILE_CHECK_MS = 100
 
 /** A lease pays after this many reads within this time. Fewer reads are cheaper to send to the node. */
 const BUSY = { reads: 2, withinMs: 60_000 } as const
@@ -75,7 +73,6 @@ export class Leases implements Reporter {
   #lease: GrantedLease | undefined
   /** Requests that were answered here, and that the node has not counted yet. */
   #served = 0
-  #fileCheckedAtMs = 0
   #refusals = 0
   #replacement: Promise<void> | undefined
   #nextProven: Promise<GrantedLease | undefined> | undefined
@@ -95,7 +92,7 @@ export class Leases implements Reporter {
     const endsMs = state === 'ended' ? nowMs : Math.max(this.#lease?.untilMs ?? 0, this.#lease?.standing?.untilMs ?? 0)
     const isDue = endsMs - nowMs < RENEW_MS && (this.#retryAtMs ?? nowMs) <= nowMs
     if (isDue && this.#reads.isBurst(nowMs)) this.#replacement ??= this.#replace()
-    return state === 'valid' ? this.#withCheckedFile(nowMs) : undefined
+    return state === 'valid' ? this.#lease : undefined
   }
 
   /** Whether a read has a lease, or should wait for one. If not, it goes to the node, and counts as a reason for the next lease. */
@@ -111,7 +108,7 @@ export class Leases implements Reporter {
   async next(): Promise<GrantedLease | undefined> {
     const nowMs = monotonicMs()
     if (this.current(nowMs) === undefined) await (this.#replacement ?? this.#table.renewals.pending)
-    return this.#stateAt(nowMs) === 'valid' ? this.#withCheckedFile(nowMs) : undefined
+    return this.#stateAt(nowMs) === 'valid' ? this.#lease : undefined
   }
 
   /** A lease after a read through Raft that starts after this call. The reads of one turn of the event loop share a request. */
@@ -147,15 +144,6 @@ export class Leases implements Reporter {
     const state =
       standing !== undefined && atMs < standing.untilMs ? this.#table.renewals.check(standing, atMs) : 'ended'
     return atMs < untilMs ? 'valid' : state
-  }
-
-  /** The reader checks a file when it gets a new object for it. */
-  #withCheckedFile(nowMs: number): GrantedLease | undefined {
-    const lease = this.#lease
-    if (lease?.standing?.isWritten !== true || nowMs - this.#fileCheckedAtMs < FILE_CHECK_MS) return lease
-    this.#fileCheckedAtMs = nowMs
-    this.#lease = { ...lease, file: { ...lease.file } }
-    return this.#lease
   }
 
   async #replace(): Promise<void> {

@@ -263,3 +263,16 @@ describe('reads that may wait', () => {
     expect(await reads.answer({ database: 'users', ...operation } as OperationOf<'batch'>, options)).toBeUndefined()
   })
 })
+
+it('refuses slow reads beyond the limit of concurrency, until one has ended', async () => {
+  grant = () => ({ ...grantFor(60_000), concurrency: [{ of: 'credential', key: 'k', limit: 2 }] })
+  const slow = () =>
+    reads
+      .answer(query('SELECT upper(name) FROM users WHERE id >= ?'), { credential: 'k', timeoutMs: 60_000 } as never)
+      .then(
+        (answer) => answer?.meta.servedBy,
+        ({ code }) => code,
+      )
+  expect(await Promise.all([slow(), slow(), slow()])).toEqual(['node', 'node', 'CONCURRENCY_LIMITED'])
+  expect(await slow()).toBe('node')
+})

@@ -16,7 +16,7 @@ const standingLeases = async (databases: readonly string[] = ['users']) => {
   const node = { grants: true, renewal: {} as Partial<LeaseRenewal> | undefined, reports: [] as LeaseReport['reads'][] }
   const requestLease = async ({ credential, database: name }: LeaseRequest) => {
     const sinceMs = monotonicMs()
-    const standing = { epochs: ['e'], untilMs: sinceMs + 60_000, isWritten: true, name, caller: 'app/key:k' }
+    const standing = { epochs: ['e'], untilMs: sinceMs + 60_000, name, caller: 'app/key:k' }
     const lease = { file: { path: name }, account: { subject: 'key:k' }, sinceMs, untilMs: sinceMs + 100, standing }
     return node.grants && credential === 'key' ? (lease as unknown as GrantedLease) : undefined
   }
@@ -78,12 +78,10 @@ it('reports the last reads of a burst once, and then stays silent', async () => 
   expect(node.reports).toEqual([[['users', 'app/key:k', 3]]])
 })
 
-it("lets the reader check a leader's file again from time to time", async () => {
+it('gives the reader one object for a file during a lease, so that it can keep its transaction', async () => {
   const { readAll } = await standingLeases()
   const fileNow = async () => (await readAll())[0]?.file
   const first = await fileNow()
-  expect(await fileNow()).toBe(first)
   jest.advanceTimersByTime(100)
-  const later = await fileNow()
-  expect([later, later === first]).toEqual([first, false])
+  expect([first?.path, (await fileNow()) === first]).toEqual(['users', true])
 })

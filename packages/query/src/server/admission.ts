@@ -3,6 +3,7 @@ import type { AdmissionLimits } from '../admin/components.js'
 import { callerOf } from '../database/fair-scheduler.js'
 import { Shares } from '../database/shares.js'
 import type { RequestContext } from '../routing/request-context.js'
+import { type ConcurrencyLimit, InProgress, tooMany } from './in-progress.js'
 import { RateLimiter } from './rate-limiter.js'
 
 /** A request that was admitted. */
@@ -16,9 +17,6 @@ export interface Admitted {
 /** Requests that a node works on at once. One app gets half at most ({@link Shares}), however many credentials it has. */
 export const IN_PROGRESS_MAX = 4_000
 
-/** `Retry-After` for a caller with too many requests in progress. */
-const RETRY_AT_ONCE_SECONDS = 0.1
-
 /**
  * Admits requests while their credential and their database stay within their limits on this node. Further requests are refused at
  * once, because a flood would fill any queue.
@@ -27,7 +25,7 @@ export class Admission {
   readonly #limits: AdmissionLimits
   readonly #keyRate: RateLimiter | undefined
   readonly #databaseRate: RateLimiter | undefined
-  readonly #running = new Map<string, number>()
+  readonly #running = new InProgress()
   readonly #apps = new Shares(IN_PROGRESS_MAX)
 
   constructor(limits: AdmissionLimits, nowMs: () => number) {
@@ -40,17 +38,16 @@ export class Admission {
   /** @throws DbClusterError `RATE_LIMITED` or `CONCURRENCY_LIMITED`, with the figures in `details` */
   enter({ principal, hops, request: { operation } }: RequestContext): Admitted {
     // Only the node that the client reached counts the credential.
-    const key = hops === 0 ? `key/${callerOf(principal)}` : undefined
+    const caller = hops === 0 ? callerOf(principal) : undefined
     // The name is not checked yet. An invalid one is refused a moment later.
-    const database = 'database' in operation ? `database/${principal.app}_${operation.database}` : undefined
-    if (key !== undefined) this.#checkRunning(key, this.#limits.keyConcurrency, 'credential')
-    if (database !== undefined) this.#checkRunning(database, this.#limits.databaseConcurrency, 'database')
-    const rate = key === undefined ? undefined : take(this.#keyRate, key, 'credential')
-    if (database !== undefined) take(this.#databaseRate, database, 'database')
+    const name = 'database' in operation ? `${principal.app}_${operation.database}` : undefined
+    const limits = this.concurrencyOf(caller, name)
+    this.#running.check(limits)
+    const rate = caller === undefined ? undefined : take(this.#keyRate, `key/${caller}`, 'credential')
+    if (name !== undefined) take(this.#databaseRate, `database/${name}`, 'database')
     const leaveApp = this.#apps.take(principal.app)
     if (leaveApp === undefined) throw tooMany('app', this.#apps.of(principal.app))
-    const entered = [key, database].filter((counted) => counted !== undefined)
-    for (const counted of entered) this.#running.set(counted, (this.#running.get(counted) ?? 0) + 1)
+    this.#running.add(limits, 1)
     let left = false
     return {
       rate,
@@ -58,7 +55,7 @@ export class Admission {
         if (left) return
         left = true
         leaveApp()
-        for (const counted of entered) this.#leave(counted)
+        this.#running.add(limits, -1)
       },
     }
   }
@@ -73,26 +70,16 @@ export class Admission {
     return database?.remaining === 0 || rate?.remaining === 0 ? 'spent' : (rate ?? 'unlimited')
   }
 
-  #leave(counted: string): void {
-    const count = (this.#running.get(counted) ?? 1) - 1
-    if (count > 0) this.#running.set(counted, count)
-    else this.#running.delete(counted)
-  }
-
-  #checkRunning(counted: string, limit: number, of: 'credential' | 'database'): void {
-    if ((this.#running.get(counted) ?? 0) >= limit) throw tooMany(of, limit)
+  /** The limits for a request of this caller to this database. */
+  concurrencyOf(caller: string | undefined, name: string | undefined): readonly ConcurrencyLimit[] {
+    const limits: ConcurrencyLimit[] = []
+    if (caller !== undefined)
+      limits.push({ of: 'credential', key: `key/${caller}`, limit: this.#limits.keyConcurrency })
+    if (name !== undefined)
+      limits.push({ of: 'database', key: `database/${name}`, limit: this.#limits.databaseConcurrency })
+    return limits
   }
 }
-
-const tooMany = (of: 'credential' | 'database' | 'app', limit: number): DbClusterError =>
-  new DbClusterError(
-    'CONCURRENCY_LIMITED',
-    `this ${of} has ${limit} requests in progress on this node, which is the limit`,
-    {
-      hint: 'wait for an answer before you send the next request',
-      details: { of, limit, remaining: 0, retry_after: RETRY_AT_ONCE_SECONDS },
-    },
-  )
 
 const take = (
   limiter: RateLimiter | undefined,

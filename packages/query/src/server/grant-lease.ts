@@ -10,6 +10,7 @@ import { LEASE_MS, type ReadLease } from '../database/leases/read-lease.js'
 import type { Admission } from './admission.js'
 import type { QueryNode } from './components.js'
 import { accountOf } from './count-usage.js'
+import type { ConcurrencyLimit } from './in-progress.js'
 import { databaseFor } from './only-database.js'
 
 /** The longest wait for a lease. It covers a read through Raft, and a replica that is falling asleep. */
@@ -26,6 +27,8 @@ export interface GrantedLease extends Pick<ReadLease, 'file' | 'term' | 'untilMs
   readonly servedBy: string
   /** What the credential has left of its rate. */
   readonly rate?: RateState
+  /** For the reads that take longer than microseconds. Each process counts its own. @default none */
+  readonly concurrency?: readonly ConcurrencyLimit[]
   /** What the reads count for. Absent: they are not counted. */
   readonly account?: UsageAccount
   /** The database has the setting `integer_arguments`. */
@@ -37,8 +40,6 @@ export interface GrantedLease extends Pick<ReadLease, 'file' | 'term' | 'untilMs
     readonly epochs: readonly string[]
     /** When the credential must be checked again. */
     readonly untilMs: number
-    /** Whether the file changes under the lease, as the leader's does. */
-    readonly isWritten: boolean
     /** For the report of its reads. */
     readonly name: string
     readonly caller: string
@@ -106,17 +107,19 @@ export class ProcessLeases {
     if (lease === undefined || present?.decree.clusterId !== record.decree.clusterId) return undefined
     const { file, term, epochs, role, untilMs } = lease
     return {
-      file,
+      // Any write recalls the standing lease of a follower or of a sleeping replica.
+      file: epochs !== undefined && role !== 'leader' ? { ...file, isFixed: true } : file,
       limits,
       term,
       sinceMs,
       untilMs,
+      concurrency: this.#admission.concurrencyOf(caller, name),
       account: accountOf(principal, database, record),
       servedBy: network.peerId,
       integerArguments: settingsOf(present).integerArguments,
       foreignKeys: record.decree.foreignKeys,
       ...(typeof rate === 'object' && { rate }),
-      ...(epochs && { standing: { epochs, untilMs: trustedUntilMs, isWritten: role === 'leader', name, caller } }),
+      ...(epochs && { standing: { epochs, untilMs: trustedUntilMs, name, caller } }),
     }
   }
 
