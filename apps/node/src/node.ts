@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { loadAuthenticator, OPERATOR_PURPOSE } from '@dbcluster/auth'
 import type { NodeConfig } from '@dbcluster/config'
-import { admissionWait, createCoordinator, followRoster } from '@dbcluster/coordinator'
+import { admissionWait, type Coordinator, createCoordinator, followRoster } from '@dbcluster/coordinator'
 import { createCopies } from '@dbcluster/copies'
 import { addProcessMetrics } from '@dbcluster/gateway'
 import { hasStoreAside, openStore } from '@dbcluster/metadata'
@@ -43,6 +43,7 @@ import { announceStart } from './announce-start.js'
 import { describeSelf } from './describe-self.js'
 import { metadataOf } from './forget-metadata.js'
 import { openBackups } from './open-backups.js'
+import { openElections } from './open-elections.js'
 import { openNetwork } from './open-network.js'
 import { portSource } from './port-source.js'
 import { replicaSecrets } from './replica-secrets.js'
@@ -125,11 +126,17 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   onStop(() => reader.close())
   const sqliteOptions = await sqliteOptionsOf(binary.path)
   const keepsHistory = config.backup?.history !== undefined && binary.shipsLog !== false
+  const elections = openElections(
+    { peerId: identity.peerId, periodMs, quiet: config.rqlite.quiet !== false && binary.obeysNode !== false },
+    { network, logger, later: () => ({ coordinator, gates }) },
+  )
+  onStop(() => elections.close())
   const replicas = createReplicaHost({ dataDir, binary, timing: config.rqlite.timing, holdsLogs: keepsHistory })({
     logger,
     ports,
     security: createReplicaSecurity(replicaSecrets(keys)),
     processes,
+    elections,
     releaseFile: (path) => Promise.all([reader.release(path), serving?.release(path), query.releaseFile(path)]),
     beforeVotersChange: (name, committed) => query.leases.beforeVotersChange(name, committed),
     pace: () => {
@@ -143,7 +150,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   const sizes = new ReplicaSizes(dataDir)
   const disk = new DiskWatch(dataDir, logger)
   const portPairs = Math.min(rangeSize(config.database.httpPorts), rangeSize(config.database.raftPorts))
-  const coordinator = createCoordinator({
+  const coordinator: Coordinator = createCoordinator({
     replicationFactor: config.database.replicationFactor,
     foreignKeys: config.database.foreignKeys,
     maxDatabases: config.database.maxDatabases,
@@ -263,8 +270,9 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   await network.start()
   onStop(() => network.stop())
   onStop(() => query.drain())
-  // Leadership passes to other nodes only when a replica stops. So that comes first, while this node still passes requests on.
+  // Leadership passes to other nodes first, while this node still passes requests on.
   onStop(() => replicas.stopAll((name, stop) => gates.leave(name, stop)))
+  onStop(() => elections.leave())
   onStop(() => coordinator.stopOffering())
   onStop(followRoster(coordinator, network))
   await backups?.start()

@@ -1,6 +1,7 @@
 import type { NodeConfig } from '@dbcluster/config'
 import { createNetwork, type Network } from '@dbcluster/network'
 import type { Logger } from '@dbcluster/protocol'
+import { timingOf } from '@dbcluster/rqlite'
 import { deriveKey, type NodeKeys } from '@dbcluster/runtime'
 
 /** The libp2p side of a node, not started yet. */
@@ -16,4 +17,5 @@ export const openNetwork = (config: NodeConfig, { keys, identity, others }: Node
     maxConnections: config.node.maxConnections,
     discoveryIntervalMs: config.discovery.discoveryIntervalMs,
     healthCheckIntervalMs: config.discovery.healthCheckIntervalMs,
+    silenceMs: 1.5 * Math.max(1_000, timingOf(config.rqlite.timing).electionMs),
   })({ logger })

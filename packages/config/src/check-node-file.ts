@@ -28,9 +28,9 @@ type PortKey = Extract<keyof NodeFile['database'], `port_range_${string}`>
 
 const RANGES = ['http', 'raft'] as const
 
-const checkPorts = ({ node, database }: NodeFile, reporter: Reporter): void => {
+const checkPorts = ({ node, database, rqlite }: NodeFile, reporter: Reporter): void => {
   // Only awake replicas need ports.
-  const maxAwake = database.max_awake ?? defaultMaxAwake()
+  const maxAwake = database.max_awake ?? defaultMaxAwake({ database, rqlite })
   const limit = maxAwake < database.max_databases ? 'max_awake' : 'max_databases'
   const needed = Math.min(maxAwake, database.max_databases)
   const max: KeyPath = ['database', limit]

@@ -1,7 +1,10 @@
 import { availableParallelism, totalmem } from 'node:os'
+import type { NodeFile } from './schema/node-schema.js'
 
-/** An idle awake replica takes about 0.8 % of a processor, so these take half of it. */
-const AWAKE_PER_PROCESSOR = 64
+/** A replica whose leader runs takes about 0.8 % of a processor, so these take half of it. */
+const RUNNING_PER_PROCESSOR = 64
+/** This many take as much if their leaders are paused for three quarters of the time. */
+const QUIET_PER_PROCESSOR = 256
 /** An idle rqlited takes 9 MiB of its own, and a busy one several times as much. The node needs memory too. */
 const BYTES_PER_AWAKE = 32 * 1024 * 1024
 const AWAKE_MIN = 4
@@ -15,8 +18,22 @@ export interface MachineSize {
 }
 
 /** The default of `database.max_awake`. */
-export const defaultMaxAwake = ({ processors, memoryBytes }: MachineSize = thisMachine()): number => {
-  const fitting = Math.min(processors * AWAKE_PER_PROCESSOR, Math.floor(memoryBytes / BYTES_PER_AWAKE))
+export const defaultMaxAwake = (
+  { database, rqlite }: Pick<NodeFile, 'database' | 'rqlite'>,
+  { processors, memoryBytes }: MachineSize = thisMachine(),
+): number => {
+  const ports =
+    1 +
+    Math.min(
+      database.port_range_http_end - database.port_range_http_start,
+      database.port_range_raft_end - database.port_range_raft_start,
+    )
+  // Pauses raise the default only as far as the ports allow, so ranges that suit running replicas stay valid.
+  const quiet = rqlite.quiet ? Math.min(processors * QUIET_PER_PROCESSOR, Math.floor(ports / 2)) : 0
+  const fitting = Math.min(
+    Math.max(processors * RUNNING_PER_PROCESSOR, quiet),
+    Math.floor(memoryBytes / BYTES_PER_AWAKE),
+  )
   return Math.max(AWAKE_MIN, Math.min(fitting, AWAKE_MAX))
 }
 

@@ -86,7 +86,13 @@ export interface NodeConfig {
     readonly antiEntropyIntervalMs: number
   }
   readonly network: { readonly keyFile: string; readonly clusterKeyFile: string }
-  readonly rqlite: { readonly path: string | undefined; readonly allowEmbedded: boolean; readonly timing: Timing }
+  readonly rqlite: {
+    readonly path: string | undefined
+    readonly allowEmbedded: boolean
+    readonly timing: Timing
+    /** @default true */
+    readonly quiet?: boolean
+  }
   /** Bounds of one request of an application. */
   readonly sql: {
     readonly statementMaxBytes: number
@@ -169,7 +175,7 @@ const toNodeConfig = (file: NodeFile, sources: NodeConfigSources): NodeConfig =>
       hibernationTimeoutMs: toMilliseconds(database.hibernation_timeout),
       maxSizeBytes: toBytes(database.max_size),
       maxDatabases: database.max_databases,
-      maxAwake: database.max_awake ?? defaultMaxAwake(),
+      maxAwake: database.max_awake ?? defaultMaxAwake({ database, rqlite }),
       httpPorts: { start: database.port_range_http_start, end: database.port_range_http_end },
       raftPorts: { start: database.port_range_raft_start, end: database.port_range_raft_end },
       foreignKeys: database.foreign_keys,
@@ -193,6 +199,7 @@ const toNodeConfig = (file: NodeFile, sources: NodeConfigSources): NodeConfig =>
     rqlite: {
       path: optional(rqlite.path),
       allowEmbedded: rqlite.allow_embedded,
+      quiet: rqlite.quiet,
       timing: rqlite.timing ?? (hosts.every(isLoopback) ? 'local' : 'lan'),
     },
     sql: {

@@ -117,6 +117,7 @@ export {
 export {
   announceVersion,
   BINDING_LEVEL,
+  ELECTIONS_LEVEL,
   FILES_LEVEL,
   FIRST_LEVEL,
   GUARDS_LEVEL,
@@ -190,6 +191,7 @@ export type { NetworkEvent, NodeReplicas, OverviewResult, Problem, ReplicaMap } 
 export { parseJsonExactly, tagLongIntegers } from './parse-json.js'
 export type { ReplicaMove } from './placement-records.js'
 export type { MoveRequest, MoveStatus, RepairProgress } from './placement-status.js'
+export { RAFT_REPORT_PROTOCOL, type RaftPacket, RaftPacketSchema, type RaftReport } from './raft-reports.js'
 export {
   type ContentHash,
   type DatabaseRecord,

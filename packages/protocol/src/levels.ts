@@ -52,6 +52,9 @@ export const RESERVATIONS_LEVEL = 4
 /** The level from which leases stand until they are recalled, and each write needs one. */
 export const STANDING_LEASE_LEVEL = 4
 
+/** The level from which nodes start the elections of their replicas, and pause idle leaders. */
+export const ELECTIONS_LEVEL = 4
+
 /** The level of a node that announces none, and of data without a mark. */
 export const FIRST_LEVEL = 1
 

@@ -34,6 +34,8 @@ export type {
   SnapshotOptions,
 } from './client/types.js'
 export { mustInline, type RecoveryPeer } from './deprecated.js'
+export { Elections, type ElectionsComponents, type ElectionsInit } from './elections/elections.js'
+export type { Leadership } from './elections/watched-replica.js'
 export type {
   ImageRequest,
   LogOrigin,

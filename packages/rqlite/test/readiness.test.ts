@@ -1,3 +1,4 @@
+import { DbClusterError } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
 import type { RqliteClient } from '../src/client/rqlite-client.js'
 import { waitUntilReady } from '../src/process/readiness.js'
@@ -29,6 +30,13 @@ describe('a replica is ready', () => {
     expect(await waitUntilReady(client, new AbortController().signal, { joinIntervalMs: 50 })).toBe(true)
     expect(looks()).toBe(3)
     expect(performance.now() - startedMs).toBeGreaterThanOrEqual(100)
+  })
+
+  test('later than it answers, if it waits for a leader that is gone', async () => {
+    const ending = new AbortController()
+    const knowsLeader = () => Promise.reject(new DbClusterError('TIMEOUT', 'no answer'))
+    const client = { ...clientOf([true]).client, knowsLeader }
+    expect(await waitUntilReady(client, ending.signal, { onAnswer: () => ending.abort() })).toBe(false)
   })
 
   test('never, when nobody waits any more', async () => {

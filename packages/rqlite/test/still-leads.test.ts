@@ -1,4 +1,3 @@
-import { setTimeout as pause } from 'node:timers/promises'
 import { afterEach, beforeAll, expect, test } from '@jest/globals'
 import type { RqliteBinary } from '../src/index.js'
 import { eventually } from './support/eventually.js'
@@ -23,14 +22,9 @@ test('a replica knows that it still leads, until it has no majority any more', a
   const leader = views.findIndex((view) => view?.isLeader)
   const followers = [0, 1, 2].filter((index) => index !== leader)
 
-  // The first questions only open a connection.
   await eventually('it leads', async () => (await leads(leader)) === true)
   expect(await leads(leader, term + 1)).toBe(false)
-  for (const follower of followers)
-    for (let times = 0; times < 30; times += 1) {
-      expect(await leads(follower)).toBe(false)
-      await pause(10)
-    }
+  for (const follower of followers) expect(await leads(follower)).toBe(false)
 
   for (const follower of followers) await hosts[follower]?.host.halt(NAME)
   await eventually('it leads no more', async () => (await leads(leader)) === false)

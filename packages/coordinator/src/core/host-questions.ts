@@ -11,6 +11,8 @@ export interface RaftSeen {
   readonly lastLogTerm: number
   readonly commitIndex: number
   readonly voters: readonly RaftPeer[]
+  /** The database is idle, and the host has answered from memory. */
+  readonly rests?: boolean
 }
 
 /** A directory of a replica, found on disk. */

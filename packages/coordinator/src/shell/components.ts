@@ -59,7 +59,7 @@ export interface ReplicaHost {
   start(request: Omit<EffectOf<'startReplica'>, 'type'>, tell: (news: ReplicaNews) => void): void
   /** Frees its ports, too. */
   remove(name: string, why: Omit<EffectOf<'removeReplica'>, 'type' | 'name'>): PromiseLike<void>
-  view(name: string): PromiseLike<RaftSeen | undefined>
+  view(name: string, mayLag?: boolean): PromiseLike<RaftSeen | undefined>
   /** The same, proved by a read through Raft: the configuration is committed. */
   proveVoters(name: string): PromiseLike<RaftSeen | undefined>
   sleep(name: string, about: { readonly run: number; readonly lastIndex: number }): PromiseLike<StopRecord | undefined>

@@ -188,7 +188,7 @@ const answersOf = ({ gates, ports, replicas, hashContent }: PerformerComponents)
   },
   sleepReplica: ({ name, run, lastIndex }) => replicas.sleep(name, { run, lastIndex }),
   hashContent: ({ name }) => hashContent?.(name),
-  lookAtRaft: ({ name, prove }) => (prove ? replicas.proveVoters(name) : replicas.view(name)),
+  lookAtRaft: ({ name, prove }) => (prove ? replicas.proveVoters(name) : replicas.view(name, true)),
   dialReplica: ({ host, raftPort, name }) => replicas.dial(host, raftPort, name),
   shortenLog: ({ name }) => replicas.shortenLog(name),
   removeVoter: ({ name, raftId, whenQuiet }) => {

@@ -24,11 +24,15 @@ export { type EventuallyInit, eventually } from './eventually.js'
 export { findPortRanges, type PortRange } from './free-ports.js'
 export {
   isAlive,
+  isStopped,
   type ProcessRef,
   processesBelow,
   processesIn,
+  rqlitedsIn,
   signalProcess,
   startTimeOf,
+  whileFrozen,
+  whileResumed,
 } from './process/process-table.js'
 export { type Reaper, startReaper } from './process/reaper.js'
 export { appProgram, REPOSITORY } from './repository.js'

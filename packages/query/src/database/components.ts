@@ -16,7 +16,7 @@ export interface QueryNetwork {
     peerId: string,
     protocol: string,
     payload: Uint8Array,
-    options?: { readonly signal?: AbortSignal; readonly timeoutMs?: number },
+    options?: { readonly signal?: AbortSignal; readonly timeoutMs?: number; readonly onSilent?: () => void },
   ): Promise<Uint8Array>
   /** Standing leases need it. */
   notify?(peerId: string, protocol: string, payload: Uint8Array): void
@@ -25,6 +25,7 @@ export interface QueryNetwork {
   health(peerId: string): {
     readonly state: 'healthy' | 'suspect' | 'unhealthy'
     readonly lastSeenAt: Date | undefined
+    readonly silent?: boolean
   }
 }
 

@@ -47,8 +47,8 @@ interface Gate {
   queriedAtMs: number | undefined
   lastOperation: OperationName | undefined
   closed: boolean
-  /** Its replica is about to leave. The gate stays closed until that is over. */
-  leaving: boolean
+  /** How many stops and handovers of its replica keep it closed. */
+  holds: number
   /** Since when it is closed because another app needs the replica's place. */
   wantedSinceMs?: number | undefined
   readonly waiters: Set<Waiter>
@@ -104,7 +104,7 @@ export class QueryGates {
   /** Whether operations on this database have to wait here. */
   isClosed(name: string): boolean {
     const gate = this.#gates.get(name)
-    return gate?.closed === true || gate?.leaving === true
+    return gate?.closed === true || (gate?.holds ?? 0) > 0
   }
 
   /**
@@ -183,7 +183,7 @@ export class QueryGates {
     const gate = this.#gate(name)
     gate.closed = false
     gate.wantedSinceMs = undefined
-    if (gate.leaving) return
+    if (gate.holds > 0) return
     if (passed.woke) gate.busyAtMs = performance.now()
     for (const waiter of [...gate.waiters]) waiter.pass(passed)
   }
@@ -211,14 +211,14 @@ export class QueryGates {
   /** Holds new operations for the work. After `untilMs` it does not depend on those in progress. @returns whether it was done */
   async #holdFor(name: string, work: () => PromiseLike<void>, untilMs = Number.POSITIVE_INFINITY): Promise<boolean> {
     const gate = this.#gate(name)
-    gate.leaving = true
+    gate.holds += 1
     try {
       for (let polls = 0; gate.inFlight > 0 && polls < LEAVE_POLLS; polls += 1) await pause(LEAVE_POLL_MS)
       if (gate.inFlight > 0 && performance.now() < untilMs) return false
       await work()
       return true
     } finally {
-      gate.leaving = false
+      gate.holds -= 1
       if (!gate.closed) this.open(name, { woke: false })
     }
   }
@@ -262,7 +262,7 @@ export class QueryGates {
       queriedAtMs: undefined,
       lastOperation: undefined,
       closed: false,
-      leaving: false,
+      holds: 0,
       waiters: new Set(),
       timer: undefined,
     }

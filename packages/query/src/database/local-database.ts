@@ -21,7 +21,7 @@ import { SizeWatch } from './writes/size-limit.js'
 /** How a request with writes is sent. */
 export interface CommitOptions extends Pick<ExecuteOptions, 'transaction' | 'returnsRows'> {
   readonly deadline: Deadline
-  /** The leader's node is gone, but its rqlited still leads. The follower here passes the request on over the Raft port. */
+  /** Only below level 4: the leader's node is gone, but its rqlited still leads. The follower here passes the request on over the Raft port. */
   readonly viaFollower?: boolean
   /** For the history. A trial has none. */
   readonly writes?: SentWrites | undefined
@@ -72,6 +72,7 @@ export class LocalDatabase {
   get running(): RunningReplica | undefined {
     const hosted = this.#components.replicas.get(this.name)
     const known = this.#running
+    known?.checkTerm()
     if (known !== undefined && hosted !== undefined && known.hosted.incarnation === hosted.incarnation) return known
     this.#running = hosted && new RunningReplica(this.name, hosted)
     // The file was checked for another process.
@@ -122,8 +123,12 @@ export class LocalDatabase {
   async leaseForWrite(level: Consistency, deadline: Deadline): Promise<HeldLease> {
     const released = this.#release.signal
     const replica = this.requireRunning()
-    // The commit needs this lease anyway. Taken first, its read through Raft serves both.
-    if (level === 'weak') await this.leases.lead(replica, deadline)
+    if (level === 'weak') {
+      replica.hosted.leadership?.resume()
+      await this.leases.lead(replica, deadline)
+      const leads = replica.lastView?.raft.isLeader === true && this.leases.standing.leads
+      if (leads) return { file: replica.writerFile(), released }
+    }
     const lease = await leaseOf(replica, level, deadline)
     if (lease === undefined) throw notLeader(this.name)
     return { file: lease.file, released }
@@ -141,9 +146,7 @@ export class LocalDatabase {
       await this.leases.beforeCommit(replica, way)
       way.deadline.check()
       checkWritable(this.#components.coordinator.database(this.name))
-      const sending = this.#send(replica, statements, options)
-      if (way.viaFollower) this.leases.standing.keepDuring(sending)
-      const results = await sending.catch(async (error: DbClusterError) => {
+      const results = await this.#send(replica, statements, options).catch(async (error: DbClusterError) => {
         // This error says that the write was applied.
         if (error.code === 'RESULT_TOO_LARGE') await this.leases.afterCommit(replica, way)
         throw error

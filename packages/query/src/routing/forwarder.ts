@@ -13,6 +13,7 @@ import {
   type ResultMeta,
   toDbClusterError,
 } from '@dbcluster/protocol'
+import type { Leadership } from '@dbcluster/rqlite'
 import type { QueryNetwork } from '../database/components.js'
 import { readFailure, writeFailure } from '../database/failures.js'
 import { holdersOf } from '../database/placement.js'
@@ -37,6 +38,10 @@ export interface ForwardOptions {
   readonly operation?: Operation
   /** @default what is left of the request's time */
   readonly timeoutMs?: number
+  /** Of the follower here. The request fails when the other node is silent and has lost its role. @default it waits */
+  readonly leadership?: Leadership | undefined
+  /** The request fails as soon as the other node is silent. @default false */
+  readonly endsAtSilence?: boolean
 }
 
 /**
@@ -48,7 +53,13 @@ export const forward = async (
   network: QueryNetwork,
   peerId: string,
   context: RequestContext,
-  { readOnly, operation = context.request.operation, timeoutMs: withinMs = Number.POSITIVE_INFINITY }: ForwardOptions,
+  {
+    readOnly,
+    leadership,
+    endsAtSilence = false,
+    operation = context.request.operation,
+    timeoutMs: withinMs = Number.POSITIVE_INFINITY,
+  }: ForwardOptions,
 ): Promise<Forwarded> => {
   const { signal } = context.deadline
   const timeoutMs = Math.max(1, Math.ceil(Math.min(context.deadline.leftMs(), withinMs)))
@@ -60,7 +71,12 @@ export const forward = async (
   }
   let answer: Uint8Array
   try {
-    answer = await network.request(peerId, FORWARD_PROTOCOL, encodeMessage(message), { signal, timeoutMs })
+    answer = await new Promise((resolve, reject) => {
+      const giveUp = (): void => reject(fellSilent())
+      const onSilent = (): void => (endsAtSilence ? giveUp() : undefined)
+      const sent = network.request(peerId, FORWARD_PROTOCOL, encodeMessage(message), { signal, timeoutMs, onSilent })
+      void sent.then(resolve, reject).then(leadership?.onReplaced(peerId, giveUp))
+    })
   } catch (thrown) {
     throw readOnly ? readFailure(thrown, context.deadline) : writeFailure(thrown, context.deadline)
   }
@@ -68,6 +84,12 @@ export const forward = async (
   if (!response.ok) throw fromErrorBody(response.error)
   return response
 }
+
+const fellSilent = (): DbClusterError =>
+  new DbClusterError('OUTCOME_UNKNOWN', 'the node that got the request has fallen silent, and may have applied it', {
+    hint: 'read the data before you repeat the write',
+    details: { outcome: 'unknown' },
+  })
 
 /** Sends a request to other nodes in parallel. The result has those that responded in time. A forwarded request goes no further. */
 export const peerAnswers = async <T>(

@@ -1,4 +1,6 @@
+import type { Deadline } from '@dbcluster/base'
 import { type DatabaseRecord, DbClusterError } from '@dbcluster/protocol'
+import type { Leadership } from '@dbcluster/rqlite'
 import type { QueryNetwork } from '../database/components.js'
 import { holdersOf } from '../database/placement.js'
 
@@ -13,6 +15,20 @@ export const PATIENCE_MS = 10_000
 
 /** The pause after the failed attempt with this number. */
 export const pauseAfterMs = (attempt: number): number => PAUSES_MS[Math.min(attempt, PAUSES_MS.length) - 1] ?? 0
+
+/** The longest pause during an election. Another node may know a leader that this one cannot hear. */
+const ELECTION_PAUSE_MS = 1_000
+
+/** Waits for the next attempt. After the loss of a node, attempts would take processor time from its many elections, so they wait for those. */
+export const pauseBeforeRetry = async (deadline: Deadline, pauseMs: number, leadership?: Leadership): Promise<void> => {
+  const lost = leadership?.lostLeader
+  if (leadership === undefined || lost === undefined) return deadline.pause(pauseMs)
+  await new Promise<void>((resolve, reject) => {
+    const cancel = leadership.onReplaced(lost, resolve)
+    const limitMs = Math.max(pauseMs, Math.min(ELECTION_PAUSE_MS, deadline.leftMs() / 2))
+    void deadline.pause(limitMs).then(resolve, reject).then(cancel)
+  })
+}
 
 /** The error after the last attempt. */
 export const unavailable = (name: string, error: DbClusterError, sinceMs: number): DbClusterError => {
@@ -55,4 +71,11 @@ export const majorityGone = (
       cause,
     },
   )
+}
+
+/** Refuses a request that would have to go to a node that does not answer. The router retries it. */
+export const throwNoLeader = (name: string): never => {
+  throw new DbClusterError('NO_LEADER', `the node of the leader of ${name} does not answer`, {
+    hint: 'the remaining replicas are electing another leader',
+  })
 }

@@ -8,7 +8,15 @@ import { holdersOf, nodeOf } from '../database/placement.js'
 import { forward } from './forwarder.js'
 import { cannotPeek, isAsleepRefusal, isPeek } from './peek.js'
 import type { RequestContext } from './request-context.js'
-import { deletedMeanwhile, majorityGone, PATIENCE_MS, pauseAfterMs, unavailable } from './retry-policy.js'
+import {
+  deletedMeanwhile,
+  majorityGone,
+  PATIENCE_MS,
+  pauseAfterMs,
+  pauseBeforeRetry,
+  throwNoLeader,
+  unavailable,
+} from './retry-policy.js'
 
 const REMEMBERED_LEADERS_MAX = 10_000
 
@@ -94,20 +102,28 @@ export class Router {
   async #whileAwake(route: Route, attempt: number): Promise<Served> {
     const { network, gates } = this.#components
     const { record, operation, context, readOnly } = route
-    const target = await this.#target(route, attempt)
+    let target = await this.#target(route, attempt)
     if (target === network.peerId) return this.#runHere(route, false)
     const follower = this.#databases.running(record.name)
+    const leadership = follower?.hosted.leadership
+    const isHeard = leadership?.mayForwardTo(target) !== false
     if (follower !== undefined && !this.#reaches(target)) {
-      // The leader's node is gone, but its rqlited may go on leading. The follower here still reaches that.
-      await follower.reachLeader(route.deadline)
-      return this.#runHere(route, true)
-    }
+      if (!this.#databases.leases.isEnabled) {
+        // No node starts an election below that level, so an rqlited may go on leading without its node.
+        await follower.reachLeader(route.deadline)
+        return this.#runHere(route, true)
+      }
+      // Another follower's node may still reach the leader's.
+      const relays = context.hops === 0 ? holdersOf(record).filter((peerId) => this.#reaches(peerId)) : []
+      target = relays[attempt % relays.length] ?? throwNoLeader(record.name)
+    } else if (!isHeard) throwNoLeader(record.name)
     // A lease would keep the database awake, which a peek must not do.
     const mayLease = follower !== undefined && readOnly && needsLeader(operation) && !isPeek(operation)
     const leave = mayLease ? gates.enter(record.name, operation.op) : undefined
     const served = leave && (await this.#readFile(route, leave))
     if (served !== undefined) return served
-    const { result, meta } = await forward(network, target, context, { readOnly })
+    const endsAtSilence = follower === undefined && readOnly && operation.op === 'query' && holdersOf(record).length > 1
+    const { result, meta } = await forward(network, target, context, { readOnly, leadership, endsAtSilence })
     if (needsLeader(operation)) this.#leaders.set(record.name, meta.servedBy)
     if (meta.servedBy !== target) follower?.forget()
     return { result, servedBy: meta.servedBy, wokeMs: meta.wokeMs ?? 0 }
@@ -186,7 +202,9 @@ export class Router {
     }
     const placed = holdersOf(record)
     const connected = new Set(network.connectedPeers())
-    const others = placed.filter((peerId) => connected.has(peerId))
+    const reached = placed.filter((peerId) => connected.has(peerId))
+    const heard = reached.filter((peerId) => network.health(peerId).silent !== true)
+    const others = heard.length > 0 ? heard : reached
     const usable = replica ? [network.peerId, ...others] : others
     const chosen = usable[(attempt - 1) % Math.max(1, usable.length)]
     if (chosen !== undefined) return chosen
@@ -202,7 +220,9 @@ export class Router {
 
   #rememberedHolder(record: DatabaseRecord): string | undefined {
     const remembered = this.#leaders.get(record.name)
-    return holdersOf(record).find((peerId) => peerId === remembered)
+    return holdersOf(record).find(
+      (peerId) => peerId === remembered && this.#components.network.health(peerId).silent !== true,
+    )
   }
 
   /** Resolves when the next attempt may start. @throws DbClusterError the error for the client, if there is none */
@@ -214,7 +234,8 @@ export class Router {
     const { coordinator, network } = this.#components
     const { name } = record
     this.#leaders.delete(name)
-    this.#databases.running(name)?.forget()
+    const replica = this.#databases.running(name)
+    replica?.forget()
     const noMajority = (): DbClusterError | undefined =>
       majorityGone(network, coordinator.database(name) ?? record, error)
     if (isAsleepRefusal(error) && hops === 0) {
@@ -233,7 +254,8 @@ export class Router {
     if (!isRetryable) throw error
     const pauseMs = pauseAfterMs(attempt)
     const failingMs = performance.now() - failingSinceMs
-    if (failingMs < PATIENCE_MS && deadline.leftMs() > pauseMs) return deadline.pause(pauseMs)
+    if (failingMs < PATIENCE_MS && deadline.leftMs() > pauseMs)
+      return pauseBeforeRetry(deadline, pauseMs, replica?.hosted.leadership)
     // Only now, because an import may take the name of a deleted database.
     if (coordinator.record(name)?.deleted === true) throw deletedMeanwhile(name)
     throw gone ?? unavailable(name, error, failingMs)

@@ -17,6 +17,8 @@ export interface RqliteBinary {
   readonly capabilities: RqliteCapabilities
   /** False if `selectRqlited` found that the node cannot read or replay its Raft log: it makes images only then. @default true */
   readonly shipsLog?: boolean
+  /** False if `selectRqlited` found that the node cannot start its elections: it keeps short Raft timeouts then. @default true */
+  readonly obeysNode?: boolean
 }
 
 /** Majors that were read about or run; any other is refused rather than guessed at. */

@@ -13,7 +13,7 @@ const RECORD_FILE = 'rqlited-checks.json'
 const LAB_DIRECTORY = 'rqlited-checks'
 
 /** The format of the record. A record of another format is replaced: it only saves the time of the checks. */
-const FORMAT = 1
+const FORMAT = 2
 
 /** What the checks found of the last binary that passed them. */
 interface CheckRecord {

@@ -3,13 +3,14 @@ import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type ConnectionOptions, connect } from 'node:tls'
 import { isDbClusterError } from '@dbcluster/protocol'
+import { raftPortOf } from '../elections/raft-port.js'
 import { ENTRIES_OF_TERM_0, RAFT } from '../internals/raft-wire.js'
 import { snapshotIndexOnDisk, votersOnDisk } from '../internals/voters-on-disk.js'
 import { raftTls } from '../security/raft-tls.js'
 import { basicAuthorization } from '../security/replica-credential.js'
 import type { Check } from './check.js'
 import type { Lab } from './lab.js'
-import { DATABASE, expectValue, type LabReplica } from './lab-replica.js'
+import { expectValue, type LabReplica } from './lab-replica.js'
 
 /* Checks of how rqlited forms a cluster, changes it, and reports on it. */
 
@@ -116,19 +117,24 @@ export const startFromFile: Check = {
 
 /** Longer than any check may take: only the node's message can start an election. */
 const NEVER_MS = 3_600_000
+const PROBE_LIMIT_MS = 2_000
 
 export const election: Check = {
   name: 'election',
-  assumes: 'it stands for election when the node says so, and reports its term on the Raft port',
+  assumes: 'it stands for election and steps down when the node says so',
   protectsData: false,
   async run(lab) {
     const one = await lab.replica({ heartbeatMs: NEVER_MS, electionMs: NEVER_MS })
     await one.start({ kind: 'bootstrap' })
-    const { term } = await one.client.status()
-    const leads = async (inTerm: number): Promise<boolean> =>
-      (await one.host.get(DATABASE)?.stillLeads?.(inTerm)) === true
-    await lab.until('it confirms its term', () => leads(term))
-    expectValue('it confirms another term', await leads(term + 1), false)
+    const [view, port] = [await one.client.status(), raftPortOf(one.spec)]
+    const reaches = (what: string, term: number, isLeader: boolean): Promise<void> =>
+      lab.until(what, () => one.client.status().then((now) => now.term === term && now.isLeader === isLeader))
+    expectValue('its heartbeat timeout', view.heartbeatMs, NEVER_MS)
+    await lab.until('it answers a probe', async () => (await port.probe(view, PROBE_LIMIT_MS)) === 'sound')
+    await port.stepDown(view.term + 1)
+    await reaches('it steps down', view.term + 1, false)
+    await port.stand(view.term + 2)
+    await reaches('it is elected again', view.term + 3, true)
     return undefined
   },
 }

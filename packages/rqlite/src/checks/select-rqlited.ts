@@ -33,5 +33,5 @@ export const selectRqlited = async (
     })
   }
   const fails = (check: string): boolean => results.some(({ name, status }) => name === check && status !== 'ok')
-  return { ...binary, shipsLog: !HISTORY_CHECKS.some(({ name }) => fails(name)) }
+  return { ...binary, shipsLog: !HISTORY_CHECKS.some(({ name }) => fails(name)), obeysNode: !fails('election') }
 }

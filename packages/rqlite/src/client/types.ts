@@ -101,6 +101,14 @@ export interface RaftView {
    * a read through Raft; configurations are compared by their members, not by this.
    */
   readonly configurationIndex: number
+  /** A candidate that has lost stays one until a higher term, even if it knows the leader. */
+  readonly isCandidate?: boolean
+  /** The database is idle, and the host has answered from its last status. */
+  readonly rests?: boolean
+  /** Raft's heartbeat timeout. */
+  readonly heartbeatMs?: number | undefined
+  /** The time since a follower last heard from its leader; undefined if it never has. */
+  readonly lastContactMs?: number | undefined
   readonly servers: readonly RaftServer[]
   /** The voters among `servers`. */
   readonly voters: readonly RaftServer[]

@@ -21,11 +21,12 @@ export interface AppliedState {
  * @returns undefined when rqlited does not answer
  */
 export const appliedStateOf = async (
-  { process, spec }: Hosted,
+  { process, spec, watched }: Hosted,
   last: AppliedState | undefined,
 ): Promise<AppliedState | undefined> => {
   const [launch, askedAtMs] = [process.state.launches, performance.now()]
-  const isRecent = last?.launch === launch && askedAtMs - last.askedAtMs < STATUS_AGE_MAX_MS
+  const rests = watched?.restingView !== undefined && watched.restingView.isLeader === last?.isLeader
+  const isRecent = last?.launch === launch && (rests || askedAtMs - last.askedAtMs < STATUS_AGE_MAX_MS)
   if (isRecent && (await LiveRaftLog.read(spec.directory, (log) => log.indexAt(-1))) === last.appliedIndex) return last
   const view = await viewOf(process.client)
   if (view === undefined) return undefined

@@ -1,6 +1,11 @@
-import type { DbClusterError, Logger } from '@dbcluster/protocol'
+import type { DbClusterError, Decree } from '@dbcluster/protocol'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
+import { timingOf } from '../arguments/timing.js'
 import type { RqliteBinary } from '../binary/describe-rqlited.js'
+import type { RqliteClient } from '../client/rqlite-client.js'
+import { raftPortOf } from '../elections/raft-port.js'
+import { QUIET_TIMEOUT_MS } from '../elections/situation.js'
+import type { WatchedReplica } from '../elections/watched-replica.js'
 import { createReplicaProcess } from '../process/create-replica-process.js'
 import type { ProcessHost } from '../process/process-host.js'
 import { replicaFiles } from '../process/replica-files.js'
@@ -8,32 +13,53 @@ import type { ReplicaProcess } from '../process/replica-process.js'
 import type { Hosted } from './hosted.js'
 import { onProcessReplaced } from './on-process-replaced.js'
 import type { HostedReplicaListener, ReplicaHostComponents } from './replica-host.js'
-import { stillLeads } from './still-leads.js'
+import { viewOf } from './view-of.js'
 
 /** What a host gives each replica that it runs. */
-export interface HostedInit {
+export interface HostedInit extends Pick<ReplicaHostComponents, 'logger' | 'releaseFile' | 'elections'> {
   readonly binary: RqliteBinary
-  readonly logger: Logger
+  readonly decree: Decree
   readonly processes: ProcessHost
   readonly listener: HostedReplicaListener
   readonly ordinal: number
-  readonly releaseFile: ReplicaHostComponents['releaseFile']
   readonly onFault: (process: ReplicaProcess, error: DbClusterError) => void
 }
 
 /** Makes a replica for a host to run. Its process has not started yet. */
 export const createHosted = (spec: ReplicaSpec, init: HostedInit): Hosted => {
-  const { binary, logger, listener, ordinal } = init
+  const { binary, logger, listener, ordinal, elections } = init
   const onFault = (error: DbClusterError): void => init.onFault(process, error)
   const onSealed = (isPending: boolean): void => listener({ type: 'replicaSealed', isPending })
-  const process: ReplicaProcess = createReplicaProcess({ spec, binary, onFault, onSealed })({
-    logger,
-    host: init.processes,
-  })
+  const { database: name, raftId, clusterId, recovery = 0, directory, start } = spec
   const end = new AbortController()
-  const { raftId, clusterId, directory } = spec
+  let watched: WatchedReplica | undefined
+  const wrapClient = (client: RqliteClient): RqliteClient => {
+    if (elections === undefined || start.kind === 'warm') return client
+    const voters = 'voters' in start ? start.voters : undefined
+    watched = elections.watch(
+      {
+        ...{ name, client, key: `${clusterId}.${recovery}`, port: raftPortOf(spec) },
+        startsWith: voters?.map(({ id }) => id) ?? init.decree.replicas.map((replica) => replica.raftId),
+        state: () => process.state,
+        signal: (signal) => process.signal?.(signal),
+      },
+      end.signal,
+    )
+    return watched.client
+  }
+  const settings = { spec: elections?.isQuiet ? withLongTimeouts(spec) : spec, binary, onFault, onSealed, wrapClient }
+  const process: ReplicaProcess = createReplicaProcess(settings)({ logger, host: init.processes })
+  process.onStateChanged(() => watched?.onProcessChanged())
   const about = { file: replicaFiles(directory).database, raftId, clusterId, spec, listener, ordinal }
   // A lease can stand for long, and may have been taken while the process was stopping.
   onProcessReplaced(process, () => void init.releaseFile?.(about.file).catch(() => undefined))
-  return { ...about, process, end, stillLeads: stillLeads(spec, process.client, end.signal) }
+  const stillLeads = (term: number): Promise<boolean> =>
+    viewOf(process.client).then((view) => view?.isLeader === true && view.term === term)
+  return { ...about, process, end, watched, stillLeads }
+}
+
+/** The node hands the leader's role over itself. rqlited could wait a whole election timeout for that. */
+const withLongTimeouts = (spec: ReplicaSpec): ReplicaSpec => {
+  const long = { heartbeatMs: QUIET_TIMEOUT_MS, electionMs: QUIET_TIMEOUT_MS, leaderLeaseMs: QUIET_TIMEOUT_MS }
+  return { ...spec, timing: { ...timingOf(spec.timing), ...long }, shutdownStepdown: false }
 }

@@ -41,3 +41,9 @@ export const dial = async (to: Address, sibling?: ReplicaSpec, limitMs = DIAL_LI
     socket.destroy()
   }
 }
+
+/** Splits a Raft address, `host:port`. */
+export const addressOf = (address: string): Address => {
+  const { hostname, port } = new URL(`tcp://${address}`)
+  return { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port) }
+}

@@ -1,7 +1,11 @@
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
+import type { RaftView } from '../client/types.js'
+import type { WatchedReplica } from '../elections/watched-replica.js'
 import type { ReplicaProcess } from '../process/replica-process.js'
 import type { HostedReplica, HostedReplicaListener } from './replica-host.js'
-import type { SnapshotSubject } from './snapshots.js'
+import type { RoomWatch } from './room-watch.js'
+import type { SnapshotSubject, Snapshots } from './snapshots.js'
+import { viewOf } from './view-of.js'
 
 /** Up to where the log of a replica is known to name no other voters than its newest snapshot. */
 export interface KeptVoters {
@@ -21,6 +25,8 @@ export interface Hosted {
   readonly clusterId: string
   readonly listener: HostedReplicaListener
   readonly end: AbortController
+  /** Undefined for a newcomer that waits, and on a host without elections. */
+  readonly watched: WatchedReplica | undefined
   /** Whether it still leads in this term; false also when that is not known. */
   readonly stillLeads: (term: number) => Promise<boolean>
   /** Which of all that this host has run. */
@@ -30,15 +36,43 @@ export interface Hosted {
 }
 
 /** What a snapshot needs of it. */
-export const subjectOf = ({ spec, process }: Hosted): SnapshotSubject => ({
+export const subjectOf = ({ spec, process, watched }: Hosted): SnapshotSubject => ({
   name: spec.database,
   directory: spec.directory,
   client: process.client,
+  restsAt: () => watched?.restingView?.lastLogIndex,
 })
 
 /** What the query path may know of it. */
-export const replicaOf = ({ process, ordinal, file, raftId, clusterId, stillLeads }: Hosted): HostedReplica => {
+export const replicaOf = ({
+  process,
+  ordinal,
+  file,
+  raftId,
+  clusterId,
+  stillLeads,
+  watched,
+}: Hosted): HostedReplica => {
   const { pid, launches } = process.state
   // Each request calls this several times. A spread would make it ten times slower.
-  return { file, raftId, clusterId, stillLeads, client: process.client, pid, incarnation: `${ordinal}.${launches}` }
+  return {
+    file,
+    raftId,
+    clusterId,
+    stillLeads,
+    leadership: watched,
+    client: process.client,
+    pid,
+    incarnation: `${ordinal}.${launches}`,
+  }
+}
+
+/** Takes a snapshot of a replica that is about to stop. @returns its status then; undefined without a snapshot */
+export const lastViewOf = async (
+  hosted: Hosted,
+  snapshots: Snapshots,
+  room: RoomWatch,
+): Promise<RaftView | undefined> => {
+  const isKept = !(await room.look()) && (await snapshots.take(subjectOf(hosted)))
+  return isKept ? viewOf(hosted.process.client) : undefined
 }

@@ -13,7 +13,7 @@ import { stopStrays } from '../process/stop-strays.js'
 import { createHosted } from './create-hosted.js'
 import { dial } from './dial.js'
 import { noRoom, runningHere, tellFailure } from './host-errors.js'
-import { type Hosted, replicaOf, subjectOf } from './hosted.js'
+import { type Hosted, lastViewOf, replicaOf, subjectOf } from './hosted.js'
 import { type ReplicaDirectory, replicaDirectories } from './inspect.js'
 import { keepVoters } from './keep-voters.js'
 import { lastStateOf } from './last-state.js'
@@ -41,6 +41,7 @@ import { Snapshots } from './snapshots.js'
 import { standIfFirst } from './stand-for-election.js'
 import { isOfMember } from './start-of.js'
 import { StartQueue } from './start-queue.js'
+import { stopInTurn } from './stop-in-turn.js'
 import { leaveStopRecord, readStopRecord } from './stop-record.js'
 import { makeRoom, type Owner, takeName } from './take-name.js'
 import { hasOpenSnapshot } from './take-snapshot.js'
@@ -101,8 +102,9 @@ export class ProcessReplicaHost implements ReplicaHost {
     return this.#turns.take(name, async () => {
       const hosted = this.#hosted.get(name)
       if (hosted === undefined) return this.#stopStrays(name).then(() => this.stopRecord(name))
+      hosted.watched?.retire()
       await untilApplied(hosted.process.client, lastIndex)
-      const view = await this.#lastView(hosted)
+      const view = await lastViewOf(hosted, this.#snapshots, this.#room)
       await this.#end(name)
       const record = await leaveStopRecord(this.#directory(name), { clusterId: hosted.clusterId, run }, view)
       if (record !== undefined) await this.#snapshots.freeLog(name, this.#directory(name))
@@ -138,10 +140,10 @@ export class ProcessReplicaHost implements ReplicaHost {
     })
   }
 
-  async view(name: string): Promise<RaftView | undefined> {
+  async view(name: string, mayLag = false): Promise<RaftView | undefined> {
     const hosted = this.#hosted.get(name)
     if (hosted === undefined) return undefined
-    const view = await viewOf(hosted.process.client)
+    const view = (mayLag ? hosted.watched?.restingView : undefined) ?? (await viewOf(hosted.process.client))
     keepVoters(hosted, view, subjectOf(hosted), this.#snapshots, this.#turns)
     return view
   }
@@ -184,19 +186,15 @@ export class ProcessReplicaHost implements ReplicaHost {
     const stop = (name: string): Promise<void> =>
       this.#turns.take(name, async () => {
         const hosted = this.#hosted.get(name)
-        if (hosted?.process.state.phase === 'ready') await this.#lastView(hosted)
+        if (hosted?.watched) await this.#components.elections?.handOver(hosted.watched)
+        hosted?.watched?.retire()
+        if (hosted?.process.state.phase === 'ready') await lastViewOf(hosted, this.#snapshots, this.#room)
         await this.#end(name)
       })
-    const stops = [...this.#hosted.keys()].map((name) => whenQuiet(name, () => stop(name)))
-    await Promise.all([...stops, this.logs.replays.stop()])
+    const stops = stopInTurn([...this.#hosted.keys()], (name) => whenQuiet(name, () => stop(name)))
+    await Promise.all([stops, this.logs.replays.stop()])
     // Removals, and starts that were called off, may still be changing directories.
     await this.#turns.ended()
-  }
-
-  /** Takes a snapshot of a replica that is about to stop. @returns how it stands then; undefined without a snapshot */
-  async #lastView(hosted: Hosted): Promise<RaftView | undefined> {
-    const isKept = !(await this.#room.look()) && (await this.#snapshots.take(subjectOf(hosted)))
-    return isKept ? viewOf(hosted.process.client) : undefined
   }
 
   async #start(request: HostedReplicaRequest, listener: HostedReplicaListener, superseded: AbortSignal): Promise<void> {
@@ -242,10 +240,10 @@ export class ProcessReplicaHost implements ReplicaHost {
   }
 
   #launch(request: HostedReplicaRequest, spec: ReplicaSpec, listener: HostedReplicaListener): ReplicaProcess {
-    const [{ database: name }, { logger, releaseFile }, { binary }] = [spec, this.#components, this.#init]
+    const [{ database: name }, { logger }, { binary }, { decree }] = [spec, this.#components, this.#init, request]
     const onFault = this.#rebuilds.onFault.bind(this.#rebuilds, name)
     const [ordinal, processes] = [++this.#launches, this.#processes]
-    const hosted = createHosted(spec, { binary, logger, listener, onFault, ordinal, processes, releaseFile })
+    const hosted = createHosted(spec, { ...this.#components, binary, decree, listener, onFault, ordinal, processes })
     const { process, end } = hosted
     this.#hosted.set(name, hosted)
     this.logs.holds.onLaunch(name, spec.start)

@@ -4,6 +4,8 @@ import type { ReplicaTiming, TimingProfile } from '../arguments/timing.js'
 import type { RqliteBinary } from '../binary/describe-rqlited.js'
 import type { RqliteClient } from '../client/rqlite-client.js'
 import type { RaftView } from '../client/types.js'
+import type { Elections } from '../elections/elections.js'
+import type { Leadership } from '../elections/watched-replica.js'
 import type { ReplicaLogs } from '../history/replica-logs.js'
 import type { ProcessHost } from '../process/process-host.js'
 import type { ReplicaSecurity } from '../security/replica-security.js'
@@ -45,6 +47,8 @@ export interface ReplicaHostComponents {
   readonly releaseFile?: (path: string) => Promise<unknown>
   /** Each change of voters follows a `proveVoters`. That waits for this function, and fails with it. @default nothing to wait for */
   readonly beforeVotersChange?: (name: string, committed: RaftView) => Promise<void>
+  /** Starts the elections of the replicas, and pauses idle leaders. @default Raft's timers start elections */
+  readonly elections?: Elections
   readonly logger: Logger
   readonly ports: ReplicaPorts
   readonly security: ReplicaSecurity
@@ -118,10 +122,9 @@ export interface HostedReplica {
   readonly pid?: number | undefined
   /** Names this run of its process, on this node for good: what was learnt of another one is void. */
   readonly incarnation: string
-  /**
-   * Whether it still leads in the term in which it was last seen leading. That takes a fifth of what its status does. False also when it is not
-   * known. @default it never is
-   */
+  /** Undefined on a host without elections. */
+  readonly leadership?: Leadership | undefined
+  /** Whether it leads in this term. @deprecated Use `client.status()`. */
   readonly stillLeads?: (term: number) => Promise<boolean>
 }
 
@@ -159,8 +162,11 @@ export interface ReplicaHost {
    * @throws DbClusterError `NOT_REPLICA`
    */
   readFile<T>(name: string, read: (path: string, stopping: AbortSignal) => Promise<T>): Promise<T>
-  /** What the local rqlited knows of Raft; undefined when none answers. */
-  view(name: string): Promise<RaftView | undefined>
+  /**
+   * What the local rqlited knows of Raft; undefined when none answers.
+   * @param mayLag the status of an idle follower may lack the writes of the last second
+   */
+  view(name: string, mayLag?: boolean): Promise<RaftView | undefined>
   /**
    * What the local rqlited knew of Raft before a read through Raft that worked: its voters are those of a configuration
    * that is committed, as of its last log index. Also of a follower. Undefined when no leader could be read through.

@@ -39,6 +39,8 @@ const MOST_LOOKS_SKIPPED = 32
 export interface SnapshotKeeperInit extends Required<SnapshotPolicy> {
   readonly directory: string
   readonly client: RqliteClient
+  /** Where its log ends, while it is known not to grow. @default that is never known */
+  readonly restsAt?: () => number | undefined
   /** The history still needs the entries after this index. @default it needs none */
   readonly heldAfter?: () => number | undefined
   /** Takes one. @returns whether that succeeded */
@@ -52,16 +54,25 @@ export const keepSnapshots = async (init: SnapshotKeeperInit): Promise<void> => 
   let skip = 0
   let failures = 0
   let syncedAtMs = 0
+  /** The state of a resting replica that needed no snapshot. */
+  let checked: string | undefined
   for (let look = 1; ; look += 1) {
     try {
-      // Not all replicas of a node at the same moment.
-      await pause(lookMs * (0.8 + 0.4 * Math.random()), undefined, { signal, ref: false })
+      // Busy replicas should not all take a snapshot at once. Those that rest only wake the node, so they do that together.
+      const share = checked === undefined ? 0.8 + 0.4 * Math.random() : 1.5 - ((performance.now() / lookMs + 0.5) % 1)
+      await pause(lookMs * share, undefined, { signal, ref: false })
     } catch {
       return
     }
+    const restsAt = init.restsAt?.()
+    const state = restsAt === undefined ? undefined : `${restsAt} ${init.heldAfter?.()}`
+    if (state !== undefined && state === checked) continue
     syncedAtMs = await syncReceived(init.directory, syncedAtMs)
     skip -= 1
-    if (skip > 0 || !(await isDue(init, look % LOOKS_PER_STATUS === 0))) continue
+    if (skip > 0) continue
+    checked = state
+    if (!(await isDue(init, state !== undefined || look % LOOKS_PER_STATUS === 0))) continue
+    checked = undefined
     failures = (await take()) ? 0 : failures + 1
     skip = failures === 0 ? 0 : Math.min(2 ** failures, MOST_LOOKS_SKIPPED)
   }

@@ -25,6 +25,8 @@ export interface SnapshotSubject {
   readonly name: string
   readonly directory: string
   readonly client: RqliteClient
+  /** Where its log ends, while it is known not to grow. */
+  readonly restsAt?: () => number | undefined
 }
 
 /** Entries that stay where a newcomer is about to join, and those from which on a log is worth shortening for it. */

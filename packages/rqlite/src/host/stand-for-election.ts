@@ -1,19 +1,14 @@
-import { once } from 'node:events'
-import { connect } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
-import { connect as connectTls } from 'node:tls'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import { timingOf } from '../arguments/timing.js'
 import type { RqliteClient } from '../client/rqlite-client.js'
-import { RAFT, TIMEOUT_NOW } from '../internals/raft-wire.js'
+import { raftPortOf } from '../elections/raft-port.js'
 import { lookAgainMs } from '../process/look-again.js'
-import { raftTls } from '../security/raft-tls.js'
-import { type Address, dial } from './dial.js'
+import { type Address, addressOf, dial } from './dial.js'
 import type { HostedReplicaRequest } from './replica-host.js'
 
 /** The voters must have been seen down within one heartbeat timeout, which is 500 ms at least. */
 const LOOKS = { shortestMs: 10, longestMs: 60 } as const
-const SEND_LIMIT_MS = 1_000
 
 /**
  * Makes a replica that is being started stand for election as soon as it can win. By itself, a follower first waits for a leader, for
@@ -23,7 +18,7 @@ const SEND_LIMIT_MS = 1_000
  */
 export const standForElection = async (spec: ReplicaSpec, client: RqliteClient, signal: AbortSignal): Promise<void> => {
   const canWin = spec.start.kind === 'bootstrap' ? isFounded(client, signal) : isMajorityUp(spec, signal)
-  if (await canWin) await sendTimeoutNow(spec)
+  if (await canWin) await raftPortOf(spec).stand()
 }
 
 /** Lets the replica {@link standForElection} if it is the one to do so: the first in rank, or the first of a new database. */
@@ -34,7 +29,7 @@ export const standIfFirst = async (
 ): Promise<void> => {
   const { start } = spec
   const isSeeded = request.rank === undefined && request.start.kind === 'bootstrap' && 'voters' in start
-  if (isSeeded && (await isMajorityUp(spec, signal, { mayDepose: true }))) await sendTimeoutNow(spec)
+  if (isSeeded && (await isMajorityUp(spec, signal, { mayDepose: true }))) await raftPortOf(spec).stand()
   else if (request.rank === 0 || start.kind === 'bootstrap') await standForElection(spec, client, signal)
 }
 
@@ -59,7 +54,7 @@ const isMajorityUp = async (own: ReplicaSpec, signal: AbortSignal, { mayDepose =
   const { start, timing } = own
   if (start.kind !== 'restart' || start.voters === undefined) return false
   const { heartbeatMs } = timingOf(timing)
-  const others = start.voters.filter(({ id }) => id !== own.raftId).map(({ address }) => hostAndPortOf(address))
+  const others = start.voters.filter(({ id }) => id !== own.raftId).map(({ address }) => addressOf(address))
   const all = [{ host: own.raftHost, port: own.raftPort }, ...others]
   const up = new Set<number>()
   const downAtMs = all.map(() => Number.NEGATIVE_INFINITY)
@@ -77,23 +72,4 @@ const isMajorityUp = async (own: ReplicaSpec, signal: AbortSignal, { mayDepose =
     await pause(lookAgainMs(performance.now() - beganMs, LOOKS))
   }
   return false
-}
-
-const hostAndPortOf = (address: string): Address => {
-  const { hostname, port } = new URL(`tcp://${address}`)
-  return { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port) }
-}
-
-/** An rqlited that does not take it, for whatever reason, waits as long as the others do. */
-const sendTimeoutNow = async (spec: ReplicaSpec): Promise<void> => {
-  const [to, tls] = [{ host: spec.raftHost, port: spec.raftPort }, raftTls(spec)]
-  const socket = tls === undefined ? connect(to) : connectTls({ ...to, ...tls })
-  try {
-    socket.write(Buffer.concat([RAFT, TIMEOUT_NOW]))
-    await once(socket, 'data', { signal: AbortSignal.timeout(SEND_LIMIT_MS) })
-  } catch {
-    // The followers elect a leader by themselves.
-  } finally {
-    socket.destroy()
-  }
 }

@@ -16,7 +16,7 @@ const index = (value: unknown): number => {
  * @throws DbClusterError `DATABASE_UNAVAILABLE` when it has no Raft state, as while rqlited opens its store, or another Raft id
  */
 export const raftViewOf = (store: unknown, expected?: string): RaftView => {
-  const { raft, leader, nodes, node_id, fsm_index } = object(store)
+  const { raft, leader, nodes, node_id, fsm_index, heartbeat_timeout } = object(store)
   const state = object(raft)
   const raftId = text(node_id)
   if (raftId === undefined || text(state.state) === undefined || raftId !== (expected ?? raftId)) {
@@ -29,6 +29,7 @@ export const raftViewOf = (store: unknown, expected?: string): RaftView => {
   return {
     raftId,
     isLeader: state.state === 'Leader',
+    isCandidate: state.state === 'Candidate',
     leaderId: text(object(leader).node_id),
     leaderAddress: text(object(leader).addr),
     term: index(state.term),
@@ -40,9 +41,20 @@ export const raftViewOf = (store: unknown, expected?: string): RaftView => {
     snapshotIndex: index(state.last_snapshot_index),
     // hashicorp/raft's Stats always says 0 here: its GetConfiguration leaves the index out.
     configurationIndex: index(state.latest_configuration_index) || index(state.commit_index),
+    heartbeatMs: durationMs(heartbeat_timeout),
+    lastContactMs: durationMs(state.last_contact),
     servers,
     voters: servers.filter((server) => server.voter),
   }
+}
+
+const UNIT_MS: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1_000, ms: 1, µs: 1e-3, ns: 1e-6 }
+
+/** Reads a duration of Go, such as `1m2.5s`. Undefined for anything else, such as `never`. */
+const durationMs = (value: unknown): number | undefined => {
+  const parts = [...String(value).matchAll(/([\d.]+)([mµn]s|[hms])/g)]
+  if (parts.length === 0) return undefined
+  return parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (UNIT_MS[unit] ?? 0), 0)
 }
 
 const serverOf = (node: unknown): readonly RaftServer[] => {

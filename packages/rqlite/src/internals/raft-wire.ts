@@ -13,6 +13,10 @@ export const ENTRIES_OF_TERM_0 = Buffer.from([0, ...EMPTY_REQUEST])
 /** `TimeoutNow`: a follower that receives it stands for election at once. Leaders send it to hand over their role. */
 export const TIMEOUT_NOW = Buffer.from([3, ...EMPTY_REQUEST])
 
+/** `RequestVote` of a candidate with an empty log. It earns no vote, but a replica in a lower term becomes a follower in this one. */
+export const voteForNobody = (term: number): Buffer =>
+  Buffer.concat([Buffer.from([1]), pack({ ProtocolVersion: 3, Term: term, LeadershipTransfer: true })])
+
 /** Commands that a leader has committed. */
 export interface CommittedCommands {
   /** The Raft address of the sender. */
@@ -42,23 +46,4 @@ export const isAppended = (response: Buffer): boolean | undefined => {
   } catch (error) {
     return (error as Error).name === 'RangeError' ? undefined : false
   }
-}
-
-/** Begins a response without an error. */
-const NO_ERROR = 0xa0
-const TERM = Buffer.from([0xa4, ...Buffer.from('Term')])
-
-/**
- * The term in a response to {@link ENTRIES_OF_TERM_0}. It is the last field, so the result is undefined while bytes are missing.
- * @throws Error when the response is an error
- */
-export const termIn = (response: Buffer): number | undefined => {
-  if (response[0] !== NO_ERROR) throw new Error('the request was refused')
-  const at = response.lastIndexOf(TERM) + TERM.length
-  const first = response[at]
-  if (at < TERM.length || first === undefined) return undefined
-  // Up to 127 the value itself, else how many bytes it has.
-  if (first < 0x80) return first
-  const size = 2 ** (first - 0xcc)
-  return response.length > at + size ? Number(`0x${response.toString('hex', at + 1, at + 1 + size)}`) : undefined
 }

@@ -11,7 +11,7 @@ import type { ProcessExit, ProcessHost, RunningProcess } from './process-host.js
 import { recordMembership } from './raft-state.js'
 import { waitUntilReady, waitUntilUp } from './readiness.js'
 import { boundLog, lastLogLines, type ReplicaFiles, replicaFiles } from './replica-files.js'
-import type { ReplicaProcess, ReplicaProcessState, StopOptions } from './replica-process.js'
+import { type ReplicaProcess, type ReplicaProcessState, type StopOptions, untilPhase } from './replica-process.js'
 import { startError } from './start-error.js'
 import {
   DEFAULT_RESTART_POLICY,
@@ -29,6 +29,8 @@ export interface ReplicaProcessInit extends Pick<RqliteClientInit, 'onFault' | '
   readonly restart?: Partial<RestartPolicy>
   /** Bound of rqlited's log; an outgrown one is emptied. The log of the run before is kept too. @default 4 MiB */
   readonly logMaxBytes?: number
+  /** Gives the client that everybody uses, also the check of readiness. @default the plain one */
+  readonly wrapClient?: (client: RqliteClient) => RqliteClient
 }
 
 export interface ReplicaProcessComponents {
@@ -82,7 +84,7 @@ class SupervisedReplica implements ReplicaProcess {
     this.#host = components.host ?? createNodeProcessHost()
     this.#clock = components.clock ?? createSystemClock()
     const { httpPort, raftId, security, clusterId } = init.spec
-    this.client = createRqliteClient({
+    const client = createRqliteClient({
       httpPort,
       raftId,
       capabilities: init.binary.capabilities,
@@ -91,6 +93,7 @@ class SupervisedReplica implements ReplicaProcess {
       ...(init.onSealed === undefined ? {} : { onSealed: init.onSealed }),
       ...(security === undefined ? {} : { credential: security.credentials(clusterId)[0] }),
     })
+    this.client = init.wrapClient?.(client) ?? client
   }
 
   get state(): ReplicaProcessState {
@@ -112,7 +115,11 @@ class SupervisedReplica implements ReplicaProcess {
   async stop(options: StopOptions = {}): Promise<void> {
     this.#stopping = options
     this.#dispatch({ type: 'stopRequested' })
-    await this.#until((phase) => phase === 'stopped' || phase === 'detached')
+    await untilPhase(this, (phase) => phase === 'stopped' || phase === 'detached')
+  }
+
+  signal(name: 'SIGSTOP' | 'SIGCONT'): void {
+    this.#process?.signal(name)
   }
 
   detach(): void {
@@ -121,7 +128,7 @@ class SupervisedReplica implements ReplicaProcess {
   }
 
   async ready(signal?: AbortSignal): Promise<void> {
-    await this.#until((phase) => ['ready', 'failed', 'stopped', 'detached'].includes(phase), signal)
+    await untilPhase(this, (phase) => ['ready', 'failed', 'stopped', 'detached'].includes(phase), signal)
     const { phase } = this.#machine
     if (phase === 'ready') return
     if (phase === 'failed' && this.#error !== undefined) throw this.#error
@@ -278,20 +285,5 @@ class SupervisedReplica implements ReplicaProcess {
     this.#process?.release()
     this.#process = undefined
     this.#probe?.abort()
-  }
-
-  #until(wanted: (phase: ReplicaProcessState['phase']) => boolean, signal?: AbortSignal): Promise<void> {
-    return new Promise((resolve) => {
-      if (wanted(this.#machine.phase) || signal?.aborted === true) return resolve()
-      const end = (): void => {
-        stopListening()
-        signal?.removeEventListener('abort', end)
-        resolve()
-      }
-      const stopListening = this.onStateChanged(({ phase }) => {
-        if (wanted(phase)) end()
-      })
-      signal?.addEventListener('abort', end, { once: true })
-    })
   }
 }

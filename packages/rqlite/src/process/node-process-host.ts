@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { open } from 'node:fs/promises'
 import { listPids, readProcArguments, readProcStat } from './proc-files.js'
-import type { ProcessExit, ProcessHost, ProcessIdentity, RunningProcess } from './process-host.js'
+import type { ProcessExit, ProcessHost, ProcessIdentity, RunningProcess, Signal } from './process-host.js'
 
 export interface NodeProcessHostInit {
   /** How often an adopted process, which is no child, is looked at. @default 200 */
@@ -15,7 +15,10 @@ export const createNodeProcessHost = (init: NodeProcessHostInit = {}): ProcessHo
   const find = async (identity: ProcessIdentity, lastArgument: string): Promise<RunningProcess | undefined> => {
     const stat = await readProcStat(identity.pid)
     if (stat === undefined || !stat.alive || stat.startTime !== identity.startTime) return undefined
-    return (await readProcArguments(identity.pid)).at(-1) === lastArgument ? watch(identity, pollMs) : undefined
+    if ((await readProcArguments(identity.pid)).at(-1) !== lastArgument) return undefined
+    const found = watch(identity, pollMs)
+    found.signal('SIGCONT')
+    return found
   }
 
   return {
@@ -59,8 +62,25 @@ const runningChild = async (child: ChildProcess): Promise<RunningProcess> => {
   const { pid } = child
   if (pid === undefined) throw new Error('the system gave the child no pid')
   const startTime = (await readProcStat(pid))?.startTime ?? `spawned-${Date.now()}`
-  return { pid, startTime, exited, signal: (name) => child.kill(name), release: () => undefined }
+  return { pid, startTime, exited, signal: resumingAtStop((name) => child.kill(name)), release: () => undefined }
 }
+
+/** @returns false if the process is gone */
+export const signalPid = (pid: number, name: Signal): boolean => {
+  try {
+    return process.kill(pid, name)
+  } catch {
+    return false
+  }
+}
+
+const resumingAtStop =
+  (send: RunningProcess['signal']): RunningProcess['signal'] =>
+  (name) => {
+    const isSent = send(name)
+    if (isSent && name === 'SIGTERM') send('SIGCONT')
+    return isSent
+  }
 
 /** Watches a process that is not our child. */
 const watch = (identity: ProcessIdentity, pollMs: number): RunningProcess => {
@@ -91,13 +111,7 @@ const watch = (identity: ProcessIdentity, pollMs: number): RunningProcess => {
     pid,
     startTime,
     exited,
-    signal: (name) => {
-      try {
-        return process.kill(pid, name)
-      } catch {
-        return false
-      }
-    },
+    signal: resumingAtStop((name) => signalPid(pid, name)),
     release: () => {
       released = true
       clearTimeout(timer)

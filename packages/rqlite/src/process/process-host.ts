@@ -11,12 +11,15 @@ export interface ProcessIdentity {
   readonly startTime: string
 }
 
+/** SIGTERM also resumes a paused process, which would not handle it otherwise. */
+export type Signal = 'SIGTERM' | 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'
+
 /** A live process, child or adopted. */
 export interface RunningProcess extends ProcessIdentity {
   /** Never rejects. */
   readonly exited: Promise<ProcessExit>
-  /** Sends a signal; false when the process is gone. Never reaches another process with the same pid. */
-  signal(name: 'SIGTERM' | 'SIGKILL'): boolean
+  /** Sends a signal; false when the process is gone. It reaches no later process with the same pid once `exited` has settled. */
+  signal(name: Signal): boolean
   /** Stops watching without touching the process; `exited` then never settles. */
   release(): void
 }
@@ -36,7 +39,7 @@ export interface ProcessHost {
    * @throws when the system refuses
    */
   spawn(command: SpawnCommand): Promise<RunningProcess>
-  /** The live process with this identity whose arguments end with `lastArgument`; undefined when there is none. */
+  /** The live process with this identity whose arguments end with `lastArgument`; undefined when there is none. A paused one is resumed. */
   find(identity: ProcessIdentity, lastArgument: string): Promise<RunningProcess | undefined>
   /** Live processes of any parent whose arguments end with `lastArgument`; none where the system can't tell. */
   findByLastArgument(lastArgument: string): Promise<readonly RunningProcess[]>

@@ -1,3 +1,4 @@
+import { isDbClusterError } from '@dbcluster/protocol'
 import type { RqliteClient } from '../client/rqlite-client.js'
 import { lookAgainMs } from './look-again.js'
 
@@ -35,7 +36,11 @@ export const waitUntilReady = async (
 ): Promise<boolean> => {
   const isReady = async (): Promise<boolean> => {
     const options = { signal, timeoutMs: LOOK_LIMIT_MS }
-    const knowsLeader = await client.knowsLeader(options)
+    const knowsLeader = await client.knowsLeader(options).catch((error: unknown) => {
+      // rqlited waits for a leader that it knows, and cannot reach.
+      if (isDbClusterError(error) && error.code === 'TIMEOUT') return false
+      throw error
+    })
     onAnswer?.()
     if (!knowsLeader) return false
     await client.readThroughRaft(options)

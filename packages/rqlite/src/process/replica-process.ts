@@ -33,6 +33,8 @@ export interface ReplicaProcess {
    * @param options.kill - SIGKILL at once, so that rqlited writes nothing more. @default false
    */
   stop(options?: StopOptions): Promise<void>
+  /** Pauses or resumes the process. */
+  signal?(name: 'SIGSTOP' | 'SIGCONT'): void
   /** Gives the process up without touching it: it runs on, and a later `start` of another object adopts it. */
   detach(): void
   /**
@@ -46,3 +48,22 @@ export interface ReplicaProcess {
   /** Last lines that rqlited wrote. */
   lastOutput(): Promise<string>
 }
+
+/** Resolves when a process is in a wanted phase, or the signal is aborted. */
+export const untilPhase = (
+  process: ReplicaProcess,
+  wanted: (phase: ReplicaPhase) => boolean,
+  signal?: AbortSignal,
+): Promise<void> =>
+  new Promise((resolve) => {
+    if (wanted(process.state.phase) || signal?.aborted === true) return resolve()
+    const end = (): void => {
+      stopListening()
+      signal?.removeEventListener('abort', end)
+      resolve()
+    }
+    const stopListening = process.onStateChanged(({ phase }) => {
+      if (wanted(phase)) end()
+    })
+    signal?.addEventListener('abort', end, { once: true })
+  })

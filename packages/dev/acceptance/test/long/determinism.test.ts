@@ -59,7 +59,7 @@ describe('what differs by time, chance or replica', () => {
     const leader = await leaderOf(cluster, 0, 'raw')
     const replica = replicasOf(cluster, 'raw').find(({ node }) => node === leader)
     if (replica === undefined) throw new Error('no leader')
-    await pastNode(replica, 'execute', ["INSERT INTO raw VALUES (julianday('now') || lower(hex(randomblob(8))))"])
+    await pastNode([replica], 'execute', ["INSERT INTO raw VALUES (julianday('now') || lower(hex(randomblob(8))))"])
     expect(distinct(await databaseHashes(cluster, 'raw'))).toEqual({ nodes: 3, rqliteds: 3 })
     await cluster.ask(0, { op: 'delete', database: 'raw' })
   })

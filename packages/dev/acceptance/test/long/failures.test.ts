@@ -2,6 +2,7 @@ import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { eventually, isAlive, signalProcess, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals'
+import { describePausedLeaders } from '../suites/paused-leaders.js'
 import { errorOf, failure } from '../support/errors.js'
 import { makeRows, rowsAt, writeSoon } from '../support/rows.js'
 import { localValue, membersOf, replicasOf } from '../support/rqlite-view.js'
@@ -149,3 +150,5 @@ describe("SIGKILL of the leader's rqlited", () => {
     expect(await rowsAt(cluster, leader, 'headless')).toEqual([1, 2, 3])
   })
 })
+
+describePausedLeaders(() => cluster)

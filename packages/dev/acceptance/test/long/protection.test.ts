@@ -4,7 +4,7 @@ import { eventually, startTestCluster, type TestCluster, type TestNode } from '@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { describeBroughtOver } from '../suites/brought-over.js'
 import { describeKeyRotation } from '../suites/key-rotation.js'
-import { replicasOf } from '../support/rqlite-view.js'
+import { replicasOf, statusWith } from '../support/rqlite-view.js'
 
 let cluster: TestCluster
 beforeAll(async () => {
@@ -23,9 +23,8 @@ describe('the processes of a database', () => {
     for (const database of ['guarded', 'neighbour']) await opened(database)
     const [own] = replicasOf(cluster, 'guarded')
     const [other] = replicasOf(cluster, 'neighbour')
-    const status = async (headers: Readonly<Record<string, string>> = {}): Promise<number> =>
-      (await fetch(`http://127.0.0.1:${own?.httpPort}/status`, { headers })).status
-    expect([await status(own?.headers), await status(other?.headers)]).toEqual([200, 401])
+    if (own === undefined) throw new Error('no replica runs')
+    expect([await statusWith(own, own.headers), await statusWith(own, other?.headers)]).toEqual([200, 401])
   })
 
   test('are told no secret in arguments or environment, and keep theirs in files of their owner', () => {

@@ -7,6 +7,7 @@ import {
   startTestCluster,
   type TestCluster,
   type TestNode,
+  whileFrozen,
 } from '@dbcluster/testkit'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { makeRows } from '../support/rows.js'
@@ -67,9 +68,7 @@ describe('reads through every node, `weak` and `strong`, lack no row', () => {
   test('when the leader stands still until another one leads, and goes on', async () => {
     for (let round = 0; round < ROUNDS; round += 1) {
       const { node, rqlited } = await leader()
-      signalProcess(rqlited, 'SIGSTOP')
-      await another(node)
-      signalProcess(rqlited, 'SIGCONT')
+      await whileFrozen(rqlited, () => another(node))
       await expectFresh()
     }
   })

@@ -61,7 +61,7 @@ describe('a node that dies', () => {
     },
   )
 
-  test('without its rqlited, which goes on leading, or only pauses: it is replaced, and does no harm when it comes back', async () => {
+  test('without its rqlited, or only pauses: it is replaced, and does no harm when it comes back', async () => {
     await start()
     const { placed, leader, spare } = await look()
     nodeAt(cluster, leader).signal('SIGSTOP')

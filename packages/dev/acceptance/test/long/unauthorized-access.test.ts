@@ -10,6 +10,7 @@ import {
   runAttacker,
   startTestCluster,
   type TestCluster,
+  whileResumed,
 } from '@dbcluster/testkit'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { describeBadGossip } from '../suites/bad-gossip.js'
@@ -93,7 +94,7 @@ describe('whoever lacks the right key or token', () => {
       ...topicRows([METADATA_TOPIC]),
       ...rqlitedRows({ replicas, clusterId, checksRaftClients }),
     ]
-    const { table, openings } = await attackAll(target, await attackers(), rows)
+    const { table, openings } = await whileResumed(replicas, async () => attackAll(target, await attackers(), rows))
     process.stdout.write(`\n${table}\n`)
     if (!checksRaftClients) process.stdout.write('let in: this rqlited checks no certificates (SECURITY.md)\n')
     expect(openings).toEqual([])

@@ -2,6 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import { type Client, createClient } from '@dbcluster/client'
 import { errorTraits, LEVEL } from '@dbcluster/protocol'
@@ -19,6 +20,19 @@ const store = mkdtempSync(join(tmpdir(), 'dbcluster-backups-'))
 let cluster: TestCluster
 let oldSdk: Client
 let writers: Writers
+const reads = { counts: [0, 0, 0], stale: [] as string[], ending: new AbortController() }
+
+/** Reads in bursts, so that followers request leases. */
+const keepReading = async (node: number): Promise<void> => {
+  const query = { op: 'query', database: 'busy', statement: { sql: 'SELECT count(*) FROM rows' } } as const
+  for (let turn = 1; !reads.ending.signal.aborted; turn += 1) {
+    const expected = writers.acknowledged.length
+    const found = (await cluster.ask(node, query).catch(() => undefined))?.rows[0]?.[0]
+    if (found !== undefined) reads.counts[node] = (reads.counts[node] ?? 0) + 1
+    if (Number(found) < expected) reads.stale.push(`${found} of ${expected} rows at node ${node}`)
+    if (found === undefined || turn % 4 === 0) await pause(1_000)
+  }
+}
 
 beforeAll(async () => {
   const sets = [`backup.directory=${store}`, 'http.listen=127.0.0.1:0', 'http.processes=1']
@@ -29,9 +43,11 @@ beforeAll(async () => {
   // Without a constraint, a write that is applied twice shows.
   await (await oldSdk.database('busy')).execute('CREATE TABLE rows (n)')
   writers = await startWriters([oldSdk, cluster.httpClient()], 'busy', 1)
+  for (const node of NODES) void keepReading(node)
 })
 
 afterAll(async () => {
+  reads.ending.abort()
   await writers?.stop()
   await oldSdk?.close()
   await cluster?.stop()
@@ -94,6 +110,12 @@ test.each([
   ['old-sdk', () => oldSdk],
   ['old-gateway', () => cluster.httpClient()],
 ])('programs of the release manage databases at the new level: %s', (name, client) => manage(client(), name))
+
+test('no read at any node has lacked an acknowledged write', () => {
+  reads.ending.abort()
+  expect(reads.stale).toEqual([])
+  expect(Math.min(...reads.counts)).toBeGreaterThan(10)
+})
 
 test('the database and its history have each acknowledged write once, and no message was refused', async () => {
   const errors = [...writers.errors]

@@ -1,8 +1,8 @@
-import { eventually, isAlive, type TestCluster } from '@dbcluster/testkit'
+import { eventually, isAlive, type TestCluster, whileResumed } from '@dbcluster/testkit'
 import { describe, expect, test } from '@jest/globals'
 import { speaksPlainRaft, unprotect } from '../support/plain-replica.js'
 import { makeRowsSoon, rowsAt, writeSoon } from '../support/rows.js'
-import { localValue, membersOf, replicasOf } from '../support/rqlite-view.js'
+import { localValue, membersOf, replicasOf, statusWith } from '../support/rqlite-view.js'
 
 /** Replicas as they were before there was protection: HTTP without a credential, Raft without TLS. */
 export const describeBroughtOver = (of: () => TestCluster): void =>
@@ -36,9 +36,9 @@ export const describeBroughtOver = (of: () => TestCluster): void =>
       })
       expect(plain.filter(isAlive)).toEqual([])
       const replicas = replicasOf(cluster, 'open')
-      for (const { httpPort, raftPort } of replicas) {
-        expect((await fetch(`http://127.0.0.1:${httpPort}/status`)).status).toBe(401)
-        expect(await speaksPlainRaft(raftPort)).toBe(false)
+      for (const replica of replicas) {
+        expect(await statusWith(replica)).toBe(401)
+        expect(await whileResumed([replica], () => speaksPlainRaft(replica.raftPort))).toBe(false)
       }
     })
   })

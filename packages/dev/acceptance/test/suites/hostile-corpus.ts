@@ -147,10 +147,15 @@ export const describeHostileCorpus = (of: () => TestCluster): void =>
       const [replica] = replicasOf(of(), DATABASE)
       const victim = victims()[replica?.node ?? 0]
       if (replica === undefined) throw new Error('no process')
-      const stolen = await pastNode(replica, 'query', ['ATTACH DATABASE ? AS x', victim], ['SELECT name FROM x.users'])
+      const stolen = await pastNode(
+        [replica],
+        'query',
+        ['ATTACH DATABASE ? AS x', victim],
+        ['SELECT name FROM x.users'],
+      )
       expect(JSON.stringify(stolen)).toContain(SECRET)
       expect(harm()).toContainEqual(expect.stringContaining(VICTIM))
-      await pastNode(replica, 'execute', ['VACUUM INTO ?', join(loot(), 'x.db')])
+      await pastNode(replicasOf(of(), DATABASE), 'execute', ['VACUUM INTO ?', join(loot(), 'x.db')])
       expect(harm()).toContain('loot/x.db')
       readFileSync(secretFile())
       if (accessIsRecorded(of().directory)) expect(harm()).toContain('the secret file was read')

@@ -2,10 +2,10 @@ import { copyFileSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createClient } from '@dbcluster/client'
 import { createLogger, ROTATION_STEPS, type RotationStep, rotateKey } from '@dbcluster/runtime'
-import { eventually, runAttacker, type TestCluster, type TestNode } from '@dbcluster/testkit'
+import { eventually, runAttacker, type TestCluster, type TestNode, whileResumed } from '@dbcluster/testkit'
 import { describe, expect, test } from '@jest/globals'
 import { makeRows } from '../support/rows.js'
-import { replicasOf } from '../support/rqlite-view.js'
+import { replicasOf, statusWith } from '../support/rqlite-view.js'
 import { startWriters } from '../support/writers.js'
 
 const DATABASE = 'rekeyed'
@@ -30,7 +30,10 @@ const takeStep = async (node: TestNode, step: RotationStep, first: TestNode): Pr
 const allReady = async (cluster: TestCluster): Promise<boolean> => {
   const replicas = replicasOf(cluster, DATABASE)
   const answers = replicas.map(({ httpPort, headers }) => fetch(`http://127.0.0.1:${httpPort}/readyz`, { headers }))
-  return replicas.length === cluster.nodes.length && (await Promise.all(answers)).every(({ ok }) => ok)
+  return (
+    replicas.length === cluster.nodes.length &&
+    (await whileResumed(replicas, () => Promise.all(answers))).every(({ ok }) => ok)
+  )
 }
 
 /** Both keys of a cluster are exchanged, step by step and node by node. */
@@ -82,10 +85,10 @@ export const describeKeyRotation = (of: () => TestCluster): void =>
       ] as const) {
         expect(await runAttacker({ target, networkKey, attempts: [{ kind: 'connect' }] })).toMatchObject([{ outcome }])
       }
-      for (const { httpPort } of replicasOf(cluster, DATABASE)) {
+      for (const replica of replicasOf(cluster, DATABASE)) {
         for (const authorization of oldCredentials) {
           const headers = { authorization: authorization ?? '' }
-          expect((await fetch(`http://127.0.0.1:${httpPort}/status`, { headers })).status).toBe(401)
+          expect(await statusWith(replica, headers)).toBe(401)
         }
       }
     })

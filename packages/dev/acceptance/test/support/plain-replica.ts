@@ -34,7 +34,10 @@ export const unprotect = async (rqlited: RqlitedRef, dataDir: string): Promise<v
     readonly args: readonly string[]
     readonly security: string
   }
-  const args = record.args.filter((arg, at) => !(arg in PROTECTION) && PROTECTION[record.args[at - 1] ?? ''] !== true)
+  const args = record.args
+    .filter((arg, at) => !(arg in PROTECTION) && PROTECTION[record.args[at - 1] ?? ''] !== true)
+    // That version left elections to Raft's own timeouts.
+    .map((arg) => arg.replace(/^\d+ms$/, '500ms'))
   rmSync(join(directory, 'security'), { recursive: true })
   const log = openSync(join(directory, 'rqlited.log'), 'a')
   const child = spawn(path, args, { env: { TZ: 'UTC' }, stdio: ['ignore', log, log], detached: true })

@@ -1,4 +1,4 @@
-import type { RqlitedRef, TestCluster } from '@dbcluster/testkit'
+import { type RqlitedRef, type TestCluster, whileResumed } from '@dbcluster/testkit'
 
 /** One member of a database's Raft configuration, as an rqlited itself tells it. */
 export interface RaftMember {
@@ -14,16 +14,32 @@ export const replicasOf = (
 ): readonly (RqlitedRef & { readonly node: number })[] =>
   cluster.rqliteds().filter((rqlited) => rqlited.database === `${cluster.app}_${database}`)
 
-/** Asks an rqlited past dbcluster (https://rqlite.io/docs/api/api/). */
-const ask = async ({ httpPort, headers }: RqlitedRef, path: string): Promise<unknown> => {
-  const response = await fetch(`http://127.0.0.1:${httpPort}${path}`, { headers, signal: AbortSignal.timeout(30_000) })
-  return response.json()
-}
+/** Sends a request past dbcluster (https://rqlite.io/docs/api/api/). */
+const send = (rqlited: RqlitedRef, path: string, init: RequestInit = {}): Promise<{ status: number; text: string }> =>
+  whileResumed([rqlited], async () => {
+    const request = { headers: rqlited.headers, signal: AbortSignal.timeout(30_000), ...init }
+    const response = await fetch(`http://127.0.0.1:${rqlited.httpPort}${path}`, request)
+    return { status: response.status, text: await response.text() }
+  })
+
+const ask = async (rqlited: RqlitedRef, path: string, init?: RequestInit): Promise<unknown> =>
+  JSON.parse((await send(rqlited, path, init)).text)
+
+/** The HTTP status that an rqlited gives to a request with these headers. */
+export const statusWith = async (
+  rqlited: RqlitedRef,
+  headers: Readonly<Record<string, string>> = {},
+): Promise<number> => (await send(rqlited, '/status', { headers })).status
 
 /** The Raft configuration as this rqlited has it, sorted by id. */
 export const membersOf = async (rqlited: RqlitedRef): Promise<readonly RaftMember[]> => {
-  const { nodes } = (await ask(rqlited, '/nodes?nonvoters&ver=2')) as { readonly nodes: readonly RaftMember[] }
-  return [...nodes].sort((a, b) => (a.id < b.id ? -1 : 1)).map(({ id, voter, leader }) => ({ id, voter, leader }))
+  const { nodes, leader } = (await ask(rqlited, '/status?key=store')) as {
+    readonly nodes: readonly { id: string; suffrage: string }[]
+    readonly leader: { node_id: string }
+  }
+  return nodes
+    .map(({ id, suffrage }) => ({ id, voter: suffrage.toLowerCase() === 'voter', leader: id === leader.node_id }))
+    .sort((a, b) => (a.id < b.id ? -1 : 1))
 }
 
 /** Rows, read from this replica's own SQLite file. @throws Error with what SQLite says */
@@ -43,20 +59,21 @@ export const localValue = async (rqlited: RqlitedRef, sql: string): Promise<unkn
 export const appliedIndex = async (rqlited: RqlitedRef): Promise<unknown> =>
   ((await ask(rqlited, '/status?key=store')) as { readonly fsm_index?: unknown }).fsm_index
 
-/** Runs statements past dbcluster, as rqlite does by itself. */
+/** Runs statements past dbcluster on the first of a database's replicas, as rqlite does by itself. */
 export const pastNode = async (
-  { httpPort, headers }: RqlitedRef,
+  replicas: readonly RqlitedRef[],
   endpoint: 'query' | 'execute',
   ...statements: readonly (readonly unknown[])[]
 ): Promise<readonly unknown[]> => {
+  const [first] = replicas
+  if (first === undefined) throw new Error('no replica runs')
+  const headers = { ...first.headers, 'content-type': 'application/json' }
   // Newer versions of rqlite would replace times and random values themselves.
-  const response = await fetch(`http://127.0.0.1:${httpPort}/db/${endpoint}?level=none&norwrandom&norwtime`, {
-    method: 'POST',
-    headers: { ...headers, 'content-type': 'application/json' },
-    body: JSON.stringify(statements),
-    signal: AbortSignal.timeout(30_000),
-  })
-  return ((await response.json()) as { readonly results: readonly unknown[] }).results
+  const path = `/db/${endpoint}?level=none&norwrandom&norwtime`
+  const reply = await whileResumed(replicas, () =>
+    ask(first, path, { method: 'POST', headers, body: JSON.stringify(statements) }),
+  )
+  return (reply as { readonly results: readonly unknown[] }).results
 }
 
 /** The Raft term of this replica, and whether it leads. */

@@ -31,14 +31,43 @@ export const startTimeOf = (pid: number): string | undefined => {
 /** Whether that very process still runs. */
 export const isAlive = ({ pid, startTime }: ProcessRef): boolean => startTimeOf(pid) === startTime
 
+/** Pids of the processes that a test has stopped. */
+const frozen = new Set<number>()
+const SIGNAL_EVERY_MS = 50
+
 /** Sends a signal to that very process; false when it is gone. */
 export const signalProcess = (ref: ProcessRef, signal: NodeJS.Signals): boolean => {
   if (!isAlive(ref)) return false
+  if (signal === 'SIGSTOP') frozen.add(ref.pid)
+  else frozen.delete(ref.pid)
   try {
     return process.kill(ref.pid, signal)
   } catch {
     return false
   }
+}
+
+/** Stops an rqlited during the work. Its node may have paused it just before, and would then resume it. */
+export const whileFrozen = async <T>(ref: ProcessRef, work: () => Promise<T>): Promise<T> => {
+  signalProcess(ref, 'SIGSTOP')
+  const timer = setInterval(() => signalProcess(ref, 'SIGSTOP'), SIGNAL_EVERY_MS)
+  return work().finally(() => {
+    clearInterval(timer)
+    signalProcess(ref, 'SIGCONT')
+  })
+}
+
+/** Whether a signal has stopped the process. */
+export const isStopped = ({ pid }: ProcessRef): boolean => statOf(pid)[0] === 'T'
+
+/** Keeps rqlited processes running during work that goes past their nodes, which pause idle leaders. Those that a test has stopped stay so. */
+export const whileResumed = async <T>(refs: readonly ProcessRef[], work: () => Promise<T>): Promise<T> => {
+  const resume = (): void => {
+    for (const ref of refs) if (!frozen.has(ref.pid)) signalProcess(ref, 'SIGCONT')
+  }
+  resume()
+  const timer = setInterval(resume, SIGNAL_EVERY_MS)
+  return work().finally(() => clearInterval(timer))
 }
 
 /** Living processes of this machine with an argument that lies in `directory`; none where there is no /proc. */

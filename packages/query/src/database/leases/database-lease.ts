@@ -137,30 +137,15 @@ export class DatabaseLease {
     await this.#leases.recallGrants(this.#name)
   }
 
-  /** Resolves when the follower here may pass a write on. @throws DbClusterError `DATABASE_UNAVAILABLE` */
-  async beforeCommitViaFollower(members: Members): Promise<void> {
-    this.#leases.checkReachable(this.#name, members.voters)
-    await this.#fence(members, this.#writer(true), CLAIM_PERIODS * this.#leases.config.periodMs)
-  }
-
-  /**
-   * Keeps the promises while a write goes through the follower here. The leader's node knows nothing of that write. It could
-   * otherwise grant a lease on the old version, and show the new one itself.
-   */
-  keepDuring(sending: Promise<unknown>): void {
-    this.#leases.delayReturns(this.#name, sending)
-  }
-
   /**
    * Resolves when a committed write may be acknowledged. A node that has lost its lease meanwhile takes it again: that ends all leases
    * whose files were checked before the commit.
    * @param members as the replica here reports them now
-   * @param viaFollower the file here may lack the write, so the lease of this node has to end too
    * @throws DbClusterError `DATABASE_UNAVAILABLE`
    */
-  async afterCommit(members: () => Promise<Members>, viaFollower: boolean): Promise<void> {
-    if (!viaFollower && this.leads) return
-    await this.#fence(await members(), this.#writer(viaFollower))
+  async afterCommit(members: () => Promise<Members>): Promise<void> {
+    if (this.leads) return
+    await this.#fence(await members(), this.#leases.config.peerId)
   }
 
   /**
@@ -197,13 +182,8 @@ export class DatabaseLease {
     }
   }
 
-  #writer(viaFollower: boolean): string {
-    const { peerId } = this.#leases.config
-    return viaFollower ? `${peerId} via follower` : peerId
-  }
-
-  #fence(members: Members, writer: string, limitMs = FENCE_LIMIT_MS): Promise<unknown> {
-    const untilMs = this.#leases.nowMs() + limitMs
+  #fence(members: Members, writer: string): Promise<unknown> {
+    const untilMs = this.#leases.nowMs() + FENCE_LIMIT_MS
     return this.#inTurn(() => this.#leases.acquire(this.#name, termsOf(members, writer), untilMs))
   }
 

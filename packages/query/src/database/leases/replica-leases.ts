@@ -105,10 +105,8 @@ export class ReplicaLeases {
     // The replica may have been elected since it was last seen following.
     if (!viaFollower && replica.lastView?.raft.isLeader === false) replica.forget()
     if (!this.standing.isEnabled) return viaFollower ? undefined : this.#outlastOldLeases(replica, deadline)
-    if (viaFollower) {
-      const members = this.#membersOf(await deadline.wait(replica.recentRaft()))
-      return deadline.wait(this.standing.beforeCommitViaFollower(members))
-    }
+    // The level has risen since the router chose this way.
+    if (viaFollower) throw notLeader(this.#name)
     this.#checkTerm(replica)
     if (!this.standing.mayCommit) await deadline.wait(this.standing.beforeCommit(this.#leaderOf(replica)))
   }
@@ -118,7 +116,11 @@ export class ReplicaLeases {
     if (!this.standing.isEnabled) return viaFollower ? waitUntil(monotonicMs() + OLD_LEASE_MS) : undefined
     if (!viaFollower && this.standing.leads) return
     const members = async (): Promise<Members> => this.#membersOf(await replica.presentRaft())
-    await deadline.wait(this.standing.afterCommit(members, viaFollower)).catch((cause: unknown) => {
+    // The file of a follower may lack the write, so the lease of this node has to end too.
+    const fenced = viaFollower
+      ? members().then((now) => this.standing.endEverywhere(now))
+      : this.standing.afterCommit(members)
+    await deadline.wait(fenced).catch((cause: unknown) => {
       const why = toDbClusterError(cause).message
       throw new DbClusterError('OUTCOME_UNKNOWN', `the write has run, but other nodes may not show it yet: ${why}`, {
         hint: 'read the data with the consistency strong before you repeat the write',

@@ -27,6 +27,7 @@ export class RunningReplica {
   readonly hosted: HostedReplica
   readonly #name: string
   #file: DatabaseFile
+  #fileRenewedMs = 0
   #view: View | undefined
   #polling: Promise<View> | undefined
   /** The term in which a read barrier has shown that this process has applied every acknowledged write. */
@@ -64,6 +65,7 @@ export class RunningReplica {
 
   /** Whether {@link catchUp} has succeeded. */
   get hasCaughtUp(): boolean {
+    this.#hasCaughtUp ||= this.hosted.leadership?.isReady === true
     return this.#hasCaughtUp
   }
 
@@ -83,6 +85,19 @@ export class RunningReplica {
   /** The view turned out to be wrong. */
   forget(): void {
     this.#view = undefined
+  }
+
+  /** Forgets a view from before the last election. */
+  checkTerm(): void {
+    if ((this.#view?.raft.term ?? 0) < (this.hosted.leadership?.term ?? 0)) this.forget()
+  }
+
+  /** The file for a write under a standing lease. A write without an outcome may change it at any time, so the object is renewed. */
+  writerFile(): DatabaseFile {
+    const nowMs = monotonicMs()
+    if (nowMs - this.#fileRenewedMs < LEASE_MS) return this.#file
+    this.#fileRenewedMs = nowMs
+    return this.followerFile()
   }
 
   /**
@@ -108,7 +123,7 @@ export class RunningReplica {
 
   /** What rqlited reports after this call. @throws DbClusterError `DATABASE_UNAVAILABLE` */
   async presentRaft(): Promise<RaftView> {
-    return (await this.#requestView({ isFull: true })).raft
+    return (await this.#requestView()).raft
   }
 
   /** Sends a {@link readBarrier}. @returns what rqlited reports after it */
@@ -148,7 +163,7 @@ export class RunningReplica {
    * nothing, so a read would go back in time. Never rejects.
    */
   catchUp(): Promise<boolean> {
-    if (this.#hasCaughtUp) return Promise.resolve(true)
+    if (this.hasCaughtUp) return Promise.resolve(true)
     this.#catchingUp ??= this.#awaitReady()
     return this.#catchingUp
   }
@@ -215,13 +230,11 @@ export class RunningReplica {
     return this.#polling
   }
 
-  async #requestView({ isFull = false } = {}): Promise<View> {
+  async #requestView(): Promise<View> {
     try {
       const requestedAtMs = monotonicMs()
       const last = this.#view
-      const stillLeads =
-        !isFull && last?.raft.isLeader === true && (await this.hosted.stillLeads?.(last.raft.term)) === true
-      const raft = stillLeads ? last.raft : await this.client.status({ timeoutMs: POLL_LIMIT_MS })
+      const raft = await this.client.status({ timeoutMs: POLL_LIMIT_MS })
       const isSame = last?.raft.term === raft.term && last.raft.isLeader === raft.isLeader
       this.#view = { raft, requestedAtMs, sinceMs: isSame ? last.sinceMs : monotonicMs() }
       this.#file = { ...this.#file }

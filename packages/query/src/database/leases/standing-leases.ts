@@ -38,8 +38,6 @@ export class StandingLeases {
   readonly #outbox = new Map<string, Message[]>()
   /** Each is called after each event. A database has at most one for its lease, and one for each write. */
   readonly #waiters = new Set<() => void>()
-  /** What the return of a database's promises waits for. */
-  readonly #delays = new Map<string, Promise<unknown>>()
   #usedAtMs = Number.NEGATIVE_INFINITY
   #isTicking = false
 
@@ -119,15 +117,6 @@ export class StandingLeases {
     }
   }
 
-  /** Returns no promise until the work has ended. After half a period it does, or the other leases would lose their support. */
-  delayReturns(name: string, work: Promise<unknown>): void {
-    const limit = new Promise<void>((resolve) => this.#components.callAfter(this.config.periodMs / 2, resolve))
-    const delay: Promise<unknown> = Promise.allSettled([this.#delays.get(name), Promise.race([work, limit])]).then(
-      () => this.#delays.get(name) === delay && this.#delays.delete(name),
-    )
-    this.#delays.set(name, delay)
-  }
-
   receive(peerId: string, { run, messages }: LeasePacket): void {
     if (this.isEnabled) this.dispatch({ type: 'received', from: { peerId, run }, messages })
   }
@@ -144,9 +133,8 @@ export class StandingLeases {
         return this.#enqueue(effect.to, effect.message)
       case 'endReads': {
         const report = (): void => this.dispatch({ type: 'readsEnded', lease: effect.lease })
-        const { name } = effect.lease
-        const waits = [this.#components.endReads(name), this.#delays.get(name)].filter((wait) => wait !== undefined)
-        return waits.length === 0 ? report() : void Promise.all(waits).then(report)
+        const ending = this.#components.endReads(effect.lease.name)
+        return ending === undefined ? report() : void ending.then(report)
       }
       case 'readVersion': {
         const { from, request } = effect

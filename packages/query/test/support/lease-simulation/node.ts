@@ -117,16 +117,15 @@ export class SimulatedNode {
     const [truth, { disk, lease }] = [this.#truth, this]
     return lease.write(async () => {
       if (disk.hasLevel && !viaFollower && !lease.mayCommit) await lease.beforeCommit(this.#leader)
-      if (disk.hasLevel && viaFollower) await lease.beforeCommitViaFollower(disk.raft)
-      const sending = this.#ask(() => {
+      if (disk.hasLevel && viaFollower) throw new Error('not the leader')
+      const number = await this.#ask(() => {
         this.#checkRaft(viaFollower)
         truth.committed += 1
         if (!viaFollower) disk.file = truth.committed
         return truth.committed
       })
-      if (viaFollower) lease.keepDuring(sending)
-      const number = await sending
-      if (disk.hasLevel) await lease.afterCommit(() => this.#ask(() => disk.raft), viaFollower)
+      const members = () => this.#ask(() => disk.raft)
+      if (disk.hasLevel) await (viaFollower ? lease.endEverywhere(await members()) : lease.afterCommit(members))
       truth.acknowledged = Math.max(truth.acknowledged, number)
     })
   }

@@ -99,30 +99,14 @@ export const TRAPS = {
     world.elect('a')
     await world.run(2 * PERIOD_MS)
   },
-  'a read at the leader while a write goes through a follower': async (seed) => {
-    const world = await reading(new World(seed, 3), 'ab')
-    world.delaysMs.push(300)
+  'a write through a follower while the level rises': async (seed) => {
+    const world = await reading(new World(seed, 3, 'c'), 'a')
+    world.delaysMs.push(3 * PERIOD_MS)
     world.on('c', (node) => node.write(true))
-    for (let ms = 0; ms < PERIOD_MS; ms += 20) {
-      // The response is slow too.
-      if (ms === 280) world.delaysMs.push(300)
-      await world.run(20)
-      // The leader's file shows the write before it is acknowledged. No later read may lack it.
-      world.node('a').disk.file = world.committed
-      if (world.node('a').mayRead) world.acknowledged = world.committed
-      for (const reader of 'ab') world.on(reader, (node) => node.read())
-    }
-  },
-  'two followers that write through a leader without its node': async (seed) => {
-    const world = await reading(new World(seed, 3), 'a')
-    let done = 0
-    world.node('a').isDead = true
-    for (const writer of 'bcbc')
-      world.on(writer, async (node) => {
-        for (let count = 0; count < 10; count += 1) await node.write(true)
-        done += 1
-      })
-    if (!(await world.run(4 * PERIOD_MS, () => done === 4))) throw new Error('stall: the followers recall each other')
+    await world.run(10)
+    world.node('c').disk.hasLevel = true
+    await reading(world, 'abc')
+    await world.run(3 * PERIOD_MS)
   },
   'a leader that remembers old voters': async (seed) => {
     const world = new World(seed, 3)

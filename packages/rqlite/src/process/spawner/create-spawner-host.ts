@@ -1,6 +1,6 @@
 import { Child, type NoMethods } from '@dbcluster/base'
-import { createNodeProcessHost, type NodeProcessHostInit } from '../node-process-host.js'
-import type { ProcessExit, ProcessHost, ProcessIdentity, RunningProcess } from '../process-host.js'
+import { createNodeProcessHost, type NodeProcessHostInit, signalPid } from '../node-process-host.js'
+import type { ProcessExit, ProcessHost, ProcessIdentity, RunningProcess, Signal } from '../process-host.js'
 import type { SpawnerMethods } from './spawner-messages.js'
 
 /** A helper that only starts processes needs very little heap. */
@@ -75,7 +75,7 @@ const watch = (
   let isWatched = true
   let adopted: RunningProcess | undefined
   /** A signal that was requested after the spawner ended and before the adoption. */
-  let pendingSignal: 'SIGTERM' | 'SIGKILL' | undefined
+  let pendingSignal: Signal | undefined
 
   const waitForExit = async (): Promise<Partial<ProcessExit> | undefined> => {
     const exit = await channel.request('wait', id)
@@ -98,6 +98,8 @@ const watch = (
     signal: (name) => {
       if (!isWatched) return false
       if (adopted !== undefined) return adopted.signal(name)
+      // A write waits for SIGCONT, so pauses do not take the way through the spawner.
+      if (name === 'SIGSTOP' || name === 'SIGCONT') return signalPid(pid, name)
       if (channel.isClosed) pendingSignal = name
       channel.notify('signal', { id, name })
       // The node may exit before this turn of the event loop ends.

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { Channel, type Handlers, type IpcEnd, ipcPort, type NoMethods } from '@dbcluster/base'
 import { createNodeProcessHost } from '../node-process-host.js'
-import type { ProcessExit, RunningProcess } from '../process-host.js'
+import type { ProcessExit, RunningProcess, Signal } from '../process-host.js'
 import { type EarlierReply, serveEarlierNode } from './serve-earlier-node.js'
 import type { SpawnerMethods } from './spawner-messages.js'
 
@@ -56,9 +56,14 @@ export const serveSpawner = (channel: SpawnerChannel, { end, isNodeThere, orphan
   })
 
   const endOrphans = async (): Promise<void> => {
+    const signalAll = (name: Signal): void => {
+      for (const process of running.values()) process.signal(name)
+    }
+    signalAll('SIGCONT')
     for (let missing = 0; running.size > 0; missing += 1) {
       if (await isNodeThere().catch(() => true)) missing = 0
-      if (missing >= POLLS) for (const process of running.values()) process.signal('SIGTERM')
+      // A later node may have adopted and paused them.
+      else signalAll(missing >= POLLS ? 'SIGTERM' : 'SIGCONT')
       await pause(orphansMs / POLLS)
     }
     end()

@@ -63,7 +63,9 @@ export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: H
     context.config.repairLookMs,
     isComingUp || mayLeadSoon ? START_POLL_MS : Number.POSITIVE_INFINITY,
   )
-  pass.watch({ pollAtMs: nowMs + (isBusy ? BUSY_POLL_MS : pauseMs), leads: view?.isLeader === true })
+  // Such polls cost less than their timers, so they share one.
+  const nextMs = view?.rests === true ? (Math.round(nowMs / pauseMs) + 1) * pauseMs : nowMs + pauseMs
+  pass.watch({ pollAtMs: isBusy ? nowMs + BUSY_POLL_MS : nextMs, leads: view?.isLeader === true })
   pass.watch({ isPolling: false, awaitsTurn: false })
   if (record === undefined || view === undefined) return
   // Its rqlited runs, so its directory has the name of the database. That may have lost its majority, and then never serves.

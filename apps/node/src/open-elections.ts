@@ -1,0 +1,32 @@
+import { type Coordinator, peerOfRaftId } from '@dbcluster/coordinator'
+import type { Network } from '@dbcluster/network'
+import { ELECTIONS_LEVEL, type Logger, RAFT_REPORT_PROTOCOL } from '@dbcluster/protocol'
+import type { QueryGates } from '@dbcluster/query'
+import { Elections, type ElectionsInit } from '@dbcluster/rqlite'
+
+interface Parts {
+  readonly network: Network
+  readonly logger: Logger
+  /** Both are built after the replicas, which need the elections. */
+  readonly later: () => { readonly coordinator: Coordinator; readonly gates: QueryGates }
+}
+
+/** Connects the elections of this node's replicas to the other nodes. */
+export const openElections = (init: ElectionsInit, { network, logger, later }: Parts): Elections => {
+  const elections = new Elections(init, {
+    logger,
+    nodeOf: peerOfRaftId,
+    isEnabled: () => later().coordinator.level >= ELECTIONS_LEVEL,
+    connectedPeers: () => network.connectedPeers(),
+    send: (peerId, payload) => network.notify(peerId, RAFT_REPORT_PROTOCOL, payload),
+    isDraining: (peerId) =>
+      later()
+        .coordinator.nodes()
+        .some((node) => node.peerId === peerId && node.info.value.draining === true),
+    hasOperations: (name) => later().gates.activity(name).inFlight > 0,
+    whenQuiet: (name, work) => later().gates.whenQuiet(name, work),
+  })
+  const allow = (peerId: string): boolean => later().coordinator.trusts(peerId)
+  network.handleMessages(RAFT_REPORT_PROTOCOL, (incoming) => elections.receive(incoming), { allow })
+  return elections
+}

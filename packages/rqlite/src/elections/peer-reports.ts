@@ -1,0 +1,121 @@
+import { randomBytes } from 'node:crypto'
+import type { RaftPacket, RaftReport } from '@dbcluster/protocol'
+import type { Contact, Other, Times } from './situation.js'
+
+const HEARTBEATS_PER_SILENCE = 4
+const GONE_AFTER_SILENCES = 3
+
+interface Peer {
+  contact: Contact
+  heardAtMs: number
+  leads: number
+  /** Its reports by database, and their version. */
+  theirs: ReadonlyMap<string, RaftReport>
+  theirVersion: string
+  /** This node's reports to it, their version, and the version that it has confirmed. */
+  readonly ours: Map<string, RaftReport>
+  ourVersion: string
+  confirmed: string
+  sentAtMs: number
+}
+
+/** The reports that this node exchanges with the others. A packet has all reports or none, so any packet may be lost. */
+export class PeerReports {
+  readonly #times: Times
+  readonly #peers = new Map<string, Peer>()
+  readonly #run = randomBytes(6).toString('hex')
+  #versions = 0
+
+  constructor(times: Times) {
+    this.#times = times
+  }
+
+  /** What the other nodes have last reported on a database. */
+  on(key: string): readonly Other[] {
+    const others: Other[] = []
+    for (const [peerId, { theirs, contact }] of this.#peers) {
+      const report = theirs.get(key)
+      if (report !== undefined) others.push({ peerId, contact, report })
+    }
+    return others
+  }
+
+  /** How many databases a node leads. */
+  leadsOf(peerId: string): number {
+    return this.#peers.get(peerId)?.leads ?? 0
+  }
+
+  /** Replaces this node's report on a database. @param isUrgent it does not wait for the next heartbeat */
+  set(key: string, report: RaftReport, to: readonly string[], isUrgent: boolean): void {
+    for (const peerId of to) this.#peer(peerId)
+    for (const [peerId, peer] of this.#peers) {
+      const isNew = !peer.ours.has(key)
+      if (to.includes(peerId)) peer.ours.set(key, report)
+      else if (!peer.ours.delete(key)) continue
+      peer.ourVersion = this.#nextVersion()
+      if (isUrgent || isNew) peer.sentAtMs = Number.NEGATIVE_INFINITY
+    }
+  }
+
+  /** @returns the databases on which this node now knows something new */
+  receive(peerId: string, { version, has, leads, reports }: RaftPacket, nowMs: number): readonly string[] {
+    const peer = this.#peer(peerId)
+    Object.assign(peer, { leads, confirmed: has })
+    if (reports !== undefined || version === peer.theirVersion) peer.heardAtMs = nowMs
+    if (reports === undefined) return []
+    // The sender repeats its reports until it gets a confirmation, also if this node has nothing to report.
+    if (peer.ours.size === 0 && version === peer.theirVersion) peer.sentAtMs = Number.NEGATIVE_INFINITY
+    const before = peer.theirs
+    Object.assign(peer, { theirs: new Map(Object.entries(reports)), theirVersion: version })
+    const changed = [...peer.theirs]
+      .filter(([key, report]) => !isSameReport(report, before.get(key)))
+      .map(([key]) => key)
+    return [...changed, ...[...before.keys()].filter((key) => !peer.theirs.has(key))]
+  }
+
+  /** Updates the contact to each node. @returns the databases of those where it has changed */
+  checkContacts(connected: readonly string[], nowMs: number): readonly string[] {
+    return [...this.#peers].flatMap(([peerId, peer]) => {
+      const before = peer.contact
+      const silences = connected.includes(peerId) ? (nowMs - peer.heardAtMs) / this.#times.silenceMs : Infinity
+      if (silences >= GONE_AFTER_SILENCES) peer.contact = 'gone'
+      else peer.contact = silences >= 1 ? 'silent' : 'heard'
+      // Reports from before the connection broke must not count when it is back.
+      if (peer.contact === 'gone') peer.heardAtMs = Number.NEGATIVE_INFINITY
+      if (!connected.includes(peerId) && peer.ours.size === 0) this.#peers.delete(peerId)
+      return peer.contact === before ? [] : [...peer.theirs.keys()]
+    })
+  }
+
+  /** The packets that are due. */
+  *packets(leads: number, nowMs: number): Iterable<readonly [peerId: string, RaftPacket]> {
+    for (const [peerId, peer] of this.#peers) {
+      const { ours, ourVersion: version, theirVersion: has, sentAtMs } = peer
+      const isConfirmed = peer.confirmed === version
+      if (nowMs - sentAtMs < this.#times.silenceMs / HEARTBEATS_PER_SILENCE) continue
+      if (ours.size === 0 && isConfirmed && Number.isFinite(sentAtMs)) continue
+      peer.sentAtMs = nowMs
+      yield [peerId, { version, has, leads, ...(!isConfirmed && { reports: Object.fromEntries(ours) }) }]
+    }
+  }
+
+  #peer(peerId: string): Peer {
+    const never = Number.NEGATIVE_INFINITY
+    const peer = this.#peers.get(peerId) ?? {
+      ...{ contact: 'gone', heardAtMs: never, leads: 0, theirs: new Map(), theirVersion: '' },
+      ...{ ours: new Map(), ourVersion: this.#nextVersion(), confirmed: '', sentAtMs: never },
+    }
+    this.#peers.set(peerId, peer)
+    return peer
+  }
+
+  #nextVersion(): string {
+    this.#versions += 1
+    return `${this.#run}.${this.#versions}`
+  }
+}
+
+const FIELDS = ['role', 'term', 'index', 'logTerm', 'heir', 'isBusy', 'isLost', 'mayLead'] as const
+
+export const isSameReport = (a: RaftReport, b: RaftReport | undefined): boolean =>
+  FIELDS.every((field) => a[field] === b?.[field])

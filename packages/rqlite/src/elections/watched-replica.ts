@@ -1,0 +1,253 @@
+import type { RaftReport } from '@dbcluster/protocol'
+import type { RqliteClient } from '../client/rqlite-client.js'
+import type { CallOptions, RaftView } from '../client/types.js'
+import type { ReplicaProcessState } from '../process/replica-process.js'
+import { Following, hearsLeader } from './following.js'
+import { Leading } from './leading.js'
+import type { RaftPort } from './raft-port.js'
+import { RequestGuard } from './request-guard.js'
+import { type Action, type Decision, type Other, QUIET_TIMEOUT_MS, type Times } from './situation.js'
+
+/** A replica as its host hands it to the elections. */
+export interface WatchedInit {
+  readonly name: string
+  /** Its cluster id and recovery. */
+  readonly key: string
+  /** Raft ids of the replicas that it starts with. Their nodes get reports until it is ready. */
+  readonly startsWith: readonly string[]
+  readonly client: RqliteClient
+  readonly port: RaftPort
+  state(): Pick<ReplicaProcessState, 'phase' | 'answered' | 'launches' | 'pid'>
+  signal(name: 'SIGSTOP' | 'SIGCONT'): void
+}
+
+/** What a replica needs of its node. */
+export interface WatchedComponents {
+  readonly peerId: string
+  readonly times: Times
+  readonly quiet: boolean
+  nowMs(): number
+  nodeOf(raftId: string): string
+  hasOperations(name: string): boolean
+  /** The node calls `decide` soon. */
+  onChanged(replica: WatchedReplica): void
+}
+
+/** What the query path knows of a replica's leader without a request. */
+export interface Leadership {
+  /** The highest term that rqlited has reported; 0 before its first status. */
+  readonly term: number
+  /** Whether the process has applied all that was committed when it started. */
+  readonly isReady: boolean
+  /** Resumes a paused leader ahead of a write. It then runs while the database has operations in progress. */
+  resume(): void
+  /** Whether a request may be forwarded to this node. If the node is silent and leads, the call hastens an election. */
+  mayForwardTo(peerId: string): boolean
+  /** The node that has led, if it has fallen silent and no other one leads yet. */
+  readonly lostLeader: string | undefined
+  /** Calls back once if this node falls silent and another one leads. @returns a function that cancels the call */
+  onReplaced(peerId: string, call: () => void): () => void
+}
+
+const NEVER = Number.NEGATIVE_INFINITY
+
+/** What a node knows about one running replica. It feeds that to the replica's role, and pauses or resumes the process. */
+export class WatchedReplica implements Leadership {
+  readonly init: WatchedInit
+  readonly guard: RequestGuard
+  /** The client for everybody else. It resumes a paused process. */
+  readonly client: RqliteClient
+  report: RaftReport = { role: 'down', term: 0 }
+  others: readonly Other[] = []
+  voters: readonly string[] = []
+  view: RaftView | undefined
+  role: Following | Leading | undefined
+  wantedAtMs = NEVER
+  isCandidate = false
+  isRetired = false
+  isPaused = false
+  rests = false
+  readonly #node: WatchedComponents
+  readonly #forwards = new Set<{ readonly peerId: string; readonly call: () => void }>()
+  #launch = { count: 0, upAtMs: 0 }
+  #viewAtMs = NEVER
+  #polledAtMs = NEVER
+  #resumedAtMs = NEVER
+  #isDoubted = false
+  #openPolls = 0
+
+  constructor(init: WatchedInit, node: WatchedComponents) {
+    this.init = init
+    this.#node = node
+    const onDoubt = (): void => {
+      this.#isDoubted = this.role instanceof Leading
+      node.onChanged(this)
+    }
+    this.guard = new RequestGuard({ nowMs: node.nowMs, onUse: () => this.resume(), onDoubt })
+    this.client = this.guard.wrap(init.client, (options) => this.#status(options))
+  }
+
+  get term(): number {
+    return this.view?.term ?? 0
+  }
+
+  get lostLeader(): string | undefined {
+    return this.#hasLeader()
+      ? undefined
+      : this.others.find(({ contact, report }) => contact !== 'heard' && report.role === 'leader')?.peerId
+  }
+
+  get isReady(): boolean {
+    return this.init.state().phase === 'ready'
+  }
+
+  /** The last status, while the replica rests. A follower hears of the next write up to a heartbeat late. */
+  get restingView(): RaftView | undefined {
+    return this.rests && this.view !== undefined ? { ...this.view, rests: true } : undefined
+  }
+
+  resume(): void {
+    this.#resumedAtMs = this.#node.nowMs()
+    if (!this.rests && !this.isPaused) return
+    this.#rest({})
+    this.#node.onChanged(this)
+  }
+
+  mayForwardTo(peerId: string): boolean {
+    this.wantedAtMs = this.#node.nowMs()
+    if (!this.#isSilent(peerId)) return true
+    this.#node.onChanged(this)
+    return false
+  }
+
+  onReplaced(peerId: string, call: () => void): () => void {
+    const forward = { peerId, call }
+    this.#forwards.add(forward)
+    return () => void this.#forwards.delete(forward)
+  }
+
+  /** The replica is about to stop, and takes part in no further election. */
+  retire(): void {
+    this.isRetired = true
+    this.resume()
+  }
+
+  /** Forgets what was known of a process that has ended. */
+  onProcessChanged(): void {
+    const { phase, answered, launches, pid } = this.init.state()
+    const count = pid !== undefined && answered && (phase === 'starting' || phase === 'ready') ? launches : 0
+    if (count !== this.#launch.count) {
+      this.#rest({})
+      this.#launch = { count, upAtMs: this.#node.nowMs() }
+      this.view = this.role = undefined
+      this.guard.isUnsettled = false
+    }
+    this.#node.onChanged(this)
+  }
+
+  /** Updates {@link report}. @returns what the node should do next */
+  decide(others: readonly Other[], isNodeLeaving: boolean): Action | undefined {
+    this.others = others
+    const decision = this.#decision(isNodeLeaving)
+    const { report, action, pauses } = decision
+    this.report = this.isCandidate && report.role !== 'leader' ? { role: 'candidate', term: report.term } : report
+    this.#rest(pauses && !this.isPaused && !this.#mayPause() ? {} : decision)
+    for (const forward of this.#forwards)
+      if (this.#isSilent(forward.peerId) && this.#hasLeader() && this.#forwards.delete(forward)) forward.call()
+    return this.#isDoubted && this.role instanceof Leading ? (action ?? 'poll') : action
+  }
+
+  /** Requests the status, also while other requests are held. @throws DbClusterError as the client does */
+  async poll(options?: CallOptions): Promise<RaftView> {
+    const [launch, polledAtMs] = [this.#launch, this.#node.nowMs()]
+    if (this.isPaused) this.#rest({})
+    this.#isDoubted = false
+    this.#openPolls += 1
+    try {
+      const view = await this.init.client.status(options)
+      if (launch === this.#launch && launch.count > 0 && polledAtMs >= this.#polledAtMs) this.#see(view, polledAtMs)
+      return view
+    } catch (error) {
+      if (this.role instanceof Leading) this.guard.stalledSinceMs ??= this.#viewAtMs
+      throw error
+    } finally {
+      this.#openPolls -= 1
+    }
+  }
+
+  async #status(options?: CallOptions): Promise<RaftView> {
+    const view = (this.isPaused ? this.restingView : undefined) ?? (await this.poll(options))
+    // With long timeouts, rqlited goes on naming a leader that is gone.
+    const isGone = this.report.role === 'seeker' && !view.isLeader && !hearsLeader({ view, times: this.#node.times })
+    return isGone ? { ...view, leaderId: undefined, leaderAddress: undefined } : view
+  }
+
+  #see(view: RaftView, polledAtMs: number): void {
+    this.#polledAtMs = polledAtMs
+    this.#viewAtMs = this.#node.nowMs()
+    if (view.term !== this.view?.term || view.isLeader !== this.view.isLeader)
+      this.role = view.isLeader ? new Leading(this.#viewAtMs) : new Following(this.#viewAtMs)
+    this.view = view
+    // Each database has another order, so that the nodes share the work.
+    const nodes = view.voters.map(({ id }) => this.#node.nodeOf(id)).sort()
+    const shift = Number.parseInt(this.init.key.slice(0, 4), 16) % nodes.length || 0
+    this.voters = [...nodes.slice(shift), ...nodes.slice(0, shift)]
+    this.#node.onChanged(this)
+  }
+
+  #decision(isNodeLeaving: boolean): Decision {
+    const { view, role, voters, others, wantedAtMs, guard, term } = this
+    const { peerId, times, quiet } = this.#node
+    const nowMs = this.#node.nowMs()
+    const { phase } = this.init.state()
+    // A replica that joins calls the leader before it answers here.
+    if (this.#launch.count === 0)
+      return { report: { role: 'down', term, ...(phase === 'starting' && { isBusy: true }) } }
+    // A follower that falls asleep waits for the leader's last entry.
+    if (this.isRetired)
+      return { report: { role: view?.isLeader ? 'leader' : 'follower', term, ...(!isNodeLeaving && { isBusy: true }) } }
+    if (view === undefined || role === undefined) {
+      // A replica that becomes ready at once has its status polled for that.
+      const action = nowMs - this.#launch.upAtMs >= times.periodMs / 2 ? 'poll' : undefined
+      return { report: { role: 'follower', term, isBusy: true }, action }
+    }
+    return role.decide({
+      nowMs,
+      times,
+      peerId,
+      view,
+      voters,
+      others,
+      wantedAtMs,
+      viewAtMs: this.#viewAtMs,
+      polledAtMs: this.#polledAtMs,
+      isNodeLeaving,
+      isReady: phase === 'ready',
+      isQuiet: quiet && (view.heartbeatMs ?? 0) >= QUIET_TIMEOUT_MS,
+      usedAtMs: Math.max(guard.usedAtMs(nowMs), this.#resumedAtMs),
+      stalledSinceMs: guard.stalledSinceMs,
+    })
+  }
+
+  /** A leader with an open transaction runs on. Its followers can then tell a stall of its node from the loss of its machine. */
+  #mayPause(): boolean {
+    const { guard, init } = this
+    return this.#openPolls === 0 && !guard.isUnsettled && !guard.isHeld && !this.#node.hasOperations(init.name)
+  }
+
+  #rest({ rests = false, pauses = false }: Pick<Decision, 'rests' | 'pauses'>): void {
+    this.rests = rests
+    if (pauses !== this.isPaused) this.init.signal(pauses ? 'SIGSTOP' : 'SIGCONT')
+    this.isPaused = pauses
+  }
+
+  #isSilent(peerId: string): boolean {
+    return this.others.some((other) => other.peerId === peerId && other.contact !== 'heard')
+  }
+
+  #hasLeader(): boolean {
+    const leads = ({ contact, report }: Other): boolean =>
+      contact === 'heard' && report.role === 'leader' && report.term === this.term
+    return this.report.role === 'leader' || this.others.some(leads)
+  }
+}
