@@ -21,10 +21,10 @@ describe('how many more databases fit', () => {
     const small = (maxAwake: number, totalBytes = 4 * GB) =>
       ['a', 'b', 'c'].map((pool) => ({
         ...{ places: 10_000, maxAwake, ports: { total: 999, free: 999 } },
-        ...{ processor: { pool, cores: 2 }, memory: { pool, totalBytes, freeBytes: totalBytes } },
+        ...{ processor: { pool, cores: 0.5375 }, memory: { pool, totalBytes, freeBytes: totalBytes } },
       }))
     expect(summaryOf(small(128))).toBe('10,000 more databases fit. Places end first.')
-    // A tenth is taken to be awake, and 1.95 free cores keep 243 replicas awake.
+    // A tenth is taken to be awake, and 0.4875 free cores keep 243 replicas awake.
     expect(summaryOf(small(400))).toBe('2,437 more databases fit. The processor ends first.')
     expect(summaryOf(small(2_000))).toBe('999 more databases fit. Ports end first.')
     expect(summaryOf(small(128, GB))).toMatch(/^7\d\d more databases fit. Memory ends first/)
@@ -136,7 +136,7 @@ describe('memory, processor and disk', () => {
     const memory = { pool: 'mac', totalBytes: 8 * GB, freeBytes: null }
     const { resources } = calculateCapacity(factsOf([{ memory, replicas: 10, awake: 10 }])).network
     expect(resources.memory).toMatchObject({ used: (280 + 90) * 2 ** 20 + 90_000, total: 8 * GB })
-    expect(resources.processor.used).toBeCloseTo(0.13)
+    expect(resources.processor.used).toBeCloseTo(0.07)
   })
 
   test('the first disk that fills gives the date', () => {

@@ -6,7 +6,7 @@ import { factsOf, GB, MB, times } from './networks.js'
 
 const small = (at: number) => ({
   memory: { pool: `${at}`, totalBytes: 4 * GB, freeBytes: 4 * GB },
-  processor: { pool: `${at}`, cores: 2 },
+  processor: { pool: `${at}`, cores: 0.55 },
   disk: { pool: `${at}`, totalBytes: 120 * GB, freeBytes: 100 * GB },
 })
 const SMALL = [0, 1, 2].map(small)
@@ -18,7 +18,7 @@ describe('a plan', () => {
     [{ databases: 50 }, 3, null],
     // 80 % of 98 GB hold 1,301 replicas of 60 MB. 15,000 replicas need 12 nodes, and one may be lost.
     [{ databases: 5_000, awakeShare: 0.05, sizeBytes: 20 * MB }, 13, 'disk'],
-    // 1.6 cores keep 193 replicas awake.
+    // 0.44 cores keep 195 replicas awake.
     [{ databases: 1_000, awakeShare: 1 }, 17, 'processor'],
     [{ databases: 10_000, awakeShare: 0.01 }, 3, null],
     [{ databases: 100_000, awakeShare: 0 }, 8, 'places'],
@@ -33,7 +33,7 @@ describe('a plan', () => {
     expect(plan).toMatchObject({ awake_share: 0.4, size_bytes: 2 * MB })
     expect(plan.per_node).toMatchObject({
       disk: { used: 500 * MB, total: 100_050 * MB - 2 * 2 ** 30 },
-      processor: { total: 2 },
+      processor: { total: 0.55 },
     })
   })
 
@@ -79,7 +79,7 @@ describe('a plan', () => {
 
   test('has a spare node in each of three zones', () => {
     const facts = factsOf(SMALL.map((node, at) => ({ ...node, zone: `z${at}` })))
-    // Each zone has all 1,000, and a node keeps 193 awake.
+    // Each zone has all 1,000, and a node keeps 195 awake.
     expect(planOf({ databases: 1_000, awakeShare: 1 }, facts)).toMatchObject({
       nodes: 21,
       per_node: { places: { used: 167 } },
