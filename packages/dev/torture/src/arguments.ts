@@ -2,10 +2,14 @@ import { parseArgs } from 'node:util'
 import type { Fault } from './nemesis/fault.js'
 import { FAULTS } from './nemesis/faults/all.js'
 
+/** With the other databases, they fit on three nodes. */
+const IDLE_MAX = 20
+
 export const USAGE = `Tortures real nodes and gateways, and judges what their clients saw.
 
   pnpm torture [--minutes M] [--seed S] [--out DIRECTORY]   a run (default: 3 minutes, a new seed)
   pnpm torture --faults NAME,NAME                           a run with these kinds of fault only
+  pnpm torture --idle N                                     with N more databases that stay awake, mostly paused (0 to ${IDLE_MAX})
   pnpm torture check FILE                                   judges the history of an earlier run again
 `
 
@@ -17,6 +21,7 @@ export type Arguments =
       readonly command: 'run'
       readonly minutes: number
       readonly seed: number
+      readonly idle: number
       /** The kinds of fault that the caller chose; undefined for all. */
       readonly faults: readonly Fault[] | undefined
       /** Where history, report and the logs of a failed run go. */
@@ -33,6 +38,7 @@ export const readArguments = (argv: readonly string[], newSeed: () => number): A
     allowPositionals: true,
     options: {
       minutes: { type: 'string', default: '3' },
+      idle: { type: 'string', default: '0' },
       seed: { type: 'string' },
       faults: { type: 'string' },
       out: { type: 'string' },
@@ -48,9 +54,12 @@ export const readArguments = (argv: readonly string[], newSeed: () => number): A
   const seed = values.seed === undefined ? newSeed() : Number(values.seed)
   if (!(minutes > 0)) throw new Error(`--minutes ${values.minutes}: a positive number is expected`)
   if (!Number.isInteger(seed) || seed < 0) throw new Error(`--seed ${values.seed}: a whole number is expected`)
+  const idle = Number(values.idle)
+  if (!Number.isInteger(idle) || idle < 0 || idle > IDLE_MAX)
+    throw new Error(`--idle ${values.idle}: a whole number from 0 to ${IDLE_MAX} is expected`)
   const inside = values.inside === undefined ? undefined : Number(values.inside)
   const faults = values.faults?.split(',').map(faultNamed)
-  return { command: 'run', minutes, seed, faults, out: values.out, inside }
+  return { command: 'run', minutes, seed, idle, faults, out: values.out, inside }
 }
 
 const faultNamed = (name: string): Fault => {

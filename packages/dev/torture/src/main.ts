@@ -29,9 +29,9 @@ const check = (file: string): number => tell(file, judge(readHistory(file)))
 
 /** A run on this machine, in namespaces of our own where that can be. @returns the exit code */
 const torture = async (wanted: Extract<Arguments, { command: 'run' }>, directory: string): Promise<number> => {
-  const { seed, minutes, faults = FAULTS, inside } = wanted
+  const { seed, minutes, idle, faults = FAULTS, inside } = wanted
   const chosen = wanted.faults === undefined ? [] : ['--faults', faults.map(({ name }) => name).join(',')]
-  const same = ['--minutes', `${minutes}`, '--seed', `${seed}`, ...chosen]
+  const same = ['--minutes', `${minutes}`, '--seed', `${seed}`, ...(idle > 0 ? ['--idle', `${idle}`] : []), ...chosen]
   const out =
     wanted.out === undefined ? mkdtempSync(join(tmpdir(), 'dbcluster-torture-')) : resolve(directory, wanted.out)
   const wayIn = inside === undefined ? findWayIn() : undefined
@@ -42,7 +42,7 @@ const torture = async (wanted: Extract<Arguments, { command: 'run' }>, directory
   const ending = endingSignal(inside)
   const machine = inside === undefined ? createLoopback() : await createNamespaces()
   print(`torture: ${minutes} min, seed ${seed}, history in ${out}`)
-  const { verdicts, historyFile } = await run({ machine, seed, minutes, faults, out, print, signal: ending })
+  const { verdicts, historyFile } = await run({ machine, seed, minutes, idle, faults, out, print, signal: ending })
   return tell(historyFile, verdicts, [
     `again: pnpm torture ${same.join(' ')}`,
     `judge again: pnpm torture check ${historyFile}`,

@@ -1,6 +1,7 @@
 import { copyFileSync, mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
+import { isStopped, rqlitedsIn } from '@dbcluster/testkit'
 import { judge } from '../check/judge.js'
 import type { Verdict } from '../check/verdict.js'
 import type { Machine } from '../cluster/machine.js'
@@ -28,6 +29,8 @@ const DATABASES = ['alpha', 'beta', 'gamma']
 const CROWD = Array.from({ length: 12 }, (_, at) => `crowd${at}`)
 /** A node has about nine replicas. */
 const PORTS = 7
+/** The three busy databases, two of the crowd, and a repair. */
+const MAX_AWAKE = 6
 const ACCOUNTS = 5
 const BALANCE = 100
 const BANKS_PER_MINUTE = 0.5
@@ -37,8 +40,6 @@ const SETS = [
   'database.hibernation_timeout=3s',
   'database.replacement_grace=1h',
   'database.max_databases=40',
-  // The three busy databases, two of the crowd, and a repair.
-  'database.max_awake=6',
   'database.balance_interval=300ms',
   // What an hour of replacements sets aside would fill the small disk.
   'database.quarantine_retention=1m',
@@ -49,6 +50,8 @@ export interface RunInit {
   readonly machine: Machine
   readonly seed: number
   readonly minutes: number
+  /** Further databases that stay awake, and are seldom written to. Each adds a place and ports on every node. */
+  readonly idle: number
   readonly faults: readonly Fault[]
   /** Where `history.jsonl` goes, and the logs of processes when something is wrong. */
   readonly out: string
@@ -71,8 +74,8 @@ export const run = async (init: RunInit): Promise<RunResult> => {
     machine: init.machine,
     nodes: NODES,
     gateways: GATEWAYS,
-    ports: PORTS,
-    sets: SETS,
+    ports: PORTS + init.idle,
+    sets: [...SETS, `database.max_awake=${MAX_AWAKE + init.idle}`],
     minutes: init.minutes,
   })
   try {
@@ -115,18 +118,20 @@ const onCluster = async (init: RunInit, cluster: TortureCluster): Promise<RunRes
   const common = { seed, databases: DATABASES, clients, choices, history }
   const ending = new AbortController()
   const timeIsUp = pause(minutes * 60_000, undefined, { signal: init.signal }).catch(() => undefined)
-  const crowd = new Crowd({ ...common, databases: CROWD })
+  const awake = Array.from({ length: init.idle }, (_, at) => `idle${at}`)
+  const others = [...CROWD, ...awake]
+  const crowd = new Crowd({ ...common, databases: others, awake })
   await crowd.create()
   await drainFirstNode(cluster, false)
   const load = startLoad({ ...common, workers: WORKERS, endpoints: libsqlEndpoints(cluster) }, handles)
   const backups = new Backups({ ...common, minutes })
   const random = new Random(seed)
   const { onFault } = progress
-  const field = new Field({ cluster, history, random, load, databases: DATABASES, crowd: CROWD, onFault })
+  const field = new Field({ cluster, history, random, load, databases: DATABASES, crowd: others, onFault })
 
   const nemesis = torment(field, init.faults, ending.signal)
   const backingUp = Promise.all([backups.takeUntil(ending.signal), backups.noteMomentsUntil(ending.signal)])
-  const crowding = crowd.writeUntil(ending.signal)
+  const crowding = Promise.all([crowd.writeUntil(ending.signal), crowd.readUntil(ending.signal)])
   await timeIsUp
   ending.abort()
   await nemesis
@@ -140,6 +145,9 @@ const onCluster = async (init: RunInit, cluster: TortureCluster): Promise<RunRes
   await backups.restoreSome()
   await backups.restoreMoments()
   history.add({ type: 'activity', counts: activityOf(cluster.members) })
+  await Promise.all(cluster.members.map(({ node }) => node.kill('SIGTERM')))
+  for (const { pid, data } of rqlitedsIn(cluster.directory).filter(isStopped))
+    field.problem(`the rqlited ${pid} of ${data} is still paused after all nodes have stopped`)
   progress.stop()
   await history.close()
   return { verdicts: judge(history.events), historyFile }

@@ -11,6 +11,8 @@ import { prepareDatabases } from './prepare.js'
 const AT_ONCE = 3
 const CREATIONS_AT_ONCE = 2
 const PAUSE_MS = [8_000, 16_000] as const
+const READS_FOR_A_LEASE = 3
+const READ_PAUSE_MS = 500
 const TIMEOUT_MS = 10_000
 /** How often an operation is tried once nothing goes wrong any more. */
 const FINAL_ATTEMPTS = 6
@@ -21,6 +23,8 @@ const FIRST_PROCESS = 500_000_000
 export interface CrowdInit {
   readonly seed: number
   readonly databases: readonly string[]
+  /** Those of them that never sleep. Their leaders are paused instead. */
+  readonly awake: readonly string[]
   readonly clients: readonly NamedClient[]
   readonly history: HistoryWriter
 }
@@ -46,16 +50,34 @@ export class Crowd {
     await this.#forAll(async (name) => {
       const handles = await openHandles(this.#init.clients, [name])
       await prepareDatabases(handles, { banks: 0, accounts: 0, balance: 0 })
+      const [first] = handles.values()
+      if (this.#init.awake.includes(name)) await first?.get(name)?.changeSettings({ hibernation_timeout: 0 })
       this.#handles.set(name, handles)
     }, CREATIONS_AT_ONCE)
   }
 
   /** Writes to a few databases now and then. */
   async writeUntil(signal: AbortSignal): Promise<void> {
+    const sleepers = this.#init.databases.filter((name) => !this.#init.awake.includes(name))
     while (!signal.aborted) {
-      const some = this.#random.shuffle(this.#init.databases).slice(0, AT_ONCE)
+      const some = this.#random.shuffle(sleepers).slice(0, AT_ONCE)
       await Promise.all(some.map((name) => this.#append(name)))
       await pause(this.#random.integer(...PAUSE_MS), undefined, { signal }).catch(() => undefined)
+    }
+  }
+
+  /** Reads one database after the other at all nodes. One that stays awake gets a write first, which must recall their leases. */
+  async readUntil(signal: AbortSignal): Promise<void> {
+    const { databases, awake, clients } = this.#init
+    const atNodes = clients.filter(({ via }) => via.startsWith('http-'))
+    while (!signal.aborted && awake.length > 0) {
+      const name = this.#random.pick(databases)
+      const read = { f: 'list.read', key: `${name}/list`, level: 'weak' } as const
+      const readEverywhere = (): Promise<unknown> =>
+        Promise.all(atNodes.map((client) => this.#perform(name, read, client)))
+      for (let round = 0; round < READS_FOR_A_LEASE; round += 1) await readEverywhere()
+      if (awake.includes(name)) await this.#append(name).then(readEverywhere)
+      await pause(READ_PAUSE_MS)
     }
   }
 
@@ -96,9 +118,9 @@ export class Crowd {
   }
 
   /** Each operation is a process of its own. @returns whether it succeeded */
-  async #perform(name: string, invocation: ClientInvocation): Promise<boolean> {
+  async #perform(name: string, invocation: ClientInvocation, client?: NamedClient): Promise<boolean> {
     const { history, clients } = this.#init
-    const { via } = this.#random.pick(clients)
+    const { via } = client ?? this.#random.pick(clients)
     const db = this.#handles.get(name)?.get(via)?.get(name)
     if (db === undefined) return false
     this.#process += 1

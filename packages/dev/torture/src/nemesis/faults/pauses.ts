@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import { signalProcess } from '@dbcluster/testkit'
+import { isAlive, whileFrozen } from '@dbcluster/testkit'
 import { always, type Fault } from '../fault.js'
 
 const LONG_MS = 6_000
@@ -14,10 +14,9 @@ export const pauseLeaderRqlited: Fault = {
     const victim = leader?.rqlited(database)
     if (leader === undefined || victim === undefined) return
     begin(`${database} on ${leader.name}`)
-    if (!signalProcess(victim, 'SIGSTOP')) return
+    if (!isAlive(victim)) return
     field.leaderless(database, 'rqlited paused')
-    await pause(field.random.integer(300, LONG_MS))
-    signalProcess(victim, 'SIGCONT')
+    await whileFrozen(victim, () => pause(field.random.integer(300, LONG_MS)))
   },
 }
 
