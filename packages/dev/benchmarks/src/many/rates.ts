@@ -14,8 +14,8 @@ import { STALL_MS, within } from './within.js'
 
 /** Reads by key, each of a random database at a random node. */
 export const SPREAD_READS: Cell = { target: 'spread', workload: 'key', connections: 63 }
-/** One flat turn may be noise, and a baseline that is still cold would flatter each ratio. */
-const WARM_UP = { secondsMax: 2, turnsMax: 15, riseMin: 1.05, flatTurns: 2 } as const
+/** A few flat turns may be noise, and V8 compiles a slow path only after thousands of requests. A cold baseline would flatter each ratio. */
+const WARM_UP = { secondsMax: 2, turnsMax: 20, riseMin: 1.05, flatTurns: 4 } as const
 
 interface Load extends Cell {
   /** @default the target's address, with the cluster's key */
