@@ -23,7 +23,7 @@ const FIRST_PROCESS = 500_000_000
 export interface CrowdInit {
   readonly seed: number
   readonly databases: readonly string[]
-  /** Those of them that never sleep. Their leaders are paused instead. */
+  /** Those of them that sleep only to give their place up. Their leaders are paused instead. */
   readonly awake: readonly string[]
   readonly clients: readonly NamedClient[]
   readonly history: HistoryWriter
@@ -51,7 +51,7 @@ export class Crowd {
       const handles = await openHandles(this.#init.clients, [name])
       await prepareDatabases(handles, { banks: 0, accounts: 0, balance: 0 })
       const [first] = handles.values()
-      if (this.#init.awake.includes(name)) await first?.get(name)?.changeSettings({ hibernation_timeout: 0 })
+      if (this.#init.awake.includes(name)) await first?.get(name)?.changeSettings({ hibernation_timeout: '24h' })
       this.#handles.set(name, handles)
     }, CREATIONS_AT_ONCE)
   }
