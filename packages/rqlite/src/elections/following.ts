@@ -103,7 +103,7 @@ export class Following {
   }
 }
 
-/** Whether the rqlited here had just heard from its leader. One that runs sends something ten times a second. */
+/** Whether the rqlited here had just heard from its leader. A running leader sends ten messages a second. */
 export const hearsLeader = ({ view, times }: Pick<Situation, 'view' | 'times'>): boolean =>
   (view.lastContactMs ?? Number.POSITIVE_INFINITY) < times.silenceMs / 2
 

@@ -9,7 +9,7 @@ import { type Decision, heardOf, isMajorityWith, pollAfter, QUIET_TIMEOUT_MS, ty
  */
 export type Finding = 'sound' | 'cut' | 'frozen' | 'stuck' | 'unknown'
 
-/** How many probes in a row must agree before the leader gives up. A slow disk is far more common than one that hangs. */
+/** How many probes in a row must agree before the leader gives up. Disks are often slow, and seldom hang. */
 const PROBES = { cut: 2, frozen: 2, stuck: 10 } as const
 /** After this time a paused leader runs again, so that Raft's own timeouts never expire. */
 const PAUSE_MAX_MS = QUIET_TIMEOUT_MS / 3

@@ -113,7 +113,7 @@ export const startBare = async (name: BareName, count: number, started: BareClus
   })
 }
 
-/** Works on a few items at a time. After a failure it begins no more, and throws when the others have ended. */
+/** Works on a few items at a time. After a failure it starts no further item, waits for the running ones, and throws. */
 export const inGroups = async <Item>(items: readonly Item[], work: (item: Item) => Promise<void>): Promise<void> => {
   const queue = [...items]
   const lanes = Array.from({ length: STARTS_AT_ONCE }, async () => {

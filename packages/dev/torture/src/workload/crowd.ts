@@ -66,7 +66,7 @@ export class Crowd {
     }
   }
 
-  /** Reads one database after the other at all nodes. One that stays awake gets a write first, which must recall their leases. */
+  /** Reads one database after the other at all nodes. An awake database then gets a write, and is read again. */
   async readUntil(signal: AbortSignal): Promise<void> {
     const { databases, awake, clients } = this.#init
     const atNodes = clients.filter(({ via }) => via.startsWith('http-'))
