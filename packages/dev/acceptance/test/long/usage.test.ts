@@ -292,7 +292,9 @@ test('without a majority, usage names the silent nodes, and a peek names the cau
   const silent = gone.map((node) => nodeAt(cluster, node).peerId).sort()
   await Promise.all(gone.map((node) => nodeAt(cluster, node).kill('SIGKILL')))
   expect((await usageOf(database, left)).silent_nodes).toEqual(silent)
-  const refused = errorOf(await httpAt(left).post('query', { database, sql: 'SELECT 1', peek: true }))
+  const refused = await eventually('the lease of earlier reads has lost its support', async () =>
+    errorOf(await httpAt(left).post('query', { database, sql: 'SELECT 1', peek: true })),
+  )
   expect(refused).toMatchObject({
     code: 'DATABASE_UNAVAILABLE',
     details: { missing_nodes: expect.arrayContaining(silent) },
