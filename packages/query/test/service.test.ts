@@ -144,6 +144,16 @@ describe('the status of a database', () => {
     ])
   })
 
+  test('is requested again if all other nodes are late, as after a stall of this one', async () => {
+    const late = new Set(nodes)
+    const answer: Answer = (peerId) => {
+      if (late.delete(peerId)) throw new DbClusterError('TIMEOUT', 'late')
+      return { ok: true, result: told(peerId, false), meta: { servedBy: peerId, durationMs: 1 } }
+    }
+    const { result } = createWorld({ records: [recordOf('app_users', nodes)], answer })
+    expect(await result({ op: 'status', database })).toMatchObject({ status: 'active', replicas_up: 3 })
+  })
+
   test('asked by another node is of the own replica only, and asks nobody', async () => {
     const asked: string[] = []
     const answer: Answer = (peerId) => {

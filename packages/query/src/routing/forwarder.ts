@@ -99,19 +99,25 @@ export const peerAnswers = async <T>(
   options: Omit<ForwardOptions, 'readOnly'> = {},
 ): Promise<ReadonlyMap<string, T>> => {
   if (context.hops > 0) return new Map()
-  const asked = peerIds.map(async (peerId): Promise<readonly [string, T] | undefined> => {
+  const answers = new Map<string, T>()
+  const isLate = async (peerId: string): Promise<boolean> => {
     try {
       const { result } = await forward(network, peerId, context, {
         readOnly: true,
         timeoutMs: STATUS_WITHIN_MS,
         ...options,
       })
-      return [peerId, result as T]
-    } catch {
-      return undefined // the node is gone or slow, or has another record of the database
+      answers.set(peerId, result as T)
+      return false
+    } catch (error) {
+      // The node is gone or slow, or has another record of the database.
+      return toDbClusterError(error).code === 'TIMEOUT'
     }
-  })
-  return new Map((await Promise.all(asked)).filter((answer) => answer !== undefined))
+  }
+  const late = await Promise.all(peerIds.map(isLate))
+  // If all have missed the short limit, this node has probably stalled. It would report a sound database as unavailable.
+  if (options.timeoutMs === undefined && late.every(Boolean)) await Promise.all(peerIds.map(isLate))
+  return answers
 }
 
 /** Errors after which another node may succeed: the replica is lost, behind or still joining, or the node is gone. */
