@@ -9,10 +9,10 @@ import { measureRows, type Row } from './many/measure-rows.js'
 import { migrateRow } from './many/migrate.js'
 import { type ManyConfig, type ManyPart, type ManyValues, manyConfig } from './many/options.js'
 import { plot } from './many/plot.js'
-import { findPoint, parsePoints, pointsReport } from './many/points.js'
+import { parsePoints, pointsReport } from './many/points.js'
 import { progress } from './many/progress.js'
 import { sweep } from './many/sweep.js'
-import { planSweep, READS_OF_ONE, sweepResults } from './many/sweep-plan.js'
+import { planSweep, sweepResults } from './many/sweep-plan.js'
 import { writesRow } from './many/writes.js'
 
 /**
@@ -48,7 +48,7 @@ const measure = async (config: ManyConfig): Promise<string> => {
   const first = await measureParts({ writes: writesRow(fleet), libsql: libsqlRow(fleet) })
   const points = await sweep(fleet, planSweep(config))
   const last = await measureParts({
-    asleep: asleepRow(fleet, findPoint(points, READS_OF_ONE)),
+    asleep: asleepRow(fleet),
     migrate: migrateRow(fleet),
     stop: failoverRow(fleet, 'stop'),
     kill: failoverRow(fleet, 'kill'),

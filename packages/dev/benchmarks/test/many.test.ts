@@ -78,7 +78,7 @@ test('a failure ends only its own row', async () => {
 test('each figure is measured once, and the number of databases only rises on each side', () => {
   const plan = planSweep(manyConfig(1, { parts: 'awake,asleep,mixed', mixed: '60,20' }))
   expect(plan.map(({ side, metric, count }) => `${side} ${metric} ${count}`).join(', ')).toBe(
-    'ours reads 1, ours mixed 20, ours mixed 60, ours reads 100, bare mixed 20, bare mixed 60',
+    'ours mixed 20, ours mixed 60, ours reads 100, bare mixed 20, bare mixed 60',
   )
 })
 

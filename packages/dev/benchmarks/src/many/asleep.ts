@@ -1,17 +1,14 @@
 import type { HttpAddress } from '../throughput/protocols.js'
 import type { Fleet } from './fleet.js'
 import type { Row } from './measure-rows.js'
-import type { Point } from './points.js'
-import { rates, SPREAD_READS } from './rates.js'
+import { rates, readsOfOne, SPREAD_READS } from './rates.js'
 
 /** Reads that are spread over many sleeping databases. The row fails if a read wakes one. */
-export const asleepRow = (fleet: Fleet, baseline: Point | undefined): Row => ({
+export const asleepRow = (fleet: Fleet): Row => ({
   title: `reads over ${fleet.config.sleepers} sleeping databases, each with its own token, to reads of one`,
   unit: 'reads/s',
   target: { min: 0.5 },
   measure: async (figures) => {
-    if (baseline?.value === undefined) throw new Error(`no baseline: ${baseline?.failure}`)
-    figures.base = baseline.value
     const servers = await fleet.asleep(fleet.config.sleepers)
     const urls = servers.ours.nodes.map(({ url }) => url)
     const addresses = servers.databases.flatMap((database) => {
@@ -19,7 +16,8 @@ export const asleepRow = (fleet: Fleet, baseline: Point | undefined): Row => ({
       return urls.map((url): HttpAddress => ({ kind: 'api', url, key, database }))
     })
     const load = { ...SPREAD_READS, address: { kind: 'spread', addresses } } as const
-    figures.value = (await rates(servers, [load], fleet.config))[0]
+    const [value, base] = await rates(servers, [load, await readsOfOne(servers)], fleet.config)
+    Object.assign(figures, { value, base })
     await fleet.checkProcesses()
   },
 })

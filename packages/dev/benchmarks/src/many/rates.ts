@@ -20,6 +20,8 @@ const WARM_UP = { secondsMax: 2, turnsMax: 20, riseMin: 1.05, flatTurns: 4 } as 
 interface Load extends Cell {
   /** @default the target's address, with the cluster's key */
   readonly address?: Address
+  /** @default the target's title */
+  readonly title?: string
 }
 
 /**
@@ -46,6 +48,12 @@ export const rates = async (
   return all.map(({ measured }) => median(measured))
 }
 
+/** Reads of only the first database. The speed of a machine drifts, so this baseline takes turns with the load that it is compared to. */
+export const readsOfOne = async (servers: Servers): Promise<Load> => {
+  const { address } = await locate('spread', { ...servers, databases: servers.databases.slice(0, 1) })
+  return { ...SPREAD_READS, address, title: 'one database' }
+}
+
 /** Runs one bare cluster for each database while the work lasts. */
 export const withBare = async <T>(servers: Servers, work: (servers: Servers) => Promise<T>): Promise<T> => {
   const bare: BareCluster[] = []
@@ -59,7 +67,7 @@ export const withBare = async <T>(servers: Servers, work: (servers: Servers) => 
 }
 
 const beginSeries = async (servers: Servers, load: Load, sender: LoadProcess) => {
-  const { title } = TARGETS[load.target]
+  const { title = TARGETS[load.target].title } = load
   const locateLoad = async () => ({ ...(await locate(load.target, servers)), ...load })
   const countRows = async () => (load.workload === 'key' ? 0 : countInserted(servers, clusterOf(load.target)))
   const { address } = await locateLoad()

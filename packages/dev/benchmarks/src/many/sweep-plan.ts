@@ -4,21 +4,19 @@ import { countsOf, findPoint, keysOf, METRICS, type Point, SIDES } from './point
 
 /** From this count on, the idle cost of bare clusters is so high that ours must be faster. */
 const AHEAD_FROM = 60
-/** The baseline of the parts `awake` and `asleep`. */
-export const READS_OF_ONE: Point = { side: 'ours', metric: 'reads', count: 1 }
 
 /** A row of the report that divides one point by another. */
 interface Ratio extends Heading {
   readonly part: ManyPart
   readonly of: Point
-  readonly to: Point
+  /** @default `ofOne` of that point */
+  readonly to?: Point
 }
 
 /** The points that the parts need, each once. The counts of a side only rise, so each database and bare cluster starts once. */
 export const planSweep = (config: ManyConfig): readonly Point[] => {
   const needed = [
-    ...ratiosOf(config).flatMap(({ of, to }) => [of, to]),
-    ...(config.parts.includes('asleep') ? [READS_OF_ONE] : []),
+    ...ratiosOf(config).flatMap(({ of, to }) => [of, to ?? of]),
     ...(config.parts.includes('beside') ? allPoints([1, ...config.mixed]) : []),
   ]
   return allPoints(countsOf(needed)).filter((point) => findPoint(needed, point) !== undefined)
@@ -27,8 +25,13 @@ export const planSweep = (config: ManyConfig): readonly Point[] => {
 /** The rows of the parts `awake`, `idle` and `mixed`. */
 export const sweepResults = (config: ManyConfig, points: readonly Point[]): readonly Result[] =>
   ratiosOf(config).map(({ of, to, ...heading }) => {
-    const [measured, base] = [findPoint(points, of), findPoint(points, to)]
-    return { ...heading, value: measured?.value, base: base?.value, failure: measured?.failure ?? base?.failure }
+    const [measured, base] = [findPoint(points, of), to && findPoint(points, to)]
+    return {
+      ...heading,
+      value: measured?.value,
+      base: to ? base?.value : measured?.ofOne,
+      failure: measured?.failure ?? base?.failure,
+    }
   })
 
 const allPoints = (counts: readonly number[]): readonly Point[] =>
@@ -41,8 +44,7 @@ const ratiosOf = ({ parts, awake, mixed }: ManyConfig): readonly Ratio[] => {
       title: `reads over ${awake} awake databases, to reads of one`,
       unit: 'reads/s',
       target: { min: 0.7 },
-      of: { ...READS_OF_ONE, count: awake },
-      to: READS_OF_ONE,
+      of: { side: 'ours', metric: 'reads', count: awake },
     },
     {
       part: 'idle',

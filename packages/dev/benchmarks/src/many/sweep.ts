@@ -5,7 +5,7 @@ import { idlePercent } from './idle.js'
 import type { ManyConfig } from './options.js'
 import { type Point, titleOf } from './points.js'
 import { progress } from './progress.js'
-import { rates, SPREAD_READS } from './rates.js'
+import { rates, readsOfOne, SPREAD_READS } from './rates.js'
 
 /** Measures the points of `planSweep`. Idle replicas use the processor, so only one side has processes at a time. */
 export const sweep = async (fleet: Fleet, plan: readonly Point[]): Promise<readonly Point[]> => {
@@ -21,9 +21,9 @@ export const sweep = async (fleet: Fleet, plan: readonly Point[]): Promise<reado
     for (const point of plan) {
       progress(titleOf(point))
       try {
-        const value = await measure(await prepare(point), point, fleet.config)
+        const figures = await measure(await prepare(point), point, fleet.config)
         await fleet.checkProcesses()
-        points.push({ value, ...point })
+        points.push({ ...figures, ...point })
       } catch (error) {
         const failure = error instanceof Error ? error.message : String(error)
         progress(`failed: ${failure}`)
@@ -37,13 +37,15 @@ export const sweep = async (fleet: Fleet, plan: readonly Point[]): Promise<reado
   return points
 }
 
-const measure = async (servers: Servers, { side, metric }: Point, config: ManyConfig): Promise<number> => {
+const measure = async (
+  servers: Servers,
+  { side, metric, count }: Point,
+  config: ManyConfig,
+): Promise<Pick<Point, 'value' | 'ofOne'>> => {
   const target = side === 'ours' ? 'spread' : 'rqlited-spread'
-  if (metric === 'idle') return idlePercent(servers, target, config)
-  const [rate = 0] = await rates(
-    servers,
-    [{ ...SPREAD_READS, target, workload: metric === 'reads' ? 'key' : 'many' }],
-    config,
-  )
-  return rate
+  if (metric === 'idle') return { value: await idlePercent(servers, target, config) }
+  const load = { ...SPREAD_READS, target, workload: metric === 'reads' ? 'key' : 'many' } as const
+  const isCompared = side === 'ours' && metric === 'reads' && count === config.awake
+  const [value = 0, ofOne] = await rates(servers, isCompared ? [load, await readsOfOne(servers)] : [load], config)
+  return { value, ...(ofOne !== undefined && { ofOne }) }
 }
