@@ -2,7 +2,7 @@ import { statSync } from 'node:fs'
 import { LruMap } from '@dbcluster/base'
 import type { JsonRows } from '@dbcluster/protocol'
 import { DatabaseSync, type DatabaseSyncInstance, type StatementSyncInstance } from '@photostructure/sqlite'
-import { type Cheapness, cheapnessOf, isSmall } from './cheap-reads.js'
+import { cheapnessOf, isSmall } from './cheap-reads.js'
 import { type ExactStatement, ExactStatements, keyOf } from './exact-statements.js'
 import { ReadFailure } from './read-failure.js'
 import type { DatabaseFile, ReadStatement, ResultLimits } from './types.js'
@@ -21,8 +21,6 @@ const BUSY_TIMEOUT_MS = 2_000
 
 interface Prepared extends ExactStatement {
   readonly rowsMax: number
-  /** Why the statement is cheap, or false. Undefined until `isCheap` is called. */
-  cheapness: Cheapness | false | undefined
 }
 
 /** A read-only connection to the SQLite file of a running rqlited. Every call is synchronous. */
