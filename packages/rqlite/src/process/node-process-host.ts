@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { open } from 'node:fs/promises'
-import { listPids, readProcArguments, readProcStat } from './proc-files.js'
+import { pidsByLastArgument, readProcArguments, readProcStat } from './proc-files.js'
 import type { ProcessExit, ProcessHost, ProcessIdentity, RunningProcess, Signal } from './process-host.js'
 
 export interface NodeProcessHostInit {
@@ -38,8 +38,7 @@ export const createNodeProcessHost = (init: NodeProcessHostInit = {}): ProcessHo
     find,
     async findByLastArgument(lastArgument) {
       const found: RunningProcess[] = []
-      for (const pid of await listPids()) {
-        if (pid === process.pid || (await readProcArguments(pid)).at(-1) !== lastArgument) continue
+      for (const pid of await pidsByLastArgument(lastArgument)) {
         const stat = await readProcStat(pid)
         if (stat?.alive === true) found.push(watch({ pid, startTime: stat.startTime }, pollMs))
       }

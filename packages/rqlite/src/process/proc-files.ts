@@ -30,8 +30,22 @@ export const readProcArguments = async (pid: number): Promise<readonly string[]>
   }
 }
 
+/** Each read takes several turns of the event loop. One at a time, a busy node would need a minute for a few hundred processes. */
+const READS_AT_ONCE = 64
+
+/** The other processes whose command line ends with this argument. */
+export const pidsByLastArgument = async (lastArgument: string): Promise<readonly number[]> => {
+  const waiting = (await listPids()).filter((pid) => pid !== process.pid).values()
+  const found: number[] = []
+  const search = async (): Promise<void> => {
+    for (const pid of waiting) if ((await readProcArguments(pid)).at(-1) === lastArgument) found.push(pid)
+  }
+  await Promise.all(Array.from({ length: READS_AT_ONCE }, search))
+  return found
+}
+
 /** All pids; empty where there is no /proc. */
-export const listPids = async (): Promise<readonly number[]> => {
+const listPids = async (): Promise<readonly number[]> => {
   try {
     return (await readdir('/proc')).filter((name) => /^\d+$/.test(name)).map(Number)
   } catch {
