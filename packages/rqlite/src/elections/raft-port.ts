@@ -5,7 +5,7 @@ import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import type { RaftView } from '../client/types.js'
 import { addressOf, dial } from '../host/dial.js'
 import { ENTRIES_OF_TERM_0, RAFT, TIMEOUT_NOW, voteForNobody } from '../internals/raft-wire.js'
-import { raftTls } from '../security/raft-tls.js'
+import { raftClientTls } from '../security/raft-tls.js'
 import type { Finding } from './leading.js'
 
 const SEND_LIMIT_MS = 5_000
@@ -38,7 +38,7 @@ const send = async (spec: ReplicaSpec, requests: readonly Buffer[], limitMs = SE
   let finding: Finding = 'frozen'
   let socket: Socket | undefined
   try {
-    const [to, tls] = [{ host: spec.raftHost, port: spec.raftPort }, raftTls(spec)]
+    const [to, tls] = [{ host: spec.raftHost, port: spec.raftPort }, raftClientTls(spec)]
     socket = tls === undefined ? connect(to) : connectTls({ ...to, ...tls })
     socket.setNoDelay(true).on('error', () => undefined)
     await once(socket, tls === undefined ? 'connect' : 'secureConnect', { signal })

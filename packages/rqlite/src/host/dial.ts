@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { connect } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
-import { raftTls } from '../security/raft-tls.js'
+import { raftClientTls } from '../security/raft-tls.js'
 
 /** Longer than any round trip on which Raft could work. */
 const DIAL_LIMIT_MS = 2_000
@@ -30,7 +30,7 @@ export const dial = async (to: Address, sibling?: ReplicaSpec, limitMs = DIAL_LI
   try {
     await once(socket, 'connect', { signal })
     isConnected = true
-    const tls = sibling && raftTls(sibling)
+    const tls = sibling && raftClientTls(sibling)
     if (tls === undefined) return 'up'
     socket = connectTls({ socket, ...tls }).on('error', () => undefined)
     await once(socket, 'secureConnect', { signal })

@@ -1,3 +1,4 @@
+import { type ConnectionOptions, createSecureContext, type SecureContext } from 'node:tls'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import { CERTIFICATE_LIFETIME_MS, raftServerName } from './raft-authority.js'
 
@@ -18,4 +19,17 @@ export const raftTls = (spec: ReplicaSpec): RaftTls | undefined => {
   const raft = spec.security?.certificates(spec, Date.now(), CERTIFICATE_LIFETIME_MS)
   if (raft === undefined) return undefined
   return { cert: raft.certificate, key: raft.privateKey, ca: raft.authorities, servername: raftServerName(spec) }
+}
+
+const contexts = new WeakMap<ReplicaSpec, { readonly cert: string; readonly secureContext: SecureContext }>()
+
+/** {@link raftTls} for frequent connections. It keeps the parsed certificates, which cost more than a handshake. */
+export const raftClientTls = (spec: ReplicaSpec): ConnectionOptions | undefined => {
+  const tls = raftTls(spec)
+  if (tls === undefined) return undefined
+  const { cert, servername } = tls
+  const kept = contexts.get(spec)
+  const secureContext = kept?.cert === cert ? kept.secureContext : createSecureContext(tls)
+  contexts.set(spec, { cert, secureContext })
+  return { secureContext, servername }
 }
