@@ -33,6 +33,8 @@ export interface Hosted {
   readonly ordinal: number
   /** The voters that its newest snapshot names, as far as this host has seen to it. */
   votersKept?: KeptVoters | undefined
+  /** Whether a check of them waits for its turn. */
+  awaitsVotersCheck?: boolean
 }
 
 /** What a snapshot needs of it. */

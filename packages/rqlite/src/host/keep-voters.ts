@@ -29,7 +29,8 @@ export const keepVoters = (
   if (before?.text === text) {
     hosted.votersKept = { ...before, seenIndex }
     const added = seenIndex - before.seenIndex
-    if (seenIndex === before.index || added > ENTRIES_MAX) return
+    // On a busy machine, polls come faster than checks end. A stop would wait for all of them.
+    if (seenIndex === before.index || added > ENTRIES_MAX || hosted.awaitsVotersCheck) return
   }
   hosted.votersKept = { text, index: seenIndex, seenIndex }
   const { directory } = subject
@@ -37,6 +38,7 @@ export const keepVoters = (
   const isAsBefore = async (): Promise<boolean> =>
     before?.text === text && !(await hasConfigurationAfter(directory, before.index).catch(() => true))
   const keep = async (): Promise<void> => {
+    hosted.awaitsVotersCheck = false
     if (hosted.end.signal.aborted || (await isAsBefore()) || (await isKept())) return
     // Nothing waits here for an entry behind the change: the database may be about to sleep. The next look finds it.
     if (isChangeOfMembersLast(view))
@@ -44,6 +46,7 @@ export const keepVoters = (
     else await snapshots.take(subject)
     if (!(await isKept())) hosted.votersKept = undefined
   }
+  hosted.awaitsVotersCheck = true
   void turns.queue(subject.name, keep).catch(() => undefined)
 }
 
