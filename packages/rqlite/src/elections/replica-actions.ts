@@ -91,8 +91,12 @@ export class ReplicaActions {
       return true
     },
     stepDown: async () => {
-      const { init, term } = this.#replica
-      this.#node.logger.info('A leader steps down, because it reaches no majority', { database: init.name, term })
+      const { init, term, others } = this.#replica
+      // A database that falls asleep stops its followers first, and their reports end.
+      this.#node.logger[others.length === 0 ? 'debug' : 'info']('A leader steps down, because it reaches no majority', {
+        database: init.name,
+        term,
+      })
       this.#failures += 1
       await init.port.stepDown(term + 1)
       return !(await this.#poll()).isLeader
