@@ -120,6 +120,13 @@ export const peerAnswers = async <T>(
   return answers
 }
 
+/** The connected ones of these nodes, with the silent ones last. */
+export const reachedOf = (network: QueryNetwork, peerIds: readonly string[]): readonly string[] => {
+  const connected = new Set(network.connectedPeers())
+  const rank = (peerId: string): number => Number(network.health(peerId).silent === true)
+  return peerIds.filter((peerId) => connected.has(peerId)).sort((a, b) => rank(a) - rank(b))
+}
+
 /** Errors after which another node may succeed: the replica is lost, behind or still joining, or the node is gone. */
 const NEXT_NODE_CODES: ReadonlySet<string> = new Set(['NOT_REPLICA', 'NODE_UNREACHABLE'])
 
@@ -134,9 +141,8 @@ export const atOneHolder = async <T>(
   here: () => Promise<T>,
 ): Promise<T> => {
   const placed = [...holdersOf(record)].sort()
-  const connected = new Set(network.connectedPeers())
   const own = placed.filter((peerId) => peerId === network.peerId)
-  const others = context.hops > 0 ? [] : placed.filter((peerId) => connected.has(peerId))
+  const others = context.hops > 0 ? [] : reachedOf(network, placed)
   let last: DbClusterError | undefined
   for (const peerId of [...own, ...others]) {
     context.deadline.check()

@@ -5,7 +5,7 @@ import { mayRetry } from '../database/failures.js'
 import type { LocalDatabases } from '../database/local-databases.js'
 import type { DataRequest, Operations } from '../database/operations.js'
 import { holdersOf, nodeOf } from '../database/placement.js'
-import { forward } from './forwarder.js'
+import { forward, reachedOf } from './forwarder.js'
 import { cannotPeek, isAsleepRefusal, isPeek } from './peek.js'
 import type { RequestContext } from './request-context.js'
 import {
@@ -19,6 +19,8 @@ import {
 } from './retry-policy.js'
 
 const REMEMBERED_LEADERS_MAX = 10_000
+/** Reads that leave nothing behind on a node, so that another node may take over. */
+const STATELESS: ReadonlySet<string> = new Set(['query', 'schema', 'batch', 'transaction'])
 
 /** The result of a request, and the node that produced it. */
 export interface Routed {
@@ -91,8 +93,7 @@ export class Router {
     const served = await this.#readFile(route)
     if (served !== undefined) return served
     // A peek must not wake the database. Each attempt tries the file of another replica.
-    const connected = new Set(context.hops === 0 ? network.connectedPeers() : [])
-    const others = holdersOf(record).filter((peerId) => connected.has(peerId))
+    const others = context.hops === 0 ? reachedOf(network, holdersOf(record)) : []
     const target = others[(attempt - 1) % Math.max(1, others.length)]
     if (target === undefined) throw cannotPeek(record)
     const { result, meta } = await forward(network, target, context, { readOnly: true })
@@ -122,7 +123,8 @@ export class Router {
     const leave = mayLease ? gates.enter(record.name, operation.op) : undefined
     const served = leave && (await this.#readFile(route, leave))
     if (served !== undefined) return served
-    const endsAtSilence = follower === undefined && readOnly && operation.op === 'query' && holdersOf(record).length > 1
+    const endsAtSilence =
+      follower === undefined && readOnly && STATELESS.has(operation.op) && holdersOf(record).length > 1
     const { result, meta } = await forward(network, target, context, { readOnly, leadership, endsAtSilence })
     if (needsLeader(operation)) this.#leaders.set(record.name, meta.servedBy)
     if (meta.servedBy !== target) follower?.forget()
@@ -201,8 +203,7 @@ export class Router {
       throw new DbClusterError('NOT_REPLICA', message, { hint: 'try again: the placement of the database is changing' })
     }
     const placed = holdersOf(record)
-    const connected = new Set(network.connectedPeers())
-    const reached = placed.filter((peerId) => connected.has(peerId))
+    const reached = reachedOf(network, placed)
     const heard = reached.filter((peerId) => network.health(peerId).silent !== true)
     const others = heard.length > 0 ? heard : reached
     const usable = replica ? [network.peerId, ...others] : others

@@ -68,6 +68,8 @@ export const raftIdOf = (peerId: string): string => (peerId === HERE ? 'raft-her
 export type Answer = (peerId: string, message: unknown, signal: AbortSignal | undefined) => unknown
 
 export interface WorldInit {
+  /** Nodes that answer nothing, and whether that is known. */
+  readonly frozen?: Map<string, boolean>
   /** @default HERE */
   readonly peerId?: string
   readonly replicas?: Readonly<Record<string, HostedReplica>>
@@ -199,8 +201,17 @@ export const createWorld = (init: WorldInit = {}): World => {
       peerId: init.peerId ?? HERE,
       multiaddrs: () => [`/ip4/127.0.0.1/tcp/4001/p2p/${HERE}`],
       connectedPeers: () => [...new Set(placed)].filter((peerId) => peerId !== HERE),
-      health: () => ({ state: 'healthy', lastSeenAt: undefined }),
+      health: (peerId) => ({
+        state: 'healthy',
+        lastSeenAt: undefined,
+        ...(init.frozen?.get(peerId) && { silent: true }),
+      }),
       request: async (peerId, _protocol, payload, options) => {
+        if (init.frozen?.has(peerId)) {
+          init.frozen.set(peerId, true)
+          options?.onSilent?.()
+          throw new DbClusterError('TIMEOUT', 'it is frozen')
+        }
         if (init.answer === undefined) throw new DbClusterError('NODE_UNREACHABLE', 'nobody is there')
         return encodeMessage(await init.answer(peerId, decodeMessage(payload), options?.signal))
       },
