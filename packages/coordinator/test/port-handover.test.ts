@@ -99,3 +99,11 @@ test('a replica frees the addresses of a former voter only when it has committed
   cluster.pass(3_000)
   expect(seenEpoch()).toBe(1_000)
 })
+
+test('an address in an earlier cluster of the same name is no lost replica', () => {
+  const { peerId: _, ...address } = assignmentOf('NodeD')
+  const record = sleeper(NAME, 'ABC', { NodeD: { clusterId: 'e'.repeat(32), address } })
+  const cluster = startWith('ABCD', [record], CONFIG)
+  cluster.pass(3_000)
+  expect(cluster.node('NodeD').core.usable(NAME)?.replicas.NodeD?.value.status).not.toBe('lost')
+})

@@ -33,12 +33,13 @@ export const adopt = (hosting: Pick<Hosting, 'context' | 'replicas' | 'leases'>,
 /** What a record places on a node which hosts nothing of that name; undefined where that is nothing, or was dealt with. */
 const placedHere = (peerId: string, record: DatabaseRecord): ReplicaAssignment | undefined => {
   const { decree, established, deleted, placement, replicas } = record
-  const own = replicas[peerId]?.value
+  const state = replicas[peerId]?.value
+  // After a replacing restore, the state may still be that of the old cluster.
+  const own = state?.clusterId === decree.clusterId ? state : undefined
   const placed = (placement?.replicas ?? decree.replicas).find((replica) => replica.peerId === peerId)
   // A newcomer that was lost when this node restarted.
   const assignment = placed ?? (own?.address && { peerId, ...own.address })
-  const isReported =
-    own?.clusterId === decree.clusterId && (own.address?.raftId ?? assignment?.raftId) === assignment?.raftId
+  const isReported = own !== undefined && (own.address?.raftId ?? assignment?.raftId) === assignment?.raftId
   // It was started and lost, or refused, before. One that only waited for a place is not.
   const isDone = isReported && (established ? own?.status === 'lost' : own?.status !== 'starting')
   return deleted || isDone ? undefined : assignment
