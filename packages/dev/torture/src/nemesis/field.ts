@@ -19,6 +19,8 @@ export interface FieldInit {
   readonly databases: readonly string[]
   /** Databases that sleep most of the time. No fault aims at them. */
   readonly crowd: readonly string[]
+  /** The nodes' `discovery.health_check_interval`. */
+  readonly healthCheckMs: number
   /** The fault that is under way, for whoever tells of the progress. */
   readonly onFault: (fault: string | undefined) => void
 }
@@ -30,6 +32,7 @@ export class Field {
   readonly load: Load
   readonly databases: readonly string[]
   readonly crowd: readonly string[]
+  readonly healthCheckMs: number
   /** Nodes that were given up, until they return. */
   readonly lost = new Set<Member>()
   readonly #init: FieldInit
@@ -41,6 +44,7 @@ export class Field {
     this.load = init.load
     this.databases = init.databases
     this.crowd = init.crowd
+    this.healthCheckMs = init.healthCheckMs
   }
 
   /** Nodes that are meant to be up. */

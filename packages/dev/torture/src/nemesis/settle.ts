@@ -5,7 +5,7 @@ import type { Member } from '../cluster/member.js'
 import type { Field } from './field.js'
 
 /** Limits for one step of healing: failure detection, a new replica, its snapshot; on a busy machine. */
-export const PATIENCE = { limitMs: 90_000, everyMs: 250 } as const
+export const PATIENCE = { limitMs: 180_000, everyMs: 250 } as const
 const ASK_LIMIT_MS = 5_000
 
 /** Waits until each database answers through Raft, and all its replicas serve. @throws Error when one does not */

@@ -34,13 +34,17 @@ const MAX_AWAKE = 6
 const ACCOUNTS = 5
 const BALANCE = 100
 const BANKS_PER_MINUTE = 0.5
-/** Raft's times of one machine; databases that are left alone for some seconds sleep. */
+/** Short times make the nodes act on each fault. With many awake databases, those repairs would fill two cores, and few requests would end. */
+const PACES = {
+  few: { timing: 'local', healthCheckMs: 1_000, balanceMs: 300 },
+  many: { timing: 'lan', healthCheckMs: 5_000, balanceMs: 10_000 },
+} as const
+const paceOf = ({ idle }: RunInit): (typeof PACES)[keyof typeof PACES] => PACES[idle > 0 ? 'many' : 'few']
+/** Databases that are left alone for some seconds sleep. */
 const SETS = [
-  'rqlite.timing=local',
   'database.hibernation_timeout=3s',
   'database.replacement_grace=1h',
   'database.max_databases=40',
-  'database.balance_interval=300ms',
   // What an hour of replacements sets aside would fill the small disk.
   'database.quarantine_retention=1m',
 ]
@@ -70,12 +74,19 @@ export interface RunResult {
 export const run = async (init: RunInit): Promise<RunResult> => {
   mkdirSync(init.out, { recursive: true })
   init.print(`starting ${NODES} nodes and ${GATEWAYS} gateways (${init.machine.kind})`)
+  const { timing, healthCheckMs, balanceMs } = paceOf(init)
   const cluster = await startTortureCluster({
     machine: init.machine,
     nodes: NODES,
     gateways: GATEWAYS,
     ports: PORTS + init.idle,
-    sets: [...SETS, `database.max_awake=${MAX_AWAKE + init.idle}`],
+    sets: [
+      ...SETS,
+      `rqlite.timing=${timing}`,
+      `discovery.health_check_interval=${healthCheckMs}ms`,
+      `database.balance_interval=${balanceMs}ms`,
+      `database.max_awake=${MAX_AWAKE + init.idle}`,
+    ],
     minutes: init.minutes,
   })
   try {
@@ -127,7 +138,17 @@ const onCluster = async (init: RunInit, cluster: TortureCluster): Promise<RunRes
   const backups = new Backups({ ...common, minutes })
   const random = new Random(seed)
   const { onFault } = progress
-  const field = new Field({ cluster, history, random, load, databases: DATABASES, crowd: others, onFault })
+  const { healthCheckMs } = paceOf(init)
+  const field = new Field({
+    cluster,
+    history,
+    random,
+    load,
+    databases: DATABASES,
+    crowd: others,
+    healthCheckMs,
+    onFault,
+  })
 
   const nemesis = torment(field, init.faults, ending.signal)
   const backingUp = Promise.all([backups.takeUntil(ending.signal), backups.noteMomentsUntil(ending.signal)])

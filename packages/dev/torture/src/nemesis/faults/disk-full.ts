@@ -1,9 +1,13 @@
 import { open, rm, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
+import { eventually } from '@dbcluster/testkit'
 import type { Fault } from '../fault.js'
+import { PATIENCE } from '../settle.js'
 
 const CHUNK = Buffer.alloc(1024 * 1024)
+/** What a node logs when it gives up. Its stop may take many seconds. */
+const GIVES_UP = 'The node stops because of an error'
 
 /** Somebody else's file takes all the room on the small disk of one node, until it is removed again. */
 export const fillDisk: Fault = {
@@ -15,6 +19,7 @@ export const fillDisk: Fault = {
     if (member === undefined) return
     begin(member.name)
     const filler = join(member.node.dataDir, 'filler')
+    const logged = member.node.output.length
     try {
       await fill(filler)
       await pause(field.random.integer(2_000, 6_000))
@@ -22,7 +27,8 @@ export const fillDisk: Fault = {
       await rm(filler, { force: true })
     }
     await pause(1_500)
-    // It may have given up; then somebody starts it again once there is room.
+    if (member.node.output.includes(GIVES_UP, logged))
+      await eventually(`${member.name} has stopped`, () => !member.node.running, PATIENCE)
     await field.start([member])
   },
 }

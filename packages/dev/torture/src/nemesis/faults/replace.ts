@@ -6,8 +6,8 @@ import type { Field } from '../field.js'
 
 /** Nodes that are up while one is lost; below that a new one comes. */
 const MEMBERS_MIN = 5
-/** Failure detection, an offer, a join; on a busy machine. */
-const REPLACED_LIMIT_MS = 60_000
+/** For all replicas of the lost node, on a busy machine. */
+const REPLACED_LIMIT_MS = 180_000
 
 /** A node dies for good: its replicas are replaced while everybody writes. Then the old one returns all the same. */
 export const replaceAwake: Fault = {

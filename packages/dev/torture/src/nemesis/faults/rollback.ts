@@ -6,9 +6,7 @@ import { always, type Fault } from '../fault.js'
 import type { Field } from '../field.js'
 import { allServe, crowdIsWhole, PATIENCE } from '../settle.js'
 
-/** A node counts once in each `discovery.health_check_interval`, which is this long in test clusters. */
-const COUNT_EVERY_MS = 1_000
-/** One count is enough; the others are for a busy machine. */
+/** A node counts once for each health check. One count is enough; the others are for a busy machine. */
 const COUNTS = 3
 /** What a node logs when it learns that its disk is old. */
 const NOTICED = 'This machine was set back'
@@ -59,7 +57,7 @@ const countsOn = async (field: Field, member: Member): Promise<void> => {
   await allServe(field)
   for (let count = 0; count < COUNTS; count += 1) {
     await isHealthy(field, member)
-    await pause(COUNT_EVERY_MS)
+    await pause(field.healthCheckMs)
   }
   // A database does not survive the loss of a disk while another of its replicas is being replaced.
   await crowdIsWhole(field)
