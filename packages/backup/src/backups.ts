@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto'
+import { setMaxListeners } from 'node:events'
 import { mkdir, rm } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { type BackupInfo, DbClusterError, type HistoryPosition, toDbClusterError } from '@dbcluster/protocol'
@@ -47,6 +48,8 @@ export class Backups {
   #upkeep: Promise<void> | undefined
 
   constructor(init: BackupsInit, components: BackupsComponents) {
+    // Each waiting call to the store listens to it.
+    setMaxListeners(0, this.#ending.signal)
     this.#init = init
     this.#components = components
     this.#knownStore = init.store instanceof KnownStore ? init.store : undefined
