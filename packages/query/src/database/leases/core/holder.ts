@@ -157,8 +157,9 @@ export class Holder {
 
   #ask(lease: Lease, voter: string, nowMs: number): void {
     const { name, id, writer, voters, grantor } = lease
+    // All suspended leases share the heartbeats. One for each would keep an overloaded node from catching up.
+    if (lease.promises.has(voter)) return this.sendHeartbeats(nowMs)
     if (voter !== this.#config.peerId) this.#sendHeartbeat(voter, nowMs)
-    if (lease.promises.has(voter)) return
     lease.asked.add(voter)
     const message = { type: 'request', name, id, writer, ...(voter === grantor && { voters: [...voters] }) } as const
     this.#emit({ type: 'send', to: voter, message })
@@ -169,12 +170,14 @@ export class Holder {
     this.#emit({ type: 'send', to, message: { type: 'heartbeat', sentAtMs: nowMs } })
   }
 
-  /** A lease without support gets half a period to resume. It gets none if a new one would have support at once. */
+  /** Whether a new lease would have the support that this one lacks. A follower's lease first waits half a period for its grant. */
   #isStuck({ stalledSinceMs, isGathered, grantor, voters }: Lease, nowMs: number): boolean {
-    if (nowMs - (stalledSinceMs ?? nowMs) >= this.#config.periodMs / 2) return true
     const supports = (voter: string): boolean =>
       voter === this.#config.peerId || nowMs < (this.#supports.get(voter)?.untilMs ?? NEVER)
-    return isGathered && grantor === undefined && majorityOf(voters) <= voters.filter(supports).length
+    if (!isGathered || voters.filter(supports).length < majorityOf(voters)) return false
+    return (
+      grantor === undefined || (supports(grantor) && nowMs - (stalledSinceMs ?? nowMs) >= this.#config.periodMs / 2)
+    )
   }
 
   #isHeld(lease: Lease, nowMs: number): boolean {
