@@ -111,9 +111,10 @@ export class BoltFile {
   async #page(page: number): Promise<Buffer> {
     const { pageBytes = 0, pages = 0 } = this.#meta ?? {}
     if (page >= pages) throw damaged()
-    const head = await this.#file.read(Buffer.alloc(BOLT.head), 0, BOLT.head, page * pageBytes)
+    const head = await this.#file.read(Buffer.alloc(pageBytes), 0, pageBytes, page * pageBytes)
     const length = 1 + head.buffer.readUInt32LE(12)
     if (page + length > pages) throw damaged()
+    if (length === 1) return head.buffer
     return (await this.#file.read(Buffer.alloc(length * pageBytes), 0, length * pageBytes, page * pageBytes)).buffer
   }
 }
