@@ -3,6 +3,7 @@ import {
   type BareCluster,
   bareBinary,
   bareSecurity,
+  eventually,
   findPortRanges,
   startBareCluster,
   startTestCluster,
@@ -131,8 +132,12 @@ export const inGroups = async <Item>(items: readonly Item[], work: (item: Item) 
 export const countInserted = async (clusters: Servers, name: BareName | 'ours'): Promise<number> => {
   const statement = { sql: 'SELECT count(*) FROM events' }
   const ofOurs = (database: string) => clusters.ours.ask(0, { op: 'query', database, statement, consistency: 'strong' })
-  const ofBare = async (cluster: BareCluster) =>
-    (await (await cluster.leader()).client.query([statement], { level: 'strong' })).results[0]
+  // Many bare clusters fill the processors, and often lose their leaders.
+  const ofBare = (cluster: BareCluster) =>
+    eventually(
+      'a bare cluster counts its rows',
+      async () => (await (await cluster.leader()).client.query([statement], { level: 'strong' })).results[0],
+    )
   const results = await Promise.all(name === 'ours' ? clusters.databases.map(ofOurs) : clusters[name].map(ofBare))
   return results.reduce((sum, result) => sum + Number(result?.rows?.[0]?.[0]), 0)
 }

@@ -23,11 +23,12 @@ export const TABLES = [
   'CREATE TABLE events (id INTEGER PRIMARY KEY, name TEXT NOT NULL, age INTEGER NOT NULL)',
 ] as const
 
-/** Fills `users` with what {@link userOf} says. */
-export const FILL = `WITH RECURSIVE ids (id) AS (SELECT 1 UNION ALL SELECT id + 1 FROM ids WHERE id < ${ROWS})
-INSERT INTO users (id, name, age) SELECT id, 'name ' || id, id % 50 FROM ids`
-
 const userOf = (id: number): readonly unknown[] => [id, `name ${id}`, id % 50]
+
+const USERS = Array.from({ length: ROWS }, (_, at) => userOf(at + 1))
+
+/** Fills `users`. A node would first rehearse a recursive query, which takes longer than to create the database. */
+export const FILL = `INSERT INTO users (id, name, age) VALUES ${USERS.map(([id, name, age]) => `(${id},'${name}',${age})`)}`
 
 const read = (
   sql: string,
