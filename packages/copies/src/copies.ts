@@ -2,6 +2,7 @@ import type { ContentHash, ImportReport, ImportSettings } from '@dbcluster/proto
 import type { Engine } from '@dbcluster/sql'
 import type { Rehearsal, RehearsalInit } from './load/rehearse.js'
 import { runJob } from './process/run-job.js'
+import { SpareProcess } from './process/spare-process.js'
 
 /** Settings of {@link Copies}. */
 export interface CopiesInit {
@@ -103,7 +104,7 @@ export interface Copies {
   countCopy(file: string, options: Cancellable): Promise<LoadedCopy>
   /**
    * What a database holds, while nobody writes it.
-   * @param workplace a folder for temporary files; it is made, and disappears
+   * @param workplace a folder for temporary files; it is made, and disappears. Successive calls with the same one share a process
    */
   hashContent(file: string, workplace: string, options: Cancellable): Promise<ContentHash>
   /**
@@ -121,10 +122,15 @@ export const createCopies = ({ program, version }: CopiesInit): Copies => ({
   loadCopy: ({ to, settings = {}, defaultTable = 'data', ...about }, { signal, onProgress }) =>
     runJob({ type: 'loadCopy', ...about, settings, defaultTable }, { program, to, signal, onProgress }),
   rehearse: (about, { signal }) => runJob({ type: 'rehearse', ...about }, { program, to: about.copy, signal }),
-  hashContent: async (file, workplace, { signal }) => {
-    const { hash, madeBy } = await runJob({ type: 'hashContent', file }, { program, to: workplace, signal })
-    return { hash, madeBy: `dbcluster ${version}, ${madeBy}` }
-  },
+  hashContent: createHasher({ program, version }),
   countCopy: (file, { signal }) => runJob({ type: 'countCopy', file }, { program, to: file, signal }),
   checkCopy: (file, { signal }) => runJob({ type: 'checkCopy', file }, { program, to: file, signal }),
 })
+
+const createHasher = ({ program, version }: CopiesInit): Copies['hashContent'] => {
+  const spare = new SpareProcess()
+  return async (file, workplace, { signal }) => {
+    const { hash, madeBy } = await runJob({ type: 'hashContent', file }, { program, to: workplace, signal, spare })
+    return { hash, madeBy: `dbcluster ${version}, ${madeBy}` }
+  }
+}

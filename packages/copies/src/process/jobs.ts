@@ -54,7 +54,7 @@ export interface JobContext {
   readonly onProgress: (progress: LoadProgress) => void
 }
 
-/** The one request that a process gets. */
+/** A job as its process gets it. */
 export interface JobRequest {
   readonly job: Job
   readonly folder: string

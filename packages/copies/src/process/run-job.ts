@@ -3,16 +3,9 @@ import { join } from 'node:path'
 import { Child } from '@dbcluster/base'
 import { DbClusterError } from '@dbcluster/protocol'
 import type { LoadProgress } from '../copies.js'
-import {
-  type Job,
-  type JobMethods,
-  type JobParentMethods,
-  type JobRequest,
-  type JobResults,
-  type JobType,
-  makesFile,
-} from './jobs.js'
+import { type Job, type JobRequest, type JobResults, type JobType, makesFile } from './jobs.js'
 import { memoryExceeded, memoryLimitOf } from './memory-limit.js'
+import type { JobProcess, SpareProcess } from './spare-process.js'
 import { watchFreeSpace } from './watch-free-space.js'
 
 /** Pieces of a dump pass through the heap of the process; the pages of SQLite are not part of it. */
@@ -24,9 +17,11 @@ interface RunInit {
   readonly to: string
   readonly signal: AbortSignal
   readonly onProgress?: ((progress: LoadProgress) => void) | undefined
+  /** Only for jobs without progress and without a memory limit. @default the job starts and ends its own process */
+  readonly spare?: SpareProcess
 }
 
-/** Runs one job in its own process. The file gets its name when it is complete. After a failure no file remains. */
+/** Runs one job in another process. The file gets its name when it is complete. After a failure no file remains. */
 export const runJob = async <Type extends JobType>(
   job: Job & { readonly type: Type },
   init: RunInit,
@@ -51,28 +46,18 @@ const endedEarly = (): DbClusterError =>
     hint: 'see in the log of the system whether the memory of the node is full, and try again',
   })
 
-/** Settles only after the process has exited, so that the caller can remove its files. */
-const runInChild = async (
-  request: JobRequest,
-  { program, signal, onProgress }: RunInit,
-): Promise<JobResults[JobType]> => {
+/** Settles only after the process has closed its files, so that the caller can remove them. */
+const runInChild = async (request: JobRequest, init: RunInit): Promise<JobResults[JobType]> => {
+  const { signal, spare } = init
   signal.throwIfAborted()
-  const child = new Child<JobMethods, JobParentMethods>(
-    {
-      kind: 'worker',
-      program,
-      nodeOptions: [`--max-old-space-size=${HEAP_MIB}`],
-      // SQLite sorts in temporary files. They belong on the same disk as the result.
-      env: { SQLITE_TMPDIR: request.folder },
-    },
-    { progress: (progress) => onProgress?.(progress) },
-  )
+  const child = spare?.take(request.folder) ?? startProcess(request.folder, init)
   const stop = new AbortController()
   const onAbort = (): void => stop.abort(signal.reason)
   signal.addEventListener('abort', onAbort)
   const stopWatching = watchFreeSpace(request.folder, (error) => stop.abort(error))
+  let response: { readonly value: JobResults[JobType] } | undefined
   try {
-    const response = await child.channel.request('run', request, stop.signal)
+    response = await child.channel.request('run', request, stop.signal)
     stop.signal.throwIfAborted()
     if (response !== undefined) return response.value
     const { isOutOfMemory } = await child.exited
@@ -80,7 +65,22 @@ const runInChild = async (
   } finally {
     signal.removeEventListener('abort', onAbort)
     stopWatching()
-    child.kill()
-    await child.exited
+    if (response !== undefined && spare !== undefined) spare.keep(child, request.folder)
+    else {
+      child.kill()
+      await child.exited
+    }
   }
 }
+
+const startProcess = (folder: string, { program, onProgress }: RunInit): JobProcess =>
+  new Child(
+    {
+      kind: 'worker',
+      program,
+      nodeOptions: [`--max-old-space-size=${HEAP_MIB}`],
+      // SQLite sorts in temporary files. They belong on the same disk as the result.
+      env: { SQLITE_TMPDIR: folder },
+    },
+    { progress: (progress) => onProgress?.(progress) },
+  )

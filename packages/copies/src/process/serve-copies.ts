@@ -12,7 +12,7 @@ import { hashContent } from '../write/hash-content.js'
 import { writeOut } from '../write/write-out.js'
 import type { Job, JobContext, JobMethods, JobParentMethods, JobResults, JobType } from './jobs.js'
 
-/** The whole program of a process that makes one copy. Its parent ends it. */
+/** The whole program of a process that runs jobs. Its parent ends it. */
 export const serveCopies = (stream: Duplex): void => {
   // Queries have priority. With a lower priority than this, a copy would never finish on a busy machine.
   setPriority(constants.priority.PRIORITY_BELOW_NORMAL)
@@ -21,11 +21,13 @@ export const serveCopies = (stream: Duplex): void => {
     // A job is synchronous, so the turn of the event loop lasts until the job ends.
     parent.flush()
   }
+  let isWatched = false
   const parent = new Channel<JobParentMethods, JobMethods>(streamPort(stream), {
     run: async ({ job, folder, result, growthMaxBytes }) => {
       const work = () => perform(job, { folder, result, onProgress })
       try {
-        if (growthMaxBytes === undefined) endWithParent()
+        if (growthMaxBytes === undefined && !isWatched) endWithParent()
+        isWatched = true
         return { value: growthMaxBytes === undefined ? work() : (await startWatchdog(growthMaxBytes))(work) }
       } catch (error) {
         throw failureOf(error)

@@ -154,7 +154,7 @@ export class QueryService {
   /** The hash of the content of a sleeping replica; undefined if the database wakes first. */
   hashContent(name: string): Promise<ContentHash | undefined> {
     const { copies, databases, transfersDirectory } = this.#node
-    const scratch = join(transfersDirectory, `hash-${name}`)
+    const scratch = join(transfersDirectory, 'hash')
     return this.#hashing.run(() =>
       databases.get(name).whileAsleep('none', ({ file }, signal) => copies.hashContent(file.path, scratch, { signal })),
     )
