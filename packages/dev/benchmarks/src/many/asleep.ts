@@ -18,6 +18,9 @@ export const asleepRow = (fleet: Fleet): Row => ({
     const load = { ...SPREAD_READS, address: { kind: 'spread', addresses } } as const
     const [value, base] = await rates(servers, [load, await readsOfOne(servers)], fleet.config)
     Object.assign(figures, { value, base })
-    await fleet.checkProcesses()
+    await fleet.checkProcesses().catch((error: unknown) => {
+      fleet.noteWoken(servers.databases)
+      throw error
+    })
   },
 })

@@ -8,6 +8,7 @@ import { type Address, protocolOf } from '../throughput/protocols.js'
 import { clusterOf, TARGETS } from '../throughput/targets.js'
 import { untilSteady } from '../throughput/until-steady.js'
 import { WORKLOADS } from '../throughput/workloads.js'
+import { NODES } from './fleet.js'
 import type { ManyConfig } from './options.js'
 import { progress } from './progress.js'
 import { STALL_MS, within } from './within.js'
@@ -16,6 +17,8 @@ import { STALL_MS, within } from './within.js'
 export const SPREAD_READS: Cell = { target: 'spread', workload: 'key', connections: 63 }
 /** A few flat turns may be noise, and V8 compiles a slow path only after thousands of requests. A cold baseline would flatter each ratio. */
 const WARM_UP = { secondsMax: 2, turnsMax: 20, riseMin: 1.05, flatTurns: 4 } as const
+/** The first reads of a database in each process take leases and open its file. Over many databases, that looks like a steady rate. */
+const COLD_REQUESTS_PER_ADDRESS = 10
 
 interface Load extends Cell {
   /** @default the target's address, with the cluster's key */
@@ -38,6 +41,7 @@ export const rates = async (
   const all = []
   for (const load of loads) {
     const series = await beginSeries(servers, load, sender)
+    while (series.isCold()) await series.turn('cold', seconds)
     await untilSteady(() => series.turn('warm-up', Math.min(seconds, WARM_UP.secondsMax)), WARM_UP)
     all.push({ ...series, measured: [] as number[] })
   }
@@ -71,13 +75,17 @@ const beginSeries = async (servers: Servers, load: Load, sender: LoadProcess) =>
   const locateLoad = async () => ({ ...(await locate(load.target, servers)), ...load })
   const countRows = async () => (load.workload === 'key' ? 0 : countInserted(servers, clusterOf(load.target)))
   const { address } = await locateLoad()
-  await inGroups<Address>(address.kind === 'spread' ? address.addresses : [address], touch)
+  const addresses = address.kind === 'spread' ? address.addresses : [address]
+  await inGroups<Address>(addresses, touch)
+  let coldRequests = addresses.length > NODES ? COLD_REQUESTS_PER_ADDRESS * addresses.length : 0
   let expected = await countRows()
   return {
+    isCold: (): boolean => coldRequests > 0,
     turn: async (label: string, seconds: number): Promise<number> => {
       const turn = { seconds, ...(await locateLoad()) }
       const report = await within(`a turn at ${title}`, sender.run(turn), STALL_MS + seconds * 1_000)
       expected += report.inserted
+      coldRequests -= report.requests
       progress(`  ${title}, ${label}: ${describe(report)}`)
       return report.perSecond
     },
