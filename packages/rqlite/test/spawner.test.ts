@@ -56,6 +56,12 @@ describe('a spawner', () => {
     expect(killed.signal('SIGTERM')).toBe(false)
   })
 
+  test('keeps its processes in its own session, so that they share one part of the processors', async () => {
+    const { pid } = await shell('sleep 60')
+    const session = (await readFile(`/proc/${pid}/stat`, 'utf8')).split(') ')[1]?.split(' ')[3]
+    expect(Number(session)).toBe(spawnerPid())
+  })
+
   test('says why a program cannot be started, and goes on', async () => {
     const missing = { path: join(directory, 'missing'), args: [], environment: {}, logFile: join(directory, 'log') }
     await expect(host.spawn(missing)).rejects.toThrow('ENOENT')
@@ -65,6 +71,8 @@ describe('a spawner', () => {
   test('that is killed leaves its processes alone: they are watched on, and another takes its place', async () => {
     const running = await shell('sleep 60')
     const before = spawnerPid()
+    // The system sends SIGHUP to some process groups that have a stopped member.
+    running.signal('SIGSTOP')
     process.kill(before, 'SIGKILL')
     await eventually('its end is noticed', () => host.pid === undefined)
     expect(isAlive(running.pid)).toBe(true)

@@ -6,6 +6,8 @@ import type { ProcessExit, ProcessHost, ProcessIdentity, RunningProcess, Signal 
 export interface NodeProcessHostInit {
   /** How often an adopted process, which is no child, is looked at. @default 200 */
   readonly pollMs?: number
+  /** Whether the processes stay in the session of this one, which then must have no terminal. @default false */
+  readonly sharesSession?: boolean
 }
 
 /** Processes of this machine. Adoption needs Linux's /proc; elsewhere nothing is found, so nothing is adopted. */
@@ -28,7 +30,7 @@ export const createNodeProcessHost = (init: NodeProcessHostInit = {}): ProcessHo
         const child = spawn(command.path, [...command.args], {
           env: { ...command.environment },
           stdio: ['ignore', log.fd, log.fd],
-          detached: true,
+          detached: init.sharesSession !== true,
         })
         return await runningChild(child)
       } finally {

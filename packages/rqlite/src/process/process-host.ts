@@ -35,7 +35,7 @@ export interface SpawnCommand {
 /** Where processes run. The real one is {@link createNodeProcessHost}. */
 export interface ProcessHost {
   /**
-   * Starts a process in a session of its own: neither Ctrl-C nor the end of this process reaches it.
+   * Starts a process outside the terminal's session: neither Ctrl-C nor the end of this process reaches it.
    * @throws when the system refuses
    */
   spawn(command: SpawnCommand): Promise<RunningProcess>

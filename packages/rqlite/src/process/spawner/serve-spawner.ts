@@ -32,7 +32,8 @@ const POLLS = 30
  * would serve data that has been replaced elsewhere. The spawner exits after the last of them.
  */
 export const serveSpawner = (channel: SpawnerChannel, { end, isNodeThere, orphansMs = 300_000 }: SpawnerInit): void => {
-  const host = createNodeProcessHost()
+  // Linux divides the processors among sessions (sched(7), autogroup). With one for each rqlited, the node would starve under load.
+  const host = createNodeProcessHost({ sharesSession: true })
   const running = new Map<number, RunningProcess>()
   const exits = new Map<number, Promise<ProcessExit>>()
 
