@@ -146,6 +146,17 @@ describe('a busy leader', () => {
   })
 })
 
+test('a slow node that stops hands all its leaders over, also one that was busy in its turn', async () => {
+  const { network, leader } = await settled(3, 9)
+  const { node } = leader
+  Object.assign(node, { quietAfterMs: 4_000, hasOperations: true })
+  void node.elections.leave()
+  await pass(5)
+  node.hasOperations = false
+  await pass(14)
+  expect(node.members.filter((_, at) => network.leader(at).node === node)).toHaveLength(0)
+})
+
 test('of the paused leaders on a silent node, those with a waiting request are replaced first', async () => {
   const { network, leader, followers } = await settled(3, 6)
   for (const { raft } of leader.node.members) raft.isFrozen = true

@@ -56,7 +56,7 @@ const AT_ONCE: Readonly<Record<Task, number>> = { poll: 16, probe: 16, stand: 4,
 const UNEVEN = { difference: 4, factor: 1.5 } as const
 /** A node that has failed to take a leader over is the last choice for this long. Each attempt holds requests. */
 const AVOID_PERIODS = 120
-/** A node that stops hands its leaders over one by one for at most this long. The rest go together. */
+/** A node that stops hands its leaders over one by one, until none has moved for this long. The rest go with their replicas. */
 const LEAVE_LIMIT_MS = 10_000
 
 /** Starts the elections of all replicas on a node, and pauses idle leaders. SPEC.md has the rules. */
@@ -129,10 +129,15 @@ export class Elections {
   async leave(): Promise<void> {
     this.#isLeaving = true
     this.#decideSoon(this.#entries.keys())
-    const untilMs = this.#node.nowMs() + LEAVE_LIMIT_MS
+    const { nowMs } = this.#node
     const waits = ({ replica }: Entry): number => Number(this.#components.hasOperations(replica.init.name))
-    for (const entry of this.#leaders().sort((a, b) => waits(a) - waits(b)))
-      if (this.#node.nowMs() < untilMs && this.#heirOf(entry) !== undefined) await this.#handOverWhenQuiet(entry)
+    const queue = this.#leaders().sort((a, b) => waits(a) - waits(b))
+    let movedAtMs = nowMs()
+    // A busy database may find no quiet moment in its first turn.
+    for (const entry of [...queue, ...queue]) {
+      if (nowMs() - movedAtMs >= LEAVE_LIMIT_MS) return
+      if (this.#heirOf(entry) !== undefined && (await this.#handOverWhenQuiet(entry))) movedAtMs = nowMs()
+    }
   }
 
   /** Ends the heartbeats. Call it after the replicas have stopped. */
@@ -208,13 +213,14 @@ export class Elections {
     const hasFew = (peerId: string | undefined): boolean => peerId !== undefined && this.#loadOf(peerId) <= fewAt
     const movable = leaders.filter((entry) => hasFew(this.#heirOf(entry)))
     const entry = movable[Math.floor(Math.random() * movable.length)]
-    if (entry !== undefined) await this.#handOverWhenQuiet(entry)
-    const hasMoved = entry !== undefined && entry.replica.view?.isLeader === false
+    const hasMoved = entry !== undefined && (await this.#handOverWhenQuiet(entry))
     this.#spreadAtMs = this.#node.nowMs() + (hasMoved ? 1 : 10) * this.#node.times.periodMs
   }
 
-  #handOverWhenQuiet({ replica }: Entry): Promise<void> {
-    return this.#components.whenQuiet(replica.init.name, () => this.handOver(replica)).catch(() => undefined)
+  /** @returns whether the replica no longer leads */
+  async #handOverWhenQuiet({ replica }: Entry): Promise<boolean> {
+    await this.#components.whenQuiet(replica.init.name, () => this.handOver(replica)).catch(() => undefined)
+    return replica.view?.isLeader === false
   }
 
   #leaders(): Entry[] {

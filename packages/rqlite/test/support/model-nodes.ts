@@ -54,6 +54,7 @@ export class ModelNode {
   /** Its connections stay open, but no packet passes. */
   isSilent = false
   hasOperations = false
+  quietAfterMs = 0
   readonly peerId: string
   readonly #network: ModelNetwork
   #end = new AbortController()
@@ -87,7 +88,11 @@ export class ModelNode {
         },
         isDraining: () => false,
         hasOperations: () => this.hasOperations,
-        whenQuiet: (_name, work) => (this.hasOperations ? Promise.reject(new Error('busy')) : work()),
+        whenQuiet: async (_name, work) => {
+          if (this.quietAfterMs > 0) await new Promise((resolve) => setTimeout(resolve, this.quietAfterMs))
+          if (this.hasOperations) throw new Error('busy')
+          await work()
+        },
       },
     )
     for (const [at, member] of this.members.entries()) {
