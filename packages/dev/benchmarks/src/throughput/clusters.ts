@@ -25,6 +25,8 @@ const TIMING = 'lan'
 /** Databases that start side by side. */
 export const STARTS_AT_ONCE = 5
 const PORTS_PER_CLUSTER = 6
+/** Linux divides the processors among sessions. In one with the load, all nodes together would weigh as much as the replicas of one. */
+const OWN_SESSION = process.platform === 'linux' ? ['setsid'] : []
 
 /** What a load can go to. */
 export interface Servers extends Readonly<Record<BareName, readonly BareCluster[]>> {
@@ -94,7 +96,7 @@ export const startOurs = (init: TestClusterInit, profile: string | undefined): P
       ...(init.sets ?? []),
     ],
     gatewaySets: [...QUIET.gatewaySets, 'gateway.concurrent_requests=1000'],
-    ...(profile === undefined ? {} : { launcher: profiled(profile) }),
+    launcher: (index) => [...OWN_SESSION, ...(profile === undefined ? [] : profiled(profile)(index))],
   })
 
 /**

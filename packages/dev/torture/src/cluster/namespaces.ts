@@ -66,7 +66,8 @@ export const createNamespaces = async (): Promise<Machine> => {
           return addressOf(numbers.get(name) ?? 0)
         },
         dnsName: `${name}.test`,
-        launcher: ['nsenter', `--net=/run/netns/${name}`, '--'],
+        // Linux divides the processors among sessions, so each machine gets its own.
+        launcher: ['setsid', 'nsenter', `--net=/run/netns/${name}`, '--'],
       }
     },
     move: async ({ name, address: old }) => {
