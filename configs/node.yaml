@@ -31,7 +31,7 @@ database:
   max_size: 0
   # Maximum number of replicas on this node, awake or asleep.
   max_databases: 100
-  # Maximum number of awake replicas. At this limit, the database that has been idle longest goes to sleep when
+  # Maximum number of awake replicas. At this limit, the database idle longest for its size goes to sleep when
   # another one must wake. The default depends on the processors, memory and ports. To set it, add max_awake.
   # Each awake replica uses one HTTP and one Raft port. Make each range twice max_awake. Other nodes must reach
   # the Raft ports. The HTTP ports are only used on this machine.

@@ -13,12 +13,15 @@ const holder = (name: string, idleMs: number, more: Partial<Entry> = {}): Entry 
   isInOrder: true,
   demand: 'spare',
   laggard: undefined,
+  wakeCost: 1,
   sinceMs: 0,
   usedAtMs: NOW_MS - idleMs,
   askedUntilMs: 0,
   askAgainAtMs: 0,
   ...more,
 })
+
+const large = (name: string, idleMs: number): Entry => holder(name, idleMs, { wakeCost: 8 })
 
 const waiter = (name: string, waitedMs = 0, more: Partial<Entry> = {}): Entry =>
   holder(name, 0, { state: 'waiting', demand: 'new', sinceMs: NOW_MS - waitedMs, ...more })
@@ -71,6 +74,36 @@ describe('a full node evicts', () => {
       'nothing while a place is about to be free',
       [holder('a_1', 9_000), holder('a_2', 0), holder('a_3', 0, { askedUntilMs: NOW_MS + 1 }), waiter('c_1')],
       {},
+    ],
+    [
+      'a small database before a large one that has been idle longer',
+      [large('a_1', 16_000), holder('a_2', 3_000), holder('a_3', 0), waiter('c_1')],
+      { a_2: { reason: 'idle', idleForMs: 2_000 } },
+    ],
+    [
+      'a large database that has been idle much longer',
+      [large('a_1', 30_000), holder('a_2', 3_000), holder('a_3', 0), waiter('c_1')],
+      { a_1: { reason: 'idle', idleForMs: 24_000 } },
+    ],
+    [
+      'a large idle database before a small one in use',
+      [large('a_1', 1_000), holder('a_2', 900), holder('a_3', 0), waiter('c_1')],
+      { a_1: { reason: 'idle', idleForMs: 1_000 } },
+    ],
+    [
+      'a large database before a small one of an app with fewer places',
+      [large('a_1', 9_000), large('a_2', 8_000), holder('b_1', 3_000), waiter('c_1')],
+      { a_1: { reason: 'idle', idleForMs: 9_000 } },
+    ],
+    [
+      'from an app with fewer places only what has really been idle longest',
+      [large('a_1', 8_000), large('a_2', 0), holder('b_1', 9_000), waiter('c_1')],
+      { b_1: { reason: 'idle', idleForMs: 8_000 } },
+    ],
+    [
+      'a large database that cannot serve before a small one that can',
+      [{ ...large('a_1', 9_000), state: 'stalled' }, holder('a_2', 3_000), holder('a_3', 0), waiter('c_1')],
+      { a_1: { reason: 'stuck' } },
     ],
     ['nothing that is busy at first', [...busy, waiter('c_1')], {}],
     [

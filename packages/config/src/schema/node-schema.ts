@@ -72,7 +72,7 @@ const DatabaseSection = section('The databases that this node creates and hosts.
       minimum: 1,
       maximum: 60_000,
       description:
-        'Maximum number of awake replicas (rqlited processes) on this node. At this limit, the database that has been idle longest goes to sleep when another one must wake. Default: half of a port range, but 64 to 256 per processor (64 without rqlite.quiet), and at most one per 32 MiB of memory; from 4 to 999.',
+        'Maximum number of awake replicas (rqlited processes) on this node. At this limit, the database that has been idle longest for its size goes to sleep when another one must wake. Default: half of a port range, but 64 to 256 per processor (64 without rqlite.quiet), and at most one per 32 MiB of memory; from 4 to 999.',
     }),
   ),
   port_range_http_start: port(

@@ -13,6 +13,8 @@ export interface RaftSeen {
   readonly voters: readonly RaftPeer[]
   /** The database is idle, and the host has answered from memory. */
   readonly rests?: boolean
+  /** The size of its SQLite database. */
+  readonly dataBytes?: number
 }
 
 /** A directory of a replica, found on disk. */

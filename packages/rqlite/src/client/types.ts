@@ -109,6 +109,8 @@ export interface RaftView {
   readonly heartbeatMs?: number | undefined
   /** The time since a follower last heard from its leader; undefined if it never has. */
   readonly lastContactMs?: number | undefined
+  /** The size of the SQLite database, with the pages that are still in its write-ahead log. */
+  readonly dataBytes?: number
   readonly servers: readonly RaftServer[]
   /** The voters among `servers`. */
   readonly voters: readonly RaftServer[]

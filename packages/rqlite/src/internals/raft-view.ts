@@ -16,7 +16,7 @@ const index = (value: unknown): number => {
  * @throws DbClusterError `DATABASE_UNAVAILABLE` when it has no Raft state, as while rqlited opens its store, or another Raft id
  */
 export const raftViewOf = (store: unknown, expected?: string): RaftView => {
-  const { raft, leader, nodes, node_id, fsm_index, heartbeat_timeout } = object(store)
+  const { raft, leader, nodes, node_id, fsm_index, heartbeat_timeout, sqlite3 } = object(store)
   const state = object(raft)
   const raftId = text(node_id)
   if (raftId === undefined || text(state.state) === undefined || raftId !== (expected ?? raftId)) {
@@ -43,6 +43,7 @@ export const raftViewOf = (store: unknown, expected?: string): RaftView => {
     configurationIndex: index(state.latest_configuration_index) || index(state.commit_index),
     heartbeatMs: durationMs(heartbeat_timeout),
     lastContactMs: durationMs(state.last_contact),
+    dataBytes: index(object(sqlite3).db_size),
     servers,
     voters: servers.filter((server) => server.voter),
   }

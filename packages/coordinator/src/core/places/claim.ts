@@ -5,6 +5,11 @@ import { keepsPlaceFor } from '../database/repair/repair-wake.js'
 import type { ReconcileContext } from '../replica/reconcile-context.js'
 import { isRecovering, runOf } from '../replica/replica.js'
 
+/** rqlite 8 rewrites the whole file at each start. So each such part of a database adds 1 to the cost of its wake. */
+const WAKE_COST_BYTES = 25 * 1024 * 1024
+/** With this bound, even the largest database gives its place up when nobody uses it. */
+const WAKE_COST_MAX = 8
+
 /** What the policy needs to know of a replica that has a place, or waits for one. */
 export interface Claim {
   readonly app: string
@@ -29,6 +34,8 @@ export interface Claim {
   readonly demand: 'needed' | 'spare' | 'new'
   /** The replica of its database that is furthest behind, if not all of them serve. */
   readonly laggard: 'waiting' | 'starting' | undefined
+  /** The cost of its next wake: 1 for a small database, at most `WAKE_COST_MAX`. */
+  readonly wakeCost: number
 }
 
 /** Undefined if the replica neither has a place nor waits for one. */
@@ -61,6 +68,7 @@ export const claimOf = (pass: ReconcileContext): Claim | undefined => {
     isInOrder: isComplete || isUnordered || awaited.every(({ peerId }) => peerId > pass.context.self.peerId),
     demand: elsewhere === 0 ? 'new' : elsewhere < needed ? 'needed' : 'spare',
     laggard: isStarting ? 'starting' : awaited.length > 0 ? 'waiting' : undefined,
+    wakeCost: Math.min(1 + Math.floor((replica.watch.dataBytes ?? 0) / WAKE_COST_BYTES), WAKE_COST_MAX),
   }
 }
 

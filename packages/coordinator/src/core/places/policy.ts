@@ -116,20 +116,20 @@ const firstOf = (waiters: readonly Entry[], holders: readonly Entry[], limits: P
   return first
 }
 
-/** The database that has been idle longest. If none is idle, one of the app with most places. */
+/** The database that has been idle longest for its size. If none is idle, one of the app with most places. */
 const victimFor = (waiter: Entry, holders: readonly Entry[], nowMs: number): [Entry, Eviction] | undefined => {
   const candidates = holders
     .filter((holder) => nowMs >= evictableAtMs(holder))
     .sort((a, b) => a.usedAtMs - b.usedAtMs || compareText(a.name, b.name))
-  const idle = idlest(candidates, IDLE_MS, nowMs)
+  const placesOf = placesByApp(holders)
+  const idle = idlest(candidates, IDLE_MS, { nowMs, placesOf })
   // A database that serves without the replica here loses nothing by waiting.
   if (idle !== undefined || (waiter.demand === 'spare' && !waiter.isUrgent)) return idle
   const waitedMs = nowMs - waiter.sinceMs
-  const placesOf = placesByApp(holders)
   const rivals = candidates.filter(({ app }) => app === waiter.app || placesOf(app) > placesOf(waiter.app))
   const most = Math.max(...(waitedMs < NEXT_APP_AFTER_MS ? holders : rivals).map(({ app }) => placesOf(app)))
   const ofLargest = rivals.filter(({ app }) => placesOf(app) === most)
-  const pausing = idlest(ofLargest, PAUSE_MS, nowMs)
+  const pausing = idlest(ofLargest, PAUSE_MS, { nowMs, placesOf })
   if (pausing !== undefined || waitedMs < DRAIN_AFTER_MS) return pausing
   const busy = ofLargest.find(({ sinceMs }) => nowMs - sinceMs >= DRAIN_AFTER_MS)
   if (busy !== undefined && busy.app !== waiter.app && waitedMs >= END_TRANSACTIONS_AFTER_MS)
@@ -139,13 +139,30 @@ const victimFor = (waiter: Entry, holders: readonly Entry[], nowMs: number): [En
 }
 
 /**
- * The first candidate, if it may have been idle for `leastMs`. Other nodes may have used it since. So it is to sleep only if it has been idle
- * as long as the second one; otherwise their refusal corrects its place in the order.
+ * Of the candidates that may have been idle for `leastMs`, the one with most idle time for the cost of its wake. It goes instead of the first
+ * candidate only if its app has at least as many places, so large databases cannot push a smaller app out (design invariant I10).
+ *
+ * Other nodes may have used it since. So it is to sleep only if its real idle time still puts it ahead of the others; otherwise their refusal
+ * corrects its place in the order.
+ * @param candidates the longest idle first
  */
-const idlest = ([first, second]: readonly Entry[], leastMs: number, nowMs: number): [Entry, Eviction] | undefined => {
-  if (first === undefined || nowMs - first.usedAtMs < leastMs) return undefined
-  if (first.state !== 'serving') return [first, { reason: 'stuck' }]
-  return [first, { reason: 'idle', idleForMs: Math.floor(Math.max(leastMs, nowMs - (second?.usedAtMs ?? nowMs))) }]
+const idlest = (
+  candidates: readonly Entry[],
+  leastMs: number,
+  { nowMs, placesOf }: { readonly nowMs: number; readonly placesOf: (app: string) => number },
+): [Entry, Eviction] | undefined => {
+  const idleMs = ({ usedAtMs }: Entry): number => nowMs - usedAtMs
+  const weighedMs = (entry: Entry): number => idleMs(entry) / (entry.state === 'serving' ? entry.wakeCost : 1)
+  const [first] = candidates
+  if (first === undefined || idleMs(first) < leastMs) return undefined
+  const victim = candidates
+    .filter((entry) => idleMs(entry) >= leastMs && placesOf(entry.app) >= placesOf(first.app))
+    .reduce((best, entry) => (weighedMs(entry) > weighedMs(best) ? entry : best))
+  if (victim.state !== 'serving') return [victim, { reason: 'stuck' }]
+  const aheadOfMs = (other: Entry): number =>
+    Math.max(weighedMs(other) * victim.wakeCost, placesOf(other.app) > placesOf(victim.app) ? idleMs(other) : 0)
+  const aheadMs = Math.max(leastMs, ...candidates.filter((other) => other !== victim).map(aheadOfMs))
+  return [victim, { reason: 'idle', idleForMs: Math.floor(Math.min(aheadMs, idleMs(victim))) }]
 }
 
 const evictableAtMs = ({ state, sinceMs, laggard, isPinned, askAgainAtMs }: Entry): number => {

@@ -42,6 +42,8 @@ export interface Watch {
   readonly leaderlessSinceMs?: number | undefined
   /** Whether the replica here was the leader when Raft was last polled. */
   readonly leads?: boolean
+  /** The size of its SQLite database when rqlited last answered a poll. */
+  readonly dataBytes?: number | undefined
   /** This node has logged that the database is unavailable. */
   readonly isUnavailable: boolean
   readonly repair?: Repair | undefined

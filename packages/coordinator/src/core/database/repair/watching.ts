@@ -66,7 +66,7 @@ export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: H
   // Such polls cost less than their timers, so they share one.
   const nextMs = view?.rests === true ? (Math.round(nowMs / pauseMs) + 1) * pauseMs : nowMs + pauseMs
   pass.watch({ pollAtMs: isBusy ? nowMs + BUSY_POLL_MS : nextMs, leads: view?.isLeader === true })
-  pass.watch({ isPolling: false, awaitsTurn: false })
+  pass.watch({ isPolling: false, awaitsTurn: false, ...(view && { dataBytes: view.dataBytes }) })
   if (record === undefined || view === undefined) return
   // Its rqlited runs, so its directory has the name of the database. That may have lost its majority, and then never serves.
   pass.become({ takesName: false })
