@@ -8,8 +8,8 @@ const started = (node: LocalNode): readonly string[] => node.all('startReplica')
 const stopped = (node: LocalNode): readonly string[] => node.all('sleepReplica').map(({ name }) => name)
 
 /** One node that leads these databases, and gets a query for each in this order. */
-const startAlone = (maxAwake: number, names: readonly string[]) => {
-  const records = names.map((name) => sleeper(name, 'A'))
+const startAlone = (maxAwake: number, names: readonly string[], asleep: readonly string[] = []) => {
+  const records = [...names, ...asleep].map((name) => sleeper(name, 'A'))
   const cluster = startWith('A', records, { maxAwake })
   const node = cluster.node('NodeA')
   node.raft = { ...node.raft, isLeader: true, voters: [assignmentOf('NodeA').raftId] }
@@ -33,6 +33,20 @@ test('a node that evicts tries the next database when the first one is in use', 
   cluster.pass(1_500)
   const checked = node.all('checkIdle').flatMap(({ name, eviction }) => (eviction === undefined ? [] : name))
   expect(checked.slice(0, 2)).toEqual(['app_a', 'app_b'])
+})
+
+test('a node learns sizes from its polls of Raft, and evicts the small database', () => {
+  const { cluster, node } = startAlone(2, ['app_large', 'app_small'], ['app_next'])
+  const { raftId } = assignmentOf('NodeA')
+  const log = { lastLogIndex: 9, lastLogTerm: 2, commitIndex: 9 }
+  const answer = { ...log, raftId, leaderId: raftId, isLeader: true, voters: [], dataBytes: 200_000_000 }
+  cluster.pass(3_000)
+  const question = node.all('lookAtRaft').find(({ name }) => name === 'app_large')
+  if (question !== undefined) node.dispatch({ type: 'answered', question, answer })
+  node.gate.idleMs = 5_000
+  node.dispatch({ type: 'queryHeld', name: 'app_next' })
+  cluster.pass(200)
+  expect(stopped(node)).toEqual(['app_small'])
 })
 
 test('the last place of a node goes to a database only after the nodes with lower peer ids have given theirs', () => {
