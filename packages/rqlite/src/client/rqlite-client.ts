@@ -1,7 +1,7 @@
 import { type Consistency, DbClusterError } from '@dbcluster/protocol'
 import type { RqliteCapabilities } from '../binary/capabilities.js'
 import { isNothingToSnapshot } from '../internals/error-texts.js'
-import { nodesOf, raftViewOf } from '../internals/raft-view.js'
+import { nodesOf, raftViewOf, statementsBegunOf } from '../internals/raft-view.js'
 import { TAKE_WRITE_LOCK } from '../internals/write-lock.js'
 import { basicAuthorization, type ReplicaCredential } from '../security/replica-credential.js'
 import { decodeReply } from './decode-results.js'
@@ -63,6 +63,8 @@ export interface RqliteClient {
   execute(statements: readonly RqliteStatement[], options?: ExecuteOptions): Promise<readonly RqliteResult[]>
   /** What this rqlited knows about Raft; asks no other node. */
   status(options?: CallOptions): Promise<RaftView>
+  /** How many statements of writes this process has begun to apply. Unlike `status`, it answers while a write runs. */
+  statementsBegun?(options?: CallOptions): Promise<number>
   /** Members with their reachability, which is tried: takes up to its time limit when one is gone. */
   nodes(options?: CallOptions): Promise<readonly RqliteNode[]>
   /** Whether the store is open and a leader known; the log may not be applied yet. */
@@ -85,13 +87,14 @@ export interface RqliteClient {
 
 export const createRqliteClient = (init: RqliteClientInit): RqliteClient => {
   const { capabilities } = init
-  const channel = createHttpChannel({
+  const channelInit = {
     httpPort: init.httpPort,
     authorization: init.credential === undefined ? undefined : basicAuthorization(init.credential),
     connections: init.connections ?? 32,
     responseMaxBytes: init.responseMaxBytes ?? 64 * 1024 * 1024,
     timeoutMs: init.timeoutMs ?? 30_000,
-  })
+  }
+  const channel = createHttpChannel(channelInit)
 
   /** @throws DbClusterError when the status isn't 200 */
   const ask = async (request: HttpRequest, options?: CallOptions): Promise<string> => {
@@ -165,6 +168,14 @@ export const createRqliteClient = (init: RqliteClientInit): RqliteClient => {
       return isTransaction && failed ? results : complete(results, statements.length)
     },
     status: async (options) => raftViewOf(await askJson('/status?key=store', options), init.raftId),
+    async statementsBegun(options) {
+      // Requests that wait for a write may hold all shared connections.
+      const own = createHttpChannel(channelInit)
+      const request = { what: 'counters', writes: false, method: 'GET', path: '/debug/vars?key=db' } as const
+      const { status, text } = await own.send(request, options).finally(() => own.close())
+      if (status !== 200) throw requestError(request, status, text)
+      return statementsBegunOf(JSON.parse(text))
+    },
     nodes: async (options) => nodesOf(await askJson('/nodes?ver=2&nonvoters&timeout=2s', options)),
     knowsLeader: (options) => isContent('/readyz?timeout=2s', options),
     ready: (options) => isContent('/readyz?sync&timeout=2s', options),

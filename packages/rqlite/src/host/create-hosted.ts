@@ -14,6 +14,7 @@ import type { Hosted } from './hosted.js'
 import { onProcessReplaced } from './on-process-replaced.js'
 import type { HostedReplicaListener, ReplicaHostComponents } from './replica-host.js'
 import { viewOf } from './view-of.js'
+import { WriteWatch } from './write-watch.js'
 
 /** What a host gives each replica that it runs. */
 export interface HostedInit extends Pick<ReplicaHostComponents, 'logger' | 'releaseFile' | 'elections'> {
@@ -33,7 +34,9 @@ export const createHosted = (spec: ReplicaSpec, init: HostedInit): Hosted => {
   const { database: name, raftId, clusterId, recovery = 0, directory, start } = spec
   const end = new AbortController()
   let watched: WatchedReplica | undefined
-  const wrapClient = (client: RqliteClient): RqliteClient => {
+  const writes = new WriteWatch()
+  const wrapClient = (plain: RqliteClient): RqliteClient => {
+    const client = writes.wrap(plain)
     if (elections === undefined || start.kind === 'warm') return client
     const voters = 'voters' in start ? start.voters : undefined
     watched = elections.watch(
@@ -53,9 +56,10 @@ export const createHosted = (spec: ReplicaSpec, init: HostedInit): Hosted => {
   const about = { file: replicaFiles(directory).database, raftId, clusterId, spec, listener, ordinal }
   // A lease can stand for long, and may have been taken while the process was stopping.
   onProcessReplaced(process, () => void init.releaseFile?.(about.file).catch(() => undefined))
+  onProcessReplaced(process, () => writes.reset())
   const stillLeads = (term: number): Promise<boolean> =>
     viewOf(process.client).then((view) => view?.isLeader === true && view.term === term)
-  return { ...about, process, end, watched, stillLeads }
+  return { ...about, process, end, watched, stillLeads, writeRunningMs: writes.runningMs }
 }
 
 /** The node hands the leader's role over itself. rqlited could wait a whole election timeout for that. */

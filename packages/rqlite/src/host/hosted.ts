@@ -29,6 +29,7 @@ export interface Hosted {
   readonly watched: WatchedReplica | undefined
   /** Whether it still leads in this term; false also when that is not known. */
   readonly stillLeads: (term: number) => Promise<boolean>
+  readonly writeRunningMs: () => number
   /** Which of all that this host has run. */
   readonly ordinal: number
   /** The voters that its newest snapshot names, as far as this host has seen to it. */
@@ -53,6 +54,7 @@ export const replicaOf = ({
   raftId,
   clusterId,
   stillLeads,
+  writeRunningMs,
   watched,
 }: Hosted): HostedReplica => {
   const { pid, launches } = process.state
@@ -62,6 +64,7 @@ export const replicaOf = ({
     raftId,
     clusterId,
     stillLeads,
+    writeRunningMs,
     leadership: watched,
     client: process.client,
     pid,

@@ -124,6 +124,8 @@ export interface HostedReplica {
   readonly incarnation: string
   /** Undefined on a host without elections. */
   readonly leadership?: Leadership | undefined
+  /** For how long its rqlited is known to have been applying one write; 0 if it is not. It sends no request. */
+  readonly writeRunningMs?: () => number
   /** Whether it leads in this term. @deprecated Use `client.status()`. */
   readonly stillLeads?: (term: number) => Promise<boolean>
 }

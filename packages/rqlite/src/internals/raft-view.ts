@@ -75,3 +75,9 @@ export const nodesOf = (reply: unknown): readonly RqliteNode[] => {
       : []
   })
 }
+
+/** Reads `/debug/vars`. rqlited counts the statements of an entry before it runs them, those of `/db/execute` and `/db/request` apart. */
+export const statementsBegunOf = (reply: unknown): number => {
+  const { executions, requests } = object(object(reply).db)
+  return index(executions) + index(requests)
+}
