@@ -90,6 +90,17 @@ tests:
           - { labels: '{alertname="DbclusterNodeNotAdmitted", instance="db4"}', value: 1 }
           - { labels: '{alertname="DbclusterRequestsFail"}', value: 1 }
 
+  - name: a write does not end
+    interval: 1m
+    input_series:
+      - { series: 'dbcluster_node_writes_stuck{job="dbcluster", instance="db1"}', values: "1x10" }
+      - { series: 'dbcluster_node_writes_stuck{job="dbcluster", instance="db2"}', values: "1x10" }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="DbclusterWritesStuck"}', value: 1 }
+
   - name: the share of a node is not mounted
     interval: 1m
     input_series:

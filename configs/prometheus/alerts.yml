@@ -28,6 +28,18 @@ groups:
             down. Use `dbcluster db recover` only if the data of those nodes is lost.
           runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#databases-are-unavailable
 
+      - alert: DbclusterWritesStuck
+        expr: max by (job) (dbcluster_node_writes_stuck) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The writes of a database are stuck"
+          description: >-
+            A replica has not finished one write, and all later ones wait. Run `dbcluster status` to see the database.
+            Wait if the write will end: a restart only begins it again. Otherwise restore the database.
+          runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#writes-are-stuck
+
       - alert: DbclusterReplicasMissing
         expr: max by (job) (dbcluster_node_replicas_missing) > 0
         for: 10m

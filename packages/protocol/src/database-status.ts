@@ -20,6 +20,8 @@ export interface ReplicaActivity {
   readonly in_flight: number | null
   /** Why it does not agree to sleep. Null also when it sleeps, or would. */
   readonly awake_because: string | null
+  /** Present while it has been applying one write for over 30 s. Later writes wait for that one. */
+  readonly write_stuck?: true
 }
 
 /** A database as a whole. */

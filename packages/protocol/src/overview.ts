@@ -50,7 +50,7 @@ export interface OverviewResult {
     readonly awake: number
     /** They work, and lack a replica. */
     readonly degraded: number
-    /** They lack a majority of their replicas. */
+    /** A majority of their replicas is missing, or stuck in a write. */
     readonly unavailable: number
   }
   readonly nodes: { readonly total: number; readonly up: number }

@@ -42,9 +42,9 @@ export const describeStatus = (
   { status, summary, rqlite_version, cluster_id, replicas, settings, moving }: DatabaseStatusResult,
   { labelOf, nowMs }: { readonly labelOf: LabelOf; readonly nowMs: number },
 ): string => {
-  const rows = replicas.map(({ peer_id, status, leader, http_port, raft_port, last_query }) => [
+  const rows = replicas.map(({ peer_id, status, leader, http_port, raft_port, last_query, write_stuck }) => [
     labelOf(peer_id),
-    leader ? `${status}, leader` : status,
+    `${status}${leader ? ', leader' : ''}${write_stuck ? ', stuck in a write' : ''}`,
     String(http_port),
     String(raft_port),
     last_query === null ? '-' : formatAge(nowMs - Date.parse(last_query)),

@@ -57,7 +57,7 @@ export const addListCommand = (db: Command, place: ProcessInit): void => {
       'every database of the network, or with --url those of one app: health, size on disk, last query, and why it is awake',
     )
     .addOption(new Option('--app <name>', 'only databases of this app').conflicts('url'))
-    .option('--unhealthy', 'only databases with a replica that is missing, or still starts')
+    .option('--unhealthy', 'only databases with a replica that is missing, still starts, or is stuck in a write')
     .addOption(new Option('--sort <order>', 'the largest first (default: by name)').choices(Object.keys(SORTS)))
     .option('--limit <count>', 'only the first databases (default: all)', integerOption(1, LIMITS.databasesPerPage))
     .addOption(
@@ -98,8 +98,8 @@ const fetchList = async (ask: AskNetwork, options: ListOptions): Promise<Invento
 }
 
 /** A replica that still starts counts as lacking: operators wait for an empty list before they restart the next node. */
-export const lacksReplica = ({ replicas_up, replication_factor }: DatabaseOverview): boolean =>
-  replicas_up < replication_factor
+export const lacksReplica = ({ replicas_up, replication_factor, replicas }: DatabaseOverview): boolean =>
+  replicas_up < replication_factor || replicas.some(({ write_stuck }) => write_stuck)
 
 /** Only operators get an inventory. An application asks for the status of each database, which wakes none of them. */
 const inventoryOfApp = async (ask: AskNetwork, request: ListRequest): Promise<readonly InventoryResult[]> => {

@@ -41,6 +41,9 @@ const StatusOutput = Type.Object({
       in_flight: nullable('integer', { description: 'operations under way' }),
       size_bytes: nullable('integer', { description: 'on disk' }),
       awake_because: nullable('string', { description: 'null when it would sleep' }),
+      write_stuck: Type.Optional(
+        Type.Boolean({ description: 'true while it has been applying one write for over 30 s' }),
+      ),
     }),
   ),
   rqlite_version: Type.String(),

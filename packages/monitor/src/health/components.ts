@@ -32,7 +32,7 @@ export interface HealthComponents {
   readonly replicationFactor?: number
   /** It must not reject. */
   readonly measure: () => Promise<
-    Pick<Vitals, 'disk' | 'backupLateMs' | 'backupStore' | 'history' | 'acceptsAnyAudience'>
+    Pick<Vitals, 'disk' | 'backupLateMs' | 'backupStore' | 'history' | 'acceptsAnyAudience' | 'stuckWrites'>
   >
   /** Absent: this node has no webhook. */
   readonly post: Post | undefined

@@ -2,6 +2,7 @@ import { BACKUP_STORE_WRONG, BACKUPS_LATE, HISTORY_HAS_GAP, HISTORY_LAGS } from 
 import { type Condition, isSilent, measured } from './condition.js'
 import { NETWORK_ALMOST_FULL, NETWORK_FULL } from './room-conditions.js'
 import type { DatabaseState, Member, Situation } from './situation.js'
+import { WRITES_STUCK } from './stuck-writes.js'
 import { counted, listed, percent } from './words.js'
 
 const MINUTE_MS = 60_000
@@ -208,6 +209,7 @@ const REQUESTS_FAIL: Condition = {
 export const CONDITIONS: readonly Condition[] = [
   MAJORITY_LOST,
   DATABASES_UNAVAILABLE,
+  WRITES_STUCK,
   NETWORK_FULL,
   NOT_ADMITTED,
   NODE_DOWN,

@@ -98,6 +98,11 @@ export class Health {
     this.#survey.requests.add(code, count, this.#components.nowMs())
   }
 
+  /** How many replicas of a database were stuck in a write in the last round. */
+  stuckReplicas(name: string): number {
+    return this.#survey.stuck.get(name)?.length ?? 0
+  }
+
   /** Evaluates all conditions, and calls the webhook if that is due and this node's job. {@link start} repeats it. */
   async round(): Promise<void> {
     const { coordinator, nowMs } = this.#components

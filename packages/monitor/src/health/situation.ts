@@ -19,6 +19,8 @@ export interface Vitals {
   readonly history?: { readonly lagMs: number; readonly gapAgeMs?: number }
   /** One of its JWT issuers has no audience. Nodes of level 3 neither report nor read this. */
   readonly acceptsAnyAudience?: boolean
+  /** Databases whose replica on this node is stuck in a write. Nodes of level 3 neither report nor read this. */
+  readonly stuckWrites?: readonly string[]
   readonly requests: RequestCounts
 }
 
@@ -42,6 +44,8 @@ export interface DatabaseState {
   readonly downOn: readonly string[]
   /** Nodes that are up, and whose replica has failed or is lost. */
   readonly failedOn: readonly string[]
+  /** The nodes whose replica is stuck in a write, if there are any. `health` does not consider them. */
+  readonly stuck?: { readonly on: readonly string[]; readonly isMajority: boolean }
 }
 
 /** Names nodes in texts. */
@@ -110,16 +114,37 @@ export const databaseState = (record: DatabaseRecord, up: ReadonlySet<string>): 
   return { name, health, isAwake, downOn: holders('unreachable'), failedOn: holders('failed', 'lost') }
 }
 
+/** By database: the nodes whose replica is stuck in a write. */
+export type StuckNodes = ReadonlyMap<string, readonly string[]>
+
+/** Collects the stuck writes of all reports. */
+export const stuckNodesOf = (reports: ReadonlyMap<string, Vitals>): StuckNodes => {
+  const nodes = new Map<string, readonly string[]>()
+  for (const [peerId, { stuckWrites = [] }] of reports)
+    for (const name of stuckWrites) nodes.set(name, [...(nodes.get(name) ?? []), peerId])
+  return nodes
+}
+
+/** Adds its stuck replicas to the state of a database. @param record its own, or one with the same replicas */
+export const withStuck = (state: DatabaseState, record: DatabaseRecord, stuck: StuckNodes): DatabaseState => {
+  const on = stuck.get(state.name)
+  return on ? { ...state, stuck: { on, isMajority: on.length > effectiveReplicas(record).length / 2 } } : state
+}
+
 /** The states of all databases. Only those with a problem are listed, sorted by name. */
-export const statesOf = (census: Census, up: ReadonlySet<string>): Pick<Situation, 'databases' | 'healthy'> => {
+export const statesOf = (
+  census: Census,
+  up: ReadonlySet<string>,
+  stuck: StuckNodes,
+): Pick<Situation, 'databases' | 'healthy'> => {
   const healthy = { total: 0, awake: 0 }
   const databases: DatabaseState[] = []
   for (const { sample, names } of census.groups()) {
     const state = databaseState(sample, up)
-    if (state.health === 'healthy') {
-      healthy.total += names.size
-      if (state.isAwake) healthy.awake += names.size
-    } else for (const name of names) databases.push({ ...state, name })
+    const listed = state.health === 'healthy' ? [...stuck.keys()].filter((name) => names.has(name)) : [...names]
+    healthy.total += names.size - listed.length
+    if (state.isAwake) healthy.awake += names.size - listed.length
+    for (const name of listed) databases.push(withStuck({ ...state, name }, sample, stuck))
   }
   return { healthy, databases: databases.sort((a, b) => compareText(a.name, b.name)) }
 }

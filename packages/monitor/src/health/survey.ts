@@ -5,7 +5,17 @@ import { type Alerts, type CallerState, NOTICES_MAX, type Notice, NoticeSchema }
 import type { HealthComponents } from './components.js'
 import { RequestWindow } from './request-window.js'
 import { roomOf } from './room.js'
-import { databaseState, membersUp, nodeNames, type Situation, statesOf, type Vitals } from './situation.js'
+import {
+  databaseState,
+  membersUp,
+  nodeNames,
+  type Situation,
+  type StuckNodes,
+  statesOf,
+  stuckNodesOf,
+  type Vitals,
+  withStuck,
+} from './situation.js'
 
 /** The node reuses the members' reports for this time, so further dashboards add no requests to other nodes. */
 const SHARE_MS = 500
@@ -37,6 +47,8 @@ export interface OwnAlerts {
 /** Collects what the members know of their health, and gives this node's part to them. */
 export class Survey {
   readonly requests = new RequestWindow()
+  /** The stuck writes of the last round. */
+  stuck: StuckNodes = new Map()
   readonly #components: HealthComponents
   readonly #own: OwnAlerts
   readonly #gatherHealth
@@ -103,6 +115,7 @@ export class Survey {
     if (!this.isExchanging) return new Map([[from, { ...(await this.#report(request)), healthy: this.reached() }]])
     const { reports } = await this.#gatherHealth(request)
     for (const { notices } of reports.values()) alerts.merge(notices)
+    this.stuck = stuckNodesOf(reports)
     return reports
   }
 
@@ -119,6 +132,7 @@ export class Survey {
     const nodes = coordinator.nodes()
     const stopping = new Set(nodes.filter(({ info }) => info.value.stopping === true).map(({ peerId }) => peerId))
     const up = membersUp(reports)
+    const stuck = stuckNodesOf(reports)
     return {
       self: network.peerId,
       waiting: coordinator.admitted ? undefined : admissionWait(),
@@ -130,8 +144,8 @@ export class Survey {
         vitals: reports.get(peerId),
       })),
       ...(databases instanceof Census
-        ? statesOf(databases, up)
-        : { databases: databases.map((record) => databaseState(record, up)) }),
+        ? statesOf(databases, up, stuck)
+        : { databases: databases.map((record) => withStuck(databaseState(record, up), record, stuck)) }),
       room: roomOf(nodes, members, replicationFactor),
       names: nodeNames(nodes, members),
     }

@@ -50,6 +50,8 @@ export interface NodeGauges {
   /** Databases that this node knows of. */
   databases(): number
   health(): DatabasesHealth
+  /** Replicas on this node that are stuck in a write. */
+  stuckWrites?(): number
   /** The share of the network's room for databases that is free. Undefined while too few nodes take replicas. */
   room?(): number | undefined
   /** Bytes on disk of replicas on this node, by database. A node with many leaves out those that sleep and are not among `used`. */
@@ -96,6 +98,11 @@ export const registerGauges = (registry: Registry, gauges: NodeGauges, labels: D
     'dbcluster_node_replicas_missing',
     'Replicas that databases of the network lack, as this node sees it',
     () => gauges.health().replicasMissing,
+  )
+  gauge(
+    'dbcluster_node_writes_stuck',
+    'Replicas on this node that have been applying one write for over 30 s',
+    () => gauges.stuckWrites?.() ?? 0,
   )
   gauge(
     'dbcluster_node_database_room_ratio',

@@ -1,6 +1,8 @@
 import { diskSpace } from '@dbcluster/base'
+import type { Census } from '../census.js'
 import { Health } from '../health/health.js'
 import type { Vitals } from '../health/situation.js'
+import { isWriteStuck } from '../health/stuck-writes.js'
 import { postTo } from '../health/webhook.js'
 import type { BackupsStatus } from '../metrics/register-gauges.js'
 import type { Watched } from './part.js'
@@ -9,7 +11,7 @@ import type { Watched } from './part.js'
 export const watchHealth = (watched: Watched): Health => {
   const { config, coordinator, network, reports, backups, admissionWait, logger } = watched
   const { webhookUrl } = config.alerts
-  return new Health({
+  const health: Health = new Health({
     coordinator,
     network,
     reports,
@@ -19,6 +21,7 @@ export const watchHealth = (watched: Watched): Health => {
     replicationFactor: config.database.replicationFactor,
     measure: async () => ({
       acceptsAnyAudience: config.auth?.jwt.some(({ audience }) => audience === undefined) === true,
+      stuckWrites: stuckWritesOf(watched, health.census),
       disk: await diskSpace(config.node.dataDir).then(
         ({ freeBytes, totalBytes }) => ({ free: freeBytes, size: totalBytes }),
         () => null,
@@ -27,7 +30,12 @@ export const watchHealth = (watched: Watched): Health => {
     }),
     post: webhookUrl === undefined ? undefined : postTo(webhookUrl),
   })
+  return health
 }
+
+/** The databases whose replica on this node is stuck in a write. */
+export const stuckWritesOf = ({ network, replicas }: Watched, census: Census): readonly string[] =>
+  census.awakeOn(network.peerId).filter((name) => isWriteStuck(replicas.get(name)))
 
 /** A gap is reported by its age, because the clocks of nodes differ. */
 const backupVitalsOf = (

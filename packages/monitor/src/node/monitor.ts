@@ -2,7 +2,7 @@ import type { MonitorOperation } from '@dbcluster/protocol'
 import { nodeGauges } from '../metrics/node-gauges.js'
 import { REPORT_PROTOCOL, Reports } from '../reports.js'
 import { watchCapacity } from './capacity.js'
-import { watchHealth } from './health.js'
+import { stuckWritesOf, watchHealth } from './health.js'
 import type { MonitorComponents, MonitorPart } from './part.js'
 import { hostedActivity, type UsagePart, type UsageSources, watchUsage } from './usage.js'
 
@@ -15,7 +15,8 @@ export const createMonitor = (given: MonitorComponents, sources: UsageSources): 
   const reports = new Reports({ coordinator, network })
   const watched = { ...given, reports }
   const health = watchHealth(watched)
-  const usage = watchUsage(watched, sources, (code, count) => {
+  const stuckReplicas = (name: string): number => health.stuckReplicas(name)
+  const usage = watchUsage(watched, { ...sources, stuckReplicas }, (code, count) => {
     health.countRequest(code, count)
     given.metrics.clientRequests(code, count)
   })
@@ -32,15 +33,16 @@ export const createMonitor = (given: MonitorComponents, sources: UsageSources): 
       for (const part of parts) part.start()
       const { diskBytes } = hostedActivity(watched)
       const { replicationFactor } = given.config.database
-      given.metrics.watch(
-        nodeGauges({
+      given.metrics.watch({
+        ...nodeGauges({
           ...given,
           census: health.census,
           diskBytes,
           dataDir: given.config.node.dataDir,
           replicationFactor,
         }),
-      )
+        stuckWrites: () => stuckWritesOf(watched, health.census).length,
+      })
     },
     stop: async () => {
       for (const part of parts) await part.stop()

@@ -76,7 +76,7 @@ export interface MonitorComponents extends Pick<HealthComponents, 'admissionWait
   readonly ports: { readonly total: number; free(taken: Readonly<Record<'http' | 'raft', readonly number[]>>): number }
   readonly replicas: {
     /** Undefined unless the replica is awake. */
-    get(name: string): { readonly pid?: number | undefined } | undefined
+    get(name: string): { readonly pid?: number | undefined; readonly writeRunningMs?: () => number } | undefined
     /** Path of its SQLite file. */
     file(name: string): string
   }

@@ -27,7 +27,7 @@ export interface UsagePart extends MonitorPart<'usage' | 'databases' | 'activity
 /** Counts what the databases do, and answers for the whole network. `onRequests` gets how the counted requests ended. */
 export const watchUsage = (
   watched: Watched,
-  { explain, flushServing }: UsageSources,
+  { explain, flushServing, stuckReplicas }: UsageSources & Required<Pick<UsageComponents, 'stuckReplicas'>>,
   onRequests: (code: string, count: number) => void,
 ): UsagePart => {
   const { config, coordinator, network, logTap, logger, reports } = watched
@@ -49,6 +49,7 @@ export const watchUsage = (
       counter.flush()
     },
     explain,
+    stuckReplicas,
   }
   logTap.on('Database woke up successfully', ({ database, duration_ms }) =>
     ledger.replicaWoke(String(database), Number(duration_ms)),

@@ -15,6 +15,7 @@ import {
   splitInternalName,
 } from '@dbcluster/protocol'
 import type { Answers } from '../answers.js'
+import { summaryWithStuck } from '../health/stuck-writes.js'
 import { labelsField, Selection } from '../selection.js'
 import { viewOf } from '../view.js'
 import { databaseAwakeBecause } from './awake-because.js'
@@ -37,6 +38,7 @@ type ConditionOf = (record: DatabaseRecord, peerId: string) => ReplicaCondition
 /** The operation `databases`. From now on, this node also reports on its databases to other nodes. */
 export const answerDatabases = (components: UsageComponents): Answers<'databases'>['databases'] => {
   const gather = defineDatabaseReports(components)
+  const { stuckReplicas = () => 0 } = components
   return async (request, { principal }) => {
     const { cursor, limit = DEFAULT_LIMIT, ...filters } = request
     const { app, filter, sort = 'name', offset = 0 } = filters
@@ -47,7 +49,9 @@ export const answerDatabases = (components: UsageComponents): Answers<'databases
       reachable.has(peerId) ? toldCondition(record, peerId) : 'unreachable'
     const selection = new Selection(view, { ...request, limit }, reachable)
     const passes = (record: DatabaseRecord): boolean =>
-      filter === undefined || FILTERS[filter](databaseHealth(record, (peerId) => conditionOf(record, peerId)))
+      filter === undefined ||
+      (filter === 'unhealthy' && stuckReplicas(record.name) > 0) ||
+      FILTERS[filter](databaseHealth(record, (peerId) => conditionOf(record, peerId)))
     const isWhole = !view.isPartial && filter === undefined && Object.keys(selectionOf(filters)).length === 0
     const total = isWhole && sort === 'name' ? components.count?.(view.app) : undefined
     // The total of a filtered list and the other orders need every match, not only those of the page.
@@ -62,7 +66,8 @@ export const answerDatabases = (components: UsageComponents): Answers<'databases
     })
     const databases = page.map((record, at) => {
       const nodes = [...rows.reports].flatMap(([peerId, all]) => (all[at] ? [[peerId, all[at]] as const] : []))
-      return summaryOf(record, new Map(nodes), conditionOf)
+      const row = summaryOf(record, new Map(nodes), conditionOf)
+      return { ...row, summary: summaryWithStuck(row.summary, stuckReplicas(record.name)) }
     })
     const silent = new Set([...(ranks?.silent ?? []), ...rows.silent])
     return {

@@ -21,6 +21,8 @@ export interface UsageComponents extends DatabaseSource {
   readonly reports: Pick<Reports, 'define'>
   readonly ledger: UsageLedger
   readonly own: HostedActivity
+  /** How many replicas of a database are stuck in a write, on all nodes. @default none */
+  readonly stuckReplicas?: (name: string) => number
   /** The record of a database that exists. */
   database(name: string): DatabaseRecord | undefined
   /** How many databases an app has, or all apps together. Undefined: the caller has to count them. */

@@ -5,7 +5,7 @@ import {
   type ReplicaCondition,
   toldCondition,
 } from '@dbcluster/metadata'
-import { labelsField } from '@dbcluster/monitor'
+import { isWriteStuck, labelsField, summaryWithStuck } from '@dbcluster/monitor'
 import { databaseAwakeBecause, replicaAwakeBecause } from '@dbcluster/monitor/usage'
 import {
   type DatabaseOverview,
@@ -56,8 +56,10 @@ export const databaseStatus = async (
   const { database } = splitInternalName(record.name)
   const placed = effectiveReplicas(record)
   const others = holdersOf(record).filter((peerId) => peerId !== network.peerId)
+  const running = databases.running(record.name)
   const [view, own, answers] = await Promise.all([
-    databases.running(record.name)?.viewNow(context.deadline),
+    // rqlited gives no status while a write runs.
+    isWriteStuck(running?.hosted) ? undefined : running?.viewNow(context.deadline),
     ownReplica(node, record),
     peerAnswers<DatabaseStatusResult>(network, others, context, { operation: { op: 'status', database } }),
   ])
@@ -177,7 +179,7 @@ export const inventory = async (
 
 /** The condition and the activity of this node's replica. */
 const ownReplica = async (
-  { coordinator, network, sizes, gates }: StatusComponents,
+  { coordinator, network, sizes, gates, databases }: StatusComponents,
   record: DatabaseRecord,
 ): Promise<ReplicaActivity> => {
   const { name } = record
@@ -190,6 +192,7 @@ const ownReplica = async (
     last_operation: lastOperation ?? null,
     in_flight: inFlight,
     awake_because: replicaAwakeBecause(inFlight, coordinator.ownReplica(name).awakeBecause),
+    ...(isWriteStuck(databases.running(name)?.hosted) && { write_stuck: true }),
   }
 }
 
@@ -211,9 +214,10 @@ const overviewOf = <R extends ReplicaActivity>(
 ): Omit<DatabaseOverview, 'database'> & { readonly replicas: readonly R[] } => {
   const conditions = new Map(replicas.map((replica) => [replica.peer_id, replica.status as ReplicaCondition]))
   const health = databaseHealth(record, (peerId) => conditions.get(peerId) ?? toldCondition(record, peerId))
+  const stuck = replicas.filter(({ write_stuck }) => write_stuck).length
   return {
     status: health.status,
-    summary: health.summary,
+    summary: summaryWithStuck(health.summary, stuck),
     replicas_up: health.replicasUp,
     replicas_missing: health.replicasMissing,
     replication_factor: health.replicasWanted,

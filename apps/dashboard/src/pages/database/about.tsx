@@ -62,7 +62,8 @@ const REPLICA_STATES: Readonly<Record<string, readonly [Tone, string]>> = {
   unreachable: ['critical', 'Node does not answer'],
 }
 
-const ReplicaBadge = ({ status }: Pick<ReplicaStatus, 'status'>): JSX.Element => {
+const ReplicaBadge = ({ status, write_stuck }: ReplicaStatus): JSX.Element => {
+  if (write_stuck) return <Badge tone="critical">Stuck in a write</Badge>
   const [tone, text] = REPLICA_STATES[status] ?? ['critical', status]
   return <Badge tone={tone}>{text}</Badge>
 }
@@ -98,12 +99,14 @@ const Replicas = ({ of, status }: { readonly of: DatabaseRef; readonly status: D
               </>
             ),
           },
-          { label: 'Status', cell: (replica) => <ReplicaBadge status={replica.status} /> },
+          { label: 'Status', cell: (replica) => <ReplicaBadge {...replica} /> },
           {
             label: 'Role',
             kind: 'grow',
             cell: (replica) =>
-              replica.status === 'active' && (replica.leader ? 'leader' : <span class="dim">follower</span>),
+              replica.status === 'active' &&
+              !replica.write_stuck &&
+              (replica.leader ? 'leader' : <span class="dim">follower</span>),
           },
           { label: 'On disk', kind: 'number', cell: ({ size_bytes }) => formatBytes(size_bytes) },
           { label: 'Last query', kind: 'number wide', cell: ({ last_query }) => <Age time={last_query} /> },
