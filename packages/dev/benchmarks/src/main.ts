@@ -6,6 +6,7 @@ import { benchCrowd } from './bench-crowd.js'
 import { benchFailover } from './bench-failover.js'
 import { benchFlood } from './bench-flood.js'
 import { benchHistory } from './bench-history.js'
+import { benchLarge, LARGE_OPTIONS, LARGE_USAGE } from './bench-large.js'
 import { benchLibsql } from './bench-libsql.js'
 import { benchMany } from './bench-many.js'
 import { benchMigrate } from './bench-migrate.js'
@@ -29,6 +30,7 @@ const BENCHMARKS = {
   create: { run: benchCreate, runs: 20, what: 'from asking for a new database to its first acknowledged write' },
   throughput: { run: benchThroughput, runs: 3, what: 'requests a second and processor time, with the goals for them' },
   many: { run: benchMany, runs: 3, what: 'many databases beside one, and beside bare clusters, with the targets' },
+  large: { run: benchLarge, runs: 1, what: 'a database of 2 GB from its import to its restore: time and memory' },
   usage: { run: benchUsage, runs: 20, what: 'the share of a read by key that counting takes; a run is a second' },
   query: { run: benchQuery, runs: 500, what: 'a read of one row, and a write' },
   libsql: { run: benchLibsql, runs: 300, what: 'the protocol of libSQL clients beside the HTTP API, and transactions' },
@@ -72,6 +74,8 @@ ${Object.entries(BENCHMARKS)
   --runs N      other than so many creations, requests, wake-ups, lost leaders or rounds (--rounds N is the same)
 
 ${MANY_USAGE}
+
+${LARGE_USAGE}
 
 Of crowd:
   --databases N     the same as --runs
@@ -119,6 +123,7 @@ const main = async (): Promise<void> => {
       ...THROUGHPUT_OPTIONS,
       ...SCALE_OPTIONS,
       ...MANY_OPTIONS,
+      ...LARGE_OPTIONS,
     },
     allowPositionals: true,
   })

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdir, writeFile } from 'node:fs/promises'
+import { mkdir, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { appProgram, type TestCluster } from '@dbcluster/testkit'
@@ -11,6 +11,25 @@ const FOLDER = 'migrations'
 export const writeMigration = async ({ directory }: TestCluster, name: string, sql: string): Promise<void> => {
   await mkdir(join(directory, FOLDER), { recursive: true })
   await writeFile(join(directory, FOLDER, name), sql)
+}
+
+/** Removes a file of {@link writeMigration}. */
+export const removeMigration = ({ directory }: TestCluster, name: string): Promise<void> =>
+  rm(join(directory, FOLDER, name))
+
+/** Migrates one database at the first node. @throws Error with the output of the command unless it applied a file */
+export const migrateOne = async (
+  cluster: TestCluster,
+  database: string,
+  options: readonly string[] = [],
+): Promise<void> => {
+  const { end, migrated, lines } = await runMigrate(cluster, [
+    database,
+    '--url',
+    cluster.nodes[0]?.url ?? '',
+    ...options,
+  ])
+  if (end !== 0 || migrated === 0) throw new Error(`migrate ended with ${end}: ${lines.join(' ')}`)
 }
 
 /**
@@ -27,11 +46,12 @@ export const runMigrate = async (cluster: TestCluster, options: readonly string[
   })
   const closed = once(child, 'close') as Promise<[number | null, string | null]>
   let migrated = 0
-  let lastLine = ''
+  const lines: string[] = []
   for await (const line of createInterface({ input: child.stdout })) {
-    lastLine = line
+    lines.push(line)
     if (line.includes(': applied ') && ++migrated === killAfter) child.kill('SIGKILL')
   }
   const [code, signal] = await closed
-  return { end: code ?? signal, migrated, lastLine, seconds: (performance.now() - sinceMs) / 1_000 }
+  const seconds = (performance.now() - sinceMs) / 1_000
+  return { end: code ?? signal, migrated, lines, lastLine: lines.at(-1) ?? '', seconds }
 }

@@ -8,7 +8,7 @@ const LOOK_EVERY_MS = 200
  * Memory of a process in bytes, without the pages of files: the system takes those back when it needs them. To ask for more than this
  * (`smaps_rollup`) takes a fifth of a processor, and holds the process up.
  */
-const memoryOf = (pid: number): number => {
+export const memoryOf = (pid: number): number => {
   try {
     return 1_024 * Number(/^RssAnon:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 0)
   } catch {

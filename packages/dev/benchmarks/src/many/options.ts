@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import { chosen, OptionError, positive, positiveInteger } from '../throughput/options.js'
+import { chosen, OptionError, positive, positiveInteger, refuseOthers } from '../throughput/options.js'
 
 /** Later parts use the databases of earlier ones, and the faults come last. */
 const PARTS = [
@@ -67,9 +67,7 @@ export interface ManyConfig {
 
 /** @throws OptionError for a value that means nothing, and for an option of another benchmark */
 export const manyConfig = (runs: number, values: ManyValues): ManyConfig => {
-  const known = [...Object.keys(MANY_OPTIONS), 'runs', 'rounds']
-  const foreign = Object.keys(values).find((name) => !known.includes(name))
-  if (foreign !== undefined) throw new OptionError(`--${foreign} is not an option of many: see --help`)
+  refuseOthers('many', [...Object.keys(MANY_OPTIONS), 'runs', 'rounds'], values)
   if (values.profile === '') throw new OptionError('--profile: a directory is expected')
   if (values.plot?.endsWith('.svg') === false)
     throw new OptionError(`--plot ${values.plot}: a file that ends in .svg is expected`)
@@ -77,9 +75,8 @@ export const manyConfig = (runs: number, values: ManyValues): ManyConfig => {
   // pnpm runs the command in the directory of this package.
   const directory = process.env.INIT_CWD ?? ''
   const given = { ...DEFAULTS, ...values }
-  const parts = Object.fromEntries(PARTS.map((part) => [part, true])) as Record<ManyPart, true>
   return {
-    parts: chosen('parts', parts, given.parts),
+    parts: chosen('parts', PARTS, given.parts),
     awake: positiveInteger('awake', given.awake),
     sleepers: positiveInteger('sleepers', given.sleepers),
     mixed: given.mixed.split(',').map((text) => positiveInteger('mixed', text)),

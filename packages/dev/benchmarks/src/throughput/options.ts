@@ -86,12 +86,18 @@ export const positiveInteger = (option: string, given: string | number): number 
 /** The names that an option lists; all without it. @throws OptionError for an unknown one */
 export const chosen = <Name extends string>(
   option: string,
-  all: Readonly<Record<Name, unknown>>,
+  all: Readonly<Record<Name, unknown>> | readonly Name[],
   text?: string,
 ): Name[] => {
-  const names = Object.keys(all) as Name[]
+  const names = (Array.isArray(all) ? all : Object.keys(all)) as Name[]
   const wanted = text?.split(',') ?? names
-  const unknown = wanted.find((name) => !Object.hasOwn(all, name))
+  const unknown = wanted.find((name) => !names.includes(name as Name))
   if (unknown !== undefined) throw new OptionError(`--${option} ${unknown}: there are ${names.join(', ')}`)
   return names.filter((name) => wanted.includes(name))
+}
+
+/** @throws OptionError for an option that this benchmark would ignore */
+export const refuseOthers = (benchmark: string, known: readonly string[], values: object): void => {
+  const foreign = Object.keys(values).find((name) => !known.includes(name))
+  if (foreign !== undefined) throw new OptionError(`--${foreign} is not an option of ${benchmark}: see --help`)
 }
