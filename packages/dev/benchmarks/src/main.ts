@@ -12,6 +12,7 @@ import { benchMany } from './bench-many.js'
 import { benchMigrate } from './bench-migrate.js'
 import { benchQuery } from './bench-query.js'
 import { benchScale } from './bench-scale.js'
+import { benchSize } from './bench-size.js'
 import { benchSql } from './bench-sql.js'
 import { benchThroughput } from './bench-throughput.js'
 import { benchTls } from './bench-tls.js'
@@ -22,6 +23,7 @@ import { benchWakes } from './bench-wakes.js'
 import { describeMachine } from './machine.js'
 import { MANY_OPTIONS, MANY_USAGE } from './many/options.js'
 import { SCALE_OPTIONS, SCALE_PARTS } from './scale/options.js'
+import { SIZE_OPTIONS, SIZE_USAGE } from './size/options.js'
 import { OptionError, positiveInteger, THROUGHPUT_OPTIONS } from './throughput/options.js'
 import { TARGETS } from './throughput/targets.js'
 import { WORKLOADS } from './throughput/workloads.js'
@@ -30,6 +32,7 @@ const BENCHMARKS = {
   create: { run: benchCreate, runs: 20, what: 'from asking for a new database to its first acknowledged write' },
   throughput: { run: benchThroughput, runs: 3, what: 'requests a second and processor time, with the goals for them' },
   many: { run: benchMany, runs: 3, what: 'many databases beside one, and beside bare clusters, with the targets' },
+  size: { run: benchSize, runs: 3, what: 'the same statements in databases of 1, 20 and 200 MB, with the targets' },
   large: { run: benchLarge, runs: 1, what: 'a database of 2 GB from its import to its restore: time and memory' },
   usage: { run: benchUsage, runs: 20, what: 'the share of a read by key that counting takes; a run is a second' },
   query: { run: benchQuery, runs: 500, what: 'a read of one row, and a write' },
@@ -74,6 +77,8 @@ ${Object.entries(BENCHMARKS)
   --runs N      other than so many creations, requests, wake-ups, lost leaders or rounds (--rounds N is the same)
 
 ${MANY_USAGE}
+
+${SIZE_USAGE}
 
 ${LARGE_USAGE}
 
@@ -123,6 +128,7 @@ const main = async (): Promise<void> => {
       ...THROUGHPUT_OPTIONS,
       ...SCALE_OPTIONS,
       ...MANY_OPTIONS,
+      ...SIZE_OPTIONS,
       ...LARGE_OPTIONS,
     },
     allowPositionals: true,

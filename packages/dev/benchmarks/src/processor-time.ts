@@ -2,14 +2,13 @@ import { readFileSync } from 'node:fs'
 
 /** Linux counts in hundredths of a second, whatever its kernel's own tick. */
 const MS_PER_TICK = 10
-/** Fields of /proc/<pid>/stat after the command's name: user and system time. */
-const [USER, SYSTEM] = [11, 12]
+/** Fields of /proc/<pid>/stat after the command's name: user and system time, then the same of children that have exited. */
+const [USER, SYSTEM, CHILDREN_SYSTEM] = [11, 12, 14]
 
 /** Processor time that a process has used so far, all threads, in milliseconds; 0 where there is no telling. */
 export const processorTimeMs = (pid: number): number => {
   try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
+    const fields = statFields(pid)
     return (Number(fields[USER]) + Number(fields[SYSTEM])) * MS_PER_TICK
   } catch {
     return 0
@@ -24,4 +23,32 @@ export const processTree = (pid: number): readonly number[] => {
   } catch {
     return [pid]
   }
+}
+
+/** What processes have used so far. */
+export interface Usage {
+  readonly processorMs: number
+  /** To files on a disk, also if they were deleted before they reached it. */
+  readonly writtenBytes: number
+}
+
+/**
+ * The usage of a process and all its descendants. Linux adds the figures of a child that has exited to those of its parent.
+ * @throws Error when a process exits during the call, because it might count twice or not at all
+ */
+export const treeUsage = (root: number): Usage => {
+  const pids = processTree(root)
+  const usage = { processorMs: 0, writtenBytes: 0 }
+  for (const pid of pids) {
+    for (const ticks of statFields(pid).slice(USER, CHILDREN_SYSTEM + 1))
+      usage.processorMs += Number(ticks) * MS_PER_TICK
+    usage.writtenBytes += Number(/^write_bytes: (\d+)/m.exec(readFileSync(`/proc/${pid}/io`, 'utf8'))?.[1])
+  }
+  if (processTree(root).join() !== pids.join()) throw new Error(`the processes below ${root} have changed`)
+  return usage
+}
+
+const statFields = (pid: number): readonly string[] => {
+  const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
+  return stat.slice(stat.lastIndexOf(')') + 2).split(' ')
 }
