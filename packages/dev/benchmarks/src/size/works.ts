@@ -1,6 +1,6 @@
 import { eventually } from '@dbcluster/testkit'
 import { type Client, createClient } from '@libsql/client/http'
-import { migrateOne, removeMigration, writeMigration } from '../migrate-command.js'
+import { migrateOne, writeMigration } from '../migrate-command.js'
 import { reasonOf } from '../reason.js'
 import type { Work } from './cell.js'
 import type { CostPart } from './options.js'
@@ -26,7 +26,8 @@ export const WORKS: Record<CostPart, { readonly title: string; create(subject: S
   migrate: { title: '`ADD COLUMN` by `dbcluster migrate`', create: (subject) => addColumn(subject) },
   batch: {
     title: '1,000 inserts in one batch',
-    create: (subject) => inserts(subject, INSERTS, () => subject.db.batch(idsTo(INSERTS).map((id) => [INSERT, [id]]))),
+    create: (subject) =>
+      inserts(subject, INSERTS, () => subject.db.transaction(idsTo(INSERTS).map((id) => [INSERT, [id]]))),
   },
   open: { title: '1,000 inserts in an open transaction', create: (subject) => openInserts(subject, INSERTS) },
   read: { title: 'read transaction, and a write during it', create: (subject) => readTransactions(subject) },
@@ -76,26 +77,17 @@ const cascade = ({ db }: Subject): Work => ({
   check: () => expectValue(db, 'SELECT count(*) FROM items', 0),
 })
 
-/** The databases share the folder of migrations, but each has its own number of them. */
-const addColumn = ({ cluster, db }: Subject): Work => {
-  let count = 0
-  const fileOf = (id: number): string => `${String(id).padStart(4, '0')}_column.sql`
-  return {
-    prepare: async () => {
-      count += 1
-      for (const id of idsTo(count))
-        await writeMigration(cluster, fileOf(id), `ALTER TABLE plans ADD COLUMN c${id} TEXT;`)
-    },
-    run: async () => {
-      try {
-        await migrateOne(cluster, db.name)
-      } finally {
-        for (const id of idsTo(count)) await removeMigration(cluster, fileOf(id))
-      }
-    },
-    check: () => expectValue(db, `SELECT count(c${count}) FROM plans`, 0),
-  }
-}
+/** Each is the first migration of its database. That one costs most, because it also creates the table of migrations. */
+const addColumn = ({ cluster, db }: Subject): Work => ({
+  prepare: async () => {
+    await writeMigration(cluster, '1_column.sql', 'ALTER TABLE plans ADD COLUMN tier TEXT;')
+    await db.execute('DROP TABLE IF EXISTS dbcluster_migrations')
+    await db.execute('DROP TABLE IF EXISTS plans')
+    await db.execute('CREATE TABLE plans (id INTEGER PRIMARY KEY)')
+  },
+  run: () => migrateOne(cluster, db.name),
+  check: () => expectValue(db, 'SELECT count(tier) FROM plans', 0),
+})
 
 /** Over libSQL, because the transactions of the SDK begin as writers. */
 const readTransactions = (subject: Subject): Work => ({
