@@ -1,6 +1,6 @@
 import type { Result } from '../many/measure-rows.js'
 import { post } from '../post.js'
-import { Cell, takeTurns, type Work } from './cell.js'
+import { Cell, type Work } from './cell.js'
 import type { SizeConfig } from './options.js'
 import { compare } from './size-report.js'
 import { createSubject, expectValue, type Subject, startHost } from './subject.js'
@@ -8,11 +8,11 @@ import { idsTo } from './works.js'
 
 /** "No slower", with room for noise. */
 const TARGET = 1.1
-/** Many short turns follow the speed of the machine better than a few long ones. */
-const SPLIT = 5
+/** A difference of a tenth needs longer turns than the other targets. */
+const TURN_FACTOR = 2
 const LOADS = [
-  { callers: 1, count: 40 },
-  { callers: 32, count: 320 },
+  { callers: 1, count: 20 },
+  { callers: 32, count: 128 },
 ] as const
 /** Each row begins with `n = 1`. `n` is its value afterwards, and 0 for a deleted row. */
 const WRITES = [
@@ -41,9 +41,9 @@ export const againstResults = async (
       }
     }),
   )
-  const all = pairs.flatMap(({ cells }) => cells)
-  await takeTurns(all, { runs: 0, seconds })
-  await takeTurns(all, { runs: runs * SPLIT, seconds: seconds / SPLIT })
+  for (let run = 0; run <= runs; run += 1) {
+    for (const { cells } of pairs) await cells[0].turnBeside(cells[1], TURN_FACTOR * seconds, { isWarmUp: run === 0 })
+  }
   return pairs.flatMap(({ title, cells }) =>
     compare({ title, max: TARGET, figures: ['processorMs', 'elapsedMs'] }, ...cells),
   )

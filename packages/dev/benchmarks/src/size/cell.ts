@@ -51,16 +51,45 @@ export class Cell {
 
   /** Repeats the work for some time, and at least once. It never throws. */
   async turn(seconds: number, { isWarmUp = false } = {}): Promise<void> {
-    if (this.failure !== undefined) return
-    try {
-      const cost = await this.#repeat(1_000 * seconds)
-      if (!isWarmUp) this.#turns.push(cost)
-      const [written, processor, elapsed] = [cost.writtenBytes / 1e6, cost.processorMs, cost.elapsedMs].map(format)
-      progress(`  ${this.title}: ${written} MB, ${processor} processor ms, ${elapsed} ms`)
-    } catch (error) {
+    const cost = await this.#attempt(1_000 * seconds)
+    if (cost !== undefined) this.#record(cost, isWarmUp)
+  }
+
+  /** One turn of both cells, which alternate after each call of their work. That resolves smaller differences than whole turns do. */
+  async turnBeside(other: Cell, seconds: number, { isWarmUp = false } = {}): Promise<void> {
+    const sides = [this, other].map((cell) => ({ cell, costs: [] as Cost[] }))
+    const untilMs = performance.now() + 2_000 * seconds
+    do {
+      for (const { cell, costs } of [...sides, ...[...sides].reverse()]) {
+        const cost = await cell.#attempt(0)
+        if (cost === undefined) return
+        costs.push(cost)
+      }
+    } while (performance.now() < untilMs)
+    for (const { cell, costs } of sides) {
+      const mean = (figure: keyof Cost): number => costs.reduce((sum, cost) => sum + cost[figure], 0) / costs.length
+      const cost = {
+        elapsedMs: mean('elapsedMs'),
+        processorMs: mean('processorMs'),
+        writtenBytes: mean('writtenBytes'),
+      }
+      cell.#record(cost, isWarmUp)
+    }
+  }
+
+  #record(cost: Cost, isWarmUp: boolean): void {
+    if (!isWarmUp) this.#turns.push(cost)
+    const [written, processor, elapsed] = [cost.writtenBytes / 1e6, cost.processorMs, cost.elapsedMs].map(format)
+    progress(`  ${this.title}: ${written} MB, ${processor} processor ms, ${elapsed} ms`)
+  }
+
+  async #attempt(leastMs: number): Promise<Cost | undefined> {
+    if (this.failure !== undefined) return undefined
+    return this.#repeat(leastMs).catch((error: unknown) => {
       this.failure = reasonOf(error)
       progress(`  ${this.title}: failed: ${this.failure}`)
-    }
+      return undefined
+    })
   }
 
   async #repeat(leastMs: number): Promise<Cost> {
