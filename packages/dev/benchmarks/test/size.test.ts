@@ -6,7 +6,6 @@ import { type CostPart, sizeConfig } from '../src/size/options.js'
 import { type CostRow, costResults, costsReport } from '../src/size/size-report.js'
 
 const SIZES = [1, 200]
-const onLinux = process.platform === 'linux' ? it : it.skip
 
 /** @param costs a text is a failure */
 const rowOf = (part: CostPart, costs: readonly (number | string)[]): CostRow => ({
@@ -46,9 +45,10 @@ describe('the benchmark of sizes', () => {
     },
   )
 
-  onLinux('counts the processor time of a child that has exited', () => {
-    const before = treeUsage(process.pid).processorMs
-    execFileSync(process.execPath, ['-e', 'while (process.cpuUsage().user < 300_000);'])
-    expect(treeUsage(process.pid).processorMs - before).toBeGreaterThan(250)
-  })
+  if (process.platform === 'linux')
+    it('counts the processor time of a child that has exited', () => {
+      const before = treeUsage(process.pid).processorMs
+      execFileSync(process.execPath, ['-e', 'while (process.cpuUsage().user < 300_000);'])
+      expect(treeUsage(process.pid).processorMs - before).toBeGreaterThan(250)
+    })
 })
