@@ -27,7 +27,7 @@ import {
 import { type SqlFragment, type SqlInterpolation, sql as sqlTag } from './sql.js'
 import type { SqlInputArgs } from './sql-values.js'
 import { type StatementInput, toStatement, toStatements } from './statements.js'
-import { Transaction } from './transaction.js'
+import { type BeginOptions, Transaction } from './transaction.js'
 import { openExport } from './transfers/open-export.js'
 import { type BackupOptions, follow } from './transfers/run-job.js'
 import type { OperationOf } from './transport.js'
@@ -108,8 +108,8 @@ export class Database {
    * Begins a transaction that stays open until its `commit` or `rollback`. Other writes wait for it, up to 5 s. The nodes roll it back
    * after 10 s without a call, or 2 s if others wait.
    */
-  begin(): Transaction {
-    return new Transaction(this.#caller, this.name)
+  begin(options?: BeginOptions): Transaction {
+    return new Transaction(this.#caller, this.name, options)
   }
 
   /**
@@ -118,16 +118,16 @@ export class Database {
    * @throws DbClusterError `ASSERTION_FAILED`, or the error of the statement that failed (`statementIndex`)
    */
   transaction(statements: readonly StatementInput[], options?: TransactionOptions): Promise<TransactionResult>
-  transaction<T>(work: (transaction: Transaction) => Promise<T>): Promise<T>
+  transaction<T>(work: (transaction: Transaction) => Promise<T>, options?: BeginOptions): Promise<T>
   async transaction<T>(
     given: readonly StatementInput[] | ((transaction: Transaction) => Promise<T>),
-    options?: TransactionOptions,
+    options?: TransactionOptions & BeginOptions,
   ): Promise<TransactionResult | T> {
-    return typeof given === 'function' ? this.#during(given) : this.#atOnce(given, options)
+    return typeof given === 'function' ? this.#during(given, options) : this.#atOnce(given, options)
   }
 
-  async #during<T>(work: (transaction: Transaction) => Promise<T>): Promise<T> {
-    const transaction = this.begin()
+  async #during<T>(work: (transaction: Transaction) => Promise<T>, options?: BeginOptions): Promise<T> {
+    const transaction = this.begin(options)
     try {
       const result = await work(transaction)
       await transaction.commit()

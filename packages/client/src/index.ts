@@ -77,7 +77,7 @@ export type { BatchOutcome, ExecuteResult, QueryResult, Row, StatementOutcome } 
 export { type SqlFragment, type SqlInterpolation, sql } from './sql.js'
 export type { SqlInput, SqlInputArgs } from './sql-values.js'
 export type { StatementInput } from './statements.js'
-export type { Transaction } from './transaction.js'
+export type { BeginOptions, Transaction } from './transaction.js'
 export type { AskNodes } from './transfers/ask-nodes.js'
 export type { ClientBackups, RestoreOptions } from './transfers/backups.js'
 export { type ClientJobs, jobIn } from './transfers/jobs.js'

@@ -9,6 +9,16 @@ import type { OperationOf } from './transport.js'
 
 type End = NonNullable<OperationOf<'interact'>['end']>
 
+/** How a transaction that stays open begins. */
+export interface BeginOptions {
+  /**
+   * Whether other writes wait from its first statement on. With `false` they wait only after its first write, which fails with
+   * `SQLITE_BUSY_SNAPSHOT` if others have written since its first read. Use `false` for a transaction that only reads.
+   * @default true
+   */
+  readonly immediate?: boolean
+}
+
 /**
  * A transaction that stays open between calls. It sees its own writes; others see them after {@link Transaction.commit}. A statement
  * that fails or is refused changes nothing, and the transaction goes on. Any other error ends it, and all later calls fail. Its calls
@@ -17,13 +27,15 @@ type End = NonNullable<OperationOf<'interact'>['end']>
 export class Transaction {
   readonly #caller: Caller
   readonly #database: string
+  readonly #immediate: boolean
   /** What the nodes call it; undefined before the first statement. */
   #name: string | undefined
   #isOver = false
   readonly #requests = new Mutex()
 
   /** @internal use `database.begin()` */
-  constructor(caller: Caller, database: string) {
+  constructor(caller: Caller, database: string, { immediate = true }: BeginOptions = {}) {
+    this.#immediate = immediate
     this.#caller = caller
     this.#database = database
   }
@@ -50,7 +62,7 @@ export class Transaction {
 
   /**
    * Keeps what the transaction did.
-   * @throws DbClusterError `SQLITE_BUSY_SNAPSHOT` when others have written since it began to read: nothing was applied
+   * @throws DbClusterError `SQLITE_BUSY_SNAPSHOT` when it has writes, and the data has changed since it began: nothing was applied
    */
   async commit(options?: CallOptions): Promise<void> {
     await this.#send([], 'commit', options)
@@ -82,8 +94,7 @@ export class Transaction {
     const operation = {
       op: 'interact',
       database: this.#database,
-      // From the start, so that it does not fail because of others.
-      ...(name === undefined ? { immediate: true } : { transaction: name }),
+      ...(name === undefined ? { immediate: this.#immediate } : { transaction: name }),
       statements,
       ...(end && { end }),
     } as const
