@@ -1522,6 +1522,9 @@ importers:
       '@photostructure/sqlite':
         specifier: 'catalog:'
         version: 2.6.0
+      '@sqlite.org/sqlite-wasm':
+        specifier: 'catalog:'
+        version: 3.50.4-build1
     devDependencies:
       '@dbcluster/base':
         specifier: workspace:*

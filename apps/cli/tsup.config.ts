@@ -6,7 +6,17 @@ import { application, WITH_BINDINGS, writeMain } from '../../configs/tooling/tsu
 const ENTRIES = { dbcluster: 'src/main.ts', sdk: 'src/sdk.ts', network: '../../packages/network/src/index.ts' }
 
 /** The files of the node's build that belong into this package. */
-const OF_NODE = ['node.js', 'spawner.js', 'reader.js', 'copies.js', 'serve.js', 'prebuilds', 'sqlite', 'dashboard']
+const OF_NODE = [
+  'node.js',
+  'spawner.js',
+  'reader.js',
+  'copies.js',
+  'serve.js',
+  'prebuilds',
+  'sqlite',
+  'sqlite3.wasm',
+  'dashboard',
+]
 
 /** Puts the node, its native bindings and the gateway beside the command. turbo builds them first. */
 const onSuccess = async (): Promise<void> => {
@@ -15,4 +25,7 @@ const onSuccess = async (): Promise<void> => {
   writeMain('dbcluster')
 }
 
-export default defineConfig(application(ENTRIES, { ...WITH_BINDINGS, splitting: true, onSuccess }))
+/** Only the node's reader program loads it. */
+const external = ['@sqlite.org/sqlite-wasm']
+
+export default defineConfig(application(ENTRIES, { ...WITH_BINDINGS, splitting: true, external, onSuccess }))

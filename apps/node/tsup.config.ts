@@ -3,6 +3,7 @@ import { defineConfig } from 'tsup'
 import { addDashboard, application, WITH_BINDINGS, writeMain } from '../../configs/tooling/tsup.mjs'
 
 const SQLITE = '../../packages/reader/node_modules/@photostructure/sqlite'
+const WASM = '../../packages/reader/node_modules/@sqlite.org/sqlite-wasm/sqlite-wasm/jswasm/sqlite3.wasm'
 
 /** The node and the processes that it starts, each program in one file. */
 const PROGRAMS = {
@@ -17,6 +18,7 @@ const onSuccess = async (): Promise<void> => {
   const options = { recursive: true, filter: (path: string) => !/android|win32/.test(path) }
   await cp('node_modules/classic-level/prebuilds', 'dist/prebuilds', options)
   await cp(`${SQLITE}/prebuilds`, 'dist/sqlite/prebuilds', options)
+  await cp(WASM, 'dist/sqlite3.wasm')
   addDashboard()
   writeMain('node')
 }

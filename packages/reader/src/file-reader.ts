@@ -1,9 +1,10 @@
 import type { JsonRows } from '@dbcluster/protocol'
+import { openTrial, type Trial } from './deprecated-copy.js'
 import { Lookups } from './lookups.js'
-import { PrivateCopies, type Trial } from './private-copies/private-copies.js'
 import { ReaderPool, type ReaderPoolInit } from './process/reader-pool.js'
 import { ReadFailure } from './read-failure.js'
 import type { Caller, DatabaseFile, ReadJob, ReadOutcome, ReadsJob } from './types.js'
+import { PrivateViews } from './views/private-views.js'
 
 /** More cheap statements than this would block the calling process for too long. */
 const INLINE_STATEMENTS_MAX = 32
@@ -20,15 +21,16 @@ interface Waiting {
  * killed when the read times out.
  */
 export class FileReader {
+  /** Runs statements on these files without changing them. */
+  readonly views: PrivateViews
   readonly #lookups = new Lookups()
   readonly #pool: ReaderPool
-  readonly #copies: PrivateCopies
   /** Cheap reads that run at the end of this turn of the event loop. */
   #waiting: Waiting[] = []
 
   constructor(init: ReaderPoolInit) {
     this.#pool = new ReaderPool(init)
-    this.#copies = new PrivateCopies(init.program)
+    this.views = new PrivateViews(init)
   }
 
   /** @throws ReadFailure `sqlite`, `rows`, `bytes`, `unsupported`, `moved`; the reason of the caller's signal when it is aborted */
@@ -73,22 +75,22 @@ export class FileReader {
     this.#waiting = this.#waiting.filter((read) => read.path !== path)
     for (const { reject } of moved) reject(new ReadFailure('moved', `rqlited is about to close ${path}`))
     this.#lookups.release(path)
-    return Promise.all([this.#pool.release(path), this.#copies.release(path)]).then(() => undefined)
+    this.views.release(path)
+    return this.#pool.release(path)
   }
 
   /**
-   * A copy of a small database as it is now, on which statements can be tried.
-   * @returns undefined where that is not worth it, or not possible at the moment
+   * @deprecated Use `views.open`.
+   * @returns undefined where that is not possible at the moment
    */
   copy(path: string, foreignKeys: boolean): Promise<Trial | undefined> {
-    return this.#copies.take(path, foreignKeys)
+    return openTrial(this.views, path, foreignKeys)
   }
 
   /** Closes all files and ends all processes. */
-  close(): Promise<void> {
+  async close(): Promise<void> {
     this.#lookups.close()
-    this.#copies.close()
-    return this.#pool.close()
+    await Promise.all([this.views.close(), this.#pool.close()])
   }
 
   #atEndOfTurn<T>({ path }: DatabaseFile, read: () => T): Promise<T> {

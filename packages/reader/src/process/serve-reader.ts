@@ -1,28 +1,28 @@
 import type { Duplex } from 'node:stream'
 import { Channel, type NoMethods, startWatchdog, streamPort, type Watched } from '@dbcluster/base'
 import { Connection } from '../connection.js'
-import { COPIES } from '../private-copies/messages.js'
-import { serveCopies } from '../private-copies/serve-copies.js'
 import { ReadFailure } from '../read-failure.js'
 import { readSchemaCopy } from '../read-schema-copy.js'
 import { readTogether } from '../read-together.js'
 import type { DatabaseFile, ReadJob, ReadsJob } from '../types.js'
+import { VIEWS } from '../views/messages.js'
+import { serveViews } from '../views/serve-views.js'
 import { type ReaderMethods, type ReadResponse, SLOW_READ_MS } from './messages.js'
 
 /** The longest value that a result can hold; SQLite's own bound is larger. */
 const VALUE_MAX_BYTES = 64 * 1024 * 1024
 /** A process ends when its memory has grown by more. The largest result needs about half of it. */
 const GROWTH_MAX_BYTES = 200 * 1024 * 1024
-/** The same for the process that has the private copies of all open transactions. */
-const COPIES_GROWTH_MAX_BYTES = 512 * 1024 * 1024
+/** The same for a process that holds private views. */
+const VIEWS_GROWTH_MAX_BYTES = 512 * 1024 * 1024
 
 /**
  * The whole program of a reader process. It keeps one file open and runs its parent's reads in order. With the
- * argument `copies` it holds private copies instead.
+ * argument `views` it holds private views instead.
  */
 export const serveReader = (stream: Duplex): void => {
-  const [serve, growthMaxBytes] = process.argv.includes(COPIES)
-    ? [serveCopies, COPIES_GROWTH_MAX_BYTES]
+  const [serve, growthMaxBytes] = process.argv.includes(VIEWS)
+    ? [serveViews, VIEWS_GROWTH_MAX_BYTES]
     : [serveReads, GROWTH_MAX_BYTES]
   void startWatchdog(growthMaxBytes).then((watched) => serve(stream, watched))
 }

@@ -1,0 +1,148 @@
+import type { FilePages } from '../pages/file-pages.js'
+import { PrivateFile } from '../pages/private-file.js'
+import type { ViewJob, ViewOutcome, ViewResult, ViewSource, ViewStep } from '../types.js'
+import { ViewFailure } from '../view-failure.js'
+import type { ViewCallbacks, ViewEngine } from './view-engine.js'
+import { type Budget, SqliteError, ViewStatements } from './view-statements.js'
+import type { Pointer } from './wasm-sqlite.js'
+
+const SETTINGS =
+  'PRAGMA locking_mode=EXCLUSIVE; PRAGMA synchronous=OFF; PRAGMA temp_store=FILE; PRAGMA cache_size=-2000'
+/** Each private file may be this many times as large as the database, and this much more. */
+const GROWTH_MAX = { times: 4, bytes: 1024 ** 3 } as const
+const TEMPORARY_BLOCK_BYTES = 16 * 1024
+/** These bytes of the header say whether the database has a write-ahead log. The view has none. */
+const FORMAT = { from: 18, to: 20, withJournal: 1 } as const
+/** https://sqlite.org/rescode.html */
+const [NOMEM, CORRUPT, WRITE_TRANSACTION] = [7, 11, 2]
+/** Errors that another SQLite may not have. An index on an expression can seem corrupt if another version has computed it. */
+const LACKS = /\b(?:no such (?:module|function|tokenizer|table: jsonb_)|unknown function)/
+
+/** One private view in this process: a connection of SQLite to the pages of a file, and to those that it has written. */
+export class ViewConnection implements ViewCallbacks {
+  readonly pages: FilePages
+  readonly #engine: ViewEngine
+  readonly #source: ViewSource
+  readonly #file: ReturnType<FilePages['describe']>
+  readonly #database: Pointer
+  readonly #statements: ViewStatements
+  /** The first error that SQLite saw only as an interrupt or an I/O error. */
+  #failure: unknown
+  #untilMs = Number.POSITIVE_INFINITY
+  #isEstimate = false
+
+  /** @throws ViewFailure `unsupported`, `moved` */
+  constructor(engine: ViewEngine, pages: FilePages, source: ViewSource) {
+    this.pages = pages
+    this.#engine = engine
+    this.#source = source
+    this.#file = pages.describe()
+    if (!this.#file.isUtf8) throw new ViewFailure('unsupported', 'the database is not in UTF-8')
+    engine.workFor(this)
+    this.#database = engine.connect(source.foreignKeys)
+    this.#statements = new ViewStatements(engine.sqlite, this.#database)
+  }
+
+  /** Whether it has a transaction with writes, which a new connection would have to repeat. */
+  get hasWrites(): boolean {
+    return this.#engine.sqlite.c.sqlite3_txn_state(this.#database, 0) === WRITE_TRANSACTION
+  }
+
+  /**
+   * @param history of a new connection: the steps that come first, without results
+   * @throws ViewFailure the connection must be closed then
+   */
+  run(job: ViewJob, history: readonly ViewStep[] | undefined): ViewResult {
+    this.#engine.workFor(this)
+    this.#untilMs = performance.now() + job.timeLimitMs
+    this.#isEstimate = false
+    if (history === undefined) this.pages.refresh()
+    else this.#repeat([{ before: [SETTINGS], sql: 'SELECT 1' }, ...history])
+    const outcomes: ViewOutcome[] = []
+    const budget = { rows: job.limits.rowsMax, bytes: job.limits.bytesMax }
+    try {
+      for (const step of job.steps) {
+        const outcome = this.#runStep(step, budget)
+        outcomes.push(outcome)
+        if ('failure' in outcome && job.stopsAtFailure && !this.#isEstimate) break
+      }
+    } catch (error) {
+      if (!(error instanceof ViewFailure)) throw error
+      if (error.reason !== 'timeout') this.#checkPages()
+      throw new ViewFailure(error.reason, error.message, outcomes.length)
+    }
+    this.#checkPages()
+    const { applicationId } = this.#file
+    return { outcomes, applicationId, isInTransaction: this.#isInTransaction(), isEstimate: this.#isEstimate }
+  }
+
+  close(): void {
+    this.#engine.workFor(this)
+    this.onFailure(new ViewFailure('moved', 'the view is closed'))
+    this.#statements.clear()
+    this.#engine.sqlite.c.sqlite3_close_v2(this.#database)
+    this.pages.close()
+  }
+
+  open(isDatabase: boolean): PrivateFile {
+    const [{ spillDirectory }, { bytes }] = [this.#source, this.#file]
+    const maxBytes = GROWTH_MAX.times * bytes + GROWTH_MAX.bytes
+    if (!isDatabase) return new PrivateFile({ blockBytes: TEMPORARY_BLOCK_BYTES, spillDirectory, maxBytes })
+    const read = (block: number, target: Uint8Array): void => {
+      this.pages.read(block + 1, target)
+      if (block === 0) target.fill(FORMAT.withJournal, FORMAT.from, FORMAT.to)
+    }
+    return new PrivateFile({ blockBytes: this.pages.pageBytes, spillDirectory, maxBytes, base: { bytes, read } })
+  }
+
+  get hasFailed(): boolean {
+    return this.#failure !== undefined
+  }
+
+  onFailure(error: unknown): void {
+    this.#failure ??= error
+  }
+
+  onStandIn(): void {
+    this.#isEstimate = true
+  }
+
+  isLate(): boolean {
+    if (performance.now() > this.#untilMs) this.onFailure(new ViewFailure('timeout', 'its time is over'))
+    return this.hasFailed
+  }
+
+  #repeat(history: readonly ViewStep[]): void {
+    const unlimited = { rows: Number.POSITIVE_INFINITY, bytes: Number.POSITIVE_INFINITY }
+    for (const step of history) if ('failure' in this.#runStep(step, unlimited)) this.#isEstimate = true
+  }
+
+  #runStep(step: ViewStep, budget: Budget): ViewOutcome {
+    if (this.isLate()) throw this.#failure
+    const statements = this.#statements
+    const { isAtomic = false, before = [], after = [] } = step
+    try {
+      if (isAtomic) statements.exec('SAVEPOINT step')
+      for (const sql of before) statements.exec(sql)
+      const rows = statements.run(step, budget)
+      for (const sql of after) statements.exec(sql)
+      if (isAtomic) statements.exec('RELEASE step')
+      return rows
+    } catch (error) {
+      if (this.hasFailed || !(error instanceof SqliteError)) throw this.#failure ?? error
+      const { message, code } = error
+      if (code === NOMEM) throw new ViewFailure('memory', message)
+      if (code % 256 === CORRUPT || LACKS.test(message)) this.#isEstimate = true
+      if (isAtomic && this.#isInTransaction()) this.#repeat([{ before: ['ROLLBACK TO step'], sql: 'RELEASE step' }])
+      return { failure: message, code }
+    }
+  }
+
+  #isInTransaction(): boolean {
+    return this.#engine.sqlite.c.sqlite3_get_autocommit(this.#database) === 0
+  }
+
+  #checkPages(): void {
+    if (!this.pages.isIntact()) throw new ViewFailure('moved', 'rqlited has changed its file during the job')
+  }
+}

@@ -1,0 +1,42 @@
+import type { Mark } from './pages/file-pages.js'
+import type { ViewJob, ViewResult, ViewSource, ViewStep } from './types.js'
+import type { ViewFailureReason } from './view-failure.js'
+
+/** The command-line argument that makes a reader process hold private views. */
+export const VIEWS = 'views'
+
+/** A job for the view with this id, which the parent chooses. */
+export interface ViewRequest {
+  readonly id: string
+  readonly job: ViewJob
+  /** Builds the view first: from the file at a mark, or as it is now, and the steps that have changed the view so far. */
+  readonly build?: {
+    readonly source: ViewSource
+    readonly mark: Mark | undefined
+    readonly history: readonly ViewStep[]
+  }
+}
+
+/** `unknown`: the process has evicted the view. After a `failure`, it has closed the view. */
+export type ViewResponse =
+  | { readonly type: 'result'; readonly result: ViewResult; readonly mark: Mark }
+  | {
+      readonly type: 'failure'
+      readonly reason: ViewFailureReason
+      readonly message: string
+      readonly step: number | undefined
+    }
+  | { readonly type: 'unknown' }
+
+/** The methods of a process that holds views. */
+export interface ViewMethods {
+  run(request: ViewRequest): ViewResponse
+  close(id: string): void
+}
+
+/** The methods of its parent. */
+export interface ViewParentMethods {
+  ready(): void
+  /** The process has grown, and WebAssembly never returns memory. The parent ends it after the present job. */
+  retire(): void
+}

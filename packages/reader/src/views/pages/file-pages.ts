@@ -1,0 +1,155 @@
+import { closeSync, existsSync, fstatSync, openSync, readSync, readvSync } from 'node:fs'
+import { ViewFailure } from '../view-failure.js'
+import { EMPTY_LOG, type LogState, readFrames, readLogState } from './wal-index.js'
+
+/** https://sqlite.org/fileformat2.html */
+const HEADER_BYTES = 100
+const HEADER = { pageSize: 16, encoding: 56, applicationId: 68 } as const
+const UTF8 = 1
+const LOG_HEADER_BYTES = 32
+const FRAME_HEADER_BYTES = 24
+
+/** One committed state of a database. Any process can open its pages, until a checkpoint overwrites them. */
+export interface Mark {
+  /** Changes with each write to the main file. */
+  readonly stamp: string
+  readonly log: LogState
+  /** Changes with each commit, but not with a checkpoint. */
+  readonly content: string
+}
+
+/**
+ * The pages of a database at one moment, while rqlited goes on writing. It takes no lock. Commits only append to the write-ahead log,
+ * so the pages stay until a checkpoint. What was read counts only if {@link isIntact} is true afterwards.
+ *
+ * The process must have no SQLite connection to the file: closing a descriptor would drop its locks.
+ */
+export class FilePages {
+  readonly pageBytes: number
+  readonly #main: number
+  readonly #wal: { readonly log: number; readonly index: number } | undefined
+  readonly #descriptors: number[] = []
+  readonly #frameHeader = Buffer.alloc(FRAME_HEADER_BYTES)
+  #mark: Mark = { stamp: '', log: EMPTY_LOG, content: '' }
+  #frames: ReadonlyMap<number, number> = new Map()
+
+  /**
+   * @param mark @default the present state
+   * @throws ViewFailure `moved`, `outdated`
+   */
+  constructor(path: string, mark?: Mark) {
+    try {
+      this.#main = this.#open(path)
+      this.#wal = existsSync(`${path}-wal`)
+        ? { log: this.#open(`${path}-wal`), index: this.#open(`${path}-shm`) }
+        : undefined
+      const size = this.#mainHeader().readUInt16BE(HEADER.pageSize)
+      if (size === 0) throw moved()
+      this.pageBytes = size === 1 ? 65_536 : size
+      if (mark === undefined) this.#moveToPresent()
+      else if (this.#holds(mark)) this.#moveTo(mark)
+      else this.#findAgain(mark)
+    } catch (error) {
+      this.close()
+      throw error
+    }
+  }
+
+  get mark(): Mark {
+    return this.#mark
+  }
+
+  /** The size of the database, and what its header says. */
+  describe(): { readonly bytes: number; readonly applicationId: number; readonly isUtf8: boolean } {
+    const [{ frames, pages }, header] = [this.#mark.log, this.#header()]
+    return {
+      bytes: frames === 0 ? fstatSync(this.#main).size : pages * this.pageBytes,
+      applicationId: header.readInt32BE(HEADER.applicationId),
+      isUtf8: header.readUInt32BE(HEADER.encoding) <= UTF8,
+    }
+  }
+
+  /** Fills `target` with the beginning of a page, or with all of it. Pages count from 1. @throws ViewFailure `moved` */
+  read(page: number, target: Uint8Array): void {
+    const frame = this.#frames.get(page)
+    if (frame === undefined || this.#wal === undefined) {
+      target.fill(0, readSync(this.#main, target, 0, target.length, (page - 1) * this.pageBytes))
+      return
+    }
+    const header = this.#frameHeader
+    const at = LOG_HEADER_BYTES + frame * (FRAME_HEADER_BYTES + this.pageBytes)
+    const isWhole = readvSync(this.#wal.log, [header, target], at) === FRAME_HEADER_BYTES + target.length
+    if (!isWhole || header.readUInt32BE(0) !== page || header.toString('hex', 8, 16) !== this.#mark.log.salts)
+      throw moved()
+  }
+
+  /** Whether no checkpoint has begun since the mark, and the file is still in place. @throws ViewFailure `moved` */
+  isIntact(): boolean {
+    return this.#holds(this.#mark)
+  }
+
+  /** Follows the pages into the main file, if a checkpoint has moved them. @throws ViewFailure `outdated`, `moved` */
+  refresh(): void {
+    if (!this.isIntact()) this.#findAgain(this.#mark)
+  }
+
+  /** Idempotent. */
+  close(): void {
+    for (const descriptor of this.#descriptors.splice(0)) closeSync(descriptor)
+  }
+
+  #holds({ stamp, log }: Mark): boolean {
+    return this.#stamp() === stamp && (log.frames === 0 || this.#logState().salts === log.salts)
+  }
+
+  #findAgain({ content }: Mark): void {
+    this.#moveToPresent()
+    if (this.#mark.content !== content) throw new ViewFailure('outdated', 'a checkpoint has overwritten its pages')
+  }
+
+  #moveToPresent(): void {
+    const [stamp, log] = [this.#stamp(), this.#logState()]
+    this.#moveTo({ stamp, log, content: '' })
+    this.#mark = { stamp, log, content: `${log.commits} ${this.#header().toString('base64')}` }
+    if (!this.isIntact()) throw moved()
+  }
+
+  #moveTo(mark: Mark): void {
+    this.#mark = mark
+    if (this.#wal !== undefined) this.#frames = readFrames(this.#wal.index, mark.log.frames)
+  }
+
+  /** File times are coarse. But a checkpoint writes page 1 first, and each request of a node changes the header on it. */
+  #stamp(): string {
+    const { ino, nlink, size, mtimeNs } = fstatSync(this.#main, { bigint: true })
+    if (nlink === 0n) throw moved()
+    return `${ino} ${size} ${mtimeNs} ${this.#mainHeader().toString('base64')}`
+  }
+
+  #logState(): LogState {
+    return this.#wal === undefined ? EMPTY_LOG : readLogState(this.#wal.index)
+  }
+
+  #header(): Buffer {
+    const header = Buffer.allocUnsafe(HEADER_BYTES)
+    this.read(1, header)
+    return header
+  }
+
+  #mainHeader(): Buffer {
+    const header = Buffer.allocUnsafe(HEADER_BYTES)
+    return header.fill(0, readSync(this.#main, header, 0, HEADER_BYTES, 0))
+  }
+
+  #open(path: string): number {
+    try {
+      const descriptor = openSync(path, 'r')
+      this.#descriptors.push(descriptor)
+      return descriptor
+    } catch (error) {
+      throw new ViewFailure('moved', `its file cannot be opened: ${(error as NodeJS.ErrnoException).code}`)
+    }
+  }
+}
+
+const moved = (): ViewFailure => new ViewFailure('moved', 'rqlited is changing its file')

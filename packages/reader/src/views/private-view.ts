@@ -1,0 +1,118 @@
+import { randomUUID } from 'node:crypto'
+import { setTimeout as pause } from 'node:timers/promises'
+import type { ViewResponse } from './messages.js'
+import type { Mark } from './pages/file-pages.js'
+import type { ViewJob, ViewResult, ViewSource, ViewStep } from './types.js'
+import { ViewFailure } from './view-failure.js'
+import type { ViewPool, ViewProcess } from './view-pool.js'
+
+/** SQLite checks the time between its instructions, but a single one can take minutes. Its process is killed this much later. */
+const GRACE_MS = 500
+/** A job waits for a checkpoint in pauses of this length, so many times. */
+const MOVED = { pauseMs: 25, triesMax: 400 } as const
+
+/** Settings of a {@link PrivateView}. */
+export interface PrivateViewInit extends ViewSource {
+  /** Each tenant has a share of the processes. @default the same for all */
+  readonly tenant?: string | undefined
+  /** The steps that bring a new connection to the state that the next job expects. They must do the same each time. @default none */
+  readonly history?: () => readonly ViewStep[]
+}
+
+/**
+ * A database as it was at the view's first job, with writes that stay private. Its connection in a process is only a cache: if that
+ * process is busy or gone, another one builds the view again from the file and the history.
+ */
+export class PrivateView {
+  readonly #pool: ViewPool
+  readonly #init: PrivateViewInit
+  readonly #onClose: () => void
+  #mark: Mark | undefined
+  #home: { readonly process: ViewProcess; readonly id: string } | undefined
+  #spentMs = 0
+  #isClosed = false
+  /** Ends the job in progress. */
+  #abort: (() => void) | undefined
+
+  constructor(pool: ViewPool, init: PrivateViewInit, onClose: () => void) {
+    this.#pool = pool
+    this.#init = init
+    this.#onClose = onClose
+  }
+
+  /** Runs a job. The caller waits for it before the next one. @throws ViewFailure */
+  async run(job: ViewJob): Promise<ViewResult> {
+    const untilMs = performance.now() + job.timeLimitMs
+    let wasLost = false
+    for (let tries = 1; ; tries += 1) {
+      const response = await this.#send(job, untilMs)
+      this.#checkOpen()
+      if (response?.type === 'result') {
+        this.#mark = response.mark
+        return response.result
+      }
+      this.#home = undefined
+      if (response === undefined) {
+        if (performance.now() >= untilMs) throw new ViewFailure('timeout', 'its process was killed')
+        // The memory of other views may have ended the process.
+        if (wasLost) throw new ViewFailure('memory', 'its process has ended twice')
+        wasLost = true
+      } else if (response.type === 'failure') {
+        const { reason, message, step } = response
+        if (reason !== 'moved' || tries >= MOVED.triesMax) throw new ViewFailure(reason, message, step)
+        await pause(MOVED.pauseMs)
+      }
+    }
+  }
+
+  /** Drops all that is not in the history. */
+  reset(): void {
+    this.#home?.process.channel.notify('close', this.#home.id)
+    this.#home = undefined
+    this.#spentMs = 0
+  }
+
+  /** Frees the view, and ends its job. Idempotent. */
+  close(): void {
+    if (this.#isClosed) return
+    this.#isClosed = true
+    this.#abort?.()
+    this.reset()
+    this.#onClose()
+  }
+
+  /** @returns undefined if the process has ended */
+  async #send(job: ViewJob, untilMs: number): Promise<ViewResponse | undefined> {
+    this.#checkOpen()
+    const { tenant = '', history, ...source } = this.#init
+    const process = await this.#pool.acquire({ tenant, home: this.#home?.process, buildMs: this.#spentMs })
+    const startedMs = performance.now()
+    const timeLimitMs = Math.max(0, untilMs - startedMs)
+    let timer: NodeJS.Timeout | undefined
+    const killAfter = (ms: number): void => {
+      clearTimeout(timer)
+      timer = setTimeout(() => this.#pool.end(process), ms + GRACE_MS)
+    }
+    try {
+      this.#checkOpen()
+      if (timeLimitMs === 0) throw new ViewFailure('timeout', 'no process was free')
+      if (this.#home?.process !== process) this.reset()
+      const build = this.#home === undefined && { build: { source, mark: this.#mark, history: history?.() ?? [] } }
+      this.#home ??= { process, id: randomUUID() }
+      killAfter(timeLimitMs)
+      this.#abort = () => killAfter(0)
+      const response = process.channel.request('run', { id: this.#home.id, job: { ...job, timeLimitMs }, ...build })
+      process.channel.flush()
+      return await response
+    } finally {
+      clearTimeout(timer)
+      this.#abort = undefined
+      this.#spentMs += performance.now() - startedMs
+      this.#pool.release(process)
+    }
+  }
+
+  #checkOpen(): void {
+    if (this.#isClosed) throw new ViewFailure('moved', 'the view is closed')
+  }
+}

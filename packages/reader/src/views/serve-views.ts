@@ -1,0 +1,63 @@
+import type { Duplex } from 'node:stream'
+import { Channel, LruMap, streamPort, type Watched } from '@dbcluster/base'
+import { ViewConnection } from './engine/view-connection.js'
+import { ViewEngine } from './engine/view-engine.js'
+import { WasmSqlite } from './engine/wasm-sqlite.js'
+import type { ViewMethods, ViewParentMethods, ViewRequest, ViewResponse } from './messages.js'
+import { FilePages } from './pages/file-pages.js'
+import { ViewFailure } from './view-failure.js'
+
+/** Views that stay open between their jobs. Those with writes cost more to build again, so the others cannot evict them. */
+const OPEN_MAX = { reading: 16, writing: 64 } as const
+/** A process retires when SQLite's memory has grown to this. */
+const HEAP_MAX_BYTES = 256 * 1024 * 1024
+
+/** The whole program of a process that holds private views. It runs its parent's jobs in order. */
+export const serveViews = async (stream: Duplex, watched: Watched): Promise<void> => {
+  const sqlite = await WasmSqlite.load()
+  const engine = new ViewEngine(sqlite)
+  const onEvict = (view: ViewConnection): void => view.close()
+  const reading = new LruMap(OPEN_MAX.reading, { onEvict })
+  const writing = new LruMap(OPEN_MAX.writing, { onEvict })
+
+  const take = (id: string): ViewConnection | undefined => {
+    const view = reading.peek(id) ?? writing.peek(id)
+    reading.delete(id)
+    writing.delete(id)
+    return view
+  }
+
+  const run = ({ id, job, build }: ViewRequest): ViewResponse => {
+    let pages: FilePages | undefined
+    let view = take(id)
+    try {
+      if (build !== undefined) {
+        pages = new FilePages(build.source.path, build.mark)
+        view = new ViewConnection(engine, pages, build.source)
+      }
+      if (view === undefined) return { type: 'unknown' }
+      const result = view.run(job, build?.history)
+      const open = view.hasWrites ? writing : reading
+      open.set(id, view)
+      return { type: 'result', result, mark: view.pages.mark }
+    } catch (error) {
+      // Any other error has left SQLite in the middle of a call.
+      if (!(error instanceof ViewFailure)) return process.exit(1)
+      view?.close()
+      pages?.close()
+      return { type: 'failure', reason: error.reason, message: error.message, step: error.step }
+    } finally {
+      if (sqlite.hasOverflowed) process.exit(1)
+      if (sqlite.heap.length > HEAP_MAX_BYTES) parent.notify('retire', undefined)
+    }
+  }
+
+  const parent: Channel<ViewParentMethods, ViewMethods> = new Channel<ViewParentMethods, ViewMethods>(
+    streamPort(stream),
+    {
+      run: (request) => watched(() => run(request)),
+      close: (id) => take(id)?.close(),
+    },
+  )
+  parent.notify('ready', undefined)
+}

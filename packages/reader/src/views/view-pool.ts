@@ -1,0 +1,162 @@
+import { Child } from '@dbcluster/base'
+import type { ReaderPoolInit } from '../process/reader-pool.js'
+import { VIEWS, type ViewMethods, type ViewParentMethods } from './messages.js'
+import { ViewFailure } from './view-failure.js'
+
+/** When a job takes longer, the jobs behind it go to another process. */
+const SLOW_MS = 100
+/** When it takes this long, that process starts even if no job waits yet. */
+const VERY_SLOW_MS = 1_000
+const POLL_MS = SLOW_MS / 4
+/** A process ends after this time without a job, unless it is the only one. */
+const IDLE_MS = 60_000
+/** Rows pass through the heap of a process. */
+const HEAP_MIB = 256
+
+/** A process that holds views. */
+export type ViewProcess = Child<ViewMethods, ViewParentMethods>
+
+/** What a job needs. */
+export interface Claim {
+  readonly tenant: string
+  /** The process that has its view. */
+  readonly home: ViewProcess | undefined
+  /** About how long another process would take to build the view. The job waits that much longer for its home. */
+  readonly buildMs: number
+}
+
+interface Waiter extends Claim {
+  readonly resolve: (process: ViewProcess) => void
+  readonly reject: (failure: ViewFailure) => void
+}
+
+interface Worker {
+  readonly process: ViewProcess
+  readonly idleTimer: NodeJS.Timeout
+  isReady: boolean
+  isRetired: boolean
+  job: { readonly tenant: string; readonly sinceMs: number } | undefined
+}
+
+/**
+ * The processes that hold views. Each runs one job at a time, and tenants take turns. Another process starts only when all are
+ * busy with slow jobs. A tenant gets a process only while it uses fewer than are left.
+ */
+export class ViewPool {
+  readonly #init: ReaderPoolInit
+  #workers: readonly Worker[] = []
+  /** By tenant. The one that has waited longest for its turn is the first. */
+  readonly #waiting = new Map<string, Set<Waiter>>()
+  #poll: NodeJS.Timeout | undefined
+
+  constructor(init: ReaderPoolInit) {
+    this.#init = init
+  }
+
+  /** Waits for a process. The caller must {@link release} it. @throws ViewFailure `unavailable` */
+  acquire(claim: Claim): Promise<ViewProcess> {
+    return new Promise((resolve, reject) => {
+      const waiters = this.#waiting.get(claim.tenant) ?? new Set()
+      this.#waiting.set(claim.tenant, waiters.add({ resolve, reject, ...claim }))
+      this.#dispatch()
+    })
+  }
+
+  release(process: ViewProcess): void {
+    const worker = this.#workers.find((one) => one.process === process)
+    if (worker === undefined) return
+    worker.job = undefined
+    worker.idleTimer.refresh()
+    if (worker.isRetired) this.end(process)
+    this.#dispatch()
+  }
+
+  /** Kills a process. Its views are built again at their next jobs. */
+  end(process: ViewProcess): void {
+    clearTimeout(this.#workers.find((one) => one.process === process)?.idleTimer)
+    this.#workers = this.#workers.filter((one) => one.process !== process)
+    process.kill()
+  }
+
+  /** Ends all processes. */
+  async close(): Promise<void> {
+    const processes = this.#workers.map(({ process }) => process)
+    this.#refuseAll('the reader is closed')
+    for (const process of processes) this.end(process)
+    await Promise.all(processes.map(({ exited }) => exited))
+  }
+
+  #dispatch(): void {
+    while (this.#admitOne());
+    if (this.#waiting.size === 0 && this.#workers.every(({ job }) => job === undefined)) return
+    const slowMs = this.#waiting.size > 0 ? SLOW_MS : VERY_SLOW_MS
+    const allAreSlow = this.#workers.every((worker) => busyMs(worker) > slowMs)
+    if (allAreSlow && this.#workers.length < this.#init.processesMax) this.#start()
+    this.#poll ??= setTimeout(() => {
+      this.#poll = undefined
+      // After a stall of this process, responses may have arrived and be unread.
+      setImmediate(() => this.#dispatch())
+    }, POLL_MS)
+  }
+
+  #admitOne(): boolean {
+    const idle = this.#workers.find(({ isReady, job }) => isReady && job === undefined)
+    if (idle === undefined) return false
+    for (const [tenant, waiters] of this.#waiting) {
+      if (!this.#hasShare(tenant)) continue
+      for (const waiter of waiters) {
+        const home = this.#workers.find(({ process }) => process === waiter.home)
+        const worker = home === undefined || busyMs(home) > SLOW_MS + waiter.buildMs ? idle : home
+        if (worker.job !== undefined) continue
+        worker.job = { tenant, sinceMs: performance.now() }
+        waiters.delete(waiter)
+        this.#waiting.delete(tenant)
+        if (waiters.size > 0) this.#waiting.set(tenant, waiters)
+        waiter.resolve(worker.process)
+        return true
+      }
+    }
+    return false
+  }
+
+  #hasShare(tenant: string): boolean {
+    const jobs = this.#workers.flatMap(({ job }) => job ?? [])
+    return jobs.filter((job) => job.tenant === tenant).length < this.#init.processesMax - jobs.length
+  }
+
+  #start(): void {
+    const nodeOptions = [`--max-old-space-size=${HEAP_MIB}`]
+    const process: ViewProcess = new Child<ViewMethods, ViewParentMethods>(
+      // rqlited has the same time zone.
+      { kind: 'worker', program: this.#init.program, args: [VIEWS], nodeOptions, env: { TZ: 'UTC' } },
+      {
+        ready: () => {
+          worker.isReady = true
+          this.#dispatch()
+        },
+        retire: () => {
+          worker.isRetired = true
+        },
+      },
+    )
+    const endIfSpare = (): void => {
+      if (worker.job === undefined && this.#workers.length > 1) this.end(process)
+    }
+    const idleTimer = setTimeout(endIfSpare, IDLE_MS).unref()
+    const worker: Worker = { process, idleTimer, isReady: false, isRetired: false, job: undefined }
+    this.#workers = [...this.#workers, worker]
+    process.unref()
+    void process.exited.then(({ code, signal }) => {
+      this.end(process)
+      if (!worker.isReady) this.#refuseAll(`its process ended at the start, with ${signal ?? code}`)
+    })
+  }
+
+  #refuseAll(why: string): void {
+    for (const waiters of this.#waiting.values())
+      for (const { reject } of waiters) reject(new ViewFailure('unavailable', why))
+    this.#waiting.clear()
+  }
+}
+
+const busyMs = ({ job }: Worker): number => (job === undefined ? 0 : performance.now() - job.sinceMs)

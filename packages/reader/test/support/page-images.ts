@@ -1,0 +1,32 @@
+import { copyFileSync, existsSync, readFileSync, rmSync } from 'node:fs'
+import { DatabaseSync } from '@photostructure/sqlite'
+import type { ViewFailure } from '../../src/index.js'
+import { FilePages, type Mark } from '../../src/views/pages/file-pages.js'
+
+export type { Mark }
+
+/** All pages that a view shows now, or at a mark; or why it shows none. */
+export const viewImage = (path: string, mark?: Mark): { bytes: Buffer; mark: Mark } | string => {
+  let pages: FilePages | undefined
+  try {
+    pages = new FilePages(path, mark)
+    const [bytes, size] = [Buffer.alloc(pages.describe().bytes), pages.pageBytes]
+    for (let at = 0; at < bytes.length; at += size) pages.read(at / size + 1, bytes.subarray(at, at + size))
+    return pages.isIntact() ? { bytes, mark: pages.mark } : 'moved'
+  } catch (error) {
+    return (error as ViewFailure).reason ?? String(error)
+  } finally {
+    pages?.close()
+  }
+}
+
+/** All pages by SQLite's own recovery, which goes by the checksums of the log and not by its index. Nobody may be writing. */
+export const sqliteImage = (path: string, scratch: string): Buffer => {
+  for (const end of ['', '-wal']) if (existsSync(path + end)) copyFileSync(path + end, scratch + end)
+  const copy = new DatabaseSync(scratch)
+  copy.exec('PRAGMA synchronous=OFF; PRAGMA wal_checkpoint(TRUNCATE)')
+  copy.close()
+  const bytes = readFileSync(scratch)
+  rmSync(scratch)
+  return bytes
+}

@@ -1,0 +1,144 @@
+import { readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, afterEach, beforeEach, describe, expect, test } from '@jest/globals'
+import { FileReader, type PrivateView, type ViewStep } from '../src/index.js'
+import { readerProgram } from './support/reader-program.js'
+import { WrittenFile } from './support/written-file.js'
+
+const reader = new FileReader({ program: readerProgram(), processesMax: 2 })
+const { views } = reader
+let written: WrittenFile
+beforeEach(() => {
+  written = new WrittenFile()
+  written.write('CREATE TABLE t (x); INSERT INTO t VALUES (1), (2)')
+})
+afterEach(async () => {
+  await reader.release(written.file.path)
+  written.remove()
+})
+afterAll(() => reader.close())
+
+const SUM = 'SELECT sum(x) FROM t'
+const NUMBERS = 'WITH c(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM c)'
+const ENDLESS = `${NUMBERS} SELECT max(i) FROM c`
+
+const spills = () => join(written.directory, 'spills')
+const open = (history: readonly string[] = [], tenant = 'a') =>
+  views.open({
+    path: written.file.path,
+    foreignKeys: true,
+    spillDirectory: spills(),
+    tenant,
+    history: () => ['BEGIN', ...history].map((sql) => ({ sql })),
+  })
+const run = (view: PrivateView, given: readonly (string | ViewStep)[], timeLimitMs = 60_000) => {
+  const steps = given.map((step) => (typeof step === 'string' ? { sql: step } : step))
+  return view.run({ steps, stopsAtFailure: true, limits: { rowsMax: 100, bytesMax: 10_000 }, timeLimitMs })
+}
+const rows = async (view: PrivateView, ...steps: readonly (string | ViewStep)[]) => {
+  const last = (await run(view, steps)).outcomes.at(-1)
+  return last !== undefined && 'rows' in last ? last.rows : last
+}
+
+test('a view keeps its moment, and its writes stay private even after a commit', async () => {
+  const view = open()
+  await rows(view)
+  written.write('INSERT INTO t VALUES (100)')
+  expect(await rows(view, 'INSERT INTO t VALUES (10)', 'COMMIT', SUM)).toEqual([[13]])
+  expect(await rows(open(), SUM)).toEqual([[103]])
+})
+
+test('values keep their types, and texts in double quotes work as in rqlited', async () => {
+  const params = [2n ** 62n, { $real: 2 }, 2, '\ufeffa\0b', '', new Uint8Array(), null, -0]
+  const { outcomes } = await run(open(), [{ sql: 'SELECT ?, ?, ?, ?, ?, typeof(?), ?, ?, "text"', params }])
+  expect(outcomes).toMatchObject([
+    { rows: [[2n ** 62n, 2, 2, '\ufeffa\0b', '', 'blob', null, -0, 'text']], reals: [1] },
+  ])
+})
+
+test('it has the optional functions of reads', async () => {
+  const sql =
+    "SELECT median(x) OVER (ROWS 1 PRECEDING), soundex('Robert'), geopoly_area('[[0,0],[1,0],[1,1],[0,0]]') FROM t"
+  expect(await rows(open(['INSERT INTO t VALUES (6)']), sql)).toEqual([1, 1.5, 4].map((one) => [one, 'R163', 0.5]))
+})
+
+test('changes that outgrow the memory go to files without a name, and can be undone', async () => {
+  const view = open([`${NUMBERS} INSERT INTO t SELECT printf('%d%.2000c', i * 7919 % 4000, 'x') FROM c LIMIT 4000`])
+  const before = await rows(view, SUM)
+  await rows(view, 'SAVEPOINT a', 'CREATE INDEX i ON t (x)', 'UPDATE t SET x = 1 || x', 'ROLLBACK TO a')
+  expect([await rows(view, SUM), await rows(view, 'PRAGMA integrity_check')]).toEqual([before, [['ok']]])
+  expect(readdirSync(spills())).toEqual([])
+})
+
+test.each([
+  ['timeout', ENDLESS, 200],
+  // One instruction of SQLite, which only a kill ends.
+  ['timeout', "SELECT instr(printf('%.9000000c', 'a'), printf('%.4000000cb', 'a'))", 200],
+  ['rows', `${NUMBERS} SELECT i FROM c`, 60_000],
+  ['bytes', 'SELECT zeroblob(20000)', 60_000],
+  ['memory', "SELECT length(zeroblob(900000000) || 'a')", 60_000],
+])('a job ends with %s, and the view goes on without its steps: %s', async (reason, sql, limitMs) => {
+  const view = open(['INSERT INTO t VALUES (10)'])
+  await rows(view)
+  await expect(run(view, ['DELETE FROM t', sql], limitMs)).rejects.toMatchObject({ reason })
+  expect(await rows(view, SUM)).toEqual([[13]])
+})
+
+test('the slow jobs of one tenant leave a process to another one, whose view moves there', async () => {
+  const view = open(['INSERT INTO t VALUES (10)'], 'b')
+  await rows(view)
+  written.write('DELETE FROM t')
+  const slow = [open(), open(), open()]
+  const ended = Promise.allSettled(slow.map((one) => run(one, [ENDLESS], 600_000)))
+  expect(await rows(view, SUM)).toEqual([[13]])
+  for (const one of slow) one.close()
+  expect(await ended).toMatchObject(slow.map(() => ({ reason: { reason: 'moved' } })))
+})
+
+test('more views than a process keeps open still have their moments', async () => {
+  const all = []
+  for (let count = 0; count < 20; count += 1) {
+    all.push(open())
+    await rows(all[count] as PrivateView)
+    written.write('INSERT INTO t VALUES (1)')
+  }
+  for (const [at, view] of all.entries()) expect(await rows(view, SUM)).toEqual([[3 + at]])
+})
+
+test('a table of a module that views lack makes an estimate, which still shows an endless statement', async () => {
+  written.write('CREATE VIRTUAL TABLE f USING fts4("a b" TEXT, c, tokenize=porter)')
+  const view = open()
+  expect(await run(view, [SUM])).toMatchObject({ isEstimate: false })
+  const uses = [
+    'INSERT INTO f (docid, "a b") VALUES (1, 2)',
+    "SELECT offsets(f), snippet(f), * FROM f WHERE f MATCH 'a'",
+  ]
+  expect(await run(view, uses)).toMatchObject({ isEstimate: true, outcomes: [{ rows: [] }, { rows: [] }] })
+  await expect(run(view, [`${NUMBERS} INSERT INTO f SELECT i, i FROM c`], 200)).rejects.toMatchObject({
+    reason: 'timeout',
+  })
+})
+
+describe('a checkpoint', () => {
+  const checkpoint = (isRequired: boolean) =>
+    views.checkpoint(written.file.path, isRequired, async () => expect(written.checkpoint()).toEqual({ busy: 0 }))
+
+  test('waits for open views, and new ones wait for it', async () => {
+    const view = open()
+    const ran = checkpoint(false)
+    const pending = views.pendingCheckpoint(written.file.path)
+    view.close()
+    expect([pending === undefined, await ran, await pending]).toEqual([false, true, undefined])
+  })
+
+  test('is postponed by a view that stays; a required one ends only the views that writes have overtaken', async () => {
+    const [old, latest] = [open(), open(['INSERT INTO t VALUES (10)'])]
+    await rows(old)
+    written.write('INSERT INTO t VALUES (100)')
+    await rows(latest)
+    expect([await checkpoint(false), await rows(old, SUM)]).toEqual([false, [[3]]])
+    expect(await checkpoint(true)).toBe(true)
+    await expect(rows(old, SUM)).rejects.toMatchObject({ reason: 'outdated' })
+    expect(await rows(latest, SUM)).toEqual([[113]])
+  })
+})
