@@ -138,6 +138,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     processes,
     elections,
     releaseFile: (path) => Promise.all([reader.release(path), serving?.release(path), query.releaseFile(path)]),
+    betweenViews: (path, isRequired, take) => reader.views.checkpoint(path, isRequired, take),
     beforeVotersChange: (name, committed) => query.leases.beforeVotersChange(name, committed),
     pace: () => {
       const throttle = new Throttle(() => gates.quietMs())

@@ -13,6 +13,7 @@ import type { ReplicaDirectory } from './inspect.js'
 import type { SeedPace } from './seed-transfer.js'
 import type { Seeds } from './seeds.js'
 import type { SnapshotPolicy } from './snapshot-keeper.js'
+import type { BetweenViews } from './snapshots.js'
 
 /** Settings of a host. */
 export interface ReplicaHostInit {
@@ -45,6 +46,8 @@ export interface ReplicaPorts {
 export interface ReplicaHostComponents {
   /** Resolves when nobody reads a replica's SQLite file: until then its rqlited is neither stopped nor started. @default nobody does */
   readonly releaseFile?: (path: string) => Promise<unknown>
+  /** Fits snapshots between the private views of a file. @default there are none */
+  readonly betweenViews?: BetweenViews
   /** Each change of voters follows a `proveVoters`. That waits for this function, and fails with it. @default nothing to wait for */
   readonly beforeVotersChange?: (name: string, committed: RaftView) => Promise<void>
   /** Starts the elections of the replicas, and pauses idle leaders. @default Raft's timers start elections */

@@ -36,6 +36,12 @@ const LOOKS_PER_STATUS = 6
 /** What hinders one snapshot, such as a long read, may hinder the next: the pause doubles, up to this many looks. */
 const MOST_LOOKS_SKIPPED = 32
 
+/** Private views postpone a snapshot until the WAL has this many times its usual limit, or for so many looks. */
+const POSTPONED_MAX = { walTimes: 16, looks: 60 } as const
+
+/** Whether a snapshot has succeeded; or that it was not tried, because of private views. */
+export type SnapshotOutcome = boolean | 'postponed'
+
 export interface SnapshotKeeperInit extends Required<SnapshotPolicy> {
   readonly directory: string
   readonly client: RqliteClient
@@ -43,8 +49,8 @@ export interface SnapshotKeeperInit extends Required<SnapshotPolicy> {
   readonly restsAt?: () => number | undefined
   /** The history still needs the entries after this index. @default it needs none */
   readonly heldAfter?: () => number | undefined
-  /** Takes one. @returns whether that succeeded */
-  readonly take: () => Promise<boolean>
+  /** Takes one. @param isRequired whether it may end private views */
+  readonly take: (isRequired: boolean) => Promise<SnapshotOutcome>
   readonly signal: AbortSignal
 }
 
@@ -53,6 +59,7 @@ export const keepSnapshots = async (init: SnapshotKeeperInit): Promise<void> => 
   const { lookMs, signal, take } = init
   let skip = 0
   let failures = 0
+  let postponed = 0
   let syncedAtMs = 0
   /** The state of a resting replica that needed no snapshot. */
   let checked: string | undefined
@@ -73,7 +80,10 @@ export const keepSnapshots = async (init: SnapshotKeeperInit): Promise<void> => 
     checked = state
     if (!(await isDue(init, state !== undefined || look % LOOKS_PER_STATUS === 0))) continue
     checked = undefined
-    failures = (await take()) ? 0 : failures + 1
+    const isLarge = (await walSize(init.directory)) >= POSTPONED_MAX.walTimes * init.walBytes
+    const outcome = await take(isLarge || postponed >= POSTPONED_MAX.looks)
+    postponed = outcome === 'postponed' ? postponed + 1 : 0
+    failures = outcome === false ? failures + 1 : 0
     skip = failures === 0 ? 0 : Math.min(2 ** failures, MOST_LOOKS_SKIPPED)
   }
 }
@@ -92,14 +102,17 @@ const syncReceived = async (directory: string, syncedAtMs: number): Promise<numb
   }
 }
 
+const walSize = (directory: string): Promise<number> =>
+  stat(replicaFiles(directory).wal).then(
+    ({ size }) => size,
+    () => 0,
+  )
+
 const isDue = async (
   { directory, client, walBytes, entries, logBytes, heldBytes, heldAfter }: SnapshotKeeperInit,
   askIt: boolean,
 ): Promise<boolean> => {
-  const held = await stat(replicaFiles(directory).wal).then(
-    ({ size }) => size,
-    () => 0,
-  )
+  const held = await walSize(directory)
   if (held >= walBytes || (await logBudget(directory, { logBytes, heldBytes, heldAfter: heldAfter?.() })).isExceeded)
     return true
   if (!askIt) return false

@@ -6,9 +6,15 @@ import { hasConfigurationAfter } from '../internals/raft-log.js'
 import { snapshotIndexOnDisk } from '../internals/voters-on-disk.js'
 import { replicaFiles } from '../process/replica-files.js'
 import { freeLog, logBudget } from './log-budget.js'
-import { DEFAULT_SNAPSHOT_POLICY, keepSnapshots, type SnapshotPolicy } from './snapshot-keeper.js'
+import { DEFAULT_SNAPSHOT_POLICY, keepSnapshots, type SnapshotOutcome, type SnapshotPolicy } from './snapshot-keeper.js'
 import { type SnapshotOf, takeSnapshot } from './take-snapshot.js'
 import { viewOf } from './view-of.js'
+
+/**
+ * Calls `take` when that ends no private view of a SQLite file, or after a short wait if the snapshot is required.
+ * @returns whether it was called
+ */
+export type BetweenViews = (path: string, isRequired: boolean, take: () => Promise<void>) => Promise<boolean>
 
 export interface SnapshotsInit {
   readonly capabilities: RqliteCapabilities
@@ -16,6 +22,8 @@ export interface SnapshotsInit {
   readonly policy: Partial<SnapshotPolicy> | undefined
   /** Ends the reads of a SQLite file. @default nobody reads */
   readonly releaseFile?: (path: string) => Promise<unknown>
+  /** @default there are no views */
+  readonly betweenViews?: BetweenViews
   /** After which index the history still needs the entries of a replica. @default it needs none */
   readonly heldAfter?: (name: string) => number | undefined
 }
@@ -63,18 +71,40 @@ export class Snapshots {
    * @returns whether everything applied is in a snapshot then
    */
   take(subject: SnapshotSubject, entriesMax = Number.POSITIVE_INFINITY): Promise<boolean> {
-    return this.#take(subject, entriesMax, isChangeOfMembersLast)
+    return this.#required(subject, () => this.#take(subject, entriesMax, isChangeOfMembersLast))
   }
 
   /** Takes one also while committed writes wait to be applied. @returns whether that succeeded */
   takeAmidWrites(subject: SnapshotSubject): Promise<boolean> {
-    return this.#take(subject, Number.POSITIVE_INFINITY, (view) => isChangeOfMembersPending(subject.directory, view))
+    return this.#required(subject, () => this.#takeAmidWrites(subject))
   }
 
   /** Whether Raft would refuse one until the next command. */
   async isRefused({ directory, client }: SnapshotSubject): Promise<boolean> {
     const view = await viewOf(client)
     return view !== undefined && isChangeOfMembersPending(directory, view)
+  }
+
+  #takeAmidWrites(subject: SnapshotSubject): Promise<boolean> {
+    return this.#take(subject, Number.POSITIVE_INFINITY, (view) => isChangeOfMembersPending(subject.directory, view))
+  }
+
+  async #required(subject: SnapshotSubject, take: () => Promise<boolean>): Promise<boolean> {
+    return (await this.#betweenViews(subject, true, take)) === true
+  }
+
+  async #betweenViews(
+    { directory }: SnapshotSubject,
+    isRequired: boolean,
+    take: () => Promise<boolean>,
+  ): Promise<SnapshotOutcome> {
+    const { betweenViews } = this.#init
+    if (betweenViews === undefined) return take()
+    let outcome: SnapshotOutcome = 'postponed'
+    await betweenViews(replicaFiles(directory).database, isRequired, async () => {
+      outcome = await take()
+    })
+    return outcome
   }
 
   async #take(
@@ -126,10 +156,12 @@ export class Snapshots {
   keep(
     subject: SnapshotSubject,
     signal: AbortSignal,
-    inTurn: (work: () => Promise<boolean>) => Promise<boolean>,
+    inTurn: (work: () => Promise<SnapshotOutcome>) => Promise<SnapshotOutcome>,
   ): void {
     if (!this.#init.capabilities.failedSnapshotLeavesHole) return
-    const take = (): Promise<boolean> => inTurn(async () => signal.aborted || (await this.take(subject)))
+    const takeNow = (): Promise<boolean> => this.#takeAmidWrites(subject)
+    const take = (isRequired: boolean): Promise<SnapshotOutcome> =>
+      inTurn(async () => signal.aborted || (await this.#betweenViews(subject, isRequired, takeNow)))
     const heldAfter = (): number | undefined => this.#init.heldAfter?.(subject.name)
     void keepSnapshots({ ...this.#policy, ...subject, take, heldAfter, signal })
   }
