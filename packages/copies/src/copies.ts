@@ -110,6 +110,7 @@ export interface Copies {
   /**
    * Runs the statements of one request on a copy that is of no use afterwards.
    * @throws DbClusterError `DISK_FULL`; the signal's reason
+   * @deprecated Use `views` of a `FileReader`, which need no copy.
    */
   rehearse(about: RehearsalInit, options: Cancellable): Promise<Rehearsal>
 }

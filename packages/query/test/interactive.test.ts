@@ -1,33 +1,18 @@
-import { setTimeout as pause } from 'node:timers/promises'
 import type { InteractResult, Operation, RowsResult, SqlValue } from '@dbcluster/protocol'
-import type { Trial } from '@dbcluster/reader'
 import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals'
 import { startReplica, type TestReplica } from './support/rqlited.js'
-import { createWorld, recordOf, testReader, type World } from './support/world.js'
+import { createWorld, readerWithViews, recordOf, type World } from './support/world.js'
 
 let rqlited: TestReplica
 let world: World
-let hasCopies = true
+let hasViews = true
 
 beforeAll(async () => {
   rqlited = await startReplica()
-  const reader = testReader()
-  const { file } = rqlited.replica
-  // Its process must have started.
-  for (let trial: Trial | undefined; trial === undefined; trial?.drop()) {
-    trial = await reader.copy(file, true)
-    await pause(20)
-  }
-  const copy: typeof reader.copy = async (path, foreignKeys) => (hasCopies ? reader.copy(path, foreignKeys) : undefined)
   world = createWorld({
     replicas: { app_users: rqlited.replica },
     records: [recordOf('app_users')],
-    reader: {
-      read: (...job) => reader.read(...job),
-      readTogether: (...job) => reader.readTogether(...job),
-      schemaVersion: (of) => reader.schemaVersion(of),
-      copy,
-    },
+    reader: readerWithViews(() => hasViews),
   })
   for (const sql of [
     'CREATE TABLE accounts (owner TEXT PRIMARY KEY, amount INTEGER CHECK (amount >= 0))',
@@ -88,11 +73,14 @@ const RECEIVE = "UPDATE accounts SET amount = amount + 30 WHERE owner = 'bob'"
 const AMOUNTS = 'SELECT amount FROM accounts ORDER BY owner'
 
 describe.each([
-  ['on a copy', true],
+  ['on a view', true],
   ['through rqlited', false],
-])('tried %s', (_name, copies) => {
+])('tried %s', (_name, views) => {
   beforeAll(() => {
-    hasCopies = copies
+    hasViews = views
+  })
+  afterAll(() => {
+    hasViews = true
   })
 
   test('a transaction sees its own writes, and others see them after the commit', async () => {
@@ -253,18 +241,24 @@ describe.each([
     await expect(ask('f'.repeat(32))).rejects.toMatchObject({ hint: expect.stringContaining('look whether') })
   })
 
-  test('a statement that rqlited carries out in another way is not committed, and works the second time', async () => {
-    // The SQLite of the copy writes a REAL with more digits.
-    await execute("INSERT INTO notes (id, text) VALUES (7, '0.3')")
-    const attempt = async (): Promise<unknown> => {
-      const one = open()
-      await one.rows("DELETE FROM notes WHERE text = (0.1 + 0.2) || ''")
-      return one.commit()
-    }
-    if (copies) await expect(attempt()).rejects.toMatchObject({ code: 'SQLITE_BUSY_SNAPSHOT' })
-    expect(await read('SELECT id FROM notes')).toEqual([[7]])
-    await attempt()
-    expect(await read('SELECT id FROM notes')).toEqual([])
+  test('a REAL becomes the text that the commit stores', async () => {
+    const one = open()
+    expect(await one.rows("INSERT INTO notes (text) VALUES ((0.1 + 0.2) || '')", 'SELECT text FROM notes')).toEqual([
+      ['0.3'],
+    ])
+    await one.commit()
+    expect(await read('SELECT text FROM notes')).toEqual([['0.3']])
+  })
+
+  test.each([
+    ['a rollback', ['SAVEPOINT a', 'INSERT INTO notes (id) VALUES (8), (9)', 'ROLLBACK TO a']],
+    ['a failure', ['INSERT INTO notes (id) VALUES (8), (7)']],
+  ])('last_insert_rowid() and changes() after %s are those of the commit', async (_, undone) => {
+    const one = open()
+    await one.send(['INSERT INTO notes (id) VALUES (7)', ...undone])
+    const seen = await one.rows("UPDATE notes SET text = last_insert_rowid() || ' ' || changes() RETURNING text")
+    await one.commit()
+    expect([seen, await read('SELECT text FROM notes')]).toEqual([[['7 1']], [['7 1']]])
   })
 })
 

@@ -1,31 +1,18 @@
-import { setTimeout as pause } from 'node:timers/promises'
 import { DbClusterError, type InteractResult, type RowsResult, type WriteResult } from '@dbcluster/protocol'
-import type { Trial } from '@dbcluster/reader'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
 import { startReplica, type TestReplica } from './support/rqlited.js'
-import { createWorld, recordOf, testReader, type World } from './support/world.js'
+import { createWorld, readerWithViews, recordOf, type World } from './support/world.js'
 
 let rqlited: TestReplica
 let world: World
-let hasCopies = true
+let hasViews = true
 
 beforeAll(async () => {
   rqlited = await startReplica()
-  const reader = testReader()
-  // Its process must have started.
-  for (let trial: Trial | undefined; trial === undefined; trial?.drop()) {
-    trial = await reader.copy(rqlited.replica.file, true)
-    await pause(20)
-  }
   world = createWorld({
     replicas: { app_users: rqlited.replica },
     records: [recordOf('app_users')],
-    reader: {
-      read: (...job) => reader.read(...job),
-      readTogether: (...job) => reader.readTogether(...job),
-      schemaVersion: (of) => reader.schemaVersion(of),
-      copy: async (...source) => (hasCopies ? reader.copy(...source) : undefined),
-    },
+    reader: readerWithViews(() => hasViews),
   })
 })
 afterAll(async () => {
@@ -77,11 +64,14 @@ beforeEach(() =>
 )
 
 describe.each([
-  ['on a copy', true],
+  ['on a view', true],
   ['through rqlited', false],
-])('an open transaction without foreign keys, tried %s,', (_name, copies) => {
+])('an open transaction without foreign keys, tried %s,', (_name, views) => {
   beforeAll(() => {
-    hasCopies = copies
+    hasViews = views
+  })
+  afterAll(() => {
+    hasViews = true
   })
 
   test('rebuilds a table and checks it, in one request', async () => {
@@ -180,4 +170,13 @@ test('the field waits until all members know it', async () => {
   await expect(older.result({ op: 'interact', database, statements: [], foreignKeys: false })).rejects.toMatchObject({
     code: 'UPGRADE_REQUIRED',
   })
+})
+
+test('changes() in a transaction without foreign keys counts the rows of the write before it', async () => {
+  const NOTE = 'INSERT INTO counted VALUES (changes())'
+  await open()(
+    ['CREATE TABLE counted (n)', 'DELETE FROM counted', NOTE, 'INSERT INTO counted VALUES (7), (8)', NOTE],
+    'commit',
+  )
+  expect((await read('SELECT n FROM counted')).flat()).toEqual([0, 7, 8, 2])
 })

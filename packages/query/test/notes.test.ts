@@ -204,11 +204,6 @@ describe('trials', () => {
     expect(await node.history()).toEqual(committed)
   })
 
-  test('of a batch are left out', async () => {
-    await node.run(batch('UPDATE t SET n = random()', 'DELETE FROM child'))
-    expect(await kept()).toEqual([2])
-  })
-
   test('that set foreign keys, or end their own transaction, are kept and not shown', async () => {
     await interact(node, ["INSERT OR ROLLBACK INTO t (name) VALUES ('a')"])
     expect(await kept()).toEqual([2])

@@ -1,7 +1,7 @@
 import type { Operation, RowsResult, SqlValue, StatementResult, TableSchema, WriteResult } from '@dbcluster/protocol'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { startReplica, type TestReplica } from './support/rqlited.js'
-import { createWorld, recordOf, type World } from './support/world.js'
+import { createWorld, readerWithViews, recordOf, type World } from './support/world.js'
 
 let rqlited: TestReplica
 let world: World
@@ -321,7 +321,12 @@ describe('what cannot be answered', () => {
 
   test('a write that runs longer than its caller waits has an unknown outcome', async () => {
     // It runs for seconds; what precedes the sending (a look at the schema) takes milliseconds, on a busy machine too.
-    // It does not read itself: such a write would first run on a copy, and time out there.
+    // With views, it would time out in its trial.
+    const world = createWorld({
+      replicas: { app_users: rqlited.replica },
+      records: [recordOf('app_users')],
+      reader: readerWithViews(() => false),
+    })
     const sql = `INSERT INTO keyed SELECT 'slow' || max(i), 0 FROM
       (WITH n(i) AS (VALUES (1), (2), (3), (4), (5), (6), (7), (8), (9), (10), (11), (12), (13))
         SELECT a.i + b.i AS i FROM n a, n b, n c, n d, n e, n f, n g)`

@@ -19,7 +19,7 @@ export type { FileConnection } from './checks/lab.js'
 export { selectRqlited } from './checks/select-rqlited.js'
 export { type Outcome, outcomeOf } from './client/request-error.js'
 export { createRqliteClient, type RqliteClient, type RqliteClientInit } from './client/rqlite-client.js'
-export { ASSERT_EMPTY, SEAL_GUARD, SEAL_STATEMENTS, sealGuard, storeSeal } from './client/seal.js'
+export { ASSERT_EMPTY, mentionsSeal, SEAL_GUARD, SEAL_STATEMENTS, sealGuard, storeSeal } from './client/seal.js'
 export type {
   CallOptions,
   ExecuteOptions,

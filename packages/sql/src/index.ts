@@ -61,6 +61,7 @@ export {
   oldestVersion,
   READER_ENGINE,
   readBuild,
+  VIEW_ENGINE,
 } from './dialect/engine.js'
 export { explainDialect } from './dialect/errors.js'
 export { decodeExactRows, type ExactRead, wrapForExactValues } from './exact-values.js'

@@ -42,7 +42,7 @@ export interface CheckedStatement {
   readonly writtenSql?: string
   /** A write before its rewrite, for the history. @default this statement */
   readonly given?: Pick<CheckedStatement, 'plan' | 'args'>
-  /** Why rqlited cannot run it. It fails with this, and its batch goes on. */
+  /** Why rqlited cannot run this statement of a batch, or a view this read. The others run without it. */
   readonly refusal?: DbClusterError
   /** The size of the random values for its rows. It fails if it has more rows than values. */
   readonly drawnBytes?: number
@@ -50,7 +50,7 @@ export interface CheckedStatement {
   readonly isReliedOn?: boolean
   /** A definition of a batch that has failed in a trial. */
   readonly willFail?: boolean
-  /** How many rows it changed when it was tried on a copy of the database. */
+  /** How many rows it changed when its open transaction ran it. */
   readonly changed?: number | undefined
   /** Its time, its random bytes and what its attempts have shown, the same at each call. @default those of the moment in which it runs */
   readonly moment?: () => Pick<DeterminismContext, 'nowMs' | 'randomBytes'> & { readonly lessons?: Lessons }

@@ -49,14 +49,14 @@ export interface DatabaseComponents {
   readonly network: QueryNetwork
   readonly replicas: LocalReplicas
   readonly copies: Copies
-  /** For files that are imported, exported or rehearsed on. */
+  /** For files that are imported or exported, and for the pages of private views. */
   readonly transfersDirectory: string
   /**
    * Reads the files of replicas. Without `readTogether`, rqlited runs the requests that have several reads. Without `applicationId`,
-   * only the leader's node answers `weak` reads.
+   * only the leader's node answers `weak` reads. Without `views`, writes get no trial, and rqlited runs open transactions.
    */
-  readonly reader: Pick<FileReader, 'read' | 'schemaVersion' | 'copy'> &
-    Partial<Pick<FileReader, 'readTogether' | 'applicationId'>>
+  readonly reader: Pick<FileReader, 'read' | 'schemaVersion'> &
+    Partial<Pick<FileReader, 'readTogether' | 'applicationId' | 'views' | 'copy'>>
   /** From `openLeaseMemory`. Without it, this node takes no part in standing leases, and polls rqlited for its `weak` reads. */
   readonly leaseMemory?: LeaseMemory
   /** One gate in front of each replica here. */

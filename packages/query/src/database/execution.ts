@@ -6,7 +6,7 @@ import type { LocalDatabase } from './local-database.js'
 import type { SizeLimit } from './writes/size-limit.js'
 
 /** One operation on the replica of this node. */
-export interface Execution extends Pick<DatabaseComponents, 'planner' | 'limits' | 'reader'> {
+export interface Execution extends Pick<DatabaseComponents, 'planner' | 'limits' | 'reader' | 'transfersDirectory'> {
   /** Every statement that may go to rqlited passes it. */
   readonly dialect: Dialect
   readonly database: LocalDatabase

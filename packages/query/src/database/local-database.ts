@@ -43,8 +43,8 @@ export class LocalDatabase {
   readonly group = new GroupCommit((statements, options) => this.commit(statements, options))
   readonly schema = new SchemaCache()
   readonly size = new SizeWatch()
-  /** False after rqlited has given another result than a copy in memory. Open transactions take no copies then. */
-  trustsCopies = true
+  /** Transactions that begin before this time, by `monotonicMs`, get the results of their writes from rqlited. */
+  distrustsViewsUntilMs = 0
 
   readonly #components: DatabaseComponents
   readonly #notebook: Notebook
@@ -136,7 +136,7 @@ export class LocalDatabase {
 
   /**
    * Sends statements that write, as one entry of the Raft log. No other code sends writes. If a result of a transaction has an
-   * error, nothing was applied: open transactions try their statements that way.
+   * error, nothing was applied.
    * @throws DbClusterError `OUTCOME_UNKNOWN` if they may have been applied; `RESULT_TOO_LARGE` if they were; `DATABASE_READ_ONLY`
    */
   commit(statements: readonly RqliteStatement[], options: CommitOptions): Promise<readonly RqliteResult[]> {

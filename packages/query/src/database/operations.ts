@@ -1,6 +1,6 @@
 import type { Deadline } from '@dbcluster/base'
 import { type DatabaseRecord, type DataOperation, DbClusterError, type Principal } from '@dbcluster/protocol'
-import { type Dialect, plannerWithoutForeignKeys } from '@dbcluster/sql'
+import { type Dialect, plannerWithoutForeignKeys, VIEW_ENGINE } from '@dbcluster/sql'
 import type { CheckedOperation } from './check-statements.js'
 import type { DatabaseComponents } from './components.js'
 import type { Execution } from './execution.js'
@@ -12,11 +12,8 @@ import { type ReadSource, read } from './reads/read.js'
 import { readForWrite } from './reads/read-for-write.js'
 import { readThroughRqlited } from './reads/read-through-rqlited.js'
 import { sizeLimitOf } from './restrictions.js'
-import { transactionResult } from './results.js'
 import { Transactions } from './transactions/transactions.js'
-import { withExactCodes } from './writes/exact-codes.js'
-import { needsCheck, Rehearsals } from './writes/rehearse.js'
-import { runWrites } from './writes/run-writes.js'
+import { checkWrites, runWrites } from './writes/run-writes.js'
 import { USED_BYTES } from './writes/size-limit.js'
 
 /** An operation on the rows or the schema of a database, with its checked statements. */
@@ -33,15 +30,13 @@ export class Operations {
   readonly #databases: LocalDatabases
   readonly #dialect: Dialect
   readonly #scheduler = new FairScheduler(() => performance.now())
-  readonly #rehearsals: Rehearsals
   readonly #transactions: Transactions
 
   constructor(components: DatabaseComponents, databases: LocalDatabases, dialect: Dialect) {
     this.#components = components
     this.#databases = databases
     this.#dialect = dialect
-    this.#rehearsals = new Rehearsals(components)
-    this.#transactions = new Transactions({ gates: components.gates, rehearsals: this.#rehearsals })
+    this.#transactions = new Transactions({ gates: components.gates, viewDialect: dialect.forEngine(VIEW_ENGINE) })
   }
 
   /**
@@ -99,17 +94,9 @@ export class Operations {
   async #write({ operation, principal }: DataRequest, execution: Execution): Promise<unknown> {
     if (operation.op === 'export' || operation.op === 'interact' || operation.op === 'schema')
       throw new DbClusterError('INTERNAL', `${operation.op} is not a write`)
-    const { database, statements, deadline, limits } = execution
-    const isMigration = operation.op === 'transaction' && operation.foreignKeys === false
-    if (needsCheck(statements, { isMigration, known: 0 })) {
-      const failed = await this.#rehearsals.check(execution, { isMigration, known: 0 })
-      if (isMigration && failed !== undefined)
-        return transactionResult(
-          await withExactCodes(execution, failed, true),
-          { limits, isApplied: false },
-          operation.reportsFailure === true,
-        )
-    }
+    const { database, deadline } = execution
+    const failed = await checkWrites(execution, operation)
+    if (failed !== undefined) return failed
     // The lock comes first. A write that waits for a transaction must not hold the slot that the transaction needs to end.
     const unlock = await database.writeLock.acquire('shared', deadline)
     try {
@@ -121,7 +108,7 @@ export class Operations {
   }
 
   #execution({ record, statements, deadline, principal }: DataRequest, viaFollower: boolean): Execution {
-    const { planner, limits, reader, coordinator } = this.#components
+    const { planner, limits, reader, coordinator, transfersDirectory } = this.#components
     const { level } = coordinator
     const { clusterId, foreignKeys } = record.decree
     const database = this.#databases.get(record.name)
@@ -132,6 +119,7 @@ export class Operations {
       dialect,
       limits,
       reader,
+      transfersDirectory,
       database,
       clusterId,
       caller: principal.subject,

@@ -21,6 +21,15 @@ export interface ResultCheck {
 /** The bytes of a value beside its content, about as in CBOR. */
 const VALUE_BYTES = 9
 
+/** The first error among outcomes, and its index. */
+export const firstFailure = (
+  outcomes: readonly StatementOutcome[],
+): { readonly at: number; readonly error: DbClusterError } | undefined => {
+  const at = outcomes.findIndex((outcome) => 'error' in outcome)
+  const outcome = outcomes[at]
+  return outcome !== undefined && 'error' in outcome ? { at, error: outcome.error } : undefined
+}
+
 /** The result of a request with one statement. @throws DbClusterError why it failed */
 export const onlyResult = (outcomes: readonly StatementOutcome[], check: ResultCheck): WriteResult => {
   const [outcome] = outcomes as readonly [StatementOutcome]

@@ -1,21 +1,13 @@
-import { setTimeout as pause } from 'node:timers/promises'
 import type { InteractResult, RowsResult, SqlValue, StatementResult, WriteResult } from '@dbcluster/protocol'
-import type { Trial } from '@dbcluster/reader'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
 import { startReplica, type TestReplica } from '../support/rqlited.js'
-import { createWorld, recordOf, testReader, type World } from '../support/world.js'
+import { createWorld, recordOf, type World } from '../support/world.js'
 
 let rqlited: TestReplica
 let world: World
 beforeAll(async () => {
   rqlited = await startReplica()
-  const reader = testReader()
-  // The process for copies must have started.
-  for (let trial: Trial | undefined; trial === undefined; trial?.drop()) {
-    trial = await reader.copy(rqlited.replica.file, true)
-    await pause(20)
-  }
-  world = createWorld({ replicas: { app_users: rqlited.replica }, records: [recordOf('app_users')], reader })
+  world = createWorld({ replicas: { app_users: rqlited.replica }, records: [recordOf('app_users')] })
 })
 afterAll(async () => {
   await world.service.drain()
@@ -273,7 +265,7 @@ test('a SELECT * of a batch works although a deferred foreign key has kept anoth
   )
   await batch('INSERT INTO parent VALUES (1)', 'INSERT INTO child VALUES (1)')
   const results = await together({ op: 'batch' }, ['DROP TABLE parent', 'SELECT * FROM child', 'SELECT * FROM parent'])
-  expect(results).toMatchObject([{ error: {} }, { rows: [[1]] }, { error: { code: 'SQLITE_SCHEMA' } }])
+  expect(results).toMatchObject([{ error: {} }, { rows: [[1]] }, { rows: [[1]] }])
 })
 
 test('a batch with many failures still has enough random values', async () => {

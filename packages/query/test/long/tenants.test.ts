@@ -1,4 +1,4 @@
-import type { InteractResult, Operation, OperationResults } from '@dbcluster/protocol'
+import type { Operation, OperationResults } from '@dbcluster/protocol'
 import type { RqliteClient } from '@dbcluster/rqlite'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
 import { startReplica, type TestReplica } from '../support/rqlited.js'
@@ -8,7 +8,6 @@ let rqlited: TestReplica
 let world: World
 /** The statements that went into the Raft log. */
 let logged: string[] = []
-let rehearsals = 0
 
 const database = 'users'
 const statementsOf = (sqls: readonly string[]) => sqls.map((sql) => ({ sql }))
@@ -37,7 +36,6 @@ beforeAll(async () => {
     records: [recordOf('app_users')],
     limits: { resultBytesMax: 4_000_000 },
   })
-  // Too large for a copy in memory.
   await client.execute(
     statementsOf([
       'CREATE TABLE notes (n)',
@@ -46,12 +44,6 @@ beforeAll(async () => {
       `CREATE VIEW endless AS ${ENDLESS}`,
     ]),
   )
-  const { copies } = world.components
-  const { rehearse } = copies
-  copies.rehearse = (...given) => {
-    rehearsals += 1
-    return rehearse(...given)
-  }
 })
 afterAll(async () => {
   await world.service.drain()
@@ -59,7 +51,6 @@ afterAll(async () => {
 })
 beforeEach(() => {
   logged = []
-  rehearsals = 0
 })
 
 describe('a request that only reads never enters the Raft log', () => {
@@ -109,17 +100,9 @@ describe('a request that only reads never enters the Raft log', () => {
       { rows: [[3]] },
     ])
   })
-
-  test('an open transaction notices that others have written between two reads', async () => {
-    const read = many('interact', 'SELECT count(*) FROM notes')
-    const { transaction = '' } = await world.result<InteractResult>(read)
-    await world.result(execute(WRITE))
-    const again = await world.ask({ ...read, transaction } as Operation)
-    expect(again).toMatchObject({ error: { code: 'SQLITE_BUSY_SNAPSHOT' } })
-  })
 })
 
-describe('what may take long is tried on a copy, and never reaches the log if it does not end there', () => {
+describe('what may take long is tried on a view, and never reaches the log if it does not end there', () => {
   const JOIN = 'SELECT count(*) FROM large a, large b, large c'
   test.each<readonly [string, Operation]>([
     ['behind a statement that fails', many('batch', 'INSERT INTO missing VALUES (1)', `INSERT INTO notes ${ENDLESS}`)],
@@ -151,20 +134,7 @@ describe('what may take long is tried on a copy, and never reaches the log if it
     expect([logged, JSON.stringify(answer)]).toEqual([[], expect.stringContaining('RESULT_TOO_LARGE')])
   })
 
-  test('everyday statements need no copy', async () => {
-    const everyday = [
-      'CREATE TABLE IF NOT EXISTS notes (n)',
-      'UPDATE large SET n = n WHERE id IN (SELECT n FROM notes)',
-      'INSERT INTO notes SELECT large.n FROM notes JOIN large ON large.id = notes.n',
-      "INSERT INTO notes SELECT value FROM json_each('[1]')",
-      'SELECT count(*), (SELECT max(n) FROM notes) FROM large',
-      ...Array(100).fill('UPDATE large SET n = n WHERE id = 1'),
-    ]
-    await world.result(many('transaction', ...everyday))
-    expect(rehearsals).toBe(0)
-  })
-
-  test('a statement that ends on the copy is applied', async () => {
+  test('a statement that ends on the view is applied', async () => {
     await world.result(execute('DELETE FROM notes'))
     await world.result(many('batch', WRITE, 'INSERT INTO notes SELECT count(*) FROM notes a, notes b'))
     const { rows } = await world.result<OperationResults['query']>({
@@ -172,6 +142,6 @@ describe('what may take long is tried on a copy, and never reaches the log if it
       database,
       statement: { sql: 'SELECT n FROM notes' },
     })
-    expect([rehearsals, rows]).toEqual([1, [[1], [1]]])
+    expect(rows).toEqual([[1], [1]])
   })
 })

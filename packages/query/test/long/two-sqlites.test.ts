@@ -102,12 +102,11 @@ test.each([
 })
 
 describe('a function that rqlited lacks', () => {
-  test('is refused at its statement in an open transaction, and works in a read before the first write', async () => {
+  test('is refused at its statement in an open transaction, and works in its reads', async () => {
     const read = { sql: 'SELECT sqrt(n * -4) FROM t' }
     expect(await tryOut(read)).toMatchObject({ results: [{ rows: [[2]] }] })
     expect(await tryOut({ sql: 'UPDATE t SET n = n RETURNING n' }, read)).toMatchObject({
-      results: [{}],
-      failure: REFUSED,
+      results: [{}, { rows: [[2]] }],
     })
     expect(await tryOut({ sql: 'UPDATE t SET n = sqrt(price)' })).toMatchObject({ results: [], failure: REFUSED })
   })

@@ -1,4 +1,3 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import {
   asReal,
   type ErrorBody,
@@ -21,7 +20,7 @@ const BYTES = Uint8Array.of(0, 255)
 let rqlited: TestReplica
 let world: World
 /** What the reader of the node can do. */
-const reading = { hasCopies: false, isDamaged: false, lookups: 0 }
+const reading = { hasViews: true, isDamaged: false, lookups: 0 }
 
 beforeAll(async () => {
   rqlited = await startReplica()
@@ -37,14 +36,8 @@ beforeAll(async () => {
       read: async (job, caller) => (job.schema ? undefined : checkFile()) ?? reader.read(job, caller),
       readTogether: async (job, caller) => (job.schema ? undefined : checkFile()) ?? reader.readTogether(job, caller),
       schemaVersion: (file) => reader.schemaVersion(file),
-      copy: async (...source) => {
-        // The first call only starts the process.
-        while (reading.hasCopies) {
-          const copy = await reader.copy(...source)
-          if (copy !== undefined) return copy
-          await delay(20)
-        }
-        return undefined
+      get views() {
+        return (reading.hasViews ? reader.views : undefined) as typeof reader.views
       },
     },
   })
@@ -78,11 +71,12 @@ const afterSetup =
 
 /** The commit sends all writes once more. */
 const inOpenTransaction =
-  (hasCopies: boolean): Way =>
+  (hasViews: boolean): Way =>
   async (setup, last) => {
-    reading.hasCopies = hasCopies
+    reading.hasViews = hasViews
     const open = await world.result<InteractResult>({ op: 'interact', database, statements: [WRITE, ...setup, last] })
     await world.result({ op: 'interact', database, transaction: open.transaction ?? '', statements: [], end: 'commit' })
+    reading.hasViews = true
     return open.failure === undefined ? open.results.at(-1) : { error: open.failure }
   }
 
@@ -93,8 +87,8 @@ const WAYS: Readonly<Record<string, Way>> = {
   'in a batch with its definitions': (setup, last) => run({ op: 'batch', statements: [WRITE, ...setup, last] }),
   'in a transaction with its definitions': (setup, last) =>
     run({ op: 'transaction', statements: [WRITE, ...setup, last] }),
-  'in an open transaction': inOpenTransaction(false),
-  'in an open transaction with a copy': inOpenTransaction(true),
+  'in an open transaction without a view': inOpenTransaction(false),
+  'in an open transaction': inOpenTransaction(true),
 }
 
 let tables = 0

@@ -43,7 +43,7 @@ export interface NotedInit {
   readonly maxSizeBytes?: number
 }
 
-/** The write path of a node, and the entries that it has sent to a real rqlited. rqlited runs all trials. */
+/** The write path of a node, and the entries that it has sent to a real rqlited. It has no views, so rqlited runs all trials. */
 export const notedDatabase = (replica: HostedReplica, init: NotedInit) => {
   const entries: LogEntry[] = []
   const client: HostedReplica['client'] = {

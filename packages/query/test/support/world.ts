@@ -101,6 +101,16 @@ export const testReader = (): FileReader => {
   return reader
 }
 
+/** That reader, with private views only while `hasViews` says so. Without them, open transactions take their fallback. */
+export const readerWithViews = (hasViews: () => boolean): QueryComponents['reader'] => ({
+  read: (...job) => testReader().read(...job),
+  readTogether: (...job) => testReader().readTogether(...job),
+  schemaVersion: (file) => testReader().schemaVersion(file),
+  get views() {
+    return (hasViews() ? testReader().views : undefined) as FileReader['views']
+  },
+})
+
 let copies: Copies | undefined
 
 const testCopies = (): Copies => {

@@ -44,6 +44,9 @@ export const SEAL_STATEMENTS: readonly { readonly sql: string; readonly assert?:
 /** A query that fails in a database with the final seal, and has no rows in any other. */
 export const SEAL_GUARD = `SELECT json_extract('{}', '${SEALED_MARKER}' || user_version) ${IF_SEALED}`
 
+/** Whether this may be the error of {@link sealGuard}. Only a request to rqlited confirms that. */
+export const mentionsSeal = (message: string): boolean => message.includes(SEALED_MARKER)
+
 /**
  * Fails a whole request if {@link sealGuard} has stopped a statement. A sealed database has no tables, so nothing else was applied.
  * @param read reads from the replica that ran the request
@@ -55,7 +58,7 @@ export const refuseIfSealed = async (
   read: (sql: string) => Promise<RqliteResult['rows']>,
   onSealed: ((isPending: boolean) => void) | undefined,
 ): Promise<void> => {
-  const message = results.find(({ error }) => error?.message.includes(SEALED_MARKER))?.error?.message
+  const message = results.find(({ error }) => mentionsSeal(error?.message ?? ''))?.error?.message
   if (message === undefined) return
   // The replacement may have stopped the replica already.
   const rows = await read(`SELECT NULL ${IF_SEALED} UNION ALL SELECT substr(name, 1, 32) ${SEALS}`).catch(

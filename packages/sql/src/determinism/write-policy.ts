@@ -35,7 +35,7 @@ export interface DeterminismContext {
   readonly randomGuessBytes?: number | undefined
   /** More rows for some parts of the statement, by the numbering that `shortageIn` has named. */
   readonly randomNeeds?: ReadonlyMap<number, number> | undefined
-  /** Leaves `random()` and `randomblob()` to SQLite, for a statement that runs on a copy only. @default false */
+  /** Leaves `random()` and `randomblob()` to SQLite, for a statement that runs on a private view only. @default false */
   readonly keepsRandom?: boolean | undefined
   /** The level of the network: older nodes must be able to use what is stored. @default the newest */
   readonly level?: number | undefined

@@ -7,7 +7,7 @@ import { asciiLower } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
 import { refusal } from '../refusals.js'
 import { type Engine, isOlder, OLDEST_ENGINE } from './engine.js'
-import { unsupported } from './errors.js'
+import { mayFindFalseNull, unsupported } from './errors.js'
 import { checkHiddenDefaults } from './hidden-defaults.js'
 import { MAY_LACK, mayDiffer, shapeOf } from './quick-tests.js'
 import { type Rewritten, rewriteStatement } from './rewrite-statement.js'
@@ -42,6 +42,11 @@ export class Dialect {
 
   constructor(init: DialectInit) {
     this.#init = init
+  }
+
+  /** The dialect for another SQLite than that of rqlited. */
+  forEngine(engine: Engine): Dialect {
+    return new Dialect({ ...this.#init, engine: () => engine })
   }
 
   /** What all rqliteds can do. */
@@ -94,9 +99,11 @@ export class Dialect {
     return renewIndexes(plan, schema, (index) => this.#rewritten(index, [], schema).plan)
   }
 
-  /** Whether rqlited may fail to compile these writes, although the SQLite that answers reads would run them. */
+  /** Whether rqlited may refuse these writes, although a private view would run them. */
   mayNotCompile(plans: readonly StatementPlan[], { definitions = [] }: KnownSchema): boolean {
-    if (plans.some(({ sql }) => shapeOf(sql).depth > DEPTH_MAX) && isOlder(this.engine().version, '3.46.0')) return true
+    const meetsOldFault = (plan: StatementPlan): boolean =>
+      shapeOf(plan.sql).depth > DEPTH_MAX || mayFindFalseNull(plan, definitions)
+    if (plans.some(meetsOldFault) && isOlder(this.engine().version, '3.46.0')) return true
     const callers = this.#callers(definitions)
     if (callers.length === 0) return false
     const engine = this.engine()

@@ -12,6 +12,9 @@ export const OLDEST_ENGINE: Engine = { version: undefined, options: [] }
 /** The SQLite that answers reads, and loads files. */
 export const READER_ENGINE: Engine = { version: '3.53.4', options: ['geopoly', 'math', 'percentile', 'soundex'] }
 
+/** The SQLite of private views. */
+export const VIEW_ENGINE: Engine = { version: '3.50.4', options: READER_ENGINE.options }
+
 /** What all of these engines can do. */
 export const commonEngine = (engines: readonly Engine[]): Engine => ({
   version: oldestVersion(engines.map(({ version }) => version)),

@@ -1,4 +1,5 @@
 import { DbClusterError } from '@dbcluster/protocol'
+import { type SchemaRow, sameName } from '../determinism/table-definition.js'
 import { hasPhrase } from '../find-code.js'
 import type { StatementPlan } from '../plan.js'
 import { OLDEST_ENGINE } from './engine.js'
@@ -29,6 +30,16 @@ const isFalseNull = (message: string, { verb, sql }: StatementPlan): boolean =>
   message === 'NOT NULL constraint failed' &&
   verb === 'ALTER TABLE' &&
   !(hasPhrase(sql, 'AS (') && hasPhrase(sql, 'NOT NULL'))
+
+/** Whether a statement can meet that fault. @param definitions those of the database */
+export const mayFindFalseNull = (
+  { verb, sql, target = '' }: StatementPlan,
+  definitions: readonly SchemaRow[],
+): boolean => {
+  if (verb !== 'ALTER TABLE') return false
+  const texts = `${sql} ${definitions.find(({ name }) => sameName(name, target))?.sql}`
+  return [/\b(?:check|as|strict)\b/i, /\bdefault\s*\(?[-+\d]*[.e]/i, /\bnull\b/i].every((needed) => needed.test(texts))
+}
 
 const FALSE_NULL = unsupported(
   'this ADD COLUMN in a table whose older rows get the REAL default of a NOT NULL column',

@@ -12,14 +12,13 @@ import { isRefusal, readSqlPage } from '../support/sql/sql-page.js'
 const STATEMENTS = Number(process.env.DBCLUSTER_TEST_STATEMENTS ?? 1_700 * REPEAT)
 /** `DBCLUSTER_TEST_SEED=17 DBCLUSTER_TEST_STATEMENTS=1` repeats one scenario. */
 const FIRST_SEED = Number(process.env.DBCLUSTER_TEST_SEED ?? 1)
-/** After this many scenarios, the replicas are compared. The rows that are kept for it stay below 2 MiB. */
+/** After this many scenarios, the replicas are compared. */
 const SEEDS_PER_ROUND = 200
 const SHRINK_LIMIT_MS = 120_000
 const LIMIT_MS = 900_000 + STATEMENTS * 300
 
-const DATABASES = ['large', 'small-1', 'small-2', 'small-3']
-/** Open transactions take much longer in the large database, so it gets few seeds. */
-const databaseOf = (seed: number): string | undefined => DATABASES[seed % 13 === 1 ? 0 : 1 + (seed % 3)]
+const DATABASES = ['lane-1', 'lane-2', 'lane-3']
+const databaseOf = (seed: number): string | undefined => DATABASES[seed % DATABASES.length]
 
 let cluster: TestCluster
 let lanes: readonly Lane[]
@@ -38,7 +37,7 @@ beforeAll(async () => {
         database,
       ),
   )
-  for (const lane of lanes) await lane.create({ isLarge: lane.database === 'large' })
+  for (const lane of lanes) await lane.create()
 })
 afterAll(() => cluster?.stop())
 

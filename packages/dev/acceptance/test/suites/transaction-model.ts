@@ -8,8 +8,11 @@ import { judge } from '../support/transactions/judge.js'
 import { type Driver, libsqlDriver, type Played, play, sdkDriver } from '../support/transactions/play.js'
 import { type Api, DUMP, RESET, SCHEMA, type Script, scriptsOf } from '../support/transactions/scripts.js'
 
-/** Nodes try the transactions of a small database on a copy in memory, and those of a larger one through rqlited. */
-const BALLAST = 'CREATE TABLE ballast AS SELECT zeroblob(3000000)'
+/** Private views lack FTS4. So a transaction takes the fallback from its first insert into `notes` on. */
+const FALLBACK = [
+  'CREATE VIRTUAL TABLE words USING fts4(n)',
+  'CREATE TRIGGER indexed AFTER INSERT ON notes BEGIN INSERT INTO words VALUES (new.n); END',
+]
 
 interface ModelInit {
   /** Each round is one test. @default 1 */
@@ -18,7 +21,7 @@ interface ModelInit {
   readonly seeds: number
   /** @default 0 */
   readonly firstSeed?: number
-  /** Databases on which seeds are played side by side. Even seeds get small ones. */
+  /** Databases on which seeds are played side by side. Odd seeds get the fallback. */
   readonly databases: number
 }
 
@@ -56,9 +59,9 @@ export const testTransactionModel = (cluster: () => TestCluster, init: ModelInit
 type Table = Awaited<ReturnType<typeof openTable>>
 
 /** A database with the model's tables, and the ways to it. */
-const openTable = async (cluster: TestCluster, name: string, isLarge: boolean) => {
+const openTable = async (cluster: TestCluster, name: string, hasFallback: boolean) => {
   const database = await eventually(`${name} is created`, () => cluster.client().database(name))
-  await database.transaction([...SCHEMA, ...(isLarge ? [BALLAST] : [])])
+  await database.transaction([...SCHEMA, ...(hasFallback ? FALLBACK : [])])
   const overHttp = await cluster.httpClient().database(name)
   const urls = [cluster.gateway.url, ...cluster.nodes.map(({ url }) => url)]
   let used = 0

@@ -15,7 +15,7 @@ export const readStatement = (...read: Parameters<typeof boundRead>): ReadStatem
  * A checked read with its arguments, as SQLite takes them: named parameters by name, all others in their order.
  * @throws DbClusterError `INVALID_VALUE` for arguments that do not fit
  */
-export const boundRead = (
+const boundRead = (
   plan: StatementPlan,
   args: SqlArgs | undefined,
   { types: withTypes = false }: Pick<Statement, 'types'> = {},
@@ -57,7 +57,7 @@ const withWholeTexts = (
 const PAST = ['last_insert_rowid', 'changes', 'total_changes']
 
 /** What an earlier request did: each has a connection of its own, where these functions give 0. */
-const refusePast = (sql: string): void => {
+export const refusePast = (sql: string): void => {
   const name = firstCallOf(sql, PAST, { withoutArguments: true })
   if (name === undefined) return
   throw new DbClusterError('NONDETERMINISTIC_SQL', `${name}() knows nothing of earlier requests`, {

@@ -99,7 +99,8 @@ const failedRead = (
   }
 }
 
-const fileInUse = (why: string): DbClusterError =>
+/** The error for a read that has met the start or stop of rqlited. The router retries it. */
+export const fileInUse = (why: string): DbClusterError =>
   new DbClusterError('DATABASE_UNAVAILABLE', `the replica on this node is starting or stopping: ${why}`, {
     hint: 'send it again',
   })

@@ -1,19 +1,16 @@
-import { DbClusterError, type JsonRows, type SqlValue, valuesOf } from '@dbcluster/protocol'
-import type { ReadStatement, Trial } from '@dbcluster/reader'
+import { monotonicMs } from '@dbcluster/base'
+import { DbClusterError } from '@dbcluster/protocol'
 import type { CheckedStatement } from '../check-statements.js'
 import type { Execution } from '../execution.js'
-import type { SentWrites } from '../notes/sent-writes.js'
-import type { StatementOutcome } from '../results.js'
-import { CHANGED_MARKER, checkVersion } from '../writes/data-version.js'
+import { firstFailure, type StatementOutcome } from '../results.js'
+import { CHANGED_MARKER, checkVersion, DIFFERS_MARKER } from '../writes/data-version.js'
+import { plainly } from '../writes/exact-rows.js'
+import { explainFull, limitTogether } from '../writes/size-limit.js'
 import { runWithoutForeignKeys, tryWithoutForeignKeys } from '../writes/without-foreign-keys.js'
-import {
-  AS_QUERY,
-  type PlannedStatement,
-  type SentResult,
-  type SentStatement,
-  UNDO,
-  writeUnits,
-} from '../writes/write-units.js'
+import { type PlannedStatement, UNDO, writeUnits } from '../writes/write-units.js'
+
+/** After rqlited has given another result than a view, it runs the writes of new transactions for this long. So a retry succeeds. */
+const DISTRUST_MS = 60_000
 
 /** The outcomes of statements, up to the first failure. */
 export interface FencedOutcome {
@@ -22,77 +19,51 @@ export interface FencedOutcome {
   readonly outcomes: readonly StatementOutcome[]
 }
 
-/** Runs statements as one transaction. @returns undefined if a copy cannot answer */
-type Send = (
-  statements: readonly SentStatement[],
-  sentBy: (caller: string) => SentWrites,
-) => Promise<readonly SentResult[] | undefined>
-
 /**
- * Runs statements as one transaction, if the data still has this version. The results are the same whether or not it is rolled back.
- * @param version undefined for the present one
- * @throws DbClusterError `SQLITE_BUSY_SNAPSHOT`; why rqlited did not answer, or why the commit failed
+ * Commits the writes of an open transaction as one entry of the Raft log, if the data still has this version, and if each write
+ * changes as many rows as its caller was told.
+ * @throws DbClusterError `SQLITE_BUSY_SNAPSHOT`, `DATABASE_FULL`, the error of a deferred foreign key, and why rqlited did not answer
  */
-export const runFenced = async (
-  planned: readonly PlannedStatement[],
-  version: number | undefined,
-  send: Send,
-): Promise<FencedOutcome | undefined> => {
-  const { statements, collect, sentBy } = writeUnits(planned, true, true)
-  const [found, ...results] = (await send([checkVersion(version), ...statements], (caller) => sentBy(caller, 1))) ?? []
-  if (found?.error?.message.includes(CHANGED_MARKER) === true) throw changed()
-  if (found?.error !== undefined) throw found.error
-  return found && { version: Number(found.rows[0]?.[0]), outcomes: collect(results.slice(0, statements.length)) }
-}
-
-/** Through the leader's rqlited. @param keeps whether what the statements do stays. Without foreign keys it never does */
-export const onLeader =
-  (execution: Execution, keeps: boolean): Send =>
-  (statements, sentBy) => {
-    const { database, deadline, caller, suspendsForeignKeys } = execution
-    if (suspendsForeignKeys === true) return tryWithoutForeignKeys(execution, statements)
-    return database.commit(keeps ? statements : [...statements, UNDO], {
-      deadline,
-      transaction: true,
-      returnsRows: true,
-      writes: keeps ? sentBy(caller) : undefined,
-    })
-  }
-
-/**
- * Commits writes that were tried without foreign keys, if the data still has this version.
- * @throws DbClusterError as {@link runFenced} does
- */
-export const commitWithoutForeignKeys = async (
+export const commitFenced = async (
   execution: Execution,
   writes: readonly CheckedStatement[],
   version: number | undefined,
-): Promise<FencedOutcome> => {
-  if (version === undefined) throw new DbClusterError('INTERNAL', 'the writes were not tried before their commit')
-  const outcomes = await runWithoutForeignKeys(execution, writes, checkVersion(version).sql)
-  const last = outcomes.at(-1)
-  if (last !== undefined && 'error' in last && last.error.message.includes(CHANGED_MARKER)) throw changed()
-  return { version, outcomes }
+): Promise<void> => {
+  if (version === undefined) throw new DbClusterError('INTERNAL', 'the writes did not run before their commit')
+  const { database, sizeLimit, suspendsForeignKeys } = execution
+  const limited = limitTogether(writes, sizeLimit)
+  const outcomes =
+    suspendsForeignKeys === true
+      ? await runWithoutForeignKeys(execution, limited, checkVersion(version).sql)
+      : (await runFenced(execution, plainly(limited), { version, commits: true })).outcomes
+  const error = firstFailure(outcomes)?.error
+  if (error === undefined) return
+  // The commit is in the Raft log, although the replica here could not apply it.
+  if (error.code === 'OUTCOME_UNKNOWN') throw error
+  if (error.message.includes(CHANGED_MARKER)) throw changed()
+  throw (sizeLimit && explainFull(error, database.name, sizeLimit)) ?? differs(execution, error)
 }
 
-/** On a copy of the database. If a statement fails or takes too long there, rqlited must run it. */
-export const onCopy =
-  (copy: Trial): Send =>
-  async (statements) =>
-    (await copy.try(statements.map(asRead)))?.map(asResult)
-
-/** rqlited takes bytes as a text of hexadecimal digits, and so the statements say `unhex(?)`. */
-const asRead = ({ sql, params = [], ...options }: SentStatement): ReadStatement => ({
-  ...options,
-  sql: sql.startsWith(AS_QUERY) ? sql.slice(AS_QUERY.length) : sql,
-  params: params.map((value) =>
-    value instanceof Uint8Array ? Buffer.from(value).toString('hex') : (value as SqlValue),
-  ),
-})
-
-const asResult = (result: JsonRows): SentResult => {
-  const exact = valuesOf(result)
-  return { columns: exact.columns, types: [], rows: exact.rows, rowsAffected: 0, lastInsertId: 0, exact }
+/**
+ * Runs statements as one transaction of rqlited. Without foreign keys, it cannot commit.
+ * @param version that the data must have; undefined for any
+ * @throws DbClusterError `SQLITE_BUSY_SNAPSHOT`; why rqlited did not answer, or why the commit failed
+ */
+export const runFenced = async (
+  execution: Execution,
+  planned: readonly PlannedStatement[],
+  { version, commits }: { readonly version: number | undefined; readonly commits: boolean },
+): Promise<FencedOutcome> => {
+  const { database, deadline, caller, suspendsForeignKeys } = execution
+  const { statements, collect, sentBy } = writeUnits(planned, true, true)
+  const sent = [checkVersion(version), ...statements]
+  const call = { deadline, transaction: true, returnsRows: true, writes: commits ? sentBy(caller, 1) : undefined }
+  const [found, ...results] = await (suspendsForeignKeys === true
+    ? tryWithoutForeignKeys(execution, sent)
+    : database.commit(commits ? sent : [...sent, UNDO], call))
+  if (found === undefined) throw new DbClusterError('INTERNAL', 'rqlited left out all results')
+  if (found.error !== undefined) throw found.error.message.includes(CHANGED_MARKER) ? changed() : found.error
+  return { version: Number(found.rows[0]?.[0]), outcomes: collect(results.slice(0, statements.length)) }
 }
 
 /** The error of a transaction whose data another request has changed. */
@@ -100,3 +71,13 @@ export const changed = (): DbClusterError =>
   new DbClusterError('SQLITE_BUSY_SNAPSHOT', 'database is locked: it has changed since the transaction began to read', {
     hint: 'nothing of the transaction was applied: run it again from its first statement, with BEGIN IMMEDIATE if it writes',
   })
+
+/** Notes that rqlited and the view do not agree on a write, as two versions of SQLite may. @returns the caller's error */
+export const differs = ({ database }: Execution, cause: DbClusterError): DbClusterError => {
+  database.distrustsViewsUntilMs = monotonicMs() + DISTRUST_MS
+  const why = cause.message.includes(DIFFERS_MARKER) ? 'it changes another number of rows' : cause.message
+  return new DbClusterError('SQLITE_BUSY_SNAPSHOT', `a statement does not do the same as before: ${why}`, {
+    hint: 'nothing of the transaction was applied: run it again from its first statement',
+    cause,
+  })
+}

@@ -1,3 +1,4 @@
+import { monotonicMs } from '@dbcluster/base'
 import {
   DbClusterError,
   isStatementRefusal,
@@ -5,30 +6,26 @@ import {
   toDbClusterError,
   type WriteResult,
 } from '@dbcluster/protocol'
-import type { Trial } from '@dbcluster/reader'
-import { isRead, type TransactionControl, transactionControl } from '@dbcluster/sql'
+import { type Dialect, isRead, type KnownSchema, type TransactionControl, transactionControl } from '@dbcluster/sql'
 import { type CheckedStatement, planStatements } from '../check-statements.js'
 import type { Execution } from '../execution.js'
 import { atIndex, atStatement } from '../failures.js'
 import type { QueryGates } from '../gates.js'
 import type { LocalDatabase } from '../local-database.js'
-import { checkResultSize, type StatementOutcome } from '../results.js'
-import { DIFFERS_MARKER } from '../writes/data-version.js'
-import { deterministically, type Send } from '../writes/deterministic-writes.js'
-import { withExactCodes } from '../writes/exact-codes.js'
-import { plainly, withExactRows } from '../writes/exact-rows.js'
+import { readForWrite } from '../reads/read-for-write.js'
+import { refusePast } from '../reads/read-statement.js'
+import { checkResultSize, firstFailure, type StatementOutcome } from '../results.js'
+import { READ_VERSION } from '../writes/data-version.js'
+import { deterministically } from '../writes/deterministic-writes.js'
 import { knownSchema } from '../writes/known-schema.js'
-import { needsCheck, type Rehearsals } from '../writes/rehearse.js'
-import { resultColumns } from '../writes/result-columns.js'
-import { limitTogether } from '../writes/size-limit.js'
-import { commitWithoutForeignKeys, type FencedOutcome, onCopy, onLeader, runFenced } from './fenced.js'
+import { Rewriter } from '../writes/rewriter.js'
+import { limitTogether, withCeiling } from '../writes/size-limit.js'
+import { runWithoutView } from './fallback/without-view.js'
+import { changed, commitFenced } from './fenced.js'
 import { fixedMoment } from './fixed-moment.js'
 import { Journal } from './journal.js'
 import { partsOf, refusePartialFailure } from './parts.js'
-import { readFenced } from './read-fenced.js'
-import { rollsBack } from './rolls-back.js'
-
-const TRIAL = { transaction: true, repeatable: true, readsOnCopy: true }
+import { TransactionView } from './transaction-view.js'
 
 /** What statements gave, up to the one that failed. */
 export interface Progress {
@@ -41,43 +38,50 @@ export interface Progress {
 /** What the open transactions of a node share. */
 export interface OpenTransactionComponents {
   readonly gates: Pick<QueryGates, 'enterAsleep' | 'wantedMs'>
-  readonly rehearsals: Pick<Rehearsals, 'check'>
+  /** Gives reads the form that the SQLite of views needs. */
+  readonly viewDialect: Dialect
   /** Takes memory from the share of the app. @throws DbClusterError `OVERLOADED` */
   readonly hold: (bytes: number) => () => void
-  /** Takes a place for a copy from the share of the app; undefined if it has none left. */
-  readonly takeCopyPlace: () => (() => void) | undefined
+}
+
+/** One run of rewritten statements. */
+interface Attempt {
+  readonly sent: readonly CheckedStatement[]
+  readonly outcomes: readonly StatementOutcome[]
+  readonly isOver: boolean
 }
 
 /**
- * A transaction that stays open between requests. It changes nothing until its commit: each request runs all earlier writes again,
- * then its own statements, and rolls everything back. So a client that disappears leaves nothing behind. SQLite itself computes
- * each result: on a copy of a small database, or else in the leader's rqlited.
+ * A transaction that stays open between requests. Its statements run once, on a private view of the leader's replica. The commit
+ * sends its writes to rqlited. So a client that disappears leaves nothing behind.
  */
 export class OpenTransaction {
-  readonly #components: OpenTransactionComponents
   readonly database: LocalDatabase
   readonly clusterId: string
+  readonly #viewDialect: Dialect
+  readonly #suspendsForeignKeys: boolean
+  readonly #journal: Journal
+  readonly #view: TransactionView
   /** Lets the database sleep. */
   readonly #leave: () => void
   /** Lets others write. */
   #unlock: (() => void) | undefined
-  /** `none` after the copy has failed: rqlited runs the statements from then on. The first write tries a new copy. */
-  #copy: Trial | 'none' | undefined
-  #leaveCopyPlace: (() => void) | undefined
-  readonly #journal: Journal
-  /** The version of the data that it began with. */
-  #version: number | undefined
+  /** How fresh its data is known to be; undefined before its first statement. */
+  #level: 'weak' | 'strong' | undefined
+  /** Whether the view does the same with its writes as rqlited will. */
+  #trustsView: boolean
   #hasEnded = false
-  readonly #suspendsForeignKeys: boolean
 
   /** @param foreignKeys whether they count, if the database has them */
   constructor(components: OpenTransactionComponents, execution: Execution, foreignKeys: boolean) {
     const { database, clusterId, limits } = execution
-    this.#suspendsForeignKeys = execution.foreignKeys && !foreignKeys
-    this.#components = components
-    this.#journal = new Journal({ statementsMax: limits.statementsMax, hold: components.hold })
     this.database = database
     this.clusterId = clusterId
+    this.#viewDialect = components.viewDialect
+    this.#suspendsForeignKeys = execution.foreignKeys && !foreignKeys
+    this.#journal = new Journal({ statementsMax: limits.statementsMax, hold: components.hold })
+    this.#view = new TransactionView(this.#journal)
+    this.#trustsView = monotonicMs() >= database.distrustsViewsUntilMs
     this.#leave = components.gates.enterAsleep(database.name, 'interact')
   }
 
@@ -86,17 +90,21 @@ export class OpenTransaction {
     return this.#unlock !== undefined
   }
 
-  /** Keeps others from writing from now on. @throws DbClusterError `SQLITE_BUSY`, `TIMEOUT`, `CANCELLED` */
-  async takeWriteLock({ deadline }: Execution): Promise<void> {
-    this.#unlock ??= await this.database.writeLock.acquire('exclusive', deadline)
+  /** Keeps others from writing from now on. @throws DbClusterError `SQLITE_BUSY`, `SQLITE_BUSY_SNAPSHOT`, `TIMEOUT`, `CANCELLED` */
+  async takeWriteLock(execution: Execution): Promise<void> {
+    if (this.hasWriteLock) return
+    this.#unlock = await this.database.writeLock.acquire('exclusive', execution.deadline)
     if (this.#hasEnded) this.end()
+    if (this.#view.version === undefined) return
+    const { rows } = await readForWrite(execution, { sql: READ_VERSION, params: [] })
+    if (rows[0]?.[0] !== this.#view.version) throw changed()
   }
 
   /** Gives up what it holds. Idempotent. */
   end(): void {
     this.#hasEnded = true
     this.#journal.close()
-    this.#dropCopy()
+    this.#view.close()
     this.#unlock?.()
     this.#unlock = undefined
     this.#leave()
@@ -108,177 +116,130 @@ export class OpenTransaction {
    * @throws DbClusterError what ends the transaction: `SQLITE_BUSY`, `SQLITE_BUSY_SNAPSHOT`, and why the replica did not answer
    */
   async run(given: Execution, statements: readonly Statement[], commits: boolean): Promise<Progress> {
-    const suspends = this.#suspendsForeignKeys
-    const execution = suspends ? { ...given, foreignKeys: false, suspendsForeignKeys: true } : given
+    const execution = this.#suspendsForeignKeys ? { ...given, foreignKeys: false, suspendsForeignKeys: true } : given
     const results: WriteResult[] = []
-    // A commit without foreign keys gives no rows, so the statements are tried before it.
-    for (const part of partsOf(statements, commits ? (suspends ? 'after' : 'with') : undefined)) {
-      const control = transactionControl(part.statements[0]?.sql ?? '')
-      const progress =
-        control === undefined ? await this.#runPart(execution, part.statements, part.commits) : this.#control(control)
-      results.push(...progress.results)
-      const { failure } = progress
-      if (failure !== undefined) return { ...progress, results, failure: atIndex(failure, results.length) }
-    }
-    return { results }
-  }
-
-  async #runPart(execution: Execution, statements: readonly Statement[], commits: boolean): Promise<Progress> {
     try {
-      return await this.#runTogether(execution, statements, commits)
-    } catch (thrown) {
-      const error = toDbClusterError(thrown)
-      if (!isStatementRefusal(error)) throw error
-      // A deferred constraint fails the commit and no statement: all of them have results then.
-      const isOfCommit = commits && error.code === 'SQLITE_CONSTRAINT_FOREIGNKEY' && error.statementIndex === undefined
-      const count = isOfCommit ? statements.length : (error.statementIndex ?? 0)
-      const before = count === 0 ? { results: [] } : await this.#runPart(execution, statements.slice(0, count), false)
-      return { failure: error, ...before }
-    }
-  }
-
-  /** @throws DbClusterError a refusal has the index of its statement among these */
-  async #runTogether(execution: Execution, statements: readonly Statement[], commits: boolean): Promise<Progress> {
-    const added = planStatements(execution.planner, statements).map((one) => ({ ...one, moment: fixedMoment() }))
-    const before = this.#journal.writes
-    if (added.length === 0 && before.length === 0) return { results: [] }
-    for (const [index, { plan }] of added.entries()) atStatement(index, () => refusePartialFailure(plan.sql))
-    const writes = added.filter(({ plan }) => !isRead(plan))
-    if (writes.length > 0) {
-      this.#journal.reserve(writes)
-      // Others may have written since the copy was taken. On a new copy, the version check notices that.
-      if (before.length === 0) this.#dropCopy()
-      await this.takeWriteLock(execution)
-    }
-    const { outcomes: all, sent } = await this.#try(execution, [...before, ...added], commits)
-    // The commit is in the Raft log, although the replica here could not apply it.
-    const unknown = errorsOf(all).find(({ code }) => code === 'OUTCOME_UNKNOWN')
-    if (commits && unknown !== undefined) throw unknown
-    const [undone] = errorsOf(all.slice(0, before.length))
-    if (undone !== undefined) throw undone.code === 'DATABASE_FULL' ? undone : this.#differs(undone)
-    const outcomes = all.slice(before.length)
-    const results = outcomes.flatMap((outcome) => ('error' in outcome ? [] : [outcome.result]))
-    checkResultSize(results, { limits: execution.limits, isApplied: commits && results.length === added.length })
-    const isTried = typeof this.#copy === 'object'
-    const done = added.slice(0, results.length).map((one, at) => ({
-      ...one,
-      changed: isTried && one.plan.kind === 'write' ? results[at]?.rowsAffected : undefined,
-    }))
-    const [failure] = errorsOf(outcomes)
-    const isOver = failure !== undefined && (await rollsBack(execution, sent.slice(0, all.length), failure))
-    this.#journal.add(done.filter(({ plan }) => !isRead(plan)))
-    return failure === undefined ? { results } : { results, failure, isOver }
-  }
-
-  async #try(execution: Execution, statements: readonly CheckedStatement[], keeps: boolean): Promise<Tried> {
-    const earlier = this.#journal.writes.length
-    const hasReads = statements.some(({ plan }) => isRead(plan))
-    const limited = limitTogether(statements, execution.sizeLimit, earlier)
-    let sent = statements
-    const attempt: Send = async (rewritten, forRqlited) => {
-      sent = rewritten
-      const onlyReads = rewritten.every(({ plan }) => isRead(plan))
-      const done =
-        (keeps && !onlyReads ? undefined : await this.#tryOnCopy(execution, rewritten)) ??
-        (onlyReads
-          ? await readFenced(execution, rewritten, { version: this.#version, hasWriteLock: this.hasWriteLock })
-          : await this.#onLeader({ ...execution, statements }, hasReads ? await forRqlited() : rewritten, keeps))
-      if (done === undefined) throw new DbClusterError('INTERNAL', 'rqlited left out all results')
-      this.#version = done.version
-      return withExactCodes({ ...execution, statements }, done.outcomes, true)
-    }
-    try {
-      return {
-        outcomes: await deterministically(execution, limited, TRIAL, attempt),
-        sent,
+      for (const part of partsOf(statements)) {
+        const progress = await this.#runPart(execution, part)
+        results.push(...progress.results)
+        const { failure } = progress
+        if (failure !== undefined) return { ...progress, results, failure: atIndex(failure, results.length) }
       }
+      if (commits) await this.#commit(execution)
+      return { results }
     } catch (thrown) {
-      const error = toDbClusterError(thrown)
-      const { statementIndex: index } = error
-      if (index === undefined || !isStatementRefusal(error)) throw error
-      throw index < earlier ? this.#differs(error) : atIndex(error, index - earlier)
+      // After a refused commit, the caller can still mend a deferred foreign key.
+      return { results, failure: atIndex(refusalOf(thrown), results.length) }
     }
   }
 
-  /** @param execution has the statements as they were given */
-  async #onLeader(
-    execution: Execution,
-    rewritten: readonly CheckedStatement[],
-    keeps: boolean,
-  ): Promise<FencedOutcome | undefined> {
-    if (keeps && this.#suspendsForeignKeys) return commitWithoutForeignKeys(execution, rewritten, this.#version)
-    const known = this.#journal.writes.length
-    const rehearsed = { isMigration: false, known }
-    if (needsCheck(execution.statements, rehearsed)) await this.#components.rehearsals.check(execution, rehearsed)
-    const exact = withExactRows(rewritten, await resultColumns(execution, known))
-    return runFenced(exact, this.#version, onLeader(execution, keeps))
+  async #commit(execution: Execution): Promise<void> {
+    const { writes } = this.#journal
+    if (writes.length > 0) await commitFenced(execution, writes, this.#view.version)
+    // Its reads rested on a lease. This proves without any clock that the replica has led.
+    else if (this.#level === 'weak') await this.database.leaseForWrite('strong', execution.deadline)
   }
 
-  /** Reads need a copy with all acknowledged writes. Writes do not: the commit checks the version. */
-  async #tryOnCopy(execution: Execution, rewritten: readonly CheckedStatement[]): Promise<FencedOutcome | undefined> {
-    // The rows of RETURNING come from rqlited, which will also commit them.
-    if (this.#copy === 'none' || rewritten.slice(this.#journal.writes.length).some(({ plan }) => plan.returning))
-      return undefined
-    const onlyReads = rewritten.every(({ plan }) => isRead(plan))
-    // Such a write would succeed on the copy, and fail only at the commit.
-    const writes = rewritten.slice(this.#journal.writes.length).flatMap(({ plan }) => (isRead(plan) ? [] : [plan]))
-    if (writes.length > 0 && execution.dialect.mayNotCompile(writes, await knownSchema(execution))) return undefined
-    this.#copy ??= await this.#takeCopy(execution, onlyReads)
-    const tried = this.#copy && (await runFenced(plainly(rewritten), this.#version, onCopy(this.#copy)))
-    if (tried !== undefined) return tried
-    this.#dropCopy()
-    this.#copy = 'none'
-    return undefined
-  }
-
-  /** Copies the database as it is now; undefined where that is not worth it, or fails: then rqlited gets the statements. */
-  async #takeCopy({ foreignKeys, deadline, reader }: Execution, proven: boolean): Promise<Trial | undefined> {
-    const { database } = this
-    this.#leaveCopyPlace = database.trustsCopies ? this.#components.takeCopyPlace() : undefined
-    if (this.#leaveCopyPlace === undefined) return undefined
+  async #runPart(execution: Execution, statements: readonly Statement[]): Promise<Progress> {
     try {
-      const { file } = await database.leaseForWrite(proven ? 'strong' : 'none', deadline)
-      return await reader.copy(file.path, foreignKeys)
-    } catch {
-      return undefined
+      const control = transactionControl(statements[0]?.sql ?? '')
+      return await (control === undefined
+        ? this.#runTogether(execution, statements)
+        : this.#control(execution, control))
+    } catch (thrown) {
+      const failure = refusalOf(thrown)
+      const before = statements.slice(0, Math.min(failure.statementIndex ?? 0, statements.length - 1))
+      return { failure, ...(before.length === 0 ? { results: [] } : await this.#runPart(execution, before)) }
     }
   }
 
-  /** rqlited and the copy do not agree on a statement: their versions of SQLite differ. */
-  #differs(cause: DbClusterError): DbClusterError {
-    this.database.trustsCopies = false
-    const why = cause.message.includes(DIFFERS_MARKER) ? 'it changes another number of rows' : cause.message
-    return new DbClusterError('SQLITE_BUSY_SNAPSHOT', `a statement does not do the same as before: ${why}`, {
-      hint: 'nothing of the transaction was applied: run it again from its first statement',
-      cause,
+  /** @throws DbClusterError a refusal has the index of its statement among these. None of them has run then */
+  async #runTogether(execution: Execution, statements: readonly Statement[]): Promise<Progress> {
+    const added = planStatements(execution.planner, statements).map((one) => ({ moment: fixedMoment(), ...one }))
+    await this.#prepareFor(execution, added)
+    const { state, kinds } = this.#journal.totals
+    const limited = limitTogether([...kinds, ...added], execution.sizeLimit, kinds.length).slice(kinds.length)
+    const earlier = { state, readDialect: this.#viewDialect, schema: () => this.#schema(execution) }
+    const rewriter = new Rewriter(execution, limited, { transaction: true, repeatable: true, earlier })
+    let last: Attempt = { sent: [], outcomes: [], isOver: false }
+    const outcomes = await deterministically(rewriter, async (sent) => {
+      last = await this.#attempt(execution, rewriter, sent)
+      return last.outcomes
     })
+    const results = outcomes.flatMap((outcome) => ('error' in outcome ? [] : [outcome.result]))
+    checkResultSize(results, { limits: execution.limits, isApplied: false })
+    const writes = results.flatMap(({ rowsAffected }, at) => {
+      const one = withCeiling(last.sent[at] as CheckedStatement, undefined)
+      return isRead(one.plan) ? [] : [{ changed: one.plan.kind === 'write' ? rowsAffected : undefined, ...one }]
+    })
+    this.#journal.add(writes, await rewriter.stateAfter(results.length))
+    this.#view.accept()
+    const failure = firstFailure(outcomes)?.error
+    return failure === undefined ? { results } : { results, failure, isOver: last.isOver }
   }
 
-  #dropCopy(): void {
-    if (this.#copy !== 'none') this.#copy?.drop()
-    this.#copy = undefined
-    this.#leaveCopyPlace?.()
+  /** Checks statements, takes the lock for the first write, and opens the view for the first statement. */
+  async #prepareFor(execution: Execution, statements: readonly CheckedStatement[]): Promise<void> {
+    const writes = statements.filter(({ plan }) => !isRead(plan))
+    const refuse = writes.length + this.#journal.writes.length === 0 ? refusePast : refusePartialFailure
+    for (const [index, { plan }] of statements.entries()) atStatement(index, () => refuse(plan.sql))
+    this.#journal.check(writes)
+    if (writes.length > 0) await this.takeWriteLock(execution)
+    if (this.#level !== undefined) return
+    const checkpoint = this.hasWriteLock ? undefined : execution.reader.views?.pendingCheckpoint(this.database.path)
+    if (checkpoint !== undefined) await execution.deadline.wait(checkpoint)
+    // Without standing leases, a weak read can miss the writes of a new leader.
+    this.#level = writes.length > 0 || this.database.leases.standing.isEnabled ? 'weak' : 'strong'
+    await this.#view.open(execution, this.#level)
   }
 
-  #control(control: TransactionControl): Progress {
-    try {
-      if (!('name' in control)) throw new DbClusterError('SQL_ERROR', `cannot ${control.kind} within this request`)
-      if (control.kind === 'savepoint') this.#journal.savepoint(control.name)
-      else this.#journal.leave(control.name, control.kind)
-      return { results: [{ rowsAffected: 0, lastInsertId: 0 }] }
-    } catch (thrown) {
-      const failure = toDbClusterError(thrown)
-      if (isStatementRefusal(failure)) return { results: [], failure }
-      throw failure
-    }
+  /** The view runs the statements even if rqlited must give their results: it shows that they end. */
+  async #attempt(execution: Execution, rewriter: Rewriter, sent: readonly CheckedStatement[]): Promise<Attempt> {
+    const [view, { writes: earlier }] = [this.#view, this.#journal]
+    const writes = sent.flatMap(({ plan }) => (isRead(plan) ? [] : [plan]))
+    const viewed = await view.run(execution, sent)
+    if (viewed?.isEstimate === true && writes.length > 0) this.#trustsView = false
+    const schema =
+      writes.length === 0
+        ? undefined
+        : ((await rewriter.stateAfter(sent.length)).schema ?? (await knownSchema(execution)))
+    const needsRqlited =
+      (!this.#trustsView && earlier.length + writes.length > 0) ||
+      (schema !== undefined && execution.dialect.mayNotCompile(writes, schema))
+    if (viewed?.isEstimate === false && !needsRqlited)
+      return { sent, outcomes: viewed.outcomes, isOver: !viewed.isInTransaction }
+    const statements = await rewriter.rewrite('withoutView')
+    const ran = await runWithoutView(execution, {
+      earlier,
+      statements,
+      version: view.version,
+      hasWriteLock: this.hasWriteLock,
+    })
+    view.version = ran.version
+    if (firstFailure([...(viewed?.outcomes ?? []), ...ran.outcomes]) !== undefined) view.reset()
+    return { sent: statements, ...ran }
+  }
+
+  async #schema(execution: Execution): Promise<KnownSchema> {
+    return (this.hasWriteLock ? undefined : await this.#view.schema(execution)) ?? knownSchema(execution)
+  }
+
+  async #control(execution: Execution, control: TransactionControl): Promise<Progress> {
+    if (!('name' in control)) throw new DbClusterError('SQL_ERROR', `cannot ${control.kind} within this request`)
+    const [{ kind, name }, journal] = [control, this.#journal]
+    const depth = kind === 'savepoint' ? journal.savepoints.length : journal.depthOf(name)
+    await this.#view.control(execution, kind, depth)
+    if (kind === 'savepoint') journal.savepoint(name)
+    // A rollback leaves the settings of a connection as they are.
+    else if (journal.leave(depth, kind).some(({ plan }) => plan.verb === 'PRAGMA')) this.#view.reset()
+    this.#view.accept()
+    return { results: [{ rowsAffected: 0, lastInsertId: 0 }] }
   }
 }
 
-/** What statements gave, and the form in which they ran. */
-interface Tried {
-  readonly outcomes: readonly StatementOutcome[]
-  readonly sent: readonly CheckedStatement[]
+/** @throws DbClusterError unless it concerns only a statement */
+const refusalOf = (thrown: unknown): DbClusterError => {
+  const error = toDbClusterError(thrown)
+  if (!isStatementRefusal(error)) throw error
+  return error
 }
-
-const errorsOf = (outcomes: readonly StatementOutcome[]): readonly DbClusterError[] =>
-  outcomes.flatMap((outcome) => ('error' in outcome ? [outcome.error] : []))

@@ -14,10 +14,9 @@ import { mayRetry } from '../failures.js'
 import { Shares } from '../shares.js'
 import { OpenTransaction, type OpenTransactionComponents } from './open-transaction.js'
 
-/** Transactions that are open on one node, the bytes of their writes, and their copies in memory. One app gets half at most ({@link Shares}). */
+/** Transactions that are open on one node, and the bytes of their writes. One app gets half at most ({@link Shares}). */
 const OPEN_MAX = 2_000
 const BYTES_MAX = 256 * 1024 * 1024
-const COPIES_MAX = 100
 /** A transaction without a request for this long is rolled back. */
 const IDLE_MS = 10_000
 /** The same while others wait for it. */
@@ -67,15 +66,14 @@ interface Held {
  * so a request that arrives twice runs once.
  */
 export class Transactions {
-  readonly #components: Omit<OpenTransactionComponents, 'hold' | 'takeCopyPlace'>
+  readonly #components: Omit<OpenTransactionComponents, 'hold'>
   /** The fate of each earlier name. A response may get lost, and its request arrive again. */
   readonly #fates = new LruMap<Fate>(NAMES_MAX)
   readonly #idle = new Map<string, Held>()
   readonly #places = new Shares(OPEN_MAX)
   readonly #bytes = new Shares(BYTES_MAX)
-  readonly #copies = new Shares(COPIES_MAX)
 
-  constructor(components: Pick<OpenTransactionComponents, 'gates' | 'rehearsals'>) {
+  constructor(components: Omit<OpenTransactionComponents, 'hold'>) {
     this.#components = components
   }
 
@@ -150,11 +148,7 @@ export class Transactions {
       if (free === undefined) throw overloaded(`${this.#bytes.of(app)} bytes in open transactions`)
       return free
     }
-    const open = new OpenTransaction(
-      { hold, takeCopyPlace: () => this.#copies.take(app), ...this.#components },
-      execution,
-      foreignKeys,
-    )
+    const open = new OpenTransaction({ hold, ...this.#components }, execution, foreignKeys)
     // It also fires in the middle of a request, so that no request can keep writers waiting for longer.
     const life = setTimeout(() => this.#expire(held), LIFE_MS)
     const end = (): void => {

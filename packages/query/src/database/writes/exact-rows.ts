@@ -43,7 +43,7 @@ export const plainly = (statements: readonly CheckedStatement[]): readonly Plann
 // Each spread stands last: V8 takes microseconds for each property behind one.
 
 const plain = (statement: CheckedStatement): PlannedStatement => {
-  const { plan, args, assert, types: withTypes = false, writtenSql = plan.sql } = statement
+  const { plan, args, assert } = statement
   if (plan.returning) {
     const shortened = withoutReturning(plan)
     const { sql, params } = bindTyped(shortened.plan, args)
@@ -51,7 +51,7 @@ const plain = (statement: CheckedStatement): PlannedStatement => {
   }
   const bound = bindTyped(plan, args)
   if (assert === true) return { bound: { ...bound, sql: assertionSql(bound.sql) }, ...statement }
-  return { bound: plan.kind === 'read' ? { writtenSql, withTypes, ...bound } : bound, ...statement }
+  return { bound, ...statement }
 }
 
 const refused = (statement: CheckedStatement, error: DbClusterError): PlannedStatement => ({

@@ -8,29 +8,30 @@ import { readForWrite } from '../reads/read-for-write.js'
 /** Time limit of one lookup. */
 const READ_LIMIT_MS = 5_000
 
-const DEFINITIONS = 'SELECT type, name, tbl_name, sql FROM sqlite_schema WHERE sql IS NOT NULL ORDER BY rowid'
+/** Gives the rows that {@link schemaOfRows} takes. */
+export const DEFINITIONS = 'SELECT type, name, tbl_name, sql FROM sqlite_schema WHERE sql IS NOT NULL ORDER BY rowid'
+const QUERY: ReadStatement = { sql: DEFINITIONS, params: [] }
+
+export const schemaOfRows = ({ rows }: RowsResult): KnownSchema => {
+  const texts = rows.map((row) => row.map(String))
+  return knownSchemaOf(texts.map(([type = '', name = '', table = '', sql = '']) => ({ type, name, table, sql })))
+}
 
 /** The schema, as the leader has it. @throws DbClusterError `NOT_LEADER`, and why the schema cannot be read */
-export const knownSchema = (execution: Execution): Promise<KnownSchema> =>
-  lookUp(execution, { sql: DEFINITIONS, params: [] }, ({ rows }) => {
-    const texts = rows.map((row) => row.map(String))
-    return knownSchemaOf(texts.map(([type = '', name = '', table = '', sql = '']) => ({ type, name, table, sql })))
-  })
-
-const lookUp = async <T>(execution: Execution, query: ReadStatement, parse: (rows: RowsResult) => T): Promise<T> => {
+export const knownSchema = async (execution: Execution): Promise<KnownSchema> => {
   const { database, deadline, reader, viaFollower } = execution
   // The file of a follower may be behind, so its schema version says nothing.
-  if (viaFollower) return parse(await readForWrite(execution, query))
+  if (viaFollower) return schemaOfRows(await readForWrite(execution, QUERY))
   const { file } = await database.leaseForWrite('weak', deadline)
   database.schema.check(file, () => reader.schemaVersion(file))
-  return deadline.wait(database.schema.get('', () => readForAll(execution, query).then(parse)))
+  return deadline.wait(database.schema.get('', () => readForAll(execution).then(schemaOfRows)))
 }
 
 /** Has its own deadline, because other requests wait for the same answer. */
-const readForAll = async (execution: Execution, query: ReadStatement): Promise<RowsResult> => {
+const readForAll = async (execution: Execution): Promise<RowsResult> => {
   const deadline = new Deadline(READ_LIMIT_MS)
   try {
-    return await readForWrite({ ...execution, deadline }, query)
+    return await readForWrite({ ...execution, deadline }, QUERY)
   } catch (thrown) {
     const error = toDbClusterError(thrown)
     if (error.code !== 'TIMEOUT') throw error

@@ -5,7 +5,9 @@ import {
   afterDefinition,
   applicationIdWrites,
   type BoundPlan,
+  type ConnectionPast,
   checkReferences,
+  type Dialect,
   deterministicStatement,
   isRead,
   type KnownSchema,
@@ -50,29 +52,55 @@ export interface WriteOptions {
   readonly transaction: boolean
   /** Whether all of them may be sent again in another form: they are a transaction, or there is only one. */
   readonly repeatable: boolean
-  /** They run on a copy only, which may draw its own random values. @default false */
-  readonly onCopy?: boolean
-  /** A copy answers their reads, unless the sender asks for the form that rqlited needs. @default false */
-  readonly readsOnCopy?: boolean
+  /** They continue an open transaction. */
+  readonly earlier?: {
+    readonly state: RewriteState
+    /** The schema that the transaction began with. */
+    readonly schema: () => Promise<KnownSchema>
+    /** For its reads, which run on its view only. */
+    readonly readDialect: Dialect
+  }
 }
+
+/** What the statements of a transaction leave for the rewrite of later ones. */
+export interface RewriteState {
+  /** Undefined until a statement has needed it. */
+  readonly schema: KnownSchema | undefined
+  readonly past: ConnectionPast
+  readonly hasWrites: boolean
+  /** Whether the database has a table of the node, which reads must not show. */
+  readonly hides: boolean
+  /** Bytes of random values. */
+  readonly drawn: number
+}
+
+export const FIRST_STATE: RewriteState = { schema: undefined, past: NO_PAST, hasWrites: false, hides: false, drawn: 0 }
+
+/** Attempts of one request. Each gets further than the one before; a few are usual for thousands of random values. */
+export const ATTEMPTS_MAX = 100
+
+/** Whether this rewritten statement or a later one fails if the node has guessed wrong. */
+export const isGuess = (statement: CheckedStatement | undefined): boolean =>
+  (statement?.drawnBytes ?? 0) > 0 || (statement?.after?.length ?? 0) > 0 || statement?.isReliedOn === true
 
 /** Gives the statements of one request the form that has the same effect on every replica and at every replay. */
 export class Rewriter {
-  readonly #execution: Execution
-  readonly #statements: readonly CheckedStatement[]
-  readonly #options: WriteOptions
+  readonly execution: Execution
+  readonly statements: readonly CheckedStatement[]
+  readonly options: WriteOptions
   /** By index. Most statements never need any. */
   readonly #lessons: Lessons[] = []
   /** The definitions of a batch that fail, by index. */
   readonly #failing = new Set<number>()
   #failures = 0
+  #state = FIRST_STATE
   /** How many statements got random values for their rows at the last rewrite. */
   #drawing: number | undefined
 
   constructor(execution: Execution, statements: readonly CheckedStatement[], options: WriteOptions) {
-    this.#execution = execution
-    this.#statements = statements
-    this.#options = options
+    this.execution = execution
+    this.statements = statements
+    this.options = options
   }
 
   /** @returns whether the failure of a statement has shown how to rewrite it better */
@@ -82,9 +110,11 @@ export class Rewriter {
     return isNew
   }
 
-  /** From now on, the statements behind this definition find the schema without it. */
-  expectFailure(index: number): void {
+  /** From now on, the statements behind this definition find the schema without it. @returns whether that is new */
+  expectFailure(index: number): boolean {
+    const isNew = !this.#failing.has(index)
     this.#failing.add(index)
+    return isNew
   }
 
   /** From now on, gives the statements as many random values as a guess may. */
@@ -92,23 +122,35 @@ export class Rewriter {
     this.#failures = Number.POSITIVE_INFINITY
   }
 
-  /** One statement for each of the request. @throws DbClusterError `NONDETERMINISTIC_SQL` and others, with `statementIndex` */
-  async rewrite(readsOnCopy = this.#options.readsOnCopy === true): Promise<readonly CheckedStatement[]> {
-    const statements = this.#statements
-    const { transaction, repeatable, onCopy: keepsRandom } = this.#options
-    const { level, foreignKeys, dialect, database } = this.#execution
-    const hasWrites = statements.some(({ plan }) => !isRead(plan))
-    const goesToRqlited = ({ plan }: CheckedStatement): boolean =>
-      hasWrites && keepsRandom !== true && !(readsOnCopy && isRead(plan))
+  /** The state after the first statements of the last rewrite. */
+  async stateAfter(count: number): Promise<RewriteState> {
+    if (count === this.statements.length) return this.#state
+    const first = new Rewriter(this.execution, this.statements.slice(0, count), this.options)
+    await first.rewrite()
+    return first.#state
+  }
+
+  /**
+   * One statement for each of the request.
+   * @param way `withoutView` gives the reads of an open transaction the form that they would have in a single request
+   * @throws DbClusterError `NONDETERMINISTIC_SQL` and others, with `statementIndex`
+   */
+  async rewrite(way?: 'withoutView'): Promise<readonly CheckedStatement[]> {
+    const { statements } = this
+    const { transaction, repeatable, earlier } = this.options
+    const { level, foreignKeys, database } = this.execution
+    const first = earlier?.state ?? FIRST_STATE
+    const hasWrites = first.hasWrites || statements.some(({ plan }) => !isRead(plan))
+    const readDialect = way === undefined ? earlier?.readDialect : undefined
+    const staysOnView = ({ plan }: CheckedStatement): boolean => readDialect !== undefined && isRead(plan)
     // Nothing enters a replica's state by reads alone. Outside of a transaction, nothing depends on whether a read fails.
     const fixesReads = transaction && hasWrites
     const isFixed = ({ plan }: CheckedStatement): boolean => fixesReads || !isRead(plan)
     const needsSchema = (one: CheckedStatement): boolean =>
       (isFixed(one) && needsKnownSchema(one.plan, one.args)) || usesCatalogTexts(one.plan) || listsTables(one.plan)
-    let schema = statements.some(needsSchema) ? await this.#schema() : NOTHING_KNOWN
-    let hides = schema.has(APPLICATION_ID_TABLE) || schema.has(SEAL_TABLE)
-    let past = NO_PAST
-    let drawn = 0
+    let schema = first.schema ?? (statements.some(needsSchema) ? await this.#schema() : NOTHING_KNOWN)
+    let hides = first.hides || schema.has(APPLICATION_ID_TABLE) || schema.has(SEAL_TABLE)
+    let { past, drawn } = first
     const drawing = this.#drawing ?? statements.filter(({ plan }) => mayDraw(plan)).length
     const isBatch = !transaction && !repeatable
     const lastInsert = isBatch
@@ -123,6 +165,8 @@ export class Rewriter {
           ? withOriginalTexts(plan, schema.definitions?.map(({ sql }) => sql) ?? [], limits)
           : plan
       }
+      const keepsRandom = staysOnView(statement)
+      const dialect = (keepsRandom && readDialect) || this.execution.dialect
       const writtenSql = statement.plan.sql
       const idWrites = applicationIdWrites(statement.plan)
       if (idWrites !== undefined) {
@@ -137,7 +181,7 @@ export class Rewriter {
         return Object.assign({}, statement, { plan: { ...statement.plan, sql }, check, after, given: statement })
       }
       if (!isFixed(statement)) {
-        const { plan, args } = goesToRqlited(statement) ? dialect.rewrite(statement, schema) : statement
+        const { plan, args } = hasWrites || keepsRandom ? dialect.rewrite(statement, schema) : statement
         return Object.assign({}, statement, { plan: shown(plan), args, writtenSql })
       }
       const lessons = mayDraw(statement.plan) ? this.#lessonsOf(index) : undefined
@@ -146,17 +190,16 @@ export class Rewriter {
       const moment = statement.moment?.() ?? { nowMs: Date.now(), randomBytes }
       const context = { schema, past, limits, level, keepsRandom, randomNeeds, randomGuessBytes, ...moment }
       const fix = ({ plan, args }: BoundPlan) => deterministicStatement(plan, args, context)
-      const made = goesToRqlited(statement) ? dialect.rewriteAndFix(statement, schema, fix) : fix(statement)
+      const made = dialect.rewriteAndFix(statement, schema, fix)
       drawn += made.randomBytes
       if (drawn > REQUEST_RANDOM_MAX_BYTES) throw tooRandom()
       const plan = shown(made.plan)
       if (transaction) past = pastAfter(past, plan, schema)
       const setsRowid = surelyInserts(plan, schema)
-      const creates = plan.kind === 'ddl' && plan.verb.startsWith('CREATE') && goesToRqlited(statement)
+      const creates = plan.kind === 'ddl' && plan.verb.startsWith('CREATE')
       const check = creates ? database.seal.guard : foreignKeys ? checkReferences(plan, schema) : undefined
       const redefined = plan.kind === 'ddl' ? redefine(schema, plan, { triggers, limits }) : undefined
-      const renewed =
-        plan.verb === 'REINDEX' && goesToRqlited(statement) ? dialect.afterReindex(plan, schema) : undefined
+      const renewed = plan.verb === 'REINDEX' ? dialect.afterReindex(plan, schema) : undefined
       const isReliedOn =
         (index < lastInsert && movesDefaults(plan, schema, redefined?.schema)) ||
         (index < lastStar && MAY_FAIL_ON_ROWS.test(plan.verb))
@@ -182,25 +225,27 @@ export class Rewriter {
         try {
           return rewriteOne(statement, index)
         } catch (error) {
-          if (!isBatch || !isDbClusterError(error) || !FAILS_ALONE.has(error.code)) throw error
+          if (!(isBatch || staysOnView(statement)) || !isDbClusterError(error) || !FAILS_ALONE.has(error.code))
+            throw error
           return Object.assign({}, statement, { refusal: error })
         }
       }),
     )
-    if (drawn > 0) this.#drawing = rewritten.filter(({ drawnBytes = 0 }) => drawnBytes > 0).length
+    this.#state = { schema: schema === NOTHING_KNOWN ? undefined : schema, past, hasWrites, hides, drawn }
+    if (drawn > first.drawn) this.#drawing = rewritten.filter(({ drawnBytes = 0 }) => drawnBytes > 0).length
     return rewritten
   }
 
   #lessonsOf(index: number): Lessons {
-    this.#lessons[index] ??= this.#statements[index]?.moment?.().lessons ?? new Lessons()
+    this.#lessons[index] ??= this.statements[index]?.moment?.().lessons ?? new Lessons()
     return this.#lessons[index]
   }
 
   async #schema(): Promise<KnownSchema> {
     try {
-      return await knownSchema(this.#execution)
+      return await (this.options.earlier?.schema() ?? knownSchema(this.execution))
     } catch (error) {
-      throw readFailure(error, this.#execution.deadline)
+      throw readFailure(error, this.execution.deadline)
     }
   }
 }

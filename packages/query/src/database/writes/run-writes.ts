@@ -3,12 +3,15 @@ import { returnsOwnRows } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import type { Execution } from '../execution.js'
 import { type Description, needsColumns } from '../reads/describe.js'
-import { batchResult, onlyResult, type StatementOutcome, transactionResult } from '../results.js'
-import { deterministically, type WriteOptions } from './deterministic-writes.js'
+import { batchResult, firstFailure, onlyResult, type StatementOutcome, transactionResult } from '../results.js'
+import { needsTrial } from '../trials/needs-trial.js'
+import { tryWrites } from '../trials/try-writes.js'
+import { deterministically, shown } from './deterministic-writes.js'
 import { schemaToKeep, withExactCodes } from './exact-codes.js'
 import { afterFailedDefinition, isKnownToFail, withExactRows } from './exact-rows.js'
 import { knownSchema } from './known-schema.js'
 import { resultColumns } from './result-columns.js'
+import { Rewriter, type WriteOptions } from './rewriter.js'
 import { limitEach, limitTogether } from './size-limit.js'
 import { checkWithoutForeignKeys, runWithoutForeignKeys } from './without-foreign-keys.js'
 import { type PlannedStatement, writeUnits } from './write-units.js'
@@ -19,6 +22,29 @@ type WriteOperation = Exclude<DataOperation, { op: 'export' | 'interact' | 'sche
 const SINGLE: WriteOptions = { transaction: false, repeatable: true }
 const BATCH: WriteOptions = { transaction: false, repeatable: false }
 const TRANSACTION: WriteOptions = { transaction: true, repeatable: true }
+
+/**
+ * Resolves when an operation is known to end, and may go to {@link runWrites}.
+ * @returns the result of a transaction that has failed in its trial. Its later statements were not tried, so it must not be sent
+ * @throws DbClusterError `TIMEOUT` and the other errors of a trial; the failure of a transaction
+ */
+export const checkWrites = async (given: Execution, operation: WriteOperation): Promise<unknown> => {
+  const isTransaction = operation.op === 'transaction'
+  const isMigration = isTransaction && operation.foreignKeys === false
+  if (isMigration) checkWithoutForeignKeys(given.statements)
+  const execution = isMigration ? { ...given, foreignKeys: false } : given
+  if (!(await needsTrial(execution))) return undefined
+  const { database, deadline, limits, statements, viaFollower } = execution
+  const options = isTransaction ? TRANSACTION : operation.op === 'batch' ? BATCH : SINGLE
+  // The file of a follower may be behind, so its failures prove nothing.
+  const isFinal = isTransaction && !viaFollower
+  const tried = await tryWrites(execution, rewriterOf(execution, options), isFinal)
+  if (!isFinal || tried === undefined || firstFailure(tried) === undefined) return undefined
+  // The failure rests on the data, like a read.
+  await database.leaseForWrite('strong', deadline)
+  const outcomes = tried.map((outcome, at) => shown(execution, outcome, statements[at]))
+  return transactionResult(outcomes, { limits, isApplied: false }, operation.reportsFailure === true)
+}
 
 /** Runs an operation with writes, as one entry of the Raft log. @throws DbClusterError what SQLite and rqlited answer */
 export const runWrites = async (execution: Execution, operation: WriteOperation): Promise<unknown> => {
@@ -40,9 +66,8 @@ export const runWrites = async (execution: Execution, operation: WriteOperation)
 /** Rewrites the statements so that all replicas do the same and rows come back exactly, and sends them. */
 const write = async (execution: Execution, options: WriteOptions): Promise<readonly StatementOutcome[]> => {
   const before = options === BATCH ? await schemaToKeep(execution) : undefined
-  const limited = (options.transaction ? limitTogether : limitEach)(execution.statements, execution.sizeLimit)
   const outcomes = await withStableColumns(execution, () =>
-    deterministically(execution, limited, options, async (statements) => {
+    deterministically(rewriterOf(execution, options), async (statements) => {
       const descriptions = statements.some(needsColumns)
         ? await resultColumns(execution, 0, (at) => isKnownToFail(statements[at] as CheckedStatement))
         : []
@@ -59,6 +84,11 @@ const write = async (execution: Execution, options: WriteOptions): Promise<reado
   return outcomes.some((outcome) => 'error' in outcome)
     ? withExactCodes(execution, outcomes, before ?? options.transaction)
     : outcomes
+}
+
+const rewriterOf = (execution: Execution, options: WriteOptions): Rewriter => {
+  const limit = options.transaction ? limitTogether : limitEach
+  return new Rewriter(execution, limit(execution.statements, execution.sizeLimit), options)
 }
 
 /** Keeps other requests of this node from changing the columns of a statement between their lookup and its commit. */
@@ -94,11 +124,8 @@ const fitsGroup = (
 }
 
 const migrate = async (execution: Execution): Promise<readonly StatementOutcome[]> => {
-  checkWithoutForeignKeys(execution.statements)
   const outcomes = await withStableColumns(execution, () =>
-    deterministically(execution, limitTogether(execution.statements, execution.sizeLimit), TRANSACTION, (statements) =>
-      runWithoutForeignKeys(execution, statements),
-    ),
+    deterministically(rewriterOf(execution, TRANSACTION), (statements) => runWithoutForeignKeys(execution, statements)),
   )
   return withExactCodes(execution, outcomes, true)
 }

@@ -1,6 +1,6 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import type { RqliteResult, RqliteStatement } from '@dbcluster/rqlite'
-import { CLOCK_QUERY, isRead, setClock, withLiterals } from '@dbcluster/sql'
+import { CLOCK_QUERY, firstCallOf, isRead, setClock, withLiterals } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import type { Execution } from '../execution.js'
 import type { Place, SentWrites } from '../notes/sent-writes.js'
@@ -77,12 +77,14 @@ export const runWithoutForeignKeys = async (
   const clocks = statements.map(({ moment }, at) => moment?.().nowMs ?? nowMs + at)
   // rqlite checks the first statement of a text. If that only reads, it runs the last one alone.
   let text = `DELETE FROM ${NOTES};${execution.database.seal.guard};${BEGIN_WRITE.sql};${check}`
+  const lastUse = statements.findLastIndex(({ plan }) => firstCallOf(plan.sql, ['changes']) !== undefined)
   const places = statements.map((statement, at): Place => {
     const { plan, args, changed, after = [], ceilingBytes } = statement
     const sql = withLiterals(plan, args)
     text += `;${setClock(clocks[at] ?? nowMs)};`
     const start = text.length
     text += `${sql};${after.map((one) => `${one}\n;`).join('')}INSERT INTO ${NOTES} VALUES (${at}, ${changesOf(changed)}, last_insert_rowid())`
+    if (at < lastUse) text += `;${restoreChanges(at, statements.length)}`
     if (ceilingBytes !== undefined) text += `;${checkSize(ceilingBytes)}`
     return { statement, at: BEFORE.length, sql, start }
   })
@@ -118,6 +120,10 @@ const outcomesOf = (
     return { result: { rowsAffected, lastInsertId: lastInsertId as number | bigint } }
   })
 }
+
+/** A note sets `changes()` to 1. This sets it back, by writing a spare note once for each row. */
+const restoreChanges = (at: number, spare: number): string =>
+  `REPLACE INTO ${NOTES} WITH n(i) AS (SELECT changes FROM ${NOTES} WHERE at = ${at} UNION ALL SELECT i - 1 FROM n WHERE i > 1) SELECT ${spare}, 0, 0 FROM n WHERE i > 0`
 
 /** `changes()`. It fails if the statement has changed another number of rows when it was tried. */
 const changesOf = (changed: number | undefined): string =>

@@ -1,5 +1,4 @@
 import { DbClusterError, type RowsResult, type WriteResult } from '@dbcluster/protocol'
-import type { ReadStatement } from '@dbcluster/reader'
 import { outcomeOf as certaintyOf, isReplicaFault, type RqliteResult, type RqliteStatement } from '@dbcluster/rqlite'
 import { firstCallOf, isRead, setClock } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
@@ -36,26 +35,18 @@ const countsOfTried = (changed: number): RqliteStatement => ({
 export const AS_QUERY = 'SELECT 1;'
 
 /** Functions that report on the previous statement. The node must put none of its own statements in between. */
-const callsPast = (sql: string): boolean =>
+export const callsPast = (sql: string): boolean =>
   firstCallOf(sql, ['last_insert_rowid', 'changes'], { withoutArguments: true }) !== undefined
 
 /** A statement in the form that rqlite gets, and the way to decode its rows. */
 export interface PlannedStatement extends CheckedStatement {
-  readonly bound: SentStatement
+  readonly bound: RqliteStatement
   /** Decodes its rows. @default they are exact as they come */
   rows?(result: RqliteResult): RowsResult
   /** Takes its counts from its rows. @default rqlite reports them, or a second statement does */
   readonly counts?: ((result: RqliteResult) => Counts) | undefined
   /** Turns an error about its rewritten form into one for the caller. */
   explain?(error: DbClusterError): DbClusterError
-}
-
-/** A statement for rqlited. A copy of the database that runs it instead also uses the other fields. */
-export type SentStatement = RqliteStatement & Pick<ReadStatement, 'writtenSql' | 'withTypes'>
-
-/** What a statement gave. A copy of the database has the rows with their types. */
-export interface SentResult extends RqliteResult {
-  readonly exact?: RowsResult
 }
 
 type Counts = Pick<WriteResult, 'rowsAffected' | 'lastInsertId'>
@@ -66,7 +57,7 @@ export interface WriteUnits {
   /** They must go to rqlite's endpoint that gives rows. */
   readonly returnsRows: boolean
   /** What each did; in a transaction up to the one that failed. @throws DbClusterError `OUTCOME_UNKNOWN` */
-  collect(results: readonly SentResult[]): readonly StatementOutcome[]
+  collect(results: readonly RqliteResult[]): readonly StatementOutcome[]
   /** Describes them for the history. @param offset how many statements the sender puts before them */
   sentBy(callers: SentWrites['callers'], offset?: number): SentWrites
 }
@@ -131,7 +122,7 @@ export const writeUnits = (
     return { planned: one, at, countsAt, commitAt, end: statements.length }
   })
   if (planned.some(({ plan }) => !isRead(plan))) push(raiseVersion())
-  const collect = (results: readonly SentResult[], read = outcomeOf): readonly StatementOutcome[] =>
+  const collect = (results: readonly RqliteResult[], read = outcomeOf): readonly StatementOutcome[] =>
     transaction ? untilFailed(units, results, read) : units.map((unit) => read(unit, results))
   const sentBy: WriteUnits['sentBy'] = (callers, offset = 0) => ({
     callers,
@@ -164,7 +155,8 @@ const forgetsId = (planned: readonly PlannedStatement[]): ((index: number) => bo
   return (index) => mayKeepOldId(planned[index] as PlannedStatement) && (index <= first || index > lastUse)
 }
 
-const mayKeepOldId = ({ plan, setsRowid }: PlannedStatement): boolean =>
+/** Whether an insert could report the id of an earlier one. */
+export const mayKeepOldId = ({ plan, setsRowid }: CheckedStatement): boolean =>
   plan.isInsert && setsRowid !== true && !callsPast(plan.sql)
 
 const untilFailed = (
@@ -190,16 +182,16 @@ const untilFailed = (
     .map((unit, at) => (at < index ? read(unit, results) : failure(unit.planned, results[failed])))
 }
 
-const outcomeOf = (unit: Unit, results: readonly SentResult[]): StatementOutcome => {
+const outcomeOf = (unit: Unit, results: readonly RqliteResult[]): StatementOutcome => {
   const outcome = withoutRows(unit, results)
   const { plan, assert, rows } = unit.planned
   if ('error' in outcome || assert === true || (!plan.returning && !isRead(plan))) return outcome
-  const result = results[unit.at] as SentResult
-  const read = rows?.(result) ?? result.exact ?? { columns: result.columns, rows: result.rows }
+  const result = results[unit.at] as RqliteResult
+  const read = rows?.(result) ?? { columns: result.columns, rows: result.rows }
   return { result: { ...outcome.result, ...read } }
 }
 
-const withoutRows = ({ planned, at, countsAt, commitAt }: Unit, results: readonly SentResult[]): StatementOutcome => {
+const withoutRows = ({ planned, at, countsAt, commitAt }: Unit, results: readonly RqliteResult[]): StatementOutcome => {
   const result = results[at]
   if (result === undefined || result.error !== undefined) return failure(planned, result)
   const commit = commitAt === undefined ? result : results[commitAt]

@@ -18,8 +18,6 @@ export interface LaneComponents extends Pick<Stage, 'refusalOf'> {
 const KEPT = 'CREATE TABLE kept (line)'
 const OBJECTS = `SELECT type, name, iif(type = 'table', (SELECT group_concat('quote("' || name || '")', ' || ')
   FROM pragma_table_info(m.name)), NULL) FROM sqlite_schema m WHERE type IN ('table', 'view') AND name NOT IN ('kept', 'sqlite_sequence')`
-/** Up to 2 MiB, open transactions run on a copy. In a larger database, they run in rqlited. */
-const GROW = ['INSERT INTO kept VALUES (zeroblob(2200000))', 'DELETE FROM kept']
 
 /** On a busy machine, a database can lose its leader. Such a play is repeated. */
 const DISTURBED = /^(?:OUTCOME_UNKNOWN|TIMEOUT|NO_LEADER|DATABASE_UNAVAILABLE|TRANSACTION_NOT_FOUND|STREAM_EXPIRED)/
@@ -37,10 +35,10 @@ export class Lane {
   }
 
   /** Creates the database. */
-  async create({ isLarge }: { readonly isLarge: boolean }): Promise<void> {
+  async create(): Promise<void> {
     const { database } = this
     await eventually(`${database} is created`, () => this.#components.cluster.ask(0, { op: 'open', database }))
-    await this.#run([KEPT, ...(isLarge ? GROW : [])])
+    await this.#run([KEPT])
     await this.#findLeader()
   }
 

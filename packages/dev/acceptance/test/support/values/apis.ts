@@ -24,7 +24,7 @@ export interface Entry {
   close(): Promise<void>
 }
 
-/** Beside this write, a read runs on rqlited or on a private copy, and not on the replica's file. */
+/** Beside this write, a read runs on rqlited or on a private view, and not on the replica's file. */
 const WRITE = 'UPDATE other SET n = n + 1'
 /** Makes the table for that write. */
 export const OTHER_TABLE = 'CREATE TABLE other AS SELECT 0 AS n'

@@ -1,14 +1,14 @@
 import { type Consistency, DbClusterError, valuesOf } from '@dbcluster/protocol'
 import { planStatement } from '@dbcluster/sql'
-import type { CheckedStatement } from '../check-statements.js'
-import type { Execution } from '../execution.js'
-import { asResults, readChecked } from '../reads/answer-read.js'
-import { readAtLeader } from '../reads/read-for-write.js'
-import { READ_VERSION } from '../writes/data-version.js'
-import { changed, type FencedOutcome } from './fenced.js'
+import type { CheckedStatement } from '../../check-statements.js'
+import type { Execution } from '../../execution.js'
+import { asResults, readChecked } from '../../reads/answer-read.js'
+import { readAtLeader } from '../../reads/read-for-write.js'
+import { READ_VERSION } from '../../writes/data-version.js'
+import { changed, type FencedOutcome } from '../fenced.js'
 
 /** What a transaction relies on. */
-interface Fence {
+export interface Fence {
   /** The version of the data that it began with; undefined before its first statement. */
   readonly version: number | undefined
   /** Whether other writes wait for it. */

@@ -1,9 +1,9 @@
 import type { DbClusterError } from '@dbcluster/protocol'
 import { isRead, setClock, withLiterals } from '@dbcluster/sql'
-import type { CheckedStatement } from '../check-statements.js'
-import type { Execution } from '../execution.js'
-import { readForWrite } from '../reads/read-for-write.js'
-import { withForeignKeysOff } from '../writes/without-foreign-keys.js'
+import type { CheckedStatement } from '../../check-statements.js'
+import type { Execution } from '../../execution.js'
+import { readForWrite } from '../../reads/read-for-write.js'
+import { withForeignKeysOff } from '../../writes/without-foreign-keys.js'
 
 const SCHEMA_SAYS_ROLLBACK = { sql: "SELECT 1 FROM sqlite_schema WHERE sql LIKE '%rollback%' LIMIT 1", params: [] }
 

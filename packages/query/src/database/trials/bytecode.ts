@@ -1,0 +1,63 @@
+import type { ViewOutcome } from '@dbcluster/reader'
+
+/*
+ * `EXPLAIN` lists the program of a statement, and then those of its triggers and of the actions of its foreign keys
+ * (https://sqlite.org/opcode.html). Query plans show neither. The format may change with SQLite, whose version in views is fixed.
+ */
+
+/** One row of `EXPLAIN`. */
+export interface Instruction {
+  readonly address: number
+  readonly opcode: string
+  readonly p1: number
+  readonly p2: number
+  readonly p3: number
+  readonly p4: unknown
+}
+
+/** Each instruction is at the index of its address. */
+export type Program = readonly Instruction[]
+
+/** Instructions that can run again and again. */
+export interface Loop {
+  readonly first: number
+  readonly last: Instruction
+  /** The instruction that opened its table or index. Absent for a loop over values that the program has collected. */
+  readonly source: Instruction | undefined
+}
+
+const NEXT_ROW = /^(?:Next|Prev|VNext)$/
+const OTHER_JUMP = /^(?:SorterNext|Goto)$/
+const OPENS_TABLE = /^(?:OpenRead|OpenWrite|ReopenIdx|VOpen)$/
+
+/** The statement's own program comes first. There is none if it does not compile. */
+export const programsOf = (explained: ViewOutcome | undefined): readonly Program[] => {
+  const programs: Instruction[][] = []
+  if (explained === undefined || 'failure' in explained) return programs
+  for (const [address, opcode, p1, p2, p3, p4] of explained.rows) {
+    if (address === 0) programs.push([])
+    programs.at(-1)?.push({ address, opcode, p1, p2, p3, p4 } as Instruction)
+  }
+  return programs
+}
+
+/** The loops of a program, in the order of their ends. */
+export const loopsOf = (program: Program): readonly Loop[] => {
+  const sources = new Map(program.filter(({ opcode }) => OPENS_TABLE.test(opcode)).map((open) => [open.p1, open]))
+  // The last instruction only returns from the program's preamble.
+  return program.slice(0, -1).flatMap((last) => {
+    const isOverRows = NEXT_ROW.test(last.opcode)
+    if (last.p2 > last.address || !(isOverRows || OTHER_JUMP.test(last.opcode))) return []
+    return [{ first: last.p2, last, source: isOverRows ? sources.get(last.p1) : undefined }]
+  })
+}
+
+/** The loops that lie within another one. */
+export const innerLoops = (loops: readonly Loop[]): readonly Loop[] => {
+  let earliest = Number.POSITIVE_INFINITY
+  return loops.toReversed().filter(({ first, last }) => {
+    const isInner = earliest <= last.address
+    earliest = Math.min(earliest, first)
+    return isInner
+  })
+}

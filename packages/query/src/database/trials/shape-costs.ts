@@ -1,0 +1,69 @@
+import { LruMap } from '@dbcluster/base'
+import { CLOCK_QUERY, type StatementPlan, significantTokens, withoutReturning } from '@dbcluster/sql'
+import type { Execution } from '../execution.js'
+import { keptWithSchema } from '../writes/result-columns.js'
+import { innerLoops, loopsOf, type Program, programsOf } from './bytecode.js'
+import { inspect } from './open-view.js'
+
+/** The most that a statement can cost, with any arguments and any rows: a few lookups, a pass over tables, or more. */
+export type Cost = 'lookups' | 'pass' | 'unbounded'
+
+/** Shapes that are kept for one database, and their characters. */
+const KEPT_MAX = 500
+const KEPT_MAX_CHARS = 256 * 1024
+/** A request with more new shapes, or with a longer one, gets a trial instead. */
+const NEW_SHAPES_MAX = 32
+const SHAPE_MAX_CHARS = 16 * 1024
+/** Triggers that each fire several others multiply. */
+const CALLS_MAX = 8
+/** These hide how loops are nested, or let one repeat the rows of another. */
+const INDIRECT = /^(?:InitCoroutine|Gosub|OpenDup|OpenAutoindex)$/
+
+/** The cost of each statement by its program. It is remembered until the schema changes. @throws DbClusterError `NOT_LEADER`, `TIMEOUT` */
+export const shapeCosts = async (execution: Execution, plans: readonly StatementPlan[]): Promise<readonly Cost[]> => {
+  const kept = await keptWithSchema(execution, `costs ${execution.foreignKeys}`, createCache)
+  const shapes = plans.map(({ sql }, at) => (kept.get(sql) === undefined ? shapeOf(plans[at] as StatementPlan) : sql))
+  const unknown = [...new Set(shapes)].filter((shape) => kept.get(shape) === undefined)
+  if (
+    unknown.length > 0 &&
+    unknown.length <= NEW_SHAPES_MAX &&
+    unknown.every(({ length }) => length <= SHAPE_MAX_CHARS)
+  ) {
+    const steps = [CLOCK_QUERY, ...unknown].map((sql) => ({ sql: `EXPLAIN ${sql}` }))
+    const [ofClock, ...explained] = (await inspect(execution, steps, execution.deadline.leftMs() / 2)).map(programsOf)
+    const clock = ofClock?.[0]?.find(({ opcode }) => opcode === 'VOpen')?.p4
+    for (const [at, programs] of explained.entries()) kept.set(unknown[at] ?? '', costOf(programs, clock))
+  }
+  return shapes.map((shape) => kept.get(shape) ?? 'unbounded')
+}
+
+const createCache = async (): Promise<LruMap<Cost>> =>
+  new LruMap<Cost>(KEPT_MAX, { size: { max: KEPT_MAX_CHARS, of: (_, shape) => shape.length } })
+
+/** The text with placeholders for its literals. SQLite compiles it without knowing a value, so its cost holds for all. */
+const shapeOf = (plan: StatementPlan): string => {
+  if (plan.sql.length > SHAPE_MAX_CHARS) return plan.sql
+  const { sql } = plan.returning && !/\bselect\b/i.test(plan.sql) ? withoutReturning(plan).plan : plan
+  let shape = ''
+  let from = 0
+  for (const { type, start, end } of significantTokens(sql)) {
+    if (type !== 'string' && type !== 'number' && type !== 'blob') continue
+    shape += `${sql.slice(from, start)}?`
+    from = end
+  }
+  return shape + sql.slice(from)
+}
+
+/** @param clock the virtual table from which triggers read the time. It has one row */
+const costOf = (programs: readonly Program[], clock: unknown): Cost => {
+  const all = programs.flat()
+  const calls = all.filter(({ opcode }) => opcode === 'Program').length
+  if (calls > CALLS_MAX || all.some(({ opcode }) => INDIRECT.test(opcode))) return 'unbounded'
+  const [own, ...called] = programs.map((program): Cost => {
+    const loops = loopsOf(program).filter(({ source }) => source?.opcode !== 'VOpen' || source.p4 !== clock)
+    if (innerLoops(loops).length > 0) return 'unbounded'
+    const scans = loops.some(({ source }) => source !== undefined) || program.some(({ opcode }) => opcode === 'Count')
+    return scans ? 'pass' : 'lookups'
+  })
+  return own !== undefined && called.every((cost) => cost === 'lookups') ? own : 'unbounded'
+}
