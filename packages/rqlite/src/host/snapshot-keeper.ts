@@ -1,10 +1,10 @@
-import { stat } from 'node:fs/promises'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { RqliteClient } from '../client/rqlite-client.js'
 import { snapshotSince } from '../internals/snapshot-files.js'
 import { syncSnapshots } from '../internals/sync-to-disk.js'
 import { replicaFiles } from '../process/replica-files.js'
 import { logBudget } from './log-budget.js'
+import { bytesOf } from './take-snapshot.js'
 
 /** When a replica that runs is due for a snapshot. */
 export interface SnapshotPolicy {
@@ -80,7 +80,7 @@ export const keepSnapshots = async (init: SnapshotKeeperInit): Promise<void> => 
     checked = state
     if (!(await isDue(init, state !== undefined || look % LOOKS_PER_STATUS === 0))) continue
     checked = undefined
-    const isLarge = (await walSize(init.directory)) >= POSTPONED_MAX.walTimes * init.walBytes
+    const isLarge = (await bytesOf(replicaFiles(init.directory).wal)) >= POSTPONED_MAX.walTimes * init.walBytes
     const outcome = await take(isLarge || postponed >= POSTPONED_MAX.looks)
     postponed = outcome === 'postponed' ? postponed + 1 : 0
     failures = outcome === false ? failures + 1 : 0
@@ -102,17 +102,11 @@ const syncReceived = async (directory: string, syncedAtMs: number): Promise<numb
   }
 }
 
-const walSize = (directory: string): Promise<number> =>
-  stat(replicaFiles(directory).wal).then(
-    ({ size }) => size,
-    () => 0,
-  )
-
 const isDue = async (
   { directory, client, walBytes, entries, logBytes, heldBytes, heldAfter }: SnapshotKeeperInit,
   askIt: boolean,
 ): Promise<boolean> => {
-  const held = await walSize(directory)
+  const held = await bytesOf(replicaFiles(directory).wal)
   if (held >= walBytes || (await logBudget(directory, { logBytes, heldBytes, heldAfter: heldAfter?.() })).isExceeded)
     return true
   if (!askIt) return false
