@@ -15,6 +15,9 @@ import { type Backup, type EndMark, endKeyOf, type Listing, type Note, noteKeyOf
 import { holdsSame, type Last } from './same-copy.js'
 import { schemaVersionOf } from './sqlite-header.js'
 
+/** Each chunk costs the node's main thread a write and a timer. With zlib's 16 KiB, that limits the speed. */
+const CHUNK_BYTES = 256 * 1024
+
 /** Version 0.1.0 writes no note, and may write the last copy of a deleted database for as long as it has the replica. */
 const UNNOTED_FINAL_MS = 30 * 86_400_000
 
@@ -106,7 +109,7 @@ export class BackupCatalog {
   /** @returns the size of the compressed file */
   async #writeContent(name: BackupName, { file, onStored }: Copy, signal: AbortSignal): Promise<number> {
     let storedBytes = 0
-    const compressed = createGzip({ level: constants.Z_BEST_SPEED })
+    const compressed = createGzip({ level: constants.Z_BEST_SPEED, chunkSize: CHUNK_BYTES })
     const counted = async function* (): AsyncGenerator<Uint8Array> {
       for await (const chunk of compressed) {
         yield chunk
@@ -115,7 +118,7 @@ export class BackupCatalog {
       }
     }
     // If the file cannot be read, the store fails with the reason; if the store fails, nothing more is read.
-    pipeline(createReadStream(file), compressed, { signal }).catch(() => undefined)
+    pipeline(createReadStream(file, { highWaterMark: CHUNK_BYTES }), compressed, { signal }).catch(() => undefined)
     await this.store.put(contentKeyOf(name), counted(), signal).finally(() => compressed.destroy())
     return storedBytes
   }
@@ -213,7 +216,13 @@ export class BackupCatalog {
     const digest = new Digest()
     const hashed = (unpacked: AsyncIterable<Uint8Array>) => digest.of(unpacked)
     try {
-      await pipeline(this.store.get(contentKeyOf(name), signal), createGunzip(), hashed, open(), { signal })
+      await pipeline(
+        this.store.get(contentKeyOf(name), signal),
+        createGunzip({ chunkSize: CHUNK_BYTES }),
+        hashed,
+        open(),
+        { signal },
+      )
     } catch (error) {
       throw isZlibError(error) ? damaged(name, 'it cannot be decompressed') : error
     }
