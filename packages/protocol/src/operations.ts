@@ -149,7 +149,7 @@ export const mayRepeat = (operation: Operation): boolean => isRepeatable(operati
 /** Whether a request without a response may have changed something. Its error is then `OUTCOME_UNKNOWN`. */
 export const mayChange = (op: OperationName): boolean => !isRepeatable(op) || OPERATIONS[op].changes === true
 
-/** Milliseconds that an operation may take, and that it gets when its caller names none. */
+/** Milliseconds that an operation gets when its caller names none. Only a batch or a transaction may ask for more. */
 export const timeLimitMs = (op: OperationName): number =>
   OPERATIONS[op].long === true ? LIMITS.transactionTimeoutMs : LIMITS.queryTimeoutMs
 

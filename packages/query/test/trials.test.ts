@@ -9,6 +9,7 @@ let world: World
 /** Entries of the Raft log with statements, and the texts that views have run. */
 let entries = 0
 let viewed: string[] = []
+let lastLimitMs = 0
 
 const database = 'users'
 const statementsOf = (sqls: readonly string[]) => sqls.map((sql) => ({ sql }))
@@ -41,6 +42,7 @@ beforeAll(async () => {
     const run = view.run.bind(view)
     view.run = (job) => {
       viewed.push(...job.steps.map(({ sql }) => sql))
+      lastLimitMs = job.timeLimitMs
       return run(job)
     }
     return view
@@ -147,6 +149,11 @@ test('a transaction that fails in its trial ends there, with the results before 
     { results: [{ rowsAffected: 1 }], failure: { code: 'SQLITE_CONSTRAINT_PRIMARYKEY', statement_index: 1 } },
     0,
   ])
+})
+
+test('a transaction gets more than a minute if its caller allows that', async () => {
+  await world.result(many('transaction', 'DELETE FROM orders WHERE id = 8'), { timeoutMs: 600_000 })
+  expect(lastLimitMs).toBeGreaterThan(400_000)
 })
 
 test('a batch whose guesses need a trial is one entry of the log', async () => {

@@ -284,7 +284,9 @@ const presentReplicas = ({ replicas, coordinator }: QueryComponents): LocalRepli
 })
 
 const deadlineOf = ({ timeoutMs, operation }: ClientRequest, signal?: CancelSignal): Deadline => {
-  const deadline = new Deadline(Math.min(timeoutMs, timeLimitMs(operation.op)))
+  // The migration of a large database takes minutes. The protocol allows ten.
+  const mayTakeLonger = operation.op === 'transaction' || operation.op === 'batch'
+  const deadline = new Deadline(mayTakeLonger ? timeoutMs : Math.min(timeoutMs, timeLimitMs(operation.op)))
   if (signal?.aborted === true) deadline.cancel()
   signal?.addEventListener('abort', deadline.cancel, { once: true })
   return deadline

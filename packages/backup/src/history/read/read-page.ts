@@ -30,8 +30,8 @@ const SKIPPED_MAX = 20_000
 const RECORDS_MAX = 20_000
 /** or holds so many characters. */
 const CHARS_MAX = LIMITS.resultBytes / 8
-/** The time of an entry is within the time limit of a request from the times of the segments around it. */
-const MARGIN_MS = LIMITS.transactionTimeoutMs
+/** The time of an entry is within the longest time limit of a request from the times of the segments around it. */
+const MARGIN_MS = 600_000
 
 /** Reads a page of a history, the newest write first. @throws DbClusterError `BACKUP_DAMAGED`, `BACKUP_STORE_FAILED` */
 export const readPage = async (store: HistoryStore, init: PageInit, signal: AbortSignal): Promise<HistoryPage> => {
