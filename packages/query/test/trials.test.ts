@@ -157,7 +157,7 @@ test('a transaction gets more than a minute if its caller allows that', async ()
 })
 
 test('a batch whose guesses need a trial is one entry of the log', async () => {
-  const batch = many('batch', 'DELETE FROM missing', 'UPDATE orders SET n = random() WHERE id <= 500')
+  const batch = many('batch', 'DELETE FROM missing', 'UPDATE orders SET n = random() WHERE id BETWEEN 101 AND 600')
   expect([await world.result(batch), entries]).toMatchObject([{ results: [{ error: {} }, { rowsAffected: 500 }] }, 1])
 })
 

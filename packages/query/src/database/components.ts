@@ -55,8 +55,8 @@ export interface DatabaseComponents {
    * Reads the files of replicas. Without `readTogether`, rqlited runs the requests that have several reads. Without `applicationId`,
    * only the leader's node answers `weak` reads. Without `views`, writes get no trial, and rqlited runs open transactions.
    */
-  readonly reader: Pick<FileReader, 'read' | 'schemaVersion'> &
-    Partial<Pick<FileReader, 'readTogether' | 'applicationId' | 'views' | 'copy'>>
+  readonly reader: Pick<FileReader, 'read' | 'schemaVersion' | 'copy'> &
+    Partial<Pick<FileReader, 'readTogether' | 'applicationId' | 'views'>>
   /** From `openLeaseMemory`. Without it, this node takes no part in standing leases, and polls rqlited for its `weak` reads. */
   readonly leaseMemory?: LeaseMemory
   /** One gate in front of each replica here. */

@@ -36,6 +36,7 @@ beforeAll(async () => {
       read: async (job, caller) => (job.schema ? undefined : checkFile()) ?? reader.read(job, caller),
       readTogether: async (job, caller) => (job.schema ? undefined : checkFile()) ?? reader.readTogether(job, caller),
       schemaVersion: (file) => reader.schemaVersion(file),
+      copy: async () => undefined,
       get views() {
         return (reading.hasViews ? reader.views : undefined) as typeof reader.views
       },

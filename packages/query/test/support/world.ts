@@ -106,6 +106,7 @@ export const readerWithViews = (hasViews: () => boolean): QueryComponents['reade
   read: (...job) => testReader().read(...job),
   readTogether: (...job) => testReader().readTogether(...job),
   schemaVersion: (file) => testReader().schemaVersion(file),
+  copy: async () => undefined,
   get views() {
     return (hasViews() ? testReader().views : undefined) as FileReader['views']
   },
