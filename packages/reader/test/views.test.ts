@@ -56,10 +56,40 @@ test('values keep their types, and texts in double quotes work as in rqlited', a
   ])
 })
 
-test('it has the optional functions of reads', async () => {
-  const sql =
-    "SELECT median(x) OVER (ROWS 1 PRECEDING), soundex('Robert'), geopoly_area('[[0,0],[1,0],[1,1],[0,0]]') FROM t"
-  expect(await rows(open(['INSERT INTO t VALUES (6)']), sql)).toEqual([1, 1.5, 4].map((one) => [one, 'R163', 0.5]))
+test.each([
+  "SELECT soundex('Robert'), soundex(NULL), geopoly_area('[[0,0],[1,0],[1,1],[0,0]]'), hex(geopoly_regular(0, 0, 1, 3))",
+  'SELECT median(x) OVER w, percentile(x, 33) OVER w, percentile_disc(x, 0.7) OVER w FROM t WINDOW w AS (ROWS 3 PRECEDING)',
+  "SELECT percentile_cont(x, '0.9'), typeof(median(2)), median(NULL), percentile(x, 0), percentile(x, 100) FROM t",
+  ...['percentile(x, 101)', 'percentile(x, x)', "median('a')", 'median(9e999)'].map((call) => `SELECT ${call} FROM t`),
+  'PRAGMA encoding',
+])('it gives the answer of a read to %s', async (sql) => {
+  written.write('INSERT INTO t VALUES (NULL), (-7.3), (2), (0.1), (1e9), (5)')
+  const job = { file: written.file, statement: { sql, params: [] }, limits: { rowsMax: 100, bytesMax: 10_000 } }
+  const read = await reader.read(job, new AbortController()).then(
+    (found) => JSON.parse(found.rows),
+    ({ message }) => ({ failure: message, code: 1 }),
+  )
+  expect(await rows(open(), sql)).toEqual(read)
+})
+
+test('an index that another SQLite has computed does not end a write early', async () => {
+  written.write("CREATE INDEX i ON t (x || ''); INSERT INTO t VALUES (0.1 + 0.2), (4)")
+  expect(await run(open(), ['DELETE FROM t WHERE rowid', SUM])).toMatchObject({
+    isEstimate: true,
+    outcomes: [{}, { rows: [[null]] }],
+  })
+})
+
+test('a view with costly writes keeps its process beside the slow job of another tenant', async () => {
+  // Without a history, it would lose these writes by a move.
+  const [view, slow] = [open([], 'b'), open()]
+  const write = `${NUMBERS} INSERT INTO t SELECT 0 * max(i) FROM (SELECT i FROM c LIMIT 500000)`
+  await rows(view, 'DELETE FROM t')
+  for (const untilMs = performance.now() + 1_500; performance.now() < untilMs; ) await rows(view, write)
+  const ended = run(slow, [ENDLESS], 600_000).catch(() => undefined)
+  expect(await rows(view, SUM)).toEqual([[0]])
+  slow.close()
+  await ended
 })
 
 test('changes that outgrow the memory go to files without a name, and can be undone', async () => {

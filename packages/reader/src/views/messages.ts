@@ -19,7 +19,7 @@ export interface ViewRequest {
 
 /** `unknown`: the process has evicted the view. After a `failure`, it has closed the view. */
 export type ViewResponse =
-  | { readonly type: 'result'; readonly result: ViewResult; readonly mark: Mark }
+  | { readonly type: 'result'; readonly result: ViewResult; readonly mark: Mark; readonly buildMs: number }
   | {
       readonly type: 'failure'
       readonly reason: ViewFailureReason

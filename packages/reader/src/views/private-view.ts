@@ -29,7 +29,6 @@ export class PrivateView {
   readonly #onClose: () => void
   #mark: Mark | undefined
   #home: { readonly process: ViewProcess; readonly id: string } | undefined
-  #spentMs = 0
   #isClosed = false
   /** Ends the job in progress. */
   #abort: (() => void) | undefined
@@ -51,7 +50,7 @@ export class PrivateView {
         this.#mark = response.mark
         return response.result
       }
-      this.#home = undefined
+      this.reset()
       if (response === undefined) {
         if (performance.now() >= untilMs) throw new ViewFailure('timeout', 'its process was killed')
         // The memory of other views may have ended the process.
@@ -69,7 +68,7 @@ export class PrivateView {
   reset(): void {
     this.#home?.process.channel.notify('close', this.#home.id)
     this.#home = undefined
-    this.#spentMs = 0
+    this.#pool.unpin(this)
   }
 
   /** Frees the view, and ends its job. Idempotent. */
@@ -85,9 +84,8 @@ export class PrivateView {
   async #send(job: ViewJob, untilMs: number): Promise<ViewResponse | undefined> {
     this.#checkOpen()
     const { tenant = '', history, ...source } = this.#init
-    const process = await this.#pool.acquire({ tenant, home: this.#home?.process, buildMs: this.#spentMs })
-    const startedMs = performance.now()
-    const timeLimitMs = Math.max(0, untilMs - startedMs)
+    const process = await this.#pool.acquire({ tenant, home: this.#home?.process, view: this })
+    const timeLimitMs = Math.max(0, untilMs - performance.now())
     let timer: NodeJS.Timeout | undefined
     const killAfter = (ms: number): void => {
       clearTimeout(timer)
@@ -101,13 +99,14 @@ export class PrivateView {
       this.#home ??= { process, id: randomUUID() }
       killAfter(timeLimitMs)
       this.#abort = () => killAfter(0)
-      const response = process.channel.request('run', { id: this.#home.id, job: { ...job, timeLimitMs }, ...build })
+      const running = process.channel.request('run', { id: this.#home.id, job: { ...job, timeLimitMs }, ...build })
       process.channel.flush()
-      return await response
+      const response = await running
+      if (response?.type === 'result' && !this.#isClosed) this.#pool.pin(this, process, response.buildMs)
+      return response
     } finally {
       clearTimeout(timer)
       this.#abort = undefined
-      this.#spentMs += performance.now() - startedMs
       this.#pool.release(process)
     }
   }

@@ -39,7 +39,7 @@ export const serveViews = async (stream: Duplex, watched: Watched): Promise<void
       const result = view.run(job, build?.history)
       const open = view.hasWrites ? writing : reading
       open.set(id, view)
-      return { type: 'result', result, mark: view.pages.mark }
+      return { type: 'result', result, mark: view.pages.mark, buildMs: view.buildMs }
     } catch (error) {
       // Any other error has left SQLite in the middle of a call.
       if (!(error instanceof ViewFailure)) return process.exit(1)

@@ -7,6 +7,8 @@ import { ViewFailure } from './view-failure.js'
 const SLOW_MS = 100
 /** When it takes this long, that process starts even if no job waits yet. */
 const VERY_SLOW_MS = 1_000
+/** A view whose writes took longer gets its process for itself. Moving it would cost more than another process. */
+const PIN_MS = 500
 const POLL_MS = SLOW_MS / 4
 /** A process ends after this time without a job, unless it is the only one. */
 const IDLE_MS = 60_000
@@ -21,8 +23,7 @@ export interface Claim {
   readonly tenant: string
   /** The process that has its view. */
   readonly home: ViewProcess | undefined
-  /** About how long another process would take to build the view. The job waits that much longer for its home. */
-  readonly buildMs: number
+  readonly view: object
 }
 
 interface Waiter extends Claim {
@@ -35,6 +36,7 @@ interface Worker {
   readonly idleTimer: NodeJS.Timeout
   isReady: boolean
   isRetired: boolean
+  pin: { readonly tenant: string; readonly view: object } | undefined
   job: { readonly tenant: string; readonly sinceMs: number } | undefined
 }
 
@@ -71,6 +73,20 @@ export class ViewPool {
     this.#dispatch()
   }
 
+  /** Keeps other jobs from the process of a running job, if its view is costly to build. Each tenant can do so for one view. */
+  pin(view: object, process: ViewProcess, buildMs: number): void {
+    if (buildMs < PIN_MS) return
+    const worker = this.#workers.find((one) => one.process === process)
+    const pins = this.#workers.flatMap(({ pin }) => pin ?? [])
+    if (worker?.job === undefined || 2 * (pins.length + 1) > this.#init.processesMax) return
+    const { tenant } = worker.job
+    if (pins.every((pin) => pin.tenant !== tenant)) worker.pin = { tenant, view }
+  }
+
+  unpin(view: object): void {
+    for (const worker of this.#workers) if (worker.pin?.view === view) worker.pin = undefined
+  }
+
   /** Kills a process. Its views are built again at their next jobs. */
   end(process: ViewProcess): void {
     clearTimeout(this.#workers.find((one) => one.process === process)?.idleTimer)
@@ -90,8 +106,9 @@ export class ViewPool {
     while (this.#admitOne());
     if (this.#waiting.size === 0 && this.#workers.every(({ job }) => job === undefined)) return
     const slowMs = this.#waiting.size > 0 ? SLOW_MS : VERY_SLOW_MS
-    const allAreSlow = this.#workers.every((worker) => busyMs(worker) > slowMs)
-    if (allAreSlow && this.#workers.length < this.#init.processesMax) this.#start()
+    const isTaken = (worker: Worker): boolean =>
+      busyMs(worker) > slowMs || (worker.pin !== undefined && this.#waiting.size > 0)
+    if (this.#workers.every(isTaken) && this.#workers.length < this.#init.processesMax) this.#start()
     this.#poll ??= setTimeout(() => {
       this.#poll = undefined
       // After a stall of this process, responses may have arrived and be unread.
@@ -100,14 +117,11 @@ export class ViewPool {
   }
 
   #admitOne(): boolean {
-    const idle = this.#workers.find(({ isReady, job }) => isReady && job === undefined)
-    if (idle === undefined) return false
+    if (this.#workers.every(({ job }) => job !== undefined)) return false
     for (const [tenant, waiters] of this.#waiting) {
-      if (!this.#hasShare(tenant)) continue
       for (const waiter of waiters) {
-        const home = this.#workers.find(({ process }) => process === waiter.home)
-        const worker = home === undefined || busyMs(home) > SLOW_MS + waiter.buildMs ? idle : home
-        if (worker.job !== undefined) continue
+        const worker = this.#workerFor(waiter)
+        if (worker === undefined || worker.job !== undefined) continue
         worker.job = { tenant, sinceMs: performance.now() }
         waiters.delete(waiter)
         this.#waiting.delete(tenant)
@@ -119,8 +133,16 @@ export class ViewPool {
     return false
   }
 
+  #workerFor({ tenant, view, home }: Claim): Worker | undefined {
+    const own = this.#workers.find(({ process }) => process === home)
+    if (own?.pin?.view === view) return own
+    if (!this.#hasShare(tenant)) return undefined
+    if (own !== undefined && own.pin === undefined && busyMs(own) <= SLOW_MS) return own
+    return this.#workers.find(({ isReady, job, pin }) => isReady && job === undefined && pin === undefined)
+  }
+
   #hasShare(tenant: string): boolean {
-    const jobs = this.#workers.flatMap(({ job }) => job ?? [])
+    const jobs = this.#workers.flatMap(({ job, pin }) => job ?? pin ?? [])
     return jobs.filter((job) => job.tenant === tenant).length < this.#init.processesMax - jobs.length
   }
 
@@ -143,7 +165,7 @@ export class ViewPool {
       if (worker.job === undefined && this.#workers.length > 1) this.end(process)
     }
     const idleTimer = setTimeout(endIfSpare, IDLE_MS).unref()
-    const worker: Worker = { process, idleTimer, isReady: false, isRetired: false, job: undefined }
+    const worker: Worker = { process, idleTimer, isReady: false, isRetired: false, pin: undefined, job: undefined }
     this.#workers = [...this.#workers, worker]
     process.unref()
     void process.exited.then(({ code, signal }) => {

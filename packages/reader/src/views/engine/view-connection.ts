@@ -14,9 +14,9 @@ const TEMPORARY_BLOCK_BYTES = 16 * 1024
 /** These bytes of the header say whether the database has a write-ahead log. The view has none. */
 const FORMAT = { from: 18, to: 20, withJournal: 1 } as const
 /** https://sqlite.org/rescode.html */
-const [NOMEM, CORRUPT, WRITE_TRANSACTION] = [7, 11, 2]
-/** Errors that another SQLite may not have. An index on an expression can seem corrupt if another version has computed it. */
-const LACKS = /\b(?:no such (?:module|function|tokenizer|table: jsonb_)|unknown function)/
+const [NOMEM, CORRUPT, CORRUPT_INDEX, WRITE_TRANSACTION] = [7, 11, 779, 2]
+/** Errors that another SQLite may not have. */
+const LACKS = /\b(?:no such (?:module|function|tokenizer|table: (?:jsonb_|pragma_encoding))|unknown function)/
 
 /** One private view in this process: a connection of SQLite to the pages of a file, and to those that it has written. */
 export class ViewConnection implements ViewCallbacks {
@@ -30,6 +30,8 @@ export class ViewConnection implements ViewCallbacks {
   #failure: unknown
   #untilMs = Number.POSITIVE_INFINITY
   #isEstimate = false
+  #toleratesIndexes = false
+  #buildMs = 0
 
   /** @throws ViewFailure `unsupported`, `moved` */
   constructor(engine: ViewEngine, pages: FilePages, source: ViewSource) {
@@ -48,6 +50,11 @@ export class ViewConnection implements ViewCallbacks {
     return this.#engine.sqlite.c.sqlite3_txn_state(this.#database, 0) === WRITE_TRANSACTION
   }
 
+  /** How long those writes took. */
+  get buildMs(): number {
+    return this.#buildMs
+  }
+
   /**
    * @param history of a new connection: the steps that come first, without results
    * @throws ViewFailure the connection must be closed then
@@ -55,7 +62,7 @@ export class ViewConnection implements ViewCallbacks {
   run(job: ViewJob, history: readonly ViewStep[] | undefined): ViewResult {
     this.#engine.workFor(this)
     this.#untilMs = performance.now() + job.timeLimitMs
-    this.#isEstimate = false
+    this.#isEstimate = this.#toleratesIndexes
     if (history === undefined) this.pages.refresh()
     else this.#repeat([{ before: [SETTINGS], sql: 'SELECT 1' }, ...history])
     const outcomes: ViewOutcome[] = []
@@ -121,12 +128,14 @@ export class ViewConnection implements ViewCallbacks {
     if (this.isLate()) throw this.#failure
     const statements = this.#statements
     const { isAtomic = false, before = [], after = [] } = step
+    const startedMs = performance.now()
     try {
       if (isAtomic) statements.exec('SAVEPOINT step')
       for (const sql of before) statements.exec(sql)
       const rows = statements.run(step, budget)
       for (const sql of after) statements.exec(sql)
       if (isAtomic) statements.exec('RELEASE step')
+      if (this.hasWrites && !/^SELECT/i.test(step.sql)) this.#buildMs += performance.now() - startedMs
       return rows
     } catch (error) {
       if (this.hasFailed || !(error instanceof SqliteError)) throw this.#failure ?? error
@@ -134,7 +143,10 @@ export class ViewConnection implements ViewCallbacks {
       if (code === NOMEM) throw new ViewFailure('memory', message)
       if (code % 256 === CORRUPT || LACKS.test(message)) this.#isEstimate = true
       if (isAtomic && this.#isInTransaction()) this.#repeat([{ before: ['ROLLBACK TO step'], sql: 'RELEASE step' }])
-      return { failure: message, code }
+      if (code !== CORRUPT_INDEX || this.#toleratesIndexes) return { failure: message, code }
+      // Another version has computed another value for an index on an expression. With this setting, SQLite goes on.
+      this.#toleratesIndexes = true
+      return this.#runStep({ ...step, before: ['PRAGMA writable_schema=ON', ...before] }, budget)
     }
   }
 

@@ -1,4 +1,4 @@
-import { borrowFunctions } from './borrowed-functions.js'
+import { createOptionalFunctions } from './optional-functions.js'
 import { createStandIn, STAND_IN_FUNCTIONS, STAND_IN_MODULES } from './stand-in-tables.js'
 import { installViewVfs, type ViewFiles } from './view-vfs.js'
 import type { Pointer, WasmSqlite } from './wasm-sqlite.js'
@@ -29,7 +29,7 @@ export class ViewEngine {
     this.sqlite = sqlite
     installViewVfs(sqlite, running)
     this.#standIn = createStandIn(sqlite, () => running().onStandIn())
-    this.#addFunctions = borrowFunctions(sqlite)
+    this.#addFunctions = createOptionalFunctions(sqlite)
     this.#onProgress = sqlite.library.wasm.installFunction('i(p)', () => Number(running().isLate()))
   }
 

@@ -9,6 +9,8 @@ const KEPT_MAX = 32
 const KEPT_MAX_CHARS = 4_096
 /** Statements that leave the schema as it is. Any other one may change the columns of those that are kept. */
 const REUSABLE = /^(?:SELECT|INSERT|UPDATE|DELETE|REPLACE|WITH|VALUES)\b/i
+/** A build without UTF-16 ignores this PRAGMA. */
+const ENCODING = /^PRAGMA\W+(?:main\W+)?encoding\W*$/i
 /** https://sqlite.org/c3ref/constlist.html */
 const [INTEGER, REAL, TEXT, BLOB, ROW, DONE, TRANSIENT] = [1, 2, 3, 4, 100, 101, -1]
 
@@ -78,6 +80,7 @@ export class ViewStatements {
   }
 
   #prepare({ sql, writtenSql = sql }: ViewStep): Prepared {
+    if (ENCODING.test(sql)) return this.#compile("SELECT 'UTF-8' AS encoding")
     const own = this.#compile(sql)
     if (writtenSql === sql) return own
     try {

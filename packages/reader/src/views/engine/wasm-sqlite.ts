@@ -23,10 +23,12 @@ type Called =
   | 'prepare_v2'
   | 'progress_handler'
   | 'reset'
+  | `result_${'double' | 'text'}`
   | 'set_last_insert_rowid'
   | 'step'
   | 'txn_state'
   | 'user_data'
+  | `value_${'double' | 'int64' | 'text' | 'type'}`
   | '_wasm_db_config_ip'
 
 /** SQLite's C functions (https://sqlite.org/c3ref/funclist.html). The library's wrappers cost more than most of these calls. */
