@@ -63,11 +63,13 @@ beforeAll(async () => {
       'CREATE TABLE notes (id INTEGER PRIMARY KEY, n)',
       'CREATE TABLE stamped (id INTEGER PRIMARY KEY, n, at)',
       'CREATE TABLE counters (n)',
+      'CREATE TABLE tree (id INTEGER PRIMARY KEY, parent REFERENCES tree, size REAL)',
       'CREATE VIRTUAL TABLE texts USING fts4(body)',
       'CREATE TRIGGER stamp AFTER UPDATE OF n ON stamped BEGIN UPDATE stamped SET at = CURRENT_TIMESTAMP WHERE id = new.id; END',
       `CREATE TRIGGER count AFTER INSERT ON counters BEGIN SELECT max(x) FROM (${NUMBERS} SELECT x FROM c WHERE x > new.n LIMIT 1); END`,
       `${NUMBERS} INSERT INTO orders SELECT x, x, x FROM c LIMIT 30000`,
       'INSERT INTO items (n, "order") SELECT id, id FROM orders',
+      'INSERT INTO tree (id) SELECT -id FROM orders',
       'INSERT INTO kinds SELECT id FROM orders',
       'INSERT INTO things SELECT 1, id FROM orders',
     ),
@@ -107,6 +109,10 @@ describe('a write that would not end gets TIMEOUT, and never reaches the log', (
     ['a trigger that was quick with another value', execute('INSERT INTO counters VALUES (1e15)')],
     ['the deletions of DROP TABLE', execute('DROP TABLE kinds')],
     ['those of REPLACE', execute('UPDATE OR REPLACE orders SET code = 1')],
+    [
+      'children before their parent',
+      execute(`INSERT INTO tree (id, parent) VALUES ${byKey.map((_, id) => `(${id}, 4999)`)}`),
+    ],
     ['a table that views lack', execute(`${NUMBERS} INSERT INTO texts SELECT x FROM c`)],
     [
       'a trigger of the same request',
@@ -191,6 +197,30 @@ describe('an open transaction', () => {
     expect(await send("SELECT n, name FROM brief, sqlite_schema WHERE sql LIKE '%brief%'")).toEqual([[1, 'brief']])
     expect(await send()).toBeUndefined()
     await expect(other('DELETE FROM notes')).rejects.toMatchObject({ code: 'SQLITE_BUSY_SNAPSHOT' })
+  })
+
+  test.each([
+    "INSERT INTO tree (id, size) VALUES (1, '29.849831')",
+    "INSERT INTO tree (id, size) VALUES (1, ('[29.84' || '9831]') ->> 0)",
+    "INSERT INTO tree (id, size) VALUES (1, 'a' || quote(1 / 3.0))",
+  ])('sees the digits that it commits, on every SQLite: %s', async (sql) => {
+    const [send, query] = [begin(), 'SELECT size FROM tree WHERE id = 1']
+    await send('DELETE FROM tree WHERE id = 1')
+    const seen = [
+      await send(`${sql} RETURNING size`),
+      await send(query),
+      await send('SELECT sqrt(id / 4.0) FROM tree WHERE id = 1'),
+    ]
+    await send()
+    expect(seen).toEqual([await read(query), await read(query), [[0.5]]])
+  })
+
+  test('that adds a column lets no untried write with that column wait for it', async () => {
+    const send = begin()
+    await send('ALTER TABLE tree ADD k')
+    const answer = await world.ask(execute('UPDATE tree SET k = (SELECT 1)'))
+    expect([answer, entries]).toMatchObject([{ error: { message: 'no such column: k' } }, 0])
+    await send()
   })
 
   test('gets what views lack from the file, and after a write from rqlited', async () => {

@@ -64,6 +64,7 @@ export {
   VIEW_ENGINE,
 } from './dialect/engine.js'
 export { explainDialect } from './dialect/errors.js'
+export { convertsDecimals } from './dialect/other-decimals.js'
 export { decodeExactRows, type ExactRead, wrapForExactValues } from './exact-values.js'
 export { firstCallOf, hasPhrase } from './find-code.js'
 export { plannerWithoutForeignKeys } from './foreign-keys-off.js'

@@ -1,4 +1,3 @@
-import { monotonicMs } from '@dbcluster/base'
 import {
   DbClusterError,
   isStatementRefusal,
@@ -20,6 +19,7 @@ import { deterministically } from '../writes/deterministic-writes.js'
 import { knownSchema } from '../writes/known-schema.js'
 import { Rewriter } from '../writes/rewriter.js'
 import { limitTogether, withCeiling } from '../writes/size-limit.js'
+import { ViewTrust } from './fallback/view-trust.js'
 import { runWithoutView } from './fallback/without-view.js'
 import { changed, commitFenced } from './fenced.js'
 import { fixedMoment } from './fixed-moment.js'
@@ -62,14 +62,13 @@ export class OpenTransaction {
   readonly #suspendsForeignKeys: boolean
   readonly #journal: Journal
   readonly #view: TransactionView
+  readonly #trust: ViewTrust
   /** Lets the database sleep. */
   readonly #leave: () => void
   /** Lets others write. */
   #unlock: (() => void) | undefined
   /** How fresh its data is known to be; undefined before its first statement. */
   #level: 'weak' | 'strong' | undefined
-  /** Whether the view does the same with its writes as rqlited will. */
-  #trustsView: boolean
   #hasEnded = false
 
   /** @param foreignKeys whether they count, if the database has them */
@@ -81,7 +80,7 @@ export class OpenTransaction {
     this.#suspendsForeignKeys = execution.foreignKeys && !foreignKeys
     this.#journal = new Journal({ statementsMax: limits.statementsMax, hold: components.hold })
     this.#view = new TransactionView(this.#journal)
-    this.#trustsView = monotonicMs() >= database.distrustsViewsUntilMs
+    this.#trust = new ViewTrust(execution)
     this.#leave = components.gates.enterAsleep(database.name, 'interact')
   }
 
@@ -196,17 +195,8 @@ export class OpenTransaction {
   /** The view runs the statements even if rqlited must give their results: it shows that they end. */
   async #attempt(execution: Execution, rewriter: Rewriter, sent: readonly CheckedStatement[]): Promise<Attempt> {
     const [view, { writes: earlier }] = [this.#view, this.#journal]
-    const writes = sent.flatMap(({ plan }) => (isRead(plan) ? [] : [plan]))
     const viewed = await view.run(execution, sent)
-    if (viewed?.isEstimate === true && writes.length > 0) this.#trustsView = false
-    const schema =
-      writes.length === 0
-        ? undefined
-        : ((await rewriter.stateAfter(sent.length)).schema ?? (await knownSchema(execution)))
-    const needsRqlited =
-      (!this.#trustsView && earlier.length + writes.length > 0) ||
-      (schema !== undefined && execution.dialect.mayNotCompile(writes, schema))
-    if (viewed?.isEstimate === false && !needsRqlited)
+    if (viewed !== undefined && (await this.#trust.accepts(rewriter, sent, viewed)))
       return { sent, outcomes: viewed.outcomes, isOver: !viewed.isInTransaction }
     const statements = await rewriter.rewrite('withoutView')
     const ran = await runWithoutView(execution, {

@@ -16,6 +16,8 @@ interface Effects {
   readonly withTriggers: ReadonlySet<string>
   /** Other rows refer to theirs. */
   readonly parents: ReadonlySet<string>
+  /** Their rows refer to others. */
+  readonly children: ReadonlySet<string>
   /** Whether a plain insert into a parent can look for such rows. */
   readonly insertsSearch: boolean
 }
@@ -62,6 +64,9 @@ const plainCost = (plan: StatementPlan, effects: Effects, foreignKeys: boolean):
   }
   if (effects.withTriggers.has(table) || HAS_QUERY.test(sql)) return 'unbounded'
   if (isParent && (!isInsert || effects.insertsSearch || /\b(?:replace|update)\b/i.test(sql))) return 'unbounded'
+  // After a row whose parent is missing, SQLite looks for the children of each further row. Each row has a parenthesis.
+  if (isParent && effects.children.has(table) && sql.split('(', PASSES_MAX + 3).length > PASSES_MAX + 2)
+    return 'unbounded'
   return isInsert ? 'lookups' : 'pass'
 }
 
@@ -75,6 +80,7 @@ const effectsOf = (schema: KnownSchema): Effects => {
   const effects = {
     withTriggers: new Set(definitions.flatMap(({ type, table }) => (type === 'trigger' ? [table.toLowerCase()] : []))),
     parents: new Set(tables.flatMap(parentsOf)),
+    children: new Set(definitions.flatMap(({ name, sql }) => (/references/i.test(sql) ? [name.toLowerCase()] : []))),
     insertsSearch: tables.some((sql) => /\b(?:deferred|replace)\b/i.test(sql)),
   }
   KNOWN_EFFECTS.set(schema, effects)

@@ -7,6 +7,7 @@ import { batchResult, firstFailure, onlyResult, type StatementOutcome, transacti
 import { needsTrial } from '../trials/needs-trial.js'
 import { tryWrites } from '../trials/try-writes.js'
 import { deterministically, shown } from './deterministic-writes.js'
+import { isForOtherSchema } from './did-not-compile.js'
 import { schemaToKeep, withExactCodes } from './exact-codes.js'
 import { afterFailedDefinition, isKnownToFail, withExactRows } from './exact-rows.js'
 import { knownSchema } from './known-schema.js'
@@ -39,6 +40,9 @@ export const checkWrites = async (given: Execution, operation: WriteOperation): 
   // The file of a follower may be behind, so its failures prove nothing.
   const isFinal = isTransaction && !viaFollower
   const tried = await tryWrites(execution, rewriterOf(execution, options), isFinal)
+  const [only] = !viaFollower && operation.op === 'execute' ? (tried ?? []) : []
+  // A migration may add the missing column while this write waits for it. The write would then run without a trial.
+  if (only !== undefined && isForOtherSchema(only)) return onlyResult([only], { limits, isApplied: false })
   if (!isFinal || tried === undefined || firstFailure(tried) === undefined) return undefined
   // The failure rests on the data, like a read.
   await database.leaseForWrite('strong', deadline)
