@@ -144,6 +144,31 @@ test.each([
   expect(viewed).toEqual([])
 })
 
+test.each([
+  ['an index', 'CREATE INDEX i ON lines (a, b)', false],
+  ['an index on a part of its key', 'CREATE INDEX i ON lines (a)', true],
+  ['an index with another collation', 'CREATE INDEX i ON lines (a COLLATE NOCASE, b)', true],
+  [
+    'an index, and a further level without',
+    'CREATE INDEX i ON lines (a, b)\nALTER TABLE lines ADD up REFERENCES lines',
+    true,
+  ],
+  [
+    'an index, and a trigger that searches',
+    'CREATE INDEX i ON lines (a, b)\nCREATE TRIGGER t AFTER DELETE ON lines BEGIN SELECT sum(id) FROM lines WHERE a = 1; END',
+    true,
+  ],
+])('whether a cascade gets a trial, with %s', async (_, definitions, isTried) => {
+  const tables = [
+    'CREATE TABLE IF NOT EXISTS bills (a, b, PRIMARY KEY (a, b))',
+    'DROP TABLE IF EXISTS lines',
+    'CREATE TABLE lines (id INTEGER PRIMARY KEY, a, b, FOREIGN KEY (a, b) REFERENCES bills ON DELETE CASCADE)',
+  ]
+  await world.result(many('transaction', ...tables, ...definitions.split('\n')))
+  await world.result(execute('DELETE FROM bills WHERE a = 1'))
+  expect(viewed.includes('DELETE FROM bills WHERE a = 1')).toBe(isTried)
+})
+
 test('a transaction that fails in its trial ends there, with the results before the failure', async () => {
   const sent = many(
     'transaction',

@@ -61,3 +61,9 @@ export const innerLoops = (loops: readonly Loop[]): readonly Loop[] => {
     return isInner
   })
 }
+
+/** Whether a loop visits only the rows that it wants: an index has them together, and it compares no further column. */
+export const isExactSearch = (program: Program, { first, last }: Loop): boolean =>
+  program[first - 1]?.opcode === 'SeekGE' &&
+  program[first]?.opcode === 'IdxGT' &&
+  program.slice(first, last.address).every(({ opcode }) => opcode !== 'Ne')

@@ -1,13 +1,11 @@
 import { isRead, type KnownSchema, type StatementPlan, significantTokens } from '@dbcluster/sql'
 import type { Execution } from '../execution.js'
 import { knownSchema } from '../writes/known-schema.js'
-import { type Cost, shapeCosts } from './shape-costs.js'
+import { type Cost, HAS_QUERY, shapeCosts } from './shape-costs.js'
 
 /** So many passes over tables need no trial. */
 const PASSES_MAX = 8
 
-/** Only a statement that matches this can have more than one loop of its own. Texts in quotes match too, which costs only a check. */
-const HAS_QUERY = /\bselect\b|^with\b|^update\b.*\bfrom\b|\bin\b\s*[^\s(]/is
 /** After such a definition, a statement may cost more than the present schema shows. */
 const ADDS_COST = /^(?:ALTER|DROP|PRAGMA\s+defer)|\b(?:trigger|references)\b/i
 

@@ -2,7 +2,7 @@ import { LruMap } from '@dbcluster/base'
 import { CLOCK_QUERY, type StatementPlan, significantTokens, withoutReturning } from '@dbcluster/sql'
 import type { Execution } from '../execution.js'
 import { keptWithSchema } from '../writes/result-columns.js'
-import { innerLoops, loopsOf, type Program, programsOf } from './bytecode.js'
+import { innerLoops, isExactSearch, type Loop, loopsOf, type Program, programsOf } from './bytecode.js'
 import { inspect } from './open-view.js'
 
 /** The most that a statement can cost, with any arguments and any rows: a few lookups, a pass over tables, or more. */
@@ -16,6 +16,8 @@ const NEW_SHAPES_MAX = 32
 const SHAPE_MAX_CHARS = 16 * 1024
 /** Triggers that each fire several others multiply. */
 const CALLS_MAX = 8
+/** Only a statement that matches this can have more than one loop of its own. Texts in quotes match too, which costs only a check. */
+export const HAS_QUERY = /\bselect\b|^with\b|^update\b.*\bfrom\b|\bin\b\s*[^\s(]/is
 /** These hide how loops are nested, or let one repeat the rows of another. */
 const INDIRECT = /^(?:InitCoroutine|Gosub|OpenDup|OpenAutoindex)$/
 
@@ -32,7 +34,10 @@ export const shapeCosts = async (execution: Execution, plans: readonly Statement
     const steps = [CLOCK_QUERY, ...unknown].map((sql) => ({ sql: `EXPLAIN ${sql}` }))
     const [ofClock, ...explained] = (await inspect(execution, steps, execution.deadline.leftMs() / 2)).map(programsOf)
     const clock = ofClock?.[0]?.find(({ opcode }) => opcode === 'VOpen')?.p4
-    for (const [at, programs] of explained.entries()) kept.set(unknown[at] ?? '', costOf(programs, clock))
+    for (const [at, programs] of explained.entries()) {
+      const shape = unknown[at] ?? ''
+      kept.set(shape, costOf(shape, programs, clock))
+    }
   }
   return shapes.map((shape) => kept.get(shape) ?? 'unbounded')
 }
@@ -55,12 +60,23 @@ const shapeOf = (plan: StatementPlan): string => {
 }
 
 /** @param clock the virtual table from which triggers read the time. It has one row */
-const costOf = (programs: readonly Program[], clock: unknown): Cost => {
-  const all = programs.flat()
-  const calls = all.filter(({ opcode }) => opcode === 'Program').length
-  if (calls > CALLS_MAX || all.some(({ opcode }) => INDIRECT.test(opcode))) return 'unbounded'
+const costOf = (shape: string, programs: readonly Program[], clock: unknown): Cost => {
+  if (programs.some((program) => program.some(({ opcode }) => INDIRECT.test(opcode)))) return 'unbounded'
+  const calls = programs.flat().filter(({ opcode }) => opcode === 'Program').length
+  const cost =
+    calls > CALLS_MAX
+      ? 'unbounded'
+      : costOfLoops(programs, (_, { source }) => source?.opcode === 'VOpen' && source.p4 === clock)
+  // The first instruction of a trigger has its name. That of a foreign key's action has none.
+  const onlyCascades =
+    /^DELETE/i.test(shape) && !HAS_QUERY.test(shape) && programs.slice(1).every(([first]) => !first?.p4)
+  // Each row is deleted once, and has its own children. So all searches for them together are one pass.
+  return cost === 'unbounded' && onlyCascades && costOfLoops(programs, isExactSearch) !== 'unbounded' ? 'pass' : cost
+}
+
+const costOfLoops = (programs: readonly Program[], isFree: (program: Program, loop: Loop) => boolean): Cost => {
   const [own, ...called] = programs.map((program): Cost => {
-    const loops = loopsOf(program).filter(({ source }) => source?.opcode !== 'VOpen' || source.p4 !== clock)
+    const loops = loopsOf(program).filter((loop) => !isFree(program, loop))
     if (innerLoops(loops).length > 0) return 'unbounded'
     const scans = loops.some(({ source }) => source !== undefined) || program.some(({ opcode }) => opcode === 'Count')
     return scans ? 'pass' : 'lookups'
