@@ -27,7 +27,7 @@ const userOf = (id: number): readonly unknown[] => [id, `name ${id}`, id % 50]
 
 const USERS = Array.from({ length: ROWS }, (_, at) => userOf(at + 1))
 
-/** Fills `users`. A node would first rehearse a recursive query, which takes longer than to create the database. */
+/** Fills `users`. A node would first try a recursive query, and start a process for that. */
 export const FILL = `INSERT INTO users (id, name, age) VALUES ${USERS.map(([id, name, age]) => `(${id},'${name}',${age})`)}`
 
 const read = (
