@@ -1,7 +1,7 @@
 import { isRead, type KnownSchema, type StatementPlan, significantTokens } from '@dbcluster/sql'
 import type { Execution } from '../execution.js'
 import { knownSchema } from '../writes/known-schema.js'
-import { type Cost, HAS_QUERY, shapeCosts } from './shape-costs.js'
+import { type Cost, HAS_QUERY, ShapeCosts } from './shape-costs.js'
 
 /** So many passes over tables need no trial. */
 const PASSES_MAX = 8
@@ -18,6 +18,8 @@ interface Effects {
   readonly children: ReadonlySet<string>
   /** Whether a plain insert into a parent can look for such rows. */
   readonly insertsSearch: boolean
+  /** What such writes cost, with foreign keys on and off. */
+  readonly shapes: Readonly<Record<'withKeys' | 'withoutKeys', ShapeCosts>>
 }
 
 /**
@@ -39,7 +41,7 @@ export const needsTrial = async (execution: Execution): Promise<boolean> => {
   if (isCheap(costs)) return false
   const unclear = plans.filter((_, at) => costs[at] !== 'lookups')
   if (unclear.some(({ kind, recursive }) => recursive || kind === 'ddl')) return true
-  const found = await shapeCosts(execution, unclear)
+  const found = await effects.shapes[foreignKeys ? 'withKeys' : 'withoutKeys'].of(execution, unclear)
   // Each such insert can double a table for the next statement.
   const grows = unclear
     .slice(0, -1)
@@ -79,6 +81,7 @@ const effectsOf = (schema: KnownSchema): Effects => {
     withTriggers: new Set(definitions.flatMap(({ type, table }) => (type === 'trigger' ? [table.toLowerCase()] : []))),
     parents: new Set(tables.flatMap(parentsOf)),
     children: new Set(definitions.flatMap(({ name, sql }) => (/references/i.test(sql) ? [name.toLowerCase()] : []))),
+    shapes: { withKeys: new ShapeCosts(), withoutKeys: new ShapeCosts() },
     insertsSearch: tables.some((sql) => /\b(?:deferred|replace)\b/i.test(sql)),
   }
   KNOWN_EFFECTS.set(schema, effects)

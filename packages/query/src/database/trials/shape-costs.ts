@@ -1,7 +1,6 @@
 import { LruMap } from '@dbcluster/base'
 import { CLOCK_QUERY, type StatementPlan, significantTokens, withoutReturning } from '@dbcluster/sql'
 import type { Execution } from '../execution.js'
-import { keptWithSchema } from '../writes/result-columns.js'
 import { innerLoops, isExactSearch, type Loop, loopsOf, type Program, programsOf } from './bytecode.js'
 import { inspect } from './open-view.js'
 
@@ -21,29 +20,40 @@ export const HAS_QUERY = /\bselect\b|^with\b|^update\b.*\bfrom\b|\bin\b\s*[^\s(]
 /** These hide how loops are nested, or let one repeat the rows of another. */
 const INDIRECT = /^(?:InitCoroutine|Gosub|OpenDup|OpenAutoindex)$/
 
-/** The cost of each statement by its program. It is remembered until the schema changes. @throws DbClusterError `NOT_LEADER`, `TIMEOUT` */
-export const shapeCosts = async (execution: Execution, plans: readonly StatementPlan[]): Promise<readonly Cost[]> => {
-  const kept = await keptWithSchema(execution, `costs ${execution.foreignKeys}`, createCache)
-  const shapes = plans.map(({ sql }, at) => (kept.get(sql) === undefined ? shapeOf(plans[at] as StatementPlan) : sql))
-  const unknown = [...new Set(shapes)].filter((shape) => kept.get(shape) === undefined)
-  if (
-    unknown.length > 0 &&
-    unknown.length <= NEW_SHAPES_MAX &&
-    unknown.every(({ length }) => length <= SHAPE_MAX_CHARS)
-  ) {
-    const steps = [CLOCK_QUERY, ...unknown].map((sql) => ({ sql: `EXPLAIN ${sql}` }))
+/** The costs of statements under one schema, by their programs. */
+export class ShapeCosts {
+  readonly #byShape = new LruMap<Cost>(KEPT_MAX, { size: { max: KEPT_MAX_CHARS, of: (_, shape) => shape.length } })
+  /** The planner gives the same object for the same text, which spares its tokens. */
+  readonly #byPlan = new WeakMap<StatementPlan, Cost>()
+
+  /** @throws DbClusterError `NOT_LEADER`, `TIMEOUT` */
+  async of(execution: Execution, plans: readonly StatementPlan[]): Promise<readonly Cost[]> {
+    const unknown = plans.filter((plan) => !this.#byPlan.has(plan))
+    if (unknown.length > 0) await this.#learn(execution, [...new Set(unknown)])
+    return plans.map((plan) => this.#byPlan.get(plan) ?? 'unbounded')
+  }
+
+  async #learn(execution: Execution, plans: readonly StatementPlan[]): Promise<void> {
+    const shapes = plans.map(shapeOf)
+    const unknown = [...new Set(shapes)].filter((shape) => this.#byShape.get(shape) === undefined)
+    if (unknown.length > NEW_SHAPES_MAX || unknown.some(({ length }) => length > SHAPE_MAX_CHARS)) return
+    if (unknown.length > 0) await this.#explain(execution, unknown)
+    for (const [at, plan] of plans.entries()) {
+      const cost = this.#byShape.get(shapes[at] ?? '')
+      if (cost !== undefined) this.#byPlan.set(plan, cost)
+    }
+  }
+
+  async #explain(execution: Execution, shapes: readonly string[]): Promise<void> {
+    const steps = [CLOCK_QUERY, ...shapes].map((sql) => ({ sql: `EXPLAIN ${sql}` }))
     const [ofClock, ...explained] = (await inspect(execution, steps, execution.deadline.leftMs() / 2)).map(programsOf)
     const clock = ofClock?.[0]?.find(({ opcode }) => opcode === 'VOpen')?.p4
     for (const [at, programs] of explained.entries()) {
-      const shape = unknown[at] ?? ''
-      kept.set(shape, costOf(shape, programs, clock))
+      const shape = shapes[at] ?? ''
+      this.#byShape.set(shape, costOf(shape, programs, clock))
     }
   }
-  return shapes.map((shape) => kept.get(shape) ?? 'unbounded')
 }
-
-const createCache = async (): Promise<LruMap<Cost>> =>
-  new LruMap<Cost>(KEPT_MAX, { size: { max: KEPT_MAX_CHARS, of: (_, shape) => shape.length } })
 
 /** The text with placeholders for its literals. SQLite compiles it without knowing a value, so its cost holds for all. */
 const shapeOf = (plan: StatementPlan): string => {
