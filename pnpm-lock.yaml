@@ -87,6 +87,9 @@ catalogs:
     '@photostructure/sqlite':
       specifier: 2.6.0
       version: 2.6.0
+    '@rgrove/parse-xml':
+      specifier: 4.2.3
+      version: 4.2.3
     '@sinclair/typebox':
       specifier: 0.34.52
       version: 0.34.52
@@ -592,6 +595,9 @@ importers:
       '@dbcluster/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@rgrove/parse-xml':
+        specifier: 'catalog:'
+        version: 4.2.3
       '@sinclair/typebox':
         specifier: 'catalog:'
         version: 0.34.52
@@ -3237,6 +3243,10 @@ packages:
   '@publint/pack@0.1.7':
     resolution: {integrity: sha512-4EDEmvxWtgsCnnVeBvtFIFZtUhPPt1+bA9JrSwU4Sa//6oKtzCSlGGXYJr44OD9aGISymbieJ4mCKHUygUDU+g==}
     engines: {node: '>=18'}
+
+  '@rgrove/parse-xml@4.2.3':
+    resolution: {integrity: sha512-Jhlb+0zYez1T1yXUQs3F1qAtFuJljBVNdy9TKmLDauAXkxsOXopKYOyQ5Wm6SvP3fycav0GviX4Y15WWhGetMw==}
+    engines: {node: '>=14.0.0'}
 
   '@rollup/rollup-android-arm-eabi@4.68.7':
     resolution: {integrity: sha512-ZL7MgOeMUiBum1bjzzyBotE3DuHVz+UUxcDVlLL7gpdhDM4RpjG4bZOIly7ensIcXw9jhWl7HTIIQ9KsgjykGQ==}
@@ -7809,6 +7819,8 @@ snapshots:
   '@publint/pack@0.1.7':
     dependencies:
       tinyexec: 1.3.1
+
+  '@rgrove/parse-xml@4.2.3': {}
 
   '@rollup/rollup-android-arm-eabi@4.68.7':
     optional: true

@@ -33,6 +33,7 @@ catalog:
   "@peculiar/asn1-schema": 2.11.1
   "@peculiar/asn1-x509": 2.11.1
   "@photostructure/sqlite": 2.6.0
+  "@rgrove/parse-xml": 4.2.3
   "@sinclair/typebox": 0.34.52
   "@sqlite.org/sqlite-wasm": 3.50.4-build1
   "@swc/core": 1.16.22

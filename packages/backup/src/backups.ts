@@ -11,6 +11,7 @@ import { backupsInOrder } from './catalog/copy-order.js'
 import type { Backup } from './catalog/listing.js'
 import { isPurged, lastPurgeOf } from './catalog/purge-mark.js'
 import { checkBackups, type Damage } from './check-backups.js'
+import { eraseExpired } from './erase-deleted.js'
 import { findBackups } from './find-backups.js'
 import { HistoryStore } from './history/history-store.js'
 import { HistoryReader } from './history/read/history-reader.js'
@@ -173,6 +174,7 @@ export class Backups {
     // Without a history of its own, this node leaves those of other nodes for as long as backups stay.
     const ofHistory = { catalog, segments: this.#segments, historyKeepMs: Math.min(history?.keepMs ?? keepMs, keepMs) }
     await cleanCatalog(catalog, cleaning).finally(() => cleanHistory({ ...cleaning, ...ofHistory }))
+    await eraseExpired(catalog, this.#components, signal)
   }
 
   /** The databases that this node should back up and cannot: it cannot write to the store now, or its last attempt failed. */

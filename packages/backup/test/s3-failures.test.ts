@@ -43,7 +43,8 @@ const likeS3: typeof answer = ({ method, url = '' }, response) => {
   if (method === 'PUT') return response.writeHead(200, { etag: '"tag"' }).end()
   if (method === 'DELETE') return response.writeHead(204).end()
   if (url.includes('list-type')) return response.end(listing(''))
-  if (url.includes('uploads')) return response.end('<UploadId>u</UploadId>')
+  if (url.includes('uploads'))
+    return response.end('<InitiateMultipartUploadResult><UploadId>u</UploadId></InitiateMultipartUploadResult>')
   if (method === 'POST') return response.end('<CompleteMultipartUploadResult></CompleteMultipartUploadResult>')
   return response.writeHead(206, { 'content-range': 'bytes 0-1/2' }).end('42')
 }
@@ -115,4 +116,20 @@ test('each upload has its checksum and the session token, and both are signed', 
   await CALLS.write()
   await CALLS['write in parts']()
   expect(seen).toEqual(Array(3).fill([true, 'token', true]))
+})
+
+test('keys keep their numeric entities and CDATA, behind the spaces of a slow answer', async () => {
+  const keys = ['a&#47;b&#x2D;c', '<![CDATA[d]]>'].map((key) => `<Contents><Key>${key}</Key></Contents>`)
+  answer = (_request, response) => response.end(` \n<?xml version="1.0"?>${listing(keys.join(''))}`)
+  expect((await CALLS.list()).map(({ key }) => key)).toEqual(['a/b-c', 'd'])
+})
+
+test('a key that may not see versions erases nothing, which is an error once the bucket has shown one', async () => {
+  answer = ({ method }, response) =>
+    method === 'PUT'
+      ? response.writeHead(200, { etag: '"tag"', 'x-amz-version-id': 'v1' }).end()
+      : response.writeHead(403).end(refusal('AccessDenied'))
+  expect(await store.eraseDeleted('f', 0, signal)).toEqual({ count: 0 })
+  await CALLS.write()
+  await expect(store.eraseDeleted('f', 0, signal)).rejects.toThrow('s3:ListBucketVersions')
 })

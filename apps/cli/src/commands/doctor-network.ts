@@ -165,5 +165,13 @@ export const checkBackupStore = async ({ backup, node }: NodeConfig, signal: Abo
   const store = new S3Store({ ...s3, secretAccessKey })
   await checkStoreIdentity(store, node.dataDir, inTime)
   await probeStore(store, inTime)
-  return { status: 'ok', message: `${store.place} can be written` }
+  const { hasVersions, hasObjectLock } = await store.protection(inTime)
+  if (hasObjectLock)
+    return {
+      status: 'warning',
+      message: `${store.place} can be written, and has versioning and Object Lock`,
+      hint: 'purged and expired data stays in the bucket until its lock ends',
+    }
+  const versions = hasVersions ? ', and has versioning; nodes erase old versions if their key may' : ''
+  return { status: 'ok', message: `${store.place} can be written${versions}` }
 }

@@ -1,5 +1,6 @@
 import type { StoredEntry } from '../store/backup-store.js'
-import { notFromS3, type S3Answer, tagOf, textOf } from './s3-client.js'
+import { notFromS3, type S3Answer } from './s3-client.js'
+import { childrenOf, rootOf, textIn } from './xml.js'
 
 /** One page of a bucket's listing. */
 export interface Listing {
@@ -15,17 +16,15 @@ export interface Listing {
  * @throws Error when it is no whole listing: the backups that it lacks would count as missing
  */
 export const parseListing = (answer: S3Answer): Listing => {
-  const xml = textOf(answer.bytes)
-  if (!xml.includes('</ListBucketResult>')) throw notFromS3(answer, 'is no complete listing')
-  const entries = [...xml.matchAll(/<Contents>.*?<\/Contents>/gs)].flatMap(([object]) => {
-    const key = tagOf(object, 'Key')
-    return key === undefined ? [] : { key, bytes: Number(tagOf(object, 'Size') ?? 0) }
+  const page = rootOf(answer.bytes, 'ListBucketResult')
+  if (page === undefined) throw notFromS3(answer, 'is no complete listing')
+  const entries = childrenOf(page, 'Contents').flatMap((object) => {
+    const key = textIn(object, 'Key')
+    return key === undefined ? [] : { key, bytes: Number(textIn(object, 'Size') ?? 0) }
   })
-  const folders = [...xml.matchAll(/<CommonPrefixes>.*?<\/CommonPrefixes>/gs)].flatMap(
-    ([one]) => tagOf(one, 'Prefix') ?? [],
-  )
-  if (tagOf(xml, 'IsTruncated') !== 'true') return { entries, folders, next: undefined }
-  const next = tagOf(xml, 'NextContinuationToken') ?? ''
+  const folders = childrenOf(page, 'CommonPrefixes').flatMap((one) => textIn(one, 'Prefix') ?? [])
+  if (textIn(page, 'IsTruncated') !== 'true') return { entries, folders, next: undefined }
+  const next = textIn(page, 'NextContinuationToken') ?? ''
   if (next === '')
     throw new Error('the listing is truncated, and has no token for the rest; the store must support ListObjectsV2')
   return { entries, folders, next }

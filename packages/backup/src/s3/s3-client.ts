@@ -4,6 +4,7 @@ import { backoffMs } from '@dbcluster/base/portable'
 import { AwsClient } from 'aws4fetch'
 import { withinLimit } from '../store/within-limit.js'
 import { bucketUrl, type S3Config } from './s3-config.js'
+import { rootOf, textIn, type XmlElement } from './xml.js'
 
 /** Attempts after a dropped connection, or an answer such as "slow down"; the backup as a whole is tried again later. */
 const RETRIES = 3
@@ -28,6 +29,8 @@ export interface S3Answer {
 
 /** Sends signed requests to one bucket. */
 export class S3Client {
+  /** Whether an answer has named a version. That shows versioning also to a key that may not read the bucket's settings. */
+  hasSeenVersions = false
   readonly #url: string
   readonly #client: AwsClient
 
@@ -66,24 +69,24 @@ export class S3Client {
     })
     const { status } = response
     const bytes = new Uint8Array(await response.arrayBuffer())
-    if (!response.ok) throw refusalOf(status, textOf(bytes))
+    if (!response.ok) throw refusalOf(status, rootOf(bytes, 'Error'))
     const isObject = method === 'GET' && path !== ''
     // S3 sends its status before it has finished some requests, and then the error in the body.
-    if (!isObject && textOf(bytes).includes('<Error>')) throw refusalOf(500, textOf(bytes))
+    const late = isObject ? undefined : rootOf(bytes, 'Error')
+    if (late !== undefined) throw refusalOf(500, late)
+    this.hasSeenVersions ||= (response.headers.get('x-amz-version-id') ?? 'null') !== 'null'
     return { status, headers: response.headers, bytes }
   }
 }
 
 const md5Of = (body: Uint8Array | string): string => createHash('md5').update(body).digest('base64')
 
-const refusalOf = (status: number, text: string): S3Refusal =>
-  new S3Refusal(status, tagOf(text, 'Code') ?? `HTTP ${status}`, tagOf(text, 'Message'))
+const refusalOf = (status: number, error: XmlElement | undefined): S3Refusal =>
+  new S3Refusal(status, textIn(error, 'Code') ?? `HTTP ${status}`, textIn(error, 'Message'))
 
 /** `fetch` fails with a TypeError when the connection does, also in the middle of an answer. */
 const mayPass = (error: unknown): boolean =>
-  error instanceof S3Refusal
-    ? error.status >= 500 || error.status === 429 || ['RequestTimeout', 'BadDigest'].includes(error.code)
-    : (error as Error).name === 'TypeError'
+  error instanceof S3Refusal ? error.mayPass : (error as Error).name === 'TypeError'
 
 /** An answer with a status of success that S3 would not give: a proxy or another web server has answered. */
 export const notFromS3 = ({ status, headers }: S3Answer, fault: string): Error =>
@@ -108,15 +111,10 @@ export class S3Refusal extends Error {
     this.status = status
     this.code = code
   }
+
+  /** Whether another attempt may succeed. The status 501 says that the store lacks this request. */
+  get mayPass(): boolean {
+    const { status, code } = this
+    return (status >= 500 && status !== 501) || status === 429 || ['RequestTimeout', 'BadDigest'].includes(code)
+  }
 }
-
-/** An answer that is XML. */
-export const textOf = (bytes: Uint8Array): string => Buffer.from(bytes.buffer).toString('utf8')
-
-const ENTITIES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'" }
-
-/** The text of the first element with this name. Answers of S3 are flat. */
-export const tagOf = (xml: string, name: string): string | undefined =>
-  new RegExp(`<${name}>([^<]*)</${name}>`)
-    .exec(xml)?.[1]
-    ?.replaceAll(/&(\w+);/g, (all, entity) => ENTITIES[entity] ?? all)

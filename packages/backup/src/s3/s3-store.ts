@@ -1,5 +1,7 @@
-import { type BackupStore, foldersOf, type StoredEntry } from '../store/backup-store.js'
+import { type BackupStore, foldersOf, type KeptVersions, type StoredEntry } from '../store/backup-store.js'
 import { entryNotFound, storeFailed } from '../store/store-errors.js'
+import { type BucketProtection, hasVersions, protectionOf } from './bucket-protection.js'
+import { eraseVersions } from './erase-versions.js'
 import { type Listing, parseListing } from './parse-listing.js'
 import { partsOf } from './parts-of.js'
 import { etagOf, notFromS3, S3Client, S3Refusal } from './s3-client.js'
@@ -70,6 +72,20 @@ export class S3Store implements BackupStore {
       })
       if (answer !== undefined && answer.bytes.length > 0) throw notFromS3(answer, 'does not confirm the deletion')
     })
+  }
+
+  eraseDeleted(folder: string, beforeMs: number, signal: AbortSignal): Promise<KeptVersions> {
+    const tried = `erase the versions of deleted objects in ${folder}, which needs s3:ListBucketVersions and s3:DeleteObjectVersion`
+    return this.#trying(tried, signal, async () =>
+      (await hasVersions(this.#client, signal))
+        ? eraseVersions(this.#client, { prefix: `${this.#prefix}${folder}/`, beforeMs }, signal)
+        : { count: 0 },
+    )
+  }
+
+  /** Whether the bucket has versioning and Object Lock. @throws DbClusterError `BACKUP_STORE_FAILED` */
+  protection(signal: AbortSignal): Promise<BucketProtection> {
+    return this.#trying('report its settings', signal, () => protectionOf(this.#client, signal))
   }
 
   async #pages(wanted: Readonly<Record<string, string>>, signal: AbortSignal): Promise<readonly Listing[]> {

@@ -1,4 +1,5 @@
-import { etagOf, notFromS3, type S3Client, S3Refusal, tagOf, textOf } from './s3-client.js'
+import { etagOf, notFromS3, type S3Client, S3Refusal } from './s3-client.js'
+import { rootOf, textIn, withText } from './xml.js'
 
 /** An object that comes in parts. */
 export interface PartedObject {
@@ -17,7 +18,7 @@ export const uploadParts = async (
   signal: AbortSignal,
 ): Promise<void> => {
   const started = await client.send({ method: 'POST', path, query: { uploads: '' } }, signal)
-  const uploadId = tagOf(textOf(started.bytes), 'UploadId')
+  const uploadId = textIn(rootOf(started.bytes, 'InitiateMultipartUploadResult'), 'UploadId')
   if (uploadId === undefined) throw notFromS3(started, 'has no id for the upload')
   try {
     const tags: string[] = []
@@ -27,7 +28,9 @@ export const uploadParts = async (
     }
     await upload(first)
     for await (const part of rest) if (part.length > 0) await upload(part)
-    const list = tags.map((tag, at) => `<Part><PartNumber>${at + 1}</PartNumber><ETag>${tag}</ETag></Part>`).join('')
+    const list = tags
+      .map((tag, at) => `<Part><PartNumber>${at + 1}</PartNumber>${withText('ETag', tag)}</Part>`)
+      .join('')
     const body = `<CompleteMultipartUpload>${list}</CompleteMultipartUpload>`
     const done = await client
       .send({ method: 'POST', path, query: { uploadId }, body }, signal)
@@ -37,7 +40,7 @@ export const uploadParts = async (
         const found = await client.send({ method: 'HEAD', path }, signal).catch(() => undefined)
         if (found?.headers.get('etag')?.endsWith(`-${tags.length}"`) !== true) throw error
       })
-    if (done !== undefined && !textOf(done.bytes).includes('</CompleteMultipartUploadResult>'))
+    if (done !== undefined && rootOf(done.bytes, 'CompleteMultipartUploadResult') === undefined)
       throw notFromS3(done, 'does not confirm that the parts were joined')
   } catch (error) {
     await client

@@ -4,6 +4,13 @@ export interface StoredEntry {
   readonly bytes: number
 }
 
+/** Old versions that a store has refused to erase. */
+export interface KeptVersions {
+  readonly count: number
+  /** What it said about the first one. */
+  readonly reason?: string | undefined
+}
+
 /**
  * A place that keeps backups, the same for all nodes. Keys are like paths: parts of letters, digits, `.`, `_` and `-`,
  * joined by `/`. Every method fails with `BACKUP_STORE_FAILED` when the store does not answer, or refuses.
@@ -24,6 +31,8 @@ export interface BackupStore {
   folders?(folder: string, signal: AbortSignal): Promise<readonly string[]>
   /** An entry that is not there is no error. */
   delete(key: string, signal: AbortSignal): Promise<void>
+  /** Erases the old versions of entries below a folder that were deleted or replaced before a time (Unix, in milliseconds). @default it keeps none */
+  eraseDeleted?(folder: string, beforeMs: number, signal: AbortSignal): Promise<KeptVersions>
 }
 
 /** The names of the folders in a folder of any store. */

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { Mutex, monotonicMs } from '@dbcluster/base'
 import { DbClusterError, LIMITS, type Logger } from '@dbcluster/protocol'
-import { type BackupStore, foldersIn, type StoredEntry } from './backup-store.js'
+import { type BackupStore, foldersIn, type KeptVersions, type StoredEntry } from './backup-store.js'
 import { hasHadStore, idsOf, markStore, recallStore, rememberStore, wrongStore } from './store-identity.js'
 
 /** What a node has last found at the place of its store. */
@@ -70,6 +70,12 @@ export class KnownStore implements BackupStore {
   async delete(key: string, signal: AbortSignal): Promise<void> {
     await this.#check('write', signal)
     await this.#store.delete(key, signal)
+  }
+
+  async eraseDeleted(folder: string, beforeMs: number, signal: AbortSignal): Promise<KeptVersions> {
+    if (this.#store.eraseDeleted === undefined) return { count: 0 }
+    await this.#check('write', signal)
+    return this.#store.eraseDeleted(folder, beforeMs, signal)
   }
 
   /**

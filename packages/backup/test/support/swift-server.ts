@@ -104,7 +104,7 @@ ${Object.entries(FILTERS)
   .map(([name, settings]) => `[filter:${name}]\nuse = egg:swift#${name}\n${settings}`)
   .join('')}`
 
-const freePort = async (): Promise<number> => {
+export const freePort = async (): Promise<number> => {
   const server = createServer().listen(0, '127.0.0.1')
   await once(server, 'listening')
   const { port } = server.address() as AddressInfo
@@ -112,10 +112,10 @@ const freePort = async (): Promise<number> => {
   return port
 }
 
-/** Resolves with the first answer of a server, whatever it is. */
-const answers = async (url: string): Promise<void> => {
+/** Resolves with the first answer of a server that `accepts` takes. */
+export const answers = async (url: string, accepts: (answer: Response) => boolean = Boolean): Promise<void> => {
   for (let attempt = 0; attempt < 300; attempt += 1) {
-    if (await fetch(url).then(Boolean, () => false)) return
+    if (await fetch(url).then(accepts, () => false)) return
     await new Promise((resolve) => setTimeout(resolve, 200))
   }
   throw new Error(`nothing answers at ${url}`)

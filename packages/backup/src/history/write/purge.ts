@@ -2,6 +2,7 @@ import type { HistoryPosition } from '@dbcluster/protocol'
 import type { BackupsComponents } from '../../backups-components.js'
 import type { BackupCatalog } from '../../catalog/backup-catalog.js'
 import { compareTimelines, isPurged, lastPurgeOf, type PurgeMark, purgeKeyOf } from '../../catalog/purge-mark.js'
+import { erasePurged } from '../../erase-deleted.js'
 import { type Copier, replicaMayLack } from '../../schedule/copier.js'
 import { writeJson } from '../../store/small-entries.js'
 import { unlessDamaged } from '../../store/store-errors.js'
@@ -35,7 +36,7 @@ export const purgeDatabase = async (parts: PurgeComponents, database: string, si
   const generation =
     generationOf?.(database) ??
     (await catalog.list(database, signal)).reduce((last, backup) => Math.max(last, backup.generation), 0)
-  if (generation === 0) return { backups: 0, segments: 0 }
+  if (generation === 0) return erasePurged(catalog, database, signal).then(() => ({ backups: 0, segments: 0 }))
   let position: HistoryPosition = { generation: generation + 1, recovery: 0, index: 0 }
   if (stateOf(database, generation) !== 'ended') {
     const copied = await copier.copy({ database }, { needsPosition: true, signal })
@@ -45,7 +46,9 @@ export const purgeDatabase = async (parts: PurgeComponents, database: string, si
   const mark = { network: catalog.network, database, position, purgedAtMs: nowMs() }
   // The mark comes first: from then on no node stores the past again, and the cleaner completes a purge that was interrupted.
   await writeJson(catalog.store, { key: purgeKeyOf(mark), value: {} }, signal)
-  return enforcePurge(parts, mark, signal)
+  const purged = await enforcePurge(parts, mark, signal)
+  await erasePurged(catalog, database, signal)
+  return purged
 }
 
 /** Deletes all backups and segments of a database that are before the position of a purge. */
