@@ -19,11 +19,18 @@ export interface PrivateViewInit extends ViewSource {
   readonly history?: () => readonly ViewStep[]
 }
 
-/**
- * A database as it was at the view's first job, with writes that stay private. Its connection in a process is only a cache: if that
- * process is busy or gone, another one builds the view again from the file and the history.
- */
-export class PrivateView {
+/** A database as it was at the view's first job, with writes that stay private. */
+export interface PrivateView {
+  /** Runs a job. The caller waits for it before the next one. @throws ViewFailure */
+  run(job: ViewJob): Promise<ViewResult>
+  /** Drops all that is not in the history. */
+  reset(): void
+  /** Frees the view, and ends its job. Idempotent. */
+  close(): void
+}
+
+/** A view whose connection in a process is only a cache. If that process is busy or gone, another one builds it again. */
+export class PooledView implements PrivateView {
   readonly #pool: ViewPool
   readonly #init: PrivateViewInit
   readonly #onClose: () => void
@@ -39,7 +46,6 @@ export class PrivateView {
     this.#onClose = onClose
   }
 
-  /** Runs a job. The caller waits for it before the next one. @throws ViewFailure */
   async run(job: ViewJob): Promise<ViewResult> {
     const untilMs = performance.now() + job.timeLimitMs
     let wasLost = false
@@ -64,14 +70,12 @@ export class PrivateView {
     }
   }
 
-  /** Drops all that is not in the history. */
   reset(): void {
     this.#home?.process.channel.notify('close', this.#home.id)
     this.#home = undefined
     this.#pool.unpin(this)
   }
 
-  /** Frees the view, and ends its job. Idempotent. */
   close(): void {
     if (this.#isClosed) return
     this.#isClosed = true

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { ReaderPoolInit } from '../process/reader-pool.js'
-import { PrivateView, type PrivateViewInit } from './private-view.js'
+import { PooledView, type PrivateView, type PrivateViewInit } from './private-view.js'
 import { ViewPool } from './view-pool.js'
 
 /** A checkpoint that can be postponed waits this long for open views, and one that cannot waits longer. */
@@ -22,7 +22,7 @@ export class PrivateViews {
 
   /** Opens a view. That costs nothing until its first job. The caller must close it. */
   open(init: PrivateViewInit): PrivateView {
-    const view: PrivateView = new PrivateView(this.#pool, init, () => this.#open.delete(view))
+    const view: PrivateView = new PooledView(this.#pool, init, () => this.#open.delete(view))
     this.#open.set(view, { path: init.path, sinceMs: performance.now() })
     return view
   }
