@@ -148,7 +148,7 @@ test('a bucket must take an entry, which is deleted again', async () => {
   }
   const config = configOf(...Object.entries(keys).map(([key, value]) => `backup.s3_${key}=${value}`))
   expect((await checkBackupStore(config, signal)).status).toBe('ok')
-  expect(bucket.methods).toEqual(['PUT', 'DELETE'])
+  expect(bucket.methods).toEqual(['PUT', 'DELETE', 'GET'])
   bucket.status = 403
   await expect(checkBackupStore(config, signal)).rejects.toMatchObject({ code: 'BACKUP_STORE_FAILED' })
 })
