@@ -25,7 +25,4 @@ const onSuccess = async (): Promise<void> => {
   writeMain('dbcluster')
 }
 
-/** Only the node's reader program loads it. */
-const external = ['@sqlite.org/sqlite-wasm']
-
-export default defineConfig(application(ENTRIES, { ...WITH_BINDINGS, splitting: true, external, onSuccess }))
+export default defineConfig(application(ENTRIES, { ...WITH_BINDINGS, splitting: true, onSuccess }))
