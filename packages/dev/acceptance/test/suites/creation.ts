@@ -59,8 +59,10 @@ export const describeManyCreations = (of: () => TestCluster): void =>
       expect(new Set(opened.map(({ clusterId }) => clusterId)).size).toBe(names.length)
       const counts = await Promise.all(
         names.map(async (database, at) => {
-          await cluster.http.post('create-table', { database, schema: 'CREATE TABLE t (a)' })
-          await cluster.http.post('exec', { database, sql: 'INSERT INTO t VALUES (?)', args: [at] })
+          const created = await cluster.http.post('create-table', { database, schema: 'CREATE TABLE t (a)' })
+          expect(created.text).toContain('"rows_affected":0')
+          const inserted = await cluster.http.post('exec', { database, sql: 'INSERT INTO t VALUES (?)', args: [at] })
+          expect(inserted.text).toContain('"rows_affected":1')
           return (await cluster.http.post('query', { database, sql: 'SELECT a FROM t' })).text
         }),
       )
