@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process'
+import { readdirSync, readlinkSync } from 'node:fs'
 import type { RowsResult } from '@dbcluster/protocol'
 import { valuesOf } from '@dbcluster/protocol'
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals'
@@ -169,6 +170,79 @@ describe('a file reader', () => {
     expect(written.checkpoint()).toEqual({ busy: 0 })
     expect((await read(COUNT)).rows).toEqual([[2]])
   })
+})
+
+describe('reads of many files', () => {
+  let files: readonly WrittenFile[]
+  beforeEach(() => {
+    files = Array.from({ length: 40 }, (_, at) => {
+      const one = new WrittenFile()
+      one.write(`PRAGMA synchronous=OFF; INSERT INTO about VALUES (${at})`)
+      return one
+    })
+  })
+  afterEach(async () => {
+    await reader.close()
+    for (const one of files) one.remove()
+  })
+
+  const NUMBER = 'SELECT abs(made) FROM about'
+  const fileAt = (at: number) => (files[at] as WrittenFile).file
+  /** The reader processes that have a file open. */
+  const holdersOf = (path: string): readonly number[] =>
+    readerPids().filter((pid) =>
+      readdirSync(`/proc/${pid}/fd`).some((fd) => readlinkSync(`/proc/${pid}/fd/${fd}`) === path),
+    )
+
+  it('each get the rows of their own file, also in one batch', async () => {
+    for (let round = 0; round < 3; round += 1) {
+      const results = await Promise.all(files.map(({ file }) => read(NUMBER, undefined, file)))
+      expect(results.map(({ rows }) => rows)).toEqual(files.map((_, at) => [[at]]))
+    }
+  })
+
+  it('see a write to a file that stayed open, and the file that has replaced it', async () => {
+    const [first] = files as [WrittenFile]
+    const readBoth = async () => {
+      await read(NUMBER, undefined, fileAt(1))
+      return (await read(NUMBER, undefined, first.file)).rows
+    }
+    expect(await readBoth()).toEqual([[0]])
+    first.write('UPDATE about SET made = 7')
+    expect(await readBoth()).toEqual([[7]])
+    first.replace()
+    expect(await readBoth()).toEqual([])
+  })
+
+  it('outlast the release of another file in their process', async () => {
+    await read(NUMBER, undefined, fileAt(0))
+    const end = new AbortController()
+    const endless = read(ENDLESS, end.signal, fileAt(1))
+    await turnEnds()
+    const before = readerPids()
+    await reader.release(fileAt(0).path)
+    expect(readerPids().filter((pid) => before.includes(pid))).toEqual([])
+    end.abort(new Error('still running'))
+    await expect(endless).rejects.toThrow('still running')
+  })
+
+  if (process.platform === 'linux') {
+    it('leave each file open in one process, until it is released', async () => {
+      for (const { file } of [...files, ...files]) await read(NUMBER, undefined, file)
+      expect(files.map(({ file }) => holdersOf(file.path).length)).toEqual(files.map(() => 1))
+      await reader.release(fileAt(0).path)
+      expect(holdersOf(fileAt(0).path)).toEqual([])
+    })
+
+    it('fill one process after the other, and then close the files of the oldest reads', async () => {
+      const pool = new ReaderPool({ program, processesMax: 2 }, 16)
+      for (const { file } of files)
+        await pool.read({ file, statement: { sql: NUMBER, params: [] }, limits: LIMITS }, new AbortController().signal)
+      const isOpen = files.map(({ file }) => holdersOf(file.path).length > 0)
+      await pool.close()
+      expect(isOpen).toEqual(files.map((_, at) => at >= 8))
+    })
+  }
 })
 
 describe('several reads together', () => {

@@ -5,8 +5,7 @@ import type { ReadJob, ReadOutcome, ReadsJob } from '../types.js'
 /** The methods of a reader process. */
 export interface ReaderMethods {
   read(job: ReadJob | ReadsJob): ReadResponse
-  /** Closes the file that is open. */
-  close(): void
+  close(path: string): void
 }
 
 /** `skipped`: the read waited behind a slow one, and the pool gives it to another process. */

@@ -1,13 +1,14 @@
-import { Child, type NoMethods } from '@dbcluster/base'
 import type { JsonRows } from '@dbcluster/protocol'
+import { openFilesMax } from '../open-files-max.js'
 import { ReadFailure } from '../read-failure.js'
 import type { DatabaseFile, ReadJob, ReadOutcome, ReadsJob } from '../types.js'
-import { type ReaderMethods, type ReadResponse, SLOW_READ_MS } from './messages.js'
+import { SLOW_READ_MS } from './messages.js'
+import { type Job, ReaderProcess, released } from './reader-process.js'
 
 /** The most reads in one batch for a process. */
 const BATCH_MAX = 16
-/** Rows pass through the heap of a process. */
-const HEAP_MIB = 256
+/** The open files of one process. With 30 tables each, they take more than half of the memory that it may have. */
+const FILES_MAX = 500
 /** A read whose process ended in the middle of it is tried once more. */
 const LOST_MAX = 1
 
@@ -25,56 +26,42 @@ export interface ReaderPoolInit {
   readonly processesPerTenant?: number
 }
 
-type Result = JsonRows | readonly ReadOutcome[]
-
-interface Job {
-  readonly read: ReadJob | ReadsJob
-  readonly settle: (outcome: Result | ReadFailure) => void
-  /** How often its process ended while it was being read. */
-  lost: number
-  /** Whether its caller still waits. */
-  isWanted: boolean
-}
-
-interface Reader {
-  readonly process: Child<ReaderMethods, NoMethods>
-  /** Path of the file that it has open, or will open next. */
-  path: string | undefined
-  /** By the id of the attempt, in the order in which the process reads them. The first one is running. */
-  readonly jobs: Map<number, Job>
-  /** When the first of the jobs began. */
-  sinceMs: number
-  /** Set while the process closes its file. */
-  closing: Promise<void> | undefined
-}
+/** The reads that each idle process is about to get. */
+type Batches = Map<ReaderProcess, Job[]>
 
 /**
- * Reads files in processes of their own, which can be killed: SQLite gives no other way to end a statement. While a
- * process is busy the reads of its file wait, and go there together as the next batch. Behind a slow read they move on to
+ * Reads files in processes of their own, which can be killed: SQLite gives no other way to end a statement. A read goes to the process
+ * that has its file open. While that is busy, reads wait, and go there together as the next batch. Behind a slow read they move on to
  * another process.
  */
 export class ReaderPool {
   readonly #init: ReaderPoolInit
-  readonly #readers = new Set<Reader>()
+  readonly #filesMax: number
+  readonly #readers = new Set<ReaderProcess>()
+  /** By the path of their file, in the order in which the files get their turns. */
   readonly #waiting = new Map<string, Job[]>()
-  #lastId = 0
+  /** The last release of each file, until it has ended. */
+  readonly #releases = new Map<string, Promise<unknown>>()
   #timer: NodeJS.Timeout | undefined
 
-  constructor(init: ReaderPoolInit) {
+  /** @param filesMax of one process, at least 16 */
+  constructor(init: ReaderPoolInit, filesMax = Math.min(FILES_MAX, openFilesMax())) {
     this.#init = init
+    this.#filesMax = filesMax
   }
 
   /** @throws ReadFailure; the reason of `signal`, whose end also ends the read */
   read(request: ReadJob, signal: AbortSignal): Promise<JsonRows>
   read(request: ReadsJob, signal: AbortSignal): Promise<readonly ReadOutcome[]>
-  read(request: ReadJob | ReadsJob, signal: AbortSignal): Promise<Result> {
+  read(request: ReadJob | ReadsJob, signal: AbortSignal): Promise<JsonRows | readonly ReadOutcome[]> {
     return new Promise((resolve, reject) => {
       if (signal.aborted) return reject(signal.reason as Error)
       const onAbort = (): void => {
         this.#drop(job)
         reject(signal.reason as Error)
       }
-      const settle = (outcome: Result | ReadFailure): void => {
+      const settle: Job['settle'] = (outcome) => {
+        job.isWanted = false
         signal.removeEventListener('abort', onAbort)
         if (outcome instanceof ReadFailure) reject(outcome)
         else resolve(outcome)
@@ -82,7 +69,7 @@ export class ReaderPool {
       const job: Job = { read: request, settle, lost: 0, isWanted: true }
       signal.addEventListener('abort', onAbort, { once: true })
       this.#enqueue([job])
-      this.#dispatch()
+      this.#dispatch([request.file.path])
     })
   }
 
@@ -90,36 +77,23 @@ export class ReaderPool {
   async release(path: string): Promise<void> {
     for (const job of this.#waiting.get(path) ?? []) job.settle(released(path))
     this.#waiting.delete(path)
-    const readers = [...this.#readers].filter((reader) => reader.path === path)
-    await Promise.all(readers.map((reader) => this.#close(reader)))
+    const closing = Promise.all([this.#releases.get(path), ...[...this.#readers].map((one) => one.release(path))])
+    this.#releases.set(path, closing)
+    this.#dispatch()
+    await closing
+    if (this.#releases.get(path) === closing) this.#releases.delete(path)
   }
 
   /** Ends all processes. Reads in progress fail. */
   async close(): Promise<void> {
-    const paths = new Set([...this.#waiting.keys(), ...[...this.#readers].map(({ path = '' }) => path)])
-    await Promise.all([...paths].map((path) => this.release(path)))
-    clearTimeout(this.#timer)
-    for (const { process } of this.#readers) process.kill()
+    const readers = [...this.#readers]
+    const jobs = [...this.#waiting.values(), ...readers.map((reader) => reader.kill())].flat()
     this.#readers.clear()
-  }
-
-  #close(reader: Reader): Promise<void> {
-    const { path = '' } = reader
-    const jobs = [...reader.jobs.values()]
-    reader.jobs.clear()
-    for (const job of jobs) job.settle(released(path))
-    const { process } = reader
-    const kill = (): Promise<unknown> => {
-      process.kill()
-      return process.exited
-    }
-    // A process that is in the middle of a read would not handle the request.
-    reader.closing ??= (jobs.length > 0 ? kill() : process.channel.request('close', undefined).catch(kill)).then(() => {
-      reader.path = undefined
-      reader.closing = undefined
-      this.#dispatch()
-    })
-    return reader.closing
+    this.#waiting.clear()
+    clearTimeout(this.#timer)
+    this.#timer = undefined
+    for (const job of jobs) job.settle(released(job.read.file.path))
+    await Promise.all(readers.map(({ exited }) => exited))
   }
 
   #enqueue(jobs: readonly Job[]): void {
@@ -132,95 +106,85 @@ export class ReaderPool {
     }
   }
 
-  #dispatch(): void {
-    for (const [path, jobs] of this.#waiting) {
-      const file = jobs[0]?.read.file
-      if (file === undefined) this.#waiting.delete(path)
-      const reader = file && this.#readerFor(file)
+  #dispatch(paths: readonly string[] = [...this.#waiting.keys()]): void {
+    const batches: Batches = new Map()
+    for (const path of paths) {
+      const jobs = this.#waiting.get(path) ?? []
+      const reader = this.#readerFor(jobs, batches)
       if (reader === undefined) continue
-      const batch = jobs.splice(0, BATCH_MAX)
-      if (jobs.length === 0) this.#waiting.delete(path)
-      this.#send(reader, path, batch)
+      const batch = batches.get(reader) ?? []
+      batches.set(reader, [...batch, ...jobs.splice(0, BATCH_MAX - batch.length)])
+      // The rest goes to the end of the queue, so that one busy file starves no other.
+      this.#waiting.delete(path)
+      this.#enqueue(jobs)
     }
-    const isAnyToWatch = [...this.#readers].some(({ jobs }) => jobs.size > 1 || isAbandoned(jobs))
-    if (this.#waiting.size > 0 || isAnyToWatch) this.#pollLater()
+    for (const [reader, batch] of batches) reader.send(batch)
+    const needsWatch = ({ jobCount, running }: ReaderProcess): boolean => jobCount > 1 || running?.isWanted === false
+    if (this.#waiting.size > 0 || [...this.#readers].some(needsWatch)) this.#pollLater()
   }
 
-  /** Prefers a free process that has the file open. Takes another one if those are slow or there is none. */
-  #readerFor({ path, tenant }: DatabaseFile): Reader | undefined {
-    if (!this.#hasShare(tenant)) return undefined
-    const own = [...this.#readers].filter((reader) => reader.path === path && reader.closing === undefined)
-    const free = own.find(({ jobs }) => jobs.size === 0)
-    if (free !== undefined) return free
-    const slowBeforeMs = performance.now() - SLOW_READ_MS
-    if (own.some(({ sinceMs }) => sinceMs > slowBeforeMs)) return undefined
-    const idle = [...this.#readers].find(({ jobs, closing }) => jobs.size === 0 && closing === undefined)
+  /** Waits for a process that has the file open, unless that is slow or works for another tenant. */
+  #readerFor(jobs: readonly Job[], batches: Batches): ReaderProcess | undefined {
+    const { path, tenant } = (jobs[0] as Job).read.file
+    const hasShare = this.#hasShare(tenant, batches)
+    const readers = [...this.#readers]
+    // A batch has one tenant, who is charged for the process.
+    const usable = readers.filter((reader) => {
+      const batch = batches.get(reader)
+      if (batch === undefined) return hasShare && reader.jobCount === 0
+      return batch.length < BATCH_MAX && batch[0]?.read.file.tenant === tenant && !batch.some(isRetry)
+    })
+    if (jobs.some(isRetry)) return hasShare ? this.#startInsteadOf(usable.find((one) => !batches.has(one))) : undefined
+    const own = readers.filter((reader) => {
+      const job = firstJob(reader, batches)
+      return reader.has(path) && !reader.isSlow && (job === undefined || job.read.file.tenant === tenant)
+    })
+    if (own.length > 0) return usable.find((reader) => own.includes(reader))
+    const [emptiest] = usable.sort((a, b) => a.fileCount - b.fileCount)
     const { processesMax, processesPerTenant = processesMax } = this.#init
-    const wanted = idle === undefined ? processesMax : idle.path === undefined ? 0 : processesPerTenant
-    return this.#readers.size < wanted ? this.#start() : idle
+    const wanted = emptiest === undefined ? processesMax : emptiest.fileCount < this.#filesMax ? 0 : processesPerTenant
+    return hasShare && readers.length < wanted ? this.#start() : emptiest
   }
 
   /** A tenant gets another process only while it has fewer than are free. */
-  #hasShare(tenant: string | undefined): boolean {
+  #hasShare(tenant: DatabaseFile['tenant'], batches: Batches): boolean {
     const { processesMax, processesPerTenant } = this.#init
     if (processesPerTenant === undefined) return true
     let [own, free] = [0, processesMax]
-    for (const { jobs } of this.#readers) {
-      const [running] = jobs.values()
-      if (running !== undefined) free -= 1
-      if (running !== undefined && running.read.file.tenant === tenant) own += 1
+    for (const reader of this.#readers) {
+      const job = firstJob(reader, batches)
+      if (job !== undefined) free -= 1
+      if (job !== undefined && job.read.file.tenant === tenant) own += 1
     }
     return own < Math.min(processesPerTenant, free)
   }
 
-  #send(reader: Reader, path: string, batch: readonly Job[]): void {
-    reader.path = path
-    reader.sinceMs = performance.now()
-    // The most recently used process is the last to switch to another file.
-    this.#readers.delete(reader)
-    this.#readers.add(reader)
-    const { channel } = reader.process
-    for (const job of batch) {
-      this.#lastId += 1
-      const id = this.#lastId
-      reader.jobs.set(id, job)
-      channel.request('read', job.read).then(
-        (response) => response && this.#onResponse(reader, id, response),
-        (error: unknown) => this.#onResponse(reader, id, { type: 'failure', reason: 'sqlite', message: String(error) }),
-      )
-    }
-    channel.flush()
+  /** A retry gets a new process. No other file takes its memory there, or has to be closed during the read. */
+  #startInsteadOf(idle: ReaderProcess | undefined): ReaderProcess | undefined {
+    if (this.#readers.size < this.#init.processesMax) return this.#start()
+    if (idle === undefined) return undefined
+    this.#kill(idle)
+    return this.#start()
   }
 
-  #start(): Reader {
-    const nodeOptions = [`--max-old-space-size=${HEAP_MIB}`]
-    const process = new Child<ReaderMethods, NoMethods>(
-      { kind: 'worker', program: this.#init.program, nodeOptions },
-      {},
-    )
-    const reader: Reader = { process, path: undefined, jobs: new Map(), sinceMs: 0, closing: undefined }
-    void process.exited.then(() => this.#onEnd(reader))
-    process.unref()
+  #start(): ReaderProcess {
+    const reader: ReaderProcess = new ReaderProcess({
+      program: this.#init.program,
+      filesMax: this.#filesMax,
+      onResponse: (skipped) => {
+        if (skipped !== undefined) this.#enqueue([skipped])
+        // The process can take new work only when it has none. Otherwise the timer dispatches.
+        if (reader.jobCount === 0) this.#dispatch()
+        else this.#pollLater()
+      },
+      onEnd: (unanswered) => this.#onEnd(reader, unanswered),
+    })
     this.#readers.add(reader)
     return reader
   }
 
-  #onResponse(reader: Reader, id: number, response: ReadResponse): void {
-    const job = reader.jobs.get(id)
-    if (job === undefined) return
-    reader.jobs.delete(id)
-    if (response.type === 'result') job.settle(response.result)
-    else if (response.type === 'failure') job.settle(new ReadFailure(response.reason, response.message))
-    else this.#enqueue([job])
-    reader.sinceMs = performance.now()
-    // The process can take new work only when it has none. Otherwise the timer dispatches.
-    if (reader.jobs.size === 0) this.#dispatch()
-    else this.#pollLater()
-  }
-
-  #onEnd(reader: Reader): void {
+  #onEnd(reader: ReaderProcess, [running, ...behind]: readonly Job[]): void {
     if (!this.#readers.delete(reader)) return
-    const [running, ...behind] = reader.jobs.values()
     if (running !== undefined && running.lost < LOST_MAX) {
       running.lost += 1
       this.#enqueue([running])
@@ -229,48 +193,35 @@ export class ReaderPool {
     this.#dispatch()
   }
 
-  #kill(reader: Reader): void {
+  #kill(reader: ReaderProcess): void {
     this.#readers.delete(reader)
-    reader.process.kill()
-    this.#enqueue([...reader.jobs.values()])
-    reader.jobs.clear()
+    this.#enqueue(reader.kill())
   }
 
   /** The caller has cancelled. A process that runs this read is killed unless the read ends soon. */
   #drop(job: Job): void {
     job.isWanted = false
-    const waiting = this.#waiting.get(job.read.file.path)
-    const at = waiting?.indexOf(job) ?? -1
-    if (at >= 0) waiting?.splice(at, 1)
+    const { path } = job.read.file
+    const others = this.#waiting.get(path)?.filter((one) => one !== job) ?? []
+    if (others.length > 0) this.#waiting.set(path, others)
+    else this.#waiting.delete(path)
     this.#dispatch()
   }
 
   /** While reads wait, those behind a slow one move to another process as soon as one is free. */
   #pollLater(): void {
-    if (this.#timer !== undefined) return
-    this.#timer = setTimeout(() => {
+    this.#timer ??= setTimeout(() => {
       this.#timer = undefined
-      const slowBeforeMs = performance.now() - SLOW_READ_MS
-      for (const reader of [...this.#readers]) {
-        const { jobs, sinceMs } = reader
-        if (sinceMs > slowBeforeMs) continue
-        if (isAbandoned(jobs)) {
-          this.#kill(reader)
-          continue
-        }
-        const [, ...behind] = jobs
-        for (const [id] of behind) jobs.delete(id)
-        this.#enqueue(behind.map(([, job]) => job))
+      for (const reader of [...this.#readers].filter(({ isSlow }) => isSlow)) {
+        if (reader.running?.isWanted === false) this.#kill(reader)
+        else this.#enqueue(reader.takeWaiting())
       }
       this.#dispatch()
     }, SLOW_READ_MS)
   }
 }
 
-/** Whether the process is running a read that its caller has cancelled. */
-const isAbandoned = (jobs: ReadonlyMap<number, Job>): boolean => {
-  const [running] = jobs.values()
-  return running?.isWanted === false
-}
+const firstJob = (reader: ReaderProcess, batches: Batches): Job | undefined =>
+  reader.running ?? batches.get(reader)?.[0]
 
-const released = (path: string): ReadFailure => new ReadFailure('moved', `${path} is being closed`)
+const isRetry = ({ lost }: Job): boolean => lost > 0

@@ -1,23 +1,21 @@
 import type { Duplex } from 'node:stream'
 import { Channel, type NoMethods, startWatchdog, streamPort, type Watched } from '@dbcluster/base'
-import { Connection } from '../connection.js'
 import { ReadFailure } from '../read-failure.js'
 import { readSchemaCopy } from '../read-schema-copy.js'
 import { readTogether } from '../read-together.js'
-import type { DatabaseFile, ReadJob, ReadsJob } from '../types.js'
+import type { ReadJob, ReadsJob } from '../types.js'
 import { VIEWS } from '../views/messages.js'
 import { serveViews } from '../views/serve-views.js'
 import { type ReaderMethods, type ReadResponse, SLOW_READ_MS } from './messages.js'
+import { OpenFiles } from './open-files.js'
 
-/** The longest value that a result can hold; SQLite's own bound is larger. */
-const VALUE_MAX_BYTES = 64 * 1024 * 1024
 /** A process ends when its memory has grown by more. The largest result needs about half of it. */
 const GROWTH_MAX_BYTES = 200 * 1024 * 1024
 /** The same for a process that holds private views. */
 const VIEWS_GROWTH_MAX_BYTES = 512 * 1024 * 1024
 
 /**
- * The whole program of a reader process. It keeps one file open and runs its parent's reads in order. With the
+ * The whole program of a reader process. It keeps files open and runs its parent's reads in order. With the
  * argument `views` it holds private views instead.
  */
 export const serveReader = (stream: Duplex): void => {
@@ -28,24 +26,12 @@ export const serveReader = (stream: Duplex): void => {
 }
 
 const serveReads = (stream: Duplex, watched: Watched): void => {
-  let connection: Connection | undefined
-  const close = (): void => {
-    connection?.close()
-    connection = undefined
-  }
-
-  const connected = (file: DatabaseFile): Connection => {
-    const isSame = connection?.file.path === file.path && connection.file.run === file.run
-    if (connection !== undefined && isSame && connection.isCurrent()) return connection
-    close()
-    connection = new Connection(file, VALUE_MAX_BYTES)
-    return connection
-  }
+  const files = new OpenFiles()
 
   const read = (job: ReadJob | ReadsJob): ReadResponse => {
     try {
       if ('schema' in job) return { type: 'result', result: watched(() => readSchemaCopy(job)) }
-      const open = connected(job.file)
+      const open = files.connect(job.file)
       const result = watched(() =>
         'statements' in job ? readTogether(open, job) : open.read(job.statement, job.limits),
       )
@@ -53,7 +39,7 @@ const serveReads = (stream: Duplex, watched: Watched): void => {
     } catch (error) {
       const { reason, message } =
         error instanceof ReadFailure ? error : { reason: 'sqlite' as const, message: String(error) }
-      if (reason === 'moved' || reason === 'damaged') close()
+      if (reason === 'moved' || reason === 'damaged') files.close(job.file.path)
       return { type: 'failure', reason, message }
     }
   }
@@ -72,5 +58,6 @@ const serveReads = (stream: Duplex, watched: Watched): void => {
     return response
   }
 
-  void new Channel<NoMethods, ReaderMethods>(streamPort(stream), { read: readOrSkip, close }).closed.then(close)
+  const handlers = { read: readOrSkip, close: (path: string): void => files.close(path) }
+  void new Channel<NoMethods, ReaderMethods>(streamPort(stream), handlers).closed.then(() => files.closeAll())
 }

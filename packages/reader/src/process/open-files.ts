@@ -1,0 +1,40 @@
+import { Connection } from '../connection.js'
+import type { DatabaseFile } from '../types.js'
+
+/** The longest value that a result can hold; SQLite's own bound is larger. */
+const VALUE_MAX_BYTES = 64 * 1024 * 1024
+/** SQLite's page cache for the file that is being read, and for each of the others. */
+const CACHE_KIB = { current: 2_000, other: 32 } as const
+
+/** The files that a reader process has open. Opening one costs ten times as much as a short read. The pool limits their number. */
+export class OpenFiles {
+  readonly #byPath = new Map<string, Connection>()
+  #current: Connection | undefined
+
+  /** @throws ReadFailure `moved` */
+  connect(file: DatabaseFile): Connection {
+    let connection = this.#byPath.get(file.path)
+    if (connection?.file.run !== file.run || !connection.isCurrent()) {
+      this.close(file.path)
+      connection = new Connection(file, VALUE_MAX_BYTES)
+      this.#byPath.set(file.path, connection)
+    }
+    if (connection !== this.#current) {
+      this.#current?.limitCache(CACHE_KIB.other)
+      this.#current = connection
+      connection.limitCache(CACHE_KIB.current)
+    }
+    return connection
+  }
+
+  close(path: string): void {
+    const connection = this.#byPath.get(path)
+    this.#byPath.delete(path)
+    if (connection === this.#current) this.#current = undefined
+    connection?.close()
+  }
+
+  closeAll(): void {
+    for (const path of this.#byPath.keys()) this.close(path)
+  }
+}

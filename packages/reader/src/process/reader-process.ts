@@ -1,0 +1,132 @@
+import { Child, LruMap, type NoMethods } from '@dbcluster/base'
+import type { JsonRows } from '@dbcluster/protocol'
+import { ReadFailure } from '../read-failure.js'
+import type { ReadJob, ReadOutcome, ReadsJob } from '../types.js'
+import { type ReaderMethods, type ReadResponse, SLOW_READ_MS } from './messages.js'
+
+/** Rows pass through the heap of a process. */
+const HEAP_MIB = 256
+/** A process cannot close a file during a read. It is killed if that read takes this much longer. */
+const CLOSE_LIMIT_MS = 500
+
+/** One read, and the caller that waits for it. */
+export interface Job {
+  readonly read: ReadJob | ReadsJob
+  readonly settle: (outcome: JsonRows | readonly ReadOutcome[] | ReadFailure) => void
+  /** How often its process ended while it was being read. */
+  lost: number
+  /** Whether its caller still waits. */
+  isWanted: boolean
+}
+
+/** What a {@link ReaderProcess} needs of its pool. */
+export interface ReaderProcessInit {
+  readonly program: string
+  readonly filesMax: number
+  /** Called after each response. @param skipped the process has not run this job */
+  onResponse(skipped: Job | undefined): void
+  /** @param unanswered in the order in which the process had them. The first one was running */
+  onEnd(unanswered: readonly Job[]): void
+}
+
+/** One reader process as its parent sees it: the reads that it has got, and the files that it has open. */
+export class ReaderProcess {
+  readonly #init: ReaderProcessInit
+  readonly #child: Child<ReaderMethods, NoMethods>
+  /** By the id of the attempt, in the order in which the process reads them. The first one is running. */
+  readonly #jobs = new Map<number, Job>()
+  readonly #files: LruMap<true>
+  #lastId = 0
+  /** When the first of the jobs began. */
+  #sinceMs = 0
+
+  constructor(init: ReaderProcessInit) {
+    const nodeOptions = [`--max-old-space-size=${HEAP_MIB}`]
+    this.#init = init
+    this.#child = new Child<ReaderMethods, NoMethods>({ kind: 'worker', program: init.program, nodeOptions }, {})
+    this.#files = new LruMap(init.filesMax, { onEvict: (_, path) => this.#child.channel.notify('close', path) })
+    void this.#child.exited.then(() => init.onEnd(this.#takeJobs(0)))
+    this.#child.unref()
+  }
+
+  get exited(): Promise<unknown> {
+    return this.#child.exited
+  }
+
+  get jobCount(): number {
+    return this.#jobs.size
+  }
+
+  get fileCount(): number {
+    return this.#files.size
+  }
+
+  get running(): Job | undefined {
+    return this.#jobs.values().next().value
+  }
+
+  /** Whether the reads behind the running one should move to another process. */
+  get isSlow(): boolean {
+    return this.#jobs.size > 0 && performance.now() - this.#sinceMs >= SLOW_READ_MS
+  }
+
+  has(path: string): boolean {
+    return this.#files.peek(path) !== undefined
+  }
+
+  /** Gives an idle process its next reads. */
+  send(batch: readonly Job[]): void {
+    const { channel } = this.#child
+    this.#sinceMs = performance.now()
+    for (const { read } of batch) this.#files.set(read.file.path, true)
+    for (const job of batch) {
+      this.#lastId += 1
+      const id = this.#lastId
+      this.#jobs.set(id, job)
+      channel.request('read', job.read).then(
+        (response) => response && this.#onResponse(id, response),
+        (error: unknown) => this.#onResponse(id, { type: 'failure', reason: 'sqlite', message: String(error) }),
+      )
+    }
+    channel.flush()
+  }
+
+  /** Takes back the reads that wait behind the running one. */
+  takeWaiting(): readonly Job[] {
+    return this.#takeJobs(1)
+  }
+
+  /** Fails the reads of a file. Resolves when the process has closed it, or has ended. */
+  async release(path: string): Promise<void> {
+    for (const job of this.#jobs.values()) if (job.read.file.path === path) job.settle(released(path))
+    if (!this.has(path)) return
+    this.#files.delete(path)
+    const closed = this.#child.channel.request('close', path).catch(() => this.exited)
+    await this.#child.killUnless<unknown>(closed, CLOSE_LIMIT_MS)
+  }
+
+  /** @returns the reads that it has not answered */
+  kill(): readonly Job[] {
+    this.#child.kill()
+    return this.#takeJobs(0)
+  }
+
+  #takeJobs(from: number): readonly Job[] {
+    const taken = [...this.#jobs].slice(from)
+    for (const [id] of taken) this.#jobs.delete(id)
+    return taken.map(([, job]) => job)
+  }
+
+  #onResponse(id: number, response: ReadResponse): void {
+    const job = this.#jobs.get(id)
+    if (job === undefined) return
+    this.#jobs.delete(id)
+    this.#sinceMs = performance.now()
+    if (response.type === 'result') job.settle(response.result)
+    if (response.type === 'failure') job.settle(new ReadFailure(response.reason, response.message))
+    this.#init.onResponse(response.type === 'skipped' ? job : undefined)
+  }
+}
+
+/** The failure of a read whose file was released. */
+export const released = (path: string): ReadFailure => new ReadFailure('moved', `${path} is being closed`)
