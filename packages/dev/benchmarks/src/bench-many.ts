@@ -3,6 +3,7 @@ import { bareBinary } from '@dbcluster/testkit'
 import { asleepRow } from './many/asleep.js'
 import { failoverRow } from './many/failover.js'
 import { Fleet } from './many/fleet.js'
+import { joinsRow } from './many/joins.js'
 import { libsqlRow } from './many/libsql.js'
 import { manyReport } from './many/many-report.js'
 import { measureRows, type Row } from './many/measure-rows.js'
@@ -48,6 +49,7 @@ const measure = async (config: ManyConfig): Promise<string> => {
   const first = await measureParts({ writes: writesRow(fleet), libsql: libsqlRow(fleet) })
   const points = await sweep(fleet, planSweep(config))
   const last = await measureParts({
+    joins: joinsRow(fleet),
     asleep: asleepRow(fleet),
     migrate: migrateRow(fleet),
     stop: failoverRow(fleet, 'stop'),

@@ -9,6 +9,7 @@ const PARTS = [
   'idle',
   'mixed',
   'beside',
+  'joins',
   'asleep',
   'migrate',
   'stop',
@@ -37,7 +38,7 @@ export const MANY_OPTIONS = {
 /** Their section of `--help`. */
 export const MANY_USAGE = `Of many, which exits with 1 when a part fails:
   --parts ${PARTS.join(',')}
-  --awake N         databases of the parts awake and idle (${DEFAULTS.awake})
+  --awake N         databases of the parts awake, idle and joins (${DEFAULTS.awake})
   --sleepers N      databases of the part asleep, each with its own token (${DEFAULTS.sleepers})
   --mixed N,N       databases and bare clusters of the parts mixed and beside (${DEFAULTS.mixed})
   --migrations N    databases of the part migrate (${DEFAULTS.migrations})

@@ -7,7 +7,7 @@ import { locate } from '../throughput/locate.js'
 import { type Address, protocolOf } from '../throughput/protocols.js'
 import { clusterOf, TARGETS } from '../throughput/targets.js'
 import { untilSteady } from '../throughput/until-steady.js'
-import { WORKLOADS } from '../throughput/workloads.js'
+import { WORKLOADS, type WorkloadName } from '../throughput/workloads.js'
 import { NODES } from './fleet.js'
 import type { ManyConfig } from './options.js'
 import { progress } from './progress.js'
@@ -19,6 +19,8 @@ export const SPREAD_READS: Cell = { target: 'spread', workload: 'key', connectio
 const WARM_UP = { secondsMax: 2, turnsMax: 20, riseMin: 1.05, flatTurns: 4 } as const
 /** The first reads of a database in each process take leases and open its file. Over many databases, that looks like a steady rate. */
 const COLD_REQUESTS_PER_ADDRESS = 10
+/** The workloads of this benchmark that insert nothing. */
+const READS: ReadonlySet<WorkloadName> = new Set(['key', 'join'])
 
 interface Load extends Cell {
   /** @default the target's address, with the cluster's key */
@@ -73,7 +75,7 @@ export const withBare = async <T>(servers: Servers, work: (servers: Servers) => 
 const beginSeries = async (servers: Servers, load: Load, sender: LoadProcess) => {
   const { title = TARGETS[load.target].title } = load
   const locateLoad = async () => ({ ...(await locate(load.target, servers)), ...load })
-  const countRows = async () => (load.workload === 'key' ? 0 : countInserted(servers, clusterOf(load.target)))
+  const countRows = async () => (READS.has(load.workload) ? 0 : countInserted(servers, clusterOf(load.target)))
   const { address } = await locateLoad()
   const addresses = address.kind === 'spread' ? address.addresses : [address]
   await inGroups<Address>(addresses, touch)

@@ -61,6 +61,9 @@ const returning = (id: number, sql: string, others: readonly unknown[]): Questio
 /** The statement that Drizzle sends for `insert(events).values(…).returning()`. */
 const ORM_INSERT = 'insert into "events" ("id", "name", "age") values (null, ?, ?) returning "id", "name", "age"'
 
+/** It costs SQLite about as much as a read by key, but runs in a reader process. */
+const JOIN = 'SELECT a.id, b.name, b.age FROM users AS a JOIN users AS b ON b.id = a.id WHERE a.id = ?'
+
 /** What the load asks, with a number from 1 to {@link ROWS}. */
 export const WORKLOADS = {
   key: { title: 'read by key', ask: (id: number): Question => byKey(id) },
@@ -76,6 +79,10 @@ export const WORKLOADS = {
       const expected = (): unknown => Array.from({ length: RESULT_ROWS }, (_, at) => userOf(first + at))
       return read(`SELECT id, name, age FROM users WHERE id >= ? ORDER BY id LIMIT ${RESULT_ROWS}`, [first], expected)
     },
+  },
+  join: {
+    title: 'read with a join',
+    ask: (id: number): Question => read(JOIN, [id], () => [userOf(id)]),
   },
   strong: { title: 'read by key, strong', ask: (id: number): Question => byKey(id, 'strong') },
   insert: { title: 'insert', ask: insert },
