@@ -57,9 +57,9 @@ beforeAll(async () => {
     many(
       'transaction',
       'CREATE TABLE orders (id INTEGER PRIMARY KEY, code UNIQUE, n)',
-      'CREATE TABLE items (id INTEGER PRIMARY KEY, twice AS (2 * n), n, "order" REFERENCES [Orders] ON DELETE CASCADE)',
+      'CREATE TABLE items (id INTEGER PRIMARY KEY, twice AS (2 * n), n INT, "order" INT REFERENCES [Orders] ON DELETE CASCADE)',
       'CREATE TABLE kinds (id INTEGER PRIMARY KEY)',
-      'CREATE TABLE things (kind REFERENCES kinds, name PRIMARY KEY) WITHOUT ROWID',
+      'CREATE TABLE things (kind INT REFERENCES kinds, name PRIMARY KEY) WITHOUT ROWID',
       'CREATE TABLE notes (id INTEGER PRIMARY KEY, n)',
       'CREATE TABLE stamped (id INTEGER PRIMARY KEY, n, at)',
       'CREATE TABLE counters (n)',
@@ -72,6 +72,15 @@ beforeAll(async () => {
       'INSERT INTO tree (id) SELECT -id FROM orders',
       'INSERT INTO kinds SELECT id FROM orders',
       'INSERT INTO things SELECT 1, id FROM orders',
+      'CREATE TABLE tags (id INTEGER PRIMARY KEY, name TEXT COLLATE NOCASE UNIQUE)',
+      'CREATE TABLE tagged (tag TEXT REFERENCES tags (name) ON DELETE CASCADE)',
+      'CREATE TABLE owners (id INTEGER PRIMARY KEY)',
+      'CREATE TABLE untyped (owner REFERENCES owners ON DELETE CASCADE)',
+      'CREATE INDEX useless ON untyped (owner)',
+      'INSERT INTO tags SELECT id, id FROM orders',
+      'INSERT INTO tagged SELECT name FROM tags',
+      'INSERT INTO owners SELECT id FROM orders',
+      'INSERT INTO untyped SELECT id FROM owners',
     ),
   )
 })
@@ -97,10 +106,12 @@ describe('a write that would not end gets TIMEOUT, and never reaches the log', (
       execute('UPDATE orders SET n = (SELECT count(*) FROM items WHERE n = orders.id)'),
       'ON "items" ("n")',
     ],
+    ['a key with a collation', execute('DELETE FROM tags'), 'ON "tagged" ("tag" COLLATE NOCASE)'],
+    ['a column whose type lets no index help', execute('DELETE FROM owners'), 'no index on "untyped"."owner"'],
   ])('its hint names the missing index: %s', async (_, operation, index) => {
     let answer: unknown
     // The search for the index gets a tenth of the time, which may be too little on a busy machine.
-    for (let timeoutMs = 400; timeoutMs < 8_000 && !JSON.stringify(answer)?.includes('missing_index'); timeoutMs *= 2)
+    for (let timeoutMs = 400; timeoutMs < 8_000 && !JSON.stringify(answer)?.includes('again and again'); timeoutMs *= 2)
       answer = await world.ask(operation, { timeoutMs })
     expect([entries, answer]).toMatchObject([0, { error: { code: 'TIMEOUT', hint: expect.stringContaining(index) } }])
   })

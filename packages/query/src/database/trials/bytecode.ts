@@ -13,6 +13,7 @@ export interface Instruction {
   readonly p2: number
   readonly p3: number
   readonly p4: unknown
+  readonly p5: number
 }
 
 /** Each instruction is at the index of its address. */
@@ -34,9 +35,9 @@ const OPENS_TABLE = /^(?:OpenRead|OpenWrite|ReopenIdx|VOpen)$/
 export const programsOf = (explained: ViewOutcome | undefined): readonly Program[] => {
   const programs: Instruction[][] = []
   if (explained === undefined || 'failure' in explained) return programs
-  for (const [address, opcode, p1, p2, p3, p4] of explained.rows) {
+  for (const [address, opcode, p1, p2, p3, p4, p5] of explained.rows) {
     if (address === 0) programs.push([])
-    programs.at(-1)?.push({ address, opcode, p1, p2, p3, p4 } as Instruction)
+    programs.at(-1)?.push({ address, opcode, p1, p2, p3, p4, p5 } as Instruction)
   }
   return programs
 }

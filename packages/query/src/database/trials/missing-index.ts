@@ -12,18 +12,44 @@ const INDEXES_MAX = 5
 const DEFINITION =
   /^(?:CREATE\s+(?:TRIGGER|VIEW|TABLE[^(]*\((?!.*\bselect\b))|ALTER\s+TABLE\b.*\b(?:ADD|RENAME)\b|DROP\s+INDEX)/is
 
-/** The columns of each table and index in their stored order. A table without rowids is stored as an index. */
+/** The columns of each table and index in their stored order, with their types. A table without rowids is stored as an index. */
 const STORED_COLUMNS = `SELECT rootpage, tbl_name, coalesce(
-    nullif((SELECT json_group_array(name) FROM pragma_index_xinfo(s.name)), '[]'),
-    (SELECT json_group_array(name) FROM pragma_table_xinfo(s.name) WHERE hidden <> 2))
+    nullif((SELECT json_group_array(json_array(name, (SELECT type FROM pragma_table_xinfo(s.tbl_name) WHERE name = i.name)))
+      FROM pragma_index_xinfo(s.name) AS i), '[]'),
+    (SELECT json_group_array(json_array(name, type)) FROM pragma_table_xinfo(s.name) WHERE hidden <> 2))
   FROM sqlite_schema AS s WHERE rootpage > 1 AND tbl_name NOT GLOB 'sqlite_*'`
 
+/** These bits of a comparison's `p5` have its affinity. From `numeric` on, it converts texts to numbers. */
+const AFFINITY = { mask: 0x47, numeric: 0x43 } as const
+/** Declared types that give a column no numeric affinity (https://sqlite.org/datatype3.html#determination_of_column_affinity). */
+const NOT_NUMERIC = /^(?!.*INT)(?:$|.*(?:CHAR|CLOB|TEXT|BLOB))/i
+
+/** Why a statement scans a table again and again. */
+export interface MissingIndex {
+  /** The `CREATE INDEX` statements that would replace scans. Empty if there are none. */
+  readonly statements: string
+  /** Columns that are compared as numbers, but have no numeric type. SQLite can use no index on them for that. */
+  readonly mistyped: string
+}
+
+/** A column for which a loop skips a row unless it equals some value. */
+interface Compared {
+  readonly name: string
+  /** As an index must have it. */
+  readonly term: string
+  readonly isMistyped: boolean
+}
+
+type StoredColumn = readonly [name: string | null, type: string | null]
+
 /**
- * Finds a scan that a statement repeats to find rows by equal values, also in its triggers and foreign keys.
+ * Finds scans that a statement repeats to find rows by equal values, also in its triggers and foreign keys.
  * @param steps of a request, up to the slow one
- * @returns the `CREATE INDEX` that would replace that scan
  */
-export const missingIndex = async (execution: Execution, steps: readonly ViewStep[]): Promise<string | undefined> => {
+export const missingIndex = async (
+  execution: Execution,
+  steps: readonly ViewStep[],
+): Promise<MissingIndex | undefined> => {
   const definitions = steps.slice(0, -1).flatMap(({ sql }) => (DEFINITION.test(sql) ? [{ sql }] : []))
   const questions = [{ sql: `EXPLAIN ${steps.at(-1)?.sql}` }, { sql: STORED_COLUMNS }]
   const outcomes = await inspect(execution, [...definitions, ...questions], execution.deadline.leftMs() / 2)
@@ -33,30 +59,48 @@ export const missingIndex = async (execution: Execution, steps: readonly ViewSte
     stored.rows.map(([page, table, columns]) => [page, { table: String(table), columns: String(columns) }]),
   )
   const isRepeated = steps.at(-2)?.sql === steps.at(-1)?.sql
-  const indexes = programsOf(explained).flatMap((program, at) => {
+  const scans = programsOf(explained).flatMap((program, at) => {
     const loops = loopsOf(program)
     return (at > 0 || isRepeated ? loops : innerLoops(loops)).slice(0, LOOPS_MAX).flatMap((loop) => {
       const tree = trees.get(loop.source?.p2 ?? 0)
       if (tree === undefined || program[loop.first - 1]?.opcode !== 'Rewind') return []
-      const names = JSON.parse(tree.columns) as readonly (string | null)[]
-      const columns = [...new Set(comparedColumns(program, loop))].flatMap((column) => names[column] ?? [])
-      return columns.length === 0 ? [] : [createIndex(tree.table, columns)]
+      return [{ table: tree.table, columns: comparedColumns(program, loop, JSON.parse(tree.columns)) }]
     })
   })
-  return [...new Set(indexes)].slice(0, INDEXES_MAX).join('; ') || undefined
-}
-
-/** The columns for which a loop skips a row unless they equal some value. */
-const comparedColumns = (program: Program, { first, last }: Loop): readonly number[] => {
-  const inRegister = new Map<number, number | undefined>()
-  return program.slice(first, last.address).flatMap(({ opcode, p1, p2, p3 }) => {
-    if (opcode === 'Column') inRegister.set(p3, p1 === last.p1 ? p2 : undefined)
-    if (opcode !== 'Ne' || p2 !== last.address) return []
-    const column = inRegister.get(p1) ?? inRegister.get(p3)
-    inRegister.clear()
-    return column ?? []
+  const statements = scans.flatMap(({ table, columns }) => {
+    const usable = columns.filter(({ isMistyped }) => !isMistyped)
+    return usable.length === 0 ? [] : [createIndex(table, usable)]
   })
+  const mistyped = scans.flatMap(({ table, columns }) =>
+    columns.filter(({ isMistyped }) => isMistyped).map(({ name }) => [table, name].map(quoteIdentifier).join('.')),
+  )
+  return { statements: firstOf(statements).join('; '), mistyped: firstOf(mistyped).join(', ') }
 }
 
-const createIndex = (table: string, columns: readonly string[]): string =>
-  `CREATE INDEX ${quoteIdentifier([table, ...columns].join('_'))} ON ${quoteIdentifier(table)} (${columns.map(quoteIdentifier).join(', ')})`
+const firstOf = (texts: readonly string[]): readonly string[] => [...new Set(texts)].slice(0, INDEXES_MAX)
+
+const comparedColumns = (
+  program: Program,
+  { first, last }: Loop,
+  stored: readonly StoredColumn[],
+): readonly Compared[] => {
+  const inRegister = new Map<number, StoredColumn | undefined>()
+  const compared = new Map<string, Compared>()
+  for (const { opcode, p1, p2, p3, p4, p5 } of program.slice(first, last.address)) {
+    if (opcode === 'Column') inRegister.set(p3, p1 === last.p1 ? stored[p2] : undefined)
+    if (opcode !== 'Ne' || p2 !== last.address) continue
+    const [name, type] = inRegister.get(p1) ?? inRegister.get(p3) ?? []
+    inRegister.clear()
+    if (typeof name !== 'string') continue
+    const collation = /^(?:NOCASE|RTRIM)/.exec(String(p4))?.[0]
+    const term = quoteIdentifier(name) + (collation === undefined ? '' : ` COLLATE ${collation}`)
+    const isMistyped = (p5 & AFFINITY.mask) >= AFFINITY.numeric && NOT_NUMERIC.test(type ?? '')
+    compared.set(name, { name, term, isMistyped })
+  }
+  return [...compared.values()]
+}
+
+const createIndex = (table: string, columns: readonly Compared[]): string => {
+  const name = quoteIdentifier([table, ...columns.map(({ name }) => name)].join('_'))
+  return `CREATE INDEX ${name} ON ${quoteIdentifier(table)} (${columns.map(({ term }) => term).join(', ')})`
+}

@@ -46,17 +46,19 @@ const tooSlow = async (
   { steps, timeLimitMs }: ViewJob,
   { step }: ViewFailure,
 ): Promise<DbClusterError> => {
-  const index =
+  const found =
     step === undefined ? undefined : await missingIndex(execution, steps.slice(0, step + 1)).catch(() => undefined)
+  const { statements = '', mistyped = '' } = found ?? {}
+  const causes = [
+    statements && `an index is missing: ${statements}`,
+    mistyped && `no index on ${mistyped} can find numbers: declare the type INTEGER or REAL there, and index it`,
+  ].filter(Boolean)
+  const hint =
+    causes.length === 0
+      ? 'check its joins, recursion and triggers, or divide its rows among several requests'
+      : `it reads a whole table again and again, because ${causes.join('. Also, ')}`
   const message = `the SQL did not end within ${timeLimitMs} ms on a private view of the database, and nothing was applied`
-  if (index === undefined)
-    return new DbClusterError('TIMEOUT', message, {
-      hint: 'check its joins, recursion and triggers, or divide its rows among several requests',
-    })
-  return new DbClusterError('TIMEOUT', message, {
-    hint: `it reads a whole table again and again, because an index is missing: ${index}`,
-    details: { missing_index: index },
-  })
+  return new DbClusterError('TIMEOUT', message, { hint, ...(statements && { details: { missing_index: statements } }) })
 }
 
 const errorOf = ({ reason, message }: ViewFailure, { limits }: ViewJob): DbClusterError => {
