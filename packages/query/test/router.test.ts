@@ -197,6 +197,23 @@ describe('a node without a replica', () => {
     await expect(result(WRITE, { timeoutMs: 300 })).rejects.toMatchObject({ code: 'DATABASE_NOT_FOUND' })
   })
 
+  test('the end of a transaction does not create its deleted database again', async () => {
+    const { result, records } = world({}, nodes)
+    records.set('app_users', { ...recordOf('app_users', nodes), deleted: true })
+    const commit = {
+      op: 'interact',
+      database: 'users',
+      transaction: 'a'.repeat(32),
+      statements: [],
+      end: 'commit',
+    } as const
+    await expect(result(commit)).rejects.toMatchObject({
+      code: 'TRANSACTION_NOT_FOUND',
+      message: expect.stringContaining('was deleted'),
+    })
+    expect(records.get('app_users')?.deleted).toBe(true)
+  })
+
   test('a database without a leader is said to have none', async () => {
     const { answer } = scripted([refused('NO_LEADER')])
     const { result } = world({ answer }, nodes)

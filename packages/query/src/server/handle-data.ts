@@ -3,6 +3,7 @@ import { settingsOf } from '@dbcluster/metadata'
 import {
   type DatabaseRecord,
   type DataOperation,
+  DbClusterError,
   internalName,
   MIGRATION_LEVEL,
   MONITOR_LEVEL,
@@ -86,8 +87,17 @@ const authorizeWrites = (
 /** Creates the missing database, if the operation may. */
 const create = async (node: QueryNode, context: RequestContext, operation: DataOperation): Promise<DatabaseRecord> => {
   const { database } = operation
-  if (context.hops > 0) throw notKnownYet(internalName(context.principal.app, database))
+  const name = internalName(context.principal.app, database)
+  if (context.hops > 0) throw notKnownYet(name)
   if (isPeek(operation)) throw notFound(database, 'a peek creates none; list shows what is there')
   if (OPERATIONS[operation.op].creates !== true) throw notFound(database)
+  const continuesTransaction = operation.op === 'interact' && operation.transaction !== undefined
+  if (continuesTransaction && node.coordinator.record(name)?.deleted === true) throw deletedUnder(database)
   return (await ensureDatabase(node, context, database)).record
 }
+
+const deletedUnder = (database: string): DbClusterError =>
+  new DbClusterError('TRANSACTION_NOT_FOUND', `the database ${database} was deleted, which has ended the transaction`, {
+    hint: 'a new transaction would create an empty database of this name',
+    details: { fate: 'unknown' },
+  })
