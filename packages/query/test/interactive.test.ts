@@ -146,6 +146,54 @@ describe.each([
     await one.send([], { end: 'rollback' })
   })
 
+  test.each([
+    'UPDATE notes SET at = (SELECT count(at) + 1 FROM notes AS other WHERE other.id <> notes.id) WHERE text < 100 RETURNING id, at',
+    'UPDATE OR IGNORE notes SET at = 7 WHERE text < 100 RETURNING id, at',
+  ])('RETURNING has the rows that the commit stores, although an index has another order: %s', async (sql) => {
+    await execute('INSERT INTO notes VALUES (1, 30, NULL), (2, 20, NULL), (3, 10, NULL)')
+    const one = open()
+    const rows = await one.rows('CREATE INDEX a ON notes (text)', 'CREATE UNIQUE INDEX b ON notes (at)', sql)
+    await one.commit('DROP INDEX a', 'DROP INDEX b')
+    expect(await read('SELECT id, at FROM notes WHERE at NOT NULL')).toEqual(rows)
+  })
+
+  test('of rows that tie, it sees the one that the commit changes', async () => {
+    const numbers = (count: number) => `WITH c(x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM c WHERE x < ${count})`
+    await open().commit(
+      'CREATE TABLE a (id INTEGER PRIMARY KEY, p INT, w INT, t TEXT)',
+      'CREATE TABLE b (id INTEGER PRIMARY KEY, p INT)',
+      'CREATE INDEX ap ON a (p, w)',
+      `${numbers(200)} INSERT INTO a SELECT x, x * 7 % 3, x * 37 % 41, 'new' FROM c`,
+      `${numbers(40)} INSERT INTO b SELECT x, x * 5 % 3 FROM c`,
+    )
+    const [one, MINE] = [open(), "SELECT id FROM a WHERE t = 'mine'"]
+    await one.rows(
+      "UPDATE a SET t = 'mine' WHERE id = (SELECT x.id FROM (SELECT * FROM a ORDER BY p LIMIT 50) AS x JOIN b ON b.p = x.w ORDER BY x.p LIMIT 1)",
+    )
+    const seen = await one.rows(MINE)
+    await one.commit()
+    const stored = await read(MINE)
+    await open().commit('DROP TABLE a', 'DROP TABLE b')
+    expect(stored).toEqual(seen)
+  })
+
+  test('changes() counts the rows of a write to a full-text table', async () => {
+    const one = open()
+    await one.rows('CREATE VIRTUAL TABLE words USING fts5(text)', "INSERT INTO words VALUES ('a'), ('b'), ('c')")
+    expect(await one.rows('SELECT changes()')).toEqual([[3]])
+    const returned = await one.rows('INSERT INTO notes (text) VALUES (changes()) RETURNING text')
+    await one.commit('DROP TABLE words')
+    expect(await read('SELECT text FROM notes')).toEqual(returned)
+  })
+
+  test('foreign keys stay deferred after a rollback to a savepoint', async () => {
+    const one = open()
+    await one.rows('CREATE TABLE marks (note INT REFERENCES notes)', 'SAVEPOINT s', 'PRAGMA defer_foreign_keys=ON')
+    await one.rows('ROLLBACK TO s', 'INSERT INTO marks VALUES (5)', 'INSERT INTO notes (id) VALUES (5)')
+    expect((await one.commit('DROP TABLE marks')).failure).toBeUndefined()
+    expect(await read('SELECT id FROM notes')).toEqual([[5]])
+  })
+
   test('savepoints divide it', async () => {
     const one = open()
     await one.send([PAY, 'SAVEPOINT half', 'DELETE FROM accounts', 'ROLLBACK TO half', RECEIVE])

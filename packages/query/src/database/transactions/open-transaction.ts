@@ -220,12 +220,15 @@ export class OpenTransaction {
     const depth = kind === 'savepoint' ? journal.savepoints.length : journal.depthOf(name)
     await this.#view.control(execution, kind, depth)
     if (kind === 'savepoint') journal.savepoint(name)
-    // A rollback leaves the settings of a connection as they are.
-    else if (journal.leave(depth, kind).some(({ plan }) => plan.verb === 'PRAGMA')) this.#view.reset()
+    // This setting belongs to the connection, so a rollback leaves it as it is.
+    else journal.add(journal.leave(depth, kind).filter(defersForeignKeys), journal.totals.state)
     this.#view.accept()
     return { results: [{ rowsAffected: 0, lastInsertId: 0 }] }
   }
 }
+
+const defersForeignKeys = ({ plan }: CheckedStatement): boolean =>
+  plan.verb === 'PRAGMA' && /defer_foreign_keys/i.test(plan.sql)
 
 /** @throws DbClusterError unless it concerns only a statement */
 const refusalOf = (thrown: unknown): DbClusterError => {

@@ -23,7 +23,7 @@ const OTHER_COLUMNS = /^table _dbc\d* has \d+ values for/
 
 /**
  * Rewrites statements so that rqlite returns their rows as SQLite holds them: the rows of RETURNING, and of reads.
- * @param descriptions by index. A statement without one is only bound, and loses its RETURNING
+ * @param descriptions by index. A statement without one is only bound, as by {@link plainly}
  */
 export const withExactRows = (
   statements: readonly CheckedStatement[],
@@ -37,7 +37,10 @@ export const withExactRows = (
     return statement.plan.returning ? exactWrite(statement, description) : exactRead(statement, description)
   })
 
-/** Binds statements whose rows do not come from rqlite. A RETURNING is left out, because rqlite cannot send all values. */
+/**
+ * Binds statements whose rows do not come from rqlite, which cannot send all values. A RETURNING only loses its columns: without the
+ * clause, SQLite may visit the rows in another order, or give them other rowids.
+ */
 export const plainly = (statements: readonly CheckedStatement[]): readonly PlannedStatement[] => statements.map(plain)
 
 // Each spread stands last: V8 takes microseconds for each property behind one.
@@ -47,7 +50,7 @@ const plain = (statement: CheckedStatement): PlannedStatement => {
   if (plan.returning) {
     const shortened = withoutReturning(plan)
     const { sql, params } = bindTyped(shortened.plan, args)
-    return { bound: { sql, params: params.slice(0, shortened.count) }, ...statement }
+    return { bound: { sql: `${sql} RETURNING 1`, params: params.slice(0, shortened.count) }, ...statement }
   }
   const bound = bindTyped(plan, args)
   if (assert === true) return { bound: { ...bound, sql: assertionSql(bound.sql) }, ...statement }

@@ -17,6 +17,7 @@ const FORMAT = { from: 18, to: 20, withJournal: 1 } as const
 const [NOMEM, CORRUPT, CORRUPT_INDEX, WRITE_TRANSACTION] = [7, 11, 779, 2]
 /** Errors that another SQLite may not have. */
 const LACKS = /\b(?:no such (?:module|function|tokenizer|table: (?:jsonb_|pragma_encoding))|unknown function)/
+const CALLS_CHANGES = /\bchanges\b["'`\]]?\s*[(/-]/i
 
 /** One private view in this process: a connection of SQLite to the pages of a file, and to those that it has written. */
 export class ViewConnection implements ViewCallbacks {
@@ -31,6 +32,8 @@ export class ViewConnection implements ViewCallbacks {
   #untilMs = Number.POSITIVE_INFINITY
   #isEstimate = false
   #toleratesIndexes = false
+  /** A full-text table has written its index at the end of a step. `changes()` then counts those rows. */
+  #hasWrongChanges = false
   #buildMs = 0
 
   /** @throws ViewFailure `unsupported`, `moved` */
@@ -129,12 +132,14 @@ export class ViewConnection implements ViewCallbacks {
     const statements = this.#statements
     const { isAtomic = false, before = [], after = [] } = step
     const startedMs = performance.now()
+    if (this.#hasWrongChanges && CALLS_CHANGES.test(step.sql)) this.#isEstimate = true
     try {
       if (isAtomic) statements.exec('SAVEPOINT step')
       for (const sql of before) statements.exec(sql)
       const rows = statements.run(step, budget)
       for (const sql of after) statements.exec(sql)
       if (isAtomic) statements.exec('RELEASE step')
+      this.#hasWrongChanges ||= this.#engine.sqlite.c.sqlite3_changes(this.#database) !== rows.changes
       if (this.hasWrites && !/^SELECT/i.test(step.sql)) this.#buildMs += performance.now() - startedMs
       return rows
     } catch (error) {

@@ -1,6 +1,6 @@
 import { monotonicMs } from '@dbcluster/base'
 import type { SqlValue } from '@dbcluster/protocol'
-import { convertsDecimals, isOlder, isRead } from '@dbcluster/sql'
+import { convertsDecimals, hasPhrase, isOlder, isRead, type StatementPlan, VIEW_ENGINE } from '@dbcluster/sql'
 import type { CheckedStatement } from '../../check-statements.js'
 import type { Execution } from '../../execution.js'
 import { knownSchema } from '../../writes/known-schema.js'
@@ -13,6 +13,8 @@ export class ViewTrust {
   #isLost: boolean
   /** Whether only the last digits of fractions may. */
   #doubtsDigits = false
+  /** Whether a write may have taken other rows of several that tie. Another version of SQLite can choose another plan. */
+  #doubtsRows = false
 
   constructor({ database }: Execution) {
     this.#isLost = monotonicMs() < database.distrustsViewsUntilMs
@@ -29,10 +31,14 @@ export class ViewTrust {
       writes.length > 0 &&
       isOlder(dialect.engine().version, '3.47.0') &&
       writes.some(({ given }) => given !== undefined && convertsDecimals(given.plan, given.args))
+    this.#doubtsRows ||=
+      writes.some(({ given, plan }) => hasQuery(given?.plan ?? plan)) &&
+      dialect.engine().version !== VIEW_ENGINE.version
     if (viewed.isEstimate || (this.#isLost && hasWrites)) return false
     const plans = writes.map(({ plan }) => plan)
     if (plans.length > 0 && dialect.mayNotCompile(plans, schema ?? (await knownSchema(execution)))) return false
-    if (!this.#doubtsDigits || !showsFraction(viewed)) return true
+    const showsRows = sent.some(({ plan }) => plan.returning || isRead(plan))
+    if (!(this.#doubtsRows && showsRows) && !(this.#doubtsDigits && showsFraction(viewed))) return true
     // Only the view can answer a read with a function that rqlited lacks.
     return rewriter.rewrite('withoutView').then(
       () => false,
@@ -40,6 +46,11 @@ export class ViewTrust {
     )
   }
 }
+
+/** Whether a write takes its rows or values from a query. Definitions of views and triggers run none. */
+const hasQuery = ({ kind, verb, sql }: StatementPlan): boolean =>
+  (kind === 'write' || verb === 'CREATE TABLE') &&
+  (hasPhrase(sql, 'SELECT') || (verb === 'UPDATE' && hasPhrase(sql, 'FROM')))
 
 const showsFraction = ({ outcomes }: Viewed): boolean =>
   outcomes.some((outcome) => 'result' in outcome && outcome.result.rows?.some((row) => row.some(isFraction)))
