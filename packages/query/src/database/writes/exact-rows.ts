@@ -50,7 +50,7 @@ const plain = (statement: CheckedStatement): PlannedStatement => {
   if (plan.returning) {
     const shortened = withoutReturning(plan)
     const { sql, params } = bindTyped(shortened.plan, args)
-    return { bound: { sql: `${sql} RETURNING 1`, params: params.slice(0, shortened.count) }, ...statement }
+    return { bound: { sql: `${sql}RETURNING 1`, params: params.slice(0, shortened.count) }, ...statement }
   }
   const bound = bindTyped(plan, args)
   if (assert === true) return { bound: { ...bound, sql: assertionSql(bound.sql) }, ...statement }
