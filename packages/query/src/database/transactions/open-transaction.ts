@@ -17,7 +17,7 @@ import { checkResultSize, firstFailure, type StatementOutcome } from '../results
 import { READ_VERSION } from '../writes/data-version.js'
 import { deterministically } from '../writes/deterministic-writes.js'
 import { knownSchema } from '../writes/known-schema.js'
-import { Rewriter } from '../writes/rewriter.js'
+import { ATTEMPTS_MAX, isGuess, Rewriter } from '../writes/rewriter.js'
 import { limitTogether, withCeiling } from '../writes/size-limit.js'
 import { ViewTrust } from './fallback/view-trust.js'
 import { runWithoutView } from './fallback/without-view.js'
@@ -194,20 +194,27 @@ export class OpenTransaction {
 
   /** The view runs the statements even if rqlited must give their results: it shows that they end. */
   async #attempt(execution: Execution, rewriter: Rewriter, sent: readonly CheckedStatement[]): Promise<Attempt> {
-    const [view, { writes: earlier }] = [this.#view, this.#journal]
+    const view = this.#view
     const viewed = await view.run(execution, sent)
     if (viewed !== undefined && (await this.#trust.accepts(rewriter, sent, viewed)))
       return { sent, outcomes: viewed.outcomes, isOver: !viewed.isInTransaction }
-    const statements = await rewriter.rewrite('withoutView')
-    const ran = await runWithoutView(execution, {
-      earlier,
-      statements,
-      version: view.version,
-      hasWriteLock: this.hasWriteLock,
-    })
-    view.version = ran.version
-    if (firstFailure([...(viewed?.outcomes ?? []), ...ran.outcomes]) !== undefined) view.reset()
-    return { sent: statements, ...ran }
+    const attempt = await this.#attemptWithoutView(execution, rewriter)
+    if (firstFailure([...(viewed?.outcomes ?? []), ...attempt.outcomes]) !== undefined) view.reset()
+    return attempt
+  }
+
+  /** Only here do reads need a guess at their number of random values, so only here can that be wrong. */
+  async #attemptWithoutView(execution: Execution, rewriter: Rewriter): Promise<Attempt> {
+    const [view, { writes: earlier }, { hasWriteLock }] = [this.#view, this.#journal, this]
+    for (let attempts = 1; ; attempts += 1) {
+      const statements = await rewriter.rewrite('withoutView')
+      const ran = await runWithoutView(execution, { earlier, statements, version: view.version, hasWriteLock })
+      view.version = ran.version
+      const failure = firstFailure(ran.outcomes)
+      const hasLearned =
+        failure !== undefined && isGuessingRead(statements[failure.at]) && rewriter.learn(failure.at, failure.error)
+      if (!hasLearned || attempts === ATTEMPTS_MAX) return { sent: statements, ...ran }
+    }
   }
 
   async #schema(execution: Execution): Promise<KnownSchema> {
@@ -226,6 +233,8 @@ export class OpenTransaction {
     return { results: [{ rowsAffected: 0, lastInsertId: 0 }] }
   }
 }
+
+const isGuessingRead = (one?: CheckedStatement): boolean => one !== undefined && isRead(one.plan) && isGuess(one)
 
 const defersForeignKeys = ({ plan }: CheckedStatement): boolean =>
   plan.verb === 'PRAGMA' && /defer_foreign_keys/i.test(plan.sql)
