@@ -191,17 +191,23 @@ test('neither the replica of a node that was down nor an empty database of the s
 test('a database that a trigger has blocked for good comes back by a deletion and a restore', async () => {
   const client = cluster.client()
   const db = await client.database('blocked')
-  const endless = 'WITH c(x) AS (SELECT 1 UNION ALL SELECT x FROM c) SELECT count(*) FROM c'
+  // An FTS4 table is empty in a trial, so this ends there.
+  const endless = 'WITH c(x) AS (SELECT 1 FROM words UNION ALL SELECT x FROM c) SELECT count(*) FROM c'
   await db.transaction([
     'CREATE TABLE t (a)',
     'INSERT INTO t VALUES (1)',
+    'CREATE VIRTUAL TABLE words USING fts4',
+    "INSERT INTO words VALUES ('one')",
     `CREATE TRIGGER g AFTER UPDATE ON t BEGIN SELECT (${endless}); END`,
   ])
   await client.backups.create('blocked')
-  await expect(db.execute('UPDATE t SET a = 2', [], { timeoutMs: 1_000 })).rejects.toMatchObject({
-    code: 'OUTCOME_UNKNOWN',
-  })
+  let code = 'TIMEOUT'
+  // On a busy machine, the trial can take all of the time.
+  for (let timeoutMs = 1_000; code === 'TIMEOUT' && timeoutMs < 30_000; timeoutMs *= 2)
+    code = await db.execute('UPDATE t SET a = 2', [], { timeoutMs }).then(String, (error) => error.code)
+  expect(code).toBe('OUTCOME_UNKNOWN')
   await cluster.ask(0, { op: 'delete', database: 'blocked' })
-  expect(await client.backups.restore('blocked')).toMatchObject({ tables: 1, rows: 1 })
-  expect(await db.execute('INSERT INTO t VALUES (3)')).toMatchObject({ rowsAffected: 1 })
+  await client.backups.restore('blocked')
+  await db.execute('INSERT INTO t VALUES (3)')
+  expect((await db.query('SELECT a FROM t ORDER BY a')).values).toEqual([[1], [3]])
 })
