@@ -200,13 +200,13 @@ describe('a node without a replica', () => {
   test('the end of a transaction does not create its deleted database again', async () => {
     const { result, records } = world({}, nodes)
     records.set('app_users', { ...recordOf('app_users', nodes), deleted: true })
-    const commit = {
+    const commit: Operation = {
       op: 'interact',
       database: 'users',
       transaction: 'a'.repeat(32),
       statements: [],
       end: 'commit',
-    } as const
+    }
     await expect(result(commit)).rejects.toMatchObject({
       code: 'TRANSACTION_NOT_FOUND',
       message: expect.stringContaining('was deleted'),
