@@ -158,6 +158,19 @@ export const createLocalNetwork = async (config: Partial<CoordinatorInit> = {}):
     }
   }
 
+  /** rqlited refuses a backup while the host takes a snapshot. */
+  const copy = async (name: string): Promise<Buffer> => {
+    for (;;) {
+      const pieces: Uint8Array[] = []
+      try {
+        for await (const piece of (await leaderOf(name)).backup('sqlite', { timeoutMs: 600_000 })) pieces.push(piece)
+        return Buffer.concat(pieces)
+      } catch (thrown) {
+        if (!errorTraits(toDbClusterError(thrown).code).retryable) throw thrown
+      }
+    }
+  }
+
   return {
     warnings,
     start,
@@ -166,11 +179,7 @@ export const createLocalNetwork = async (config: Partial<CoordinatorInit> = {}):
       for (const { error } of results) if (error !== undefined) throw error
       return results.at(-1)?.rows ?? []
     },
-    copy: async (name) => {
-      const pieces: Uint8Array[] = []
-      for await (const piece of (await leaderOf(name)).backup('sqlite', { timeoutMs: 600_000 })) pieces.push(piece)
-      return Buffer.concat(pieces)
-    },
+    copy,
     stop: async () => {
       await Promise.all([...running.values()].map((node) => node.kill()))
       await rm(directory, { recursive: true, force: true })
