@@ -157,7 +157,7 @@ describe.each([
     expect(await read('SELECT id, at FROM notes WHERE at NOT NULL')).toEqual(rows)
   })
 
-  test('of rows that tie, it sees the one that the commit changes', async () => {
+  test('a transaction sees the row that its commit changes, if several rows tie', async () => {
     const numbers = (count: number) => `WITH c(x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM c WHERE x < ${count})`
     await open().commit(
       'CREATE TABLE a (id INTEGER PRIMARY KEY, p INT, w INT, t TEXT)',

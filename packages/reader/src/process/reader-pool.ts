@@ -128,7 +128,7 @@ export class ReaderPool {
     const { path, tenant } = (jobs[0] as Job).read.file
     const hasShare = this.#hasShare(tenant, batches)
     const readers = [...this.#readers]
-    // A batch has one tenant, who is charged for the process.
+    // A batch has one tenant, so the process counts for that tenant's share.
     const usable = readers.filter((reader) => {
       const batch = batches.get(reader)
       if (batch === undefined) return hasShare && reader.jobCount === 0
