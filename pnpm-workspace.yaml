@@ -40,6 +40,7 @@ catalog:
   "@swc/jest": 0.2.39
   "@types/node": ^20.19.0
   "@types/ws": 8.18.2
+  age-encryption: 0.3.1
   ajv: 8.20.0
   aws4fetch: 1.0.20
   axe-core: 4.14.1

@@ -109,10 +109,14 @@ discovery:
 #   # The file holds the secret. Or set DBCLUSTER_BACKUP__S3_SECRET_ACCESS_KEY in the environment.
 #   # s3_secret_access_key_file: "/etc/dbcluster/s3-secret"
 #   # A temporary access key also needs DBCLUSTER_BACKUP__S3_SESSION_TOKEN in the environment.
+#   # Encrypts all content of the store. `dbcluster backup new-key FILE` makes a key. Keep a copy of it elsewhere.
+#   # encryption_key_file: "/etc/dbcluster/backup.key"
 #   # Days for which any second can be restored. 0 = no history.
 #   history_days: 7
 #   # How often the new writes of a database are stored.
 #   history_interval: 2s
+#   # How often the stored writes are merged into one object for each database.
+#   merge_interval: 15m
 #   # Without a history: how often an awake database is copied. Each is also copied when it falls asleep.
 #   interval: 1h
 #   # Days for which backups are kept. The last one of an existing database always stays.

@@ -188,7 +188,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   for (const path of [transfersDirectory, seedsDirectory]) await rm(path, { recursive: true, force: true })
   const copies = createCopies({ program: programs.copies, version: VERSION })
   const removedReplicas = new RemovedReplicas(dataDir)
-  const forBackups = { coordinator, copies, removedReplicas, logger, binary, logs: replicas.logs }
+  const forBackups = { coordinator, network, copies, removedReplicas, logger, binary, logs: replicas.logs }
   const backups = await openBackups(config, { ...forBackups, peerId: identity.peerId, query: () => query })
   const audit = createAuditLog({ logger, ...config.audit })
   onStop(() => audit.close())

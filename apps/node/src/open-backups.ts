@@ -1,12 +1,18 @@
 import { type Backups, createNodeBackups, type NodeBackupsComponents } from '@dbcluster/backup'
 import type { NodeConfig } from '@dbcluster/config'
 import type { Coordinator } from '@dbcluster/coordinator'
+import type { Network } from '@dbcluster/network'
+import { HISTORY_REPORT_PROTOCOL } from '@dbcluster/protocol'
 import { checkFreeSpace, type QueryService } from '@dbcluster/query'
 import type { RemovedReplicas, ReplicaLogs, RqliteBinary } from '@dbcluster/rqlite'
 import { readSecretFile } from '@dbcluster/runtime'
 
+/** A node responds when it has stored its own segment of those databases. */
+const REPORT_WITHIN_MS = 5_000
+
 interface Parts extends Pick<NodeBackupsComponents, 'copies' | 'logger' | 'peerId'> {
   readonly coordinator: Coordinator
+  readonly network: Network
   readonly removedReplicas: RemovedReplicas
   readonly logs: ReplicaLogs
   readonly binary: RqliteBinary
@@ -17,8 +23,8 @@ interface Parts extends Pick<NodeBackupsComponents, 'copies' | 'logger' | 'peerI
 /** The backups and the history of a node; undefined if it has no store. */
 export const openBackups = async ({ node, backup }: NodeConfig, parts: Parts): Promise<Backups | undefined> => {
   if (backup === undefined) return undefined
-  const { query, binary, logs, ...shared } = parts
-  return createNodeBackups(
+  const { query, binary, logs, network, ...shared } = parts
+  const backups = await createNodeBackups(
     { dataDir: node.dataDir, ...backup },
     {
       ...shared,
@@ -32,7 +38,12 @@ export const openBackups = async ({ node, backup }: NodeConfig, parts: Parts): P
         sqliteVersion: binary.sqliteVersion ?? 'unknown',
         shipsLog: binary.shipsLog !== false,
         level: () => shared.coordinator.level,
+        report: (peerId, payload, signal) =>
+          network.request(peerId, HISTORY_REPORT_PROTOCOL, payload, { signal, timeoutMs: REPORT_WITHIN_MS }),
       },
     },
   )
+  const allow = (peerId: string): boolean => shared.coordinator.trusts(peerId)
+  network.handle(HISTORY_REPORT_PROTOCOL, ({ payload }) => backups.takeReports(payload), { allow })
+  return backups
 }

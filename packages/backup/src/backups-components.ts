@@ -1,4 +1,4 @@
-import type { CopyPosition, Logger } from '@dbcluster/protocol'
+import type { CopyPosition, Logger, StoreRequests } from '@dbcluster/protocol'
 import type { AboutCopy } from './catalog/backup-record.js'
 import type { LifeState } from './catalog/retention.js'
 import type { HistoryConfig } from './history/write/components.js'
@@ -79,4 +79,6 @@ export interface BackupsStatus extends KeeperStatus {
   readonly history?: HistoryStatus
   /** Absent: the store has no identity yet. */
   readonly store?: StoreStatus
+  /** Since the start. Absent: the store is no bucket. */
+  readonly requests?: StoreRequests
 }

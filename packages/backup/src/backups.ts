@@ -13,12 +13,12 @@ import { isPurged, lastPurgeOf } from './catalog/purge-mark.js'
 import { checkBackups, type Damage } from './check-backups.js'
 import { eraseExpired } from './erase-deleted.js'
 import { findBackups } from './find-backups.js'
-import { HistoryStore } from './history/history-store.js'
-import { HistoryReader } from './history/read/history-reader.js'
-import { cleanHistory } from './history/write/clean-history.js'
+import { createNodeHistory, type NodeHistory } from './history/node-history.js'
+import type { HistoryReader } from './history/read/history-reader.js'
+import type { Purged } from './history/write/enforce-purge.js'
 import { FirstImages, type MakeDatabase, type Seed } from './history/write/first-images.js'
-import { HistoryWriter } from './history/write/history-writer.js'
-import { type Purged, purgeDatabase } from './history/write/purge.js'
+import type { HistoryWriter } from './history/write/history-writer.js'
+import { purgeDatabase } from './history/write/purge.js'
 import { NetworkBackups } from './network/network-backups.js'
 import { BackupKeeper } from './schedule/backup-keeper.js'
 import type { Subject } from './schedule/backup-plan.js'
@@ -37,7 +37,7 @@ export class Backups {
   readonly #keeper: BackupKeeper
   readonly #copier: Copier
   readonly #firstImages: FirstImages
-  readonly #segments: HistoryStore
+  readonly #history: NodeHistory
   readonly #writer: HistoryWriter | undefined
   /** The records of networks, beside the databases. */
   readonly networks: NetworkBackups
@@ -55,14 +55,7 @@ export class Backups {
     this.#components = components
     this.#knownStore = init.store instanceof KnownStore ? init.store : undefined
     this.networks = new NetworkBackups(init.store, { own: () => components.network(), nowMs: components.nowMs })
-    this.#segments = new HistoryStore(init.store)
-    const { logger, history: source } = components
-    const shared = { logger, catalog: () => this.catalog(), nowMs: () => components.nowMs() }
-    this.historyReader = new HistoryReader(this.#segments, {
-      keepMs: init.history?.keepMs ?? 0,
-      intervalMs: init.intervalMs,
-      nowMs: shared.nowMs,
-    })
+    const shared = { catalog: () => this.catalog(), nowMs: () => components.nowMs() }
     this.#copier = new Copier(
       { ...init, keepEndedMs: this.#keepEndedMs() },
       { ...shared, copy: (...given) => components.copy(...given), history: () => this.#activeWriter() },
@@ -73,17 +66,15 @@ export class Backups {
       signal: this.#ending.signal,
       save: (copy, signal) => this.#copier.save(copy, signal),
     })
-    this.#writer =
-      init.history &&
-      source &&
-      new HistoryWriter({
-        ...{ ...shared, source, segments: this.#segments, stateOf: components.stateOf },
-        ...{ intervalMs: init.history.intervalMs, settingsIntervalMs: init.intervalMs },
-        isMember: () => components.network() !== undefined,
-        firstImageSettled: (database) => this.#firstImages.settled(database),
-        takeImage: async (database, signal) =>
-          (await this.#copier.copy({ database }, { needsPosition: true, signal }))?.saved.backup,
-      })
+    this.#history = createNodeHistory(init, components, {
+      catalog: shared.catalog,
+      signal: this.#ending.signal,
+      firstImageSettled: (database) => this.#firstImages.settled(database),
+      takeImage: async (database, signal) =>
+        (await this.#copier.copy({ database }, { needsPosition: true, signal }))?.saved.backup,
+    })
+    this.#writer = this.#history.writer
+    this.historyReader = this.#history.reader
     const backUp = (subject: Subject, signal: AbortSignal) =>
       subject.clusterId === this.catalog().network ? this.networks.backUp(signal) : this.#copier.backUp(subject, signal)
     const changes = () => (components.network() && components.followed?.changes()) ?? new Map()
@@ -103,7 +94,7 @@ export class Backups {
     this.#keeper.start()
     this.#writer?.start(this.#ending.signal)
     const { signal } = this.#ending
-    const work = { deleteExpired: () => this.deleteExpired(signal), recheck: () => this.#recheck(signal) }
+    const work = { deleteExpired: () => this.deleteExpired(signal), recheck: () => this.#recheck('all', signal) }
     this.#upkeep = runUpkeep({ ...this.#components, ...work, store: this.#knownStore }, signal)
   }
 
@@ -120,6 +111,12 @@ export class Backups {
   /** Stores the new writes of awake databases, and their images if they are due. After `start`, a timer does that. */
   async shipDue(): Promise<void> {
     await this.#writer?.tick(this.#ending.signal)
+  }
+
+  /** Handles a request on `HISTORY_REPORT_PROTOCOL`. Accept it from members only. @throws DbClusterError `INVALID_REQUEST` */
+  async takeReports(payload: Uint8Array): Promise<Uint8Array> {
+    await this.#writer?.learn(payload, this.#ending.signal)
+    return new Uint8Array()
   }
 
   /**
@@ -159,21 +156,18 @@ export class Backups {
    * Makes an image of a database, and deletes all backups and segments before it, of all generations. Of a deleted database nothing stays.
    * @throws DbClusterError `NOT_REPLICA` when this node's replica may lack something, `BACKUP_STORE_FAILED`, `DISK_FULL`
    */
-  async purgeHistory(database: string, signal: AbortSignal): Promise<Purged> {
-    const parts = { ...this.#components, catalog: this.catalog(), segments: this.#segments, copier: this.#copier }
-    return purgeDatabase(parts, database, signal).finally(() => this.#writer?.recheck(database))
+  async purgeHistory(database: string, signal: AbortSignal, onProgress?: (share: number) => void): Promise<Purged> {
+    const parts = { ...this.#components, ...this.#history, catalog: this.catalog(), copier: this.#copier }
+    return purgeDatabase(parts, database, { signal, onProgress }).finally(() => this.#writer?.recheck({ database }))
   }
 
   /** Deletes the backups and segments of this network that are too old, and finds last backups that have gone. Several nodes may do it at once. */
   async deleteExpired(signal: AbortSignal): Promise<void> {
     const { nowMs, stateOf } = this.#components
     const catalog = this.catalog()
-    await this.#recheck(signal)
-    const { keepMs, history } = this.#init
-    const cleaning = { nowMs: nowMs(), keepMs, keepEndedMs: this.#keepEndedMs(), stateOf, signal }
-    // Without a history of its own, this node leaves those of other nodes for as long as backups stay.
-    const ofHistory = { catalog, segments: this.#segments, historyKeepMs: Math.min(history?.keepMs ?? keepMs, keepMs) }
-    await cleanCatalog(catalog, cleaning).finally(() => cleanHistory({ ...cleaning, ...ofHistory }))
+    await this.#recheck('awake', signal)
+    const cleaning = { nowMs: nowMs(), keepMs: this.#init.keepMs, keepEndedMs: this.#keepEndedMs(), stateOf, signal }
+    await cleanCatalog(catalog, cleaning).finally(() => this.#history.clean(cleaning))
     await eraseExpired(catalog, this.#components, signal)
   }
 
@@ -192,10 +186,11 @@ export class Backups {
 
   status(): BackupsStatus {
     const store = this.#knownStore?.status
-    const status = { ...this.#keeper.status(), ...(store && { store }) }
+    const { requests } = this.#init.store
+    const status = { ...this.#keeper.status(), ...(store && { store }), ...(requests && { requests }) }
     if (this.#writer === undefined) return status
     const { lateMs, ...history } = this.#writer.status()
-    const failures = status.failures + this.#writer.failures
+    const failures = status.failures + this.#writer.failures + this.#history.merger.failures
     return { ...status, failing: this.#failing().length, failures, lateMs: Math.max(lateMs, status.lateMs), history }
   }
 
@@ -271,10 +266,17 @@ export class Backups {
     })
   }
 
-  async #recheck(signal: AbortSignal): Promise<void> {
-    await this.#keeper.recheck((backup) => this.catalog().isPresent(backup, signal))
+  async #recheck(which: 'all' | 'awake', signal: AbortSignal): Promise<void> {
+    // The index of the next pack would name those that have left the store.
+    await this.#history.packer.close()
+    this.#writer?.recheck(which)
+    const isListed = await this.catalog().presence(undefined, signal)
+    await this.#keeper.recheck(async (backup) => {
+      const isPresent = await isListed(backup)
+      if (!isPresent) this.#writer?.recheck(backup)
+      return isPresent
+    })
     this.#keeper.retryNow()
-    this.#writer?.recheck()
   }
 
   async #subjects(): Promise<readonly Subject[]> {

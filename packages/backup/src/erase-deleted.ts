@@ -1,6 +1,7 @@
 import { DbClusterError, type Logger } from '@dbcluster/protocol'
 import type { BackupCatalog } from './catalog/backup-catalog.js'
 import { folderOf } from './catalog/backup-name.js'
+import { packsFolderOf } from './history/packs/pack-name.js'
 import { historyFolderOf } from './history/segment-name.js'
 import type { KeptVersions } from './store/backup-store.js'
 
@@ -25,7 +26,7 @@ export const erasePurged = async (catalog: BackupCatalog, database: string, sign
   )
 }
 
-/** Erases what a versioned bucket still has of this network's deleted backups and segments. An operator may forbid that, so a failure is only logged. */
+/** Erases what a versioned bucket still has of this network's deleted backups, segments and packs. An operator may forbid that, so a failure is only logged. */
 export const eraseExpired = async (
   catalog: BackupCatalog,
   { nowMs, logger }: { readonly nowMs: () => number; readonly logger: Logger },
@@ -45,7 +46,9 @@ const erase = async (
   { beforeMs, ...of }: { readonly database?: string; readonly beforeMs: number },
   signal: AbortSignal,
 ): Promise<KeptVersions> => {
-  const backups = await store.eraseDeleted?.(folderOf({ network, ...of }), beforeMs, signal)
-  const segments = await store.eraseDeleted?.(historyFolderOf(network, of.database), beforeMs, signal)
-  return { count: (backups?.count ?? 0) + (segments?.count ?? 0), reason: backups?.reason ?? segments?.reason }
+  const kept: KeptVersions[] = []
+  // Any pack may have held the database.
+  for (const folder of [folderOf({ network, ...of }), historyFolderOf(network, of.database), packsFolderOf(network)])
+    kept.push((await store.eraseDeleted?.(folder, beforeMs, signal)) ?? { count: 0 })
+  return { count: kept.reduce((sum, { count }) => sum + count, 0), reason: kept.find(({ reason }) => reason)?.reason }
 }

@@ -1,8 +1,9 @@
 import { dirname, join } from 'node:path'
-import { settingValuesOf } from '@dbcluster/metadata'
+import { effectiveReplicas, settingValuesOf } from '@dbcluster/metadata'
 import {
   type CopyPosition,
   type DatabaseRecord,
+  ENCRYPTION_LEVEL,
   type KeyRecord,
   type NodeRecord,
   type Roster,
@@ -12,6 +13,7 @@ import {
 import { Backups } from './backups.js'
 import type { BackupsComponents, BackupsInit, CopiedDatabase } from './backups-components.js'
 import type { AboutCopy } from './catalog/backup-record.js'
+import { EncryptedStore } from './encryption/encrypted-store.js'
 import type { HistoryComponents } from './history/write/components.js'
 import type { HistorySource } from './history/write/context.js'
 import type { OwnNetwork } from './network/network-backups.js'
@@ -20,7 +22,7 @@ import type { Subject } from './schedule/backup-plan.js'
 import { type MetadataChange, MetadataFollower } from './schedule/metadata-follower.js'
 import { subjectsOf } from './schedule/subjects-of.js'
 import { KnownStore } from './store/known-store.js'
-import { openBackupStore, type StoreComponents, type StoreSettings } from './store/open-store.js'
+import { openBackupStore, readBackupKeys, type StoreComponents, type StoreSettings } from './store/open-store.js'
 
 /** A share can be unmounted at any moment. A bucket cannot, and each request to it has a price. */
 const BUCKET_TRUST_MS = 60_000
@@ -28,6 +30,8 @@ const BUCKET_TRUST_MS = 60_000
 /** The settings of a node's backups. */
 export interface NodeBackupsInit extends Pick<BackupsInit, 'intervalMs' | 'keepMs' | 'history'> {
   readonly store: StoreSettings
+  /** Absent: the node encrypts nothing. With `isStrict`, it refuses entries that are not encrypted. */
+  readonly encryption?: { readonly keyFile: string; readonly isStrict?: boolean } | undefined
   /** The node's data directory. Copies wait in its folder `backups` until they are stored. */
   readonly dataDir: string
 }
@@ -94,7 +98,7 @@ export interface NodeBackupsComponents extends StoreComponents, Pick<BackupsComp
 
 /** Opens the store, and connects {@link Backups} to a node. @throws DbClusterError `KEY_MISSING`, `KEY_INVALID` */
 export const createNodeBackups = async (
-  { dataDir, store, intervalMs, keepMs, history }: NodeBackupsInit,
+  { dataDir, store, encryption, intervalMs, keepMs, history }: NodeBackupsInit,
   components: NodeBackupsComponents,
 ): Promise<Backups> => {
   const { coordinator, copies, removedReplicas, checkRoom, peerId, logger } = components
@@ -103,9 +107,14 @@ export const createNodeBackups = async (
   const follower = coordinator.onChanged && new MetadataFollower(peerId, () => coordinator.databases(''))
   coordinator.onChanged?.((change) => follower?.onChange(change))
   const version = components.history && { sqlite_version: components.history.sqliteVersion }
+  const encrypted = new EncryptedStore(await openBackupStore(store, components), {
+    keys: encryption && (await readBackupKeys(encryption.keyFile, components)),
+    isStrict: encryption?.isStrict,
+    mayEncrypt: () => (coordinator.level ?? ENCRYPTION_LEVEL) >= ENCRYPTION_LEVEL,
+  })
   return new Backups(
     {
-      store: new KnownStore(await openBackupStore(store, components), {
+      store: new KnownStore(encrypted, {
         dataDir,
         trustMs: 'directory' in store ? 0 : BUCKET_TRUST_MS,
         isEnabled: () => (coordinator.level ?? 0) >= STORE_IDENTITY_LEVEL,
@@ -163,6 +172,10 @@ const historySourceOf = (
     ...history,
     ended,
     changes: () => follower.takeChanges(),
+    peersOf: (name) => {
+      const record = coordinator.record(name)
+      return (record ? effectiveReplicas(record) : []).map((one) => one.peerId).filter((one) => one !== peerId)
+    },
     confirmAsleep: async (name) =>
       (await coordinator.ask?.({ kind: 'proveAsleep', name }).catch(() => undefined))?.proof?.lastIndex,
   }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from '@jest/globals'
 import { DirectoryStore } from '../src/store/directory-store.js'
-import { DAY_MS, signal } from './support/backup-node.js'
+import { DAY_MS, HOUR_MS, NETWORK, signal } from './support/backup-node.js'
 import { HistoryNetwork } from './support/model/history-network.js'
 
 const directory = mkdtempSync(join(tmpdir(), 'dbcluster-history-store-'))
@@ -25,6 +25,9 @@ test('a history over several folders is restored, and leaves no empty folder whe
     net.read(12_000)
     await net.tick()
   }
+  for (const { content, atMs } of moments) expect(await net.restore(atMs)).toMatchObject({ content })
+  await net.tick(HOUR_MS)
+  expect(readdirSync(join(directory, 'packs', NETWORK))).toEqual([])
   expect(folders()).toEqual([0, 10_000, 20_000])
   for (const { content, atMs } of moments) expect(await net.restore(atMs)).toMatchObject({ content })
   await net.tick(DAY_MS)

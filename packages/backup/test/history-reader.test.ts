@@ -1,5 +1,5 @@
 import { readdirSync } from 'node:fs'
-import { type HistoryRecord, type HistoryWrite, parsePosition } from '@dbcluster/protocol'
+import { HISTORY_LEVEL, type HistoryRecord, type HistoryWrite, parsePosition } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
 import type { PageInit } from '../src/history/read/read-page.js'
 import { restorableFrom } from '../src/restorable.js'
@@ -129,6 +129,7 @@ test('a time after the last segment is exact only if the database has confirmed 
 })
 
 test('a lost segment is a gap until the next image, with the same borders in restores and pages', async () => {
+  world.net.level = HISTORY_LEVEL
   const [, b, c, d] = await writeFour()
   world.store.entries.delete(segmentOf(c))
   const expectGap = async (to: string | null): Promise<void> => {
@@ -145,6 +146,7 @@ test('a lost segment is a gap until the next image, with the same borders in res
 })
 
 test('a damaged segment fails the restores that need it, and no earlier one', async () => {
+  world.net.level = HISTORY_LEVEL
   const [, b, , d] = await writeFour()
   world.store.entries.get(segmentOf(d))?.fill(0, 12, 20)
   await expect(world.net.restore(d.afterMs)).rejects.toMatchObject({ code: 'BACKUP_DAMAGED' })
@@ -294,9 +296,18 @@ describe('pages', () => {
     expect((await page({ after: b.position })).positions).toEqual([d.text, c.text])
   })
 
-  test('end with a cursor after 200 segments, also if nothing matched', async () => {
-    const [, b] = await writeFour()
-    for (let segments = 3; segments < 200; segments += 1) await write()
-    expect(await page({ describe: () => [] })).toEqual({ positions: [], gaps: [], cursor: b.text })
+  test('end with a cursor when their time is over, also if nothing matched, and still reach each write', async () => {
+    world.net.level = HISTORY_LEVEL
+    const writes = await writeFour()
+    const searched: number[] = []
+    const describe = ({ index }: HistoryRecord) => {
+      searched.push(index)
+      return []
+    }
+    const search = { withinMs: 0, describe }
+    let last = await page(search)
+    expect(last).toEqual({ positions: [], gaps: [], cursor: writes[3].text })
+    while (last.cursor !== null) last = await page({ ...search, before: parsePosition(last.cursor, 'cursor') })
+    expect(searched).toEqual(writes.map(({ position }) => position.index).reverse())
   })
 })

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import { HistoryStore } from '../src/history/history-store.js'
-import { imageDueMs, NO_GROWTH } from '../src/history/write/image-plan.js'
+import { isImageDue, NO_GROWTH } from '../src/history/write/image-plan.js'
 import { DATABASE, DAY_MS, HOUR_MS, NETWORK, signal } from './support/backup-node.js'
 import { useHistoryWorld } from './support/history-world.js'
 import type { HistoryNetwork } from './support/model/history-network.js'
@@ -67,8 +67,9 @@ describe('an image', () => {
     [{ bytes: 2 ** 26 }, 2 ** 26, true],
     [{ silentSegments: 1_000 }, 0, true],
   ])('after %j on a file of %d bytes is due: %s', (growth, fileBytes, isDue) => {
-    const plan = { dueAtMs: Number.POSITIVE_INFINITY, fileBytes, growth: { ...NO_GROWTH, ...growth } }
-    expect(imageDueMs(plan, 5) <= 5).toBe(isDue)
+    const image = { id: '', takenAtMs: 0, settings: '', sqliteVersion: '3', fileBytes }
+    const rules = { source: { sqliteVersion: '3' }, settingsIntervalMs: 0, nowMs: () => 5 }
+    expect(isImageDue({ ...image, growth: { ...NO_GROWTH, ...growth } }, {}, rules)).toBe(isDue)
   })
 
   test.each(['awake', 'asleep'])('brings new settings to the store: %s', async (state) => {
@@ -115,16 +116,16 @@ describe('the cleaning', () => {
     await net.tick(DAY_MS)
     const content = net.write()
     await net.tick()
-    expect(ranges()).toEqual(['1-3', '4-4', '5-5', '6-6', '7-7'])
+    expect(ranges()).toEqual(['1-5', '6-6', '7-7'])
     return { net, content }
   }
 
   test('keeps the newest image from before the window and all that follows it, for ever', async () => {
     const { content } = await twoImages()
     await cleanAfter(5.9)
-    expect(ranges()).toHaveLength(5)
+    expect(ranges()).toEqual(['1-5', '6-7'])
     await cleanAfter(0.2)
-    expect(ranges()).toEqual(['5-5', '6-6', '7-7'])
+    expect(ranges()).toEqual(['5-5', '6-7'])
     await cleanAfter(1)
     expect([ranges(), await images()]).toEqual([['7-7'], 2])
     await cleanAfter(1_000)
@@ -136,7 +137,7 @@ describe('the cleaning', () => {
     const key = world.store.keys('.gz').at(-1) ?? ''
     world.store.entries.set(key, Buffer.alloc(world.store.entries.get(key)?.length ?? 0))
     await cleanAfter(10)
-    expect(ranges()).toEqual(['5-5', '6-6', '7-7'])
+    expect(ranges()).toEqual(['5-5', '6-7'])
   })
 
   test('leaves no segment that a new leader would store again', async () => {
@@ -184,7 +185,7 @@ describe('a purge', () => {
     await net.pass(2_000)
     await writeAndTick()
     net.write()
-    expect(await net.node().purgeHistory(DATABASE, signal)).toEqual({ backups: 3, segments: 5 })
+    expect(await net.node().purgeHistory(DATABASE, signal)).toEqual({ backups: 3, segments: 2 })
     for (const id of [0, 1, 2]) net.start(id)
     net.elect(1)
     const content = net.write()
@@ -207,7 +208,7 @@ describe('a purge', () => {
     const net = await writeAndTick()
     net.write()
     net.delete()
-    expect(await net.node(2).purgeHistory(DATABASE, signal)).toEqual({ backups: 1, segments: 2 })
+    expect(await net.node(2).purgeHistory(DATABASE, signal)).toEqual({ backups: 1, segments: 1 })
     for (const id of [0, 1]) net.start(id)
     await net.pass(2_000)
     await net.pass(HOUR_MS)

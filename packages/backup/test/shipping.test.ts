@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { expect, test } from '@jest/globals'
 import { DATABASE, DAY_MS, HOUR_MS, signal } from './support/backup-node.js'
 import { useHistoryWorld } from './support/history-world.js'
@@ -123,7 +124,7 @@ test('the last leader stores the rest of a database that falls asleep, and no im
   expect(ranges().slice(2)).toEqual(['5-6'])
   await net.pass(HOUR_MS)
   await net.pass(HOUR_MS)
-  expect([ranges().length, await images(), await restored()]).toEqual([3, 1, content])
+  expect([ranges(), await images(), await restored()]).toEqual([['1-6'], 1, content])
   expect([0, 1, 2].map((id) => net.node(id).status().lateMs)).toEqual([0, 0, 0])
 })
 
@@ -220,6 +221,7 @@ test.each(['read', 'copy'])('a %s that hangs delays no other database', async (h
   net.write({ name: 'app_slow' })
   const stuck = net.node().shipDue()
   await reached.promise
+  await nextTurn()
   net.write()
   net.write({ name: 'app_slow' })
   net.nowMs += 2_000
@@ -233,7 +235,7 @@ test('a clock that goes back does not stop the shipping', async () => {
   const { net } = await begin()
   net.write()
   await net.tick(-HOUR_MS)
-  expect(ranges()[2]).toBe('5-5')
+  expect(ranges().at(-1)).toMatch(/-5$/)
 })
 
 test('below the level, nodes copy as they do without a history', async () => {

@@ -21,10 +21,14 @@ export interface S3BackupConfig {
 export interface BackupConfig {
   /** An absolute directory, or a bucket. */
   readonly store: { readonly directory: string } | { readonly s3: S3BackupConfig }
+  /** The absolute path of the keys, and whether entries without encryption are refused. Absent: nothing is encrypted. */
+  readonly encryption?: { readonly keyFile: string; readonly isStrict: boolean } | undefined
   readonly intervalMs: number
   readonly keepMs: number
-  /** How often new writes are stored, and how long they are kept: at most `keepMs`. Absent: there is no history. */
-  readonly history?: { readonly intervalMs: number; readonly keepMs: number } | undefined
+  /** How often new writes are stored and merged, and how long they are kept: at most `keepMs`. Absent: there is no history. */
+  readonly history?:
+    | { readonly intervalMs: number; readonly mergeIntervalMs?: number; readonly keepMs: number }
+    | undefined
 }
 
 type BackupFile = Static<typeof BackupSection>
@@ -38,9 +42,15 @@ export const toBackupConfig = (file: BackupFile, directory: string): BackupConfi
   const intervalMs = parseDuration(String(file.interval)) ?? 0
   const history = {
     intervalMs: parseDuration(String(file.history_interval)) ?? 0,
+    mergeIntervalMs: parseDuration(String(file.merge_interval)) ?? 0,
     keepMs: Math.min(file.history_days, file.retention_days) * DAY_MS,
   }
-  return { store, intervalMs, keepMs: file.retention_days * DAY_MS, ...(history.keepMs > 0 && { history }) }
+  const { encryption_key_file: keyFile, encrypted_only: isStrict } = file
+  return {
+    ...{ store, intervalMs, keepMs: file.retention_days * DAY_MS },
+    ...(keyFile !== undefined && { encryption: { keyFile: resolve(directory, keyFile), isStrict } }),
+    ...(history.keepMs > 0 && { history }),
+  }
 }
 
 const toStore = (file: BackupFile, directory: string): BackupConfig['store'] | undefined => {
@@ -66,6 +76,8 @@ const toStore = (file: BackupFile, directory: string): BackupConfig['store'] | u
 export const checkBackup = (file: BackupFile, reporter: Reporter): void => {
   const fault = (code: 'CONFLICT' | 'MISSING_KEY', key: keyof BackupFile, message: string): void =>
     reporter.fault(code, [['backup', key]], message)
+  if (file.encrypted_only && file.encryption_key_file === undefined)
+    fault('MISSING_KEY', 'encrypted_only', 'found encrypted_only without encryption_key_file')
   if (file.s3_bucket === undefined) {
     for (const key of [
       's3_access_key_id',

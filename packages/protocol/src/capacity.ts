@@ -44,6 +44,9 @@ export interface CapacityBasis {
   readonly measured: boolean
 }
 
+/** Requests to a bucket, by the kinds that providers bill differently. */
+export type StoreRequests = Readonly<Record<'put' | 'list' | 'get' | 'delete', number>>
+
 /** A load to plan for. */
 export interface CapacityWish {
   readonly databases: number
@@ -68,6 +71,8 @@ export interface CapacityPlan {
   readonly per_node: Readonly<Record<Resource, Pick<ResourceUse, 'used' | 'total'>>>
   /** YAML: the section `database` of a node's configuration. */
   readonly configuration: string
+  /** To the bucket for backups in 30 days, if all awake databases write all the time. Absent: no bucket has a history. */
+  readonly store_requests?: StoreRequests
   /** What stands against the plan, as sentences. */
   readonly warnings: readonly string[]
 }
@@ -87,6 +92,8 @@ export interface CapacityResult {
   readonly node_loss: { readonly peer_id: string; readonly fits: boolean; readonly summary: string }
   /** Whether all databases outlive the loss of any one zone. Present if the nodes are in several. */
   readonly zone_loss?: { readonly survives: boolean; readonly summary: string }
+  /** To the bucket for backups in 30 days, at the rate of the last day. Absent: there is no bucket, or the nodes have just started. */
+  readonly store_requests?: StoreRequests
   readonly basis: readonly CapacityBasis[]
   /** Present if the request had a wish. */
   readonly plan?: CapacityPlan

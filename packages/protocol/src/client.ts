@@ -12,6 +12,7 @@ export {
   RESOURCES,
   type Resource,
   type ResourceUse,
+  type StoreRequests,
 } from './capacity.js'
 export {
   CLIENT_PROTOCOL,

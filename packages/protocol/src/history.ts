@@ -69,7 +69,7 @@ export interface HistoryPage {
   readonly entries: readonly HistoryEntry[]
   /** The gaps in the part of the history that this page covers, the newest first. */
   readonly gaps: readonly HistoryGap[]
-  /** Leads to older writes; null on the last page. A page that has one may be empty: it reads a limited number of segments. */
+  /** Leads to older writes; null on the last page. A page that has one may be empty: it searches for a limited time. */
   readonly cursor: string | null
 }
 

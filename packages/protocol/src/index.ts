@@ -26,6 +26,7 @@ export {
   RESOURCES,
   type Resource,
   type ResourceUse,
+  type StoreRequests,
 } from './capacity.js'
 export {
   CLIENT_PROTOCOL,
@@ -88,6 +89,14 @@ export {
   WRITE_OUTCOMES,
 } from './history.js'
 export {
+  HISTORY_REPORT_PROTOCOL,
+  HISTORY_REPORTS_MAX,
+  type HistoryGrowth,
+  type HistoryReport,
+  HistoryReportsSchema,
+  type StoredImage,
+} from './history-reports.js'
+export {
   decisiveJob,
   isJobActive,
   isJobFailure,
@@ -118,6 +127,7 @@ export {
   announceVersion,
   BINDING_LEVEL,
   ELECTIONS_LEVEL,
+  ENCRYPTION_LEVEL,
   FILES_LEVEL,
   FIRST_LEVEL,
   GUARDS_LEVEL,
@@ -127,6 +137,7 @@ export {
   LEVEL,
   MIGRATION_LEVEL,
   MONITOR_LEVEL,
+  PACKS_LEVEL,
   RESERVATIONS_LEVEL,
   readVersion,
   SCALE_LEVEL,

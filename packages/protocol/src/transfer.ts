@@ -108,7 +108,7 @@ export interface TransferStatus extends ImportReport {
  * - backup: `copying` the database, `storing` the copy, `done`
  * - restore: `fetching` the backup, `loading` the history since then, `replicating` the new database, `done`
  * - branch, promotion: `copying` the database, `replicating` the new one, `done`; of the past, like a restore
- * - purge of a history: `storing` an image, `done`
+ * - purge of a history: `storing` an image and deleting the rest, `done`
  * - check of backups: `checking`, `done`
  */
 export type TransferPhase = (typeof TRANSFER_PHASES)[number]

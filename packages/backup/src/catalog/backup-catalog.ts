@@ -4,6 +4,7 @@ import { Writable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { constants, createGunzip, createGzip } from 'node:zlib'
 import { type CopyPosition, createChecker, DbClusterError, isInternalName } from '@dbcluster/protocol'
+import { encryptedSize } from '../encryption/age.js'
 import { type BackupStore, foldersIn } from '../store/backup-store.js'
 import { readJson, writeJson } from '../store/small-entries.js'
 import { unlessDamaged } from '../store/store-errors.js'
@@ -174,9 +175,17 @@ export class BackupCatalog {
 
   /** Whether a backup has a valid record, and a file of the right size. It does not read the file. */
   async isPresent(name: BackupName, signal: AbortSignal): Promise<boolean> {
-    const backup = (await this.list(name.database, signal)).find((one) => recordKeyOf(one) === recordKeyOf(name))
-    const record = backup && (await unlessDamaged(this.read(backup, signal)))
-    return backup !== undefined && record !== undefined && hasItsSize(backup, record)
+    return (await this.presence(name.database, signal))(name)
+  }
+
+  /** The same for many backups of one database, or of all, with one listing. */
+  async presence(database: string | undefined, signal: AbortSignal): Promise<(name: BackupName) => Promise<boolean>> {
+    const listed = new Map((await this.list(database, signal)).map((backup) => [recordKeyOf(backup), backup]))
+    return async (name) => {
+      const backup = listed.get(recordKeyOf(name))
+      const record = backup && (await unlessDamaged(this.read(backup, signal)))
+      return backup !== undefined && record !== undefined && hasItsSize(backup, record)
+    }
   }
 
   /** Whether a backup matches its checksum. It reads the whole file. */
@@ -252,9 +261,9 @@ export class BackupCatalog {
   }
 }
 
-/** Whether the file of a backup has the size that its record says. */
+/** Whether the file of a backup has the size that its record says, or that size after encryption. */
 export const hasItsSize = ({ storedBytes }: Backup, { stored_bytes = storedBytes }: BackupRecord): boolean =>
-  storedBytes > 0 && storedBytes === stored_bytes
+  storedBytes > 0 && (storedBytes === stored_bytes || storedBytes === encryptedSize(stored_bytes))
 
 const notKept = ({ place }: BackupStore, name: BackupName): DbClusterError =>
   new DbClusterError(

@@ -11,8 +11,6 @@ export interface PurgeMark extends Pick<BackupName, 'network' | 'database'> {
   readonly purgedAtMs: number
 }
 
-type TimelinePlace = Pick<HistoryPosition, 'generation' | 'recovery'>
-
 /** `databases/NETWORK/myapp_users/20261217T163837123Z-g1-r0-i1234.purged` */
 const PURGE = /^databases\/([^/]+)\/([^/]+)\/([^/-]+)-g([1-9]\d*)-r(\d+)-i(\d+)\.purged$/
 
@@ -35,9 +33,16 @@ export const parsePurgeKey = (key: string): PurgeMark | undefined => {
 export const lastPurgeOf = (marks: readonly PurgeMark[]): PurgeMark | undefined =>
   marks.toSorted((a, b) => compareHistoryPositions(a.position, b.position) || a.purgedAtMs - b.purgedAtMs).at(-1)
 
-/** Negative if the timeline `a` came before `b`, and 0 if they are the same. */
-export const compareTimelines = (a: TimelinePlace, b: TimelinePlace): number =>
-  a.generation - b.generation || a.recovery - b.recovery
+/** The index up to which the store must have nothing of a timeline. @param marks of any databases of its network */
+export const purgedIndexOf = (
+  timeline: Omit<HistoryPosition, 'index'> & Pick<PurgeMark, 'database'>,
+  marks: readonly PurgeMark[],
+): number => {
+  const position = lastPurgeOf(marks.filter(({ database }) => database === timeline.database))?.position
+  if (position === undefined) return 0
+  const order = timeline.generation - position.generation || timeline.recovery - position.recovery
+  return order < 0 ? Number.MAX_SAFE_INTEGER : order === 0 ? position.index : 0
+}
 
 /** Whether a copy is of a state before a purge. Its time decides only where it has no position. */
 export const isPurged = (

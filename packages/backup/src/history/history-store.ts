@@ -1,6 +1,8 @@
 import type { HistoryRecord } from '@dbcluster/protocol'
-import { type BackupStore, foldersIn } from '../store/backup-store.js'
-import { decodeSegment, encodeSegment } from './segment.js'
+import { type BackupStore, deleteAllIn, foldersIn } from '../store/backup-store.js'
+import { fetchAhead } from '../store/fetch-ahead.js'
+import { readBytes, writeBytes } from '../store/small-entries.js'
+import { contentOf, deflate, inflate, readContent, type Segment } from './segment.js'
 import {
   historyFolderOf,
   parseSegmentKey,
@@ -12,7 +14,7 @@ import {
   timelineFolderOf,
 } from './segment-name.js'
 
-/** The segments in a store. Every method throws `BACKUP_STORE_FAILED` when the store fails. */
+/** The segments that are objects of their own in a store. Every method throws `BACKUP_STORE_FAILED` when the store fails. */
 export class HistoryStore {
   readonly #store: BackupStore
 
@@ -21,24 +23,20 @@ export class HistoryStore {
   }
 
   /** @returns the bytes that it takes in the store */
-  async put(name: SegmentName, records: readonly HistoryRecord[], signal: AbortSignal): Promise<number> {
-    const bytes = await encodeSegment(name, records)
-    const content = async function* (): AsyncGenerator<Uint8Array> {
-      yield bytes
-    }
-    await this.#store.put(segmentKeyOf(name), content(), signal)
+  async put(segment: Segment, signal: AbortSignal): Promise<number> {
+    const bytes = await deflate(contentOf(segment))
+    await writeBytes(this.#store, { key: segmentKeyOf(segment.name), bytes }, signal)
     return bytes.length
   }
 
   /** @throws DbClusterError `BACKUP_NOT_FOUND`, `BACKUP_DAMAGED` */
   async get(name: SegmentName, signal: AbortSignal): Promise<readonly HistoryRecord[]> {
-    const chunks: Uint8Array[] = []
-    for await (const chunk of this.#store.get(segmentKeyOf(name), signal)) chunks.push(chunk)
-    return decodeSegment(name, Buffer.concat(chunks))
+    const key = segmentKeyOf(name)
+    return readContent(name, await inflate(key, await readBytes(this.#store, key, signal)))
   }
 
-  delete(name: SegmentName, signal: AbortSignal): Promise<void> {
-    return this.#store.delete(segmentKeyOf(name), signal)
+  deleteAll(names: readonly SegmentName[], signal: AbortSignal): Promise<void> {
+    return deleteAllIn(this.#store, names.map(segmentKeyOf), signal)
   }
 
   /** The names of a network's databases that have a history, or had one. */
@@ -51,7 +49,7 @@ export class HistoryStore {
     const { network, database } = of
     return (await foldersIn(this.#store, historyFolderOf(network, database), signal))
       .flatMap((folder) => parseTimeline({ network, database }, folder) ?? [])
-      .sort((a, b) => a.generation - b.generation || a.recovery - b.recovery)
+      .sort(byAge)
   }
 
   /** The first indexes of a timeline's folders, the lowest first. A folder may be empty. */
@@ -66,7 +64,16 @@ export class HistoryStore {
   async segments(timeline: Timeline, folderIndex: number, signal: AbortSignal): Promise<readonly SegmentName[]> {
     return (await this.#store.list(segmentFolderOf(timeline, folderIndex), signal))
       .flatMap(({ key }) => parseSegmentKey(timeline, key) ?? [])
-      .sort((a, b) => a.first - b.first || a.last - b.last)
+      .sort(byRange)
+  }
+
+  /** The segments of each of these folders. Later folders are listed ahead. */
+  inFolders(
+    timeline: Timeline,
+    folders: readonly number[],
+    signal: AbortSignal,
+  ): AsyncGenerator<readonly SegmentName[]> {
+    return fetchAhead(folders, (folder) => this.segments(timeline, folder, signal))
   }
 
   /** The segment of the last folder that reaches furthest. */
@@ -79,3 +86,9 @@ export class HistoryStore {
     return undefined
   }
 }
+
+/** Orders timelines, the oldest first. */
+export const byAge = (a: Timeline, b: Timeline): number => a.generation - b.generation || a.recovery - b.recovery
+
+/** Orders segments by their first index. */
+export const byRange = (a: SegmentName, b: SegmentName): number => a.first - b.first || a.last - b.last

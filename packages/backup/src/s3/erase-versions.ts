@@ -1,9 +1,7 @@
 import type { KeptVersions } from '../store/backup-store.js'
+import { deleteObjects } from './delete-objects.js'
 import { notFromS3, type S3Client } from './s3-client.js'
-import { childrenOf, rootOf, textIn, withText } from './xml.js'
-
-/** The most that `DeleteObjects` takes. */
-const BATCH_MAX = 1_000
+import { childrenOf, rootOf, textIn } from './xml.js'
 
 /** One entry of `ListObjectVersions` (https://docs.aws.amazon.com/AmazonS3/latest/API/API_ListObjectVersions.html). */
 interface Version {
@@ -32,10 +30,10 @@ export const eraseVersions = async (
     for (const version of versions) if (version.isMarker || !version.isLatest) old.push(version)
   }
   const contents = old.filter(({ isMarker }) => !isMarker)
-  const refusals = await deleteAll(client, contents, signal)
+  const refusals = await deleteObjects(client, contents, signal)
   // Without its marker, a version that is locked would be listed again.
   const locked = new Set(refusals.map(({ key }) => key))
-  await deleteAll(
+  await deleteObjects(
     client,
     old.filter(({ isMarker, key }) => isMarker && !locked.has(key)),
     signal,
@@ -74,29 +72,4 @@ async function* versionsByKey(
       yield versions
     }
   }
-}
-
-/** @returns those that the bucket keeps */
-const deleteAll = async (
-  client: S3Client,
-  versions: readonly Version[],
-  signal: AbortSignal,
-): Promise<readonly { readonly key: string | undefined; readonly reason: string }[]> => {
-  const refusals = []
-  for (let from = 0; from < versions.length; from += BATCH_MAX) {
-    const objects = versions
-      .slice(from, from + BATCH_MAX)
-      .map(({ key, id }) => `<Object>${withText('Key', key)}${withText('VersionId', id)}</Object>`)
-    const body = `<Delete><Quiet>true</Quiet>${objects.join('')}</Delete>`
-    const answer = await client.send({ method: 'POST', query: { delete: '' }, body }, signal)
-    const result = rootOf(answer.bytes, 'DeleteResult')
-    if (result === undefined) throw notFromS3(answer, 'does not confirm the deletion of versions')
-    for (const error of childrenOf(result, 'Error')) {
-      const code = textIn(error, 'Code')
-      // Another node was faster.
-      if (code === 'NoSuchKey' || code === 'NoSuchVersion') continue
-      refusals.push({ key: textIn(error, 'Key'), reason: `${code}: ${textIn(error, 'Message')}` })
-    }
-  }
-  return refusals
 }

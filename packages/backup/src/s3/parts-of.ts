@@ -3,19 +3,19 @@ export async function* partsOf(
   content: AsyncIterable<Uint8Array>,
   partBytes: number,
 ): AsyncGenerator<Uint8Array<ArrayBuffer>, undefined> {
-  let part = new Uint8Array(partBytes)
+  let pieces: Uint8Array[] = []
   let filled = 0
   for await (const chunk of content) {
     for (let taken = 0; taken < chunk.length; ) {
       const piece = chunk.subarray(taken, taken + partBytes - filled)
-      part.set(piece, filled)
+      pieces.push(piece)
       filled += piece.length
       taken += piece.length
       if (filled < partBytes) continue
-      yield part
-      part = new Uint8Array(partBytes)
+      yield Buffer.concat(pieces)
+      pieces = []
       filled = 0
     }
   }
-  yield part.subarray(0, filled)
+  yield Buffer.concat(pieces)
 }

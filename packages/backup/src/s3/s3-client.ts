@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
 import { backoffMs } from '@dbcluster/base/portable'
+import type { StoreRequests } from '@dbcluster/protocol'
 import { AwsClient } from 'aws4fetch'
 import { withinLimit } from '../store/within-limit.js'
 import { bucketUrl, type S3Config } from './s3-config.js'
@@ -31,6 +32,7 @@ export interface S3Answer {
 export class S3Client {
   /** Whether an answer has named a version. That shows versioning also to a key that may not read the bucket's settings. */
   hasSeenVersions = false
+  readonly requests = { put: 0, list: 0, get: 0, delete: 0 }
   readonly #url: string
   readonly #client: AwsClient
 
@@ -58,6 +60,7 @@ export class S3Client {
 
   async #sendOnce(request: S3Request, signal: AbortSignal): Promise<S3Answer> {
     const { method, path = '', query = {}, headers = {}, body } = request
+    this.requests[kindOf(request)] += 1
     const url = new URL(`${this.#url}${path}`)
     for (const [name, value] of Object.entries(query)) url.searchParams.set(name, value)
     // The store compares the checksum with what arrives. Buckets with Object Lock refuse an upload without it.
@@ -77,6 +80,12 @@ export class S3Client {
     this.hasSeenVersions ||= (response.headers.get('x-amz-version-id') ?? 'null') !== 'null'
     return { status, headers: response.headers, bytes }
   }
+}
+
+const kindOf = ({ method, query = {} }: S3Request): keyof StoreRequests => {
+  if (method === 'DELETE' || 'delete' in query) return 'delete'
+  if (method === 'PUT' || method === 'POST') return 'put'
+  return 'list-type' in query || 'versions' in query ? 'list' : 'get'
 }
 
 const md5Of = (body: Uint8Array | string): string => createHash('md5').update(body).digest('base64')

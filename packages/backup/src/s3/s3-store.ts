@@ -1,6 +1,10 @@
+import { monotonicMs } from '@dbcluster/base'
+import type { StoreRequests } from '@dbcluster/protocol'
 import { type BackupStore, foldersOf, type KeptVersions, type StoredEntry } from '../store/backup-store.js'
+import { runAhead } from '../store/fetch-ahead.js'
 import { entryNotFound, storeFailed } from '../store/store-errors.js'
 import { type BucketProtection, hasVersions, protectionOf } from './bucket-protection.js'
+import { deleteObjects } from './delete-objects.js'
 import { eraseVersions } from './erase-versions.js'
 import { type Listing, parseListing } from './parse-listing.js'
 import { partsOf } from './parts-of.js'
@@ -10,17 +14,26 @@ import { uploadParts } from './upload-parts.js'
 
 /** What travels in one request. S3 allows 10,000 parts, so the largest backup has 80 GB. */
 const PART_BYTES = 8 * 1024 * 1024
+/** A bucket without versioning is asked again after this time. The answer to an upload shows a change sooner. */
+const UNVERSIONED_TRUST_MS = 6 * 3_600_000
+/** How a store refuses a request that it lacks. */
+const UNKNOWN_REQUEST = [400, 405, 501]
 
 /** Backups in a bucket. Objects appear as a whole; parts of an upload that was cut off are never listed. */
 export class S3Store implements BackupStore {
   readonly place: string
   readonly #client: S3Client
   readonly #prefix: string
+  #unversionedUntilMs = 0
 
   constructor(config: S3Config) {
     this.#client = new S3Client(config)
     this.#prefix = config.prefix === '' ? '' : `${config.prefix}/`
     this.place = `s3://${config.bucket}/${config.prefix}`
+  }
+
+  get requests(): StoreRequests {
+    return { ...this.#client.requests }
   }
 
   async put(key: string, content: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
@@ -74,13 +87,31 @@ export class S3Store implements BackupStore {
     })
   }
 
+  async deleteAll(keys: readonly string[], signal: AbortSignal): Promise<void> {
+    await this.#trying(`delete ${keys[0]} and others`, signal, async () => {
+      try {
+        const [refusal] = await deleteObjects(
+          this.#client,
+          keys.map((key) => ({ key: this.#prefix + key })),
+          signal,
+        )
+        if (refusal !== undefined) throw new Error(refusal.reason)
+      } catch (error) {
+        if (!(error instanceof S3Refusal && UNKNOWN_REQUEST.includes(error.status))) throw error
+        await runAhead(keys, (key) => this.delete(key, signal))
+      }
+    })
+  }
+
   eraseDeleted(folder: string, beforeMs: number, signal: AbortSignal): Promise<KeptVersions> {
     const tried = `erase the versions of deleted objects in ${folder}, which needs s3:ListBucketVersions and s3:DeleteObjectVersion`
-    return this.#trying(tried, signal, async () =>
-      (await hasVersions(this.#client, signal))
-        ? eraseVersions(this.#client, { prefix: `${this.#prefix}${folder}/`, beforeMs }, signal)
-        : { count: 0 },
-    )
+    return this.#trying(tried, signal, async () => {
+      if (!this.#client.hasSeenVersions && monotonicMs() < this.#unversionedUntilMs) return { count: 0 }
+      if (await hasVersions(this.#client, signal))
+        return eraseVersions(this.#client, { prefix: `${this.#prefix}${folder}/`, beforeMs }, signal)
+      this.#unversionedUntilMs = monotonicMs() + UNVERSIONED_TRUST_MS
+      return { count: 0 }
+    })
   }
 
   /** Whether the bucket has versioning and Object Lock. @throws DbClusterError `BACKUP_STORE_FAILED` */

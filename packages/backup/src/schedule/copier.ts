@@ -46,12 +46,16 @@ export class Copier {
     const { database, clusterId, rest } = subject
     const history = this.#components.history()
     if (rest === undefined && history?.follows(subject) === true) return undefined
+    const settle = async () =>
+      history !== undefined && rest !== undefined && rest !== 'ended' ? history.settle(subject, signal) : 'unreadable'
+    // What the history knows needs no listing.
+    const isKnown = history?.knows(subject) === true
+    const known = isKnown ? await settle() : 'unreadable'
+    if (known !== 'unreadable') return known
     const found = await (rest === 'ended' ? this.#findEnded(subject, signal) : this.#findCurrent(subject, signal))
     if (found !== undefined) return found
-    if (history !== undefined && rest !== undefined && rest !== 'ended') {
-      const settled = await history.settle(subject, signal)
-      if (settled !== 'unreadable') return settled
-    }
+    const settled = isKnown ? known : await settle()
+    if (settled !== 'unreadable') return settled
     const copied = await this.copy({ database, endedCluster: rest === 'ended' ? clusterId : undefined }, { signal })
     if (copied?.about.cluster_id !== clusterId) return undefined
     const { isFinal, about, takenAtMs, saved } = copied

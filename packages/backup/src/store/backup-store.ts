@@ -1,3 +1,6 @@
+import type { StoreRequests } from '@dbcluster/protocol'
+import { runAhead } from './fetch-ahead.js'
+
 /** One thing in a store. */
 export interface StoredEntry {
   readonly key: string
@@ -18,6 +21,8 @@ export interface KeptVersions {
 export interface BackupStore {
   /** What people call it: a directory, or `s3://bucket/prefix`. */
   readonly place: string
+  /** What it has sent so far, with all repetitions. Absent: requests to it have no price. */
+  readonly requests?: StoreRequests | undefined
   /**
    * Stores all of the content, or nothing: an entry is listed once it is complete and durable. An entry with the same key
    * is replaced. The content has one byte at least.
@@ -31,6 +36,8 @@ export interface BackupStore {
   folders?(folder: string, signal: AbortSignal): Promise<readonly string[]>
   /** An entry that is not there is no error. */
   delete(key: string, signal: AbortSignal): Promise<void>
+  /** The same for many entries, in few requests. Without this method, callers delete each one. */
+  deleteAll?(keys: readonly string[], signal: AbortSignal): Promise<void>
   /** Erases the old versions of entries below a folder that were deleted or replaced before a time (Unix, in milliseconds). @default it keeps none */
   eraseDeleted?(folder: string, beforeMs: number, signal: AbortSignal): Promise<KeptVersions>
 }
@@ -42,6 +49,10 @@ export const foldersIn = async (store: BackupStore, folder: string, signal: Abor
     (await store.list(folder, signal)).map(({ key }) => key),
     `${folder}/`,
   )
+
+/** Deletes entries of any store, about in their order. */
+export const deleteAllIn = (store: BackupStore, keys: readonly string[], signal: AbortSignal): Promise<void> =>
+  store.deleteAll?.(keys, signal) ?? runAhead(keys, (key) => store.delete(key, signal))
 
 /** The first folder behind the prefix in each of these keys, each name once. */
 export const foldersOf = (keys: readonly string[], prefix: string): readonly string[] => [

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { Mutex, monotonicMs } from '@dbcluster/base'
-import { DbClusterError, LIMITS, type Logger } from '@dbcluster/protocol'
-import { type BackupStore, foldersIn, type KeptVersions, type StoredEntry } from './backup-store.js'
+import { DbClusterError, LIMITS, type Logger, type StoreRequests } from '@dbcluster/protocol'
+import { type BackupStore, deleteAllIn, foldersIn, type KeptVersions, type StoredEntry } from './backup-store.js'
 import { hasHadStore, idsOf, markStore, recallStore, rememberStore, wrongStore } from './store-identity.js'
 
 /** What a node has last found at the place of its store. */
@@ -47,6 +47,10 @@ export class KnownStore implements BackupStore {
     return this.#status
   }
 
+  get requests(): StoreRequests | undefined {
+    return this.#store.requests
+  }
+
   async put(key: string, content: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
     await this.#check('write', signal)
     await this.#store.put(key, content, signal)
@@ -70,6 +74,11 @@ export class KnownStore implements BackupStore {
   async delete(key: string, signal: AbortSignal): Promise<void> {
     await this.#check('write', signal)
     await this.#store.delete(key, signal)
+  }
+
+  async deleteAll(keys: readonly string[], signal: AbortSignal): Promise<void> {
+    await this.#check('write', signal)
+    await deleteAllIn(this.#store, keys, signal)
   }
 
   async eraseDeleted(folder: string, beforeMs: number, signal: AbortSignal): Promise<KeptVersions> {

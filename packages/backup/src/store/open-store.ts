@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import { DbClusterError, type Logger } from '@dbcluster/protocol'
+import { type BackupKeys, parseBackupKeys } from '../encryption/backup-keys.js'
 import type { S3Config } from '../s3/s3-config.js'
 import { S3Store } from '../s3/s3-store.js'
 import type { BackupStore } from './backup-store.js'
@@ -33,6 +34,18 @@ export const openBackupStore = async (store: StoreSettings, components: StoreCom
       advice: 'mount the disk that it is on, or correct backup.directory',
     })
   return new DirectoryStore(directory)
+}
+
+/** @throws DbClusterError `KEY_MISSING`, `KEY_INVALID` */
+export const readBackupKeys = async (
+  file: string,
+  { readSecretFile, logger }: StoreComponents,
+): Promise<BackupKeys> => {
+  const text = await readSecretFile(file, logger)
+  if (text !== undefined) return parseBackupKeys(text, file)
+  throw new DbClusterError('KEY_MISSING', `there is no file ${file} with the key of the backups`, {
+    hint: 'copy it from another node. For a store without a key, `dbcluster backup new-key FILE` makes one',
+  })
 }
 
 const secretOf = async (s3: BucketSettings, { readSecretFile, logger }: StoreComponents): Promise<string> => {

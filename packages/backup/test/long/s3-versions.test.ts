@@ -86,7 +86,7 @@ withMinio('a versioned bucket of MinIO', () => {
   test('with a lock fails the purge, and loses the versions a day after their deletion, once the lock has ended', async () => {
     const { store, client, hidden } = await openBucket({ hasLock: true })
     const net = await withHistory(store)
-    const key = (await store.list('history', signal))[0]?.key
+    const key = (await store.list('packs', signal))[0]?.key
     const path = `dbcluster/${key}`
     const versionId = (await client.send({ method: 'HEAD', path }, signal)).headers.get('x-amz-version-id') ?? ''
     const hold = (status: string) =>
@@ -101,7 +101,7 @@ withMinio('a versioned bucket of MinIO', () => {
       )
     await hold('ON')
     await expect(net.node().purgeHistory(DATABASE, signal)).rejects.toMatchObject({ details: { kept_versions: 1 } })
-    expect(await store.list('history', signal)).not.toContainEqual(expect.objectContaining({ key }))
+    expect(await store.list('packs', signal)).not.toContainEqual(expect.objectContaining({ key }))
     await hold('OFF')
     net.nowMs = Date.now() + DAY_MS / 2
     await net.node().deleteExpired(signal)

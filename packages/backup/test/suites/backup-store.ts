@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { type BackupStore, foldersIn } from '../../src/store/backup-store.js'
+import { type BackupStore, deleteAllIn, foldersIn } from '../../src/store/backup-store.js'
 
 const signal = new AbortController().signal
 
@@ -60,6 +60,13 @@ export const behavesLikeABackupStore = (openStore: () => Promise<BackupStore>): 
     await store.delete('one', signal)
     expect(await store.list('', signal)).toEqual([])
     await expect(contentOf(store, 'one')).rejects.toMatchObject({ code: 'BACKUP_NOT_FOUND' })
+  })
+
+  test('many entries are deleted at once, also missing ones, and no others', async () => {
+    const store = await openStore()
+    for (const key of ['a/1', 'a/2', 'a/3']) await store.put(key, pieces(Buffer.from('1')), signal)
+    await deleteAllIn(store, ['a/1', 'a/3', 'a/4'], signal)
+    expect(await store.list('', signal)).toEqual([{ key: 'a/2', bytes: 1 }])
   })
 
   test('content that fails on its way leaves nothing, and keeps what was there', async () => {

@@ -1,4 +1,6 @@
-import { isDbClusterError } from '@dbcluster/protocol'
+import { HISTORY_LEVEL, isDbClusterError, PACKS_LEVEL } from '@dbcluster/protocol'
+import { parsePurgeKey, purgedIndexOf } from '../../src/catalog/purge-mark.js'
+import { parseSegmentName } from '../../src/history/segment-name.js'
 import { DATABASE, DAY_MS, HISTORY, HOUR_MS, KEEP_MS, NETWORK, signal } from '../support/backup-node.js'
 import { MemoryStore, storeIsDown } from '../support/memory-store.js'
 import type { Random } from '../support/model/cluster.js'
@@ -6,11 +8,14 @@ import { HistoryNetwork } from '../support/model/history-network.js'
 import { playSeeds } from '../support/model/play-seeds.js'
 
 const STEPS = 60
+/** It shares the packs, and nothing ever happens to it but writes and sleeps. */
+const NEIGHBOUR = 'myapp_orders'
 const PAUSES_MS = [60_000, 25 * 60_000, 2 * HOUR_MS, DAY_MS, 3 * DAY_MS]
 
 /**
  * Plays random weeks of a database against the real histories of three nodes. Each moment in the window must restore what the
  * database held then, or fail as a gap; and a gap needs a log that was cut against its hold, a recovery, or a file that the store has refused.
+ * A purge leaves no entry of its database, and each moment of the other one. A third of the plays begin without packs.
  */
 export const playHistoryModel = (firstSeed: number, count: number): Promise<void> =>
   playSeeds(firstSeed, count, (random) => new Play(random))
@@ -23,6 +28,7 @@ class Play {
   readonly #random: Random
   /** What the database held from each time on. A deleted one counts with its last state. */
   readonly #truth: { readonly fromMs: number; readonly content: number }[] = []
+  readonly #ofNeighbour: { readonly fromMs: number; readonly content: number }[] = []
   /** When entries were lost. Half of the plays cut no log, and have no recovery. */
   readonly #lossesMs: number[] = []
   readonly #birthsMs: number[] = []
@@ -39,6 +45,9 @@ class Play {
       if (this.#failing > 0 && random(100) < this.#failing) throw storeIsDown()
     }
     Object.assign(this.#store, { before: mayFail, after: mayFail })
+    this.#net.level = random(3) === 0 ? HISTORY_LEVEL : PACKS_LEVEL
+    const lostOf100 = this.#pick([0, 0, 30])
+    this.#net.losesReport = () => random(100) < lostOf100
   }
 
   async run(): Promise<void> {
@@ -67,11 +76,14 @@ class Play {
     }
     return {
       write: [12, () => this.#write()],
+      writeNeighbour: [6, () => this.#writeNeighbour()],
+      sleepNeighbour: [1, () => net.sleep(NEIGHBOUR)],
+      upgrade: [1, () => Object.assign(net, { level: PACKS_LEVEL })],
       read: [2, () => net.read(this.#pick([1, 7_000]))],
       tick: [10, () => net.tick()],
       wait: [5, () => this.#wait(this.#pick(PAUSES_MS))],
       sleep: [3, () => net.sleep()],
-      snapshot: [3, () => net.snapshot()],
+      snapshot: [3, () => [net.snapshot(), net.snapshot({ name: NEIGHBOUR })]],
       elect: [2, (id) => net.elect(id)],
       stop: [2, (id) => net.nodes.size > 2 && net.stop(id)],
       start: [3, () => net.start(this.#random(3))],
@@ -95,6 +107,11 @@ class Play {
     this.#exists = true
   }
 
+  #writeNeighbour(): void {
+    const content = this.#net.write({ name: NEIGHBOUR })
+    this.#ofNeighbour.push({ fromMs: this.#net.nowMs - 10, content })
+  }
+
   async #replace(): Promise<void> {
     const [content, endedMs] = [1 + this.#random(1_000_000), this.#net.nowMs]
     // The file is offered to the store only once.
@@ -109,9 +126,27 @@ class Play {
     this.#exists = false
   }
 
-  #purge(): Promise<unknown> {
+  async #purge(): Promise<void> {
     this.#purgedAtMs = this.#net.nowMs
-    return this.#net.node(this.#net.database().leader).purgeHistory(DATABASE, signal)
+    await this.#net.node(this.#net.database().leader).purgeHistory(DATABASE, signal)
+    this.#expectPurged()
+  }
+
+  #expectPurged(): void {
+    const marks = this.#store.keys('.purged').flatMap((key) => parsePurgeKey(key) ?? [])
+    const left = this.#store.segments().filter((key) => {
+      const name = parseSegmentName(key)
+      return name !== undefined && name.writes > 0 && name.first <= purgedIndexOf(name.timeline, marks)
+    })
+    if (left.length > 0) throw new Error(`a purge has left ${left.join(' ')}`)
+  }
+
+  async #judgeNeighbour(): Promise<void> {
+    for (const { fromMs, content } of this.#ofNeighbour) {
+      if (fromMs < this.#net.nowMs - HISTORY.keepMs) continue
+      const restored = await this.#net.restore(fromMs + 5, { database: NEIGHBOUR })
+      if (restored?.content !== content) throw new Error(`at ${fromMs} the neighbour gave ${JSON.stringify(restored)}`)
+    }
   }
 
   #changeStore(): void {
@@ -159,6 +194,8 @@ class Play {
     for (let hours = 0; hours < 2; hours += 1) await this.#wait(HOUR_MS)
     await net.node().deleteExpired(signal)
     for (const { fromMs } of this.#truth) await this.#judge(fromMs + 5, true)
+    this.#expectPurged()
+    await this.#judgeNeighbour()
     const backups = await net.node().list(DATABASE, signal)
     const gaps = await net.node().historyReader.gaps({ network: NETWORK, database: DATABASE, backups }, signal)
     if (gaps.length > 0 && this.#lossesMs.length === 0) throw new Error(`gaps without a loss: ${JSON.stringify(gaps)}`)
@@ -169,10 +206,10 @@ class Play {
       await this.#wait(KEEP_MS + DAY_MS)
       await net.node().deleteExpired(signal)
     }
-    const left = this.#store.keys('.json')
+    const left = this.#store.keys('.json').filter((key) => key.includes(DATABASE))
     if (left.length !== Number(this.#exists)) throw new Error(`the store is left with ${left.join(' ')}`)
     const written = [...this.#store.entries.keys()].filter(
-      (key) => key.startsWith('history/') && !key.endsWith('-0-0.gz'),
+      (key) => key.startsWith('packs/') || (key.startsWith('history/') && !key.endsWith('-0-0.gz')),
     )
     if (written.length > 0) throw new Error(`the store is left with ${written.join(' ')}`)
   }

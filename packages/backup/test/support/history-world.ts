@@ -9,10 +9,11 @@ export const useHistoryWorld = () => {
   const world = {
     store: undefined as unknown as MemoryStore,
     net: undefined as unknown as HistoryNetwork,
-    /** The segments of a database, each as `FIRST-LAST`. */
+    /** The segments of a database, also those in packs, each as `FIRST-LAST`. */
     ranges: (database = DATABASE): readonly string[] =>
-      [...world.store.entries.keys()]
-        .filter((key) => key.startsWith('history/') && key.includes(`/${database}/`))
+      world.store
+        .segments()
+        .filter((key) => key.includes(`/${database}/`))
         .sort()
         .map((key) => /\/0*(\d+)-0*(\d+)-[^/]+$/.exec(key)?.slice(1).join('-') ?? key),
     images: async (): Promise<number> =>

@@ -1,3 +1,4 @@
+import { gunzipSync } from 'node:zlib'
 import { DbClusterError } from '@dbcluster/protocol'
 import type { BackupStore, StoredEntry } from '../../src/store/backup-store.js'
 import { entryNotFound } from '../../src/store/store-errors.js'
@@ -47,6 +48,20 @@ export class MemoryStore implements BackupStore {
     await this.before({ method: 'delete', key })
     this.entries.delete(key)
     this.after({ method: 'delete', key })
+  }
+
+  /** The keys of all segments, also of those in packs. */
+  segments(): string[] {
+    return [...this.entries].flatMap(([key, content]) => {
+      if (!key.endsWith('.pack')) return key.startsWith('history/') ? key : []
+      const [head = ''] = gunzipSync(content).toString().split('\n')
+      return JSON.parse(head).segments.map(([packed]: [string]) => packed)
+    })
+  }
+
+  /** The keys of the packs. */
+  packs(): readonly string[] {
+    return [...this.entries.keys()].filter((key) => key.endsWith('.pack')).sort()
   }
 
   /** The keys of databases' entries with this ending, sorted. */

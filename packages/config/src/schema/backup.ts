@@ -36,6 +36,15 @@ export const BackupSection = section(
       writeOnly: true,
       description: 'Session token of a temporary access key. The node reads it at its start. Better: the environment.',
     }),
+    encryption_key_file: optionalText({
+      description:
+        'File with age keys, from `dbcluster backup new-key`. The first one encrypts all content of the store, and all decrypt. Default: no encryption.',
+    }),
+    encrypted_only: flag({
+      default: false,
+      description:
+        'Whether entries that are not encrypted are refused. Set it when the store has none from before the key.',
+    }),
     interval: duration(60_000, {
       default: '1h',
       description:
@@ -54,6 +63,15 @@ export const BackupSection = section(
           'How often the new writes of a database are stored, from 100ms to 10m. The loss of all replicas loses the writes of about this time.',
       },
       600_000,
+    ),
+    merge_interval: duration(
+      1_000,
+      {
+        default: '15m',
+        description:
+          'How often a node merges its packs of the history into one object for each database, from 1s to 6h. It does so earlier after 1,000 packs or 64 MiB.',
+      },
+      21_600_000,
     ),
     history_days: integer(0, 36_500, {
       default: 7,

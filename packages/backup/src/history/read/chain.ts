@@ -1,10 +1,14 @@
 import type { HistoryRecord, Moment } from '@dbcluster/protocol'
 import type { Backup } from '../../catalog/listing.js'
+import { fetchAhead } from '../../store/fetch-ahead.js'
 import type { HistoryStore } from '../history-store.js'
+import type { Segment } from '../segment.js'
 import { folderIndexOf, type SegmentName, type Timeline } from '../segment-name.js'
 
 /** Segments without a hole between them. */
 export interface Chain {
+  /** Where they were found. */
+  readonly store: HistoryStore
   /** The entries up to this index are not needed. */
   readonly afterIndex: number
   readonly segments: readonly SegmentName[]
@@ -37,13 +41,13 @@ export const findChain = async (store: HistoryStore, init: ChainInit, signal: Ab
     for await (const segment of segmentsFrom(store, { timeline, index: afterIndex + 1 }, signal)) {
       // A write that was in progress at the time is in the segment after the one that covers the time.
       if (lastIndex >= wanted || (segments.at(-2)?.throughMs ?? 0) > atMs) break
-      if (segment.first > lastIndex + 1) return { afterIndex, segments, lastIndex, isBroken: true }
+      if (segment.first > lastIndex + 1) return { store, afterIndex, segments, lastIndex, isBroken: true }
       if (segment.last <= lastIndex) continue
       segments.push(segment)
       lastIndex = segment.last
     }
   }
-  return { afterIndex, segments, lastIndex, isBroken: false }
+  return { store, afterIndex, segments, lastIndex, isBroken: false }
 }
 
 /** The segments of a timeline by their first index, from the folder before the one of an index. A segment there may reach beyond it. */
@@ -54,29 +58,19 @@ async function* segmentsFrom(
 ): AsyncGenerator<SegmentName> {
   const folders = await store.folders(timeline, signal)
   const from = folders.findLastIndex((folder) => folder < folderIndexOf(index))
-  for (const folder of folders.slice(Math.max(0, from))) yield* await store.segments(timeline, folder, signal)
+  for await (const names of store.inFolders(timeline, folders.slice(Math.max(0, from)), signal)) yield* names
 }
-
-/** Segments that are fetched while an earlier one is used. One request to S3 takes longer than the replay of a segment. */
-const FETCHED_AHEAD = 4
 
 /** The entries of a chain, each once. @throws DbClusterError `BACKUP_DAMAGED`, `BACKUP_NOT_FOUND` */
 export async function* recordsOf(
-  store: HistoryStore,
-  { afterIndex, segments }: Pick<Chain, 'afterIndex' | 'segments'>,
+  { store, afterIndex, segments }: Chain,
   signal: AbortSignal,
 ): AsyncGenerator<HistoryRecord> {
-  const fetching: Promise<readonly HistoryRecord[]>[] = []
+  const fetch = async (name: SegmentName): Promise<Segment> => ({ name, records: await store.get(name, signal) })
   let lastIndex = afterIndex
-  for (const [at, segment] of segments.entries()) {
-    for (const ahead of segments.slice(at + fetching.length, at + FETCHED_AHEAD)) {
-      const records = store.get(ahead, signal)
-      // Its error counts only if the reader gets that far.
-      records.catch(() => undefined)
-      fetching.push(records)
-    }
-    for (const record of (await fetching.shift()) ?? []) if (record.index > lastIndex) yield record
-    lastIndex = segment.last
+  for await (const { name, records } of fetchAhead(segments, fetch, ({ bytes }) => bytes)) {
+    for (const record of records) if (record.index > lastIndex) yield record
+    lastIndex = name.last
   }
 }
 

@@ -74,8 +74,8 @@ export const hasTableInHistory = async (
   timeline: Timeline | undefined,
   afterIndex: number,
 ): Promise<boolean> => {
-  const { segments, isBroken } = await findChain(store, { timeline, afterIndex, end: {} }, signal)
-  if (isBroken || segments.filter(({ writes }) => writes > 0).length > SEARCHED_MAX) return true
-  for await (const record of recordsOf(store, { afterIndex, segments }, signal)) if (createsTable(record)) return true
+  const chain = await findChain(store, { timeline, afterIndex, end: {} }, signal)
+  if (chain.isBroken || chain.segments.filter(({ writes }) => writes > 0).length > SEARCHED_MAX) return true
+  for await (const record of recordsOf(chain, signal)) if (createsTable(record)) return true
   return false
 }

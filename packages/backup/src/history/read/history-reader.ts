@@ -1,6 +1,8 @@
 import type { HistoryGap, HistoryPage, HistoryRecord } from '@dbcluster/protocol'
 import type { Backup } from '../../catalog/listing.js'
 import type { HistoryStore } from '../history-store.js'
+import type { PackStore } from '../packs/pack-store.js'
+import { openWholeHistory } from '../packs/whole-history.js'
 import type { Timeline } from '../segment-name.js'
 import { anchorsOf, type Chain, findChain, isBeyond, type ReplayEnd, recordsOf } from './chain.js'
 import { beginningOf } from './generations.js'
@@ -41,11 +43,11 @@ type Subject = Omit<WalkInit, 'keptSinceMs' | 'before'>
 
 /** Reads histories from a store. Every method throws `BACKUP_STORE_FAILED` when the store fails. */
 export class HistoryReader {
-  readonly #store: HistoryStore
+  readonly #packs: PackStore
   readonly #init: HistoryReaderInit
 
-  constructor(store: HistoryStore, init: HistoryReaderInit) {
-    this.#store = store
+  constructor(packs: PackStore, init: HistoryReaderInit) {
+    this.#packs = packs
     this.#init = init
   }
 
@@ -53,20 +55,19 @@ export class HistoryReader {
   async plan(init: RestoreInit, signal: AbortSignal): Promise<RestorePlan | undefined> {
     const nowMs = this.#init.nowMs()
     const backups = init.copies.flatMap(({ stored }) => stored ?? [])
-    const timelines = await this.#timelines(init.database, backups, signal)
+    const { store, timelines } = await this.#open(init.database, backups, signal)
     const { keepMs, intervalMs = Number.POSITIVE_INFINITY } = this.#init
     const keptSinceMs = nowMs - keepMs
-    const planning = { ...init, store: this.#store, signal, backups, timelines, nowMs, intervalMs, keptSinceMs }
+    const planning = { ...init, store, signal, backups, timelines, nowMs, intervalMs, keptSinceMs }
     return init.before === undefined ? planAt(planning) : planBefore(planning, init.before)
   }
 
   /** The entries of a chain up to an end. They throw `BACKUP_DAMAGED`, and `BACKUP_NOT_FOUND` if a segment has just been deleted. */
   replay({ chain, end }: Pick<Stretch, 'chain' | 'end'>, signal: AbortSignal): Replay {
-    const store = this.#store
     let index = chain.afterIndex
     let nextAtMs: number | undefined
     async function* entries(): AsyncGenerator<HistoryRecord> {
-      for await (const record of recordsOf(store, chain, signal)) {
+      for await (const record of recordsOf(chain, signal)) {
         if (isBeyond(record, end)) {
           nextAtMs = record.appendedAtMs
           return
@@ -79,38 +80,50 @@ export class HistoryReader {
   }
 
   /** See {@link readPage}. */
-  page(init: Omit<PageInit, 'keptSinceMs'>, signal: AbortSignal): Promise<HistoryPage> {
-    return readPage(this.#store, { ...init, keptSinceMs: this.#keptSinceMs() }, signal)
+  async page(init: Omit<PageInit, 'keptSinceMs'>, signal: AbortSignal): Promise<HistoryPage> {
+    return readPage(await this.#whole(init, signal), { ...init, keptSinceMs: this.#keptSinceMs() }, signal)
   }
 
   /** All gaps of a database, the newest first. */
   async gaps(subject: Subject, signal: AbortSignal): Promise<readonly HistoryGap[]> {
     const gaps: HistoryGap[] = []
-    for await (const step of walkBack(this.#store, { ...subject, keptSinceMs: this.#keptSinceMs() }, signal))
+    const store = await this.#whole(subject, signal)
+    for await (const step of walkBack(store, { ...subject, keptSinceMs: this.#keptSinceMs() }, signal))
       if ('gap' in step) gaps.push(describeGap(step.gap))
     return gaps
   }
 
   /** The history of a database in parts that each lead from one image to the next, the oldest first. */
   async *stretches(database: string, backups: readonly Backup[], signal: AbortSignal): AsyncGenerator<Stretch> {
-    for (const timeline of await this.#timelines(database, backups, signal)) {
+    const { store, timelines } = await this.#open(database, backups, signal)
+    for (const timeline of timelines) {
       const images = anchorsOf(backups, timeline).filter(({ backup }) => backup.note?.isImage === true)
-      const began = timeline.recovery === 0 ? await beginningOf({ store: this.#store, signal }, timeline) : undefined
+      const began = timeline.recovery === 0 ? await beginningOf({ store, signal }, timeline) : undefined
       const starts = images[0] !== undefined && began?.index === 1 ? [{ ...images[0], index: 0 }, ...images] : images
       for (const [at, { backup: from, index: afterIndex }] of starts.entries()) {
         const next = starts[at + 1]
         const end = next === undefined ? {} : { lastIndex: next.index }
-        const chain = await findChain(this.#store, { timeline, afterIndex, end }, signal)
+        const chain = await findChain(store, { timeline, afterIndex, end }, signal)
         const arrives = next !== undefined && chain.lastIndex >= next.index
         if (chain.segments.length > 0) yield { from, chain, end, ...(arrives && { to: next.backup }) }
       }
     }
   }
 
-  /** The timelines of a database in all networks that have a backup of it. */
-  async #timelines(database: string, backups: readonly Backup[], signal: AbortSignal): Promise<readonly Timeline[]> {
+  /** The history of a database in all networks that have a backup of it. */
+  async #open(
+    database: string,
+    backups: readonly Backup[],
+    signal: AbortSignal,
+  ): Promise<{ readonly store: HistoryStore; readonly timelines: readonly Timeline[] }> {
     const networks = [...new Set(backups.map(({ network }) => network))]
-    return (await Promise.all(networks.map((network) => this.#store.timelines({ network, database }, signal)))).flat()
+    const store = await openWholeHistory(this.#packs, { networks, database }, signal)
+    const timelines = await Promise.all(networks.map((network) => store.timelines({ network, database }, signal)))
+    return { store, timelines: timelines.flat() }
+  }
+
+  #whole({ network, database }: Subject, signal: AbortSignal): Promise<HistoryStore> {
+    return openWholeHistory(this.#packs, { networks: [network], database }, signal)
   }
 
   #keptSinceMs(): number {

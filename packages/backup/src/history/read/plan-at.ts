@@ -1,5 +1,6 @@
 import { chooseBackup } from '@dbcluster/protocol'
 import { hasEnded, isSameGeneration, type Restorable, takenAtMs } from '../../restorable.js'
+import { lastWriteOf } from '../segment-name.js'
 import { isSameTimeline, recordsOf } from './chain.js'
 import { hasTableInHistory } from './generations.js'
 import { beforeFirstCopy, uncopiedGeneration } from './next-generation.js'
@@ -69,7 +70,7 @@ const chooseCopy = (copies: readonly Restorable[], atMs: number): Restorable | u
 const lastBackup = async (planning: Planning, copy: Restorable, latest: RestorePlan): Promise<RestorePlan> => {
   if (copy.stored?.note?.isEmpty === true) return latest
   const index = copy.info.position?.index ?? 0
-  const later = latest.replay?.chain.segments.findLast(({ last, writes }) => last > index && writes > 0)
+  const later = latest.replay?.chain.segments.map(lastWriteOf).findLast((end) => end !== undefined && end.last > index)
   if (later === undefined) return asItIs(planning, copy)
   const oldestMs = planning.nowMs - planning.intervalMs
   if (later.throughMs <= oldestMs) return latest
@@ -99,7 +100,7 @@ const withoutReplay = async (planning: Planning, start: Start): Promise<RestoreP
   const plan = asItIs(planning, start.copy)
   if (!hasEnded(start.copy)) return plan
   const chain = await chainOf(planning, start, {})
-  const { done } = await recordsOf(planning.store, chain, planning.signal).next()
+  const { done } = await recordsOf(chain, planning.signal).next()
   if (done === true && !chain.isBroken) return plan
   return {
     ...plan,

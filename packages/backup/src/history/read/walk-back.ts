@@ -97,8 +97,9 @@ async function* coversOf(
     last: index,
     timeMs: backup.takenAtMs,
   }))
-  for (const folder of (await store.folders(timeline, signal)).filter((one) => one < below).reverse()) {
-    const segments = (await store.segments(timeline, folder, signal)).toSorted((a, b) => b.last - a.last)
+  const folders = (await store.folders(timeline, signal)).filter((one) => one < below).reverse()
+  for await (const names of store.inFolders(timeline, folders, signal)) {
+    const segments = names.toSorted((a, b) => b.last - a.last)
     for (const [at, segment] of segments.entries()) {
       const { first, last, throughMs } = segment
       const later = images.findIndex((image) => image.last >= last)

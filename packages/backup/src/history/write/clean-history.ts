@@ -4,18 +4,19 @@ import type { Backup } from '../../catalog/listing.js'
 import { lastPurgeOf } from '../../catalog/purge-mark.js'
 import type { LifeState } from '../../catalog/retention.js'
 import type { HistoryStore } from '../history-store.js'
+import type { Merger } from '../packs/merger.js'
 import type { SegmentName, Timeline } from '../segment-name.js'
-import { deleteSegments, enforcePurge } from './purge.js'
+import { deleteSegments, enforcePurge } from './enforce-purge.js'
 import { Slots } from './slots.js'
 import { imagesOf } from './stored-end.js'
 
-/** A day of constant writes leaves 43,200 segments, and each is one call to the store. */
 const DATABASES_AT_ONCE = 8
 
 /** What a node cleans the histories by. */
 export interface HistoryCleaning {
   readonly catalog: BackupCatalog
   readonly segments: HistoryStore
+  readonly merger: Merger
   readonly nowMs: number
   /** How far back every moment can be restored. */
   readonly historyKeepMs: number
@@ -23,34 +24,52 @@ export interface HistoryCleaning {
   readonly keepMs: number
   readonly keepEndedMs: number
   stateOf(database: string, generation: number): LifeState
+  /** By database: the ages of its backups at its last cleaning. Nothing expires while they stay the same. */
+  readonly cleaned: Map<string, string>
   readonly signal: AbortSignal
 }
 
 /**
- * Deletes the segments that no restore needs, and what a node has stored of a database while another one purged it. Several nodes may
+ * Merges packs. Then it deletes the segments that no restore needs, and what a node has stored of a database while another one purged it. Several nodes may
  * do it at once.
  * @throws DbClusterError `BACKUP_STORE_FAILED`: the first failure, after all other databases were cleaned
  */
 export const cleanHistory = async (cleaning: HistoryCleaning): Promise<void> => {
-  const { catalog, segments, signal } = cleaning
+  const { catalog, segments, cleaned, signal } = cleaning
   const { backups, purges } = await catalog.listing(undefined, signal)
+  await cleaning.merger.merge(signal, { marks: purges })
   const byDatabase = <T extends { readonly database: string }>(all: readonly T[]): ReadonlyMap<string, T[]> =>
     new Map(groupsOf(all, ({ database }) => database).map((group) => [group[0].database, group]))
   const [backupsOf, purgesOf] = [byDatabase(backups), byDatabase(purges)]
   const clean = async (database: string): Promise<void> => {
     const purge = lastPurgeOf(purgesOf.get(database) ?? [])
-    if (purge !== undefined) await enforcePurge(cleaning, purge, signal)
+    if (purge !== undefined) await enforcePurge(cleaning, purge, { signal })
+    const ages = agesOf(backupsOf.get(database) ?? [], cleaning)
+    if (cleaned.get(database) === ages) return
+    let hasBackups = true
     for (const timeline of await segments.timelines({ network: catalog.network, database }, signal)) {
       const ofGeneration = backupsOf.get(database)?.filter(({ generation }) => generation === timeline.generation)
       const untilIndex = await expiredUntil(timeline, ofGeneration ?? [], cleaning)
-      if (untilIndex > 0) await deleteSegments(segments, { timeline, untilIndex }, signal)
+      if (untilIndex > 0) await deleteSegments(segments, { timeline, untilIndex }, { signal })
+      hasBackups &&= (ofGeneration?.length ?? 0) > 0
     }
+    // A timeline without backups expires by its own age.
+    if (hasBackups) cleaned.set(database, ages)
   }
   const slots = new Slots(DATABASES_AT_ONCE)
   const databases = new Set([...(await segments.databases(catalog.network, signal)), ...purgesOf.keys()])
+  for (const database of cleaned.keys()) if (!databases.has(database)) cleaned.delete(database)
   const results = await Promise.allSettled([...databases].map((name) => slots.run(() => clean(name), signal)))
   const failure = results.find((result) => result.status === 'rejected')
   if (failure !== undefined) throw failure.reason
+}
+
+/** Changes when a backup passes the window of the history or the retention, when such a backup goes, and when the last one of a generation goes. */
+const agesOf = (backups: readonly Backup[], { nowMs, historyKeepMs, keepMs }: HistoryCleaning): string => {
+  const olderThan = (ageMs: number): readonly Backup[] => backups.filter(({ takenAtMs }) => nowMs - takenAtMs > ageMs)
+  const generations = new Set(backups.map(({ generation }) => generation))
+  const ages = [historyKeepMs, keepMs].map(olderThan).map((old) => `${old.length} ${old.at(-1)?.id}`)
+  return [...ages, ...generations].join()
 }
 
 /**
@@ -82,7 +101,7 @@ const expiredUntil = async (
   // The check of an image reads all of it, so it is made only if something can be deleted.
   const [first] = await segments.segments(timeline, firstFolder, signal)
   for (const { backup, index } of oldImages.toReversed())
-    if (index >= (first?.last ?? firstFolder) && (await catalog.isIntact(backup, signal))) return index
+    if (index >= (first?.first ?? firstFolder) && (await catalog.isIntact(backup, signal))) return index
   return 0
 }
 

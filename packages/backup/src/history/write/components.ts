@@ -6,6 +6,8 @@ export interface HistoryConfig {
   readonly intervalMs: number
   /** How far back a restore can go to any moment. At most the retention of backups. */
   readonly keepMs: number
+  /** How often a node merges its packs. @default 15 minutes */
+  readonly mergeIntervalMs?: number
 }
 
 /** Which part of a log is read. */
@@ -41,4 +43,6 @@ export interface HistoryComponents {
   readonly shipsLog: boolean
   /** The level that all members of the network know. The history begins at `HISTORY_LEVEL`. */
   level(): number
+  /** Sends a request on `HISTORY_REPORT_PROTOCOL`, with a time limit. Without it, the node writes no packs. */
+  report?(peerId: string, payload: Uint8Array, signal: AbortSignal): Promise<unknown>
 }

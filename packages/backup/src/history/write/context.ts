@@ -2,6 +2,9 @@ import type { Logger } from '@dbcluster/protocol'
 import type { BackupCatalog } from '../../catalog/backup-catalog.js'
 import type { Subject } from '../../schedule/backup-plan.js'
 import type { HistoryStore } from '../history-store.js'
+import type { PackStore } from '../packs/pack-store.js'
+import type { Packer } from '../packs/packer.js'
+import { openWholeHistory } from '../packs/whole-history.js'
 import type { Timeline } from '../segment-name.js'
 import type { HistoryComponents } from './components.js'
 
@@ -11,6 +14,8 @@ export interface HistorySource extends HistoryComponents {
   changes(): ReadonlyMap<string, Subject | undefined>
   /** What is left on this node of databases that were deleted or replaced. */
   ended(): Promise<readonly Subject[]>
+  /** The other nodes that have a replica of a database. */
+  peersOf(database: string): readonly string[]
   /** The last index of a database, if its replicas confirm now that it sleeps. */
   confirmAsleep(database: string): Promise<number | undefined>
 }
@@ -30,12 +35,25 @@ export interface HistoryCounts {
 export interface WriterContext {
   readonly source: HistorySource
   readonly segments: HistoryStore
+  readonly packs: PackStore
+  readonly packer: Packer
+  /** Whether all nodes read packs, and report what they store. */
+  hasPacks(): boolean
   catalog(): BackupCatalog
   readonly intervalMs: number
   readonly counts: HistoryCounts
   readonly logger: Logger
+  /** Fires when the node stops. */
+  readonly signal: AbortSignal
   nowMs(): number
 }
+
+/** The history of a timeline's database, with what is still in packs. */
+export const wholeHistoryOf = (
+  { packs }: Pick<WriterContext, 'packs'>,
+  { network, database }: Timeline,
+  signal: AbortSignal,
+): Promise<HistoryStore> => openWholeHistory(packs, { networks: [network], database }, signal)
 
 /** The log of a replica. */
 export const timelineOf = (

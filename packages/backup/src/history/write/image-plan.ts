@@ -1,3 +1,7 @@
+import { createHash } from 'node:crypto'
+import { canonicalText } from '@dbcluster/metadata'
+import type { HistoryGrowth, SettingValues, StoredImage } from '@dbcluster/protocol'
+import type { Subject } from '../../schedule/backup-plan.js'
 import type { SegmentRange } from '../segment-name.js'
 
 /** An image is due so long after the first write since the last one. */
@@ -9,47 +13,58 @@ const BYTES_MIN = 16 * 1024 * 1024
 /** Or after so many segments without a write. A database that only wakes for reads leaves one each time, and only an image lets them expire. */
 const SILENT_SEGMENTS_MAX = 1_000
 
-/** What segments have added to the history. */
-export interface Growth {
-  readonly writes: number
-  readonly bytes: number
-  readonly silentSegments: number
-  /** `Infinity` without writes. */
-  readonly firstWriteMs: number
-}
-
 /** The growth of a history without segments. */
-export const NO_GROWTH: Growth = { writes: 0, bytes: 0, silentSegments: 0, firstWriteMs: Number.POSITIVE_INFINITY }
-
-/** What makes the next image of a database due. */
-export interface ImagePlan {
-  /** When it is due if nothing is written; may be `Infinity`. */
-  readonly dueAtMs: number
-  /** Size of the last image before compression. */
-  readonly fileBytes: number
-  /** Present if the last image has never had a table: the first write makes an image due, but not before this time. */
-  readonly emptyUntilMs?: number | undefined
-  /** Since the last image. */
-  readonly growth: Growth
-}
+export const NO_GROWTH: HistoryGrowth = { writes: 0, bytes: 0, silentSegments: 0, firstWriteMs: 0 }
 
 /** The growth by one segment. */
-export const growthOf = ({ writes, bytes, throughMs }: Pick<SegmentRange, 'writes' | 'bytes' | 'throughMs'>): Growth =>
+export const growthOf = ({
+  writes,
+  bytes,
+  throughMs,
+}: Pick<SegmentRange, 'writes' | 'bytes' | 'throughMs'>): HistoryGrowth =>
   writes === 0 ? { ...NO_GROWTH, silentSegments: 1 } : { writes, bytes, silentSegments: 0, firstWriteMs: throughMs }
 
 /** Both growths together. */
-export const addGrowth = (a: Growth, b: Growth): Growth => ({
-  writes: a.writes + b.writes,
-  bytes: a.bytes + b.bytes,
-  silentSegments: a.silentSegments + b.silentSegments,
-  firstWriteMs: Math.min(a.firstWriteMs, b.firstWriteMs),
+export const addGrowth = (earlier: HistoryGrowth, later: HistoryGrowth): HistoryGrowth => ({
+  writes: earlier.writes + later.writes,
+  bytes: earlier.bytes + later.bytes,
+  silentSegments: earlier.silentSegments + later.silentSegments,
+  firstWriteMs: earlier.writes > 0 ? earlier.firstWriteMs : later.firstWriteMs,
 })
 
-/** When the next image is due. `Infinity`: not before the next write. */
-export const imageDueMs = ({ dueAtMs, fileBytes, emptyUntilMs, growth }: ImagePlan, nowMs: number): number => {
-  const { writes, bytes, silentSegments, firstWriteMs } = growth
-  const isLong =
-    writes >= WRITES_MAX || bytes >= Math.max(fileBytes, BYTES_MIN) || silentSegments >= SILENT_SEGMENTS_MAX
-  const byWriteMs = emptyUntilMs === undefined ? firstWriteMs + IMAGE_AFTER_MS : Math.max(firstWriteMs, emptyUntilMs)
-  return Math.min(dueAtMs, byWriteMs, isLong ? nowMs : Number.POSITIVE_INFINITY)
+/** `settings` of a {@link StoredImage}. */
+export const digestOfSettings = (settings: SettingValues | undefined): string =>
+  settings === undefined || Object.keys(settings).length === 0
+    ? ''
+    : createHash('sha256').update(canonicalText(settings)).digest('base64').slice(0, 16)
+
+/** What decides, beside the database, when an image is due. */
+export interface ImageRules {
+  /** A change of an awake database's settings makes an image due, but only so long after the last one. */
+  readonly settingsIntervalMs: number
+  readonly source: { readonly sqliteVersion: string }
+  nowMs(): number
 }
+
+/** When the next image of a database is due. `Infinity`: not before the next write. */
+export const imageDueMs = (
+  image: StoredImage | undefined,
+  { rest, settings }: Pick<Subject, 'rest' | 'settings'>,
+  { source, settingsIntervalMs, nowMs }: ImageRules,
+): number => {
+  if (image === undefined) return nowMs()
+  const { writes, bytes, silentSegments, firstWriteMs } = image.growth
+  const isAwake = rest === undefined
+  const isLong =
+    writes >= WRITES_MAX || bytes >= Math.max(image.fileBytes, BYTES_MIN) || silentSegments >= SILENT_SEGMENTS_MAX
+  // A sleeping database without later writes needs no replay, so an upgrade does not copy all of those.
+  if (isLong || (image.sqliteVersion !== source.sqliteVersion && (isAwake || writes > 0))) return nowMs()
+  const { emptyUntilMs = firstWriteMs + IMAGE_AFTER_MS } = image
+  const byWriteMs = writes === 0 ? Number.POSITIVE_INFINITY : Math.max(firstWriteMs, emptyUntilMs)
+  if (image.settings === digestOfSettings(settings)) return byWriteMs
+  return Math.min(byWriteMs, isAwake ? Math.max(nowMs(), image.takenAtMs + settingsIntervalMs) : nowMs())
+}
+
+/** Whether that time has come. */
+export const isImageDue = (...[image, subject, rules]: Parameters<typeof imageDueMs>): boolean =>
+  imageDueMs(image, subject, rules) <= rules.nowMs()

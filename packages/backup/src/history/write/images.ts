@@ -1,9 +1,10 @@
 import { KeyedMutex } from '@dbcluster/base/portable'
-import { DbClusterError } from '@dbcluster/protocol'
+import { DbClusterError, type StoredImage } from '@dbcluster/protocol'
 import type { Backup } from '../../catalog/listing.js'
-import { imageDueMs } from './image-plan.js'
+import type { WriterContext } from './context.js'
+import { type ImageRules, isImageDue } from './image-plan.js'
 import { Slots } from './slots.js'
-import { type Survey, type SurveyContext, type Surveyed, survey } from './survey.js'
+import { type Surveyed, survey } from './survey.js'
 
 const SURVEYS_AT_ONCE = 4
 /** Each copy needs room on the disk. Those without which no restore works do not wait for the daily ones. */
@@ -11,7 +12,7 @@ const URGENT_AT_ONCE = 2
 const ROUTINE_AT_ONCE = 1
 
 /** What images are made with. */
-export interface ImagesComponents extends SurveyContext {
+export interface ImagesComponents extends WriterContext, Omit<ImageRules, 'source'> {
   /** Resolves when this node no longer stores the file that the database began from. */
   firstImageSettled(database: string): Promise<void>
   /** Stores an image of the present position. @returns undefined if this node's replica may lack something */
@@ -30,8 +31,8 @@ export class Images {
     this.#components = components
   }
 
-  /** @throws DbClusterError `BACKUP_STORE_FAILED` */
-  survey(surveyed: Surveyed, signal: AbortSignal): Promise<Survey> {
+  /** See {@link survey}. */
+  survey(surveyed: Surveyed, signal: AbortSignal): Promise<StoredImage | undefined> {
     return this.#surveys.run(() => survey(this.#components, surveyed, signal), signal)
   }
 
@@ -40,15 +41,14 @@ export class Images {
    * @returns what the store has then; undefined if another node has to make the image
    * @throws DbClusterError `BACKUP_STORE_FAILED`, `DISK_FULL`
    */
-  review(surveyed: Surveyed, signal: AbortSignal): Promise<Survey | undefined> {
-    const { firstImageSettled, takeImage, nowMs } = this.#components
+  review(surveyed: Surveyed, signal: AbortSignal): Promise<StoredImage | undefined> {
+    const { firstImageSettled, takeImage } = this.#components
     const { database, clusterId } = surveyed.subject
     return this.#reviews.run(clusterId, async () => {
       await firstImageSettled(database)
       const found = await this.survey(surveyed, signal)
-      const atMs = nowMs()
-      if (imageDueMs(found, atMs) > atMs) return found
-      const isUrgent = found.image === undefined || found.emptyUntilMs !== undefined
+      if (!isImageDue(found, surveyed.subject, this.#components)) return found
+      const isUrgent = found === undefined || found.emptyUntilMs !== undefined
       const backup = await (isUrgent ? this.#urgent : this.#routine).run(() => takeImage(database, signal), signal)
       if (backup === undefined) return undefined
       if (backup.note?.isImage === true) return this.survey(surveyed, signal)

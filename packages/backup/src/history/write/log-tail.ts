@@ -1,16 +1,18 @@
-import type { HistoryRecord } from '@dbcluster/protocol'
+import type { HistoryRecord, HistoryReport } from '@dbcluster/protocol'
 import type { Subject } from '../../schedule/backup-plan.js'
 import { OneAtATime } from '../../store/one-at-a-time.js'
-import type { SegmentRange, Timeline } from '../segment-name.js'
+import { sizeOf } from '../segment.js'
+import { SEGMENT_MAX_BYTES } from '../segment-name.js'
 import type { ReplicaRead } from './components.js'
-import { timelineOf, type WriterContext } from './context.js'
-import type { Slots } from './slots.js'
-import { findStoredEnd, type StoredEnd } from './stored-end.js'
+import { type Cursor, type KnownComponents, KnownHistory } from './known-history.js'
+import type { PutSegment, Shipper } from './shipper.js'
 
-/** A segment has about so many bytes of commands at most. One larger entry is a segment of its own. */
-const SEGMENT_MAX_BYTES = 4 * 1024 * 1024
 /** So many indexes without a write get an empty segment, so that the replicas need not keep their entries. */
-const SILENCE_MAX_INDEXES = 5_000
+export const SILENCE_MAX_INDEXES = 5_000
+/** A write that has waited for so many intervals shows a failure. A report on it may have been lost. */
+export const OVERDUE_INTERVALS = 7.5
+/** So much of a log shows whether its writes went through this node. */
+const OUTCOME_SAMPLE_BYTES = 64 * 1024
 /** A read after this index has no entries, and only says how the replica stands. */
 const NO_ENTRIES = Number.MAX_SAFE_INTEGER
 
@@ -26,32 +28,30 @@ export interface ShipOptions {
   readonly signal: AbortSignal
 }
 
-/** What a tail works with, and to whom it reports. */
-export interface TailComponents extends WriterContext {
-  /** Bounds the memory and the calls to the store of all tails. */
-  readonly slots: Slots
-  /** Whether the name of a database still belongs to this cluster. */
-  isCurrent(subject: Subject): boolean
-  onStored?(range: SegmentRange): void
-  /** The history has changed in a way that `onStored` did not report, such as a gap or a recovery. An image may be due. */
-  onUncounted?(): void
+/** What a tail works with. */
+export interface TailComponents extends KnownComponents {
+  readonly shipper: Shipper
 }
 
-interface Cursor extends StoredEnd {
-  readonly timeline: Timeline
-  /** The log has no write after `index` up to here. */
-  readonly scanned: number
+/** One read of a log, and where its segments go. */
+interface Step {
+  readonly read: ReplicaRead
+  /** The time before the read. */
+  readonly beforeMs: number
+  readonly coversAll: boolean
+  readonly put: PutSegment
 }
 
 /** The end of one replica's log that the store does not have yet. It stores that end as segments, each of which begins where the last one ended. */
 export class LogTail {
+  readonly known: KnownHistory
   readonly #subject: Subject
   readonly #components: TailComponents
+  /** The cursor moves only in these. */
   readonly #steps = new OneAtATime()
-  #cursor: Cursor | undefined
-  /** Whether the store may have changed behind the cursor: by a purge, or by a call whose answer was lost. */
-  #isStale = false
-  #recovery: number | undefined
+  #follows = false
+  /** Whether this call of `ship` has neither listed the store nor added to it. */
+  #isUnconfirmed = false
   /** The time of the oldest write that the store lacks, or since when the store cannot say what it lacks. */
   pendingSinceMs: number | undefined
   /** Since when the log cannot be read. */
@@ -60,16 +60,12 @@ export class LogTail {
   constructor(subject: Subject, components: TailComponents) {
     this.#subject = subject
     this.#components = components
+    this.known = new KnownHistory(subject, components)
   }
 
   /** The store has the history up to here, or has a gap that ends here. */
   get storedIndex(): number {
-    return this.#cursor?.index ?? 0
-  }
-
-  /** Makes the next segment begin where the store says. */
-  distrust(): void {
-    this.#isStale = true
+    return this.known.cursor?.index ?? 0
   }
 
   /**
@@ -79,44 +75,95 @@ export class LogTail {
    */
   async ship(options: ShipOptions): Promise<Standing | undefined> {
     const { signal, untilIndex = Number.POSITIVE_INFINITY } = options
-    const step = () => this.#components.slots.run(() => this.#step(options), signal)
+    this.#isUnconfirmed = true
     for (;;) {
-      const { standing, isDone } = await this.#steps.run(step, signal).catch((error: unknown) => {
-        this.#isStale = true
-        throw error
-      })
+      const { standing, isDone } = await this.#inTurn((put) => this.#step(options, put), signal)
       if (isDone || this.storedIndex >= untilIndex) return standing
     }
   }
 
-  async #step(options: ShipOptions): Promise<{ readonly standing?: Standing; readonly isDone: boolean }> {
+  /** Lists the store, and stores nothing. @throws DbClusterError `BACKUP_STORE_FAILED` */
+  locate({ recovery, throughIndex }: Standing, signal: AbortSignal): Promise<void> {
+    return this.#inTurn(() => {
+      this.known.onRead(recovery)
+      return this.known.locate(throughIndex, signal)
+    }, signal)
+  }
+
+  /** Takes the report of another node, after the segment that is being stored. */
+  learn(report: HistoryReport, signal: AbortSignal): Promise<void> {
+    return this.#steps.run(async () => this.known.learn(report), signal)
+  }
+
+  /** Whether the first writes that the store lacks went through this node. @throws as {@link ship} does */
+  async knowsOutcome(signal: AbortSignal): Promise<boolean> {
+    const read = () => this.#read({ afterIndex: this.known.cursor?.scanned, maxBytes: OUTCOME_SAMPLE_BYTES }, signal)
+    const standing = this.known.cursor === undefined ? await read() : undefined
+    if (standing !== undefined) await this.locate(standing, signal)
+    const records = await this.#components.source.annotate(this.#subject.database, (await read())?.entries ?? [])
+    return records.some(({ outcome }) => outcome !== undefined)
+  }
+
+  async #inTurn<T>(task: (put: PutSegment) => Promise<T>, signal: AbortSignal): Promise<T> {
+    try {
+      return await this.#steps.run(() => this.#components.shipper.run(task, signal), signal)
+    } catch (error) {
+      this.known.isStale = true
+      throw error
+    }
+  }
+
+  async #step(
+    options: ShipOptions,
+    put: PutSegment,
+  ): Promise<{ readonly standing?: Standing; readonly isDone: boolean }> {
+    const { known } = this
     const { signal } = options
     const beforeMs = this.#components.nowMs()
-    const read = await this.#read(signal)
+    const skipsEntries = this.#follows && options.coversAll !== true
+    const afterIndex = skipsEntries ? undefined : known.cursor?.scanned
+    const read = await this.#read({ afterIndex, maxBytes: SEGMENT_MAX_BYTES }, signal)
     if (read === undefined) return { isDone: true }
     const { entries, firstIndex: _, ...standing } = read
-    if (read.recovery !== this.#recovery) this.#beginTimeline(read.recovery)
+    known.onRead(read.recovery)
+    this.#follows = !read.isAsleep && !read.isLeader
     const coversAll = options.coversAll === true || read.isAsleep
     if (!coversAll && !read.isLeader) {
-      this.#cursor = undefined
+      if (!this.#components.hasPacks()) known.isStale = true
       this.pendingSinceMs = undefined
       return { standing, isDone: true }
     }
-    const cursor = this.#cursor
+    if (skipsEntries) return { standing, isDone: false }
+    const { cursor } = known
     this.pendingSinceMs = entries[0]?.appendedAtMs ?? (cursor ? undefined : (this.pendingSinceMs ?? beforeMs))
-    if (cursor === undefined || this.#isStale) {
-      await this.#locate(read.recovery, signal)
+    const needsListing =
+      cursor === undefined || known.isStale || (this.#isUnconfirmed && this.#mayBeBehind(cursor, read))
+    this.#isUnconfirmed = false
+    if (needsListing) {
+      await known.locate(read.throughIndex, signal)
       return { standing, isDone: false }
     }
-    await this.#store(await this.#passCut(cursor, read, signal), { read, beforeMs, coversAll }, signal)
+    const step = { read, beforeMs, coversAll, put }
+    await this.#store(await this.#passCut(cursor, step), step)
     this.pendingSinceMs = read.isComplete ? undefined : entries.at(-1)?.appendedAtMs
     return { standing, isDone: read.isComplete }
   }
 
-  async #read(signal: AbortSignal): Promise<ReplicaRead | undefined> {
+  /** Whether another node may have stored or purged these entries without this node's knowledge. */
+  #mayBeBehind({ scanned }: Cursor, { firstIndex, entries: [first] }: ReplicaRead): boolean {
+    const { intervalMs, nowMs } = this.#components
+    return (
+      firstIndex > scanned + 1 || (first !== undefined && nowMs() - first.appendedAtMs > OVERDUE_INTERVALS * intervalMs)
+    )
+  }
+
+  async #read(
+    { afterIndex = NO_ENTRIES, maxBytes }: { readonly afterIndex: number | undefined; readonly maxBytes: number },
+    signal: AbortSignal,
+  ): Promise<ReplicaRead | undefined> {
     const { source, nowMs } = this.#components
     const { database, clusterId, rest, position } = this.#subject
-    const range = { afterIndex: this.#cursor?.scanned ?? NO_ENTRIES, maxBytes: SEGMENT_MAX_BYTES }
+    const range = { afterIndex, maxBytes }
     const readEnded = async (): Promise<ReplicaRead | undefined> => {
       const read = position && (await source.removedReplicas.readLog(clusterId, range))
       return read && { ...read, clusterId, recovery: position?.recovery ?? 0, isLeader: false, isAsleep: false }
@@ -128,33 +175,12 @@ export class LogTail {
     return read
   }
 
-  /** After a recovery the indexes are used again, so what is known of them is void. */
-  #beginTimeline(recovery: number): void {
-    if (this.#recovery !== undefined) {
-      this.#hold(0)
-      this.#components.onUncounted?.()
-    }
-    this.#recovery = recovery
-    this.#cursor = undefined
-  }
-
-  async #locate(recovery: number, signal: AbortSignal): Promise<void> {
-    const timeline = timelineOf(this.#components.catalog(), this.#subject, recovery)
-    this.#isStale = false
-    const end = await findStoredEnd(this.#components, timeline, signal)
-    const known = this.#cursor
-    if (known !== undefined && known.index >= end.index) return
-    // Another node has stored a segment, or the response to one of ours was lost.
-    if (known !== undefined) this.#components.onUncounted?.()
-    this.#moveTo({ ...end, timeline, scanned: Math.max(end.index, known?.scanned ?? 0) })
-  }
-
   /** If the log has lost entries that the store lacks, the next segment begins behind them. The hole between the names is the gap. */
-  async #passCut(cursor: Cursor, { firstIndex }: ReplicaRead, signal: AbortSignal): Promise<Cursor> {
-    const cutIndex = firstIndex - 1
+  async #passCut(cursor: Cursor, { read, put }: Step): Promise<Cursor> {
+    const cutIndex = read.firstIndex - 1
     if (cutIndex <= cursor.scanned) return cursor
-    const { counts, logger, onUncounted, nowMs } = this.#components
-    if (cursor.scanned > cursor.index) await this.#put(cursor, { last: cursor.scanned, records: [] }, signal)
+    const { counts, logger, nowMs } = this.#components
+    if (cursor.scanned > cursor.index) await this.#put(cursor, { last: cursor.scanned, records: [] }, put)
     // An image behind the cut means that a node has met this gap before.
     if (cursor.index > 0 && cursor.imageIndex < cutIndex) {
       counts.gaps += 1
@@ -162,34 +188,22 @@ export class LogTail {
       const lost = { database: this.#subject.database, from: cursor.scanned + 1, to: cutIndex }
       logger.warn('The history has a gap: the log was cut before its entries were stored. A new image follows', lost)
     }
-    const passed = this.#moveTo({ ...cursor, index: cutIndex, scanned: cutIndex })
-    onUncounted?.()
-    return passed
+    return this.known.onCut(cursor, cutIndex)
   }
 
-  async #store(
-    cursor: Cursor,
-    {
-      read,
-      beforeMs,
-      coversAll,
-    }: { readonly read: ReplicaRead; readonly beforeMs: number; readonly coversAll: boolean },
-    signal: AbortSignal,
-  ): Promise<void> {
+  async #store(cursor: Cursor, { read, beforeMs, coversAll, put }: Step): Promise<void> {
     const { source } = this.#components
     const { database } = this.#subject
     const last = Math.max(read.throughIndex, cursor.scanned)
     if (last <= cursor.index) return
     const records = read.entries.length === 0 ? [] : await source.annotate(database, read.entries)
-    if (records.length === 0 && !coversAll && last - cursor.index < SILENCE_MAX_INDEXES) {
-      this.#cursor = { ...cursor, scanned: last }
-      return
-    }
+    if (records.length === 0 && !coversAll && last - cursor.index < SILENCE_MAX_INDEXES)
+      return this.known.onScanned(cursor, last)
     const hasAll =
       read.isComplete && (read.isLeader || (read.isAsleep && (await source.confirmAsleep(database)) === last))
     // A write that was acknowledged before an entry was appended has a lower index than that entry.
     const throughMs = hasAll ? beforeMs : read.entries.at(-1)?.appendedAtMs
-    await this.#put(cursor, { last, records, throughMs }, signal)
+    await this.#put(cursor, { last, records, throughMs }, put)
   }
 
   async #put(
@@ -199,35 +213,13 @@ export class LogTail {
       readonly records: readonly HistoryRecord[]
       readonly throughMs?: number | undefined
     },
-    signal: AbortSignal,
+    put: PutSegment,
   ): Promise<void> {
-    const { segments, counts, onStored } = this.#components
     const { last, records, throughMs = cursor.throughMs } = content
     // An empty segment without a time says nothing, and would date the beginning of the history to 1970.
     if (throughMs === 0) return
     const range = { first: cursor.index + 1, last, throughMs, ...sizeOf(records) }
-    const storedBytes = await segments.put({ timeline: cursor.timeline, ...range }, records, signal)
-    counts.segments += 1
-    counts.storedBytes += storedBytes
-    this.#moveTo({ ...cursor, index: last, scanned: last, throughMs })
-    onStored?.(range)
-  }
-
-  #moveTo(cursor: Cursor): Cursor {
-    this.#cursor = cursor
-    this.#hold(cursor.index)
-    return cursor
-  }
-
-  #hold(afterIndex: number): void {
-    const { source, isCurrent } = this.#components
-    // Logs are held by name, and the name of an ended database may belong to the next one.
-    if (isCurrent(this.#subject)) source.logs.hold(this.#subject.database, afterIndex)
+    await put({ name: { timeline: this.known.timeline, ...range }, records })
+    this.known.onStored(cursor, range)
   }
 }
-
-/** What the name of a segment says about its entries. */
-export const sizeOf = (records: readonly HistoryRecord[]): Pick<SegmentRange, 'writes' | 'bytes'> => ({
-  writes: records.length,
-  bytes: records.reduce((sum, { command }) => sum + command.length, 0),
-})

@@ -7,19 +7,31 @@ export class Slots {
     this.#free = count
   }
 
-  /** @throws the reason of the signal, if it fires before the task has begun */
-  async run<T>(task: () => Promise<T>, signal: AbortSignal): Promise<T> {
+  /**
+   * @param task may give its slot up before it ends
+   * @throws the reason of the signal, if it fires before the task has begun
+   */
+  async run<T>(task: (release: () => void) => Promise<T>, signal: AbortSignal): Promise<T> {
     signal.throwIfAborted()
     if (this.#free > 0) this.#free -= 1
     else await new Promise<void>((resolve) => this.#waiting.add(resolve))
+    let isHeld = true
+    const release = (): void => {
+      if (isHeld) this.#handOn()
+      isHeld = false
+    }
     try {
       signal.throwIfAborted()
-      return await task()
+      return await task(release)
     } finally {
-      const [next] = this.#waiting
-      if (next === undefined) this.#free += 1
-      else this.#waiting.delete(next)
-      next?.()
+      release()
     }
+  }
+
+  #handOn(): void {
+    const [next] = this.#waiting
+    if (next === undefined) this.#free += 1
+    else this.#waiting.delete(next)
+    next?.()
   }
 }

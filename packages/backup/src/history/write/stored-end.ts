@@ -1,8 +1,9 @@
 import { backupsInOrder } from '../../catalog/copy-order.js'
 import type { Backup } from '../../catalog/listing.js'
-import { compareTimelines, lastPurgeOf } from '../../catalog/purge-mark.js'
+import { purgedIndexOf } from '../../catalog/purge-mark.js'
+import type { HistoryStore } from '../history-store.js'
 import type { Timeline } from '../segment-name.js'
-import type { WriterContext } from './context.js'
+import { type WriterContext, wholeHistoryOf } from './context.js'
 
 /** An image, and the index that it holds. */
 export interface Image {
@@ -29,17 +30,18 @@ export const imagesOf = (backups: readonly Backup[], timeline: Timeline): readon
 
 /** Finds where a node has to go on: after the last segment, after the image that has outlived all segments, and never before a purge. */
 export const findStoredEnd = async (
-  { segments, catalog }: Pick<WriterContext, 'segments' | 'catalog'>,
-  timeline: Timeline,
+  context: Pick<WriterContext, 'segments' | 'packs' | 'catalog'>,
+  { timeline, applied }: { readonly timeline: Timeline; readonly applied: number },
   signal: AbortSignal,
 ): Promise<StoredEnd> => {
-  // A purge and the retention delete segments last, so this order cannot miss both a segment and what has replaced it.
-  const last = await segments.last(timeline, signal)
-  const { backups, purges } = await catalog().listing(timeline.database, signal)
-  const { index: imageIndex = 0, backup: image } = imagesOf(backups, timeline).at(-1) ?? {}
-  const throughMs = last?.throughMs ?? image?.note?.beganAtMs ?? 0
-  const purge = lastPurgeOf(purges)?.position
-  const order = purge === undefined ? 1 : compareTimelines(timeline, purge)
-  const purgedIndex = order < 0 ? Number.MAX_SAFE_INTEGER : order === 0 ? (purge?.index ?? 0) : 0
-  return { index: Math.max(last?.last ?? imageIndex, purgedIndex), throughMs, imageIndex }
+  const endIn = async (segments: HistoryStore): Promise<StoredEnd> => {
+    // A purge and the retention delete segments last, so this order cannot miss both a segment and what has replaced it.
+    const last = await segments.last(timeline, signal)
+    const { backups, purges } = await context.catalog().listing(timeline.database, signal)
+    const { index: imageIndex = 0, backup: image } = imagesOf(backups, timeline).at(-1) ?? {}
+    const throughMs = last?.throughMs ?? image?.note?.beganAtMs ?? 0
+    return { index: Math.max(last?.last ?? imageIndex, purgedIndexOf(timeline, purges)), throughMs, imageIndex }
+  }
+  const merged = await endIn(context.segments)
+  return merged.index >= applied ? merged : endIn(await wholeHistoryOf(context, timeline, signal))
 }

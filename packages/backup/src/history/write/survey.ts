@@ -1,13 +1,13 @@
 import { backoffMs } from '@dbcluster/base/portable'
-import { canonicalText } from '@dbcluster/metadata'
+import type { HistoryGrowth, StoredImage } from '@dbcluster/protocol'
 import { hasItsSize } from '../../catalog/backup-catalog.js'
-import type { Backup } from '../../catalog/listing.js'
 import type { Subject } from '../../schedule/backup-plan.js'
 import { unlessDamaged } from '../../store/store-errors.js'
-import { folderIndexOf, type SegmentName, type Timeline } from '../segment-name.js'
-import { timelineOf, type WriterContext } from './context.js'
-import { addGrowth, type Growth, growthOf, IMAGE_AFTER_MS, type ImagePlan, NO_GROWTH } from './image-plan.js'
-import { sizeOf } from './log-tail.js'
+import type { HistoryStore } from '../history-store.js'
+import { sizeOf } from '../segment.js'
+import type { SegmentName, Timeline } from '../segment-name.js'
+import { timelineOf, type WriterContext, wholeHistoryOf } from './context.js'
+import { addGrowth, digestOfSettings, growthOf, IMAGE_AFTER_MS, NO_GROWTH } from './image-plan.js'
 import { imagesOf } from './stored-end.js'
 
 /** A replica, and how far the store must have its history. */
@@ -17,55 +17,49 @@ export interface Surveyed {
   readonly index: number
 }
 
-/** What the store has of a timeline, and what follows from that. */
-export interface Survey extends ImagePlan {
-  /** The newest image. Absent: there is none, or its segments do not lead to the index. */
-  readonly image?: Backup | undefined
-}
-
-/** What a survey works with. */
-export interface SurveyContext extends WriterContext {
-  /** A change of an awake database's settings makes an image due, but only so long after the last one. */
-  readonly settingsIntervalMs: number
-}
-
-/** Reads the names of the newest image and of all segments after it. @throws DbClusterError `BACKUP_STORE_FAILED` */
-export const survey = async (context: SurveyContext, surveyed: Surveyed, signal: AbortSignal): Promise<Survey> => {
-  const { subject, recovery, index } = surveyed
+/**
+ * Reads the names of the newest image and of all segments after it.
+ * @returns undefined if there is no image, or its segments do not lead to the index
+ * @throws DbClusterError `BACKUP_STORE_FAILED`
+ */
+export const survey = async (
+  context: WriterContext,
+  { subject, recovery, index }: Surveyed,
+  signal: AbortSignal,
+): Promise<StoredImage | undefined> => {
   const catalog = context.catalog()
   const timeline = timelineOf(catalog, subject, recovery)
   const images = imagesOf(await catalog.list(subject.database, signal), timeline)
   const newest = images.at(-1)
   const record = newest && (await unlessDamaged(catalog.read(newest.backup, signal)))
-  const isPresent = newest !== undefined && record !== undefined && hasItsSize(newest.backup, record)
-  const growth = isPresent ? await growthAfter(context, { timeline, from: newest.index, to: index }, signal) : undefined
-  const nowMs = context.nowMs()
-  if (!isPresent || growth === undefined) return { dueAtMs: nowMs, fileBytes: 0, growth: NO_GROWTH }
-
-  const { backup: image } = newest
-  const isAwake = subject.rest === undefined
-  const hasOtherSettings = canonicalText(record.settings ?? {}) !== canonicalText(subject.settings ?? {})
-  const settingsDueMs = isAwake ? Math.max(nowMs, image.takenAtMs + context.settingsIntervalMs) : nowMs
-  // A sleeping database without later writes needs no replay, so an upgrade does not copy all of those.
-  const hasOtherSqlite = record.sqlite_version !== context.source.sqliteVersion && (isAwake || growth.writes > 0)
-  const dueAtMs = hasOtherSqlite ? nowMs : hasOtherSettings ? settingsDueMs : Number.POSITIVE_INFINITY
+  if (newest === undefined || record === undefined || !hasItsSize(newest.backup, record)) return undefined
+  const range = { timeline, from: newest.index, to: index }
+  // A node surveys all its sleeping databases after a start, and most have nothing in packs.
+  const growth =
+    (await growthAfter(context.segments, range, signal)) ??
+    (await growthAfter(await wholeHistoryOf(context, timeline, signal), range, signal))
+  if (growth === undefined) return undefined
+  const { id, takenAtMs, note } = newest.backup
   // Lists and restores skip a generation whose backups have no table. The pause grows in case that all writes fail.
   const pauseMs = backoffMs(images.length - 1, { firstMs: context.intervalMs, maxMs: IMAGE_AFTER_MS })
-  const emptyUntilMs = image.note?.isEmpty === true ? image.takenAtMs + pauseMs : undefined
-  return { image, dueAtMs, fileBytes: record.bytes, emptyUntilMs, growth }
+  return {
+    ...{ id, takenAtMs, growth, fileBytes: record.bytes, settings: digestOfSettings(record.settings) },
+    ...(record.sqlite_version !== undefined && { sqliteVersion: record.sqlite_version }),
+    ...(note?.isEmpty === true && { emptyUntilMs: takenAtMs + pauseMs }),
+  }
 }
 
 /** What the segments after an index hold. Undefined if they have a hole, or end before `to`. */
 const growthAfter = async (
-  { segments }: WriterContext,
+  segments: HistoryStore,
   { timeline, from, to }: { readonly timeline: Timeline; readonly from: number; readonly to: number },
   signal: AbortSignal,
-): Promise<Growth | undefined> => {
+): Promise<HistoryGrowth | undefined> => {
   const later: (readonly SegmentName[])[] = []
-  for (const folder of (await segments.folders(timeline, signal)).toReversed()) {
-    const names = await segments.segments(timeline, folder, signal)
+  const folders = (await segments.folders(timeline, signal)).toReversed()
+  for await (const names of segments.inFolders(timeline, folders, signal)) {
     later.unshift(names.filter(({ last }) => last > from))
-    if (folder <= folderIndexOf(from + 1) && names.some(({ first }) => first <= from + 1)) break
+    if (names.some(({ first }) => first <= from + 1)) break
   }
   let [growth, end] = [NO_GROWTH, from]
   for (const name of later.flat()) {

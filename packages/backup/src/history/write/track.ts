@@ -1,11 +1,10 @@
-import { canonicalText } from '@dbcluster/metadata'
 import { toDbClusterError } from '@dbcluster/protocol'
 import type { Subject } from '../../schedule/backup-plan.js'
 import { Attempts } from './attempts.js'
-import { FollowerHold } from './follower-hold.js'
-import { addGrowth, growthOf, type ImagePlan, imageDueMs, NO_GROWTH } from './image-plan.js'
+import { type ImageRules, isImageDue } from './image-plan.js'
 import type { Images } from './images.js'
-import { LogTail, type TailComponents } from './log-tail.js'
+import { LeaderWatch } from './leader-watch.js'
+import type { LogTail, TailComponents } from './log-tail.js'
 
 const SHIP_RETRY_MAX_MS = 30_000
 const IMAGE_RETRY_MAX_MS = 3_600_000
@@ -13,9 +12,11 @@ const IMAGE_RETRY_MAX_MS = 3_600_000
 const LEAVING_MAX_MS = 60_000
 /** Followers leave the rest of a deleted database to the leader's node for so long. That node may be down. */
 const LEADER_FIRST_MS = 10_000
+/** The nodes of a sleeping database that did not lead it follow each other by so many intervals. A report arrives sooner. */
+const RANK_INTERVALS = 2
 
 /** What a track works with. */
-export interface TrackComponents extends TailComponents {
+export interface TrackComponents extends TailComponents, Omit<ImageRules, 'source'> {
   readonly images: Images
   /** Interval between the calls of {@link Track.work}. */
   readonly tickMs: number
@@ -29,36 +30,25 @@ export class Track {
   readonly tail: LogTail
   #subject: Subject
   readonly #components: TrackComponents
-  readonly #follower: FollowerHold
+  readonly #leader: LeaderWatch
   readonly #shipping: Attempts
   readonly #imaging: Attempts
   #isShipping = false
   #isImaging = false
   /** Since when the replica neither runs nor sleeps. */
   #leftAtMs: number | undefined
-  #restChangedAtMs = 0
+  #restChangedAtMs: number
   /** Present while the replica leads, and after it has led to the end of its run. */
   #leading: { readonly recovery: number } | undefined
-  /** Says when the store has to be surveyed again; only the survey makes an image due. Absent: now. */
-  #plan: ImagePlan | undefined
-  /** Since that survey began. */
-  #growth = NO_GROWTH
-  /** Counts the events that void the plan, so that a survey that was running then does not count. */
-  #doubts = 0
   #imageWantedMs: number | undefined
   #isDone = false
 
-  constructor(subject: Subject, components: TrackComponents) {
+  constructor(subject: Subject, tail: LogTail, components: TrackComponents) {
     this.#subject = subject
     this.#components = components
-    this.tail = new LogTail(subject, {
-      ...components,
-      onStored: (range) => {
-        this.#growth = addGrowth(this.#growth, growthOf(range))
-      },
-      onUncounted: () => this.doubtPlan(),
-    })
-    this.#follower = new FollowerHold(subject, components)
+    this.tail = tail
+    this.#leader = new LeaderWatch(tail, components)
+    this.#restChangedAtMs = components.nowMs()
     const firstMs = components.tickMs
     this.#shipping = new Attempts({ firstMs, maxMs: SHIP_RETRY_MAX_MS })
     this.#imaging = new Attempts({ firstMs, maxMs: IMAGE_RETRY_MAX_MS })
@@ -89,18 +79,9 @@ export class Track {
     this.#subject = subject ?? before
     this.#leftAtMs = subject === undefined ? (this.#leftAtMs ?? this.#components.nowMs()) : undefined
     this.#isDone = false
-    if (canonicalText(this.#subject.settings ?? {}) !== canonicalText(before.settings ?? {})) this.doubtPlan()
     if (subject !== undefined && subject.rest === before.rest) return
     this.#restChangedAtMs = this.#components.nowMs()
     this.#shipping.retryNow()
-    // Any node of a sleeping database may ship or purge it.
-    this.tail.distrust()
-  }
-
-  /** Has the store surveyed again. */
-  doubtPlan(): void {
-    this.#plan = undefined
-    this.#doubts += 1
   }
 
   /** Ends the pauses after failures. */
@@ -126,8 +107,9 @@ export class Track {
 
   async #tryToShip(signal: AbortSignal): Promise<boolean> {
     const { intervalMs, tickMs, nowMs } = this.#components
-    // Timers are not exact, and a pause of the whole interval would often miss the tick at its end.
-    this.#shipping.pause(nowMs(), this.#isRunning() ? intervalMs - tickMs / 2 : 0)
+    // All databases of the node are due at the same tick, so that they share a pack.
+    const restMs = intervalMs - (nowMs() % intervalMs)
+    this.#shipping.pause(nowMs(), this.#isRunning() && intervalMs > tickMs ? restMs : 0)
     try {
       const hasShipped = await (this.#isRunning() ? this.#shipRunning(signal) : this.#shipRest(signal))
       if (this.#shipping.failures > 0) this.#imaging.retryNow()
@@ -142,16 +124,15 @@ export class Track {
   async #shipRunning(signal: AbortSignal): Promise<boolean> {
     const standing = await this.tail.ship({ signal })
     if (standing === undefined || standing.isAsleep) return false
-    if (standing.isLeader && this.#leading === undefined) this.doubtPlan()
     this.#leading = standing.isLeader ? standing : undefined
-    if (!standing.isLeader && (await this.#follower.follow(standing, signal)))
+    if (!standing.isLeader && (await this.#leader.isStalled(standing, signal)))
       await this.tail.ship({ coversAll: true, signal })
     return standing.isLeader
   }
 
   /**
-   * The last leader's node does it at once, because it knows the outcomes. For a sleeping database the others follow an interval later:
-   * a replica may have led only between two ticks, or have stepped down before it stopped.
+   * The last leader's node does it at once, because it knows the outcomes. For a sleeping database the others follow by their ranks,
+   * and store what no report has covered.
    */
   async #shipRest(signal: AbortSignal): Promise<boolean> {
     const { shipEnded, intervalMs, tickMs, nowMs } = this.#components
@@ -162,31 +143,30 @@ export class Track {
       const goneMs = Math.abs(nowMs() - leftAtMs)
       const isDue = isOurs || goneMs >= LEADER_FIRST_MS
       isDone = (isDue && (await shipEnded(subject.clusterId, signal))) || goneMs > LEAVING_MAX_MS
-    } else if (isOurs || Math.abs(nowMs() - this.#restChangedAtMs) >= intervalMs - tickMs / 2)
-      await this.tail.ship({ signal })
-    else isDone = false
+    } else {
+      const waitMs = RANK_INTERVALS * (subject.rank + 1) * intervalMs - tickMs / 2
+      // A replica may have led only between two ticks.
+      isDone = isOurs || Math.abs(nowMs() - this.#restChangedAtMs) >= waitMs || (await this.tail.knowsOutcome(signal))
+      if (isDone) await this.tail.ship({ signal })
+    }
     this.#isDone = isDone && subject === this.#subject && leftAtMs === this.#leftAtMs
     return false
   }
 
   #isImageWanted(): boolean {
     const nowMs = this.#components.nowMs()
-    const plan = this.#plan && { ...this.#plan, growth: addGrowth(this.#plan.growth, this.#growth) }
-    if (plan !== undefined && imageDueMs(plan, nowMs) > nowMs) return false
+    if (!isImageDue(this.tail.known.image, this.#subject, this.#components)) return false
     this.#imageWantedMs ??= nowMs
     return !this.#isImaging && this.#imaging.isDue(nowMs)
   }
 
   async #tryImage(recovery: number, signal: AbortSignal): Promise<void> {
     const { images, nowMs } = this.#components
-    this.doubtPlan()
-    const doubts = this.#doubts
-    this.#growth = NO_GROWTH
     this.#isImaging = true
     try {
-      const plan = await images.review({ subject: this.#subject, recovery, index: this.tail.storedIndex }, signal)
-      if (plan === undefined) return this.#imaging.onFailed(nowMs())
-      if (doubts === this.#doubts) this.#plan = plan
+      const surveyed = { subject: this.#subject, recovery, index: this.tail.storedIndex }
+      const image = await this.tail.known.survey(() => images.review(surveyed, signal))
+      if (image === undefined) return this.#imaging.onFailed(nowMs())
       this.#imageWantedMs = undefined
       this.#imaging.onSucceeded()
     } catch (thrown) {

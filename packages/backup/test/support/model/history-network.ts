@@ -1,7 +1,7 @@
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { HISTORY_LEVEL } from '@dbcluster/protocol'
+import { LEVEL } from '@dbcluster/protocol'
 import type { Backups } from '../../../src/backups.js'
 import type { BackupsComponents, CopiedDatabase, WantedCopy } from '../../../src/backups-components.js'
 import type { RestoreInit } from '../../../src/history/read/planning.js'
@@ -38,15 +38,19 @@ export interface Restored {
 export class HistoryNetwork {
   readonly folder = mkdtempSync(join(tmpdir(), 'dbcluster-history-'))
   nowMs = Date.UTC(2027, 0, 1)
-  level = HISTORY_LEVEL
+  level = LEVEL
   sqliteVersion = '3.45.1'
   /** Runs before each read of a log, and before each copy. */
   before: (call: 'read' | 'copy', database: string) => unknown = () => undefined
+  /** Whether the next report between two nodes is lost. */
+  losesReport: () => boolean = () => false
   readonly nodes = new Map<number, RunningNode>()
   /** The last generation of each name, and those that have ended. */
   readonly #last = new Map<string, RaftDatabase>()
   readonly #ended: RaftDatabase[] = []
   readonly #store: BackupStore
+  /** By the number of a write: the node that has led it, as it ran then. */
+  readonly #writers = new Map<number, RunningNode['holds'] | undefined>()
   #written = 0
 
   constructor(store: BackupStore) {
@@ -84,6 +88,7 @@ export class HistoryNetwork {
     const command = Buffer.alloc(bytes)
     this.#written += 1
     command.writeUInt32BE(this.#written)
+    this.#writers.set(this.#written, this.nodes.get(database.leader)?.holds)
     this.nowMs += 10
     database.writes.push({ index: database.lastIndex, term: 1, appendedAtMs: this.nowMs, command })
     this.nowMs += 10
@@ -168,8 +173,8 @@ export class HistoryNetwork {
   /** Restores from the store alone, as after the loss of all nodes. @throws DbClusterError `HISTORY_GAP` */
   async restore(atMs?: number, more: Partial<RestoreInit> = {}): Promise<Restored | undefined> {
     const backups = this.node(Math.min(...this.nodes.keys()))
-    const about = { database: DATABASE, network: NETWORK }
-    const copies = restorableFrom({ ...about, stored: await backups.list(DATABASE, signal), quarantined: [] })
+    const about = { database: more.database ?? DATABASE, network: NETWORK }
+    const copies = restorableFrom({ ...about, stored: await backups.list(about.database, signal), quarantined: [] })
     const init = { ...about, copies, atMs, skipsEmpty: true, createsTable: () => true, ...more }
     const plan = await backups.historyReader.plan(init, signal)
     if (plan === undefined) return undefined
@@ -232,7 +237,18 @@ export class HistoryNetwork {
       removedReplicas: {
         readLog: async (clusterId, range) => this.#ended.find((one) => one.clusterId === clusterId)?.read(id, range),
       },
-      annotate: async (_, entries) => entries,
+      annotate: async (_, entries) =>
+        entries.map((entry) =>
+          this.#writers.get(Buffer.from(entry.command).readUInt32BE()) === holds
+            ? { ...entry, outcome: { results: [1] } }
+            : entry,
+        ),
+      peersOf: () => ['0', '1', '2'].filter((peerId) => peerId !== String(id)),
+      report: async (peerId, payload) => {
+        const peer = this.nodes.get(Number(peerId))
+        if (peer === undefined || this.losesReport()) throw new Error('the node does not answer')
+        await peer.backups.takeReports(payload)
+      },
       confirmAsleep: async (name) => (living(name)?.isAsleep === true ? living(name)?.lastIndex : undefined),
       sqliteVersion: this.sqliteVersion,
       shipsLog: true,

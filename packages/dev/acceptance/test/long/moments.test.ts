@@ -14,7 +14,7 @@ const LOSS_MAX_MS = 5_000
 
 let store: SwitchedStore
 let cluster: TestCluster
-const start = (): Promise<TestCluster> => startTestCluster({ sets: [store.set] })
+const start = (): Promise<TestCluster> => startTestCluster({ sets: [store.set, 'backup.merge_interval=1s'] })
 beforeAll(async () => {
   store = await createSwitchedStore()
   cluster = await start()
@@ -29,6 +29,7 @@ const dbcluster = (...args: readonly string[]) =>
 
 const segmentsOf = async (database: string): Promise<readonly string[]> => {
   await eventually('the store has all writes', () => cluster.ask(0, { op: 'shipHistory', database }))
+  await eventually('they are merged', async () => (await store.files(/\.pack$/)).length === 0, { everyMs: 100 })
   return store.files(new RegExp(`^history/.*_${database}/.*\\.gz$`))
 }
 

@@ -3,11 +3,12 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { createClient } from '@dbcluster/client'
+import { eventually } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { expectHistories, writeHistories } from '../suites/stored-history.js'
 import { createStoredNetwork } from '../support/stored-network.js'
 
-const network = await createStoredNetwork(1, { hasStore: true })
+const network = await createStoredNetwork(1, { hasStore: true, sets: ['backup.merge_interval=1s'] })
 
 beforeAll(async () => {
   await network.start()
@@ -34,6 +35,11 @@ test('the image of a sleeping database has the data version, and an import leave
 })
 
 test('a replay that loses a transaction fails the restore and the check, also if other writes follow', async () => {
+  const isPacked = (name: string): boolean => name.endsWith('.pack')
+  await eventually(
+    'all is merged',
+    () => !readdirSync(network.store, { recursive: true, encoding: 'utf8' }).some(isPacked),
+  )
   for (const file of filesOf('of-import').filter((name) => !name.endsWith('.sqlite.gz'))) {
     const segment = gunzipSync(readFileSync(file)).toString('latin1')
     writeFileSync(file, gzipSync(Buffer.from(segment.replace('WHEN 0 THEN', 'WHEN 1 THEN'), 'latin1')))

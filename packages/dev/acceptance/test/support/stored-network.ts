@@ -59,12 +59,15 @@ const writeKeys = ({ dataDir, index }: TestNode): void => {
 }
 
 /** Makes the directories of so many nodes, each of which holds a replica of every database. */
-export const createStoredNetwork = async (count: number, { hasStore = false } = {}): Promise<StoredNetwork> => {
+export const createStoredNetwork = async (
+  count: number,
+  { hasStore = false, sets: more = [] as readonly string[] } = {},
+): Promise<StoredNetwork> => {
   const directory = mkdtempSync(join(realpathSync(tmpdir()), 'dbcluster-test-'))
   const reaper = startReaper(directory)
   const [control = { start: 0, end: 0 }, ...ranges] = await findPortRanges(1 + 2 * count, PORTS_PER_RANGE)
   const admin = createApiKey({ app: 'demo', scope: 'admin' })
-  const sets = [`database.replication_factor=${count}`, 'database.hibernation_timeout=1h']
+  const sets = [`database.replication_factor=${count}`, 'database.hibernation_timeout=1h', ...more]
   const store = join(directory, 'store')
   mkdirSync(store)
   if (hasStore) sets.push(`backup.directory=${store}`, ...KEEP_ALL)

@@ -15,6 +15,9 @@ import { checkHasExisted } from '../create-database.js'
 import { describeEntry } from './describe-entry.js'
 import { shipLastWrites } from './ship-history.js'
 
+/** A search that takes longer goes on in the next page. */
+const SEARCH_MAX_MS = 10_000
+
 /**
  * A page of the writes of a database, also of a deleted one.
  * @throws DbClusterError `BACKUPS_OFF`, `UPGRADE_REQUIRED`, `DATABASE_NOT_FOUND`, `INVALID_VALUE`, `BACKUP_STORE_FAILED`
@@ -40,8 +43,9 @@ export const listHistory = async (
   const { network } = store.catalog()
   const backups = await store.listOf(network, name, signal)
   const describe = (record: HistoryRecord) => describeEntry(record, { values, match })
+  const withinMs = Math.min(SEARCH_MAX_MS, context.deadline.leftMs() / 2)
   return store.historyReader.page(
-    { network, database: name, backups, before, after, sinceMs, untilMs, limit, describe },
+    { network, database: name, backups, before, after, sinceMs, untilMs, limit, withinMs, describe },
     signal,
   )
 }

@@ -1,5 +1,5 @@
 import { stat } from 'node:fs/promises'
-import { describeBackup, planWithoutHistory, type Restorable, type RestorePlan } from '@dbcluster/backup'
+import { describeBackup, lastWriteOf, planWithoutHistory, type Restorable, type RestorePlan } from '@dbcluster/backup'
 import { databaseHealth, toldCondition } from '@dbcluster/metadata'
 import {
   type BackupInfo,
@@ -122,7 +122,7 @@ const reaches = ({ copy, replay, notes }: RestorePlan, end: HistoryPosition, { a
     return position.index >= end.index || (image === true && atMs === undefined && notes.length === 0)
   const { segments, lastIndex } = replay.chain
   const untilMs = replay.end.atMs ?? Number.POSITIVE_INFINITY
-  return lastIndex >= end.index && segments.every(({ writes, throughMs }) => writes === 0 || throughMs <= untilMs)
+  return lastIndex >= end.index && segments.every((segment) => (lastWriteOf(segment)?.throughMs ?? 0) <= untilMs)
 }
 
 /** @throws DbClusterError `INVALID_VALUE`, `INVALID_REQUEST`, `BACKUPS_OFF` */

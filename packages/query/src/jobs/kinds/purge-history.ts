@@ -21,7 +21,10 @@ export const purgeHistory = (
   node.coordinator.requireLevel?.(HISTORY_LEVEL, 'a purge of the history')
   checkHasExisted(node, name, database)
   const here = (): Promise<TransferStatus> =>
-    start(async ({ signal }) => ({ phase: 'done', bytes: null, purged: await backups.purgeHistory(name, signal) }))
+    start(async ({ signal, report }) => {
+      const onProgress = (progress: number): void => report({ phase: 'storing', bytes: null, progress })
+      return { phase: 'done', bytes: null, purged: await backups.purgeHistory(name, signal, onProgress) }
+    })
   const record = node.coordinator.database(name)
   if (record === undefined) return here()
   checkUnprotected(record)

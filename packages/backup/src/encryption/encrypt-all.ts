@@ -1,0 +1,79 @@
+import { isDbClusterError } from '@dbcluster/protocol'
+import { type BackupStore, deleteAllIn } from '../store/backup-store.js'
+import { fetchAhead } from '../store/fetch-ahead.js'
+import { DecryptionError, decrypt, peek } from './age.js'
+import type { BackupKey, BackupKeys } from './backup-keys.js'
+import { EncryptedStore, KEY_MARKS, keyMarkOf } from './encrypted-store.js'
+
+/** The folders whose entries have content of a network. */
+const FOLDERS = ['databases', 'history', 'packs', 'networks'] as const
+
+/** What {@link encryptAll} has done. */
+export interface Encrypted {
+  /** Entries that it has written again. */
+  readonly rewritten: number
+  /** The keys of entries that no key opens. They stay as they are. */
+  readonly damaged: readonly string[]
+  /** Old versions that a bucket has refused to erase. */
+  readonly keptVersions: number
+}
+
+interface Encrypting {
+  readonly signal: AbortSignal
+  readonly onProgress?: (done: number, all: number) => void
+}
+
+/**
+ * Encrypts each entry of a store with the first key, in its place. Afterwards the store needs no other key. Nodes may use it meanwhile,
+ * if they have the same first key. It can be repeated after an interruption.
+ * @throws DbClusterError `BACKUP_STORE_FAILED`
+ */
+export const encryptAll = async (
+  store: BackupStore,
+  keys: BackupKeys,
+  { signal, onProgress }: Encrypting,
+): Promise<Encrypted> => {
+  const encrypted = new EncryptedStore(store, { keys })
+  const entries = (await Promise.all(FOLDERS.map((folder) => encrypted.list(folder, signal)))).flat()
+  const damaged: string[] = []
+  let [done, rewritten, keptVersions] = [0, 0, 0]
+  const rewrite = async (key: string): Promise<void> => {
+    try {
+      if (await opensWith(store.get(key, signal), keys[0])) return
+      await encrypted.put(key, encrypted.get(key, signal), signal)
+      rewritten += 1
+    } catch (error) {
+      const code = isDbClusterError(error) ? error.code : undefined
+      if (code === 'BACKUP_DAMAGED') damaged.push(key)
+      // A node has deleted it meanwhile.
+      else if (code !== 'BACKUP_NOT_FOUND') throw error
+    }
+  }
+  for await (const _ of fetchAhead(
+    entries,
+    ({ key }) => rewrite(key),
+    ({ bytes }) => bytes,
+  )) {
+    done += 1
+    onProgress?.(done, entries.length)
+  }
+  const oldMarks = keys.flatMap(({ id }) => (id === keys[0].id ? [] : keyMarkOf(id)))
+  if (oldMarks.length > 0) await deleteAllIn(store, oldMarks, signal)
+  for (const folder of [...FOLDERS, KEY_MARKS])
+    keptVersions += (await encrypted.eraseDeleted(folder, Number.POSITIVE_INFINITY, signal)).count
+  return { rewritten, damaged, keptVersions }
+}
+
+/** It reads only the beginning of the content. */
+const opensWith = async (source: AsyncIterable<Uint8Array>, key: BackupKey): Promise<boolean> => {
+  const { isEncrypted, content, close } = await peek(source)
+  try {
+    if (isEncrypted) for await (const _ of decrypt(content, [key])) break
+    return isEncrypted
+  } catch (error) {
+    if (error instanceof DecryptionError) return false
+    throw error
+  } finally {
+    await close()
+  }
+}

@@ -1,0 +1,153 @@
+import { monotonicMs } from '@dbcluster/base'
+import { DbClusterError, type StoreRequests } from '@dbcluster/protocol'
+import { type BackupStore, deleteAllIn, foldersIn, type KeptVersions, type StoredEntry } from '../store/backup-store.js'
+import { writeJson } from '../store/small-entries.js'
+import { DecryptionError, decrypt, encrypt, peek } from './age.js'
+import type { BackupKey, BackupKeys } from './backup-keys.js'
+
+/** Has a folder for each key that has encrypted an entry. */
+export const KEY_MARKS = 'encryption'
+/** The marks are listed again after this time, and when an entry cannot be decrypted. */
+const TRUST_MS = 5 * 60_000
+
+/** The settings of an {@link EncryptedStore}. */
+export interface EncryptionInit {
+  /** Absent: it encrypts nothing, and refuses a store that others encrypt. */
+  readonly keys?: BackupKeys | undefined
+  /** Whether an entry that is not encrypted is refused. Anybody who can write to the store could have made it. @default false */
+  readonly isStrict?: boolean | undefined
+  /** Whether all nodes can read encrypted entries. @default they can */
+  readonly mayEncrypt?: () => boolean
+}
+
+/**
+ * Encrypts and authenticates the content of each entry as an age file. Its key stays readable. Every call fails with `BACKUP_STORE_FAILED`
+ * if the store is marked with a key that this one lacks, so such a store looks neither empty nor damaged.
+ */
+export class EncryptedStore implements BackupStore {
+  readonly place: string
+  readonly #store: BackupStore
+  readonly #init: EncryptionInit
+  #marks: readonly string[] = []
+  #trustedUntilMs = 0
+
+  constructor(store: BackupStore, init: EncryptionInit) {
+    this.place = store.place
+    this.#store = store
+    this.#init = init
+  }
+
+  get requests(): StoreRequests | undefined {
+    return this.#store.requests
+  }
+
+  async put(key: string, content: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
+    await this.checkKeys(signal)
+    const [first] = this.#init.keys ?? []
+    if (first === undefined) return this.#store.put(key, content, signal)
+    await this.#mark(first, signal)
+    await this.#store.put(key, encrypt(content, first), signal)
+  }
+
+  /** @throws DbClusterError `BACKUP_DAMAGED` if a byte was changed */
+  async *get(key: string, signal: AbortSignal): AsyncGenerator<Uint8Array> {
+    await this.checkKeys(signal)
+    const { keys, isStrict } = this.#init
+    const { isEncrypted, content, close } = await peek(this.#store.get(key, signal))
+    try {
+      if (!isEncrypted && isStrict === true) throw notEncrypted(this.place, key)
+      yield* isEncrypted ? decrypt(content, keys ?? []) : content
+    } catch (error) {
+      if (!(error instanceof DecryptionError)) throw error
+      // Another node may have begun with a new key.
+      this.#trustedUntilMs = 0
+      await this.checkKeys(signal)
+      throw keys === undefined ? lacksKey(this.place, undefined, []) : changed(key, error)
+    } finally {
+      await close()
+    }
+  }
+
+  async list(folder: string, signal: AbortSignal): Promise<readonly StoredEntry[]> {
+    await this.checkKeys(signal)
+    return this.#store.list(folder, signal)
+  }
+
+  async folders(folder: string, signal: AbortSignal): Promise<readonly string[]> {
+    await this.checkKeys(signal)
+    return foldersIn(this.#store, folder, signal)
+  }
+
+  async delete(key: string, signal: AbortSignal): Promise<void> {
+    await this.checkKeys(signal)
+    await this.#store.delete(key, signal)
+  }
+
+  async deleteAll(keys: readonly string[], signal: AbortSignal): Promise<void> {
+    await this.checkKeys(signal)
+    await deleteAllIn(this.#store, keys, signal)
+  }
+
+  async eraseDeleted(folder: string, beforeMs: number, signal: AbortSignal): Promise<KeptVersions> {
+    return (await this.#store.eraseDeleted?.(folder, beforeMs, signal)) ?? { count: 0 }
+  }
+
+  /** Each other call does this first. @throws DbClusterError `BACKUP_STORE_FAILED` if the store needs a key that this one lacks */
+  async checkKeys(signal: AbortSignal): Promise<void> {
+    if (monotonicMs() < this.#trustedUntilMs) return
+    const { keys } = this.#init
+    this.#marks = (await foldersIn(this.#store, KEY_MARKS, signal)).filter((id) => /^[0-9a-f]{16}$/.test(id))
+    const missing = this.#marks.filter((mark) => keys?.some(({ id }) => id === mark) !== true)
+    if (missing.length > 0) throw lacksKey(this.place, keys, missing)
+    this.#trustedUntilMs = monotonicMs() + TRUST_MS
+  }
+
+  async #mark({ id }: BackupKey, signal: AbortSignal): Promise<void> {
+    if (this.#init.mayEncrypt?.() === false) throw tooEarly(this.place)
+    if (this.#marks.includes(id)) return
+    const value = { note: 'Entries of this store are encrypted with the key that has this id. Do not delete it.' }
+    await writeJson(this.#store, { key: keyMarkOf(id), value }, signal)
+    this.#marks = [...this.#marks, id]
+  }
+}
+
+/** The entry that says that a key is in use. */
+export const keyMarkOf = (id: string): string => `${KEY_MARKS}/${id}/key.json`
+
+const refusal = (place: string, message: string, hint: string): DbClusterError =>
+  new DbClusterError('BACKUP_STORE_FAILED', `the backup store ${place} ${message}`, { hint, details: { place } })
+
+const lacksKey = (place: string, keys: BackupKeys | undefined, missing: readonly string[]): DbClusterError => {
+  const wanted = missing.length === 0 ? '' : ` with the key ${missing.join(' and ')}`
+  if (keys === undefined)
+    return refusal(
+      place,
+      `is encrypted${wanted}, and this node has no key`,
+      'set backup.encryption_key_file to a copy of the key file, and restart the node',
+    )
+  return refusal(
+    place,
+    `is encrypted${wanted}, and backup.encryption_key_file has only ${keys.map(({ id }) => id).join(' and ')}`,
+    `add that key to the file, and restart the node. If it is lost, delete its folder in ${KEY_MARKS}/ of the store: what it encrypted then counts as damaged`,
+  )
+}
+
+const notEncrypted = (place: string, key: string): DbClusterError =>
+  refusal(
+    place,
+    `has ${key} without encryption, and backup.encrypted_only is set`,
+    'if it is from before the key, run `dbcluster backup encrypt`. If not, somebody has changed the store: delete that entry',
+  )
+
+const tooEarly = (place: string): DbClusterError =>
+  refusal(
+    place,
+    'gets nothing from this node yet: a node of its network could not read encrypted entries',
+    'upgrade all nodes, or remove backup.encryption_key_file until then',
+  )
+
+const changed = (key: string, { message }: DecryptionError): DbClusterError =>
+  new DbClusterError('BACKUP_DAMAGED', `${key} is damaged: it has changed since it was encrypted (${message})`, {
+    hint: 'restore another moment: `dbcluster backup list` shows the times. `dbcluster backup now` makes a new backup',
+    details: { key },
+  })

@@ -1,0 +1,68 @@
+import { PACKS_LEVEL } from '@dbcluster/protocol'
+import type { BackupsComponents, BackupsInit } from '../backups-components.js'
+import type { BackupCatalog } from '../catalog/backup-catalog.js'
+import { erasePurged } from '../erase-deleted.js'
+import { HistoryStore } from './history-store.js'
+import { Merger } from './packs/merger.js'
+import { PackStore } from './packs/pack-store.js'
+import { Packer } from './packs/packer.js'
+import { HistoryReader } from './read/history-reader.js'
+import { cleanHistory, type HistoryCleaning } from './write/clean-history.js'
+import { enforcePurge } from './write/enforce-purge.js'
+import { HistoryWriter, tickMsOf } from './write/history-writer.js'
+import type { ImagesComponents } from './write/images.js'
+
+const MERGE_INTERVAL_MS = 15 * 60_000
+
+/** What the history needs of a node's backups. */
+interface Shared extends Pick<ImagesComponents, 'firstImageSettled' | 'takeImage'> {
+  catalog(): BackupCatalog
+  /** Fires when the node stops. */
+  readonly signal: AbortSignal
+}
+
+/** The parts of a node's history. All but the writer also work on a node that keeps none. */
+export interface NodeHistory {
+  readonly segments: HistoryStore
+  readonly packer: Packer
+  readonly merger: Merger
+  readonly reader: HistoryReader
+  readonly writer: HistoryWriter | undefined
+  /** See {@link cleanHistory}. */
+  clean(cleaning: Pick<HistoryCleaning, 'nowMs' | 'keepMs' | 'keepEndedMs' | 'stateOf' | 'signal'>): Promise<void>
+}
+
+/** Connects those parts. */
+export const createNodeHistory = (init: BackupsInit, components: BackupsComponents, shared: Shared): NodeHistory => {
+  const { store, history } = init
+  const { logger, stateOf, history: source } = components
+  const { catalog, signal } = shared
+  const [network, nowMs] = [() => catalog().network, () => components.nowMs()]
+  const [segments, packs] = [new HistoryStore(store), new PackStore(store)]
+  // Without a history of its own, this node leaves those of other nodes for as long as backups stay.
+  const historyKeepMs = Math.min(history?.keepMs ?? init.keepMs, init.keepMs)
+  const packer = new Packer({ packs, network, nowMs, signal, lingerMs: tickMsOf(history?.intervalMs ?? 0) / 2 })
+  const merger = new Merger({
+    ...{ packs, packer, segments, network, logger, nowMs },
+    intervalMs: history?.mergeIntervalMs ?? MERGE_INTERVAL_MS,
+    keepMs: historyKeepMs,
+    enforce: async (mark, ending) => {
+      await enforcePurge({ catalog: catalog(), segments }, mark, { signal: ending })
+      await erasePurged(catalog(), mark.database, ending)
+    },
+  })
+  const reader = new HistoryReader(packs, { keepMs: history?.keepMs ?? 0, intervalMs: init.intervalMs, nowMs })
+  const writer =
+    history &&
+    source &&
+    new HistoryWriter({
+      ...{ ...shared, source, segments, packs, packer, merger, stateOf, logger, nowMs },
+      ...{ intervalMs: history.intervalMs, settingsIntervalMs: init.intervalMs },
+      hasPacks: () => source.report !== undefined && source.level() >= PACKS_LEVEL,
+      isMember: () => components.network() !== undefined,
+    })
+  const cleaned = new Map<string, string>()
+  const clean: NodeHistory['clean'] = (cleaning) =>
+    cleanHistory({ ...cleaning, catalog: catalog(), segments, merger, historyKeepMs, cleaned })
+  return { segments, packer, merger, reader, writer, clean }
+}

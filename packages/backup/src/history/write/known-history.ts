@@ -1,0 +1,150 @@
+import type { HistoryReport, StoredImage } from '@dbcluster/protocol'
+import type { Subject } from '../../schedule/backup-plan.js'
+import type { SegmentRange, Timeline } from '../segment-name.js'
+import { timelineOf, type WriterContext } from './context.js'
+import { addGrowth, growthOf, NO_GROWTH } from './image-plan.js'
+import { findStoredEnd, type StoredEnd } from './stored-end.js'
+
+/** Where the next segment begins. */
+export interface Cursor extends StoredEnd {
+  /** The log has no write after `index` up to here. */
+  readonly scanned: number
+}
+
+/** What a known history works with. */
+export interface KnownComponents extends WriterContext {
+  /** Whether the name of a database still belongs to this cluster. */
+  isCurrent(subject: Subject): boolean
+  /** This node has added to the store, so the other nodes of the database need a report. */
+  onAdded(known: KnownHistory): void
+}
+
+/**
+ * What a node knows of the stored history of one replica: from its own segments, from the reports of other nodes, and from listings. It
+ * holds the rest in the replica's log. It outlasts a sleep, so a wake lists nothing.
+ */
+export class KnownHistory {
+  readonly subject: Subject
+  /** Whether the store may have changed behind the cursor: by a purge, or by a call whose answer was lost. */
+  isStale = false
+  readonly #components: KnownComponents
+  #recovery: number | undefined
+  #cursor: Cursor | undefined
+  #image: StoredImage | undefined
+  /** Since the last survey began. */
+  #growth = NO_GROWTH
+  /** Counts the events that void the image, so that a survey that was running then does not count. */
+  #doubts = 0
+
+  constructor(subject: Subject, components: KnownComponents) {
+    this.subject = subject
+    this.#components = components
+  }
+
+  /** Undefined until a listing or a report has given it. */
+  get cursor(): Cursor | undefined {
+    return this.#cursor
+  }
+
+  /** The newest image, with the growth up to the cursor. Undefined: the store has to be surveyed. */
+  get image(): StoredImage | undefined {
+    return this.#image
+  }
+
+  get timeline(): Timeline {
+    return timelineOf(this.#components.catalog(), this.subject, this.#recovery ?? 0)
+  }
+
+  /** The log was read. After a recovery the indexes are used again, so what is known of them is void. */
+  onRead(recovery: number): void {
+    if (recovery !== (this.#recovery ?? recovery)) {
+      this.#cursor = undefined
+      this.#hold(0)
+      this.doubtImage()
+    }
+    this.#recovery = recovery
+    // A replica that was made anew has lost its hold.
+    if (this.#cursor !== undefined) this.#hold(this.#cursor.index)
+  }
+
+  /** Lists the store. @param applied the end of the replica's log @throws DbClusterError `BACKUP_STORE_FAILED` */
+  async locate(applied: number, signal: AbortSignal): Promise<void> {
+    this.isStale = false
+    const end = await findStoredEnd(this.#components, { timeline: this.timeline, applied }, signal)
+    const known = this.#cursor
+    if (known !== undefined && known.index >= end.index) return
+    // Another node has stored a segment, or the response to one of ours was lost.
+    if (known !== undefined) this.doubtImage()
+    this.#moveTo(end)
+  }
+
+  /** The log has no write up to an index. */
+  onScanned(cursor: Cursor, scanned: number): void {
+    this.#cursor = { ...cursor, scanned }
+  }
+
+  /** This node has stored the segment that follows the cursor. */
+  onStored({ imageIndex }: Cursor, range: SegmentRange): void {
+    const growth = growthOf(range)
+    this.#growth = addGrowth(this.#growth, growth)
+    this.#image &&= { ...this.#image, growth: addGrowth(this.#image.growth, growth) }
+    this.#moveTo({ index: range.last, throughMs: range.throughMs, imageIndex })
+    this.#components.onAdded(this)
+  }
+
+  /** The log has lost its entries up to an index. */
+  onCut(cursor: Cursor, index: number): Cursor {
+    this.doubtImage()
+    return this.#moveTo({ ...cursor, index })
+  }
+
+  /** Has the store surveyed again. */
+  doubtImage(): void {
+    this.#image = undefined
+    this.#doubts += 1
+  }
+
+  /** Runs a survey of the store while segments go on, and remembers its result. */
+  async survey(run: () => Promise<StoredImage | undefined>): Promise<StoredImage | undefined> {
+    this.doubtImage()
+    const doubts = this.#doubts
+    this.#growth = NO_GROWTH
+    const found = await run()
+    if (found === undefined || doubts !== this.#doubts) return found
+    // A segment may count twice. That only brings the next survey forward.
+    this.#image = { ...found, growth: addGrowth(found.growth, this.#growth) }
+    this.#components.onAdded(this)
+    return found
+  }
+
+  /** For the other nodes of the database. */
+  report(): HistoryReport | undefined {
+    if (this.#cursor === undefined || this.#recovery === undefined) return undefined
+    const { scanned: _, ...end } = this.#cursor
+    const { clusterId } = this.subject
+    return { clusterId, recovery: this.#recovery, ...end, ...(this.#image && { image: this.#image }) }
+  }
+
+  /** Takes the report of another node. One that is late or repeated changes nothing. */
+  learn({ recovery, index, throughMs, imageIndex, image }: HistoryReport): void {
+    if (recovery !== this.#recovery) return
+    const ahead = index - (this.#cursor?.index ?? -1)
+    const hasNewImage = image !== undefined && image.takenAtMs >= (this.#image?.takenAtMs ?? 0)
+    if (ahead < 0 || (ahead === 0 && !hasNewImage)) return
+    this.doubtImage()
+    this.#image = image
+    this.#moveTo({ index, throughMs, imageIndex })
+  }
+
+  #moveTo(end: StoredEnd): Cursor {
+    this.#cursor = { ...end, scanned: Math.max(end.index, this.#cursor?.scanned ?? 0) }
+    this.#hold(end.index)
+    return this.#cursor
+  }
+
+  #hold(afterIndex: number): void {
+    const { source, isCurrent } = this.#components
+    // Logs are held by name, and the name of an ended database may belong to the next one.
+    if (isCurrent(this.subject)) source.logs.hold(this.subject.database, afterIndex)
+  }
+}
