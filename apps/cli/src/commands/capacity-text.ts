@@ -6,6 +6,7 @@ import {
   RESOURCES,
   type Resource,
   type ResourceUse,
+  type StoreRequests,
 } from '@dbcluster/protocol'
 import { table } from './table.js'
 import { formatBytes, formatCount } from './units.js'
@@ -63,6 +64,7 @@ const describeState = (result: CapacityResult): readonly string[] => {
     ]),
     wrap(result.node_loss.summary),
     ...(result.zone_loss === undefined ? [] : [wrap(result.zone_loss.summary)]),
+    ...describeRequests('At the rate of the last day', result.store_requests),
     ...(fullAt === null || filling === undefined
       ? []
       : [wrap(`At the present growth, the disk of ${labelOf(filling, nodes)} is full on ${formatTime(fullAt)}.`)]),
@@ -81,7 +83,14 @@ const describePlan = (plan: CapacityPlan, replicationFactor: number): readonly s
       ['RESOURCE', 'USED', 'TOTAL', 'SHARE'],
       ...RESOURCES.map((resource) => useCells(resource, plan.per_node[resource])),
     ])}`,
+    ...describeRequests('If all awake databases write all the time', plan.store_requests),
   ]
+}
+
+const describeRequests = (condition: string, requests: StoreRequests | undefined): readonly string[] => {
+  if (requests === undefined) return []
+  const counts = Object.entries(requests).map(([kind, count]) => `${formatNumber(count)} ${kind.toUpperCase()}`)
+  return [wrap(`${condition}, the bucket for backups gets these requests in 30 days: ${counts.join(', ')}.`)]
 }
 
 const useCells = (resource: Resource, { used, total }: Pick<ResourceUse, 'used' | 'total'>): readonly string[] => {

@@ -13,7 +13,7 @@ import { Icon } from '../ui/icons.js'
 import { Card, Loaded, Notice, Page, SilentNodes, WithCode } from '../ui/page.js'
 import { Table } from '../ui/table.js'
 import { Planner } from './planner.js'
-import { RESOURCE_NAMES, Use } from './resources.js'
+import { MonthlyRequests, RESOURCE_NAMES, Use } from './resources.js'
 
 const EVERY_MS = 5_000
 
@@ -43,7 +43,7 @@ export const CapacityPage = ({ query }: { readonly query: URLSearchParams }): JS
 }
 
 const Summary = ({ capacity }: { readonly capacity: CapacityResult }): JSX.Element => {
-  const { summary, network, node_loss, zone_loss, silent_nodes } = capacity
+  const { summary, network, node_loss, zone_loss, store_requests, silent_nodes } = capacity
   const tone = network.fits > 0 ? 'good' : 'warning'
   return (
     <>
@@ -62,6 +62,7 @@ const Summary = ({ capacity }: { readonly capacity: CapacityResult }): JSX.Eleme
         <WithCode text={asSentence(node_loss.summary)} />
       </Notice>
       {zone_loss && <Notice tone={zone_loss.survives ? 'good' : 'warning'}>{zone_loss.summary}</Notice>}
+      <MonthlyRequests condition="At the rate of the last day" requests={store_requests} />
       <SilentNodes nodes={silent_nodes} />
     </>
   )

@@ -6,7 +6,7 @@ import { useResource } from '../hooks.js'
 import { hrefOf } from '../routes.js'
 import { Snippet, TextField } from '../ui/fields.js'
 import { Card, Failure, Notice, WithCode } from '../ui/page.js'
-import { RESOURCE_NAMES, Use } from './resources.js'
+import { MonthlyRequests, RESOURCE_NAMES, Use } from './resources.js'
 
 const MB = 1_000_000
 
@@ -112,6 +112,7 @@ const Plan = ({ plan }: { readonly plan: CapacityPlan }): JSX.Element => (
         </div>
       ))}
     </dl>
+    <MonthlyRequests condition="If all awake databases write all the time" requests={plan.store_requests} />
     {plan.warnings.map((warning) => (
       <Notice key={warning} tone="warning">
         <WithCode text={warning} />

@@ -1,4 +1,4 @@
-import type { Resource, ResourceUse } from '@dbcluster/protocol/client'
+import type { Resource, ResourceUse, StoreRequests } from '@dbcluster/protocol/client'
 import type { JSX } from 'preact'
 import { formatBytes, formatNumber, UNKNOWN } from '../format.js'
 import { Bar } from '../ui/figures.js'
@@ -9,6 +9,23 @@ export const RESOURCE_NAMES: Readonly<Record<Resource, string>> = {
   memory: 'Memory',
   processor: 'Processor',
   disk: 'Disk',
+}
+
+/** What the bucket for backups gets in 30 days. */
+export const MonthlyRequests = ({
+  condition,
+  requests,
+}: {
+  readonly condition: string
+  readonly requests: StoreRequests | undefined
+}): JSX.Element | null => {
+  if (requests === undefined) return null
+  const counts = Object.entries(requests).map(([kind, count]) => `${formatNumber(count)} ${kind.toUpperCase()}`)
+  return (
+    <p class="dim">
+      {condition}, the bucket for backups gets these requests in 30 days: {counts.join(', ')}.
+    </p>
+  )
 }
 
 /** `1.2 GB of 8 GB`, with a bar. */

@@ -13,6 +13,7 @@ import { nodeLoss } from './node-loss.js'
 import { PLANNED_SHARE, planFor } from './plan.js'
 import { type Member, membersOf, takesReplicas } from './pools.js'
 import type { CapacityFacts, PlacedDatabase } from './report.js'
+import { measuredRequests, plannedRequests } from './store-requests.js'
 import { counted } from './words.js'
 import { zoneLoss } from './zone-loss.js'
 
@@ -48,6 +49,9 @@ export const calculateCapacity = (facts: CapacityFacts, wish?: CapacityWish): Ca
     disk_full_at: nodes.flatMap((node) => node.disk_full_at ?? []).sort()[0] ?? null,
   }
   const zones = zoneLoss(facts)
+  const requests = measuredRequests(facts)
+  const plan = wish && planFor(wish, { members, figures, settings })
+  const ofPlan = plan && plannedRequests(plan, settings)
   const planned = { name: 'most that a plan uses of a resource', value: PLANNED_SHARE, unit: 'share' } as const
   return {
     summary: obstacle ?? `${moreFit(room.fits)} ${ENDS_FIRST[room.first_limit]}`,
@@ -57,8 +61,9 @@ export const calculateCapacity = (facts: CapacityFacts, wish?: CapacityWish): Ca
     nodes,
     node_loss: nodeLoss(nodes, databases, settings.replacementsAtOnce),
     ...(zones && { zone_loss: zones }),
+    ...(requests && { store_requests: requests }),
     basis: wish === undefined ? basis : [...basis, { ...planned, measured: false }],
-    ...(wish === undefined ? {} : { plan: planFor(wish, { members, figures, settings }) }),
+    ...(plan && { plan: { ...plan, ...(ofPlan && { store_requests: ofPlan }) } }),
     silent_nodes: silent,
   }
 }

@@ -1,3 +1,5 @@
+import type { StoreRequests } from '@dbcluster/protocol'
+
 /** Memory in bytes, or processor in cores, that the processes of one node use. */
 export interface ProcessesUse {
   /** All of them together. */
@@ -39,6 +41,8 @@ export interface CapacityReport {
   readonly memoryUse: MemoryUse | null
   readonly processorUse: ProcessesUse | null
   readonly diskGrowthBytesPerSecond: number | null
+  /** To the bucket for backups, in a month like the last day. */
+  readonly storeRequests?: StoreRequests | undefined
   /** Averages of its replicas: the whole directory, and the SQLite file alone. */
   readonly sizes: { readonly diskBytes: number; readonly dataBytes: number } | null
 }
@@ -61,6 +65,8 @@ export interface CapacitySettings {
   /** `database.replacements_at_once`. */
   readonly replacementsAtOnce?: number
   readonly databasesPerApp: number
+  /** Present if a bucket gets the history. */
+  readonly bucket?: { readonly historyIntervalMs: number; readonly mergeIntervalMs: number } | undefined
 }
 
 /** All that the calculation knows. */

@@ -1,4 +1,4 @@
-import type { NodeInfo } from '@dbcluster/protocol'
+import type { NodeInfo, StoreRequests } from '@dbcluster/protocol'
 import { Counter, Gauge, type Registry } from 'prom-client'
 import { DATABASE_LABELS_MAX, type DatabaseLabels } from './database-labels.js'
 
@@ -20,6 +20,8 @@ export interface BackupsStatus {
   readonly lateMs: number
   /** The ids of the store, and whether the node remembers another one. */
   readonly store?: { readonly ids: readonly string[]; readonly isWrong: boolean }
+  /** Since the start of the node. Absent: the store is no bucket. */
+  readonly requests?: StoreRequests
   /** Absent: the node keeps no history. The counts are since its start. */
   readonly history?: {
     /** Age of the oldest write that the node has not stored. */
@@ -157,6 +159,16 @@ export const registerGauges = (registry: Registry, gauges: NodeGauges, labels: D
   gauge('dbcluster_node_backup_store_wrong', '1 while the backup store lacks the id that this node remembers', () =>
     Number(gauges.backups().store?.isWrong === true),
   )
+  new Counter({
+    name: 'dbcluster_node_backup_store_requests_total',
+    help: 'Requests of this node to the bucket for backups, with their repetitions',
+    labelNames: ['kind'],
+    registers,
+    collect() {
+      this.reset()
+      for (const [kind, count] of Object.entries(gauges.backups().requests ?? {})) this.inc({ kind }, count)
+    },
+  })
   gauge(
     'dbcluster_node_history_lag_seconds',
     'Age of the oldest write that this node has not stored in the history',

@@ -2,7 +2,8 @@ import { stat } from 'node:fs/promises'
 import { answerCapacity } from '../capacity/answer.js'
 import { AverageSizes } from '../capacity/average-sizes.js'
 import { recent } from '../capacity/recent.js'
-import type { CapacityReport } from '../capacity/report.js'
+import type { CapacityReport, CapacitySettings } from '../capacity/report.js'
+import { RequestTrend } from '../capacity/store-requests.js'
 import { DailyPeak, DiskTrend, memoryUseOf, ProcessorTrend } from '../capacity/trends.js'
 import { type Census, namesOf } from '../census.js'
 import type { MonitorPart, Watched } from './part.js'
@@ -51,6 +52,7 @@ export const watchCapacity = (watched: Watched, census: Census): MonitorPart<'ca
     sleeps: database.hibernationTimeoutMs > 0,
     ...(database.replacementsAtOnce !== undefined && { replacementsAtOnce: database.replacementsAtOnce }),
     databasesPerApp: config.limits.databasesPerApp,
+    bucket: bucketOf(config),
   }
   const tick = (): void =>
     void sample().catch((error: unknown) => logger.debug('Cannot measure this node', { error: String(error) }))
@@ -70,8 +72,19 @@ export const watchCapacity = (watched: Watched, census: Census): MonitorPart<'ca
   }
 }
 
-const sampler = ({ config, replicas, machine: system }: Watched, awakeNames: () => readonly string[]) => {
-  const [processor, disk, awake] = [new ProcessorTrend(), new DiskTrend(), new DailyPeak()]
+const bucketOf = ({ backup }: Watched['config']): CapacitySettings['bucket'] => {
+  const { intervalMs: historyIntervalMs, mergeIntervalMs } = backup?.history ?? {}
+  const isBucket = backup !== undefined && 's3' in backup.store
+  return isBucket && historyIntervalMs && mergeIntervalMs ? { historyIntervalMs, mergeIntervalMs } : undefined
+}
+
+const sampler = ({ config, replicas, backups, machine: system }: Watched, awakeNames: () => readonly string[]) => {
+  const [processor, disk, awake, requests] = [
+    new ProcessorTrend(),
+    new DiskTrend(),
+    new DailyPeak(),
+    new RequestTrend(),
+  ]
   return async () => {
     // A replica that an earlier run of this node started is not among its descendants.
     const ofReplicas = new Set(awakeNames().flatMap((name) => replicas.get(name)?.pid ?? []))
@@ -85,8 +98,10 @@ const sampler = ({ config, replicas, machine: system }: Watched, awakeNames: () 
       ...use,
     }))
     const atMs = performance.now()
+    const counts = backups?.status().requests
     return {
       ...machine,
+      ...(counts && { storeRequests: requests.add(atMs, counts) }),
       awakePeak: awake.add(atMs, ofReplicas.size),
       memoryUse: memoryUseOf(processes),
       processorUse: processor.add(atMs, processes),

@@ -23,6 +23,12 @@ interface WatchedConfig {
     readonly hibernationTimeoutMs: number
   }
   readonly auth?: { readonly jwt: readonly { readonly audience?: string | undefined }[] }
+  readonly backup?:
+    | {
+        readonly store: object
+        readonly history?: { readonly intervalMs: number; readonly mergeIntervalMs?: number } | undefined
+      }
+    | undefined
   readonly limits: { readonly databasesPerApp: number }
   readonly alerts: { readonly webhookUrl: string | undefined }
   readonly log: { readonly slowQueryMs: number }
