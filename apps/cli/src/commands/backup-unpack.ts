@@ -4,17 +4,22 @@ import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { fileURLToPath } from 'node:url'
 import { createGunzip } from 'node:zlib'
-import { DbClusterError } from '@dbcluster/protocol'
+import { DbClusterError, isDbClusterError } from '@dbcluster/protocol'
 import { formatCount } from './units.js'
+import { onWarnings } from './warnings.js'
 
 /** The node's program for copies, which has SQLite. It lies beside the command. */
 const COPIES_PROGRAM = fileURLToPath(new URL('./copies.js', import.meta.url))
 
 /**
  * Writes the content of a backup as an export would: with defaults and triggers as their owner wrote them.
- * @throws DbClusterError `CONFLICT` when the file exists, `FILE_INVALID`, `DISK_FULL`
+ * @throws DbClusterError `CONFLICT` when the file exists, `FILE_INVALID`, `KEY_MISSING`, `KEY_INVALID`, `DISK_FULL`
  */
-export const unpackBackup = async (backup: string, file: string): Promise<void> => {
+export const unpackBackup = async (
+  backup: string,
+  file: string,
+  { keyFile }: { readonly keyFile?: string } = {},
+): Promise<void> => {
   if (existsSync(file)) throw new DbClusterError('CONFLICT', `${file} exists`, { hint: 'name a new file' })
   // A static import would make each command load SQLite's native binding, and fail where that does not load.
   const { createCopies } = await import('@dbcluster/copies')
@@ -29,7 +34,7 @@ export const unpackBackup = async (backup: string, file: string): Promise<void> 
   process.once('SIGINT', cancel)
   try {
     const [copy, to] = [join(folder, 'copy'), join(folder, 'plain')]
-    await gunzip(backup, copy, signal)
+    await gunzip({ from: backup, to: copy, keyFile }, signal)
     await copies.writeOut({ copy, to, format: 'sqlite' }, { signal })
     const { tables, rows } = await copies.countCopy(to, { signal })
     await rename(to, file)
@@ -40,11 +45,33 @@ export const unpackBackup = async (backup: string, file: string): Promise<void> 
   }
 }
 
-const gunzip = (from: string, to: string, signal: AbortSignal): Promise<void> =>
-  pipeline(createReadStream(from), createGunzip(), createWriteStream(to), { signal }).catch((cause: Error) => {
-    signal.throwIfAborted()
-    throw new DbClusterError('FILE_INVALID', `${from} cannot be unpacked: ${cause.message}`, {
-      hint: 'name a whole file of the backup store that ends in .sqlite.gz',
-      cause,
+const gunzip = async (
+  { from, to, keyFile }: { readonly from: string; readonly to: string; readonly keyFile: string | undefined },
+  signal: AbortSignal,
+): Promise<void> => {
+  const { DecryptionError, decrypt, peek, readBackupKeys } = await import('@dbcluster/backup')
+  const { readSecretFile } = await import('@dbcluster/runtime')
+  const keys =
+    keyFile === undefined ? undefined : await readBackupKeys(keyFile, { readSecretFile, logger: onWarnings() })
+  try {
+    const { isEncrypted, content } = await peek(createReadStream(from))
+    if (isEncrypted && keys === undefined)
+      throw new DbClusterError('KEY_MISSING', `${from} is encrypted`, {
+        hint: 'give the key of its store with --key-file',
+      })
+    await pipeline(isEncrypted ? decrypt(content, keys ?? []) : content, createGunzip(), createWriteStream(to), {
+      signal,
     })
-  })
+  } catch (cause) {
+    signal.throwIfAborted()
+    if (isDbClusterError(cause)) throw cause
+    const [what, hint] =
+      cause instanceof DecryptionError
+        ? [
+            `decrypted with ${keyFile}`,
+            'use a key that the folder `encryption` of its store names. If you did, the file is damaged',
+          ]
+        : ['unpacked', 'name a whole file of the backup store that ends in .sqlite.gz']
+    throw new DbClusterError('FILE_INVALID', `${from} cannot be ${what}: ${(cause as Error).message}`, { hint, cause })
+  }
+}

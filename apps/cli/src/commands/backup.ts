@@ -8,6 +8,7 @@ import {
 import type { Command } from 'commander'
 import { acceptStore } from './backup-accept-store.js'
 import { checkBackups } from './backup-check.js'
+import type { EncryptOptions } from './backup-encrypt.js'
 import { type BackupLine, chooseDatabases, type NamedDatabase, withBackups } from './backup-line.js'
 import { releaseNames } from './backup-release.js'
 import { type RestoreAllOptions, restoreAll } from './backup-restore-all.js'
@@ -18,7 +19,7 @@ import type { ConnectionOptions, ProcessInit } from './key-connection.js'
 import { type FilterOptions, fetchPages, filterOptions, filtersOf } from './list-pages.js'
 import { atOption } from './moment.js'
 import { withOperatorLine } from './operator-line.js'
-import { databaseOptions, nodeOption } from './options.js'
+import { databaseOptions, listOption, nodeOption } from './options.js'
 import { ProgressLine } from './progress-line.js'
 import { table } from './table.js'
 import { formatAge, formatBytes } from './units.js'
@@ -83,7 +84,25 @@ export const addBackupCommand = (program: Command, init: ProcessInit): void => {
     .description('write a plain SQLite file with the content of a backup; needs no running node')
     .argument('<backup>', 'a file of the backup store that ends in .sqlite.gz')
     .argument('<file>', 'the new SQLite file')
+    .option('--key-file <file>', 'the keys of an encrypted store')
     .action(unpackBackup)
+
+  // Other commands start faster without the code of the stores.
+  const encryption = () => import('./backup-encrypt.js')
+  backup
+    .command('new-key')
+    .description('write a new key for backup.encryption_key_file')
+    .argument('<file>', 'the new key file')
+    .action(async (file: string) => (await encryption()).writeNewKey(file))
+
+  backup
+    .command('encrypt')
+    .description('encrypt all that the store has from before the present key; run it as the user of the node')
+    .option('--config <file>', "a node's configuration, which names the store and the key file")
+    .option('--set <key=value>', 'override a key, as the node itself does; may be repeated', listOption, [])
+    .action(async (options: EncryptOptions) => {
+      if (!(await (await encryption()).encryptStore(options, init.directory))) process.exitCode = 1
+    })
 
   backup
     .command('restore-all')

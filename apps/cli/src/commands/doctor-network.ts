@@ -3,24 +3,26 @@ import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createOperatorToken, OPERATOR_PURPOSE } from '@dbcluster/auth'
-import { checkStoreIdentity, DirectoryStore, probeStore, S3Store } from '@dbcluster/backup'
+import {
+  type BackupStore,
+  checkStoreIdentity,
+  DirectoryStore,
+  EncryptedStore,
+  probeStore,
+  readBackupKeys,
+  S3Store,
+} from '@dbcluster/backup'
 import { createLibp2pTransport } from '@dbcluster/client/libp2p'
 import type { NodeConfig } from '@dbcluster/config'
 import { isDbClusterError, type Logger, toDbClusterError } from '@dbcluster/protocol'
 import { deriveKey, loadOrCreateKeys, type NetworkKeys, readIdentity, readSecretFile } from '@dbcluster/runtime'
 import { checkWritable, type Finding, failure } from './doctor-machine.js'
+import { onWarnings } from './warnings.js'
 
 /* The checks of `dbcluster doctor` for what a node shares with others. They contact only what the configuration names. */
 
 const ANSWER_MS = 10_000
 const STORE_MS = 30_000
-
-/** A logger that keeps its warnings. */
-const listener = (warnings: string[] = []): Logger => ({
-  warn: (message) => void warnings.push(message),
-  ...{ error() {}, info() {}, debug() {} },
-  child: () => listener(warnings),
-})
 
 interface Membership {
   /** The bootstrap peers, without this node. */
@@ -43,7 +45,10 @@ const readMembership = async ({ node, network, discovery }: NodeConfig, logger: 
 /** Whether the node has the keys that its start needs. */
 export const checkKeys = async (config: NodeConfig): Promise<Finding> => {
   const warnings: string[] = []
-  const { keys } = await readMembership(config, listener(warnings))
+  const { keys } = await readMembership(
+    config,
+    onWarnings((message) => warnings.push(message)),
+  )
   const { certFile, keyFile } = config.http?.tls ?? {}
   const named = [certFile, keyFile, ...config.auth.jwt.map((issuer) => issuer.keyFile)].filter(
     (path) => path !== undefined,
@@ -66,7 +71,7 @@ export const checkKeys = async (config: NodeConfig): Promise<Finding> => {
 /** Whether each bootstrap peer answers, with the same keys and about the same time. */
 export const checkPeers = async (config: NodeConfig, signal: AbortSignal): Promise<Finding> => {
   if (config.discovery.bootstrapPeers.length === 0) return NO_PEERS
-  const { others, keys } = await readMembership(config, listener()).catch(() => ({
+  const { others, keys } = await readMembership(config, onWarnings()).catch(() => ({
     others: undefined,
     keys: undefined,
   }))
@@ -143,7 +148,7 @@ const checkPeer = async (
   }
 }
 
-/** Whether the store has the identity that the node remembers, and takes a small entry. */
+/** Whether the store has the identity that the node remembers, needs no other keys than its own, and takes a small entry. */
 export const checkBackupStore = async ({ backup, node }: NodeConfig, signal: AbortSignal): Promise<Finding> => {
   if (backup === undefined)
     return {
@@ -152,18 +157,32 @@ export const checkBackupStore = async ({ backup, node }: NodeConfig, signal: Abo
       hint: 'set backup.directory or backup.s3_bucket',
     }
   const inTime = AbortSignal.any([signal, AbortSignal.timeout(STORE_MS)])
+  const components = { readSecretFile, logger: onWarnings() }
+  const keys = backup.encryption && (await readBackupKeys(backup.encryption.keyFile, components))
+  const checkMarks = async (store: BackupStore): Promise<void> => {
+    await checkStoreIdentity(store, node.dataDir, inTime)
+    await new EncryptedStore(store, { keys }).checkKeys(inTime)
+  }
+  const withKey = (finding: Finding): Finding =>
+    keys === undefined || finding.status === 'failed'
+      ? finding
+      : { ...finding, message: `${finding.message}; the node encrypts with the key ${keys[0].id}` }
   if ('directory' in backup.store) {
-    await checkStoreIdentity(new DirectoryStore(backup.store.directory), node.dataDir, inTime)
+    await checkMarks(new DirectoryStore(backup.store.directory))
     // Not through the store: folders that it made for another user would lock the node out.
-    return checkWritable(backup.store.directory, 'backup.directory')
+    return withKey(await checkWritable(backup.store.directory, 'backup.directory'))
   }
   const { s3 } = backup.store
   const file = s3.secretAccessKeyFile ?? ''
-  const secretAccessKey = s3.secretAccessKey ?? (await readSecretFile(file, listener()))?.trim()
+  const secretAccessKey = s3.secretAccessKey ?? (await readSecretFile(file, onWarnings()))?.trim()
   if (secretAccessKey === undefined)
     return { status: 'failed', message: `there is no file ${file}`, hint: 'correct backup.s3_secret_access_key_file' }
   const store = new S3Store({ ...s3, secretAccessKey })
-  await checkStoreIdentity(store, node.dataDir, inTime)
+  await checkMarks(store)
+  return withKey(await checkBucket(store, inTime))
+}
+
+const checkBucket = async (store: S3Store, inTime: AbortSignal): Promise<Finding> => {
   await probeStore(store, inTime)
   const { hasVersions, hasObjectLock } = await store.protection(inTime)
   if (hasObjectLock)
