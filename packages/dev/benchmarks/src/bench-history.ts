@@ -86,7 +86,7 @@ export const benchHistory = async (
       '',
       markdownTable(HEADER, rows, 0),
       '',
-      `The store has ${segments.count} segments, with ${(segments.bytes / inserted).toFixed(1)} bytes for each write. A restore had all ${inserted} rows.`,
+      `The store has ${segments.count} segments and packs, with ${(segments.bytes / inserted).toFixed(1)} bytes for each write. A restore had all ${inserted} rows.`,
       '',
     ].join('\n')
   } finally {
@@ -144,7 +144,9 @@ const rowOf = (connections: number, pairs: readonly Pair[]): readonly string[] =
 }
 
 const segmentsIn = async (store: string): Promise<{ readonly count: number; readonly bytes: number }> => {
-  const paths = (await readdir(store, { recursive: true })).filter((path) => /(?:^|\/)history\/.*\.gz$/.test(path))
+  const paths = (await readdir(store, { recursive: true })).filter((path) =>
+    /^(?:history\/.*\.gz|packs\/.*\.pack)$/.test(path),
+  )
   const sizes = await Promise.all(paths.map(async (path) => (await stat(join(store, path))).size))
   return { count: paths.length, bytes: sizes.reduce((sum, size) => sum + size, 0) }
 }

@@ -14,6 +14,7 @@ import { benchQuery } from './bench-query.js'
 import { benchScale } from './bench-scale.js'
 import { benchSize } from './bench-size.js'
 import { benchSql } from './bench-sql.js'
+import { benchStore, STORE_OPTIONS, STORE_USAGE } from './bench-store.js'
 import { benchThroughput } from './bench-throughput.js'
 import { benchTls } from './bench-tls.js'
 import { benchTransfers } from './bench-transfers.js'
@@ -48,6 +49,11 @@ const BENCHMARKS = {
   migrate: { run: benchMigrate, runs: 1_000, what: 'a migration of so many sleeping databases, killed and run again' },
   branch: { run: benchBranch, runs: 20, what: 'from asking for a branch of 1 MB to its first acknowledged write' },
   history: { run: benchHistory, runs: 7, what: 'inserts with a history beside inserts without a store' },
+  store: {
+    run: benchStore,
+    runs: 8,
+    what: 'requests to a bucket, and a day of history in a far one, with the targets',
+  },
   failover: {
     run: benchFailover,
     runs: 20,
@@ -81,6 +87,8 @@ ${MANY_USAGE}
 ${SIZE_USAGE}
 
 ${LARGE_USAGE}
+
+${STORE_USAGE}
 
 Of crowd:
   --databases N     the same as --runs
@@ -130,6 +138,7 @@ const main = async (): Promise<void> => {
       ...MANY_OPTIONS,
       ...SIZE_OPTIONS,
       ...LARGE_OPTIONS,
+      ...STORE_OPTIONS,
     },
     allowPositionals: true,
   })

@@ -1,0 +1,86 @@
+import { setTimeout as pause } from 'node:timers/promises'
+import { eventually, type TestCluster } from '@dbcluster/testkit'
+import { progress } from '../many/progress.js'
+import { inGroups, startOurs } from '../throughput/clusters.js'
+import type { Bucket, BucketServer } from './bucket.js'
+
+/** The defaults of `backup.history_interval` and `backup.merge_interval`. */
+export const INTERVALS = { historyMs: 2_000, mergeMs: 900_000 } as const
+/** A node cleans the store within two minutes of its start, and then not for six hours. */
+const FIRST_CLEANING_MS = 130_000
+/** Longer than all nodes take to check a database that has fallen asleep. */
+const WAKE_MERGE_MS = 40_000
+
+export const SCHEMA = 'CREATE TABLE events (id INTEGER PRIMARY KEY, kind TEXT, amount INTEGER)'
+export const INSERT = "INSERT INTO events (kind, amount) VALUES ('order', 42)"
+
+/** Three nodes that store their backups in a bucket. */
+export const startWithBucket = (bucket: Bucket, sets: readonly string[] = []): Promise<TestCluster> =>
+  startOurs({ gateway: false, databasesMax: 70, sets: [...bucket.sets, ...sets] }, undefined)
+
+/** Resolves when the store has an image with the table. */
+export const createWithImage = async (cluster: TestCluster, database: string): Promise<void> => {
+  await eventually(`${database} exists`, () =>
+    cluster.ask(0, { op: 'execute', database, statement: { sql: SCHEMA.replace('TABLE', 'TABLE IF NOT EXISTS') } }),
+  )
+  const hasImage = async (): Promise<boolean> =>
+    (await cluster.ask(0, { op: 'backupsOf', database })).backups.at(-1)?.empty !== true &&
+    (await cluster.client().backups.create(database)).backup.image === true
+  await eventually(`${database} has an image`, hasImage, { everyMs: 500 })
+}
+
+/** The billed requests over two merges, of databases that each get a write in each interval. Both intervals are divided by `scale`. */
+export const busyRequests = async (server: BucketServer, count: number, scale: number): Promise<number> => {
+  const [historyMs, mergeMs] = [Math.round(INTERVALS.historyMs / scale), Math.round(INTERVALS.mergeMs / scale)]
+  const bucket = await server.create(`busy-${count}`)
+  const sets = [`backup.history_interval=${historyMs}ms`, `backup.merge_interval=${mergeMs}ms`]
+  await using cluster = await startWithBucket(bucket, sets)
+  const started = pause(FIRST_CLEANING_MS)
+  const databases = Array.from({ length: count }, (_, at) => `busy${at}`)
+  await inGroups(databases, (database) => createWithImage(cluster, database))
+  let [isWriting, writes] = [true, 0]
+  const writers = databases.map(async (database, at) => {
+    await pause((historyMs * at) / count)
+    while (isWriting) {
+      const written = cluster
+        .ask(at % 3, { op: 'execute', database, statement: { sql: INSERT } })
+        .then(() => (writes += 1))
+      await Promise.all([written.catch(() => undefined), pause(historyMs)])
+    }
+  })
+  await Promise.all([started, pause(10 * historyMs)])
+  progress(`${count} busy databases: counting for ${(2 * mergeMs) / 1_000} s`)
+  const before = { billed: bucket.billed, writes }
+  await pause(2 * mergeMs)
+  const billed = bucket.billed - before.billed
+  progress(`${count} busy databases: ${billed} requests for ${writes - before.writes} writes`)
+  isWriting = false
+  await Promise.all(writers)
+  return billed
+}
+
+/** What a wake, a write and a sleep add to the billed requests of an idle network, with the merge that follows. */
+export const wakeRequests = async (server: BucketServer, cycles: number): Promise<number> => {
+  const bucket = await server.create('wakes')
+  const sets = [`backup.merge_interval=${WAKE_MERGE_MS}ms`]
+  await using cluster = await startWithBucket(bucket, sets)
+  const database = 'sleeper'
+  await createWithImage(cluster, database)
+  await cluster.ask(0, { op: 'hibernate', database })
+  await pause(FIRST_CLEANING_MS)
+  const countDuring = async (work: () => Promise<void>): Promise<number> => {
+    const before = bucket.billed
+    for (let cycle = 0; cycle < cycles; cycle += 1) await Promise.all([work(), pause(WAKE_MERGE_MS)])
+    await pause(WAKE_MERGE_MS)
+    return bucket.billed - before
+  }
+  const withoutWakes = await countDuring(async () => undefined)
+  const withWakes = await countDuring(async () => {
+    await cluster.ask(0, { op: 'execute', database, statement: { sql: INSERT } })
+    // The write and the sleep then go into different packs.
+    await pause(2 * INTERVALS.historyMs)
+    await cluster.ask(0, { op: 'hibernate', database })
+  })
+  progress(`${cycles} wakes: ${withWakes} requests, and ${withoutWakes} in the same time without them`)
+  return (withWakes - withoutWakes) / cycles
+}
