@@ -1,7 +1,6 @@
-import { randomBytes } from 'node:crypto'
 import { setMaxListeners } from 'node:events'
 import { mkdir, rm } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { dirname } from 'node:path'
 import { type BackupInfo, DbClusterError, type HistoryPosition, toDbClusterError } from '@dbcluster/protocol'
 import type { BackupsComponents, BackupsInit, BackupsStatus } from './backups-components.js'
 import { BackupCatalog, type SavedBackup } from './catalog/backup-catalog.js'
@@ -240,16 +239,8 @@ export class Backups {
     { signal, onProgress }: { readonly signal: AbortSignal; readonly onProgress: (bytes: number) => void },
   ): Promise<{ readonly backups: readonly Backup[]; readonly damages: readonly Damage[] }> {
     const backups = await this.list(database, signal)
-    const open = async (backup: Backup): Promise<void> => {
-      const file = join(this.#init.directory, `${randomBytes(8).toString('hex')}.sqlite`)
-      try {
-        await this.fetch(backup, file, signal)
-        await this.#components.checkCopy(file, signal)
-      } finally {
-        await rm(file, { force: true })
-      }
-    }
-    const damages = await checkBackups(backups, { catalog: this.catalog(), open, onProgress }, signal)
+    const init = { ...this.#components, catalog: this.catalog(), directory: this.#init.directory, onProgress }
+    const damages = await checkBackups(backups, { ...init, fetch: (...given) => this.fetch(...given) }, signal)
     return { backups, damages }
   }
 

@@ -1,3 +1,6 @@
+import { randomBytes } from 'node:crypto'
+import { rm } from 'node:fs/promises'
+import { join } from 'node:path'
 import { type ErrorCode, toDbClusterError } from '@dbcluster/protocol'
 import type { BackupCatalog } from './catalog/backup-catalog.js'
 import type { Backup } from './catalog/listing.js'
@@ -11,8 +14,12 @@ export interface Damage {
 /** What backups are checked with. */
 export interface CheckInit {
   readonly catalog: BackupCatalog
-  /** Fetches a backup and checks it as a database. @throws DbClusterError `BACKUP_DAMAGED`, `FILE_INVALID`, `DISK_FULL` */
-  readonly open: (backup: Backup, signal: AbortSignal) => Promise<void>
+  /** For the file of the last backup. */
+  readonly directory: string
+  /** Writes a backup to a new file. @throws DbClusterError `BACKUP_DAMAGED`, `DISK_FULL` */
+  fetch(backup: Backup, file: string, signal: AbortSignal): Promise<unknown>
+  /** @throws DbClusterError `FILE_INVALID` */
+  checkCopy(file: string, signal: AbortSignal): Promise<void>
   /** Told before each backup how many bytes of the store have been read. */
   readonly onProgress: (storedBytes: number) => void
 }
@@ -35,7 +42,7 @@ export const checkBackups = async (
   for (const backup of backups) {
     init.onProgress(storedBytes)
     try {
-      if (backup === backups.at(-1)) await init.open(backup, signal)
+      if (backup === backups.at(-1)) await open(backup, init, signal)
       else await init.catalog.verify(backup, signal)
     } catch (thrown) {
       const { code, message } = toDbClusterError(thrown)
@@ -45,4 +52,14 @@ export const checkBackups = async (
     storedBytes += backup.storedBytes
   }
   return damages
+}
+
+const open = async (backup: Backup, init: CheckInit, signal: AbortSignal): Promise<void> => {
+  const file = join(init.directory, `${randomBytes(8).toString('hex')}.sqlite`)
+  try {
+    await init.fetch(backup, file, signal)
+    await init.checkCopy(file, signal)
+  } finally {
+    await rm(file, { force: true })
+  }
 }

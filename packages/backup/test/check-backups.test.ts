@@ -24,9 +24,10 @@ beforeEach(async () => {
 })
 afterEach(() => rm(folder, { recursive: true }))
 
-const check = async (open: CheckInit['open'] = async () => undefined) => {
+const check = async (fetch: CheckInit['fetch'] = async () => undefined) => {
   const backups = await catalog.list(undefined, signal)
-  const damages = await checkBackups(backups, { catalog, open, onProgress: () => undefined }, signal)
+  const init = { catalog, fetch, directory: folder, checkCopy: async () => undefined, onProgress: () => undefined }
+  const damages = await checkBackups(backups, init, signal)
   return damages.map(({ backup, reason }) => [backup.takenAtMs, reason])
 }
 

@@ -105,6 +105,30 @@ test('to delete a missing key is no error where the store answers 404; a missing
   for (const call of [CALLS.delete, CALLS.read]) await expect(call()).rejects.toThrow('NoSuchBucket')
 })
 
+test('many entries are deleted one by one where the store lacks DeleteObjects; an entry that it keeps is an error', async () => {
+  const deleted: unknown[] = []
+  answer = (request, response, body) => {
+    if (request.method === 'POST') return response.writeHead(501).end(refusal('NotImplemented'))
+    deleted.push(request.url)
+    return likeS3(request, response, body)
+  }
+  await store.deleteAll(['a', 'b'], signal)
+  expect(deleted.sort()).toEqual(['/box/a', '/box/b'])
+  answer = (_, response) => response.end(`<DeleteResult>${refusal('AccessDenied')}</DeleteResult>`)
+  await expect(store.deleteAll(['a'], signal)).rejects.toThrow('AccessDenied')
+})
+
+test('requests are counted by their kind, with their repetitions', async () => {
+  const before = store.requests
+  answer = (_, response) => {
+    answer = likeS3
+    response.writeHead(503).end(refusal('SlowDown'))
+  }
+  for (const call of Object.values(CALLS)) await call()
+  const added = Object.entries(store.requests).map(([kind, count]) => [kind, count - before[kind as 'put']])
+  expect(Object.fromEntries(added)).toEqual({ put: 6, get: 1, list: 1, delete: 1 })
+})
+
 test('each upload has its checksum and the session token, and both are signed', async () => {
   const seen: unknown[] = []
   answer = (request, response, body) => {

@@ -33,7 +33,11 @@ describe('metrics of a node', () => {
     metrics.watch({
       ...QUIET_GAUGES,
       databases: () => 7,
-      backups: () => ({ ...QUIET_GAUGES.backups(), history: { lagMs: 2_500, gaps: 1, segments: 9, storedBytes: 800 } }),
+      backups: () => ({
+        ...QUIET_GAUGES.backups(),
+        history: { lagMs: 2_500, gaps: 1, segments: 9, storedBytes: 800 },
+        requests: { put: 4, list: 3, get: 0, delete: 1 },
+      }),
       health: () => ({ unavailable: 1, replicasMissing: 4 }),
       sizes: async () => new Map([['demo_users', 4_096]]),
       disk: async () => ({ free: 10, size: 100 }),
@@ -60,6 +64,7 @@ describe('metrics of a node', () => {
     expect(lines).toEqual(
       expect.arrayContaining([
         'dbcluster_node_history_lag_seconds 2.5',
+        'dbcluster_node_backup_store_requests_total{kind="list"} 3',
         'dbcluster_node_history_gaps_total 1',
         'dbcluster_node_history_segments_total 9',
         'dbcluster_node_history_stored_bytes_total 800',

@@ -1,5 +1,5 @@
 /** Three nodes of release 0.3.0 are upgraded one at a time, while its SDK and its gateway write (invariant I14). The tests follow one another. */
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -128,6 +128,9 @@ test('the database and its history have each acknowledged write once, and no mes
     expect(new Set(rows).size).toBe(rows.length)
     expect(writers.acknowledged.filter((n) => !rows.includes(n))).toEqual([])
   }
+  // The history has gone on in packs, and has no gap.
+  expect(readdirSync(store)).toEqual(expect.arrayContaining(['history', 'packs']))
+  expect(await client.backups.check('busy')).toMatchObject({ damaged: [], gaps: [] })
   const lines = [...cluster.nodes, cluster.gateway].flatMap(({ output }) => output.split('\n'))
   expect(lines.filter((line) => /Ignored an invalid|message was refused|Refused a node|banned/i.test(line))).toEqual([])
 })

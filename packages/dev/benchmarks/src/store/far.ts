@@ -1,4 +1,5 @@
 import { runJob } from '@dbcluster/client'
+import type { HistoryPage } from '@dbcluster/protocol'
 import type { TestCluster } from '@dbcluster/testkit'
 import { progress } from '../many/progress.js'
 import type { BucketServer } from './bucket.js'
@@ -12,7 +13,12 @@ const WORKS = {
   search: async (cluster: TestCluster, database: string): Promise<void> => {
     let [cursor, found]: [string | null | undefined, number] = [undefined, 0]
     while (cursor !== null) {
-      const page = await cluster.ask(0, { op: 'history', database, match: 'CREATE TABLE', ...(cursor && { cursor }) })
+      const page: HistoryPage = await cluster.ask(0, {
+        op: 'history',
+        database,
+        match: 'CREATE TABLE',
+        ...(cursor && { cursor }),
+      })
       found += page.entries.length
       cursor = page.cursor
     }

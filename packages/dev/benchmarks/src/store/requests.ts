@@ -25,7 +25,7 @@ export const createWithImage = async (cluster: TestCluster, database: string): P
   )
   const hasImage = async (): Promise<boolean> =>
     (await cluster.ask(0, { op: 'backupsOf', database })).backups.at(-1)?.empty !== true &&
-    (await cluster.client().backups.create(database)).backup.image === true
+    (await cluster.client().backups.create(database)).backup?.image === true
   await eventually(`${database} has an image`, hasImage, { everyMs: 500 })
 }
 
