@@ -67,6 +67,8 @@ export class Backups {
     })
     this.#history = createNodeHistory(init, components, {
       catalog: shared.catalog,
+      // A copy of a store has its identity.
+      storeName: () => `${this.#knownStore?.status?.ids[0]} ${init.store.place}`,
       signal: this.#ending.signal,
       firstImageSettled: (database) => this.#firstImages.settled(database),
       takeImage: async (database, signal) =>

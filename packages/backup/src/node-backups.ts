@@ -26,6 +26,7 @@ import { openBackupStore, readBackupKeys, type StoreComponents, type StoreSettin
 
 /** A share can be unmounted at any moment. A bucket cannot, and each request to it has a price. */
 const BUCKET_TRUST_MS = 60_000
+const DIRECTORY_KEYS_TRUST_MS = 1_000
 
 /** The settings of a node's backups. */
 export interface NodeBackupsInit extends Pick<BackupsInit, 'intervalMs' | 'keepMs' | 'history'> {
@@ -110,6 +111,7 @@ export const createNodeBackups = async (
   const encrypted = new EncryptedStore(await openBackupStore(store, components), {
     keys: encryption && (await readBackupKeys(encryption.keyFile, components)),
     isStrict: encryption?.isStrict,
+    trustMs: 'directory' in store ? DIRECTORY_KEYS_TRUST_MS : BUCKET_TRUST_MS,
     mayEncrypt: () => (coordinator.level ?? ENCRYPTION_LEVEL) >= ENCRYPTION_LEVEL,
   })
   return new Backups(

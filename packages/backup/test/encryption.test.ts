@@ -89,7 +89,10 @@ test('entries from before the key are read, unless the store is strict', async (
   const raw = new MemoryStore()
   await put(raw, Buffer.from('plain'))
   expect(String(await get(new EncryptedStore(raw, { keys: oldKeys })))).toBe('plain')
-  await expect(get(new EncryptedStore(raw, { keys: oldKeys, isStrict: true }))).rejects.toThrow('without encryption')
+  await expect(get(new EncryptedStore(raw, { keys: oldKeys, isStrict: true }))).rejects.toMatchObject({
+    code: 'BACKUP_DAMAGED',
+    message: expect.stringContaining('is not encrypted'),
+  })
 })
 
 test('nothing is written while a node could not read it', async () => {
@@ -117,6 +120,38 @@ describe('a key file', () => {
   ])('that is wrong is refused without being quoted (%#)', (text, message) =>
     expect(parseBackupKeys(text, 'backup.key')).rejects.toMatchObject({ code: 'KEY_INVALID', message }),
   )
+})
+
+test('encryptAll leaves a store alone in which no node has used a key', async () => {
+  const raw = new MemoryStore()
+  await put(raw, Buffer.from('plain'))
+  await expect(encryptAll(raw, oldKeys, { signal })).rejects.toThrow('no node has used a key')
+  expect(String(await get(raw))).toBe('plain')
+})
+
+test('encryptAll does not bring back what a purge deletes meanwhile', async () => {
+  const raw = new MemoryStore()
+  const net = new HistoryNetwork(raw)
+  for (const waitMs of [2_000, HOUR_MS, HOUR_MS]) {
+    net.write()
+    await net.tick(waitMs)
+  }
+  net.store = new EncryptedStore(raw, { keys: oldKeys })
+  for (const id of [0, 1, 2]) net.start(id)
+  await put(net.store, Buffer.from('marks the store'))
+  const upload = raw.put.bind(raw)
+  raw.put = async (key, content) => {
+    const chunks = []
+    for await (const chunk of content) chunks.push(chunk)
+    if (key.startsWith('history/')) {
+      raw.put = upload
+      await net.node().purgeHistory(DATABASE, signal)
+    }
+    raw.entries.set(key, Buffer.concat(chunks))
+  }
+  await encryptAll(raw, oldKeys, { signal })
+  expect([raw.keys('.purged').length, await raw.list('history')]).toEqual([1, []])
+  rmSync(net.folder, { recursive: true })
 })
 
 test('after encryptAll, the new key alone restores each moment from before any key, and from the old one', async () => {

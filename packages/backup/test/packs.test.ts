@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals'
 import { restorableFrom } from '../src/restorable.js'
 import { DATABASE, HOUR_MS, NETWORK, signal } from './support/backup-node.js'
 import { useHistoryWorld } from './support/history-world.js'
-import { type StoreCall, storeIsDown } from './support/memory-store.js'
+import { MemoryStore, type StoreCall, storeIsDown } from './support/memory-store.js'
 
 const world = useHistoryWorld()
 const { ranges, restored } = world
@@ -35,6 +35,15 @@ const begin = async () => {
   await writeBoth()
   await world.net.pass(MERGE_MS)
   return world.net
+}
+
+/** All writes of the database, as a follower's node finds them. */
+const search = async () => {
+  const backups = await world.net.node(1).list(DATABASE, signal)
+  const describe = () => [{ sql: 'a write' } as never]
+  return world.net
+    .node(1)
+    .historyReader.page({ network: NETWORK, database: DATABASE, backups, limit: 99, describe }, signal)
 }
 
 /** Runs an action in the middle of the first call that matches. */
@@ -98,6 +107,17 @@ describe('requests', () => {
     expect(await clean()).toHaveLength(1)
   })
 
+  test('after a refused pack are no listings', async () => {
+    await begin()
+    during(
+      () => true,
+      () => Promise.reject(storeIsDown()),
+    )
+    const checks = [await writeBoth()]
+    expect(await callsOf(async () => checks.push(await writeBoth()))).toEqual(['put packs'])
+    for (const check of checks) await check()
+  })
+
   test('of a large segment are its own', async () => {
     const net = await begin()
     net.write({ bytes: 300_000 })
@@ -113,6 +133,31 @@ test('reports let followers cut what the store has, without a listing', async ()
   net.write()
   net.snapshot()
   expect(net.database().replicas.map(({ firstIndex }) => firstIndex)).toEqual(Array(3).fill(net.database().lastIndex))
+})
+
+test('a report of a node with another store is ignored, so nodes can move to a new store one by one', async () => {
+  const net = await begin()
+  net.store = Object.assign(new MemoryStore(), { place: 'elsewhere' })
+  for (const id of [2, 1, 0]) {
+    net.stop(id)
+    net.start(id)
+    for (let round = 0; round < 3; round += 1) await writeBoth()
+  }
+  expect(await restored()).toBe(net.database().contentAt())
+})
+
+test('a pack and a large segment that arrive during a search are no gap', async () => {
+  const net = await begin()
+  during(
+    ({ method, key }) => method === 'list' && key.startsWith('history/'),
+    async () => {
+      for (const bytes of [4, 300_000]) {
+        net.write({ bytes })
+        await net.tick()
+      }
+    },
+  )
+  expect(await search()).toMatchObject({ gaps: [], entries: { length: 4 } })
 })
 
 test('a history goes on over the rise of the level', async () => {
@@ -237,37 +282,46 @@ describe('a purge', () => {
     }
   })
 
-  test('is completed by a merge that had read the packs before it', async () => {
-    const net = await begin()
-    await writeBoth()
-    net.sleep()
-    await net.tick()
-    during(
-      ({ method, key }) => method === 'put' && key.startsWith('history/') && key.includes(DATABASE),
-      () => net.node(2).purgeHistory(DATABASE, signal),
-    )
-    net.nowMs += MERGE_MS
-    await net.node(0).shipDue()
-    expect([world.store.keys('.purged').length, ranges()]).toEqual([1, []])
-  })
+  test.each(['succeeds', 'fails'])(
+    'is completed after a merge that had read the packs before it, and %s',
+    async (outcome) => {
+      const net = await begin()
+      await writeBoth()
+      net.sleep()
+      await net.tick()
+      during(
+        ({ method, key }) => method === 'put' && key.startsWith('history/') && key.includes(DATABASE),
+        async () => {
+          await net.node(2).purgeHistory(DATABASE, signal)
+          if (outcome === 'fails')
+            during(
+              ({ method }) => method === 'delete',
+              () => Promise.reject(storeIsDown()),
+            )
+        },
+      )
+      net.nowMs += MERGE_MS
+      await net.node(0).shipDue()
+      expect([world.store.keys('.purged').length, (await search()).entries]).toEqual([1, []])
+      if (outcome === 'fails') await net.tick(MERGE_MS)
+      expect(ranges()).toEqual([])
+    },
+  )
 
-  test('binds a node that missed its report: readers skip what that stores, and its merge drops it', async () => {
-    const net = await begin()
-    net.write()
-    net.sleep()
-    net.losesReport = () => true
-    await net.node(2).purgeHistory(DATABASE, signal)
-    await net.tick()
-    expect(ranges()).toHaveLength(1)
-    const backups = await net.node().list(DATABASE, signal)
-    const describe = () => [{ sql: 'purged' } as never]
-    const page = await net
-      .node(1)
-      .historyReader.page({ network: NETWORK, database: DATABASE, backups, limit: 9, describe }, signal)
-    expect(page.entries).toEqual([])
-    await net.tick(MERGE_MS)
-    expect(ranges()).toEqual([])
-  })
+  test.each([4, 300_000])(
+    'binds a node that missed its report: readers skip its %i bytes, and its merge drops them',
+    async (bytes) => {
+      const net = await begin()
+      net.write({ bytes })
+      net.sleep()
+      net.losesReport = () => true
+      await net.node(2).purgeHistory(DATABASE, signal)
+      await net.tick()
+      expect([ranges().length, (await search()).entries]).toEqual([1, []])
+      await net.tick(MERGE_MS)
+      expect(ranges()).toEqual([])
+    },
+  )
 
   test('binds a node that was cut off for longer at once', async () => {
     const net = await begin()

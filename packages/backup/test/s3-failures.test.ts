@@ -77,6 +77,18 @@ test('a download that breaks off in the middle is repeated', async () => {
   expect(await CALLS.read()).toBe(42)
 })
 
+test('an object that is replaced between two of its pieces is no mixture of both', async () => {
+  let pieces = 0
+  answer = (_, response) => {
+    response.writeHead(206, { 'content-range': `bytes ${pieces}-${pieces}/2`, etag: `"${pieces}"` }).end('4')
+    pieces += 1
+  }
+  await expect(CALLS.read()).rejects.toMatchObject({
+    code: 'BACKUP_STORE_FAILED',
+    message: expect.stringContaining('replaced'),
+  })
+})
+
 test('an upload whose parts were joined is complete, also if that answer was lost', async () => {
   let joins = 0
   answer = (request, response, body) => {

@@ -63,4 +63,11 @@ const HistoryReportSchema = Type.Object(
 export type HistoryReport = Static<typeof HistoryReportSchema>
 
 /** A request on {@link HISTORY_REPORT_PROTOCOL}. The empty response says that the receiver stores none of those entries any more. */
-export const HistoryReportsSchema = Type.Array(HistoryReportSchema, { maxItems: HISTORY_REPORTS_MAX })
+export const HistoryReportsSchema = Type.Object(
+  {
+    /** A digest of the place and the identity of the sender's store. A node with another store ignores the reports. */
+    store: id,
+    reports: Type.Array(HistoryReportSchema, { maxItems: HISTORY_REPORTS_MAX }),
+  },
+  CLOSED,
+)

@@ -1,5 +1,5 @@
 import { writeFile } from 'node:fs/promises'
-import { createBackupKey, encryptAll, openBackupStore, readBackupKeys } from '@dbcluster/backup'
+import { checkStoreIdentity, createBackupKey, encryptAll, openBackupStore, readBackupKeys } from '@dbcluster/backup'
 import { loadNodeConfig } from '@dbcluster/config'
 import { DbClusterError } from '@dbcluster/protocol'
 import { readSecretFile } from '@dbcluster/runtime'
@@ -37,7 +37,7 @@ export const encryptStore = async (
   { config: file, set: sets }: EncryptOptions,
   directory: string,
 ): Promise<boolean> => {
-  const { backup } = loadNodeConfig({ file, env: process.env, sets, directory }).config
+  const { backup, node } = loadNodeConfig({ file, env: process.env, sets, directory }).config
   if (backup?.encryption === undefined)
     throw new DbClusterError('CONFIG_INVALID', `the configuration has no ${backup ? 'key' : 'store'} for backups`, {
       hint: 'give --config with the file of a node that has a store and backup.encryption_key_file',
@@ -47,9 +47,10 @@ export const encryptStore = async (
   const store = await openBackupStore(backup.store, components)
   const progress = new ProgressLine(process.stderr)
   const onProgress = (done: number, all: number): void => progress.show(`${done} of ${formatCount(all, 'object')}`)
-  const { rewritten, damaged, keptVersions } = await untilInterrupted((signal) =>
-    encryptAll(store, keys, { signal, onProgress }),
-  ).finally(() => progress.clear())
+  const { rewritten, damaged, keptVersions } = await untilInterrupted(async (signal) => {
+    await checkStoreIdentity(store, node.dataDir, signal)
+    return encryptAll(store, keys, { signal, onProgress })
+  }).finally(() => progress.clear())
   process.stdout.write(`${store.place}: encrypted ${formatCount(rewritten, 'object')} with the key ${keys[0].id}\n`)
   for (const key of damaged) process.stderr.write(`${key} is damaged, and stays as it is\n`)
   if (keptVersions > 0)

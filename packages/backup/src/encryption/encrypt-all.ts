@@ -1,4 +1,9 @@
-import { isDbClusterError } from '@dbcluster/protocol'
+import { DbClusterError, isDbClusterError } from '@dbcluster/protocol'
+import { BackupCatalog } from '../catalog/backup-catalog.js'
+import { DATABASES } from '../catalog/backup-name.js'
+import { readListing } from '../catalog/listing.js'
+import { HistoryStore } from '../history/history-store.js'
+import { enforcePurge } from '../history/write/enforce-purge.js'
 import { type BackupStore, deleteAllIn } from '../store/backup-store.js'
 import { fetchAhead } from '../store/fetch-ahead.js'
 import { DecryptionError, decrypt, peek } from './age.js'
@@ -34,6 +39,12 @@ export const encryptAll = async (
   { signal, onProgress }: Encrypting,
 ): Promise<Encrypted> => {
   const encrypted = new EncryptedStore(store, { keys })
+  await encrypted.checkKeys(signal)
+  // A node marks the store only when all nodes can read encrypted entries.
+  if (!encrypted.isMarked)
+    throw new DbClusterError('BACKUP_STORE_FAILED', `no node has used a key in the backup store ${store.place} yet`, {
+      hint: 'check that the store is mounted. Start the nodes with backup.encryption_key_file, and try again in two minutes',
+    })
   const entries = (await Promise.all(FOLDERS.map((folder) => encrypted.list(folder, signal)))).flat()
   const damaged: string[] = []
   let [done, rewritten, keptVersions] = [0, 0, 0]
@@ -56,6 +67,11 @@ export const encryptAll = async (
   )) {
     done += 1
     onProgress?.(done, entries.length)
+  }
+  // An upload may have brought back what a purge had just deleted.
+  for (const mark of rewritten === 0 ? [] : readListing(await encrypted.list(DATABASES, signal)).purges) {
+    const stores = { catalog: new BackupCatalog(encrypted, mark.network), segments: new HistoryStore(encrypted) }
+    await enforcePurge(stores, mark, { signal })
   }
   const oldMarks = keys.flatMap(({ id }) => (id === keys[0].id ? [] : keyMarkOf(id)))
   if (oldMarks.length > 0) await deleteAllIn(store, oldMarks, signal)

@@ -7,15 +7,16 @@ import type { BackupKey, BackupKeys } from './backup-keys.js'
 
 /** Has a folder for each key that has encrypted an entry. */
 export const KEY_MARKS = 'encryption'
-/** The marks are listed again after this time, and when an entry cannot be decrypted. */
-const TRUST_MS = 5 * 60_000
+const TRUST_MS = 60_000
 
 /** The settings of an {@link EncryptedStore}. */
 export interface EncryptionInit {
   /** Absent: it encrypts nothing, and refuses a store that others encrypt. */
   readonly keys?: BackupKeys | undefined
-  /** Whether an entry that is not encrypted is refused. Anybody who can write to the store could have made it. @default false */
+  /** Whether an entry that is not encrypted counts as damaged. Anybody who can write to the store could have made it. @default false */
   readonly isStrict?: boolean | undefined
+  /** The marks are listed again after this time, and when an entry cannot be decrypted. @default 60_000 */
+  readonly trustMs?: number
   /** Whether all nodes can read encrypted entries. @default they can */
   readonly mayEncrypt?: () => boolean
 }
@@ -55,7 +56,7 @@ export class EncryptedStore implements BackupStore {
     const { keys, isStrict } = this.#init
     const { isEncrypted, content, close } = await peek(this.#store.get(key, signal))
     try {
-      if (!isEncrypted && isStrict === true) throw notEncrypted(this.place, key)
+      if (!isEncrypted && isStrict === true) throw notEncrypted(key)
       yield* isEncrypted ? decrypt(content, keys ?? []) : content
     } catch (error) {
       if (!(error instanceof DecryptionError)) throw error
@@ -92,6 +93,11 @@ export class EncryptedStore implements BackupStore {
     return (await this.#store.eraseDeleted?.(folder, beforeMs, signal)) ?? { count: 0 }
   }
 
+  /** Whether any key has marked the store, as of the last call. */
+  get isMarked(): boolean {
+    return this.#marks.length > 0
+  }
+
   /** Each other call does this first. @throws DbClusterError `BACKUP_STORE_FAILED` if the store needs a key that this one lacks */
   async checkKeys(signal: AbortSignal): Promise<void> {
     if (monotonicMs() < this.#trustedUntilMs) return
@@ -99,7 +105,7 @@ export class EncryptedStore implements BackupStore {
     this.#marks = (await foldersIn(this.#store, KEY_MARKS, signal)).filter((id) => /^[0-9a-f]{16}$/.test(id))
     const missing = this.#marks.filter((mark) => keys?.some(({ id }) => id === mark) !== true)
     if (missing.length > 0) throw lacksKey(this.place, keys, missing)
-    this.#trustedUntilMs = monotonicMs() + TRUST_MS
+    this.#trustedUntilMs = monotonicMs() + (this.#init.trustMs ?? TRUST_MS)
   }
 
   async #mark({ id }: BackupKey, signal: AbortSignal): Promise<void> {
@@ -132,12 +138,11 @@ const lacksKey = (place: string, keys: BackupKeys | undefined, missing: readonly
   )
 }
 
-const notEncrypted = (place: string, key: string): DbClusterError =>
-  refusal(
-    place,
-    `has ${key} without encryption, and backup.encrypted_only is set`,
-    'if it is from before the key, run `dbcluster backup encrypt`. If not, somebody has changed the store: delete that entry',
-  )
+const notEncrypted = (key: string): DbClusterError =>
+  new DbClusterError('BACKUP_DAMAGED', `${key} is not encrypted, and backup.encrypted_only is set`, {
+    hint: 'if it is from before the key, run `dbcluster backup encrypt`. If not, somebody has changed the store',
+    details: { key },
+  })
 
 const tooEarly = (place: string): DbClusterError =>
   refusal(

@@ -15,7 +15,7 @@ import type { ImagesComponents } from './write/images.js'
 const MERGE_INTERVAL_MS = 15 * 60_000
 
 /** What the history needs of a node's backups. */
-interface Shared extends Pick<ImagesComponents, 'firstImageSettled' | 'takeImage'> {
+interface Shared extends Pick<ImagesComponents, 'firstImageSettled' | 'takeImage' | 'storeName'> {
   catalog(): BackupCatalog
   /** Fires when the node stops. */
   readonly signal: AbortSignal
@@ -47,8 +47,10 @@ export const createNodeHistory = (init: BackupsInit, components: BackupsComponen
     intervalMs: history?.mergeIntervalMs ?? MERGE_INTERVAL_MS,
     keepMs: historyKeepMs,
     enforce: async (mark, ending) => {
-      await enforcePurge({ catalog: catalog(), segments }, mark, { signal: ending })
-      await erasePurged(catalog(), mark.database, ending)
+      const purged = await enforcePurge({ catalog: catalog(), segments }, mark, { signal: ending })
+      // If a lock keeps versions, the cleaner reports them.
+      if (purged.segments + purged.backups > 0)
+        await erasePurged(catalog(), mark.database, ending).catch(() => undefined)
     },
   })
   const reader = new HistoryReader(packs, { keepMs: history?.keepMs ?? 0, intervalMs: init.intervalMs, nowMs })

@@ -19,6 +19,13 @@ const UNVERSIONED_TRUST_MS = 6 * 3_600_000
 /** How a store refuses a request that it lacks. */
 const UNKNOWN_REQUEST = [400, 405, 501]
 
+/** A range of an object, and the size and the tag of all of it. */
+interface Piece {
+  readonly bytes: Uint8Array
+  readonly size: number
+  readonly etag?: string | null
+}
+
 /** Backups in a bucket. Objects appear as a whole; parts of an upload that was cut off are never listed. */
 export class S3Store implements BackupStore {
   readonly place: string
@@ -48,8 +55,14 @@ export class S3Store implements BackupStore {
 
   async *get(key: string, signal: AbortSignal): AsyncGenerator<Uint8Array> {
     // In pieces, so that one request is small enough for a time limit, whatever the size of the backup.
+    let first: Piece | undefined
     for (let from = 0, total = 1; from < total; ) {
-      const { bytes, size } = await this.#trying(`read ${key}`, signal, () => this.#read(key, from, signal))
+      const { bytes, size } = await this.#trying(`read ${key}`, signal, async () => {
+        const piece = await this.#read(key, from, signal)
+        first ??= piece
+        if (piece.etag === first.etag && piece.size === first.size) return piece
+        throw new Error('it was replaced between two of its pieces; try again')
+      })
       yield bytes
       from += bytes.length
       total = size
@@ -132,13 +145,14 @@ export class S3Store implements BackupStore {
     return pages
   }
 
-  async #read(key: string, from: number, signal: AbortSignal): Promise<{ bytes: Uint8Array; size: number }> {
+  async #read(key: string, from: number, signal: AbortSignal): Promise<Piece> {
     const headers = { range: `bytes=${from}-${from + PART_BYTES - 1}` }
     try {
       const answer = await this.#client.send({ method: 'GET', path: this.#prefix + key, headers }, signal)
       const { bytes } = answer
       const [, first, size] = /^bytes (\d+)-\d+\/(\d+)$/.exec(answer.headers.get('content-range') ?? '') ?? []
-      if (Number(first) === from && bytes.length > 0) return { bytes, size: Number(size) }
+      if (Number(first) === from && bytes.length > 0)
+        return { bytes, size: Number(size), etag: answer.headers.get('etag') }
       // A store may send everything at once. A page in its place would make a good backup look damaged.
       const isObject = answer.headers.has('etag') && answer.headers.get('content-type')?.includes('html') !== true
       if (from === 0 && answer.status === 200 && isObject) return { bytes, size: bytes.length }

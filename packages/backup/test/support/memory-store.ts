@@ -11,7 +11,7 @@ export interface StoreCall {
 
 /** A store in memory that tests can watch, damage, and make fail. */
 export class MemoryStore implements BackupStore {
-  readonly place = 'memory'
+  place = 'memory'
   readonly entries = new Map<string, Buffer>()
   /** Runs before each call, and may throw. */
   before: (call: StoreCall) => void | Promise<void> = () => undefined

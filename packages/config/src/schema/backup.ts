@@ -43,7 +43,7 @@ export const BackupSection = section(
     encrypted_only: flag({
       default: false,
       description:
-        'Whether entries that are not encrypted are refused. Set it when the store has none from before the key.',
+        'Whether entries that are not encrypted count as damaged. Set it when the store has none from before the key.',
     }),
     interval: duration(60_000, {
       default: '1h',

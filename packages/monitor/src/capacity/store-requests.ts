@@ -11,7 +11,7 @@ const WINDOW_MIN_MS = 30_000
 /** What the backups of a node send by themselves in a day, from `packages/backup/DESIGN.md`. */
 const DAILY = {
   /** The checks of the store's identity and of its keys. */
-  listsOfNode: 24 * (60 + 12),
+  listsOfNode: 2 * 24 * 60,
   /** An image and its surveys, and four more surveys. */
   ofBusyDatabase: { put: 3, list: 60, get: 15, delete: 3 },
   /** Each node cleans a database after each of its images. */

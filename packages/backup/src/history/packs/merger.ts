@@ -17,6 +17,8 @@ import { Runs } from './runs.js'
 const ABANDONED_INTERVALS = 2
 /** A node that was away for longer checks the marks of purges before it stores old writes. */
 const NOTICE_KEEP_MS = 86_400_000
+/** After this time, no node that has missed a purge stores its entries without a listing. */
+const PURGE_SETTLED_MS = 60_000
 
 /** What a merger works with. */
 export interface MergerComponents {
@@ -28,7 +30,7 @@ export interface MergerComponents {
   readonly intervalMs: number
   /** A damaged pack stays so long, because the fault may be that of one read. */
   readonly keepMs: number
-  /** Completes a purge that began during a merge. */
+  /** Deletes what was stored of a database during its purge. */
   enforce(mark: PurgeMark, signal: AbortSignal): Promise<void>
   readonly logger: Logger
   nowMs(): number
@@ -58,6 +60,8 @@ export class Merger {
   readonly #components: MergerComponents
   readonly #merges = new OneAtATime()
   readonly #attempts: Attempts
+  /** The keys of the notices that need no further work here. */
+  #enforced = new Set<string>()
   #isMerging = false
 
   constructor(components: MergerComponents) {
@@ -114,7 +118,7 @@ export class Merger {
         merged += 1
       }
       packs.keepOnly(packer.openFolder)
-      if (merged > 0) await this.#enforceLatePurges(purges, signal)
+      await this.#enforce(merged > 0 ? await this.#notices(signal) : purges, merging)
       const old = purges.filter(({ purgedAtMs }) => nowMs() - purgedAtMs > NOTICE_KEEP_MS)
       if (old.length > 0) await deleteAllIn(packs.store, old.map(noticeKeyOf), signal)
       return dropped
@@ -125,8 +129,8 @@ export class Merger {
     const { packs, packer, network, intervalMs, nowMs } = this.#components
     if (packer.hasClosed(series) || Math.abs(nowMs() - series.beganAtMs) > ABANDONED_INTERVALS * intervalMs) return true
     if (purging === undefined || purging.marks.length === 0) return false
-    const newest = await packs.newest(series, signal)
-    // Another merge is deleting a series whose newest pack is gone, and may be killed before it has finished.
+    const newest = await packs.get(packKeyOf(series.folder, series.packs.at(-1) ?? 0), signal)
+    // If it is gone, another merge is deleting the series, and may be killed before it has finished.
     if (typeof newest === 'string') return true
     return newest.runsIn(historyFolderOf(network())).some(({ name }) => name.first <= purgedIndexOf(name.timeline))
   }
@@ -162,10 +166,22 @@ export class Merger {
   }
 
   /** A purge writes its notice before it lists segments. So either it finds what this merge has written, or this finds the notice. */
-  async #enforceLatePurges(known: readonly PurgeMark[], signal: AbortSignal): Promise<void> {
-    const { packs, network, enforce } = this.#components
-    const knownKeys = new Set(known.map(noticeKeyOf))
-    const keys = (await packs.store.list(noticesFolderOf(network()), signal)).map(({ key }) => key)
-    for (const mark of readPackListing(keys.filter((key) => !knownKeys.has(key))).purges) await enforce(mark, signal)
+  async #notices(signal: AbortSignal): Promise<readonly PurgeMark[]> {
+    const { packs, network } = this.#components
+    return readPackListing((await packs.store.list(noticesFolderOf(network()), signal)).map(({ key }) => key)).purges
+  }
+
+  /** The caller enforces the marks that it has given. */
+  async #enforce(notices: readonly PurgeMark[], { purging, signal }: Merging): Promise<void> {
+    const { enforce, nowMs } = this.#components
+    const given = new Set(purging?.marks.map(noticeKeyOf))
+    this.#enforced = new Set(notices.map(noticeKeyOf).filter((key) => this.#enforced.has(key)))
+    for (const mark of notices) {
+      const key = noticeKeyOf(mark)
+      if (given.has(key) || this.#enforced.has(key)) continue
+      const isSettled = nowMs() - mark.purgedAtMs > PURGE_SETTLED_MS
+      await enforce(mark, signal)
+      if (isSettled) this.#enforced.add(key)
+    }
   }
 }

@@ -58,7 +58,10 @@ export const decodePack = async (key: string, stored: Uint8Array): Promise<Pack>
       return head.segments.flatMap(([of, length]) => {
         end += length
         const name = nameIn(folder, of)
-        return name === undefined ? [] : { name, records: readContent(name, rest.subarray(end - length, end)) }
+        // A part of the pack's buffer would keep all of it in memory.
+        return name === undefined
+          ? []
+          : { name, records: readContent(name, Buffer.from(rest.subarray(end - length, end))) }
       })
     },
   }

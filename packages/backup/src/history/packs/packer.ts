@@ -128,7 +128,7 @@ export class Packer {
     const content = packContentOf(key, segments, series.runs.all)
     const storedBytes = await packs.put(key, content, signal)
     series.packs += 1
-    series.bytes += content.length
+    series.bytes += segments.reduce((sum, { name }) => sum + name.bytes, storedBytes)
     if (series.bytes >= SERIES_MAX.bytes || series.packs >= SERIES_MAX.packs) {
       this.#series = undefined
       this.hasFullSeries = true

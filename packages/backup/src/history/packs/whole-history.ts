@@ -1,5 +1,5 @@
 import type { HistoryRecord } from '@dbcluster/protocol'
-import { purgedIndexOf } from '../../catalog/purge-mark.js'
+import { type PurgeMark, purgedIndexOf } from '../../catalog/purge-mark.js'
 import { fetchAhead } from '../../store/fetch-ahead.js'
 import { entryNotFound } from '../../store/store-errors.js'
 import { byAge, byRange, HistoryStore } from '../history-store.js'
@@ -23,9 +23,15 @@ interface PackedRun {
   readonly packs: readonly string[]
 }
 
+/** What the packs have of a database. */
+interface Packed {
+  readonly runs: readonly PackedRun[]
+  readonly purges: readonly PurgeMark[]
+}
+
 /**
- * Opens the history of a database with all that is still in packs. It lists the packs before any segment, and a merge deletes them last.
- * So it misses nothing that a merge moves meanwhile.
+ * Opens the history of a database with all that is still in packs, and without what a recent purge covers. It lists the packs before any
+ * segment, and a merge deletes them last. So it misses nothing that a merge moves meanwhile.
  * @throws DbClusterError `BACKUP_STORE_FAILED`
  */
 export const openWholeHistory = async (
@@ -33,27 +39,26 @@ export const openWholeHistory = async (
   { networks, database }: { readonly networks: readonly string[]; readonly database: string },
   signal: AbortSignal,
 ): Promise<HistoryStore> => {
-  const runs = await Promise.all(networks.map((network) => findRuns(packs, { network, database }, signal)))
-  return new WholeHistory(packs, runs.flat())
+  const history = new WholeHistory(packs)
+  await Promise.all(networks.map((network) => history.listPacks({ network, database }, signal)))
+  return history
 }
 
 const findRuns = async (
   packs: PackStore,
   { network, database }: Pick<Timeline, 'network' | 'database'>,
   signal: AbortSignal,
-): Promise<readonly PackedRun[]> => {
+): Promise<Packed> => {
   const { series, purges } = await packs.list(network, signal)
-  const found: PackedRun[] = []
+  const runs: PackedRun[] = []
   for await (const [one, newest] of fetchAhead(series, async (of) => [of, await packs.newest(of, signal)] as const)) {
     if (typeof newest === 'string') continue
     for (const { name, parts } of newest.runsIn(historyFolderOf(network, database))) {
-      const purged = purgedIndexOf(name.timeline, purges)
-      if (name.last <= purged) continue
       const numbers = one.packs.filter((number) => (parts >> BigInt(number)) % 2n === 1n)
-      found.push({ name: nameAfter(name, purged), packs: numbers.map((number) => packKeyOf(one.folder, number)) })
+      runs.push({ name, packs: numbers.map((number) => packKeyOf(one.folder, number)) })
     }
   }
-  return found
+  return { runs, purges }
 }
 
 /** The counts may be too high: only the entries would show how many follow the index. */
@@ -66,12 +71,23 @@ const nameAfter = (name: SegmentName, index: number): SegmentName => {
 /** Shows each run as the segment that a merge will make of it. */
 class WholeHistory extends HistoryStore {
   readonly #packs: PackStore
-  readonly #runs: ReadonlyMap<string, PackedRun>
+  /** These two by the key of a segment. */
+  readonly #runs = new Map<string, PackedRun>()
+  /** For a segment that is shown without its purged part: where its entries are. */
+  readonly #sources = new Map<string, SegmentName>()
+  /** By network. */
+  readonly #purges = new Map<string, readonly PurgeMark[]>()
+  #hasListedAgain = false
 
-  constructor(packs: PackStore, runs: readonly PackedRun[]) {
+  constructor(packs: PackStore) {
     super(packs.store)
     this.#packs = packs
-    this.#runs = new Map(runs.map((run) => [segmentKeyOf(run.name), run]))
+  }
+
+  async listPacks(of: Pick<Timeline, 'network' | 'database'>, signal: AbortSignal): Promise<void> {
+    const { runs, purges } = await findRuns(this.#packs, of, signal)
+    for (const run of runs) this.#runs.set(segmentKeyOf(run.name), run)
+    this.#purges.set(of.network, purges)
   }
 
   override async timelines(
@@ -89,12 +105,25 @@ class WholeHistory extends HistoryStore {
 
   override async segments(timeline: Timeline, folder: number, signal: AbortSignal): Promise<readonly SegmentName[]> {
     const packed = this.#namesIn(timelineFolderOf(timeline)).filter(({ first }) => folderIndexOf(first) === folder)
-    return unique([...(await super.segments(timeline, folder, signal)), ...packed], segmentKeyOf).sort(byRange)
+    const purged = purgedIndexOf(timeline, this.#purges.get(timeline.network) ?? [])
+    const kept = [...(await super.segments(timeline, folder, signal)), ...packed].flatMap((source) => {
+      if (source.last <= purged) return []
+      const name = nameAfter(source, purged)
+      if (name !== source) this.#sources.set(segmentKeyOf(name), source)
+      return name
+    })
+    const names = unique(kept, segmentKeyOf).sort(byRange)
+    if (this.#hasListedAgain || !hasHole(names)) return names
+    // A pack and a large segment may have followed each other since the packs were listed.
+    this.#hasListedAgain = true
+    await this.listPacks(timeline, signal)
+    return this.segments(timeline, folder, signal)
   }
 
   override async get(name: SegmentName, signal: AbortSignal): Promise<readonly HistoryRecord[]> {
-    const run = this.#runs.get(segmentKeyOf(name))
-    if (run === undefined) return super.get(name, signal)
+    const source = this.#sources.get(segmentKeyOf(name)) ?? name
+    const run = this.#runs.get(segmentKeyOf(source))
+    if (run === undefined) return (await super.get(source, signal)).filter(({ index }) => index >= name.first)
     const parts: Segment[] = []
     let damaged: string | undefined
     const read = async (key: string) => [key, await this.#packs.get(key, signal)] as const
@@ -130,6 +159,15 @@ const recordsIn = ({ first, last }: SegmentName, parts: readonly Segment[]): rea
     end = Math.max(end, part.name.last)
   }
   return end >= last ? records : undefined
+}
+
+const hasHole = (sorted: readonly SegmentName[]): boolean => {
+  let end = Number.POSITIVE_INFINITY
+  return sorted.some(({ first, last }, at) => {
+    const isBehindHole = first > end + 1
+    end = at === 0 ? last : Math.max(end, last)
+    return isBehindHole
+  })
 }
 
 const unique = <T>(items: readonly T[], keyOf: (item: T) => string): T[] => [

@@ -40,6 +40,8 @@ export interface WriterContext {
   /** Whether all nodes read packs, and report what they store. */
   hasPacks(): boolean
   catalog(): BackupCatalog
+  /** The same on all nodes that share this store. */
+  storeName(): string
   readonly intervalMs: number
   readonly counts: HistoryCounts
   readonly logger: Logger

@@ -25,7 +25,7 @@ export interface KnownComponents extends WriterContext {
  */
 export class KnownHistory {
   readonly subject: Subject
-  /** Whether the store may have changed behind the cursor: by a purge, or by a call whose answer was lost. */
+  /** Whether the store may have changed behind the cursor: by a purge, or by another node that sends no reports. */
   isStale = false
   readonly #components: KnownComponents
   #recovery: number | undefined
@@ -70,7 +70,12 @@ export class KnownHistory {
   /** Lists the store. @param applied the end of the replica's log @throws DbClusterError `BACKUP_STORE_FAILED` */
   async locate(applied: number, signal: AbortSignal): Promise<void> {
     this.isStale = false
-    const end = await findStoredEnd(this.#components, { timeline: this.timeline, applied }, signal)
+    const end = await findStoredEnd(this.#components, { timeline: this.timeline, applied }, signal).catch(
+      (error: unknown) => {
+        this.isStale = true
+        throw error
+      },
+    )
     const known = this.#cursor
     if (known !== undefined && known.index >= end.index) return
     // Another node has stored a segment, or the response to one of ours was lost.

@@ -104,13 +104,9 @@ export class LogTail {
     return records.some(({ outcome }) => outcome !== undefined)
   }
 
-  async #inTurn<T>(task: (put: PutSegment) => Promise<T>, signal: AbortSignal): Promise<T> {
-    try {
-      return await this.#steps.run(() => this.#components.shipper.run(task, signal), signal)
-    } catch (error) {
-      this.known.isStale = true
-      throw error
-    }
+  /** After a failed upload, the same entries are sent again without a listing: a store that throttles needs fewer requests. */
+  #inTurn<T>(task: (put: PutSegment) => Promise<T>, signal: AbortSignal): Promise<T> {
+    return this.#steps.run(() => this.#components.shipper.run(task, signal), signal)
   }
 
   async #step(

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import {
   createChecker,
@@ -34,9 +35,14 @@ export class Reporter {
     await this.#sent
   }
 
-  /** The reports in the request of another node. @throws DbClusterError `INVALID_REQUEST` */
+  /** The reports in the request of another node, if that has the same store. @throws DbClusterError `INVALID_REQUEST` */
   read(payload: Uint8Array): readonly HistoryReport[] {
-    return this.#checker.check(decodeMessage(payload))
+    const { store, reports } = this.#checker.check(decodeMessage(payload))
+    return store === this.#storeDigest() ? reports : []
+  }
+
+  #storeDigest(): string {
+    return createHash('sha256').update(this.#context.storeName()).digest('base64').slice(0, 16)
   }
 
   async #send(): Promise<void> {
@@ -51,10 +57,15 @@ export class Reporter {
       }
     }
     this.#changed.clear()
+    const store = this.#storeDigest()
     const sending = [...byPeer].map(async ([peerId, reports]) => {
       try {
         while (reports.length > 0)
-          await source.report?.(peerId, encodeMessage(reports.splice(0, HISTORY_REPORTS_MAX)), signal)
+          await source.report?.(
+            peerId,
+            encodeMessage({ store, reports: reports.splice(0, HISTORY_REPORTS_MAX) }),
+            signal,
+          )
       } catch (error) {
         logger.debug('A node did not take a report on the history', { peer_id: peerId, error: String(error) })
       }

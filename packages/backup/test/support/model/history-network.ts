@@ -48,13 +48,14 @@ export class HistoryNetwork {
   /** The last generation of each name, and those that have ended. */
   readonly #last = new Map<string, RaftDatabase>()
   readonly #ended: RaftDatabase[] = []
-  readonly #store: BackupStore
+  /** What the next node that starts gets. */
+  store: BackupStore
   /** By the number of a write: the node that has led it, as it ran then. */
   readonly #writers = new Map<number, RunningNode['holds'] | undefined>()
   #written = 0
 
   constructor(store: BackupStore) {
-    this.#store = store
+    this.store = store
     for (const id of [0, 1, 2]) this.start(id)
   }
 
@@ -154,7 +155,7 @@ export class HistoryNetwork {
   /** A node that starts remembers nothing. */
   start(id: number): void {
     const holds = new Map<string, number | undefined>()
-    this.nodes.set(id, { holds, backups: createBackups(this.#store, this.folder, this.#componentsOf(id, holds)) })
+    this.nodes.set(id, { holds, backups: createBackups(this.store, this.folder, this.#componentsOf(id, holds)) })
     for (const database of this.#living()) database.replicaOn(id).applied = database.lastIndex
   }
 

@@ -51,6 +51,7 @@ export const farTimes = async (server: BucketServer): Promise<readonly FarTimes[
     await createWithImage(cluster, database)
     await cluster.ask(0, { op: 'delete', database })
     await createWithImage(cluster, database)
+    await runJob((step) => cluster.ask(0, step), { op: 'backup', database }, {})
     await cluster.ask(0, { op: 'execute', database, statement: { sql: INSERT } })
     await cluster.ask(0, { op: 'shipHistory', database })
     await generateDay(bucket.direct, `${cluster.app}_${database}`)

@@ -24,8 +24,9 @@ export const createWithImage = async (cluster: TestCluster, database: string): P
     cluster.ask(0, { op: 'execute', database, statement: { sql: SCHEMA.replace('TABLE', 'TABLE IF NOT EXISTS') } }),
   )
   const hasImage = async (): Promise<boolean> =>
-    (await cluster.ask(0, { op: 'backupsOf', database })).backups.at(-1)?.empty !== true &&
-    (await cluster.client().backups.create(database)).backup?.image === true
+    (await cluster.ask(0, { op: 'backupsOf', database })).backups.some(
+      ({ image, empty, generation }, _, all) => image && !empty && generation === all.at(-1)?.generation,
+    )
   await eventually(`${database} has an image`, hasImage, { everyMs: 500 })
 }
 
