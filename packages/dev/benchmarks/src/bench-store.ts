@@ -2,19 +2,18 @@ import { markdownTable } from './report.js'
 import { startBucketServer } from './store/bucket.js'
 import { farTimes, LATENCY_MS } from './store/far.js'
 import { busyRequests, wakeRequests } from './store/requests.js'
-import { chosen, positive, refuseOthers } from './throughput/options.js'
+import { chosen, refuseOthers } from './throughput/options.js'
 
 const PARTS = ['busy', 'wake', 'far'] as const
 const BUSY = { few: 6, many: 60 } as const
 const TARGETS = { busyRatio: 1.3, wakeRequests: 4, farRatio: 2, farSeconds: 10 } as const
 
 /** Options of the command line, as `parseArgs` takes them. */
-export const STORE_OPTIONS = { parts: { type: 'string' }, scale: { type: 'string' } } as const
+export const STORE_OPTIONS = { parts: { type: 'string' } } as const
 
 /** Their section of `--help`. */
 export const STORE_USAGE = `Of store, which needs minio; a run is a wake:
-  --parts ${PARTS.join(',')}
-  --scale N         divides the intervals of the history and of merges in the part busy (2)`
+  --parts ${PARTS.join(',')}`
 
 type Row = readonly [what: string, figure: string, base: string, ratio: string, target: string, verdict: string]
 
@@ -26,13 +25,10 @@ export const benchStore = async (
   values: { readonly [K in keyof typeof STORE_OPTIONS]?: string },
 ): Promise<string> => {
   refuseOthers('store', [...Object.keys(STORE_OPTIONS), 'runs', 'rounds'], values)
-  const [parts, scale] = [chosen('parts', PARTS, values.parts), positive('scale', values.scale ?? '2')]
+  const parts = chosen('parts', PARTS, values.parts)
   await using server = await startBucketServer()
   const busy = async (): Promise<Row> => {
-    const [many, few] = await Promise.all([
-      busyRequests(server, BUSY.many, scale),
-      busyRequests(server, BUSY.few, scale),
-    ])
+    const [many, few] = await Promise.all([busyRequests(server, BUSY.many), busyRequests(server, BUSY.few)])
     const what = `billed requests over two merges, ${BUSY.many} busy databases to ${BUSY.few}`
     return [
       what,
@@ -48,9 +44,9 @@ export const benchStore = async (
     const what = 'billed requests of a wake, a write, a sleep and their merge'
     return [what, count.toFixed(1), '', '', `${TARGETS.wakeRequests}`, verdictOf(count <= TARGETS.wakeRequests)]
   }
-  // These parts count and measure no time, so they run side by side.
-  const counting = [...(parts.includes('busy') ? [busy()] : []), ...(parts.includes('wake') ? [wake()] : [])]
-  const rows: Row[] = await Promise.all(counting)
+  const rows: Row[] = []
+  if (parts.includes('busy')) rows.push(await busy())
+  if (parts.includes('wake')) rows.push(await wake())
   for (const { work, nearS, farS } of parts.includes('far') ? await farTimes(server) : []) {
     const isMet = farS / nearS <= TARGETS.farRatio || farS - nearS <= TARGETS.farSeconds
     const [what, target] = [
@@ -60,5 +56,5 @@ export const benchStore = async (
     rows.push([what, farS.toFixed(1), nearS.toFixed(1), (farS / nearS).toFixed(2), target, verdictOf(isMet)])
   }
   const table = markdownTable(['', 'figure', 'base', 'ratio', 'at most', ''], rows)
-  return `# The backup store\n\n${table}\n\nMinIO behind a proxy, three nodes, \`--runs ${runs} --scale ${scale}\`.\n`
+  return `# The backup store\n\n${table}\n\nMinIO behind a proxy, three nodes, \`--runs ${runs}\`.\n`
 }

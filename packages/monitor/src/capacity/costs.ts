@@ -50,8 +50,9 @@ export const costsOf = (figures: Figures): Costs => {
 /** A node without these declines a replica, and the coordinator takes another node. Nothing stops a node from running out of the others. */
 export const DECLINED: ReadonlySet<Resource> = new Set(['places', 'ports'])
 
-/** The disk that a replica of this size takes: its file, a snapshot, and a log that may be as large. */
-export const diskFor = (dataBytes: number): number => FIGURES.replicaDisk.value + 3 * dataBytes
+/** The disk that a replica of this size takes: its file, a snapshot, a log that may be as large, and while it is awake a copy for power cuts. */
+export const diskFor = (dataBytes: number, awakeShare: number): number =>
+  FIGURES.replicaDisk.value + (3 + awakeShare) * dataBytes
 
 /** One value for each resource. */
 export const byResource = <T>(make: (resource: Resource) => T): Record<Resource, T> =>

@@ -33,7 +33,7 @@ export interface PlanInit {
 export const planFor = (wish: CapacityWish, init: PlanInit): CapacityPlan => {
   const { databases, awakeShare = init.figures.awakeShare, sizeBytes } = wish
   const { replicationFactor } = init.settings
-  const replicaDisk = sizeBytes === undefined ? init.figures.replicaDisk : diskFor(sizeBytes)
+  const replicaDisk = sizeBytes === undefined ? init.figures.replicaDisk : diskFor(sizeBytes, awakeShare)
   const costs = costsOf({ ...init.figures, replicaDisk })
   const perReplica = byResource((resource) => costs[resource].replica + awakeShare * costs[resource].awake)
   const offered = offeredBy(init)

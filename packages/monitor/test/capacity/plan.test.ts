@@ -16,7 +16,7 @@ const planOf = (wish: CapacityWish, facts = factsOf(SMALL)): CapacityPlan =>
 describe('a plan', () => {
   test.each([
     [{ databases: 50 }, 3, null],
-    // 80 % of 98 GB hold 1,301 replicas of 60 MB. 15,000 replicas need 12 nodes, and one may be lost.
+    // 80 % of 98 GB hold 1,282 replicas of 61 MB. 15,000 replicas need 12 nodes, and one may be lost.
     [{ databases: 5_000, awakeShare: 0.05, sizeBytes: 20 * MB }, 13, 'disk'],
     // 0.44 cores keep 195 replicas awake.
     [{ databases: 1_000, awakeShare: 1 }, 17, 'processor'],

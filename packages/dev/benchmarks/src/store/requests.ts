@@ -6,6 +6,8 @@ import type { Bucket, BucketServer } from './bucket.js'
 
 /** The defaults of `backup.history_interval` and `backup.merge_interval`. */
 export const INTERVALS = { historyMs: 2_000, mergeMs: 900_000 } as const
+/** Two cores cannot write to 60 databases every 2 s. */
+const BUSY = { historyMs: 5_000, mergeMs: 120_000 } as const
 /** A node cleans the store within two minutes of its start, and then not for six hours. */
 const FIRST_CLEANING_MS = 130_000
 /** Longer than all nodes take to check a database that has fallen asleep. */
@@ -30,9 +32,12 @@ export const createWithImage = async (cluster: TestCluster, database: string): P
   await eventually(`${database} has an image`, hasImage, { everyMs: 500 })
 }
 
-/** The billed requests over two merges, of databases that each get a write in each interval. Both intervals are divided by `scale`. */
-export const busyRequests = async (server: BucketServer, count: number, scale: number): Promise<number> => {
-  const [historyMs, mergeMs] = [Math.round(INTERVALS.historyMs / scale), Math.round(INTERVALS.mergeMs / scale)]
+/**
+ * The billed requests over two merges, of databases that each get a write in each interval. It counts with other intervals, and converts
+ * to the defaults: all requests but those of merges and checks grow with the intervals between two merges.
+ */
+export const busyRequests = async (server: BucketServer, count: number): Promise<number> => {
+  const { historyMs, mergeMs } = BUSY
   const bucket = await server.create(`busy-${count}`)
   const sets = [`backup.history_interval=${historyMs}ms`, `backup.merge_interval=${mergeMs}ms`]
   await using cluster = await startWithBucket(bucket, sets)
@@ -51,13 +56,19 @@ export const busyRequests = async (server: BucketServer, count: number, scale: n
   })
   await Promise.all([started, pause(10 * historyMs)])
   progress(`${count} busy databases: counting for ${(2 * mergeMs) / 1_000} s`)
-  const before = { billed: bucket.billed, writes }
+  const before = { ...bucket, writes }
   await pause(2 * mergeMs)
-  const billed = bucket.billed - before.billed
-  progress(`${count} busy databases: ${billed} requests for ${writes - before.writes} writes`)
+  const [billed = 0, ofMerges = 0, ofChecks = 0] = (['billed', 'ofMerges', 'ofChecks'] as const).map(
+    (kind) => bucket[kind] - before[kind],
+  )
+  const others = billed - ofMerges - ofChecks
+  progress(
+    `${count} busy databases: ${writes - before.writes} writes; requests: ${ofMerges} of merges, ${ofChecks} of checks, ${others} others`,
+  )
   isWriting = false
   await Promise.all(writers)
-  return billed
+  const longer = INTERVALS.mergeMs / mergeMs
+  return Math.round(ofMerges + longer * (ofChecks + (others * historyMs) / INTERVALS.historyMs))
 }
 
 /** What a wake, a write and a sleep add to the billed requests of an idle network, with the merge that follows. */
@@ -70,10 +81,10 @@ export const wakeRequests = async (server: BucketServer, cycles: number): Promis
   await cluster.ask(0, { op: 'hibernate', database })
   await pause(FIRST_CLEANING_MS)
   const countDuring = async (work: () => Promise<void>): Promise<number> => {
-    const before = bucket.billed
+    const before = bucket.billed - bucket.ofChecks
     for (let cycle = 0; cycle < cycles; cycle += 1) await Promise.all([work(), pause(WAKE_MERGE_MS)])
     await pause(WAKE_MERGE_MS)
-    return bucket.billed - before
+    return bucket.billed - bucket.ofChecks - before
   }
   const withoutWakes = await countDuring(async () => undefined)
   const withWakes = await countDuring(async () => {
