@@ -51,7 +51,7 @@ const BENCHMARKS = {
   history: { run: benchHistory, runs: 7, what: 'inserts with a history beside inserts without a store' },
   store: {
     run: benchStore,
-    runs: 8,
+    runs: 5,
     what: 'requests to a bucket, and a day of history in a far one, with the targets',
   },
   failover: {
