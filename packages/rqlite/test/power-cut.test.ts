@@ -1,11 +1,13 @@
+import { existsSync } from 'node:fs'
 import { readFile, rm, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
 import { afterAll, afterEach, beforeEach, expect, test } from '@jest/globals'
 import { takeSnapshot } from '../src/host/take-snapshot.js'
 import { replicaFiles } from '../src/process/replica-files.js'
-import { createHostBench, type HostBench, NAME, type TestHost } from './support/host-bench.js'
+import { NAME } from './support/host-bench.js'
+import { createPowerBench, type PowerBench, randomOf, restart, snapshotOf } from './support/power-bench.js'
 import { mountPowerDisk } from './support/power-disk.js'
-import { clientOf, directoryOf, isWholeAfterRestart, table, write } from './support/replica-rows.js'
+import { type Cut, cutDuring, type Machine } from './support/power-switch.js'
+import { clientOf, directoryOf } from './support/replica-rows.js'
 import { binaryUnderTest } from './support/rqlited.js'
 
 const binary = await binaryUnderTest()
@@ -14,77 +16,66 @@ const disk = await mountPowerDisk()
 const { skip } = test
 const onDisk = disk === undefined ? skip : test
 
-let bench: HostBench
-let one: TestHost
-let count = 0
+let bench: PowerBench
+let one: Machine
 beforeEach(async () => {
-  count += 1
-  bench = await createHostBench(binary, disk === undefined ? {} : { one: join(disk.path, `${count}`) })
-  ;[one] = (await bench.hosts(1)) as [TestHost]
-  await one.bring({ kind: 'bootstrap' })
-  await table(one)
+  bench = await createPowerBench(binary, disk === undefined ? [] : [disk])
+  ;[one] = bench.machines
+  await bench.found()
+  await bench.write(20)
+  await snapshotOf(one)
+  await bench.write(20)
 })
 afterEach(() => bench.dispose())
 afterAll(() => disk?.dispose())
 
-/** @param meanwhile runs when rqlited has written the snapshot, before the host hears of that */
-const snapshot = (meanwhile?: () => Promise<unknown> | undefined): Promise<void> => {
-  const real = clientOf(one)
-  const client: typeof real = {
-    ...real,
-    snapshot: async (options) => void (await real.snapshot(options).then(meanwhile)),
-  }
-  return takeSnapshot({ directory: directoryOf(one), client, capabilities: binary.capabilities })
-}
+const AT_THE_END: Cut = { isAt: () => false }
+/** rqlited has finished, and the host has synced nothing yet. */
+const BEFORE_THE_SYNC: Cut = { isAt: (step) => step.startsWith('sync rqlite') }
 
-const restorePower = async (): Promise<void> => {
-  await one.host.halt(NAME)
-  await disk?.restorePower()
-}
+const markOf = ({ test: host }: Machine): string => replicaFiles(directoryOf(host)).snapshotUnsynced
 
 onDisk('a replica has all its rows after a power cut that comes right after a snapshot', async () => {
-  await write(one, 20)
-  await snapshot()
-  await write(one, 20)
-  await snapshot()
-  await write(one, 1)
-  await disk?.cutPower()
-  await restorePower()
-  await isWholeAfterRestart(one, 41)
+  await cutDuring(one, AT_THE_END, () => snapshotOf(one).then(() => bench.write(1)))
+  expect(existsSync(markOf(one))).toBe(false)
+  await bench.expectAllRows()
 })
 
 onDisk('the file of a sleeping replica survives a power cut, and so does what it wakes from', async () => {
-  await write(one, 20)
-  expect(await one.host.sleep(NAME, { run: 1 })).toBeDefined()
-  const file = await readFile(one.host.file(NAME))
-  await disk?.cutPower()
-  await restorePower()
-  expect(file.equals(await readFile(one.host.file(NAME)))).toBe(true)
-  await isWholeAfterRestart(one, 20)
+  expect(await one.test.host.sleep(NAME, { run: 1 })).toBeDefined()
+  const file = await readFile(one.test.host.file(NAME))
+  await cutDuring(one, AT_THE_END, async () => undefined)
+  expect(file.equals(await readFile(one.test.host.file(NAME)))).toBe(true)
+  await bench.expectAllRows()
 })
 
-onDisk('a replica does not start after a power cut in the middle of a snapshot', async () => {
-  await write(one, 20)
-  await snapshot()
-  await write(one, 20)
-  await snapshot(() => disk?.cutPower())
-  await restorePower()
-  const mark = replicaFiles(directoryOf(one)).snapshotUnsynced
-  // The machine of this test has not started again.
-  await writeFile(mark, JSON.stringify({ ...JSON.parse(await readFile(mark, 'utf8')), boot: 'an earlier one' }))
-  await one.bring({ kind: 'restart' }, 'failed')
-  expect(one.told.at(-1)?.detail).toMatch(/the machine stopped while .* wrote a snapshot/)
-  expect(one.host.get(NAME)).toBeUndefined()
+onDisk('a replica has all its rows after a power cut that loses some pages of a snapshot', async () => {
+  const random = randomOf(1)
+  const cut = { ...BEFORE_THE_SYNC, isWritten: () => random() < 0.5 }
+  expect(await cutDuring(one, cut, () => one.test.host.sleep(NAME, { run: 1 }))).toBeDefined()
+  await bench.expectAllRows()
+  expect(existsSync(markOf(one))).toBe(false)
 })
 
-test('a replica starts if only its node died in the middle of a snapshot', async () => {
-  const mark = replicaFiles(directoryOf(one)).snapshotUnsynced
-  let left = ''
-  await write(one, 20)
-  await snapshot(async () => {
-    left = await readFile(mark, 'utf8')
-  })
-  await writeFile(mark, left, { flag: 'wx' })
-  await isWholeAfterRestart(one, 20)
-  await expect(rm(mark)).rejects.toThrow('ENOENT')
+onDisk('the mark stays when a request times out, until a later snapshot has succeeded', async () => {
+  const real = clientOf(one.test)
+  const pid = one.test.host.get(NAME)?.pid ?? Number.NaN
+  const { lastLogIndex } = await real.status()
+  const client: typeof real = { ...real, snapshot: (options) => real.snapshot({ ...options, timeoutMs: 200 }) }
+  process.kill(pid, 'SIGSTOP')
+  const taken = takeSnapshot({ directory: directoryOf(one.test), client, capabilities: binary.capabilities })
+  await expect(taken.finally(() => process.kill(pid, 'SIGCONT'))).rejects.toMatchObject({ code: 'TIMEOUT' })
+  expect(existsSync(markOf(one))).toBe(true)
+  await snapshotOf(one)
+  expect((await real.status()).snapshotIndex).toBe(lastLogIndex)
+  expect(existsSync(markOf(one))).toBe(false)
+})
+
+onDisk('a replica does not start after a power cut with the mark of an earlier release', async () => {
+  await cutDuring(one, BEFORE_THE_SYNC, () => snapshotOf(one))
+  await writeFile(markOf(one), JSON.stringify({ boot: 'earlier' }))
+  await rm(replicaFiles(directoryOf(one.test)).snapshotSynced)
+  await expect(restart(one.test)).rejects.toThrow(/the machine stopped while .* wrote a snapshot/)
+  expect(one.test.told.at(-1)?.detail).not.toMatch(/delete/)
+  expect(one.test.host.get(NAME)).toBeUndefined()
 })

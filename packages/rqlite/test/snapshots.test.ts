@@ -2,7 +2,8 @@ import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, describe, expect, test } from '@jest/globals'
 import { takeSnapshot } from '../src/host/take-snapshot.js'
-import type { RqliteClient, SnapshotPolicy } from '../src/index.js'
+import type { SnapshotPolicy } from '../src/index.js'
+import { raftLogSize } from '../src/internals/raft-log.js'
 import { replicaFiles } from '../src/process/replica-files.js'
 import { eventually } from './support/eventually.js'
 import { addressOf, createHostBench, type HostBench, NAME, type TestHost } from './support/host-bench.js'
@@ -12,6 +13,8 @@ import { binaryUnderTest } from './support/rqlited.js'
 const binary = await binaryUnderTest()
 
 const NEVER = Number.MAX_SAFE_INTEGER
+/** Only the test takes snapshots. */
+const NO_LOOKS = { lookMs: 3_600_000 }
 
 let bench: HostBench | undefined
 afterEach(() => bench?.dispose())
@@ -26,7 +29,7 @@ const alone = async (policy: Partial<SnapshotPolicy>): Promise<TestHost> => {
 
 describe('a snapshot that failed', () => {
   test('is known to whoever finds the process running later', async () => {
-    const one = await alone({ walBytes: NEVER, entries: NEVER })
+    const one = await alone(NO_LOOKS)
     await table(one)
     const files = replicaFiles(directoryOf(one))
     const client = { ...clientOf(one), snapshot: () => Promise.reject(new Error('the node was killed')) }
@@ -39,7 +42,7 @@ describe('a snapshot that failed', () => {
   })
 
   test('because a change of members was not yet behind it: nothing is missing after a restart', async () => {
-    const one = await alone({ walBytes: NEVER, entries: NEVER })
+    const one = await alone(NO_LOOKS)
     const client = clientOf(one)
     const take = (): Promise<void> =>
       takeSnapshot({ directory: directoryOf(one), client, capabilities: binary.capabilities })
@@ -73,12 +76,17 @@ describe('a replica that runs has snapshots taken of it', () => {
 
 describe('the log of a replica that runs', () => {
   test('is cut behind a snapshot, but for what members that were away for a moment may lack', async () => {
-    const one = await alone({ walBytes: NEVER, entries: NEVER })
-    const asked: unknown[] = []
-    const client: RqliteClient = { ...clientOf(one), snapshot: async (options) => void asked.push(options) }
-    await takeSnapshot({ directory: directoryOf(one), client, capabilities: binary.capabilities })
+    const one = await alone(NO_LOOKS)
+    const of = { directory: directoryOf(one), client: clientOf(one), capabilities: binary.capabilities }
+    await table(one)
+    await write(one, 30)
+    await takeSnapshot({ ...of, trailingEntries: 10 })
+    // The whole log was the way back of the first snapshot.
+    expect((await raftLogSize(of.directory)).entries).toBeGreaterThan(30)
+    await write(one, 4)
+    await takeSnapshot({ ...of, trailingEntries: 10 })
     // Told to take none by itself, rqlited would keep all of it for ever.
-    expect(asked).toEqual([expect.objectContaining({ trailingEntries: 10_240 })])
+    expect((await raftLogSize(of.directory)).entries).toBe(10 + 4)
   })
 
   test('is cut for a newcomer, which is sent the database and knows the voters of today at once', async () => {
@@ -96,7 +104,7 @@ describe('the log of a replica that runs', () => {
   })
 
   test('stays as it is where it is short anyway', async () => {
-    const one = await alone({ walBytes: NEVER, entries: NEVER })
+    const one = await alone(NO_LOOKS)
     await table(one)
     await one.host.shortenLog(NAME)
     expect((await clientOf(one).status()).snapshotIndex).toBe(0)

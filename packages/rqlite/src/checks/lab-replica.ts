@@ -15,6 +15,9 @@ import type { ReplicaSecurity } from '../security/replica-security.js'
 /** The one database of a lab. */
 export const DATABASE = 'doctor_check'
 
+/** A check takes its snapshots itself, and the host must not take one at the same time. */
+const NO_LOOKS = { lookMs: 3_600_000 } as const
+
 /** A check reports what it found; the log of its replicas would only confuse. */
 export const QUIET: Logger = { error() {}, warn() {}, info() {}, debug() {}, child: () => QUIET }
 
@@ -54,7 +57,7 @@ export class LabReplica {
       this.#process = await real.spawn(command)
       return this.#process
     }
-    this.host = createReplicaHost({ dataDir, binary: lab.binary, timing })({
+    this.host = createReplicaHost({ dataDir, binary: lab.binary, timing, snapshots: NO_LOOKS })({
       logger: QUIET,
       ports: { reserve: () => undefined, release: () => undefined },
       security: lab.security,

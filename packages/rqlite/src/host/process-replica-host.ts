@@ -78,7 +78,8 @@ export class ProcessReplicaHost implements ReplicaHost {
     this.#snapshots = new Snapshots({ ...components, capabilities, policy: init.snapshots, heldAfter })
     this.seeds = new Seeds({ ...init, ...components, processes: this.#processes })
     this.#starts = new StartQueue({ limit: init.startsAtOnce })
-    this.#room = watchRoom(init, { ...components, onShort: (freeBytes) => this.#rebuilds.onShort(freeBytes) })
+    const onTight = (): void => this.#snapshots.freeWaysBack(this.#hosted.values())
+    this.#room = watchRoom(init, { ...components, onTight, onShort: (freeBytes) => this.#rebuilds.onShort(freeBytes) })
     this.#rebuilds = new Rebuilds({
       dataDir: init.dataDir,
       logger: components.logger,
@@ -229,9 +230,9 @@ export class ProcessReplicaHost implements ReplicaHost {
     if (isOfMember(request.start)) await this.#takeName(name, owner)
     else await makeRoom(this.#init.dataDir, name, owner, () => this.#stop(name))
     const reservePorts = (): void => void this.#components.ports.reserve(name, assignment)
-    const launch = await prepareStart(request, { directory, marks: this.#marks, reservePorts, stopStrays })
+    const { security, logger } = this.#components
+    const launch = await prepareStart(request, { directory, marks: this.#marks, logger, reservePorts, stopStrays })
     if ('lost' in launch) return void listener({ type: 'replicaLost', reason: launch.lost })
-    const { security } = this.#components
     const spec = replicaSpecOf(request, { directory, ...launch, timing: this.#init.timing, security })
     const start = await this.seeds.prepareReplica(spec, request.decree, { stopStrays, ...turn })
     // One that came up now would outlive this node: those that run are stopped already.
@@ -288,7 +289,7 @@ export class ProcessReplicaHost implements ReplicaHost {
     await this.#components.releaseFile?.(this.file(name))
     if (hosted === undefined) return
     await hosted.process.stop({ kill: isSuspect || hasOpenSnapshot(this.#directory(name)) })
-    await hosted.process.client.close()
+    await Promise.all([hosted.process.client.close(), this.#snapshots.afterStop(subjectOf(hosted))])
     if (this.#hosted.get(name) === hosted) this.#hosted.delete(name)
   }
 

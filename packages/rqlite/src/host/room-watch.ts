@@ -8,6 +8,9 @@ const LOOK_EVERY_MS = 250
 /** Room is back only when there is so much more than what it takes, or replicas would come and go. */
 const BACK_AT = 2
 
+/** Room is tight below so many times the floor. */
+const TIGHT_AT = 4
+
 /** For what a replica writes until it is stopped, and for the node's own store. */
 export const FLOOR_BYTES = 16 * 1024 * 1024
 
@@ -17,6 +20,8 @@ export interface RoomWatchInit {
   readonly floorBytes: number | undefined
   /** Deletes what can be spared, as soon as room is short. */
   readonly makeRoom: () => Promise<void>
+  /** Called once each time that room becomes tight, which is before writes fail. */
+  readonly onTight: () => void
   /** Told once each time that room becomes short, and stays so. */
   readonly onShort: (freeBytes: number) => void
   readonly onBack: (freeBytes: number) => void
@@ -25,12 +30,13 @@ export interface RoomWatchInit {
 /** Watches the disk of a node. When it is full, copies in quarantine that clusters have replaced go first. */
 export const watchRoom = (
   { dataDir, roomFloorBytes }: Pick<ReplicaHostInit, 'dataDir' | 'roomFloorBytes'>,
-  { logger, onShort }: { readonly logger: Logger; readonly onShort: (freeBytes: number) => void },
+  { logger, onShort, onTight }: { readonly logger: Logger } & Pick<RoomWatchInit, 'onShort' | 'onTight'>,
 ): RoomWatch =>
   new RoomWatch({
     directory: dataDir,
     floorBytes: roomFloorBytes,
     makeRoom: () => purgeReplaced(dataDir, logger),
+    onTight,
     onShort,
     onBack: (free_bytes) =>
       logger.info('The disk has free space again: replicas start', { data_dir: dataDir, free_bytes }),
@@ -41,6 +47,7 @@ export class RoomWatch {
   readonly #init: RoomWatchInit
   #timer: NodeJS.Timeout | undefined
   #watching = false
+  #tight = false
   #short = false
   #hadRoomAtMs = Date.now()
 
@@ -72,11 +79,14 @@ export class RoomWatch {
 
   /** Looks now. @returns whether there is too little */
   async look(): Promise<boolean> {
-    const { floorBytes = FLOOR_BYTES, makeRoom, onShort, onBack } = this.#init
+    const { floorBytes = FLOOR_BYTES, makeRoom, onTight, onShort, onBack } = this.#init
     const atMs = Date.now()
     const isShort = (freeBytes = Number.POSITIVE_INFINITY): boolean =>
       freeBytes < (this.#short ? BACK_AT * floorBytes : floorBytes)
     let freeBytes = await this.#freeBytes()
+    const wasTight = this.#tight
+    this.#tight = freeBytes !== undefined && freeBytes < TIGHT_AT * floorBytes
+    if (this.#tight && !wasTight) onTight()
     if (isShort(freeBytes)) {
       await makeRoom().catch(() => undefined)
       freeBytes = await this.#freeBytes()

@@ -1,10 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { RqliteClient } from '../client/rqlite-client.js'
-import { snapshotSince } from '../internals/snapshot-files.js'
-import { syncSnapshots } from '../internals/sync-to-disk.js'
-import { replicaFiles } from '../process/replica-files.js'
+import { isMarked } from '../power/snapshot-records.js'
+import { bytesOf, replicaFiles } from '../process/replica-files.js'
 import { logBudget } from './log-budget.js'
-import { bytesOf } from './take-snapshot.js'
 
 /** When a replica that runs is due for a snapshot. */
 export interface SnapshotPolicy {
@@ -51,6 +49,8 @@ export interface SnapshotKeeperInit extends Required<SnapshotPolicy> {
   readonly heldAfter?: () => number | undefined
   /** Takes one. @param isRequired whether it may end private views */
   readonly take: (isRequired: boolean) => Promise<SnapshotOutcome>
+  /** Syncs a snapshot that the leader has sent. It never rejects. */
+  readonly syncReceived: () => Promise<unknown>
   readonly signal: AbortSignal
 }
 
@@ -60,7 +60,6 @@ export const keepSnapshots = async (init: SnapshotKeeperInit): Promise<void> => 
   let skip = 0
   let failures = 0
   let postponed = 0
-  let syncedAtMs = 0
   /** The state of a resting replica that needed no snapshot. */
   let checked: string | undefined
   for (let look = 1; ; look += 1) {
@@ -74,7 +73,7 @@ export const keepSnapshots = async (init: SnapshotKeeperInit): Promise<void> => 
     const restsAt = init.restsAt?.()
     const state = restsAt === undefined ? undefined : `${restsAt} ${init.heldAfter?.()}`
     if (state !== undefined && state === checked) continue
-    syncedAtMs = await syncReceived(init.directory, syncedAtMs)
+    await init.syncReceived()
     skip -= 1
     if (skip > 0) continue
     checked = state
@@ -88,24 +87,12 @@ export const keepSnapshots = async (init: SnapshotKeeperInit): Promise<void> => 
   }
 }
 
-/** File times come from a coarser clock than `Date.now`. */
-const FILE_CLOCK_MS = 100
-
-/** rqlited also writes a snapshot that the leader sends, and the host does not hear of that. @returns up to when all is synced */
-const syncReceived = async (directory: string, syncedAtMs: number): Promise<number> => {
-  const nowMs = Date.now()
-  try {
-    if (await snapshotSince(directory, syncedAtMs - FILE_CLOCK_MS)) await syncSnapshots(directory)
-    return nowMs
-  } catch {
-    return syncedAtMs
-  }
-}
-
 const isDue = async (
   { directory, client, walBytes, entries, logBytes, heldBytes, heldAfter }: SnapshotKeeperInit,
   askIt: boolean,
 ): Promise<boolean> => {
+  // Only a snapshot that succeeds shows that rqlited has finished the last one.
+  if (isMarked(directory)) return true
   const held = await bytesOf(replicaFiles(directory).wal)
   if (held >= walBytes || (await logBudget(directory, { logBytes, heldBytes, heldAfter: heldAfter?.() })).isExceeded)
     return true

@@ -2,10 +2,16 @@ import type { Logger } from '@dbcluster/protocol'
 import type { RqliteCapabilities } from '../binary/capabilities.js'
 import type { RqliteClient } from '../client/rqlite-client.js'
 import type { RaftView } from '../client/types.js'
+import { LiveRaftLog } from '../internals/live-raft-log.js'
 import { hasConfigurationAfter } from '../internals/raft-log.js'
+import { watchSnapshots } from '../internals/snapshot-store.js'
 import { snapshotIndexOnDisk } from '../internals/voters-on-disk.js'
+import { dropCopy } from '../power/snapshot-copy.js'
+import { isMarked } from '../power/snapshot-records.js'
+import { syncReceived, syncStopped } from '../power/unsynced-snapshot.js'
+import { prepareWayBack } from '../power/way-back.js'
 import { replicaFiles } from '../process/replica-files.js'
-import { freeLog, logBudget } from './log-budget.js'
+import { freeLog, type LogBudget, logBudget } from './log-budget.js'
 import { DEFAULT_SNAPSHOT_POLICY, keepSnapshots, type SnapshotOutcome, type SnapshotPolicy } from './snapshot-keeper.js'
 import { type SnapshotOf, takeSnapshot } from './take-snapshot.js'
 import { viewOf } from './view-of.js'
@@ -94,17 +100,31 @@ export class Snapshots {
   }
 
   async #betweenViews(
-    { directory }: SnapshotSubject,
+    subject: SnapshotSubject,
     isRequired: boolean,
     take: () => Promise<boolean>,
   ): Promise<SnapshotOutcome> {
     const { betweenViews } = this.#init
+    await this.#prepareWayBack(subject)
     if (betweenViews === undefined) return take()
     let outcome: SnapshotOutcome = 'postponed'
-    await betweenViews(replicaFiles(directory).database, isRequired, async () => {
+    await betweenViews(replicaFiles(subject.directory).database, isRequired, async () => {
       outcome = await take()
     })
     return outcome
+  }
+
+  /** A large copy takes a while, and new private views need not wait for it. If it fails, the snapshot reports that. */
+  async #prepareWayBack({ name, directory }: SnapshotSubject, isCutNeeded = false): Promise<void> {
+    const { capabilities, logger } = this.#init
+    if (!capabilities.failedSnapshotLeavesHole || isMarked(directory)) return
+    const isLogDue = isCutNeeded || (await this.#budget(name, directory)).isExceeded
+    if ((await prepareWayBack(directory, isLogDue).catch(() => null)) === undefined)
+      logger.warn('No room for the copy that protects a snapshot from a power cut', { database: name })
+  }
+
+  #budget(name: string, directory: string): Promise<LogBudget> {
+    return logBudget(directory, { ...this.#policy, heldAfter: this.#init.heldAfter?.(name) })
   }
 
   async #take(
@@ -116,7 +136,7 @@ export class Snapshots {
     try {
       const view = await client.status({ timeoutMs: STATUS_LIMIT_MS })
       if (await mustWait(view)) return false
-      const budget = await logBudget(directory, { ...this.#policy, heldAfter: this.#init.heldAfter?.(name) })
+      const budget = await this.#budget(name, directory)
       const trailingEntries = budget.heldEntries + Math.min(budget.trailingEntries, entriesMax)
       const of = { directory, client, capabilities, trailingEntries }
       await this.#takeEndingReads(of)
@@ -136,7 +156,27 @@ export class Snapshots {
     const { lastLogIndex } = await subject.client.status()
     // Any cut will do. Held entries need a margin for the writes that arrive during the snapshot.
     const margin = Math.floor((this.#init.heldAfter?.(subject.name) ?? 0) / 2)
-    if (lastLogIndex >= NEWCOMER.worthFrom) await this.take(subject, Math.max(NEWCOMER.trailingEntries, margin))
+    const take = (): Promise<boolean> => this.take(subject, Math.max(NEWCOMER.trailingEntries, margin))
+    if (lastLogIndex < NEWCOMER.worthFrom || !(await take())) return
+    // The way back may have needed the whole log. A copy of the new snapshot needs none of it.
+    if ((await LiveRaftLog.read(subject.directory, (log) => log.indexAt(0)).catch(() => 1)) > 1) return
+    await this.#prepareWayBack(subject, true)
+    await take()
+  }
+
+  /** Syncs what the process of a replica has left, and frees the space of its way back. */
+  async afterStop({ name, directory }: SnapshotSubject): Promise<void> {
+    await syncStopped(directory).catch((error: unknown) =>
+      this.#init.logger.warn('The snapshot of a stopped replica was not synced', {
+        database: name,
+        error: String(error),
+      }),
+    )
+  }
+
+  /** Frees the space of the ways back that no snapshot needs at this moment. */
+  freeWaysBack(replicas: Iterable<{ readonly spec: { readonly directory: string } }>): void {
+    for (const { spec } of replicas) void dropCopy(spec.directory).catch(() => undefined)
   }
 
   /** Frees the log of a replica that has stopped, and whose snapshot is synced. */
@@ -163,7 +203,10 @@ export class Snapshots {
     const take = (isRequired: boolean): Promise<SnapshotOutcome> =>
       inTurn(async () => signal.aborted || (await this.#betweenViews(subject, isRequired, takeNow)))
     const heldAfter = (): number | undefined => this.#init.heldAfter?.(subject.name)
-    void keepSnapshots({ ...this.#policy, ...subject, take, heldAfter, signal })
+    const sync = (): Promise<unknown> =>
+      inTurn(async () => signal.aborted || syncReceived(subject.directory).then(() => true)).catch(() => undefined)
+    watchSnapshots(subject.directory, signal, () => void sync())
+    void keepSnapshots({ ...this.#policy, ...subject, take, heldAfter, syncReceived: sync, signal })
   }
 
   /** Ends long reads where rqlited would wait for them. Their callers get an error that says to retry. */

@@ -11,19 +11,19 @@ import { syncFile } from './sync-to-disk.js'
 export const FIRST_SNAPSHOT = { term: 1, index: 1 } as const
 
 /** As rqlited names them: term, index, and when it was taken. */
-const ID = '1-1-0'
+export const FIRST_SNAPSHOT_ID = '1-1-0'
 
 /** Begins the first Raft state of a replica. @returns where its SQLite file belongs */
 export const beginFirstSnapshot = async (directory: string): Promise<string> => {
   const path = firstSnapshotFile(directory)
-  await mkdir(join(dirname(path), ID), { recursive: true, mode: 0o700 })
+  await mkdir(join(dirname(path), FIRST_SNAPSHOT_ID), { recursive: true, mode: 0o700 })
   // rqlited turns the empty file into its log. Without a file, it would start as a new node.
   await writeFile(raftLogFile(directory), '', { mode: 0o600 })
   return path
 }
 
 const firstSnapshotFile = (directory: string): string =>
-  join(rqliteFiles(replicaFiles(directory).data).snapshots[0], `${ID}.db`)
+  join(rqliteFiles(replicaFiles(directory).data).snapshots[0], `${FIRST_SNAPSHOT_ID}.db`)
 
 /**
  * Completes the first Raft state of a replica around its SQLite file: a snapshot that names all members, and an empty log.
@@ -42,8 +42,8 @@ export const completeFirstSnapshot = async (
     ID: raftId,
     Address: hostAndPort(host, raftPort),
   }))
-  await writeJsonFile(join(dirname(path), ID, 'meta.json'), {
-    ...{ Version: 1, ID, Index: FIRST_SNAPSHOT.index, Term: FIRST_SNAPSHOT.term, Peers: null },
+  await writeJsonFile(join(dirname(path), FIRST_SNAPSHOT_ID, 'meta.json'), {
+    ...{ Version: 1, ID: FIRST_SNAPSHOT_ID, Index: FIRST_SNAPSHOT.index, Term: FIRST_SNAPSHOT.term, Peers: null },
     ...{ Configuration: { Servers }, ConfigurationIndex: 1, Size: (await stat(path)).size },
   })
 }

@@ -27,6 +27,7 @@ export const snapshotSince = async (directory: string, sinceMs: number): Promise
 
 /** What the name of a snapshot says: the last entry in it, and when rqlited had made its checkpoint (Unix, in milliseconds). */
 export interface SnapshotName {
+  readonly id: string
   readonly term: number
   readonly index: number
   readonly takenAtMs: number
@@ -35,15 +36,18 @@ export interface SnapshotName {
 /** The newest snapshot of a replica; undefined if it has none. */
 export const newestSnapshotName = async (directory: string): Promise<SnapshotName | undefined> => {
   const names = await Promise.all(filesOf(directory).snapshots.map((path) => readdir(path).catch(() => [])))
-  return names
-    .flat()
-    .filter((name) => /^\d+-\d+-\d+$/.test(name))
-    .map((name) => {
-      const [term = 0, index = 0, takenAtMs = 0] = name.split('-').map(Number)
-      return { term, index, takenAtMs }
-    })
-    .sort((a, b) => b.index - a.index || b.takenAtMs - a.takenAtMs)[0]
+  return snapshotNamesAmong(names.flat())[0]
 }
+
+/** Those of these file names that name a snapshot, the newest first. */
+export const snapshotNamesAmong = (names: readonly string[]): readonly SnapshotName[] =>
+  names
+    .filter((name) => /^\d+-\d+-\d+$/.test(name))
+    .map((id) => {
+      const [term = 0, index = 0, takenAtMs = 0] = id.split('-').map(Number)
+      return { id, term, index, takenAtMs }
+    })
+    .sort((a, b) => b.index - a.index || b.takenAtMs - a.takenAtMs)
 
 /** The log index of the newest snapshot, or 0. */
 export const snapshotIndexByName = async (directory: string): Promise<number> =>

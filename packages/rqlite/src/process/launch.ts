@@ -4,6 +4,7 @@ import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import type { RqliteBinary } from '../binary/describe-rqlited.js'
 import { requireStartFromSnapshot } from '../internals/snapshot-files.js'
 import { moveVoters } from '../internals/voters-on-disk.js'
+import { settleSnapshot } from '../power/go-back.js'
 import { writeSecurityFiles } from '../security/security-files.js'
 import type { Clock } from './clock.js'
 import type { ProcessHost, RunningProcess } from './process-host.js'
@@ -45,6 +46,7 @@ export const launch = async (context: LaunchContext): Promise<Launched> => {
   if (adopted !== undefined) return { process: adopted, adopted: true }
 
   await checkStart(spec, record?.startKind)
+  await settleSnapshot(spec.directory, logger)
   const { start, database } = spec
   const voters = 'voters' in start ? start.voters : undefined
   if (voters !== undefined && !(await moveVoters(spec.directory, voters)))

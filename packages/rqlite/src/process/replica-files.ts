@@ -26,8 +26,10 @@ export interface ReplicaFiles {
   readonly recover: string
   /** There while a snapshot is under way, and after one that was not seen to succeed. */
   readonly snapshotOpen: string
-  /** There from before a snapshot until that is synced. It names the boot of the machine. */
+  /** There from before a snapshot until that is synced. It names the boot of the machine, and the way back. */
   readonly snapshotUnsynced: string
+  /** Names the newest snapshot that is synced. */
+  readonly snapshotSynced: string
   /** The SQLite file. rqlited makes it anew when it starts, and when it installs a snapshot. */
   readonly database: string
   /** What rqlited's SQLite file will be brought up to by the next checkpoint. */
@@ -47,6 +49,7 @@ export const replicaFiles = (directory: string): ReplicaFiles => ({
   recover: join(directory, 'recover.json'),
   snapshotOpen: join(directory, 'snapshot.open'),
   snapshotUnsynced: join(directory, 'snapshot.unsynced'),
+  snapshotSynced: join(directory, 'snapshot.synced'),
   database: rqliteFiles(join(directory, DATA)).database,
   wal: rqliteFiles(join(directory, DATA)).wal,
   log: join(directory, 'rqlited.log'),
@@ -120,6 +123,9 @@ export const readJsonFile = async (path: string): Promise<unknown> => {
   }
 }
 
+/** The size of a file; 0 if it is missing. */
+export const bytesOf = async (path: string): Promise<number> => (await stat(path).catch(() => undefined))?.size ?? 0
+
 /** Keeps the last run's log as `rqlited.log.1` and starts anew. */
 export const rotateLog = async (files: ReplicaFiles): Promise<void> => {
   await rename(files.log, files.previousLog).catch(() => undefined)
@@ -127,11 +133,7 @@ export const rotateLog = async (files: ReplicaFiles): Promise<void> => {
 
 /** Empties a log that has outgrown its bound while rqlited writes; it appends, so it goes on at the start. */
 export const boundLog = async (files: ReplicaFiles, maxBytes: number): Promise<void> => {
-  const size = await stat(files.log).then(
-    (found) => found.size,
-    () => 0,
-  )
-  if (size > maxBytes) await truncate(files.log, 0).catch(() => undefined)
+  if ((await bytesOf(files.log)) > maxBytes) await truncate(files.log, 0).catch(() => undefined)
 }
 
 const TAIL_BYTES = 8 * 1024

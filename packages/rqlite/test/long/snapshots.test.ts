@@ -8,13 +8,14 @@ import { binaryUnderTest } from '../support/rqlited.js'
 const binary = await binaryUnderTest()
 /** rqlited waits so long for readers before it gives a checkpoint up (go-sqlite3's busy timeout). */
 const BUSY_MS = 5_000
-const NEVER = Number.MAX_SAFE_INTEGER
+/** Only the test takes snapshots. */
+const NO_LOOK_MS = 3_600_000
 
 let bench: HostBench | undefined
 afterEach(() => bench?.dispose())
 
 test('a snapshot that a long read prevents leaves no hole: the next one holds the whole database', async () => {
-  bench = await createHostBench(binary, {}, { lookMs: 50, walBytes: NEVER, entries: NEVER })
+  bench = await createHostBench(binary, {}, { lookMs: NO_LOOK_MS })
   const [one] = await bench.hosts(1)
   if (one === undefined) throw new Error('no host')
   await one.bring({ kind: 'bootstrap' })

@@ -1,0 +1,81 @@
+/** The directory of snapshots of rqlite 8 and 9. A snapshot is a SQLite file `ID.db`, and `ID/meta.json`. */
+import { mkdirSync, watch } from 'node:fs'
+import { copyFile, link, mkdir, readdir, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { bytesOf, readJsonFile, replicaFiles, writeJsonFile } from '../process/replica-files.js'
+import { rqliteFiles } from './data-directory.js'
+import { type SnapshotName, snapshotNamesAmong } from './snapshot-files.js'
+import { syncFile, syncSnapshots } from './sync-to-disk.js'
+
+/** The fields of `meta.json` that say where a snapshot stands in the log. Its other fields are carried along. */
+export interface SnapshotPosition {
+  readonly ID: string
+  readonly Index: number
+  readonly Term: number
+  /** The entry that set the voters of this snapshot. */
+  readonly ConfigurationIndex: number
+}
+
+const storeOf = (directory: string): string => rqliteFiles(replicaFiles(directory).data).snapshots[0]
+
+const namesIn = async (directory: string): Promise<readonly SnapshotName[]> =>
+  snapshotNamesAmong(await readdir(storeOf(directory)).catch(unlessMissing))
+
+const unlessMissing = (error: NodeJS.ErrnoException): readonly string[] => {
+  if (error.code === 'ENOENT') return []
+  throw error
+}
+
+/** The snapshot that rqlited would start from; undefined if there is none. */
+export const storedSnapshot = async (directory: string): Promise<SnapshotName | undefined> =>
+  (await namesIn(directory))[0]
+
+/** The SQLite file of a snapshot. */
+export const snapshotFile = (directory: string, id: string): string => join(storeOf(directory), `${id}.db`)
+
+/** The `meta.json` of a snapshot; undefined if it cannot be read. */
+export const snapshotMeta = async (directory: string, id: string): Promise<SnapshotPosition | undefined> => {
+  const meta = (await readJsonFile(join(storeOf(directory), id, 'meta.json'))) as SnapshotPosition | undefined
+  return meta?.ID === id && Number.isSafeInteger(meta.ConfigurationIndex) ? meta : undefined
+}
+
+/** Whether rqlited ended in the middle of a snapshot. Its next start would complete that, in place and without a sync. */
+export const isSnapshotHalfDone = async (directory: string): Promise<boolean> => {
+  const [newest, older] = await namesIn(directory)
+  if (newest === undefined) return false
+  if (older !== undefined || (await snapshotMeta(directory, newest.id)) === undefined) return true
+  return (await bytesOf(`${snapshotFile(directory, newest.id)}-wal`)) > 0
+}
+
+/**
+ * Removes all snapshots of a stopped replica, and installs another one. The result is synced. After a crash, call it again.
+ * @param snapshot its file gets a second name where the file system allows that. Undefined: no snapshot is left
+ */
+export const replaceSnapshots = async (
+  directory: string,
+  snapshot: { readonly file: string; readonly meta: SnapshotPosition } | undefined,
+): Promise<void> => {
+  const store = storeOf(directory)
+  await rm(store, { recursive: true, force: true })
+  await mkdir(store, { mode: 0o700 })
+  if (snapshot !== undefined) {
+    const { file, meta } = snapshot
+    const target = snapshotFile(directory, meta.ID)
+    await link(file, target).catch(() => copyFile(file, target))
+    await mkdir(join(store, meta.ID), { mode: 0o700 })
+    await writeJsonFile(join(store, meta.ID, 'meta.json'), { ...meta, Size: await bytesOf(target) })
+  }
+  await Promise.all([syncFile(store), syncSnapshots(directory)])
+}
+
+/** Calls `onChange` when a snapshot appears or goes, until the signal is aborted. Does nothing where the system allows no watch. */
+export const watchSnapshots = (directory: string, signal: AbortSignal, onChange: () => void): void => {
+  try {
+    mkdirSync(storeOf(directory), { recursive: true, mode: 0o700 })
+    watch(storeOf(directory), { signal, persistent: false }, (_event, name) => {
+      if (name === null || snapshotNamesAmong([name]).length > 0) onChange()
+    }).on('error', () => undefined)
+  } catch {
+    // The caller also polls.
+  }
+}

@@ -1,0 +1,127 @@
+import { readdirSync, readFileSync, readlinkSync, watch } from 'node:fs'
+import { type FileHandle, open, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { securityFiles } from '../../src/security/security-files.js'
+import { eventually } from './eventually.js'
+import { NAME, type TestHost } from './host-bench.js'
+import type { PowerDisk } from './power-disk.js'
+import { directoryOf } from './replica-rows.js'
+
+/** A host whose data is on a disk of its own. */
+export interface Machine {
+  readonly test: TestHost
+  readonly disk: PowerDisk
+}
+
+/** Where the power fails, and what the disk keeps. */
+export interface Cut {
+  /** A step is `sync PATH`, which the host is about to do, or `name NAME`, which has just appeared or gone among the snapshots. */
+  readonly isAt: (step: string, count: number) => boolean
+  /** See {@link PowerDisk.cutPower}. */
+  readonly isWritten?: () => boolean
+}
+
+/**
+ * Runs some work of a host, and cuts the power at one of its steps, or else at its end. The replica is stopped afterwards, and its
+ * disk has what the cut left.
+ * @returns the step; undefined if the work ended first
+ */
+export const cutDuring = async (
+  { test, disk }: Machine,
+  { isAt, isWritten }: Cut,
+  work: () => Promise<unknown>,
+): Promise<string | undefined> => {
+  const reached = Promise.withResolvers<string | undefined>()
+  const dead = Promise.withResolvers<void>()
+  const syncs: Promise<unknown>[] = []
+  let [count, isOff] = [0, false]
+  const switchOff = (step?: string): void => {
+    if (!isOff) signal(test, 'SIGSTOP')
+    isOff = true
+    reached.resolve(step)
+  }
+  const onStep = (step: string): void => {
+    count += 1
+    if (!isOff && isAt(step, count)) switchOff(step)
+  }
+  const endGate = await gateSyncs(disk.path, async (path, sync) => {
+    onStep(`sync ${path.slice(directoryOf(test).length + 1)}`)
+    if (isOff) return dead.promise.then(() => Promise.reject(new Error('the power is off')))
+    const done = sync()
+    syncs.push(done)
+    return done
+  })
+  const watcher = watchNames(test, (name) => onStep(`name ${name}`))
+  try {
+    const ended = work().finally(switchOff)
+    ended.catch(() => undefined)
+    const step = await reached.promise
+    await Promise.allSettled(syncs)
+    await eventually('rqlited stands still', () => isFrozen(test))
+    await disk.cutPower(isWritten)
+    signal(test, 'SIGKILL')
+    dead.resolve()
+    await test.host.halt(NAME)
+    // Work that fails before the cut would hide the steps after it.
+    if (step === undefined) await ended
+    return step
+  } finally {
+    watcher?.close()
+    endGate()
+    await disk.restorePower()
+    // The next run of a node would write these files again. This host runs on.
+    await rm(securityFiles(directoryOf(test)).directory, { recursive: true, force: true })
+  }
+}
+
+const signal = ({ host }: TestHost, name: NodeJS.Signals): void => {
+  const pid = host.get(NAME)?.pid
+  try {
+    if (pid !== undefined) process.kill(pid, name)
+  } catch {
+    // It has just ended.
+  }
+}
+
+const isFrozen = ({ host }: TestHost): boolean => {
+  const tasks = `/proc/${host.get(NAME)?.pid}/task`
+  try {
+    return readdirSync(tasks).every((task) => /\) [TZ] /.test(readFileSync(join(tasks, task, 'stat'), 'utf8')))
+  } catch {
+    return true // It has ended.
+  }
+}
+
+const watchNames = (test: TestHost, onName: (name: string) => void): { close(): void } | undefined => {
+  try {
+    return watch(join(directoryOf(test), 'rqlite', 'rsnapshots'), (event, name) => {
+      if (event === 'rename') onName(String(name))
+    })
+  } catch {
+    return undefined // The replica has never run.
+  }
+}
+
+type Gate = (path: string, sync: () => Promise<void>) => Promise<void>
+
+const gates = new Map<string, Gate>()
+let ungated: FileHandle['sync'] | undefined
+
+/** Sends each sync that this process makes below a directory through a gate. @returns a function that ends this */
+const gateSyncs = async (directory: string, gate: Gate): Promise<() => void> => {
+  const probe = await open(directory)
+  const handles: FileHandle = Object.getPrototypeOf(probe)
+  await probe.close()
+  const sync = ungated ?? handles.sync
+  ungated = sync
+  gates.set(directory, gate)
+  handles.sync = function (this: FileHandle) {
+    const path = readlinkSync(`/proc/self/fd/${this.fd}`)
+    const [, found] = [...gates].find(([below]) => path.startsWith(below)) ?? []
+    return found === undefined ? sync.call(this) : found(path, () => sync.call(this))
+  }
+  return () => {
+    gates.delete(directory)
+    if (gates.size === 0) handles.sync = sync
+  }
+}
