@@ -1,6 +1,7 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect } from '@jest/globals'
+import { timingOf } from '../../src/arguments/timing.js'
 import type { RqliteBinary, SnapshotPolicy } from '../../src/index.js'
 import { eventually } from './eventually.js'
 import { addressOf, createHostBench, NAME, type TestHost } from './host-bench.js'
@@ -10,6 +11,9 @@ import { ask, clientOf } from './replica-rows.js'
 
 /** Longer than any test, so that only the test takes snapshots. */
 const NO_LOOK_MS = 3_600_000
+
+/** A single replica cannot lose its role, so it need not wait long before it elects itself. */
+const ALONE = { ...timingOf('local'), heartbeatMs: 50, electionMs: 50, leaderLeaseMs: 50 }
 
 /** The replicas of one database, each on its own disk, and the rows that it has acknowledged. */
 export interface PowerBench {
@@ -45,7 +49,12 @@ export const createPowerBench = async (
   policy: Partial<SnapshotPolicy> = {},
 ): Promise<PowerBench> => {
   const places = Object.fromEntries(disks.map(({ path }, at) => [['one', 'two', 'three'][at], path]))
-  const bench = await createHostBench(binary, places, { lookMs: NO_LOOK_MS, ...policy })
+  const bench = await createHostBench(
+    binary,
+    places,
+    { lookMs: NO_LOOK_MS, ...policy },
+    disks.length === 1 ? ALONE : 'local',
+  )
   const tests = await bench.hosts(disks.length)
   const machines = disks.map((disk, at) => ({ disk, test: tests[at] as TestHost })) as [Machine, ...Machine[]]
   const acknowledged: number[] = []

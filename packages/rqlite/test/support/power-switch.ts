@@ -16,7 +16,7 @@ export interface Machine {
 /** Where the power fails, and what the disk keeps. */
 export interface Cut {
   /** A step is `sync PATH`, which the host is about to do, or `name NAME`, which has just appeared or gone among the snapshots. */
-  readonly isAt: (step: string, count: number) => boolean
+  readonly isAt: (step: string) => boolean
   /** See {@link PowerDisk.cutPower}. */
   readonly isWritten?: () => boolean
 }
@@ -34,15 +34,14 @@ export const cutDuring = async (
   const reached = Promise.withResolvers<string | undefined>()
   const dead = Promise.withResolvers<void>()
   const syncs: Promise<unknown>[] = []
-  let [count, isOff] = [0, false]
+  let isOff = false
   const switchOff = (step?: string): void => {
     if (!isOff) signal(test, 'SIGSTOP')
     isOff = true
     reached.resolve(step)
   }
   const onStep = (step: string): void => {
-    count += 1
-    if (!isOff && isAt(step, count)) switchOff(step)
+    if (!isOff && isAt(step)) switchOff(step)
   }
   const endGate = await gateSyncs(disk.path, async (path, sync) => {
     onStep(`sync ${path.slice(directoryOf(test).length + 1)}`)
