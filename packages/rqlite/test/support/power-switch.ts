@@ -1,3 +1,4 @@
+import { EventEmitter, once } from 'node:events'
 import { readdirSync, readFileSync, readlinkSync, watch } from 'node:fs'
 import { type FileHandle, open, rm } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -31,35 +32,35 @@ export const cutDuring = async (
   { isAt, isWritten }: Cut,
   work: () => Promise<unknown>,
 ): Promise<string | undefined> => {
-  const reached = Promise.withResolvers<string | undefined>()
-  const dead = Promise.withResolvers<void>()
+  const events = new EventEmitter()
+  const [reached, dead] = [once(events, 'off'), once(events, 'dead')]
   const syncs: Promise<unknown>[] = []
   let isOff = false
   const switchOff = (step?: string): void => {
     if (!isOff) signal(test, 'SIGSTOP')
     isOff = true
-    reached.resolve(step)
+    events.emit('off', step)
   }
   const onStep = (step: string): void => {
     if (!isOff && isAt(step)) switchOff(step)
   }
   const endGate = await gateSyncs(disk.path, async (path, sync) => {
     onStep(`sync ${path.slice(directoryOf(test).length + 1)}`)
-    if (isOff) return dead.promise.then(() => Promise.reject(new Error('the power is off')))
+    if (isOff) return dead.then(() => Promise.reject(new Error('the power is off')))
     const done = sync()
     syncs.push(done)
     return done
   })
   const watcher = watchNames(test, (name) => onStep(`name ${name}`))
   try {
-    const ended = work().finally(switchOff)
+    const ended = work().finally(() => switchOff())
     ended.catch(() => undefined)
-    const step = await reached.promise
+    const [step] = (await reached) as [string | undefined]
     await Promise.allSettled(syncs)
     await eventually('rqlited stands still', () => isFrozen(test))
     await disk.cutPower(isWritten)
     signal(test, 'SIGKILL')
-    dead.resolve()
+    events.emit('dead')
     await test.host.halt(NAME)
     // Work that fails before the cut would hide the steps after it.
     if (step === undefined) await ended
