@@ -122,7 +122,7 @@ const zoneWarnings = (zones: number): readonly string[] => [
 ]
 
 const warningsFor = (
-  plan: Required<Omit<CapacityPlan, 'warnings'>>,
+  plan: Required<Omit<CapacityPlan, 'warnings' | 'store_requests'>>,
   tooSmall: readonly Resource[],
   { members, figures, settings }: PlanInit,
 ): readonly string[] => {

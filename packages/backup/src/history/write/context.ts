@@ -14,8 +14,8 @@ export interface HistorySource extends HistoryComponents {
   changes(): ReadonlyMap<string, Subject | undefined>
   /** What is left on this node of databases that were deleted or replaced. */
   ended(): Promise<readonly Subject[]>
-  /** The other nodes that have a replica of a database. */
-  peersOf(database: string): readonly string[]
+  /** The other nodes that have a replica of a database. @default none */
+  peersOf?(database: string): readonly string[]
   /** The last index of a database, if its replicas confirm now that it sleeps. */
   confirmAsleep(database: string): Promise<number | undefined>
 }

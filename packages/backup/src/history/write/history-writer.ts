@@ -100,7 +100,7 @@ export class HistoryWriter {
   /** Takes the reports of another node. It resolves when this node stores none of those entries any more. */
   async learn(payload: Uint8Array, signal: AbortSignal): Promise<void> {
     const reports = this.reporter.read(payload)
-    await Promise.all(reports.map((report) => this.#replicas.knownTail(report.clusterId)?.learn(report, signal)))
+    await Promise.all(reports.map(async (report) => this.#replicas.knownTail(report.clusterId)?.learn(report, signal)))
   }
 
   /**

@@ -51,7 +51,7 @@ export class Reporter {
     for (const known of this.#changed) {
       const report = known.report()
       if (report === undefined) continue
-      for (const peerId of source.peersOf(known.subject.database)) {
+      for (const peerId of source.peersOf?.(known.subject.database) ?? []) {
         if (!byPeer.has(peerId)) byPeer.set(peerId, [])
         byPeer.get(peerId)?.push(report)
       }
