@@ -1,9 +1,10 @@
 import { once } from 'node:events'
-import { mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { createBackupKey } from '@dbcluster/backup'
 import { loadNodeConfig, type NodeConfig } from '@dbcluster/config'
 import { lockDataDirectory } from '@dbcluster/runtime'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
@@ -30,7 +31,8 @@ beforeEach(async () => {
   bucket = { status: 200, methods: [] }
   server = createServer((request, response) => {
     bucket.methods.push(String(request.method))
-    request.resume().on('end', () => response.writeHead(bucket.status, { connection: 'close', etag: '"1"' }).end())
+    const body = request.url?.includes('list-type') ? '<ListBucketResult></ListBucketResult>' : ''
+    request.resume().on('end', () => response.writeHead(bucket.status, { connection: 'close', etag: '"1"' }).end(body))
   }).listen(0, '127.0.0.1')
   await once(server, 'listening')
   port = (server.address() as AddressInfo).port
@@ -138,6 +140,17 @@ test('a directory for backups must have the identity that the node remembers, un
   await expect(acceptStore(directory)).rejects.toThrow('remembers no backup store')
 })
 
+test('the node must have the keys that have marked its store', async () => {
+  const { id, text } = await createBackupKey()
+  mkdirSync(join(directory, 'encryption', id), { recursive: true })
+  const sets = ['node.data_dir=data', 'backup.directory=.']
+  const withKey = configOf(...sets, 'backup.encryption_key_file=backup.key')
+  await expect(checkBackupStore(configOf(...sets), signal)).rejects.toThrow(`is encrypted with the key ${id}`)
+  await expect(checkBackupStore(withKey, signal)).rejects.toMatchObject({ code: 'KEY_MISSING' })
+  writeFileSync(join(directory, 'backup.key'), text, { mode: 0o600 })
+  expect(await checkBackupStore(withKey, signal)).toMatchObject({ status: 'ok', message: expect.stringContaining(id) })
+})
+
 test('a bucket must take an entry, which is deleted again', async () => {
   const keys = {
     bucket: 'backups',
@@ -148,7 +161,7 @@ test('a bucket must take an entry, which is deleted again', async () => {
   }
   const config = configOf(...Object.entries(keys).map(([key, value]) => `backup.s3_${key}=${value}`))
   expect((await checkBackupStore(config, signal)).status).toBe('ok')
-  expect(bucket.methods).toEqual(['PUT', 'DELETE', 'GET'])
+  expect(bucket.methods).toEqual(['GET', 'PUT', 'DELETE', 'GET'])
   bucket.status = 403
   await expect(checkBackupStore(config, signal)).rejects.toMatchObject({ code: 'BACKUP_STORE_FAILED' })
 })

@@ -61,7 +61,7 @@ describe('the sample files', () => {
         store: { directory: '/mnt/backups' },
         intervalMs: 3_600_000,
         keepMs: 30 * 86_400_000,
-        history: { intervalMs: 2_000, keepMs: 7 * 86_400_000 },
+        history: { intervalMs: 2_000, mergeIntervalMs: 900_000, keepMs: 7 * 86_400_000 },
       },
       http: expect.objectContaining({ listen: { host: '0.0.0.0', port: 8080 } }),
       metrics: { listen: { host: '127.0.0.1', port: 9100 } },
@@ -82,7 +82,11 @@ describe('the sample files', () => {
 
   test('the history goes no further back than the backups, and 0 days switch it off', () => {
     const historyOf = (keys: string) => node(`backup: { directory: /b, ${keys} }`).config.backup?.history
-    expect(historyOf('retention_days: 3, history_interval: 500ms')).toEqual({ intervalMs: 500, keepMs: 3 * 86_400_000 })
+    expect(historyOf('retention_days: 3, history_interval: 500ms, merge_interval: 1m')).toEqual({
+      intervalMs: 500,
+      mergeIntervalMs: 60_000,
+      keepMs: 3 * 86_400_000,
+    })
     expect(historyOf('history_days: 0')).toBeUndefined()
   })
 

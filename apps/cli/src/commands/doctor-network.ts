@@ -164,13 +164,15 @@ export const checkBackupStore = async ({ backup, node }: NodeConfig, signal: Abo
     await new EncryptedStore(store, { keys }).checkKeys(inTime)
   }
   const withKey = (finding: Finding): Finding =>
-    keys === undefined || finding.status === 'failed'
+    keys === undefined
       ? finding
       : { ...finding, message: `${finding.message}; the node encrypts with the key ${keys[0].id}` }
   if ('directory' in backup.store) {
-    await checkMarks(new DirectoryStore(backup.store.directory))
     // Not through the store: folders that it made for another user would lock the node out.
-    return withKey(await checkWritable(backup.store.directory, 'backup.directory'))
+    const writable = await checkWritable(backup.store.directory, 'backup.directory')
+    if (writable.status === 'failed') return writable
+    await checkMarks(new DirectoryStore(backup.store.directory))
+    return withKey(writable)
   }
   const { s3 } = backup.store
   const file = s3.secretAccessKeyFile ?? ''
