@@ -98,7 +98,8 @@ export const createPowerBench = async (
       await Promise.all(others.map((test) => test.bring({ kind: 'join', addresses: [addressOf(first)] })))
     },
     expectAllRows: async (some = machines) => {
-      await Promise.all(some.map(async ({ test }) => test.host.get(NAME) ?? restart(test)))
+      const stopped = some.filter(({ test }) => test.host.get(NAME) === undefined)
+      await Promise.all(stopped.map(({ test }) => restart(test)))
       await write(1)
       for (const machine of some) await expectRowsOn(machine)
     },
