@@ -101,11 +101,18 @@ export class EncryptedStore implements BackupStore {
   /** Each other call does this first. @throws DbClusterError `BACKUP_STORE_FAILED` if the store needs a key that this one lacks */
   async checkKeys(signal: AbortSignal): Promise<void> {
     if (monotonicMs() < this.#trustedUntilMs) return
-    const { keys } = this.#init
-    this.#marks = (await foldersIn(this.#store, KEY_MARKS, signal)).filter((id) => /^[0-9a-f]{16}$/.test(id))
-    const missing = this.#marks.filter((mark) => keys?.some(({ id }) => id === mark) !== true)
-    if (missing.length > 0) throw lacksKey(this.place, keys, missing)
-    this.#trustedUntilMs = monotonicMs() + (this.#init.trustMs ?? TRUST_MS)
+    const { keys, trustMs = TRUST_MS } = this.#init
+    // Calls that begin during the listing of a trusted store do not repeat it.
+    if (this.#trustedUntilMs > 0) this.#trustedUntilMs = monotonicMs() + trustMs
+    try {
+      this.#marks = (await foldersIn(this.#store, KEY_MARKS, signal)).filter((id) => /^[0-9a-f]{16}$/.test(id))
+      const missing = this.#marks.filter((mark) => keys?.some(({ id }) => id === mark) !== true)
+      if (missing.length > 0) throw lacksKey(this.place, keys, missing)
+      this.#trustedUntilMs = monotonicMs() + trustMs
+    } catch (error) {
+      this.#trustedUntilMs = 0
+      throw error
+    }
   }
 
   async #mark({ id }: BackupKey, signal: AbortSignal): Promise<void> {

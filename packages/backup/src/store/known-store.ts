@@ -105,8 +105,13 @@ export class KnownStore implements BackupStore {
 
   async #check(use: 'read' | 'write' | 'poll', signal: AbortSignal): Promise<void> {
     if (!this.#init.isEnabled() || monotonicMs() < this.#trustedUntilMs) return
+    // Calls that begin during the comparison of a trusted bucket do not repeat it.
+    if (this.#trustedUntilMs > 0) this.#trustedUntilMs = monotonicMs() + this.#init.trustMs
     // A store that hangs fails each caller here, before they would queue.
-    const ids = await idsOf(this.#store, signal)
+    const ids = await idsOf(this.#store, signal).catch((error: unknown) => {
+      this.#trustedUntilMs = 0
+      throw error
+    })
     const isKnown = this.#id !== undefined && ids.includes(this.#id)
     if (isKnown && use !== 'poll') this.#found(ids, false)
     else await this.#identifying.run(() => this.#identify(ids, use !== 'read', signal))

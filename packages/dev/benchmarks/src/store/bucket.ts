@@ -19,11 +19,8 @@ export interface Bucket {
   readonly direct: S3Store
   /** Added to each request. */
   latencyMs: number
-  /** All requests so far but deletions, which S3 does not bill. */
-  billed: number
-  /** Those of them that merges make, and those that check the store's identity and keys. */
-  ofMerges: number
-  ofChecks: number
+  /** All requests so far but deletions, which S3 does not bill. Each is a verb and a folder: `PUT packs`, `LIST history`. */
+  readonly billed: string[]
 }
 
 /** MinIO on loopback. */
@@ -62,7 +59,7 @@ export const startBucketServer = async (): Promise<BucketServer> => {
         prefix: 'dbcluster',
         pathStyle: true,
       })
-      const counter = { latencyMs: 0, billed: 0, ofMerges: 0, ofChecks: 0 }
+      const counter = { latencyMs: 0, billed: [] }
       const sets = [
         `backup.s3_endpoint=http://127.0.0.1:${await startProxy(port, counter)}`,
         `backup.s3_bucket=${name}`,
@@ -83,9 +80,9 @@ export const startBucketServer = async (): Promise<BucketServer> => {
 const startProxy = async (port: number, counter: Omit<Bucket, 'sets' | 'direct'>): Promise<number> => {
   const server = createServer((incoming, answer) => {
     const { method, url: path = '', headers } = incoming
-    if (method !== 'DELETE' && !path.includes('?delete')) counter.billed += 1
-    if (method === 'PUT' ? path.includes('/history/') : path.includes('%2Fpacks%2F')) counter.ofMerges += 1
-    if (/%2F(?:identity|encryption)%2F/.test(path)) counter.ofChecks += 1
+    const folder = /dbcluster(?:\/|%2F)(\w+)/.exec(path)?.[1]
+    if (method !== 'DELETE' && !path.includes('?delete'))
+      counter.billed.push(`${path.includes('list-type') ? 'LIST' : method} ${folder ?? 'bucket'}`)
     setTimeout(() => {
       const passedOn = request({ host: '127.0.0.1', port, method, path, headers }, (response) =>
         response.pipe(answer.writeHead(response.statusCode ?? 500, response.headers)),

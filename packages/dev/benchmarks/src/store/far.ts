@@ -55,12 +55,12 @@ export const farTimes = async (server: BucketServer): Promise<readonly FarTimes[
     await cluster.ask(0, { op: 'execute', database, statement: { sql: INSERT } })
     await cluster.ask(0, { op: 'shipHistory', database })
     await generateDay(bucket.direct, `${cluster.app}_${database}`)
-    const [beganMs, before] = [performance.now(), bucket.billed]
+    const [beganMs, before] = [performance.now(), bucket.billed.length]
     bucket.latencyMs = latencyMs
     await WORKS[work](cluster, database)
     bucket.latencyMs = 0
     const seconds = (performance.now() - beganMs) / 1_000
-    progress(`${work} at ${latencyMs} ms: ${seconds.toFixed(1)} s, ${bucket.billed - before} requests`)
+    progress(`${work} at ${latencyMs} ms: ${seconds.toFixed(1)} s, ${bucket.billed.length - before} requests`)
     return seconds
   }
   const times: FarTimes[] = []

@@ -7,11 +7,14 @@ import type { Bucket, BucketServer } from './bucket.js'
 /** The defaults of `backup.history_interval` and `backup.merge_interval`. */
 export const INTERVALS = { historyMs: 2_000, mergeMs: 900_000 } as const
 /** Two cores cannot write to 60 databases every 2 s. */
-const BUSY = { historyMs: 5_000, mergeMs: 120_000 } as const
+const BUSY = { historyMs: 10_000, mergeMs: 100_000 } as const
 /** A node cleans the store within two minutes of its start, and then not for six hours. */
 const FIRST_CLEANING_MS = 130_000
 /** Longer than all nodes take to check a database that has fallen asleep. */
 const WAKE_MERGE_MS = 40_000
+
+const isOfMerge = (request: string): boolean => request === 'PUT history' || request === 'LIST packs'
+const isCheck = (request: string): boolean => request === 'LIST identity' || request === 'LIST encryption'
 
 export const SCHEMA = 'CREATE TABLE events (id INTEGER PRIMARY KEY, kind TEXT, amount INTEGER)'
 export const INSERT = "INSERT INTO events (kind, amount) VALUES ('order', 42)"
@@ -54,17 +57,15 @@ export const busyRequests = async (server: BucketServer, count: number): Promise
       await Promise.all([written.catch(() => undefined), pause(historyMs)])
     }
   })
-  await Promise.all([started, pause(10 * historyMs)])
+  await Promise.all([started, pause(3 * historyMs)])
   progress(`${count} busy databases: counting for ${(2 * mergeMs) / 1_000} s`)
-  const before = { ...bucket, writes }
+  const before = { requests: bucket.billed.length, writes }
   await pause(2 * mergeMs)
-  const [billed = 0, ofMerges = 0, ofChecks = 0] = (['billed', 'ofMerges', 'ofChecks'] as const).map(
-    (kind) => bucket[kind] - before[kind],
-  )
-  const others = billed - ofMerges - ofChecks
-  progress(
-    `${count} busy databases: ${writes - before.writes} writes; requests: ${ofMerges} of merges, ${ofChecks} of checks, ${others} others`,
-  )
+  const requests = bucket.billed.slice(before.requests)
+  const kinds = [...new Set(requests)].sort().map((kind) => `${requests.filter((one) => one === kind).length} ${kind}`)
+  progress(`${count} busy databases, ${writes - before.writes} writes: ${kinds.join(', ')}`)
+  const [ofMerges, ofChecks] = [requests.filter(isOfMerge).length, requests.filter(isCheck).length]
+  const others = requests.length - ofMerges - ofChecks
   isWriting = false
   await Promise.all(writers)
   const longer = INTERVALS.mergeMs / mergeMs
@@ -81,10 +82,10 @@ export const wakeRequests = async (server: BucketServer, cycles: number): Promis
   await cluster.ask(0, { op: 'hibernate', database })
   await pause(FIRST_CLEANING_MS)
   const countDuring = async (work: () => Promise<void>): Promise<number> => {
-    const before = bucket.billed - bucket.ofChecks
+    const before = bucket.billed.length
     for (let cycle = 0; cycle < cycles; cycle += 1) await Promise.all([work(), pause(WAKE_MERGE_MS)])
     await pause(WAKE_MERGE_MS)
-    return bucket.billed - bucket.ofChecks - before
+    return bucket.billed.slice(before).filter((request) => !isCheck(request)).length
   }
   const withoutWakes = await countDuring(async () => undefined)
   const withWakes = await countDuring(async () => {
