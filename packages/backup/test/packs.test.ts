@@ -210,6 +210,19 @@ test('a pack whose response was lost leaves no gap', async () => {
   for (const check of checks) await check()
 })
 
+test('no later pack names the writes of one that was refused', async () => {
+  const net = await begin()
+  const stored = net.database().contentAt()
+  during(
+    () => true,
+    () => Promise.reject(storeIsDown()),
+  )
+  await writeBoth()
+  net.before = (_, database) => database === DATABASE && Promise.reject(new Error('the log cannot be read'))
+  await net.tick()
+  expect([world.store.packs().length, await restored()]).toEqual([1, stored])
+})
+
 test('a restore gets the entries that a merge has moved since its plan', async () => {
   const net = await begin()
   await writeBoth()
