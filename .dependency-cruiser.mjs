@@ -21,7 +21,7 @@ const LAYERS = {
   libsql: { imports: ['protocol', 'sql'] },
   backup: { imports: ['protocol', 'metadata'] },
   coordinator: { imports: ['protocol', 'metadata'], types: ['network', 'rqlite'] },
-  copies: { imports: ['protocol', 'sql'] },
+  copies: { imports: ['protocol', 'reader', 'sql'] },
   monitor: { imports: ['protocol', 'metadata', 'sql'] },
   query: {
     imports: ['protocol', 'auth', 'backup', 'sql', 'metadata', 'coordinator', 'monitor', 'reader', 'rqlite'],

@@ -1,4 +1,6 @@
 import { cp } from 'node:fs/promises'
+import { createRequire } from 'node:module'
+import { basename, resolve } from 'node:path'
 import { defineConfig } from 'tsup'
 import { addDashboard, application, WITH_BINDINGS, writeMain } from '../../configs/tooling/tsup.mjs'
 
@@ -14,11 +16,23 @@ const PROGRAMS = {
   serve: 'src/serve.ts',
 }
 
+/** Only this platform's library is installed, if there is one. Elsewhere, the reader computes distances in JavaScript. */
+const copyVectorLibrary = async (): Promise<void> => {
+  let library: string
+  try {
+    library = createRequire(resolve('../../packages/reader/package.json'))('sqlite-vec').getLoadablePath()
+  } catch {
+    return
+  }
+  await cp(library, `dist/sqlite/${basename(library)}`)
+}
+
 const onSuccess = async (): Promise<void> => {
   const options = { recursive: true, filter: (path: string) => !/android|win32/.test(path) }
   await cp('node_modules/classic-level/prebuilds', 'dist/prebuilds', options)
   await cp(`${SQLITE}/prebuilds`, 'dist/sqlite/prebuilds', options)
   await cp(WASM, 'dist/sqlite3.wasm')
+  await copyVectorLibrary()
   addDashboard()
   writeMain('node')
 }

@@ -105,12 +105,16 @@ const sqliteBesideProgram = {
       if (contents === source) throw new Error(`${path} looks for its binary in another way than it did`)
       return { contents }
     })
+    // SQLite adds the suffix of the platform.
+    build.onLoad({ filter: /sqlite-vec\/index\.mjs$/ }, () => ({
+      contents: "export const getLoadablePath = () => import.meta.dirname + '/sqlite/vec0'",
+    }))
   },
 }
 
 /**
  * Overrides for an {@link application} with native bindings. It finds them beside itself, where the build of `apps/node`
- * puts them: LevelDB's in `prebuilds`, SQLite's in `sqlite/prebuilds`.
+ * puts them: LevelDB's in `prebuilds`, SQLite's in `sqlite/prebuilds`, sqlite-vec in `sqlite`.
  */
 export const WITH_BINDINGS = { define: { __dirname: 'import.meta.dirname' }, esbuildPlugins: [sqliteBesideProgram] }
 

@@ -202,6 +202,8 @@ const open = (path: string, valueMaxBytes: number): DatabaseSyncInstance => {
     return new DatabaseSync(path, {
       readOnly: true,
       returnArrays: true,
+      // SQL still cannot load one. Only `addFastDistances` enables that, for a moment.
+      allowExtension: true,
       timeout: BUSY_TIMEOUT_MS,
       // rqlited's SQLite takes "text" for a string where no column has that name.
       enableDoubleQuotedStringLiterals: true,

@@ -2,6 +2,8 @@ import { isWhole, type JsonRows } from '@dbcluster/protocol'
 import type { DatabaseSyncInstance, StatementSyncInstance } from '@photostructure/sqlite'
 import type { Cheapness } from './cheap-reads.js'
 import { ExactJson } from './exact-json.js'
+import { addFastDistances, mayCallFastDistance } from './functions/fast-distances.js'
+import { addLibsqlFunctions } from './functions/libsql-functions.js'
 import { FUNCTIONS, fieldsOf, mayBeRoundedInteger, queryAsJson } from './query-as-json.js'
 import { ReadFailure } from './read-failure.js'
 import type { ReadStatement, ResultLimits } from './types.js'
@@ -29,9 +31,13 @@ export class ExactStatements {
   /** The writer for the statement that is running. */
   #json: ExactJson | undefined
   #mayHaveRounded = false
+  /** Few databases need them, and adding them takes milliseconds. */
+  #hasFastDistances = false
 
+  /** @param database opened with `allowExtension` */
   constructor(database: DatabaseSyncInstance) {
     this.#database = database
+    addLibsqlFunctions(database)
     const options = { directOnly: true }
     database.function(FUNCTIONS.write, options, (value: unknown) => {
       this.#mayHaveRounded ||= mayBeRoundedInteger(value)
@@ -49,7 +55,7 @@ export class ExactStatements {
 
   /** @throws what SQLite says */
   prepare({ sql, writtenSql = sql, withObjects = false, withTypes }: ReadStatement, rowsMax: number): ExactStatement {
-    const plain = this.#database.prepare(sql)
+    const plain = this.#compile(sql)
     const { columns, types } = columnsOf(writtenSql === sql ? plain : this.#database.prepare(writtenSql))
     plain.setReadBigInts(true)
     // Only the plain statement shows which whole numbers are reals.
@@ -61,7 +67,7 @@ export class ExactStatements {
 
   /** The columns of a statement, which does not run. @throws what SQLite says */
   describe(sql: string): JsonRows {
-    return { count: 0, rows: '[]', ...columnsOf(this.#database.prepare(sql)) }
+    return { count: 0, rows: '[]', ...columnsOf(this.#compile(sql)) }
   }
 
   /** @throws ReadFailure `rows`, `bytes`, and what SQLite says */
@@ -82,6 +88,14 @@ export class ExactStatements {
     const reals: number[] = []
     const result = resultOf(collect(prepared, bound, { json, rowsMax, reals }), json)
     return types === undefined ? result : { types, reals, ...result }
+  }
+
+  #compile(sql: string): StatementSyncInstance {
+    if (!this.#hasFastDistances && mayCallFastDistance(sql)) {
+      addFastDistances(this.#database)
+      this.#hasFastDistances = true
+    }
+    return this.#database.prepare(sql)
   }
 
   /** @returns undefined if the rows may differ from those of the plain statement */

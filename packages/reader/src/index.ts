@@ -3,6 +3,7 @@ export { ChildProgram, endWithParent, MessageStream, startWatchdog, type Watched
 export type { Trial } from './deprecated-copy.js'
 export { createEvaluator } from './evaluate.js'
 export { FileReader } from './file-reader.js'
+export { addLibsqlFunctions } from './functions/libsql-functions.js'
 export type { ReaderPoolInit } from './process/reader-pool.js'
 export { serveReader } from './process/serve-reader.js'
 export { ReadFailure, type ReadFailureReason } from './read-failure.js'

@@ -14,13 +14,14 @@ import { boundArguments } from './values.js'
 export const readSchemaCopy = (job: ReadJob | ReadsJob): JsonRows | readonly ReadOutcome[] => {
   const database = new DatabaseSync(':memory:', {
     returnArrays: true,
+    allowExtension: true,
     enableForeignKeyConstraints: false,
     enableDoubleQuotedStringLiterals: true,
     limits: { attach: 0 },
   })
   try {
-    define(database, job.schema ?? [])
     const statements = new ExactStatements(database)
+    define(database, job.schema ?? [])
     const read: Parameters<typeof readTogether>[0]['read'] = (statement, limits) => {
       try {
         if (statement.describesOnly === true) return statements.describe(statement.sql)

@@ -62,6 +62,11 @@ test.each([
   "SELECT percentile_cont(x, '0.9'), typeof(median(2)), median(NULL), percentile(x, 0), percentile(x, 100) FROM t",
   ...['percentile(x, 101)', 'percentile(x, x)', "median('a')", 'median(9e999)'].map((call) => `SELECT ${call} FROM t`),
   'PRAGMA encoding',
+  "SELECT x REGEXP '^-?\\d\\.\\d$', x'610062' REGEXP 'a$', x'' REGEXP '^$', typeof(1 REGEXP 1), length(uuid()) FROM t",
+  "SELECT count(DISTINCT uuid()), 'a' REGEXP '(a)\\1' FROM t",
+  "SELECT count(DISTINCT uuid()), hex(vector32('[1,2]')), typeof(vector('[]')), vector_extract(x'') FROM t",
+  "SELECT vector_distance_cos('[1,'||x||']', '[3,4]'), vector_distance_l2(vector32('['||x||']'), '[1]') FROM t WHERE x",
+  ...["'[0]', '[1]'", "'[1]', '[1,2]'", "x, '[1]'"].map((pair) => `SELECT vector_distance_cos(${pair}) FROM t`),
 ])('it gives the answer of a read to %s', async (sql) => {
   written.write('INSERT INTO t VALUES (NULL), (-7.3), (2), (0.1), (1e9), (5)')
   const job = { file: written.file, statement: { sql, params: [] }, limits: { rowsMax: 100, bytesMax: 10_000 } }

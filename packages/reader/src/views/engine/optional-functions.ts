@@ -1,4 +1,5 @@
 import { DatabaseSync } from '@photostructure/sqlite'
+import { LIBSQL_FUNCTIONS, type Value } from '../../functions/libsql-functions.js'
 import { Percentile } from './percentile.js'
 import type { Pointer, WasmSqlite } from './wasm-sqlite.js'
 
@@ -6,10 +7,10 @@ import type { Pointer, WasmSqlite } from './wasm-sqlite.js'
 const OPTIONAL = `SELECT name, narg, type = 's' FROM pragma_function_list
   WHERE name IN ('soundex', 'median') OR name GLOB 'percentile*' OR (name GLOB 'geopoly_*' AND type = 's')`
 
-type Row = readonly (null | number | bigint | string | Uint8Array)[]
+type Row = readonly Value[]
 
 /**
- * Gives views those functions. The reader's SQLite computes the scalar ones, in an empty database in memory.
+ * Gives views those functions, and the ones of libSQL. The reader's SQLite computes its scalar ones, in an empty database in memory.
  * @returns a function that adds them to a connection
  */
 export const createOptionalFunctions = (sqlite: WasmSqlite): ((database: Pointer) => void) => {
@@ -27,9 +28,9 @@ export const createOptionalFunctions = (sqlite: WasmSqlite): ((database: Pointer
     const type = c.sqlite3_value_type(value)
     if (type === capi.SQLITE_INTEGER) return BigInt(c.sqlite3_value_int64(value))
     if (type === capi.SQLITE_FLOAT) return c.sqlite3_value_double(value)
-    return type === capi.SQLITE_TEXT
-      ? sqlite.textAt(c.sqlite3_value_text(value))
-      : (capi.sqlite3_value_to_js(value) as Row[number])
+    if (type === capi.SQLITE_TEXT) return sqlite.textAt(c.sqlite3_value_text(value))
+    // The library gives null for an empty blob.
+    return type === capi.SQLITE_BLOB ? ((capi.sqlite3_value_to_js(value) as Value) ?? new Uint8Array()) : null
   }
   const callback = (signature: string, compute: (context: Pointer, row: Row) => unknown): Pointer =>
     wasm.installFunction(signature, (context: Pointer, length = 0, values: Pointer = 0) => {
@@ -55,6 +56,8 @@ export const createOptionalFunctions = (sqlite: WasmSqlite): ((database: Pointer
     return (query.get(...row) as unknown as Row)[0]
   })
 
+  const own = callback('v(pip)', (context, row) => LIBSQL_FUNCTIONS[c.sqlite3_user_data(context)]?.compute(...row))
+
   const running = new Map<Pointer, Percentile>()
   const percentileOf = (context: Pointer): Percentile => {
     const key = c.sqlite3_aggregate_context(context, 1)
@@ -78,6 +81,12 @@ export const createOptionalFunctions = (sqlite: WasmSqlite): ((database: Pointer
         isScalar
           ? c.sqlite3_create_function(database, text, count, flags, at, scalar, 0, 0)
           : c.sqlite3_create_window_function(database, text, count, flags, at, step, final, value, inverse, 0),
+      )
+    }
+    for (const [at, { name, compute, isDeterministic }] of LIBSQL_FUNCTIONS.entries()) {
+      const ownFlags = isDeterministic ? flags : capi.SQLITE_UTF8
+      sqlite.withCopy(name, (text) =>
+        c.sqlite3_create_function(database, text, compute.length, ownFlags, at, own, 0, 0),
       )
     }
   }
