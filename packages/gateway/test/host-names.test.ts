@@ -38,7 +38,7 @@ test.each([
   expect(await databaseAt(host, domain)).toBe(database)
 })
 
-test.each(['/db/v2/pipeline', '/db/v3/pipeline'])(
+test.each(['/db/v1/execute', '/db/v1/batch', '/db/v2/pipeline', '/db/v3/pipeline'])(
   'a URL whose last slash is missing is explained at %s',
   async (path) => {
     const { app } = make(() => ({ columns: ['1'], rows: [[1]] }))

@@ -90,6 +90,8 @@ describe('the description of the API', () => {
         'POST /v1/transfers/branch',
         'POST /v1/transfers/promote',
         'GET /v1/jobs',
+        'POST /v1/execute',
+        'POST /v1/batch',
         'GET /v1/backups/{database}/preview',
         'GET /v1/backups',
         'GET /v1/backups/{database}',

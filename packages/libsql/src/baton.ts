@@ -5,7 +5,7 @@ export interface StreamState {
   /** Name of the transaction that is open. */
   readonly transaction?: string | undefined
   /** The server has ended the transaction, and the next statement fails with this error. */
-  readonly ended?: Pick<ErrorBody, 'code' | 'message'> | undefined
+  readonly ended?: Pick<ErrorBody, 'code' | 'message' | 'hint'> | undefined
   /** Whether the transaction must not write. @default false */
   readonly readOnly?: boolean | undefined
   /** The savepoints of the transaction, if the first of them began it. */
@@ -39,6 +39,7 @@ export const readBaton = (baton: string | null | undefined): StreamState => {
     const isState =
       (transaction === undefined || typeof transaction === 'string') &&
       (ended === undefined || (typeof ended.message === 'string' && errorTraits(ended.code).status === 400)) &&
+      typeof (ended?.hint ?? '') === 'string' &&
       (savepoints === undefined || savepoints.every((name) => typeof name === 'string')) &&
       (past === undefined || (/^-?\d{1,19}$/.test(past[0]) && Number.isSafeInteger(past[1]))) &&
       stored?.every(([id, sql]) => Number.isInteger(id) && typeof sql === 'string') === true

@@ -102,7 +102,8 @@ export class Connection {
     const kept = { foreignKeys, past: past && ([String(past.last_insert_rowid), Number(past.changes)] as const) }
     if (state.kind === 'autocommit') return kept
     if (state.kind === 'open') return { transaction: state.name, readOnly, savepoints, ...kept }
-    return { ended: { code: state.error.code, message: state.error.message }, ...kept }
+    const { code, message, hint } = state.error
+    return { ended: { code, message, ...(hint !== undefined && { hint }) }, ...kept }
   }
 
   /** Ends the transaction for the client. @throws DbClusterError `TRANSACTION_NOT_FOUND` if it was committed already */

@@ -5,6 +5,8 @@ export interface WireError {
   readonly message: string
   readonly code: string
   readonly extended_code?: string
+  /** What to do, if the message does not say it. This field is not part of the protocol. */
+  readonly hint?: string
 }
 
 /** Names that libSQL clients know, for ours. */
@@ -22,14 +24,23 @@ const CODES: Readonly<Record<string, string>> = {
 
 const SYNTAX = /syntax error|unrecognized token|incomplete input|^there is no statement/
 
-/** An error of ours for a libSQL client. Texts of SQLite stay as they are, since applications compare them. */
+/** SQLite's own messages that have a hint here. Applications compare them, or take names from their end. */
+const SQLITE_MESSAGE =
+  /^(?:no such (?:table|column)|table .* already exists|default value of column|FOREIGN KEY constraint failed$)|(?:syntax error|incomplete input)$/
+
+/** An error of ours for a libSQL client. Clients show only the message, so the hint is added to it unless it is SQLite's own. */
 export const writeError = ({ code, message, hint }: DbClusterError): WireError => {
   // What went wrong inside is for the log.
   if (code === 'INTERNAL') return { message: 'the request failed inside dbcluster: its logs have the cause', code }
+  const codes = codesOf(code, message)
+  if (hint === undefined) return { message, ...codes }
+  return SQLITE_MESSAGE.test(message) ? { message, ...codes, hint } : { message: `${message}: ${hint}`, ...codes }
+}
+
+const codesOf = (code: string, message: string): Pick<WireError, 'code' | 'extended_code'> => {
   const [base] = /^SQLITE_[A-Z]+/.exec(code) ?? []
-  if (base !== undefined) return { message, code: base, ...(base === code ? {} : { extended_code: code }) }
-  if (code === 'SQL_ERROR') return { message, code: SYNTAX.test(message) ? 'SQL_PARSE_ERROR' : 'SQLITE_ERROR' }
-  return { message: hint === undefined ? message : `${message}: ${hint}`, code: CODES[code] ?? code }
+  if (base !== undefined) return base === code ? { code } : { code: base, extended_code: code }
+  return { code: code === 'SQL_ERROR' && SYNTAX.test(message) ? 'SQL_PARSE_ERROR' : (CODES[code] ?? code) }
 }
 
 /**

@@ -9,7 +9,8 @@ export {
   type Outcome,
   type Statement,
 } from './executor.js'
-export { answerCursor, answerPipeline, readCursor, readPipeline } from './pipeline.js'
+export { answerCursor, answerPipeline, answerV1, readCursor, readPipeline, readV1 } from './pipeline.js'
 export { SocketSession, type SocketSessionComponents } from './socket-session.js'
 export { SqlStream, type StreamComponents } from './stream.js'
 export { writeMessage } from './values.js'
+export { V1_SCHEMAS } from './wire.js'

@@ -7,10 +7,12 @@ import { cursorEntries } from './cursor.js'
 import { isAboutRequest, writeError } from './errors.js'
 import type { SqlStream } from './stream.js'
 import { writeMessage } from './values.js'
-import { CursorSchema, PipelineSchema, type WireBatch, type WireRequest } from './wire.js'
+import { CursorSchema, PipelineSchema, V1_SCHEMAS, type WireBatch, type WireRequest } from './wire.js'
 
 const pipelines = createChecker(PipelineSchema)
 const cursors = createChecker(CursorSchema)
+const executes = createChecker(V1_SCHEMAS.execute)
+const batches = createChecker(V1_SCHEMAS.batch)
 
 /**
  * Checks the body of a pipeline.
@@ -34,6 +36,15 @@ export const readCursor = (body: unknown): Static<typeof CursorSchema> => {
   const cursor = checked(() => cursors.check(body))
   checkBatch(cursor.batch)
   return cursor
+}
+
+/** Checks the body of a request of version 1, whose path names its type. @throws DbClusterError `INVALID_REQUEST` */
+export const readV1 = (type: keyof typeof V1_SCHEMAS, body: unknown): WireRequest => {
+  const request: WireRequest = checked(() =>
+    type === 'execute' ? { type, stmt: executes.check(body).stmt } : { type, batch: batches.check(body).batch },
+  )
+  checkRequest(request)
+  return request
 }
 
 const checked = <T>(check: () => T): T => {
@@ -70,6 +81,20 @@ const answerRequest = async (stream: SqlStream, request: WireRequest, budget: An
     // The client hears nothing of the stream any more.
     await stream.close().catch(() => undefined)
     throw error
+  }
+}
+
+/**
+ * Answers a request of version 1, which has a stream to itself. A transaction that it leaves open is rolled back.
+ * @throws DbClusterError why a single statement failed, or why the request could not be run
+ * @see https://github.com/tursodatabase/libsql/blob/main/docs/HTTP_V1_SPEC.md
+ */
+export const answerV1 = async (stream: SqlStream, request: WireRequest): Promise<unknown> => {
+  try {
+    return { result: (await stream.answer(request)).result }
+  } finally {
+    // Its error must not hide what the statements did.
+    await stream.close().catch(() => undefined)
   }
 }
 

@@ -62,6 +62,12 @@ export const PipelineSchema = Type.Object({
 /** Body of `POST /v3/cursor`. */
 export const CursorSchema = Type.Object({ baton: nullable(Type.String()), batch: BatchSchema })
 
+/** Bodies of `POST /v1/execute` and `POST /v1/batch`. */
+export const V1_SCHEMAS = {
+  execute: Type.Object({ stmt: StatementSchema }),
+  batch: Type.Object({ batch: BatchSchema }),
+} as const
+
 const SocketRequestSchema = Type.Object({
   type: Type.String({ maxLength: 32 }),
   stream_id: Type.Optional(Type.Integer()),

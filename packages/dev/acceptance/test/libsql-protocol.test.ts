@@ -1,5 +1,9 @@
-import { startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { execFile } from 'node:child_process'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { REPOSITORY, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
+import { createClient } from '@libsql/client/web'
 
 /**
  * What any client of the protocol may rely on, asked as plain HTTP. The cases are those that Turso checks its own servers with
@@ -269,5 +273,96 @@ describe('cursors', () => {
     const steps = [step('BEGIN'), step('SELECT 1', { condition }), step('ROLLBACK'), step('SELECT 2', { condition })]
     const begun = (await open(...steps)).filter(({ type }) => type === 'step_begin')
     expect(begun.map((entry) => entry.step)).toEqual([0, 2, 3])
+  })
+})
+
+describe('version 1', () => {
+  const ask = async (path: string, body: object, token?: string): Promise<readonly [number, unknown]> => {
+    const { status, text } = await post(path, body, token)
+    return [status, JSON.parse(text)]
+  }
+  const batchOf = (...sql: readonly string[]) => ({ batch: { steps: sql.map((one) => ({ stmt: { sql: one } })) } })
+  const INSERT = 'INSERT INTO t VALUES (1)'
+
+  test.each(['', '/db/main'])('runs a statement at %s/v1/execute, and its failure is an HTTP error', async (prefix) => {
+    const body = { stmt: { sql: 'INSERT INTO t VALUES (?) RETURNING x', args: [integer(7)] } }
+    expect(await ask(`${prefix}/v1/execute`, body)).toMatchObject([
+      200,
+      { result: { rows: [[integer(7)]], affected_row_count: 1, last_insert_rowid: '1' } },
+    ])
+    expect(await ask(`${prefix}/v1/execute`, body)).toMatchObject([
+      400,
+      { code: 'SQLITE_CONSTRAINT', message: 'UNIQUE constraint failed: t.x' },
+    ])
+  })
+
+  test('runs a batch, and the failure of a step is a result', async () => {
+    const done = expect.objectContaining({ rows: [] })
+    expect(await ask('/v1/batch', batchOf('BEGIN', INSERT, INSERT, 'COMMIT'))).toMatchObject([
+      200,
+      {
+        result: {
+          step_results: [done, done, null, done],
+          step_errors: [null, null, { code: 'SQLITE_CONSTRAINT' }, null],
+        },
+      },
+    ])
+    expect(await count()).toEqual([[integer(1)]])
+  })
+
+  test('rolls back a transaction that a batch leaves open', async () => {
+    expect((await ask('/v1/batch', batchOf('BEGIN IMMEDIATE', INSERT)))[0]).toBe(200)
+    await run(INSERT)
+  })
+
+  test.each([
+    ['execute', { stmt: { sql: 'SELECT 1' } }],
+    ['batch', batchOf('SELECT 1')],
+  ])('checks the token, the database and the body of /v1/%s', async (type, body) => {
+    expect(await ask(`/v1/${type}`, body, 'no-token')).toMatchObject([401, { code: 'UNAUTHENTICATED' }])
+    expect(await ask(`/db/other/v1/${type}`, body)).toMatchObject([403, { code: 'BLOCKED' }])
+    expect(await ask(`/v1/${type}`, { sql: 'SELECT 1' })).toMatchObject([400, { code: 'INVALID_REQUEST' }])
+  })
+})
+
+describe('@libsql/client', () => {
+  test.each(['http', 'ws'])("shows hints over %s, and SQLite's own messages as they are", async (scheme) => {
+    const url = cluster.nodes[0]?.url.replace('http', scheme) ?? ''
+    const db = createClient({ url, authToken: cluster.keys.one ?? '' })
+    const orphan = 'INSERT INTO children VALUES (2)'
+    const hint = /1 of children: to rebuild the table, .*PRAGMA foreign_keys=OFF/
+    try {
+      await db.batch([
+        'CREATE TABLE children (x REFERENCES t (x) ON DELETE CASCADE)',
+        'INSERT INTO t VALUES (1)',
+        'INSERT INTO children VALUES (1)',
+      ])
+      await expect(db.execute('DROP TABLE t')).rejects.toThrow(hint)
+      await expect(db.batch(['DROP TABLE t'], 'write')).rejects.toThrow(hint)
+      const transaction = await db.transaction('write')
+      await expect(transaction.execute('DROP TABLE t')).rejects.toThrow(hint)
+      await transaction.rollback()
+      await expect(db.execute('PRAGMA foreign_keys = maybe')).rejects.toThrow(/write ON or OFF/)
+      await expect(db.execute(orphan)).rejects.toThrow(/FOREIGN KEY constraint failed$/)
+      await expect(db.execute('SELECT * FROM missing')).rejects.toThrow(/no such table: missing$/)
+      expect((await send([execute(orphan), CLOSE])).results[0]?.error).toHaveProperty('hint')
+    } finally {
+      db.close()
+      await run('DROP TABLE IF EXISTS children')
+    }
+  })
+
+  test.each(['', '/db/main/'])('is refused an embedded replica of "%s"', async (path) => {
+    const config = {
+      url: `file:${join(cluster.directory, `replica-${path.length}.db`)}`,
+      syncUrl: `${cluster.nodes[0]?.url}${path}`,
+      authToken: cluster.keys.one,
+    }
+    // The native library blocks its thread while it waits.
+    const program = `require('@libsql/client').createClient(${JSON.stringify(config)}).sync()`
+    const cwd = join(REPOSITORY, 'packages/dev/acceptance')
+    await expect(promisify(execFile)(process.execPath, ['-e', program], { cwd })).rejects.toMatchObject({
+      stderr: expect.stringContaining('does not support embedded replicas'),
+    })
   })
 })

@@ -23,6 +23,8 @@ export interface EndpointSpec {
   readonly takesFile: boolean
   readonly input: TObject
   readonly output: TSchema
+  /** The body of an error. @default the error format of the API */
+  readonly errorOutput?: TSchema
   /** Possible media types of the response. */
   readonly responseTypes: readonly string[]
 }

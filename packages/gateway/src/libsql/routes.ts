@@ -1,9 +1,11 @@
 import {
   answerCursor,
   answerPipeline,
+  answerV1,
   readBaton,
   readCursor,
   readPipeline,
+  readV1,
   SqlStream,
   writeError,
   writeMessage,
@@ -17,9 +19,13 @@ import { readBody } from '../request/body.js'
 import { parseJson } from '../request/json.js'
 import { databaseOfHost } from './database-of-host.js'
 import { NodeExecutor } from './executor.js'
+import { SYNC_ROUTES } from './sync-routes.js'
 
 /** The prefix that selects a database, for a credential that allows several. */
 const DATABASE_PREFIX = '/db/:database'
+
+/** Where requests arrive if the URL of a database lacks its last slash. */
+const WITHOUT_SLASH = ['/db/v1/execute', '/db/v1/batch', '/db/v2/pipeline', '/db/v3/pipeline']
 
 /** Runs the body of a request on the stream of its baton, and returns the body of the response. */
 type Perform = (open: (baton: string | null | undefined) => SqlStream, body: unknown) => Promise<string>
@@ -35,6 +41,12 @@ const cursor: Perform = async (open, body) => {
   const { baton, batch } = readCursor(body)
   return answerCursor(open(baton), batch)
 }
+
+/** Runs one statement or one batch on a new stream. */
+const single =
+  (type: 'execute' | 'batch'): Perform =>
+  async (open, body) =>
+    writeMessage(await answerV1(open(null), readV1(type, body)))
 
 /** Creates the routes for libSQL clients: https://github.com/tursodatabase/turso/blob/main/serverless/PROTOCOL.md */
 export const createLibsqlRoutes = (components: GuardComponents & CallComponents): readonly Route[] => {
@@ -58,6 +70,9 @@ export const createLibsqlRoutes = (components: GuardComponents & CallComponents)
     handle: async () => ({ status: 200, headers: { 'content-type': 'text/plain; charset=utf-8' }, body }),
   })
   const routes: readonly Route[] = [
+    { path: '/v1', ...plainText('The protocol of libSQL clients, version 1\n') },
+    { path: '/v1/execute', ...onStream(single('execute')) },
+    { path: '/v1/batch', ...onStream(single('batch')) },
     { path: '/v2', ...plainText('The protocol of libSQL clients, version 2\n') },
     { path: '/v2/pipeline', ...onStream(pipeline) },
     { path: '/v3', ...plainText('The protocol of libSQL clients, version 3\n') },
@@ -65,9 +80,11 @@ export const createLibsqlRoutes = (components: GuardComponents & CallComponents)
     { path: '/v3/cursor', ...onStream(cursor) },
     { path: '/health', ...plainText('ok\n') },
     { path: '/version', ...plainText(`dbcluster ${config.version}\n`) },
+    // These clients append their paths to the URL as it is, so its last slash is doubled.
+    ...SYNC_ROUTES.flatMap((route) => [route, { ...route, path: `/${route.path}` }]),
   ]
   return [
-    ...['/db/v2/pipeline', '/db/v3/pipeline'].map((path) => ({ method: 'POST', path, handle: refuseWithoutSlash })),
+    ...WITHOUT_SLASH.map((path) => ({ method: 'POST', path, handle: refuseWithoutSlash })),
     ...routes.flatMap((route) => [route, { ...route, path: `${DATABASE_PREFIX}${route.path}` }]),
   ].map((route) => ({ ...route, writeError: writeLibsqlError }))
 }

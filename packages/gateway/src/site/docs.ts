@@ -1,6 +1,7 @@
 import { ENDPOINTS } from '../endpoints/all.js'
 import type { EndpointSpec } from '../endpoints/endpoint.js'
 import { FILE_ENDPOINTS } from '../endpoints/files.js'
+import { LIBSQL_SPECS } from '../libsql/specs.js'
 import { createPage, escapeHtml, type Page } from './page.js'
 
 /** A page that lists the endpoints. */
@@ -13,7 +14,7 @@ export const createDocs = (version: string): Page =>
 <pre>curl http://127.0.0.1:8080/v1/database/query -H "X-API-Key: $KEY" -H 'Content-Type: application/json' \\
   -d '{"database":"users","sql":"SELECT 1 AS one"}'</pre></section>
 <section><dl>
-${[...ENDPOINTS, ...FILE_ENDPOINTS].map(entry).join('\n')}
+${[...ENDPOINTS, ...FILE_ENDPOINTS, ...LIBSQL_SPECS].map(entry).join('\n')}
 </dl></section>
 <p>Without a key: <a href="/healthz">/healthz</a>, <a href="/readyz">/readyz</a>, <a href="/metrics">/metrics</a>.
 Errors: <code>{"error":{"code","message","hint","request_id"}}</code>.</p>`,

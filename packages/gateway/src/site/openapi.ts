@@ -4,6 +4,7 @@ import { BYTES_TYPE, type EndpointSpec, JSON_TYPE } from '../endpoints/endpoint.
 import { FILE_ENDPOINTS } from '../endpoints/files.js'
 import { ErrorOutput } from '../endpoints/statements.js'
 import { BytesOutput } from '../endpoints/transfers.js'
+import { LIBSQL_SPECS } from '../libsql/specs.js'
 
 type Json = Readonly<Record<string, unknown>>
 
@@ -26,7 +27,7 @@ const FAILURES: Readonly<Record<string, string>> = {
 /** The API as an OpenAPI 3.1 document (https://spec.openapis.org/oas/v3.1.0). */
 export const createOpenApi = (version: string): Json => {
   const paths: Record<string, Record<string, Json>> = {}
-  for (const endpoint of [...ENDPOINTS, ...FILE_ENDPOINTS]) {
+  for (const endpoint of [...ENDPOINTS, ...FILE_ENDPOINTS, ...LIBSQL_SPECS]) {
     const { path, method } = endpoint
     paths[path] = { ...paths[path], [method.toLowerCase()]: describe(endpoint) }
   }
@@ -67,7 +68,7 @@ export const createOpenApi = (version: string): Json => {
 }
 
 const describe = (endpoint: EndpointSpec): Json => {
-  const { operationId, summary, source, takesFile, input, output, responseTypes } = endpoint
+  const { operationId, summary, source, takesFile, input, output, errorOutput, responseTypes } = endpoint
   const bodyType = takesFile ? BYTES_TYPE : source === 'body' ? JSON_TYPE : undefined
   const bodySchema = takesFile ? BytesOutput : input
   return {
@@ -86,7 +87,12 @@ const describe = (endpoint: EndpointSpec): Json => {
         content: Object.fromEntries(responseTypes.map((type) => [type, { schema: plainSchema(output) }])),
       },
       ...Object.fromEntries(
-        Object.keys(FAILURES).map((status) => [status, { $ref: `#/components/responses/E${status}` }]),
+        Object.entries(FAILURES).map(([status, description]) => [
+          status,
+          errorOutput === undefined
+            ? { $ref: `#/components/responses/E${status}` }
+            : { description, content: { [JSON_TYPE]: { schema: plainSchema(errorOutput) } } },
+        ]),
       ),
     },
   }

@@ -114,7 +114,7 @@ const losesRows = (lost: string, cause: DbClusterError): DbClusterError =>
     'SQLITE_CONSTRAINT_FOREIGNKEY',
     `DROP TABLE would also delete or change rows of other tables that refer to this one: ${lost}`,
     {
-      hint: 'to make the table anew, send PRAGMA foreign_keys=OFF, BEGIN, all statements and COMMIT in one batch of a libSQL client, as migrate() does; to drop it for good, delete those rows first',
+      hint: 'to rebuild the table, send PRAGMA foreign_keys=OFF and BEGIN in one script or batch of a libSQL client, then the migration and COMMIT (docs/libsql.md#migrations); to drop it for good, delete those rows first',
       cause,
       statementIndex: cause.statementIndex,
     },

@@ -31,6 +31,13 @@ const transfer = (op: OperationName, name: string, json: unknown): SampleRequest
   path: `/v1/transfers/${name}`,
   json,
 })
+const libsql = (name: string, json: unknown): SampleRequest => ({
+  endpoint: `POST /v1/${name}`,
+  op: 'query',
+  method: 'POST',
+  path: `/v1/${name}`,
+  json,
+})
 const sql = 'CREATE TABLE IF NOT EXISTS attacked (a)'
 
 /** One harmless request to each endpoint; compare their names with `/openapi.json`, so that none is left out. */
@@ -41,6 +48,8 @@ export const sampleRequests = (database: string): readonly SampleRequest[] => [
   post('batch', 'batch', { database, queries: [sql] }),
   post('transaction', 'transaction', { database, queries: [sql] }),
   post('interact', 'interact', { database, queries: [sql], end: 'commit' }),
+  libsql('execute', { stmt: { sql: 'SELECT 1' } }),
+  libsql('batch', { batch: { steps: [{ stmt: { sql: 'SELECT 1' } }] } }),
   post('schema', 'schema', { database }),
   post('createTable', 'create-table', { database, schema: sql }),
   post('dropTable', 'drop-table', { database, table_name: 'attacked' }),

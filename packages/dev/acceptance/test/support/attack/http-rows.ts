@@ -17,20 +17,26 @@ const PUBLIC_PAGES: readonly string[] = [
 ]
 /** What libSQL clients ask before they show a token, of any database. */
 const isPublic = (path: string): boolean =>
-  PUBLIC_PAGES.includes(path) || /^(\/db\/:database)?\/(v2|v3|health|version)$/.test(path)
+  PUBLIC_PAGES.includes(path) || /^(\/db\/:database)?\/(v[123]|health|version|\/?info)$/.test(path)
 
-/** A libSQL client asks here when its URL lacks the last slash. The gateway explains that to everybody, and tells nothing else. */
-const isMistyped = (path: string): boolean => /^\/db\/v[23]\/pipeline$/.test(path)
+/**
+ * A libSQL client asks here when its URL lacks the last slash, or for an embedded replica. The gateway explains that to everybody,
+ * and tells nothing else.
+ */
+const isMistyped = (path: string): boolean =>
+  /^\/db\/v[123]\/(pipeline|execute|batch)$|^(\/db\/:database)?\/\/?(export|sync)\//.test(path)
 
 /** A read in the protocol of libSQL clients. */
 const stmt = { sql: 'SELECT 1' }
 const LIBSQL_READS: Readonly<Record<string, unknown>> = {
   pipeline: { baton: null, requests: [{ type: 'execute', stmt }, { type: 'close' }] },
+  execute: { stmt },
+  batch: { batch: { steps: [{ stmt }] } },
   cursor: { baton: null, batch: { steps: [{ stmt }] } },
 }
 
 const libsqlRequest = (route: string, database: string): SampleRequest | undefined => {
-  const [, path, what] = /^POST ((?:\/db\/:database)?\/v[23]\/(pipeline|cursor))$/.exec(route) ?? []
+  const [, path, what] = /^POST ((?:\/db\/:database)?\/v[123]\/(pipeline|cursor|execute|batch))$/.exec(route) ?? []
   if (path === undefined || what === undefined) return undefined
   const json = LIBSQL_READS[what]
   return { endpoint: route, op: 'query', method: 'POST', path: path.replace(':database', database), json }
