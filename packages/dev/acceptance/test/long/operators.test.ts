@@ -72,8 +72,11 @@ describe('an operator', () => {
     await settledOn(cluster, 'users', { nodes: after, ask: other })
     await eventually('nothing is left', async () => {
       const node = await seenBy({ credential })
-      return node?.databases === 0 && node.leaving?.length === 0
+      return node?.databases === 0 && node.leaving?.length === 0 && nodeAt(cluster, leaving).rqliteds().length === 0
     })
+    // Usually it sleeps again by now. Its new members must outlast that.
+    await hibernate(cluster, other, 'users')
+    await settledOn(cluster, 'users', { nodes: after, ask: other })
     expect(await rowsAt(cluster, other, 'users', 'strong')).toEqual([0])
   })
 

@@ -12,7 +12,7 @@ export const makeUsers = async (cluster: TestCluster): Promise<void> => {
 /** Nodes that the metadata of one of them places a database on. */
 export const placedOn = async (cluster: TestCluster, node: number, database: string): Promise<readonly number[]> => {
   const { replicas } = await cluster.ask(node, { op: 'status', database })
-  return replicas.map(({ peer_id }) => cluster.nodes.findIndex((one) => one.peerId === peer_id)).sort()
+  return replicas.map(({ peer_id }) => indexOf(cluster, peer_id)).sort()
 }
 
 /** The node whose replica leads. */
@@ -40,18 +40,39 @@ export const killAll = async (node: TestNode): Promise<void> => {
   for (const one of processes) signalProcess(one, 'SIGKILL')
 }
 
-/** Resolves when Raft and the metadata of a node agree on these nodes, each with a replica that runs. */
+/**
+ * Resolves when Raft and the metadata of a node agree on these nodes, each with a replica that runs.
+ *
+ * A database that woke for a repair sleeps again at once, often between two polls. So this wakes a database that sleeps on the wanted
+ * nodes, to read its members. It wakes no other, because a repair must begin without help.
+ * @throws Error with the last status, placement, processes and members
+ */
 export const settledOn = (
   cluster: TestCluster,
   database: string,
   about: { readonly nodes: readonly number[]; readonly ask: number },
 ): Promise<unknown> =>
   eventually(`${database} is on nodes ${about.nodes.join(', ')}`, async () => {
-    const placed = await placedOn(cluster, about.ask, database)
-    const running = replicasOf(cluster, database).filter(({ node }) => about.nodes.includes(node))
+    const { status, replicas } = await cluster.ask(about.ask, { op: 'status', database })
+    const placed = replicas.map(({ peer_id }) => indexOf(cluster, peer_id)).sort()
+    const isPlaced = String(placed) === String(about.nodes)
+    if (isPlaced && status === 'hibernating') await cluster.ask(about.ask, { op: 'wake', database })
+    const all = replicasOf(cluster, database)
+    const running = all.filter(({ node }) => about.nodes.includes(node))
+    const seen = `its status is ${status}, placed on [${placed}], and runs on [${all.map(({ node }) => node)}]`
     const [one] = running
-    if (String(placed) !== String(about.nodes) || running.length !== about.nodes.length || one === undefined)
-      return false
-    const members = await membersOf(one)
-    return members.length === about.nodes.length && members.every(({ voter }) => voter)
+    if (one === undefined) throw new Error(seen)
+    const members = await membersOf(one).catch((cause: unknown) => {
+      throw new Error(`${seen}; the rqlited on node ${one.node} does not answer: ${cause}`)
+    })
+    const isWhole = [running, members].every(({ length }) => length === about.nodes.length)
+    if (isPlaced && isWhole && members.every(({ voter }) => voter)) return true
+    const roles = members.map(
+      ({ id, voter, leader }) => `${indexOf(cluster, id)} ${leader ? 'leader' : voter ? 'voter' : 'non-voter'}`,
+    )
+    throw new Error(`${seen}; Raft has [${roles.join(', ')}]`)
   })
+
+/** The node with this peer id or Raft id; -1 if there is none. */
+const indexOf = (cluster: TestCluster, id: string): number =>
+  cluster.nodes.findIndex(({ peerId }) => id.startsWith(peerId))
