@@ -189,6 +189,9 @@ catalogs:
     sqlite-vec:
       specifier: 0.1.9
       version: 0.1.9
+    sqlite3-parser:
+      specifier: 0.7.1
+      version: 0.7.1
     string-width:
       specifier: 8.3.0
       version: 8.3.0
@@ -1740,6 +1743,9 @@ importers:
       '@dbcluster/protocol':
         specifier: workspace:*
         version: link:../protocol
+      sqlite3-parser:
+        specifier: 'catalog:'
+        version: 0.7.1
     devDependencies:
       '@dbcluster/base':
         specifier: workspace:*
@@ -5885,6 +5891,10 @@ packages:
 
   sqlite-vec@0.1.9:
     resolution: {integrity: sha512-L7XJWRIBNvR9O5+vh1FQ+IGkh/3D2AzVksW5gdtk28m78Hy8skFD0pqReKH1Yp0/BUKRGcffgKvyO/EON5JXpA==}
+
+  sqlite3-parser@0.7.1:
+    resolution: {integrity: sha512-+KcAIcmD9xk4Sz3hNsEI7QEGAMGl3s5PyigIf6ri/u1DzAuAmi5YZInjtnXKqHvx9ySl5e0RYILfCVhTdAeKJg==}
+    hasBin: true
 
   stack-trace@0.0.10:
     resolution: {integrity: sha512-KGzahc7puUKkzyMt+IqAep+TVNbKP+k2Lmwhub39m1AsTSkaDutx56aDCo+HLDzf/D26BIHTJWNiTG1KAJiQCg==}
@@ -10409,6 +10419,8 @@ snapshots:
       sqlite-vec-linux-arm64: 0.1.9
       sqlite-vec-linux-x64: 0.1.9
       sqlite-vec-windows-x64: 0.1.9
+
+  sqlite3-parser@0.7.1: {}
 
   stack-trace@0.0.10: {}
 

@@ -1,4 +1,3 @@
-import { hasPiece } from './find-code.js'
 import { type PlanLimits, planStatement, type StatementPlan } from './plan.js'
 import { pragmaOf } from './pragma-syntax.js'
 import { shadowFunction } from './shadow-function.js'
@@ -15,10 +14,6 @@ export const APPLICATION_ID_TABLE = '_dbcluster_application_id'
 /** Reads the owner's number. */
 export const OWNERS_APPLICATION_ID = `SELECT coalesce((SELECT CAST(name AS INTEGER) FROM pragma_table_info('${APPLICATION_ID_TABLE}')), 0) AS application_id`
 
-const FUNCTION = 'pragma_application_id'
-/** A common table takes the place of a table of the same name. */
-const COMMON_TABLE = `${FUNCTION} AS (${OWNERS_APPLICATION_ID})`
-
 /** The statements that store the owner's number. */
 export const storeApplicationId = (id: number): readonly string[] => [
   `DROP TABLE IF EXISTS ${APPLICATION_ID_TABLE}`,
@@ -34,16 +29,12 @@ export const applicationIdWrites = ({ sql, verb, kind }: StatementPlan): readonl
 /** The plan of a statement that reads the owner's number wherever the given one would read the header. */
 export const readingOwnersApplicationId = (plan: StatementPlan, limits: PlanLimits): StatementPlan => {
   const { sql } = plan
-  if (plan.kind === 'ddl' || plan.explain || !/application_id/i.test(sql) || hasPiece(sql, COMMON_TABLE)) return plan
+  if (plan.kind === 'ddl' || plan.explain || !/application_id/i.test(sql)) return plan
   if (plan.verb === 'PRAGMA')
     return pragmaOf(sql)?.name !== 'application_id' ? plan : planStatement(OWNERS_APPLICATION_ID, limits)
-  const shadowed = shadowFunction(sql, FUNCTION, COMMON_TABLE)
+  const shadowed = shadowFunction(sql, 'pragma_application_id', OWNERS_APPLICATION_ID)
   return shadowed === undefined ? plan : planStatement(shadowed, limits)
 }
-
-/** Whether a name stands for the owner's number in a statement that {@link readingOwnersApplicationId} has rewritten. */
-export const isOwnersApplicationId = (name: string, sql: string): boolean =>
-  name === FUNCTION && hasPiece(sql, COMMON_TABLE)
 
 /** As SQLite reads the argument (`sqlite3GetInt32`): its first digits, or 0 if they do not fit 32 bits. */
 const int32Of = (text: string): number => {

@@ -11,7 +11,7 @@ export interface QualifiedName {
   readonly offset: number
 }
 
-/** Reads one statement's significant tokens from left to right. */
+/** Reads the first keywords of a statement, and those that the node answers itself: PRAGMA and transaction control. */
 export class Cursor {
   readonly sql: string
   readonly #tokens: readonly Token[]
@@ -24,11 +24,6 @@ export class Cursor {
     this.#tokens = tokens
     this.#at = from
     this.#end = end
-  }
-
-  /** Index of the next token. */
-  get index(): number {
-    return this.#at
   }
 
   get done(): boolean {
@@ -89,25 +84,6 @@ export class Cursor {
     if (!this.isType('dot')) return { schema: undefined, name: first, offset }
     this.advance()
     return { schema: first, name: this.name(), offset }
-  }
-
-  /** Passes `( … )` with whatever is nested in it. @throws DbClusterError `SQL_ERROR` when it is missing or unclosed */
-  skipParentheses(): void {
-    if (!this.isType('lparen')) throw this.unexpected('expected "("')
-    let depth = 0
-    do {
-      if (this.done) throw this.unexpected('a parenthesis is not closed')
-      if (this.isType('lparen')) depth++
-      else if (this.isType('rparen')) depth--
-      this.advance()
-    } while (depth > 0)
-  }
-
-  /** A cursor over what comes before the next token of this type, which this one then stands at. */
-  takeUntil(type: TokenType): Cursor {
-    const from = this.#at
-    while (!this.done && !this.isType(type)) this.#at++
-    return new Cursor(this.sql, this.#tokens, from, this.#at)
   }
 
   /** The error for the next token. */

@@ -1,8 +1,9 @@
-import type { Cursor, QualifiedName } from './cursor.js'
+import { checkOwnName } from './forbidden-names.js'
 import { asciiLower } from './identifier.js'
 import { refusal } from './refusals.js'
-import { checkOwnName } from './targets.js'
-import { readTriggerRest } from './trigger.js'
+import { child, type Node, operandsOf } from './syntax/node.js'
+import { alterationOf, tableUnder } from './syntax/table-definition.js'
+import type { Tree } from './syntax/tree.js'
 
 /** Verbs of statements that change the schema or what SQLite derives from it. */
 export type DefinitionVerb =
@@ -19,66 +20,45 @@ export type DefinitionVerb =
   | 'REINDEX'
   | 'ANALYZE'
 
-/** What a definition changes. */
-export interface Definition {
-  readonly verb: DefinitionVerb
-  /** Name of the object that is created, altered or dropped; absent for REINDEX and ANALYZE. */
-  readonly object?: string
-  /** `IF NOT EXISTS` or `IF EXISTS`. */
-  readonly conditional: boolean
-  /** CREATE TABLE … AS SELECT. */
-  readonly fromSelect: boolean
-  /** Index of the token that names the table of CREATE INDEX. */
-  readonly indexedTable?: number
+const VERBS: Readonly<Partial<Record<Node['kind'], DefinitionVerb>>> = {
+  alterTable: 'ALTER TABLE',
+  createIndex: 'CREATE INDEX',
+  createTable: 'CREATE TABLE',
+  createTrigger: 'CREATE TRIGGER',
+  createView: 'CREATE VIEW',
+  createVirtualTable: 'CREATE VIRTUAL TABLE',
 }
 
-const plain = (verb: DefinitionVerb, object?: QualifiedName, conditional = false): Definition => ({
-  verb,
-  ...(object === undefined ? {} : { object: object.name }),
-  conditional,
-  fromSelect: false,
-})
-
-/** Reads CREATE, its keyword passed. @throws DbClusterError `SQL_FORBIDDEN`, `SQL_ERROR` */
-export const readCreate = (cursor: Cursor): Definition => {
-  if (cursor.keyword() === 'TEMP' || cursor.keyword() === 'TEMPORARY') {
+/** Checks a CREATE, ALTER or DROP. @returns its verb @throws DbClusterError `SQL_FORBIDDEN`, `SQL_ERROR` */
+export const checkDefinition = (tree: Tree): DefinitionVerb => {
+  const { root } = tree
+  const second = tree.keyword(root.from + 1)
+  if (second === 'TEMP' || second === 'TEMPORARY') {
     const hint = 'a temporary object exists on one connection of one replica only; create it without TEMP'
-    throw refusal('SQL_FORBIDDEN', 'temporary objects are not allowed', hint, cursor.peek()?.start)
+    throw refusal('SQL_FORBIDDEN', 'temporary objects are not allowed', hint, tree.tokens[root.from + 1]?.start)
   }
-  if (cursor.accept('TABLE')) return readCreateTable(cursor)
-  if (cursor.accept('VIRTUAL', 'TABLE')) return readCreateVirtualTable(cursor)
-  if (cursor.accept('INDEX') || cursor.accept('UNIQUE', 'INDEX')) return readCreateIndex(cursor)
-  const conditionalName = (): { name: QualifiedName; conditional: boolean } => {
-    const conditional = cursor.accept('IF', 'NOT', 'EXISTS')
-    return { conditional, name: checkOwnName(cursor.qualifiedName()) }
-  }
-  if (cursor.accept('VIEW')) {
-    const { name, conditional } = conditionalName()
-    return plain('CREATE VIEW', name, conditional)
-  }
-  if (cursor.accept('TRIGGER')) {
-    const { name, conditional } = conditionalName()
-    readTriggerRest(cursor)
-    return plain('CREATE TRIGGER', name, conditional)
-  }
-  throw cursor.unexpected('CREATE makes a TABLE, INDEX, VIEW, TRIGGER or VIRTUAL TABLE')
+  checkOwnName(tree, child(root, 'objectName'))
+  checkOwnName(tree, tableUnder(tree))
+  if (root.kind === 'alterTable') checkAlteration(tree)
+  if (root.kind === 'createVirtualTable') checkModule(tree)
+  return VERBS[root.kind] ?? (`DROP ${second}` as DefinitionVerb)
 }
 
-const readCreateTable = (cursor: Cursor): Definition => {
-  const conditional = cursor.accept('IF', 'NOT', 'EXISTS')
-  const name = checkOwnName(cursor.qualifiedName())
-  if (cursor.keyword() !== 'AS' && !cursor.isType('lparen')) throw cursor.unexpected('expected "(" or AS')
-  return { ...plain('CREATE TABLE', name, conditional), fromSelect: cursor.keyword() === 'AS' }
-}
+/** Whether a CREATE or DROP has `IF NOT EXISTS` or `IF EXISTS`. */
+export const isConditional = (tree: Tree): boolean =>
+  tree.keyword((child(tree.root, 'objectName')?.from ?? 0) - 1) === 'EXISTS'
 
-const readCreateIndex = (cursor: Cursor): Definition => {
-  const conditional = cursor.accept('IF', 'NOT', 'EXISTS')
-  const name = checkOwnName(cursor.qualifiedName())
-  cursor.expect('ON')
-  const indexedTable = cursor.index
-  checkOwnName({ schema: undefined, name: cursor.name(), offset: name.offset })
-  if (!cursor.isType('lparen')) throw cursor.unexpected('expected "("')
-  return { ...plain('CREATE INDEX', name, conditional), indexedTable }
+/** Whether a statement is a `CREATE TABLE … AS`, which runs a query at once. Other definitions are only stored. */
+export const isFromQuery = ({ root }: Tree): boolean =>
+  root.kind === 'createTable' && child(root, 'query') !== undefined
+
+const checkAlteration = (tree: Tree): void => {
+  const { action, at, to } = alterationOf(tree)
+  if (action === 'renameTable') checkOwnName(tree, to)
+  if (tree.keyword(at) !== 'ALTER') return
+  const hint =
+    "it is an extension of libSQL. Make the table anew instead: drizzle-kit writes such a migration with dialect: 'sqlite' in drizzle.config.ts"
+  throw refusal('SQL_ERROR', 'ALTER COLUMN is unknown to SQLite', hint, tree.tokens[at]?.start)
 }
 
 /** Modules whose tables live inside the database and read nothing else. */
@@ -93,65 +73,38 @@ const MODULES: ReadonlySet<string> = new Set([
   'rtree_i32',
 ])
 
-const readCreateVirtualTable = (cursor: Cursor): Definition => {
-  const conditional = cursor.accept('IF', 'NOT', 'EXISTS')
-  const name = checkOwnName(cursor.qualifiedName())
-  cursor.expect('USING')
-  const offset = cursor.peek()?.start
-  const module = asciiLower(cursor.name())
+const checkModule = (tree: Tree): void => {
+  const name = child(tree.root, 'name')
+  const module = tree.nameOf(name)
   if (!MODULES.has(module)) {
     const hint = `use one of ${[...MODULES].join(', ')}`
-    throw refusal('SQL_FORBIDDEN', `virtual tables of the module ${module.slice(0, 64)} are not allowed`, hint, offset)
+    const message = `virtual tables of the module ${module.slice(0, 64)} are not allowed`
+    throw refusal('SQL_FORBIDDEN', message, hint, name && tree.span(name).start)
   }
-  if (module === 'fts3' || module === 'fts4') refuseFunctionOptions(cursor)
-  return plain('CREATE VIRTUAL TABLE', name, conditional)
+  // FTS3 and FTS4 paste the function names of these options into statements of their own.
+  const option = module === 'fts3' || module === 'fts4' ? moduleOption(tree, ['compress', 'uncompress']) : undefined
+  if (option === undefined) return
+  const hint = 'leave the options compress and uncompress out'
+  throw refusal('SQL_FORBIDDEN', 'a full-text table cannot name functions', hint, tree.tokens[option]?.start)
 }
 
-/** FTS3 and FTS4 paste the function names of these options into statements of their own. */
-const refuseFunctionOptions = (cursor: Cursor): void => {
-  for (; !cursor.done; cursor.advance()) {
-    if (['COMPRESS', 'UNCOMPRESS'].includes(cursor.keyword())) {
-      const hint = 'leave the options compress and uncompress out'
-      throw refusal('SQL_FORBIDDEN', 'a full-text table cannot name functions', hint, cursor.peek()?.start)
-    }
+/** The token of the first `name=` among the arguments of a virtual table that has one of these names. */
+export const moduleOption = (tree: Tree, names: readonly string[]): number | undefined => {
+  const { from = 0, end = 0 } = child(tree.root, 'moduleArguments') ?? {}
+  for (let at = from; at < end; at++) {
+    if (names.includes(asciiLower(tree.unquoted(at))) && tree.text(at + 1).startsWith('=')) return at
   }
+  return undefined
 }
 
-/** Reads DROP, its keyword passed. @throws DbClusterError `SQL_FORBIDDEN`, `SQL_ERROR` */
-export const readDrop = (cursor: Cursor): Definition => {
-  const kind = (['TABLE', 'INDEX', 'VIEW', 'TRIGGER'] as const).find((keyword) => cursor.accept(keyword))
-  if (kind === undefined) throw cursor.unexpected('DROP takes a TABLE, INDEX, VIEW or TRIGGER')
-  const conditional = cursor.accept('IF', 'EXISTS')
-  const name = checkOwnName(cursor.qualifiedName())
-  if (!cursor.done) throw cursor.unexpected('DROP takes one name')
-  return plain(`DROP ${kind}`, name, conditional)
-}
-
-/** Reads ALTER TABLE, `ALTER` passed. @throws DbClusterError `SQL_FORBIDDEN`, `SQL_ERROR` */
-export const readAlter = (cursor: Cursor): Definition => {
-  cursor.expect('TABLE')
-  const name = checkOwnName(cursor.qualifiedName())
-  if (cursor.keyword() === 'ALTER') {
-    const hint =
-      "it is an extension of libSQL. Make the table anew instead: drizzle-kit writes such a migration with dialect: 'sqlite' in drizzle.config.ts"
-    throw refusal('SQL_ERROR', 'ALTER COLUMN is unknown to SQLite', hint, cursor.peek()?.start)
+/** Checks a VACUUM. @throws DbClusterError `SQL_FORBIDDEN` for VACUUM INTO, which writes a file; `SQL_ERROR` */
+export const checkVacuum = (tree: Tree): void => {
+  const [file] = operandsOf(tree.root)
+  const schema = child(tree.root, 'name')
+  if (file !== undefined) {
+    const hint = 'to get the database as a file, export it: dbcluster db export NAME FILE'
+    throw refusal('SQL_FORBIDDEN', 'VACUUM INTO is not allowed', hint, tree.tokens[file.from - 1]?.start)
   }
-  if (cursor.accept('RENAME', 'TO')) checkOwnName(cursor.qualifiedName())
-  return plain('ALTER TABLE', name)
-}
-
-/** Reads REINDEX or ANALYZE, the keyword passed. @throws DbClusterError `SQL_ERROR` */
-export const readMaintenance = (cursor: Cursor, verb: 'REINDEX' | 'ANALYZE'): Definition => {
-  if (!cursor.done) cursor.qualifiedName()
-  if (!cursor.done) throw cursor.unexpected(`${verb} takes one name at most`)
-  return plain(verb)
-}
-
-/** Reads the rest of VACUUM, which may name the schema. @throws DbClusterError `SQL_FORBIDDEN` for VACUUM INTO, which writes a file */
-export const readVacuum = (cursor: Cursor): void => {
-  cursor.accept('MAIN')
-  if (cursor.done) return
-  if (cursor.keyword() !== 'INTO') throw cursor.unexpected('VACUUM takes no argument')
-  const hint = 'to get the database as a file, export it: dbcluster db export NAME FILE'
-  throw refusal('SQL_FORBIDDEN', 'VACUUM INTO is not allowed', hint, cursor.peek()?.start)
+  if (schema === undefined || tree.nameOf(schema) === 'main') return
+  throw refusal('SQL_ERROR', 'VACUUM knows only the schema main', 'leave the name out', tree.span(schema).start)
 }

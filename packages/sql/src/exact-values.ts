@@ -1,10 +1,11 @@
 import { isWhole, normalizeInteger, type RowsResult, type SqlValue } from '@dbcluster/protocol'
-import { applyEdits } from './determinism/edits.js'
-import { sourceOf } from './determinism/source.js'
+import { MAY_BE_RANDOM } from './determinism/volatile-names.js'
 import { fromHex } from './hex.js'
 import { unusedName } from './identifier.js'
 import type { StatementPlan } from './plan.js'
-import { plainSubqueries, withoutAffinity } from './without-affinity.js'
+import { applyEdits } from './syntax/edits.js'
+import { parse } from './syntax/parse.js'
+import { MAY_MIX, plainSubqueries, withoutAffinity } from './without-affinity.js'
 
 /** A read whose values arrive as SQLite holds them. */
 export interface ExactRead {
@@ -36,11 +37,10 @@ export const wrapForExactValues = (plan: StatementPlan, columnCount: number): Ex
   const prefix = `WITH ${table}(${columns.join(',')}) AS (`
   const values = columns.map((column) => `${exactColumn(column)} AS ${column}`)
   // SQLite would compute an expression again wherever its column stands. With an OFFSET it does not.
-  const rows = /random/i.test(plan.sql) ? `(SELECT * FROM ${table} LIMIT -1 OFFSET 0)` : table
-  const source = sourceOf(plan.sql)
-  const whole = { from: 0, end: source.tokens.length }
+  const rows = MAY_BE_RANDOM.test(plan.sql) ? `(SELECT * FROM ${table} LIMIT -1 OFFSET 0)` : table
+  const tree = MAY_MIX.test(plan.sql) ? parse(plan.sql) : undefined
   // At most one of the two has edits.
-  const edits = [...withoutAffinity(source, whole, columnCount), ...plainSubqueries(source, whole)]
+  const edits = tree === undefined ? [] : [...withoutAffinity(tree, tree.root, columnCount), ...plainSubqueries(tree)]
   const sql = `${prefix}${applyEdits(plan.sql, edits)}) SELECT ${values.join(',')} FROM ${rows}`
   // Uses and edits are both in the order of their places.
   let shift = prefix.length

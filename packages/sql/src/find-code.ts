@@ -1,8 +1,11 @@
 /** Searches SQL as SQLite reads it. A pattern on the bare text also matches comments, texts and names, and misses words that a comment divides. */
-import { asciiLower, asciiUpper, nameOf } from './identifier.js'
+import { asciiUpper } from './identifier.js'
 import { significantTokens, tokenize } from './lexer.js'
+import { splitStatements } from './split.js'
+import { operandsOf } from './syntax/node.js'
+import { tryParse } from './syntax/parse.js'
 
-/** Whether these tokens follow each other. @param phrase keywords in upper case and signs, divided by spaces: `AS (` */
+/** Whether these tokens follow each other. @param phrase reserved words in upper case and signs, divided by spaces: `INSERT OR` */
 export const hasPhrase = (sql: string, phrase: string): boolean => {
   const [words, upper] = [phrase.split(' '), sql.toUpperCase()]
   if (!words.every((word) => upper.includes(word))) return false
@@ -11,9 +14,10 @@ export const hasPhrase = (sql: string, phrase: string): boolean => {
 }
 
 /**
- * The first of these functions that is called, also by a quoted name.
+ * The first of these functions that is called, also by a quoted name. A statement with a syntax error calls none.
+ * @param sql statements, or one expression
  * @param names in lower case
- * @param options.withoutArguments only `f()` and `f(*)` count, so that a table with a list of columns does not
+ * @param options.withoutArguments only `f()` and `f(*)` count
  */
 export const firstCallOf = (
   sql: string,
@@ -22,12 +26,11 @@ export const firstCallOf = (
 ): string | undefined => {
   const lower = sql.toLowerCase()
   if (!names.some((name) => lower.includes(name))) return undefined
-  const tokens = significantTokens(sql)
-  const charAt = (at: number): string => sql.charAt(tokens[at]?.start ?? sql.length)
-  const isCall = (at: number): boolean => charAt(at + 1) === '(' && (!withoutArguments || /[)*]/.test(charAt(at + 2)))
-  return tokens
-    .filter(({ type }, at) => (type === 'word' || type === 'quoted') && isCall(at))
-    .map((token) => asciiLower(nameOf(sql, token)))
+  return splitStatements(sql)
+    .flatMap((statement) => tryParse(statement.sql) ?? tryParse(`SELECT ${statement.sql}`) ?? [])
+    .flatMap((tree) =>
+      tree.all('call').flatMap((call) => (withoutArguments && operandsOf(call).length > 0 ? [] : tree.nameOf(call))),
+    )
     .find((name) => names.includes(name))
 }
 

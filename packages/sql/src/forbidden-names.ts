@@ -1,8 +1,8 @@
-import { asciiLower, asciiUpper, nameOf } from './identifier.js'
+import { asciiLower, isReservedName } from './identifier.js'
 import { isAllowedPragmaFunction } from './pragmas.js'
 import { refusal } from './refusals.js'
-import type { TokenRange } from './split.js'
-import type { Token } from './token.js'
+import { child, type Node } from './syntax/node.js'
+import type { Tree } from './syntax/tree.js'
 
 /**
  * Functions that reach beyond the database: files, other code, the process. Most are not in rqlited's SQLite; they are
@@ -28,49 +28,81 @@ const FORBIDDEN_FUNCTIONS: ReadonlySet<string> = new Set([
   'zipfile',
 ])
 
+/** Those of them that give a table, and so are called in FROM. */
+const TABLE_FUNCTIONS: ReadonlySet<string> = new Set(['fsdir', 'lsdir', 'zipfile'])
+
 /** Tables that need no call: the database's raw pages. */
 const FORBIDDEN_TABLES: ReadonlySet<string> = new Set(['sqlite_dbpage', 'sqlite_dbdata', 'sqlite_dbptr'])
 
-/** Before a table's name that has its columns behind it: `CREATE TABLE edit (…)`, `REFERENCES edit (…)`. */
-const BEFORE_TABLE_NAME: ReadonlySet<string> = new Set(['INTO', 'TABLE', 'EXISTS', 'REFERENCES'])
+/**
+ * Of SQLite's own tables the one that applications write: resetting AUTOINCREMENT counters is documented
+ * (https://sqlite.org/autoinc.html), and query builders do it to empty a table.
+ */
+const WRITABLE_RESERVED = 'sqlite_sequence'
 
 /**
- * Refuses a statement that calls a forbidden function or names a forbidden table or table-valued function, whichever
- * way the name is quoted. A bound text is never looked at, nor can SQLite take one for a name.
- * @param indexedTable index of the token that names the table in `CREATE INDEX … ON edit (…)`, which is no call
+ * Refuses a statement that calls a forbidden function, reads a forbidden table or writes one of the system, also within a trigger.
  * @throws DbClusterError `SQL_FORBIDDEN`
  */
-export const refuseForbiddenNames = (
-  sql: string,
-  tokens: readonly Token[],
-  range: TokenRange,
-  indexedTable: number | undefined,
-): void => {
-  for (let at = range.from; at < range.end; at++) {
-    const token = tokens[at]
-    if (token?.type !== 'word' && token?.type !== 'quoted' && token?.type !== 'string') continue
-    const isCall = tokens[at + 1]?.type === 'lparen' && at + 1 < range.end
-    if (!isCall && !mayNameTable(sql, token)) continue
-    const name = asciiLower(nameOf(sql, token))
-    if (FORBIDDEN_TABLES.has(name)) throw forbidden(`the table ${name}`, token)
-    if (/^pragma_[a-z0-9_]+$/.test(name) && !isAllowedPragmaFunction(name)) throw forbidden(name, token)
-    if (!isCall || at === indexedTable || !FORBIDDEN_FUNCTIONS.has(name)) continue
-    const before = tokens[at - 1]
-    const keyword = before?.type === 'word' ? asciiUpper(sql.slice(before.start, before.end)) : ''
-    if (!BEFORE_TABLE_NAME.has(keyword)) throw forbidden(`the function ${name}()`, token)
+export const refuseForbiddenNames = (tree: Tree): void => {
+  for (const node of tree.nodes) {
+    switch (node.kind) {
+      case 'call':
+        if (FORBIDDEN_FUNCTIONS.has(tree.nameOf(node))) throw forbiddenCall(tree, node)
+        break
+      case 'table':
+        if (child(node, 'list') !== undefined && TABLE_FUNCTIONS.has(tree.nameOf(node))) throw forbiddenCall(tree, node)
+        break
+      case 'objectName':
+        if (node.parent?.kind !== 'command') refuseForbiddenTable(tree, node.end - 1)
+        break
+      case 'references':
+        refuseForbiddenTable(tree, node.from + 1)
+        break
+      case 'moduleArguments':
+        // A full-text table reads the table that `content=` names.
+        for (let at = node.from; at < node.end; at++) refuseForbiddenTable(tree, at)
+        break
+      case 'insert':
+      case 'update':
+      case 'delete':
+        if (tree.nameOf(node) === WRITABLE_RESERVED) checkSchema(tree, child(node, 'objectName'))
+        else checkOwnName(tree, child(node, 'objectName'))
+        break
+      default:
+    }
   }
 }
 
-/** Whether the name begins like one of those that are looked for without a call: `pragma_…` and `sqlite_db…`. */
-const mayNameTable = (sql: string, token: Token): boolean => {
-  const first = sql.charCodeAt(token.type === 'word' ? token.start : token.start + 1) | 32
-  return first === 112 || first === 115
+/** Checks the name of an object that is written, created, altered or dropped. @throws DbClusterError `SQL_FORBIDDEN` */
+export const checkOwnName = (tree: Tree, node: Node | undefined): void => {
+  if (node === undefined) return
+  const name = tree.writtenName(node)
+  if (isReservedName(name)) {
+    const hint = 'names that begin with sqlite_, _rqlite or _dbcluster belong to the system; take another one'
+    throw refusal('SQL_FORBIDDEN', `${name.slice(0, 64)} is a reserved name`, hint, tree.span(node).start)
+  }
+  refuseForbiddenTable(tree, node.end - 1)
+  checkSchema(tree, node)
 }
 
-const forbidden = (what: string, token: Token): Error =>
-  refusal(
-    'SQL_FORBIDDEN',
-    `${what} is not allowed`,
-    'it would reach beyond this database; if you mean only the text, pass it as a parameter',
-    token.start,
-  )
+const checkSchema = (tree: Tree, node: Node | undefined): void => {
+  if (node === undefined || node.children.length < 2 || tree.qualifierOf(node) === 'main') return
+  const hint = 'there is one schema, main: temporary objects would exist on one connection of one replica only'
+  const message = `the schema ${tree.unquoted(node.from).slice(0, 64)} cannot be written`
+  throw refusal('SQL_FORBIDDEN', message, hint, tree.span(node).start)
+}
+
+/** A later SQLite may have more PRAGMAs, so every name that looks like one of their tables is refused unless it is allowed. */
+const refuseForbiddenTable = (tree: Tree, at: number): void => {
+  const name = asciiLower(tree.unquoted(at))
+  const isPragma = /^pragma_[a-z0-9_]+$/.test(name) && !isAllowedPragmaFunction(name)
+  if (!isPragma && !FORBIDDEN_TABLES.has(name)) return
+  const hint = `${REACHES_BEYOND}. The name of your own table cannot begin with pragma_ or sqlite_`
+  throw refusal('SQL_FORBIDDEN', `${isPragma ? '' : 'the table '}${name} is not allowed`, hint, tree.tokens[at]?.start)
+}
+
+const REACHES_BEYOND = 'it would reach beyond this database'
+
+const forbiddenCall = (tree: Tree, node: Node): Error =>
+  refusal('SQL_FORBIDDEN', `the function ${tree.nameOf(node)}() is not allowed`, REACHES_BEYOND, tree.span(node).start)

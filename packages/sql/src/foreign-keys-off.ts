@@ -1,12 +1,9 @@
 import { foreignKeysPragma, NO_EFFECT } from './connection-pragmas.js'
-import { hasPiece } from './find-code.js'
 import type { SqlPlanner } from './planner.js'
 import { refusal } from './refusals.js'
 import { shadowFunction } from './shadow-function.js'
 
 const READ = 'SELECT 0 AS foreign_keys'
-const FUNCTION = 'pragma_foreign_keys'
-const COMMON_TABLE = `${FUNCTION} AS (${READ})`
 
 /**
  * The planner for a database that has foreign keys off. The connections that read its file do not know that, so the statements
@@ -24,11 +21,8 @@ export const plannerWithoutForeignKeys = (planner: SqlPlanner): SqlPlanner => ({
       )
     if (pragma !== undefined) return planner.plan(pragma.on === false ? `PRAGMA ${NO_EFFECT}` : READ)
     const plan = planner.plan(sql)
-    if (plan.kind === 'ddl' || plan.explain || plan.verb === 'PRAGMA' || hasPiece(sql, COMMON_TABLE)) return plan
-    const shadowed = shadowFunction(plan.sql, FUNCTION, COMMON_TABLE)
+    if (plan.kind === 'ddl' || plan.explain || plan.verb === 'PRAGMA') return plan
+    const shadowed = shadowFunction(plan.sql, 'pragma_foreign_keys', READ)
     return shadowed === undefined ? plan : planner.plan(shadowed)
   },
 })
-
-/** Whether a name stands for 0 in a statement that {@link plannerWithoutForeignKeys} has rewritten. */
-export const isForeignKeysOff = (name: string, sql: string): boolean => name === FUNCTION && hasPiece(sql, COMMON_TABLE)

@@ -1,18 +1,19 @@
 import { LIMITS } from '@dbcluster/protocol'
-import { applyEdits, type Edit } from './determinism/edits.js'
-import { Scopes } from './determinism/scopes.js'
-import { sourceOf } from './determinism/source.js'
 import { quoteIdentifier } from './identifier.js'
 import { type PlanLimits, planStatement, type StatementPlan } from './plan.js'
 import { pragmaOf } from './pragma-syntax.js'
+import { applyEdits, around, insertion } from './syntax/edits.js'
+import { child, operandsOf } from './syntax/node.js'
+import { parse } from './syntax/parse.js'
+import { tablesOf } from './syntax/queries.js'
 
-const LISTS = /^(?:sqlite_schema|sqlite_master|pragma_table_list)$/
+const LISTS = /^(?:sqlite_(?:temp_)?(?:schema|master)|pragma_table_list)$/
 /** The tables of the owner's application id and of a seal have this prefix, and so do the temporary tables of rqlited's connection. */
 const isShown = (name: string): string => `(${name} GLOB '_dbcluster_*') IS NOT 1`
 
 /** Whether a statement may list the tables of its database. */
 export const listsTables = ({ sql, kind, explain }: StatementPlan): boolean =>
-  kind !== 'ddl' && !explain && /sqlite_(?:schema|master)|table_list/i.test(sql)
+  kind !== 'ddl' && !explain && /sqlite_(?:temp_)?(?:schema|master)|table_list/i.test(sql)
 
 /**
  * A statement that does not find the node's own tables, which migration tools would try to drop. Each query over
@@ -28,17 +29,15 @@ export const withoutHiddenTable = (
     const isWhole = name === 'table_list' && argument === undefined
     return isWhole ? planStatement(`SELECT * FROM pragma_table_list WHERE ${isShown('name')}`) : plan
   }
-  const scopes = new Scopes(sourceOf(plan.sql), new Map())
-  const { tokens } = scopes.source
-  const insert = (at: number | undefined, text: string): Edit => ({ start: at ?? 0, end: at ?? 0, text })
-  const edits = scopes.outline.cores.flatMap((core) => {
-    const lists = scopes.tablesOf(core).filter(({ name }) => LISTS.test(name))
-    const [from, where] = [core.clauses.get('from'), core.clauses.get('where')]
+  const tree = parse(plan.sql)
+  const edits = tree.all('select', 'update').flatMap((core) => {
+    const lists = tablesOf(tree, core).filter(({ name, node }) => LISTS.test(name) && !tree.commonTableOf(node))
+    const from = child(core, 'from')
     if (lists.length === 0 || from === undefined) return []
     const condition = lists.map(({ alias }) => isShown(`${quoteIdentifier(alias)}.name`)).join(' AND ')
-    if (where === undefined) return [insert(tokens[from.end - 1]?.end, ` WHERE ${condition} `)]
-    return [insert(tokens[where.from]?.start, ` ${condition} AND(`), insert(tokens[where.end - 1]?.end, ')')]
+    const [where] = operandsOf(child(core, 'where'))
+    if (where === undefined) return [insertion(tree.span(from).end, ` WHERE ${condition} `)]
+    return around(tree.span(where), ` ${condition} AND(`, ')')
   })
-  edits.sort((one, other) => one.start - other.start)
   return edits.length === 0 ? plan : planStatement(applyEdits(plan.sql, edits), limits)
 }

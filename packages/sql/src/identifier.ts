@@ -3,6 +3,9 @@ import type { Token } from './token.js'
 /** Lower case of ASCII letters only: SQLite compares names so, and `'K'` (the Kelvin sign) must not become `k`. */
 export const asciiLower = (text: string): string => text.replace(/[A-Z]+/g, (letters) => letters.toLowerCase())
 
+/** Whether two names are the same to SQLite. */
+export const sameName = (one: string, other: string): boolean => asciiLower(one) === asciiLower(other)
+
 /** Upper case of ASCII letters only. */
 export const asciiUpper = (text: string): string => text.replace(/[a-z]+/g, (letters) => letters.toUpperCase())
 

@@ -7,7 +7,6 @@ export {
 export { argumentValues, type BoundStatement, bindTyped, typedArguments, type WireParameter } from './bind.js'
 export { type ConnectionCall, connectionCalls } from './connection-calls.js'
 export { foreignKeysPragma } from './connection-pragmas.js'
-export type { DataVerb } from './data-statement.js'
 export type { DefinitionVerb } from './definition.js'
 export {
   type BindEncoding,
@@ -44,7 +43,8 @@ export {
 export { decodeDefault, type Marker, markerIn, otherTriggersIn, shortageIn } from './determinism/marker.js'
 export { originalDefinition } from './determinism/original-definition.js'
 export { RANDOM_ROWS_MAX, RANDOM_ROWS_MAX_BYTES } from './determinism/random-per-row.js'
-export type { SchemaRow } from './determinism/table-definition.js'
+export type { SchemaRow } from './determinism/schema-row.js'
+export { MAY_BE_RANDOM } from './determinism/volatile-names.js'
 export {
   type ConnectionPast,
   type DeterminismContext,
@@ -72,7 +72,14 @@ export { listsTables, withoutHiddenTable } from './hidden-table.js'
 export { quoteIdentifier } from './identifier.js'
 export { significantTokens, tokenAt, tokenize } from './lexer.js'
 export type { PlaceholderUse, StatementParameters } from './parameters.js'
-export { type PlanLimits, planStatement, type StatementKind, type StatementPlan, type Verb } from './plan.js'
+export {
+  type DataVerb,
+  type PlanLimits,
+  planStatement,
+  type StatementKind,
+  type StatementPlan,
+  type Verb,
+} from './plan.js'
 export { createSqlPlanner, type SqlPlanner, type SqlPlannerInit } from './planner.js'
 export { isRead, requireRead } from './read.js'
 export {

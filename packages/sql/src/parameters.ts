@@ -1,5 +1,5 @@
 import { refusal } from './refusals.js'
-import type { TokenRange } from './split.js'
+import { applyEdits } from './syntax/edits.js'
 import type { Token } from './token.js'
 
 /** One place of a placeholder, in offsets of the statement's own text. */
@@ -23,22 +23,16 @@ export interface StatementParameters {
 /**
  * Numbers the placeholders of one statement (https://sqlite.org/lang_expr.html#varparam): `?` takes one more than the
  * largest so far, `?NNN` the number itself, a name its earlier number or one more than the largest so far.
- * @param offset where the statement's text begins in `sql`
+ * @param tokens those of the statement; offsets count from the first one
  * @throws DbClusterError `SQL_ERROR` for `?0`, a number over the bound, or a `#name`; `SQL_TOO_LARGE` for too many
  */
-export const numberParameters = (
-  sql: string,
-  tokens: readonly Token[],
-  range: TokenRange,
-  parametersMax: number,
-): StatementParameters => {
-  const offset = tokens[range.from]?.start ?? 0
+export const numberParameters = (sql: string, tokens: readonly Token[], parametersMax: number): StatementParameters => {
+  const offset = tokens[0]?.start ?? 0
   const names = new Map<string, number>()
   const uses: PlaceholderUse[] = []
   let count = 0
-  for (let at = range.from; at < range.end; at++) {
-    const token = tokens[at]
-    if (token?.type !== 'variable') continue
+  for (const token of tokens) {
+    if (token.type !== 'variable') continue
     const text = sql.slice(token.start, token.end)
     const parameter = numberOf(text, count, names, parametersMax, token.start)
     count = Math.max(count, parameter)
@@ -46,6 +40,25 @@ export const numberParameters = (
   }
   return { count, uses, names }
 }
+
+/** A text in which each placeholder has its number, so that it can be copied and moved. */
+export const withNumberedParameters = (plan: {
+  readonly sql: string
+  readonly parameters: StatementParameters
+}): string =>
+  applyEdits(
+    plan.sql,
+    plan.parameters.uses.map(({ start, end, parameter }) => ({ start, end, text: `?${parameter} ` })),
+  )
+
+/** A plan with numbered placeholders that takes arguments by the names of the original too. */
+export const withNames = <Plan extends { readonly parameters: StatementParameters }>(
+  plan: Plan,
+  original: Plan,
+): Plan => ({
+  ...plan,
+  parameters: { ...plan.parameters, names: original.parameters.names },
+})
 
 const numberOf = (
   text: string,

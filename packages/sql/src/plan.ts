@@ -1,29 +1,25 @@
 import { DbClusterError, hasLoneSurrogate, LIMITS } from '@dbcluster/protocol'
 import { pragmaStandIn } from './connection-pragmas.js'
 import { Cursor } from './cursor.js'
-import { beginsDataStatement, type DataVerb, readDataStatement } from './data-statement.js'
-import {
-  type Definition,
-  type DefinitionVerb,
-  readAlter,
-  readCreate,
-  readDrop,
-  readMaintenance,
-  readVacuum,
-} from './definition.js'
-import { insertShapeOf } from './determinism/insert-shape.js'
-import { type Source, sourceOf } from './determinism/source.js'
-import { computedColumnsOf } from './determinism/written-values.js'
+import { checkDefinition, checkVacuum, type DefinitionVerb, isConditional, isFromQuery } from './definition.js'
 import { refuseForbiddenNames } from './forbidden-names.js'
 import { significantTokens } from './lexer.js'
 import { numberParameters, type StatementParameters } from './parameters.js'
 import { readPragma } from './pragmas.js'
-import { isRecursive } from './recursion.js'
 import { refusal, syntaxError } from './refusals.js'
-import { spanOf, splitTokens, type TokenRange } from './split.js'
+import { splitTokens } from './split.js'
+import { insertShapeOf } from './syntax/insert-shape.js'
+import { child, childrenOf } from './syntax/node.js'
+import { parse } from './syntax/parse.js'
+import { isRecursive } from './syntax/queries.js'
+import type { Tree } from './syntax/tree.js'
+import { computedColumnsOf } from './syntax/written-values.js'
 import type { Token } from './token.js'
 import { readControl } from './transaction-control.js'
 import { exceedsUtf8Bytes } from './utf8.js'
+
+/** Verbs of statements that read or change rows. */
+export type DataVerb = 'SELECT' | 'VALUES' | 'INSERT' | 'REPLACE' | 'UPDATE' | 'DELETE'
 
 /** `read` and `pragma-read` change nothing; `write` changes rows; `ddl` the schema, or the file as a whole. */
 export type StatementKind = 'read' | 'pragma-read' | 'write' | 'ddl'
@@ -76,17 +72,55 @@ export interface PlanLimits {
 export const planStatement = (sql: string, limits: PlanLimits = {}): StatementPlan => {
   const { sqlMaxBytes = LIMITS.sqlBytes, parametersMax = LIMITS.parameters } = limits
   checkText(sql, sqlMaxBytes)
-  const tokens = significantTokens(sql)
-  const range = onlyStatement(sql, tokens)
-  const standIn = pragmaStandIn(new Cursor(sql, tokens, range.from, range.end))
+  const tokens = onlyStatement(sql)
+  const standIn = pragmaStandIn(new Cursor(sql, tokens))
   if (standIn !== undefined) return planStatement(standIn)
-  const plan = classify(sql, tokens, range, parametersMax)
-  if (plan.kind === 'ddl' && plan.parameters.count > 0 && !plan.fromSelect) {
-    const hint = 'write the value into the statement'
-    throw refusal('SQL_ERROR', `parameters are not allowed in ${plan.verb}`, hint)
+  const cursor = new Cursor(sql, tokens)
+  const explain = cursor.accept('EXPLAIN')
+  if (explain) cursor.accept('QUERY', 'PLAN')
+  if (!FIRST_KEYWORDS.has(cursor.keyword())) throw refusedVerb(cursor)
+  const setsPragma = cursor.accept('PRAGMA') && readPragma(cursor)
+  const tree = parse(sql, tokens)
+  const verb = checkedVerb(tree)
+  refuseForbiddenNames(tree)
+  const kind = explain ? 'read' : setsPragma ? 'ddl' : (KINDS[verb] ?? 'ddl')
+  const parameters = numberParameters(sql, tokens, parametersMax)
+  if (kind === 'ddl' && parameters.count > 0 && !isFromQuery(tree)) {
+    throw refusal('SQL_ERROR', `parameters are not allowed in ${verb}`, 'write the value into the statement')
   }
-  const { fromSelect: _, ...statement } = plan
-  return statement
+  const insert = explain ? undefined : insertShapeOf(tree)
+  const hasTarget = tree.root.kind !== 'query' && tree.root.kind !== 'command'
+  return {
+    sql: tree.slice({ from: 0, end: tokens.length }),
+    kind,
+    verb,
+    explain,
+    isInsert: insert !== undefined,
+    insertsEachRow:
+      insert !== undefined && !insert.isUpsert && insert.resolution !== 'ignore' && insert.kind !== 'select',
+    returning: !explain && child(tree.root, 'returning') !== undefined,
+    target: hasTarget ? tree.writtenName(tree.root) : undefined,
+    conditional: isConditional(tree),
+    computed: kind === 'write' ? computedColumnsOf(tree) : [],
+    recursive: kind !== 'read' && isRecursive(tree),
+    parameters,
+  }
+}
+
+/** SQLite has no way to reach ATTACH or transaction control from within one of these statements. */
+const FIRST_KEYWORDS: ReadonlySet<string> = new Set(
+  'ALTER ANALYZE CREATE DELETE DROP INSERT PRAGMA REINDEX REPLACE SELECT UPDATE VACUUM VALUES WITH'.split(' '),
+)
+
+/** All other verbs are `ddl`. */
+const KINDS: Readonly<Partial<Record<Verb, StatementKind>>> = {
+  SELECT: 'read',
+  VALUES: 'read',
+  INSERT: 'write',
+  REPLACE: 'write',
+  UPDATE: 'write',
+  DELETE: 'write',
+  PRAGMA: 'pragma-read',
 }
 
 const checkText = (sql: string, sqlMaxBytes: number): void => {
@@ -106,7 +140,9 @@ const checkText = (sql: string, sqlMaxBytes: number): void => {
   }
 }
 
-const onlyStatement = (sql: string, tokens: readonly Token[]): TokenRange => {
+/** The tokens of the one statement of a text. */
+const onlyStatement = (sql: string): readonly Token[] => {
+  const tokens = significantTokens(sql)
   const [range, second] = splitTokens(sql, tokens)
   if (range === undefined) {
     throw refusal('SQL_ERROR', 'there is no statement', 'the text is empty, or holds only comments and semicolons')
@@ -120,99 +156,33 @@ const onlyStatement = (sql: string, tokens: readonly Token[]): TokenRange => {
     const text = sql.slice(illegal.start, Math.min(illegal.end, illegal.start + 40))
     throw refusal('SQL_ERROR', `unrecognized token: ${JSON.stringify(text)}`, 'is a quote left open?', illegal.start)
   }
-  return range
+  return tokens.slice(range.from, range.end)
 }
 
-type Classified = StatementPlan & { readonly fromSelect: boolean }
-
-const classify = (sql: string, tokens: readonly Token[], range: TokenRange, parametersMax: number): Classified => {
-  const cursor = new Cursor(sql, tokens, range.from, range.end)
-  const explain = cursor.accept('EXPLAIN')
-  if (explain) cursor.accept('QUERY', 'PLAN')
-  const statement = readStatement(cursor)
-  refuseForbiddenNames(sql, tokens, range, statement.indexedTable)
-  let known: Source | undefined
-  const source = (): Source => {
-    known ??= sourceOf(sql, tokens)
-    return known
-  }
-  const isInsert = !explain && (statement.verb === 'INSERT' || statement.verb === 'REPLACE')
-  return {
-    sql: spanOf(sql, tokens, range).sql,
-    kind: explain ? 'read' : statement.kind,
-    verb: statement.verb,
-    explain,
-    isInsert,
-    insertsEachRow: isInsert && insertsEachRow(source(), range),
-    returning: !explain && statement.returning,
-    target: statement.target,
-    conditional: statement.conditional,
-    fromSelect: statement.fromSelect,
-    computed: explain || statement.kind !== 'write' ? [] : computedColumnsOf(source(), range),
-    recursive: !explain && statement.kind !== 'read' && isRecursive(source(), range),
-    parameters: numberParameters(sql, tokens, range, parametersMax),
-  }
-}
-
-const insertsEachRow = (source: Source, range: TokenRange): boolean => {
-  const shape = insertShapeOf(source, range)
-  return shape !== undefined && !shape.upsert && shape.orClause !== 'IGNORE' && shape.rows.kind !== 'select'
-}
-
-type Read = Pick<Classified, 'kind' | 'verb' | 'returning' | 'target' | 'conditional' | 'fromSelect'> & {
-  readonly indexedTable: number | undefined
-}
-
-const readStatement = (cursor: Cursor): Read => {
-  const keyword = cursor.keyword()
-  if (beginsDataStatement(keyword)) {
-    const { verb, table, returning } = readDataStatement(cursor)
-    const kind = verb === 'SELECT' || verb === 'VALUES' ? 'read' : 'write'
-    return { ...REST, kind, verb, returning, target: table }
-  }
-  switch (keyword) {
-    case 'CREATE':
-      cursor.advance()
-      return defined(readCreate(cursor))
-    case 'DROP':
-      cursor.advance()
-      return defined(readDrop(cursor))
-    case 'ALTER':
-      cursor.advance()
-      return defined(readAlter(cursor))
-    case 'REINDEX':
-    case 'ANALYZE':
-      cursor.advance()
-      return defined(readMaintenance(cursor, keyword))
-    case 'PRAGMA':
-      cursor.advance()
-      return { ...REST, kind: readPragma(cursor) ? 'ddl' : 'pragma-read', verb: 'PRAGMA' }
-    case 'VACUUM':
-      cursor.advance()
-      readVacuum(cursor)
-      return { ...REST, kind: 'ddl', verb: 'VACUUM' }
+const checkedVerb = (tree: Tree): Verb => {
+  const { root } = tree
+  switch (root.kind) {
+    case 'query':
+      return childrenOf(root, 'select', 'values')[0]?.kind === 'values' ? 'VALUES' : 'SELECT'
+    case 'insert':
+    case 'update':
+    case 'delete':
+    case 'command': {
+      const verb = tree.keyword(child(root, 'with')?.end ?? root.from) as Verb
+      if (verb === 'VACUUM') checkVacuum(tree)
+      return verb
+    }
     default:
-      throw refusedVerb(keyword, cursor)
+      return checkDefinition(tree)
   }
 }
-
-const REST = { returning: false, target: undefined, conditional: false, fromSelect: false, indexedTable: undefined }
-
-const defined = ({ verb, object, conditional, fromSelect, indexedTable }: Definition): Read => ({
-  kind: 'ddl',
-  verb,
-  returning: false,
-  target: object,
-  conditional,
-  fromSelect,
-  indexedTable,
-})
 
 const TRANSACTION_HINT =
   'for a transaction that stays open use begin() of the SDK, POST /v1/database/interact or a libSQL client; else send its statements in one call of transaction'
 const ATTACH_HINT = 'one statement reads one database; query each by its name and combine the rows in the application'
 
-const refusedVerb = (keyword: string, cursor: Cursor): DbClusterError => {
+const refusedVerb = (cursor: Cursor): DbClusterError => {
+  const keyword = cursor.keyword()
   const offset = cursor.peek()?.start
   switch (keyword) {
     case 'BEGIN':

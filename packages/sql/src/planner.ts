@@ -1,8 +1,10 @@
 import { LruMap } from '@dbcluster/base/portable'
 import { readingOwnersApplicationId } from './application-id.js'
 import { originalDefinition } from './determinism/original-definition.js'
+import { withNames } from './parameters.js'
 import { type PlanLimits, planStatement, type StatementPlan } from './plan.js'
 import { refusal } from './refusals.js'
+import { withoutLimit } from './write-limit.js'
 
 /** Settings of a planner. */
 export interface SqlPlannerInit extends PlanLimits {
@@ -39,6 +41,9 @@ export const createSqlPlanner = (init: SqlPlannerInit = {}): SqlPlanner => {
  */
 const planAsWritten = (sql: string, limits: PlanLimits): StatementPlan => {
   const plan = planStatement(sql, limits)
+  // No schema is at hand, so the key is taken for a rowid.
+  const explained = plan.explain ? withoutLimit(plan, new Map()) : undefined
+  if (explained !== undefined) return withNames(planStatement(explained, limits), plan)
   const written = plan.kind === 'ddl' ? originalDefinition(plan.sql) : plan.sql
   if (written === plan.sql) return plan
   if (originalDefinition(written) === written) return planStatement(written, limits)

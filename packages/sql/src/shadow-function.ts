@@ -1,30 +1,28 @@
-import { asciiLower, nameOf } from './identifier.js'
-import { significantTokens } from './lexer.js'
-import type { Token } from './token.js'
+import { applyEdits, type Edit, insertion } from './syntax/edits.js'
+import { child, type Node } from './syntax/node.js'
+import { parse } from './syntax/parse.js'
 
 /**
  * Puts a common table in the place of the table-valued function of the same name.
- * @param commonTable its definition: `name AS (…)`
- * @returns undefined if the statement does not have the name
+ * @param query gives the rows of the common table
+ * @returns undefined if the statement does not read the function
  */
-export const shadowFunction = (sql: string, name: string, commonTable: string): string | undefined => {
-  const tokens = significantTokens(sql)
-  const uses = [...tokens.keys()].filter((at) => nameAt(sql, tokens[at]) === name)
+export const shadowFunction = (sql: string, name: string, query: string): string | undefined => {
+  const tree = parse(sql)
+  const uses = tree.all('table').filter((one) => tree.nameOf(one) === name && tree.commonTableOf(one) === undefined)
   if (uses.length === 0) return undefined
   // A common table has no schema and takes no arguments.
-  const dropped = uses.flatMap((at) => [
-    ...(tokens[at - 1]?.type === 'dot' && nameAt(sql, tokens[at - 2]) === 'main' ? [at - 2, at - 1] : []),
-    ...(tokens[at + 1]?.type === 'lparen' && tokens[at + 2]?.type === 'rparen' ? [at + 1, at + 2] : []),
+  const withoutSchema = (node: Node | undefined, count: number): readonly Edit[] =>
+    node?.children.length === count && tree.nameOf(node.children[0]) === 'main'
+      ? [{ ...tree.span({ from: node.from, end: node.from + 2 }), text: ' ' }]
+      : []
+  const withoutArguments = (list: Node | undefined): readonly Edit[] =>
+    list?.children.length === 0 ? [{ ...tree.span(list), text: ' ' }] : []
+  const [first] = child(tree.root, 'with')?.children ?? []
+  const definition = `${name} AS (${query})`
+  return applyEdits(sql, [
+    insertion(tree.span(first ?? tree.root).start, first === undefined ? `WITH ${definition} ` : ` ${definition},`),
+    ...uses.flatMap((one) => [...withoutSchema(child(one, 'objectName'), 2), ...withoutArguments(child(one, 'list'))]),
+    ...tree.all('column').flatMap((column) => (tree.qualifierOf(column) === name ? withoutSchema(column, 3) : [])),
   ])
-  let text = sql
-  for (const token of dropped.reverse().flatMap((at) => tokens[at] ?? []))
-    text = `${text.slice(0, token.start)} ${text.slice(token.end)}`
-  if (nameAt(sql, tokens[0]) !== 'with') return `WITH ${commonTable} ${text}`
-  const end = tokens[nameAt(sql, tokens[1]) === 'recursive' ? 1 : 0]?.end
-  return `${text.slice(0, end)} ${commonTable},${text.slice(end)}`
 }
-
-const nameAt = (sql: string, token: Token | undefined): string | undefined =>
-  token?.type === 'word' || token?.type === 'quoted' || token?.type === 'string'
-    ? asciiLower(nameOf(sql, token))
-    : undefined

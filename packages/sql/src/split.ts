@@ -1,12 +1,6 @@
 import { Cursor } from './cursor.js'
 import { significantTokens, tokenAt } from './lexer.js'
-import type { Token } from './token.js'
-
-/** One statement as a range of significant tokens, `from` inclusive and `end` exclusive. Never empty. */
-export interface TokenRange {
-  readonly from: number
-  readonly end: number
-}
+import type { Token, TokenRange } from './token.js'
 
 /** One statement of a longer text. */
 export interface StatementSpan {
@@ -79,7 +73,7 @@ export const splitFinished = (sql: string): FinishedStatements => {
 }
 
 /** The text of one range. */
-export const spanOf = (sql: string, tokens: readonly Token[], range: TokenRange): StatementSpan => {
+const spanOf = (sql: string, tokens: readonly Token[], range: TokenRange): StatementSpan => {
   const start = tokens[range.from]?.start ?? 0
   const end = tokens[range.end - 1]?.end ?? start
   return { sql: sql.slice(start, end), start, end }

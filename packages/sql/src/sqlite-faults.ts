@@ -1,11 +1,12 @@
 import { originalDefinition } from './determinism/original-definition.js'
 import { isOlder } from './dialect/engine.js'
-import { asciiLower, nameOf } from './identifier.js'
-import { significantTokens } from './lexer.js'
 import type { StatementPlan } from './plan.js'
 import type { SqlPlanner } from './planner.js'
 import { refusal } from './refusals.js'
-import type { Token } from './token.js'
+import { type Node, operandsOf } from './syntax/node.js'
+import { tryParse } from './syntax/parse.js'
+import { isAggregate } from './syntax/queries.js'
+import type { Tree } from './syntax/tree.js'
 
 /** A memory fault of older versions of SQLite that a statement can reach. */
 interface SqliteFault {
@@ -14,10 +15,10 @@ interface SqliteFault {
   /** What is refused, and what to write instead. */
   readonly what: string
   readonly instead: string
-  /** A quick test of the text; only a statement that passes it is split into tokens. */
+  /** A quick test of the text; only a statement that passes it is parsed. */
   readonly mayReach: (sql: string) => boolean
-  /** The token at which the statement could reach the fault. */
-  readonly find: (sql: string, tokens: readonly Token[]) => Token | undefined
+  /** The node at which the statement could reach the fault. */
+  readonly find: (tree: Tree) => Node | undefined
 }
 
 /** `concat_ws` multiplies the length of its separator by the number of its arguments, in 32 bits. That takes megabytes. */
@@ -25,37 +26,21 @@ const SEPARATOR_MAX_CHARS = 1_000
 
 /** SQLite numbers the columns and the aggregate calls of an aggregate query in 16 bits, with a sign. */
 const AGGREGATE_TERMS_MAX = 32_000
-const AGGREGATES = /^(?:avg|count|group_concat|jsonb?_group_array|jsonb?_group_object|max|min|string_agg|sum|total)$/
 
-const isName = ({ type }: Token): boolean => type === 'word' || type === 'quoted'
-
-const findLongSeparator = (sql: string, tokens: readonly Token[]): Token | undefined =>
-  tokens.find((token, at) => {
-    if (!isName(token) || tokens[at + 1]?.type !== 'lparen' || asciiLower(nameOf(sql, token)) !== 'concat_ws')
-      return false
-    const [separator, next] = tokens.slice(at + 2, at + 4)
-    if (separator === undefined || (next?.type !== 'comma' && next?.type !== 'rparen')) return true
-    const text = sql.slice(separator.start, separator.end)
-    const isLiteral = separator.type === 'string' || separator.type === 'number' || asciiLower(text) === 'null'
-    return !isLiteral || text.length > SEPARATOR_MAX_CHARS
+const findLongSeparator = (tree: Tree): Node | undefined =>
+  tree.all('call').find((call) => {
+    const [separator] = tree.nameOf(call) === 'concat_ws' ? operandsOf(call) : []
+    if (separator === undefined) return false
+    const isLiteral = separator.kind === 'literal' && tree.type(separator.from) !== 'blob'
+    return !isLiteral || tree.slice(separator).length > SEPARATOR_MAX_CHARS
   })
 
 /** Counts what the text shows. Views and subqueries that are joined several times can multiply that. */
-const findManyAggregateTerms = (sql: string, tokens: readonly Token[]): Token | undefined => {
-  const columns = new Set<string>()
-  let calls = 0
-  let aggregate: Token | undefined
-  for (const [at, token] of tokens.entries()) {
-    const table = tokens[at - 1]?.type === 'dot' ? tokens[at - 2] : undefined
-    // Next to a dot, SQLite takes a string for a name.
-    if (!isName(token) && (token.type !== 'string' || table === undefined)) continue
-    const name = asciiLower(nameOf(sql, token))
-    const isCall = tokens[at + 1]?.type === 'lparen' && AGGREGATES.test(name)
-    if (isCall || (token.type === 'word' && name === 'group')) aggregate ??= token
-    if (isCall) calls += 1
-    else columns.add(table === undefined ? name : `${nameOf(sql, table)}.${name}`)
-  }
-  return Math.max(calls, columns.size) > AGGREGATE_TERMS_MAX ? aggregate : undefined
+const findManyAggregateTerms = (tree: Tree): Node | undefined => {
+  const columns = new Set(tree.all('column').map((column) => `${tree.qualifierOf(column)}.${tree.nameOf(column)}`))
+  const aggregates = tree.all('call', 'group').filter((node) => node.kind === 'group' || isAggregate(tree, node))
+  const calls = aggregates.filter(({ kind }) => kind === 'call').length
+  return Math.max(calls, columns.size) > AGGREGATE_TERMS_MAX ? aggregates[0] : undefined
 }
 
 const FAULTS: readonly SqliteFault[] = [
@@ -113,6 +98,7 @@ interface Reached {
 
 const faultsIn = (sql: string): readonly Reached[] =>
   FAULTS.flatMap((fault) => {
-    const token = fault.mayReach(sql) ? fault.find(sql, significantTokens(sql)) : undefined
-    return token === undefined ? [] : [{ fault, offset: token.start }]
+    const tree = fault.mayReach(sql) ? tryParse(sql) : undefined
+    const node = tree && fault.find(tree)
+    return tree === undefined || node === undefined ? [] : [{ fault, offset: tree.span(node).start }]
   })

@@ -25,3 +25,9 @@ export interface Token {
   readonly start: number
   readonly end: number
 }
+
+/** Significant tokens by their indexes, `from` inclusive and `end` exclusive. */
+export interface TokenRange {
+  readonly from: number
+  readonly end: number
+}

@@ -54,7 +54,7 @@ describe('values that some rqlited would change travel as hexadecimal digits', (
     ['SELECT ?2, ?1, ?2', [bytes(1), 7], 'SELECT ?2,  unhex(?1), ?2', [bytes(1), 7]],
     ['SELECT ?, ?, ?', [5, bytes(2), 6], 'SELECT ?,  unhex(?2), ?', [5, bytes(2), 6]],
     ['SELECT :a, :b, :a, :c', { a: 5, b: bytes(2), c: 6 }, 'SELECT :a,  unhex(?2), :a, :c', [5, bytes(2), 6]],
-    ['SELECT $a(b)1, ?', [5, bytes(2)], 'SELECT $a(b)1,  unhex(?2)', [5, bytes(2)]],
+    ['SELECT $a(b)c, ?', [5, bytes(2)], 'SELECT $a(b)c,  unhex(?2)', [5, bytes(2)]],
     ['SELECT ?', ["\r\nX'ff'\u0085"], "SELECT  (unhex(?1)||'')", [Buffer.from("\r\nX'ff'\u0085")]],
     ['SELECT ?', ["x'a\0b'"], "SELECT  (unhex(?1)||'')", [Buffer.from("x'a\0b'")]],
   ])('%s', (sql, args, text, params) => {

@@ -2,14 +2,13 @@ import { LIMITS } from '@dbcluster/protocol'
 import { hasPiece } from '../find-code.js'
 import { quoteIdentifier, quoteString } from '../identifier.js'
 import { type PlanLimits, planStatement, type StatementPlan } from '../plan.js'
-import type { TokenRange } from '../split.js'
-import { applyEdits, type Edit } from './edits.js'
+import { applyEdits, type Edit, insertion } from '../syntax/edits.js'
+import { child, childrenOf, contains, type Node } from '../syntax/node.js'
+import { parse, tryParse } from '../syntax/parse.js'
+import { isStar, namedByText, placesOf, tablesOf } from '../syntax/queries.js'
+import type { Tree } from '../syntax/tree.js'
 import { DEFAULT_HEAD, decodeDefault, restoreDefaults } from './marker.js'
 import { originalDefinition } from './original-definition.js'
-import { beginsQuery, type Core } from './queries.js'
-import { precedesOperand, resultColumnsOf, resultsOf } from './result-columns.js'
-import { Scopes } from './scopes.js'
-import { type Source, sourceOf } from './source.js'
 
 /*
  * SQLite's catalog has the stored form of definitions. A result column that only passes such a text on is restored afterwards, by
@@ -52,80 +51,57 @@ export const withOriginalTexts = (
 
 const editsOf = (plan: StatementPlan, stored: readonly string[]): readonly Edit[] => {
   if (plan.explain || plan.verb === 'PRAGMA' || !readsCatalog(plan) || hasPiece(plan.sql, RESTORED)) return []
-  const scopes = new Scopes(sourceOf(plan.sql), new Map())
-  const { source, outline } = scopes
-  if (!outline.cores.some((core) => scopes.tablesOf(core).some(({ name }) => CATALOG.has(name)))) return []
+  const tree = parse(plan.sql)
+  if (!tree.all('table').some((table) => CATALOG.has(tree.nameOf(table)))) return []
   const rewritten = stored.filter(isRewritten)
   const cases = casesOf(rewritten, originalDefinition)
   const defaultCases = casesOf(rewritten.flatMap(defaultsOf), decodeDefault)
   const restored = (column: string, name: string): string =>
     `(${RESTORED}${name === 'sql' ? listed(column, cases, originalSql(column)) : listed(column, defaultCases, originalDefaultSql(column))})`
-  // The rows of these go to the caller as they are.
-  const isFinal = ({ query }: Core): boolean => plan.kind === 'read' && query.role === 'statement'
-  const final = new Set(outline.cores.filter(isFinal).flatMap((core) => resultsOf(source, core).map(keyOf)))
-  const uses = source.tokens.flatMap((_, at) => columnAt(scopes, at) ?? []).filter((use) => !final.has(keyOf(use)))
-  const own = new Set(uses.map(keyOf))
-  const names = resultColumnsOf(source, plan.isInsert, outline)
-    .filter((column) => uses.some(({ from }) => column.from <= from && from < column.end))
-    .map((column): Edit => {
-      const { end } = spanOf(source, column)
-      const name = own.has(keyOf(column)) ? source.name(column.end - 1) : source.slice(column)
-      return { start: end, end, text: ` AS ${quoteIdentifier(name)} ` }
-    })
-  const stars = outline.cores.filter((core) => !isFinal(core)).flatMap((core) => starEdits(scopes, core, restored))
-  const replaced = uses.map((use) => ({
-    ...spanOf(source, use),
-    text: restored(source.slice(use), source.name(use.end - 1)),
-  }))
-  return [...replaced, ...names, ...stars].sort((one, other) => one.start - other.start)
+  const placeOf = placesOf(tree)
+  // The values of these go to the caller as they are.
+  const isFinal = (result: Node): boolean => plan.kind === 'read' && placeOf(result).query.role === 'statement'
+  const uses = tree
+    .all('column')
+    .filter((column) => /^(?:sql|dflt_value)$/.test(tree.nameOf(column)) && matters(tree, column))
+    .filter((column) => !(isWholeResult(column) && isFinal(column)))
+  const replaced = uses.map((use) => ({ ...tree.span(use), text: restored(tree.slice(use), tree.nameOf(use)) }))
+  const names = namedByText(tree, placeOf).flatMap((result) => {
+    const use = uses.find((one) => contains(result, one))
+    if (use === undefined) return []
+    const name = use.parent === result ? tree.nameOf(use) : tree.slice(result)
+    return [insertion(tree.span(result).end, ` AS ${quoteIdentifier(name)} `)]
+  })
+  const stars = tree.all('result').filter((result) => isStar(result) && !isFinal(result))
+  return [...replaced, ...names, ...stars.flatMap((star) => starEdits(tree, star, restored))]
 }
 
 /** Marks a statement that needs no second rewrite. */
 const RESTORED = '/*dbcluster restored*/'
 
-/** The column `sql` or `dflt_value` with its qualifiers, if it ends at this token and its value matters. */
-const columnAt = ({ source, outline }: Scopes, at: number): TokenRange | undefined => {
-  const place = outline.places[at]
-  if (place === undefined || !['sql', 'dflt_value'].includes(source.name(at))) return undefined
-  let from = at
-  while (source.type(from - 1) === 'dot') from -= 2
-  const [before, next] = [source.keyword(from - 1), source.keyword(at + 1)]
-  const isName =
-    ['other', 'with', 'target'].includes(place.clause) ||
-    ['dot', 'lparen'].includes(source.type(at + 1) ?? '') ||
-    (place.clause === 'set' &&
-      source.text(at + 1) === '=' &&
-      (before === 'SET' || source.type(from - 1) === 'comma')) ||
-    (place.clause === 'from' && (before === 'FROM' || isInUsing(source, from))) ||
-    // A compound can be ordered only by the names of its columns.
-    (place.clause === 'order' && (before === 'BY' || source.type(from - 1) === 'comma'))
-  const afterIs = source.keyword(at + 2) === 'NOT' ? at + 3 : at + 2
-  const testsNull = /NULL$/.test(next) || (['IS', 'NOT'].includes(next) && source.keyword(afterIs) === 'NULL')
-  return isName || testsNull || !precedesOperand(source, from - 1) ? undefined : { from, end: at + 1 }
-}
+const isWholeResult = ({ parent }: Node): boolean => parent?.kind === 'result' && parent.children.length === 1
 
-const isInUsing = (source: Source, at: number): boolean => {
-  let first = at
-  while (source.type(first - 1) === 'comma') first -= 2
-  return source.keyword(first - 2) === 'USING' && !beginsQuery(source, first)
+/** Whether the text in a column matters. It does not for a test of NULL. A compound can be ordered only by the names of its columns. */
+const matters = (tree: Tree, column: Node): boolean => {
+  const { parent = column } = column
+  if (parent.kind === 'sortTerm') return parent.parent?.parent?.kind !== 'query'
+  const operator = parent.children[0] === column ? tree.operatorOf(parent) : ''
+  return !operator.endsWith('NULL') && !(operator === 'IS' && tree.keyword(parent.children[1]?.from ?? -1) === 'NULL')
 }
 
 /** `*` over a table of the catalog becomes its columns. */
-const starEdits = (scopes: Scopes, core: Core, restored: (column: string, name: string) => string): readonly Edit[] => {
-  const { source } = scopes
-  const tables = scopes.tablesOf(core)
-  return resultsOf(source, core).flatMap((column) => {
-    if (source.text(column.end - 1) !== '*') return []
-    const meant = tables.filter(({ alias }) => column.end - column.from === 1 || alias === source.name(column.from))
-    const [table] = meant
-    const names = meant.length === 1 ? CATALOG.get(table?.name ?? '') : undefined
-    if (table === undefined || names === undefined) return []
-    const columns = names.map((name) => {
-      const qualified = `${quoteIdentifier(table.alias)}.${name}`
-      return name === 'sql' || name === 'dflt_value' ? `${restored(qualified, name)}AS ${name}` : qualified
-    })
-    return [{ ...spanOf(source, column), text: ` ${columns.join(',')} ` }]
+const starEdits = (tree: Tree, star: Node, restored: (column: string, name: string) => string): readonly Edit[] => {
+  const qualifier = child(star, 'name')
+  const [table, other] = tablesOf(tree, star.parent ?? star).filter(
+    ({ alias }) => qualifier === undefined || alias === tree.nameOf(qualifier),
+  )
+  const names = other === undefined ? CATALOG.get(table?.name ?? '') : undefined
+  if (table === undefined || names === undefined) return []
+  const columns = names.map((name) => {
+    const qualified = `${quoteIdentifier(table.alias)}.${name}`
+    return name === 'sql' || name === 'dflt_value' ? `${restored(qualified, name)}AS ${name}` : qualified
   })
+  return [{ ...tree.span(star), text: ` ${columns.join(',')} ` }]
 }
 
 /** SQL decodes only stored defaults. Guards and other rewrites are too involved, so texts that have them are listed. */
@@ -139,18 +115,9 @@ const listed = (column: string, cases: string, otherwise: string): string =>
 
 /** The defaults in parentheses of a table, as `dflt_value` has them. */
 const defaultsOf = (sql: string): readonly string[] => {
-  if (!sql.startsWith('CREATE TABLE')) return []
-  const source = sourceOf(sql)
-  return source.tokens.flatMap((_, at) =>
-    source.keyword(at - 1) === 'DEFAULT' && source.type(at) === 'lparen'
-      ? [
-          source
-            .slice({ from: at, end: source.close(at) + 1 })
-            .slice(1, -1)
-            .trim(),
-        ]
-      : [],
-  )
+  const tree = sql.startsWith('CREATE TABLE') ? tryParse(sql) : undefined
+  const values = tree?.all('default').flatMap((clause) => childrenOf(clause, 'parentheses')) ?? []
+  return values.map((value) => tree?.slice(value).slice(1, -1).trim() ?? '')
 }
 
 const HEAD = quoteString(`(${DEFAULT_HEAD}`)
@@ -171,10 +138,3 @@ const originalDefaultSql = (column: string): string => {
   const [bare, enclosed] = [DEFAULT_HEAD, `${DEFAULT_HEAD}(`].map((head) => `instr(${column},${quoteString(head)})=1`)
   return `CASE WHEN ${enclosed} THEN trim(${inner(1)},char(9,10,12,13,32))WHEN ${bare} THEN ${inner(0)}ELSE ${column} END`
 }
-
-const keyOf = ({ from, end }: TokenRange): string => `${from} ${end}`
-
-const spanOf = ({ tokens }: Source, { from, end }: TokenRange): { readonly start: number; readonly end: number } => ({
-  start: tokens[from]?.start ?? 0,
-  end: tokens[end - 1]?.end ?? 0,
-})

@@ -1,10 +1,10 @@
 import { nameOf } from '../identifier.js'
 import { tokenize } from '../lexer.js'
+import { Source } from '../syntax/source.js'
 import { withoutEmptySelect } from '../without-affinity.js'
 import { clockAt, mentionsClock, readClock } from './clock.js'
 import { markerSql } from './marker.js'
 import { meansNowSql } from './now.js'
-import { type Source, sourceOf } from './source.js'
 
 /*
  * What stands around expressions that may turn out to differ by replica: it looks at their value when they run. Triggers and
@@ -60,7 +60,7 @@ const look = (column: string): string =>
 export const withoutGuards = (stored: string): string => {
   const sql = withoutAdded(stored)
   if (!mentionsClock(sql) && !sql.includes(markerSql('time')) && !sql.includes(markerSql('rowid'))) return sql
-  const source = sourceOf(sql)
+  const source = new Source(sql)
   // Views without the clock have no marks around the aliases that were added.
   const isView = source.keyword(1) === 'VIEW' && !mentionsClock(sql)
   let restored = ''
@@ -98,7 +98,7 @@ const HOLE = '\0'
 const LATE_TIMES = [markerSql('time'), readClock('trigger', 'now'), readClock('view', 'now')]
 const GUARDS = [...LATE_TIMES.map((now) => (text: string) => guardedTime(text, now)), guardedRowid].map((guard) => {
   const head = guard(HOLE).split(HOLE, 1)[0] ?? ''
-  return { guard, head, tokens: sourceOf(head).tokens.length }
+  return { guard, head, tokens: new Source(head).tokens.length }
 })
 
 const guardAt = (source: Source, at: number): Guarded | undefined => {

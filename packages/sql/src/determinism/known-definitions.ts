@@ -1,11 +1,15 @@
-import { asciiLower, nameOf, quoteIdentifier, quoteString } from '../identifier.js'
+import { asciiLower, quoteIdentifier, quoteString } from '../identifier.js'
 import { type PlanLimits, planStatement, type StatementPlan } from '../plan.js'
-import { applyEdits } from './edits.js'
+import { applyEdits } from '../syntax/edits.js'
+import { child } from '../syntax/node.js'
+import { parse } from '../syntax/parse.js'
+import { Source } from '../syntax/source.js'
+import { alterationOf, tableUnder } from '../syntax/table-definition.js'
+import type { Tree } from '../syntax/tree.js'
 import { type KnownSchema, tablesAfter, withDefinitions } from './known-schema.js'
 import { otherTriggersSql } from './marker.js'
-import { type Source, sourceOf } from './source.js'
-import { definedName, storedTrigger, tableOfTrigger } from './stored-trigger.js'
-import { alterActionOf, type SchemaRow } from './table-definition.js'
+import type { SchemaRow } from './schema-row.js'
+import { storedTrigger } from './stored-trigger.js'
 import { refuse } from './volatile.js'
 
 /** What a definition leads to. */
@@ -94,42 +98,42 @@ const checkTriggers = (triggers: readonly SchemaRow[], tables: ReadonlySet<strin
 const changedTable = ({ kind, verb, target, sql }: StatementPlan): string | undefined => {
   if (kind !== 'ddl' || target === undefined) return undefined
   if (verb !== 'ALTER TABLE') return /^CREATE (?:TABLE|VIEW|VIRTUAL)/.test(verb) ? asciiLower(target) : undefined
-  const source = sourceOf(sql)
-  const { keyword, at } = alterActionOf(source)
-  if (keyword !== 'RENAME') return asciiLower(target)
-  return source.keyword(at - 1) === 'TO' ? source.identifier(at) : undefined
+  const tree = parse(sql)
+  const { action, to } = alterationOf(tree)
+  if (action === 'renameColumn') return undefined
+  return action === 'renameTable' ? tree.nameOf(to) : asciiLower(target)
 }
 
 const definitionsAfter = (known: readonly SchemaRow[], plan: StatementPlan): readonly SchemaRow[] => {
   const { verb, target: name = '', sql } = plan
   const type = verb.split(' ').at(-1)?.toLowerCase() ?? ''
   const isIt = (one: SchemaRow): boolean => one.type === type && asciiLower(one.name) === asciiLower(name)
-  if (verb === 'ALTER TABLE') return afterRename(known, asciiLower(name), sourceOf(sql))
+  if (verb === 'ALTER TABLE') return afterRename(known, asciiLower(name), parse(sql))
   const isOnIt = (one: SchemaRow): boolean =>
     ['table', 'view'].includes(type) && asciiLower(one.table) === asciiLower(name)
   if (verb.startsWith('DROP')) return known.filter((one) => !isIt(one) && !isOnIt(one))
   if (known.some(isIt)) return known
-  if (type === 'index') return [...known, { type, name, table: tableOfTrigger(sourceOf(sql)), sql }]
-  if (type !== 'trigger' && type !== 'view') return [...known, { type, name, table: name, sql }]
+  if (type === 'table') return [...known, { type, name, table: name, sql }]
+  const tree = parse(sql)
+  const table = type === 'view' ? name : tree.nameOf(tableUnder(tree))
+  if (type === 'index') return [...known, { type, name, table, sql }]
   // SQLite stores the text from the name on.
-  const source = sourceOf(sql)
-  const stored = `${verb} ${sql.slice(source.tokens[definedName(source)]?.start)}`
-  return [...known, { type, name, table: type === 'view' ? name : tableOfTrigger(source), sql: stored }]
+  const from = (child(tree.root, 'objectName')?.end ?? 0) - 1
+  return [...known, { type, name, table, sql: `${verb} ${tree.slice({ from, end: tree.root.end })}` }]
 }
 
 /** Renames every token with the old name. SQLite knows which of them are meant, so this is only what is to be expected. */
-const afterRename = (known: readonly SchemaRow[], table: string, alter: Source): readonly SchemaRow[] => {
-  const { keyword, at } = alterActionOf(alter)
-  const isTable = alter.keyword(at - 1) === 'TO'
-  const to = alter.tokens[isTable ? at : at + 2]
-  if (keyword !== 'RENAME' || to === undefined) return known
-  const old = isTable ? table : alter.name(at)
-  const name = nameOf(alter.sql, to)
+const afterRename = (known: readonly SchemaRow[], table: string, alter: Tree): readonly SchemaRow[] => {
+  const { column, to } = alterationOf(alter)
+  if (to === undefined) return known
+  const isTable = column === undefined
+  const old = isTable ? table : alter.nameOf(column)
+  const name = alter.writtenName(to)
   return known.map((one) => {
     if (!mentions(one, table)) return one
-    const source = sourceOf(one.sql)
+    const source = new Source(one.sql)
     const edits = source.tokens.flatMap(({ type, start, end }, token) => {
-      const isBare = !isTable && type === 'word' && to.type === 'word'
+      const isBare = !isTable && type === 'word' && alter.type(to.from) === 'word'
       return source.name(token) === old ? [{ start, end, text: isBare ? name : quoteIdentifier(name) }] : []
     })
     const renamed = (own: string): string => (isTable && asciiLower(own) === table ? name : own)

@@ -1,17 +1,18 @@
-import { hasPhrase } from '../find-code.js'
-import { asciiLower, nameOf } from '../identifier.js'
+import { asciiLower, quoteIdentifier, sameName } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
-import { type Source, sourceOf } from './source.js'
+import { child } from '../syntax/node.js'
+import { parse, tryParse } from '../syntax/parse.js'
 import {
-  alterActionOf,
+  alterationOf,
+  type ColumnDefinition,
+  changingReferencesOf,
   columnsOf,
+  hasOption,
+  primaryKeyOf,
   type Reference,
-  readColumn,
-  readTableDefinition,
-  referencesOf,
-  type SchemaRow,
-  sameName,
-} from './table-definition.js'
+} from '../syntax/table-definition.js'
+import type { Tree } from '../syntax/tree.js'
+import type { SchemaRow } from './schema-row.js'
 import { volatileDefaultOf } from './volatile.js'
 
 /** A column whose default differs by time or call. */
@@ -68,7 +69,31 @@ export const knownSchemaOf = (rows: readonly SchemaRow[]): KnownSchema => {
   )
 }
 
-const skipsRows = (trigger: string): boolean => hasPhrase(trigger, 'IGNORE')
+/** Whether a name in lower case is that of a view. */
+export const isView = (schema: KnownSchema, name: string): boolean => viewText(schema, name) !== undefined
+
+/** The definition of the view with this name in lower case. */
+export const viewText = (schema: KnownSchema, name: string): string | undefined =>
+  schema.has(name)
+    ? undefined
+    : schema.definitions?.find((one) => one.type === 'view' && asciiLower(one.name) === name)?.sql
+
+/** The columns that identify a row of a table, as SQL with the table's alias. */
+export const keyOf = (
+  schema: KnownSchema,
+  { name, alias }: { readonly name: string; readonly alias: string },
+): readonly string[] => {
+  const table = schema.get(name)
+  const rowid = ['_rowid_', 'rowid', 'oid'].find((one) => table?.columns.includes(one) !== true) ?? 'rowid'
+  return (table?.key ?? [rowid]).map((column) => `${quoteIdentifier(alias)}.${quoteIdentifier(column)}`)
+}
+
+/** Whether a trigger has `RAISE(IGNORE)`, which is the only form without a message. */
+const skipsRows = (trigger: string): boolean =>
+  /ignore/i.test(trigger) &&
+  tryParse(trigger)
+    ?.all('raise')
+    .some(({ children }) => children.length === 0) !== false
 
 const ROWID_NAMES = ['rowid', 'oid', '_rowid_']
 const VIRTUAL_TABLE: KnownTable = {
@@ -81,33 +106,38 @@ const VIRTUAL_TABLE: KnownTable = {
 
 /** What the text of a CREATE TABLE tells; stored defaults are read as what they stand for. */
 export const knownTableOf = (sql: string): KnownTable => {
-  const source = sourceOf(sql)
-  const open = columnsOf(source)
+  const tree = tryParse(sql)
+  const columns = tree === undefined ? [] : columnsOf(tree)
   // A virtual table: FTS keeps its rows under rowids that it lets SQLite choose.
-  if (open === undefined) return VIRTUAL_TABLE
-  const { columns, references, primaryKey, options } = readTableDefinition(source, open)
-  const hasRowid = !hasPhrase(source.slice(options), 'WITHOUT')
-  // With DESC behind PRIMARY KEY, the column is an ordinary one (https://sqlite.org/lang_createtable.html#rowid).
-  const mayNameRowid =
-    hasRowid && !source.tokens.some((_, at) => source.keyword(at) === 'DESC' && source.keyword(at - 1) === 'KEY')
-  const defaults = columns.flatMap(({ name, type, integerKey, notNull, defaults: ranges }) => {
-    // SQLite ignores the default of the rowid.
-    const last = mayNameRowid && integerKey && /^\W?integer\W?$/i.test(type) ? undefined : ranges.at(-1)
-    const expression = last === undefined ? undefined : volatileDefaultOf(source, last)
-    return expression === undefined ? [] : [{ column: name, expression, ...(notNull && { notNull }) }]
-  })
-  const keys = columns.filter(({ integerKey }) => integerKey).map(({ name }) => asciiLower(name))
+  if (tree === undefined || columns.length === 0) return VIRTUAL_TABLE
+  const hasRowid = !hasOption(tree, 'rowid')
+  const primaryKey = primaryKeyOf(tree)
+  const integerKey = columns.find(
+    ({ name, typeName }) => typeName === 'integer' && primaryKey.length === 1 && primaryKey[0] === asciiLower(name),
+  )
+  // SQLite ignores the default of the rowid.
+  const rowid = hasRowid && integerKey !== undefined && namesRowid(tree, integerKey) ? integerKey : undefined
   // With AUTOINCREMENT the largest rowid is an error for what comes after it.
-  const chosen = hasRowid && !hasPhrase(sql, 'AUTOINCREMENT')
+  const chosen = hasRowid && tree.all('autoincrement').length === 0
   return {
-    defaults,
-    surelyInserts: hasRowid && !hasPhrase(sql, 'ON CONFLICT IGNORE'),
+    defaults: columns.filter((column) => column !== rowid).flatMap((column) => volatileDefaultsOf(tree, column)),
+    surelyInserts: hasRowid && !tree.all('resolution').some((clause) => tree.nameOf(clause) === 'ignore'),
     columns: columns.filter(({ generated }) => !generated).map(({ name }) => asciiLower(name)),
-    rowidNames: chosen ? [...ROWID_NAMES, ...keys] : [],
+    rowidNames: chosen ? [...ROWID_NAMES, ...(integerKey === undefined ? [] : primaryKey)] : [],
     key: hasRowid ? undefined : primaryKey,
     types: new Map(columns.map(({ name, type }) => [asciiLower(name), type])),
-    references,
+    references: changingReferencesOf(tree),
   }
+}
+
+/** With another type than INTEGER itself, or with DESC, the key is an ordinary column (https://sqlite.org/lang_createtable.html#rowid). */
+const namesRowid = (tree: Tree, { node, type }: ColumnDefinition): boolean =>
+  /^\W?integer\W?$/i.test(type) && tree.keyword(child(child(node, 'primaryKey'), 'direction')?.from ?? -1) !== 'DESC'
+
+const volatileDefaultsOf = (tree: Tree, { name, defaults, notNull }: ColumnDefinition): readonly VolatileDefault[] => {
+  const last = defaults.at(-1)
+  const expression = last && volatileDefaultOf(tree, last)
+  return expression === undefined ? [] : [{ column: name, expression, ...(notNull && { notNull }) }]
 }
 
 /** The tables after a definition. */
@@ -124,7 +154,7 @@ export const tablesAfter = (schema: KnownSchema, plan: StatementPlan): KnownSche
       next.delete(name)
       return next
     case 'ALTER TABLE':
-      return known === undefined ? schema : afterAlter(next, name, known, sourceOf(plan.sql))
+      return known === undefined ? schema : afterAlter(next, name, known, parse(plan.sql))
     case 'CREATE TRIGGER':
       if (!skipsRows(plan.sql)) return schema
       return new Map([...schema].map(([key, table]) => [key, { ...table, surelyInserts: false }]))
@@ -133,29 +163,23 @@ export const tablesAfter = (schema: KnownSchema, plan: StatementPlan): KnownSche
   }
 }
 
-const afterAlter = (next: Map<string, KnownTable>, name: string, known: KnownTable, source: Source): KnownSchema => {
-  const { keyword, at } = alterActionOf(source)
-  const column = nameAt(source, at)
+const afterAlter = (next: Map<string, KnownTable>, name: string, known: KnownTable, tree: Tree): KnownSchema => {
+  const { action, column: old, to } = alterationOf(tree)
+  const [defined] = columnsOf(tree)
+  const column = old === undefined ? (defined?.name ?? '') : tree.writtenName(old)
   const lower = asciiLower(column)
   const without = known.defaults.filter((one) => !sameName(one.column, column))
-  switch (keyword) {
-    case 'ADD': {
-      const { defaults, generated, type, notNull } = readColumn(source, { from: at, end: source.tokens.length })
-      const last = defaults.at(-1)
-      const expression = last === undefined ? undefined : volatileDefaultOf(source, last)
-      const columns = generated ? known.columns : [...known.columns, lower]
-      const added =
-        expression === undefined ? without : [...without, { column, expression, ...(notNull && { notNull }) }]
-      const references = [...known.references, ...referencesOf(source, { from: at, end: source.tokens.length })]
+  switch (action) {
+    case 'addColumn':
+      if (defined === undefined) return next
       return next.set(name, {
         ...known,
-        columns,
-        defaults: added,
-        references,
-        types: new Map(known.types).set(lower, type),
+        columns: defined.generated ? known.columns : [...known.columns, lower],
+        defaults: [...without, ...volatileDefaultsOf(tree, defined)],
+        references: [...known.references, ...changingReferencesOf(tree)],
+        types: new Map(known.types).set(lower, defined.type),
       })
-    }
-    case 'DROP': {
+    case 'dropColumn': {
       const types = new Map([...(known.types ?? [])].filter(([one]) => one !== lower))
       return next.set(name, {
         ...known,
@@ -164,12 +188,11 @@ const afterAlter = (next: Map<string, KnownTable>, name: string, known: KnownTab
         columns: known.columns.filter((one) => one !== lower),
       })
     }
-    case 'RENAME': {
-      if (source.keyword(at - 1) === 'TO') {
-        next.delete(name)
-        return withNewName(next.set(lower, known), name, lower)
-      }
-      const renamed = nameAt(source, at + 2)
+    case 'renameTable':
+      next.delete(name)
+      return withNewName(next.set(tree.nameOf(to), known), name, tree.nameOf(to))
+    case 'renameColumn': {
+      const renamed = tree.writtenName(to)
       const defaults = known.defaults.map((one) => (sameName(one.column, column) ? { ...one, column: renamed } : one))
       const rename = (one: string): string => (one === lower ? asciiLower(renamed) : one)
       const [columns, rowidNames] = [known.columns.map(rename), known.rowidNames.map(rename)]
@@ -193,8 +216,3 @@ const withNewName = (schema: KnownSchema, from: string, to: string): KnownSchema
       return [name, { ...table, references }]
     }),
   )
-
-const nameAt = (source: Source, at: number): string => {
-  const token = source.tokens[at]
-  return token === undefined ? '' : nameOf(source.sql, token)
-}

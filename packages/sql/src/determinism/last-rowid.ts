@@ -1,14 +1,14 @@
 import type { SqlArgs, SqlArgument, SqlValue } from '@dbcluster/protocol'
-import { asciiLower, nameOf, unusedName } from '../identifier.js'
+import { asciiLower, unusedName } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
-import type { TokenRange } from '../split.js'
+import { applyEdits, type Edit } from '../syntax/edits.js'
+import type { Node } from '../syntax/node.js'
+import type { Tree } from '../syntax/tree.js'
+import { ANY_COLUMN, isPlain, type WrittenValue, writtenValuesOf } from '../syntax/written-values.js'
 import { withoutAffinity } from '../without-affinity.js'
-import { applyEdits, type Edit } from './edits.js'
 import { guardedRowid, guardedSelect } from './guards.js'
 import type { KnownSchema, KnownTable } from './known-schema.js'
-import type { Source } from './source.js'
 import { refuse } from './volatile.js'
-import { ANY_COLUMN, isPlain, type WrittenValue, writtenValuesOf } from './written-values.js'
 
 /*
  * Once the largest rowid is taken, SQLite takes random ones for rows that are given none, others on each replica
@@ -39,47 +39,43 @@ export const mayComputeRowid = ({ computed, target }: StatementPlan, schema: Kno
  * Refuses the largest rowid where it stands by itself in VALUES or behind SET.
  * @throws DbClusterError `NONDETERMINISTIC_SQL`
  */
-export const refuseLastRowid = (source: Source, schema: KnownSchema, valueAt: (token: number) => SqlValue): void => {
-  const written = writtenValuesOf(source, { from: 0, end: source.tokens.length })
+export const refuseLastRowid = (tree: Tree, schema: KnownSchema, valueAt: (token: number) => SqlValue): void => {
+  const written = writtenValuesOf(tree)
   const table = schema.get(written?.table ?? '')
   if (written === undefined || table === undefined) return
-  for (const value of written.values) {
-    const { from, end } = value.range
-    const token = source.tokens[from]
-    if (token === undefined || end - from !== 1 || !givesRowid(value, table)) continue
-    const isLiteral = token.type === 'string' ? nameOf(source.sql, token) : source.text(from)
-    if (isLast(token.type === 'variable' ? valueAt(from) : isLiteral)) {
-      refuse(`${LAST} as a rowid makes SQLite choose the following rowids at random`, HINT, token.start)
+  for (const { node } of written.values.filter((value) => givesRowid(value, table))) {
+    const literal = node.kind === 'literal' ? tree.unquoted(node.from) || tree.text(node.from) : ''
+    if (isLast(node.kind === 'parameter' ? valueAt(node.from) : literal)) {
+      refuse(`${LAST} as a rowid makes SQLite choose the following rowids at random`, HINT, tree.span(node).start)
     }
   }
 }
 
 /** The text whose rowids are guarded, and what is known of its tables. */
 export interface RowidGuard {
-  readonly source: Source
+  readonly tree: Tree
   readonly schema: KnownSchema
   /** Expressions that are known to be no such rowid. */
-  readonly isSafe?: (range: TokenRange) => boolean
+  readonly isSafe?: (value: Node) => boolean
 }
 
 /**
- * Puts a look at the value around each rowid that the statements at these ranges compute. It is evaluated once, applies
+ * Puts a look at the value around each rowid that a statement computes, or the statements of a trigger. It is evaluated once, applies
  * no affinity, and keeps NULL: the row then gets its rowid as ever.
  * @throws DbClusterError `NONDETERMINISTIC_SQL` for a rowid among several columns that are set at once by a SELECT
  */
-export const guardRowids = ({ source, schema, isSafe }: RowidGuard, ranges: readonly TokenRange[]): string => {
-  const edits = ranges.flatMap((range) => {
-    const written = writtenValuesOf(source, range)
+export const guardRowids = ({ tree, schema, isSafe }: RowidGuard): string => {
+  const edits = tree.all('insert', 'update').flatMap((statement) => {
+    const written = writtenValuesOf(tree, statement)
     const table = schema.get(written?.table ?? '')
     if (written === undefined || table === undefined || table.rowidNames.length === 0) return []
     const { values, select } = written
-    const computed = values.filter(
-      (value) => givesRowid(value, table) && !isPlain(source, value.range) && isSafe?.(value.range) !== true,
-    )
-    const guarded = computed.flatMap((value) => guardedValue(source, value))
-    return select === undefined ? guarded : [...guardedRows(source, select, table), ...guarded]
+    const guarded = values
+      .filter((value) => givesRowid(value, table) && !isPlain(tree, value.node) && isSafe?.(value.node) !== true)
+      .map((value) => guardedValue(tree, value))
+    return select === undefined ? guarded : [...guardedRows(tree, select, table), ...guarded]
   })
-  return edits.length === 0 ? source.sql : applyEdits(source.sql, edits)
+  return applyEdits(tree.sql, edits)
 }
 
 const givesRowid = ({ columns, place }: WrittenValue, table: KnownTable): boolean => {
@@ -87,27 +83,25 @@ const givesRowid = ({ columns, place }: WrittenValue, table: KnownTable): boolea
   return given.some((name) => table.rowidNames.includes(name))
 }
 
-const guardedValue = (source: Source, { range, columns }: WrittenValue): readonly Edit[] => {
-  const start = source.tokens[range.from]?.start ?? 0
+const guardedValue = (tree: Tree, { node, columns }: WrittenValue): Edit => {
+  const span = tree.span(node)
   if (columns.length > 1) {
-    refuse('a rowid that is set together with other columns', 'set the rowid by itself: SET id = …', start)
+    refuse('a rowid that is set together with other columns', 'set the rowid by itself: SET id = …', span.start)
   }
-  const end = source.tokens[range.end - 1]?.end ?? start
-  return [{ start, end, text: guardedRowid(source.sql.slice(start, end)) }]
+  return { ...span, text: guardedRowid(tree.slice(node)) }
 }
 
 const guardedRows = (
-  source: Source,
-  { range, columns }: { readonly range: TokenRange; readonly columns: readonly string[] | undefined },
+  tree: Tree,
+  { query, columns }: { readonly query: Node; readonly columns: readonly string[] | undefined },
   table: KnownTable,
 ): readonly Edit[] => {
   const given = columns ?? table.columns
   const isRowid = given.map((column) => table.rowidNames.includes(column))
   if (!isRowid.includes(true)) return []
-  const start = source.tokens[range.from]?.start ?? 0
-  const end = source.tokens[range.end - 1]?.end ?? source.sql.length
-  const select = applyEdits(source.sql.slice(0, end), withoutAffinity(source, range, given.length)).slice(start)
-  return [{ start, end, text: guardedSelect(select, isRowid, unusedName(source.sql)) }]
+  const span = tree.span(query)
+  const select = applyEdits(tree.sql, withoutAffinity(tree, query, given.length), span)
+  return [{ ...span, text: guardedSelect(select, isRowid, unusedName(tree.sql)) }]
 }
 
 const HINT = 'take another number, or declare the key INTEGER PRIMARY KEY AUTOINCREMENT'

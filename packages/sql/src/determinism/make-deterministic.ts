@@ -1,20 +1,22 @@
 import { DbClusterError, LIMITS, type SqlArgs } from '@dbcluster/protocol'
-import { argumentValues } from '../bind.js'
+import { argumentValues, typedArguments } from '../bind.js'
+import { isFromQuery } from '../definition.js'
 import { withStoredTargets } from '../dialect/conflict-targets.js'
 import { asciiLower } from '../identifier.js'
 import { significantTokens } from '../lexer.js'
-import { numberParameters } from '../parameters.js'
+import { numberParameters, withNames } from '../parameters.js'
 import { planStatement, type StatementPlan } from '../plan.js'
+import { applyEdits } from '../syntax/edits.js'
+import { parse } from '../syntax/parse.js'
+import { namedByText } from '../syntax/queries.js'
+import { mayHaveLimit, withoutLimit } from '../write-limit.js'
 import { completeInsert } from './complete-insert.js'
 import { defineDeterministically } from './define.js'
-import { applyEdits } from './edits.js'
 import type { KnownSchema } from './known-schema.js'
 import { guardRowids, mayComputeRowid, mentionsLastRowid, refuseLastRowid } from './last-rowid.js'
 import { withRandomRows } from './random-per-row.js'
-import { resultColumnsOf } from './result-columns.js'
 import { rewrite } from './rewrite.js'
-import { sourceOf } from './source.js'
-import { columnsOf } from './table-definition.js'
+import { MAY_BE_RANDOM } from './volatile-names.js'
 import { type ConnectionPast, type DeterminismContext, writePolicy } from './write-policy.js'
 
 /**
@@ -28,7 +30,10 @@ export const makeDeterministic = (
   plan: StatementPlan,
   args: SqlArgs | undefined,
   context: DeterminismContext,
-): StatementPlan => rewritten({ plan, args }, context, true).plan
+): StatementPlan => {
+  const made = rewritten({ plan, args }, context, true).plan
+  return made.parameters.names.size < plan.parameters.names.size ? withNames(made, plan) : made
+}
 
 /** A statement with its arguments. */
 interface Statement {
@@ -58,15 +63,22 @@ const rewritten = (
   asLiterals: boolean,
 ): DeterministicStatement => {
   if (plan.explain || plan.kind === 'pragma-read') return { plan, args, randomBytes: 0 }
+  const unlimited = withoutLimit(plan, context.schema)
+  if (unlimited !== undefined) {
+    const byNumber = typedArguments(plan, args) as SqlArgs
+    return rewritten({ plan: planStatement(unlimited, context.limits), args: byNumber }, context, asLiterals)
+  }
   if (plan.kind === 'write' && mentionsLastRowid(plan, args)) checkLastRowid(plan, args, context)
   const completed = plan.isInsert ? withOmittedDefaults({ plan, args }, context) : plan
   const isVolatile = mayBeVolatile(completed)
-  const draws = isVolatile && context.keepsRandom !== true && /random/i.test(completed.sql) && hasRows(completed)
+  const draws = isVolatile && context.keepsRandom !== true && MAY_BE_RANDOM.test(completed.sql) && hasRows(completed)
   const drawn = draws ? withRandomRows({ plan: completed, args }, context, asLiterals) : undefined
   const ready =
     drawn === undefined ? { plan: completed, args } : { plan: withText(completed, drawn.sql), args: drawn.args }
   const settled = isVolatile ? withoutVolatile(ready, context) : completed.sql
-  const guarded = mayComputeRowid(plan, context.schema) ? withGuardedRowids(settled, context) : settled
+  const guarded = mayComputeRowid(plan, context.schema)
+    ? guardRowids({ tree: parse(settled), schema: context.schema })
+    : settled
   const sql = plan.isInsert ? withStoredTargets(guarded, plan, context.schema) : guarded
   const count = plan.parameters.count + ready.plan.parameters.count - completed.parameters.count
   return {
@@ -78,32 +90,27 @@ const rewritten = (
 
 /** Whether a statement runs a query now, as `CREATE TABLE … AS` does too. Other definitions are stored. */
 const hasRows = ({ kind, verb, sql }: StatementPlan): boolean =>
-  kind !== 'ddl' || (verb === 'CREATE TABLE' && columnsOf(sourceOf(sql)) === undefined)
+  kind !== 'ddl' || (verb === 'CREATE TABLE' && isFromQuery(parse(sql)))
 
 const withoutVolatile = ({ plan, args }: Statement, context: DeterminismContext): string => {
-  const source = sourceOf(plan.sql)
-  if (!hasRows(plan)) return defineDeterministically(source, plan, context)
-  const whole = { from: 0, end: source.tokens.length }
-  return rewrite(source, writePolicy(source, plan, args, context), whole, resultColumnsOf(source, plan.isInsert))
+  const tree = parse(plan.sql)
+  if (plan.kind === 'ddl' && !isFromQuery(tree)) return defineDeterministically(tree, context)
+  return rewrite(tree, writePolicy(tree, plan, args, context), tree.root, namedByText(tree))
 }
 
 /** Whether a statement cannot be made deterministic without the database's tables. */
 export const needsKnownSchema = (plan: StatementPlan, args: SqlArgs | undefined): boolean =>
   plan.isInsert ||
   plan.kind === 'ddl' ||
-  /random/i.test(plan.sql) ||
+  MAY_BE_RANDOM.test(plan.sql) ||
+  mayHaveLimit(plan) ||
   (plan.verb === 'UPDATE' && (plan.computed.length > 0 || mentionsLastRowid(plan, args)))
 
-const withGuardedRowids = (sql: string, { schema }: DeterminismContext): string => {
-  const source = sourceOf(sql)
-  return guardRowids({ source, schema }, [{ from: 0, end: source.tokens.length }])
-}
-
 const checkLastRowid = (plan: StatementPlan, args: SqlArgs | undefined, { schema }: DeterminismContext): void => {
-  const source = sourceOf(plan.sql)
+  const tree = parse(plan.sql)
   const values = argumentValues(plan, args)
   const byStart = new Map(plan.parameters.uses.map(({ start, parameter }) => [start, values[parameter - 1] ?? null]))
-  refuseLastRowid(source, schema, (token) => byStart.get(source.tokens[token]?.start ?? -1) ?? null)
+  refuseLastRowid(tree, schema, (token) => byStart.get(tree.tokens[token]?.start ?? -1) ?? null)
 }
 
 /** What a statement adds to the past of those behind it in the same transaction. */
@@ -118,19 +125,19 @@ export const surelyInserts = ({ insertsEachRow, target }: StatementPlan, schema:
 
 /** A cheap look at the text: whether any of the names this is about could be in it. */
 const mayBeVolatile = ({ kind, sql }: StatementPlan): boolean =>
-  VOLATILE.test(sql) || (kind === 'ddl' && /trigger|default/i.test(sql))
+  VOLATILE.test(sql) || MAY_BE_RANDOM.test(sql) || (kind === 'ddl' && /trigger|default/i.test(sql))
 
-const VOLATILE = /current_|random|(?<!up)date|time|julianday|unixepoch|changes|last_insert|sqlite_|pragma_|fts5_source/i
+const VOLATILE = /current_|(?<!up)date|time|julianday|unixepoch|changes|last_insert|sqlite_|pragma_|fts5_source/i
 
 const withOmittedDefaults = ({ plan, args }: Statement, { schema }: DeterminismContext): StatementPlan => {
   if ((schema.get(asciiLower(plan.target ?? ''))?.defaults ?? []).length === 0) return plan
-  const source = sourceOf(plan.sql)
+  const tree = parse(plan.sql)
   let given: ReadonlySet<number> | undefined
   const hasValue = (token: number): boolean => {
     given ??= offsetsWithValues(plan, args)
-    return given.has(source.tokens[token]?.start ?? -1)
+    return given.has(tree.tokens[token]?.start ?? -1)
   }
-  const edits = completeInsert({ source, schema, hasValue }, { from: 0, end: source.tokens.length })
+  const edits = completeInsert({ tree, schema, hasValue })
   return edits.length === 0 ? plan : withText(plan, applyEdits(plan.sql, edits))
 }
 
@@ -144,8 +151,7 @@ const offsetsWithValues = (plan: StatementPlan, args: SqlArgs | undefined): Read
 
 /** For what is rewritten next only; the result is checked as a whole. */
 const withText = (plan: StatementPlan, sql: string): StatementPlan => {
-  const tokens = significantTokens(sql)
-  const parameters = numberParameters(sql, tokens, { from: 0, end: tokens.length }, LIMITS.parameters)
+  const parameters = numberParameters(sql, significantTokens(sql), LIMITS.parameters)
   return { ...plan, sql, parameters }
 }
 

@@ -1,10 +1,10 @@
 import { withoutRewrites } from '../dialect/stored-form.js'
 import { asciiLower, nameOf, quoteString } from '../identifier.js'
 import { significantTokens } from '../lexer.js'
+import { applyEdits } from '../syntax/edits.js'
+import { tryParse } from '../syntax/parse.js'
 import type { Token } from '../token.js'
-import { applyEdits } from './edits.js'
-import { sourceOf } from './source.js'
-import type { SchemaRow } from './table-definition.js'
+import type { SchemaRow } from './schema-row.js'
 
 /*
  * What may not be evaluated by a replica is stored as an expression that always fails, with a text that carries the
@@ -115,11 +115,10 @@ const originalAt = (sql: string, tokens: readonly Token[], at: number): string |
 /** Earlier releases accepted `DEFAULT (datetime("now"))`. SQLite would not open an export with that. */
 const withSingleQuotes = (original: string): string => {
   if (!original.includes('"')) return original
-  const { tokens, text, type, keyword } = sourceOf(original)
-  const isText = (at: number): boolean =>
-    text(at).startsWith('"') && type(at + 1) !== 'lparen' && !/^(?:AS|COLLATE)$/.test(keyword(at - 1))
-  return applyEdits(
-    original,
-    tokens.flatMap((token, at) => (isText(at) ? { ...token, text: quoteString(nameOf(original, token)) } : [])),
-  )
+  const prefix = 'SELECT '
+  const tree = tryParse(prefix + original)
+  if (tree === undefined) return original
+  const texts = tree.all('column').filter(({ from, end }) => end - from === 1 && tree.text(from).startsWith('"'))
+  const edits = texts.map((text) => ({ ...tree.span(text), text: quoteString(tree.writtenName(text)) }))
+  return applyEdits(tree.sql, edits).slice(prefix.length)
 }

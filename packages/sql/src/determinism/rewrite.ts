@@ -1,18 +1,13 @@
-import { isOwnersApplicationId } from '../application-id.js'
-import { isForeignKeysOff } from '../foreign-keys-off.js'
-import { nameOf, quoteIdentifier } from '../identifier.js'
+import { asciiLower, quoteIdentifier } from '../identifier.js'
 import { refusal } from '../refusals.js'
-import type { TokenRange } from '../split.js'
-import { type Call, callAt } from './calls.js'
+import { applyEdits, type Edit, insertion } from '../syntax/edits.js'
+import { type Node, operandsOf, unwrapped, walk } from '../syntax/node.js'
+import type { Tree } from '../syntax/tree.js'
 import { guardedTime } from './guards.js'
-import { isConflictClause } from './insert-shape.js'
 import { type NowForm, nowFormOf } from './now.js'
 import type { Policy } from './policy.js'
-import type { Source } from './source.js'
 import {
   CONNECTION_FUNCTIONS,
-  countsOrphans,
-  isVolatileName,
   RANDOM_FUNCTIONS,
   REPLICA_FUNCTIONS,
   SCHEMA_PRAGMA_FUNCTIONS,
@@ -25,12 +20,6 @@ const DEPTH_MAX = 100
 /** Each time value that is looked at when it runs is written twice, so these within each other double the text. */
 const LATE_DEPTH_MAX = 3
 
-/** A piece of the statement: what it became, and the token behind it. */
-interface Piece {
-  readonly sql: string
-  readonly next: number
-}
-
 /** How deep the place is, and whether it is a second copy of what was written before. */
 interface Place {
   readonly depth: number
@@ -41,229 +30,176 @@ interface Place {
 const TOP: Place = { depth: 0, late: 0, again: false }
 
 /**
- * Writes a range of tokens anew, each non-deterministic construct in it as the policy says; everything else, comments
- * and placeholders included, stays as it is and where it is.
- * @param columns expressions that give a result its columns: one that was changed keeps the name that it had by its text
+ * The text of a node with each non-deterministic construct in it as the policy says. Everything else, comments and placeholders
+ * included, stays as it is and where it is.
+ * @param named result columns that SQLite names by their text: one that was changed gets that name as an alias
  * @throws DbClusterError what the policy refuses with; `NONDETERMINISTIC_SQL` for calls nested too deep
  */
-export const rewrite = (
-  source: Source,
-  policy: Policy,
-  range: TokenRange,
-  columns: readonly TokenRange[] = [],
-): string => new Rewriter(source, policy, columns).range(range, TOP)
+export const rewrite = (tree: Tree, policy: Policy, node: Node = tree.root, named: readonly Node[] = []): string =>
+  new Rewriter(tree, policy).text(node, TOP, named)
 
 class Rewriter {
-  readonly #source: Source
+  readonly #tree: Tree
   readonly #policy: Policy
-  /** Where each result column begins, by the token behind it. */
-  readonly #columns: ReadonlyMap<number, number>
 
-  constructor(source: Source, policy: Policy, columns: readonly TokenRange[]) {
-    this.#source = source
+  constructor(tree: Tree, policy: Policy) {
+    this.#tree = tree
     this.#policy = policy
-    this.#columns = new Map(columns.map(({ from, end }) => [end, from]))
   }
 
-  range({ from, end }: TokenRange, place: Place): string {
-    const { tokens, sql } = this.#source
-    const pieces: string[] = []
-    /** At which piece each token's text begins. */
-    const begun = new Map<number, number>()
-    for (let at = from; at < end; ) {
-      const before = tokens[at - 1]
-      const token = tokens[at]
-      if (token === undefined) break
-      if (at > from && before !== undefined) pieces.push(sql.slice(before.end, token.start))
-      if (place === TOP) begun.set(at, pieces.length)
-      const piece = this.#piece(at, end, place)
-      pieces.push(piece.sql)
-      if (place === TOP) pieces.push(this.#alias(piece.next, (column) => pieces.slice(begun.get(column)).join('')))
-      at = piece.next
+  text(root: Node, place: Place, named: readonly Node[] = []): string {
+    const tree = this.#tree
+    const edits: Edit[] = []
+    const changed = new Set<Node>()
+    walk(root, (node) => {
+      // SQLite compares a conflict target with an index as it is written, and keeps it deterministic itself.
+      if (node.kind === 'indexKey' && node.parent?.kind === 'upsert') return 'skip'
+      const text = this.#replacement(node, place)
+      if (text === undefined) return undefined
+      const range = node.kind === 'call' ? { from: node.from, end: tree.close(node.from + 1) + 1 } : node
+      if (text === tree.slice(range)) return 'skip'
+      edits.push({ ...tree.span(range), text })
+      for (let outer = node.parent; outer !== undefined && !changed.has(outer); outer = outer.parent) changed.add(outer)
+      return 'skip'
+    })
+    for (const column of named.filter((one) => changed.has(one))) {
+      const alias = ` AS ${quoteIdentifier(tree.slice(column))}`
+      edits.push(insertion(tree.span(column).end, this.#policy.added?.(alias) ?? alias))
     }
-    return pieces.join('')
+    return applyEdits(tree.sql, edits, tree.span(root))
   }
 
-  /** The name that a result column had by its text, where that changed. */
-  #alias(end: number, textFrom: (column: number) => string): string {
-    const column = this.#columns.get(end)
-    if (column === undefined) return ''
-    const text = this.#source.slice({ from: column, end })
-    const alias = ` AS ${quoteIdentifier(text)}`
-    return textFrom(column) === text ? '' : (this.#policy.added?.(alias) ?? alias)
-  }
-
-  #piece(at: number, end: number, place: Place): Piece {
-    const source = this.#source
-    const asItIs = { sql: source.text(at), next: at + 1 }
-    if (source.type(at) === 'variable')
-      return place.again ? { ...asItIs, sql: this.#policy.parameterAgain(at) } : asItIs
-    if (isConflictClause(source, at) && source.type(at + 2) === 'lparen') return this.#conflictTarget(at, end)
-    const name = source.type(at) === 'string' ? stringName(source, at) : source.name(at)
-    if (!isVolatileName(name)) return asItIs
-    const offset = source.tokens[at]?.start ?? 0
-    if (name.startsWith('pragma_')) {
-      const isShadowed = isOwnersApplicationId(name, source.sql) || isForeignKeysOff(name, source.sql)
-      if (!SCHEMA_PRAGMA_FUNCTIONS.has(name) && !isShadowed && !countsOrphans(source, at))
-        this.#policy.replica(name, offset)
-      return asItIs
+  /** Undefined if the node itself stays. */
+  #replacement(node: Node, place: Place): string | undefined {
+    switch (node.kind) {
+      case 'parameter':
+        return place.again ? this.#policy.parameterAgain(node.from) : undefined
+      case 'now':
+        return this.#policy.now(this.#tree.nameOf(node), this.#offsetOf(node))
+      case 'call':
+        return this.#call(node, place)
+      case 'table':
+        return this.#checkTable(node)
+      default:
+        return undefined
     }
-    if (source.type(at) === 'string') return asItIs
-    const call = callAt(source, at, end)
-    if (call !== undefined) return this.#call(call, at, place)
-    const isName = source.type(at) === 'quoted' || source.type(at - 1) === 'dot' || source.type(at + 1) === 'dot'
-    if (!TIME_KEYWORDS.has(name) || isName || source.keyword(at - 1) === 'AS') return asItIs
-    return { sql: this.#policy.now(name, offset), next: at + 1 }
   }
 
-  /** Names the expressions of an index, which SQLite compares as they are written, and keeps deterministic itself. */
-  #conflictTarget(at: number, end: number): Piece {
-    let next = at + 2
-    while (next < end && this.#source.keyword(next) !== 'DO') next++
-    return { sql: this.#source.slice({ from: at, end: next }), next }
+  #checkTable(table: Node): undefined {
+    const tree = this.#tree
+    const name = tree.nameOf(table)
+    if (!name.startsWith('pragma_') || SCHEMA_PRAGMA_FUNCTIONS.has(name)) return
+    if (tree.commonTableOf(table) === undefined && !countsOrphans(tree, table))
+      this.#policy.replica(name, this.#offsetOf(table))
   }
 
-  #call(call: Call, at: number, place: Place): Piece {
-    const source = this.#source
-    const offset = source.tokens[at]?.start ?? 0
-    const next = call.close + 1
-    if (place.depth >= DEPTH_MAX) {
-      throw refusal('NONDETERMINISTIC_SQL', 'calls are nested too deep', 'compute the value before', offset)
-    }
-    if (TIME_KEYWORDS.has(call.name)) return { sql: this.#policy.now(call.name, offset), next }
-    if (RANDOM_FUNCTIONS.has(call.name)) return { sql: this.#random(call, at, place), next }
-    const time = TIME_FUNCTIONS.get(call.name)
-    if (time !== undefined) return { sql: this.#timeCall(call, at, place), next }
-    if (CONNECTION_FUNCTIONS.has(call.name)) this.#policy.connection(call.name, at, offset)
-    if (REPLICA_FUNCTIONS.has(call.name)) this.#policy.replica(`${call.name}()`, offset)
-    return { sql: source.text(at), next: at + 1 }
+  #call(call: Node, place: Place): string | undefined {
+    const name = this.#tree.nameOf(call)
+    const offset = this.#offsetOf(call)
+    if (CONNECTION_FUNCTIONS.has(name)) this.#policy.connection(name, call.from, offset)
+    if (REPLICA_FUNCTIONS.has(name)) this.#policy.replica(`${name}()`, offset)
+    if (TIME_KEYWORDS.has(name)) return this.#policy.now(name, offset)
+    if (RANDOM_FUNCTIONS.has(name)) return this.#random(call, name, place)
+    if (!TIME_FUNCTIONS.has(name)) return undefined
+    if (place.depth < DEPTH_MAX) return this.#timeCall(call, name, { ...place, depth: place.depth + 1 })
+    throw refusal('NONDETERMINISTIC_SQL', 'calls are nested too deep', 'compute the value before', offset)
   }
 
-  #random(call: Call, at: number, place: Place): string {
-    const offset = this.#source.tokens[at]?.start ?? 0
-    if (call.name === 'random') return this.#policy.random(at, offset)
-    const [size] = call.args
-    const blob = this.#policy.randomBlob(at, size === undefined ? undefined : this.#integer(size), offset)
-    if (size === undefined || this.#source.type(size.from) !== 'variable') return blob
+  #random(call: Node, name: string, place: Place): string {
+    const offset = this.#offsetOf(call)
+    if (name === 'random') return this.#policy.random(call.from, offset)
+    if (name === 'uuid') return this.#policy.uuid(call.from, offset)
+    const [size] = operandsOf(call)
+    const blob = this.#policy.randomBlob(call.from, size && this.#integer(size), offset)
     // The placeholder stays, so that the parameters behind it keep their numbers.
-    return `coalesce(${blob},${this.range(size, place)})`
+    return size?.kind === 'parameter' ? `coalesce(${blob},${this.text(size, place)})` : blob
   }
 
-  #integer({ from, end }: TokenRange): number | undefined {
-    if (end - from !== 1) return undefined
-    if (this.#source.type(from) === 'variable') return this.#policy.parameterInteger(from)
-    const text = this.#source.text(from)
+  #integer(node: Node): number | undefined {
+    if (node.kind === 'parameter') return this.#policy.parameterInteger(node.from)
+    const text = this.#tree.slice(node)
     return /^\d{1,9}$/.test(text) ? Number(text) : undefined
   }
 
-  #timeCall(call: Call, at: number, place: Place): string {
-    const source = this.#source
-    const offset = source.tokens[at]?.start ?? 0
-    const { timeValues = [], nowAtCount } = TIME_FUNCTIONS.get(call.name) ?? {}
-    const inner = { ...place, depth: place.depth + 1 }
-    const isTimeValue = (index: number): boolean => timeValues.includes(index)
-    const args = call.args.map((arg, index) =>
-      isTimeValue(index) ? this.#timeValue(arg, inner) : this.range(arg, inner),
-    )
-    const isSubsec = call.args.some(
-      (arg, index) => isTimeValue(index) && this.#surely(withoutParentheses(source, arg)) === 'subsec',
-    )
+  #timeCall(call: Node, name: string, place: Place): string {
+    const tree = this.#tree
+    const { timeValues = [], nowAtCount } = TIME_FUNCTIONS.get(name) ?? {}
+    const args = operandsOf(call)
+    const edits = args.map((arg, index) => ({
+      ...tree.span(arg),
+      text: timeValues.includes(index) ? this.#timeValue(arg, place) : this.text(arg, place),
+    }))
+    const more: string[] = []
+    const isSubsec = args.some((arg, index) => timeValues.includes(index) && this.#surely(unwrapped(arg)) === 'subsec')
     // At the end, since some modifiers must be the first; the difference of two times has its fraction anyway.
-    if (isSubsec && call.name !== 'timediff') args.push("'subsec'")
-    if (args.length === nowAtCount) args.push(this.#policy.now('now', offset))
-    return this.#written(call, at, args)
+    if (isSubsec && name !== 'timediff') more.push("'subsec'")
+    if (args.length + more.length === nowAtCount) more.push(this.#policy.now('now', this.#offsetOf(call)))
+    const list = more.map((text, index) => (index + args.length === 0 ? text : `, ${text}`)).join('')
+    const added = list === '' ? '' : (this.#policy.added?.(list) ?? list)
+    if (args.length === 0) return `${tree.text(call.from)}(${added})`
+    const span = tree.span({ from: call.from, end: tree.close(call.from + 1) + 1 })
+    return applyEdits(tree.sql, [...edits, insertion(span.end - 1, added)], span)
   }
 
-  /** The call with other arguments, and all that is between them as it was. */
-  #written({ args, close }: Call, at: number, texts: readonly string[]): string {
-    const { sql, tokens } = this.#source
-    const more = texts
-      .slice(args.length)
-      .map((text, index) => (index + args.length === 0 ? text : `, ${text}`))
-      .join('')
-    const added = more === '' ? '' : (this.#policy.added?.(more) ?? more)
-    if (args.length === 0) return `${this.#source.text(at)}(${added})`
-    let written = ''
-    let from = tokens[at]?.start ?? 0
-    for (const [index, arg] of args.entries()) {
-      written += sql.slice(from, tokens[arg.from]?.start) + texts[index]
-      from = tokens[arg.end - 1]?.end ?? from
-    }
-    return `${written}${sql.slice(from, tokens[close]?.start)}${added})`
-  }
-
-  #timeValue(arg: TokenRange, place: Place): string {
-    const source = this.#source
-    const bare = withoutParentheses(source, arg)
-    const offset = source.tokens[bare.from]?.start ?? 0
+  #timeValue(arg: Node, place: Place): string {
+    const bare = unwrapped(arg)
+    const offset = this.#offsetOf(bare)
     const surely = this.#surely(bare)
-    if (surely === 'never') return this.range(arg, place)
+    if (surely === 'never') return this.text(arg, place)
     if (surely !== 'perhaps') {
       const now = this.#policy.now('now', offset)
       // The placeholder stays, so that the parameters behind it keep their numbers.
-      return source.type(bare.from) === 'variable' ? `coalesce(${now},${this.range(bare, place)})` : now
+      return bare.kind === 'parameter' ? `coalesce(${now},${this.text(bare, place)})` : now
     }
     const late = this.#policy.lateNow()
-    if (late === undefined) return this.range(arg, place)
+    if (late === undefined) return this.text(arg, place)
     if (place.late >= LATE_DEPTH_MAX) {
       throw refusal('NONDETERMINISTIC_SQL', 'time functions are nested too deep', 'compute the value before', offset)
     }
     const inner = { ...place, late: place.late + 1 }
-    const first = this.range(arg, inner)
-    const again = this.range(arg, { ...inner, again: true })
-    return guardedTime(first, late, again)
+    return guardedTime(this.text(arg, inner), late, this.text(arg, { ...inner, again: true }))
   }
 
-  /** What a time value is, as far as its tokens tell. */
-  #surely({ from, end }: TokenRange): NowForm | 'never' | 'perhaps' {
-    const source = this.#source
-    const token = source.tokens[from]
-    if (token === undefined) return 'never'
-    if (end - from === 1) {
-      switch (token.type) {
-        case 'string':
-          return nowFormOf(nameOf(source.sql, token)) ?? 'never'
-        case 'blob':
-          return nowFormOf(bytesOf(source.text(from))) ?? 'never'
-        case 'number':
-          return 'never'
-        case 'variable':
-          return this.#policy.parameterForm(from) ?? 'never'
-        case 'quoted':
-          // A text in double quotes where no column has the name; where nothing can be decided later, it is taken for one.
-          return this.#policy.lateNow() === undefined && source.text(from).startsWith('"')
-            ? (nowFormOf(nameOf(source.sql, token)) ?? 'perhaps')
-            : 'perhaps'
-        default:
-          return CONSTANTS.has(source.keyword(from)) ? 'never' : 'perhaps'
+  /** What a time value is, as far as its text tells. */
+  #surely(node: Node): NowForm | 'never' | 'perhaps' {
+    const tree = this.#tree
+    const { from, end } = node
+    switch (node.kind) {
+      case 'literal':
+        return nowFormOf(tree.type(from) === 'blob' ? bytesOf(tree.text(from)) : tree.unquoted(from)) ?? 'never'
+      case 'parameter':
+        return this.#policy.parameterForm(from) ?? 'never'
+      case 'now':
+        return 'never'
+      case 'column': {
+        // A text in double quotes where no column has the name; where nothing can be decided later, it is taken for one.
+        const isText = end - from === 1 && tree.text(from).startsWith('"') && this.#policy.lateNow() === undefined
+        return (isText ? nowFormOf(tree.unquoted(from)) : undefined) ?? 'perhaps'
       }
+      case 'call': {
+        // Times never print as "now"; a format may.
+        const name = tree.nameOf(node)
+        return name !== 'strftime' && TIME_FUNCTIONS.has(name) ? 'never' : 'perhaps'
+      }
+      default:
+        return end - from === 2 && /^[-+]$/.test(tree.text(from)) && tree.type(from + 1) === 'number'
+          ? 'never'
+          : 'perhaps'
     }
-    if (end - from === 2 && ['-', '+'].includes(source.text(from)) && source.type(from + 1) === 'number') return 'never'
-    const call = callAt(source, from, end)
-    const isWhole = call !== undefined && call.close === end - 1
-    // Times never print as "now"; a format may.
-    return isWhole && call.name !== 'strftime' && TIME_FUNCTIONS.has(call.name) ? 'never' : 'perhaps'
+  }
+
+  #offsetOf(node: Node): number {
+    return this.#tree.span(node).start
   }
 }
 
-/** Words that are the same in every row, and never a column. */
-const CONSTANTS: ReadonlySet<string> = new Set(['NULL', 'CURRENT_DATE', 'CURRENT_TIME', 'CURRENT_TIMESTAMP'])
+const COUNT_OF_ORPHANS = ['(', 'select', 'count', '(', '*', ')', 'from', 'pragma_foreign_key_check', ')']
 
-const withoutParentheses = (source: Source, range: TokenRange): TokenRange => {
-  let { from, end } = range
-  while (end - from > 2 && source.type(from) === 'lparen' && source.close(from) === end - 1) {
-    from += 1
-    end -= 1
-  }
-  return { from, end }
-}
+/** Only the order of that function's rows differs between replicas, so a write may count them with exactly this subquery. */
+const countsOrphans = (tree: Tree, { end }: Node): boolean =>
+  COUNT_OF_ORPHANS.every((text, index) => asciiLower(tree.text(end + 1 - COUNT_OF_ORPHANS.length + index)) === text)
 
 const bytesOf = (blob: string): Uint8Array =>
   Uint8Array.from({ length: Math.min(16, (blob.length - 3) >> 1) }, (_, at) =>
     Number.parseInt(blob.slice(2 + 2 * at, 4 + 2 * at), 16),
   )
-
-const stringName = (source: Source, at: number): string => {
-  const text = source.text(at).slice(1, -1).toLowerCase()
-  return text.startsWith('pragma_') ? text : ''
-}

@@ -1,13 +1,13 @@
 import { quoteIdentifier } from '../identifier.js'
-import type { TokenRange } from '../split.js'
-import type { Edit } from './edits.js'
-import { type InsertShape, insertShapeOf } from './insert-shape.js'
+import { type Edit, insertion } from '../syntax/edits.js'
+import { hasOneRow, type InsertShape, insertShapeOf } from '../syntax/insert-shape.js'
+import { child, childrenOf, descendants, type Node, operandsOf, walk } from '../syntax/node.js'
+import { isStar, type Place, type TableUse } from '../syntax/queries.js'
+import type { Tree } from '../syntax/tree.js'
+import { keyOf } from './known-schema.js'
 import { markerSql, shortageSql } from './marker.js'
-import type { Core, Place } from './queries.js'
-import { aliasOf, resultsOf } from './result-columns.js'
-import type { Scopes, TableUse } from './scopes.js'
-import type { Source } from './source.js'
-import { conflictKeysOf, hasOneRow, UPSERT_ROWS } from './upsert-rows.js'
+import type { Scopes } from './scopes.js'
+import { conflictKeysOf, UPSERT_ROWS } from './upsert-rows.js'
 import { refuse } from './volatile.js'
 
 /*
@@ -31,63 +31,66 @@ const DEPTH_MAX = 40
 /** Finds the numberings of one statement. */
 export class RowNumbers {
   readonly #scopes: Scopes
-  readonly #source: Source
-  readonly #calls: ReadonlySet<number>
+  readonly #tree: Tree
+  /** The random calls, and all nodes around them. */
+  readonly #random = new Set<Node>()
   readonly #insert: InsertShape | undefined
   readonly #known = new Map<string, Numbering>()
-  readonly #aliasUses = new Map<Core, boolean>()
+  readonly #aliasUses = new Map<Node, boolean>()
 
-  /** @param calls the tokens of all random functions */
-  constructor(scopes: Scopes, calls: ReadonlySet<number>) {
+  /** @param calls those of all random functions */
+  constructor(scopes: Scopes, calls: readonly Node[]) {
     this.#scopes = scopes
-    this.#source = scopes.source
-    this.#calls = calls
-    this.#insert = insertShapeOf(scopes.source, { from: 0, end: scopes.source.tokens.length })
+    this.#tree = scopes.tree
+    this.#insert = insertShapeOf(scopes.tree)
+    for (const call of calls) {
+      for (let node: Node | undefined = call; node && !this.#random.has(node); node = node.parent)
+        this.#random.add(node)
+    }
   }
 
   /**
    * The numberings that together tell the evaluations of an expression apart, from the inside out. None if it is evaluated once.
    * @throws DbClusterError `NONDETERMINISTIC_SQL` where the rows cannot be numbered
    */
-  around(token: number): readonly Numbering[] {
-    const first = this.#scopes.outline.places[token]
-    if ((first?.core.query.depth ?? 0) > DEPTH_MAX) cannot('in so deep a subquery', 'compute it in a common table')
+  around(call: Node): readonly Numbering[] {
+    const first = this.#scopes.placeOf(call)
+    if (first.query.depth > DEPTH_MAX) cannot('in so deep a subquery', 'compute it in a common table')
     const numberings: Numbering[] = []
-    const inner: Core[] = []
+    const inner: (Node | undefined)[] = []
     let repeats = true
-    let sorting: Core | undefined
-    for (let place = first; place !== undefined; place = place.core.query.parent) {
-      const numbering = repeats && this.#hasRows(place) ? this.#numbering(place, inner) : undefined
+    let sorting: Node | undefined
+    for (let place: Place | undefined = first; place !== undefined; place = place.query.parent) {
+      const { core, clause, query } = place
+      const numbering = repeats && core && this.#hasRows(core, clause) ? this.#numbering(core, place, inner) : undefined
       if (numbering) numberings.push(sorting === undefined ? numbering : this.#asColumn(numbering, sorting))
-      if (place.clause === 'order' || place.clause === 'group') sorting = place.core
-      const { query } = place.core
-      inner.push(place.core)
+      if (clause === 'order' || clause === 'group') sorting = core
+      inner.push(core)
       repeats = query.role === 'value' && this.#scopes.isCorrelated(query)
     }
     return numberings
   }
 
   /** In SQLite 3.45, ORDER BY and GROUP BY cannot name the columns of an outer query. FROM can, and passes the number on. */
-  #asColumn({ id, sql, edits }: Numbering, core: Core): Numbering {
-    const from = core.clauses.get('from') ?? cannot('in ORDER BY without FROM', 'leave ORDER BY out')
+  #asColumn({ id, sql, edits }: Numbering, core: Node): Numbering {
+    const { end } = this.#tree.span(child(core, 'from') ?? cannot('in ORDER BY without FROM', 'leave ORDER BY out'))
     const column = `_dbc_outer${id}_${core.from}`
-    const end = this.#source.tokens[from.end - 1]?.end ?? 0
     return {
       id,
       sql: () => column,
-      edits: (rows) => [...(edits?.(rows) ?? []), { start: end, end, text: `,(SELECT ${sql(rows)}AS ${column})` }],
+      edits: (rows) => [...(edits?.(rows) ?? []), insertion(end, `,(SELECT ${sql(rows)}AS ${column})`)],
     }
   }
 
-  #hasRows({ core, clause }: Place): boolean {
-    if (clause === 'limit' || core.kind === 'other' || core.kind === 'values') return false
-    if (core.kind === 'select') return core.clauses.has('from')
-    return this.#insert === undefined || !hasOneRow(this.#source, this.#insert)
+  #hasRows(core: Node, clause: Place['clause']): boolean {
+    if (clause === 'limit') return false
+    if (core.kind === 'select') return child(core, 'from') !== undefined
+    return this.#insert === undefined || !hasOneRow(this.#insert)
   }
 
-  /** @param inner the cores between the expression and this place */
-  #numbering({ core, clause, inAggregate }: Place, inner: readonly Core[]): Numbering {
-    const isOutput = core.kind === 'select' && (clause === 'results' || clause === 'order')
+  /** @param inner the cores of the subqueries between the expression and this place */
+  #numbering(core: Node, { clause, inAggregate }: Place, inner: readonly (Node | undefined)[]): Numbering {
+    const isOutput = core.kind === 'select' && (clause === 'result' || clause === 'order')
     const byWindow = isOutput && inner.length === 0 && !inAggregate && !this.#usesAliases(core)
     if (core.kind === 'returning') cannot('in RETURNING of several rows', 'store it in a column, and return that')
     if (clause === 'from') cannot('in FROM or ON', 'move the condition to WHERE')
@@ -104,7 +107,7 @@ export class RowNumbers {
     return made
   }
 
-  #byKey(core: Core, id: number, mayMiss: boolean): Numbering {
+  #byKey(core: Node, id: number, mayMiss: boolean): Numbering {
     const scopes = this.#scopes
     const all = scopes.tablesOf(core)
     // An UPDATE with FROM changes each row of its own table once.
@@ -114,86 +117,73 @@ export class RowNumbers {
     if (tables.some((table) => scopes.isQuery(table))) return this.#byColumn(core, id, tables)
     const byConflict = core.kind === 'upsert' && this.#insert && conflictKeysOf(scopes, core, this.#insert)
     if (byConflict) return lookedUp(id, { ...byConflict, rows: `FROM ${UPSERT_ROWS}` }, false)
-    const keys = tables.flatMap((table) => this.#keyOf(table))
+    const keys = tables.flatMap((table) => keyOf(scopes.schema, table))
     const matches = keys.map((key, at) => `_dbc_${at} IS ${key}`)
     const grouped = all.length > tables.length ? ` GROUP BY ${keys}` : ''
-    return lookedUp(
-      id,
-      { keys, matches, order: `ORDER BY ${keys}`, rows: this.#rowsOf(core, first) + grouped },
-      mayMiss,
-    )
+    const rows = this.#rowsOf(core, first) + grouped
+    return lookedUp(id, { keys, matches, order: `ORDER BY ${keys}`, rows }, mayMiss)
   }
 
   /** The rows of a view or subquery have no key. They get a further column with their number. */
-  #byColumn(core: Core, id: number, [table, other]: readonly TableUse[]): Numbering {
-    const source = this.#source
-    const from = core.clauses.get('from')
-    const hasStar = resultsOf(source, core).some(({ end }) => source.text(end - 1) === '*')
+  #byColumn(core: Node, id: number, [table, other]: readonly TableUse[]): Numbering {
+    const from = child(core, 'from')
+    const hasStar = childrenOf(core, 'result').some(isStar)
     if (core.kind !== 'select') return cannot('for the rows of a view', 'write to the table of the view')
-    if (table === undefined || from === undefined || other !== undefined || hasStar || this.#hasCall(from))
+    if (table === undefined || from === undefined || other !== undefined || hasStar || this.#random.has(from))
       return cannot('at this place of a query that reads a view or subquery', SUBQUERY_HINT)
     const column = `_dbc_row${core.from}`
     const alias = table.alias === '' ? '' : ` AS ${quoteIdentifier(table.alias)}`
-    const text = `(SELECT *,row_number()OVER()AS ${column} FROM ${source.slice(table.range)})${alias}`
-    const edit = { start: source.tokens[from.from]?.start ?? 0, end: source.tokens[from.end - 1]?.end ?? 0, text }
+    const text = `(SELECT *,row_number()OVER()AS ${column} FROM ${table.text()})${alias}`
+    const edit = { ...this.#tree.span({ from: from.from + 1, end: from.end }), text }
     return { edits: () => [edit], ...counted(id, column) }
   }
 
-  #keyOf({ name, alias }: TableUse): readonly string[] {
-    const table = this.#scopes.schema.get(name)
-    const rowid = ['_rowid_', 'rowid', 'oid'].find((one) => table?.columns.includes(one) !== true) ?? 'rowid'
-    return (table?.key ?? [rowid]).map((column) => `${quoteIdentifier(alias)}.${quoteIdentifier(column)}`)
-  }
-
   /** FROM and WHERE of a query that finds the rows of a core, or more of them: random conditions are left out. */
-  #rowsOf(core: Core, first: TableUse): string {
-    const source = this.#source
-    const [target, from, where] = (['target', 'from', 'where'] as const).map((clause) => core.clauses.get(clause))
-    if (from !== undefined && this.#hasCall(from) && core.kind === 'select') cannot('in FROM or ON', SUBQUERY_HINT)
-    if (core.kind === 'upsert' || (from !== undefined && this.#hasCall(from)))
-      return `FROM ${source.slice(first.range)} AS ${quoteIdentifier(first.alias)}`
-    const conditions = (where === undefined ? [] : conditionsOf(source, where))
-      .filter((range) => !this.#hasCall(range) && !this.#namesAlias(core, range))
-      .map((range) => `(${source.slice(range)})`)
-    const tables = [target, from].flatMap((range) => (range === undefined ? [] : [source.slice(range)]))
-    return `FROM ${tables.join(',')} WHERE ${conditions.join('AND') || '1'}`
+  #rowsOf(core: Node, first: TableUse): string {
+    const tree = this.#tree
+    const from = child(core, 'from')
+    const isRandom = from !== undefined && this.#random.has(from)
+    if (isRandom && core.kind === 'select') cannot('in FROM or ON', SUBQUERY_HINT)
+    if (isRandom || core.kind === 'upsert') return `FROM ${first.reference()}`
+    const aliases = this.#scopes.aliasesOf(core)
+    const conditions = conditionsOf(tree, child(core, 'where'))
+      .filter(
+        (condition) => !this.#random.has(condition) && !this.#columnsIn(condition).some((one) => aliases.has(one)),
+      )
+      .map((condition) => `(${tree.slice(condition)})`)
+    const written = core.kind === 'select' ? [] : [first.reference()]
+    const read = from === undefined ? [] : [tree.slice({ from: from.from + 1, end: from.end })]
+    return `FROM ${[...written, ...read]} WHERE ${conditions.join('AND') || '1'}`
   }
 
   /** SQLite copies a result column to where its alias or its number stands, and a window function may not stand in these clauses. */
-  #usesAliases(core: Core): boolean {
-    const source = this.#source
-    const isUsed = (column: TokenRange, index: number): boolean => {
-      if (!this.#hasCall(column)) return false
-      const alias = source.identifier(aliasOf(source, column) ?? -1)
-      const isAlias = (at: number): boolean => alias !== '' && source.name(at) === alias
-      return (
-        (['where', 'group', 'having'] as const).some((clause) => someToken(core.clauses.get(clause), isAlias)) ||
-        someToken(core.clauses.get('group'), (at) => source.text(at) === String(index + 1))
-      )
+  #usesAliases(core: Node): boolean {
+    const tree = this.#tree
+    const find = (): boolean => {
+      const used = new Set(childrenOf(core, 'where', 'group', 'having').flatMap((clause) => this.#columnsIn(clause)))
+      const numbers = new Set(descendants(child(core, 'group')).map(({ from }) => tree.text(from)))
+      const isUsed = (result: Node, index: number): boolean =>
+        used.has(tree.nameOf(child(result, 'alias'))) || numbers.has(String(index + 1))
+      return childrenOf(core, 'result').some((result, index) => this.#random.has(result) && isUsed(result, index))
     }
-    const uses = this.#aliasUses.get(core) ?? resultsOf(source, core).some(isUsed)
+    const uses = this.#aliasUses.get(core) ?? find()
     this.#aliasUses.set(core, uses)
     return uses
   }
 
-  #namesAlias(core: Core, range: TokenRange): boolean {
-    return someToken(range, (at) => this.#scopes.aliasesOf(core).has(this.#source.name(at)))
+  #columnsIn(node: Node): readonly string[] {
+    return descendants(node).flatMap((one) => (one.kind === 'column' ? this.#tree.nameOf(one) : []))
   }
 
-  #hasCall(range: TokenRange): boolean {
-    return someToken(range, (at) => this.#calls.has(at))
-  }
-
-  #isRecursive(core: Core): boolean {
-    const { nameAt } = core.query
-    return (
-      nameAt !== undefined && this.#scopes.tablesOf(core).some(({ name }) => name === this.#source.identifier(nameAt))
-    )
+  #isRecursive(core: Node): boolean {
+    const common = core.parent?.parent
+    const reads = ({ name }: TableUse): boolean => name === this.#tree.nameOf(common)
+    return common?.kind === 'commonTable' && this.#scopes.tablesOf(core).some(reads)
   }
 
   /** A subquery cannot name the key of an outer table if one of its own tables has the same name. */
-  #refuseHidden(core: Core, inner: readonly Core[]): void {
-    const own = inner.flatMap((one) => this.#scopes.tablesOf(one).map(({ alias }) => alias))
+  #refuseHidden(core: Node, inner: readonly (Node | undefined)[]): void {
+    const own = inner.flatMap((one) => (one === undefined ? [] : this.#scopes.tablesOf(one).map(({ alias }) => alias)))
     const hidden = this.#scopes.tablesOf(core).find(({ alias }) => alias !== '' && own.includes(alias))
     if (hidden !== undefined) cannot(`in a subquery that reads ${hidden.alias} too`, 'give one of the two an alias')
   }
@@ -239,29 +229,15 @@ const lookedUp = (id: number, { keys, matches, order, rows }: Lookup, mayMiss: b
   }
 }
 
-const someToken = (range: TokenRange | undefined, test: (at: number) => boolean): boolean => {
-  for (let at = range?.from ?? 0; at < (range?.end ?? 0); at++) if (test(at)) return true
-  return false
-}
-
-/** The operands of the outermost AND. */
-const conditionsOf = (source: Source, range: TokenRange): readonly TokenRange[] => {
-  const parts: TokenRange[] = []
-  let { from } = range
-  let cases = 0
-  let betweens = 0
-  for (let at = from; at < range.end; at = source.type(at) === 'lparen' ? source.close(at) + 1 : at + 1) {
-    const keyword = source.keyword(at)
-    if (keyword === 'CASE') cases += 1
-    else if (keyword === 'END' && cases > 0) cases -= 1
-    else if (cases > 0) continue
-    else if (keyword === 'OR') return [range]
-    else if (keyword === 'BETWEEN') betweens += 1
-    else if (keyword === 'AND' && betweens > 0) betweens -= 1
-    else if (keyword === 'AND') {
-      parts.push({ from, end: at })
-      from = at + 1
-    }
+/** The operands of the outermost AND of a WHERE. */
+const conditionsOf = (tree: Tree, where: Node | undefined): readonly Node[] => {
+  const conditions: Node[] = []
+  for (const whole of operandsOf(where)) {
+    walk(whole, (node) => {
+      if (tree.operatorOf(node) === 'AND') return undefined
+      conditions.push(node)
+      return 'skip'
+    })
   }
-  return [...parts, { from, end: range.end }]
+  return conditions
 }

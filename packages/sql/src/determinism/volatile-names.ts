@@ -1,6 +1,3 @@
-import { asciiLower } from '../identifier.js'
-import type { Source } from './source.js'
-
 /** At which places (from 0) these functions take a time value, and with how few arguments they mean now by themselves. */
 interface TimeFunction {
   readonly timeValues: readonly number[]
@@ -20,8 +17,11 @@ export const TIME_FUNCTIONS: ReadonlyMap<string, TimeFunction> = new Map<string,
 /** Keywords for now. In quotes they name functions too: `"current_date"()`. */
 export const TIME_KEYWORDS: ReadonlySet<string> = new Set(['current_date', 'current_time', 'current_timestamp'])
 
-/** Functions with another value at each call. */
-export const RANDOM_FUNCTIONS: ReadonlySet<string> = new Set(['random', 'randomblob'])
+/** Functions with another value at each call. `uuid()` is libSQL's. */
+export const RANDOM_FUNCTIONS: ReadonlySet<string> = new Set(['random', 'randomblob', 'uuid'])
+
+/** A text that does not match calls none of them. Many columns are named uuid, so a parenthesis or a comment must follow. */
+export const MAY_BE_RANDOM = /random|uuid["`\]]?\s*[(/-]/i
 
 /** Functions that tell what the connection did before; each replica's connection has its own past. */
 export const CONNECTION_FUNCTIONS: ReadonlySet<string> = new Set(['changes', 'last_insert_rowid'])
@@ -47,21 +47,3 @@ export const SCHEMA_PRAGMA_FUNCTIONS: ReadonlySet<string> = new Set([
   'pragma_table_xinfo',
   'pragma_user_version',
 ])
-
-const COUNT_OF_ORPHANS = ['(', 'select', 'count', '(', '*', ')', 'from', 'pragma_foreign_key_check', ')']
-
-/**
- * Whether the name at an index is that in `(SELECT count(*) FROM pragma_foreign_key_check)`. Only the order of those rows differs between
- * replicas, so a write may count them.
- */
-export const countsOrphans = (source: Source, at: number): boolean =>
-  COUNT_OF_ORPHANS.every((text, index) => asciiLower(source.text(at + 2 - COUNT_OF_ORPHANS.length + index)) === text)
-
-/** Whether a name (in lower case) is one of those this folder deals with, called or not. */
-export const isVolatileName = (name: string): boolean =>
-  TIME_FUNCTIONS.has(name) ||
-  TIME_KEYWORDS.has(name) ||
-  RANDOM_FUNCTIONS.has(name) ||
-  CONNECTION_FUNCTIONS.has(name) ||
-  REPLICA_FUNCTIONS.has(name) ||
-  name.startsWith('pragma_')

@@ -1,9 +1,11 @@
 import { refusal } from '../refusals.js'
-import type { TokenRange } from '../split.js'
+import type { Node } from '../syntax/node.js'
+import { tryParse } from '../syntax/parse.js'
+import { defaultValueOf } from '../syntax/table-definition.js'
+import type { Tree } from '../syntax/tree.js'
 import { originalDefault } from './marker.js'
 import type { Policy } from './policy.js'
 import { rewrite } from './rewrite.js'
-import { type Source, sourceOf } from './source.js'
 
 /** What a definition must not contain, for an error message. */
 export const refuse = (what: string, hint: string, offset?: number): never => {
@@ -19,6 +21,7 @@ export const strictPolicy = (where: string, hint: string, over: Partial<Policy> 
     lateNow: () => undefined,
     random: (_, offset) => no('random()', offset),
     randomBlob: (_, __, offset) => no('randomblob()', offset),
+    uuid: (_, offset) => no('uuid()', offset),
     connection: (name, _, offset) => no(`${name}()`, offset),
     replica: no,
     parameterForm: () => undefined,
@@ -32,7 +35,7 @@ export const strictPolicy = (where: string, hint: string, over: Partial<Policy> 
  * Whether a default's value differs by time or call. A time value that isn't a plain literal counts as one that does.
  * @throws DbClusterError `NONDETERMINISTIC_SQL` for what could not be written in at an INSERT either
  */
-export const isVolatileDefault = (source: Source, range: TokenRange): boolean => {
+export const isVolatileDefault = (tree: Tree, clause: Node): boolean => {
   let found = false
   const seen = (): string => {
     found = true
@@ -42,21 +45,22 @@ export const isVolatileDefault = (source: Source, range: TokenRange): boolean =>
     now: seen,
     lateNow: seen,
     random: seen,
+    uuid: seen,
     randomBlob: (_, size, offset) =>
       size === undefined ? refuse('randomblob() of no plain number', 'write randomblob(16)', offset) : seen(),
   })
-  rewrite(source, policy, range)
+  rewrite(tree, policy, clause)
   return found
 }
 
 /** The expression whose value belongs into a row that omits the column; undefined where SQLite's own default does. */
-export const volatileDefaultOf = (source: Source, range: TokenRange): string | undefined => {
-  const original = originalOf(source, range)
-  if (original === undefined) return isVolatileDefault(source, range) ? source.slice(range) : undefined
-  const decoded = sourceOf(original)
-  return isVolatileDefault(decoded, { from: 0, end: decoded.tokens.length }) ? original : undefined
+export const volatileDefaultOf = (tree: Tree, clause: Node): string | undefined => {
+  const written = tree.slice(defaultValueOf(clause))
+  // A copy of a schema has the default in its stored form.
+  const original = written.startsWith('(') ? originalDefault(written.slice(1, -1)) : undefined
+  if (original === undefined) return isVolatileDefault(tree, clause) ? written : undefined
+  const decoded = tryParse(`ALTER TABLE t ADD c DEFAULT ${original}`)
+  const [own] = decoded?.all('default') ?? []
+  const isWhole = decoded !== undefined && own !== undefined && decoded.slice(defaultValueOf(own)) === original
+  return isWhole && isVolatileDefault(decoded, own) ? original : undefined
 }
-
-/** A default that came in its stored form, as a copy of a schema has it. */
-const originalOf = (source: Source, { from, end }: TokenRange): string | undefined =>
-  source.type(from) === 'lparen' ? originalDefault(source.slice({ from: from + 1, end: end - 1 })) : undefined

@@ -2,10 +2,10 @@ import type { SqlArgs, SqlValue } from '@dbcluster/protocol'
 import { argumentValues } from '../bind.js'
 import { toHex } from '../hex.js'
 import type { PlanLimits, StatementPlan } from '../plan.js'
+import type { Source } from '../syntax/source.js'
 import type { KnownSchema } from './known-schema.js'
 import { momentOf, nowFormOf } from './now.js'
 import type { Policy } from './policy.js'
-import type { Source } from './source.js'
 import { refuse } from './volatile.js'
 
 /** What the statements before, in the same transaction, have surely set on every replica. */
@@ -35,7 +35,7 @@ export interface DeterminismContext {
   readonly randomGuessBytes?: number | undefined
   /** More rows for some parts of the statement, by the numbering that `shortageIn` has named. */
   readonly randomNeeds?: ReadonlyMap<number, number> | undefined
-  /** Leaves `random()` and `randomblob()` to SQLite, for a statement that runs on a private view only. @default false */
+  /** Leaves `random()` and its like to SQLite, for a statement that runs on a private view only. @default false */
   readonly keepsRandom?: boolean | undefined
   /** The level of the network: older nodes must be able to use what is stored. @default the newest */
   readonly level?: number | undefined
@@ -79,13 +79,14 @@ export const writePolicy = (
         if (blobBytes > RANDOM_BLOB_MAX_BYTES) return refuse('randomblob() is too large', BLOB_HINT, offset)
         return `X'${toHex(randomBytes(bytes))}'`
       }),
+    uuid: (token) => (keepsRandom ? 'uuid()' : perCall(token, () => `'${randomUuid(randomBytes(16))}'`)),
     connection: (name, _, offset) => {
       if (name === 'changes' ? past.changes : past.lastInsertRowid) return
       refuse(`${name}() depends on earlier statements of the replica's connection`, CONNECTION_HINT, offset)
     },
     replica: (name, offset) => {
       // Only the order of its rows differs, which would decide the rowids of a write.
-      if (name === 'pragma_table_list' && plan.kind === 'read' && source.sql[offset] !== "'") return
+      if (name === 'pragma_table_list' && plan.kind === 'read') return
       refuse(`${name} differs between replicas`, 'read it in a query, and pass the value as a parameter', offset)
     },
     parameterForm: (token) => nowFormOf(valueAt(token)),
@@ -105,6 +106,13 @@ const CONNECTION_HINT =
 export const randomInteger = (bytes: Uint8Array): string => {
   const value = new DataView(bytes.buffer, bytes.byteOffset, 8).getBigInt64(0)
   return String(value < 0n ? value + 1n : value)
+}
+
+/** As libSQL's `uuid()`: version 4, in lower case. */
+export const randomUuid = (bytes: Uint8Array): string => {
+  const hex = toHex(bytes.subarray(0, 16)).toLowerCase()
+  const variant = (8 + ((bytes[8] ?? 0) >> 6)).toString(16)
+  return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-${variant}${hex.slice(17, 20)}-${hex.slice(20)}`
 }
 
 const integerSql = (integer: string): string => (integer.startsWith('-') ? `(${integer})` : integer)

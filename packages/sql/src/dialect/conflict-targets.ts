@@ -1,11 +1,13 @@
-import { applyEdits, type Edit } from '../determinism/edits.js'
 import type { KnownSchema } from '../determinism/known-schema.js'
-import { type Source, sourceOf, splitAtCommas } from '../determinism/source.js'
-import type { SchemaRow } from '../determinism/table-definition.js'
+import type { SchemaRow } from '../determinism/schema-row.js'
 import { asciiLower } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
-import type { TokenRange } from '../split.js'
-import { placesOf } from './places.js'
+import { applyEdits, type Edit } from '../syntax/edits.js'
+import { child, childrenOf, type Node } from '../syntax/node.js'
+import { parse, tryParse } from '../syntax/parse.js'
+import { Source } from '../syntax/source.js'
+import type { Tree } from '../syntax/tree.js'
+import type { TokenRange } from '../token.js'
 import { hasRewrites, withoutRewrites } from './stored-form.js'
 
 /*
@@ -14,8 +16,9 @@ import { hasRewrites, withoutRewrites } from './stored-form.js'
  */
 
 /** A list of terms in parentheses, and perhaps a WHERE behind it: the end of CREATE INDEX, or a conflict target. */
-interface Target extends TokenRange {
-  readonly source: Source
+interface Target {
+  readonly tree: Tree
+  readonly key: Node
 }
 
 /** The text of an INSERT whose conflict targets name rewritten indexes by their stored form. */
@@ -23,15 +26,15 @@ export const withStoredTargets = (sql: string, plan: StatementPlan, schema: Know
   if (plan.insertsEachRow || !/conflict/i.test(sql)) return sql
   const indexes = uniqueIndexes(schema, asciiLower(plan.target ?? ''), true)
   if (indexes.length === 0) return sql
-  const source = sourceOf(sql)
+  const tree = parse(sql)
   const named = finder(indexes)
-  const edits = placesOf(source, plan).flatMap((place): Edit[] => {
-    const index = place.kind === 'target' ? named({ source, ...place }) : undefined
-    if (index === undefined) return []
-    const stored = targetOf(index.sql)
-    const last = conditionOf(stored) === '' ? source.close(place.from) : place.end - 1
-    const text = unqualified(stored).map(stored.source.text).join(' ')
-    return [{ start: source.tokens[place.from]?.start ?? 0, end: source.tokens[last]?.end ?? 0, text: `${text} ` }]
+  const edits = tree.all('indexKey').flatMap((key): Edit[] => {
+    const index = named({ tree, key })
+    const stored = index && targetOf(index.sql)
+    if (stored === undefined) return []
+    const end = child(stored.key, 'where') === undefined ? (child(key, 'where')?.from ?? key.end) : key.end
+    const text = unqualified(stored.tree, stored.key).map((at) => stored.tree.text(at))
+    return [{ ...tree.span({ from: key.from, end }), text: `${text.join(' ')} ` }]
   })
   return applyEdits(sql, edits)
 }
@@ -51,47 +54,48 @@ const uniqueIndexes = ({ definitions = [] }: KnownSchema, table: string, isRewri
       isUnique(one.sql),
   )
 
-const isUnique = (sql: string): boolean => /unique/i.test(sql) && sourceOf(sql).keyword(1) === 'UNIQUE'
+const isUnique = (sql: string): boolean => /unique/i.test(sql) && new Source(sql).keyword(1) === 'UNIQUE'
 
 /** An index without a condition serves a target with any. */
 const finder = (indexes: readonly SchemaRow[]): ((target: Target) => SchemaRow | undefined) => {
   const byKey = new Map(
-    indexes.map((index) => {
+    indexes.flatMap((index) => {
       const written = targetOf(withoutRewrites(index.sql))
-      return [termsOf(written) + conditionOf(written), index]
+      return written === undefined ? [] : [[termsOf(written) + conditionOf(written), index] as const]
     }),
   )
   return (target) => byKey.get(termsOf(target) + conditionOf(target)) ?? byKey.get(termsOf(target))
 }
 
-const targetOf = (index: string): Target => {
-  const source = sourceOf(index)
-  return { source, from: source.tokens.findIndex(({ type }) => type === 'lparen'), end: source.tokens.length }
+const targetOf = (index: string): Target | undefined => {
+  const tree = tryParse(index)
+  const key = child(tree?.root, 'indexKey')
+  return tree && key && { tree, key }
 }
 
 /** SQLite takes the terms in any order, and without their collation and direction. */
-const termsOf = ({ source, from }: Target): string =>
-  splitAtCommas(source, { from: from + 1, end: source.close(from) })
-    .map((term) => {
-      const end = /^(?:ASC|DESC)$/.test(source.keyword(term.end - 1)) ? term.end - 1 : term.end
-      return keyOf({ source, from: term.from, end: source.keyword(end - 2) === 'COLLATE' ? end - 2 : end })
+const termsOf = ({ tree, key }: Target): string =>
+  childrenOf(key, 'sortTerm')
+    .map(({ from, children: [term] }) => {
+      const end = term?.end ?? from
+      return keyOf(tree, { from, end: tree.keyword(end - 2) === 'COLLATE' ? end - 2 : end })
     })
     .sort()
     .join('\n')
 
-const conditionOf = ({ source, from, end }: Target): string => keyOf({ source, from: source.close(from) + 1, end })
+const conditionOf = ({ tree, key }: Target): string => keyOf(tree, child(key, 'where') ?? { from: 0, end: 0 })
 
 const SPELLINGS: Readonly<Record<string, string>> = { '==': '=', '!=': '<>' }
 
 /** The same for all spellings of an expression. */
-const keyOf = (range: Target): string => {
-  const { type, name, text } = range.source
-  const tokens = unqualified(range).filter((at) => type(at) !== 'lparen' && type(at) !== 'rparen')
-  return tokens.map((at) => ` ${name(at) || (SPELLINGS[text(at)] ?? text(at))}`).join('')
-}
+const keyOf = (source: Source, range: TokenRange): string =>
+  unqualified(source, range)
+    .filter((at) => source.type(at) !== 'lparen' && source.type(at) !== 'rparen')
+    .map((at) => ` ${source.name(at) || (SPELLINGS[source.text(at)] ?? source.text(at))}`)
+    .join('')
 
 /** The tokens without the names of tables before columns. An INSERT may give its table an alias. */
-const unqualified = ({ source, from, end }: Target): readonly number[] =>
-  Array.from({ length: Math.max(0, end - from) }, (_, at) => from + at).filter(
+const unqualified = (source: Source, { from, end }: TokenRange): readonly number[] =>
+  Array.from({ length: end - from }, (_, at) => from + at).filter(
     (at) => source.type(at) !== 'dot' && source.type(at + 1) !== 'dot',
   )

@@ -1,6 +1,6 @@
 import { asReal, DbClusterError } from '@dbcluster/protocol'
-import type { Source } from '../determinism/source.js'
 import { refusal } from '../refusals.js'
+import type { Tree } from '../syntax/tree.js'
 import { literalOf } from '../with-literals.js'
 import type { Expression } from './expressions.js'
 import { MATH_FUNCTION } from './missing-functions.js'
@@ -10,15 +10,16 @@ import type { Statement } from './statement.js'
 const OUTERMOST = /^(?:jsonb?_array_insert|json_pretty|soundex|unistr|unistr_quote)$/
 const INNER = /^(?:abs|cast|coalesce|ifnull|json|json_array|json_object|length|nullif|round|sign)$/
 
-const isCall = (source: Source, at: number): boolean => source.type(at + 1) === 'lparen' && source.name(at) !== ''
+const isCast = (tree: Tree, at: number): boolean => tree.keyword(at) === 'CAST' && tree.text(at + 1) === '('
+const isCall = (tree: Tree, at: number): boolean => tree.calledAt(at) !== '' || isCast(tree, at)
 /** Each can double the length of a text. */
-const isJsonBuilder = (source: Source, at: number): boolean => /^json_(?:array|object)$/.test(source.name(at))
+const isJsonBuilder = (tree: Tree, at: number): boolean => /^json_(?:array|object)$/.test(tree.calledAt(at))
 
-const isVariable = (source: Source, at: number): boolean => {
-  const name = source.name(at)
-  if (isCall(source, at)) return !INNER.test(name) && !MATH_FUNCTION.test(name)
-  const isType = source.keyword(at - 1) === 'AS'
-  return source.type(at) === 'dot' || (name !== '' && !isType && !['NULL', 'AS'].includes(source.keyword(at)))
+const isVariable = (tree: Tree, at: number): boolean => {
+  const name = tree.name(at)
+  if (isCall(tree, at)) return !INNER.test(name) && !MATH_FUNCTION.test(name)
+  const isType = tree.keyword(at - 1) === 'AS'
+  return tree.type(at) === 'dot' || (name !== '' && !isType && !['NULL', 'AS'].includes(tree.keyword(at)))
 }
 
 /**
@@ -27,16 +28,16 @@ const isVariable = (source: Source, at: number): boolean => {
  * @throws DbClusterError `SQL_ERROR` with SQLite's message; `SQL_TOO_LARGE`
  */
 export const foldConstant = (statement: Statement, call: Expression): boolean => {
-  const { source } = statement
+  const { tree } = statement
   if (!OUTERMOST.test(call.name) && !MATH_FUNCTION.test(call.name)) return false
   if (statement.count({ from: call.from + 1, end: call.end }, isVariable) > 0) return false
   const workPerChar = statement.count(call, isCall) * 2 ** statement.count(call, isJsonBuilder)
   let expression = ''
   let isComplete = true
   for (let at = call.from; at < call.end; at++) {
-    const value = source.type(at) === 'variable' ? statement.argument(at, () => true) : undefined
-    const text = value === undefined ? source.text(at) : literalOf(value)
-    isComplete &&= value !== undefined || source.type(at) !== 'variable'
+    const value = tree.type(at) === 'variable' ? statement.argument(at, () => true) : undefined
+    const text = value === undefined ? tree.text(at) : literalOf(value)
+    isComplete &&= value !== undefined || tree.type(at) !== 'variable'
     spend(statement, text.length * workPerChar)
     expression += `${text} `
   }
@@ -62,7 +63,7 @@ const literalFor = (statement: Statement, call: Expression, expression: string):
       'SQL_ERROR',
       message,
       `check the arguments of ${call.name}()`,
-      statement.source.tokens[call.from]?.start,
+      statement.tree.tokens[call.from]?.start,
     )
   }
 }

@@ -1,8 +1,8 @@
 import type { SqlArgs, SqlArgument } from '@dbcluster/protocol'
 import { typedArguments } from '../bind.js'
 import type { KnownSchema } from '../determinism/known-schema.js'
-import { sourceOf } from '../determinism/source.js'
-import type { SchemaRow } from '../determinism/table-definition.js'
+import type { SchemaRow } from '../determinism/schema-row.js'
+import { MAY_BE_RANDOM } from '../determinism/volatile-names.js'
 import { asciiLower } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
 import { refusal } from '../refusals.js'
@@ -88,7 +88,7 @@ export class Dialect {
     try {
       rewritten = this.rewrite(given, schema)
     } catch (error) {
-      if (given.plan.kind === 'ddl' || !/random/i.test(given.plan.sql)) throw error
+      if (given.plan.kind === 'ddl' || !MAY_BE_RANDOM.test(given.plan.sql)) throw error
       return this.rewrite(fix(given), schema)
     }
     return fix(rewritten)
@@ -108,8 +108,7 @@ export class Dialect {
     if (callers.length === 0) return false
     const engine = this.engine()
     // An earlier release imported such tables, indexes and triggers.
-    if (callers.some(({ type, sql }) => type !== 'view' && missingCall(sourceOf(sql), engine) !== undefined))
-      return true
+    if (callers.some(({ type, sql }) => type !== 'view' && missingCall(sql, engine) !== undefined)) return true
     const views = [...unusableViews(definitions, engine).keys()]
     // ALTER TABLE compiles all views.
     return plans.some(({ verb, sql }) => views.some((view) => verb === 'ALTER TABLE' || asciiLower(sql).includes(view)))
@@ -119,18 +118,16 @@ export class Dialect {
   #callers(definitions: readonly SchemaRow[]): readonly SchemaRow[] {
     let callers = this.#knownCallers.get(definitions)
     if (callers === undefined) {
-      callers = definitions.filter(
-        ({ sql }) => MAY_LACK.test(sql) && missingCall(sourceOf(sql), OLDEST_ENGINE) !== undefined,
-      )
+      callers = definitions.filter(({ sql }) => MAY_LACK.test(sql) && missingCall(sql, OLDEST_ENGINE) !== undefined)
       this.#knownCallers.set(definitions, callers)
     }
     return callers
   }
 
   #refuseUnusableViews({ sql, verb, explain }: StatementPlan, definitions: readonly SchemaRow[]): void {
-    if (this.#callers(definitions).length === 0 || verb === 'CREATE VIEW' || explain || !/\bfrom\b/i.test(sql)) return
+    if (this.#callers(definitions).length === 0 || verb === 'CREATE VIEW' || explain) return
     const views = unusableViews(definitions, this.engine())
-    const view = usedView(sourceOf(sql), views)
+    const view = usedView(sql, views)
     if (view === undefined) return
     const instead = 'read the view with a SELECT by itself, and pass the values as arguments'
     const { message, hint } = unsupported(`${views.get(view)}(), which the view ${view} calls`, instead)

@@ -1,7 +1,9 @@
 import { DbClusterError } from '@dbcluster/protocol'
-import { type SchemaRow, sameName } from '../determinism/table-definition.js'
-import { hasPhrase } from '../find-code.js'
+import type { SchemaRow } from '../determinism/schema-row.js'
+import { sameName } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
+import { parse } from '../syntax/parse.js'
+import { columnsOf } from '../syntax/table-definition.js'
 import { OLDEST_ENGINE } from './engine.js'
 import { missingFunction } from './missing-functions.js'
 import { withoutRewrites } from './stored-form.js'
@@ -29,7 +31,7 @@ export const failure = (what: string): string => `json_extract('{}','${FAILURE}$
 const isFalseNull = (message: string, { verb, sql }: StatementPlan): boolean =>
   message === 'NOT NULL constraint failed' &&
   verb === 'ALTER TABLE' &&
-  !(hasPhrase(sql, 'AS (') && hasPhrase(sql, 'NOT NULL'))
+  !columnsOf(parse(sql)).some(({ generated, notNull }) => generated && notNull)
 
 /** Whether a statement can meet that fault. @param definitions those of the database */
 export const mayFindFalseNull = (

@@ -1,5 +1,6 @@
 import type { SqlArgument } from '@dbcluster/protocol'
-import type { Source } from '../determinism/source.js'
+import { child, operandsOf } from '../syntax/node.js'
+import type { Tree } from '../syntax/tree.js'
 import { foldConstant } from './constants.js'
 import type { Expression } from './expressions.js'
 import { withoutMathFunction } from './math.js'
@@ -55,22 +56,20 @@ const concatenation: Rule = (statement, call) => {
 
 /** Before SQLite 3.50, a row without a label makes the result of `json_group_object()` malformed. */
 const groupObject: Rule = (statement, call) => {
-  const { source } = statement
+  const { tree } = statement
   const [label] = call.operands
   if (!statement.isBefore('3.50.0') || label === undefined || statement.isRandom(label)) return
-  const close = source.close(call.from + 1)
-  if (source.keyword(close + 1) !== 'FILTER' || close + 1 === call.end) {
+  const close = tree.close(call.from + 1)
+  const [condition] = operandsOf(child(call.node, 'filter'))
+  if (condition === undefined)
     statement.replace({ from: close, end: close + 1 }, sql`) FILTER (WHERE ${label} NOTNULL)`)
-    return
-  }
-  const condition = { from: close + 4, end: source.close(close + 2) }
-  statement.replace(condition, sql`(${condition} AND ${label} NOTNULL)`)
+  else statement.replace(condition, sql`(${condition} AND ${label} NOTNULL)`)
 }
 
 const isBeyondIndex = (value: SqlArgument): boolean =>
   Math.abs(Number(typeof value === 'object' && value !== null && '$real' in value ? value.$real : value)) > INDEX_MAX
 
-const isPosition = (source: Source, at: number): boolean => /^(?:instr|length)$/.test(source.name(at))
+const isPosition = (tree: Tree, at: number): boolean => /^(?:instr|length)$/.test(tree.calledAt(at))
 
 /** An older SQLite cuts the numbers of `substr()` and `round()` to 32 bits. */
 const smallNumbers: Rule = (statement, call, place) => {

@@ -1,10 +1,10 @@
 import type { KnownSchema } from '../determinism/known-schema.js'
-import { sourceOf } from '../determinism/source.js'
-import { alterActionOf, columnsOf, readColumn, readTableDefinition } from '../determinism/table-definition.js'
 import { isVolatileDefault } from '../determinism/volatile.js'
 import { asciiLower, quoteIdentifier } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
 import { refusal } from '../refusals.js'
+import { parse } from '../syntax/parse.js'
+import { columnsOf } from '../syntax/table-definition.js'
 import type { Evaluate } from './statement.js'
 
 /**
@@ -17,15 +17,11 @@ export const checkHiddenDefaults = (plan: StatementPlan, schema: KnownSchema | u
   // SQLite does not look at the columns of a table that exists.
   const isNew = verb === 'ALTER TABLE' || (verb === 'CREATE TABLE' && schema?.has(asciiLower(target)) !== true)
   if (!isNew || !/default/i.test(sql)) return
-  const source = sourceOf(sql)
-  const open = columnsOf(source)
-  const { keyword, at } = alterActionOf(source)
-  const added =
-    verb === 'ALTER TABLE' && keyword === 'ADD' ? [readColumn(source, { from: at, end: source.tokens.length })] : []
-  for (const { name, defaults } of open === undefined ? added : readTableDefinition(source, open).columns) {
-    for (const range of defaults.filter((one) => isVolatileDefault(source, one))) {
+  const tree = parse(sql)
+  for (const { name, defaults } of columnsOf(tree)) {
+    for (const clause of defaults.filter((one) => isVolatileDefault(tree, one))) {
       try {
-        evaluate(`EXPLAIN CREATE TABLE t(${quoteIdentifier(name)} DEFAULT ${source.slice(range)})`)
+        evaluate(`EXPLAIN CREATE TABLE t(${quoteIdentifier(name)} ${tree.slice(clause)})`)
       } catch (error) {
         const hint = "a default cannot use columns or subqueries. Write a text in single quotes, as in datetime('now')"
         throw refusal('SQL_ERROR', String((error as Error).message), hint)

@@ -50,9 +50,9 @@ const OF_ONE: ReadonlyMap<string, (x: Expression) => Template> = new Map([
 ])
 
 /** An expression with exactly the value and the type of a call of a math function; undefined if there is none. */
-export const withoutMathFunction = ({ source }: Statement, { name, operands }: Expression): Template | undefined => {
+export const withoutMathFunction = ({ tree }: Statement, { name, operands }: Expression): Template | undefined => {
   const [x, y, third] = operands
   if (x === undefined || third !== undefined) return undefined
   if (y === undefined) return OF_ONE.get(name)?.(x)
-  return name === 'mod' ? remainder(x, y, y.kind === 'literal' && /^\d+$/.test(source.text(y.at))) : undefined
+  return name === 'mod' ? remainder(x, y, y.kind === 'literal' && /^\d+$/.test(tree.text(y.at))) : undefined
 }

@@ -1,13 +1,23 @@
-import type { TokenRange } from '../split.js'
-import { definitionsOf, typeOf } from './places.js'
+import { type Node, operandsOf, unwrapped } from '../syntax/node.js'
+import { columnsOf, defaultValueOf } from '../syntax/table-definition.js'
 import type { Statement } from './statement.js'
 
+/** Rewrites the numbers of a statement, apart from those in some of its nodes. */
+export const rewriteNumbers = (statement: Statement, except: readonly Node[]): void => {
+  const { tree } = statement
+  const kept = new Uint8Array(tree.tokens.length)
+  for (const { from, end } of except) kept.fill(1, from, end)
+  const bareDefaults = new Set(tree.all('default').map(({ end }) => end - 1))
+  for (let at = 0; at < kept.length; at++) {
+    if (tree.type(at) === 'number' && kept[at] === 0) rewriteNumber(statement, at, bareDefaults.has(at))
+  }
+}
+
 /** Rewrites a number that an older SQLite refuses, or reads as another value. */
-export const rewriteNumber = (statement: Statement, at: number): void => {
-  const { source } = statement
-  const written = source.text(at)
+const rewriteNumber = (statement: Statement, at: number, isDefault: boolean): void => {
+  const { tree } = statement
+  const written = tree.text(at)
   let text = statement.isBefore('3.46.0') ? written.replaceAll('_', '') : written
-  const isDefault = source.keyword(source.type(at - 1) === 'operator' ? at - 2 : at - 1) === 'DEFAULT'
   // The rows that a table had before ADD COLUMN get a long hexadecimal default as a text.
   if (isDefault && statement.isBefore('3.46.0') && /^0x[\da-f]{8,16}$/i.test(text) && BigInt(text) < 2n ** 63n) {
     text = String(BigInt(text))
@@ -24,24 +34,26 @@ export const rewriteNumber = (statement: Statement, at: number): void => {
  * gives them the INTEGER 1 for the default `1.0`, and stores that with their next update. An imported table may have such rows too.
  */
 export const rewriteWholeDefaults = (statement: Statement): void => {
-  const { source } = statement
-  for (const column of definitionsOf(source)) {
-    if (/^(?:|any|.*blob.*)$/.test(typeOf(source, column))) rewriteWholeDefault(statement, column)
+  for (const {
+    typeName,
+    defaults: [first],
+  } of columnsOf(statement.tree)) {
+    if (first !== undefined && /^(?:|any|.*blob.*)$/.test(typeName)) rewriteWholeDefault(statement, first)
   }
 }
 
-const rewriteWholeDefault = (statement: Statement, column: TokenRange): void => {
-  const { source } = statement
-  let from = column.from + 1
-  while (from < column.end && source.keyword(from - 1) !== 'DEFAULT') from++
-  let at = from
-  while (/^[-+(]$/.test(source.text(at))) at++
-  const text = source.type(at) === 'number' ? source.text(at).replaceAll('_', '') : ''
-  if (!/^\d*[.e]/i.test(text) || !Number.isInteger(Number(text))) return
-  const isEnclosed = source.type(from) === 'lparen'
-  const value = isEnclosed ? { from: from + 1, end: source.close(from) } : { from, end: at + 1 }
+const rewriteWholeDefault = (statement: Statement, clause: Node): void => {
+  const { tree } = statement
+  const [written = clause] = operandsOf(clause)
+  let number = unwrapped(written)
   // Rows cannot get a longer expression, so SQLite refuses it or never needs it.
-  for (let behind = at + 1; behind < value.end; behind++) if (source.type(behind) !== 'rparen') return
+  while (number.children.length === 1 && /^[-+]$/.test(tree.operatorOf(number)))
+    number = unwrapped(number.children[0] ?? clause)
+  const text =
+    number.kind === 'literal' && tree.type(number.from) === 'number' ? tree.text(number.from).replaceAll('_', '') : ''
+  if (!/^\d*[.e]/i.test(text) || !Number.isInteger(Number(text))) return
+  const isEnclosed = written.kind === 'parentheses'
+  const value = isEnclosed ? { from: written.from + 1, end: written.end - 1 } : defaultValueOf(clause)
   statement.replace(value, ['CAST(', value, ' AS REAL)'])
   if (!isEnclosed) statement.replace(value, ['(', value, ')'])
 }

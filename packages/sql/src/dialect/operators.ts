@@ -1,4 +1,5 @@
 import { isWhole, type SqlArgument } from '@dbcluster/protocol'
+import type { Tree } from '../syntax/tree.js'
 import type { Expression } from './expressions.js'
 import { isIndexed, type Place } from './places.js'
 import { joined, sql } from './rewrites.js'
@@ -20,7 +21,7 @@ export const rewriteLike = (statement: Statement, like: Expression, place: Place
   // A partial index takes the blobs too. SQLite still uses it for a query with the LIKE alone, and tests that for each row.
   // A unique index cannot, because it would refuse rows that SQLite accepts.
   const isTrueForBlobs =
-    like.name.startsWith('NOT') || (place.kind === 'index' && isTermOfWhere(statement, like, place))
+    like.name.startsWith('NOT') || (place.kind === 'index' && isTermOfWhere(statement.tree, like, place))
   statement.replace(like, isTrueForBlobs ? sql`(${like} OR ${isBlob})` : sql`(${like} AND NOT(${isBlob}))`)
 }
 
@@ -32,11 +33,10 @@ const mayBeBlob = (statement: Statement, operand: Expression): boolean => {
   return kind !== 'call' || !GIVES_TEXT.test(name)
 }
 
-const isTermOfWhere = ({ source }: Statement, { from, end }: Expression, place: Place): boolean => {
-  const joins = (at: number): boolean => ['WHERE', 'AND', 'OR'].includes(source.keyword(at))
-  let at = place.from
-  while (at < from) at = source.type(at) === 'lparen' ? source.close(at) + 1 : at + 1
-  return at === from && joins(from - 1) && (end === place.end || joins(end))
+const isTermOfWhere = (tree: Tree, { node }: Expression, place: Place): boolean => {
+  let outer = node.parent
+  while (outer !== undefined && /^(?:AND|OR)$/.test(tree.operatorOf(outer))) outer = outer.parent
+  return outer?.kind === 'where' && outer.parent === place.node
 }
 
 /** The largest number that an older SQLite takes as an index or a length. It cuts larger ones to 32 bits. */
@@ -84,11 +84,11 @@ export const refuseEscapedQuote = (statement: Statement, path: Expression): void
  * values, so all get the documented meaning.
  */
 export const rewriteTruthTest = (statement: Statement, test: Expression): void => {
-  const { source } = statement
+  const { tree } = statement
   const [value, truth] = test.operands
-  const word = truth?.kind === 'column' && source.type(truth.at - 1) !== 'dot' ? source.keyword(truth.at) : ''
+  const word = truth?.kind === 'column' && truth.node.children.length === 0 ? tree.keyword(truth.at) : ''
   if (value === undefined || (word !== 'TRUE' && word !== 'FALSE') || !statement.isInLaterRow(test.from)) return
-  const words = [1, 2].map((offset) => source.keyword(value.end + offset))
+  const words = [1, 2].map((offset) => tree.keyword(value.end + offset))
   const results = words.includes('NOT') === words.includes('DISTINCT') ? '1,0' : '0,1'
   statement.replace(test, sql`(iif(${word === 'TRUE' ? '' : 'NOT'}${value},${results}))`)
 }

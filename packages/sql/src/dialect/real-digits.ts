@@ -1,3 +1,4 @@
+import type { Tree } from '../syntax/tree.js'
 import type { Expression } from './expressions.js'
 import { GIVES_TEXT } from './operators.js'
 import type { Place } from './places.js'
@@ -23,28 +24,28 @@ const TAKES_JSON = /^jsonb?_(?:array|insert|object|quote|replace|set)$/
 export type ColumnTypes = (at: number) => string | undefined
 
 /** In `first || ' ' || last`, columns without a type hold words. */
-const isBesideSpace = ({ text }: Statement['source'], at: number): boolean =>
-  [-1, 1].some((side) => text(at + side) === '||' && /^',? '$/.test(text(at + 2 * side)))
+const isBesideSpace = (tree: Tree, at: number): boolean =>
+  [-1, 1].some((side) => tree.text(at + side) === '||' && /^',? '$/.test(tree.text(at + 2 * side)))
 
 /** Makes the REALs that an expression of a definition turns into texts have 15 digits. */
 export class RealDigits {
   readonly #statement: Statement
-  readonly #isReal: (source: Statement['source'], at: number) => boolean
-  readonly #mayBeReal: (source: Statement['source'], at: number) => boolean
+  readonly #isReal: (tree: Tree, at: number) => boolean
+  readonly #mayBeReal: (tree: Tree, at: number) => boolean
 
   constructor(statement: Statement, typeAt: ColumnTypes) {
     this.#statement = statement
-    this.#isReal = (source, at) =>
-      source.type(at) === 'number'
-        ? /^[\d_]*[.e]/i.test(source.text(at))
-        : /^(?:julianday|round)$/.test(source.name(at)) ||
-          REAL_TYPE.test(source.keyword(at - 1) === 'AS' ? source.name(at) : (typeAt(at) ?? ''))
+    this.#isReal = (tree, at) =>
+      tree.type(at) === 'number'
+        ? /^[\d_]*[.e]/i.test(tree.text(at))
+        : /^(?:julianday|round)$/.test(tree.name(at)) ||
+          REAL_TYPE.test(tree.keyword(at - 1) === 'AS' ? tree.name(at) : (typeAt(at) ?? ''))
     // Reads cannot use an index that is rewritten.
-    const isIndex = statement.source.keyword(1) === 'INDEX'
-    this.#mayBeReal = (source, at) =>
-      (/^(?:|any)$/i.test(typeAt(at) ?? 'none') && !(isIndex && isBesideSpace(source, at))) ||
-      source.text(at) === '->>' ||
-      source.name(at) === 'json_extract'
+    const isIndex = statement.tree.keyword(1) === 'INDEX'
+    this.#mayBeReal = (tree, at) =>
+      (/^(?:|any)$/i.test(typeAt(at) ?? 'none') && !(isIndex && isBesideSpace(tree, at))) ||
+      tree.text(at) === '->>' ||
+      tree.name(at) === 'json_extract'
   }
 
   /** Looks at the operands of one expression. */

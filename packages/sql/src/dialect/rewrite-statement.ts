@@ -1,15 +1,17 @@
 import { LIMITS } from '@dbcluster/protocol'
+import { isFromQuery } from '../definition.js'
 import type { KnownSchema } from '../determinism/known-schema.js'
-import { type Source, sourceOf } from '../determinism/source.js'
-import { columnsOf } from '../determinism/table-definition.js'
 import { asciiLower, quoteIdentifier } from '../identifier.js'
 import { planStatement, type StatementPlan } from '../plan.js'
+import { parse } from '../syntax/parse.js'
+import { columnsOf, tableUnder } from '../syntax/table-definition.js'
+import type { Tree } from '../syntax/tree.js'
 import { namesPlainIndex } from './conflict-targets.js'
 import { type Expression, visitExpressions } from './expressions.js'
 import { rewriteCall } from './functions.js'
-import { rewriteNumber } from './numbers.js'
+import { rewriteNumbers } from './numbers.js'
 import { rewriteArrow, rewriteLike, rewriteTruthTest } from './operators.js'
-import { definedTypes, type Place, placesOf } from './places.js'
+import { type Place, placesOf } from './places.js'
 import { type ColumnTypes, RealDigits } from './real-digits.js'
 import { type ArgumentTest, Statement, type StatementInit } from './statement.js'
 import { withoutRewrites } from './stored-form.js'
@@ -35,36 +37,31 @@ export const rewriteStatement = (
   // A definition may have been copied from the stored form.
   const written = given.kind === 'ddl' ? withoutRewrites(given.sql) : given.sql
   const plan = written === given.sql ? given : planStatement(written, LIMIT)
-  const source = sourceOf(plan.sql)
-  const statement = new Statement({ plan, source, charsMax: LIMIT.sqlMaxBytes, ...init })
+  const tree = parse(plan.sql)
+  const statement = new Statement({ plan, tree, charsMax: LIMIT.sqlMaxBytes, ...init })
   const { rewrites, argumentTests } = statement
-  const places = withTargetsResolved(source, plan, schema)
-  const kept = new Uint8Array(source.tokens.length)
-  for (const { kind, from, end } of places) if (kind === 'target') kept.fill(1, from, end)
-  for (let at = 0; at < source.tokens.length; at++) {
-    // A rewrite may repeat a placeholder, or leave it out.
-    if (source.type(at) === 'variable') rewrites.add({ from: at, end: at + 1 }, [`?${statement.parameterAt(at)} `])
-    if (source.type(at) === 'number' && kept[at] === 0) rewriteNumber(statement, at)
-  }
+  const places = withTargetsResolved(tree, plan, schema)
+  // A rewrite may repeat a placeholder, or leave it out.
+  for (const one of tree.all('parameter')) rewrites.add(one, [`?${statement.parameterAt(one.from)} `])
+  rewriteNumbers(
+    statement,
+    places.flatMap(({ kind, node }) => (kind === 'target' ? node : [])),
+  )
   rewriteSyntax(statement, plan)
   const rewritten = places.filter(({ kind }) => kind !== 'target')
-  const types = plan.kind === 'ddl' ? typesOf(source, plan, { schema, places }) : undefined
+  const types = plan.kind === 'ddl' ? typesOf(tree, plan, { schema, places }) : undefined
   const aliases = rewriteExpressions(statement, rewritten, types)
   checkGeneratedTypes(statement, plan, schema)
   if (rewrites.count === plan.parameters.uses.length + aliases) return { plan, argumentTests }
-  return { plan: planStatement(rewrites.text(isStored(source, plan)), LIMIT), argumentTests }
+  return { plan: planStatement(rewrites.text(isStored(tree, plan)), LIMIT), argumentTests }
 }
 
 /**
  * The places of a statement. Conflict targets stay as they are, until `withStoredTargets` finds their index. But a trigger must keep
  * its owner's names, and its index may come later. So its target is rewritten as that index is, unless the index is stored as written.
  */
-const withTargetsResolved = (
-  source: Source,
-  plan: StatementPlan,
-  schema: KnownSchema = new Map(),
-): readonly Place[] => {
-  const places = placesOf(source, plan)
+const withTargetsResolved = (tree: Tree, plan: StatementPlan, schema: KnownSchema = new Map()): readonly Place[] => {
+  const places = placesOf(tree)
   if (plan.kind !== 'ddl') return places
   const tests = new Map<string, ReturnType<typeof namesPlainIndex>>()
   return places.map((place) => {
@@ -72,13 +69,13 @@ const withTargetsResolved = (
     if (table === undefined) return place
     const isPlain = tests.get(table) ?? namesPlainIndex(schema, table)
     tests.set(table, isPlain)
-    return isPlain({ source, ...place }) ? place : { ...place, kind: 'unique' }
+    return isPlain({ tree, key: place.node }) ? place : { ...place, kind: 'unique' }
   })
 }
 
 /** @returns how many result columns got an alias */
 const rewriteExpressions = (statement: Statement, places: readonly Place[], types: ColumnTypes | undefined): number => {
-  const { source, rewrites } = statement
+  const { tree, rewrites } = statement
   const digits = types && new RealDigits(statement, types)
   let aliases = 0
   const visit = (found: Expression, place: Place): void => {
@@ -89,35 +86,33 @@ const rewriteExpressions = (statement: Statement, places: readonly Place[], type
     else if (kind === 'operation' && /LIKE|GLOB/.test(name)) rewriteLike(statement, found, place)
     else if (kind === 'operation' && name === 'IS') rewriteTruthTest(statement, found)
     else if (kind === 'result' && rewrites.touches(found)) {
-      rewrites.add(found, [found, ` AS ${quoteIdentifier(source.slice(found))}`])
+      rewrites.add(found, [found, ` AS ${quoteIdentifier(tree.slice(found))}`])
       aliases += 1
     }
   }
   for (const place of places) {
-    const whole = visitExpressions(source, place, (found) => visit(found, place))
-    digits?.visitValue(whole, place)
+    const whole = visitExpressions(tree, place.node, (found) => visit(found, place))
+    if (whole !== undefined) digits?.visitValue(whole, place)
   }
   return aliases
 }
 
 const typesOf = (
-  source: Source,
+  tree: Tree,
   plan: StatementPlan,
   { schema, places }: { readonly schema: KnownSchema | undefined; readonly places: readonly Place[] },
 ): ColumnTypes => {
   if (plan.verb === 'CREATE TRIGGER') {
-    const tables = new Array<string>(source.tokens.length)
-    for (const { table = '', from, end } of places) tables.fill(table, from, end)
-    return (at) => schema?.get(tables[at] ?? '')?.types?.get(source.name(at))
+    const tables = new Array<string>(tree.tokens.length)
+    for (const { table = '', node } of places) tables.fill(table, node.from, node.end)
+    return (at) => schema?.get(tables[at] ?? '')?.types?.get(tree.name(at))
   }
-  const on = source.tokens.findIndex((_, at) => source.keyword(at) === 'ON')
-  const table = plan.verb === 'CREATE INDEX' ? source.name(on + 1) : asciiLower(plan.target ?? '')
-  const types = new Map([...(schema?.get(table)?.types ?? []), ...definedTypes(source)])
-  return (at) => types.get(source.name(at))
+  const table = tree.nameOf(tableUnder(tree) ?? tree.root)
+  const defined = columnsOf(tree).map(({ name, typeName }) => [asciiLower(name), typeName] as const)
+  const types = new Map([...(schema?.get(table)?.types ?? []), ...defined])
+  return (at) => types.get(tree.name(at))
 }
 
 /** Whether SQLite keeps the text. A module would take a comment for a part of its arguments. */
-const isStored = (source: Source, { verb }: StatementPlan): boolean =>
-  verb === 'CREATE TABLE'
-    ? columnsOf(source) !== undefined
-    : /^(?:ALTER TABLE|CREATE (?:INDEX|VIEW|TRIGGER))$/.test(verb)
+const isStored = (tree: Tree, { verb }: StatementPlan): boolean =>
+  verb === 'CREATE TABLE' ? !isFromQuery(tree) : /^(?:ALTER TABLE|CREATE (?:INDEX|VIEW|TRIGGER))$/.test(verb)

@@ -1,9 +1,9 @@
 import { isDbClusterError } from '@dbcluster/protocol'
 import type { KnownSchema } from '../determinism/known-schema.js'
-import { sourceOf } from '../determinism/source.js'
-import type { SchemaRow } from '../determinism/table-definition.js'
+import type { SchemaRow } from '../determinism/schema-row.js'
 import { asciiLower, quoteIdentifier } from '../identifier.js'
 import { planStatement, type StatementPlan } from '../plan.js'
+import { parse } from '../syntax/parse.js'
 
 /**
  * The statements that store the indexes of a REINDEX again, if their form is not the one that they would get now.
@@ -14,10 +14,10 @@ export const renewIndexes = (
   { definitions = [] }: KnownSchema,
   rewrite: (plan: StatementPlan) => StatementPlan,
 ): readonly StatementPlan[] => {
-  const source = sourceOf(reindex.sql)
-  const named = source.tokens.length === 1 ? undefined : source.name(source.tokens.length - 1)
+  const tree = parse(reindex.sql)
+  const named = tree.nameOf(tree.root)
   const isMeant = ({ type, name, table }: SchemaRow): boolean =>
-    type === 'index' && (named === undefined || [name, table].some((one) => asciiLower(one) === named))
+    type === 'index' && (named === '' || [name, table].some((one) => asciiLower(one) === named))
   // The upsert of a trigger names a unique index by its present form.
   const upserts = definitions.filter(({ type, sql }) => type === 'trigger' && /conflict/i.test(sql))
   const mayBeTarget = ({ table, sql }: SchemaRow): boolean =>

@@ -1,9 +1,10 @@
 import { asReal, type DbClusterError, type SqlArgument } from '@dbcluster/protocol'
-import type { Source } from '../determinism/source.js'
-import { asciiLower, nameOf } from '../identifier.js'
+import { RANDOM_FUNCTIONS } from '../determinism/volatile-names.js'
+import { asciiLower } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
 import { refusal } from '../refusals.js'
-import type { TokenRange } from '../split.js'
+import type { Tree } from '../syntax/tree.js'
+import type { TokenRange } from '../token.js'
 import { type Engine, isOlder } from './engine.js'
 import { unsupported } from './errors.js'
 import type { Expression } from './expressions.js'
@@ -21,7 +22,7 @@ export interface ArgumentTest {
 /** What a statement is rewritten with. */
 export interface StatementInit {
   readonly plan: StatementPlan
-  readonly source: Source
+  readonly tree: Tree
   readonly engine: Engine
   readonly evaluate: Evaluate
   /** Without them, the rewrite holds for all arguments that pass none of {@link Statement.argumentTests}. */
@@ -29,25 +30,19 @@ export interface StatementInit {
   readonly charsMax: number
 }
 
-const RANDOM = new Set(['random', 'randomblob'])
-const isRandomCall = (source: Source, at: number): boolean =>
-  source.type(at + 1) === 'lparen' && RANDOM.has(source.name(at))
+const isRandomCall = (tree: Tree, at: number): boolean => RANDOM_FUNCTIONS.has(tree.calledAt(at))
 
-const laterRowsOf = (source: Source): Uint8Array => {
-  const marks = new Uint8Array(source.tokens.length)
-  for (let at = 0; at < marks.length; at++) {
-    if (marks[at] === 1 || source.keyword(at) !== 'VALUES') continue
-    const first = source.close(at + 1)
-    let last = first
-    while (source.type(last + 1) === 'comma' && source.type(last + 2) === 'lparen') last = source.close(last + 2)
-    marks.fill(1, first, last)
+const laterRowsOf = (tree: Tree): Uint8Array => {
+  const marks = new Uint8Array(tree.tokens.length)
+  for (const { from, end, children } of tree.all('values')) {
+    if (marks[from] === 0) marks.fill(1, children[0]?.end, end)
   }
   return marks
 }
 
 /** One statement while it is rewritten. */
 export class Statement {
-  readonly source: Source
+  readonly tree: Tree
   readonly engine: Engine
   readonly evaluate: Evaluate
   readonly rewrites: Rewrites
@@ -60,11 +55,11 @@ export class Statement {
   readonly #counts = new Map<unknown, Uint32Array>()
   #laterRows: Uint8Array | undefined
 
-  constructor({ plan, source, engine, evaluate, values, charsMax }: StatementInit) {
-    this.source = source
+  constructor({ plan, tree, engine, evaluate, values, charsMax }: StatementInit) {
+    this.tree = tree
     this.engine = engine
     this.evaluate = evaluate
-    this.rewrites = new Rewrites(source, charsMax)
+    this.rewrites = new Rewrites(tree, charsMax)
     this.workLeft = 4 * charsMax
     this.#values = values
     this.#parameters = new Map(plan.parameters.uses.map(({ start, parameter }) => [start, parameter]))
@@ -77,7 +72,7 @@ export class Statement {
 
   /** The number of the parameter at this token. */
   parameterAt(at: number): number {
-    return this.#parameters.get(this.source.tokens[at]?.start ?? -1) ?? 0
+    return this.#parameters.get(this.tree.tokens[at]?.start ?? -1) ?? 0
   }
 
   /** The argument of the parameter at this token, if it passes the test. */
@@ -106,19 +101,17 @@ export class Statement {
   }
 
   /** What stands in double quotes. SQLite takes it for a string if no column has that name. */
-  doubleQuoted({ kind, at }: Expression): string | undefined {
-    const { sql, tokens } = this.source
-    const token = tokens[at]
-    const isAlone = kind === 'column' && this.source.type(at - 1) !== 'dot'
-    return isAlone && token !== undefined && sql[token.start] === '"' ? nameOf(sql, token) : undefined
+  doubleQuoted({ kind, at, node }: Expression): string | undefined {
+    const isAlone = kind === 'column' && node.children.length === 0
+    return isAlone && this.tree.text(at).startsWith('"') ? this.tree.unquoted(at) : undefined
   }
 
   /** How many tokens of a range pass a test. After the first call with that test, it takes constant time. */
-  count({ from, end }: TokenRange, test: (source: Source, at: number) => boolean): number {
+  count({ from, end }: TokenRange, test: (tree: Tree, at: number) => boolean): number {
     let sums = this.#counts.get(test)
     if (sums === undefined) {
-      sums = new Uint32Array(this.source.tokens.length + 1)
-      for (let at = 1; at < sums.length; at++) sums[at] = (sums[at - 1] ?? 0) + Number(test(this.source, at - 1))
+      sums = new Uint32Array(this.tree.tokens.length + 1)
+      for (let at = 1; at < sums.length; at++) sums[at] = (sums[at - 1] ?? 0) + Number(test(this.tree, at - 1))
       this.#counts.set(test, sums)
     }
     return (sums[end] ?? 0) - (sums[from] ?? 0)
@@ -126,7 +119,7 @@ export class Statement {
 
   /** Whether a token stands in a row of VALUES behind the first. */
   isInLaterRow(at: number): boolean {
-    this.#laterRows ??= laterRowsOf(this.source)
+    this.#laterRows ??= laterRowsOf(this.tree)
     return this.#laterRows[at] === 1
   }
 
@@ -148,21 +141,21 @@ export class Statement {
   /** @param since the version of SQLite that has it */
   refusal(at: number, what: string, instead: string, since?: string): DbClusterError {
     const { message, hint } = unsupported(what, instead, since)
-    return refusal('SQL_FORBIDDEN', message, hint, this.source.tokens[at]?.start)
+    return refusal('SQL_FORBIDDEN', message, hint, this.tree.tokens[at]?.start)
   }
 
   #literal({ kind, name, at, operands: [operand, second] }: Expression): SqlArgument | undefined {
-    const { source } = this
+    const { tree } = this
     if (kind === 'operation' && name === '-' && second === undefined && operand?.kind === 'literal') {
       const value = this.#literal(operand)
       return typeof value === 'bigint' ? -value : undefined
     }
-    const token = source.tokens[at]
+    const token = tree.tokens[at]
     if (kind !== 'literal' || token === undefined) return undefined
-    if (token.type === 'string') return nameOf(source.sql, token)
+    if (token.type === 'string') return tree.unquoted(at)
     // No rule looks at the bytes.
     if (token.type !== 'number') return token.type === 'blob' ? new Uint8Array() : null
-    const text = source.text(at).replaceAll('_', '')
+    const text = tree.text(at).replaceAll('_', '')
     const isInteger =
       /^(?:\d{1,18}|0x[\da-f]{1,15})$/i.test(text) || (/^\d{19}$/.test(text) && BigInt(text) < 2n ** 63n)
     return isInteger ? BigInt(text) : /^0x/i.test(text) ? undefined : asReal(Number(text))

@@ -1,9 +1,8 @@
 import type { KnownSchema } from '../determinism/known-schema.js'
-import { sourceOf } from '../determinism/source.js'
-import { columnsOf, readColumn } from '../determinism/table-definition.js'
 import { asciiLower, quoteIdentifier, quoteString } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
-import { definitionsOf, typeOf } from './places.js'
+import { tryParse } from '../syntax/parse.js'
+import { columnsOf, hasOption } from '../syntax/table-definition.js'
 import type { Statement } from './statement.js'
 
 /*
@@ -31,14 +30,11 @@ export const wrongTypeIn = (message: string): string | undefined => {
 
 /** Adds a check of its type to each generated column that a statement gives to a STRICT table. */
 export const checkGeneratedTypes = (statement: Statement, plan: StatementPlan, schema?: KnownSchema): void => {
-  const { source } = statement
+  const { tree } = statement
   if (!statement.isBefore('3.51.0') || !isStrict(tableOf(plan, schema))) return
-  for (const column of definitionsOf(source)) {
-    const type = typeOf(source, column)
+  for (const { node: column, name, typeName: type, generated } of columnsOf(tree)) {
     const classes = STORAGE_CLASSES.get(type)
-    if (classes === undefined) continue
-    const { name, generated } = readColumn(source, column)
-    if (!generated) continue
+    if (classes === undefined || !generated) continue
     const found = `typeof(${quoteIdentifier(name)})`
     const place = quoteString(` value in ${type.toUpperCase()} column ${name}`)
     const fails = `json_extract('{}','${FAILURE}'||upper(${found})||${place})`
@@ -55,8 +51,6 @@ const tableOf = ({ verb, sql, target = '' }: StatementPlan, schema: KnownSchema 
 }
 
 const isStrict = (table: string): boolean => {
-  if (!/strict/i.test(table)) return false
-  const source = sourceOf(table)
-  const open = columnsOf(source)
-  return open !== undefined && source.tokens.some((_, at) => at > source.close(open) && source.keyword(at) === 'STRICT')
+  const tree = /strict/i.test(table) ? tryParse(table) : undefined
+  return tree !== undefined && hasOption(tree, 'strict')
 }

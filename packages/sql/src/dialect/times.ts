@@ -1,5 +1,5 @@
-import type { Source } from '../determinism/source.js'
 import { quoteString } from '../identifier.js'
+import type { Tree } from '../syntax/tree.js'
 import { failure } from './errors.js'
 import type { Expression } from './expressions.js'
 import { isIndexed, type Place } from './places.js'
@@ -24,9 +24,9 @@ export const rewriteTime = (statement: Statement, call: Expression, place: Place
 }
 
 /** The node replaces the time values that mean now, and must still recognize them. */
-const isComputedTime = (source: Source, at: number): boolean =>
-  /^(?:["']?(?:now|subsec|subsecond)["']?|current_\w+)$/i.test(source.text(at)) ||
-  (source.type(at + 1) === 'lparen' && TIME_FUNCTION.test(source.name(at)))
+const isComputedTime = (tree: Tree, at: number): boolean =>
+  /^(?:["'](?:now|subsec|subsecond)["']|current_(?:date|time|timestamp))$/i.test(tree.text(at)) ||
+  TIME_FUNCTION.test(tree.calledAt(at))
 
 /** An older SQLite rounds `23:59:59.9999` up to the next day. A zero behind the third digit prevents that. */
 const keepSecond = (statement: Statement, value: Expression): void => {
@@ -61,7 +61,7 @@ const rewriteModifier = (statement: Statement, values: readonly Expression[], at
   }
 }
 
-const isPartOfShift = (source: Source, at: number): boolean => /^["'].*[-+ \d]/.test(source.text(at).slice(0, 20))
+const isPartOfShift = (tree: Tree, at: number): boolean => /^["'].*[-+ \d]/.test(tree.text(at).slice(0, 20))
 
 /** `n || ' days'` and the like. */
 const isOtherModifier = (statement: Statement, modifier: Expression): boolean =>

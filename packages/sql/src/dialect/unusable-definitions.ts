@@ -1,7 +1,7 @@
-import { callAt } from '../determinism/calls.js'
-import { type Source, sourceOf } from '../determinism/source.js'
-import type { SchemaRow } from '../determinism/table-definition.js'
+import type { SchemaRow } from '../determinism/schema-row.js'
 import { asciiLower } from '../identifier.js'
+import { child } from '../syntax/node.js'
+import { tryParse } from '../syntax/parse.js'
 import type { Engine } from './engine.js'
 import { missingFunction } from './missing-functions.js'
 
@@ -13,28 +13,25 @@ export const unusableViews = (definitions: readonly SchemaRow[], engine: Engine)
   const views = new Map<string, string>()
   for (const { type, name, sql } of definitions) {
     if (type !== 'view') continue
-    const source = sourceOf(sql)
-    const missing = missingCall(source, engine) ?? views.get(usedView(source, views) ?? '')
+    const missing = missingCall(sql, engine) ?? views.get(usedView(sql, views) ?? '')
     if (missing !== undefined) views.set(asciiLower(name), missing)
   }
   return views
 }
 
-/** The first function that a text seems to call, and an engine lacks. */
-export const missingCall = (source: Source, engine: Engine): string | undefined => {
-  const { length } = source.tokens
-  for (let at = 0; at < length; at++) {
-    // Behind these, a name with parentheses is a view with its columns, or a table.
-    if (source.type(at + 1) !== 'lparen' || ['VIEW', 'ON'].includes(source.keyword(at - 1))) continue
-    const name = source.name(at)
-    if (missingFunction(engine, name) !== undefined && callAt(source, at, length) !== undefined) return name
-  }
-  return undefined
+/** The first function that a statement calls, and an engine lacks. */
+export const missingCall = (sql: string, engine: Engine): string | undefined => {
+  const tree = tryParse(sql)
+  return tree
+    ?.all('call', 'table')
+    .filter((node) => node.kind === 'call' || child(node, 'list') !== undefined)
+    .map((node) => tree.nameOf(node))
+    .find((name) => missingFunction(engine, name) !== undefined)
 }
 
-/** The first of these views that a text names behind FROM or JOIN. */
-export const usedView = (source: Source, views: ReadonlyMap<string, string>): string | undefined => {
-  const isUse = (at: number): boolean => /^(?:FROM|JOIN)$/.test(source.keyword(at - 1)) && views.has(source.name(at))
-  const at = views.size === 0 ? -1 : source.tokens.findIndex((_, one) => isUse(one))
-  return at < 0 ? undefined : source.name(at)
+/** The first of these views that a statement reads. */
+export const usedView = (sql: string, views: ReadonlyMap<string, string>): string | undefined => {
+  const tree = views.size === 0 ? undefined : tryParse(sql)
+  const use = tree?.all('table').find((table) => views.has(tree.nameOf(table)) && !tree.commonTableOf(table))
+  return use && tree?.nameOf(use)
 }

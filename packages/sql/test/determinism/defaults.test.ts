@@ -409,7 +409,7 @@ describe('the largest rowid, behind which SQLite takes random ones,', () => {
     'INSERT INTO t SELECT a, id FROM auto',
     'INSERT INTO c("Id", a) SELECT * FROM auto WHERE id > 5 ORDER BY a',
     'INSERT OR IGNORE INTO t(a, id) WITH x AS (SELECT * FROM auto) SELECT a, id FROM x',
-    'WITH x AS (SELECT * FROM auto) INSERT INTO t(a, id) SELECT a, id FROM x ON CONFLICT DO NOTHING',
+    'WITH x AS (SELECT * FROM auto) INSERT INTO t(a, id) SELECT a, id FROM x WHERE true ON CONFLICT DO NOTHING',
     `INSERT INTO t(id) VALUES (2) UNION ALL VALUES (${NEXT})`,
     `INSERT INTO t(id) VALUES (1) ON CONFLICT (id) DO UPDATE SET a = 1, id = excluded.id + 9223372036854775806`,
     `UPDATE t SET id = id + 9223372036854775806`,

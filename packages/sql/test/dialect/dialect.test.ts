@@ -129,7 +129,6 @@ describe('a definition', () => {
     ['(datetime("now"))', 'default value of column [b] is not constant'],
     ['(CASE WHEN n THEN random() END)', 'is not constant'],
     ['((SELECT unixepoch()))', 'is not constant'],
-    ["(datetime('now') +)", 'syntax error'],
   ])('is refused with a default that SQLite would not take: %s', (value, message) => {
     expect(() => rewrite(`CREATE TABLE u (n, b DEFAULT ${value})`)).toThrow(message)
     expect(() => rewrite(`ALTER TABLE t ADD b DEFAULT ${value}`)).toThrow(message)

@@ -12,6 +12,7 @@ import {
   isRead,
   type KnownSchema,
   listsTables,
+  MAY_BE_RANDOM,
   NO_PAST,
   needsKnownSchema,
   pastAfter,
@@ -159,7 +160,7 @@ export class Rewriter {
     const lastStar = isBatch ? statements.findLastIndex((one) => needsColumns(one) && STAR.test(one.plan.sql)) : -1
     const rewriteOne = (statement: CheckedStatement, index: number): CheckedStatement => {
       const shown = (given: StatementPlan): StatementPlan => {
-        const mayFindOwn = hides || (isRead(given) && /table_list/i.test(given.sql))
+        const mayFindOwn = hides || (isRead(given) && /table_list|temp/i.test(given.sql))
         const plan = mayFindOwn ? withoutHiddenTable(given, limits) : given
         return usesCatalogTexts(plan)
           ? withOriginalTexts(plan, schema.definitions?.map(({ sql }) => sql) ?? [], limits)
@@ -252,7 +253,7 @@ export class Rewriter {
 
 /** False for the usual writes, which need no guess. An `INSERT … SELECT` may omit a column with a random default. */
 const mayDraw = ({ kind, isInsert, computed, sql }: StatementPlan): boolean =>
-  kind === 'ddl' || (isInsert && computed.length > 0) || /random/i.test(sql)
+  kind === 'ddl' || (isInsert && computed.length > 0) || MAY_BE_RANDOM.test(sql)
 
 /** Whether a definition changes or takes away the defaults that the node writes into the inserts of a table. */
 const movesDefaults = ({ verb }: StatementPlan, before: KnownSchema, after = before): boolean => {

@@ -50,7 +50,7 @@ export class ViewTrust {
 /** Whether a write takes its rows or values from a query. Definitions of views and triggers run none. */
 const hasQuery = ({ kind, verb, sql }: StatementPlan): boolean =>
   (kind === 'write' || verb === 'CREATE TABLE') &&
-  (hasPhrase(sql, 'SELECT') || (verb === 'UPDATE' && hasPhrase(sql, 'FROM')))
+  (hasPhrase(sql, 'SELECT') || hasPhrase(sql, 'LIMIT') || (verb === 'UPDATE' && hasPhrase(sql, 'FROM')))
 
 const showsFraction = ({ outcomes }: Viewed): boolean =>
   outcomes.some((outcome) => 'result' in outcome && outcome.result.rows?.some((row) => row.some(isFraction)))

@@ -1,0 +1,10 @@
+/** One row of sqlite_schema. */
+export interface SchemaRow {
+  readonly type: string
+  readonly name: string
+  /** The table that a trigger or index is on. */
+  readonly table: string
+  readonly sql: string
+  /** The text is what the node expects after a RENAME of the same request. SQLite may have changed it differently. */
+  readonly isEstimate?: boolean
+}

@@ -1,0 +1,28 @@
+import type { Span } from './source.js'
+
+/** One replacement in a text; `end` is `start` for an insertion. */
+export interface Edit extends Span {
+  readonly text: string
+}
+
+export const insertion = (at: number, text: string): Edit => ({ start: at, end: at, text })
+
+/** The insertions before and behind a span. */
+export const around = ({ start, end }: Span, before: string, behind: string): readonly Edit[] => [
+  insertion(start, before),
+  insertion(end, behind),
+]
+
+/**
+ * A text with all replacements made. They must not overlap. Those that begin at one place keep their order.
+ * @param span the part of the text to return, which holds all edits
+ */
+export const applyEdits = (sql: string, edits: readonly Edit[], span: Span = { start: 0, end: sql.length }): string => {
+  let result = ''
+  let from = span.start
+  for (const { start, end, text } of edits.toSorted((one, other) => one.start - other.start)) {
+    result += sql.slice(from, start) + text
+    from = end
+  }
+  return result + sql.slice(from, span.end)
+}

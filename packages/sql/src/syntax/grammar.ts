@@ -1,0 +1,115 @@
+import { DbClusterError } from '@dbcluster/protocol'
+import { createEngine, keywordDefs, type LalrPopped, parserDefs, type Span, type TokenId } from 'sqlite3-parser'
+import type { Node, NodeKind } from './node.js'
+import { type Step, shapeOf } from './shapes.js'
+
+/*
+ * The only file that knows `sqlite3-parser`. It uses the tables that the library generates from SQLite's grammar, and its engine.
+ * DESIGN.md says why the tokens and the nodes are ours.
+ */
+
+/** A symbol of the grammar that stands for some tokens. It has none if an extension of the grammar has added it. */
+export interface Terminal {
+  readonly symbol: string
+  readonly from: number
+  readonly count: number
+}
+
+/** Levels of a tree, not counting parentheses. SQLite allows 1,000 in an expression. */
+export const DEPTH_MAX = 1_200
+/** Parts that have begun and not ended. It is SQLite's own limit. */
+const STACK_MAX = 2_500
+
+const { symbols, tables } = parserDefs
+const IDS: ReadonlyMap<string, TokenId> = new Map(symbols.map((symbol, id) => [symbol, id as TokenId]))
+const END_OF_INPUT = 0 as TokenId
+
+/** The terminal of each keyword. Only a SQLite that is compiled with ordered-set aggregates has WITHIN. */
+export const KEYWORDS: ReadonlyMap<string, string> = new Map(
+  keywordDefs.keywords.flatMap(({ name, token }) => (name === 'WITHIN' ? [] : [[name, token] as const])),
+)
+
+/** Whether the grammar takes this keyword's terminal for a name where the keyword does not fit. */
+export const mayBeName = (symbol: string): boolean => tables.yyFallback?.[IDS.get(symbol) ?? 0] === IDS.get('ID')
+
+/**
+ * Runs the grammar over the terminals of some statements.
+ * @param terminals each statement ends with `SEMI`
+ * @returns a node for each statement, or the first terminal that does not fit
+ * @throws DbClusterError `SQL_TOO_LARGE` as soon as the nesting is too deep
+ */
+export const runGrammar = (terminals: readonly Terminal[]): readonly Node[] | { readonly unexpected: Terminal } => {
+  const engine = createEngine<undefined, Nodes>(reduce, undefined)
+  for (const terminal of terminals) {
+    engine.next(IDS.get(terminal.symbol) ?? END_OF_INPUT, undefined, spanOf(terminal.from, terminal.count))
+    if (engine.phase === 'errored') return { unexpected: terminal }
+    if (engine.stack.length > STACK_MAX) throw tooDeep()
+  }
+  const end = terminals.at(-1) ?? { symbol: 'SEMI', from: 0, count: 0 }
+  engine.next(END_OF_INPUT, undefined, spanOf(end.from, 0))
+  return engine.root ?? { unexpected: end }
+}
+
+/** Gives a node that an extension of the grammar has parsed by itself to its parent. */
+export const adopt = (parent: Node, node: Node): void => {
+  const children = [...parent.children, node].sort((one, other) => one.from - other.from)
+  Object.assign(parent, { children, end: Math.max(parent.end, node.end) })
+  Object.assign(node, { parent })
+}
+
+interface Built extends Node {
+  parent: Node | undefined
+  readonly depth: number
+}
+
+type Nodes = Built[] | undefined
+type Part = Pick<LalrPopped<Nodes>, 'minor' | 'span'>
+
+/** The engine gets indexes of tokens as offsets, so it computes the tokens of each rule. */
+const spanOf = (offset: number, length: number): Span => ({ offset, length, line: 0, col: 0 })
+
+/** By the number of the rule. The library names a rule's symbols only when it is used. */
+const SHAPES: (readonly Step[])[] = []
+const NO_CHILDREN: readonly Built[] = []
+
+const reduce = (_: undefined, rule: number, right: LalrPopped<Nodes>[]): Nodes => {
+  SHAPES[rule] ??= shapeOf(
+    symbols[tables.yyRuleInfoLhs[rule] ?? 0] ?? '',
+    right.map(({ major }) => symbols[major] ?? ''),
+  )
+  const parts: Part[] = right
+  for (const { kind, first, count } of SHAPES[rule]) {
+    if (count === parts.length) return [nodeOf(kind, parts)]
+    const node = nodeOf(kind, parts.slice(first, first + count))
+    parts.splice(first, count, { minor: [node], span: spanOf(node.from, node.end - node.from) })
+  }
+  return nodesOf(parts)
+}
+
+const nodeOf = (kind: NodeKind, parts: readonly Part[]): Built => {
+  const children = nodesOf(parts) ?? NO_CHILDREN
+  const last = (parts.at(-1) as Part).span
+  let below = 0
+  for (const { depth } of children) below = Math.max(below, depth)
+  const depth = kind === 'parentheses' ? below : below + 1
+  if (depth > DEPTH_MAX) throw tooDeep()
+  const from = (parts[0] as Part).span.offset
+  const node = { kind, from, end: last.offset + last.length, children, parent: undefined, depth }
+  for (const one of children) one.parent = node
+  return node
+}
+
+/** Appends to the first list, so that a long list takes linear time. */
+const nodesOf = (parts: readonly Part[]): Nodes => {
+  let nodes: Nodes
+  for (const { minor } of parts) {
+    if (nodes === undefined) nodes = minor
+    else if (minor !== undefined) for (const node of minor) nodes.push(node)
+  }
+  return nodes
+}
+
+const tooDeep = (): DbClusterError =>
+  new DbClusterError('SQL_TOO_LARGE', `the statement is nested too deep: the limit is ${DEPTH_MAX} levels`, {
+    hint: 'each operator of a chain such as a OR b OR c is a level: write IN (…), or split the statement into several',
+  })

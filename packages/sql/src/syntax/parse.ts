@@ -1,0 +1,94 @@
+import { type DbClusterError, isDbClusterError } from '@dbcluster/protocol'
+import { significantTokens } from '../lexer.js'
+import { refusal, syntaxError } from '../refusals.js'
+import type { Token } from '../token.js'
+import { adopt, KEYWORDS, runGrammar, type Terminal } from './grammar.js'
+import type { Node } from './node.js'
+import { Source } from './source.js'
+import { terminalsOf } from './terminals.js'
+import { Tree } from './tree.js'
+
+/**
+ * Parses one statement by SQLite's grammar, with libSQL's `ALTER COLUMN` and with `LIMIT` in UPDATE and DELETE. Semicolons may stand
+ * around it. It takes linear time.
+ * @throws DbClusterError `SQL_ERROR` for a syntax error; `SQL_TOO_LARGE` for nesting beyond `DEPTH_MAX`
+ */
+export const parse = (sql: string, given: readonly Token[] = significantTokens(sql)): Tree => {
+  const isCode = ({ type }: Token): boolean => type !== 'semicolon'
+  const tokens = given.slice(Math.max(0, given.findIndex(isCode)), given.findLastIndex(isCode) + 1)
+  const source = new Source(sql, tokens)
+  const terminals = terminalsOf(source)
+  const oldColumn = passAlterColumn(terminals)
+  const hasTail = splitOffTail(terminals)
+  const found = runGrammar(terminals)
+  if ('unexpected' in found) throw unexpected(source, found.unexpected.from)
+  const [root, tail] = found
+  if (root === undefined || (tail !== undefined && !hasTail)) throw unexpected(source, root?.end ?? 0)
+  for (const clause of tail?.children.slice(1) ?? []) adopt(root, clause)
+  if (oldColumn !== undefined) adopt(root, oldColumn)
+  return new Tree(sql, tokens, root)
+}
+
+/** As {@link parse}, for a text that nobody has checked. @returns undefined if it is not one statement */
+export const tryParse = (sql: string): Tree | undefined => {
+  try {
+    return parse(sql)
+  } catch (error) {
+    if (isDbClusterError(error)) return undefined
+    throw error
+  }
+}
+
+/**
+ * Lets the grammar read `ALTER TABLE t ALTER COLUMN old TO definition` as `ADD COLUMN definition`.
+ * @returns the node of the old name
+ */
+const passAlterColumn = (terminals: Terminal[]): Node | undefined => {
+  const symbolAt = (at: number): string | undefined => terminals[at]?.symbol
+  const action = symbolAt(3) === 'DOT' ? 5 : 3
+  const old = symbolAt(action + 1) === 'COLUMNKW' ? action + 2 : action + 1
+  if (symbolAt(0) !== 'ALTER' || symbolAt(action) !== 'ALTER' || symbolAt(old + 1) !== 'TO') return undefined
+  const count = old + 2 - action
+  terminals.splice(action, count, { symbol: 'ADD', from: action, count }, added('COLUMNKW', action + count))
+  return { kind: 'name', from: old, end: old + 1, children: [], parent: undefined }
+}
+
+const VERBS: ReadonlySet<string> = new Set(['ALTER', 'CREATE', 'DELETE', 'INTO', 'SELECT', 'UPDATE', 'VALUES'])
+
+/** Lets the grammar read the ORDER BY and LIMIT of an UPDATE or DELETE as those of a second statement, `SELECT NULL`. */
+const splitOffTail = (terminals: Terminal[]): boolean => {
+  let depth = 0
+  let verb: string | undefined
+  for (const [at, { symbol, from }] of terminals.entries()) {
+    if (symbol === 'LP') depth += 1
+    else if (symbol === 'RP') depth -= 1
+    else if (depth > 0) continue
+    else if (verb === undefined && VERBS.has(symbol)) verb = symbol
+    else if (symbol === 'SEMI' || (verb !== undefined && verb !== 'UPDATE' && verb !== 'DELETE')) return false
+    else if (verb !== undefined && (symbol === 'ORDER' || symbol === 'LIMIT')) {
+      terminals.splice(at, 0, added('SEMI', from), added('SELECT', from), added('NULL', from))
+      return true
+    }
+  }
+  return false
+}
+
+const added = (symbol: string, from: number): Terminal => ({ symbol, from, count: 0 })
+
+/** The words are SQLite's. */
+const unexpected = (source: Source, at: number): DbClusterError => {
+  const token = source.tokens[at]
+  if (token === undefined) {
+    const hint = 'the statement ends too early: is a parenthesis left open, or the END of a trigger or CASE missing?'
+    return refusal('SQL_ERROR', 'incomplete input', hint, source.tokens.at(-1)?.end ?? 0)
+  }
+  const keyword = source.keyword(at)
+  return syntaxError(source.text(at), token.start, hintFor(keyword))
+}
+
+const hintFor = (keyword: string): string => {
+  if (keyword === 'DO')
+    return 'write WHERE true before the ON CONFLICT of an INSERT … SELECT, or it is read as part of a join'
+  if (KEYWORDS.has(keyword)) return `check what stands before ${keyword}. If it is a name, write it in double quotes`
+  return 'check the statement at this place, and what stands right before it'
+}
