@@ -210,7 +210,7 @@ export default {
   ],
   options: {
     doNotFollow: { path: ['node_modules'] },
-    exclude: { path: ['/dist/', '/fixtures/'] },
+    exclude: { path: ['/dist/', '/fixtures/', '/acceptance/applications/[^/]+/'] },
     tsPreCompilationDeps: true,
     combinedDependencies: false,
     tsConfig: { fileName: 'tsconfig.base.json' },

@@ -1,4 +1,4 @@
-import { createChecker, DbClusterError, toDbClusterError } from '@dbcluster/protocol'
+import { type Checker, createChecker, DbClusterError, toDbClusterError } from '@dbcluster/protocol'
 import type { Static } from '@sinclair/typebox'
 import { AnswerBudget } from './answer-budget.js'
 import { writeBaton } from './baton.js'
@@ -19,7 +19,7 @@ const batches = createChecker(V1_SCHEMAS.batch)
  * @throws DbClusterError `INVALID_REQUEST`, also for requests in a wrong order
  */
 export const readPipeline = (body: unknown): Static<typeof PipelineSchema> => {
-  const pipeline = checked(() => pipelines.check(body))
+  const pipeline = checked(pipelines, body)
   for (const [at, request] of pipeline.requests.entries()) {
     if (request.type === 'close' && at < pipeline.requests.length - 1) {
       throw new DbClusterError('INVALID_REQUEST', `request ${at} closes the stream, and others follow`, {
@@ -33,30 +33,45 @@ export const readPipeline = (body: unknown): Static<typeof PipelineSchema> => {
 
 /** Checks the body of a request for a cursor. @throws DbClusterError `INVALID_REQUEST` */
 export const readCursor = (body: unknown): Static<typeof CursorSchema> => {
-  const cursor = checked(() => cursors.check(body))
+  const cursor = checked(cursors, body)
   checkBatch(cursor.batch)
   return cursor
 }
 
 /** Checks the body of a request of version 1, whose path names its type. @throws DbClusterError `INVALID_REQUEST` */
 export const readV1 = (type: keyof typeof V1_SCHEMAS, body: unknown): WireRequest => {
-  const request: WireRequest = checked(() =>
-    type === 'execute' ? { type, stmt: executes.check(body).stmt } : { type, batch: batches.check(body).batch },
-  )
+  const request: WireRequest =
+    type === 'execute' ? { type, stmt: checked(executes, body).stmt } : { type, batch: checked(batches, body).batch }
   checkRequest(request)
   return request
 }
 
-const checked = <T>(check: () => T): T => {
+/** The validator reports a wrong value once for each type that it is not. */
+const WRONG_ARGUMENT = /[\w.]*\bargs\.\d+|[\w.]*\bnamed_args\.\d+\.value/
+
+const checked = <T>(checker: Checker<T>, body: unknown): T => {
   try {
-    return check()
+    return checker.check(body)
   } catch (cause) {
     const { message } = toDbClusterError(cause)
-    throw new DbClusterError('INVALID_REQUEST', `the body is not what libSQL clients send: ${message.slice(0, 300)}`, {
-      hint: 'see https://github.com/tursodatabase/turso/blob/main/serverless/PROTOCOL.md',
-      cause,
-    })
+    const [path] = WRONG_ARGUMENT.exec(message) ?? []
+    throw path === undefined
+      ? new DbClusterError('INVALID_REQUEST', `the body is not what libSQL clients send: ${message.slice(0, 300)}`, {
+          hint: 'see https://github.com/tursodatabase/turso/blob/main/serverless/PROTOCOL.md',
+          cause,
+        })
+      : new DbClusterError('INVALID_REQUEST', `${path} is no value of libSQL's protocol: ${shownAt(body, path)}`, {
+          hint: 'send the type null, float with a number in value, integer or text with a string in value, or blob with base64',
+          cause,
+        })
   }
+}
+
+const shownAt = (body: unknown, path: string): string => {
+  const value = path.split('.').reduce((at, key) => (at as Record<string, unknown> | undefined)?.[key], body)
+  // Only its own fields: what they contain may have any depth.
+  const text = JSON.stringify(value, (_, one) => (one !== value && typeof one === 'object' ? null : one))
+  return String(text).slice(0, 100)
 }
 
 /**

@@ -1,6 +1,7 @@
+import { DbClusterError } from '@dbcluster/protocol'
 import { createSqlPlanner } from '@dbcluster/sql'
 import { describe, expect, test } from '@jest/globals'
-import { answerPipeline, readPipeline, SqlStream } from '../src/index.js'
+import { answerPipeline, readBaton, readPipeline, SqlStream } from '../src/index.js'
 import { SqliteExecutor } from './support/sqlite-executor.js'
 
 interface Answer {
@@ -166,4 +167,22 @@ test.each([
   ['a number that is none', { requests: [execute('SELECT ?', { args: [{ type: 'integer', value: '1.5' }] })] }],
 ])('%s is refused as a whole', (_, body) => {
   expect(() => readPipeline(body)).toThrow(expect.objectContaining({ code: 'INVALID_REQUEST' }))
+})
+
+test.each([
+  [{ args: [{ type: 'real', value: 4.5 }] }, /^requests.0.stmt.args.0 is no value .*"type":"real"/],
+  [{ named_args: [{ name: 'a', value: { type: 'blob', value: 'AA' } }] }, /named_args.0.value is no value .*"blob"/],
+])('the wrong argument of %j is shown', (args, message) => {
+  expect(() => readPipeline({ requests: [execute('SELECT ?', args)] })).toThrow(message)
+})
+
+test('a BEGIN that fails at the end of a request leaves its hint for the next request', async () => {
+  const executor = new SqliteExecutor()
+  executor.interact = () => Promise.reject(new DbClusterError('SQLITE_BUSY', 'database is locked', { hint: 'wait' }))
+  const send = (baton: string | null, sql: string) => {
+    const stream = new SqlStream({ executor, planner: createSqlPlanner() }, readBaton(baton))
+    return answerPipeline(stream, readPipeline({ requests: [execute(sql)] }).requests)
+  }
+  const { baton } = (await send(null, 'BEGIN IMMEDIATE')) as { readonly baton: string }
+  expect(await send(baton, 'SELECT 1')).toMatchObject({ results: [{ error: { message: 'database is locked: wait' } }] })
 })
