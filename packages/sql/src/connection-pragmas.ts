@@ -34,6 +34,8 @@ const HARMLESS: ReadonlyMap<string, StandIns> = new Map<string, StandIns>([
   ['cache_spill', quiet('1 AS cache_spill')],
   ['cell_size_check', quiet('0 AS cell_size_check')],
   ['checkpoint_fullfsync', quiet('0 AS checkpoint_fullfsync')],
+  // The real answer has a path of the host. SQLite, too, gives an empty one for a database without a file.
+  ['database_list', answering("0 AS seq, 'main' AS name, '' AS file")],
   ['fullfsync', quiet('0 AS fullfsync')],
   ['hard_heap_limit', answering('0 AS hard_heap_limit')],
   ['incremental_vacuum', [NOTHING, NOTHING]],

@@ -12,6 +12,7 @@ test.each([
   ['PRAGMA journal_mode', [['wal']]],
   ["/* driver */ pragma main.'Journal_Mode'(DELETE);", [['wal']]],
   ['PRAGMA busy_timeout = 100', [[5000]]],
+  ['PRAGMA database_list', [[0, 'main', '']]],
   ['PRAGMA synchronous', [[2]]],
   ['PRAGMA synchronous = NORMAL', []],
   ['PRAGMA cache_size = -64000', []],

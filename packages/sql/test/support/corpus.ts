@@ -340,7 +340,7 @@ export const CORPUS: Readonly<Record<Expected, readonly string[]>> = {
     'PRAGMA foreign_keys = OFF',
     'PRAGMA foreign_keys(0)',
     "PRAGMA encoding = 'UTF-16'",
-    'PRAGMA database_list',
+    'EXPLAIN PRAGMA database_list',
     "PRAGMA temp_store_directory = '/tmp'",
     'PRAGMA temp.user_version = 1',
     'PRAGMA nonsense',

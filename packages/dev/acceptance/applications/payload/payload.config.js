@@ -1,7 +1,6 @@
 import { sqliteAdapter } from '@payloadcms/db-sqlite'
 import { buildConfig } from 'payload'
 
-// biome-ignore lint/style/noDefaultExport: Payload takes its configuration from there
 export default buildConfig({
   secret: 'only for this check',
   telemetry: false,
