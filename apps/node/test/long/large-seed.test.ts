@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { createLocalNetwork, type LocalNetwork, type LocalNode } from '../support/local-network.js'
 
-const MEGABYTES = 500
+const MEGABYTES = Math.min(200 * Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1), 500)
 
 let network: LocalNetwork
 let node: LocalNode

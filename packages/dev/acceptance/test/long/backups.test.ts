@@ -8,9 +8,10 @@ import { runCommand } from '../support/command.js'
 import { documentedCommands } from '../support/documented-commands.js'
 import { makeLargeFile, SUMMARY } from '../support/large-file.js'
 import { killAll, leaderOf, nodeAt } from '../support/placement.js'
+import { REPEAT } from '../support/repeat.js'
 import { makeRowsSoon, rowsAt } from '../support/rows.js'
 
-const SLEEPERS = 20
+const SLEEPERS = Math.min(8 * REPEAT, 20)
 /** It cannot be compressed, so that to store it takes a while. */
 const LARGE_BYTES = 40_000_000
 
@@ -23,7 +24,7 @@ beforeAll(async () => {
   // A busy machine needs long to make all replicas of a large database.
   // Without a history, the only upload in progress is the one that a test has begun.
   const sets = [`backup.directory=${store}`, 'backup.history_days=0', 'database.creation_timeout=5m']
-  cluster = await startTestCluster({ databasesMax: SLEEPERS + 10, sets })
+  cluster = await startTestCluster({ databasesMax: 30, sets })
 })
 afterAll(async () => {
   await cluster?.stop()

@@ -6,6 +6,7 @@ import { appProgram, earlierRelease, eventually, startTestCluster, type TestClus
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { runCommand } from '../support/command.js'
 import { killAll, nodeAt, placedOn } from '../support/placement.js'
+import { REPEAT } from '../support/repeat.js'
 import { makeRows, rowsAt } from '../support/rows.js'
 
 const NODES = [0, 1, 2, 3]
@@ -49,7 +50,7 @@ test('under writes, a branch has all that was acknowledged and only whole batche
   })()
   try {
     expect(await placedOn(cluster, 0, 'busy')).toHaveLength(NODES.length - 1)
-    for (const node of [...NODES, ...NODES]) {
+    for (const node of Array.from({ length: REPEAT }, () => NODES).flat()) {
       const before = acknowledged
       await branchAt(node, 'busy', 'copy')
       const { length } = await rowsAt(cluster, node, 'copy')

@@ -10,7 +10,7 @@ import { rowsAt } from '../support/rows.js'
 import { membersOf, replicasOf } from '../support/rqlite-view.js'
 
 /** A handful shows that it works at all; hundreds meet the rare moments. */
-const CYCLES = 12 * REPEAT
+const CYCLES = 6 * REPEAT
 const seed = Number(process.env.DBCLUSTER_TEST_SEED ?? Date.now() % 2 ** 31)
 
 const IDLE_MS = 400

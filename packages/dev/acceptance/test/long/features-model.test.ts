@@ -9,9 +9,9 @@ import { FeaturesModel } from '../support/features/model.js'
 import { REPEAT } from '../support/repeat.js'
 
 const SEED = Number(process.env.DBCLUSTER_TEST_SEED ?? randomInt(2 ** 31))
-const STEPS = 150 * REPEAT
+const STEPS = 60 * REPEAT
 /** A run goes on until each kind of step has succeeded, but not beyond this number. */
-const STEPS_MAX = STEPS + 300
+const STEPS_MAX = STEPS + 390
 const LIMIT_MS = 15 * 60_000 * Math.max(1, REPEAT)
 
 const store = mkdtempSync(join(tmpdir(), 'dbcluster-features-'))

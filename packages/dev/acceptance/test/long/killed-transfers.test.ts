@@ -13,6 +13,7 @@ import {
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { makeLargeFile, SUMMARY } from '../support/large-file.js'
 import { killAll, leaderOf, nodeAt } from '../support/placement.js'
+import { inTurn } from '../support/repeat.js'
 import { nothingLeft, transferFiles } from '../support/transfer-files.js'
 
 /** So much that each step lasts long enough to be met. */
@@ -110,8 +111,9 @@ const isSound = async (database: string, before: unknown): Promise<void> => {
 
 describe.each(STEPS)('the node is killed %s', (step, reach) => {
   const name = step.replaceAll(' ', '-')
+  const shift = STEPS.findIndex(([one]) => one === step)
 
-  test.each(['new', 'replaced'])('of a database that is %s', async (kind) => {
+  test.each(inTurn(['new', 'replaced'], shift))('of a database that is %s', async (kind) => {
     const database = `${kind}-${name}`
     let before: unknown
     if (kind === 'replaced') {

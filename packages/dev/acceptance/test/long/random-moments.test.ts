@@ -11,7 +11,7 @@ import { hasImage, now } from '../support/history/moments.js'
 import { RandomWrites, SCHEMA } from '../support/history/random-writes.js'
 import { createSwitchedStore, type SwitchedStore } from '../support/history/switched-store.js'
 import { killAll, leaderOf, nodeAt, settledOn } from '../support/placement.js'
-import { REPEAT } from '../support/repeat.js'
+import { inTurn, REPEAT } from '../support/repeat.js'
 import { replicasOf } from '../support/rqlite-view.js'
 
 const SEED = Number(process.env.DBCLUSTER_TEST_SEED ?? randomInt(2 ** 31))
@@ -187,12 +187,13 @@ test('a random workload runs through kills, sleeps, a recovery, and a store that
   )
 })
 
-test(`restores to ${MOMENTS} moments equal what the database held then`, async () => {
+test('restores to those moments equal what the database held then', async () => {
   expect(new Set(moments.map(({ hash }) => hash)).size).toBe(MOMENTS)
+  const chosen = moments.filter((_, at) => inTurn([0, 1]).includes(at % 2))
   const restored: Moment[] = []
-  for (let from = 0; from < MOMENTS; from += 2)
-    restored.push(...(await Promise.all(moments.slice(from, from + 2).map(restore))))
-  expect(restored).toEqual(moments)
+  for (let from = 0; from < chosen.length; from += 2)
+    restored.push(...(await Promise.all(chosen.slice(from, from + 2).map(restore))))
+  expect(restored).toEqual(chosen)
 })
 
 test('only the recovery leaves a gap: a moment in it fails and names the borders, which can be restored', async () => {

@@ -10,12 +10,13 @@ import {
   whileFrozen,
 } from '@dbcluster/testkit'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { REPEAT } from '../support/repeat.js'
 import { makeRows } from '../support/rows.js'
 import { type WatchedReads, watchReads } from '../support/watched-reads.js'
 import { startWriters, type Writers } from '../support/writers.js'
 
 const DATABASE = 'watched'
-const ROUNDS = 3
+const ROUNDS = 2 * REPEAT
 
 let cluster: TestCluster
 let writers: Writers

@@ -4,6 +4,7 @@ import { eventually, signalProcess, startTestCluster, type TestCluster } from '@
 import { afterEach, describe, expect, test } from '@jest/globals'
 import { hibernate } from '../support/asleep.js'
 import { killAll, leaderOf, makeUsers, nodeAt, placedOn, settledOn } from '../support/placement.js'
+import { inTurn } from '../support/repeat.js'
 import { rowsAt, writeSoon } from '../support/rows.js'
 import { startWriters } from '../support/writers.js'
 
@@ -37,7 +38,7 @@ const isSetAside = (node: number): Promise<unknown> =>
   })
 
 describe('a node that dies', () => {
-  test.each(['a follower', 'the leader'])(
+  test.each(inTurn(['a follower', 'the leader']))(
     'with its rqlited, which is %s: a node without a replica takes its place while writes go on, none is lost; its own copy is set aside when it returns',
     async (which) => {
       await start()

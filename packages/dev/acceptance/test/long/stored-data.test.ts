@@ -3,11 +3,13 @@ import { earlierRelease } from '@dbcluster/testkit'
 import { test } from '@jest/globals'
 import { expectData, FORMATS, saveFixture, writeData } from '../suites/stored-data.js'
 import { expectHistories, writeHistories } from '../suites/stored-history.js'
+import { inTurn } from '../support/repeat.js'
 import { createStoredNetwork } from '../support/stored-network.js'
 
 const writesFixtures = process.env.DBCLUSTER_WRITE_FIXTURES === '1'
 
-test.each([...FORMATS])(
+// The fixtures of all formats open in each run.
+test.each(writesFixtures ? [...FORMATS] : inTurn(FORMATS))(
   'nodes of $commit are killed, and today’s open all that they wrote',
   async ({ format, commit }) => {
     const release = await earlierRelease(commit)

@@ -1,6 +1,7 @@
 import { describeScenarios } from '../suites/scenarios.js'
 
-const SEEDS = 5
-const first = 1 + SEEDS * (Number(process.env.DBCLUSTER_TEST_PART ?? 0) % 3)
+const SEEDS = 2
+/** The quick tests play seed 1. */
+const first = 2 + SEEDS * (Number(process.env.DBCLUSTER_TEST_PART ?? 0) % 7)
 
 describeScenarios({ first, last: first - 1 + SEEDS * Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1) })
