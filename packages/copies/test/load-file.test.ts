@@ -118,3 +118,53 @@ test('a file comes out as it went in', () => {
   const from = bench.database('CREATE TABLE t (a DEFAULT CURRENT_TIMESTAMP); INSERT INTO t VALUES (1)')
   expect(contentOf(bench.write(bench.load(from).path, 'sqlite'))).toEqual(contentOf(from))
 })
+
+describe('functions that SQLite lacks', () => {
+  const asFile = (sql: string): string => {
+    const path = bench.database('')
+    const database = openDatabase(path)
+    for (const name of ['slug', 'regexp', 'libsql_vector_idx'])
+      database.function(name, { deterministic: true, varargs: true }, () => 1)
+    database.exec(sql)
+    database.close()
+    return path
+  }
+  const forms = (sql: string): readonly string[] => [asFile(sql), bench.file(sql)]
+
+  test.each([
+    ['CREATE TABLE u (a CHECK (slug(a)))', 'table "u": it calls slug()'],
+    ['CREATE TABLE u (a DEFAULT (slug()))', 'table "u": it calls slug()'],
+    ['CREATE INDEX i ON t (slug(a))', 'index "i" on "t": it calls slug()'],
+    ['CREATE TRIGGER g AFTER INSERT ON t BEGIN SELECT slug(1); END', 'trigger "g" on "t": it calls slug()'],
+    ["CREATE INDEX i ON t (a) WHERE a REGEXP 'x'", 'index "i" on "t": rqlited\'s SQLite does not support regexp()'],
+    ["INSERT INTO t (e) VALUES (X'00000000'); CREATE INDEX i ON t (libsql_vector_idx(e))", 'different: 1 != 2'],
+  ])('an import names the object: %s', (sql, words) => {
+    for (const from of forms(`CREATE TABLE t (a, e F32_BLOB(2)); ${sql};`))
+      expect(failure(from)).toMatchObject({ code: 'IMPORT_REFUSED', message: expect.stringContaining(words) })
+  })
+
+  test('a view with one is kept, with a note', () => {
+    for (const from of forms('CREATE VIEW v AS SELECT slug(1);'))
+      expect(bench.load(from).found.notes).toEqual([expect.stringContaining('view "v": it calls slug()')])
+  })
+
+  test('an index of vectors loses its shadow tables, and its exports work without libSQL', () => {
+    const sql = `CREATE TABLE t (e F32_BLOB(1)); INSERT INTO t (rowid, e) VALUES (7, X'0000803F');
+      CREATE TABLE libsql_vector_meta_shadow (name); CREATE TABLE i_shadow (data); CREATE TABLE t_shadow (own);
+      INSERT INTO i_shadow VALUES (zeroblob(1e6)); CREATE INDEX i ON t (libsql_vector_idx(e));`
+    for (const from of forms(sql)) {
+      const { path, found } = bench.load(from)
+      expect(found.left_out).toEqual(['i_shadow', 'libsql_vector_meta_shadow'])
+      expect(readFileSync(path).length).toBeLessThan(100_000)
+      const [file, text] = [bench.write(path, 'sqlite'), bench.write(path, 'sql')]
+      for (const plain of [file, bench.database(readFileSync(text, 'utf8'))])
+        expect(bench.rows(plain, 'SELECT t.rowid, * FROM pragma_integrity_check, t')[0]?.slice(0, 2)).toEqual([
+          7n,
+          'ok',
+        ])
+      const stored = "SELECT sql FROM sqlite_schema WHERE name = 'i'"
+      for (const again of [file, text])
+        expect(bench.rows(bench.load(again).path, stored)).toEqual(bench.rows(path, stored))
+    }
+  })
+})

@@ -3,6 +3,7 @@ import { isAllowedPragmaFunction } from './pragmas.js'
 import { refusal } from './refusals.js'
 import { child, type Node } from './syntax/node.js'
 import type { Tree } from './syntax/tree.js'
+import { refuseOtherVectors } from './vectors/other-vectors.js'
 
 /**
  * Functions that reach beyond the database: files, other code, the process. Most are not in rqlited's SQLite; they are
@@ -48,9 +49,11 @@ export const refuseForbiddenNames = (tree: Tree): void => {
   for (const node of tree.nodes) {
     switch (node.kind) {
       case 'call':
+        refuseOtherVectors(tree, node)
         if (FORBIDDEN_FUNCTIONS.has(tree.nameOf(node))) throw forbiddenCall(tree, node)
         break
       case 'table':
+        refuseOtherVectors(tree, node)
         if (child(node, 'list') !== undefined && TABLE_FUNCTIONS.has(tree.nameOf(node))) throw forbiddenCall(tree, node)
         break
       case 'objectName':

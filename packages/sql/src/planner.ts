@@ -1,6 +1,7 @@
 import { LruMap } from '@dbcluster/base/portable'
 import { readingOwnersApplicationId } from './application-id.js'
 import { originalDefinition } from './determinism/original-definition.js'
+import { withoutSeries } from './generate-series.js'
 import { withNames } from './parameters.js'
 import { type PlanLimits, planStatement, type StatementPlan } from './plan.js'
 import { refusal } from './refusals.js'
@@ -28,7 +29,7 @@ export const createSqlPlanner = (init: SqlPlannerInit = {}): SqlPlanner => {
     plan: (sql) => {
       const known = plans.get(sql)
       if (known !== undefined) return known
-      const plan = readingOwnersApplicationId(planAsWritten(sql, limits), limits)
+      const plan = readingOwnersApplicationId(withoutSeries(planAsWritten(sql, limits), limits), limits)
       plans.set(sql, plan)
       return plan
     },

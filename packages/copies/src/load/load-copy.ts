@@ -1,4 +1,5 @@
-import { isOlder, OLDEST_ENGINE, originalDefinition } from '@dbcluster/sql'
+import { renameSync } from 'node:fs'
+import { isOlder, isVectorIndex, OLDEST_ENGINE, originalDefinition } from '@dbcluster/sql'
 import { openDatabase } from '../open-database.js'
 import type { JobContext, JobResults, Jobs } from '../process/jobs.js'
 import { importedApplicationId, keepApplicationId } from '../schema/application-id.js'
@@ -6,6 +7,7 @@ import { computedIndexes, computedIndexesOf } from '../schema/computed-indexes.j
 import { dropInternalTables } from '../schema/internal-tables.js'
 import { replaceTexts, schemaObjects } from '../schema/schema-objects.js'
 import { storedSchema } from '../schema/stored-schema.js'
+import { storeVectorIndexes } from '../schema/vector-indexes.js'
 import { sqlSource } from '../text/sql-source.js'
 import { refuseDamage, refuseFindings } from './check-content.js'
 import { rebuildIndexes, unreadableDefinitions } from './check-for-rqlited.js'
@@ -37,10 +39,15 @@ export const loadCopy = (
   database.exec('PRAGMA trusted_schema = OFF')
   const applicationId = importedApplicationId(database, { from, engine, mayBeBackup, onNote })
   const leftOut = [...new Set([...skipped, ...dropInternalTables(database)])].sort()
+  const loaded = schemaObjects(database)
+  const stored = storedSchema(loaded, { level, engine })
+  // The check of the pages would fail at an index with a function that this connection lacks.
+  refuseFindings(stored.findings)
+  refuseFindings(storeVectorIndexes(database, loaded, stored.texts))
+  stored.notes.forEach(onNote)
+  const objects = loaded.filter(({ sql }) => !isVectorIndex(sql))
+  const texts = stored.texts.filter((_, at) => !isVectorIndex(loaded[at]?.sql ?? ''))
   const stale = refuseDamage(database, onNote)
-  const objects = schemaObjects(database)
-  const { texts, findings } = storedSchema(objects, { level, engine })
-  refuseFindings(findings)
   const orphans = orphanRows(database, onNote)
   const found = countRows(database)
   replaceTexts(database, objects, texts)
@@ -51,7 +58,11 @@ export const loadCopy = (
   if (changed.some(({ sql }) => originalDefinition(sql) !== sql)) refuseDamage(database)
   const computed = isOlder(engine.version, '3.53.0') ? computedIndexes(database) : []
   keepApplicationId(database, applicationId)
+  // The graph of a libSQL index is many times as large as its table. A plain VACUUM could change rowids.
+  const shrinks = objects.length < loaded.length && leftOut.length > 0
+  if (shrinks) database.prepare('VACUUM INTO ?').run(`${place.result}.small`)
   database.close()
+  if (shrinks) renameSync(`${place.result}.small`, place.result)
   if (notes.length > NOTES_MAX) notes.push(`and ${notes.splice(NOTES_MAX).length} more`)
   return {
     ...found,

@@ -2,6 +2,8 @@ import { closeSync, openSync, readSync, statSync } from 'node:fs'
 import { DbClusterError } from '@dbcluster/protocol'
 import { firstValue, openCopy } from '../open-database.js'
 import type { JobContext } from '../process/jobs.js'
+import { addLoadingFunctions, LackingFunctions } from '../schema/lacking-functions.js'
+import { schemaObjects } from '../schema/schema-objects.js'
 
 /** How each SQLite file begins (https://sqlite.org/fileformat2.html#magic_header_string). */
 const BEGINNING = 'SQLite format 3\0'
@@ -32,6 +34,11 @@ export const loadSqliteFile = (from: string, { result }: JobContext): void => {
       hint: 'import what `sqlite3 FILE .dump` writes',
     })
   }
+  // SQLite compiles all definitions again. It runs none of them, and no added function has a side effect.
+  source.exec('PRAGMA trusted_schema = ON')
+  addLoadingFunctions(source)
+  const lacking = new LackingFunctions()
+  for (const { name, sql } of schemaObjects(source)) lacking.standIn(source, sql, name)
   source.prepare('VACUUM INTO ?').run(result)
   source.close()
 }

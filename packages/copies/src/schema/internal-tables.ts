@@ -1,6 +1,7 @@
 import { APPLICATION_ID_TABLE, quoteIdentifier } from '@dbcluster/sql'
 import type { Database } from '../open-database.js'
 import { schemaObjects } from './schema-objects.js'
+import { vectorShadowTables } from './vector-indexes.js'
 
 /** No application can make a table with such a name. Few builds of SQLite read the samples of sqlite_stat4. */
 const OWN = /^(?:_dbcluster|_rqlite|sqlite_stat[234]$)/i
@@ -25,10 +26,12 @@ export const isOwnTable = (name: string): boolean => OWN.test(name)
 export const dropOwnTables = (database: Database): void => void dropTables(database, isOwnTable)
 
 /** Drops the tables that an import leaves out. @returns their names, without SQLite's statistics and the application id */
-export const dropInternalTables = (database: Database): readonly string[] =>
-  dropTables(database, (name) => isOwnTable(name) || OF_OTHER_SYSTEMS.has(name.toLowerCase())).filter(
+export const dropInternalTables = (database: Database): readonly string[] => {
+  const others = new Set([...OF_OTHER_SYSTEMS, ...vectorShadowTables(database)])
+  return dropTables(database, (name) => isOwnTable(name) || others.has(name.toLowerCase())).filter(
     (name) => !/^sqlite_/i.test(name) && name !== APPLICATION_ID_TABLE,
   )
+}
 
 const dropTables = (database: Database, isDropped: (name: string) => boolean): readonly string[] => {
   const tables = schemaObjects(database).filter(({ type, name }) => type === 'table' && isDropped(name))

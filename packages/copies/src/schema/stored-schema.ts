@@ -10,6 +10,7 @@ import {
   tokenize,
 } from '@dbcluster/sql'
 import { firstValue, openDatabase } from '../open-database.js'
+import { LackingFunctions } from './lacking-functions.js'
 import type { SchemaObject } from './schema-objects.js'
 
 /** Something that replicas cannot store, with advice. */
@@ -24,6 +25,8 @@ export interface Finding {
 export interface StoredSchema {
   readonly texts: readonly string[]
   readonly findings: readonly Finding[]
+  /** About views that are kept, although no read can use them. */
+  readonly notes: readonly string[]
 }
 
 /** SQLite's own tables, which it makes when it needs them. A file can give their names to anything else. */
@@ -47,11 +50,18 @@ export const storedSchema = (
   // A stored definition holds neither the time of its creation nor random values.
   const context = { nowMs: 0, randomBytes: (count: number) => new Uint8Array(count), schema, level }
   const findings: Finding[] = []
+  const notes: string[] = []
+  const lacking = new LackingFunctions()
   const texts = originals.map((object) => {
     if (OWN_TABLE.test(object.sql)) return object.sql
     try {
       refuseMarks(object.sql)
       const { plan } = dialect.rewrite({ plan: planner.plan(object.sql) }, schema)
+      for (const name of lacking.in(object.sql)) {
+        const [where, message] = [placeOf(object), `it calls ${name}(), and dbcluster has no such function`]
+        if (object.type === 'view') notes.push(`${where}: ${message}. The view is kept, but reading it fails`)
+        else findings.push({ where, message, hint: 'compute the value in the application' })
+      }
       return makeDeterministic(plan, undefined, context).sql
     } catch (error) {
       if (!isDbClusterError(error)) throw error
@@ -60,7 +70,7 @@ export const storedSchema = (
       return object.sql
     }
   })
-  return { texts, findings }
+  return { texts, findings, notes }
 }
 
 /** A stored form inside a stored form is forged. Replicas would turn its comments into SQL that no check has seen. */

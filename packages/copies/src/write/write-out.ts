@@ -1,4 +1,5 @@
 import { statSync } from 'node:fs'
+import { addLibsqlFunctions } from '@dbcluster/reader'
 import { openDatabase } from '../open-database.js'
 import type { JobContext, JobResults, Jobs } from '../process/jobs.js'
 import { Output } from './output.js'
@@ -16,6 +17,8 @@ export const writeOut = (
     return { bytes: statSync(result).size }
   }
   const database = openDatabase(copy, { readOnly: true })
+  // A view may call them.
+  addLibsqlFunctions(database)
   const output = new Output(result)
   if (format === 'sql') writeSqlText(database, output)
   else writeCsv(database, { table, spreadsheet }, output)

@@ -1,10 +1,11 @@
 import { isUtf8 } from 'node:buffer'
-import { originalDefinition, quoteIdentifier } from '@dbcluster/sql'
+import { quoteIdentifier } from '@dbcluster/sql'
 import { withBytesOfStrings } from '../load/text/text-window.js'
 import { type Database, firstValue, rowsOf } from '../open-database.js'
 import { ownersApplicationId } from '../schema/application-id.js'
 import { isOwnTable } from '../schema/internal-tables.js'
 import { type SchemaObject, schemaObjects } from '../schema/schema-objects.js'
+import { exportedDefinition } from '../schema/vector-indexes.js'
 import type { Output } from './output.js'
 import { rowTexts } from './row-texts.js'
 import { type TableShape, tableShape } from './table-shape.js'
@@ -13,7 +14,7 @@ import { type TableShape, tableShape } from './table-shape.js'
 export const writeSqlText = (database: Database, output: Pick<Output, 'write'>): void => {
   const objects = schemaObjects(database)
     .filter(({ table }) => !isOwnTable(table))
-    .map((object) => ({ ...object, sql: originalDefinition(object.sql) }))
+    .map((object) => ({ ...object, sql: exportedDefinition(object.sql) }))
   const tables = objects.filter(({ type }) => type === 'table')
   const isOwn = ({ name }: SchemaObject): boolean => name.startsWith('sqlite_')
   output.write('PRAGMA foreign_keys=OFF;\nBEGIN TRANSACTION;\n')

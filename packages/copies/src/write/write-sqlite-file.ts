@@ -1,10 +1,10 @@
-import { originalDefinition } from '@dbcluster/sql'
 import { rebuildIndexes } from '../load/check-for-rqlited.js'
 import { openDatabase } from '../open-database.js'
 import { ownersApplicationId } from '../schema/application-id.js'
 import { computedIndexes } from '../schema/computed-indexes.js'
 import { dropOwnTables } from '../schema/internal-tables.js'
 import { replaceTexts, schemaObjects } from '../schema/schema-objects.js'
+import { exportedDefinition } from '../schema/vector-indexes.js'
 
 /** Writes a copy as a SQLite file that any SQLite opens, as small as its rows allow. */
 export const writeSqliteFile = (copy: string, to: string): void => {
@@ -15,7 +15,7 @@ export const writeSqliteFile = (copy: string, to: string): void => {
   written.exec(`PRAGMA application_id=${ownersApplicationId(written)}`)
   dropOwnTables(written)
   const objects = schemaObjects(written)
-  const texts = objects.map(({ sql }) => originalDefinition(sql))
+  const texts = objects.map(({ sql }) => exportedDefinition(sql))
   replaceTexts(written, objects, texts)
   // Their entries are those of the stored form and of rqlited's SQLite. An index that cannot be computed again stays as it is.
   rebuildIndexes(written, computedIndexes(written))

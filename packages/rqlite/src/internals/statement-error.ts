@@ -43,24 +43,8 @@ const HINTS: readonly (readonly [RegExp, string])[] = [
   [new RegExp(ASSERTION_MARKER), 'its condition was not true; nothing of the transaction was applied'],
 ]
 
-/** The vector search of libSQL, which applications may bring along. */
-const VECTOR_SEARCH =
-  /^no such (?:function|table): (vector(?:32|64|16|b16|8|1bit|_extract|_distance_\w+)?(?<!table: \w+)|vector_top_k|libsql_vector_idx)\b/i
-
-const noVectorSearch = (name: string, statementIndex: number): DbClusterError =>
-  new DbClusterError(
-    'SQL_FORBIDDEN',
-    `${name}() belongs to the vector search of libSQL, which dbcluster does not have`,
-    {
-      statementIndex,
-      hint: 'store vectors as blobs and compare them in the application',
-    },
-  )
-
 /** The error of one statement, from SQLite's text as rqlite passes it on. */
 export const statementError = (text: string, statementIndex: number): DbClusterError => {
-  const vector = VECTOR_SEARCH.exec(text)?.[1]
-  if (vector !== undefined) return noVectorSearch(vector, statementIndex)
   const code = BY_TEXT.find(([pattern]) => pattern.test(text))?.[1] ?? 'SQL_ERROR'
   const hint = HINTS.find(([pattern]) => pattern.test(text))?.[1]
   return new DbClusterError(code, code === 'ASSERTION_FAILED' ? 'an assertion of the transaction failed' : text, {

@@ -6,6 +6,7 @@ import { MAY_BE_RANDOM } from '../determinism/volatile-names.js'
 import { asciiLower } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
 import { refusal } from '../refusals.js'
+import { VectorArguments } from '../vectors/vector-arguments.js'
 import { type Engine, isOlder, OLDEST_ENGINE } from './engine.js'
 import { mayFindFalseNull, unsupported } from './errors.js'
 import { checkHiddenDefaults } from './hidden-defaults.js'
@@ -38,6 +39,7 @@ type Cached = Rewritten & { readonly engine: string }
 export class Dialect {
   readonly #init: DialectInit
   readonly #cache = new WeakMap<StatementPlan, Cached | 'plain'>()
+  readonly #vectors = new VectorArguments()
   readonly #knownCallers = new WeakMap<readonly SchemaRow[], readonly SchemaRow[]>()
 
   constructor(init: DialectInit) {
@@ -60,7 +62,8 @@ export class Dialect {
    * @param schema gives the types of columns to a definition, and shows which views the statement cannot use
    * @throws DbClusterError `SQL_FORBIDDEN` for what has no such form; `SQL_TOO_LARGE`; `SQL_ERROR` for a constant that fails
    */
-  rewrite<Given extends BoundPlan>(given: Given, schema?: KnownSchema): Given {
+  rewrite<Given extends BoundPlan>(written: Given, schema?: KnownSchema): Given {
+    const given = written.plan.kind === 'ddl' ? written : this.#vectors.convert(written)
     const { plan, args } = given
     if (schema?.definitions !== undefined) this.#refuseUnusableViews(plan, schema.definitions)
     if (plan.kind === 'ddl') {

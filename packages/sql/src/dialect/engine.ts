@@ -2,7 +2,7 @@
 export interface Engine {
   /** Such as `3.45.1`. Undefined counts as the oldest version. */
   readonly version: string | undefined
-  /** The optional functions that it was compiled with: `math`, `geopoly`, `percentile`, `soundex`. */
+  /** The optional functions that it was compiled with: `math`, `geopoly`, `percentile`, `soundex`. `libsql` stands for those that the reader adds. */
   readonly options: readonly string[]
 }
 
@@ -10,7 +10,10 @@ export interface Engine {
 export const OLDEST_ENGINE: Engine = { version: undefined, options: [] }
 
 /** The SQLite that answers reads, and loads files. */
-export const READER_ENGINE: Engine = { version: '3.53.4', options: ['geopoly', 'math', 'percentile', 'soundex'] }
+export const READER_ENGINE: Engine = {
+  version: '3.53.4',
+  options: ['geopoly', 'libsql', 'math', 'percentile', 'soundex'],
+}
 
 /** The SQLite of private views. */
 export const VIEW_ENGINE: Engine = { version: '3.50.4', options: READER_ENGINE.options }

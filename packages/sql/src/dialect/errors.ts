@@ -4,6 +4,7 @@ import { sameName } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
 import { parse } from '../syntax/parse.js'
 import { columnsOf } from '../syntax/table-definition.js'
+import { wrongVectorIn } from '../vectors/vector-index.js'
 import { OLDEST_ENGINE } from './engine.js'
 import { missingFunction } from './missing-functions.js'
 import { withoutRewrites } from './stored-form.js'
@@ -61,6 +62,9 @@ export const explainDialect = (cause: DbClusterError, plan?: StatementPlan): DbC
   const wrongType = wrongTypeIn(message)
   if (wrongType !== undefined)
     return new DbClusterError('SQLITE_CONSTRAINT_DATATYPE', wrongType, { cause, statementIndex })
+  const wrongVector = wrongVectorIn(message)
+  if (wrongVector !== undefined)
+    return new DbClusterError('SQL_ERROR', wrongVector.message, { hint: wrongVector.hint, cause, statementIndex })
   const planted = PLANTED.exec(message)?.[1]
   if (planted !== undefined)
     return refused(unsupported(planted, 'read the value with a SELECT, and pass it as an argument'))

@@ -1,6 +1,7 @@
 import type { SqlArgument } from '@dbcluster/protocol'
 import { child, operandsOf } from '../syntax/node.js'
 import type { Tree } from '../syntax/tree.js'
+import { INDEX_FUNCTION, storedKey, vectorIndexOf } from '../vectors/vector-index.js'
 import { foldConstant } from './constants.js'
 import type { Expression } from './expressions.js'
 import { withoutMathFunction } from './math.js'
@@ -21,6 +22,14 @@ export const rewriteCall: Rule = (statement, call, place) => {
   if (call.operands.length > ARGUMENTS_MAX && statement.isBefore('3.48.0')) {
     const what = `a function with more than ${ARGUMENTS_MAX} arguments`
     throw statement.refusal(call.from, what, 'split the call into several', '3.48')
+  }
+  if (call.kind === 'call' && call.name === INDEX_FUNCTION)
+    return statement.replace(call, storedKey(vectorIndexOf(statement.tree, call.node, statement.schema)))
+  // The search needs the schema, so `withVectorSearch` has replaced it wherever it can run.
+  if (call.kind === 'table' && call.name === 'vector_top_k') {
+    const instead =
+      'search with a SELECT by itself or in an open transaction. In a view, use ORDER BY vector_distance_cos()'
+    throw statement.refusal(call.from, 'vector_top_k()', instead)
   }
   const missing = missingFunction(statement.engine, call.name)
   if (missing === undefined) {

@@ -22,6 +22,22 @@ export const OPTIONAL_FUNCTIONS: readonly OptionalFunctions[] = [
     option: 'math',
     instead: `${COMPUTE}. Functions of literals and arguments work, and so do floor(), ceil(), trunc() and mod() of columns. For a square, write x*x`,
   },
+  {
+    names: /^regexp$/,
+    option: 'libsql',
+    instead: 'use GLOB or LIKE; or select the keys with REGEXP first, and write the rows by key',
+  },
+  {
+    names: /^(?:vector|vector32)$/,
+    option: 'libsql',
+    instead:
+      "in a statement, write vector32(?) or vector32('[1,2]'), or copy a column without the call. In a definition, write the bytes as X'…'",
+  },
+  {
+    names: /^vector_(?:distance_cos|distance_l2|extract|top_k)$/,
+    option: 'libsql',
+    instead: 'search with a SELECT by itself or in an open transaction, and write the rows by key',
+  },
   { names: /^geopoly_[a-z_]+$/, option: 'geopoly', instead: COMPUTE },
   { names: /^(?:median|percentile|percentile_cont|percentile_disc)$/, option: 'percentile', instead: COMPUTE },
   { names: /^soundex$/, option: 'soundex', instead: COMPUTE },

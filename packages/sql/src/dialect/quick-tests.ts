@@ -9,7 +9,7 @@ import { OPTIONAL_FUNCTIONS } from './missing-functions.js'
 const callsOf = (names: readonly RegExp[]): string =>
   String.raw`\b(?:${names.map(({ source }) => source.slice(1, -1)).join('|')})["\x60\]]?\s*[(/-]`
 
-const OPTIONAL = callsOf(OPTIONAL_FUNCTIONS.map(({ names }) => names))
+const OPTIONAL = `${callsOf(OPTIONAL_FUNCTIONS.map(({ names }) => names))}|regexp`
 const NUMBERS = String.raw`\b\d[\da-fx.]{0,40}_|\.\d{3}|[\d.]e[-+]?\d{1,3}\b`
 const TRUTH_TEST = String.raw`\bis\b[\w\s(]{0,41}(?:(?:true|false)\b|/\*|--)`
 const MAY_DIFFER = new RegExp(

@@ -38,7 +38,7 @@ export const rewriteStatement = (
   const written = given.kind === 'ddl' ? withoutRewrites(given.sql) : given.sql
   const plan = written === given.sql ? given : planStatement(written, LIMIT)
   const tree = parse(plan.sql)
-  const statement = new Statement({ plan, tree, charsMax: LIMIT.sqlMaxBytes, ...init })
+  const statement = new Statement({ plan, tree, schema, charsMax: LIMIT.sqlMaxBytes, ...init })
   const { rewrites, argumentTests } = statement
   const places = withTargetsResolved(tree, plan, schema)
   // A rewrite may repeat a placeholder, or leave it out.
@@ -84,6 +84,8 @@ const rewriteExpressions = (statement: Statement, places: readonly Place[], type
     if (kind === 'call' || kind === 'table') rewriteCall(statement, found, place)
     else if (kind === 'operation' && name.startsWith('->')) rewriteArrow(statement, found, place)
     else if (kind === 'operation' && /LIKE|GLOB/.test(name)) rewriteLike(statement, found, place)
+    else if (kind === 'operation' && name.endsWith('REGEXP'))
+      rewriteCall(statement, { ...found, name: 'regexp' }, place)
     else if (kind === 'operation' && name === 'IS') rewriteTruthTest(statement, found)
     else if (kind === 'result' && rewrites.touches(found)) {
       rewrites.add(found, [found, ` AS ${quoteIdentifier(tree.slice(found))}`])

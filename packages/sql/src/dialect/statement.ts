@@ -1,4 +1,5 @@
 import { asReal, type DbClusterError, type SqlArgument } from '@dbcluster/protocol'
+import type { KnownSchema } from '../determinism/known-schema.js'
 import { RANDOM_FUNCTIONS } from '../determinism/volatile-names.js'
 import { asciiLower } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
@@ -28,6 +29,7 @@ export interface StatementInit {
   /** Without them, the rewrite holds for all arguments that pass none of {@link Statement.argumentTests}. */
   readonly values: readonly SqlArgument[] | undefined
   readonly charsMax: number
+  readonly schema?: KnownSchema | undefined
 }
 
 const isRandomCall = (tree: Tree, at: number): boolean => RANDOM_FUNCTIONS.has(tree.calledAt(at))
@@ -46,6 +48,7 @@ export class Statement {
   readonly engine: Engine
   readonly evaluate: Evaluate
   readonly rewrites: Rewrites
+  readonly schema: KnownSchema | undefined
   readonly argumentTests: ArgumentTest[] = []
   /** How much work its constants may still cause, in characters. */
   workLeft: number
@@ -55,7 +58,8 @@ export class Statement {
   readonly #counts = new Map<unknown, Uint32Array>()
   #laterRows: Uint8Array | undefined
 
-  constructor({ plan, tree, engine, evaluate, values, charsMax }: StatementInit) {
+  constructor({ plan, tree, engine, evaluate, values, charsMax, schema }: StatementInit) {
+    this.schema = schema
     this.tree = tree
     this.engine = engine
     this.evaluate = evaluate

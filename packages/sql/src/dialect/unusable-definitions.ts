@@ -2,6 +2,7 @@ import type { SchemaRow } from '../determinism/schema-row.js'
 import { asciiLower } from '../identifier.js'
 import { child } from '../syntax/node.js'
 import { tryParse } from '../syntax/parse.js'
+import type { Tree } from '../syntax/tree.js'
 import type { Engine } from './engine.js'
 import { missingFunction } from './missing-functions.js'
 
@@ -22,12 +23,18 @@ export const unusableViews = (definitions: readonly SchemaRow[], engine: Engine)
 /** The first function that a statement calls, and an engine lacks. */
 export const missingCall = (sql: string, engine: Engine): string | undefined => {
   const tree = tryParse(sql)
-  return tree
-    ?.all('call', 'table')
-    .filter((node) => node.kind === 'call' || child(node, 'list') !== undefined)
-    .map((node) => tree.nameOf(node))
-    .find((name) => missingFunction(engine, name) !== undefined)
+  const tables = tree?.all('table').flatMap((node) => (child(node, 'list') ? tree.nameOf(node) : [])) ?? []
+  return [...functionsOf(tree), ...tables].find((name) => missingFunction(engine, name) !== undefined)
 }
+
+/** The functions that a statement calls, also by the operator REGEXP, in lower case. Table-valued ones are left out. */
+export const calledFunctions = (sql: string): readonly string[] => [...new Set(functionsOf(tryParse(sql)))]
+
+const functionsOf = (tree: Tree | undefined): readonly string[] =>
+  tree?.all('call', 'operation').flatMap((node) => {
+    if (node.kind === 'call') return tree.nameOf(node)
+    return tree.operatorOf(node).endsWith('REGEXP') ? 'regexp' : []
+  }) ?? []
 
 /** The first of these views that a statement reads. */
 export const usedView = (sql: string, views: ReadonlyMap<string, string>): string | undefined => {

@@ -9,6 +9,7 @@ import {
 } from '@dbcluster/sql'
 import { messageOf } from '../../failure-of.js'
 import { type Database, rowsOf } from '../../open-database.js'
+import { addLoadingFunctions, LackingFunctions } from '../../schema/lacking-functions.js'
 import { dialectOf } from '../../schema/stored-schema.js'
 import { DumpPragmas } from './dump-pragmas.js'
 import { RowBatch } from './row-batch.js'
@@ -28,6 +29,7 @@ export class DumpScript {
   readonly #database: Database
   readonly #planner: SqlPlanner
   readonly #dialect = dialectOf(READER_ENGINE)
+  readonly #lacking = new LackingFunctions()
   readonly #batch: RowBatch
   readonly #heads = new Map<string, Head>()
   /** Virtual tables whose content is loaded through their shadow tables. Some dumps contain it twice. */
@@ -39,6 +41,7 @@ export class DumpScript {
 
   constructor(database: Database, sqlMaxBytes: number) {
     this.#database = database
+    addLoadingFunctions(database)
     this.#planner = createSqlPlanner({ sqlMaxBytes })
     this.#pragmas = new DumpPragmas(database, this.#planner)
     this.#batch = new RowBatch((sql) => this.#pragmas.insert(sql))
@@ -108,6 +111,7 @@ export class DumpScript {
     if (isRead(plan) || plan.verb === 'VACUUM') return
     if (plan.verb === 'CREATE TABLE' && this.#isShadow(plan.target)) return this.#emptyShadow(plan.target ?? '')
     if (plan.isInsert) return this.#pragmas.insert(plan.sql)
+    if (plan.kind === 'ddl') this.#lacking.standIn(this.#database, plan.sql, plan.target ?? '')
     try {
       // The rows of an export have passed their CHECK constraints with the digits that replicas give a REAL.
       this.#database.exec(plan.verb === 'CREATE TABLE' ? this.#dialect.rewrite({ plan }).plan.sql : plan.sql)

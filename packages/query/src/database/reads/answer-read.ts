@@ -7,12 +7,13 @@ import {
 } from '@dbcluster/protocol'
 import type { ReadStatement } from '@dbcluster/reader'
 import { assertionSql } from '@dbcluster/rqlite'
-import { readsCatalog } from '@dbcluster/sql'
+import { type KnownSchema, mayUseVectorIndex, readsCatalog, withVectorSearch } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import type { QueryLimits } from '../components.js'
 import { batchResult, type StatementOutcome, transactionResult } from '../results.js'
 import { asWritten, withCatalogAsWritten } from './as-written.js'
-import type { ReadSource, RowsOutcome } from './read.js'
+import { DEFINITIONS, schemaOfRows } from './definitions.js'
+import { type ReadSource, type RowsOutcome, readOne } from './read.js'
 import { readStatement } from './read-statement.js'
 import { readSchema } from './schema.js'
 
@@ -80,7 +81,11 @@ const readStored = async (
   checked: readonly CheckedStatement[],
   { stopsAtFailure, withObjects = false }: { readonly stopsAtFailure: boolean; readonly withObjects?: boolean },
 ): Promise<readonly RowsOutcome[] | undefined> => {
-  const bound = checked.map((statement) => boundOrRefused(statement, withObjects))
+  const needsSchema = checked.some(({ plan }) => mayUseVectorIndex(plan))
+  const definitions = needsSchema ? await readOne(source, { sql: DEFINITIONS, params: [] }) : undefined
+  if (needsSchema && definitions === undefined) return undefined
+  const schema = definitions && schemaOfRows(valuesOf(definitions))
+  const bound = checked.map((statement) => boundOrRefused(statement, withObjects, schema))
   const statements = bound.filter(isAccepted)
   const accepted = statements.length === checked.length ? checked : checked.filter((_, at) => isAccepted(bound[at]))
   const found = statements.length === 0 ? [] : await source({ statements, checked: accepted, stopsAtFailure })
@@ -111,11 +116,12 @@ type Bound = ReadStatement | { readonly error: DbClusterError }
 
 const isAccepted = (bound: Bound | undefined): bound is ReadStatement => bound !== undefined && !('error' in bound)
 
-const boundOrRefused = (checked: CheckedStatement, withObjects: boolean): Bound => {
+const boundOrRefused = (given: CheckedStatement, withObjects: boolean, schema: KnownSchema | undefined): Bound => {
   try {
+    const checked = withVectorSearch(given, schema, true)
     const bound = readStatement(checked.plan, checked.args, checked)
     if (checked.assert === true) return { ...bound, sql: assertionSql(bound.sql) }
-    const { writtenSql } = checked
+    const writtenSql = checked === given ? given.writtenSql : undefined
     const statement = writtenSql === undefined ? bound : { ...bound, writtenSql }
     return withObjects ? { withObjects, ...statement } : statement
   } catch (error) {

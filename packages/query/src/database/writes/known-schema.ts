@@ -1,21 +1,15 @@
 import { Deadline } from '@dbcluster/base'
 import { DbClusterError, type RowsResult, toDbClusterError } from '@dbcluster/protocol'
 import type { ReadStatement } from '@dbcluster/reader'
-import { type KnownSchema, knownSchemaOf } from '@dbcluster/sql'
+import type { KnownSchema } from '@dbcluster/sql'
 import type { Execution } from '../execution.js'
+import { DEFINITIONS, schemaOfRows } from '../reads/definitions.js'
 import { readForWrite } from '../reads/read-for-write.js'
 
 /** Time limit of one lookup. */
 const READ_LIMIT_MS = 5_000
 
-/** Gives the rows that {@link schemaOfRows} takes. */
-export const DEFINITIONS = 'SELECT type, name, tbl_name, sql FROM sqlite_schema WHERE sql IS NOT NULL ORDER BY rowid'
 const QUERY: ReadStatement = { sql: DEFINITIONS, params: [] }
-
-export const schemaOfRows = ({ rows }: RowsResult): KnownSchema => {
-  const texts = rows.map((row) => row.map(String))
-  return knownSchemaOf(texts.map(([type = '', name = '', table = '', sql = '']) => ({ type, name, table, sql })))
-}
 
 /** The schema, as the leader has it. @throws DbClusterError `NOT_LEADER`, and why the schema cannot be read */
 export const knownSchema = async (execution: Execution): Promise<KnownSchema> => {

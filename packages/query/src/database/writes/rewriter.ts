@@ -13,6 +13,7 @@ import {
   type KnownSchema,
   listsTables,
   MAY_BE_RANDOM,
+  mayUseVectorIndex,
   NO_PAST,
   needsKnownSchema,
   pastAfter,
@@ -25,6 +26,7 @@ import {
   usesCatalogTexts,
   withOriginalTexts,
   withoutHiddenTable,
+  withVectorSearch,
 } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import type { Execution } from '../execution.js'
@@ -148,7 +150,10 @@ export class Rewriter {
     const fixesReads = transaction && hasWrites
     const isFixed = ({ plan }: CheckedStatement): boolean => fixesReads || !isRead(plan)
     const needsSchema = (one: CheckedStatement): boolean =>
-      (isFixed(one) && needsKnownSchema(one.plan, one.args)) || usesCatalogTexts(one.plan) || listsTables(one.plan)
+      (isFixed(one) && needsKnownSchema(one.plan, one.args)) ||
+      usesCatalogTexts(one.plan) ||
+      listsTables(one.plan) ||
+      mayUseVectorIndex(one.plan)
     let schema = first.schema ?? (statements.some(needsSchema) ? await this.#schema() : NOTHING_KNOWN)
     let hides = first.hides || schema.has(APPLICATION_ID_TABLE) || schema.has(SEAL_TABLE)
     let { past, drawn } = first
@@ -224,7 +229,7 @@ export class Rewriter {
     const rewritten = statements.map((statement, index) =>
       atStatement(index, () => {
         try {
-          return rewriteOne(statement, index)
+          return rewriteOne(staysOnView(statement) ? withVectorSearch(statement, schema, false) : statement, index)
         } catch (error) {
           if (!(isBatch || staysOnView(statement)) || !isDbClusterError(error) || !FAILS_ALONE.has(error.code))
             throw error

@@ -1,0 +1,72 @@
+import type { RowsResult, SqlArgs, WriteResult } from '@dbcluster/protocol'
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { startReplica, type TestReplica } from './support/rqlited.js'
+import { createWorld, recordOf, type World } from './support/world.js'
+
+const database = 'users'
+const INDEX = "CREATE INDEX near ON docs(libsql_vector_idx(e, 'metric=cosine'))"
+let rqlited: TestReplica
+let world: World
+
+const execute = (sql: string, args: SqlArgs = []) =>
+  world.result<WriteResult>({ op: 'execute', database, statement: { sql, args } } as never)
+
+beforeAll(async () => {
+  rqlited = await startReplica()
+  world = createWorld({ replicas: { app_users: rqlited.replica }, records: [recordOf('app_users')] })
+  const statements = [
+    'CREATE TABLE docs(id INTEGER PRIMARY KEY, name TEXT, e F32_BLOB(2))',
+    INDEX,
+    "CREATE INDEX far ON docs(libsql_vector_idx(e, 'metric=l2')) WHERE id > 1",
+    "INSERT INTO docs VALUES (1, 'a1', vector32('[1,0]')), (2, 'b2', '[0,1]'), (4, 'dd', NULL)",
+  ].map((sql) => ({ sql }))
+  await world.result({ op: 'transaction', database, statements })
+  await execute('INSERT INTO docs VALUES (3, :v, vector(:v))', { v: '[9,9]' })
+})
+afterAll(() => rqlited.stop())
+
+test.each<[string, SqlArgs, unknown]>([
+  ['SELECT name FROM docs WHERE name REGEXP ?', ['[0-9]$'], [['a1'], ['b2']]],
+  ['SELECT * FROM generate_series(?, 1, ?)', [10, -4], [[10], [6], [2]]],
+  ['SELECT generate_series.value FROM generate_series(7) LIMIT 1', [], [[7]]],
+  ['SELECT (SELECT sum(value) FROM generate_series(1, id)) FROM docs WHERE id IN generate_series(3, 9, 2)', [], [[6]]],
+  ['SELECT hex(e), vector_extract(e), name FROM docs WHERE id = 3', [], [['0000104100001041', '[9,9]', '[9,9]']]],
+  ["SELECT * FROM vector_top_k('near', vector32(?), ?)", ['[1,0.1]', 9], [[1], [3], [2]]],
+  ['SELECT d.id FROM vector_top_k(:i, :v, 9) k JOIN docs d ON k.rowid = d.rowid', { i: 'far', v: '[9,8]' }, [[3], [2]]],
+  ["SELECT vector_distance_cos(e, ?), vector_distance_l2('[4,4]', e) FROM docs WHERE id = 1", ['[0,3]'], [[1, 5]]],
+  ["SELECT sql FROM sqlite_master WHERE sql LIKE '%(libsql_vector_idx(e, ''metric=cos%'", [], [[INDEX]]],
+])('%s has one answer alone, in a batch and in an open transaction', async (sql, args, rows) => {
+  const statement = { sql, args }
+  const alone = await world.result<RowsResult>({ op: 'query', database, statement } as never)
+  expect(alone.rows).toEqual(rows)
+  const answer = { columns: alone.columns, rows }
+  const batch = await world.result({ op: 'batch', database, statements: [statement, statement] } as never)
+  expect(batch).toMatchObject({ results: [answer, answer] })
+  const statements = [{ sql: 'UPDATE docs SET name = name' }, statement]
+  const open = await world.result({ op: 'interact', database, statements, end: 'rollback' } as never)
+  expect(open).toMatchObject({ results: [{}, answer] })
+})
+
+test.each([
+  ["INSERT INTO docs(e) VALUES (vector32('[1,2,3]'))", 'SQL_ERROR', 'dimensions are different: 3 != 2'],
+  ['UPDATE docs SET e = \'["a",1]\'', 'SQL_ERROR', 'this text value is no vector'],
+  ["UPDATE docs SET e = vector32('[1,x]')", 'SQL_ERROR', "invalid float at position 1: 'x'"],
+  ['CREATE INDEX i ON docs(libsql_vector_idx(name))', 'SQL_FORBIDDEN', 'unexpected vector column type'],
+  ["SELECT * FROM vector_top_k('none', '[1,2]', 1)", 'SQL_ERROR', 'no such vector index: none'],
+  ["SELECT * FROM vector_top_k('near', '[1]', 1)", 'SQL_ERROR', 'same length: 2 != 1'],
+  ["DELETE FROM docs WHERE name NOT REGEXP 'a'", 'SQL_FORBIDDEN', 'regexp()'],
+  ["CREATE TABLE c(x CHECK (x REGEXP 'a'))", 'SQL_FORBIDDEN', 'regexp()'],
+  ["DELETE FROM docs WHERE vector_distance_cos(e, '[1,2]') > 1", 'SQL_FORBIDDEN', 'vector_distance_cos()'],
+  ["DELETE FROM docs WHERE id IN (SELECT id FROM vector_top_k('near', '[1,2]', 1))", 'SQL_FORBIDDEN', 'vector_top_k()'],
+  ['UPDATE docs SET e = vector32(name)', 'SQL_FORBIDDEN', 'vector32()'],
+  ['SELECT * FROM docs, generate_series(1, id)', 'SQL_FORBIDDEN', 'cannot take a column'],
+  ["SELECT vec_length('[1]')", 'SQL_FORBIDDEN', 'sqlite-vec'],
+])('%s fails with its reason', (sql, code, words) =>
+  expect(execute(sql)).rejects.toMatchObject({ code, message: expect.stringContaining(words) }),
+)
+
+test('an index of vectors follows a renamed column, and a write can use a series', async () => {
+  await execute('ALTER TABLE docs RENAME e TO embedding')
+  await execute("INSERT INTO docs SELECT value, 'new', vector32(?) FROM generate_series(5, 6)", ['[-1,0]'])
+  expect((await execute("SELECT id FROM vector_top_k('near', '[-1,0]', 2)")).rows).toEqual([[5], [6]])
+})

@@ -1,0 +1,62 @@
+import { quoteIdentifier } from './identifier.js'
+import { type PlanLimits, planStatement, type StatementPlan } from './plan.js'
+import { refusal } from './refusals.js'
+import { applyEdits, type Edit, insertion } from './syntax/edits.js'
+import { child, type Node, operandsOf } from './syntax/node.js'
+import { parse } from './syntax/parse.js'
+import type { Tree } from './syntax/tree.js'
+
+/** Where a series without an end stops in libSQL. */
+const LAST = '4294967295'
+const isBefore = (value: string): string => `iif(step>0,${value}<=stop,${value}>=stop)`
+const BEGINNING =
+  '(WITH RECURSIVE _dbcluster_series(value,stop,step) AS (SELECT * FROM (SELECT start,stop,iif(step=0,1,step) AS step FROM (SELECT CAST('
+const BETWEEN = [' AS INTEGER) AS start,CAST(', ' AS INTEGER) AS stop,CAST(', ' AS INTEGER) AS step))']
+const END = ` WHERE step NOTNULL AND ${isBefore('start')} UNION ALL SELECT value+step,stop,step FROM _dbcluster_series WHERE ${isBefore('value+step')}) SELECT value FROM _dbcluster_series)`
+
+/**
+ * Replaces `generate_series(start, stop, step)` by a recursive query, because none of our SQLites has that table. Each argument stays
+ * in its place, so parameters keep their numbers.
+ * @throws DbClusterError `SQL_FORBIDDEN` where a subquery cannot stand for it
+ */
+export const withoutSeries = (plan: StatementPlan, limits: PlanLimits): StatementPlan => {
+  if (!/generate_series/i.test(plan.sql)) return plan
+  const tree = parse(plan.sql)
+  const tables = tree.all('table').filter((one) => tree.nameOf(one) === 'generate_series' && child(one, 'list'))
+  if (tables.length === 0) return plan
+  if (['createView', 'createTrigger'].includes(tree.root.kind))
+    throw refusal('SQL_FORBIDDEN', 'a view or trigger cannot use generate_series()', 'count with WITH RECURSIVE')
+  const named = new Set<Node>()
+  for (const table of tables)
+    for (let outer = table.parent; outer !== undefined; outer = outer.parent)
+      if (outer.kind === 'result' && child(outer, 'alias') === undefined) named.add(outer)
+  const aliases = [...named].map((one) => insertion(tree.span(one).end, ` AS ${quoteIdentifier(tree.slice(one))}`))
+  return planStatement(applyEdits(plan.sql, [...tables.flatMap((table) => editsOf(tree, table)), ...aliases]), limits)
+}
+
+const readsColumn = (node: Node): boolean =>
+  node.kind === 'column' || (node.kind !== 'subquery' && operandsOf(node).some(readsColumn))
+
+const editsOf = (tree: Tree, table: Node): readonly Edit[] => {
+  const list = child(table, 'list') as Node
+  const operands = operandsOf(list)
+  if (operands.length < 1 || operands.length > 3)
+    throw refusal('SQL_ERROR', `generate_series() has ${operands.length} arguments`, 'pass start, stop and step')
+  const isInFrom = table.parent?.kind !== 'operation'
+  if (isInFrom && table.parent?.children.length !== 1 && operands.some(readsColumn)) {
+    const hint = 'join a fixed series, and limit it with ON: JOIN generate_series(1, 100) AS s ON s.value <= t.n'
+    throw refusal('SQL_FORBIDDEN', 'generate_series() in a join cannot take a column', hint, tree.span(table).start)
+  }
+  const [first, second, third] = BETWEEN
+  const rest = [`${first}${LAST}${second}1${third}`, `${second}1${third}`, third][operands.length - 1]
+  const alias = isInFrom && child(table, 'alias') === undefined ? ' AS generate_series ' : ''
+  const spans = operands.map((operand) => tree.span(operand))
+  return [
+    { start: tree.span(table).start, end: spans[0]?.start ?? 0, text: BEGINNING },
+    ...spans.map(({ end }, at) => {
+      const next = spans[at + 1]
+      const text = next === undefined ? `${rest}${END}${alias}` : (BETWEEN[at] ?? '')
+      return { start: end, end: next?.start ?? tree.span(list).end, text }
+    }),
+  ]
+}
