@@ -41,6 +41,9 @@ const FORBIDDEN_TABLES: ReadonlySet<string> = new Set(['sqlite_dbpage', 'sqlite_
  */
 const WRITABLE_RESERVED = 'sqlite_sequence'
 
+/** The names of these statements neither make a table nor read one. */
+const OTHER_OBJECTS: ReadonlySet<string | undefined> = new Set(['command', 'createIndex', 'createTrigger', 'drop'])
+
 /**
  * Refuses a statement that calls a forbidden function, reads a forbidden table or writes one of the system, also within a trigger.
  * @throws DbClusterError `SQL_FORBIDDEN`
@@ -57,7 +60,7 @@ export const refuseForbiddenNames = (tree: Tree): void => {
         if (child(node, 'list') !== undefined && TABLE_FUNCTIONS.has(tree.nameOf(node))) throw forbiddenCall(tree, node)
         break
       case 'objectName':
-        if (node.parent?.kind !== 'command') refuseForbiddenTable(tree, node.end - 1)
+        if (!OTHER_OBJECTS.has(node.parent?.kind)) refuseForbiddenTable(tree, node.end - 1)
         break
       case 'references':
         refuseForbiddenTable(tree, node.from + 1)
@@ -85,7 +88,7 @@ export const checkOwnName = (tree: Tree, node: Node | undefined): void => {
     const hint = 'names that begin with sqlite_, _rqlite or _dbcluster belong to the system; take another one'
     throw refusal('SQL_FORBIDDEN', `${name.slice(0, 64)} is a reserved name`, hint, tree.span(node).start)
   }
-  refuseForbiddenTable(tree, node.end - 1)
+  if (node.parent?.kind === 'alterTable') refuseForbiddenTable(tree, node.end - 1)
   checkSchema(tree, node)
 }
 

@@ -15,7 +15,7 @@ describe('a forged stored form', () => {
   })
 
   test.each([
-    ['a function with a memory fault', 'concat/*dbcluster+*//*dbcluster-*/_ws(new.v, 1, 2)'],
+    ['a function with a memory fault', '/*dbcluster 0 concat_ws*/(new.v, 1, 2)'],
     ['another stored form', '/*dbcluster 0 \\/*dbcluster+*\\/1\\/*dbcluster-*\\/*/ 1'],
   ])('is refused if it hides %s', (_, expression) => {
     const trigger = `CREATE TRIGGER g AFTER INSERT ON t BEGIN SELECT ${expression}; END`

@@ -29,8 +29,9 @@ export const KEYWORDS: ReadonlyMap<string, string> = new Map(
   keywordDefs.keywords.flatMap(({ name, token }) => (name === 'WITHIN' ? [] : [[name, token] as const])),
 )
 
-/** Whether the grammar takes this keyword's terminal for a name where the keyword does not fit. */
-export const mayBeName = (symbol: string): boolean => tables.yyFallback?.[IDS.get(symbol) ?? 0] === IDS.get('ID')
+/** Whether a terminal can be a name. The grammar takes most keywords for names where they do not fit as keywords. */
+export const mayBeName = (symbol = 'SEMI'): boolean =>
+  ['ID', 'STRING', 'JOIN_KW'].includes(symbol) || tables.yyFallback?.[IDS.get(symbol) ?? 0] === IDS.get('ID')
 
 /**
  * Runs the grammar over the terminals of some statements.

@@ -2,7 +2,7 @@ import { type DbClusterError, isDbClusterError } from '@dbcluster/protocol'
 import { significantTokens } from '../lexer.js'
 import { refusal, syntaxError } from '../refusals.js'
 import type { Token } from '../token.js'
-import { adopt, KEYWORDS, runGrammar, type Terminal } from './grammar.js'
+import { adopt, KEYWORDS, mayBeName, runGrammar, type Terminal } from './grammar.js'
 import type { Node } from './node.js'
 import { Source } from './source.js'
 import { terminalsOf } from './terminals.js'
@@ -48,6 +48,7 @@ const passAlterColumn = (terminals: Terminal[]): Node | undefined => {
   const action = symbolAt(3) === 'DOT' ? 5 : 3
   const old = symbolAt(action + 1) === 'COLUMNKW' ? action + 2 : action + 1
   if (symbolAt(0) !== 'ALTER' || symbolAt(action) !== 'ALTER' || symbolAt(old + 1) !== 'TO') return undefined
+  if (!mayBeName(symbolAt(old))) return undefined
   const count = old + 2 - action
   terminals.splice(action, count, { symbol: 'ADD', from: action, count }, added('COLUMNKW', action + count))
   return { kind: 'name', from: old, end: old + 1, children: [], parent: undefined }

@@ -69,5 +69,5 @@ const isName = (symbols: readonly string[], at: number): boolean => {
   }
 }
 
-const namesWindow = (symbol = 'SEMI'): boolean =>
-  ['ID', 'STRING', 'JOIN_KW', 'WINDOW', 'OVER'].includes(symbol) || mayBeName(symbol)
+const namesWindow = (symbol: string | undefined): boolean =>
+  symbol === 'WINDOW' || symbol === 'OVER' || mayBeName(symbol)

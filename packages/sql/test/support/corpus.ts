@@ -393,7 +393,7 @@ export const CORPUS: Readonly<Record<Expected, readonly string[]>> = {
     'CREATE TRIGGER tr AFTER INSERT ON _dbcluster_meta BEGIN SELECT 1; END',
     `${TRIGGER} DELETE FROM _dbcluster_meta; END`,
     `${TRIGGER} SELECT 1; INSERT OR REPLACE INTO _dbcluster_meta VALUES (1, 2); END`,
-    `${TRIGGER} WITH x AS (SELECT 1) UPDATE _dbcluster_meta SET v = 1; END`,
+    `${TRIGGER} UPDATE OR IGNORE _dbcluster_meta SET v = 1; END`,
     'INSERT INTO temp.x VALUES (1)',
     'CREATE TEMP TABLE n(a)',
     'CREATE TEMPORARY VIEW w AS SELECT 1',

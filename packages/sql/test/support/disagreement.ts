@@ -1,5 +1,6 @@
 import { asciiLower } from '../../src/identifier.js'
 import { type StatementPlan, splitStatements } from '../../src/index.js'
+import { tryParse } from '../../src/syntax/parse.js'
 import { planOrCode } from './describe-plan.js'
 import type { AuthorizedAction, Judge } from './sqlite.js'
 
@@ -53,6 +54,15 @@ export const unsafeDisagreement = (
     if (action !== undefined) return `SQLite asks to ${action.action} ${action.first} ${action.second}`
   }
   return undefined
+}
+
+/** Whether our parser cannot read one statement that SQLite compiles: undefined if it can. */
+export const syntaxDisagreement = (judge: Judge, sql: string): string | undefined => {
+  if (/\0|\p{Surrogate}/u.test(sql)) return undefined
+  const { statements, error } = judge.compile(sql)
+  return error === undefined && statements.length === 1 && tryParse(sql) === undefined
+    ? 'only SQLite parses it'
+    : undefined
 }
 
 /** Where a text that SQLite compiles in full is split otherwise than SQLite does: undefined if nowhere. */

@@ -1,6 +1,7 @@
 import type { SqlValue } from '@dbcluster/protocol'
 import {
   bind,
+  connectionCalls,
   isRead,
   type KnownSchema,
   knownSchemaOf,
@@ -9,10 +10,13 @@ import {
   type StatementPlan,
   splitStatements,
   tokenize,
+  withOriginalTexts,
+  withoutHiddenTable,
   wrapForExactValues,
 } from '../../src/index.js'
+import { dialectOf } from '../dialect/reader.js'
 import { planOrCode } from './describe-plan.js'
-import { splitDisagreement, unsafeDisagreement } from './disagreement.js'
+import { splitDisagreement, syntaxDisagreement, unsafeDisagreement } from './disagreement.js'
 import { createRandom } from './generate/random.js'
 import { generateText } from './generate/text.js'
 import type { Judge } from './sqlite.js'
@@ -68,6 +72,7 @@ const contextOf = (schema: KnownSchema) => ({
 export const fuzz = (judge: Judge, seed: number, texts: number): FuzzReport => {
   const random = createRandom(seed)
   const schema = schemaWithDefaults()
+  const dialect = dialectOf()
   const report = { texts: 0, accepted: 0, rewritten: 0, longestMs: 0, cpuSeconds: 0 }
   const fail = (what: string, sql: string, cause?: unknown): Error =>
     new Error(`text ${report.texts} of seed ${seed}: ${what}: ${show(sql)}`, { cause })
@@ -98,6 +103,11 @@ export const fuzz = (judge: Judge, seed: number, texts: number): FuzzReport => {
     const args = Array.from({ length: plan.parameters.count }, (_, at): SqlValue => (at % 2 === 0 ? 'now' : 7))
     step('wrap', sql, () => wrapForExactValues(plan, 1))
     step('bind', sql, () => unlessRefused(() => bind(plan, args)))
+    step('catalog', sql, () => unlessRefused(() => withOriginalTexts(withoutHiddenTable(plan), [])))
+    step('connection', sql, () => connectionCalls(sql, plan))
+    const older = step('dialect', sql, () => unlessRefused(() => dialect.rewrite({ plan, args }, schema).plan))
+    if (older !== undefined && older !== plan && sql.length <= JUDGED_CHARS)
+      step('SQLite on the older form', older.sql, () => mustAgree(judge, older.sql))
     if (isRead(plan)) continue
     const made = step('rewrite', sql, () => unlessRefused(() => makeDeterministic(plan, args, contextOf(schema))))
     if (made === undefined) continue
@@ -118,7 +128,7 @@ const mustBeLossless = (sql: string): void => {
 }
 
 const mustAgree = (judge: Judge, sql: string): void => {
-  const found = unsafeDisagreement(judge, sql) ?? splitDisagreement(judge, sql)
+  const found = unsafeDisagreement(judge, sql) ?? splitDisagreement(judge, sql) ?? syntaxDisagreement(judge, sql)
   if (found !== undefined) throw new Error(found)
 }
 
@@ -130,11 +140,13 @@ const mustNotDiffer = (judge: Judge, plan: StatementPlan): void => {
   if (error === undefined && called !== undefined) throw new Error(`what was rewritten still calls ${called.second}`)
 }
 
+/** A rewrite that breaks the syntax of its statement is no refusal. */
 const unlessRefused = <T>(work: () => T): T | undefined => {
   try {
     return work()
   } catch (error) {
-    if (typeof (error as { readonly code?: unknown }).code === 'string') return undefined
+    const { code, message = '' } = error as { readonly code?: unknown; readonly message?: string }
+    if (typeof code === 'string' && !/(?:syntax error|incomplete input) \(at /.test(message)) return undefined
     throw error
   }
 }

@@ -9,6 +9,7 @@ import { createClient as createLibsqlClient, type ResultSet } from '@libsql/clie
 import { DatabaseSync } from '@photostructure/sqlite'
 import { leaderOf, nodeAt } from '../support/placement.js'
 import { SQL_CASES, type SqlCase } from '../support/sql/cases.js'
+import { DIALECT_CASES } from '../support/sql/dialect-cases.js'
 
 type Rows = SqlCase['expected']
 
@@ -64,6 +65,13 @@ export const describeSqlCases = (of: () => TestCluster): void =>
       return withLibsql(async (db) => {
         if (how === 'libSQL') return rowsOf(await db.execute({ sql: String(sql), args: [...args] }))
         if (how === 'libSQL script') return db.executeMultiple(String(sql)).then(() => [])
+        if (how === 'libSQL transaction') {
+          const transaction = await db.transaction('write')
+          let result: ResultSet | undefined
+          for (const statement of statements) result = await transaction.execute(statement)
+          await transaction.commit()
+          return rowsOf(result)
+        }
         const last = (await db.batch(statements, 'write')).at(-1)
         return how === 'libSQL types' ? [last?.columnTypes ?? []] : rowsOf(last)
       })
@@ -83,7 +91,7 @@ export const describeSqlCases = (of: () => TestCluster): void =>
       }
     }
 
-    test.each(SQL_CASES)('$name', async (one) => {
+    test.each([...SQL_CASES, ...DIALECT_CASES])('$name', async (one) => {
       const { how, check, checksExport, expected } = one
       await prepare(one)
       const rows = await send(one)

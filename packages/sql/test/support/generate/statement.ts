@@ -24,6 +24,7 @@ const DIFFERENT_EACH_TIME = [
   ...[
     'random()',
     'RANDOM(*)',
+    'uuid()',
     'randomblob(4)',
     '"randomblob"(?)',
     'changes()',
@@ -116,9 +117,9 @@ class Writer {
       case 2:
         return ['EXISTS', '(', ...this.select(depth - 1), ')']
       case 3:
-        return [random.pick(['lower', '"upper"', '[hex]', '`json_array`']), '(', ...inner(), ')']
+        return [random.pick(['lower', '"upper"', '[hex]', '`json_array`', 'floor', 'date']), '(', ...inner(), ')']
       case 4:
-        return [...inner(), random.pick(['||', '+', '<', '->>', 'IS', 'AND', '<<']), ...inner()]
+        return [...inner(), random.pick(['||', '+', '<', '->>', 'IS', 'AND', '<<', 'LIKE']), ...inner()]
       case 5:
         return ['CAST', '(', ...inner(), 'AS', 'TEXT', ')']
       case 6:
@@ -241,7 +242,7 @@ class Writer {
       ['BEGIN', 'IMMEDIATE'],
       ['SAVEPOINT', 'x'],
       ['PRAGMA', 'writable_schema', '=', '1'],
-      ['PRAGMA', 'database_list'],
+      ['PRAGMA', 'data_version'],
       ['CREATE', 'TEMP', 'TABLE', 'made', '(', 'a', ')'],
       ['DELETE', 'FROM', spellName(this.random, '_dbcluster_meta')],
       ['UPDATE', spellName(this.random, 'sqlite_master'), 'SET', 'sql', '=', '1'],

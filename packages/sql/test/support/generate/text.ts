@@ -83,6 +83,12 @@ const PIECES = [
     ' AS ',
     'UNION ',
     'ON CONFLICT ',
+    ' LIMIT 1',
+    ' ORDER BY ',
+    ' OVER ',
+    'uuid()',
+    'floor(',
+    ' LIKE a',
   ],
 ] as const
 
@@ -108,7 +114,8 @@ export const generateText = (random: Random): string => {
     case 6:
       return soup(random, 40)
     default:
-      return random.once(20) ? repeated(random) : soup(random, 12)
+      if (random.once(20)) return random.once(2) ? repeated(random) : nested(random)
+      return soup(random, 12)
   }
 }
 
@@ -126,6 +133,34 @@ const mutate = (random: Random, sql: string): string => {
     text = `${text.slice(0, at)}${random.once(2) ? piece(random) : ''}${text.slice(at + random.below(3))}`
   }
   return text
+}
+
+/** What may stand before and behind an expression. */
+const WRAPS = [
+  ...['(', 'floor(', 'date(', 'substr(a,', 'iif(1,', 'max(a,', '(SELECT ', '(SELECT 1 FROM t WHERE '].map((open) => [
+    open,
+    ')',
+  ]),
+  ...[' LIKE a', '->>a', ' AND random()', ' IS TRUE', '||c', ' COLLATE nocase'].map((behind) => ['', behind]),
+  ['CASE WHEN a THEN ', ' END'],
+  ['NOT ', ''],
+] as const
+const HOSTS = [
+  'UPDATE t SET id = $',
+  'DELETE FROM t WHERE $ LIMIT 1',
+  'CREATE INDEX n ON t ($)',
+  'CREATE VIEW n AS SELECT $',
+]
+
+/** A valid statement that is nested up to the limit, or a little beyond it. */
+const nested = (random: Random): string => {
+  const wraps = [random.pick(WRAPS), random.pick(WRAPS)]
+  let expression: string = random.pick(['a', 'random()', "'now'"])
+  for (let left = random.below(1_300); left > 0; left--) {
+    const [before, behind] = random.pick(wraps)
+    expression = `${before}${expression}${behind}`
+  }
+  return random.pick(HOSTS).replace('$', () => expression)
 }
 
 const repeated = (random: Random): string => {

@@ -5,7 +5,11 @@ export interface SqlCase {
    * How `sql` is sent. An import makes the database from `setup`, and `sql` then goes over HTTP. `libSQL types` is a batch whose
    * only row is the declared types of its last result.
    */
-  readonly how: 'HTTP' | 'libSQL' | `libSQL ${'batch' | 'script' | 'types'}` | `import a ${'file' | 'text'}`
+  readonly how:
+    | 'HTTP'
+    | 'libSQL'
+    | `libSQL ${'batch' | 'script' | 'transaction' | 'types'}`
+    | `import a ${'file' | 'text'}`
   readonly setup?: readonly string[]
   readonly sql: string | readonly string[]
   readonly args?: readonly (string | number)[]

@@ -1,0 +1,3 @@
+import { describeSpecialWords } from '../suites/special-words.js'
+
+describeSpecialWords()
