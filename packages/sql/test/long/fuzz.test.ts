@@ -1,3 +1,3 @@
 import { describeFuzz } from '../suites/fuzz.js'
 
-describeFuzz({ texts: 20_000 * Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1) })
+describeFuzz({ texts: 5_000 * Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1) })

@@ -2,6 +2,7 @@ import type { SqlValue } from '@dbcluster/protocol'
 import {
   bind,
   connectionCalls,
+  createSqlPlanner,
   isRead,
   type KnownSchema,
   knownSchemaOf,
@@ -73,6 +74,7 @@ export const fuzz = (judge: Judge, seed: number, texts: number): FuzzReport => {
   const random = createRandom(seed)
   const schema = schemaWithDefaults()
   const dialect = dialectOf()
+  const planner = createSqlPlanner({ maxEntries: 1 })
   const report = { texts: 0, accepted: 0, rewritten: 0, longestMs: 0, cpuSeconds: 0 }
   const fail = (what: string, sql: string, cause?: unknown): Error =>
     new Error(`text ${report.texts} of seed ${seed}: ${what}: ${show(sql)}`, { cause })
@@ -97,6 +99,9 @@ export const fuzz = (judge: Judge, seed: number, texts: number): FuzzReport => {
     step('tokenize', sql, () => mustBeLossless(sql))
     step('split', sql, () => splitStatements(sql))
     const plan = step('plan', sql, () => planOrCode(sql))
+    const shown = step('planner', sql, () => (typeof plan === 'string' ? plan : unlessRefused(() => planner.plan(sql))))
+    if (typeof shown === 'object' && sql.length <= JUDGED_CHARS)
+      step('SQLite on it', shown.sql, () => mustAgree(judge, shown.sql))
     if (sql.length <= JUDGED_CHARS) step('SQLite', sql, () => mustAgree(judge, sql))
     if (typeof plan === 'string') continue
     report.accepted += 1

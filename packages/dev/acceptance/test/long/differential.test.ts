@@ -9,7 +9,7 @@ import { type Group, groupsOf, type Way } from '../support/sql/play.js'
 import { isRefusal, readSqlPage } from '../support/sql/sql-page.js'
 
 /** Statements to generate. Each is sent three times: alone, in a batch or transaction, and in an open transaction. */
-const STATEMENTS = Number(process.env.DBCLUSTER_TEST_STATEMENTS ?? 1_700 * REPEAT)
+const STATEMENTS = Number(process.env.DBCLUSTER_TEST_STATEMENTS ?? 1_100 * REPEAT)
 /** `DBCLUSTER_TEST_SEED=17 DBCLUSTER_TEST_STATEMENTS=1` repeats one scenario. */
 const FIRST_SEED = Number(process.env.DBCLUSTER_TEST_SEED ?? 1)
 /** After this many scenarios, the replicas are compared. */

@@ -25,6 +25,9 @@ const DIFFERENT_EACH_TIME = [
     'random()',
     'RANDOM(*)',
     'uuid()',
+    "vector32('[1,2]')",
+    '(SELECT max(value) FROM generate_series(1, ?))',
+    '(SELECT * FROM main.pragma_application_id())',
     'randomblob(4)',
     '"randomblob"(?)',
     'changes()',
@@ -184,7 +187,8 @@ class Writer {
   remove(): string[] {
     const table = this.random.pick(NAMES)
     const where = this.random.once(2) ? ['WHERE', ...this.expression(2)] : []
-    return ['DELETE', 'FROM', this.table(table), ...where, ...this.#returning(table)]
+    const limit = this.random.once(4) ? ['ORDER', 'BY', ...this.expression(1), 'LIMIT', '1'] : []
+    return ['DELETE', 'FROM', this.table(table), ...where, ...this.#returning(table), ...limit]
   }
 
   definition(): string[] {
