@@ -19,6 +19,7 @@ import { benchThroughput } from './bench-throughput.js'
 import { benchTls } from './bench-tls.js'
 import { benchTransfers } from './bench-transfers.js'
 import { benchUsage } from './bench-usage.js'
+import { benchVectors } from './bench-vectors.js'
 import { benchWake } from './bench-wake.js'
 import { benchWakes } from './bench-wakes.js'
 import { describeMachine } from './machine.js'
@@ -38,6 +39,7 @@ const BENCHMARKS = {
   usage: { run: benchUsage, runs: 20, what: 'the share of a read by key that counting takes; a run is a second' },
   query: { run: benchQuery, runs: 500, what: 'a read of one row, and a write' },
   libsql: { run: benchLibsql, runs: 300, what: 'the protocol of libSQL clients beside the HTTP API, and transactions' },
+  vectors: { run: benchVectors, runs: 20, what: 'a search of 10,000 vectors beside the scan of libSQL' },
   wake: { run: benchWake, runs: 50, what: 'from a query for a database that sleeps to its first row' },
   wakes: { run: benchWakes, runs: 3, what: 'from twenty such queries at once to the row of each' },
   scale: { run: benchScale, runs: 5, what: 'what 10,000 sleeping replicas cost their node, with the targets for it' },

@@ -28,6 +28,7 @@ const exampleOf = (name: string): Example => {
 test.each([
   ['node', '3 passengers have a seat\n'],
   ['kysely', 'sold Emma\n2 of Emma\n1 of Ulysses\n'],
+  ['vectors', 'kimchi at 0.04\nchili con carne at 0.07\n'],
   ['prisma', 'Jane Austen wrote Emma (1815) and Persuasion\n'],
 ])('%s', async (name, output) => {
   expect(await exampleOf(name).run()).toContain(output)
