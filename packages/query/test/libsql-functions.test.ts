@@ -65,6 +65,24 @@ test.each([
   expect(execute(sql)).rejects.toMatchObject({ code, message: expect.stringContaining(words) }),
 )
 
+test('vector32 of NULL fails only where it is evaluated', async () => {
+  const guarded = 'UPDATE docs SET e = CASE WHEN ?1 NOTNULL THEN vector32(?1) END WHERE id = 4'
+  expect(await execute(guarded, [null])).toMatchObject({ rowsAffected: 1 })
+  const plain = execute('UPDATE docs SET e = vector32(?)', [null])
+  await expect(plain).rejects.toMatchObject({ message: expect.stringContaining('got NULL') })
+})
+
+test('a transaction with a write refuses a search, and takes a series', async () => {
+  const withWrite = (sql: string) =>
+    world.result({ op: 'transaction', database, statements: [{ sql: 'UPDATE docs SET name = name' }, { sql }] })
+  for (const sql of ["SELECT id FROM vector_top_k('near', '[1,2]', 1)", "SELECT 'a' REGEXP 'a'"])
+    await expect(withWrite(sql)).rejects.toMatchObject({ code: 'SQL_FORBIDDEN' })
+  const series = await withWrite("SELECT *, hex(vector32('[1]')) FROM generate_series(1, 1)")
+  expect(series).toMatchObject({
+    results: [{}, { columns: ['value', "hex(vector32('[1]'))"], rows: [[1, '0000803F']] }],
+  })
+})
+
 test('an index of vectors follows a renamed column, and a write can use a series', async () => {
   await execute('ALTER TABLE docs RENAME e TO embedding')
   await execute("INSERT INTO docs SELECT value, 'new', vector32(?) FROM generate_series(5, 6)", ['[-1,0]'])

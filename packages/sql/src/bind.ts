@@ -2,11 +2,18 @@ import {
   checkSqlValue,
   DbClusterError,
   isWholeReal,
+  type SqlArgs,
   type SqlArgument,
   type SqlValue,
   type TypedArgs,
 } from '@dbcluster/protocol'
 import type { StatementPlan } from './plan.js'
+
+/** A statement with its arguments. */
+export interface BoundPlan {
+  readonly plan: StatementPlan
+  readonly args?: SqlArgs | undefined
+}
 
 /** A parameter as it goes to rqlite in JSON: bigints as exact JSON numbers, bytes as a text of hexadecimal digits. */
 export type WireParameter = SqlValue

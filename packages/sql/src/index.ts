@@ -4,6 +4,7 @@ export {
   OWNERS_APPLICATION_ID,
   storeApplicationId,
 } from './application-id.js'
+export type { BoundPlan } from './bind.js'
 export { argumentValues, type BoundStatement, bindTyped, typedArguments, type WireParameter } from './bind.js'
 export { type ConnectionCall, connectionCalls } from './connection-calls.js'
 export { foreignKeysPragma } from './connection-pragmas.js'
@@ -51,7 +52,7 @@ export {
   NO_PAST,
   RANDOM_BLOB_MAX_BYTES,
 } from './determinism/write-policy.js'
-export { type BoundPlan, Dialect, type DialectInit } from './dialect/dialect.js'
+export { Dialect, type DialectInit } from './dialect/dialect.js'
 export {
   announceBuild,
   commonEngine,
@@ -104,5 +105,5 @@ export { dropTableStatement, TABLE_NAME_MAX_CHARS } from './tables.js'
 export type { Token, TokenType } from './token.js'
 export { type TransactionControl, transactionControl } from './transaction-control.js'
 export { INDEX_FUNCTION, isVectorIndex, wrongVectorIn } from './vectors/vector-index.js'
-export { maySearchVectors, mayUseVectorIndex, withVectorSearch } from './vectors/vector-search.js'
+export { mayUseVectorIndex, withVectorSearch } from './vectors/vector-search.js'
 export { withLiterals } from './with-literals.js'

@@ -1,5 +1,5 @@
-import type { SqlArgs, SqlArgument } from '@dbcluster/protocol'
-import { typedArguments } from '../bind.js'
+import type { SqlArgument } from '@dbcluster/protocol'
+import { type BoundPlan, typedArguments } from '../bind.js'
 import type { KnownSchema } from '../determinism/known-schema.js'
 import type { SchemaRow } from '../determinism/schema-row.js'
 import { MAY_BE_RANDOM } from '../determinism/volatile-names.js'
@@ -21,12 +21,6 @@ export interface DialectInit {
   /** What all rqliteds can do that may run a statement. It is called only for statements that may depend on it. */
   readonly engine: () => Engine
   readonly evaluate: Evaluate
-}
-
-/** A statement with its arguments. */
-export interface BoundPlan {
-  readonly plan: StatementPlan
-  readonly args?: SqlArgs | undefined
 }
 
 /** The parser of SQLite 3.45 has a stack of 100 entries. A subquery takes up to 9 of them. */

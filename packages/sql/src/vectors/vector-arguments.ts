@@ -1,13 +1,13 @@
 import { vectorBytes } from '@dbcluster/base/portable'
 import { isWholeReal, LIMITS, type SqlArgument } from '@dbcluster/protocol'
-import { typedArguments } from '../bind.js'
-import type { BoundPlan } from '../dialect/dialect.js'
+import { type BoundPlan, typedArguments } from '../bind.js'
 import { planStatement, type StatementPlan } from '../plan.js'
 import { refusal } from '../refusals.js'
 import { applyEdits, type Edit } from '../syntax/edits.js'
 import { operandsOf, unwrapped } from '../syntax/node.js'
 import { parse } from '../syntax/parse.js'
 import { literalOf } from '../with-literals.js'
+import { NULL_VECTOR } from './vector-index.js'
 
 /** A plan without those calls. */
 interface Form {
@@ -26,7 +26,10 @@ export class VectorArguments {
     const form = this.#forms.get(given.plan)
     if (form === undefined) return given
     const values = typedArguments(given.plan, given.args)
-    const args = form.sources.map(([index, isVector]) => (isVector ? bytesOf(values[index]) : (values[index] ?? null)))
+    const args = form.sources.map(([index, isVector]) => {
+      const value = values[index] ?? null
+      return isVector && value !== null ? bytesOf(value) : value
+    })
     return { ...given, plan: form.plan, args }
   }
 }
@@ -51,12 +54,15 @@ const formOf = (plan: StatementPlan): Form | undefined => {
     const key = `${parameter} ${calls.has(start)}`
     const number = numbers.get(key) ?? sources.push([parameter - 1, calls.has(start)])
     numbers.set(key, number)
-    edits.push({ ...(calls.get(start) ?? { start, end }), text: ` ?${number} ` })
+    edits.push({
+      ...(calls.get(start) ?? { start, end }),
+      text: calls.has(start) ? ` ifnull(?${number},${NULL_VECTOR}) ` : ` ?${number} `,
+    })
   }
   return { plan: planStatement(applyEdits(plan.sql, edits), { sqlMaxBytes: 4 * LIMITS.sqlBytes }), sources }
 }
 
-const bytesOf = (value: SqlArgument = null): Uint8Array => {
+const bytesOf = (value: SqlArgument): Uint8Array => {
   try {
     return vectorBytes(isWholeReal(value) ? value.$real : value)
   } catch (error) {

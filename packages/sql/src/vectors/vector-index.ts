@@ -63,6 +63,9 @@ export const vectorIndexOf = (tree: Tree, call: Node, schema: KnownSchema | unde
 const FAILURE = 'dbcluster vector: '
 const PLANTED = /dbcluster vector: (\S+) != (\d+)/
 
+/** Stands for `vector32(NULL)`. It fails only if it is evaluated, so a CASE can pass over it. */
+export const NULL_VECTOR = `json_extract('{}','${FAILURE}NULL != 0')`
+
 /**
  * What replicas index in the place of the call: NULL, so the index holds no vectors. It fails for a value that is neither NULL nor a
  * vector with the column's dimensions. Every SQLite can compute it.
@@ -76,10 +79,15 @@ export const storedKey = ({ column, dimensions }: VectorIndex): Template => {
   return sql`CASE WHEN ${found} NOT IN (${String(dimensions)},'null') THEN ${fails} END`
 }
 
-/** The words for the failure of a {@link storedKey}, if this message of SQLite reports one. */
+/** The words for the failure of a {@link storedKey} or of {@link NULL_VECTOR}, if this message of SQLite reports one. */
 export const wrongVectorIn = (message: string): { readonly message: string; readonly hint: string } | undefined => {
   const [, found, dimensions] = PLANTED.exec(message) ?? []
   if (found === undefined) return undefined
+  if (found === 'NULL')
+    return {
+      message: 'vector: unexpected value type: got NULL, expected TEXT or BLOB',
+      hint: 'write NULL without vector32()',
+    }
   const why = /^\d+$/.test(found)
     ? `dimensions are different: ${found} != ${dimensions}`
     : `this ${found} value is no vector of 32-bit floats`

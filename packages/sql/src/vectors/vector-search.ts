@@ -1,7 +1,6 @@
 import { LIMITS, type SqlArgument } from '@dbcluster/protocol'
-import { typedArguments } from '../bind.js'
+import { type BoundPlan, typedArguments } from '../bind.js'
 import type { KnownSchema } from '../determinism/known-schema.js'
-import type { BoundPlan } from '../dialect/dialect.js'
 import { Rewrites, sql, type Template } from '../dialect/rewrites.js'
 import { withoutRewrites } from '../dialect/stored-form.js'
 import { quoteIdentifier, sameName } from '../identifier.js'
@@ -21,7 +20,7 @@ const FAST: ReadonlyMap<string, string> = new Map([
 ])
 
 /** Whether {@link withVectorSearch} may change a read. */
-export const maySearchVectors = ({ sql }: StatementPlan): boolean => /vector_(?:top_k|distance)/i.test(sql)
+const maySearchVectors = ({ sql }: StatementPlan): boolean => /vector_(?:top_k|distance)/i.test(sql)
 
 /** Whether it may need the schema for that. */
 export const mayUseVectorIndex = ({ sql }: StatementPlan): boolean => /vector_top_k/i.test(sql)
