@@ -129,6 +129,7 @@ class Request {
   add(step: StatementAction): boolean {
     const { plan, calls, statement } = step
     const autocommit = this.#autocommit
+    if (autocommit && step.refusalOutside !== undefined) return false
     if (autocommit ? plan.verb === 'VACUUM' : this.#session.readOnly && !statement.isRead) return false
     // A node knows these values only within one transaction.
     if (calls.some(({ name }) => this.#outdated.has(name) && (autocommit || !this.#certain.has(name)))) return false

@@ -72,6 +72,8 @@ const runOutside = async (connection: Connection, progress: Progress, step: Step
       progress.autocommit = false
       return runWithin(connection, progress, step)
     case 'statement':
+      // A node would accept it among statements that travel as one transaction, and its table would end with that request.
+      if (step.refusalOutside !== undefined) return progress.push({ error: step.refusalOutside })
       if (step.plan.verb !== 'VACUUM') return runStatements(connection, progress)
       // Statements that travel together may be a transaction, which VACUUM cannot be in.
       return progress.push((await connection.executor.each([step.statement]))[0])

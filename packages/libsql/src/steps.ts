@@ -1,6 +1,7 @@
 import { type DbClusterError, isDbClusterError } from '@dbcluster/protocol'
 import {
   type ConnectionCall,
+  checkInTransaction,
   connectionCalls,
   foreignKeysPragma,
   isRead,
@@ -22,6 +23,8 @@ export interface StatementAction {
   readonly calls: readonly ConnectionCall[]
   /** It reads `PRAGMA foreign_keys`. */
   readonly readsForeignKeys: boolean
+  /** Why it cannot run outside a transaction: it names a temporary table. */
+  readonly refusalOutside?: DbClusterError
 }
 
 /** What the text of a step does. */
@@ -63,8 +66,17 @@ const actionOf = (planner: SqlPlanner, sql: string, given: WireStatement): Actio
   const pragma = foreignKeysPragma(sql)
   if (pragma?.on !== undefined) return { kind: 'foreignKeys', on: pragma.on }
   const args = readArguments(given)
-  const plan = planner.plan(sql)
+  const { plan, ...outside } = planOf(planner, sql)
   const statement = { sql, args, isRead: isRead(plan), returning: plan.returning }
   const calls = connectionCalls(sql, plan)
-  return { kind: 'statement', statement, plan, calls, readsForeignKeys: pragma !== undefined }
+  return { kind: 'statement', statement, plan, calls, readsForeignKeys: pragma !== undefined, ...outside }
+}
+
+const planOf = (planner: SqlPlanner, sql: string): Pick<StatementAction, 'plan' | 'refusalOutside'> => {
+  try {
+    return { plan: planner.plan(sql) }
+  } catch (error) {
+    if (!isDbClusterError(error) || error.code !== 'SQL_FORBIDDEN') throw error
+    return { plan: checkInTransaction(planner, sql), refusalOutside: error }
+  }
 }

@@ -1,5 +1,5 @@
 import { DbClusterError } from '@dbcluster/protocol'
-import { type SqlPlanner, splitStatements } from '@dbcluster/sql'
+import { checkInTransaction, type SqlPlanner, splitStatements } from '@dbcluster/sql'
 import { AnswerBudget } from './answer-budget.js'
 import type { StreamState } from './baton.js'
 import { BudgetedExecutor } from './budgeted-executor.js'
@@ -110,7 +110,7 @@ export class SqlStream {
     const step = stepOf(this.#planner, statement.sql ?? '', statement)
     const { autocommit, session } = this.#connection
     // Most requests are one plain statement outside a transaction. It needs none of the planning of a batch.
-    const isPlain = step.kind === 'statement' && autocommit && session.foreignKeys
+    const isPlain = step.kind === 'statement' && autocommit && session.foreignKeys && !step.refusalOutside
     const [given] = await (isPlain
       ? this.#executor.each([statementIn(session, step)])
       : runSteps(this.#connection, [step]))
@@ -125,7 +125,7 @@ export class SqlStream {
     const step = stepOf(this.#planner, sql, {})
     if (step.kind === 'fault') throw step.error
     if (step.kind !== 'statement') return { params: [], cols: [], is_explain: false, is_readonly: true }
-    const plan = this.#planner.plan(statementIn(this.#connection.session, step).sql)
+    const plan = checkInTransaction(this.#planner, statementIn(this.#connection.session, step).sql)
     const described = await describe(this.#connection, plan)
     const cols = described.cols as readonly { readonly name: string }[]
     return { ...described, cols: cols.map((column) => ({ ...column, name: nameAsWritten(step, column.name) })) }

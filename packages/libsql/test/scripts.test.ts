@@ -117,13 +117,20 @@ describe.each([
     ['SELEC 1', /^SQL_PARSE_ERROR: near "SELEC"/],
     ['COMMIT now', /^SQL_PARSE_ERROR: near "now"/],
     ['SAVEPOINT 1', /^SQL_PARSE_ERROR: near "1"/],
-    ['CREATE TEMP TABLE t (a)', /^BLOCKED: .*temporary/i],
+    ['CREATE TEMP VIEW t AS SELECT 1', /^BLOCKED: .*temporary/i],
     ['PRAGMA foreign_keys = of', /takes ON or OFF/],
     ['BEGIN', /cannot start a transaction within a transaction/],
     ['RELEASE a', /no such savepoint: a/],
   ])('names the mistake %s in a migration, which changes nothing', async (mistake, message) => {
     expect(await script(['PRAGMA foreign_keys=OFF', 'BEGIN', ...REBUILD, mistake, 'COMMIT'].join(';'))).toMatch(message)
     expect(await each('ROLLBACK', COUNTS)).toEqual(['1,2'])
+  })
+
+  test('passes a temporary table on only between BEGIN and COMMIT', async () => {
+    const fill = 'CREATE TEMP TABLE ids AS SELECT 1; DELETE FROM temp.ids; DROP TABLE temp.ids'
+    expect(await script(`BEGIN; ${fill}; COMMIT`)).toBe('')
+    for (const before of ['', 'SELECT 1;', 'PRAGMA foreign_keys=OFF;'])
+      expect(await script(before + fill)).toMatch(/^BLOCKED: .*within one transaction/)
   })
 
   test('passes over blank steps', async () => {

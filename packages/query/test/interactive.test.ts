@@ -1,5 +1,6 @@
 import type { InteractResult, Operation, RowsResult, SqlValue } from '@dbcluster/protocol'
 import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals'
+import { describeTemporaryTables } from './suites/temporary-tables.js'
 import { startReplica, type TestReplica } from './support/rqlited.js'
 import { createWorld, readerWithViews, recordOf, type World } from './support/world.js'
 
@@ -82,6 +83,8 @@ describe.each([
   afterAll(() => {
     hasViews = true
   })
+
+  describeTemporaryTables(() => ({ world, replica: rqlited.replica }))
 
   test('a transaction sees its own writes, and others see them after the commit', async () => {
     const one = open()

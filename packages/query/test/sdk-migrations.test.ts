@@ -40,6 +40,15 @@ beforeEach(async () => {
   await given("CREATE TABLE items (a); INSERT INTO items VALUES ('kept')")
 })
 
+test('each migration has its own temporary tables', async () => {
+  const copy = 'CREATE TEMP TABLE old AS SELECT a FROM items;\nINSERT INTO items SELECT a FROM temp.old;\n'
+  const migrations = await prepareMigrations({ '1.sql': copy, '2.sql': `PRAGMA foreign_keys=OFF;\n${copy}` })
+  expect(await migrations.apply(db)).toMatchObject({ applied: ['1', '2'] })
+  expect(await column("SELECT count(*) FROM items UNION ALL SELECT 1 FROM sqlite_schema WHERE name = 'old'")).toEqual([
+    4,
+  ])
+})
+
 describe('a database that another tool has migrated', () => {
   const INIT = 'DROP TABLE IF EXISTS items;\nCREATE TABLE items (a);\n'
   const FILES = { '0001_init.sql': INIT, '0002_more.sql': "INSERT INTO items VALUES ('more')" }

@@ -104,7 +104,7 @@ export const pragmaStandIn = (cursor: Cursor): string | undefined => {
   if (!cursor.accept('PRAGMA')) return undefined
   const pragma = parsePragma(cursor)
   const { schema, name, argument } = pragma
-  // Tools look for a table in both schemas. There are no temporary objects.
+  // Tools look for a table in both schemas. `TemporaryTables` answers for those of a transaction.
   if (schema === 'temp' && OF_AN_OBJECT.test(name)) return `PRAGMA ${name}`
   if (schema !== 'main') return undefined
   if (argument === undefined) return (HARMLESS.get(name) ?? FIXED.get(name)?.standIns)?.[0]

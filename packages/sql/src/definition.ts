@@ -33,9 +33,9 @@ const VERBS: Readonly<Partial<Record<Node['kind'], DefinitionVerb>>> = {
 export const checkDefinition = (tree: Tree): DefinitionVerb => {
   const { root } = tree
   const second = tree.keyword(root.from + 1)
-  if (second === 'TEMP' || second === 'TEMPORARY') {
-    const hint = 'a temporary object exists on one connection of one replica only; create it without TEMP'
-    throw refusal('SQL_FORBIDDEN', 'temporary objects are not allowed', hint, tree.tokens[root.from + 1]?.start)
+  if (isTemporary(tree)) {
+    const message = 'temporary objects are not allowed, except for a table within one transaction'
+    throw refusal('SQL_FORBIDDEN', message, TEMPORARY_HINTS[root.kind] ?? '', tree.tokens[root.from + 1]?.start)
   }
   checkOwnName(tree, child(root, 'objectName'))
   checkOwnName(tree, tableUnder(tree))
@@ -43,6 +43,16 @@ export const checkDefinition = (tree: Tree): DefinitionVerb => {
   if (root.kind === 'createVirtualTable') checkModule(tree)
   return VERBS[root.kind] ?? (`DROP ${second}` as DefinitionVerb)
 }
+
+const TEMPORARY_HINTS: Readonly<Partial<Record<Node['kind'], string>>> = {
+  createTable:
+    'clients share a connection: send all statements that use the table as one transaction (BEGIN … COMMIT), or leave TEMP out',
+  createTrigger: 'create the trigger without TEMP, and drop it in the same transaction',
+  createView: 'write the query into a WITH clause, or create the view without TEMP and drop it afterwards',
+}
+
+/** Whether a CREATE has `TEMP`. */
+export const isTemporary = (tree: Tree): boolean => ['TEMP', 'TEMPORARY'].includes(tree.keyword(tree.root.from + 1))
 
 /** Whether a CREATE or DROP has `IF NOT EXISTS` or `IF EXISTS`. */
 export const isConditional = (tree: Tree): boolean =>

@@ -94,7 +94,7 @@ export const checkOwnName = (tree: Tree, node: Node | undefined): void => {
 
 const checkSchema = (tree: Tree, node: Node | undefined): void => {
   if (node === undefined || node.children.length < 2 || tree.qualifierOf(node) === 'main') return
-  const hint = 'there is one schema, main: temporary objects would exist on one connection of one replica only'
+  const hint = 'there is one schema, main. Only a transaction can have temporary tables, with indexes, until it ends'
   const message = `the schema ${tree.unquoted(node.from).slice(0, 64)} cannot be written`
   throw refusal('SQL_FORBIDDEN', message, hint, tree.span(node).start)
 }

@@ -102,6 +102,13 @@ export {
 } from './split.js'
 export { refusingSqliteFaults } from './sqlite-faults.js'
 export { dropTableStatement, TABLE_NAME_MAX_CHARS } from './tables.js'
+export { checkTemporaryName } from './temporary/stored-names.js'
+export {
+  checkInTransaction,
+  type TemporaryChange,
+  TemporaryTables,
+  type TransactionPlan,
+} from './temporary/temporary-tables.js'
 export type { Token, TokenType } from './token.js'
 export { type TransactionControl, transactionControl } from './transaction-control.js'
 export { INDEX_FUNCTION, isVectorIndex, wrongVectorIn } from './vectors/vector-index.js'

@@ -1,8 +1,9 @@
 import type { Database, StatementOutcome, Transaction } from '@dbcluster/client'
 import { DbClusterError } from '@dbcluster/protocol'
-import { foreignKeysPragma, planStatement, type StatementKind, transactionControl } from '@dbcluster/sql'
+import { foreignKeysPragma, type StatementKind, transactionControl } from '@dbcluster/sql'
 import { formatCount } from '../commands/units.js'
 import type { Rows } from './modes.js'
+import { checkStatement } from './waiting-transaction.js'
 
 /** What one statement did. */
 export interface Outcome {
@@ -43,7 +44,7 @@ export const performTogether = async (
 /** The nodes check each statement. What this program does not understand goes to them as a read, for their answer. */
 const kindOf = (sql: string): Exclude<StatementKind, 'pragma-read'> => {
   try {
-    const { kind } = planStatement(sql, { sqlMaxBytes: Number.MAX_SAFE_INTEGER })
+    const { kind } = checkStatement(sql)
     return kind === 'pragma-read' ? 'read' : kind
   } catch {
     return 'read'

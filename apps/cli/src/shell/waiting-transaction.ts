@@ -1,5 +1,9 @@
 import { DbClusterError, LIMITS } from '@dbcluster/protocol'
-import { planStatement } from '@dbcluster/sql'
+import { checkInTransaction, planStatement, type StatementPlan } from '@dbcluster/sql'
+
+/** Checks a statement as far as that is possible without the node's limits and its transaction. @throws DbClusterError */
+export const checkStatement = (sql: string): StatementPlan =>
+  checkInTransaction({ plan: (text) => planStatement(text, { sqlMaxBytes: Number.MAX_SAFE_INTEGER }) }, sql)
 
 /**
  * A transaction of a script: its statements wait here, and COMMIT sends them as one request. So a slow pipe cannot make it expire,
@@ -25,7 +29,7 @@ export class WaitingTransaction {
         },
       )
     }
-    planStatement(sql, { sqlMaxBytes: Number.MAX_SAFE_INTEGER })
+    checkStatement(sql)
     this.#statements.push(sql)
   }
 }

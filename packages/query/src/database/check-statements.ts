@@ -9,6 +9,7 @@ import {
 } from '@dbcluster/protocol'
 import {
   argumentValues,
+  checkInTransaction,
   type DeterminismContext,
   dropTableStatement,
   isRead,
@@ -16,6 +17,9 @@ import {
   requireRead,
   type SqlPlanner,
   type StatementPlan,
+  type TemporaryChange,
+  TemporaryTables,
+  type TransactionPlan,
   transactionControl,
 } from '@dbcluster/sql'
 import type { QueryLimits } from './components.js'
@@ -30,6 +34,8 @@ export interface CheckedStatement {
   readonly assert?: boolean
   /** Whether the types of the columns are wanted, too. */
   readonly types?: boolean
+  /** The temporary table or index that it creates or drops. Its plan treats that as an ordinary one. */
+  readonly temporary?: TemporaryChange | undefined
   /** Whether it certainly sets last_insert_rowid() or fails. @default false */
   readonly setsRowid?: boolean
   /** A query that comes before it in the same transaction, and fails if it must not run. */
@@ -85,19 +91,25 @@ const statementsOf = ({ planner, limits }: Checks, operation: DataOperation): re
     case 'query': {
       const statement = operation.statement as Statement
       requireRead(planner.plan(statement.sql))
-      return [planned(planner, statement)]
+      return [planned(alone(planner), statement)]
     }
     case 'execute':
-      return [planned(planner, operation.statement as Statement)]
+      return [planned(alone(planner), operation.statement as Statement)]
     case 'batch':
-    case 'transaction':
       checkStatementCount(operation.statements.length, limits.statementsMax)
-      return planStatements(planner, operation.statements as readonly Statement[])
+      return planStatements(alone(planner), operation.statements as readonly Statement[])
+    case 'transaction': {
+      checkStatementCount(operation.statements.length, limits.statementsMax)
+      const temporaries = new TemporaryTables(planner)
+      return [...planStatements(temporaries, operation.statements as readonly Statement[]), ...temporaries.drops()]
+    }
     case 'interact': {
       checkStatementCount(operation.statements.length, limits.statementsMax)
       const statements = operation.statements as readonly Statement[]
+      // The transaction plans them again, when it knows its temporary tables.
+      const unsure: Planning = { plan: (sql) => ({ plan: checkInTransaction(planner, sql) }) }
       return statements.flatMap((statement, index) =>
-        transactionControl(statement.sql) === undefined ? [plannedAt(planner, statement, index)] : [],
+        transactionControl(statement.sql) === undefined ? [plannedAt(unsure, statement, index)] : [],
       )
     }
     case 'createTable':
@@ -121,11 +133,19 @@ const checkExport = ({ format, table }: Extract<DataOperation, { readonly op: 'e
   )
 }
 
+/** Plans statements in their order. */
+interface Planning {
+  plan(sql: string): TransactionPlan
+}
+
+/** For statements that commit one by one. */
+const alone = (planner: SqlPlanner): Planning => ({ plan: (sql) => ({ plan: planner.plan(sql) }) })
+
 /** The statements of a batch or transaction. @throws DbClusterError with `statementIndex` */
-export const planStatements = (planner: SqlPlanner, statements: readonly Statement[]): readonly CheckedStatement[] =>
+export const planStatements = (planner: Planning, statements: readonly Statement[]): readonly CheckedStatement[] =>
   statements.map((statement, index) => plannedAt(planner, statement, index))
 
-const plannedAt = (planner: SqlPlanner, statement: Statement, index: number): CheckedStatement =>
+const plannedAt = (planner: Planning, statement: Statement, index: number): CheckedStatement =>
   atStatement(index, () => {
     const checked = planned(planner, statement)
     if (statement.assert !== true) return checked
@@ -133,11 +153,11 @@ const plannedAt = (planner: SqlPlanner, statement: Statement, index: number): Ch
     return { ...checked, assert: true }
   })
 
-const planned = (planner: SqlPlanner, { sql, args, types }: Statement): CheckedStatement => {
-  const plan = planner.plan(sql)
+const planned = (planner: Planning, { sql, args, types }: Statement): CheckedStatement => {
+  const { plan, temporary } = planner.plan(sql)
   if (Array.isArray(args)) checkArgumentCount(args.length, 'args')
   argumentValues(plan, args)
-  return { plan, args: args as SqlArgs | undefined, ...(types && { types }) }
+  return { plan, args: args as SqlArgs | undefined, ...(types && { types }), ...(temporary && { temporary }) }
 }
 
 /** About how large the texts and arguments of statements are. */

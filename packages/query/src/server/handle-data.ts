@@ -11,7 +11,7 @@ import {
   type ResultMeta,
   toDbClusterError,
 } from '@dbcluster/protocol'
-import { isRead, plannerWithoutForeignKeys, transactionControl } from '@dbcluster/sql'
+import { checkInTransaction, isRead, plannerWithoutForeignKeys, transactionControl } from '@dbcluster/sql'
 import { ensureDatabase, notFound, notKnownYet } from '../admin/create-database.js'
 import { type CheckedOperation, checkStatements } from '../database/check-statements.js'
 import { atStatement } from '../database/failures.js'
@@ -80,7 +80,8 @@ const authorizeWrites = (
     checkWritable(record)
   }
   if (operation.op !== 'interact') return check()
-  const isWrite = ({ sql }: { readonly sql: string }): boolean => !transactionControl(sql) && !isRead(planner.plan(sql))
+  const isWrite = ({ sql }: { readonly sql: string }): boolean =>
+    !transactionControl(sql) && !isRead(checkInTransaction(planner, sql))
   atStatement(operation.statements.findIndex(isWrite), check)
 }
 

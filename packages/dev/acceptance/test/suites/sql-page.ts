@@ -44,7 +44,13 @@ export const describeSqlPage = (of: () => TestCluster): void =>
     })
 
     test.each(examples.map((lines) => ({ lines, first: lines[0]?.sql })))('runs $first', async ({ lines }) => {
-      for (const { sql, rows } of lines) {
+      // A block may begin with a transaction.
+      const end = lines.findIndex(({ sql }) => sql === 'COMMIT')
+      if (end > 0) {
+        const exchanges = await httpConnection(address).transaction(lines.slice(1, end).map(({ sql }) => ({ sql })))
+        expect(exchanges.filter(({ outcome }) => isFailure(outcome))).toEqual([])
+      }
+      for (const { sql, rows } of lines.slice(end + 1)) {
         const shown = (await rowsOf(sql)).map((row) => row.map(literalOf).join(', ')).join(' | ')
         expect({ sql, rows: shown }).toEqual({ sql, rows: rows ?? '' })
       }

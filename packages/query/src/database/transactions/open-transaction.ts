@@ -5,7 +5,14 @@ import {
   toDbClusterError,
   type WriteResult,
 } from '@dbcluster/protocol'
-import { type Dialect, isRead, type KnownSchema, type TransactionControl, transactionControl } from '@dbcluster/sql'
+import {
+  type Dialect,
+  isRead,
+  type KnownSchema,
+  TemporaryTables,
+  type TransactionControl,
+  transactionControl,
+} from '@dbcluster/sql'
 import { type CheckedStatement, planStatements } from '../check-statements.js'
 import type { Execution } from '../execution.js'
 import { atIndex, atStatement } from '../failures.js'
@@ -134,7 +141,8 @@ export class OpenTransaction {
 
   async #commit(execution: Execution): Promise<void> {
     const { writes } = this.#journal
-    if (writes.length > 0) await commitFenced(execution, writes, this.#view.version)
+    const drops = new TemporaryTables(execution.planner, writes).drops()
+    if (writes.length > 0) await commitFenced(execution, [...writes, ...drops], this.#view.version)
     // Its reads rested on a lease. This proves without any clock that the replica has led.
     else if (this.#level === 'weak') await this.database.leaseForWrite('strong', execution.deadline)
   }
@@ -154,7 +162,8 @@ export class OpenTransaction {
 
   /** @throws DbClusterError a refusal has the index of its statement among these. None of them has run then */
   async #runTogether(execution: Execution, statements: readonly Statement[]): Promise<Progress> {
-    const added = planStatements(execution.planner, statements).map((one) => ({ moment: fixedMoment(), ...one }))
+    const temporaries = new TemporaryTables(execution.planner, this.#journal.writes)
+    const added = planStatements(temporaries, statements).map((one) => ({ moment: fixedMoment(), ...one }))
     await this.#prepareFor(execution, added)
     const { state, kinds } = this.#journal.totals
     const limited = limitTogether([...kinds, ...added], execution.sizeLimit, kinds.length).slice(kinds.length)

@@ -7,6 +7,7 @@ import {
   type BoundPlan,
   type ConnectionPast,
   checkReferences,
+  checkTemporaryName,
   type Dialect,
   deterministicStatement,
   isRead,
@@ -190,6 +191,8 @@ export class Rewriter {
         const { plan, args } = hasWrites || keepsRandom ? dialect.rewrite(statement, schema) : statement
         return Object.assign({}, statement, { plan: shown(plan), args, writtenSql })
       }
+      if (statement.temporary && 'creates' in statement.temporary)
+        checkTemporaryName(statement.temporary.creates, schema)
       const lessons = mayDraw(statement.plan) ? this.#lessonsOf(index) : undefined
       lessons?.guess(this.#failures, drawing)
       const { randomNeeds, randomGuessBytes, triggers } = lessons ?? {}

@@ -47,7 +47,11 @@ export const checkWrites = async (given: Execution, operation: WriteOperation): 
   // The failure rests on the data, like a read.
   await database.leaseForWrite('strong', deadline)
   const outcomes = tried.map((outcome, at) => shown(execution, outcome, statements[at]))
-  return transactionResult(outcomes, { limits, isApplied: false }, operation.reportsFailure === true)
+  return transactionResult(
+    ofCaller(outcomes, operation),
+    { limits, isApplied: false },
+    operation.reportsFailure === true,
+  )
 }
 
 /** Runs an operation with writes, as one entry of the Raft log. @throws DbClusterError what SQLite and rqlited answer */
@@ -58,13 +62,20 @@ export const runWrites = async (execution: Execution, operation: WriteOperation)
       return batchResult(await write(execution, BATCH), check)
     case 'transaction': {
       const outcomes = await (operation.foreignKeys === false ? migrate(execution) : write(execution, TRANSACTION))
-      return transactionResult(outcomes, check, operation.reportsFailure === true)
+      return transactionResult(ofCaller(outcomes, operation), check, operation.reportsFailure === true)
     }
     case 'dropTable':
       return dropTable(execution, operation.table)
     default:
       return onlyResult(await write(execution, SINGLE), check)
   }
+}
+
+/** Leaves out the drops of temporary tables behind the caller's statements. If one fails, that counts for the caller's last statement. */
+const ofCaller = (outcomes: readonly StatementOutcome[], operation: WriteOperation): readonly StatementOutcome[] => {
+  const count = 'statements' in operation ? operation.statements.length : outcomes.length
+  const failure = firstFailure(outcomes.slice(count))
+  return failure === undefined ? outcomes.slice(0, count) : [...outcomes.slice(0, count - 1), { error: failure.error }]
 }
 
 /** Rewrites the statements so that all replicas do the same and rows come back exactly, and sends them. */

@@ -1,6 +1,6 @@
 import { compareCanonical, howToChange } from '@dbcluster/metadata'
 import { type DatabaseRecord, DbClusterError, formatSize, splitInternalName } from '@dbcluster/protocol'
-import { isRead, type StatementPlan } from '@dbcluster/sql'
+import { isRead, type StatementPlan, type TemporaryChange } from '@dbcluster/sql'
 
 /*
  * The size limit is a query behind a write, in the same transaction and the same entry of the Raft log. It has the limit in its text,
@@ -28,6 +28,7 @@ export interface SizeLimit {
 /** A statement, and the size that the database may have after it. */
 interface Limited {
   readonly plan: StatementPlan
+  readonly temporary?: TemporaryChange | undefined
   readonly ceilingBytes?: number | undefined
 }
 
@@ -61,7 +62,7 @@ export const limitEach = <T extends Limited>(statements: readonly T[], limit: Si
   limit === undefined ? statements : statements.map((one) => withCeiling(one, ceilingOf([one], limit)))
 
 /**
- * Gives a transaction one check, after its last write.
+ * Gives a transaction one check, after its last write. Temporary tables are gone by then, so each write from the first of them on has one.
  * @param eachFrom the writes from this index on are checked too, so that the failure is that of the right statement
  */
 export const limitTogether = <T extends Limited>(
@@ -71,7 +72,8 @@ export const limitTogether = <T extends Limited>(
 ): readonly T[] => {
   if (limit === undefined) return statements
   const ceilingBytes = ceilingOf(statements, limit)
-  const from = Math.min(eachFrom, statements.findLastIndex(mayGrow))
+  const temporaryAt = statements.findIndex(({ temporary }) => temporary !== undefined)
+  const from = Math.min(eachFrom, temporaryAt < 0 ? statements.findLastIndex(mayGrow) : temporaryAt)
   return statements.map((one, at) => (at >= from && mayGrow(one) ? withCeiling(one, ceilingBytes) : one))
 }
 
