@@ -67,6 +67,16 @@ describe('values come as SQLite holds them', () => {
     expect(results[1]).toEqual({ rowsAffected: 0, lastInsertId: 0, columns: ['flag', 'at', 'day', 'any'], rows: [ODD] })
   })
 
+  test.each(['SELECT 2', 'DELETE FROM child'])('beside a syntax error in a batch with %s', async (sql) => {
+    const { results } = await batch(sql, 'DELETE FROM t WHERE', 'SELECT a, FROM t', 'SELECT 3')
+    expect(results).toMatchObject([
+      { rowsAffected: 0 },
+      { error: { code: 'SQL_ERROR', message: 'incomplete input' } },
+      { error: { code: 'SQL_ERROR', message: 'near "FROM": syntax error' } },
+      { rows: [[3]] },
+    ])
+  })
+
   test('a transaction reads a table that it has just made', async () => {
     const { results } = await transaction(
       'CREATE TABLE young (b BOOLEAN, n)',

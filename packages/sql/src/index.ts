@@ -1,3 +1,5 @@
+export { alterColumn, altersColumn } from './alter-column/alter-column.js'
+export { explainAlteration, otherDefinitionsIn } from './alter-column/failures.js'
 export {
   APPLICATION_ID_TABLE,
   applicationIdWrites,
@@ -101,6 +103,7 @@ export {
   startOfStatement,
 } from './split.js'
 export { refusingSqliteFaults } from './sqlite-faults.js'
+export { isSyntaxError } from './syntax/parse.js'
 export { dropTableStatement, TABLE_NAME_MAX_CHARS } from './tables.js'
 export { checkTemporaryName } from './temporary/stored-names.js'
 export {

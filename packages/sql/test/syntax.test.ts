@@ -49,6 +49,15 @@ describe('the tree', () => {
   ])('of %s', (sql, expected) => expect(drawn(sql)).toBe(expected))
 })
 
+const failureOf = (work: () => unknown): Error => {
+  try {
+    work()
+  } catch (error) {
+    return error as Error
+  }
+  throw new Error('it did not fail')
+}
+
 describe('a syntax error', () => {
   const sqlite = openReader()
 
@@ -60,17 +69,10 @@ describe('a syntax error', () => {
     'CREATE TABLE t (a DEFAULT 1 + 1)',
     'SELECT percentile(0.5) WITHIN GROUP (ORDER BY 1)',
   ])("has SQLite's words and a place: %s", (sql) => {
-    const message = (work: () => unknown): string => {
-      try {
-        return String(work())
-      } catch (error) {
-        return (error as Error).message
-      }
-    }
-    const [, words, place] = /^(.*) \(at character (\d+)\)$/.exec(message(() => planStatement(sql))) ?? []
-    expect(words).toBe(message(() => sqlite(sql)))
-    const [, near = ''] = /"(.+)"/.exec(words ?? '') ?? []
-    expect(sql.slice(Number(place) - 1, near === '' ? undefined : Number(place) - 1 + near.length)).toBe(near)
+    const { message } = failureOf(() => sqlite(sql))
+    const near = /"(.+)"/.exec(message)?.[1]
+    const offset = near === undefined ? sql.length : sql.lastIndexOf(near)
+    expect(failureOf(() => planStatement(sql))).toMatchObject({ code: 'SQL_ERROR', message, details: { offset } })
   })
 
   test.each([

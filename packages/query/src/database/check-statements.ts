@@ -13,6 +13,7 @@ import {
   type DeterminismContext,
   dropTableStatement,
   isRead,
+  isSyntaxError,
   planCreateTable,
   requireRead,
   type SqlPlanner,
@@ -42,13 +43,15 @@ export interface CheckedStatement {
   readonly check?: string | undefined
   /** Statements that follow it in the same transaction, to store triggers or indexes again. */
   readonly after?: readonly string[] | undefined
+  /** What an empty copy of the schema runs in the place of a definition that SQLite does not have. */
+  readonly onCopy?: readonly string[] | undefined
   /** Its transaction fails if the database is larger than this after it. */
   readonly ceilingBytes?: number | undefined
   /** A read before its rewrite. Its columns get their names and types from this. @default the text of the plan */
   readonly writtenSql?: string
   /** A write before its rewrite, for the history. @default this statement */
   readonly given?: Pick<CheckedStatement, 'plan' | 'args'>
-  /** Why rqlited cannot run this statement of a batch, or a view this read. The others run without it. */
+  /** Why this statement of a batch cannot run, or a view cannot run this read. The others run without it. */
   readonly refusal?: DbClusterError
   /** The size of the random values for its rows. It fails if it has more rows than values. */
   readonly drawnBytes?: number
@@ -97,7 +100,7 @@ const statementsOf = ({ planner, limits }: Checks, operation: DataOperation): re
       return [planned(alone(planner), operation.statement as Statement)]
     case 'batch':
       checkStatementCount(operation.statements.length, limits.statementsMax)
-      return planStatements(alone(planner), operation.statements as readonly Statement[])
+      return (operation.statements as readonly Statement[]).map((one, index) => plannedInBatch(planner, one, index))
     case 'transaction': {
       checkStatementCount(operation.statements.length, limits.statementsMax)
       const temporaries = new TemporaryTables(planner)
@@ -144,6 +147,16 @@ const alone = (planner: SqlPlanner): Planning => ({ plan: (sql) => ({ plan: plan
 /** The statements of a batch or transaction. @throws DbClusterError with `statementIndex` */
 export const planStatements = (planner: Planning, statements: readonly Statement[]): readonly CheckedStatement[] =>
   statements.map((statement, index) => plannedAt(planner, statement, index))
+
+/** A syntax error fails only its own statement of a batch, as SQLite's other errors do. A read takes its place. */
+const plannedInBatch = (planner: SqlPlanner, statement: Statement, index: number): CheckedStatement => {
+  try {
+    return plannedAt(alone(planner), statement, index)
+  } catch (error) {
+    if (!isSyntaxError(error)) throw error
+    return { plan: planner.plan('SELECT 1'), refusal: error }
+  }
+}
 
 const plannedAt = (planner: Planning, statement: Statement, index: number): CheckedStatement =>
   atStatement(index, () => {

@@ -64,6 +64,7 @@ type TableKind =
   | 'action'
   | 'autoincrement'
   | 'check'
+  | 'collation'
   | 'columnDefinition'
   | 'default'
   | 'direction'

@@ -1,6 +1,5 @@
-import { type DbClusterError, isDbClusterError } from '@dbcluster/protocol'
+import { DbClusterError, isDbClusterError } from '@dbcluster/protocol'
 import { significantTokens } from '../lexer.js'
-import { refusal, syntaxError } from '../refusals.js'
 import type { Token } from '../token.js'
 import { adopt, KEYWORDS, mayBeName, runGrammar, type Terminal } from './grammar.js'
 import type { Node } from './node.js'
@@ -76,16 +75,29 @@ const splitOffTail = (terminals: Terminal[]): boolean => {
 
 const added = (symbol: string, from: number): Terminal => ({ symbol, from, count: 0 })
 
-/** The words are SQLite's. */
+/** Longest token that an error shows. */
+const SHOWN_CHARS = 200
+
+/** The message is exactly SQLite's, because applications compare it. */
 const unexpected = (source: Source, at: number): DbClusterError => {
   const token = source.tokens[at]
-  if (token === undefined) {
-    const hint = 'the statement ends too early: is a parenthesis left open, or the END of a trigger or CASE missing?'
-    return refusal('SQL_ERROR', 'incomplete input', hint, source.tokens.at(-1)?.end ?? 0)
-  }
-  const keyword = source.keyword(at)
-  return syntaxError(source.text(at), token.start, hintFor(keyword))
+  const offset = token?.start ?? source.tokens.at(-1)?.end ?? 0
+  const message =
+    token === undefined
+      ? 'incomplete input'
+      : `near "${source
+          .text(at)
+          .slice(0, SHOWN_CHARS)
+          .replace(/[\ud800-\udbff]$/, '')}": syntax error`
+  const hint = token === undefined ? ENDS_EARLY : hintFor(source.keyword(at))
+  return new DbClusterError('SQL_ERROR', message, { hint, details: { offset } })
 }
+
+const ENDS_EARLY = 'the statement ends too early: is a parenthesis left open, or the END of a trigger or CASE missing?'
+
+/** Whether {@link parse} has found a syntax error. */
+export const isSyntaxError = (error: unknown): error is DbClusterError =>
+  isDbClusterError(error) && error.code === 'SQL_ERROR' && /: syntax error$|^incomplete input$/.test(error.message)
 
 const hintFor = (keyword: string): string => {
   if (keyword === 'DO')

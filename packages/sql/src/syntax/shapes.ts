@@ -82,6 +82,7 @@ const PATTERNS: Readonly<Record<string, readonly Pattern[]>> = {
     [/^NOT NULL .*/, 'notNull'],
     [/^PRIMARY .*/, 'primaryKey'],
     [/^UNIQUE .*/, 'unique'],
+    [/^COLLATE .*/, 'collation'],
     [/.* generated$/, 'generated'],
     CHECK,
     REFERENCES,

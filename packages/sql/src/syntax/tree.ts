@@ -40,6 +40,7 @@ export class Tree extends Source {
       case 'commonTable':
         return this.unquoted(node.from)
       case 'alias':
+      case 'collation':
       case 'column':
       case 'name':
       case 'now':

@@ -189,7 +189,8 @@ describe('the comparison with SQLite finds planted bugs', () => {
   }
   const random = createRandom(1)
   const generated = Array.from({ length: 3_000 }, () => generateStatement(random).sql)
-  const texts = [...statements, ...fc.sample(mutation, { numRuns: 2_000, seed: 1 }), ...generated]
+  const behindBackslash = "SELECT '\\'; DELETE FROM t --'"
+  const texts = [...statements, behindBackslash, ...fc.sample(mutation, { numRuns: 2_000, seed: 1 }), ...generated]
 
   test.each(Object.keys(BUGS))('%s', (bug) => {
     const found = texts.find((sql) => unsafeDisagreement(judge, sql, BUGS[bug]) !== undefined)

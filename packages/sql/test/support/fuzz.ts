@@ -1,9 +1,10 @@
-import type { SqlValue } from '@dbcluster/protocol'
+import { isDbClusterError, type SqlValue } from '@dbcluster/protocol'
 import {
   bind,
   connectionCalls,
   createSqlPlanner,
   isRead,
+  isSyntaxError,
   type KnownSchema,
   knownSchemaOf,
   makeDeterministic,
@@ -150,8 +151,7 @@ const unlessRefused = <T>(work: () => T): T | undefined => {
   try {
     return work()
   } catch (error) {
-    const { code, message = '' } = error as { readonly code?: unknown; readonly message?: string }
-    if (typeof code === 'string' && !/(?:syntax error|incomplete input) \(at /.test(message)) return undefined
+    if (isDbClusterError(error) && !isSyntaxError(error)) return undefined
     throw error
   }
 }

@@ -117,6 +117,7 @@ type Bound = ReadStatement | { readonly error: DbClusterError }
 const isAccepted = (bound: Bound | undefined): bound is ReadStatement => bound !== undefined && !('error' in bound)
 
 const boundOrRefused = (given: CheckedStatement, withObjects: boolean, schema: KnownSchema | undefined): Bound => {
+  if (given.refusal !== undefined) return { error: given.refusal }
   try {
     const checked = withVectorSearch(given, schema, true)
     const bound = readStatement(checked.plan, checked.args, checked)
