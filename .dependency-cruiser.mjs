@@ -70,7 +70,7 @@ const layerRules = ([name, { imports, types = [] }]) => {
   ]
 }
 
-const PORTABLE_BASE = '^packages/base/src/(portable|backoff|lru-map|mutex|suggest)[.]ts$'
+const PORTABLE_BASE = '^packages/base/src/(portable|backoff|lru-map|mutex|suggest|vector)[.]ts$'
 
 /** Packages that run in browsers or in the simulation: nothing of Node.js in them. */
 const noNode = (name, from) =>
