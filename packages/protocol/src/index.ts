@@ -124,6 +124,7 @@ export {
   STANDING_LEASE_PROTOCOL,
 } from './leases.js'
 export {
+  ALTER_COLUMN_LEVEL,
   announceVersion,
   BINDING_LEVEL,
   ELECTIONS_LEVEL,

@@ -58,6 +58,7 @@ describe('every construct that differs by time or replica', () => {
       { sql: 'SELECT changes() = 1', assert: true },
       { sql: "SELECT datetime('now') >= '2020'", assert: true },
       'ALTER TABLE made ADD COLUMN extra',
+      'ALTER TABLE made ALTER COLUMN extra TO extra TEXT DEFAULT (random())',
       'INSERT INTO made(extra) VALUES (CURRENT_TIMESTAMP)',
       "CREATE TABLE copied AS SELECT datetime('now', 'subsec') AS at, m.* FROM made AS m",
     )
@@ -67,6 +68,8 @@ describe('every construct that differs by time or replica', () => {
       "CREATE TRIGGER touch AFTER UPDATE OF v ON young BEGIN UPDATE young SET at = datetime('now', 'subsec') WHERE id = NEW.id; END",
     )
     await execute('UPDATE young SET v = v WHERE id < 5')
+    await execute('ALTER TABLE young ALTER COLUMN at TO at TEXT NOT NULL DEFAULT (julianday())')
+    await execute('INSERT INTO young(v) VALUES (0)')
     await execute('INSERT INTO every(m) SELECT at FROM young')
     await execute('UPDATE every SET i = hex(randomblob(4)) || random() WHERE random() > 0')
     await execute("CREATE VIEW aged AS SELECT julianday('now') - julianday(at) AS days FROM young ORDER BY id")
@@ -75,7 +78,7 @@ describe('every construct that differs by time or replica', () => {
     const before = await replicas.dumps()
     expect(new Set(before.map(hash)).size).toBe(1)
     expect(before[0]).toMatch(/every/)
-    expect(await rows('SELECT count(*) FROM young')).toEqual([[11]])
+    expect(await rows('SELECT count(*) FROM young')).toEqual([[12]])
     expect(await rows('SELECT (SELECT parent FROM made) = (SELECT max(id) FROM young WHERE v IS NULL)')).toEqual([[1]])
 
     await replicas.later() // every clock that shows seconds has moved on

@@ -1,5 +1,6 @@
 import { DbClusterError, type InteractResult, type RowsResult, type WriteResult } from '@dbcluster/protocol'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
+import { testAlterColumn } from './suites/alter-column.js'
 import { startReplica, type TestReplica } from './support/rqlited.js'
 import { createWorld, readerWithViews, recordOf, type World } from './support/world.js'
 
@@ -180,3 +181,11 @@ test('changes() in a transaction without foreign keys counts the rows of the wri
   )
   expect((await read('SELECT n FROM counted')).flat()).toEqual([0, 7, 8, 2])
 })
+
+describe('ALTER COLUMN', () =>
+  testAlterColumn(
+    () => world,
+    (value) => {
+      hasViews = value
+    },
+  ))

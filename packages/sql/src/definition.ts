@@ -65,10 +65,9 @@ export const isFromQuery = ({ root }: Tree): boolean =>
 const checkAlteration = (tree: Tree): void => {
   const { action, at, to } = alterationOf(tree)
   if (action === 'renameTable') checkOwnName(tree, to)
-  if (tree.keyword(at) !== 'ALTER') return
-  const hint =
-    "it is an extension of libSQL. Make the table anew instead: drizzle-kit writes such a migration with dialect: 'sqlite' in drizzle.config.ts"
-  throw refusal('SQL_ERROR', 'ALTER COLUMN is unknown to SQLite', hint, tree.tokens[at]?.start)
+  if (tree.keyword(at) !== 'ALTER' || action === 'redefineColumn') return
+  const hint = 'write the whole column again: ALTER TABLE t ALTER COLUMN c TO c TEXT NOT NULL'
+  throw refusal('SQL_ERROR', 'this form of ALTER COLUMN is not supported', hint, tree.tokens[at]?.start)
 }
 
 /** Modules whose tables live inside the database and read nothing else. */

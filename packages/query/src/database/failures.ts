@@ -2,6 +2,7 @@ import type { Deadline } from '@dbcluster/base'
 import { DbClusterError, isDbClusterError, toDbClusterError } from '@dbcluster/protocol'
 import { outcomeOf } from '@dbcluster/rqlite'
 import {
+  explainAlteration,
   explainDialect,
   lostRowsIn,
   type Marker,
@@ -100,7 +101,7 @@ export const explainMarker = (error: DbClusterError, plan?: StatementPlan): DbCl
   const lost = lostRowsIn(error.message)
   if (lost !== undefined) return losesRows(lost, error)
   const marker = markerIn(error.message)
-  if (marker === undefined) return explainDialect(error, plan)
+  if (marker === undefined) return explainAlteration(error) ?? explainDialect(error, plan)
   const { message, hint } = EXPLANATIONS[marker]
   return new DbClusterError('NONDETERMINISTIC_SQL', message, {
     hint,

@@ -1,6 +1,7 @@
 import { authorize } from '@dbcluster/auth'
 import { settingsOf } from '@dbcluster/metadata'
 import {
+  ALTER_COLUMN_LEVEL,
   type DatabaseRecord,
   type DataOperation,
   DbClusterError,
@@ -11,7 +12,7 @@ import {
   type ResultMeta,
   toDbClusterError,
 } from '@dbcluster/protocol'
-import { checkInTransaction, isRead, plannerWithoutForeignKeys, transactionControl } from '@dbcluster/sql'
+import { altersColumn, checkInTransaction, isRead, plannerWithoutForeignKeys, transactionControl } from '@dbcluster/sql'
 import { ensureDatabase, notFound, notKnownYet } from '../admin/create-database.js'
 import { type CheckedOperation, checkStatements } from '../database/check-statements.js'
 import { atStatement } from '../database/failures.js'
@@ -45,6 +46,8 @@ export const handleData = async (node: QueryNode, context: RequestContext, given
     throw error
   }
   const { onlyReads, readOnly } = checked
+  if (hops === 0 && checked.statements.some(({ plan }) => altersColumn(plan)))
+    node.coordinator.requireLevel?.(ALTER_COLUMN_LEVEL, 'ALTER COLUMN')
   if (!onlyReads) authorizeWrites(checksFor(node, known), context, { operation, record: known })
   const record = known ?? (await create(node, context, operation))
   // The node that has created the database has chosen its foreign keys.

@@ -1,3 +1,4 @@
+import { asStored, withAddedColumn } from '../alter-column/table-text.js'
 import { asciiLower, quoteIdentifier, quoteString } from '../identifier.js'
 import { type PlanLimits, planStatement, type StatementPlan } from '../plan.js'
 import { applyEdits } from '../syntax/edits.js'
@@ -20,6 +21,12 @@ export interface Redefinition {
   readonly after: readonly string[]
 }
 
+interface RedefineOptions {
+  readonly triggers?: readonly SchemaRow[] | undefined
+  readonly limits?: PlanLimits | undefined
+  readonly expected?: KnownSchema
+}
+
 /** The schema after a definition, for the statements behind it in the same request. */
 export const afterDefinition = (schema: KnownSchema, plan: StatementPlan): KnownSchema =>
   plan.kind !== 'ddl' || plan.target === undefined
@@ -29,14 +36,14 @@ export const afterDefinition = (schema: KnownSchema, plan: StatementPlan): Known
 /**
  * As {@link afterDefinition}, and keeps triggers in step with the tables that they write.
  * @param triggers all triggers after the definition, if an earlier attempt has found others than expected
+ * @param expected the schema after the definition, if the caller has computed it
  * @throws DbClusterError `NONDETERMINISTIC_SQL` if a trigger could no longer fire
  */
 export const redefine = (
   before: KnownSchema,
   plan: StatementPlan,
-  { triggers, limits }: { readonly triggers?: readonly SchemaRow[] | undefined; readonly limits?: PlanLimits } = {},
+  { triggers, limits, expected = afterDefinition(before, plan) }: RedefineOptions = {},
 ): Redefinition => {
-  const expected = afterDefinition(before, plan)
   const changed = changedTable(plan)
   if (changed === undefined) return { schema: expected, after: [] }
   const others = (expected.definitions ?? []).filter((one) => !isTrigger(one))
@@ -108,7 +115,7 @@ const definitionsAfter = (known: readonly SchemaRow[], plan: StatementPlan): rea
   const { verb, target: name = '', sql } = plan
   const type = verb.split(' ').at(-1)?.toLowerCase() ?? ''
   const isIt = (one: SchemaRow): boolean => one.type === type && asciiLower(one.name) === asciiLower(name)
-  if (verb === 'ALTER TABLE') return afterRename(known, asciiLower(name), parse(sql))
+  if (verb === 'ALTER TABLE') return afterAlter(known, asciiLower(name), parse(sql))
   const isOnIt = (one: SchemaRow): boolean =>
     ['table', 'view'].includes(type) && asciiLower(one.table) === asciiLower(name)
   if (verb.startsWith('DROP')) return known.filter((one) => !isIt(one) && !isOnIt(one))
@@ -122,9 +129,12 @@ const definitionsAfter = (known: readonly SchemaRow[], plan: StatementPlan): rea
   return [...known, { type, name, table, sql: `${verb} ${tree.slice({ from, end: tree.root.end })}` }]
 }
 
-/** Renames every token with the old name. SQLite knows which of them are meant, so this is only what is to be expected. */
-const afterRename = (known: readonly SchemaRow[], table: string, alter: Tree): readonly SchemaRow[] => {
-  const { column, to } = alterationOf(alter)
+/** A RENAME changes every token with the old name. SQLite knows which of them are meant, so this is only what is to be expected. */
+const afterAlter = (known: readonly SchemaRow[], table: string, alter: Tree): readonly SchemaRow[] => {
+  const { action, column, to } = alterationOf(alter)
+  const isAddedTo = (one: SchemaRow): boolean => one.type === 'table' && asciiLower(one.name) === table
+  if (action === 'addColumn')
+    return known.map((one) => (isAddedTo(one) ? { ...one, sql: withAddedColumn(asStored(one.sql), alter) } : one))
   if (to === undefined) return known
   const isTable = column === undefined
   const old = isTable ? table : alter.nameOf(column)

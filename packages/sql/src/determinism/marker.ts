@@ -58,7 +58,8 @@ export const otherTriggersIn = (message: string): readonly SchemaRow[] | undefin
   })
 }
 
-const textOf = (hex: string): string =>
+/** The text that SQLite's `hex()` gave these digits for. */
+export const textOf = (hex: string): string =>
   new TextDecoder().decode(Uint8Array.from(hex.match(/../g) ?? [], (byte) => Number.parseInt(byte, 16)))
 
 /** A stored default up to its original, as `dflt_value` shows it. */

@@ -304,7 +304,7 @@ export const CORPUS: Readonly<Record<Expected, readonly string[]>> = {
     'DROP TABLE t, users',
     'DROP DATABASE x',
     'ALTER t RENAME TO u',
-    'ALTER TABLE t ALTER COLUMN "a" TO "a" text NOT NULL',
+    'ALTER TABLE t ALTER COLUMN a SET NOT NULL',
     'PRAGMA',
     'PRAGMA table_info(users) SELECT 1',
     'PRAGMA table_info users',

@@ -86,11 +86,12 @@ const LARGE_COLUMNS = `SELECT name FROM (SELECT name, hidden, lower(dflt_value) 
  */
 export const describe = async (
   source: SchemaSource,
-  plans: readonly StatementPlan[],
+  plans: readonly (StatementPlan & Pick<CheckedStatement, 'onCopy'>)[],
 ): Promise<readonly Description[]> => {
   const compiled = (sql: string): ReadStatement => ({ sql, params: [], describesOnly: true })
   const outcomes = await source(
     plans.flatMap((plan) => {
+      if (plan.onCopy?.length) return plan.onCopy.map((sql) => ({ sql, params: [] }))
       if (isDefinition(plan)) return [asDefinition(plan)]
       const own = compiled(describedSql(plan))
       if (!plan.isInsert) return [own]
@@ -99,9 +100,9 @@ export const describe = async (
     }),
   )
   let next = 0
-  return plans.map(({ isInsert, insertsEachRow }): Description => {
+  return plans.map(({ isInsert, insertsEachRow, onCopy }): Description => {
     const [outcome, key, large] = outcomes.slice(next, next + (isInsert ? 3 : 1)) as [RowsOutcome, ...RowsOutcome[]]
-    next += isInsert ? 3 : 1
+    next += isInsert ? 3 : onCopy?.length || 1
     if ('error' in outcome) return outcome
     const { columns, types = [] } = outcome
     if (key === undefined || large === undefined) return { columns, types }

@@ -1,4 +1,4 @@
-import { isRead, type KnownSchema, type StatementPlan, significantTokens } from '@dbcluster/sql'
+import { altersColumn, isRead, type KnownSchema, type StatementPlan, significantTokens } from '@dbcluster/sql'
 import type { Execution } from '../execution.js'
 import { knownSchema } from '../writes/known-schema.js'
 import { type Cost, HAS_QUERY, ShapeCosts } from './shape-costs.js'
@@ -34,8 +34,7 @@ export const needsTrial = async (execution: Execution): Promise<boolean> => {
   if (statements.some(({ plan, assert }) => plan.kind === 'read' && !plan.explain && assert !== true)) return true
   const plans = statements.map(({ plan }) => plan)
   const changedAt = plans.findIndex(({ kind, sql }) => kind === 'ddl' && ADDS_COST.test(sql))
-  if (changedAt >= 0 && plans.slice(changedAt + 1).some(({ kind, verb }) => kind !== 'ddl' || verb === 'DROP TABLE'))
-    return true
+  if (changedAt >= 0 && plans.slice(changedAt + 1).some(touchesRows)) return true
   const effects = effectsOf(await knownSchema(execution))
   const costs = plans.map((plan) => plainCost(plan, effects, foreignKeys))
   if (isCheap(costs)) return false
@@ -49,6 +48,9 @@ export const needsTrial = async (execution: Execution): Promise<boolean> => {
   return grows || !isCheap(found)
 }
 
+const touchesRows = (plan: StatementPlan): boolean =>
+  plan.kind !== 'ddl' || plan.verb === 'DROP TABLE' || altersColumn(plan)
+
 const isCheap = (costs: readonly Cost[]): boolean =>
   !costs.includes('unbounded') && costs.filter((cost) => cost === 'pass').length <= PASSES_MAX
 
@@ -60,7 +62,7 @@ const plainCost = (plan: StatementPlan, effects: Effects, foreignKeys: boolean):
   const isParent = foreignKeys && effects.parents.has(table)
   if (kind === 'ddl') {
     const runsQuery = verb === 'CREATE TABLE' && /\bselect\b/i.test(sql)
-    return runsQuery || (verb === 'DROP TABLE' && isParent) ? 'unbounded' : 'lookups'
+    return runsQuery || (isParent && (verb === 'DROP TABLE' || altersColumn(plan))) ? 'unbounded' : 'lookups'
   }
   if (effects.withTriggers.has(table) || HAS_QUERY.test(sql)) return 'unbounded'
   if (isParent && (!isInsert || effects.insertsSearch || /\b(?:replace|update)\b/i.test(sql))) return 'unbounded'

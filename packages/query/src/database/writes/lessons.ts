@@ -1,5 +1,5 @@
 import type { DbClusterError } from '@dbcluster/protocol'
-import { otherTriggersIn, type SchemaRow, shortageIn } from '@dbcluster/sql'
+import { otherDefinitionsIn, otherTriggersIn, type SchemaRow, shortageIn } from '@dbcluster/sql'
 
 /** Random bytes for the rows of a statement at first. Few, since most statements change few rows. */
 const FIRST_BYTES = 1024
@@ -8,7 +8,7 @@ const GUESS_MAX_BYTES = 2 * 1024 * 1024
 
 /**
  * What failed attempts have shown about a statement. The node cannot know how many rows need random values, or how SQLite has
- * changed a trigger in an earlier statement. A wrong guess fails on all replicas alike, and its error says what is right.
+ * changed a trigger or table in an earlier statement. A wrong guess fails on all replicas alike, and its error says what is right.
  */
 export class Lessons {
   /** Rows that need random values, by numbering. */
@@ -16,12 +16,19 @@ export class Lessons {
   /** Random bytes for the other numberings. It never falls, so that a statement which has run once runs again. */
   randomGuessBytes = 0
   triggers: readonly SchemaRow[] | undefined
+  /** The table whose column it alters, with its indexes and triggers. */
+  definitions: readonly SchemaRow[] | undefined
 
   /** @returns whether the error shows something new */
   learn({ message }: DbClusterError): boolean {
     const shortage = shortageIn(message)
     if (shortage !== undefined && shortage.rows > (this.randomNeeds.get(shortage.numbering) ?? 0)) {
       this.randomNeeds.set(shortage.numbering, shortage.rows)
+      return true
+    }
+    const definitions = otherDefinitionsIn(message)
+    if (definitions !== undefined && JSON.stringify(definitions) !== JSON.stringify(this.definitions)) {
+      this.definitions = definitions
       return true
     }
     const triggers = otherTriggersIn(message)

@@ -17,6 +17,7 @@ import {
 } from '../reads/describe.js'
 import { read } from '../reads/read.js'
 import { readForWrite } from '../reads/read-for-write.js'
+import { isKnownToFail } from './exact-rows.js'
 
 /** Descriptions that are kept for one database, and about the characters of their texts and names. */
 const KEPT_MAX = 500
@@ -53,23 +54,25 @@ export const keptWithSchema = async <T>(execution: Execution, key: string, load:
 
 /**
  * The columns that the statements of a request will have in rqlited, each after the definitions before it.
+ * @param rewritten the same statements as they are sent
  * @param from statements before this index need none
- * @param fails whether the definition at an index is known to fail
  * @returns by index. A definition has an entry if later columns depend on it
  * @throws DbClusterError `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`
  */
 export const resultColumns = async (
   execution: Execution,
+  rewritten: readonly CheckedStatement[],
   from = 0,
-  fails?: (at: number) => boolean,
 ): Promise<readonly (Description | undefined)[]> => {
   const { statements, deadline } = execution
   const isWanted = (statement: CheckedStatement, at: number): boolean => at >= from && needsColumns(statement)
   const last = statements.findLastIndex(isWanted)
   if (last < 0) return []
-  const needed = statements
-    .slice(0, last + 1)
-    .map((one, at) => (isWanted(one, at) || (isDefinition(one.plan) && fails?.(at) !== true) ? one.plan : undefined))
+  const needed = statements.slice(0, last + 1).map((one, at) => {
+    if (isWanted(one, at)) return one.plan
+    const sent = rewritten[at] ?? one
+    return isDefinition(one.plan) && !isKnownToFail(sent) ? { ...one.plan, onCopy: sent.onCopy } : undefined
+  })
   try {
     if (!needed.some((plan) => plan !== undefined && isDefinition(plan))) return await fromCache(execution, needed)
     const found = await describe(

@@ -3,6 +3,8 @@ import { DbClusterError, isDbClusterError, LIMITS } from '@dbcluster/protocol'
 import {
   APPLICATION_ID_TABLE,
   afterDefinition,
+  alterColumn,
+  altersColumn,
   applicationIdWrites,
   type BoundPlan,
   type ConnectionPast,
@@ -195,7 +197,7 @@ export class Rewriter {
         checkTemporaryName(statement.temporary.creates, schema)
       const lessons = mayDraw(statement.plan) ? this.#lessonsOf(index) : undefined
       lessons?.guess(this.#failures, drawing)
-      const { randomNeeds, randomGuessBytes, triggers } = lessons ?? {}
+      const { randomNeeds, randomGuessBytes, triggers, definitions } = lessons ?? {}
       const moment = statement.moment?.() ?? { nowMs: Date.now(), randomBytes }
       const context = { schema, past, limits, level, keepsRandom, randomNeeds, randomGuessBytes, ...moment }
       const fix = ({ plan, args }: BoundPlan) => deterministicStatement(plan, args, context)
@@ -207,7 +209,12 @@ export class Rewriter {
       const setsRowid = surelyInserts(plan, schema)
       const creates = plan.kind === 'ddl' && plan.verb.startsWith('CREATE')
       const check = creates ? database.seal.guard : foreignKeys ? checkReferences(plan, schema) : undefined
-      const redefined = plan.kind === 'ddl' ? redefine(schema, plan, { triggers, limits }) : undefined
+      const altered = altersColumn(plan)
+        ? alterColumn(plan, { schema, dialect, limits, definitions, triggers })
+        : undefined
+      // Its statements set changes().
+      if (altered !== undefined) past = { ...past, changes: false }
+      const redefined = altered ?? (plan.kind === 'ddl' ? redefine(schema, plan, { triggers, limits }) : undefined)
       const renewed = plan.verb === 'REINDEX' ? dialect.afterReindex(plan, schema) : undefined
       const isReliedOn =
         (index < lastInsert && movesDefaults(plan, schema, redefined?.schema)) ||
@@ -217,7 +224,8 @@ export class Rewriter {
       const after = renewed?.map(({ sql }) => sql) ?? redefined?.after
       const { args, randomBytes: drawnBytes } = made
       return Object.assign({}, statement, {
-        plan,
+        plan: altered?.plan ?? plan,
+        onCopy: altered?.onCopy,
         args,
         setsRowid,
         check,

@@ -1,6 +1,5 @@
 import { type DataOperation, DbClusterError, type WriteResult } from '@dbcluster/protocol'
 import { returnsOwnRows } from '@dbcluster/sql'
-import type { CheckedStatement } from '../check-statements.js'
 import type { Execution } from '../execution.js'
 import { type Description, needsColumns } from '../reads/describe.js'
 import { batchResult, firstFailure, onlyResult, type StatementOutcome, transactionResult } from '../results.js'
@@ -9,7 +8,7 @@ import { tryWrites } from '../trials/try-writes.js'
 import { deterministically, shown } from './deterministic-writes.js'
 import { isForOtherSchema } from './did-not-compile.js'
 import { schemaToKeep, withExactCodes } from './exact-codes.js'
-import { afterFailedDefinition, isKnownToFail, withExactRows } from './exact-rows.js'
+import { afterFailedDefinition, withExactRows } from './exact-rows.js'
 import { knownSchema } from './known-schema.js'
 import { resultColumns } from './result-columns.js'
 import { Rewriter, type WriteOptions } from './rewriter.js'
@@ -83,9 +82,7 @@ const write = async (execution: Execution, options: WriteOptions): Promise<reado
   const before = options === BATCH ? await schemaToKeep(execution) : undefined
   const outcomes = await withStableColumns(execution, () =>
     deterministically(rewriterOf(execution, options), async (statements) => {
-      const descriptions = statements.some(needsColumns)
-        ? await resultColumns(execution, 0, (at) => isKnownToFail(statements[at] as CheckedStatement))
-        : []
+      const descriptions = statements.some(needsColumns) ? await resultColumns(execution, statements) : []
       const planned = withExactRows(statements, descriptions)
       const [only] = planned
       if (options === SINGLE && only !== undefined && fitsGroup(execution, descriptions[0]))

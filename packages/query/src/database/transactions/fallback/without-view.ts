@@ -30,7 +30,7 @@ export const runWithoutView = async (
   const all = [...earlier, ...statements]
   if (all.every(({ plan }) => isRead(plan))) return { isOver: false, ...(await readFenced(execution, all, fence)) }
   const asGiven = { ...execution, statements: all.map((one) => one.given ?? one) }
-  const planned = withExactRows(all, await resultColumns(asGiven, earlier.length))
+  const planned = withExactRows(all, await resultColumns(asGiven, all, earlier.length))
   const ran = await runFenced(execution, planned, { version: fence.version, commits: false })
   const outcomes = await withExactCodes(asGiven, ran.outcomes, true)
   const failure = firstFailure(outcomes)
