@@ -215,7 +215,7 @@ describe('what cannot be made the same everywhere is refused', () => {
     })
     expect(
       await rows("SELECT count(*) FROM every WHERE random() IS NOT NULL AND d <= datetime('now', 'subsec')"),
-    ).toEqual([[14]])
+    ).toEqual([[15]])
     const { results } = await transaction(
       'DELETE FROM young WHERE 0',
       "SELECT datetime('now'), CURRENT_DATE d, random()",

@@ -172,6 +172,12 @@ export const testAlterColumn = (world: () => World, setViews: (hasViews: boolean
     })
   })
 
+  test('a request cannot repeat a long definition without end', async () => {
+    const create = `CREATE TABLE long(a, b DEFAULT '${'x'.repeat(500_000)}')`
+    const many = migrate(create, ...Array.from({ length: 10 }, () => alter('a', 'NULL', 'long')))
+    await expect(many).rejects.toMatchObject({ code: 'SQL_TOO_LARGE' })
+  })
+
   test('it waits until all members can run it', async () => {
     const requireLevel = (level: number): void => {
       if (level > 3) throw new DbClusterError('UPGRADE_REQUIRED', 'a node is older')

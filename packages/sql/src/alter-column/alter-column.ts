@@ -14,11 +14,16 @@ import { changeOf, columnIn, obstacleTo, type TableColumn } from './column-chang
 import { checkDefinitions, type Refusal, refuseIf } from './failures.js'
 import { asStored, foreignColumnIn, replaceText, withColumn } from './table-text.js'
 
+/** Each ALTER COLUMN sends the text of its table several times. This limits them together, for one request. */
+const REQUEST_MAX_CHARS = 16 * 2 ** 20
+
 /** What {@link alterColumn} works with. */
 export interface AlterColumnContext {
   readonly schema: KnownSchema
   readonly dialect: Dialect
   readonly limits?: PlanLimits
+  /** The length of the SQL for earlier ALTER COLUMN statements of the request. @default 0 */
+  readonly usedChars?: number
   /** The table with its indexes and triggers, if an earlier attempt has found others than expected. */
   readonly definitions?: readonly SchemaRow[] | undefined
   /** As for `redefine`. */
@@ -35,6 +40,8 @@ export interface AlteredColumn {
   readonly schema: KnownSchema
   /** Statements that make the same change in an empty copy of the schema. */
   readonly onCopy: readonly string[]
+  /** For the context of the next one. */
+  readonly usedChars: number
 }
 
 /** Whether a statement is libSQL's `ALTER TABLE … ALTER COLUMN … TO`. */
@@ -44,9 +51,21 @@ export const altersColumn = ({ verb, sql, explain }: StatementPlan): boolean =>
 /**
  * Gives a column a new definition in place, so that no row of another table is touched. Unlike libSQL, it makes the rows and indexes fit.
  * @param plan with the definition in its stored form
- * @throws DbClusterError `NONDETERMINISTIC_SQL` as `redefine` does. Other refusals are statements that fail
+ * @throws DbClusterError `NONDETERMINISTIC_SQL` as `redefine` does; `SQL_TOO_LARGE`. Other refusals are statements that fail
  */
 export const alterColumn = (plan: StatementPlan, context: AlterColumnContext): AlteredColumn => {
+  const altered = statementsFor(plan, context)
+  const usedChars = [altered.plan.sql, ...altered.after].reduce((sum, sql) => sum + sql.length, context.usedChars ?? 0)
+  if (usedChars <= REQUEST_MAX_CHARS) return { ...altered, usedChars }
+  const message = `the ALTER COLUMN statements of the request need more than ${REQUEST_MAX_CHARS / 2 ** 20} MiB of SQL`
+  throw refusal(
+    'SQL_TOO_LARGE',
+    message,
+    'each one repeats the definition of its table: divide them among several requests',
+  )
+}
+
+const statementsFor = (plan: StatementPlan, context: AlterColumnContext): Omit<AlteredColumn, 'usedChars'> => {
   const { schema, limits, triggers } = context
   const name = plan.target ?? ''
   const isOwn = ({ table }: SchemaRow): boolean => sameName(table, name)

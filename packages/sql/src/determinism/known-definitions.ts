@@ -129,10 +129,14 @@ const definitionsAfter = (known: readonly SchemaRow[], plan: StatementPlan): rea
   return [...known, { type, name, table, sql: `${verb} ${tree.slice({ from, end: tree.root.end })}` }]
 }
 
+/** Each ADD COLUMN parses the text of its table. A longer text stays as it was, which costs an ALTER COLUMN one more attempt. */
+const FOLLOWED_MAX_CHARS = 8 * 1024
+
 /** A RENAME changes every token with the old name. SQLite knows which of them are meant, so this is only what is to be expected. */
 const afterAlter = (known: readonly SchemaRow[], table: string, alter: Tree): readonly SchemaRow[] => {
   const { action, column, to } = alterationOf(alter)
-  const isAddedTo = (one: SchemaRow): boolean => one.type === 'table' && asciiLower(one.name) === table
+  const isAddedTo = (one: SchemaRow): boolean =>
+    one.type === 'table' && asciiLower(one.name) === table && one.sql.length <= FOLLOWED_MAX_CHARS
   if (action === 'addColumn')
     return known.map((one) => (isAddedTo(one) ? { ...one, sql: withAddedColumn(asStored(one.sql), alter) } : one))
   if (to === undefined) return known

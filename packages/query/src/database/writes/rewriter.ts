@@ -160,6 +160,7 @@ export class Rewriter {
     let schema = first.schema ?? (statements.some(needsSchema) ? await this.#schema() : NOTHING_KNOWN)
     let hides = first.hides || schema.has(APPLICATION_ID_TABLE) || schema.has(SEAL_TABLE)
     let { past, drawn } = first
+    let usedChars = 0
     const drawing = this.#drawing ?? statements.filter(({ plan }) => mayDraw(plan)).length
     const isBatch = !transaction && !repeatable
     const lastInsert = isBatch
@@ -210,10 +211,13 @@ export class Rewriter {
       const creates = plan.kind === 'ddl' && plan.verb.startsWith('CREATE')
       const check = creates ? database.seal.guard : foreignKeys ? checkReferences(plan, schema) : undefined
       const altered = altersColumn(plan)
-        ? alterColumn(plan, { schema, dialect, limits, definitions, triggers })
+        ? alterColumn(plan, { schema, dialect, limits, definitions, triggers, usedChars })
         : undefined
-      // Its statements set changes().
-      if (altered !== undefined) past = { ...past, changes: false }
+      if (altered !== undefined) {
+        // Its statements set changes().
+        past = { ...past, changes: false }
+        usedChars = altered.usedChars
+      }
       const redefined = altered ?? (plan.kind === 'ddl' ? redefine(schema, plan, { triggers, limits }) : undefined)
       const renewed = plan.verb === 'REINDEX' ? dialect.afterReindex(plan, schema) : undefined
       const isReliedOn =
