@@ -1,6 +1,13 @@
 import type { SqlArgs } from '@dbcluster/protocol'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
-import { bind, createSqlPlanner, makeDeterministic, planStatement, returningAsQuery } from '../src/index.js'
+import {
+  afterDefinition,
+  bind,
+  createSqlPlanner,
+  makeDeterministic,
+  planStatement,
+  returningAsQuery,
+} from '../src/index.js'
 import { dropAll, runRewritten, schemaOf } from './support/replica.js'
 import { type Judge, openJudge } from './support/sqlite.js'
 import { withCode } from './support/with-code.js'
@@ -15,6 +22,7 @@ const TABLES = {
   'a rowid': 't (id INTEGER PRIMARY KEY, v)',
   'no rowid': 't (id, v, part DEFAULT 0, PRIMARY KEY (part, id)) WITHOUT ROWID',
   'columns with the names of the rowid': 't (id, v, _rowid_ DEFAULT 0, rowid DEFAULT 0)',
+  'a generated column with such a name': 't (id, v, _rowid_ AS (0))',
 }
 
 describe.each(Object.entries(TABLES))('LIMIT in a write to a table with %s', (_, table) => {
@@ -48,6 +56,28 @@ describe('a write with LIMIT', () => {
   test('is refused for a view, and ORDER BY without it', () => {
     expect(() => runRewritten(sqlite, 'DELETE FROM v LIMIT 1')).toThrow(withCode('SQL_FORBIDDEN'))
     expect(() => runRewritten(sqlite, 'DELETE FROM t ORDER BY a')).toThrow('ORDER BY without LIMIT on DELETE')
+  })
+
+  test('tells rows apart that are equal in the collation of their column, as random values do', () => {
+    sqlite.rows('CREATE TABLE w (k COLLATE NOCASE, r, PRIMARY KEY (k COLLATE BINARY)) WITHOUT ROWID')
+    sqlite.rows("INSERT INTO w (k) VALUES ('a'), ('A')")
+    runRewritten(sqlite, 'UPDATE w SET r = uuid()')
+    expect(sqlite.rows('SELECT count(DISTINCT r) FROM w')).toEqual([[2]])
+    expect(runRewritten(sqlite, 'DELETE FROM w RETURNING 1 LIMIT 1')).toHaveLength(1)
+  })
+
+  test('is refused if columns have all names of the rowid', () => {
+    sqlite.rows('CREATE TABLE k (rowid, _rowid_, oid)')
+    expect(() => runRewritten(sqlite, 'DELETE FROM k LIMIT 1')).toThrow(withCode('SQL_FORBIDDEN'))
+  })
+
+  test.each(['SELECT a, 0 AS _rowid_ FROM t', 'SELECT * FROM h'])('finds the rowid of a new table from %s', (query) => {
+    if (query.endsWith('h')) sqlite.rows('CREATE TABLE h AS SELECT a, 0 AS _rowid_ FROM t')
+    const create = planStatement(`CREATE TABLE n AS ${query}`)
+    const schema = afterDefinition(schemaOf(sqlite), create)
+    const context = { nowMs: 0, randomBytes: () => new Uint8Array(), schema }
+    sqlite.rows(`${create.sql}; ${makeDeterministic(planStatement('DELETE FROM n LIMIT 1'), [], context).sql}`)
+    expect(sqlite.rows('SELECT count(*) FROM n')).toEqual([[1]])
   })
 
   test('keeps the names of its arguments, is explained, and has the columns of its RETURNING', () => {

@@ -1,6 +1,7 @@
 import { asciiLower, quoteIdentifier, sameName } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
-import { child } from '../syntax/node.js'
+import { refusal, shown } from '../refusals.js'
+import { child, childrenOf, type Node } from '../syntax/node.js'
 import { parse, tryParse } from '../syntax/parse.js'
 import {
   alterationOf,
@@ -35,6 +36,8 @@ export interface KnownTable {
   readonly rowidNames: readonly string[]
   /** The primary key of a table without rowids, in lower case. */
   readonly key?: readonly string[] | undefined
+  /** Whether that key may tell values apart that are equal in the collation of their column. @default false */
+  readonly keyHasCollation?: boolean
   /** The declared type of each column, by its name in lower case; empty if it has none. */
   readonly types?: ReadonlyMap<string, string>
   /** Its foreign keys that change its rows when those that they refer to are deleted. */
@@ -78,14 +81,23 @@ export const viewText = (schema: KnownSchema, name: string): string | undefined 
     ? undefined
     : schema.definitions?.find((one) => one.type === 'view' && asciiLower(one.name) === name)?.sql
 
-/** The columns that identify a row of a table, as SQL with the table's alias. */
+/** The columns that identify a row of a table, as SQL with the table's alias. @throws DbClusterError as {@link rowidNameOf} does */
 export const keyOf = (
   schema: KnownSchema,
   { name, alias }: { readonly name: string; readonly alias: string },
 ): readonly string[] => {
   const table = schema.get(name)
-  const rowid = ['_rowid_', 'rowid', 'oid'].find((one) => table?.columns.includes(one) !== true) ?? 'rowid'
-  return (table?.key ?? [rowid]).map((column) => `${quoteIdentifier(alias)}.${quoteIdentifier(column)}`)
+  const collation = table?.keyHasCollation === true ? ' COLLATE BINARY ' : ''
+  const columns = table?.key ?? [rowidNameOf(schema, name)]
+  return columns.map((column) => `${quoteIdentifier(alias)}.${quoteIdentifier(column)}${collation}`)
+}
+
+/** A name of a table's rowid that no column hides. @throws DbClusterError `SQL_FORBIDDEN` if there is none */
+export const rowidNameOf = (schema: KnownSchema, name: string): string => {
+  const free = ['_rowid_', 'rowid', 'oid'].find((one) => schema.get(name)?.types?.has(one) !== true)
+  if (free !== undefined) return free
+  const message = `this statement needs the rowid of ${shown(name)}, but the columns rowid, _rowid_ and oid hide it`
+  throw refusal('SQL_FORBIDDEN', message, 'rename one of these columns')
 }
 
 /** Whether a trigger has `RAISE(IGNORE)`, which is the only form without a message. */
@@ -104,12 +116,24 @@ const VIRTUAL_TABLE: KnownTable = {
   references: [],
 }
 
-/** What the text of a CREATE TABLE tells; stored defaults are read as what they stand for. */
-export const knownTableOf = (sql: string): KnownTable => {
+/** A table whose columns come from a module or a query. They may hide the rowid if its text or one of the `sources` has such names. */
+const withUnknownColumns = (tree: Tree | undefined, sources: Iterable<KnownTable>): KnownTable => {
+  const written = tree?.tokens.map((_, at) => asciiLower(tree.unquoted(at))) ?? []
+  const others = tree?.root.kind === 'createTable' ? [...sources] : []
+  const hidden = ROWID_NAMES.filter((name) => written.includes(name) || others.some(({ types }) => types?.has(name)))
+  if (!hidden.includes('_rowid_')) return VIRTUAL_TABLE
+  return { ...VIRTUAL_TABLE, types: new Map(hidden.map((name) => [name, ''])) }
+}
+
+/**
+ * What the text of a CREATE TABLE tells; stored defaults are read as what they stand for.
+ * @param sources the tables that a `CREATE TABLE … AS` may read
+ */
+export const knownTableOf = (sql: string, sources: Iterable<KnownTable> = []): KnownTable => {
   const tree = tryParse(sql)
   const columns = tree === undefined ? [] : columnsOf(tree)
   // A virtual table: FTS keeps its rows under rowids that it lets SQLite choose.
-  if (tree === undefined || columns.length === 0) return VIRTUAL_TABLE
+  if (tree === undefined || columns.length === 0) return withUnknownColumns(tree, sources)
   const hasRowid = !hasOption(tree, 'rowid')
   const primaryKey = primaryKeyOf(tree)
   const integerKey = columns.find(
@@ -125,10 +149,14 @@ export const knownTableOf = (sql: string): KnownTable => {
     columns: columns.filter(({ generated }) => !generated).map(({ name }) => asciiLower(name)),
     rowidNames: chosen ? [...ROWID_NAMES, ...(integerKey === undefined ? [] : primaryKey)] : [],
     key: hasRowid ? undefined : primaryKey,
+    ...(!hasRowid &&
+      childrenOf(child(tree.root, 'primaryKey'), 'sortTerm').some(hasCollation) && { keyHasCollation: true }),
     types: new Map(columns.map(({ name, type }) => [asciiLower(name), type])),
     references: changingReferencesOf(tree),
   }
 }
+
+const hasCollation = ({ children: [term] }: Node): boolean => term?.kind !== 'column'
 
 /** With another type than INTEGER itself, or with DESC, the key is an ordinary column (https://sqlite.org/lang_createtable.html#rowid). */
 const namesRowid = (tree: Tree, { node, type }: ColumnDefinition): boolean =>
@@ -149,7 +177,7 @@ export const tablesAfter = (schema: KnownSchema, plan: StatementPlan): KnownSche
   switch (plan.verb) {
     case 'CREATE TABLE':
     case 'CREATE VIRTUAL TABLE':
-      return known === undefined ? next.set(name, knownTableOf(plan.sql)) : schema
+      return known === undefined ? next.set(name, knownTableOf(plan.sql, schema.values())) : schema
     case 'DROP TABLE':
       next.delete(name)
       return next
