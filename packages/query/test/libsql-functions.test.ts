@@ -30,6 +30,8 @@ test.each<[string, SqlArgs, unknown]>([
   ['SELECT * FROM generate_series(?, 1, ?)', [10, -4], [[10], [6], [2]]],
   ['SELECT generate_series.value FROM generate_series(7) LIMIT 1', [], [[7]]],
   ['SELECT (SELECT sum(value) FROM generate_series(1, id)) FROM docs WHERE id IN generate_series(3, 9, 2)', [], [[6]]],
+  ["SELECT count(*) FROM generate_series(1, 3) WHERE value = '2' OR value = CAST(3 AS TEXT)", [], [[0]]],
+  ['SELECT count(*) FROM (SELECT 1 FROM generate_series(-9223372036854775807, -1 << 63, -1) LIMIT 9)', [], [[2]]],
   ['SELECT hex(e), vector_extract(e), name FROM docs WHERE id = 3', [], [['0000104100001041', '[9,9]', '[9,9]']]],
   ["SELECT * FROM vector_top_k('near', vector32(?), ?)", ['[1,0.1]', 9], [[1], [3], [2]]],
   ['SELECT d.id FROM vector_top_k(:i, :v, 9) k JOIN docs d ON k.rowid = d.rowid', { i: 'far', v: '[9,8]' }, [[3], [2]]],

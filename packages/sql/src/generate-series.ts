@@ -9,10 +9,11 @@ import type { Tree } from './syntax/tree.js'
 /** Where a series without an end stops in libSQL. */
 const LAST = '4294967295'
 const isBefore = (value: string): string => `iif(step>0,${value}<=stop,${value}>=stop)`
+/** The first SELECT gives `value` the affinity of a column without a type. */
 const BEGINNING =
-  '(WITH RECURSIVE _dbcluster_series(value,stop,step) AS (SELECT * FROM (SELECT start,stop,iif(step=0,1,step) AS step FROM (SELECT CAST('
+  '(WITH RECURSIVE _dbcluster_series(value,stop,step) AS (SELECT CAST(NULL AS BLOB),0,0 WHERE 0 UNION ALL SELECT * FROM (SELECT start,stop,iif(step=0,1,step) AS step FROM (SELECT CAST('
 const BETWEEN = [' AS INTEGER) AS start,CAST(', ' AS INTEGER) AS stop,CAST(', ' AS INTEGER) AS step))']
-const END = ` WHERE step NOTNULL AND ${isBefore('start')} UNION ALL SELECT value+step,stop,step FROM _dbcluster_series WHERE ${isBefore('value+step')}) SELECT value FROM _dbcluster_series)`
+const END = ` WHERE step NOTNULL AND ${isBefore('start')} UNION ALL SELECT value+step,stop,step FROM _dbcluster_series WHERE ${isBefore('value+step')} AND typeof(value+step)='integer') SELECT value FROM _dbcluster_series)`
 
 /**
  * Replaces `generate_series(start, stop, step)` by a recursive query, because none of our SQLites has that table. Each argument stays
