@@ -17,7 +17,7 @@ beforeAll(async () => {
   const statements = [
     'CREATE TABLE docs(id INTEGER PRIMARY KEY, name TEXT, e F32_BLOB(2))',
     INDEX,
-    "CREATE INDEX far ON docs(libsql_vector_idx(e, 'metric=l2')) WHERE id > 1",
+    "CREATE INDEX far ON docs(libsql_vector_idx(e, 'metric=l2')) WHERE docs.id > 1",
     "INSERT INTO docs VALUES (1, 'a1', vector32('[1,0]')), (2, 'b2', '[0,1]'), (4, 'dd', NULL)",
   ].map((sql) => ({ sql }))
   await world.result({ op: 'transaction', database, statements })

@@ -1,6 +1,6 @@
 import { LIMITS, type SqlArgument } from '@dbcluster/protocol'
 import { type BoundPlan, typedArguments } from '../bind.js'
-import type { KnownSchema } from '../determinism/known-schema.js'
+import { type KnownSchema, rowidNameOf } from '../determinism/known-schema.js'
 import { Rewrites, sql, type Template } from '../dialect/rewrites.js'
 import { withoutRewrites } from '../dialect/stored-form.js'
 import { quoteIdentifier, sameName } from '../identifier.js'
@@ -8,6 +8,7 @@ import { significantTokens } from '../lexer.js'
 import { numberParameters } from '../parameters.js'
 import type { StatementPlan } from '../plan.js'
 import { refusal } from '../refusals.js'
+import { applyEdits } from '../syntax/edits.js'
 import { child, descendants, type Node, operandsOf } from '../syntax/node.js'
 import { parse } from '../syntax/parse.js'
 import type { Tree } from '../syntax/tree.js'
@@ -112,12 +113,12 @@ const nearest = (search: Search, table: Node): Template => {
   const call = created && indexCallOf(created)
   if (created === undefined || call === undefined) throw wrong(`no such vector index: ${name.slice(0, 64)}`)
   const index = vectorIndexOf(created, call, schema)
-  const { key = [], columns = [] } = schema?.get(index.table) ?? {}
+  const { key = [] } = schema?.get(index.table) ?? {}
   if (key.length > 1) throw wrong('unsupported for tables without ROWID and composite primary key')
-  const id = quoteIdentifier(key[0] ?? ['_rowid_', 'rowid'].find((one) => !columns.includes(one)) ?? 'oid')
+  const id = quoteIdentifier(key[0] ?? rowidNameOf(schema ?? new Map(), index.table))
   const column = quoteIdentifier(created.writtenName(index.column))
   const [condition] = operandsOf(created.all('where')[0])
-  const where = `${column} IS NOT NULL${condition === undefined ? '' : ` AND (${created.slice(condition)})`}`
+  const where = `${column} IS NOT NULL${condition === undefined ? '' : ` AND (${unqualified(created, condition)})`}`
   const distance = `vector_distance_${index.metric}`
   const order = fastDistance(search, distance, [[column], vector], sql`${distance}(${column},${vector})`)
   // `*` must give only `id`, so `rowid` exists only where the statement names it.
@@ -130,4 +131,11 @@ const nearest = (search: Search, table: Node): Template => {
   const limit = sql`nullif(max(${count},-1),-1)`
   const from = `${quoteIdentifier(index.table)} AS _dbcluster_vectors`
   return sql`(SELECT ${results} FROM main.${from} WHERE ${where} ORDER BY ${order} NULLS LAST,${id} LIMIT ${limit})`
+}
+
+/** The condition of an index without the name of its table, which has an alias in the search. */
+const unqualified = (tree: Tree, condition: Node): string => {
+  const columns = descendants(condition).filter(({ kind }) => kind === 'column')
+  const edits = columns.map((column) => ({ ...tree.span(column), text: ` ${tree.text(column.end - 1)}` }))
+  return applyEdits(tree.sql, edits, tree.span(condition))
 }
