@@ -85,6 +85,16 @@ test('a transaction with a write refuses a search, and takes a series', async ()
   })
 })
 
+test('a read beside a write in a batch has uuid()', async () => {
+  const sqls = ['UPDATE docs SET name = name', 'SELECT length(uuid())', 'SELECT count(DISTINCT uuid()) FROM docs']
+  const many = 'SELECT count(DISTINCT u) FROM (SELECT uuid() AS u FROM generate_series(1, 3000))'
+  expect(
+    await world.result({ op: 'batch', database, statements: [...sqls, many].map((sql) => ({ sql })) }),
+  ).toMatchObject({
+    results: [{}, { columns: ['length(uuid())'], rows: [[36]] }, { rows: [[4]] }, { rows: [[3000]] }],
+  })
+})
+
 test('an index of vectors follows a renamed column, and a write can use a series', async () => {
   await execute('ALTER TABLE docs RENAME e TO embedding')
   await execute("INSERT INTO docs SELECT value, 'new', vector32(?) FROM generate_series(5, 6)", ['[-1,0]'])

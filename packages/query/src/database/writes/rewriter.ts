@@ -8,6 +8,7 @@ import {
   applicationIdWrites,
   type BoundPlan,
   type ConnectionPast,
+  calledFunctions,
   checkReferences,
   checkTemporaryName,
   type Dialect,
@@ -151,7 +152,8 @@ export class Rewriter {
     const staysOnView = ({ plan }: CheckedStatement): boolean => readDialect !== undefined && isRead(plan)
     // Nothing enters a replica's state by reads alone. Outside of a transaction, nothing depends on whether a read fails.
     const fixesReads = transaction && hasWrites
-    const isFixed = ({ plan }: CheckedStatement): boolean => fixesReads || !isRead(plan)
+    const isFixed = ({ plan }: CheckedStatement): boolean =>
+      fixesReads || !isRead(plan) || (hasWrites && callsUuid(plan))
     const needsSchema = (one: CheckedStatement): boolean =>
       (isFixed(one) && needsKnownSchema(one.plan, one.args)) ||
       usesCatalogTexts(one.plan) ||
@@ -270,6 +272,9 @@ export class Rewriter {
     }
   }
 }
+
+/** rqlited lacks that function, so a read that it runs needs the values too. */
+const callsUuid = ({ sql }: StatementPlan): boolean => MAY_BE_RANDOM.test(sql) && calledFunctions(sql).includes('uuid')
 
 /** False for the usual writes, which need no guess. An `INSERT … SELECT` may omit a column with a random default. */
 const mayDraw = ({ kind, isInsert, computed, sql }: StatementPlan): boolean =>
