@@ -63,6 +63,8 @@ const schemaWithDefaults = (): KnownSchema =>
 const contextOf = (schema: KnownSchema) => ({
   nowMs: 1_700_000_000_123,
   randomBytes: (count: number) => new Uint8Array(count).fill(7),
+  // The values for 10,000 rows of 100 calls take seconds, which says nothing about the text.
+  randomRows: 16,
   schema,
 })
 
