@@ -189,9 +189,17 @@ describe('reads of many files', () => {
   const NUMBER = 'SELECT abs(made) FROM about'
   const fileAt = (at: number) => (files[at] as WrittenFile).file
   /** The reader processes that have a file open. */
+  /** Undefined if the process has closed the file since it was listed. */
+  const targetOf = (link: string): string | undefined => {
+    try {
+      return readlinkSync(link)
+    } catch {
+      return undefined
+    }
+  }
   const holdersOf = (path: string): readonly number[] =>
     readerPids().filter((pid) =>
-      readdirSync(`/proc/${pid}/fd`).some((fd) => readlinkSync(`/proc/${pid}/fd/${fd}`) === path),
+      readdirSync(`/proc/${pid}/fd`).some((fd) => targetOf(`/proc/${pid}/fd/${fd}`) === path),
     )
 
   it('each get the rows of their own file, also in one batch', async () => {

@@ -76,7 +76,12 @@ describe('a counter', () => {
 
   const ACCOUNT = { app: 'app', database: 'users', clusterId: 'app', subject: 'key:abc' }
   const read = (sql: string, message?: string): CountedStatement => ({
-    ...{ source: planStatement(sql), isRead: true, rowsReturned: 1, rowsChanged: 0 },
+    ...{
+      source: message?.endsWith('syntax error') ? sql : planStatement(sql),
+      isRead: true,
+      rowsReturned: 1,
+      rowsChanged: 0,
+    },
     ...{ code: message && 'SQL_ERROR', message },
   })
 
