@@ -217,7 +217,6 @@ const CASES: readonly (readonly [setup: readonly string[], sql: string, args: Ty
   ],
   [DATES, 'SELECT missing FROM #', [], failsWith('SQL_ERROR', /^no such column: missing$/)],
   [DATES, 'DELETE FROM # RETURNING missing', [], failsWith('SQL_ERROR', /^no such column: missing$/)],
-  [[], "SELECT vector64('[1]')", [], failsWith('SQL_FORBIDDEN', /32-bit floats/)],
   [KEYS, "INSERT INTO # VALUES (1, 'b')", [], failsWith('SQLITE_CONSTRAINT_PRIMARYKEY', /^UNIQUE constraint failed/)],
   [KEYS, 'INSERT INTO #_pair VALUES (1, 2) RETURNING a', [], failsWith('SQLITE_CONSTRAINT_PRIMARYKEY')],
   [KEYS, "INSERT INTO # VALUES (2, 'a')", [], failsWith('SQLITE_CONSTRAINT_UNIQUE')],

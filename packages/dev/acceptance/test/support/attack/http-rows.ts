@@ -26,6 +26,9 @@ const isPublic = (path: string): boolean =>
 const isMistyped = (path: string): boolean =>
   /^\/db\/v[123]\/(pipeline|execute|batch)$|^(\/db\/:database)?\/\/?(export|sync)\//.test(path)
 
+/** Its database does not exist, and a reader cannot create it. The other routes of libSQL have that error within a 200. */
+const FAILS_FOR_READERS = '/v1/execute'
+
 /** A read in the protocol of libSQL clients. */
 const stmt = { sql: 'SELECT 1' }
 const LIBSQL_READS: Readonly<Record<string, unknown>> = {
@@ -79,8 +82,10 @@ export const httpRows = (baseUrl: string, database: string): readonly AttackRow[
       ],
       outcome: ({ outcome, status }) => String(status ?? outcome),
       // The path of the dashboard's files has its placeholder here, and no file has that name.
-      held: ({ reads }) =>
-        isMistyped(path) ? ['400'] : path.startsWith('/assets/') ? ['404'] : heldStatus(sample?.op, reads),
+      held: ({ reads }) => {
+        if (isMistyped(path) || (reads && path === FAILS_FOR_READERS)) return ['400']
+        return path.startsWith('/assets/') ? ['404'] : heldStatus(sample?.op, reads)
+      },
     }
   })
 }
