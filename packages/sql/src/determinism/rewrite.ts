@@ -32,7 +32,7 @@ const TOP: Place = { depth: 0, late: 0, again: false }
 /**
  * The text of a node with each non-deterministic construct in it as the policy says. Everything else, comments and placeholders
  * included, stays as it is and where it is.
- * @param named result columns that SQLite names by their text: one that was changed gets that name as an alias
+ * @param named result columns that SQLite names by their text. A changed column gets that name as an alias
  * @throws DbClusterError what the policy refuses with; `NONDETERMINISTIC_SQL` for calls nested too deep
  */
 export const rewrite = (tree: Tree, policy: Policy, node: Node = tree.root, named: readonly Node[] = []): string =>

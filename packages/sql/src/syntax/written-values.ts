@@ -21,7 +21,7 @@ export interface WrittenValue {
   readonly place: number
 }
 
-/** Reads what a statement writes; undefined for one that is no INSERT, REPLACE or UPDATE. */
+/** Reads what a statement writes; undefined unless it is an INSERT, REPLACE or UPDATE. */
 export const writtenValuesOf = (tree: Tree, statement: Node = tree.root): WrittenValues | undefined => {
   if (statement.kind !== 'insert' && statement.kind !== 'update') return undefined
   const shape = insertShapeOf(tree, statement)
