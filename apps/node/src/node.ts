@@ -1,7 +1,6 @@
 import { rm } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
-import { loadAuthenticator, OPERATOR_PURPOSE } from '@dbcluster/auth'
 import type { NodeConfig } from '@dbcluster/config'
 import { admissionWait, type Coordinator, createCoordinator, followRoster } from '@dbcluster/coordinator'
 import { createCopies } from '@dbcluster/copies'
@@ -28,7 +27,6 @@ import {
 import {
   createAuditLog,
   DiskWatch,
-  deriveKey,
   listeningPorts,
   lockDataDirectory,
   measureMachine,
@@ -42,6 +40,7 @@ import { createSqlPlanner } from '@dbcluster/sql'
 import { announceStart } from './announce-start.js'
 import { describeSelf } from './describe-self.js'
 import { metadataOf } from './forget-metadata.js'
+import { openAuthenticator } from './open-authenticator.js'
 import { openBackups } from './open-backups.js'
 import { openElections } from './open-elections.js'
 import { openNetwork } from './open-network.js'
@@ -226,14 +225,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     sqliteVersion: binary.sqliteVersion,
     monitor: monitor.answers,
     usage: monitor.counter,
-    authenticator: await loadAuthenticator({
-      ...config.auth,
-      findKey: (id) => coordinator.key(id),
-      operatorSecrets: [keys.clusterKey, ...keys.acceptedClusterKeys].map((key) =>
-        deriveKey(key, OPERATOR_PURPOSE, 32),
-      ),
-      logger,
-    }),
+    authenticator: await openAuthenticator(config, { keys, coordinator, logger }),
     planner: createSqlPlanner({
       sqlMaxBytes: config.sql.statementMaxBytes,
       parametersMax: config.sql.parametersMax,

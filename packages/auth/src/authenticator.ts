@@ -1,5 +1,23 @@
-import { checkAppName, checkDatabaseName, DbClusterError, type KeyRecord, type Principal } from '@dbcluster/protocol'
-import type { ApiKeyRecord } from './api-key.js'
+import {
+  AWAITED_LIFE,
+  checkAppName,
+  checkDatabaseName,
+  DbClusterError,
+  type FindDatabase,
+  type KeyRecord,
+  type Principal,
+} from '@dbcluster/protocol'
+import { decodeJwt } from 'jose'
+import { type ApiKeyRecord, parseApiKey } from './api-key.js'
+import { checkLife } from './check-life.js'
+import {
+  isDatabaseToken,
+  principalOfToken,
+  signToken,
+  type TokenClaims,
+  type TokenKeys,
+  verifyToken,
+} from './database-token.js'
 import { type JwtIssuer, readIssuer } from './jwt-issuer.js'
 import { JwtVerifier } from './jwt-verifier.js'
 import { expiryOfKey, principalOfKey } from './key-principal.js'
@@ -15,6 +33,12 @@ export interface AuthenticatorInit {
   readonly apiKeys?: readonly ApiKeyRecord[]
   /** What the network knows of a key, asked for each request: a key that was revoked a moment ago is refused. @default nothing */
   readonly findKey?: (id: string) => KeyRecord | undefined
+  /** What the network knows of a database, for the credentials that end with one. @default nothing */
+  readonly findDatabase?: FindDatabase
+  /** Secrets of tokens for one database, derived from the cluster keys that count. The first one signs. @default none */
+  readonly tokenSecrets?: readonly Uint8Array[]
+  /** The id of the network, which those tokens name. @default none */
+  readonly networkId?: () => string | undefined
   /** Secrets of operator tokens, derived from the cluster keys that count. @default none */
   readonly operatorSecrets?: readonly Uint8Array[]
   /** Issuers whose tokens are accepted. @default none */
@@ -35,8 +59,17 @@ export interface Authenticator {
   authenticate(credential: string | undefined): Promise<Principal>
   /** How long a credential that was just accepted needs no further check, unless it is a key that gets revoked. */
   validForMs?(credential: string): number
+  /** When an API key or a JWT that was just accepted expires, in milliseconds since 1970. */
+  expiryMs?(credential: string): number
   /** The app of a key that the configuration has. */
   configuredApp(id: string): string | undefined
+  /** The keys that the configuration has. */
+  configuredKeys?(): readonly ApiKeyRecord[]
+  /**
+   * Signs a token in the name of a credential that was just accepted. The caller has checked that this allows as much.
+   * @throws DbClusterError `FORBIDDEN` if the credential is such a token itself; `NOT_ADMITTED`
+   */
+  signToken?(credential: string, claims: Omit<TokenClaims, 'iss' | 'key'>): string
 }
 
 /**
@@ -46,7 +79,14 @@ export interface Authenticator {
 export const createAuthenticator = (init: AuthenticatorInit): Authenticator => {
   const keys = readKeys(init.apiKeys ?? [])
   const nowMs = init.nowMs ?? Date.now
-  const lookup = { configured: keys, findKey: init.findKey ?? (() => undefined), nowMs }
+  const lookup: TokenKeys = {
+    configured: keys,
+    findKey: init.findKey ?? (() => undefined),
+    findDatabase: init.findDatabase ?? (() => undefined),
+    secrets: init.tokenSecrets ?? [],
+    networkId: init.networkId ?? (() => undefined),
+    nowMs,
+  }
   const verifier = new JwtVerifier({
     issuers: [
       ...(init.operatorSecrets ?? []).map(operatorIssuer),
@@ -57,8 +97,15 @@ export const createAuthenticator = (init: AuthenticatorInit): Authenticator => {
   })
   return {
     configuredApp: (id) => keys.get(id)?.app,
+    configuredKeys: () => [...keys.values()],
+    signToken: (credential, claims) => signFor(lookup, withoutApp(credential), claims),
+    expiryMs: (credential) => {
+      const key = withoutApp(credential)
+      return key.startsWith('dbc_') ? expiryOfKey(lookup, key) : (decodeJwt(key).exp ?? 0) * 1_000
+    },
     validForMs: (credential) => {
-      const key = credential.slice(credential.indexOf(':') + 1)
+      const key = withoutApp(credential)
+      if (isDatabaseToken(key)) return Math.max(0, verifyToken(lookup, key).exp * 1_000 - nowMs())
       return Math.max(0, (key.startsWith('dbc_') ? expiryOfKey(lookup, key) : verifier.validUntilMs(key)) - nowMs())
     },
     authenticate: async (credential) => {
@@ -71,11 +118,28 @@ export const createAuthenticator = (init: AuthenticatorInit): Authenticator => {
       const colon = credential.indexOf(':')
       const key = credential.slice(colon + 1)
       // Told apart by the form alone; either way is refused for what it is not.
-      const principal = key.startsWith('dbc_') ? principalOfKey(lookup, key) : await verifier.verify(key)
+      const own = key.startsWith('dbc_') ? principalOfKey : isDatabaseToken(key) ? principalOfToken : undefined
+      const principal = own?.(lookup, key) ?? (await verifier.verify(key))
+      // The server refuses a key that waits for a restore, after it has noted that its database is wanted.
+      if (principal.life !== AWAITED_LIFE) checkLife(principal, lookup.findDatabase)
       if (colon >= 0) checkApp(principal, credential.slice(0, colon))
       return principal
     },
   }
+}
+
+const withoutApp = (credential: string): string => credential.slice(credential.indexOf(':') + 1)
+
+const signFor = (keys: TokenKeys, credential: string, claims: Omit<TokenClaims, 'iss' | 'key'>): string => {
+  if (isDatabaseToken(credential))
+    throw new DbClusterError('FORBIDDEN', 'a token for one database cannot make another token', {
+      hint: 'make it on your server, with an API key',
+    })
+  const [[secret], iss, key] = [keys.secrets, keys.networkId(), parseApiKey(credential)?.id]
+  if (secret !== undefined && iss !== undefined) return signToken(secret, { iss, ...claims, ...(key && { key }) })
+  throw new DbClusterError('NOT_ADMITTED', 'this node is not a member of a network yet, so it signs no tokens', {
+    hint: 'send the request to another node',
+  })
 }
 
 /** Finds the key of another app before it creates or deletes anything there. */

@@ -13,6 +13,8 @@ export {
   createAuthenticator,
 } from './authenticator.js'
 export { authorize } from './authorize.js'
+export { checkLife } from './check-life.js'
+export { TOKEN_PURPOSE, type TokenClaims } from './database-token.js'
 export { LruMap } from './deprecated.js'
 export type { JwtIssuer } from './jwt-issuer.js'
 export { VERIFIED_TOKENS_MAX } from './jwt-verifier.js'

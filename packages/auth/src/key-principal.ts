@@ -1,16 +1,25 @@
-import type { KeyRecord, Principal } from '@dbcluster/protocol'
+import {
+  databasesOfKey,
+  type FindDatabase,
+  idOfKey,
+  type KeyGrant,
+  type KeyRecord,
+  type Principal,
+  recordOfKey,
+} from '@dbcluster/protocol'
 import { type ApiKeyRecord, parseApiKey, secretMatches } from './api-key.js'
 import { mayCreateByDefault } from './scope.js'
-import { unauthenticated } from './unauthenticated.js'
+import { databaseDeleted, unauthenticated } from './unauthenticated.js'
 
 /** Where keys are looked up. */
 export interface KeyLookup {
   readonly configured: ReadonlyMap<string, ApiKeyRecord>
   readonly findKey: (id: string) => KeyRecord | undefined
+  readonly findDatabase: FindDatabase
   readonly nowMs: () => number
 }
 
-type Grant = Omit<ApiKeyRecord, 'id'>
+type Grant = Omit<ApiKeyRecord, 'id'> & Pick<KeyGrant, 'life' | 'since'>
 
 /** What an unknown id is compared with, so that it takes as long as a wrong secret. */
 const NO_HASH = `sha256:${'0'.repeat(64)}`
@@ -19,31 +28,52 @@ const NO_HASH = `sha256:${'0'.repeat(64)}`
  * Whom an API key stands for. A key of the configuration ends with a revocation in the metadata as any other does.
  * @throws DbClusterError `UNAUTHENTICATED`; whoever lacks the secret learns no more than that
  */
-export const principalOfKey = ({ configured, findKey, nowMs }: KeyLookup, credential: string): Principal => {
+export const principalOfKey = (lookup: KeyLookup, credential: string): Principal => {
   const presented = parseApiKey(credential)
   if (presented === undefined) throw unauthenticated('malformed', 'the API key is not of the form dbc_<id>_<secret>')
-  const { id, secret } = presented
-  const record = findKey(id)
-  const grant: Grant | undefined = record?.grant ?? configured.get(id)
-  const matches = secretMatches(secret, grant?.hash ?? NO_HASH)
-  if (grant === undefined || !matches) throw unauthenticated('unknown_key', 'the API key is not known here')
+  const { grant, record } = find(lookup, presented.id)
+  const matches = secretMatches(presented.secret, grant?.hash ?? NO_HASH)
+  return principalOf(presented.id, { grant: matches ? grant : undefined, record }, lookup.nowMs())
+}
+
+/** The same for the key that has made a token. The token's signature stands for the secret. */
+export const principalOfKeyId = (lookup: KeyLookup, id: string): Principal =>
+  principalOf(id, find(lookup, id), lookup.nowMs())
+
+/** When a key expires, in milliseconds since 1970. It does not check the secret. */
+export const expiryOfKey = (lookup: KeyLookup, credential: string): number => {
+  const { grant } = find(lookup, parseApiKey(credential)?.id ?? '')
+  return grant === undefined ? 0 : (grant.expiresAtMs ?? Number.POSITIVE_INFINITY)
+}
+
+interface Found {
+  readonly grant: Grant | undefined
+  readonly record: KeyRecord | undefined
+}
+
+const find = ({ configured, findKey }: KeyLookup, id: string): Found => {
+  const record = recordOfKey(findKey, id)
+  // The key has ended, and another one has its record.
+  if (record !== undefined && idOfKey(record) !== id) return { grant: undefined, record: undefined }
+  return { grant: record?.grant ?? configured.get(id), record }
+}
+
+const principalOf = (id: string, { grant, record }: Found, nowMs: number): Principal => {
+  if (grant === undefined) throw unauthenticated('unknown_key', 'the API key is not known here')
   if (record?.revoked === true) throw unauthenticated('revoked', 'the API key was revoked')
-  if (grant.expiresAtMs !== undefined && nowMs() >= grant.expiresAtMs) {
+  if (grant.expiresAtMs !== undefined && nowMs >= grant.expiresAtMs) {
     throw unauthenticated('expired', 'the API key has expired')
   }
-  const { app, scope, databases, mayCreate = mayCreateByDefault(scope) } = grant
+  const { app, scope, life, since, mayCreate = mayCreateByDefault(scope) } = grant
+  const databases = databasesOfKey(grant, record)
+  if (record?.without !== undefined && databases?.length === 0) throw databaseDeleted()
   return {
     app,
     scope,
     mayCreate,
     subject: `key:${id}`,
-    ...(databases === undefined ? {} : { databases: [...databases] }),
+    ...(databases && { databases }),
+    ...(life !== undefined && { life }),
+    ...(since && { since }),
   }
-}
-
-/** When a key expires, in milliseconds since 1970. It does not check the secret. */
-export const expiryOfKey = ({ configured, findKey }: KeyLookup, credential: string): number => {
-  const id = parseApiKey(credential)?.id ?? ''
-  const grant: Grant | undefined = findKey(id)?.grant ?? configured.get(id)
-  return grant === undefined ? 0 : (grant.expiresAtMs ?? Number.POSITIVE_INFINITY)
 }

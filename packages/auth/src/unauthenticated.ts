@@ -7,6 +7,7 @@ export type RefusalReason =
   | 'unknown_key'
   | 'expired'
   | 'revoked'
+  | 'database_deleted'
   | 'not_yet_valid'
   | 'signature'
   | 'claims'
@@ -15,6 +16,7 @@ const HINTS: Readonly<Partial<Record<RefusalReason, string>>> = {
   unknown_key: 'check that the key is complete and was made for this cluster',
   expired: 'get a new key from an administrator of the app, or a new token from its issuer',
   revoked: 'get a new key from an administrator of the app',
+  database_deleted: 'a new or restored database of this name needs a new key or token',
   not_yet_valid: 'check the clock of the machine that issued the token',
   signature: 'check that the token comes from an issuer that this cluster is configured to trust',
   claims: 'the token needs the claims "app", "scope" (read, write or admin) and "exp"',
@@ -27,3 +29,7 @@ const HOW_TO_SEND =
 /** The one error of authentication. Never holds any part of the credential. */
 export const unauthenticated = (reason: RefusalReason, message: string): DbClusterError =>
   new DbClusterError('UNAUTHENTICATED', message, { hint: HINTS[reason] ?? HOW_TO_SEND, details: { reason } })
+
+/** The refusal of a credential that has ended with its database. */
+export const databaseDeleted = (): DbClusterError =>
+  unauthenticated('database_deleted', 'the credential has ended, because its database was deleted')

@@ -9,7 +9,7 @@ import { cleanCatalog } from './catalog/clean-catalog.js'
 import { backupsInOrder } from './catalog/copy-order.js'
 import type { Backup } from './catalog/listing.js'
 import { isPurged, lastPurgeOf } from './catalog/purge-mark.js'
-import { checkBackups, type Damage } from './check-backups.js'
+import { type CheckOptions, checkBackups, type Damage } from './check-backups.js'
 import { eraseExpired } from './erase-deleted.js'
 import { findBackups } from './find-backups.js'
 import { createNodeHistory, type NodeHistory } from './history/node-history.js'
@@ -233,14 +233,13 @@ export class Backups {
 
   /**
    * Reads all backups of a database from the store, and opens the last one.
-   * @param onProgress told how many bytes have been read
    * @throws DbClusterError `BACKUP_STORE_FAILED`, `DISK_FULL`
    */
   async check(
     database: string,
-    { signal, onProgress }: { readonly signal: AbortSignal; readonly onProgress: (bytes: number) => void },
+    { signal, onProgress, only = () => true }: CheckOptions,
   ): Promise<{ readonly backups: readonly Backup[]; readonly damages: readonly Damage[] }> {
-    const backups = await this.list(database, signal)
+    const backups = (await this.list(database, signal)).filter(only)
     const init = { ...this.#components, catalog: this.catalog(), directory: this.#init.directory, onProgress }
     const damages = await checkBackups(backups, { ...init, fetch: (...given) => this.fetch(...given) }, signal)
     return { backups, damages }

@@ -63,3 +63,12 @@ const open = async (backup: Backup, init: CheckInit, signal: AbortSignal): Promi
     await rm(file, { force: true })
   }
 }
+
+/** How the backups of a database are checked. */
+export interface CheckOptions {
+  readonly signal: AbortSignal
+  /** Called with the number of bytes that have been read. */
+  readonly onProgress: (bytes: number) => void
+  /** Selects the backups. @default all */
+  readonly only?: (backup: Backup) => boolean
+}

@@ -3,7 +3,9 @@ import { effectiveReplicas, settingValuesOf } from '@dbcluster/metadata'
 import {
   type CopyPosition,
   type DatabaseRecord,
+  databasesOfKey,
   ENCRYPTION_LEVEL,
+  hasKeyEnded,
   type KeyRecord,
   type NodeRecord,
   type Roster,
@@ -208,7 +210,13 @@ const contentOf = (coordinator: Coordinator, { members }: Roster): NetworkConten
     const { replication_factor, foreign_keys } = aboutOf(record)
     return { name: record.name, replication_factor, foreign_keys }
   })
-  const keys = coordinator.keys().map(({ id, grant, revoked }) => ({ id, revoked, ...(grant && { grant }) }))
+  const keys = coordinator.keys().map((key) => {
+    const { id, grant, without } = key
+    const revoked = hasKeyEnded(key, (name) => coordinator.record(name))
+    if (grant === undefined) return { id, revoked, ...(without && { without }) }
+    const left = databasesOfKey(grant, key)
+    return { id, revoked, grant: { ...grant, ...(left && { databases: left }) } }
+  })
   return { nodes, databases, keys }
 }
 

@@ -16,6 +16,7 @@ import {
 } from '@dbcluster/protocol/client'
 import { Caller, type CallOptions } from './caller.js'
 import { Database } from './database.js'
+import { type ClientKeys, type ClientTokens, createKeys, createTokens } from './keys.js'
 import { createList, type DatabaseList } from './lists.js'
 import { type ClientBackups, createBackups } from './transfers/backups.js'
 import { type ClientJobs, createJobs } from './transfers/jobs.js'
@@ -58,6 +59,8 @@ export interface Client extends AsyncDisposable {
   }
   readonly backups: ClientBackups
   readonly jobs: ClientJobs
+  readonly keys: ClientKeys
+  readonly tokens: ClientTokens
   readonly network: {
     /** The nodes and the progress of repairs, as seen by the node that answers. */
     status(options?: CallOptions): Promise<{ readonly nodes: readonly NodeStatus[]; readonly repairs?: RepairProgress }>
@@ -100,6 +103,8 @@ export const createClientOver = (transport: Transport, credential?: string): Cli
     },
     backups: createBackups(caller),
     jobs: createJobs(caller),
+    keys: createKeys(caller),
+    tokens: createTokens(caller),
     network: {
       status: async (options) => (await caller.call<'networkStatus'>({ op: 'networkStatus' }, options)).result,
       overview: async (options) => (await caller.call<'overview'>({ op: 'overview' }, options)).result,

@@ -23,6 +23,7 @@ export {
   type JobInfo,
   type JobKind,
   type JobList,
+  type KeyInfo,
   type ListFilters,
   type ListRequest,
   type MoveRequest,
@@ -46,6 +47,7 @@ export {
   type SqlValue,
   type StatementUsage,
   type TableSchema,
+  type TokenInfo,
   type TransferStatus,
   type UsageResult,
   type WhoamiResult,
@@ -66,6 +68,7 @@ export type {
 export type { ExportOptions, PeekOptions, QueryOptions, TransactionOptions } from './database-options.js'
 export type { BranchOptions, HistoryOptions } from './history.js'
 export { createHttpTransport, type HttpTransportInit } from './http/transport.js'
+export type { ClientKeys, ClientTokens, CreatedKey, KeyOptions, TokenOptions } from './keys.js'
 export type { Libp2pTransportInit } from './libp2p/init.js'
 export type { DatabaseList, ListPage } from './lists.js'
 export type { MigrationRules, MigrationStatus } from './migrations/compare.js'

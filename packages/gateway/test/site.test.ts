@@ -117,6 +117,7 @@ describe('the description of the API', () => {
         ),
         'GET /v1/keys',
         'POST /v1/keys',
+        'POST /v1/tokens',
         'DELETE /v1/keys/{id}',
         ...[
           'batch',

@@ -9,7 +9,7 @@ import {
 import { compareCanonical } from './canonical.js'
 import { joinClocks } from './clock.js'
 import { compareCores, type DatabaseCore } from './database-core.js'
-import { compareGrants } from './key-changes.js'
+import { compareGrants, joinWithout, roundOf } from './key-changes.js'
 import { joinSettings } from './settings.js'
 import { compareStamped } from './stamped.js'
 
@@ -51,8 +51,9 @@ class Tally {
     return Object.fromEntries(joined)
   }
 
-  settings(first: DatabaseRecord['settings'], second: DatabaseRecord['settings']): DatabaseRecord['settings'] {
-    const joined = joinSettings(first, second)
+  /** @param join returns its first argument itself if the second adds nothing */
+  joined<T>(first: T, second: T, join: (first: T, second: T) => T): T {
+    const joined = join(first, second)
     if (joined !== first) this.firstLacked = true
     if (compareCanonical(joined, second) !== 0) this.secondLacked = true
     return joined
@@ -72,7 +73,7 @@ const joinDatabases = (first: DatabaseRecord, second: DatabaseRecord): RecordJoi
     second,
     compareCores(first, second),
   )
-  const settings = tally.settings(first.settings, second.settings)
+  const settings = tally.joined(first.settings, second.settings, joinSettings)
   const replicas = tally.replicas(first.replicas, second.replicas)
   const clock = tally.clocks(first.clock, second.clock)
   return tally.result(first, second, () => ({
@@ -95,17 +96,22 @@ const joinNodes = (first: NodeRecord, second: NodeRecord): RecordJoin<NodeRecord
   return tally.result(first, second, () => ({ kind: 'node', peerId: first.peerId, info, clock }))
 }
 
-/** A revocation is never undone: whoever knows of it prevails, whatever grant comes with it. */
+/** A revocation is never undone: whoever knows of it prevails, whatever grant comes with it. A later round is another key. */
 const joinKeys = (first: KeyRecord, second: KeyRecord): RecordJoin<KeyRecord> => {
   const tally = new Tally()
-  const grant = tally.max(first.grant, second.grant, compareGrants(first.grant, second.grant))
-  const revoked = tally.max(first.revoked, second.revoked, Number(first.revoked) - Number(second.revoked))
+  const rounds = roundOf(first.grant) - roundOf(second.grant)
+  const later = tally.max(first, second, rounds)
+  const [a, b] = rounds === 0 ? [first, second] : [later, later]
+  const grant = tally.max(a.grant, b.grant, compareGrants(a.grant, b.grant))
+  const revoked = tally.max(a.revoked, b.revoked, Number(a.revoked) - Number(b.revoked))
+  const without = tally.joined(a.without, b.without, joinWithout)
   const clock = tally.clocks(first.clock, second.clock)
   return tally.result(first, second, () => ({
     kind: 'key',
     id: first.id,
     ...(grant === undefined ? {} : { grant }),
     revoked,
+    ...(without === undefined ? {} : { without }),
     clock,
   }))
 }

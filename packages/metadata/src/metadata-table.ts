@@ -21,7 +21,7 @@ import {
   withTombstone,
 } from './changes.js'
 import { type Digest, type DigestEntry, DigestIndex } from './digest-index.js'
-import { withGrant, withRevocation } from './key-changes.js'
+import { withGrant, withoutDatabase, withRevocation } from './key-changes.js'
 import { joinRecords } from './merge.js'
 import { withSettings, withSettingsKept } from './settings.js'
 import { SortedKeys } from './sorted-keys.js'
@@ -194,6 +194,11 @@ export class MetadataTable {
   /** {@link withRevocation}. */
   putRevocation(id: string): KeyRecord | undefined {
     return this.#replace(this.key(id), (record) => withRevocation(record, this.actor, id))
+  }
+
+  /** {@link withoutDatabase}. */
+  putWithout(id: string, database: string): KeyRecord | undefined {
+    return this.#replace(this.key(id), (record) => withoutDatabase(record, this.actor, id, database))
   }
 
   /** Digest of each bucket: what the first message of anti-entropy carries. */

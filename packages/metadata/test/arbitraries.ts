@@ -113,8 +113,15 @@ export const nodeRecord = (peerId = '12D3A'): fc.Arbitrary<NodeRecord> =>
 /** Keys as nodes write them, and two grants of one id, which none should. */
 export const keyRecord = (id = 'k1'): fc.Arbitrary<KeyRecord> =>
   fc
-    .record({ grant: fc.option(fc.constantFrom('read', 'write'), { nil: undefined }), revoked: fc.boolean(), clock })
-    .map(({ grant, revoked, clock: seen }) => ({
+    .record({
+      grant: fc.option(fc.constantFrom('read', 'write'), { nil: undefined }),
+      revoked: fc.boolean(),
+      round: fc.constantFrom(0, 0, 1, 2),
+      life: fc.constantFrom(undefined, 0, 2),
+      without: fc.subarray(['a', 'b', 'c']),
+      clock,
+    })
+    .map(({ grant, revoked, round, life, without, clock: seen }) => ({
       kind: 'key',
       id,
       ...(grant === undefined
@@ -127,9 +134,12 @@ export const keyRecord = (id = 'k1'): fc.Arbitrary<KeyRecord> =>
               mayCreate: true,
               createdAtMs: 1,
               createdBy: 'x',
+              ...(life !== undefined && { life }),
+              ...(round > 0 && { reuse: { round, id: `${id}r${round}` } }),
             },
           }),
       revoked,
+      ...(without.length > 0 && { without }),
       clock: seen,
     }))
 

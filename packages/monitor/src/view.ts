@@ -12,6 +12,8 @@ export interface View {
   readonly names?: readonly string[] | undefined
   /** @param name the full name */
   sees(name: string): boolean
+  /** Whether it may see only the present database of this full name, and no earlier one. @default false */
+  seesOnlyPresent?(name: string): boolean
 }
 
 /**
@@ -29,5 +31,7 @@ export const viewOf = (principal: Principal, wanted: string | undefined): View =
   const prefix = app === undefined ? '' : `${checkAppName(app)}_`
   const only = principal.databases && new Set(principal.databases.map((name) => internalName(principal.app, name)))
   const sees = (name: string): boolean => only?.has(name) ?? name.startsWith(prefix)
-  return { app, prefix, isPartial: only !== undefined, names: only && [...only].sort(), sees }
+  const seesOnlyPresent = (name: string): boolean =>
+    principal.life !== undefined || Object.hasOwn(principal.since ?? {}, name.slice(prefix.length))
+  return { app, prefix, isPartial: only !== undefined, names: only && [...only].sort(), sees, seesOnlyPresent }
 }

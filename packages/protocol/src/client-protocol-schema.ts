@@ -3,7 +3,14 @@ import { PeerIdSchema } from './ballot.js'
 import type { ClientRequest, Operation } from './client-protocol.js'
 import { CONSISTENCIES } from './consistency.js'
 import { JOB_ID_PATTERN, JOB_STATES } from './jobs.js'
-import { KeyDatabasesSchema, KeyHashSchema, KeyIdSchema, ScopeSchema, TimestampSchema } from './key-record.js'
+import {
+  KeyDatabasesSchema,
+  KeyHashSchema,
+  KeyIdSchema,
+  KeyNameSchema,
+  ScopeSchema,
+  TimestampSchema,
+} from './key-record.js'
 import { LIMITS } from './limits.js'
 import { LISTED_STATUSES } from './lists.js'
 import { SETTINGS_CHANGE_FIELDS } from './settings-schema.js'
@@ -241,6 +248,17 @@ export const operations = Type.Union([
       databases: Type.Optional(KeyDatabasesSchema),
       mayCreate: Type.Optional(Type.Boolean()),
       expiresAtMs: Type.Optional(TimestampSchema),
+      name: Type.Optional(KeyNameSchema),
+      endsWith: Type.Optional(as),
+    },
+    closed,
+  ),
+  Type.Object(
+    {
+      op: Type.Literal('createToken'),
+      ...database,
+      scope: Type.Optional(Type.Union([Type.Literal('read'), Type.Literal('write')])),
+      lifeMs: Type.Optional(Type.Integer()),
     },
     closed,
   ),
@@ -264,7 +282,7 @@ export const operations = Type.Union([
   Type.Object({ op: Type.Literal('replicaMap'), app, ...selection }, closed),
   Type.Object({ op: Type.Literal('capacity'), wish: Type.Optional(WishSchema) }, closed),
   Type.Object({ op: Type.Literal('whoami') }, closed),
-  Type.Object({ op: Type.Literal('listKeys'), app }, closed),
+  Type.Object({ op: Type.Literal('listKeys'), app, opening: Type.Optional(as) }, closed),
   Type.Object({ op: Type.Literal('revokeKey'), id: KeyIdSchema }, closed),
 ]) satisfies TSchema & { readonly static: Operation }
 

@@ -1,6 +1,6 @@
 import type { BackupOperation, BackupResults } from './backup-info.js'
 import type { Consistency } from './consistency.js'
-import type { KeyInfo, RateState, Scope, WhoamiResult } from './credential-info.js'
+import type { DeleteResult, KeyInfo, RateState, Scope, TokenInfo, WhoamiResult } from './credential-info.js'
 import type { DatabaseStatusResult, InventoryResult } from './database-status.js'
 import type { ErrorBody } from './errors.js'
 import type { HistoryOperation, HistoryResults } from './history.js'
@@ -105,7 +105,7 @@ type PlainOperation =
   | { readonly op: 'forgetNode'; readonly peerId: string }
   /** Lets the network go on from this node after the loss of a majority of the nodes; for operators. */
   | { readonly op: 'recoverNetwork' }
-  /** A new API key. Its secret stays with the caller: only the hash travels, and the id follows from that. */
+  /** A new API key. Its secret stays with the caller: only the hash travels. */
   | {
       readonly op: 'createKey'
       readonly hash: string
@@ -116,6 +116,16 @@ type PlainOperation =
       /** Absent: whether the scope is more than `read`. */
       readonly mayCreate?: boolean
       readonly expiresAtMs?: number
+      readonly name?: string
+      /** In place of `databases`: the key is for this existing database, and ends with it. */
+      readonly endsWith?: string
+    }
+  /** A token for an existing database. It ends with that, and with the key that makes it. */
+  | {
+      readonly op: 'createToken'
+      readonly database: string
+      readonly scope?: 'read' | 'write'
+      readonly lifeMs?: number
     }
   /** Makes a file of what the database holds now. {@link TransferStatus} tells when its parts can be read. */
   | {
@@ -143,8 +153,8 @@ type PlainOperation =
   | { readonly op: 'writePart'; readonly transfer: string; readonly at: number; readonly bytes: Uint8Array }
   /** Ends a transfer, wherever it is, and deletes its file. */
   | { readonly op: 'endTransfer'; readonly transfer: string }
-  /** API keys of the credential's app; of one or of all apps for an operator. */
-  | { readonly op: 'listKeys'; readonly app?: string }
+  /** API keys of the credential's app; of one or of all apps for an operator. With `opening`, those whose lists have this database. */
+  | { readonly op: 'listKeys'; readonly app?: string; readonly opening?: string }
   | { readonly op: 'revokeKey'; readonly id: string }
 
 /** One request of an application, a frame on {@link CLIENT_PROTOCOL}. `ClientRequestSchema` checks it. */
@@ -261,7 +271,7 @@ export interface OperationResults extends BackupResults, HistoryResults, Monitor
   readonly status: DatabaseStatusResult
   readonly hibernate: DatabaseStatusResult
   readonly wake: DatabaseStatusResult
-  readonly delete: { readonly deleted: true }
+  readonly delete: DeleteResult
   readonly networkStatus: NetworkStatus
   readonly inventory: InventoryResult
   readonly locate: {
@@ -287,6 +297,7 @@ export interface OperationResults extends BackupResults, HistoryResults, Monitor
   readonly jobs: JobList
   readonly whoami: WhoamiResult
   readonly createKey: { readonly key: KeyInfo }
+  readonly createToken: TokenInfo
   readonly listKeys: { readonly keys: readonly KeyInfo[] }
   readonly revokeKey: { readonly key: KeyInfo }
 }

@@ -29,7 +29,7 @@ export {
   type WriteResult,
 } from './client-protocol.js'
 export type { Consistency } from './consistency.js'
-export type { KeyInfo, Scope, WhoamiResult } from './credential-info.js'
+export type { DeleteResult, KeyInfo, Scope, TokenInfo, WhoamiResult } from './credential-info.js'
 export type {
   DatabaseStatus,
   DatabaseStatusResult,

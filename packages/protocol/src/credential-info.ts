@@ -4,6 +4,10 @@ export type Scope = 'read' | 'write' | 'admin'
 /** An API key as its administrators see it: neither secret nor hash. */
 export interface KeyInfo {
   readonly id: string
+  /** Absent: it has none. */
+  readonly name?: string
+  /** The database with which it ends. Absent: it outlasts its databases. */
+  readonly database?: string
   /** Empty for a key that only configurations know. */
   readonly app: string
   readonly scope: Scope | null
@@ -15,7 +19,25 @@ export interface KeyInfo {
   /** RFC 3339; null for a key that only configurations know. */
   readonly created_at: string | null
   readonly created_by: string
+  /** Also true if it has ended with its database. */
   readonly revoked: boolean
+}
+
+/** A short-lived token for one database. */
+export interface TokenInfo {
+  /** A secret. Send it as you would send an API key. */
+  readonly token: string
+  readonly database: string
+  readonly scope: 'read' | 'write'
+  /** RFC 3339. */
+  readonly expires_at: string
+}
+
+/** The result of a deletion. */
+export interface DeleteResult {
+  readonly deleted: true
+  /** The valid keys whose lists have the name. They can open the next database of this name. Absent: there are none. */
+  readonly keys?: readonly Pick<KeyInfo, 'id' | 'name'>[]
 }
 
 /** What the credential of a request stands for. */

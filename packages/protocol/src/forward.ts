@@ -1,6 +1,6 @@
 import { type Static, Type } from '@sinclair/typebox'
 import { ClientRequestSchema } from './client-protocol-schema.js'
-import { ScopeSchema } from './key-record.js'
+import { LifeSchema, ScopeSchema, SinceSchema } from './key-record.js'
 import { LIMITS } from './limits.js'
 
 /** Who asks, as the first node that met the request established it. */
@@ -14,6 +14,9 @@ export const PrincipalSchema = Type.Object(
     databases: Type.Optional(Type.Array(Type.String({ maxLength: 128 }), { maxItems: LIMITS.databasesPerKey })),
     /** Whether a missing database is created for it; absent means yes. */
     mayCreate: Type.Optional(Type.Boolean()),
+    /** It ends with this life of its only database. Needs `KEYS_LEVEL`, as `since` does. */
+    life: Type.Optional(LifeSchema),
+    since: Type.Optional(SinceSchema),
     /** Holds the cluster key, and so may manage the API keys of every app. */
     operator: Type.Optional(Type.Literal(true)),
   },

@@ -50,7 +50,7 @@ export { ClientRequestSchema } from './client-protocol-schema.js'
 export type { VectorClock } from './clock-schema.js'
 export { type Checker, createChecker, decodeMessage, encodeMessage } from './codec.js'
 export { CONSISTENCIES, type Consistency } from './consistency.js'
-export type { KeyInfo, RateState, Scope, WhoamiResult } from './credential-info.js'
+export type { DeleteResult, KeyInfo, RateState, Scope, TokenInfo, WhoamiResult } from './credential-info.js'
 export type {
   DatabaseOverview,
   DatabaseStatus,
@@ -111,7 +111,18 @@ export {
 } from './jobs.js'
 export { RawJson, type WriteJsonOptions, writeJson } from './json.js'
 export { type JsonRows, valuesOf } from './json-rows.js'
-export { type KeyGrant, type KeyRecord, KeyRecordSchema } from './key-record.js'
+export {
+  AWAITED_LIFE,
+  databasesOfKey,
+  type FindDatabase,
+  hasKeyEnded,
+  idOfKey,
+  type LifeState,
+  lifeOf,
+  recordOfKey,
+  stateOfKeyLife,
+} from './key-life.js'
+export { type KeyGrant, KeyNameSchema, type KeyRecord, KeyRecordSchema } from './key-record.js'
 export {
   LEASE_PACKET_MESSAGES,
   LEASE_PROTOCOL,
@@ -134,6 +145,7 @@ export {
   GUARDS_LEVEL,
   HISTORY_LEVEL,
   JOBS_LEVEL,
+  KEYS_LEVEL,
   LEASE_LEVEL,
   LEVEL,
   MIGRATION_LEVEL,

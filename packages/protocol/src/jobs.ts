@@ -41,6 +41,8 @@ export interface JobInfo {
   readonly database: string
   /** The database that a restore, a branch or a promotion reads. */
   readonly source?: string
+  /** The generation that `database` had when the job began, or was to get next. Absent: 1. */
+  readonly generation?: number
   /** A hash of its request, if the caller chose the id. It tells a retry from another request. */
   readonly digest?: string
   readonly state: (typeof JOB_STATES)[number]

@@ -18,6 +18,19 @@ export const KeyDatabasesSchema = Type.Array(Type.String({ minLength: 1, maxLeng
 /** Milliseconds since 1970, up to the last that a `Date` can have. */
 export const TimestampSchema = Type.Integer({ minimum: 0, maximum: 8_640_000_000_000_000 })
 
+/** The name of a key, for people. It has no control characters, so it cannot confuse a terminal. */
+export const KeyNameSchema = Type.String({
+  minLength: 1,
+  maxLength: LIMITS.keyNameChars,
+  pattern: '^[^\\u0000-\\u001f\\u007f-\\u009f]*$',
+})
+/** The life of a database, as `lifeOf` gives it. 0: the database waits for the restore of its network. */
+export const LifeSchema = Type.Integer({ minimum: 0 })
+/** For some databases, the first generation whose past a credential may read. */
+export const SinceSchema = Type.Record(Type.String(), Type.Integer({ minimum: 1 }), {
+  maxProperties: LIMITS.databasesPerKey,
+})
+
 /** What an API key stands for. Written once, when the key is made. */
 export const KeyGrantSchema = Type.Object(
   {
@@ -33,6 +46,16 @@ export const KeyGrantSchema = Type.Object(
     createdAtMs: TimestampSchema,
     /** Subject of the credential that made it, for people. */
     createdBy: Type.String({ maxLength: 256 }),
+    /** This field and all below need `KEYS_LEVEL`. */
+    name: Type.Optional(KeyNameSchema),
+    /** The key ends with this life of its only database. */
+    life: Type.Optional(LifeSchema),
+    /** Has the databases whose names had been deleted before the key was made. */
+    since: Type.Optional(SinceSchema),
+    /** The actor that made the key. Only that one gives the record to another key, so no two keys get it at once. */
+    owner: Type.Optional(Type.String({ maxLength: 128 })),
+    /** The key has taken the record of an ended key. A later round wins over everything that the record had before. */
+    reuse: Type.Optional(Type.Object({ round: Type.Integer({ minimum: 1 }), id: KeyIdSchema }, closed)),
   },
   closed,
 )
@@ -41,11 +64,14 @@ export type KeyGrant = Static<typeof KeyGrantSchema>
 export const KeyRecordSchema = Type.Object(
   {
     kind: Type.Literal('key'),
+    /** That of the first key that had this record. `idOfKey` gives that of the present one. */
     id: KeyIdSchema,
     /** Absent where a key was revoked that only configurations know. */
     grant: Type.Optional(KeyGrantSchema),
-    /** Once true it stays true, whatever else is merged. */
+    /** Once true it stays true for this key, whatever else is merged. */
     revoked: Type.Boolean(),
+    /** Names that an erasure has taken out of the key's list, sorted. Needs `KEYS_LEVEL`. */
+    without: Type.Optional(KeyDatabasesSchema),
     clock: VectorClockSchema,
   },
   closed,

@@ -9,7 +9,7 @@ import { DbClusterError } from './errors.js'
  * | 1 | 0.1.0 | |
  * | 2 | 0.2.0 | the message `NODE_LEVEL`; level marks in the store and in the files of replicas |
  * | 3 | 0.3.0 | reports of usage, health and capacity; `peek` in forwarded reads; read leases for followers; open transactions without foreign keys; settings of imports, and `spreadsheet` in exports; views that read the clock; settings in records, with `origin` in decrees and the messages `DATABASE_SETTINGS_*`; zones, disks, repairs and the balancer in the record of a node, and moves of replicas; names that begin with a digit; pages of the inventory; claims and earlier addresses of replicas; places in the record of a node, `waits` in the state of a replica, and drains for a place; the history, images, branches, `expires_at`, and `settings` in decrees |
- * | 4 | 0.4.0 | votes on the guards of a database, and seals that end with their import; ids and lists of jobs, promotions, and previews of restores; reserved names; the identity of the backup store; the setting `integer_arguments`; standing leases; packs of the history and reports on them; encrypted stores; `ALTER COLUMN` |
+ * | 4 | 0.4.0 | votes on the guards of a database, and seals that end with their import; ids and lists of jobs, promotions, and previews of restores; reserved names; the identity of the backup store; the setting `integer_arguments`; standing leases; packs of the history and reports on them; encrypted stores; named keys, keys and tokens that end with their database, and erasure; `ALTER COLUMN` |
  */
 export const LEVEL = 4
 
@@ -57,6 +57,9 @@ export const ELECTIONS_LEVEL = 4
 
 /** The level from which nodes store the history in packs, and report to each other what they have stored. */
 export const PACKS_LEVEL = 4
+
+/** The level from which keys have names, keys and tokens end with their database, and databases are erased. */
+export const KEYS_LEVEL = 4
 
 /** The level from which nodes can read an encrypted backup store. */
 export const ENCRYPTION_LEVEL = 4

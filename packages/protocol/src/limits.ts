@@ -29,8 +29,17 @@ export const LIMITS = {
   labelKeyChars: 63,
   /** Longest text of a label. */
   labelValueChars: 128,
-  /** API keys of one app, revoked ones included: they are never forgotten. */
+  /** Valid API keys of one app. */
   keysPerApp: 10_000,
+  /** Ended keys of one app that stay in its list. Beyond that, a new key with a name or a database takes the record of one. */
+  endedKeysKept: 1_000,
+  /** Records of one app's keys, beyond which it gets only keys that can take the record of an ended one. */
+  keyRecordsPerApp: 100_000,
+  /** Longest name of a key. */
+  keyNameChars: 128,
+  /** Life of a token for one database, at most and by default. */
+  tokenLifeMs: 24 * 3_600_000,
+  tokenLifeDefaultMs: 15 * 60_000,
   /** Longest SQL text of one statement. */
   sqlBytes: 1024 * 1024,
   /** SQLite's own default bound on bound parameters (https://sqlite.org/limits.html, SQLITE_MAX_VARIABLE_NUMBER). */

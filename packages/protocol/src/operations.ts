@@ -6,6 +6,7 @@ import {
   FIRST_LEVEL,
   HISTORY_LEVEL,
   JOBS_LEVEL,
+  KEYS_LEVEL,
   MONITOR_LEVEL,
   RESERVATIONS_LEVEL,
   SCALE_LEVEL,
@@ -106,6 +107,7 @@ const TABLE = {
   // Credentials.
   whoami:         { scope: 'read',  repeatable: true, level: MONITOR_LEVEL, http: 'GET /v1/whoami' },
   createKey:      { scope: 'admin', audit: 'createKey', http: 'POST /v1/keys' },
+  createToken:    { scope: 'read',  repeatable: true, level: KEYS_LEVEL, http: 'POST /v1/tokens' },
   listKeys:       { scope: 'admin', repeatable: true, http: 'GET /v1/keys' },
   revokeKey:      { scope: 'admin', audit: 'revokeKey', http: 'DELETE /v1/keys/{id}' },
 
@@ -156,6 +158,7 @@ export const timeLimitMs = (op: OperationName): number =>
 /** The level that a node must know to understand an operation. */
 export const levelFor = (operation: Operation): number => {
   if ('integer_arguments' in operation) return BINDING_LEVEL
+  if ('opening' in operation || isKeyOfNewKind(operation)) return KEYS_LEVEL
   if (hasJobId(operation) || 'repeated' in operation || OPERATIONS[operation.op].level === JOBS_LEVEL) return JOBS_LEVEL
   if (selects(operation) || hasNameWithDigit(operation)) return SCALE_LEVEL
   if ('before' in operation) return HISTORY_LEVEL
@@ -168,6 +171,9 @@ export const hasNameWithDigit = (operation: Operation): boolean =>
   ('database' in operation && beginsWithDigit(operation.database)) ||
   ('as' in operation && beginsWithDigit(operation.as)) ||
   (operation.op === 'createKey' && operation.databases?.some(beginsWithDigit) === true)
+
+const isKeyOfNewKind = (operation: Operation): boolean =>
+  operation.op === 'createKey' && (operation.name ?? operation.endsWith) !== undefined
 
 const hasJobId = (operation: Operation): boolean => 'job' in operation && operation.job !== undefined
 

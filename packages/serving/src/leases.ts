@@ -58,10 +58,10 @@ export class LeaseTable {
     this.#revokedAtMs.set(pathOrSubject, this.#lastRevokedAtMs)
   }
 
-  isRevoked({ file, account, sinceMs }: GrantedLease): boolean {
+  isRevoked({ file, account, revokedAs, sinceMs }: GrantedLease): boolean {
     if (sinceMs > this.#lastRevokedAtMs) return false
     const isLater = (key = ''): boolean => sinceMs <= (this.#revokedAtMs.peek(key) ?? Number.NEGATIVE_INFINITY)
-    return isLater(file.path) || isLater(account?.subject)
+    return isLater(file.path) || isLater(revokedAs ?? account?.subject)
   }
 }
 

@@ -16,7 +16,7 @@ export const NetworkContentSchema = Type.Object({
       foreign_keys: Type.Boolean(),
     }),
   ),
-  keys: Type.Array(Type.Pick(KeyRecordSchema, ['id', 'grant', 'revoked'])),
+  keys: Type.Array(Type.Pick(KeyRecordSchema, ['id', 'grant', 'revoked', 'without'])),
 })
 export type NetworkContent = Static<typeof NetworkContentSchema>
 

@@ -64,12 +64,15 @@ const SHAPES: { readonly [O in OperationsWith<'http'>]?: Shape<OperationOf<O>> }
   dropTable: { fields: ({ database, table }) => ({ database, table_name: table }), result: readWrite },
   delete: { fields: ({ database }) => ({ name: database }) },
   createKey: {
-    fields: ({ op: _, mayCreate, expiresAtMs, ...rest }) => ({
+    fields: ({ op: _, mayCreate, expiresAtMs, endsWith, ...rest }) => ({
       ...rest,
+      database: endsWith,
       may_create: mayCreate,
       expires_at: timeText(expiresAtMs),
     }),
   },
+  createToken: { fields: ({ op: _, lifeMs, ...rest }) => ({ ...rest, expires_in: lifeMs && lifeMs / 1_000 }) },
+  listKeys: { fields: ({ app, opening }) => ({ app, database: opening }) },
   import: { fields: ({ op: _, bytes: __, ...rest }) => rest },
   restore: { fields: ({ op: _, atMs, ...rest }) => ({ ...rest, at: timeText(atMs) }) },
   previewRestore: { fields: ({ op: _, atMs, ...rest }) => ({ ...rest, at: timeText(atMs) }) },

@@ -71,8 +71,11 @@ export interface CallerRequests {
    * `OUTCOME_UNKNOWN` if it may still be deleted
    * @param about.generation ends only this one, which has the final seal. Its settings do not prevent that, and pass to the next one.
    * Absent: the one that lives
+   * @param about.life ends only a database of this life, also if this node learns of a later one on the way
    */
-  delete(about: Named & { readonly generation?: number }): { readonly record: DatabaseRecord }
+  delete(about: Named & { readonly generation?: number; readonly life?: number | undefined }): {
+    readonly record: DatabaseRecord
+  }
   /**
    * Sends a database of which this node holds a replica to sleep; answered when all its replicas are stopped. `CONFLICT` while queries
    * are in progress, `DATABASE_NOT_FOUND`, `OUTCOME_UNKNOWN`
@@ -84,10 +87,12 @@ export interface CallerRequests {
    */
   proveAsleep(about: Named): { readonly proof: StopRecord | undefined }
   /**
-   * Writes an API key, or revokes it if no grant is given. The answer is the key's record: an id that was there keeps its
+   * Writes an API key, or takes the database `without` out of it, or else revokes it. The answer is the key's record: an id that was there keeps its
    * grant, one that was revoked stays so. It is on disk here and on its way to all nodes. `NOT_ADMITTED`
    */
-  putKey(about: { readonly id: string; readonly grant?: KeyGrant | undefined }): { readonly key: KeyRecord }
+  putKey(about: { readonly id: string; readonly grant?: KeyGrant | undefined; readonly without?: string }): {
+    readonly key: KeyRecord
+  }
   /**
    * Sets values of a database's settings, and removes those that are null. Answered when a majority and the connected nodes of its
    * replicas have them. `DATABASE_NOT_FOUND`, `UPGRADE_REQUIRED`, `INVALID_VALUE`, `INSUFFICIENT_NODES`, `OUTCOME_UNKNOWN`

@@ -167,10 +167,11 @@ type RequestHandler<K extends CallerRequest['kind']> = (
 ) => void
 
 /** This node sends the key to all others at once, because each of them checks keys by itself. */
-const putKey: RequestHandler<'putKey'> = ({ context }, askId, { id, grant }) => {
+const putKey: RequestHandler<'putKey'> = ({ context }, askId, { id, grant, without }) => {
   if (!context.admitted)
     return context.emit({ type: 'answer', askId, result: { ok: false, error: context.notAdmitted('change API keys') } })
-  context.share(grant === undefined ? context.table.putRevocation(id) : context.table.putGrant(id, grant))
+  if (without !== undefined) context.share(context.table.putWithout(id, without))
+  else context.share(grant === undefined ? context.table.putRevocation(id) : context.table.putGrant(id, grant))
   const key = context.table.key(id)
   if (key !== undefined) context.emit({ type: 'answer', askId, result: { ok: true, key } })
 }

@@ -116,7 +116,14 @@ export const databaseEndpoints: readonly Endpoint[] = [
   defineEndpoint('delete', {
     summary: 'Delete a database with all its rows, on every node',
     input: { name: DatabaseField },
-    output: Type.Object({ deleted: Type.Literal(true) }),
+    output: Type.Object({
+      deleted: Type.Literal(true),
+      keys: Type.Optional(
+        Type.Array(Type.Object({ id: Type.String(), name: Type.Optional(Type.String()) }), {
+          description: 'the keys that still open the name; absent if there are none',
+        }),
+      ),
+    }),
     operation: ({ name }) => ({ database: checkDatabaseName(name) }),
   }),
   defineEndpoint('networkStatus', {

@@ -10,6 +10,7 @@ const Job = Type.Object({
   app: Type.String(),
   database: Type.String({ description: 'the database that it makes or works on' }),
   source: Type.Optional(Type.String({ description: 'the database that a restore, a branch or a promotion reads' })),
+  generation: Type.Optional(Type.Integer({ description: 'of the database when the job began; absent: 1' })),
   digest: Type.Optional(Type.String({ description: 'a hash of its request' })),
   state: oneOf(JOB_STATES),
   started_at: Type.String({ description: 'RFC 3339' }),

@@ -1,4 +1,4 @@
-import { LIMITS } from '@dbcluster/protocol'
+import { KeyNameSchema, LIMITS } from '@dbcluster/protocol'
 import { Type } from '@sinclair/typebox'
 import { defineEndpoint, type Endpoint } from './endpoint.js'
 import { DatabaseField, nullable, nullableTime, oneOf, readTime } from './fields.js'
@@ -7,6 +7,8 @@ const AppField = Type.String({ description: "another app than the credential's o
 
 const Key = Type.Object({
   id: Type.String({ description: 'dbc_<id>_<secret>' }),
+  name: Type.Optional(Type.String()),
+  database: Type.Optional(Type.String({ description: 'the database with which it ends' })),
   app: Type.String({ description: 'empty for a key that only configurations know' }),
   scope: nullable('string', { enum: ['read', 'write', 'admin', null] }),
   databases: nullable('array', { items: { type: 'string' }, description: 'null: all of the app' }),
@@ -14,7 +16,7 @@ const Key = Type.Object({
   expires_at: nullableTime('null: never'),
   created_at: nullableTime('null for a key that only configurations know'),
   created_by: Type.String(),
-  revoked: Type.Boolean(),
+  revoked: Type.Boolean({ description: 'also true if it has ended with its database' }),
 })
 
 /** Endpoints for API keys. The caller (`dbcluster keys create`) generates the secret and sends only its hash. */
@@ -38,6 +40,15 @@ export const keyEndpoints: readonly Endpoint[] = [
         description: '"sha256:" and the SHA-256 of the secret, as 64 lower-case hex digits',
       }),
       scope: oneOf(['read', 'write', 'admin']),
+      name: Type.Optional(
+        Type.String({ ...KeyNameSchema, description: 'a label for people, without control characters' }),
+      ),
+      database: Type.Optional(
+        Type.String({
+          ...DatabaseField,
+          description: 'in place of databases: the key is for this one, and ends with it',
+        }),
+      ),
       app: Type.Optional(AppField),
       databases: Type.Optional(
         Type.Array(DatabaseField, {
@@ -51,15 +62,45 @@ export const keyEndpoints: readonly Endpoint[] = [
       expires_at: Type.Optional(Type.String({ description: 'RFC 3339; never when left out', maxLength: 40 })),
     },
     output: Type.Object({ key: Key }),
-    operation: ({ may_create, expires_at, ...rest }) => ({
+    operation: ({ may_create, expires_at, database, ...rest }) => ({
       ...rest,
+      ...(database === undefined ? {} : { endsWith: database }),
       ...(may_create === undefined ? {} : { mayCreate: may_create }),
       ...(expires_at === undefined ? {} : { expiresAtMs: readTime('expires_at', expires_at) }),
     }),
   }),
+  defineEndpoint('createToken', {
+    summary: 'Make a short-lived token for one database; it ends with that, and with the key that makes it',
+    input: {
+      database: DatabaseField,
+      scope: Type.Optional(oneOf(['read', 'write'], { description: 'read when left out' })),
+      expires_in: Type.Optional(
+        Type.Integer({
+          minimum: 1,
+          maximum: LIMITS.tokenLifeMs / 1_000,
+          default: LIMITS.tokenLifeDefaultMs / 1_000,
+          description: 'seconds',
+        }),
+      ),
+    },
+    output: Type.Object({
+      token: Type.String({ description: 'send it as "Authorization: Bearer <token>"' }),
+      database: Type.String(),
+      scope: oneOf(['read', 'write']),
+      expires_at: Type.String({ description: 'RFC 3339' }),
+    }),
+    operation: ({ expires_in, ...rest }) => ({
+      ...rest,
+      ...(expires_in !== undefined && { lifeMs: expires_in * 1_000 }),
+    }),
+  }),
   defineEndpoint('listKeys', {
     summary: 'API keys of this app, revoked ones included, without their hashes',
-    input: { app: Type.Optional(AppField) },
+    input: {
+      app: Type.Optional(AppField),
+      database: Type.Optional(Type.String({ ...DatabaseField, description: 'only the keys that name this database' })),
+    },
+    operation: ({ database, ...rest }) => ({ ...rest, ...(database !== undefined && { opening: database }) }),
     output: Type.Object({ keys: Type.Array(Key) }),
   }),
   defineEndpoint('revokeKey', {

@@ -44,10 +44,7 @@ export class EventLog {
       view.app === undefined
         ? [...this.#ofApps.values()].slice(-EVENTS_MAX).reverse()
         : [this.#ofApps.peek(view.app) ?? []]
-    const lists = [
-      ...ofApps.map((list) => list.filter(({ name = '' }) => view.sees(name))),
-      this.#ofNodes.slice(NODE_PLACES),
-    ]
+    const lists = [...ofApps.map((list) => visibleIn(list, view)), this.#ofNodes.slice(NODE_PLACES)]
     const chosen = this.#ofNodes.slice(0, NODE_PLACES)
     for (let rank = 0; rank < EVENTS_MAX && chosen.length < EVENTS_MAX; rank += 1)
       chosen.push(...lists.flatMap((list) => list[rank] ?? []))
@@ -68,4 +65,13 @@ export class EventLog {
     this.#ofApps.set(app, list)
     return list
   }
+}
+
+/** @param list the newest event first */
+const visibleIn = (list: readonly Entry[], view: View): readonly Entry[] => {
+  const earlier = new Set<string>()
+  return list.filter(({ name = '', kind }) => {
+    if (kind === 'deleted' && view.seesOnlyPresent?.(name) === true) earlier.add(name)
+    return view.sees(name) && !earlier.has(name)
+  })
 }

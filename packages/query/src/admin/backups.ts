@@ -3,6 +3,7 @@ import type { RequestContext } from '../routing/request-context.js'
 import { changeReservations, type ReservationComponents } from './change-reservations.js'
 import type { StoreComponents } from './components.js'
 import { lastGeneration, reservesEverywhere } from './reserved-names.js'
+import { restoreKeys } from './restore-keys.js'
 import { isRestoredFrom } from './seed-network.js'
 
 /** @throws DbClusterError `BACKUPS_OFF` */
@@ -40,11 +41,7 @@ export const restoreNetwork = async (
     .map(({ database: name }) => ({ name, generation: lastGeneration(node.coordinator, name) }))
   const reserved = reservesEverywhere(node.coordinator)
   if (reserve.length > 0) await changeReservations(node, context, { reserve })
-  for (const { id, grant, revoked } of content.keys) {
-    deadline.check()
-    // A revoked key must not be valid even for a moment, so it is restored without its permissions.
-    await node.coordinator.ask({ kind: 'putKey', id, grant: revoked ? undefined : grant })
-  }
+  await restoreKeys(node, context, { network, keys: content.keys })
   return {
     network,
     taken_at: new Date(takenAtMs).toISOString(),

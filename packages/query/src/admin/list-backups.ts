@@ -5,6 +5,7 @@ import { failingHere } from './backup-failures.js'
 import { backupsOf } from './backups.js'
 import type { StoreComponents } from './components.js'
 import { selectionFor } from './lists.js'
+import { ownPastOf } from './own-past.js'
 
 /** Databases whose backups are listed at the same time. */
 const LISTED_AT_ONCE = 16
@@ -30,7 +31,8 @@ export const listBackups = async (
   const isDeleted = (name: string): boolean => selection.includes(name, undefined) && !coordinator.database(name)
   const deleted = request.exists === true ? [] : [...stored.names].filter(isDeleted)
   const summarize = async (database: string): Promise<BackupSummary> => {
-    const found = stored.names.has(database) ? await stored.of(database) : []
+    const isOwn = ownPastOf(node, principal, database.slice(principal.app.length + 1))
+    const found = stored.names.has(database) ? (await stored.of(database)).filter(isOwn) : []
     const last = found.at(-1)
     return {
       database,

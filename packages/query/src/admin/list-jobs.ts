@@ -12,6 +12,7 @@ import {
 import { peerAnswers } from '../routing/forwarder.js'
 import type { RequestContext } from '../routing/request-context.js'
 import type { AdminComponents } from './components.js'
+import { firstGenerationOf } from './own-past.js'
 
 /** Time limit for other nodes to list their jobs. */
 const ANSWER_WITHIN_MS = 2_000
@@ -61,8 +62,10 @@ export const runningJobsOfApp = async (
 }
 
 /** Whether a principal may see a job and use its file. */
-export const isJobOf = ({ app, databases }: Principal, job: JobInfo): boolean =>
-  job.app === app && databases?.includes(job.database) !== false
+export const isJobOf = (principal: Principal, { app, database, generation = 1 }: JobInfo): boolean =>
+  app === principal.app &&
+  principal.databases?.includes(database) !== false &&
+  generation >= (firstGenerationOf(principal, database) ?? 1)
 
 const inListOrder = (a: JobInfo, b: JobInfo): number =>
   Number(b.state === 'running') - Number(a.state === 'running') || compareText(b.started_at, a.started_at)

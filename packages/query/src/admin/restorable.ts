@@ -4,6 +4,7 @@ import { holdersOf } from '../database/placement.js'
 import { peerAnswers } from '../routing/forwarder.js'
 import type { RequestContext } from '../routing/request-context.js'
 import type { AdminComponents } from './components.js'
+import { firstGenerationOf, ownPastOf } from './own-past.js'
 
 /** Where a node finds the copies of a database. */
 export type RestorableComponents = Pick<AdminComponents, 'backups' | 'coordinator' | 'network' | 'removedReplicas'>
@@ -46,7 +47,8 @@ export const restorableOnceRemoved = async (
     // Read first: a replica that is removed during the search may be missing from its result.
     const record = node.coordinator.record(internalName(context.principal.app, database))
     const found = await find(node, context, database)
-    if (hops > 0 || !isBeingRemoved(node, record, found) || deadline.leftMs() <= spareMs)
+    const isFirstOwn = record?.decree.generation === firstGenerationOf(context.principal, database) && !record?.deleted
+    if (hops > 0 || isFirstOwn || !isBeingRemoved(node, record, found) || deadline.leftMs() <= spareMs)
       return usable(node, context, found)
     await deadline.pause(REMOVAL_POLL_MS)
   }
@@ -84,7 +86,8 @@ const find = async (node: RestorableComponents, context: RequestContext, databas
     context.hops > 0 ? [] : node.backups?.list(name, context.deadline.signal),
     inOtherQuarantines(node, context, database),
   ])
-  return { name, stored, quarantined: [...others, ...own] }
+  const isOwn = ownPastOf(node, context.principal, database)
+  return { name, stored: stored.filter(isOwn), quarantined: [...others, ...own].filter(isOwn) }
 }
 
 const usable = async (

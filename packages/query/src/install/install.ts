@@ -1,5 +1,6 @@
 import { mkdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
+import { checkLife } from '@dbcluster/auth'
 import type { CallerRequest } from '@dbcluster/coordinator'
 import {
   BINDING_LEVEL,
@@ -15,6 +16,7 @@ import { quoteIdentifier } from '@dbcluster/sql'
 import type { AdminComponents } from '../admin/components.js'
 import { quotaOf } from '../admin/create-database.js'
 import { type JobListComponents, runningJobsOfApp } from '../admin/list-jobs.js'
+import { resumeKeys } from '../admin/restore-keys.js'
 import { withNetwork } from '../admin/seed-network.js'
 import { usedBytesOf } from '../database/disk.js'
 import type { JobContext, Stage, StartJob } from '../jobs/work.js'
@@ -85,7 +87,9 @@ export class Install {
         result = withNotes(done, notes)
         return job.intend({ generation: coordinator.record(this.#name)?.decree.generation ?? 0, result })
       }
-      return withNotes(done, await this.#install({ ...fetched, seed, file }, job, intend))
+      const notes = await this.#install({ ...fetched, seed, file }, job, intend)
+      if (fromNetwork !== undefined) await resumeKeys(this.#node, this.#name, fromNetwork)
+      return withNotes(done, notes)
     } catch (error) {
       const isUndecided = toDbClusterError(error).code === 'OUTCOME_UNKNOWN'
       if (!isUndecided && (await awaitDecision(coordinator, subject, job.stopping))) return result
@@ -149,6 +153,7 @@ export class Install {
   /** @param jobs those that count against the quota */
   #plan(known: Partial<Situation> = {}, jobs: readonly JobInfo[] = this.#node.jobs.all()): InstallPlan {
     const { coordinator, maxSizeBytes = 0, nowMs } = this.#node
+    checkLife(this.#context.principal, (name) => coordinator.record(name))
     return planInstall({
       request: this.#request,
       caller: this.#context.principal,

@@ -1,5 +1,5 @@
 import { createHash, randomBytes } from 'node:crypto'
-import { authorize } from '@dbcluster/auth'
+import { authorize, checkLife } from '@dbcluster/auth'
 import { canonicalText } from '@dbcluster/metadata'
 import {
   DbClusterError,
@@ -74,7 +74,11 @@ const begin = (
     // A caller that has given up may have been told that there is no such job.
     context.deadline.check()
     const doubtful: typeof work = (job) => work(job).catch((error: unknown) => Promise.reject(inDoubt(subject, error)))
-    return node.jobs.start(subject, aboutCall(context), operation.repeated === true ? doubtful : work)
+    const record = node.coordinator.record(internalName(subject.app, subject.database))
+    const generation = record === undefined ? 1 : record.decree.generation + Number(record.deleted)
+    const about = generation > 1 ? { generation, ...subject } : subject
+    checkLife(context.principal, (name) => node.coordinator.record(name))
+    return node.jobs.start(about, aboutCall(context), operation.repeated === true ? doubtful : work)
   }
   const kind = KINDS[operation.op] as Kind<JobKind>
   return kind.begin(node, { ...context, request: { ...context.request, operation } }, { ...operation, start })

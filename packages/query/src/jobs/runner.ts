@@ -49,7 +49,7 @@ export interface JobRunnerInit {
 }
 
 /** Which job a request wants. */
-export type JobSubject = Pick<JobInfo, 'job' | 'kind' | 'app' | 'database' | 'source' | 'digest'>
+export type JobSubject = Pick<JobInfo, 'job' | 'kind' | 'app' | 'database' | 'source' | 'digest' | 'generation'>
 
 /** The jobs of a node. It admits, runs and cancels them, and stores and audits each outcome once. */
 export class JobRunner {

@@ -1,3 +1,4 @@
+import { checkLife } from '@dbcluster/auth'
 import { LruMap } from '@dbcluster/base'
 import { type DatabaseRecord, DbClusterError, LIMITS, needsLeader, toDbClusterError } from '@dbcluster/protocol'
 import type { DatabaseComponents } from '../database/components.js'
@@ -68,6 +69,7 @@ export class Router {
       deadline.check()
       // The placement may have changed, or another database may have taken the name. The present one serves the request.
       const record = this.#components.coordinator.database(name) ?? first.record
+      this.#checkLife(first)
       const route = record === first.record ? first : { ...first, record }
       try {
         let served: Served | undefined
@@ -157,6 +159,7 @@ export class Router {
       : gates.enter(record.name, operation.op)
     for (; leave === undefined; leave = gates.enter(record.name, operation.op)) wokeMs += await this.#wake(route)
     try {
+      this.#checkLife(route)
       return { result: await local.run(route, viaFollower), servedBy: network.peerId, wokeMs }
     } finally {
       leave()
@@ -180,6 +183,11 @@ export class Router {
     const { woke } = await this.#components.gates.pass(name, deadline.signal)
     this.#databases.running(name)?.forget()
     return woke ? performance.now() - sinceMs : 0
+  }
+
+  /** A request that has waited must not reach the next owner of the name. */
+  #checkLife({ principal }: Route): void {
+    if (principal.life !== undefined) checkLife(principal, (name) => this.#components.coordinator.record(name))
   }
 
   #reaches(peerId: string): boolean {

@@ -1,8 +1,8 @@
-import { authorize } from '@dbcluster/auth'
+import { authorize, checkLife } from '@dbcluster/auth'
 import { Deadline, monotonicMs } from '@dbcluster/base'
 import { settingsOf } from '@dbcluster/metadata'
 import type { UsageAccount } from '@dbcluster/monitor/usage'
-import { internalName, type RateState } from '@dbcluster/protocol'
+import { internalName, type RateState, recordOfKey } from '@dbcluster/protocol'
 import type { QueryLimits } from '../database/components.js'
 import { callerOf } from '../database/fair-scheduler.js'
 import type { LeaseHolder } from '../database/leases/lease-holders.js'
@@ -29,6 +29,8 @@ export interface GrantedLease extends Pick<ReadLease, 'file' | 'term' | 'untilMs
   readonly rate?: RateState
   /** For the reads that take longer than microseconds. Each process counts its own. @default none */
   readonly concurrency?: readonly ConcurrencyLimit[]
+  /** A {@link LeaseRenewal} that has this among `revoked` ends the lease. @default the subject of the account */
+  readonly revokedAs?: string
   /** What the reads count for. Absent: they are not counted. */
   readonly account?: UsageAccount
   /** The database has the setting `integer_arguments`. */
@@ -96,6 +98,7 @@ export class ProcessLeases {
     const trustedUntilMs = sinceMs + Math.min(STANDS_MS, authenticator.validForMs?.(credential ?? '') ?? 0)
     const database = databaseFor(principal, request.database)
     authorize(principal, 'read', database)
+    checkLife(principal, (one) => coordinator.record(one))
     const [name, caller] = [internalName(principal.app, database), callerOf(principal)]
     const record = coordinator.database(name)
     if (record === undefined || reserved.has(name)) return undefined
@@ -115,6 +118,7 @@ export class ProcessLeases {
       untilMs,
       concurrency: this.#admission.concurrencyOf(caller, name),
       account: accountOf(principal, database, record),
+      revokedAs: this.#revokedAs(principal.subject),
       servedBy: network.peerId,
       integerArguments: settingsOf(present).integerArguments,
       foreignKeys: record.decree.foreignKeys,
@@ -140,6 +144,12 @@ export class ProcessLeases {
     if (atMs - (this.#revoked[0]?.atMs ?? atMs) > STANDS_MS)
       this.#revoked = this.#revoked.filter((key) => atMs - key.atMs <= STANDS_MS)
     this.#revoked.push({ subject: `key:${id}`, atMs })
+  }
+
+  /** A token ends with its key, and a key with its record. */
+  #revokedAs(subject: string): string {
+    const [, id] = /^key:([^/]+)/.exec(subject) ?? []
+    return id === undefined ? subject : `key:${recordOfKey((one) => this.#node.coordinator.key(one), id)?.id ?? id}`
   }
 
   async #lend(name: string, proven: boolean, holder: LeaseHolder | undefined): Promise<ReadLease | undefined> {

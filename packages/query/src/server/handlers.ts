@@ -1,4 +1,4 @@
-import { authorize } from '@dbcluster/auth'
+import { authorize, checkLife } from '@dbcluster/auth'
 import {
   DbClusterError,
   hasNameWithDigit,
@@ -11,10 +11,13 @@ import {
   type Operation,
   type OperationName,
   SCALE_LEVEL,
+  stateOfKeyLife,
 } from '@dbcluster/protocol'
 import { restoreNetwork } from '../admin/backups.js'
 import { changeReservations } from '../admin/change-reservations.js'
-import { ensureDatabase, existing, notFound } from '../admin/create-database.js'
+import { ensureDatabase, existing, notFound, notKnownYet } from '../admin/create-database.js'
+import { createToken } from '../admin/create-token.js'
+import { deleteDatabase } from '../admin/delete-database.js'
 import { listHistory } from '../admin/history/list-history.js'
 import { shipEnded, shipHistory } from '../admin/history/ship-history.js'
 import { manageKeys } from '../admin/keys.js'
@@ -52,6 +55,7 @@ export const handle = (node: QueryNode, context: RequestContext): Promise<Handle
   const name = 'database' in operation ? internalName(principal.app, operation.database) : ''
   if ('database' in operation) authorize(principal, readersToo === true ? 'read' : scope, operation.database)
   else authorize(principal, scope)
+  if (principal.life !== undefined) checkOwner(node, context)
   if (context.hops === 0 && hasNameWithDigit(operation))
     node.coordinator.requireLevel?.(SCALE_LEVEL, 'a database name that begins with a digit')
   const handler = HANDLERS[operation.op] as Handler<OperationName>
@@ -59,6 +63,15 @@ export const handle = (node: QueryNode, context: RequestContext): Promise<Handle
   return context.deadline
     .wait(checkUnreserved(node, context, operation.database))
     .then(() => handler(node, context, operation))
+}
+
+/** This node may know more, or less, about the database of a credential than the node that has accepted it. */
+const checkOwner = ({ coordinator, reserved }: QueryNode, { principal, hops }: RequestContext): void => {
+  const name = internalName(principal.app, principal.databases?.[0] ?? '')
+  const record = coordinator.record(name)
+  if (reserved.has(name)) reserved.request(name)
+  if (hops > 0 && stateOfKeyLife(principal, () => record) === 'unknown') throw notKnownYet(name)
+  checkLife(principal, () => record)
 }
 
 /** Whether an operation creates its database, or reads or writes what it holds now. */
@@ -99,12 +112,6 @@ const status: Handler<'status', unknown> = (node, context, { database }) => {
   return databaseStatus(node, context, record)
 }
 
-const remove: Handler<'delete', unknown> = async (node, context, { database }) => {
-  const record = existing(node, context, database)
-  await node.coordinator.ask({ kind: 'delete', name: record.name })
-  return { deleted: true }
-}
-
 const changeSleep: Handler<'hibernate' | 'wake', unknown> = (node, context, { op, database }) =>
   sleepOrWake(node, context, { record: existing(node, context, database), wanted: op })
 
@@ -138,7 +145,7 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
     moveReplica(node.coordinator, existing(node, context, operation.database).name, operation),
   ),
   recover: timed<'recover'>(operate),
-  delete: timed(remove),
+  delete: timed<'delete'>(deleteDatabase),
   settings: timed((node, context, { database }) => settingsResult(existing(node, context, database))),
   changeSettings: timed((node, context, operation) =>
     changeSettings(node, existing(node, context, operation.database), operation),
@@ -177,6 +184,7 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
   // Credentials.
   whoami: timed((_node, { principal }) => whoami(principal)),
   createKey: timed<'createKey'>(keys),
+  createToken: timed(createToken),
   listKeys: timed<'listKeys'>(keys),
   revokeKey: timed<'revokeKey'>(keys),
 

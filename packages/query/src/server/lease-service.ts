@@ -42,7 +42,8 @@ export const createLeaseService = (
     },
     onRecordChanged: (record) => {
       if (record.kind === 'database') databases.onRecordChanged(record)
-      if (record.kind === 'key' && record.revoked) processes.onKeyRevoked(record.id)
+      if (record.kind === 'key' && (record.revoked || record.without || record.grant?.reuse))
+        processes.onKeyRevoked(record.id)
     },
     beforeVotersChange: (name, committed) =>
       databases

@@ -29,6 +29,8 @@ export interface WalkInit {
   readonly database: string
   /** Of the database, the oldest state first. */
   readonly backups: readonly Backup[]
+  /** Selects the timelines. @default all */
+  readonly only?: ((timeline: Timeline) => boolean) | undefined
   /** The walk begins before this position. @default at the end */
   readonly before?: HistoryPosition | undefined
   /** Segments before this time may have expired, so a hole there is no gap. */
@@ -43,8 +45,8 @@ export const describeGap = ({ fromMs, toMs }: Gap): HistoryGap => ({
 
 /** The segments of a database and the gaps between them, the newest first. */
 export async function* walkBack(store: HistoryStore, init: WalkInit, signal: AbortSignal): AsyncGenerator<Step> {
-  const { before, backups, keptSinceMs } = init
-  const timelines = await store.timelines(init, signal)
+  const { before, backups, keptSinceMs, only = () => true } = init
+  const timelines = (await store.timelines(init, signal)).filter(only)
   for (const [at, timeline] of [...timelines.entries()].reverse()) {
     const order = before === undefined ? -1 : compareHistoryPositions({ ...timeline, index: before.index }, before)
     if (order > 0) continue

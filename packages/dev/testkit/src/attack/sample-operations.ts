@@ -63,6 +63,7 @@ export const sampleOperations = (
   replicaMap: { op: 'replicaMap' },
   capacity: { op: 'capacity' },
   whoami: { op: 'whoami' },
+  createToken: { op: 'createToken', database },
   listKeys: { op: 'listKeys' },
   revokeKey: { op: 'revokeKey', id: 'nothing' },
 })

@@ -81,6 +81,7 @@ export const sampleRequests = (database: string): readonly SampleRequest[] => [
     path: '/v1/keys',
     json: { hash: `sha256:${'a'.repeat(64)}`, scope: 'admin' },
   },
+  { endpoint: 'POST /v1/tokens', op: 'createToken', method: 'POST', path: '/v1/tokens', json: { database } },
   get('listKeys', '/v1/keys'),
   get('export', `/v1/database/export?database=${database}`),
   transfer('export', 'export', { database }),

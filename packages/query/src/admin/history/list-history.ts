@@ -12,6 +12,7 @@ import type { RequestContext } from '../../routing/request-context.js'
 import { backupsOf } from '../backups.js'
 import type { StoreComponents } from '../components.js'
 import { checkHasExisted } from '../create-database.js'
+import { ownPastOf } from '../own-past.js'
 import { describeEntry } from './describe-entry.js'
 import { shipLastWrites } from './ship-history.js'
 
@@ -41,11 +42,12 @@ export const listHistory = async (
   if (before === undefined) await shipLastWrites(node, context, database)
   const { signal } = context.deadline
   const { network } = store.catalog()
-  const backups = await store.listOf(network, name, signal)
+  const only = ownPastOf(node, context.principal, database)
+  const backups = (await store.listOf(network, name, signal)).filter(only)
   const describe = (record: HistoryRecord) => describeEntry(record, { values, match })
   const withinMs = Math.min(SEARCH_MAX_MS, context.deadline.leftMs() / 2)
   return store.historyReader.page(
-    { network, database: name, backups, before, after, sinceMs, untilMs, limit, withinMs, describe },
+    { network, database: name, backups, only, before, after, sinceMs, untilMs, limit, withinMs, describe },
     signal,
   )
 }

@@ -12,6 +12,7 @@ import { atOneHolder, forward } from '../../routing/forwarder.js'
 import type { RequestContext } from '../../routing/request-context.js'
 import { backupsOf } from '../backups.js'
 import type { StoreComponents } from '../components.js'
+import { notOwnPast, ownPastOf } from '../own-past.js'
 
 /** A database that takes longer to store its last writes is read from the store as it is. */
 const SHIP_WITHIN_MS = 5_000
@@ -42,6 +43,7 @@ export const shipEnded = async (
   { principal, deadline }: RequestContext,
   { database, generation }: { readonly database: string; readonly generation: number },
 ): Promise<HistoryPosition> => {
+  if (!ownPastOf(node, principal, database)({ generation })) throw notOwnPast(database, 'store the log of another one')
   const shipped = await backupsOf(node).shipEnded(internalName(principal.app, database), generation, deadline.signal)
   if (shipped !== undefined) return shipped
   throw new DbClusterError('NOT_REPLICA', `this node has no log of generation ${generation} of ${database}`, {

@@ -19,6 +19,7 @@ import type { AdminComponents, StoreComponents } from '../../admin/components.js
 import { describeEntry } from '../../admin/history/describe-entry.js'
 import { type RebuildComponents, type Rebuilt, rebuild } from '../../admin/history/rebuild.js'
 import { shipLastWrites, shipQuarantined } from '../../admin/history/ship-history.js'
+import { firstGenerationOf, notOwnPast } from '../../admin/own-past.js'
 import { type RestorableComponents, restorableOnceRemoved } from '../../admin/restorable.js'
 import { checkFreeSpace } from '../../database/disk.js'
 import type { JobContext } from '../../jobs/work.js'
@@ -87,6 +88,8 @@ const findPast = async (
   const { database, atMs, network } = operation
   const name = internalName(context.principal.app, database)
   const before = positionOf(node, operation)
+  if (network !== undefined && firstGenerationOf(context.principal, database) !== undefined)
+    throw notOwnPast(database, 'read the backups of a network')
   // Before the store is listed, so that an image of this moment finds the segments that lead to it.
   const shipped = network === undefined ? await shipLastWrites(node, context, database) : undefined
   const copies =

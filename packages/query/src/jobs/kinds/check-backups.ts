@@ -7,6 +7,7 @@ import { backupsOf } from '../../admin/backups.js'
 import type { StoreComponents } from '../../admin/components.js'
 import { type RebuildComponents, rebuild } from '../../admin/history/rebuild.js'
 import { shipLastWrites } from '../../admin/history/ship-history.js'
+import { ownPastOf, type PastCopy } from '../../admin/own-past.js'
 import type { RequestContext } from '../../routing/request-context.js'
 import type { JobContext, JobOrder } from '../work.js'
 
@@ -28,13 +29,16 @@ export const checkBackups = async (
   const { app } = context.principal
   const name = internalName(app, database)
   const backups = backupsOf(node)
+  const only = ownPastOf(node, context.principal, database)
   await shipLastWrites(node, context, database)
   return start(async (work) => {
     const { signal, report } = work
     const onProgress = (bytes: number): void => report({ phase: 'checking', bytes })
-    const { backups: checked, damages } = await backups.check(name, { signal, onProgress })
+    const { backups: checked, damages } = await backups.check(name, { signal, onProgress, only })
     const damaged = damages.map(({ backup, reason }) => ({ taken_at: describeBackup(backup).taken_at, reason }))
-    const history = backups.keepsHistory ? await checkHistory(node, { name, checked, damaged }, work) : { damaged }
+    const history = backups.keepsHistory
+      ? await checkHistory(node, { name, checked, damaged, only }, work)
+      : { damaged }
     const last = checked.at(-1)
     return {
       phase: 'done',
@@ -51,11 +55,12 @@ interface Checked {
   readonly name: string
   readonly checked: readonly Backup[]
   readonly damaged: readonly DamagedBackup[]
+  readonly only: (copy: PastCopy) => boolean
 }
 
 const checkHistory = async (
   node: Components,
-  { name, checked, damaged: known }: Checked,
+  { name, checked, damaged: known, only }: Checked,
   work: JobContext,
 ): Promise<Pick<TransferStatus, 'damaged' | 'replayed' | 'gaps'>> => {
   const backups = backupsOf(node)
@@ -70,7 +75,7 @@ const checkHistory = async (
     if (reason === undefined) replayed += writes
     else damaged.push({ taken_at: describeBackup(stretch.from).taken_at, reason })
   }
-  const subject = { network: backups.catalog().network, database: name, backups: checked }
+  const subject = { network: backups.catalog().network, database: name, backups: checked, only }
   return { damaged, replayed, gaps: await backups.historyReader.gaps(subject, work.signal) }
 }
 

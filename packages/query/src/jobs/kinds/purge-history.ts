@@ -2,6 +2,7 @@ import { HISTORY_LEVEL, internalName, type TransferStatus } from '@dbcluster/pro
 import { backupsOf } from '../../admin/backups.js'
 import type { StoreComponents } from '../../admin/components.js'
 import { checkHasExisted } from '../../admin/create-database.js'
+import { firstGenerationOf, notOwnPast, ownPastOf } from '../../admin/own-past.js'
 import { checkUnprotected } from '../../database/restrictions.js'
 import { atOneHolder } from '../../routing/forwarder.js'
 import type { RequestContext } from '../../routing/request-context.js'
@@ -9,9 +10,9 @@ import type { JobOrder } from '../work.js'
 
 /**
  * Begins to delete the backups and the history of a database. An existing database gets a new image first.
- * @throws DbClusterError `BACKUPS_OFF`, `DATABASE_NOT_FOUND`, `DATABASE_PROTECTED`, `UPGRADE_REQUIRED`, `DATABASE_UNAVAILABLE`
+ * @throws DbClusterError `BACKUPS_OFF`, `FORBIDDEN`, `DATABASE_NOT_FOUND`, `DATABASE_PROTECTED`, `UPGRADE_REQUIRED`, `DATABASE_UNAVAILABLE`
  */
-export const purgeHistory = (
+export const purgeHistory = async (
   node: StoreComponents,
   context: RequestContext,
   { database, start }: JobOrder<'purgeHistory'>,
@@ -20,6 +21,11 @@ export const purgeHistory = (
   const backups = backupsOf(node)
   node.coordinator.requireLevel?.(HISTORY_LEVEL, 'a purge of the history')
   checkHasExisted(node, name, database)
+  if ((firstGenerationOf(context.principal, database) ?? 1) > 1) {
+    const stored = await backups.listOf(backups.catalog().network, name, context.deadline.signal)
+    if (!stored.every(ownPastOf(node, context.principal, database)))
+      throw notOwnPast(database, 'purge the backups of an earlier database of this name')
+  }
   const here = (): Promise<TransferStatus> =>
     start(async ({ signal, report }) => {
       const onProgress = (progress: number): void => report({ phase: 'storing', bytes: null, progress })

@@ -1,5 +1,12 @@
 import { refusalIfProtected, settingsOf } from '@dbcluster/metadata'
-import { type Ballot, type DatabaseRecord, DbClusterError, GUARDS_LEVEL, type NodeMessageOf } from '@dbcluster/protocol'
+import {
+  type Ballot,
+  type DatabaseRecord,
+  DbClusterError,
+  GUARDS_LEVEL,
+  lifeOf,
+  type NodeMessageOf,
+} from '@dbcluster/protocol'
 import type { CallerRequest, CallerResult } from '../../caller-requests.js'
 import { type CoreContext, Part } from '../../context.js'
 import { memoryOf } from '../../network/consensus/acceptor-memory.js'
@@ -10,7 +17,7 @@ import { EndRound } from './end-round.js'
 /** The question whether one generation ends. Without callers and expiry, this node settles the vote of another. */
 interface Ending {
   readonly generation: number
-  callers: { readonly askId: string; readonly untilMs: number }[]
+  callers: { readonly askId: string; readonly untilMs: number; readonly life: number | undefined }[]
   expires: boolean
   /** This node has asked for votes for the end, and no majority has kept the database since. */
   isProposed: boolean
@@ -33,15 +40,16 @@ export class Endings extends Part {
     this.#deletions = deletions
   }
 
-  ask(askId: string, { name, generation: sealed }: CallerRequest<'delete'>): void {
+  ask(askId: string, { name, generation: sealed, life }: CallerRequest<'delete'>): void {
     const { context } = this
     const record = context.usable(name)
-    if (record === undefined || record.decree.generation !== (sealed ?? record.decree.generation))
+    const isOther = record !== undefined && lifeOf(record) !== (life ?? lifeOf(record))
+    if (record === undefined || isOther || record.decree.generation !== (sealed ?? record.decree.generation))
       return this.#answer(askId, { ok: false, error: nothingToDelete(name) })
     const { generation } = record.decree
     if (sealed !== undefined) return this.#deletions.makeWay(name, generation, [askId])
     const untilMs = context.nowMs + context.config.creationTimeoutMs
-    if (context.level >= GUARDS_LEVEL) return void this.#want(name, generation).callers.push({ askId, untilMs })
+    if (context.level >= GUARDS_LEVEL) return void this.#want(name, generation).callers.push({ askId, untilMs, life })
     const error = this.mayEnd(record) ? undefined : refusalIfProtected(record)
     if (error === undefined) this.#deletions.begin(name, generation, [askId])
     else this.#answer(askId, { ok: false, error })
@@ -143,11 +151,11 @@ export class Endings extends Part {
   #onGone(name: string, { generation, callers, isProposed }: Ending): void {
     this.#open.delete(name)
     const record = this.context.table.database(name)
-    for (const { askId } of callers) {
+    for (const { askId, life } of callers) {
       if (record?.deleted && record.decree.generation >= generation) this.#answer(askId, { ok: true, record })
       else if (isProposed)
         this.#answer(askId, { ok: false, error: mayBeDeleted(name, 'another database took its name') })
-      else this.ask(askId, { kind: 'delete', name })
+      else this.ask(askId, { kind: 'delete', name, life })
     }
   }
 
