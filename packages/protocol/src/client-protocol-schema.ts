@@ -3,14 +3,8 @@ import { PeerIdSchema } from './ballot.js'
 import type { ClientRequest, Operation } from './client-protocol.js'
 import { CONSISTENCIES } from './consistency.js'
 import { JOB_ID_PATTERN, JOB_STATES } from './jobs.js'
-import {
-  KeyDatabasesSchema,
-  KeyHashSchema,
-  KeyIdSchema,
-  KeyNameSchema,
-  ScopeSchema,
-  TimestampSchema,
-} from './key-record.js'
+import { TimestampSchema } from './key-record.js'
+import { KEYS_OPERATIONS } from './keys-schema.js'
 import { LIMITS } from './limits.js'
 import { LISTED_STATUSES } from './lists.js'
 import { SETTINGS_CHANGE_FIELDS } from './settings-schema.js'
@@ -239,29 +233,6 @@ export const operations = Type.Union([
     closed,
   ),
   Type.Object({ op: Type.Literal('endTransfer'), ...transfer }, closed),
-  Type.Object(
-    {
-      op: Type.Literal('createKey'),
-      hash: KeyHashSchema,
-      scope: ScopeSchema,
-      app,
-      databases: Type.Optional(KeyDatabasesSchema),
-      mayCreate: Type.Optional(Type.Boolean()),
-      expiresAtMs: Type.Optional(TimestampSchema),
-      name: Type.Optional(KeyNameSchema),
-      endsWith: Type.Optional(as),
-    },
-    closed,
-  ),
-  Type.Object(
-    {
-      op: Type.Literal('createToken'),
-      ...database,
-      scope: Type.Optional(Type.Union([Type.Literal('read'), Type.Literal('write')])),
-      lifeMs: Type.Optional(Type.Integer()),
-    },
-    closed,
-  ),
   Type.Object({ op: Type.Literal('usage'), ...database }, closed),
   Type.Object(
     {
@@ -282,8 +253,7 @@ export const operations = Type.Union([
   Type.Object({ op: Type.Literal('replicaMap'), app, ...selection }, closed),
   Type.Object({ op: Type.Literal('capacity'), wish: Type.Optional(WishSchema) }, closed),
   Type.Object({ op: Type.Literal('whoami') }, closed),
-  Type.Object({ op: Type.Literal('listKeys'), app, opening: Type.Optional(as) }, closed),
-  Type.Object({ op: Type.Literal('revokeKey'), id: KeyIdSchema }, closed),
+  ...KEYS_OPERATIONS,
 ]) satisfies TSchema & { readonly static: Operation }
 
 /** Checks an {@link Operation} by the one schema that its `op` names: to try them all takes ten times as long. */

@@ -1,6 +1,6 @@
 import type { BackupOperation, BackupResults } from './backup-info.js'
 import type { Consistency } from './consistency.js'
-import type { DeleteResult, KeyInfo, RateState, Scope, TokenInfo, WhoamiResult } from './credential-info.js'
+import type { DeleteResult, KeysOperation, KeysResults, RateState, WhoamiResult } from './credential-info.js'
 import type { DatabaseStatusResult, InventoryResult } from './database-status.js'
 import type { ErrorBody } from './errors.js'
 import type { HistoryOperation, HistoryResults } from './history.js'
@@ -96,6 +96,7 @@ type PlainOperation =
   | BackupOperation
   | HistoryOperation
   | JobsOperation
+  | KeysOperation
   | MonitorOperation
   | SettingsOperation
   | { readonly op: 'whoami' }
@@ -105,28 +106,6 @@ type PlainOperation =
   | { readonly op: 'forgetNode'; readonly peerId: string }
   /** Lets the network go on from this node after the loss of a majority of the nodes; for operators. */
   | { readonly op: 'recoverNetwork' }
-  /** A new API key. Its secret stays with the caller: only the hash travels. */
-  | {
-      readonly op: 'createKey'
-      readonly hash: string
-      readonly scope: Scope
-      /** Absent: the credential's own. Another one only by an operator. */
-      readonly app?: string
-      readonly databases?: string[]
-      /** Absent: whether the scope is more than `read`. */
-      readonly mayCreate?: boolean
-      readonly expiresAtMs?: number
-      readonly name?: string
-      /** In place of `databases`: the key is for this existing database, and ends with it. */
-      readonly endsWith?: string
-    }
-  /** A token for an existing database. It ends with that, and with the key that makes it. */
-  | {
-      readonly op: 'createToken'
-      readonly database: string
-      readonly scope?: 'read' | 'write'
-      readonly lifeMs?: number
-    }
   /** Makes a file of what the database holds now. {@link TransferStatus} tells when its parts can be read. */
   | {
       readonly op: 'export'
@@ -153,9 +132,6 @@ type PlainOperation =
   | { readonly op: 'writePart'; readonly transfer: string; readonly at: number; readonly bytes: Uint8Array }
   /** Ends a transfer, wherever it is, and deletes its file. */
   | { readonly op: 'endTransfer'; readonly transfer: string }
-  /** API keys of the credential's app; of one or of all apps for an operator. With `opening`, those whose lists have this database. */
-  | { readonly op: 'listKeys'; readonly app?: string; readonly opening?: string }
-  | { readonly op: 'revokeKey'; readonly id: string }
 
 /** One request of an application, a frame on {@link CLIENT_PROTOCOL}. `ClientRequestSchema` checks it. */
 export interface ClientRequest {
@@ -255,7 +231,7 @@ export interface NetworkStatus {
 }
 
 /** Result of each operation, by name. */
-export interface OperationResults extends BackupResults, HistoryResults, MonitorResults, SettingsResults {
+export interface OperationResults extends BackupResults, HistoryResults, KeysResults, MonitorResults, SettingsResults {
   readonly open: { readonly created: boolean; readonly clusterId: string }
   /** {@link JsonRows} where the operation allows that. `valuesOf` takes both. */
   readonly query: RowsResult
@@ -296,10 +272,6 @@ export interface OperationResults extends BackupResults, HistoryResults, Monitor
   readonly endTransfer: { readonly ended: true }
   readonly jobs: JobList
   readonly whoami: WhoamiResult
-  readonly createKey: { readonly key: KeyInfo }
-  readonly createToken: TokenInfo
-  readonly listKeys: { readonly keys: readonly KeyInfo[] }
-  readonly revokeKey: { readonly key: KeyInfo }
 }
 
 export type OperationName = Operation['op']

@@ -61,3 +61,39 @@ export interface RateState {
   /** Seconds, rounded up, until all of them are there again. */
   readonly resetSeconds: number
 }
+
+/** The operations on API keys and tokens. */
+export type KeysOperation =
+  /** A new API key. Its secret stays with the caller: only the hash travels. */
+  | {
+      readonly op: 'createKey'
+      readonly hash: string
+      readonly scope: Scope
+      /** Absent: the credential's own. Another one only by an operator. */
+      readonly app?: string
+      readonly databases?: string[]
+      /** Absent: whether the scope is more than `read`. */
+      readonly mayCreate?: boolean
+      readonly expiresAtMs?: number
+      readonly name?: string
+      /** In place of `databases`: the key is for this existing database, and ends with it. */
+      readonly endsWith?: string
+    }
+  /** A token for an existing database. It ends with that, and with the key that makes it. */
+  | {
+      readonly op: 'createToken'
+      readonly database: string
+      readonly scope?: 'read' | 'write'
+      readonly lifeMs?: number
+    }
+  /** API keys of the credential's app; of one or of all apps for an operator. With `opening`, those whose lists have this database. */
+  | { readonly op: 'listKeys'; readonly app?: string; readonly opening?: string }
+  | { readonly op: 'revokeKey'; readonly id: string }
+
+/** Their results. */
+export interface KeysResults {
+  readonly createKey: { readonly key: KeyInfo }
+  readonly createToken: TokenInfo
+  readonly listKeys: { readonly keys: readonly KeyInfo[] }
+  readonly revokeKey: { readonly key: KeyInfo }
+}

@@ -51,6 +51,7 @@ export type { VectorClock } from './clock-schema.js'
 export { type Checker, createChecker, decodeMessage, encodeMessage } from './codec.js'
 export { CONSISTENCIES, type Consistency } from './consistency.js'
 export type { DeleteResult, KeyInfo, RateState, Scope, TokenInfo, WhoamiResult } from './credential-info.js'
+export { AWAITED_LIFE, type FindDatabase, lifeOf, stateOfKeyLife } from './database-life.js'
 export type {
   DatabaseOverview,
   DatabaseStatus,
@@ -111,17 +112,7 @@ export {
 } from './jobs.js'
 export { RawJson, type WriteJsonOptions, writeJson } from './json.js'
 export { type JsonRows, valuesOf } from './json-rows.js'
-export {
-  AWAITED_LIFE,
-  databasesOfKey,
-  type FindDatabase,
-  hasKeyEnded,
-  idOfKey,
-  type LifeState,
-  lifeOf,
-  recordOfKey,
-  stateOfKeyLife,
-} from './key-life.js'
+export { databasesOfKey, hasKeyEnded, idOfKey, recordOfKey } from './key-life.js'
 export { type KeyGrant, KeyNameSchema, type KeyRecord, KeyRecordSchema } from './key-record.js'
 export {
   LEASE_PACKET_MESSAGES,
