@@ -1,7 +1,8 @@
 import { DbClusterError, type ListRequest } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
 import type { AskNetwork } from '../src/commands/key-connection.js'
-import { fetchPages, filtersOf } from '../src/commands/list-pages.js'
+import { fetchPages } from '../src/commands/list-pages.js'
+import { filtersOf } from '../src/commands/selector.js'
 import { table } from '../src/commands/table.js'
 
 const namesFrom = async (answer: (request: ListRequest) => object, request: ListRequest = {}) => {

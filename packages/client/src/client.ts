@@ -6,6 +6,7 @@ import {
   type DatabasePageRequest,
   type ImportSettings,
   importSettingsOf,
+  type ListFilters,
   type ListRequest,
   type NodeStatus,
   type OverviewResult,
@@ -18,6 +19,9 @@ import { Caller, type CallOptions } from './caller.js'
 import { Database } from './database.js'
 import { type ClientKeys, type ClientTokens, createKeys, createTokens } from './keys.js'
 import { createList, type DatabaseList } from './lists.js'
+import { type AcrossOptions, type AcrossResult, queryAcross } from './query-across.js'
+import type { Row } from './results.js'
+import type { SqlFragment } from './sql.js'
 import { type ClientBackups, createBackups } from './transfers/backups.js'
 import { type ClientJobs, createJobs } from './transfers/jobs.js'
 import type { FileSource } from './transfers/parts-of.js'
@@ -50,6 +54,16 @@ export interface Client extends AsyncDisposable {
     /** One page of this app's databases, with health, size and usage. It wakes none of them. */
     page(request?: DatabasePageRequest, options?: CallOptions): Promise<DatabasePage>
     /**
+     * Runs one read in each selected database, and gives the results in the order of the names. A database that fails has an `error`,
+     * and the others go on. It wakes none and creates none.
+     * @throws DbClusterError `INVALID_VALUE` for a filter; `SQL_NOT_A_READ` and other errors that no database would be without
+     */
+    query<T = Row>(
+      filters: ListFilters,
+      statement: string | SqlFragment,
+      options?: AcrossOptions,
+    ): AsyncIterable<AcrossResult<T>>
+    /**
      * Makes a database from a SQLite file, SQL text or CSV, in any form: a `Blob`, a stream, bytes. All of it arrives, or nothing.
      * @throws DbClusterError `CONFLICT` when there is a database of this name with tables and `replace` is not set, `FILE_INVALID`, `IMPORT_REFUSED`, `DISK_FULL`
      */
@@ -80,6 +94,9 @@ export interface Client extends AsyncDisposable {
 /** A client over any transport. `createClient` is the usual way to one. */
 export const createClientOver = (transport: Transport, credential?: string): Client => {
   const caller = new Caller(transport, credential)
+  const list = createList(
+    async (fields, options) => (await caller.call<'list'>({ op: 'list', ...fields }, options)).result,
+  )
   return {
     connect: () => transport.connect(),
     database: async (name, { open = true, ...options } = {}) => {
@@ -88,7 +105,8 @@ export const createClientOver = (transport: Transport, credential?: string): Cli
       return new Database(database, caller)
     },
     databases: {
-      ...createList(async (fields, options) => (await caller.call<'list'>({ op: 'list', ...fields }, options)).result),
+      ...list,
+      query: (filters, statement, options) => queryAcross({ caller, list }, { filters, statement }, options),
       page: async (request, options) =>
         (await caller.call<'databases'>({ ...request, op: 'databases' }, options)).result,
       import: (name, source, { requestId, replace = false, ...options } = {}) =>

@@ -30,8 +30,17 @@ export interface ExportOptions extends OpenExportOptions, Pick<CallOptions, 'req
   readonly spreadsheet?: boolean
 }
 
+/** Settings of a write that is one request. */
+export interface WriteOptions extends CallOptions {
+  /**
+   * Writes with this key are applied once within an hour. The client then repeats the write after a lost response, until `timeoutMs`.
+   * `true` makes a key for this call. Give your own, of up to 256 characters, if the application repeats the call too.
+   */
+  readonly idempotencyKey?: string | boolean | undefined
+}
+
 /** Settings of a transaction that is one request. */
-export interface TransactionOptions extends CallOptions {
+export interface TransactionOptions extends WriteOptions {
   /** False: foreign keys are off, as the rebuild of a table needs it. No statement may then return rows. @default true */
   readonly foreignKeys?: boolean
 }

@@ -12,8 +12,9 @@ import type {
 } from '@dbcluster/protocol/client'
 import { checkDatabaseName } from '@dbcluster/protocol/client'
 import type { Caller, CallOptions } from './caller.js'
-import type { ExportOptions, PeekOptions, QueryOptions, TransactionOptions } from './database-options.js'
+import type { ExportOptions, PeekOptions, QueryOptions, TransactionOptions, WriteOptions } from './database-options.js'
 import { type BranchOptions, branchOperation, type HistoryOptions, historyOperation } from './history.js'
+import { keyField, refuseKey } from './idempotency-key.js'
 import {
   type BatchOutcome,
   type ExecuteResult,
@@ -35,6 +36,7 @@ import type { OperationOf } from './transport.js'
 /** What the statements of a transaction did. */
 export interface TransactionResult {
   readonly results: readonly StatementOutcome[]
+  readonly replayed?: ExecuteResult['replayed']
   readonly meta: ExecuteResult['meta']
 }
 
@@ -60,10 +62,13 @@ export class Database {
   async execute<T = Row>(
     statement: string | SqlFragment,
     args?: SqlInputArgs,
-    options?: CallOptions,
+    options?: WriteOptions,
   ): Promise<ExecuteResult<T>> {
-    const { result, meta } = await this.#call({ op: 'execute', statement: toStatement(statement, args) }, options)
-    return { meta, ...toOutcome<T>(result) }
+    const { result, meta } = await this.#call(
+      { op: 'execute', statement: toStatement(statement, args), ...keyField(options) },
+      options,
+    )
+    return { meta, ...(result.replayed && { replayed: true }), ...toOutcome<T>(result) }
   }
 
   /** Runs one read. @typeParam T what a row looks like; not checked @throws DbClusterError `SQL_NOT_A_READ` */
@@ -100,6 +105,7 @@ export class Database {
     statements: readonly StatementInput[],
     options?: CallOptions,
   ): Promise<{ readonly results: readonly BatchOutcome[]; readonly meta: ExecuteResult['meta'] }> {
+    refuseKey(options, 'a batch')
     const { result, meta } = await this.#call({ op: 'batch', statements: toStatements(statements) }, options)
     return { results: result.results.map(toBatchOutcome), meta }
   }
@@ -109,6 +115,7 @@ export class Database {
    * after 10 s without a call, or 2 s if others wait.
    */
   begin(options?: BeginOptions): Transaction {
+    refuseKey(options, 'a transaction that stays open')
     return new Transaction(this.#caller, this.name, options)
   }
 
@@ -141,10 +148,10 @@ export class Database {
   async #atOnce(statements: readonly StatementInput[], options?: TransactionOptions): Promise<TransactionResult> {
     const keys = options?.foreignKeys === false && { foreignKeys: false }
     const { result, meta } = await this.#call(
-      { op: 'transaction', statements: toStatements(statements), ...keys },
+      { op: 'transaction', statements: toStatements(statements), ...keys, ...keyField(options) },
       options,
     )
-    return { results: result.results.map((one) => toOutcome(one)), meta }
+    return { results: result.results.map((one) => toOutcome(one)), meta, ...(result.replayed && { replayed: true }) }
   }
 
   /** Creates a table from its `CREATE TABLE` or `CREATE VIRTUAL TABLE` text. */

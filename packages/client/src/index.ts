@@ -65,7 +65,7 @@ export type {
   Database,
   TransactionResult,
 } from './database.js'
-export type { ExportOptions, PeekOptions, QueryOptions, TransactionOptions } from './database-options.js'
+export type { ExportOptions, PeekOptions, QueryOptions, TransactionOptions, WriteOptions } from './database-options.js'
 export type { BranchOptions, HistoryOptions } from './history.js'
 export { createHttpTransport, type HttpTransportInit } from './http/transport.js'
 export type { ClientKeys, ClientTokens, CreatedKey, KeyOptions, TokenOptions } from './keys.js'
@@ -76,6 +76,7 @@ export type { Migration, MigrationsInput } from './migrations/migration-sources.
 export { type MigrateOptions, type MigrateResult, type Migrations, prepareMigrations } from './migrations/migrations.js'
 export type { PreparedMigration } from './migrations/prepare-migration.js'
 export type { MomentOptions } from './moment.js'
+export type { AcrossOptions, AcrossResult } from './query-across.js'
 export type { BatchOutcome, ExecuteResult, QueryResult, Row, StatementOutcome } from './results.js'
 export { type SqlFragment, type SqlInterpolation, sql } from './sql.js'
 export type { SqlInput, SqlInputArgs } from './sql-values.js'

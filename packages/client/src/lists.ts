@@ -22,8 +22,11 @@ const PAGE_SIZE = 100
 export const createList = <Item>(
   request: (fields: ListRequest, options: CallOptions) => Promise<Paged & { readonly databases: readonly Item[] }>,
 ): DatabaseList<Item> => {
-  const read = (options: ListRequest & CallOptions = {}, more?: ListRequest) =>
-    request({ ...selectionOf(options), ...more }, options)
+  const read = async (options: ListRequest & CallOptions = {}, more?: ListRequest) =>
+    // A query string cannot say that there is no pattern. Without the parameter, all databases would be selected.
+    options.match?.length === 0
+      ? { databases: [], next_cursor: null }
+      : request({ ...selectionOf(options), ...more }, options)
   return {
     list: async (options) => (await read(options)).databases,
     listPage: async (options) => (await read(options, { limit: options?.limit ?? PAGE_SIZE })) as ListPage<Item>,

@@ -36,6 +36,8 @@ export interface StatementOutcome<T = Row> {
 
 /** What one write did, and how it was served. */
 export interface ExecuteResult<T = Row> extends StatementOutcome<T> {
+  /** Present if an earlier request with the same `idempotencyKey` has applied the write. The counts are that request's. */
+  readonly replayed?: true
   readonly meta: ResultMeta
 }
 

@@ -3,6 +3,7 @@ import {
   DbClusterError,
   isDbClusterError,
   isJobFailure,
+  isKeyed,
   mayChange,
   mayRepeat,
   type Operation,
@@ -43,6 +44,10 @@ export const isWorthWaiting = (code: string): boolean => code !== 'DATABASE_UNAV
 export const worthAnotherAttempt = (code: string, write: boolean): boolean =>
   TRANSIENT.has(code) || (code === 'OUTCOME_UNKNOWN' && !write)
 
+/** Whether an error speaks for all attempts: it is the outcome of their job, or what the database knows about their key. */
+const endsDoubt = (error: DbClusterError): boolean =>
+  isJobFailure(error) || error.details?.idempotency_key !== undefined
+
 /** The failed attempts of one call. */
 export class Attempts {
   readonly #operation: Operation
@@ -58,16 +63,22 @@ export class Attempts {
     return this.#doubt !== undefined && 'job' in operation ? { ...operation, repeated: true } : operation
   }
 
+  /** Whether a write with an idempotency key may have been applied. Its attempts then go on until the call's deadline. */
+  get isPatient(): boolean {
+    return this.#doubt !== undefined && isKeyed(this.#operation)
+  }
+
   /** Notes a failed attempt. @returns whether another one may succeed */
   failed(error: DbClusterError): boolean {
     if (error.code === 'OUTCOME_UNKNOWN' && mayChange(this.#operation.op)) this.#doubt = error
+    if (this.isPatient && error.retryable) return true
     return !isJobFailure(error) && worthAnotherAttempt(error.code, !mayRepeat(this.#operation))
   }
 
   /** The error of the whole call. A last attempt that changed nothing does not speak for an earlier one. */
   outcome(last: unknown): unknown {
     const doubt = this.#doubt
-    if (doubt === undefined || doubt === last || (isDbClusterError(last) && isJobFailure(last))) return last
+    if (doubt === undefined || doubt === last || (isDbClusterError(last) && endsDoubt(last))) return last
     return new DbClusterError(doubt.code, doubt.message, { ...doubt, cause: last })
   }
 }

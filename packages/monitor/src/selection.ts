@@ -6,8 +6,10 @@ import {
   DbClusterError,
   finalName,
   isInternalName,
+  isPattern,
   type ListRequest,
   type Paged,
+  RESTORED_LABEL,
   selectionOf,
 } from '@dbcluster/protocol'
 import type { View } from './view.js'
@@ -42,10 +44,11 @@ export class Selection {
    * @throws DbClusterError `INVALID_VALUE` for a prefix or pattern that no name can match, and for a cursor of another list
    */
   constructor(view: View, request: ListRequest, up: ReadonlySet<string>) {
-    const { prefix = '', pattern = '*', cursor } = request
+    const { prefix = '', pattern = '*', match = [], exclude = [], cursor } = request
     if (!/^[a-z0-9_-]*$/.test(prefix)) throw invalid('prefix', prefix, `use ${NAME_CHARS}; only a pattern takes "*"`)
-    if (!/^[a-z0-9_*?-]+$/.test(pattern))
-      throw invalid('pattern', pattern, `use ${NAME_CHARS}, "*" for any characters, and "?" for one: tenant-*`)
+    const wrong = [pattern, ...match, ...exclude].find((one) => !/^[a-z0-9_*?-]+$/.test(one))
+    if (wrong !== undefined)
+      throw invalid('pattern', wrong, `use ${NAME_CHARS}, "*" for any characters, and "?" for one: tenant-*`)
     if (cursor !== undefined && !(isInternalName(cursor) && cursor.startsWith(view.prefix)))
       throw invalid('cursor', cursor, 'send next_cursor of the page before, or leave it out for the first page')
     this.#view = view
@@ -55,10 +58,12 @@ export class Selection {
 
   /** Whether a database of this full name is selected. @param record undefined if the database does not exist */
   includes(name: string, record: DatabaseRecord | undefined): boolean {
-    const { cursor = '', labels = {}, status } = this.#request
+    const { cursor = '', labels = {}, status, exclude = [] } = this.#request
     if (name <= cursor || !this.#view.sees(name) || finalName(name) !== name) return false
+    const own = name.slice(name.indexOf('_') + 1)
+    const forms = this.#view.app === undefined ? [own, name] : [own]
     const isNamed =
-      this.#matches(name.slice(name.indexOf('_') + 1)) || (this.#view.app === undefined && this.#matches(name))
+      forms.some((form) => this.#matches(form, record)) && !forms.some((form) => exclude.some((one) => fits(form, one)))
     const wanted = Object.entries(labels)
     if (!isNamed || record === undefined) return isNamed && status === undefined && wanted.length === 0
     if (wanted.some(([key, value]) => settingsOf(record).labels[key] !== value)) return false
@@ -104,17 +109,18 @@ export class Selection {
       const recordOf = (name: string) => source.databases(name, { limit: 1 }).filter((record) => record.name === name)
       return names.filter((name) => name > after).flatMap(recordOf)
     }
-    const { prefix = '', pattern = '' } = this.#request
+    const { prefix = '', match = [], pattern = match.length === 1 ? match.join() : '' } = this.#request
     const head = prefix || (pattern.split(/[*?]/, 1)[0] ?? '')
     // A source of an earlier release ignores the range.
     return source.databases(app === undefined ? '' : ofApp + head, { after, limit }).filter(({ name }) => name > after)
   }
 
-  #matches(name: string): boolean {
-    const { prefix = '', pattern, search = '' } = this.#request
-    return (
-      name.startsWith(prefix) && name.includes(search.toLowerCase()) && (pattern === undefined || fits(name, pattern))
-    )
+  #matches(name: string, record: DatabaseRecord | undefined): boolean {
+    const { prefix = '', pattern = '*', search = '', match, copies = false } = this.#request
+    if (!name.startsWith(prefix) || !name.includes(search.toLowerCase()) || !fits(name, pattern)) return false
+    const isLeftOut = (one: string): boolean =>
+      !copies && isPattern(one) && settingsOf(record).labels[RESTORED_LABEL] !== undefined
+    return match?.some((one) => fits(name, one) && !isLeftOut(one)) ?? true
   }
 }
 

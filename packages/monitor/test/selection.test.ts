@@ -53,6 +53,10 @@ test.each<[ListRequest, string]>([
   [{ pattern: '*b' }, 'tenant-ab tenant-b'],
   [{ pattern: 'tenant-a' }, 'tenant-a'],
   [{ prefix: 't', pattern: '0*' }, ''],
+  [{ match: ['tenant-?', '007', 'gone'] }, '007 tenant-a tenant-b'],
+  [{ match: ['tenant-*'], exclude: ['*b'] }, 'tenant-a'],
+  [{ exclude: ['tenant-a', '0*'] }, 'tenant-ab tenant-b'],
+  [{ match: ['*b'], labels: { plan: 'pro' } }, 'tenant-ab'],
   [{ search: 'T-A' }, 'tenant-a tenant-ab'],
   [{ labels: { plan: 'pro' } }, 'tenant-a tenant-ab'],
   [{ labels: { plan: 'pro', region: 'eu' } }, 'tenant-a'],
@@ -141,4 +145,19 @@ test('each database that stays is on one page, while others come and go', async 
   }
   expect(seen).toEqual(MANY.map(({ name }) => name))
   expect(source.table.countUsable('app')).toBe(source.databases('app_').length)
+})
+
+test.each<[ListRequest, string]>([
+  [{ match: ['t*'] }, 'app_t1'],
+  [{ match: ['t*', 't1-before'] }, 'app_t1 app_t1-before'],
+  [{ match: ['t*'], copies: true }, 'app_t1 app_t1-before'],
+  [{ pattern: 't*' }, 'app_t1 app_t1-before'],
+])('of a database and its restored copy, %j selects %s', async (request, names) => {
+  const copy = labelled(recordOf('app_t1-before'), { 'labels.restored_from': 't1' })
+  expect((await read(sourceOf([recordOf('app_t1'), copy]), request)).names.join(' ')).toBe(names)
+})
+
+test('an operator excludes by the full name or by the name in the app', async () => {
+  const request = { match: ['tenant-a'], exclude: ['other_*'] }
+  expect((await read(FEW, request, { principal: OPERATOR })).names).toEqual(['app_tenant-a'])
 })

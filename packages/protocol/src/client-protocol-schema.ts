@@ -36,6 +36,7 @@ const job = Type.Optional(Type.String({ pattern: JOB_ID_PATTERN }))
 const jobRequest = { job, repeated: Type.Optional(Type.Boolean()), digest: job }
 const app = Type.Optional(Type.String({ maxLength: LIMITS.appNameChars }))
 const network = Type.Optional(Type.String({ pattern: '^[0-9a-f]{32}$' }))
+const idempotencyKey = Type.Optional(Type.String({ minLength: 1, maxLength: LIMITS.idempotencyKeyChars }))
 const peek = Type.Optional(Type.Boolean())
 const as = Type.String({ maxLength: 256 })
 const reservable = { maxItems: LIMITS.reservedNames }
@@ -48,10 +49,16 @@ const position = Type.Optional(Type.String({ maxLength: 64 }))
 const statements = Type.Array(StatementSchema, { minItems: 1 })
 
 const filterText = Type.String({ maxLength: 256 })
+const patterns = Type.Optional(
+  Type.Unsafe<readonly string[]>(Type.Array(filterText, { maxItems: LIMITS.listPatterns })),
+)
 /** The fields of a `ListRequest`. */
 const selection = {
   prefix: Type.Optional(filterText),
   pattern: Type.Optional(filterText),
+  match: patterns,
+  exclude: patterns,
+  copies: Type.Optional(Type.Boolean()),
   search: Type.Optional(filterText),
   labels: Type.Optional(Type.Record(Type.String(), filterText, { maxProperties: LIMITS.labels })),
   status: Type.Optional(Type.Union(LISTED_STATUSES.map((status) => Type.Literal(status)))),
@@ -83,7 +90,7 @@ export const operations = Type.Union([
     },
     closed,
   ),
-  Type.Object({ op: Type.Literal('execute'), ...database, statement: StatementSchema }, closed),
+  Type.Object({ op: Type.Literal('execute'), ...database, statement: StatementSchema, idempotencyKey }, closed),
   Type.Object({ op: Type.Literal('batch'), ...database, statements }, closed),
   Type.Object(
     {
@@ -92,6 +99,7 @@ export const operations = Type.Union([
       statements,
       reportsFailure: Type.Optional(Type.Boolean()),
       foreignKeys: Type.Optional(Type.Boolean()),
+      idempotencyKey,
     },
     closed,
   ),

@@ -47,7 +47,13 @@ type PlainOperation =
       /** Only look: the read creates no database, wakes none, keeps none awake, and does not count as usage. @default false */
       readonly peek?: boolean
     }
-  | { readonly op: 'execute'; readonly database: string; readonly statement: SentStatement }
+  | {
+      readonly op: 'execute'
+      readonly database: string
+      readonly statement: SentStatement
+      /** Requests with this key are applied once within `LIMITS.idempotencyKeyMs`. Needs level 4. */
+      readonly idempotencyKey?: string
+    }
   | { readonly op: 'batch'; readonly database: string; readonly statements: SentStatement[] }
   | {
       readonly op: 'transaction'
@@ -57,6 +63,8 @@ type PlainOperation =
       readonly reportsFailure?: boolean
       /** Whether foreign keys count. @default true, where the database has them */
       readonly foreignKeys?: boolean
+      /** As for `execute`. */
+      readonly idempotencyKey?: string
     }
   /**
    * Runs statements up to the first that fails, in a transaction that stays open between requests. SAVEPOINT, RELEASE and
@@ -173,6 +181,12 @@ export interface WriteResult extends Partial<RowsResult> {
   readonly lastInsertId: number | bigint
 }
 
+/** Part of the result of a write with an idempotency key. */
+export interface Replayed {
+  /** An earlier request with this key has applied the write, and these are its counts. */
+  readonly replayed?: true
+}
+
 /** What a request of an open transaction did. */
 export interface InteractResult {
   /** Its name in the next request, another one each time. Absent: it has ended. */
@@ -235,10 +249,10 @@ export interface OperationResults extends BackupResults, HistoryResults, KeysRes
   readonly open: { readonly created: boolean; readonly clusterId: string }
   /** {@link JsonRows} where the operation allows that. `valuesOf` takes both. */
   readonly query: RowsResult
-  readonly execute: WriteResult
+  readonly execute: WriteResult & Replayed
   readonly batch: { readonly results: readonly StatementResult[] }
   /** `failure` only where the request wants it reported. Then nothing was applied. */
-  readonly transaction: { readonly results: readonly WriteResult[]; readonly failure?: ErrorBody }
+  readonly transaction: { readonly results: readonly WriteResult[]; readonly failure?: ErrorBody } & Replayed
   readonly interact: InteractResult
   readonly schema: { readonly tables: readonly TableSchema[] }
   readonly createTable: WriteResult

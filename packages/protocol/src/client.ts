@@ -51,10 +51,20 @@ export { writeJson } from './json.js'
 export { type JsonRows, valuesOf } from './json-rows.js'
 export { FIRST_LEVEL } from './levels.js'
 export { LIMITS } from './limits.js'
-export { eachPage, type ListFilters, type ListRequest, type Paged, selectionOf, selects } from './lists.js'
+export {
+  eachPage,
+  hasSelector,
+  isPattern,
+  type ListFilters,
+  type ListRequest,
+  type Paged,
+  selectionOf,
+  selects,
+} from './lists.js'
 export type { Logger } from './logger.js'
 export { checkAppName, checkDatabaseName } from './names.js'
 export {
+  isKeyed,
   isRepeatable,
   levelFor,
   mayChange,

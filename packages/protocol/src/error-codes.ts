@@ -42,6 +42,7 @@ export const ERROR_CODES = {
   REQUEST_TOO_SLOW: traits(408, true),
   ASSERTION_FAILED: traits(409),
   CONFLICT: traits(409),
+  ALREADY_APPLIED: traits(409),
   DATABASE_PROTECTED: traits(409),
   BACKUPS_OFF: traits(409),
   HISTORY_GAP: traits(409),

@@ -68,6 +68,12 @@ export const LIMITS = {
   queryTimeoutMs: 30_000,
   /** Time a transaction may take. */
   transactionTimeoutMs: 60_000,
+  /** Patterns in `match` of a list, and in its `exclude`. */
+  listPatterns: 32,
+  /** An idempotency key. */
+  idempotencyKeyChars: 256,
+  /** How long a database remembers an idempotency key. */
+  idempotencyKeyMs: 3_600_000,
   /** Times one request may be passed on from node to node. */
   forwardHops: 2,
 } as const

@@ -4,6 +4,12 @@ import { DbClusterError } from './errors.js'
 /** The statuses that a list can select. A database that is still being created is in no list. */
 export const LISTED_STATUSES = ['active', 'hibernating', 'waking', 'unavailable'] as const
 
+/** The label of a database that a restore has made from another one. Its value is that name. */
+export const RESTORED_LABEL = 'restored_from'
+
+/** Whether an entry of `match` is a pattern, and not a name. */
+export const isPattern = (text: string): boolean => /[*?]/.test(text)
+
 /**
  * Selects databases of a list. A database must pass every filter that is given. Names are compared without their app; in an
  * operator's list of all apps, the full name (`myapp_users`) may match too.
@@ -13,6 +19,15 @@ export interface ListFilters {
   readonly prefix?: string
   /** The whole name, with `*` for any characters and `?` for one: `tenant-*`. */
   readonly pattern?: string
+  /**
+   * Names or patterns, of which one must match. Here a pattern leaves out the copies that restores have made under other names, which
+   * have the label {@link RESTORED_LABEL}. Needs level 4, like the next two.
+   */
+  readonly match?: readonly string[]
+  /** Names or patterns, of which none may match. */
+  readonly exclude?: readonly string[]
+  /** Whether the patterns of `match` select restored copies too. @default false */
+  readonly copies?: boolean
   /** A part of the name. */
   readonly search?: string
   /** Labels that the database has, with these values. */
@@ -34,8 +49,21 @@ export interface Paged {
   readonly next_cursor?: string | null
 }
 
+const SELECTOR_FIELDS = ['match', 'exclude', 'copies']
+
 /** The fields that select from a list. `exists` is for backups, `names` for inventories that nodes request from each other. */
-const LIST_FIELDS = ['prefix', 'pattern', 'search', 'labels', 'status', 'limit', 'cursor', 'exists', 'names']
+const LIST_FIELDS = [
+  'prefix',
+  'pattern',
+  'search',
+  'labels',
+  'status',
+  'limit',
+  'cursor',
+  'exists',
+  'names',
+  ...SELECTOR_FIELDS,
+]
 
 /** The operations whose answers grow with the number of databases. */
 const LISTS: ReadonlySet<string> = new Set(['list', 'inventory', 'backups', 'databases', 'replicaMap'])
@@ -49,6 +77,10 @@ export const selectionOf = <T extends object>(given: T): Pick<T, keyof T & keyof
 /** Whether an operation asks for a part of a list. */
 export const selects = (operation: Operation): boolean =>
   LISTS.has(operation.op) && Object.keys(selectionOf(operation)).length > 0
+
+/** Whether an operation asks for a list with a filter of level 4. */
+export const hasSelector = (operation: Operation): boolean =>
+  LISTS.has(operation.op) && SELECTOR_FIELDS.some((field) => field in operation)
 
 /** Requests one page after the other. A database that exists all the time is on exactly one of them. */
 export async function* eachPage<P extends Paged>(

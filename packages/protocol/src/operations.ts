@@ -5,14 +5,16 @@ import {
   FILES_LEVEL,
   FIRST_LEVEL,
   HISTORY_LEVEL,
+  IDEMPOTENCY_LEVEL,
   JOBS_LEVEL,
   KEYS_LEVEL,
   MONITOR_LEVEL,
   RESERVATIONS_LEVEL,
   SCALE_LEVEL,
+  SELECTOR_LEVEL,
 } from './levels.js'
 import { LIMITS } from './limits.js'
-import { selects } from './lists.js'
+import { hasSelector, selects } from './lists.js'
 import { beginsWithDigit } from './names.js'
 import { importSettingsOf } from './transfer.js'
 
@@ -145,8 +147,18 @@ export const needsLeader = (operation: Operation): boolean =>
 /** Whether doing an operation twice does no harm, so that it may be sent again when its outcome is unknown. */
 export const isRepeatable = (op: OperationName): boolean => OPERATIONS[op].repeatable === true
 
+/** A write with an idempotency key. */
+export type KeyedOperation = Extract<Operation, { readonly op: 'execute' | 'transaction' }> & {
+  readonly idempotencyKey: string
+}
+
+/** Whether a write has an idempotency key. */
+export const isKeyed = (operation: Operation): operation is KeyedOperation =>
+  'idempotencyKey' in operation && operation.idempotencyKey !== undefined
+
 /** Whether this very request may be sent again when its outcome is unknown. */
-export const mayRepeat = (operation: Operation): boolean => isRepeatable(operation.op) || hasJobId(operation)
+export const mayRepeat = (operation: Operation): boolean =>
+  isRepeatable(operation.op) || hasJobId(operation) || isKeyed(operation)
 
 /** Whether a request without a response may have changed something. Its error is then `OUTCOME_UNKNOWN`. */
 export const mayChange = (op: OperationName): boolean => !isRepeatable(op) || OPERATIONS[op].changes === true
@@ -157,9 +169,11 @@ export const timeLimitMs = (op: OperationName): number =>
 
 /** The level that a node must know to understand an operation. */
 export const levelFor = (operation: Operation): number => {
+  if (isKeyed(operation)) return IDEMPOTENCY_LEVEL
   if ('integer_arguments' in operation) return BINDING_LEVEL
   if ('opening' in operation || isKeyOfNewKind(operation)) return KEYS_LEVEL
   if (hasJobId(operation) || 'repeated' in operation || OPERATIONS[operation.op].level === JOBS_LEVEL) return JOBS_LEVEL
+  if (hasSelector(operation)) return SELECTOR_LEVEL
   if (selects(operation) || hasNameWithDigit(operation)) return SCALE_LEVEL
   if ('before' in operation) return HISTORY_LEVEL
   if ('peek' in operation) return MONITOR_LEVEL

@@ -90,14 +90,15 @@ describe('the first settings', () => {
     hibernation_timeout: 5,
     'labels.plan': 'pro',
   } as const
-  const WITH_LINEAGE = { ...PLAIN, 'labels.branch_of': 'main' }
+  const WITH_LINEAGE = { ...PLAIN, 'labels.branch_of': 'main', 'labels.restored_from': 'first' }
+  const COPY = { ...PLAIN, 'labels.restored_from': 'pr' }
   const source = { settings: { ...WITH_LINEAGE, expires_at: LATER } }
   const configured = prod({ max_size: 1e6, expires_at: 5_000 })
   const OF_PR = { 'labels.branch_of': 'pr' }
 
   test.each<[Name, string, DatabaseRecord | undefined, SettingValues]>([
-    ['restore', 'no database', undefined, PLAIN],
-    ['restore', 'a blank database', prod(), PLAIN],
+    ['restore', 'no database', undefined, COPY],
+    ['restore', 'a blank database', prod(), COPY],
     ['restore', 'a configured database', configured, { expires_at: 5_000 }],
     ['restore --replace', 'a blank database', prod(), {}],
     ['restore --replace', 'a configured database', configured, {}],

@@ -1,14 +1,22 @@
 import { LIMITS } from '@dbcluster/protocol'
+import { APPLICATION_ID_TABLE } from './application-id.js'
 import { quoteIdentifier } from './identifier.js'
 import { type PlanLimits, planStatement, type StatementPlan } from './plan.js'
 import { pragmaOf } from './pragma-syntax.js'
+import { SEAL_TABLE } from './seal.js'
 import { applyEdits, around, insertion } from './syntax/edits.js'
 import { child, operandsOf } from './syntax/node.js'
 import { parse } from './syntax/parse.js'
 import { tablesOf } from './syntax/queries.js'
 
+/** The hidden table that holds the idempotency keys of a database. */
+export const KEYS_TABLE = '_dbcluster_keys'
+
+/** The tables that nodes make in a database. */
+export const HIDDEN_TABLES: readonly string[] = [APPLICATION_ID_TABLE, SEAL_TABLE, KEYS_TABLE]
+
 const LISTS = /^(?:sqlite_(?:temp_)?(?:schema|master)|pragma_table_list)$/
-/** The tables of the owner's application id and of a seal have this prefix, and so do the temporary tables of rqlited's connection. */
+/** {@link HIDDEN_TABLES} and their indexes have this prefix, and so do the temporary tables of rqlited's connection. */
 const isShown = (name: string): string => `(${name} GLOB '_dbcluster_*') IS NOT 1`
 
 /** Whether a statement may list the tables of its database. */

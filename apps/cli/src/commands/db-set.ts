@@ -1,11 +1,22 @@
-import { DbClusterError, formatMaxSize, SETTING_NAMES, type Settings, type SettingsChange } from '@dbcluster/protocol'
+import type { Client } from '@dbcluster/client'
+import {
+  DbClusterError,
+  formatMaxSize,
+  SETTING_NAMES,
+  type Settings,
+  type SettingsChange,
+  type SettingsResult,
+} from '@dbcluster/protocol'
 import type { Command } from 'commander'
 import { withDatabase } from './database-connection.js'
+import { changeEach } from './each-database.js'
 import type { ConnectionOptions, ProcessInit } from './key-connection.js'
 import { databaseOptions } from './options.js'
+import { hasFilters, type SelectorOptions, selectorOptions } from './selector.js'
 import { table } from './table.js'
+import { withTargets } from './targets.js'
 
-interface SetOptions extends ConnectionOptions {
+interface SetOptions extends ConnectionOptions, SelectorOptions {
   readonly app?: string
   readonly json?: true
 }
@@ -24,22 +35,35 @@ Settings:
 
 KEY= without a value unsets a setting or a label, and labels= removes all labels.
 
-Example:
-  dbcluster db set myapp_users max_size=1GiB protected=true labels.plan=pro`
+Examples:
+  dbcluster db set myapp_users max_size=1GiB protected=true labels.plan=pro
+  dbcluster db set --match 'tenant-*' --label plan=free max_size=10MiB`
 
 /** `dbcluster db set`. */
 export const addSetCommand = (db: Command, init: ProcessInit): void => {
-  databaseOptions(db.command('set'))
-    .description('change the settings of a database, or show them')
-    .argument('<name>', 'name of the database, such as users')
+  selectorOptions(databaseOptions(db.command('set')))
+    .description('change the settings of a database or of many, or show them')
+    .argument('[name]', 'name of the database, such as users; none with --match or --label')
     .argument('[settings...]', 'KEY=VALUE; without any, the settings are only shown')
-    .option('--json', 'as JSON')
+    .option('--json', 'as JSON; with filters, one line for each database')
     .addHelpText('after', HELP)
-    .action((given: string, pairs: readonly string[], { json, ...options }: SetOptions) => {
+    .action((first: string | undefined, others: readonly string[], { json, ...options }: SetOptions) => {
+      const isNamed = first !== undefined && !first.includes('=')
+      const pairs = isNamed || first === undefined ? others : [first, ...others]
       const change = readPairs(pairs)
-      return withDatabase(given, { ...init, ...options }, async ({ client, name }) => {
+      const apply = async (client: Client, name: string): Promise<SettingsResult> => {
         const database = await client.database(name, { open: false })
-        const settings = await (pairs.length === 0 ? database.settings() : database.changeSettings(change))
+        return await (pairs.length === 0 ? database.settings() : database.changeSettings(change))
+      }
+      if (!isNamed || hasFilters(options)) {
+        const lineOf = (settings: SettingsResult): string =>
+          json === true ? JSON.stringify(settings) : [settings.database, ...settingPairs(settings)].join(' ')
+        return withTargets(isNamed ? [first] : [], { ...init, ...options }, (client, names) =>
+          changeEach(names, (name) => apply(client, name).then(lineOf)),
+        )
+      }
+      return withDatabase(first, { ...init, ...options }, async ({ client, name }) => {
+        const settings = await apply(client, name)
         const text = json === true ? JSON.stringify(settings, undefined, 2) : table(settingRows(settings))
         process.stdout.write(`${text}\n`)
       })

@@ -7,6 +7,7 @@ import { addLifeCommands } from './db-life.js'
 import { addListCommand } from './db-list.js'
 import { addMoveCommand } from './db-move.js'
 import { addPromoteCommand } from './db-promote.js'
+import { addQueryCommand } from './db-query.js'
 import { addRecoverCommand } from './db-recover.js'
 import { addRestoreCommand } from './db-restore.js'
 import { addSetCommand } from './db-set.js'
@@ -25,6 +26,7 @@ export const addDbCommand = (program: Command, place: ProcessInit): void => {
   const db = program.command('db').description('use and manage databases')
 
   addShellCommand(db, place)
+  addQueryCommand(db, place)
   addFileCommands(db, place)
   addListCommand(db, place)
   addUsageCommand(db, place)

@@ -1,52 +1,9 @@
 import type { OperationOf } from '@dbcluster/client'
-import {
-  eachPage,
-  isDbClusterError,
-  LISTED_STATUSES,
-  type ListFilters,
-  type ListRequest,
-  type OperationResults,
-  parseLabelFilters,
-  selects,
-} from '@dbcluster/protocol'
-import { type Command, Option } from 'commander'
+import { eachPage, isDbClusterError, type ListRequest, type OperationResults, selects } from '@dbcluster/protocol'
 import type { AskNetwork } from './key-connection.js'
-import { listOption } from './options.js'
 
 /** The nodes measure the files of each database on a page, and have 5 s for that. */
 const PAGE_SIZE = 500
-
-/** The values of {@link filterOptions}. */
-export interface FilterOptions extends Pick<ListFilters, 'prefix' | 'pattern' | 'status'> {
-  readonly label?: readonly string[]
-}
-
-/** Adds the options that select databases. */
-export const filterOptions = (command: Command): Command =>
-  command
-    .option('--prefix <text>', 'only databases whose name begins with this')
-    .option('--pattern <pattern>', "only databases whose name matches, such as 'tenant-*'; ? is one character")
-    .option(
-      '--label <key=value>',
-      'only databases with this label; may be repeated',
-      (text, earlier: readonly string[] = []) => listOption(text, earlier),
-    )
-    .addOption(new Option('--status <status>', 'only databases with this status').choices(LISTED_STATUSES))
-
-/** The fields of a list operation: only those that the user gave. @throws DbClusterError `INVALID_VALUE` */
-export const filtersOf = ({
-  app,
-  prefix,
-  pattern,
-  label,
-  status,
-}: FilterOptions & { readonly app?: string }): ListFilters & { readonly app?: string } => ({
-  ...(app !== undefined && { app }),
-  ...(prefix !== undefined && { prefix }),
-  ...(pattern !== undefined && { pattern }),
-  ...(label !== undefined && { labels: parseLabelFilters(label) }),
-  ...(status !== undefined && { status }),
-})
 
 type List = 'list' | 'inventory' | 'backups' | 'databases'
 

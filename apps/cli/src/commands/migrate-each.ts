@@ -15,37 +15,7 @@ export interface Outcome {
   readonly error?: DbClusterError
 }
 
-/** How the databases are gone through. */
-export interface EachInit {
-  readonly concurrency: number
-  /** After this many failures, no further database is begun. */
-  readonly maxFailures: number
-  readonly onOutcome: (outcome: Outcome) => void
-}
-
 const NOTHING = { applied: [], recorded: [], missing: [] }
-
-/** Works on some databases at a time. @returns the outcomes of those that it has begun, in the order of `names` */
-export const eachDatabase = async (
-  names: readonly string[],
-  { concurrency, maxFailures, onOutcome }: EachInit,
-  work: (name: string) => Promise<Outcome>,
-): Promise<readonly Outcome[]> => {
-  const outcomes: Outcome[] = []
-  let next = 0
-  let failures = 0
-  const worker = async (): Promise<void> => {
-    while (next < names.length && failures < maxFailures) {
-      const at = next++
-      const outcome = await work(names[at] as string)
-      outcomes[at] = outcome
-      if (outcome.error !== undefined) failures++
-      onOutcome(outcome)
-    }
-  }
-  await Promise.all(Array.from({ length: concurrency }, worker))
-  return outcomes
-}
 
 /** What is needed to work on one database. */
 export interface Job {

@@ -1,7 +1,8 @@
 import type { MigrationRules } from '@dbcluster/client'
 import { type Command, Option } from 'commander'
+import { eachDatabase } from './each-database.js'
 import type { ConnectionOptions, ProcessInit } from './key-connection.js'
-import { eachDatabase, inspectOne, type Job, migrateOne, type Outcome } from './migrate-each.js'
+import { inspectOne, type Job, migrateOne, type Outcome } from './migrate-each.js'
 import { readMigrationFolder } from './migrate-files.js'
 import {
   counted,
@@ -15,11 +16,12 @@ import {
   statementLines,
   summaryLine,
 } from './migrate-report.js'
-import { type Selection, withTargets } from './migrate-targets.js'
 import { databaseOptions, integerOption, listOption } from './options.js'
 import { ProgressLine } from './progress-line.js'
+import { type SelectorOptions, selectorOptions } from './selector.js'
+import { withTargets } from './targets.js'
 
-interface Options extends ConnectionOptions, MigrationRules, Omit<Selection, 'names'> {
+interface Options extends ConnectionOptions, MigrationRules, SelectorOptions {
   readonly app?: string
   readonly status?: true
   readonly dryRun?: true
@@ -48,12 +50,10 @@ const repeated = (text: string, earlier: readonly string[] = []): readonly strin
 
 /** `dbcluster migrate`. */
 export const addMigrateCommand = (program: Command, init: ProcessInit): void => {
-  databaseOptions(program.command('migrate'))
+  selectorOptions(databaseOptions(program.command('migrate')))
     .description('apply the SQL files of a folder to databases, each file once')
     .argument('<folder>', 'with files such as 0001_create_users.sql, or as Drizzle and Prisma write it')
     .argument('[names...]', 'names of databases, in place of --match and --label')
-    .option('--match <pattern>', "the databases whose name matches, such as 'tenant-*'; ? is one character")
-    .option('--label <key=value>', 'the databases with this label; may be repeated', repeated)
     .option('--status', 'only show which databases lack which files; wakes none')
     .addOption(new Option('--dry-run', 'only show that, and the statements that would run').conflicts('status'))
     .option('--concurrency <number>', 'databases at a time', integerOption(1, 64), 4)
@@ -68,11 +68,11 @@ export const addMigrateCommand = (program: Command, init: ProcessInit): void => 
     .addHelpText('after', HELP)
     .action(async (folder: string, names: readonly string[], options: Options) => {
       const { migrations, skipped } = await readMigrationFolder(init.directory, folder)
-      const { match, label, baseline, acceptChanged, allowMissing, allowOutOfOrder, allowDrop } = options
+      const { baseline, acceptChanged, allowMissing, allowOutOfOrder, allowDrop } = options
       const rules = { baseline, acceptChanged, allowMissing, allowOutOfOrder, allowDrop }
       migrations.checkRules(rules)
       if (skipped.length > 0) print(process.stderr, [`Left out, as no migrations: ${listed(skipped)}`])
-      const run = await withTargets({ names, match, label }, { ...init, ...options }, (client, targets) =>
+      const run = await withTargets(names, { ...init, ...options }, (client, targets) =>
         goThrough(targets, { client, migrations, options: { timeoutMs: 1_000 * options.timeout, ...rules } }, options),
       )
       if (options.json === true) print(process.stdout, [JSON.stringify(runAsJson(run), undefined, 2)])

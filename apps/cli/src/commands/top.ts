@@ -3,8 +3,8 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { toDbClusterError } from '@dbcluster/protocol'
 import { type Command, Option } from 'commander'
 import { type ConnectionOptions, type ProcessInit, withNetwork } from './key-connection.js'
-import { type FilterOptions, filterOptions, filtersOf } from './list-pages.js'
 import { gatewayOption, integerOption, nodeOption } from './options.js'
+import { type FilterOptions, filterOptions, filtersOf } from './selector.js'
 import {
   describeRates,
   ratesBetween,

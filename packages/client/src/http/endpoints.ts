@@ -27,6 +27,8 @@ const plain = ({ sql, args, assert }: WireStatement): Partial<WireStatement> => 
   ...(assert === undefined ? {} : { assert }),
 })
 
+const replayedIn = ({ replayed }: Json): Json => (replayed === true ? { replayed } : {})
+
 const timeText = (timeMs: number | undefined): string | undefined =>
   timeMs === undefined ? undefined : new Date(timeMs).toISOString()
 
@@ -37,7 +39,14 @@ const SHAPES: { readonly [O in OperationsWith<'http'>]?: Shape<OperationOf<O>> }
     fields: ({ database, statement, consistency, peek }) => ({ database, ...plain(statement), consistency, peek }),
     result: readRows,
   },
-  execute: { fields: ({ database, statement }) => ({ database, ...plain(statement) }), result: readWrite },
+  execute: {
+    fields: ({ database, statement, idempotencyKey }) => ({
+      database,
+      idempotency_key: idempotencyKey,
+      ...plain(statement),
+    }),
+    result: (answer) => ({ ...readWrite(answer), ...replayedIn(answer) }),
+  },
   batch: {
     fields: ({ database, statements }) => ({ database, queries: statements.map(plain) }),
     result: ({ results }) => ({
@@ -45,12 +54,13 @@ const SHAPES: { readonly [O in OperationsWith<'http'>]?: Shape<OperationOf<O>> }
     }),
   },
   transaction: {
-    fields: ({ database, statements, foreignKeys }) => ({
+    fields: ({ database, statements, foreignKeys, idempotencyKey }) => ({
       database,
       queries: statements.map(plain),
       foreign_keys: foreignKeys,
+      idempotency_key: idempotencyKey,
     }),
-    result: ({ results }) => ({ results: (results as readonly Json[]).map(readWrite) }),
+    result: (answer) => ({ results: (answer.results as readonly Json[]).map(readWrite), ...replayedIn(answer) }),
   },
   interact: {
     fields: ({ op: _, statements, ...rest }) => ({ ...rest, queries: statements.map(plain) }),
@@ -112,7 +122,9 @@ export const requestOf = (operation: Operation): HttpCall => {
     return { method, path, body: writeJson(fields, { bigIntegers: 'tagged', infinities: 'tagged' }) }
   const { labels = {}, ...others } = fields
   const query = [
-    ...Object.entries(others).filter(([, value]) => value !== undefined),
+    ...Object.entries(others).flatMap(([name, value]) =>
+      value === undefined ? [] : [value].flat().map((one) => [name, one]),
+    ),
     ...Object.entries(labels as Json).map(([key, value]) => ['label', `${key}=${value}`]),
   ]
   return { method, path: query.length === 0 ? path : `${path}?${new URLSearchParams(query as [string, string][])}` }

@@ -1,4 +1,4 @@
-import { DbClusterError, type Operation, selects } from '@dbcluster/protocol/client'
+import { DbClusterError, hasSelector, type Operation, selects } from '@dbcluster/protocol/client'
 
 /** Codes of Node.js for a connection that was never made. Browsers do not give such a code. */
 const NOT_SENT: ReadonlySet<unknown> = new Set([
@@ -19,8 +19,9 @@ export const certainlyNotSent = (error: unknown): boolean => {
 
 /** A gateway of an earlier release refuses the filters and pages of lists as a mistake of the caller. */
 export const orTooOld = (operation: Operation, cause: DbClusterError): DbClusterError =>
-  selects(operation) && cause.hint === 'this endpoint takes none'
-    ? new DbClusterError('UPGRADE_REQUIRED', 'the server is too old for filters and pages of lists', {
+  (selects(operation) && cause.hint === 'this endpoint takes none') ||
+  (hasSelector(operation) && /^unknown query parameter "(?:match|exclude|copies)"/.test(cause.message))
+    ? new DbClusterError('UPGRADE_REQUIRED', 'the server is too old for these filters and pages of lists', {
         hint: 'upgrade the nodes and gateways first (docs/upgrading.md)',
         cause,
       })

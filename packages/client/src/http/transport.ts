@@ -81,7 +81,8 @@ class HttpTransport implements Transport {
           return await this.#attempt<O>(attempts.next(operation), options, { deadline, attempt })
         } catch (error) {
           if (!isDbClusterError(error)) throw error
-          if (!attempts.failed(error) || attempt >= ATTEMPTS_MAX || !isWorthWaiting(error.code)) throw error
+          if (!attempts.failed(error)) throw error
+          if (!attempts.isPatient && (attempt >= ATTEMPTS_MAX || !isWorthWaiting(error.code))) throw error
           const waitMs = Math.max(backoffMs(attempt, this.#random), retryAfterMs(error))
           if (waitMs >= deadline.remainingMs()) throw error
           await pause(waitMs, deadline.signal)

@@ -141,12 +141,12 @@ export class NodeTransport implements Transport {
         // Another node may be upgraded already.
         const isTooOld = error.code === 'UPGRADE_REQUIRED' && error.details?.needed !== undefined
         if (!isTooOld && !attempts.failed(error)) throw error
-        if (attempt >= ATTEMPTS_MAX) throw error
+        if (attempt >= ATTEMPTS_MAX && !attempts.isPatient) throw error
         // If there is a node that has not failed yet, we ask it at once. If all have failed, we wait first.
         failed.add(peerId)
         const untried = this.#network.connectedPeers().filter((peer) => !failed.has(peer))
         const fresh = !untried.every(this.#isSilent)
-        const isFinal = isTooOld || !isWorthWaiting(error.code)
+        const isFinal = isTooOld || !(attempts.isPatient || isWorthWaiting(error.code))
         if (isFinal && untried.length === 0) throw error
         // A silent node may only have stalled, so it gets the request before the call fails.
         lastResort = !fresh && (isFinal || attempt === ATTEMPTS_MAX - 1) ? untried[0] : undefined

@@ -1,4 +1,4 @@
-import { APPLICATION_ID_TABLE, quoteIdentifier } from '@dbcluster/sql'
+import { APPLICATION_ID_TABLE, KEYS_TABLE, quoteIdentifier } from '@dbcluster/sql'
 import type { Database } from '../open-database.js'
 import { schemaObjects } from './schema-objects.js'
 import { vectorShadowTables } from './vector-indexes.js'
@@ -22,14 +22,17 @@ const OF_OTHER_SYSTEMS: ReadonlySet<string> = new Set([
 /** Whether a table belongs to dbcluster or rqlite. Exports leave out these tables, and no others. */
 export const isOwnTable = (name: string): boolean => OWN.test(name)
 
-/** Drops the tables that an export leaves out. */
-export const dropOwnTables = (database: Database): void => void dropTables(database, isOwnTable)
+/** Drops the tables that an export leaves out, and overwrites their pages. */
+export const dropOwnTables = (database: Database): void => {
+  database.exec('PRAGMA secure_delete = ON')
+  dropTables(database, isOwnTable)
+}
 
-/** Drops the tables that an import leaves out. @returns their names, without SQLite's statistics and the application id */
+/** Drops the tables that an import leaves out. @returns their names, without SQLite's statistics, the application id and the idempotency keys */
 export const dropInternalTables = (database: Database): readonly string[] => {
   const others = new Set([...OF_OTHER_SYSTEMS, ...vectorShadowTables(database)])
   return dropTables(database, (name) => isOwnTable(name) || others.has(name.toLowerCase())).filter(
-    (name) => !/^sqlite_/i.test(name) && name !== APPLICATION_ID_TABLE,
+    (name) => !/^sqlite_/i.test(name) && name !== APPLICATION_ID_TABLE && name !== KEYS_TABLE,
   )
 }
 

@@ -24,10 +24,16 @@ export const nullable = (type: 'string' | 'integer' | 'number' | 'boolean' | 'ar
 
 const filterText = (description: string) => Type.Optional(Type.String({ maxLength: 256, description }))
 
+const patterns = (description: string) =>
+  Type.Optional(Type.Array(Type.String({ maxLength: 256 }), { maxItems: LIMITS.listPatterns, description }))
+
 /** The filters of a list, and the fields that choose its page. */
 export const LIST_FIELDS = {
   prefix: filterText('the beginning of the name'),
   pattern: filterText('the whole name, with * for any characters and ? for one: tenant-*'),
+  match: patterns('a name or a pattern; may be repeated, and one must match. A pattern leaves out restored copies'),
+  exclude: patterns('a name or a pattern that must not match; may be repeated'),
+  copies: Type.Optional(Type.Boolean({ description: 'true: the patterns of match select restored copies too' })),
   search: filterText('a part of the name'),
   label: Type.Optional(
     Type.Array(Type.String({ maxLength: 256 }), { maxItems: LIMITS.labels, description: 'KEY=VALUE; may be repeated' }),

@@ -48,6 +48,18 @@ const WriteOutput = Type.Object({
   ...Type.Partial(Type.Object(rows)).properties,
 })
 
+const IdempotencyKeyField = Type.Optional(
+  Type.String({
+    minLength: 1,
+    maxLength: LIMITS.idempotencyKeyChars,
+    description: 'requests with this key are applied once within an hour, so they can be repeated after any error',
+  }),
+)
+
+const replayed = Type.Optional(
+  Type.Literal(true, { description: 'an earlier request with this idempotency_key has applied the write' }),
+)
+
 /** The body of an error response. */
 export const ErrorOutput = Type.Object({
   error: Type.Object({
@@ -67,10 +79,14 @@ const JSON_ROWS_BY_FORMAT = { plain: 'arraysAndObjects', tagged: 'arrays' } as c
 export const statementEndpoints: readonly Endpoint[] = [
   defineEndpoint('execute', {
     summary: 'Run one statement that changes something',
-    input: { database: DatabaseField, ...statement },
-    output: WriteOutput,
-    operation: ({ database, ...input }) => ({ database, statement: toStatement(input, '') }),
-    respond: writeResultFields,
+    input: { database: DatabaseField, ...statement, idempotency_key: IdempotencyKeyField },
+    output: Type.Object({ ...WriteOutput.properties, replayed }),
+    operation: ({ database, sql, args, idempotency_key }) => ({
+      database,
+      statement: toStatement({ sql, args }, ''),
+      ...(idempotency_key !== undefined && { idempotencyKey: idempotency_key }),
+    }),
+    respond: (result, format) => ({ replayed: result.replayed, ...writeResultFields(result, format) }),
   }),
   defineEndpoint('query', {
     summary: 'Run one read',
@@ -113,14 +129,16 @@ export const statementEndpoints: readonly Endpoint[] = [
             'false: foreign keys are off, as the rebuild of a table needs it; no statement may then return rows',
         }),
       ),
+      idempotency_key: IdempotencyKeyField,
     },
-    output: Type.Object({ success: Type.Literal(true), results: Type.Array(WriteOutput) }),
-    operation: ({ database, queries, foreign_keys }) => ({
+    output: Type.Object({ success: Type.Literal(true), results: Type.Array(WriteOutput), replayed }),
+    operation: ({ database, queries, foreign_keys, idempotency_key }) => ({
       database,
       statements: toStatements(queries),
       ...(foreign_keys === false && { foreignKeys: false }),
+      ...(idempotency_key !== undefined && { idempotencyKey: idempotency_key }),
     }),
-    respond: ({ results }, format) => ({ success: true, results: resultList(results, format) }),
+    respond: ({ results, replayed }, format) => ({ success: true, results: resultList(results, format), replayed }),
   }),
   defineEndpoint('interact', {
     summary: 'Run statements in a transaction that stays open',

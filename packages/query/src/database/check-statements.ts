@@ -3,6 +3,7 @@ import {
   checkStatementCount,
   type DataOperation,
   DbClusterError,
+  isKeyed,
   type SqlArgs,
   type SqlArgument,
   type Statement,
@@ -25,6 +26,7 @@ import {
 } from '@dbcluster/sql'
 import type { QueryLimits } from './components.js'
 import { atStatement } from './failures.js'
+import type { WriteKey } from './writes/key-table.js'
 import type { Lessons } from './writes/lessons.js'
 
 /** A statement of a request, checked. */
@@ -61,6 +63,8 @@ export interface CheckedStatement {
   readonly willFail?: boolean
   /** How many rows it changed when its open transaction ran it. */
   readonly changed?: number | undefined
+  /** The idempotency key of its request. */
+  readonly key?: WriteKey | undefined
   /** Its time, its random bytes and what its attempts have shown, the same at each call. @default those of the moment in which it runs */
   readonly moment?: () => Pick<DeterminismContext, 'nowMs' | 'randomBytes'> & { readonly lessons?: Lessons }
 }
@@ -96,8 +100,11 @@ const statementsOf = ({ planner, limits }: Checks, operation: DataOperation): re
       requireRead(planner.plan(statement.sql))
       return [planned(alone(planner), statement)]
     }
-    case 'execute':
-      return [planned(alone(planner), operation.statement as Statement)]
+    case 'execute': {
+      const statement = planned(alone(planner), operation.statement as Statement)
+      if (statement.plan.verb === 'VACUUM' && isKeyed(operation)) throw keyedVacuum()
+      return [statement]
+    }
     case 'batch':
       checkStatementCount(operation.statements.length, limits.statementsMax)
       return (operation.statements as readonly Statement[]).map((one, index) => plannedInBatch(planner, one, index))
@@ -126,6 +133,11 @@ const statementsOf = ({ planner, limits }: Checks, operation: DataOperation): re
       return []
   }
 }
+
+const keyedVacuum = (): DbClusterError =>
+  new DbClusterError('SQL_FORBIDDEN', 'VACUUM cannot have an idempotency key, because it cannot be in a transaction', {
+    hint: 'leave the key out: repeating VACUUM does no harm',
+  })
 
 const checkExport = ({ format, table }: Extract<DataOperation, { readonly op: 'export' }>): void => {
   if ((format === 'csv') === (table !== undefined)) return

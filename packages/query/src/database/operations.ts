@@ -1,5 +1,5 @@
 import type { Deadline } from '@dbcluster/base'
-import { type DatabaseRecord, type DataOperation, DbClusterError, type Principal } from '@dbcluster/protocol'
+import { type DatabaseRecord, type DataOperation, DbClusterError, isKeyed, type Principal } from '@dbcluster/protocol'
 import { type Dialect, plannerWithoutForeignKeys, VIEW_ENGINE } from '@dbcluster/sql'
 import type { CheckedOperation } from './check-statements.js'
 import type { DatabaseComponents } from './components.js'
@@ -15,6 +15,7 @@ import { sizeLimitOf } from './restrictions.js'
 import { Transactions } from './transactions/transactions.js'
 import { checkWrites, runWrites } from './writes/run-writes.js'
 import { USED_BYTES } from './writes/size-limit.js'
+import { writeOnce } from './writes/write-once.js'
 
 /** An operation on the rows or the schema of a database, with its checked statements. */
 export interface DataRequest extends Pick<CheckedOperation, 'statements' | 'readOnly'> {
@@ -60,6 +61,7 @@ export class Operations {
     const unlimited = this.#execution(request, viaFollower)
     const execution = limitBytes === 0 ? unlimited : await withSizeLimit(unlimited, request.record, limitBytes)
     if (operation.op === 'interact') return this.#transactions.answer(execution, operation, principal)
+    if (!readOnly && isKeyed(operation)) return writeOnce(execution, operation, (keyed) => this.#write(request, keyed))
     if (!readOnly || !isReadOperation(operation)) return this.#write(request, execution)
     const result = await this.#read(request, operation, execution)
     if (result === undefined) throw notLeader(request.record.name)

@@ -24,7 +24,7 @@ import type { RequestContext } from '../routing/request-context.js'
 import { checkUnreserved, type UnreservedComponents } from './check-unreserved.js'
 import { hasTables, runOwn, seedDatabase, seedIfEmpty } from './empty-target.js'
 import { awaitDecision, INSTALLED, seedOf } from './outcome.js'
-import { type InstallPlan, type InstallRequest, planInstall, type Situation } from './plan.js'
+import { type InstallPlan, type InstallRequest, planInstall, RESTORED_FROM, type Situation } from './plan.js'
 import type { Fetched, Source } from './sources/source.js'
 
 /** What a file is installed with. */
@@ -229,7 +229,8 @@ const leftUndone = (name: string, indexes: readonly string[], later: SettingValu
 
 /** Settings go into the decree if the network knows that field. A timeout of 0 follows later, because the nodes may have no place for it. */
 const splitSettings = (settings: SettingValues, level = SCALE_LEVEL): Record<'first' | 'later', SettingValues> => {
-  if (level < SCALE_LEVEL) return { first: {}, later: settings }
+  const { [RESTORED_FROM]: _, ...ofSource } = settings
+  if (level < SCALE_LEVEL) return { first: {}, later: ofSource }
   const { hibernation_timeout, ...first } = settings
   return hibernation_timeout === 0 ? { first, later: { hibernation_timeout } } : { first: settings, later: {} }
 }

@@ -6,6 +6,7 @@ import {
   internalName,
   OPERATIONS,
   type Principal,
+  RESTORED_LABEL,
   type SettingValue,
   type SettingValues,
 } from '@dbcluster/protocol'
@@ -76,6 +77,8 @@ const ifRestored: Rule = (situation) => {
 const ifRestoredAsItself: Rule = (situation) => ifRestored(situation) && isItself(situation)
 
 const LINEAGE = `${LABEL_PREFIX}branch_of`
+/** The key of the label that marks a restored copy. */
+export const RESTORED_FROM = `${LABEL_PREFIX}${RESTORED_LABEL}`
 
 /** What is inherited from the source. All other settings and labels follow {@link ifRestored}. */
 const INHERITED: Readonly<Record<string, Rule>> = {
@@ -86,6 +89,7 @@ const INHERITED: Readonly<Record<string, Rule>> = {
   // A user restores a single database in order to keep it. A whole network comes back as it was.
   expires_at: (situation) => situation.request.isFromNetwork === true && ifRestoredAsItself(situation),
   [LINEAGE]: ifRestoredAsItself,
+  [RESTORED_FROM]: ifRestoredAsItself,
 }
 
 /**
@@ -157,6 +161,8 @@ const firstSettings = (situation: Situation): SettingValues => {
     kept[key] === undefined && (INHERITED[key] ?? ifRestored)(situation)
   const { expires_at, ...settings } = Object.fromEntries(Object.entries(source.settings ?? {}).filter(isInherited))
   if (request.kind === 'branch' && request.source !== undefined) settings[LINEAGE] = request.source
+  if (ifRestored(situation) && !isItself(situation) && request.source !== undefined)
+    settings[RESTORED_FROM] = request.source
   // An expiry belongs to one cluster, so the target keeps it only through the decree.
   const inherited = request.replace && target !== undefined ? undefined : (kept.expires_at ?? expires_at)
   const expiry = request.expiresAtMs ?? (Number(inherited) > nowMs ? inherited : undefined)

@@ -5,7 +5,9 @@ import {
   type DatabaseRecord,
   type DataOperation,
   DbClusterError,
+  IDEMPOTENCY_LEVEL,
   internalName,
+  isKeyed,
   MIGRATION_LEVEL,
   MONITOR_LEVEL,
   OPERATIONS,
@@ -38,6 +40,7 @@ export const handleData = async (node: QueryNode, context: RequestContext, given
   if ('peek' in operation && hops === 0) node.coordinator.requireLevel?.(MONITOR_LEVEL, 'peek')
   if (operation.op === 'interact' && 'foreignKeys' in operation && hops === 0)
     node.coordinator.requireLevel?.(MIGRATION_LEVEL, 'a transaction without foreign keys that reads or stays open')
+  if (isKeyed(operation) && hops === 0) node.coordinator.requireLevel?.(IDEMPOTENCY_LEVEL, 'an idempotency key')
   let checked: CheckedOperation
   try {
     checked = checkStatements(checksFor(node, known), operation)
@@ -79,8 +82,8 @@ const authorizeWrites = (
 ): void => {
   const check = (): void => {
     authorize(principal, OPERATIONS[operation.op].scope)
-    // The commit checks that too. A refusal here wakes no database.
-    checkWritable(record)
+    // The commit checks that too. A refusal here wakes no database, but would hide that a keyed write was applied.
+    if (!isKeyed(operation)) checkWritable(record)
   }
   if (operation.op !== 'interact') return check()
   const isWrite = ({ sql }: { readonly sql: string }): boolean =>

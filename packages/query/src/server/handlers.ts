@@ -2,6 +2,7 @@ import { authorize, checkLife } from '@dbcluster/auth'
 import {
   DbClusterError,
   hasNameWithDigit,
+  hasSelector,
   internalName,
   isDataOperation,
   type JobKind,
@@ -11,6 +12,7 @@ import {
   type Operation,
   type OperationName,
   SCALE_LEVEL,
+  SELECTOR_LEVEL,
   stateOfKeyLife,
 } from '@dbcluster/protocol'
 import { restoreNetwork } from '../admin/backups.js'
@@ -58,6 +60,9 @@ export const handle = (node: QueryNode, context: RequestContext): Promise<Handle
   if (principal.life !== undefined) checkOwner(node, context)
   if (context.hops === 0 && hasNameWithDigit(operation))
     node.coordinator.requireLevel?.(SCALE_LEVEL, 'a database name that begins with a digit')
+  // Other lists pass their filters on to other nodes.
+  if (context.hops === 0 && operation.op !== 'list' && hasSelector(operation))
+    node.coordinator.requireLevel?.(SELECTOR_LEVEL, 'a list with match or exclude')
   const handler = HANDLERS[operation.op] as Handler<OperationName>
   if (context.hops > 0 || !usesRows(operation) || !node.reserved.has(name)) return handler(node, context, operation)
   return context.deadline

@@ -1,8 +1,10 @@
-import { VIEW_CLOCK_LEVEL } from '@dbcluster/protocol'
+import { ALTER_COLUMN_LEVEL, DbClusterError, VIEW_CLOCK_LEVEL } from '@dbcluster/protocol'
+import { calledFunctions } from '../dialect/unusable-definitions.js'
 import { applyEdits } from '../syntax/edits.js'
 import { namedByText } from '../syntax/queries.js'
 import { defaultValueOf } from '../syntax/table-definition.js'
 import type { Tree } from '../syntax/tree.js'
+import { isVectorIndex } from '../vectors/vector-index.js'
 import { readClock } from './clock.js'
 import { added } from './guards.js'
 import { encodeDefault, markerSql } from './marker.js'
@@ -38,6 +40,23 @@ export const defineDeterministically = (
     default:
       return tree.sql
   }
+}
+
+/**
+ * A leader of an earlier release could neither fill a default with `uuid()` nor renew a vector index.
+ * @throws DbClusterError `UPGRADE_REQUIRED` for such a definition, until all nodes know them
+ */
+export const requireDialectLevel = (sql: string, level = ALTER_COLUMN_LEVEL): void => {
+  if (level >= ALTER_COLUMN_LEVEL) return
+  const what = isVectorIndex(sql) ? 'a vector index' : calledFunctions(sql).includes('uuid') && 'uuid() in a definition'
+  if (what === false) return
+  throw new DbClusterError(
+    'UPGRADE_REQUIRED',
+    `${what} needs level ${ALTER_COLUMN_LEVEL}, and the network has level ${level}`,
+    {
+      hint: 'upgrade all nodes first (docs/upgrading.md)',
+    },
+  )
 }
 
 const VIEW_HINT = 'call it in the queries that read the view'

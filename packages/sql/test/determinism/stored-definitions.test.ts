@@ -167,6 +167,14 @@ describe('the current time', () => {
   })
 })
 
+test.each([
+  'CREATE TABLE u (id DEFAULT (uuid()))',
+  'ALTER TABLE t ADD COLUMN more DEFAULT (UUID())',
+  'CREATE INDEX near ON t (libsql_vector_idx(d))',
+])('%s is refused while a leader may run release 0.3.0', (sql) => {
+  expect(() => runRewritten(replica, sql, { level: 3 })).toThrow('needs level 4')
+})
+
 test('what release 0.2.0 has stored works, shows as it was written, and follows its tables', () => {
   const guarded = (time: string): string =>
     `CASE WHEN lower(printf('%s',(${time})))IN('now','subsec','subsecond')THEN json_extract('{}','dbcluster volatile time value') ELSE ${time} END`

@@ -121,3 +121,63 @@ test('such a database is backed up, listed as deleted, and restored under a name
   await dbcluster('db', 'restore', `demo_${UUID}`, '--as', '007')
   expect(await rowsAt(cluster, 2, '007')).toEqual([1, 2, 3])
 })
+
+test('one selector serves list, set, query and migrate, and a pattern leaves out a restored copy', async () => {
+  await dbcluster('backup', 'now', 'demo_tenant-a')
+  await dbcluster('db', 'restore', 'demo_tenant-a', '--as', 'tenant-a-before')
+  const selector = ['--match', 'demo_tenant-*', '--match', 'demo_1e5']
+  expect(await listed('db', 'list', ...selector)).toEqual(['demo_1e5', 'demo_tenant-a', 'demo_tenant-b'])
+  expect(await listed('db', 'list', ...selector, '--copies', '--exclude', '*-b')).toEqual([
+    'demo_1e5',
+    'demo_tenant-a',
+    'demo_tenant-a-before',
+  ])
+  const changed = await dbcluster('db', 'set', ...selector, '--exclude', 'tenant-a', 'labels.ring=1')
+  expect(changed.trim().split('\n').sort()).toEqual(['1e5 labels.ring=1', 'tenant-b labels.ring=1'])
+  const sql = "SELECT n, 'a,b' AS text FROM rows"
+  expect(
+    await dbcluster(
+      'db',
+      'query',
+      '--match',
+      'tenant-*',
+      '--url',
+      cluster.gateway.url,
+      '--mode',
+      'csv',
+      '--headers',
+      sql,
+    ),
+  ).toBe('database,n,text\ntenant-a,1,"a,b"\ntenant-b,1,"a,b"\n')
+  expect(JSON.parse(await dbcluster('db', 'query', ...selector, '--json', 'SELECT n FROM rows'))).toEqual(
+    ['1e5', 'tenant-a', 'tenant-b'].map((database) => ({ database, n: 1 })),
+  )
+  await expect(dbcluster('db', 'query', ...selector, '--match', 'demo_tenat-a', sql)).rejects.toThrow('matches tenat-a')
+  await expect(dbcluster('db', 'query', ...selector, 'DELETE FROM rows')).rejects.toThrow(/read/)
+})
+
+test('a query over many lists its failures, and neither wakes nor creates a database', async () => {
+  await cluster.ask(0, { op: 'execute', database: 'tenant-a', statement: { sql: 'ALTER TABLE rows RENAME TO other' } })
+  for (const { databases } of [cluster.client(), cluster.httpClient()]) {
+    const seen = []
+    const options = { args: [41], concurrency: 2 }
+    for await (const one of databases.query(
+      { match: ['tenant-*', 'typo', '1e5'] },
+      'SELECT n + ? AS n FROM rows',
+      options,
+    ))
+      seen.push([one.database, one.error === undefined ? one.rows : one.error.code])
+    expect(seen).toEqual([
+      ['1e5', [{ n: 42 }]],
+      ['tenant-a', 'SQL_ERROR'],
+      ['tenant-b', [{ n: 42 }]],
+      ['typo', 'DATABASE_NOT_FOUND'],
+    ])
+    expect(await databases.list({ match: ['typo'] })).toEqual([])
+    expect(await databases.list({ match: [] })).toEqual([])
+    expect(await databases.list({ match: ['tenant-*'], status: 'hibernating' })).toEqual(['tenant-b'])
+  }
+  await expect(dbcluster('db', 'query', '--match', 'demo_tenant-*', 'SELECT n FROM rows')).rejects.toThrow(
+    /^tenant-a: .*no such table: rows.*\n1 of 2 databases failed/,
+  )
+})

@@ -1,11 +1,10 @@
 import { type RowsResult, valuesOf } from '@dbcluster/protocol'
 import {
-  APPLICATION_ID_TABLE,
   decodeDefault,
+  HIDDEN_TABLES,
   listsTables,
   originalDefinition,
   REWRITTEN_TEXTS_QUERY,
-  SEAL_TABLE,
   usesCatalogTexts,
   withOriginalTexts,
   withoutHiddenTable,
@@ -18,7 +17,7 @@ export const asWritten = (rows: RowsResult['rows']): RowsResult['rows'] =>
   rows.map((row) => row.map((value) => (typeof value === 'string' ? decodeDefault(originalDefinition(value)) : value)))
 
 /**
- * Reads whose expressions see those texts too, as in `length(sql)`, and that do not see the table of the application id.
+ * Reads whose expressions see those texts too, as in `length(sql)`, and that do not see the node's own tables.
  * @returns undefined if the source cannot give the schema
  */
 export const withCatalogAsWritten = async (
@@ -28,7 +27,7 @@ export const withCatalogAsWritten = async (
   if (!statements.some(({ plan }) => usesCatalogTexts(plan) || listsTables(plan))) return statements
   const found = await readOne(source, { sql: REWRITTEN_TEXTS_QUERY, params: [] })
   const stored = found && valuesOf(found).rows.map(([sql]) => String(sql))
-  const hides = stored?.some((sql) => sql.includes(APPLICATION_ID_TABLE) || sql.includes(SEAL_TABLE)) === true
+  const hides = stored?.some((sql) => HIDDEN_TABLES.some((name) => sql.includes(name))) === true
   return (
     stored &&
     statements.map((one) => ({

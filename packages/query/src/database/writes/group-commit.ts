@@ -115,15 +115,15 @@ export class GroupCommit {
   async #send(group: readonly Queued[]): Promise<void> {
     const deadline = new Deadline(Math.max(1, ...group.map((one) => Math.ceil(one.deadline.leftMs()))))
     for (const one of group) one.isSent = true
-    try {
-      const together = group.length > 1 ? await this.#asTransaction(group, deadline) : undefined
-      const outcomes = together ?? (await this.#commitUnits(group, false, deadline))
-      for (const [index, { settle }] of group.entries()) settle(outcomes[index] as StatementOutcome)
-    } catch (error) {
-      for (const { settle } of group) settle({ error: toDbClusterError(error) })
-    } finally {
-      deadline.end()
+    const settle = async (part: readonly Queued[], sent: Promise<readonly StatementOutcome[] | undefined>) => {
+      const outcomes = await sent.catch((error: unknown) => part.map(() => ({ error: toDbClusterError(error) })))
+      for (const [index, outcome] of outcomes?.entries() ?? []) part[index]?.settle(outcome)
+      return outcomes !== undefined
     }
+    const isSettled = group.length > 1 && (await settle(group, this.#asTransaction(group, deadline)))
+    if (!isSettled)
+      await Promise.all(apart(group).map((part) => settle(part, this.#commitUnits(part, part.some(hasKey), deadline))))
+    deadline.end()
   }
 
   /**
@@ -181,6 +181,12 @@ export class GroupCommit {
     if (this.#misses > 0) this.#hurried = 2 ** this.#misses
   }
 }
+
+const hasKey = ({ planned }: Queued): boolean => planned.key !== undefined
+
+/** The requests in which each write has its own outcome. A write and its idempotency key need a transaction of their own. */
+const apart = (group: readonly Queued[]): readonly (readonly Queued[])[] =>
+  [group.filter((one) => !hasKey(one)), ...group.filter(hasKey).map((one) => [one])].filter(({ length }) => length > 0)
 
 const charsOfParam = (param: RqliteParameter): number => {
   if (param instanceof Uint8Array) return 2 * param.length

@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { DbClusterError, isDbClusterError, LIMITS } from '@dbcluster/protocol'
 import {
-  APPLICATION_ID_TABLE,
   afterDefinition,
   alterColumn,
   altersColumn,
@@ -13,6 +12,7 @@ import {
   checkTemporaryName,
   type Dialect,
   deterministicStatement,
+  HIDDEN_TABLES,
   isRead,
   type KnownSchema,
   listsTables,
@@ -23,7 +23,6 @@ import {
   pastAfter,
   RANDOM_ROWS_MAX_BYTES,
   redefine,
-  SEAL_TABLE,
   type StatementPlan,
   sealedGeneration,
   surelyInserts,
@@ -160,7 +159,7 @@ export class Rewriter {
       listsTables(one.plan) ||
       mayUseVectorIndex(one.plan)
     let schema = first.schema ?? (statements.some(needsSchema) ? await this.#schema() : NOTHING_KNOWN)
-    let hides = first.hides || schema.has(APPLICATION_ID_TABLE) || schema.has(SEAL_TABLE)
+    let hides = first.hides || HIDDEN_TABLES.some((name) => schema.has(name))
     let { past, drawn } = first
     let usedChars = 0
     const drawing = this.#drawing ?? statements.filter(({ plan }) => mayDraw(plan)).length

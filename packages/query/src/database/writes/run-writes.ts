@@ -117,8 +117,9 @@ const withStableColumns = <T>({ statements, database, deadline }: Execution, run
 const send = async (
   { database, deadline, viaFollower, caller }: Execution,
   planned: readonly PlannedStatement[],
-  { transaction }: WriteOptions,
+  options: WriteOptions,
 ): Promise<readonly StatementOutcome[]> => {
+  const transaction = options.transaction || planned[0]?.key !== undefined
   const { statements, returnsRows, collect, sentBy } = writeUnits(planned, transaction)
   return collect(
     await database.commit(statements, { deadline, viaFollower, transaction, returnsRows, writes: sentBy(caller) }),

@@ -1,26 +1,22 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import type { RqliteResult, RqliteStatement } from '@dbcluster/rqlite'
-import { CLOCK_QUERY, firstCallOf, isRead, setClock, withLiterals } from '@dbcluster/sql'
+import { CLOCK_QUERY, isRead, setClock, withLiterals } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import type { Execution } from '../execution.js'
 import type { Place, SentWrites } from '../notes/sent-writes.js'
 import type { StatementOutcome } from '../results.js'
+import { CLEAR_NOTES, countNoter, FORGET_ID, NOTES, TEMPORARY } from './counts.js'
 import { DIFFERS_MARKER, raiseVersion } from './data-version.js'
+import { storeKeys } from './key-table.js'
 import { checkSize } from './size-limit.js'
 import { writeError } from './write-units.js'
 
-/** What each statement did. Without rowids, it leaves `last_insert_rowid()` as it was. */
-const NOTES = 'temp._dbcluster_notes'
-/** As a write, it also keeps rqlite from taking the request for a read. */
-const CREATE_NOTES: RqliteStatement = {
-  sql: 'CREATE TEMP TABLE IF NOT EXISTS _dbcluster_notes(at INTEGER PRIMARY KEY, changes, id) WITHOUT ROWID',
-}
 const BEGIN_WRITE: RqliteStatement = { sql: 'BEGIN IMMEDIATE' }
 /** It takes no lock, so it fails only within a transaction. */
 const BEGIN: RqliteStatement = { sql: 'BEGIN' }
 const ROLLBACK: RqliteStatement = { sql: 'ROLLBACK' }
 /** The first statements of each request. */
-const BEFORE = [CREATE_NOTES, { sql: `DELETE FROM ${NOTES}` }, { sql: 'PRAGMA foreign_keys=OFF' }]
+const BEFORE = [...CLEAR_NOTES, { sql: 'PRAGMA foreign_keys=OFF' }]
 
 /**
  * Sends statements with foreign keys off. SQLite changes the setting only between transactions, so the statements must begin and end
@@ -77,19 +73,21 @@ export const runWithoutForeignKeys = async (
   const clocks = statements.map(({ moment }, at) => moment?.().nowMs ?? nowMs + at)
   // rqlite checks the first statement of a text. If that only reads, it runs the last one alone.
   let text = `DELETE FROM ${NOTES};${execution.database.seal.guard};${BEGIN_WRITE.sql};${check}`
-  const lastUse = statements.findLastIndex(({ plan }) => firstCallOf(plan.sql, ['changes']) !== undefined)
+  const keys = storeKeys(statements)
+  // A stored id must not come from an earlier request, which a restarted replica has not run.
+  if (keys.length > 0) text += `;${TEMPORARY.sql};${FORGET_ID.sql}`
+  const note = countNoter(statements)
   const places = statements.map((statement, at): Place => {
     const { plan, args, changed, after = [], ceilingBytes } = statement
     const sql = withLiterals(plan, args)
     text += `;${setClock(clocks[at] ?? nowMs)};`
     const start = text.length
-    text += `${sql};${after.map((one) => `${one}\n;`).join('')}INSERT INTO ${NOTES} VALUES (${at}, ${changesOf(changed)}, last_insert_rowid())`
-    if (at < lastUse) text += `;${restoreChanges(at, statements.length)}`
+    text += `${sql};${after.map((one) => `${one}\n;`).join('')}${note(at, changesOf(changed)).join(';')}`
     if (ceilingBytes !== undefined) text += `;${checkSize(ceilingBytes)}`
     return { statement, at: BEFORE.length, sql, start }
   })
   const sent = [
-    { sql: `${text};${raiseVersion().sql};COMMIT` },
+    { sql: [text, ...keys, raiseVersion().sql, 'COMMIT'].join(';') },
     ROLLBACK,
     { sql: `SELECT changes, id FROM ${NOTES} ORDER BY at` },
     { sql: CLOCK_QUERY },
@@ -120,10 +118,6 @@ const outcomesOf = (
     return { result: { rowsAffected, lastInsertId: lastInsertId as number | bigint } }
   })
 }
-
-/** A note sets `changes()` to 1. This sets it back, by writing a spare note once for each row. */
-const restoreChanges = (at: number, spare: number): string =>
-  `REPLACE INTO ${NOTES} WITH n(i) AS (SELECT changes FROM ${NOTES} WHERE at = ${at} UNION ALL SELECT i - 1 FROM n WHERE i > 1) SELECT ${spare}, 0, 0 FROM n WHERE i > 0`
 
 /** `changes()`. It fails if the statement has changed another number of rows when it was tried. */
 const changesOf = (changed: number | undefined): string =>

@@ -4,16 +4,11 @@ import { firstCallOf, isRead, setClock } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import type { SentWrites } from '../notes/sent-writes.js'
 import type { StatementOutcome } from '../results.js'
+import { CLEAR_NOTES, countNoter, FORGET_ID, TEMPORARY } from './counts.js'
 import { DIFFERS_MARKER, raiseVersion } from './data-version.js'
+import { keepsCounts, storeKeys } from './key-table.js'
 import { checkSize } from './size-limit.js'
 
-/**
- * SQLite's last_insert_rowid keeps what an earlier insert left: an upsert that found its row, or an insert without rowid,
- * would report that id. So before an insert that may set none this connection inserts a 0 of its own; a temporary table is in
- * no snapshot and in no file, and a tenant can neither make nor write one.
- */
-const TEMPORARY: RqliteStatement = { sql: 'CREATE TEMP TABLE IF NOT EXISTS _dbcluster_insert(id INTEGER PRIMARY KEY)' }
-const FORGET_ID: RqliteStatement = { sql: 'REPLACE INTO temp._dbcluster_insert VALUES (0)' }
 /** Runs a query so that its failure ends the text that it begins. rqlite takes a text that begins with a SELECT for a read. */
 const CHECK = 'REPLACE INTO temp._dbcluster_insert'
 const COUNTS: RqliteStatement = { sql: 'SELECT changes(), last_insert_rowid()' }
@@ -72,7 +67,11 @@ interface Unit {
   readonly end: number
 }
 
-/** Lays statements out for one request. @param wantsRows whether it needs rqlite's endpoint that gives rows in any case */
+/**
+ * Lays statements out for one request.
+ * @param transaction must be true if a statement has a key
+ * @param wantsRows whether it needs rqlite's endpoint that gives rows in any case
+ */
 export const writeUnits = (
   planned: readonly PlannedStatement[],
   transaction: boolean,
@@ -80,9 +79,13 @@ export const writeUnits = (
 ): WriteUnits => {
   const returnsRows =
     wantsRows || planned.some(({ plan, assert }) => plan.returning || (isRead(plan) && assert !== true))
-  const needsTable = returnsRows || planned.some((one) => mayKeepOldId(one) || one.check !== undefined)
+  const note = planned.some(({ key }) => key !== undefined) ? countNoter(planned) : undefined
+  const needsTable =
+    returnsRows || note !== undefined || planned.some((one) => mayKeepOldId(one) || one.check !== undefined)
   // It is also what keeps rqlite from taking the request for a read.
   const statements: RqliteStatement[] = needsTable ? [TEMPORARY] : []
+  // A stored id must not come from an earlier request, which a restarted replica has not run.
+  if (note !== undefined) statements.push(...CLEAR_NOTES, FORGET_ID)
   const push = (statement: RqliteStatement): number => statements.push(statement) - 1
   const beganAtMs = Date.now()
   let clock = ''
@@ -113,6 +116,7 @@ export const writeUnits = (
       asQuery && plan.kind === 'write' && one.counts === undefined
         ? push(one.changed === undefined ? COUNTS : countsOfTried(one.changed))
         : undefined
+    if (note !== undefined && keepsCounts(one)) for (const sql of note(index)) push(as({ sql }))
     let commitAt: number | undefined
     if (lastCheck !== undefined && transaction) push(as({ sql: lastCheck }))
     else if (lastCheck !== undefined) {
@@ -121,6 +125,7 @@ export const writeUnits = (
     }
     return { planned: one, at, countsAt, commitAt, end: statements.length }
   })
+  if (note !== undefined) for (const sql of storeKeys(planned)) push({ sql: returnsRows ? `${AS_QUERY}${sql}` : sql })
   if (planned.some(({ plan }) => !isRead(plan))) push(raiseVersion())
   const collect = (results: readonly RqliteResult[], read = outcomeOf): readonly StatementOutcome[] =>
     transaction ? untilFailed(units, results, read) : units.map((unit) => read(unit, results))
@@ -175,7 +180,7 @@ const untilFailed = (
       },
     )
   }
-  // The statement that raises the version belongs to no unit. Its failure counts for the last one.
+  // The statements that store keys and raise the version belong to no unit. Their failure counts for the last one.
   const index = units.findIndex(({ end }, at) => failed < end || at === units.length - 1)
   return units
     .slice(0, index + 1)

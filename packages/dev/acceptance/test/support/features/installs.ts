@@ -92,7 +92,11 @@ const restoreOf = (scene: Scene, sources: readonly State[], at?: Date): Call => 
   const replace = wantsReplace(scene, target)
   const inherited = ({ labels, ...settings }: Settings): Settings => {
     const { branch_of: _, ...withoutLineage } = labels
-    return { ...settings, expires_at: null, labels: target === scene ? labels : withoutLineage }
+    return {
+      ...settings,
+      expires_at: null,
+      labels: target === scene ? labels : { ...withoutLineage, restored_from: scene.name },
+    }
   }
   // A target that never had a setting gets those of the backup.
   const inherits = !target.wasConfigured && (!replace || target === scene)

@@ -1,7 +1,7 @@
 import { branch, importFile, promote, restore, rewind, undelete } from './installs.js'
 import { backUp, configure, create, remove, sleep } from './lifecycle.js'
 import type { Step } from './step.js'
-import { alter, batch, execute, fill, interact, migrate, transaction } from './writes.js'
+import { alter, batch, execute, fill, interact, keyed, migrate, transaction } from './writes.js'
 
 const table = <Name extends string>(rows: Record<Name, Step<NoInfer<Name>>>): Readonly<Record<string, Step>> => rows
 
@@ -19,6 +19,7 @@ export const STEPS = table({
   alter:       { weight: 2, plan: alter },
   batch:       { weight: 3, plan: batch },
   transaction: { weight: 3, plan: transaction },
+  keyed:       { weight: 3, plan: keyed,       next: ['branch', 'import', 'migrate'] },
   interact:    { weight: 1, plan: interact,    next: ['rewind'] },
   migrate:     { weight: 2, plan: migrate },
 

@@ -73,6 +73,15 @@ export const alter = write(changeOfSchema, ({ db }, sql) => db.execute(sql))
 /** A transaction in one request. */
 export const transaction = write(severalChanges, ({ db }, ...statements) => db.transaction(statements))
 
+/** A write that the SDK repeats after a lost response. The time limit ends a call whose responses are all lost. */
+export const keyed = write(
+  (scene) => (scene.chance.happens(0.5) ? changeOfRows(scene) : severalChanges(scene)),
+  ({ db }, ...statements) => {
+    const options = { idempotencyKey: true, timeoutMs: 5_000 }
+    return statements.length === 1 ? db.execute(statements.join(), [], options) : db.transaction(statements, options)
+  },
+)
+
 /** A libSQL transaction with one request for each statement. */
 export const interact = write(severalChanges, async ({ libsql }, ...statements) => {
   const open = await libsql.transaction('write')

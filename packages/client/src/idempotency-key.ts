@@ -1,0 +1,21 @@
+import { DbClusterError, LIMITS } from '@dbcluster/protocol/client'
+import { randomId } from './caller.js'
+import type { WriteOptions } from './database-options.js'
+
+/** The field of an operation for the option `idempotencyKey`. @throws DbClusterError `INVALID_REQUEST` */
+export const keyField = ({ idempotencyKey: key = false }: WriteOptions = {}): { readonly idempotencyKey?: string } => {
+  if (typeof key === 'boolean') return key ? { idempotencyKey: randomId() } : {}
+  if (typeof key === 'string' && key !== '' && key.length <= LIMITS.idempotencyKeyChars) return { idempotencyKey: key }
+  const given = typeof key === 'string' ? `a text of ${key.length} characters` : `the ${typeof key} ${String(key)}`
+  throw new DbClusterError('INVALID_REQUEST', `idempotencyKey is ${given}`, {
+    hint: `pass true, or a text of 1 to ${LIMITS.idempotencyKeyChars} characters`,
+  })
+}
+
+/** A caller must not rely on a key that has no effect. @throws DbClusterError `INVALID_REQUEST` */
+export const refuseKey = (options: object | undefined, what: string): void => {
+  if (keyField(options).idempotencyKey === undefined) return
+  throw new DbClusterError('INVALID_REQUEST', `${what} takes no idempotencyKey`, {
+    hint: 'send the statements as one request, with db.transaction([…], { idempotencyKey })',
+  })
+}
