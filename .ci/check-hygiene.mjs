@@ -73,7 +73,8 @@ await report.check('no skipped, focused or empty tests', () =>
 )
 await report.check(`no source file above ${SOURCE_LINES_MAX} lines`, () =>
   [...texts]
-    .filter(([file]) => isSource(file))
+    // An index only lists the exports of its package.
+    .filter(([file]) => isSource(file) && !file.endsWith('/src/index.ts'))
     .map(([file, text]) => [file, text.split('\n').length - 1])
     .filter(([, lines]) => lines > SOURCE_LINES_MAX)
     .map(([file, lines]) => `${file} has ${lines} lines`),

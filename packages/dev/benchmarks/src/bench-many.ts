@@ -1,5 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { bareBinary } from '@dbcluster/testkit'
+import { acrossRow } from './many/across.js'
 import { asleepRow } from './many/asleep.js'
 import { failoverRow } from './many/failover.js'
 import { Fleet } from './many/fleet.js'
@@ -50,6 +51,7 @@ const measure = async (config: ManyConfig): Promise<string> => {
   const points = await sweep(fleet, planSweep(config))
   const last = await measureParts({
     joins: joinsRow(fleet),
+    across: acrossRow(fleet),
     asleep: asleepRow(fleet),
     migrate: migrateRow(fleet),
     stop: failoverRow(fleet, 'stop'),

@@ -1,15 +1,12 @@
-import { createHttpHelper } from '@dbcluster/testkit'
-import { wake } from '../bench-wake.js'
 import { runMigrate, writeMigration } from '../migrate-command.js'
-import { Samples, timed } from '../samples.js'
-import { DATABASE, inGroups } from '../throughput/clusters.js'
+import { inGroups } from '../throughput/clusters.js'
 import { type Fleet, MIGRATED } from './fleet.js'
 import type { Row } from './measure-rows.js'
+import { oneWakeMs } from './one-wake.js'
 import { progress } from './progress.js'
 
 const MIGRATION = "ALTER TABLE users ADD COLUMN tier TEXT NOT NULL DEFAULT 'free';\n"
 const CHECK = { sql: 'SELECT tier FROM users WHERE id = 1' }
-const WAKES_PER_RUN = 3
 
 /** One run of the real command with its defaults, beside writes that wake one database. */
 export const migrateRow = (fleet: Fleet): Row => ({
@@ -19,13 +16,7 @@ export const migrateRow = (fleet: Fleet): Row => ({
   measure: async (figures) => {
     const { ours, databases } = await fleet.asleep(fleet.config.migrations)
     const url = ours.nodes[0]?.url ?? ''
-    const [http, wakes] = [createHttpHelper(() => url, ours.key), new Samples()]
-    while (wakes.count < WAKES_PER_RUN * fleet.config.runs) {
-      await timed(wakes, () => wake({ http }))
-      fleet.noteWoken([DATABASE])
-      await fleet.asleep(0)
-    }
-    figures.base = wakes.percentile(0.5)
+    figures.base = await oneWakeMs(fleet)
     progress(`  one wake: ${figures.base.toFixed(0)} ms; the migration begins`)
 
     await writeMigration(ours, '0001_tier.sql', MIGRATION)

@@ -10,6 +10,7 @@ const PARTS = [
   'mixed',
   'beside',
   'joins',
+  'across',
   'asleep',
   'migrate',
   'stop',
