@@ -39,6 +39,8 @@ database:
   port_range_http_end: 5999
   port_range_raft_start: 7001
   port_range_raft_end: 7999
+  # While a node is down, create databases with a majority of their replicas. They get the rest when it returns.
+  # create_on_majority: false
   # Whether new databases enforce foreign keys. It cannot be changed for an existing database.
   # foreign_keys: true
   # How long the creation of a database may take until it fails.

@@ -152,6 +152,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   const portPairs = Math.min(rangeSize(config.database.httpPorts), rangeSize(config.database.raftPorts))
   const coordinator: Coordinator = createCoordinator({
     replicationFactor: config.database.replicationFactor,
+    createOnMajority: config.database.createOnMajority,
     foreignKeys: config.database.foreignKeys,
     maxDatabases: config.database.maxDatabases,
     maxAwake: config.database.maxAwake,

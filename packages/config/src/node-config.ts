@@ -62,6 +62,7 @@ export interface NodeConfig {
   }
   readonly database: {
     readonly replicationFactor: number
+    readonly createOnMajority: boolean
     /** 0 = this node never votes for sleep. */
     readonly hibernationTimeoutMs: number
     /** Of a database without a limit of its own; 0 = unlimited. */
@@ -172,6 +173,7 @@ const toNodeConfig = (file: NodeFile, sources: NodeConfigSources): NodeConfig =>
     },
     database: {
       replicationFactor: database.replication_factor,
+      createOnMajority: database.create_on_majority,
       hibernationTimeoutMs: toMilliseconds(database.hibernation_timeout),
       maxSizeBytes: toBytes(database.max_size),
       maxDatabases: database.max_databases,

@@ -40,7 +40,7 @@ export const DecreeSchema = Type.Object(
     replicationFactor: Type.Integer({ minimum: 1, maximum: LIMITS.replicationFactor }),
     foreignKeys: Type.Boolean(),
     rqliteMajor: Type.Integer({ minimum: 1 }),
-    /** The first bootstraps, the others join it. */
+    /** The first bootstraps, the others join it. From `SIGN_UP_LEVEL` on, they may be only a majority of `replicationFactor`. */
     replicas: Type.Array(ReplicaAssignmentSchema, { minItems: 1, maxItems: LIMITS.replicationFactor }),
     /** The SQLite file, on the node of the first replica, that the database begins from. Absent: it begins empty. */
     seed: Type.Optional(Type.String({ pattern: SEED_PATTERN })),
@@ -199,7 +199,7 @@ export const DatabaseRecordSchema = Type.Object(
     kind: Type.Literal('database'),
     name: InternalNameSchema,
     decree: DecreeSchema,
-    /** Raft held `replicationFactor` voters and a majority of the roster confirmed it: queries may be served. */
+    /** Raft held all replicas of the decree as voters, and a majority of the roster confirmed it: queries may be served. */
     established: Type.Boolean(),
     /** The tombstone of `decree.generation`. */
     deleted: Type.Boolean(),

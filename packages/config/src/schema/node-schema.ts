@@ -53,6 +53,11 @@ const DatabaseSection = section('The databases that this node creates and hosts.
     description:
       'Replicas of each database that is created through this node. 1 is for development. With 3, a database survives the loss of one node, with 5 of two.',
   }),
+  create_on_majority: flag({
+    default: false,
+    description:
+      'While nodes are down, a database that is created through this node begins with a majority of its replicas, and gets the rest when a node returns. Until then, two of three replicas tolerate no further loss.',
+  }),
   hibernation_timeout: duration(0, {
     default: '60s',
     description:

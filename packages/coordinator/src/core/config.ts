@@ -2,6 +2,8 @@
 const DEFAULTS = {
   /** Replicas of each database created through this node. */
   replicationFactor: 3,
+  /** Whether a database created through this node may begin with a majority of its replicas while nodes are away. */
+  createOnMajority: false,
   /** Whether databases created through this node enforce foreign keys. */
   foreignKeys: true,
   /** Replicas placed on this node at most, reservations included. */

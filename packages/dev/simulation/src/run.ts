@@ -13,6 +13,7 @@ import { growth, plain, ten, thirty } from './scenarios/creation.js'
 import { expiry } from './scenarios/expiry.js'
 import { guards } from './scenarios/guards.js'
 import { lostMajority } from './scenarios/lost-majority.js'
+import { onMajority, rollingCreations } from './scenarios/majority.js'
 import { fadingMemory, lostStore, rosters } from './scenarios/memory.js'
 import { forgotten, operators } from './scenarios/operators.js'
 import { balancing, repairQueue, zones } from './scenarios/placement.js'
@@ -45,6 +46,8 @@ export const SCENARIOS: ReadonlyMap<string, Scenario> = new Map(
     givenUp,
     leftAlone,
     tooFew,
+    onMajority,
+    rollingCreations,
     queries,
     sleepCycles,
     sleepStorm,
@@ -126,7 +129,11 @@ const play = (
   const { fewestPlaces = 2 } = scenario
   const places = dice.chance(0.3) ? { maxAwake: fewestPlaces + dice.integer(0, 2) } : {}
   const config = { ...places, ...own.config }
+  // In a third of the runs, each node has the setting or not.
+  const differ = dice.chance(1 / 3) && own.config?.createOnMajority === undefined
+  const configs = Array.from({ length: own.nodes }, () => (differ ? { createOnMajority: dice.chance(0.6) } : {}))
   const world = new World({
+    configs,
     seed,
     isWellFormed,
     plan: new Plan(cuts),

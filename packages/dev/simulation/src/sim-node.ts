@@ -96,6 +96,10 @@ export class SimNode implements Endpoint {
     this.gates = this.#createGates()
   }
 
+  get config(): CoordinatorConfig {
+    return this.#init.config
+  }
+
   get alive(): boolean {
     return this.core !== undefined
   }

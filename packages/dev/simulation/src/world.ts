@@ -24,6 +24,8 @@ export interface WorldInit {
   /** Hosts that the nodes share in turn, each with the same ports. @default one for each node */
   readonly hosts?: number
   readonly config?: Partial<CoordinatorInit>
+  /** What single nodes have instead, by their index. @default all have `config` */
+  readonly configs?: readonly Partial<CoordinatorInit>[]
   /** Decides which parts of the scenario take place. @default all do */
   readonly plan?: Plan
   /** A fault planted in every node. @default none */
@@ -78,7 +80,7 @@ export class World {
       })
       const node = new SimNode({
         peerId,
-        config,
+        config: { ...config, ...init.configs?.[index] },
         host: `node${String.fromCharCode(97 + (index % hosts))}.sim`,
         ports,
         zone: init.zones === undefined ? undefined : `z${index % init.zones}`,

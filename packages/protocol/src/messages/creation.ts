@@ -87,6 +87,8 @@ export const CreateAskSchema = Type.Object(
     ...name,
     replicationFactor: Type.Integer({ minimum: 1, maximum: LIMITS.replicationFactor }),
     foreignKeys: Type.Boolean(),
+    /** A majority of the replicas is enough while nodes are away. Needs `SIGN_UP_LEVEL`. */
+    onMajority: Type.Optional(Type.Literal(true)),
   },
   closed,
 )

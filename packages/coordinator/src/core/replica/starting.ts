@@ -54,7 +54,7 @@ export const start = (pass: ReconcileContext): boolean => {
     assignment,
     start: how,
     ...(recovery === 0 ? {} : { recovery }),
-    ...(bootstraps && !established ? { gather: decree.replicationFactor } : {}),
+    ...(bootstraps && !established ? { gather: decree.replicas.length } : {}),
     ...(rank === undefined ? {} : { rank }),
     ...(maySpare && replica.hasSlept && pass.isServedWithout && pass.hosting.places.hasPlenty ? { isSpare: true } : {}),
   })

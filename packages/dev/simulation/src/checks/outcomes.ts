@@ -87,7 +87,9 @@ export class Outcomes {
     const { name, decree, established, deleted } = record
     if (!established || deleted) this.#fail('I1 answer', `${node.peerId} answered ${name} with a record nobody can use`)
     const voters = this.#world.fabric.record(decree.clusterId)?.peakVoters ?? 0
-    if (voters < decree.replicationFactor)
+    const mayBeShort = this.#world.nodes.some(({ config }) => config.createOnMajority)
+    const fewest = mayBeShort ? Math.floor(decree.replicationFactor / 2) + 1 : decree.replicationFactor
+    if (voters < Math.max(fewest, decree.replicas.length))
       this.#fail('I1 voters', `${name} is answered with ${voters} of ${decree.replicationFactor} voters ever there`)
   }
 

@@ -38,11 +38,12 @@ export const decide = (context: CoreContext, creation: CreationState): Decision 
   if (decree !== undefined && (aim === undefined || (round.slot.after !== undefined && !isOurs)))
     return { phase: 'establishing', decree: voidDecree(decree, round.ballot) }
   if (aim === undefined) return 'nothing'
-  const replicas = chooseReplicas(context, creation)
+  const { onMajority, ...wanted } = aim
+  const replicas = chooseReplicas(context, creation) ?? (onMajority && chooseMajority(context, creation))
   if (replicas === undefined) return 'tooFewNodes'
   const { slot, ballot } = round
   const { rqliteMajor } = context.config
-  const fresh = { generation: slot.generation, ballot, clusterId: context.freshId(), ...aim, rqliteMajor, replicas }
+  const fresh = { generation: slot.generation, ballot, clusterId: context.freshId(), ...wanted, rqliteMajor, replicas }
   const origin = context.level >= SCALE_LEVEL ? inheritedOrigin(context.table.database(creation.name)) : undefined
   const replaces = context.level >= GUARDS_LEVEL ? slot.after : undefined
   const ifEmpty = replaces !== undefined && seeding?.request.ifEmpty
@@ -74,11 +75,26 @@ const failuresOf = ({ failures }: CreationState, offer: ReplicaAssignment): numb
   failures.filter(({ peerId }) => peerId === offer.peerId).length
 
 /** Where the replicas of a new cluster go; undefined when the offers are too few. */
-export const chooseReplicas = (context: CoreContext, creation: CreationState): ReplicaAssignment[] | undefined => {
+export const chooseReplicas = (context: CoreContext, creation: CreationState, count = creation.aim?.replicationFactor): ReplicaAssignment[] | undefined => {
   const isOwn = ({ peerId }: ReplicaAssignment): boolean => peerId === context.self.peerId
-  const chosen = spreadOver(context, creation, offeringNodes(context, creation))?.map(({ offer }) => offer)
+  const chosen = spreadOver(context, creation, offeringNodes(context, creation), count)?.map(({ offer }) => offer)
   // The first one bootstraps. This node learns first that the decree stands.
   return chosen && [...chosen.filter(isOwn), ...chosen.filter((offer) => !isOwn(offer))]
+}
+
+/**
+ * All usable offers, if they are a majority of the replicas and the members that are away could hold the rest. A node that has no room
+ * does not count: no repair would follow, and the database would stay short of a replica.
+ */
+export const chooseMajority = (context: CoreContext, creation: CreationState): ReplicaAssignment[] | undefined => {
+  const { replicationFactor = 0 } = creation.wanted ?? {}
+  const { offers, declined } = creation.round.tally
+  const away = context.members.filter(
+    ({ peerId }) => !offers.some((offer) => offer.peerId === peerId) && (declined.get(peerId) ?? 'stopping') === 'stopping',
+  )
+  const count = usableOffers(creation).length
+  const isEnough = count > replicationFactor / 2 && count + away.length >= replicationFactor
+  return isEnough ? chooseReplicas(context, creation, count) : undefined
 }
 
 /** Whether offers of these nodes would spread the replicas better than those that came, which are enough. */
@@ -107,10 +123,11 @@ const spreadOver = <T extends Candidate>(
   context: CoreContext,
   { aim }: CreationState,
   nodes: readonly T[],
+  count = aim?.replicationFactor ?? 0,
 ): readonly T[] | undefined => {
-  const { replicationFactor = 0, seed } = aim ?? {}
+  const seed = aim?.seed
   const own = nodes.filter(({ peerId }) => seed !== undefined && peerId === context.self.peerId)
   const others = nodes.filter((node) => !own.includes(node))
-  const chosen = [...own, ...chooseNodes(others, own, replicationFactor - own.length)]
-  return chosen.length < replicationFactor || (seed !== undefined && own.length === 0) ? undefined : chosen
+  const chosen = [...own, ...chooseNodes(others, own, count - own.length)]
+  return chosen.length < count || (seed !== undefined && own.length === 0) ? undefined : chosen
 }

@@ -1,7 +1,7 @@
-import { DbClusterError } from '@dbcluster/protocol'
+import { DbClusterError, SIGN_UP_LEVEL } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
 import { allPlacesTaken, PLACES_HINT } from '../../places/shortage.js'
-import { usableOffers } from './creation-decision.js'
+import { chooseMajority, usableOffers } from './creation-decision.js'
 import type { CreationState } from './creation-state.js'
 import { nextGeneration, nodesWithoutPlace, otherSeeder } from './generations.js'
 
@@ -36,7 +36,7 @@ export const tooFewNodes = (context: CoreContext, creation: CreationState): DbCl
   const why = reasons.length === 0 ? '' : ` (${reasons.join('; ')})`
   const message = `insufficient nodes responded: got ${got}, need ${need}${why}`
   const hint = round.isGranted
-    ? adviceForRoom(creation, { got, members: members.length, need })
+    ? adviceForRoom(creation, { got, members: members.length, need }) + adviceForMajority(context, creation)
     : `bring back the nodes that are down: a new database needs a majority of the ${members.length} nodes, whatever database.replication_factor is`
   const offered = round.tally.offers.map(({ peerId }) => peerId)
   const details = { got, need, offered, declined: Object.fromEntries(declined) }
@@ -59,6 +59,13 @@ const adviceForRoom = (
     members < need && got === members && `set database.replication_factor to at most ${got}`,
   ]
   return advice.filter((one) => one !== false).join('; or ')
+}
+
+/** Names the setting only where it would have let this creation go ahead. */
+const adviceForMajority = (context: CoreContext, creation: CreationState): string => {
+  if (creation.wanted?.onMajority || chooseMajority(context, creation) === undefined) return ''
+  const upgrade = context.level < SIGN_UP_LEVEL ? `, once the network has level ${SIGN_UP_LEVEL}` : ''
+  return `; or set database.create_on_majority, which creates it with fewer replicas and adds the rest when a node returns${upgrade}`
 }
 
 /** Too few nodes answered to know whether the database was made from the file. */

@@ -8,7 +8,10 @@ export interface Caller {
   readonly askId: string | undefined
   readonly untilMs: number
   /** How the database is made, if it is made for this caller. A caller with a `seed` takes no database but the one made from that file. */
-  readonly wanted: Pick<Decree, 'replicationFactor' | 'foreignKeys' | 'seed' | 'settings'>
+  readonly wanted: Pick<Decree, 'replicationFactor' | 'foreignKeys' | 'seed' | 'settings'> & {
+    /** A majority of the replicas is enough while nodes are away. */
+    readonly onMajority?: true
+  }
   /** Present with a `seed`. Callers with the same id share it. */
   readonly seeding?: Seeding
 }

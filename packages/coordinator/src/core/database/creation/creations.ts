@@ -1,5 +1,5 @@
 import { wantedReplicas } from '@dbcluster/metadata'
-import { type Accepted, type DatabaseRecord, DbClusterError, finalName, type NodeMessageOf } from '@dbcluster/protocol'
+import { type Accepted, type DatabaseRecord, DbClusterError, finalName, type NodeMessageOf, SIGN_UP_LEVEL } from '@dbcluster/protocol'
 import type { CallerRequest, CallerResult } from '../../caller-requests.js'
 import { type CoreContext, Part } from '../../context.js'
 import type { Leases } from '../../network/consensus/leases.js'
@@ -71,7 +71,7 @@ export class Creations extends Part {
     if (error !== undefined) return this.#answer(askId, { ok: false, error })
     const { untilMs, wanted } = this.#callerOf(askId)
     const { foreignKeys = wanted.foreignKeys } = request
-    const seeded = { replicationFactor: this.#replicasOfSeed(name), foreignKeys, seed, ...(settings && { settings }) }
+    const seeded = { ...wanted, replicationFactor: this.#replicasOfSeed(name), foreignKeys, seed, ...(settings && { settings }) }
     const seeder = { askId, untilMs: untilMs + bytes / SEED_BYTES_PER_MS, wanted: seeded, seeding }
     this.#begin(name, [seeder, ...(running?.callers ?? [])]).propose()
   }
@@ -148,8 +148,10 @@ export class Creations extends Part {
 
   /** A caller of this node. If the database is made for it, this node's settings apply. */
   #callerOf(askId: string | undefined): Caller {
-    const { replicationFactor, foreignKeys, creationTimeoutMs } = this.context.config
-    return { askId, untilMs: this.context.nowMs + creationTimeoutMs, wanted: { replicationFactor, foreignKeys } }
+    const { replicationFactor, foreignKeys, creationTimeoutMs, createOnMajority } = this.context.config
+    const onMajority = createOnMajority && this.context.level >= SIGN_UP_LEVEL
+    const wanted = { replicationFactor, foreignKeys, ...(onMajority && { onMajority }) }
+    return { askId, untilMs: this.context.nowMs + creationTimeoutMs, wanted }
   }
 
   /** As many as the database that it replaces. A restore must not fail because a large factor lacks a node. */

@@ -30,7 +30,7 @@ export const nextGeneration = ({ table }: CoreContext, name: string): NextGenera
 /** Whether the bootstrapping replica of this decree has seen all voters. */
 export const hasGathered = (record: DatabaseRecord | undefined, decree: Decree): boolean =>
   Object.values(record?.replicas ?? {}).some(
-    ({ value }) => value.clusterId === decree.clusterId && (value.voters ?? 0) >= decree.replicationFactor,
+    ({ value }) => value.clusterId === decree.clusterId && (value.voters ?? 0) >= decree.replicas.length,
   )
 
 /** A node of this decree that reports a failed replica, and the reason. */
