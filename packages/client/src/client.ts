@@ -22,6 +22,7 @@ import { createList, type DatabaseList } from './lists.js'
 import { type AcrossOptions, type AcrossResult, queryAcross } from './query-across.js'
 import type { Row } from './results.js'
 import type { SqlFragment } from './sql.js'
+import { type CreatedDatabase, type CreateOptions, signUp } from './sign-up.js'
 import { type ClientBackups, createBackups } from './transfers/backups.js'
 import { type ClientJobs, createJobs } from './transfers/jobs.js'
 import type { FileSource } from './transfers/parts-of.js'
@@ -51,6 +52,12 @@ export interface Client extends AsyncDisposable {
   database(name: string, options?: OpenOptions): Promise<Database>
   /** This app's databases. Its lists have their names. */
   readonly databases: DatabaseList<string> & {
+    /**
+     * Makes a database with the rows of a template, and with labels and settings: whole or not at all. A second call with the same
+     * arguments gives the same database. Pass `owner` if customers choose the name.
+     * @throws DbClusterError `CONFLICT` when the name belongs to another database, `DATABASE_NOT_FOUND` for the template
+     */
+    create(name: string, options?: CreateOptions): Promise<CreatedDatabase>
     /** One page of this app's databases, with health, size and usage. It wakes none of them. */
     page(request?: DatabasePageRequest, options?: CallOptions): Promise<DatabasePage>
     /**
@@ -107,6 +114,7 @@ export const createClientOver = (transport: Transport, credential?: string): Cli
     databases: {
       ...list,
       query: (filters, statement, options) => queryAcross({ caller, list }, { filters, statement }, options),
+      create: (name, options) => signUp(caller, name, options),
       page: async (request, options) =>
         (await caller.call<'databases'>({ ...request, op: 'databases' }, options)).result,
       import: (name, source, { requestId, replace = false, ...options } = {}) =>

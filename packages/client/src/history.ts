@@ -24,6 +24,8 @@ export interface HistoryOptions extends CallOptions {
 export interface BranchOptions extends MomentOptions, BackupOptions {
   /** When the nodes delete the branch. @default never */
   readonly expiresAt?: Date | string | undefined
+  /** Its labels from its first moment, beside `branch_of`. They take an `admin` key. */
+  readonly labels?: Readonly<Record<string, string>> | undefined
 }
 
 /** The operation that reads a page of a history. @throws DbClusterError `INVALID_REQUEST` */
@@ -49,4 +51,5 @@ export const branchOperation = (database: string, as: string, options: BranchOpt
   as: checkDatabaseName(as),
   ...momentOf(options),
   ...(options.expiresAt !== undefined && { expiresAtMs: timeOf(options.expiresAt) }),
+  ...(options.labels && { labels: options.labels }),
 })

@@ -87,6 +87,7 @@ describe('the description of the API', () => {
         'DELETE /v1/transfers/{transfer}',
         'DELETE /v1/history/{database}',
         'GET /v1/history/{database}',
+        'POST /v1/database/create',
         'POST /v1/transfers/branch',
         'POST /v1/transfers/promote',
         'GET /v1/jobs',

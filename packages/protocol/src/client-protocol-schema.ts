@@ -8,6 +8,7 @@ import { KEYS_OPERATIONS } from './keys-schema.js'
 import { LIMITS } from './limits.js'
 import { LISTED_STATUSES } from './lists.js'
 import { SETTINGS_CHANGE_FIELDS } from './settings-schema.js'
+import { FirstLabelsSchema, SIGN_UP_FIELDS } from './sign-up-schema.js'
 import { DATABASE_FILTERS, DATABASE_SORTS } from './usage.js'
 
 const closed = { additionalProperties: false } as const
@@ -79,6 +80,7 @@ const WishSchema = Type.Object(
 /** Accepts each operation. */
 export const operations = Type.Union([
   Type.Object({ op: Type.Literal('open'), ...database }, closed),
+  Type.Object({ op: Type.Literal('create'), ...database, ...SIGN_UP_FIELDS }, closed),
   Type.Object(
     {
       op: Type.Literal('query'),
@@ -181,7 +183,16 @@ export const operations = Type.Union([
   Type.Object({ op: Type.Literal('purgeHistory'), ...database, ...jobRequest }, closed),
   Type.Object({ op: Type.Literal('shipHistory'), ...database, generation }, closed),
   Type.Object(
-    { op: Type.Literal('branch'), ...database, ...jobRequest, as, atMs: time, before: position, expiresAtMs: time },
+    {
+      op: Type.Literal('branch'),
+      ...database,
+      ...jobRequest,
+      as,
+      atMs: time,
+      before: position,
+      expiresAtMs: time,
+      labels: FirstLabelsSchema,
+    },
     closed,
   ),
   Type.Object(

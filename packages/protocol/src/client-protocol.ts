@@ -10,6 +10,7 @@ import type { MonitorOperation, MonitorResults } from './monitor-operations.js'
 import type { MoveRequest, MoveStatus, NodePlacement, RepairProgress } from './placement-status.js'
 import type { RecoveryResult } from './recovery-result.js'
 import type { SettingsOperation, SettingsResults } from './settings.js'
+import type { CreateOperation, CreateResult } from './sign-up.js'
 import type { ExportFormat, SentImportSettings, TransferStatus } from './transfer.js'
 import type { SqlArgs, SqlValue } from './values.js'
 
@@ -102,6 +103,7 @@ type PlainOperation =
   /** What is left of a database that lost its majority; with its name as `confirm`, it goes on from the best replica. */
   | { readonly op: 'recover'; readonly database: string; readonly confirm?: string }
   | BackupOperation
+  | CreateOperation
   | HistoryOperation
   | JobsOperation
   | KeysOperation
@@ -246,6 +248,7 @@ export interface NetworkStatus {
 
 /** Result of each operation, by name. */
 export interface OperationResults extends BackupResults, HistoryResults, KeysResults, MonitorResults, SettingsResults {
+  readonly create: CreateResult
   readonly open: { readonly created: boolean; readonly clusterId: string }
   /** {@link JsonRows} where the operation allows that. `valuesOf` takes both. */
   readonly query: RowsResult

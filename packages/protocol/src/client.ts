@@ -77,6 +77,7 @@ export {
 export type { NetworkEvent, NodeReplicas, OverviewResult, Problem, ReplicaMap } from './overview.js'
 export type { MoveRequest, MoveStatus, RepairProgress } from './placement-status.js'
 export { formatMaxSize, type Settings, type SettingsChange, type SettingsResult } from './settings.js'
+export type { SignUp } from './sign-up.js'
 export { needsApostrophe } from './spreadsheet.js'
 export { isStatementRefusal } from './statement-refusal.js'
 export type { Reached } from './transfer.js'

@@ -51,6 +51,8 @@ export type HistoryOperation =
       readonly as: string
       /** When the branch is deleted. @default never */
       readonly expiresAtMs?: number
+      /** Beside `branch_of`. They take the scope `admin`, and need `SIGN_UP_LEVEL`. */
+      readonly labels?: Readonly<Record<string, string>>
     } & Moment)
 
 /** Result of each, by name. */

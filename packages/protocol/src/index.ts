@@ -239,6 +239,8 @@ export { formatMaxSize, SETTING_NAMES, type Settings, type SettingsChange, type 
 export type { DatabaseSettings, SettingEntry, SettingsRecord, SettingValue, SettingValues } from './settings-record.js'
 export { SettingValuesSchema } from './settings-record.js'
 export { SETTINGS_CHANGE_FIELDS } from './settings-schema.js'
+export type { CreateOperation, CreateResult, SignUp } from './sign-up.js'
+export { FirstLabelsSchema, SIGN_UP_FIELDS } from './sign-up-schema.js'
 export { isFormula, needsApostrophe } from './spreadsheet.js'
 export { checkArgumentCount, checkStatementCount } from './statement-count.js'
 export { isStatementRefusal } from './statement-refusal.js'

@@ -35,11 +35,12 @@ export interface JobRequest {
 /** A job, as its node has stored it. */
 export interface JobInfo {
   readonly job: string
-  readonly kind: JobKind
+  /** The request of a sign-up waits for its job, so `create` is none of {@link JOB_KINDS}. */
+  readonly kind: JobKind | 'create'
   readonly app: string
   /** The database that it makes or works on, as the app knows it. */
   readonly database: string
-  /** The database that a restore, a branch or a promotion reads. */
+  /** The database that a restore, a branch, a promotion or a sign-up reads. */
   readonly source?: string
   /** The generation that `database` had when the job began, or was to get next. Absent: 1. */
   readonly generation?: number

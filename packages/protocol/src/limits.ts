@@ -23,6 +23,8 @@ export const LIMITS = {
   plannedSizeBytes: 2 ** 40,
   /** Earlier Raft addresses that a database's record keeps for each node. The oldest is dropped first. */
   formerAddresses: 64,
+  /** Longest `owner` of a sign-up. */
+  ownerChars: 256,
   /** Labels of one database. */
   labels: 16,
   /** Longest key of a label. */

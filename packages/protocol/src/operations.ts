@@ -12,6 +12,7 @@ import {
   RESERVATIONS_LEVEL,
   SCALE_LEVEL,
   SELECTOR_LEVEL,
+  SIGN_UP_LEVEL,
 } from './levels.js'
 import { LIMITS } from './limits.js'
 import { hasSelector, selects } from './lists.js'
@@ -60,6 +61,7 @@ const TABLE = {
 
   // A database as a whole.
   open:           { scope: 'read',  creates: true, repeatable: true, changes: true, http: 'POST /v1/database/open' },
+  create:         { scope: 'write', creates: true, repeatable: true, changes: true, long: true, level: SIGN_UP_LEVEL, http: 'POST /v1/database/create' },
   list:           { scope: 'read',  repeatable: true, http: 'GET /v1/database/list' },
   status:         { scope: 'read',  repeatable: true, http: 'GET /v1/database/status' },
   locate:         { scope: 'read',  repeatable: true },
@@ -172,6 +174,7 @@ export const levelFor = (operation: Operation): number => {
   if (isKeyed(operation)) return IDEMPOTENCY_LEVEL
   if ('integer_arguments' in operation) return BINDING_LEVEL
   if ('opening' in operation || isKeyOfNewKind(operation)) return KEYS_LEVEL
+  if (operation.op === 'branch' && 'labels' in operation) return SIGN_UP_LEVEL
   if (hasJobId(operation) || 'repeated' in operation || OPERATIONS[operation.op].level === JOBS_LEVEL) return JOBS_LEVEL
   if (hasSelector(operation)) return SELECTOR_LEVEL
   if (selects(operation) || hasNameWithDigit(operation)) return SCALE_LEVEL

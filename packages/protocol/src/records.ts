@@ -10,6 +10,7 @@ import { SettingsRecordSchema, SettingValuesSchema } from './settings-record.js'
 
 const closed = { additionalProperties: false } as const
 const Port = Type.Integer({ minimum: 1, maximum: 65_535 })
+const Hex128 = Type.String({ pattern: '^[0-9a-f]{32}$' })
 
 /** Ids of seeds: the names of files that databases begin from. */
 const SEED_PATTERN = '^[0-9a-f]{32}$'
@@ -52,6 +53,8 @@ export const DecreeSchema = Type.Object(
     replaces: Type.Optional(Type.Integer({ minimum: 1 })),
     /** It replaces that generation only if it has no tables, so `protected` does not forbid it. Needs `GUARDS_LEVEL`. */
     ifEmpty: Type.Optional(Type.Literal(true)),
+    /** The sign-up that made it: a hash of its arguments, and the id of its call. Needs `SIGN_UP_LEVEL`. */
+    signUp: Type.Optional(Type.Object({ digest: Hex128, call: Hex128 }, closed)),
   },
   closed,
 )

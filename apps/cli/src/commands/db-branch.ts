@@ -1,5 +1,6 @@
 import type { Command } from 'commander'
 import { withBackups } from './backup-line.js'
+import { readPairs, withTexts } from './db-set.js'
 import { describeRestored } from './describe-restored.js'
 import { showTransfer } from './follow-transfer.js'
 import type { ConnectionOptions, ProcessInit } from './key-connection.js'
@@ -10,6 +11,7 @@ import { timeOption } from './time-options.js'
 interface BranchOptions extends ConnectionOptions, MomentOptions {
   readonly app?: string
   readonly expires?: number
+  readonly label?: readonly string[]
 }
 
 const HELP = `
@@ -29,8 +31,12 @@ export const addBranchCommand = (db: Command, init: ProcessInit): void => {
         1,
       ),
     )
+    .option('--label <key=text>', 'a label of the branch; repeat it for several', (pair, pairs: string[] = []) => [
+      ...pairs,
+      pair,
+    ])
     .addHelpText('after', HELP)
-    .action((name: string, branch: string, { expires, ...options }: BranchOptions) =>
+    .action((name: string, branch: string, { expires, label, ...options }: BranchOptions) =>
       withBackups({ ...init, ...options, needs: 'an API key of the application' }, async (line) => {
         const from = await line.findName(name)
         const operation = {
@@ -39,6 +45,7 @@ export const addBranchCommand = (db: Command, init: ProcessInit): void => {
           as: await findTarget(line, branch, from),
           ...momentOf(options),
           ...(expires !== undefined && { expiresAtMs: expires }),
+          ...(label && { labels: withTexts(readPairs(label.map((pair) => `labels.${pair}`)).labels) }),
         } as const
         const done = await showTransfer(operation, { ask: line.ask, app: from.app, name: branch })
         process.stdout.write(`${branch} holds what ${name} held ${describeRestored(done)}\n`)

@@ -88,6 +88,10 @@ export const readPairs = (pairs: readonly string[]): SettingsChange => {
   return Object.fromEntries(change)
 }
 
+/** The labels of a change that have a text. A new database has none to remove. */
+export const withTexts = (labels: SettingsChange['labels']): Record<string, string> =>
+  Object.fromEntries(Object.entries(labels ?? {}).flatMap(([key, text]) => (text === null ? [] : [[key, text]])))
+
 /** The settings that have a value, as `db set` takes them. */
 export const settingPairs = (settings: Settings): readonly string[] =>
   valuesOf(settings).flatMap(([key, value]) => (value === null || value === false ? [] : `${key}=${value}`))

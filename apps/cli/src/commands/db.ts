@@ -1,5 +1,6 @@
 import type { Command } from 'commander'
 import { addBranchCommand } from './db-branch.js'
+import { addCreateCommand } from './db-create.js'
 import { addDeleteCommand } from './db-delete.js'
 import { addFileCommands } from './db-files.js'
 import { addHistoryCommand } from './db-history.js'
@@ -27,6 +28,7 @@ export const addDbCommand = (program: Command, place: ProcessInit): void => {
 
   addShellCommand(db, place)
   addQueryCommand(db, place)
+  addCreateCommand(db, place)
   addFileCommands(db, place)
   addListCommand(db, place)
   addUsageCommand(db, place)

@@ -1,4 +1,4 @@
-import type { JobInfo, JobKind } from '@dbcluster/client'
+import type { JobInfo } from '@dbcluster/client'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { asSentence, formatCount } from '../format.js'
@@ -13,7 +13,8 @@ import { DatabaseLink } from './names.js'
 
 const POLL_MS = 3_000
 
-const KIND_NAMES: Readonly<Record<JobKind, string>> = {
+const KIND_NAMES: Readonly<Record<JobInfo['kind'], string>> = {
+  create: 'Creation',
   export: 'Export',
   import: 'Import',
   backup: 'Backup',

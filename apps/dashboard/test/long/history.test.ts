@@ -156,6 +156,21 @@ withChromium('the history and branches in the dashboard, over real nodes', () =>
     expect([await ordersOf('shop'), await ordersOf('pr-17')]).toEqual([3, 3])
   })
 
+  test('a database is created from a template, with a label and a limit', async () => {
+    const tab = await openTab('#/databases', cluster.key)
+    await tab.button('Create database').click()
+    await tab.fill('Name', 'acme')
+    await tab.fill('Template', 'shop')
+    await tab.fill('Size limit', '1MiB')
+    await tab.fill('Labels, one key=text per line', 'plan=pro')
+    await tab.check('from-template')
+    await tab.button('Create').click()
+    await tab.shows('acme is created')
+    expect(await ordersOf('acme')).toBe(await ordersOf('shop'))
+    const settings = await (await client.database('acme')).settings()
+    expect(settings).toMatchObject({ max_size: 2 ** 20, labels: { plan: 'pro' } })
+  })
+
   test('an operator sees the jobs and why one failed, and stops an import', async () => {
     await expect(client.databases.import('broken', 'CREATE TABLE t (a); INSERT INTO u VALUES (1);')).rejects.toThrow()
     const tab = await Tab.open(browser, operator.link)

@@ -52,10 +52,11 @@ export interface CallerRequests {
    * @param about.replacesUpTo the last generation that it may replace, 0 for none; a later one gives `CONFLICT`. Absent: any
    * @param about.foreignKeys absent: as this node is configured
    * @param about.settings those that it has from its first moment. They need `SCALE_LEVEL`
+   * @param about.signUp goes into the decree. It needs `SIGN_UP_LEVEL`
    */
   seed(
     about: Named & { readonly seed: string; readonly bytes: number; readonly replacesUpTo?: number } & Partial<
-        Pick<Decree, 'foreignKeys' | 'settings' | 'ifEmpty'>
+        Pick<Decree, 'foreignKeys' | 'settings' | 'ifEmpty' | 'signUp'>
       >,
   ): EnsuredDatabase
   /**

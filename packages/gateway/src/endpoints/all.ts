@@ -1,3 +1,4 @@
+import { createEndpoint } from './create.js'
 import { databaseEndpoints } from './databases.js'
 import type { Endpoint } from './endpoint.js'
 import { historyEndpoints } from './history.js'
@@ -11,6 +12,7 @@ import { transferEndpoints } from './transfers.js'
 /** Every endpoint of the API. */
 export const ENDPOINTS: readonly Endpoint[] = [
   ...statementEndpoints,
+  createEndpoint,
   ...databaseEndpoints,
   ...settingsEndpoints,
   ...monitorEndpoints,

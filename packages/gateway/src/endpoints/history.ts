@@ -1,4 +1,4 @@
-import { checkDatabaseName, LIMITS, WRITE_OUTCOMES } from '@dbcluster/protocol'
+import { checkDatabaseName, FirstLabelsSchema, LIMITS, WRITE_OUTCOMES } from '@dbcluster/protocol'
 import { Type } from '@sinclair/typebox'
 import { defineEndpoint, type Endpoint } from './endpoint.js'
 import { DatabaseField, nullable, oneOf, readTime } from './fields.js'
@@ -62,6 +62,7 @@ export const historyEndpoints: readonly Endpoint[] = [
       as: Type.String({ ...DatabaseField, description: 'name of the branch' }),
       ...MOMENT_FIELDS,
       expires_at: time('RFC 3339; the branch is deleted then'),
+      labels: FirstLabelsSchema,
     },
     operation: ({ as, at, before, expires_at, ...rest }) => ({
       ...rest,

@@ -6,7 +6,7 @@ import { JobField, TransferOutput } from './transfers.js'
 
 const Job = Type.Object({
   job: Type.String({ description: 'its id' }),
-  kind: oneOf(JOB_KINDS),
+  kind: oneOf([...JOB_KINDS, 'create']),
   app: Type.String(),
   database: Type.String({ description: 'the database that it makes or works on' }),
   source: Type.Optional(Type.String({ description: 'the database that a restore, a branch or a promotion reads' })),

@@ -86,7 +86,12 @@ export type Quota = Readonly<Record<'limit' | 'used', number>>
 export const quotaOf = ({ coordinator, admission }: QuotaComponents, name: string, jobs: readonly JobInfo[]): Quota => {
   const { app } = splitInternalName(name)
   const pending = jobs
-    .filter((job) => job.state === 'running' && job.app === app && (job.kind === 'import' || job.source !== undefined))
+    .filter(
+      (job) =>
+        job.state === 'running' &&
+        job.app === app &&
+        (job.kind === 'import' || job.kind === 'create' || job.source !== undefined),
+    )
     .map(({ database }) => internalName(app, database))
     .filter((other) => other !== name && coordinator.database(other) === undefined)
   const count = coordinator.countDatabases?.(app) ?? coordinator.databases(`${app}_`).length

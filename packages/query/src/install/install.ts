@@ -36,7 +36,7 @@ export type InstallComponents = UnreservedComponents &
 const AMPLE_QUOTA = 2_500
 
 /**
- * Makes a database from a file, for an import, a restore, a branch or a promotion. The new cluster gathers beside the old one, and one
+ * Makes a database from a file, for an import, a restore, a branch, a promotion or a sign-up. The new cluster gathers beside the old one, and one
  * vote puts it in place. Until then nothing has changed.
  */
 export class Install {
@@ -126,6 +126,7 @@ export class Install {
       bytes,
       ...(foreignKeys !== undefined && { foreignKeys }),
       ...(Object.keys(first).length > 0 && { settings: first }),
+      ...(this.#request.signUp && { signUp: this.#request.signUp }),
     }
     signal.throwIfAborted()
     job.report(() => {

@@ -3,7 +3,9 @@ import { LABEL_PREFIX, settingValuesOf } from '@dbcluster/metadata'
 import {
   type DatabaseRecord,
   DbClusterError,
+  type Decree,
   internalName,
+  LIMITS,
   OPERATIONS,
   type Principal,
   RESTORED_LABEL,
@@ -16,14 +18,18 @@ import { databaseFull } from '../database/writes/size-limit.js'
 
 /** A request to make a database from a file. Names are as the app knows them. */
 export interface InstallRequest {
-  readonly kind: 'import' | 'restore' | 'branch' | 'promote'
+  readonly kind: 'import' | 'restore' | 'branch' | 'promote' | 'create'
   readonly target: string
-  /** The database that the file comes from. An import has none. */
+  /** The database that the file comes from. An import has none, and a sign-up may have none. */
   readonly source?: string
   /** Whether it may replace a database that has tables. */
   readonly replace: boolean
   /** Of a branch. */
   readonly expiresAtMs?: number | undefined
+  /** Those that the caller of a branch or a sign-up names. They win over all others. */
+  readonly settings?: SettingValues
+  /** Of a sign-up. */
+  readonly signUp?: Decree['signUp']
   /** Whether the source belongs to an earlier network. */
   readonly isFromNetwork?: boolean
 }
@@ -67,6 +73,7 @@ export interface InstallPlan {
 /** Whether the new database gets a setting of its source. A value of the target always wins. */
 type Rule = (situation: Situation) => boolean
 
+const isCopy = ({ kind }: InstallRequest): boolean => kind === 'branch' || kind === 'create'
 const isItself: Rule = ({ request }) => request.source === request.target
 /** A restore gives back what was there, unless somebody has configured the name since, or it replaces another database. */
 const ifRestored: Rule = (situation) => {
@@ -85,7 +92,7 @@ const INHERITED: Readonly<Record<string, Rule>> = {
   // It says how the rows were written, so it belongs to the data, as foreign keys do.
   integer_arguments: () => true,
   // Without the limit of its source, a branch would be a way around it.
-  max_size: (situation) => situation.request.kind === 'branch' || ifRestored(situation),
+  max_size: (situation) => isCopy(situation.request) || ifRestored(situation),
   // A user restores a single database in order to keep it. A whole network comes back as it was.
   expires_at: (situation) => situation.request.isFromNetwork === true && ifRestoredAsItself(situation),
   [LINEAGE]: ifRestoredAsItself,
@@ -99,7 +106,7 @@ const INHERITED: Readonly<Record<string, Rule>> = {
  */
 export const planInstall = (situation: Situation): InstallPlan => {
   const { request, caller, source, target } = situation
-  if (request.kind === 'branch' && caller.mayCreate === false)
+  if (isCopy(request) && caller.mayCreate === false)
     throw new DbClusterError(
       'FORBIDDEN',
       `this credential may not create databases, so it cannot make ${request.target}`,
@@ -112,6 +119,7 @@ export const planInstall = (situation: Situation): InstallPlan => {
       ? planCreation(situation)
       : (request.replace ? planReplacement : planFilling)(situation, target)
   const settings = firstSettings(situation)
+  checkLabelCount(situation, settings)
   checkSize(situation, settings)
   return { replaces, settings, foreignKeys: source.foreignKeys ?? target?.decree.foreignKeys }
 }
@@ -140,6 +148,7 @@ const planReplacement = ({ request, caller, seenGeneration }: Situation, target:
 
 const planFilling = (situation: Situation, target: DatabaseRecord): 'empty' => {
   const { request, hasTables } = situation
+  if (request.kind === 'create') throw nameTaken(request.target)
   if (!mayFill(situation))
     throw new DbClusterError('CONFLICT', `there is a database ${JSON.stringify(request.target)} already`, {
       hint: 'choose a new name. A branch replaces a database without tables only with the scope write, or admin if it expires',
@@ -150,9 +159,9 @@ const planFilling = (situation: Situation, target: DatabaseRecord): 'empty' => {
   return 'empty'
 }
 
-/** Programs create a database when they open its name. Filling it is a write, and an expiry deletes it. */
+/** Programs create a database when they open its name. Filling it is a write, and an expiry deletes it. A sign-up never does: the database may be another customer's. */
 const mayFill = ({ caller, request }: Situation): boolean =>
-  scopeCovers(caller.scope, request.expiresAtMs === undefined ? 'write' : 'admin')
+  request.kind !== 'create' && scopeCovers(caller.scope, request.expiresAtMs === undefined ? 'write' : 'admin')
 
 const firstSettings = (situation: Situation): SettingValues => {
   const { request, source, target, nowMs } = situation
@@ -160,6 +169,7 @@ const firstSettings = (situation: Situation): SettingValues => {
   const isInherited = ([key]: [string, SettingValue]): boolean =>
     kept[key] === undefined && (INHERITED[key] ?? ifRestored)(situation)
   const { expires_at, ...settings } = Object.fromEntries(Object.entries(source.settings ?? {}).filter(isInherited))
+  Object.assign(settings, request.settings)
   if (request.kind === 'branch' && request.source !== undefined) settings[LINEAGE] = request.source
   if (ifRestored(situation) && !isItself(situation) && request.source !== undefined)
     settings[RESTORED_FROM] = request.source
@@ -167,6 +177,20 @@ const firstSettings = (situation: Situation): SettingValues => {
   const inherited = request.replace && target !== undefined ? undefined : (kept.expires_at ?? expires_at)
   const expiry = request.expiresAtMs ?? (Number(inherited) > nowMs ? inherited : undefined)
   return expiry === undefined ? settings : { ...settings, expires_at: expiry }
+}
+
+const checkLabelCount = ({ request, target }: Situation, settings: SettingValues): void => {
+  const countOf = (values: object = {}): number =>
+    Object.keys(values).filter((key) => key.startsWith(LABEL_PREFIX)).length
+  const count = countOf({ ...(target && settingValuesOf(target)), ...settings })
+  if (count <= LIMITS.labels || countOf(request.settings) === 0) return
+  throw new DbClusterError(
+    'INVALID_VALUE',
+    `the database would have ${count} labels, and the limit is ${LIMITS.labels}`,
+    {
+      hint: request.kind === 'branch' ? 'leave some out; branch_of counts too' : 'leave some out',
+    },
+  )
 }
 
 const checkSize = ({ request, caller, source, target, maxSizeBytes }: Situation, settings: SettingValues): void => {
@@ -182,6 +206,16 @@ const changedMeanwhile = ({ kind, target }: InstallRequest): DbClusterError =>
   new DbClusterError('CONFLICT', `${target} was deleted or replaced while this ${kind} ran`, {
     hint: 'this job has changed nothing. `dbcluster jobs` shows the others; repeat it if you still want it',
   })
+
+/** The refusal of a sign-up whose name belongs to another database. */
+export const nameTaken = (database: string): DbClusterError =>
+  new DbClusterError(
+    'CONFLICT',
+    `there is a database ${JSON.stringify(database)} already, and this sign-up has not made it`,
+    {
+      hint: 'choose another name, or delete that database. To repeat a sign-up, send the same from, labels, settings and owner',
+    },
+  )
 
 /** The refusal to fill a database that has tables. */
 export const notEmpty = (database: string): DbClusterError =>

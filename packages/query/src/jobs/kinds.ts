@@ -32,11 +32,12 @@ export interface Kind<K extends JobKind> {
 
 const FILES: Slots = { perNode: 16, perApp: 4, what: 'exports and imports' }
 /** A test suite makes a branch for each of its workers, and most are small. */
-const BRANCHES: Slots = { perNode: 64, perApp: 32, what: 'branches' }
+const BRANCHES: Slots = { perNode: 64, perApp: 32, what: 'branches and sign-ups' }
 
-/** Every kind of job. A new kind is a row here, and a name in `JOB_KINDS`. */
+/** Every kind of job. A new kind is a row here, and a name in `JOB_KINDS`. `sign-up.ts` begins `create`. */
 // biome-ignore format: a table
-export const KINDS: { readonly [K in JobKind]: Kind<K> } = {
+export const KINDS: { readonly [K in JobKind]: Kind<K> } & { readonly create: Omit<Kind<never>, 'begin'> } = {
+  create:       { slots: BRANCHES, audit: 'createDatabase',  firstPhase: 'copying' },
   export:       { slots: FILES,    audit: 'exportDatabase',  firstPhase: 'copying',   begin: exportDatabase },
   import:       { slots: FILES,    audit: 'importDatabase',  firstPhase: 'receiving', begin: importFile },
   backup:       { slots: FILES,    audit: 'backUpDatabase',  firstPhase: 'copying',   begin: backUp },

@@ -38,6 +38,7 @@ import { checkUnreserved } from '../install/check-unreserved.js'
 import { previewRestore } from '../install/sources/past.js'
 import { beginJob } from '../jobs/begin-job.js'
 import { serveTransfer } from '../jobs/serve-transfer.js'
+import { signUp } from '../jobs/sign-up.js'
 import type { RequestContext } from '../routing/request-context.js'
 import type { QueryNode } from './components.js'
 import { type Handled, handleData } from './handle-data.js'
@@ -140,6 +141,7 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
 
   // A database as a whole.
   open: untimed(open),
+  create: untimed(signUp),
   list: timed((node, { principal }, request) => listDatabases(node, principal, request)),
   status: untimed(status),
   locate: untimed((node, context, { database }) => locate(node, context, existing(node, context, database))),

@@ -9,6 +9,7 @@ import { FormDialog } from '../../ui/dialog.js'
 import { Select, TextField } from '../../ui/fields.js'
 import { Age, Badge, DatabaseBadges, Progress } from '../../ui/figures.js'
 import { Icon } from '../../ui/icons.js'
+import { firstLabels, LabelsField } from '../../ui/labels-field.js'
 import { Empty, Loaded } from '../../ui/page.js'
 import { Pager, Table } from '../../ui/table.js'
 import { DatabaseLink } from '../names.js'
@@ -148,13 +149,19 @@ interface BranchProps {
 export const BranchDialog = ({ of, before, onClose, children }: BranchProps): JSX.Element => {
   const session = useSession()
   const [typed, setTyped] = useState(`${of.database}-branch`)
+  const [labels, setLabels] = useState('')
   const [hours, setHours] = useState<string>('')
   const [status, setStatus] = useState<TransferStatus | undefined>(undefined)
   const create = async (): Promise<void> => {
     const name = typed.trim()
     const expiresAt = hours === '' ? undefined : new Date(Date.now() + Number(hours) * 3_600_000)
     setStatus(undefined)
-    const done = await (await open(session, of)).branch(name, { before, expiresAt, onProgress: setStatus })
+    const done = await (await open(session, of)).branch(name, {
+      before,
+      expiresAt,
+      labels: firstLabels(labels),
+      onProgress: setStatus,
+    })
     toastReached(`${name} is created`, done)
     location.assign(databaseHref({ ...of, database: name }))
   }
@@ -173,6 +180,7 @@ export const BranchDialog = ({ of, before, onClose, children }: BranchProps): JS
       </p>
       <TextField label="Name of the branch" value={typed} onChange={setTyped} isRequired />
       <Select label="Delete it" options={LIFETIMES} value={hours} onChange={setHours} />
+      {session.isAdmin && <LabelsField value={labels} onChange={setLabels} />}
     </FormDialog>
   )
 }

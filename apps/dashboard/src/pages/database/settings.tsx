@@ -1,13 +1,14 @@
-import { DbClusterError, type Settings, type SettingsChange } from '@dbcluster/client'
+import type { Settings, SettingsChange } from '@dbcluster/client'
 import { formatMaxSize } from '@dbcluster/protocol/client'
 import type { JSX } from 'preact'
-import { useId, useState } from 'preact/hooks'
+import { useState } from 'preact/hooks'
 import { formatTime } from '../../format.js'
 import type { DatabaseRef } from '../../routes.js'
 import { useSession } from '../../session.js'
 import { FormDialog } from '../../ui/dialog.js'
 import { Checkbox, TextField } from '../../ui/fields.js'
 import { Stats } from '../../ui/figures.js'
+import { LabelsField, readLabels } from '../../ui/labels-field.js'
 import { Card } from '../../ui/page.js'
 import { Table } from '../../ui/table.js'
 import { toast } from '../../ui/toasts.js'
@@ -79,7 +80,6 @@ const SettingsDialog = ({ of, settings, onClose }: SettingsProps & { readonly on
   const session = useSession()
   const [before] = useState(() => formOf(settings))
   const [form, setForm] = useState(before)
-  const labelsId = useId()
   const field = <K extends keyof Form>(key: K) => ({
     value: form[key],
     onChange: (value: Form[K]): void => setForm((last) => ({ ...last, [key]: value })),
@@ -118,16 +118,7 @@ const SettingsDialog = ({ of, settings, onClose }: SettingsProps & { readonly on
       <Checkbox label="Read-only: refuse all writes" {...field('read_only')} />
       <Checkbox label="Protected: refuse deletion and replacement" {...field('protected')} />
       <Checkbox label="Integer arguments: bind 42.0 as 42, as release 0.1.0 did" {...field('integer_arguments')} />
-      <div class="field">
-        <label for={labelsId}>Labels, one key=text per line</label>
-        <textarea
-          id={labelsId}
-          rows={3}
-          spellcheck={false}
-          value={form.labels}
-          onInput={(event) => field('labels').onChange(event.currentTarget.value)}
-        />
-      </div>
+      <LabelsField {...field('labels')} />
     </FormDialog>
   )
 }
@@ -143,17 +134,4 @@ const changeOf = (before: Form, after: Form): SettingsChange => {
   const edited = [...had.keys(), ...has.keys()].filter((key) => had.get(key) !== has.get(key))
   if (edited.length > 0) change.labels = Object.fromEntries(edited.map((key) => [key, has.get(key) ?? null]))
   return change
-}
-
-const readLabels = (text: string): ReadonlyMap<string, string> => {
-  const labels = new Map<string, string>()
-  for (const line of text.split('\n').filter((one) => one.trim() !== '')) {
-    const at = line.indexOf('=')
-    if (at < 0)
-      throw new DbClusterError('INVALID_VALUE', `the label ${JSON.stringify(line)} has no "="`, {
-        hint: 'write it like plan=pro',
-      })
-    labels.set(line.slice(0, at).trim(), line.slice(at + 1).trim())
-  }
-  return labels
 }

@@ -5,6 +5,7 @@ import { type DatabaseRef, databaseHref } from '../../routes.js'
 import { useSession } from '../../session.js'
 import { FormDialog } from '../../ui/dialog.js'
 import { TextField } from '../../ui/fields.js'
+import { firstLabels, LabelsField } from '../../ui/labels-field.js'
 import { toast } from '../../ui/toasts.js'
 
 /** The fields of a form that name a new database. */
@@ -60,13 +61,21 @@ export const useNameFields = (suggested = ''): NameFields => {
   }
 }
 
-/** Creates an empty database, and opens it. */
+/** Creates a database, empty or from a template, and opens it. */
 export const CreateDialog = ({ onClose }: { readonly onClose: () => void }): JSX.Element => {
   const session = useSession()
   const { fields, read } = useNameFields()
+  const [template, setTemplate] = useState('')
+  const [labels, setLabels] = useState('')
+  const [maxSize, setMaxSize] = useState('')
   const create = async (): Promise<void> => {
     const ref = read()
-    const { created } = await session.call<'open'>({ op: 'open', database: ref.database }, { app: ref.app })
+    const settings = maxSize.trim() === '' ? undefined : { max_size: maxSize.trim() }
+    const options = { from: template.trim() || undefined, labels: firstLabels(labels), settings }
+    // A plain database needs no sign-up, so it can be created during an upgrade too.
+    const { created } = Object.values(options).some(Boolean)
+      ? await session.client(ref.app).databases.create(ref.database, options)
+      : await session.call<'open'>({ op: 'open', database: ref.database }, { app: ref.app })
     if (!created) throw new Error(`There is a database ${ref.database} already. Choose another name.`)
     toast(`${ref.database} is created`)
     location.assign(databaseHref(ref))
@@ -80,6 +89,25 @@ export const CreateDialog = ({ onClose }: { readonly onClose: () => void }): JSX
       progress={<p role="status">Starting its replicas…</p>}
     >
       {fields}
+      <TextField
+        label="Template"
+        placeholder="none"
+        hint="A database of the same app. The new one begins with its tables and rows."
+        value={template}
+        onChange={setTemplate}
+      />
+      {session.isAdmin && (
+        <>
+          <TextField
+            label="Size limit"
+            placeholder="default"
+            hint="Such as 500MiB, or 0 for no limit."
+            value={maxSize}
+            onChange={setMaxSize}
+          />
+          <LabelsField value={labels} onChange={setLabels} />
+        </>
+      )}
     </FormDialog>
   )
 }

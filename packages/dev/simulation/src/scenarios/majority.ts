@@ -48,7 +48,8 @@ export const onMajority: Scenario = {
 /** Customers sign up while the machines reboot one after the other. */
 export const rollingCreations: Scenario = {
   name: 'rolling-creations',
-  about: 'databases are created, also from files, and written while nodes that differ in create_on_majority restart in turn',
+  about:
+    'databases are created, also from files, and written while nodes that differ in create_on_majority restart in turn',
   fewestPlaces: 3,
   world: (pick) => ({
     nodes: 3,

@@ -95,7 +95,11 @@ export const tooFew: Scenario = {
   name: 'too-few',
   about: 'too few nodes or ports: a prompt refusal with the reasons, and no port stays leased',
   allSucceed: false,
-  world: (pick) => ({ nodes: pick(2, 4), ports: pick(1, 3), config: { replicationFactor: 3, createOnMajority: false } }),
+  world: (pick) => ({
+    nodes: pick(2, 4),
+    ports: pick(1, 3),
+    config: { replicationFactor: 3, createOnMajority: false },
+  }),
   play: ({ world, clients }) => {
     const { random, monitor } = world
     world.boot(world.nodes.length)

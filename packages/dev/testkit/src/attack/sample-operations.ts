@@ -11,6 +11,7 @@ export const sampleOperations = (
   database: string,
 ): { readonly [O in OperationName]: Extract<Operation, { readonly op: O }> } => ({
   open: { op: 'open', database },
+  create: { op: 'create', database },
   query: { op: 'query', database, statement },
   execute: { op: 'execute', database, statement: write },
   batch: { op: 'batch', database, statements: [write] },

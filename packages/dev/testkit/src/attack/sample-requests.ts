@@ -43,6 +43,7 @@ const sql = 'CREATE TABLE IF NOT EXISTS attacked (a)'
 /** One harmless request to each endpoint; compare their names with `/openapi.json`, so that none is left out. */
 export const sampleRequests = (database: string): readonly SampleRequest[] => [
   post('open', 'open', { database }),
+  post('create', 'create', { database }),
   post('query', 'query', { database, sql: 'SELECT 1' }),
   post('execute', 'exec', { database, sql }),
   post('batch', 'batch', { database, queries: [sql] }),

@@ -6,7 +6,6 @@ import {
   DbClusterError,
   formatPosition,
   internalName,
-  type TransferStatus,
   toDbClusterError,
 } from '@dbcluster/protocol'
 import type { AdminComponents } from '../../admin/components.js'
@@ -37,16 +36,16 @@ const COPIES = 2
  * @param begin called on that node
  * @throws DbClusterError `DATABASE_NOT_FOUND`, `DATABASE_UNAVAILABLE`; the error of `begin`
  */
-export const fromPresent = async (
+export const fromPresent = async <T>(
   node: PresentComponents,
   context: RequestContext,
   database: string,
-  begin: (source: Source) => Promise<TransferStatus>,
-): Promise<TransferStatus> => {
+  begin: (source: Source) => Promise<T>,
+): Promise<T> => {
   const name = internalName(context.principal.app, database)
   const first = node.coordinator.database(name)
   if (first === undefined) throw notFound(database, 'list shows the databases; a branch of a deleted one needs a time')
-  const here = async (): Promise<TransferStatus> => {
+  const here = async (): Promise<T> => {
     if (await isComplete(node, context, name)) return begin(copyPresent(node, first))
     throw new DbClusterError('NOT_REPLICA', `the replica of ${name} on this node neither leads nor sleeps`)
   }

@@ -6,9 +6,11 @@ import {
   internalName,
   JOBS_LEVEL,
   OPERATIONS,
+  SIGN_UP_LEVEL,
   type TransferStatus,
 } from '@dbcluster/protocol'
 import { checkExpiry } from '../../admin/read-change.js'
+import { readFirstSettings } from '../../install/first-settings.js'
 import { Install, type InstallComponents } from '../../install/install.js'
 import { fromPast, type PastComponents } from '../../install/sources/past.js'
 import { fromPresent, type PresentComponents } from '../../install/sources/present.js'
@@ -57,11 +59,14 @@ export const branch = async (
   if (isPast) authorize(context.principal, OPERATIONS.restore.scope, database)
   if (context.hops === 0) {
     node.coordinator.requireLevel?.(HISTORY_LEVEL, 'a branch')
+    if (operation.labels !== undefined) node.coordinator.requireLevel?.(SIGN_UP_LEVEL, 'a branch with labels')
     checkOtherName(operation, `a branch of ${database} cannot have the name of its source`)
     if (expiresAtMs !== undefined)
       checkExpiry(expiresAtMs, node.nowMs(), new Date(expiresAtMs).toJSON() ?? String(expiresAtMs))
   }
-  const install = new Install(node, context, { kind: 'branch', source: database, target, replace: false, expiresAtMs })
+  const settings = readFirstSettings(context, operation, node.nowMs())
+  const request = { kind: 'branch', source: database, target, replace: false, expiresAtMs, settings } as const
+  const install = new Install(node, context, request)
   await install.check()
   if (!isPast) return fromPresent(node, context, database, (source) => install.start(source, start))
   const present = node.coordinator.database(internalName(context.principal.app, database))

@@ -75,7 +75,11 @@ const failuresOf = ({ failures }: CreationState, offer: ReplicaAssignment): numb
   failures.filter(({ peerId }) => peerId === offer.peerId).length
 
 /** Where the replicas of a new cluster go; undefined when the offers are too few. */
-export const chooseReplicas = (context: CoreContext, creation: CreationState, count = creation.aim?.replicationFactor): ReplicaAssignment[] | undefined => {
+export const chooseReplicas = (
+  context: CoreContext,
+  creation: CreationState,
+  count = creation.aim?.replicationFactor,
+): ReplicaAssignment[] | undefined => {
   const isOwn = ({ peerId }: ReplicaAssignment): boolean => peerId === context.self.peerId
   const chosen = spreadOver(context, creation, offeringNodes(context, creation), count)?.map(({ offer }) => offer)
   // The first one bootstraps. This node learns first that the decree stands.
@@ -90,7 +94,8 @@ export const chooseMajority = (context: CoreContext, creation: CreationState): R
   const { replicationFactor = 0 } = creation.wanted ?? {}
   const { offers, declined } = creation.round.tally
   const away = context.members.filter(
-    ({ peerId }) => !offers.some((offer) => offer.peerId === peerId) && (declined.get(peerId) ?? 'stopping') === 'stopping',
+    ({ peerId }) =>
+      !offers.some((offer) => offer.peerId === peerId) && (declined.get(peerId) ?? 'stopping') === 'stopping',
   )
   const count = usableOffers(creation).length
   const isEnough = count > replicationFactor / 2 && count + away.length >= replicationFactor

@@ -8,7 +8,7 @@ export interface Caller {
   readonly askId: string | undefined
   readonly untilMs: number
   /** How the database is made, if it is made for this caller. A caller with a `seed` takes no database but the one made from that file. */
-  readonly wanted: Pick<Decree, 'replicationFactor' | 'foreignKeys' | 'seed' | 'settings'> & {
+  readonly wanted: Pick<Decree, 'replicationFactor' | 'foreignKeys' | 'seed' | 'settings' | 'signUp'> & {
     /** A majority of the replicas is enough while nodes are away. */
     readonly onMajority?: true
   }

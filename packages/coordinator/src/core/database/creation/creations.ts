@@ -1,5 +1,12 @@
 import { wantedReplicas } from '@dbcluster/metadata'
-import { type Accepted, type DatabaseRecord, DbClusterError, finalName, type NodeMessageOf, SIGN_UP_LEVEL } from '@dbcluster/protocol'
+import {
+  type Accepted,
+  type DatabaseRecord,
+  DbClusterError,
+  finalName,
+  type NodeMessageOf,
+  SIGN_UP_LEVEL,
+} from '@dbcluster/protocol'
 import type { CallerRequest, CallerResult } from '../../caller-requests.js'
 import { type CoreContext, Part } from '../../context.js'
 import type { Leases } from '../../network/consensus/leases.js'
@@ -59,7 +66,7 @@ export class Creations extends Part {
 
   /** Makes the database from a SQLite file on this node. */
   seed(askId: string, request: CallerRequest<'seed'>): void {
-    const { name, seed, bytes, settings } = request
+    const { name, seed, bytes, settings, signUp } = request
     const record = this.context.usable(name)
     if (record?.decree.seed === seed) return this.#answer(askId, { ok: true, record, created: false })
     const running = this.#running.get(name)
@@ -71,7 +78,14 @@ export class Creations extends Part {
     if (error !== undefined) return this.#answer(askId, { ok: false, error })
     const { untilMs, wanted } = this.#callerOf(askId)
     const { foreignKeys = wanted.foreignKeys } = request
-    const seeded = { ...wanted, replicationFactor: this.#replicasOfSeed(name), foreignKeys, seed, ...(settings && { settings }) }
+    const seeded = {
+      ...wanted,
+      replicationFactor: this.#replicasOfSeed(name),
+      foreignKeys,
+      seed,
+      ...(settings && { settings }),
+      ...(signUp && { signUp }),
+    }
     const seeder = { askId, untilMs: untilMs + bytes / SEED_BYTES_PER_MS, wanted: seeded, seeding }
     this.#begin(name, [seeder, ...(running?.callers ?? [])]).propose()
   }

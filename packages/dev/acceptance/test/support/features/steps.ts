@@ -1,5 +1,6 @@
 import { branch, importFile, promote, restore, rewind, undelete } from './installs.js'
 import { backUp, configure, create, remove, sleep } from './lifecycle.js'
+import { signUp } from './sign-up.js'
 import type { Step } from './step.js'
 import { alter, batch, execute, fill, interact, keyed, migrate, transaction } from './writes.js'
 
@@ -9,10 +10,11 @@ const table = <Name extends string>(rows: Record<Name, Step<NoInfer<Name>>>): Re
 // biome-ignore format: a table
 export const STEPS = table({
   create:      { weight: 9, plan: create,      next: ['import', 'import', 'configure', 'fill'] },
+  signUp:      { weight: 4, plan: signUp,      next: ['execute', 'import', 'delete', 'signUp'] },
   configure:   { weight: 5, plan: configure,   next: ['import', 'delete', 'sleep', 'branch', 'execute'] },
   sleep:       { weight: 8, plan: sleep,       next: ['backup'] },
   backup:      { weight: 1, plan: backUp,      next: ['interact'] },
-  delete:      { weight: 5, plan: remove,      next: ['create', 'create', 'undelete'] },
+  delete:      { weight: 5, plan: remove,      next: ['create', 'create', 'signUp', 'undelete'] },
 
   fill:        { weight: 2, plan: fill },
   execute:     { weight: 4, plan: execute },

@@ -1,0 +1,65 @@
+import { checkDatabaseName, DbClusterError, type SignUp, timeLimitMs } from '@dbcluster/protocol/client'
+import { type Caller, type CallOptions, randomId } from './caller.js'
+import { Database } from './database.js'
+import { worthAnotherAttempt } from './retry.js'
+
+/** Settings of `client.databases.create`. `timeoutMs` covers all retries, and is 60 s by default. */
+export type CreateOptions = { readonly [K in keyof SignUp]?: SignUp[K] | undefined } & CallOptions
+
+/** The outcome of a sign-up. */
+export interface CreatedDatabase {
+  readonly database: Database
+  /** False: an earlier call with the same arguments has made it. Its rows, labels and settings are left as they are. */
+  readonly created: boolean
+}
+
+/** Between two rounds of the transport's own retries. */
+const PAUSE_MS = 250
+/** A node that stops or starts causes these too. */
+const DISTURBED = ['CREATION_FAILED', 'TIMEOUT']
+
+/** Repeats a sign-up until it has an outcome or its time is over. A node's restart takes longer than the transport retries. */
+export const signUp = async (
+  caller: Caller,
+  name: string,
+  { from, labels, settings, owner, timeoutMs = timeLimitMs('create'), ...options }: CreateOptions = {},
+): Promise<CreatedDatabase> => {
+  const operation = {
+    op: 'create',
+    database: checkDatabaseName(name),
+    call: randomId(),
+    ...(from !== undefined && { from: checkDatabaseName(from) }),
+    ...(labels && { labels }),
+    ...(settings && { settings }),
+    ...(owner !== undefined && { owner }),
+  } as const
+  const untilMs = performance.now() + timeoutMs
+  let isInDoubt = false
+  for (let leftMs = timeoutMs; ; ) {
+    try {
+      const { result } = await caller.call<'create'>(operation, {
+        ...options,
+        timeoutMs: Math.min(leftMs, timeLimitMs('create')),
+      })
+      return { ...result, database: new Database(name, caller) }
+    } catch (thrown) {
+      // A transport reports an earlier attempt's unknown outcome, with the last error as its cause.
+      const { code, message, cause } = thrown as DbClusterError
+      const last = code === 'OUTCOME_UNKNOWN' && cause instanceof DbClusterError ? cause : (thrown as DbClusterError)
+      isInDoubt ||= code === 'OUTCOME_UNKNOWN'
+      // The name belongs to another database, so no attempt can still take it.
+      if (last.code === 'CONFLICT') throw last
+      const mayPass = DISTURBED.includes(last.code) || (isInDoubt && last.code === 'INSUFFICIENT_NODES')
+      leftMs = Math.floor(untilMs - performance.now()) - PAUSE_MS
+      if (leftMs > PAUSE_MS && (mayPass || worthAnotherAttempt(last.code, false))) {
+        await new Promise((resolve) => setTimeout(resolve, PAUSE_MS))
+        continue
+      }
+      if (!isInDoubt) throw thrown
+      throw new DbClusterError('OUTCOME_UNKNOWN', `${name} may have been created: ${message}`, {
+        hint: 'repeat the call with the same arguments',
+        cause: last,
+      })
+    }
+  }
+}

@@ -1,0 +1,225 @@
+import { randomInt } from 'node:crypto'
+import { setTimeout as pause } from 'node:timers/promises'
+import { type Client, createClient } from '@dbcluster/client'
+import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { runCommand } from '../support/command.js'
+import { killAll, nodeAt } from '../support/placement.js'
+import { REPEAT } from '../support/repeat.js'
+
+/** `DBCLUSTER_TEST_REPEAT=50` plays 200. */
+const SIGN_UPS = Math.ceil(4 * REPEAT)
+const AT_ONCE = 2
+const PLANS = [['free'], ['pro']]
+
+let cluster: TestCluster
+let client: Client
+
+beforeAll(async () => {
+  cluster = await startTestCluster({
+    keys: { writer: { app: 'demo', scope: 'write' } },
+    sets: [
+      ...[
+        'database.create_on_majority=true',
+        'database.hibernation_timeout=1s',
+        `database.max_databases=${SIGN_UPS + 20}`,
+      ],
+      ...['database.max_awake=32', 'http.listen=127.0.0.1:0', 'http.processes=1'],
+    ],
+  })
+  client = cluster.httpClient()
+  const template = await client.database('template')
+  await template.transaction(['CREATE TABLE plans (name TEXT)', "INSERT INTO plans VALUES ('free'), ('pro')"])
+  await template.changeSettings({ max_size: '8MiB', protected: true, labels: { role: 'template' } })
+})
+afterAll(() => cluster?.stop())
+
+const handleOf = (name: string) => client.database(name, { open: false })
+const plansOf = async (name: string): Promise<unknown> =>
+  (await (await handleOf(name)).query('SELECT name FROM plans', [], { peek: true })).values
+
+describe('a sign-up', () => {
+  const acme = { from: 'template', labels: { plan: 'pro' }, settings: { expires_at: '30d' }, owner: 'user-1' }
+
+  test('has the rows and the limit of its template and its own labels, and a repeat changes nothing', async () => {
+    const both = await Promise.all([0, 1].map((node) => cluster.client(node).databases.create('acme', acme)))
+    expect(both.map(({ created }) => created).sort()).toEqual([false, true])
+    const database = await handleOf('acme')
+    const settings = await database.settings()
+    expect(settings).toMatchObject({ max_size: 8 * 2 ** 20, protected: false, expires_at: expect.any(String) })
+    expect(settings.labels).toEqual({ plan: 'pro' })
+    await database.execute("INSERT INTO plans VALUES ('own')")
+    await database.changeSettings({ labels: { plan: 'free' } })
+
+    expect((await cluster.http.post('create', { database: 'acme', ...acme })).body).toMatchObject({ created: false })
+    expect(await plansOf('acme')).toEqual([...PLANS, ['own']])
+    expect(await database.settings()).toEqual({ ...settings, labels: { plan: 'free' } })
+  })
+
+  test.each([
+    ['another owner', 'acme', { ...acme, owner: 'user-2' }, 'CONFLICT'],
+    ['no owner', 'acme', { ...acme, owner: undefined }, 'CONFLICT'],
+    ['other labels', 'acme', { ...acme, labels: { plan: 'free' } }, 'CONFLICT'],
+    ['the name of a database that no sign-up has made', 'template', {}, 'CONFLICT'],
+    ['a misspelt template', 'new', { from: 'tempalte' }, 'DATABASE_NOT_FOUND'],
+    ['a limit below the size of the template', 'new', { from: 'template', settings: { max_size: 1 } }, 'DATABASE_FULL'],
+    ['a bad label', 'new', { labels: { 'a b': '' } }, 'INVALID_VALUE'],
+    [
+      '17 labels',
+      'new',
+      { labels: Object.fromEntries([...'abcdefghijklmnopq'].map((key) => [key, ''])) },
+      'INVALID_VALUE',
+    ],
+    ['a database that never sleeps', 'new', { settings: { hibernation_timeout: 0 } }, 'INVALID_VALUE'],
+    ['an empty owner', 'new', { owner: '' }, 'INVALID_REQUEST'],
+  ])('with %s is refused', async (_, name, options, code) => {
+    await expect(client.databases.create(name, options)).rejects.toMatchObject({ code, hint: expect.any(String) })
+    expect(await client.databases.list()).toEqual(['acme', 'template'])
+  })
+
+  test('without a template is empty, and no other sign-up fills it', async () => {
+    const request = { op: 'create', database: 'blank', owner: 'user-1', call: 'c'.repeat(32) } as const
+    expect(await cluster.ask(0, request)).toMatchObject({ created: true })
+    expect(await cluster.ask(1, request)).toMatchObject({ created: true })
+    await expect(client.databases.create('blank', { from: 'template' })).rejects.toMatchObject({ code: 'CONFLICT' })
+    const blank = await handleOf('blank')
+    await blank.execute('CREATE TABLE t (a)')
+    expect((await blank.query('PRAGMA integrity_check')).values).toEqual([['ok']])
+
+    await client.databases.delete('blank')
+    await eventually(
+      'node 2 knows the deletion',
+      async () => !(await cluster.ask(2, { op: 'list' })).databases.includes('blank'),
+    )
+    await expect(cluster.ask(2, request)).rejects.toMatchObject({ code: 'CONFLICT' })
+  })
+
+  test('and a branch take labels only from an admin', async () => {
+    const writer = createClient({ url: cluster.gateway.url, apiKey: cluster.keys.writer ?? '' })
+    const labels = { plan: 'pro' }
+    await expect(writer.databases.create('new', { labels })).rejects.toMatchObject({ code: 'FORBIDDEN' })
+    const template = await writer.database('template')
+    await expect(template.branch('new', { labels })).rejects.toMatchObject({ code: 'FORBIDDEN' })
+  })
+
+  test('and a branch are commands too', async () => {
+    const init = { directory: cluster.directory }
+    const run = (line: string) => runCommand(init, ['db', ...line.split(' '), '--data-dir', nodeAt(cluster, 0).dataDir])
+    const create = 'create demo_shop --from demo_template --owner user-3 max_size=1MiB labels.plan=pro'
+    expect(await run(create)).toMatchObject({ code: 0, stdout: 'shop is created\n' })
+    const same = { from: 'template', owner: 'user-3', settings: { max_size: 2 ** 20 }, labels: { plan: 'pro' } }
+    expect(await client.databases.create('shop', same)).toMatchObject({ created: false })
+    expect(await run('branch demo_shop pr --label pr=17 --label by=ci')).toMatchObject({ code: 0 })
+    expect((await (await handleOf('pr')).settings()).labels).toEqual({ branch_of: 'shop', pr: '17', by: 'ci' })
+  })
+})
+
+describe('while the nodes restart in turn and responses get lost', () => {
+  const names = Array.from({ length: SIGN_UPS }, (_, at) => `tenant-${at}`)
+  const optionsOf = (name: string) => ({
+    from: 'template',
+    labels: { customer: name },
+    settings: { max_size: '2MiB' },
+    owner: name,
+  })
+  const seen = { lost: 0, restarts: 0, onMajority: 0, glimpses: 0 }
+  const clusterIds = new Map<string, unknown>()
+
+  /** The first response of each client gets lost, and a third of the others. A node that has restarted has another port. */
+  const lossyClient = (): Client => {
+    const { url } = cluster.gateway
+    let responses = 0
+    const lossy: typeof fetch = async (target, init) => {
+      const node = cluster.nodes[randomInt(4)]
+      const response = await fetch(String(target).replace(url, urlOf(node) ?? url), init)
+      responses += 1
+      if (responses > 1 && randomInt(3) > 0) return response
+      seen.lost += 1
+      await response.text()
+      throw new TypeError('fetch failed')
+    }
+    return createClient({ url, apiKey: cluster.key, fetch: lossy })
+  }
+  const urlOf = (node: TestCluster['nodes'][number] | undefined): string | undefined => {
+    try {
+      return node?.running ? node.url : undefined
+    } catch {
+      // It has not announced its address yet.
+      return undefined
+    }
+  }
+
+  /** From the first moment at which a node shows the database, it is whole. */
+  const watch = async (name: string, isOver: () => boolean): Promise<void> => {
+    const database = await handleOf(name)
+    for (let isLast = false; !isLast; await pause(100)) {
+      isLast = isOver()
+      const settings = await database.settings().catch(() => undefined)
+      if (settings === undefined) continue
+      expect(settings).toMatchObject({ max_size: 2 * 2 ** 20, labels: { customer: name } })
+      // Two replicas may have no majority now.
+      const plans = await plansOf(name).catch((error: { code: string }) =>
+        error.code.startsWith('SQL') ? error : undefined,
+      )
+      if (plans !== undefined) expect(plans).toEqual(PLANS)
+      seen.glimpses += 1
+      return
+    }
+  }
+
+  const signUp = async (name: string): Promise<void> => {
+    let isOver = false
+    const made = lossyClient().databases.create(name, { ...optionsOf(name), timeoutMs: 180_000 })
+    const ended = made.finally(() => {
+      isOver = true
+    })
+    const [{ created, database }] = await Promise.all([ended, watch(name, () => isOver)])
+    expect([name, created]).toEqual([name, true])
+    const { cluster_id, replicas } = await eventually(`${name} has a status`, () => database.status())
+    clusterIds.set(name, cluster_id)
+    if (replicas.length === 2) seen.onMajority += 1
+  }
+
+  test(
+    `each of ${SIGN_UPS} sign-ups exists once, whole, and ends with three replicas`,
+    async () => {
+      const waiting = [...names]
+      const work = async (count: number): Promise<void> => {
+        for (const name of waiting.splice(0, count)) await signUp(name)
+      }
+      for (let turn = 0; turn < 3 || waiting.length > 0; turn += 1) {
+        const node = nodeAt(cluster, turn % 3)
+        // The node goes during the first sign-ups of a turn. From the fourth turn on, others follow while it is down and returns.
+        const [workers, each] = turn < 3 ? [turn === 0 ? AT_ONCE : 1, 1] : [AT_ONCE, 2]
+        const signUps = (count: number) => Promise.all(Array.from({ length: workers }, () => work(count)))
+        const stop = () => (turn % 2 === 0 ? killAll(node) : node.kill('SIGTERM'))
+        await Promise.all([signUps(each), pause(turn === 0 ? 0 : randomInt(1_500)).then(stop)])
+        await Promise.all([signUps(turn < 3 ? 0 : each), node.start().then(() => cluster.settled())])
+        seen.restarts += 1
+      }
+
+      // No request wakes them, so the repair must.
+      for (const database of names) {
+        const isWhole = async () => (await cluster.ask(0, { op: 'status', database })).replicas.length === 3
+        await eventually(`${database} has three replicas`, isWhole, {
+          limitMs: 120_000 + 3_000 * SIGN_UPS,
+          everyMs: 500,
+        })
+      }
+      expect(await client.databases.list({ prefix: 'tenant-' })).toEqual([...names].sort())
+      for (const name of names) {
+        const { created, database } = await client.databases.create(name, optionsOf(name))
+        const { cluster_id, replicas } = await database.status()
+        expect([name, created, cluster_id, replicas.length]).toEqual([name, false, clusterIds.get(name), 3])
+        for (const { index } of cluster.nodes) {
+          const statement = { sql: 'SELECT name FROM plans' }
+          const read = () => cluster.ask(index, { op: 'query', database: name, statement, consistency: 'none' })
+          expect(await eventually(`node ${index} reads ${name}`, read)).toMatchObject({ rows: PLANS })
+        }
+      }
+      process.stdout.write(`${SIGN_UPS} sign-ups: ${JSON.stringify(seen)}\n`)
+      expect(seen.onMajority).toBeGreaterThan(0)
+    },
+    300_000 + 20_000 * SIGN_UPS,
+  )
+})

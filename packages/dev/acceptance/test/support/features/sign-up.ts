@@ -1,0 +1,32 @@
+import { isFilled, NO_SETTINGS, newStates } from './state.js'
+import type { Step } from './step.js'
+
+/** The SDK retries a sign-up for this long if every response is lost. */
+const TIMEOUT_MS = 10_000
+
+/** Signs a customer up, from a template or empty. Half of the time, the application repeats the call as after a crash. */
+export const signUp: Step['plan'] = ({ name, state, other, chance, stamp }) => {
+  if (state !== undefined && chance.happens(0.7)) return undefined
+  const template = isFilled(other.state) && chance.happens(0.8) ? other.state : undefined
+  const labels = { plan: String(stamp) }
+  const own = chance.happens(0.5) ? { max_size: 2 ** 24 + stamp, protected: chance.happens(0.3) } : {}
+  const settings = { ...NO_SETTINGS, max_size: template?.settings.max_size ?? null, ...own, labels }
+  const options = { from: template && other.name, labels, settings: own, owner: `user-${stamp}`, timeoutMs: TIMEOUT_MS }
+  const repeats = chance.happens(0.5)
+  return {
+    text: `${template ? `from ${other.name}` : 'empty'}${repeats ? ', twice' : ''}`,
+    installs: true,
+    // Also a database without tables belongs to somebody else.
+    refusals: [state !== undefined && 'CONFLICT'],
+    after: (template ? [template] : newStates([])).map((source) => ({ ...source, settings })),
+    send: async ({ client }) => {
+      if (!(await client.databases.create(name, options)).created) throw new Error('a new database has created: false')
+      if (!repeats) return
+      // The first call has made the database, so a disturbed repeat does not count. A wrong answer does.
+      const again = await client.databases.create(name, options).catch((error: { code?: string }) => {
+        if (error.code === 'CONFLICT') throw error
+      })
+      if (again?.created) throw new Error('a repeated sign-up has created: true')
+    },
+  }
+}

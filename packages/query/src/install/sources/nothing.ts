@@ -1,0 +1,23 @@
+import { writeFile } from 'node:fs/promises'
+import type { Source } from './source.js'
+
+const PAGE_BYTES = 4_096
+
+/**
+ * A database without tables. rqlited does not open an empty file, and a copy process would take far longer than these few bytes
+ * (https://sqlite.org/fileformat2.html#the_database_header).
+ */
+export const fromNothing: Source = async (to) => {
+  const page = Buffer.alloc(PAGE_BYTES)
+  page.write('SQLite format 3\0')
+  page.writeUInt16BE(PAGE_BYTES, 16)
+  // Versions of the format, reserved bytes, and the three fixed payload fractions.
+  page.set([1, 1, 0, 64, 32, 32], 18)
+  // The size in pages.
+  page.writeUInt32BE(1, 28)
+  // The schema is a leaf page of a table, whose content area is empty.
+  page.writeUInt8(0x0d, 100)
+  page.writeUInt16BE(PAGE_BYTES, 105)
+  await writeFile(to, page, { mode: 0o600 })
+  return { report: { bytes: PAGE_BYTES } }
+}
