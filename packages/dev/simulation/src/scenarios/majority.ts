@@ -21,6 +21,8 @@ export const onMajority: Scenario = {
   play: ({ world, clients, faults, registers }) => {
     const { random, monitor, nodes } = world
     world.boot(nodes.length)
+    // A node with an older roster would find the network too small.
+    world.runUntil(() => nodes.every(({ core }) => core?.roster?.members.length === nodes.length), 10_000)
     const away = random.shuffle(nodes).slice(0, random.integer(1, Math.floor(nodes.length / 2)))
     for (const node of away) node.crash(1)
     faults.keepAbsent(away)
