@@ -1,16 +1,24 @@
 import { checkDatabaseName, DbClusterError, type SignUp, timeLimitMs } from '@dbcluster/protocol/client'
 import { type Caller, type CallOptions, randomId } from './caller.js'
 import { Database } from './database.js'
+import { type CreatedKey, createKeySecret, type KeyOptions } from './keys.js'
+import { timeOf } from './moment.js'
 import { worthAnotherAttempt } from './retry.js'
 
 /** Settings of `client.databases.create`. `timeoutMs` covers all retries, and is 60 s by default. */
-export type CreateOptions = { readonly [K in keyof SignUp]?: SignUp[K] | undefined } & CallOptions
+export interface CreateOptions extends Loose<SignUp>, CallOptions {
+  /** Also makes an API key that opens only this database, and ends with it. It takes an `admin` key for the whole app. */
+  readonly key?: boolean | Omit<KeyOptions, 'database'> | undefined
+}
+type Loose<T> = { readonly [K in keyof T]?: T[K] | undefined }
 
 /** The outcome of a sign-up. */
 export interface CreatedDatabase {
   readonly database: Database
   /** False: an earlier call with the same arguments has made it. Its rows, labels and settings are left as they are. */
   readonly created: boolean
+  /** The new key, if one was asked for. With `created: false`, only a call with `owner` gets one. */
+  readonly key?: CreatedKey
 }
 
 /** Between two rounds of the transport's own retries. */
@@ -22,8 +30,15 @@ const DISTURBED = ['CREATION_FAILED', 'TIMEOUT']
 export const signUp = async (
   caller: Caller,
   name: string,
-  { from, labels, settings, owner, timeoutMs = timeLimitMs('create'), ...options }: CreateOptions = {},
+  { from, labels, settings, owner, key, timeoutMs = timeLimitMs('create'), ...options }: CreateOptions = {},
 ): Promise<CreatedDatabase> => {
+  const { name: keyName, scope = 'write', expiresAt } = typeof key === 'object' ? (key ?? {}) : {}
+  const secret = key ? await createKeySecret() : undefined
+  const wanted = {
+    scope,
+    ...(keyName !== undefined && { name: keyName }),
+    ...(expiresAt !== undefined && { expiresAtMs: timeOf(expiresAt) }),
+  }
   const operation = {
     op: 'create',
     database: checkDatabaseName(name),
@@ -32,6 +47,7 @@ export const signUp = async (
     ...(labels && { labels }),
     ...(settings && { settings }),
     ...(owner !== undefined && { owner }),
+    ...(secret && { key: { hash: secret.hash, ...wanted } }),
   } as const
   const untilMs = performance.now() + timeoutMs
   let isInDoubt = false
@@ -41,7 +57,8 @@ export const signUp = async (
         ...options,
         timeoutMs: Math.min(leftMs, timeLimitMs('create')),
       })
-      return { ...result, database: new Database(name, caller) }
+      const made = secret && result.key && { key: { ...result.key, key: secret.keyOf(result.key.id) } }
+      return { database: new Database(name, caller), created: result.created, ...made }
     } catch (thrown) {
       // A transport reports an earlier attempt's unknown outcome, with the last error as its cause.
       const { code, message, cause } = thrown as DbClusterError

@@ -1,5 +1,6 @@
 import { Type } from '@sinclair/typebox'
 import { JOB_ID_PATTERN } from './jobs.js'
+import { KeyHashSchema, KeyNameSchema, ScopeSchema, TimestampSchema } from './key-record.js'
 import { LIMITS } from './limits.js'
 import { SETTINGS_CHANGE_FIELDS } from './settings-schema.js'
 
@@ -37,5 +38,16 @@ export const SIGN_UP_FIELDS = {
       pattern: JOB_ID_PATTERN,
       description: '32 random hex digits; a retry with those of the request that made the database has created: true',
     }),
+  ),
+  key: Type.Optional(
+    Type.Object(
+      {
+        hash: KeyHashSchema,
+        scope: Type.Optional(ScopeSchema),
+        name: Type.Optional(KeyNameSchema),
+        expiresAtMs: Type.Optional(TimestampSchema),
+      },
+      { additionalProperties: false },
+    ),
   ),
 }

@@ -1,3 +1,4 @@
+import type { KeyInfo, Scope } from './credential-info.js'
 import type { SettingsChange } from './settings.js'
 
 /** What a database has from its first moment. A repeated sign-up must have the same. */
@@ -20,6 +21,13 @@ export interface CreateOperation extends SignUp {
   readonly database: string
   /** 32 random hex digits that all retries of one call share. @default the node chooses them */
   readonly call?: string
+  /** An API key that ends with the database, by the hash of its secret. Its scope is `write` by default. */
+  readonly key?: {
+    readonly hash: string
+    readonly scope?: Scope
+    readonly name?: string
+    readonly expiresAtMs?: number
+  }
 }
 
 /** The outcome of a sign-up. */
@@ -27,4 +35,6 @@ export interface CreateResult {
   readonly database: string
   /** False: an earlier call with the same arguments has made it, and this one has left it as it is. */
   readonly created: boolean
+  /** The key that was asked for. A repeat without `owner` gets none. */
+  readonly key?: KeyInfo
 }

@@ -1,4 +1,5 @@
-import type { Command } from 'commander'
+import { DbClusterError, type Scope } from '@dbcluster/protocol'
+import { type Command, Option } from 'commander'
 import { withDatabase } from './database-connection.js'
 import { readPairs, withTexts } from './db-set.js'
 import type { ConnectionOptions, ProcessInit } from './key-connection.js'
@@ -8,6 +9,7 @@ interface CreateOptions extends ConnectionOptions {
   readonly app?: string
   readonly from?: string
   readonly owner?: string
+  readonly keyScope?: Scope
   readonly json?: true
 }
 
@@ -26,18 +28,39 @@ export const addCreateCommand = (db: Command, init: ProcessInit): void => {
     .argument('[settings...]', 'KEY=VALUE, as for db set')
     .option('--from <template>', 'the database of the same app whose rows it begins with')
     .option('--owner <id>', 'whose database it is; the same name with another owner is refused')
+    .addOption(
+      new Option('--key-scope <scope>', 'also make an API key of this scope, which ends with the database').choices([
+        'read',
+        'write',
+        'admin',
+      ]),
+    )
     .option('--json', 'as JSON')
     .addHelpText('after', HELP)
-    .action((given: string, pairs: readonly string[], { from: template, owner, json, ...options }: CreateOptions) => {
-      const { labels: named, ...settings } = readPairs(pairs)
-      const labels = withTexts(named)
-      return withDatabase(given, { ...init, ...options }, async ({ client, name }) => {
-        // An operator may write the app in front of both names.
-        const prefix = given.slice(0, -name.length)
-        const from = template?.startsWith(prefix) ? template.slice(prefix.length) : template
-        const { database: _, ...result } = await client.databases.create(name, { from, owner, labels, settings })
-        const text = result.created ? `${name} is created` : `${name} was created before, and is left as it is`
-        process.stdout.write(`${json ? JSON.stringify({ database: name, ...result }, undefined, 2) : text}\n`)
-      })
-    })
+    .action(
+      (
+        given: string,
+        pairs: readonly string[],
+        { from: template, owner, keyScope, json, ...options }: CreateOptions,
+      ) => {
+        const { labels: named, ...settings } = readPairs(pairs)
+        const labels = withTexts(named)
+        const key = keyScope && { scope: keyScope }
+        return withDatabase(given, { ...init, ...options }, async ({ client, name }) => {
+          // An operator may write the app in front of both names.
+          const prefix = given.slice(0, -name.length)
+          const from = template?.startsWith(prefix) ? template.slice(prefix.length) : template
+          const { database: _, ...result } = await client.databases.create(name, { from, owner, labels, settings, key })
+          const outcome = result.created ? `${name} is created` : `${name} was created before, and is left as it is`
+          const text = result.key ? `${outcome}\nIts key, which is shown only now: ${result.key.key}` : outcome
+          process.stdout.write(`${json ? JSON.stringify({ database: name, ...result }, undefined, 2) : text}\n`)
+          if (key !== undefined && result.key === undefined) throw noKey(name)
+        })
+      },
+    )
 }
+
+const noKey = (name: string): DbClusterError =>
+  new DbClusterError('CONFLICT', `no key was made: without --owner, ${name} may be another customer's database`, {
+    hint: 'if it is yours, make the key with `dbcluster keys create`',
+  })

@@ -35,6 +35,12 @@ const timeText = (timeMs: number | undefined): string | undefined =>
 /** The operations that look different over HTTP. */
 const SHAPES: { readonly [O in OperationsWith<'http'>]?: Shape<OperationOf<O>> } = {
   open: { result: ({ created, cluster_id }) => ({ created, clusterId: cluster_id }) },
+  create: {
+    fields: ({ op: _, key, ...rest }) => ({
+      ...rest,
+      key: key && { ...key, expiresAtMs: undefined, expires_at: timeText(key.expiresAtMs) },
+    }),
+  },
   query: {
     fields: ({ database, statement, consistency, peek }) => ({ database, ...plain(statement), consistency, peek }),
     result: readRows,

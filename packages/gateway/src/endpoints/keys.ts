@@ -5,7 +5,8 @@ import { DatabaseField, nullable, nullableTime, oneOf, readTime } from './fields
 
 const AppField = Type.String({ description: "another app than the credential's own; for operators" })
 
-const Key = Type.Object({
+/** An API key in a response. */
+export const Key = Type.Object({
   id: Type.String({ description: 'dbc_<id>_<secret>' }),
   name: Type.Optional(Type.String()),
   database: Type.Optional(Type.String({ description: 'the database with which it ends' })),

@@ -74,14 +74,19 @@ const begin = (
     // A caller that has given up may have been told that there is no such job.
     context.deadline.check()
     const doubtful: typeof work = (job) => work(job).catch((error: unknown) => Promise.reject(inDoubt(subject, error)))
-    const record = node.coordinator.record(internalName(subject.app, subject.database))
-    const generation = record === undefined ? 1 : record.decree.generation + Number(record.deleted)
-    const about = generation > 1 ? { generation, ...subject } : subject
+    const about = withGeneration(node, subject)
     checkLife(context.principal, (name) => node.coordinator.record(name))
     return node.jobs.start(about, aboutCall(context), operation.repeated === true ? doubtful : work)
   }
   const kind = KINDS[operation.op] as Kind<JobKind>
   return kind.begin(node, { ...context, request: { ...context.request, operation } }, { ...operation, start })
+}
+
+/** Adds the generation that the job's database has, or gets next. */
+export const withGeneration = ({ coordinator }: Pick<Components, 'coordinator'>, subject: JobSubject): JobSubject => {
+  const record = coordinator.record(internalName(subject.app, subject.database))
+  const generation = record === undefined ? 1 : record.decree.generation + Number(record.deleted)
+  return generation > 1 ? { generation, ...subject } : subject
 }
 
 /** A caller computes an expiry again for each call, and need not know the size of its file. */

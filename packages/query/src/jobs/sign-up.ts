@@ -13,6 +13,7 @@ import {
 } from '@dbcluster/protocol'
 import { aboutCall } from '../admin/audit-trail.js'
 import { notFound } from '../admin/create-database.js'
+import { checkManagesKeys } from '../admin/keys.js'
 import { checkUnreserved } from '../install/check-unreserved.js'
 import { readFirstSettings } from '../install/first-settings.js'
 import { Install } from '../install/install.js'
@@ -21,10 +22,12 @@ import { fromNothing } from '../install/sources/nothing.js'
 import { fromPresent } from '../install/sources/present.js'
 import type { Source } from '../install/sources/source.js'
 import type { RequestContext } from '../routing/request-context.js'
+import { withGeneration } from './begin-job.js'
 import type { JobComponents } from './kinds.js'
 import { type JobRunner, STATUS_WAIT_MS } from './runner.js'
+import { checkKey, keyOfSignUp, type SignUpKeyComponents } from './sign-up-key.js'
 
-type Components = JobComponents & { readonly jobs: JobRunner }
+type Components = JobComponents & SignUpKeyComponents & { readonly jobs: JobRunner }
 
 /** How often a sign-up checks whether another node's install of its name has ended. */
 const POLL_MS = 100
@@ -69,6 +72,7 @@ class SignUpRequest {
     this.#operation = operation
     this.#name = internalName(context.principal.app, target)
     if (source !== undefined) authorize(context.principal, 'read', source)
+    if (operation.key !== undefined) checkManagesKeys(context.principal)
     const settings = readFirstSettings(context, operation, node.nowMs())
     // A caller computes an expiry again for each call.
     const { expires_at: _, ...lasting } = settings
@@ -80,9 +84,11 @@ class SignUpRequest {
 
   async run(): Promise<CreateResult> {
     const [node, context] = [this.#node, this.#context]
-    const { from } = this.#operation
-    const earlier = await this.#confirmedRecord()
+    const { from, key } = this.#operation
+    await this.#catchUp()
+    const earlier = this.#record()
     if (earlier !== undefined) return this.#resultOf(earlier)
+    if (key !== undefined) checkKey(node, context.principal, key)
     if (from === undefined) return this.#make(fromNothing)
     await checkUnreserved(node, context, from)
     if (node.coordinator.database(internalName(context.principal.app, from)) === undefined)
@@ -91,16 +97,14 @@ class SignUpRequest {
   }
 
   /** This node may have missed a deletion. An empty change of settings brings what a majority knows. */
-  async #confirmedRecord(): Promise<DatabaseRecord | undefined> {
+  async #catchUp(): Promise<void> {
     const { coordinator } = this.#node
     const known = coordinator.database(this.#name)
-    if (known !== undefined && known.decree.signUp?.call !== this.#mark.call) {
-      const exchange = coordinator.ask({ kind: 'changeSettings', name: this.#name, change: {} })
-      await this.#context.deadline.wait(exchange).catch((error: unknown) => {
-        if (toDbClusterError(error).code !== 'DATABASE_NOT_FOUND') throw error
-      })
-    }
-    return this.#record()
+    if (known === undefined || known.decree.signUp?.call === this.#mark.call) return
+    const exchange = coordinator.ask({ kind: 'changeSettings', name: this.#name, change: {} })
+    await this.#context.deadline.wait(exchange).catch((error: unknown) => {
+      if (toDbClusterError(error).code !== 'DATABASE_NOT_FOUND') throw error
+    })
   }
 
   /** The database that has the name. @throws DbClusterError `CONFLICT`: a late retry must not bring a deleted database back */
@@ -146,7 +150,7 @@ class SignUpRequest {
     deadline.check()
     const running = jobs.all().find((job) => job.state === 'running' && job.digest === digest)
     const subject = { job: running?.job ?? randomId(), kind: 'create', app: principal.app, database, digest } as const
-    const about = { ...subject, ...(from !== undefined && { source: from }) }
+    const about = withGeneration(this.#node, { ...subject, ...(from !== undefined && { source: from }) })
     let status = await this.#install.start(source, (work) => jobs.start(about, aboutCall(this.#context), work))
     const job = jobs.get(subject)
     while (job !== undefined && status.phase !== 'done' && deadline.error === undefined)
@@ -158,10 +162,12 @@ class SignUpRequest {
   }
 
   /** @throws DbClusterError `CONFLICT` */
-  #resultOf({ decree }: DatabaseRecord): CreateResult {
+  async #resultOf({ decree }: DatabaseRecord): Promise<CreateResult> {
     const { database } = this.#operation
     if (decree.signUp?.digest !== this.#mark.digest) throw nameTaken(database)
-    return { database, created: decree.signUp.call === this.#mark.call }
+    const created = decree.signUp.call === this.#mark.call
+    const key = await keyOfSignUp(this.#node, this.#context, { ...this.#operation, database, created })
+    return { database, created, ...(key && { key }) }
   }
 }
 

@@ -71,6 +71,7 @@ describe('a sign-up', () => {
       'INVALID_VALUE',
     ],
     ['a database that never sleeps', 'new', { settings: { hibernation_timeout: 0 } }, 'INVALID_VALUE'],
+    ['a key that has expired', 'new', { key: { expiresAt: new Date(0) } }, 'INVALID_VALUE'],
     ['an empty owner', 'new', { owner: '' }, 'INVALID_REQUEST'],
   ])('with %s is refused', async (_, name, options, code) => {
     await expect(client.databases.create(name, options)).rejects.toMatchObject({ code, hint: expect.any(String) })
@@ -94,10 +95,41 @@ describe('a sign-up', () => {
     await expect(cluster.ask(2, request)).rejects.toMatchObject({ code: 'CONFLICT' })
   })
 
+  test('gives a key for its database alone, and on a repeat only to its owner', async () => {
+    const withKey = (name: string, owner?: string) =>
+      client.databases.create(name, {
+        from: 'template',
+        owner,
+        key: { name: 'app', expiresAt: '2100-01-01T00:00:00Z' },
+      })
+    const first = await withKey('anonymous')
+    expect(first.key).toMatchObject({
+      name: 'app',
+      scope: 'write',
+      database: 'anonymous',
+      expires_at: '2100-01-01T00:00:00.000Z',
+    })
+    expect(await withKey('anonymous')).toEqual({ database: expect.anything(), created: false })
+    await withKey('owned', 'user-1')
+    await expect(withKey('owned', 'user-2')).rejects.toMatchObject({ code: 'CONFLICT' })
+    const { created, key } = await withKey('owned', 'user-1')
+    expect([created, (await client.keys.list({ database: 'owned' })).length]).toEqual([false, 2])
+    const write = (database: string) =>
+      cluster.ask(
+        1,
+        { op: 'execute', database, statement: { sql: 'DELETE FROM plans' } },
+        { credential: key?.key ?? '' },
+      )
+    await write('owned')
+    await expect(write('anonymous')).rejects.toMatchObject({ code: 'FORBIDDEN' })
+  })
+
   test('and a branch take labels only from an admin', async () => {
     const writer = createClient({ url: cluster.gateway.url, apiKey: cluster.keys.writer ?? '' })
     const labels = { plan: 'pro' }
     await expect(writer.databases.create('new', { labels })).rejects.toMatchObject({ code: 'FORBIDDEN' })
+    await expect(writer.databases.create('new', { key: true })).rejects.toMatchObject({ code: 'FORBIDDEN' })
+    expect(await client.databases.list({ prefix: 'new' })).toEqual([])
     const template = await writer.database('template')
     await expect(template.branch('new', { labels })).rejects.toMatchObject({ code: 'FORBIDDEN' })
   })
@@ -105,8 +137,11 @@ describe('a sign-up', () => {
   test('and a branch are commands too', async () => {
     const init = { directory: cluster.directory }
     const run = (line: string) => runCommand(init, ['db', ...line.split(' '), '--data-dir', nodeAt(cluster, 0).dataDir])
-    const create = 'create demo_shop --from demo_template --owner user-3 max_size=1MiB labels.plan=pro'
-    expect(await run(create)).toMatchObject({ code: 0, stdout: 'shop is created\n' })
+    const create = 'create demo_shop --from demo_template --owner user-3 --key-scope read max_size=1MiB labels.plan=pro'
+    expect(await run(create)).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/^shop is created\n.* dbc_\w+\n$/),
+    })
     const same = { from: 'template', owner: 'user-3', settings: { max_size: 2 ** 20 }, labels: { plan: 'pro' } }
     expect(await client.databases.create('shop', same)).toMatchObject({ created: false })
     expect(await run('branch demo_shop pr --label pr=17 --label by=ci')).toMatchObject({ code: 0 })
@@ -123,6 +158,7 @@ describe('while the nodes restart in turn and responses get lost', () => {
     owner: name,
   })
   const seen = { lost: 0, restarts: 0, onMajority: 0, glimpses: 0 }
+  const keys = new Map<string, string>()
   const clusterIds = new Map<string, unknown>()
 
   /** The first response of each client gets lost, and a third of the others. A node that has restarted has another port. */
@@ -169,14 +205,15 @@ describe('while the nodes restart in turn and responses get lost', () => {
 
   const signUp = async (name: string): Promise<void> => {
     let isOver = false
-    const made = lossyClient().databases.create(name, { ...optionsOf(name), timeoutMs: 180_000 })
+    const made = lossyClient().databases.create(name, { ...optionsOf(name), key: true, timeoutMs: 180_000 })
     const ended = made.finally(() => {
       isOver = true
     })
-    const [{ created, database }] = await Promise.all([ended, watch(name, () => isOver)])
+    const [{ created, database, key }] = await Promise.all([ended, watch(name, () => isOver)])
     expect([name, created]).toEqual([name, true])
     const { cluster_id, replicas } = await eventually(`${name} has a status`, () => database.status())
     clusterIds.set(name, cluster_id)
+    keys.set(name, key?.key ?? '')
     if (replicas.length === 2) seen.onMajority += 1
   }
 
@@ -211,9 +248,15 @@ describe('while the nodes restart in turn and responses get lost', () => {
         const { created, database } = await client.databases.create(name, optionsOf(name))
         const { cluster_id, replicas } = await database.status()
         expect([name, created, cluster_id, replicas.length]).toEqual([name, false, clusterIds.get(name), 3])
+        expect(await client.keys.list({ database: name })).toHaveLength(1)
         for (const { index } of cluster.nodes) {
           const statement = { sql: 'SELECT name FROM plans' }
-          const read = () => cluster.ask(index, { op: 'query', database: name, statement, consistency: 'none' })
+          const read = () =>
+            cluster.ask(
+              index,
+              { op: 'query', database: name, statement, consistency: 'none' },
+              { credential: keys.get(name) ?? '' },
+            )
           expect(await eventually(`node ${index} reads ${name}`, read)).toMatchObject({ rows: PLANS })
         }
       }
