@@ -83,7 +83,7 @@ const noNode = (name, from) =>
   }))
 
 /** The folders of `packages/query/src`, from the top down. */
-const QUERY_FOLDERS = ['server', 'jobs', 'install', 'admin', 'routing', 'database']
+const QUERY_FOLDERS = ['server', 'live', 'jobs', 'install', 'admin', 'routing', 'database']
 
 export default {
   forbidden: [

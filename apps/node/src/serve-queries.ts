@@ -1,6 +1,14 @@
 import type { Coordinator } from '@dbcluster/coordinator'
 import type { Network } from '@dbcluster/network'
-import { CLIENT_PROTOCOL, FORWARD_PROTOCOL, LEASE_PROTOCOL, STANDING_LEASE_PROTOCOL } from '@dbcluster/protocol'
+import {
+  CLIENT_PROTOCOL,
+  DATA_VERSION_PROTOCOL,
+  FORWARD_PROTOCOL,
+  LEASE_PROTOCOL,
+  LIMITS,
+  STANDING_LEASE_PROTOCOL,
+  WATCH_PROTOCOL,
+} from '@dbcluster/protocol'
 import type { QueryService } from '@dbcluster/query'
 
 /** Applications bring a credential; what comes by the other protocols was vouched for by a member of the roster. */
@@ -10,7 +18,18 @@ export const serveQueries = (network: Network, coordinator: Coordinator, query: 
   network.handle(FORWARD_PROTOCOL, (incoming) => query.handleForward(incoming), fromMembers)
   network.handle(LEASE_PROTOCOL, (incoming) => query.handleLease(incoming), fromMembers)
   network.handleMessages(STANDING_LEASE_PROTOCOL, (incoming) => query.leases.receive(incoming), fromMembers)
+  const requestsMax = LIMITS.waitingRequests
+  network.handle(WATCH_PROTOCOL, (incoming) => query.handleClient(incoming), { audience: 'everyone', requestsMax })
+  network.handle(DATA_VERSION_PROTOCOL, (incoming) => query.live.handleVersion(incoming), {
+    requestsMax,
+    ...fromMembers,
+  })
+  network.onPeerDisconnected((peerId) => {
+    if (coordinator.trusts(peerId)) query.live.onMemberDisconnected(peerId)
+  })
   coordinator.onChanged((change) => {
-    if (change.type === 'recordChanged') query.leases.onRecordChanged(change.record)
+    if (change.type !== 'recordChanged') return
+    query.leases.onRecordChanged(change.record)
+    query.live.onRecordChanged(change.record)
   })
 }

@@ -32,6 +32,7 @@ import { type BeginOptions, Transaction } from './transaction.js'
 import { openExport } from './transfers/open-export.js'
 import { type BackupOptions, follow } from './transfers/run-job.js'
 import type { OperationOf } from './transport.js'
+import { type Watch, type WatchOptions, watch } from './watch.js'
 
 /** What the statements of a transaction did. */
 export interface TransactionResult {
@@ -87,6 +88,11 @@ export class Database {
       options,
     )
     return { rows: toObjects<T>(result), columns: result.columns, values: result.rows, meta }
+  }
+
+  /** Gives the result of a read, and again whenever it changes. It reconnects, and neither creates nor wakes the database. */
+  watch<T = Row>(statement: string | SqlFragment, args?: SqlInputArgs, options?: WatchOptions): Watch<T> {
+    return watch<T>(this.#caller, { database: this.name, statement: toStatement(statement, args) }, options)
   }
 
   /**

@@ -97,3 +97,4 @@ export type {
   TransportCallOptions,
   TransportStatus,
 } from './transport.js'
+export type { Watch, WatchOptions, WatchResult } from './watch.js'

@@ -9,6 +9,7 @@ import { listOpenApiPaths } from './deprecated.js'
 import { ENDPOINTS } from './endpoints/all.js'
 import { FILE_ENDPOINTS, serveFile } from './endpoints/files.js'
 import { serveEndpoint } from './endpoints/serve-endpoint.js'
+import { serveWatch } from './endpoints/serve-watch.js'
 import { ResourceLimiter } from './guards/resource-limiter.js'
 import { createApp } from './http/app.js'
 import type { GatewayEnv } from './http/hono-exchange.js'
@@ -53,7 +54,9 @@ export const createGateway =
     const rateChecks = new SharedInterval(RATE_CHECK_INTERVAL_MS)
     const components = { transport, config, limiter: new ResourceLimiter(config), rateChecks, logger, metrics }
     const routes = [
-      ...ENDPOINTS.map((endpoint) => serveEndpoint(endpoint, components)),
+      ...ENDPOINTS.map((endpoint) =>
+        endpoint.op === 'watch' ? serveWatch(components) : serveEndpoint(endpoint, components),
+      ),
       ...FILE_ENDPOINTS.map((endpoint) => serveFile(endpoint, components)),
       ...createLibsqlRoutes(components),
       ...createSite(components),

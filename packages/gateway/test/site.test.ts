@@ -132,6 +132,7 @@ describe('the description of the API', () => {
           'schema',
           'transaction',
           'wake',
+          'watch',
         ].map((name) => `POST /v1/database/${name}`),
       ].sort(),
     )

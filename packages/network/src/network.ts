@@ -25,6 +25,8 @@ export interface HandleOptions {
   readonly audience?: Audience
   /** Narrows the audience for requests; called for each of them. @default all of it */
   readonly allow?: (peerId: string) => boolean
+  /** Unanswered requests of one peer. Fixed by a protocol's first handler. @default 256 */
+  readonly requestsMax?: number
 }
 
 export interface RequestOptions {
@@ -37,6 +39,8 @@ export interface RequestOptions {
    * `silent`. The request keeps waiting. @default no probes
    */
   readonly onSilent?: (() => void) | undefined
+  /** Unanswered requests to this peer on this protocol, as its handler allows them. @default 256 */
+  readonly requestsMax?: number
 }
 
 /** What the health checks say about one peer. */

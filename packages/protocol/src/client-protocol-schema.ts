@@ -10,6 +10,7 @@ import { LISTED_STATUSES } from './lists.js'
 import { SETTINGS_CHANGE_FIELDS } from './settings-schema.js'
 import { FirstLabelsSchema, SIGN_UP_FIELDS } from './sign-up-schema.js'
 import { DATABASE_FILTERS, DATABASE_SORTS } from './usage.js'
+import { WATCH_FIELDS } from './watch-schema.js'
 
 const closed = { additionalProperties: false } as const
 
@@ -117,6 +118,7 @@ export const operations = Type.Union([
     },
     closed,
   ),
+  Type.Object({ op: Type.Literal('watch'), ...database, statement: StatementSchema, ...WATCH_FIELDS }, closed),
   Type.Object({ op: Type.Literal('schema'), ...database, peek }, closed),
   Type.Object(
     { op: Type.Literal('createTable'), ...database, schema: Type.String({ maxLength: LIMITS.sqlBytes }) },

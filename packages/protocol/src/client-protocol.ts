@@ -13,6 +13,7 @@ import type { SettingsOperation, SettingsResults } from './settings.js'
 import type { CreateOperation, CreateResult } from './sign-up.js'
 import type { ExportFormat, SentImportSettings, TransferStatus } from './transfer.js'
 import type { SqlArgs, SqlValue } from './values.js'
+import type { WatchOperation, WatchResult } from './watch.js'
 
 /** libp2p protocol on which applications and gateways speak to nodes. */
 export const CLIENT_PROTOCOL = '/dbcluster/client/1'
@@ -109,6 +110,7 @@ type PlainOperation =
   | KeysOperation
   | MonitorOperation
   | SettingsOperation
+  | WatchOperation
   | { readonly op: 'whoami' }
   /** Moves a node's replicas away and places none there, or no longer; for operators. */
   | { readonly op: 'drainNode'; readonly peerId: string; readonly on: boolean }
@@ -252,6 +254,7 @@ export interface OperationResults extends BackupResults, HistoryResults, KeysRes
   readonly open: { readonly created: boolean; readonly clusterId: string }
   /** {@link JsonRows} where the operation allows that. `valuesOf` takes both. */
   readonly query: RowsResult
+  readonly watch: WatchResult
   readonly execute: WriteResult & Replayed
   readonly batch: { readonly results: readonly StatementResult[] }
   /** `failure` only where the request wants it reported. Then nothing was applied. */

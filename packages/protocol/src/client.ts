@@ -106,3 +106,4 @@ export {
   type UsageResult,
 } from './usage.js'
 export { checkSqlValue, fromJsonValue, hasLoneSurrogate, normalizeInteger, type SqlValue } from './values.js'
+export { WATCH_PROTOCOL } from './watch.js'

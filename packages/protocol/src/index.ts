@@ -152,6 +152,7 @@ export {
   STORE_IDENTITY_LEVEL,
   VIEW_CLOCK_LEVEL,
   versionTooOld,
+  WATCH_LEVEL,
 } from './levels.js'
 export { LIMITS } from './limits.js'
 export {
@@ -302,3 +303,5 @@ export {
   toJsonValue,
   type WholeReal,
 } from './values.js'
+export { DATA_VERSION_PROTOCOL, WATCH_PROTOCOL, type WatchChange, type WatchOperation } from './watch.js'
+export { DataVersionRequestSchema } from './watch-schema.js'

@@ -76,6 +76,18 @@ export const LIMITS = {
   idempotencyKeyChars: 256,
   /** How long a database remembers an idempotency key. */
   idempotencyKeyMs: 3_600_000,
+  /** Live queries that wait at one node. One app gets half at most. */
+  streamsPerNode: 10_000,
+  /** Unanswered requests of one peer on a libp2p protocol of live queries. The limit of streams comes first. */
+  waitingRequests: 20_000,
+  /** Time between the comments of a waiting event stream. Common proxies close a connection after 55 or 60 silent seconds. */
+  streamKeepAliveMs: 45_000,
+  /** The statement of a live query, with its arguments. */
+  streamStatementBytes: 64 * 1024,
+  /** The longest wait of one request for a live query. Each request costs processor time, so it is long. */
+  streamWaitMs: 540_000,
+  /** The id of an event of a live query. */
+  eventIdChars: 512,
   /** Times one request may be passed on from node to node. */
   forwardHops: 2,
 } as const

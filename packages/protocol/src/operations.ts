@@ -13,6 +13,7 @@ import {
   SCALE_LEVEL,
   SELECTOR_LEVEL,
   SIGN_UP_LEVEL,
+  WATCH_LEVEL,
 } from './levels.js'
 import { LIMITS } from './limits.js'
 import { hasSelector, selects } from './lists.js'
@@ -58,6 +59,7 @@ const TABLE = {
   schema:         { scope: 'read',  leader: true, creates: true, repeatable: true, http: 'POST /v1/database/schema' },
   createTable:    { scope: 'write', leader: true, creates: true, http: 'POST /v1/database/create-table' },
   dropTable:      { scope: 'write', leader: true, audit: 'dropTable', http: 'POST /v1/database/drop-table' },
+  watch:          { scope: 'read',  repeatable: true, level: WATCH_LEVEL, http: 'POST /v1/database/watch' },
 
   // A database as a whole.
   open:           { scope: 'read',  creates: true, repeatable: true, changes: true, http: 'POST /v1/database/open' },
@@ -172,6 +174,7 @@ export const timeLimitMs = (op: OperationName): number =>
 /** The level that a node must know to understand an operation. */
 export const levelFor = (operation: Operation): number => {
   if (isKeyed(operation)) return IDEMPOTENCY_LEVEL
+  if (operation.op === 'watch') return WATCH_LEVEL
   if ('integer_arguments' in operation) return BINDING_LEVEL
   if ('opening' in operation || isKeyOfNewKind(operation)) return KEYS_LEVEL
   if (operation.op === 'branch' && 'labels' in operation) return SIGN_UP_LEVEL

@@ -14,6 +14,7 @@ import { addRestoreCommand } from './db-restore.js'
 import { addSetCommand } from './db-set.js'
 import { addShellCommand } from './db-shell.js'
 import { addUsageCommand } from './db-usage.js'
+import { addWatchCommand } from './db-watch.js'
 import type { ProcessInit } from './key-connection.js'
 import { withOperatorLine } from './operator-line.js'
 import { integerOption, nodeOption } from './options.js'
@@ -29,6 +30,7 @@ export const addDbCommand = (program: Command, place: ProcessInit): void => {
   addShellCommand(db, place)
   addQueryCommand(db, place)
   addCreateCommand(db, place)
+  addWatchCommand(db, place)
   addFileCommands(db, place)
   addListCommand(db, place)
   addUsageCommand(db, place)

@@ -151,6 +151,19 @@ withChromium('the dashboard over real nodes', () => {
     expect(await valuesOf('notes', 'SELECT body FROM notes ORDER BY id')).toEqual([['theirs'], ['=1+1']])
   })
 
+  test('the rows and their count follow the writes of others', async () => {
+    const notes = await client.database('notes')
+    const tab = await openTab(`${cluster.gateway.url}/#/databases/demo/notes/rows`, cluster.key)
+    await tab.shows('1–2 of 2')
+    await notes.execute("INSERT INTO notes (id, body) VALUES (9, 'live')")
+    await tab.shows('1–3 of 3')
+    await notes.hibernate()
+    await notes.execute("UPDATE notes SET body = 'after a sleep' WHERE id = 9")
+    await tab.shows('after a sleep')
+    await notes.execute('DELETE FROM notes WHERE id = 9')
+    await tab.shows('1–2 of 2')
+  })
+
   test('Refresh shows a renamed column, and a script ends when the user leaves the editor', async () => {
     const notes = await client.database('notes')
     const tab = await openTab(`${url}/#/databases/demo/notes/rows`, cluster.key)

@@ -107,6 +107,11 @@ const answersFor = (count: number): Answers => {
   }
   const silent_nodes = capacity.silent_nodes
   const awake = upTo(count).filter(isAwake).length
+  const rowsOf = ({ sql, args = [] }: { readonly sql: string; readonly args?: unknown }) => {
+    const prepared = file.prepare(sql)
+    prepared.setReturnArrays(true)
+    return { columns: prepared.columns().map(({ name }) => name), rows: prepared.all(...(args as [])) }
+  }
   return {
     whoami: () => ({
       app: 'operator',
@@ -234,11 +239,8 @@ const answersFor = (count: number): Answers => {
         .all()
         .map((table) => ({ ...table, columns: [] })),
     }),
-    query: ({ statement: { sql, args = [] } }) => {
-      const prepared = file.prepare(sql)
-      prepared.setReturnArrays(true)
-      return { columns: prepared.columns().map(({ name }) => name), rows: prepared.all(...(args as [])) }
-    },
+    query: ({ statement }) => rowsOf(statement),
+    watch: ({ statement }) => ({ change: { id: 'recorded', result: rowsOf(statement) } }),
     backupsOf: () => ({
       backups: upTo(isEmpty ? 0 : 6).map((at) => ({
         taken_at: ago((6 - at) * 3_600),
@@ -319,7 +321,9 @@ const SILENT: Logger = { error: nothing, warn: nothing, info: nothing, debug: no
 /** The real gateway and the built pages, over such answers. */
 export const serveRecorded = (count: number) => {
   const answers = answersFor(count)
-  const call = async (operation: Operation) => {
+  const call = async (operation: Operation): Promise<unknown> => {
+    // The rows never change.
+    if (operation.op === 'watch' && operation.lastEventId !== undefined) return new Promise(nothing)
     const answer = answers[operation.op] as ((given: Operation) => unknown) | undefined
     if (answer === undefined) throw new DbClusterError('INVALID_REQUEST', `no answer for ${operation.op}`)
     return { result: answer(operation), meta: { servedBy: 'peer0', durationMs: 0.4 } }

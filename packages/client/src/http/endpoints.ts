@@ -45,6 +45,15 @@ const SHAPES: { readonly [O in OperationsWith<'http'>]?: Shape<OperationOf<O>> }
     fields: ({ database, statement, consistency, peek }) => ({ database, ...plain(statement), consistency, peek }),
     result: readRows,
   },
+  watch: {
+    fields: ({ database, statement, consistency, cursor, waitMs = 0 }) => ({
+      database,
+      ...plain(statement),
+      consistency,
+      cursor,
+      wait_ms: waitMs,
+    }),
+  },
   execute: {
     fields: ({ database, statement, idempotencyKey }) => ({
       database,

@@ -17,15 +17,19 @@ export const certainlyNotSent = (error: unknown): boolean => {
   return NOT_SENT.has(cause?.code)
 }
 
-/** A gateway of an earlier release refuses the filters and pages of lists as a mistake of the caller. */
-export const orTooOld = (operation: Operation, cause: DbClusterError): DbClusterError =>
-  (selects(operation) && cause.hint === 'this endpoint takes none') ||
-  (hasSelector(operation) && /^unknown query parameter "(?:match|exclude|copies)"/.test(cause.message))
-    ? new DbClusterError('UPGRADE_REQUIRED', 'the server is too old for these filters and pages of lists', {
-        hint: 'upgrade the nodes and gateways first (docs/upgrading.md)',
-        cause,
-      })
+/** A gateway of an earlier release refuses the filters and pages of lists, and live queries, as a mistake of the caller. */
+export const orTooOld = (operation: Operation, cause: DbClusterError): DbClusterError => {
+  const tooOld = (what: string): DbClusterError =>
+    new DbClusterError('UPGRADE_REQUIRED', `the server is too old for ${what}`, {
+      hint: 'upgrade the nodes and gateways first (docs/upgrading.md)',
+      cause,
+    })
+  if (operation.op === 'watch') return cause.code === 'ROUTE_NOT_FOUND' ? tooOld('live queries') : cause
+  return (selects(operation) && cause.hint === 'this endpoint takes none') ||
+    (hasSelector(operation) && /^unknown query parameter "(?:match|exclude|copies)"/.test(cause.message))
+    ? tooOld('these filters and pages of lists')
     : cause
+}
 
 /** The error for an answer that is not from a gateway: the page of a proxy, or of another server. */
 export const unreadableAnswer = (op: string, response: Response, write: boolean): DbClusterError => {

@@ -9,6 +9,7 @@ import { type Deadline, pause, startDeadline } from '../deadline.js'
 import { ATTEMPTS_MAX, Attempts, backoffMs, isWorthWaiting } from '../retry.js'
 import type { OperationOf, Transport, TransportAnswer, TransportCallOptions, TransportStatus } from '../transport.js'
 import { requestOf, resultOf } from './endpoints.js'
+import { fetchEvents, readEvent } from './events.js'
 import { certainlyNotSent, orTooOld, unreadableAnswer } from './faults.js'
 import { readError, readMeta } from './read.js'
 
@@ -105,7 +106,7 @@ class HttpTransport implements Transport {
     let response: Response
     let body: string | Uint8Array
     try {
-      response = await this.#fetch(`${this.#base}${path}`, {
+      const init = {
         method,
         signal: abortSignalOf(deadline),
         headers: {
@@ -114,11 +115,15 @@ class HttpTransport implements Transport {
           'x-timeout-ms': String(Math.max(1, deadline.remainingMs())),
           ...(sent === undefined ? {} : { 'content-type': typeof sent === 'string' ? 'application/json' : BYTES_TYPE }),
           ...(credential === undefined ? {} : { authorization: `Bearer ${credential}` }),
+          ...('lastEventId' in operation && { 'last-event-id': String(operation.lastEventId) }),
         },
         ...(sent === undefined ? {} : { body: sent }),
-      })
-      const isBytes = response.headers.get('content-type') === BYTES_TYPE
-      body = isBytes ? new Uint8Array(await response.arrayBuffer()) : await response.text()
+      }
+      ;[response, body] = await (operation.op === 'watch' ? fetchEvents : fetchBody)(
+        this.#fetch,
+        `${this.#base}${path}`,
+        init,
+      )
     } catch (error) {
       if (deadline.signal.aborted) throw deadline.error(operation.op, write)
       if (!write || certainlyNotSent(error)) throw this.#unreachable(error)
@@ -134,6 +139,8 @@ class HttpTransport implements Transport {
     }
     if (!response.ok)
       throw orTooOld(operation, readError(response, body) ?? unreadableAnswer(operation.op, response, write))
+    if (response.headers.get('content-type')?.startsWith('text/event-stream'))
+      return readEvent(body, attempt) as TransportAnswer<O>
     const answer = parse(body) ?? unreadableAnswer(operation.op, response, write)
     if (answer instanceof Error) throw answer
     return { result: resultOf(operation, answer) as TransportAnswer<O>['result'], meta: readMeta(answer, attempt) }
@@ -148,6 +155,16 @@ class HttpTransport implements Transport {
     this.#status = { ready: false, reason: fault.message }
     return fault
   }
+}
+
+const fetchBody = async (
+  send: typeof fetch,
+  url: string,
+  init: RequestInit,
+): Promise<readonly [Response, string | Uint8Array]> => {
+  const response = await send(url, init)
+  const isBytes = response.headers.get('content-type') === BYTES_TYPE
+  return [response, isBytes ? new Uint8Array(await response.arrayBuffer()) : await response.text()]
 }
 
 /** `fetch` takes nothing else. */

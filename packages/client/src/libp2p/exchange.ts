@@ -7,10 +7,12 @@ import {
   fromErrorBody,
   isDbClusterError,
   type JsonRows,
+  LIMITS,
   mayChange,
   type OperationName,
   type RowsResult,
   valuesOf,
+  WATCH_PROTOCOL,
 } from '@dbcluster/protocol/client'
 import type { Deadline } from '../deadline.js'
 import type { OperationOf, TransportAnswer, TransportCallOptions } from '../transport.js'
@@ -51,8 +53,13 @@ export const exchange = async <O extends OperationName>(
   }
   let response: unknown
   try {
-    const options = { signal: deadline.signal, timeoutMs, onSilent }
-    response = decodeMessage(await network.request(peerId, CLIENT_PROTOCOL, encodeMessage(request), options))
+    const { signal } = deadline
+    // Probes during the long wait of a live query would keep the node busy. The health checks find a node that is gone.
+    const [protocol, options] =
+      operation.op === 'watch'
+        ? [WATCH_PROTOCOL, { signal, timeoutMs, requestsMax: LIMITS.waitingRequests }]
+        : [CLIENT_PROTOCOL, { signal, timeoutMs, onSilent }]
+    response = decodeMessage(await network.request(peerId, protocol, encodeMessage(request), options))
   } catch (error) {
     throw localFault(error, operation.op, deadline)
   }

@@ -28,7 +28,9 @@ export class Router {
     const known = 'transfer' in operation ? [nodeOfTransfer(operation.transfer)] : (placement ?? [])
     const replicas = known.filter((peer) => connected.includes(peer))
     const others = connected.filter((peer) => !known.includes(peer))
-    const order = [...(needsLeader(operation) ? replicas : rotate(replicas, this.#turn)), ...rotate(others, this.#turn)]
+    // A live query stays at one node, which shares its runs.
+    const turn = operation.op === 'watch' ? 0 : this.#turn
+    const order = [...(needsLeader(operation) ? replicas : rotate(replicas, turn)), ...rotate(others, turn)]
     const isBound = 'transfer' in operation || (operation.op === 'interact' && operation.transaction !== undefined)
     const isUsable = (peer: string): boolean => !this.#isSilent(peer) || (isBound && peer === known[0])
     const isFresh = (peer: string): boolean => !failed.has(peer)

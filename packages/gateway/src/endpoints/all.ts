@@ -8,11 +8,13 @@ import { monitorEndpoints } from './monitor.js'
 import { settingsEndpoints } from './settings.js'
 import { statementEndpoints } from './statements.js'
 import { transferEndpoints } from './transfers.js'
+import { watchEndpoint } from './watch.js'
 
 /** Every endpoint of the API. */
 export const ENDPOINTS: readonly Endpoint[] = [
   ...statementEndpoints,
   createEndpoint,
+  watchEndpoint,
   ...databaseEndpoints,
   ...settingsEndpoints,
   ...monitorEndpoints,

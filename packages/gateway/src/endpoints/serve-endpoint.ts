@@ -22,13 +22,17 @@ export const serveEndpoint = (endpoint: Endpoint, components: GuardComponents & 
   handle: async (request, admission) => {
     const { headers, requestId, onDisconnect } = request
     const timeoutMs = readTimeoutMs(headers, timeLimitOf(endpoint.op, components.config))
-    const format: Format = headers.get('accept')?.includes(TAGGED_TYPE) === true ? 'tagged' : 'plain'
+    const format = formatOf(headers)
     const operation = endpoint.operation(await readInput(endpoint, request, admission), format)
     const caller = { credential: admission.credential, requestId, timeoutMs, onDisconnect }
     const { result, meta } = await callNodes<OperationName>(components, operation, caller)
     return toResponse(endpoint.respond(result, format), meta, format)
   },
 })
+
+/** The format that a request accepts. */
+export const formatOf = (headers: HttpRequest['headers']): Format =>
+  headers.get('accept')?.includes(TAGGED_TYPE) === true ? 'tagged' : 'plain'
 
 const toResponse = (output: Fields | Uint8Array, meta: ResultMeta, format: Format): HttpResponse => {
   const isBytes = output instanceof Uint8Array
@@ -54,7 +58,8 @@ const serverTiming = ({ durationMs, wokeMs }: ResultMeta): string => {
   return wokeMs === undefined ? part('nodes', durationMs) : `${part('nodes', durationMs)}, ${part('wake', wokeMs)}`
 }
 
-const readInput = async (endpoint: Endpoint, request: HttpRequest, options: BodyOptions): Promise<unknown> => {
+/** Reads the unchecked input of an endpoint from the query string, the path or the body. */
+export const readInput = async (endpoint: Endpoint, request: HttpRequest, options: BodyOptions): Promise<unknown> => {
   const { headers, search, pathValues } = request
   if (endpoint.source === 'query') return queryInput(search, endpoint.input, pathValues)
   const [stray] = search === '' ? [] : new URLSearchParams(search).keys()

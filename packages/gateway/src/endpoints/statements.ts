@@ -75,6 +75,14 @@ export const ErrorOutput = Type.Object({
 /** The response is JSON, so the nodes may send the rows as JSON text that the gateway copies without parsing. */
 const JSON_ROWS_BY_FORMAT = { plain: 'arraysAndObjects', tagged: 'arrays' } as const
 
+/** The body of a query. */
+export const QUERY_FIELDS = {
+  database: DatabaseField,
+  ...statement,
+  consistency: Type.Optional(oneOf(CONSISTENCIES, { default: 'weak' })),
+  peek: PeekField,
+}
+
 /** Endpoints that run SQL. */
 export const statementEndpoints: readonly Endpoint[] = [
   defineEndpoint('execute', {
@@ -90,12 +98,7 @@ export const statementEndpoints: readonly Endpoint[] = [
   }),
   defineEndpoint('query', {
     summary: 'Run one read',
-    input: {
-      database: DatabaseField,
-      ...statement,
-      consistency: Type.Optional(oneOf(CONSISTENCIES, { default: 'weak' })),
-      peek: PeekField,
-    },
+    input: QUERY_FIELDS,
     output: Type.Object({ ...rows, count: Type.Integer() }),
     operation: ({ database, consistency, peek, sql, args }, format) => ({
       database,

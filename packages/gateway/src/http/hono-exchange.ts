@@ -6,7 +6,8 @@ import type { Context } from 'hono'
 import { baseRoutePath, routePath } from 'hono/route'
 import type { StatusCode } from 'hono/utils/http-status'
 import { readRequestId } from '../request/headers.js'
-import { isEncrypted, onCloseOf, onDisconnectOf } from './node-http.js'
+import { EVENTS_TYPE } from '../response/event-stream.js'
+import { isEncrypted, onCloseOf, onDisconnectOf, onStopOf } from './node-http.js'
 import type { FinalResponse, HttpRequest, HttpResponse, OnDisconnect } from './request.js'
 import type { Admission } from './route.js'
 
@@ -59,6 +60,7 @@ export class HonoExchange {
       openBody: () => this.#openBody(),
       onDisconnect: outgoing === undefined ? onAbortOf(raw.signal) : onDisconnectOf(outgoing),
       onClose: outgoing === undefined ? (listener) => void this.#closeListeners.push(listener) : onCloseOf(outgoing),
+      onStop: outgoing && onStopOf(outgoing),
     }
   }
 
@@ -67,7 +69,10 @@ export class HonoExchange {
    * @param isVisible whether middleware may read it. If not, it stays empty, because web streams are slow to create.
    */
   toWebResponse({ status, headers, body }: FinalResponse, logger: Logger, isVisible: boolean): Response {
-    const source = body instanceof ReadableStream ? this.#watch(body, logger) : body
+    // The usual end of an event stream is that its client leaves. The response of Node.js reports that by itself.
+    const isEvents = body instanceof ReadableStream && headers.includes(EVENTS_TYPE)
+    const isWatched = body instanceof ReadableStream && !(isEvents && this.#bindings.outgoing !== undefined)
+    const source = isWatched ? this.#watch(body, isEvents ? undefined : logger) : body
     if (!(source instanceof ReadableStream)) this.#close()
     const web = isVisible
       ? this.#context.newResponse(source as string | ReadableStream, status as StatusCode, toRecord(headers))
@@ -90,10 +95,10 @@ export class HonoExchange {
   }
 
   /** Ends the exchange when the stream ends, and logs a failure. */
-  #watch(stream: ReadableStream<Uint8Array>, logger: Logger): FinalResponse['body'] {
+  #watch(stream: ReadableStream<Uint8Array>, logger: Logger | undefined): FinalResponse['body'] {
     const { method, requestId } = this.request
     const onFailure = (error: unknown): void =>
-      logger.warn('An export ended before its client had all of it', { request_id: requestId, error: String(error) })
+      logger?.warn('An export ended before its client had all of it', { request_id: requestId, error: String(error) })
     // Hono drops the body of a response to HEAD without cancelling it.
     if (method === 'HEAD') {
       void stream.cancel().catch(onFailure)
@@ -135,7 +140,8 @@ const ownPathValues = (context: Context): HttpRequest['pathValues'] => {
   return Object.fromEntries(Object.entries(values).filter(([name]) => ownPath.includes(`:${name}`)))
 }
 
-const onAbortOf =
+/** Treats the abort of a signal as a disconnect. */
+export const onAbortOf =
   (signal: AbortSignal): OnDisconnect =>
   (listener) => {
     if (signal.aborted) listener()

@@ -12,6 +12,8 @@ export type Send = (outgoing: ServerResponse, response: FinalResponse) => void
 const DISCARD_TIMEOUT_MS = 500
 /** A download fails when the client reads nothing for this long. */
 const STALL_TIMEOUT_MS = 60_000
+/** Time that a client has to read the end of an endless response. */
+const STOP_GRACE_MS = 1_000
 
 /** Wraps a request whose URL has no query string. */
 export const fromNodeRequest = (
@@ -61,6 +63,22 @@ export const onCloseOf =
   (listener) => {
     if (outgoing.closed) listener()
     else outgoing.once('close', listener)
+  }
+
+/** The server emits this event on each unfinished response when it begins to stop. */
+export const STOP_EVENT = 'dbclusterStop'
+
+/** Implements {@link HttpRequest.onStop}. A client that does not read the end of its response is disconnected. */
+export const onStopOf =
+  (outgoing: ServerResponse): HttpRequest['onStop'] =>
+  (listener) => {
+    const stop = (): void => {
+      listener()
+      setTimeout(() => outgoing.destroy(), STOP_GRACE_MS).unref()
+    }
+    // A server that is stopping has set this header.
+    if (outgoing.getHeader('connection') === 'close') stop()
+    else outgoing.once(STOP_EVENT, stop)
   }
 
 /**

@@ -23,6 +23,8 @@ export interface HttpRequest {
   readonly onDisconnect: OnDisconnect
   /** Calls the listener once, when the response has been sent or the client has disconnected. */
   onClose(listener: () => void): void
+  /** Calls the listener when the server begins to stop. An endless response has to end then. Only `serveGateway` reports that. */
+  readonly onStop?: ((listener: () => void) => void) | undefined
 }
 
 /** The response of a handler. */

@@ -59,7 +59,7 @@ const challenge = (credential: string | undefined): string =>
   `Bearer realm="dbcluster"${credential === undefined ? '' : ', error="invalid_token"'}`
 
 /** The text of an internal error may contain paths, so only the log gets it. */
-const hideInternalCause = (error: DbClusterError): DbClusterError =>
+export const hideInternalCause = (error: DbClusterError): DbClusterError =>
   errorTraits(error.code) === ERROR_CODES.INTERNAL
     ? new DbClusterError('INTERNAL', 'the request failed inside dbcluster', {
         hint: 'look for this request_id in the logs of the gateway and the nodes: they have the cause. Please report it',

@@ -4,6 +4,7 @@ import type { Socket } from 'node:net'
 import { DbClusterError } from '@dbcluster/protocol'
 import type { GatewayApp } from '../gateway.js'
 import { createListener } from '../http/listener.js'
+import { STOP_EVENT } from '../http/node-http.js'
 import { handleClientErrors } from './client-error.js'
 import { type Connections, closeIfOverLimit, closeSlowReaders, trackConnections } from './connections.js'
 
@@ -127,5 +128,6 @@ const close = (server: Server, connections: Connections, graceMs: number): Promi
       if (pending.size === 0) socket.destroy()
       // Responses that have not started yet announce that the connection closes after them.
       for (const response of pending) if (!response.headersSent) response.setHeader('connection', 'close')
+      for (const response of pending) response.emit(STOP_EVENT)
     }
   })

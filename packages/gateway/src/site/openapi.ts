@@ -24,6 +24,13 @@ const FAILURES: Readonly<Record<string, string>> = {
   '507': 'The disk of the node is full',
 }
 
+const LAST_EVENT_ID = {
+  name: 'Last-Event-ID',
+  in: 'header',
+  description: 'the id of the last event that the client has; the stream goes on from there',
+  schema: { type: 'string' },
+}
+
 /** The API as an OpenAPI 3.1 document (https://spec.openapis.org/oas/v3.1.0). */
 export const createOpenApi = (version: string): Json => {
   const paths: Record<string, Record<string, Json>> = {}
@@ -79,6 +86,7 @@ const describe = (endpoint: EndpointSpec): Json => {
       // File transfers have no time limit.
       ...('op' in endpoint ? [{ $ref: '#/components/parameters/timeout' }] : []),
       { $ref: '#/components/parameters/requestId' },
+      ...(operationId === 'watch' ? [LAST_EVENT_ID] : []),
     ],
     ...(bodyType && { requestBody: { required: true, content: { [bodyType]: { schema: plainSchema(bodySchema) } } } }),
     responses: {

@@ -115,7 +115,7 @@ export class IncomingChannel {
   }
 
   #refusal(): DbClusterError | undefined {
-    const { name, allow, busy } = this.#protocol
+    const { name, allow, busy, requestsMax } = this.#protocol
     if (this.#leaving) return new DbClusterError('SHUTTING_DOWN', 'this node is stopping', { hint: 'ask another node' })
     if (!allow(this.peerId)) {
       return new DbClusterError(
@@ -124,8 +124,8 @@ export class IncomingChannel {
         { hint: 'wait until that node is admitted; applications use the client protocol' },
       )
     }
-    if ((busy.get(this.peerId) ?? 0) < BOUNDS.requestsInFlight) return undefined
-    const text = `${this.peerId} already has ${BOUNDS.requestsInFlight} requests running here`
+    if ((busy.get(this.peerId) ?? 0) < requestsMax) return undefined
+    const text = `${this.peerId} already has ${requestsMax} requests running here`
     return new DbClusterError('OVERLOADED', text, { hint: 'nothing was done: repeat the request later' })
   }
 

@@ -56,9 +56,9 @@ export class OutgoingChannel {
 
   request(
     payload: Uint8Array,
-    { signal, onSilent, timeoutMs = LIMITS.queryTimeoutMs }: RequestOptions,
+    { signal, onSilent, timeoutMs = LIMITS.queryTimeoutMs, requestsMax = BOUNDS.requestsInFlight }: RequestOptions,
   ): Promise<Uint8Array> {
-    const refusal = this.#refusal(payload, signal)
+    const refusal = this.#refusal(payload, signal, requestsMax)
     if (refusal !== undefined) return Promise.reject(refusal)
     const id = this.#newId()
     return new Promise((resolve, reject) => {
@@ -101,11 +101,11 @@ export class OutgoingChannel {
     this.#frames.attach(await connection.newStream(this.#target.protocol, { signal }))
   }
 
-  #refusal(payload: Uint8Array, signal: CancelSignal | undefined): DbClusterError | undefined {
+  #refusal(payload: Uint8Array, signal: CancelSignal | undefined, requestsMax: number): DbClusterError | undefined {
     const { queuedBytes } = this.#frames
     if (signal?.aborted === true) return cancelled(this.#target)
     if (payload.length > BOUNDS.payloadBytes) return tooLarge(payload.length)
-    if (this.#pending.size >= BOUNDS.requestsInFlight) {
+    if (this.#pending.size >= requestsMax) {
       return overloaded(this.#target, `${this.#pending.size} requests are already waiting for an answer`)
     }
     if (queuedBytes <= BOUNDS.outgoingBytes) return undefined

@@ -64,12 +64,21 @@ export class Protocols {
     while (performance.now() < untilMs && [...this.channels].some(({ hasLeft }) => !hasLeft)) await pause(LEAVE_LOOK_MS)
   }
 
-  #protocol(name: string, { audience = 'members', allow = () => true }: HandleOptions = {}): Protocol {
+  #protocol(name: string, options: HandleOptions = {}): Protocol {
+    const { audience = 'members', allow = () => true, requestsMax = BOUNDS.requestsInFlight } = options
     const known = this.#protocols.get(name)
     if (known !== undefined) return known
     const { logger, connections } = this.#parts
     const messages = new Listeners<[IncomingMessage]>(logger)
-    const protocol = { name, audience, allow, handler: undefined, messages, busy: new Map<string, number>() }
+    const protocol = {
+      name,
+      audience,
+      allow,
+      requestsMax,
+      handler: undefined,
+      messages,
+      busy: new Map<string, number>(),
+    }
     this.#protocols.set(name, protocol)
     if (connections.libp2p !== undefined) {
       this.#serve(connections.libp2p, protocol).catch((error: unknown) =>

@@ -16,7 +16,12 @@ export interface QueryNetwork {
     peerId: string,
     protocol: string,
     payload: Uint8Array,
-    options?: { readonly signal?: AbortSignal; readonly timeoutMs?: number; readonly onSilent?: () => void },
+    options?: {
+      readonly signal?: AbortSignal
+      readonly timeoutMs?: number
+      readonly onSilent?: () => void
+      readonly requestsMax?: number
+    },
   ): Promise<Uint8Array>
   /** Standing leases need it. */
   notify?(peerId: string, protocol: string, payload: Uint8Array): void

@@ -1,6 +1,7 @@
 import { type Deadline, monotonicMs } from '@dbcluster/base'
 import { type Consistency, DbClusterError } from '@dbcluster/protocol'
 import type { ExecuteOptions, RqliteResult, RqliteStatement } from '@dbcluster/rqlite'
+import { Changes } from './changes.js'
 import type { DatabaseComponents } from './components.js'
 import { notLeader, writeFailure } from './failures.js'
 import { type LeaseHolder, LeaseHolders } from './leases/lease-holders.js'
@@ -41,6 +42,7 @@ export class LocalDatabase {
   readonly writeLock = new WriteLock()
   /** Collects single writes into one {@link commit}. */
   readonly group = new GroupCommit((statements, options) => this.commit(statements, options))
+  readonly changes = new Changes()
   readonly schema = new SchemaCache()
   readonly size = new SizeWatch()
   /** Transactions that begin before this time, by `monotonicMs`, get the results of their writes from rqlited. */
@@ -175,6 +177,7 @@ export class LocalDatabase {
   /** Ends the leases of serving processes. @returns a promise if one may still be in use */
   revoke(): Promise<unknown> | undefined {
     this.#revocations += 1
+    this.changes.announce()
     return this.#processes.revoke()
   }
 
@@ -202,6 +205,7 @@ export class LocalDatabase {
     this.#release = new AbortController()
     this.leases.standing.end()
     this.schema.clear()
+    this.changes.announce()
     await Promise.allSettled(this.#jobs)
   }
 
@@ -225,6 +229,8 @@ export class LocalDatabase {
     } finally {
       replica.appliedEntry(hasSucceeded && !viaFollower ? sentAtMs : undefined)
       this.leases.policy.onWritten(hasSucceeded)
+      this.changes.isUnsettled ||= !hasSucceeded
+      this.changes.announce()
     }
   }
 

@@ -7,7 +7,7 @@ import type { RunningReplica } from './leases/running-replica.js'
 import type { StandingLeases } from './leases/standing-leases.js'
 import { LocalDatabase } from './local-database.js'
 import { Notebook } from './notes/notebook.js'
-import { historyKeyOf } from './placement.js'
+import { historyKeyOf, holdersOf } from './placement.js'
 
 /** The object of a database without a running replica is dropped after this time. No request lasts so long. */
 const UNUSED_MS = 10 * 60_000
@@ -80,6 +80,13 @@ export class LocalDatabases {
     if (entry === undefined) return
     if (settingsOf(record).integerArguments !== settingsOf(entry.record).integerArguments) void entry.database.revoke()
     entry.record = record
+    entry.database.changes.announce()
+  }
+
+  /** Makes live queries check their leases on the databases that have a replica on this other node. */
+  announceLossOf(peerId: string): void {
+    for (const { database, record } of this.#entries.values())
+      if (record !== undefined && holdersOf(record).includes(peerId)) database.changes.announce()
   }
 
   /** Returns all promises, so that no write of another node waits for this one. */

@@ -1,7 +1,7 @@
+import { Shares } from '@dbcluster/base'
 import { DbClusterError, type RateState } from '@dbcluster/protocol'
 import type { AdmissionLimits } from '../admin/components.js'
 import { callerOf } from '../database/fair-scheduler.js'
-import { Shares } from '../database/shares.js'
 import type { RequestContext } from '../routing/request-context.js'
 import { type ConcurrencyLimit, InProgress, tooMany } from './in-progress.js'
 import { RateLimiter } from './rate-limiter.js'
@@ -39,6 +39,9 @@ export class Admission {
   enter({ principal, hops, request: { operation } }: RequestContext): Admitted {
     // Only the node that the client reached counts the credential.
     const caller = hops === 0 ? callerOf(principal) : undefined
+    // Live queries wait for minutes. They have limits of their own, and a rate beside that of other requests.
+    if (operation.op === 'watch')
+      return { rate: take(this.#keyRate, `watch/${callerOf(principal)}`, 'credential'), leave: () => undefined }
     // The name is not checked yet. An invalid one is refused a moment later.
     const name = 'database' in operation ? `${principal.app}_${operation.database}` : undefined
     const limits = this.concurrencyOf(caller, name)

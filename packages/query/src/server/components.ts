@@ -7,6 +7,7 @@ import type { ReservedNames } from '../admin/reserved-names.js'
 import type { LocalDatabases } from '../database/local-databases.js'
 import type { Operations } from '../database/operations.js'
 import type { JobRunner } from '../jobs/runner.js'
+import type { LiveQueries } from '../live/live-queries.js'
 import type { Router } from '../routing/router.js'
 
 /** Everything that the query path works with. */
@@ -27,6 +28,7 @@ export interface QueryNode extends QueryComponents {
   readonly operations: Operations
   readonly router: Router
   readonly jobs: JobRunner
+  readonly live: LiveQueries
   readonly reserved: ReservedNames
   readonly trail: AuditTrail
 }

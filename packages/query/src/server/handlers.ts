@@ -82,7 +82,7 @@ const checkOwner = ({ coordinator, reserved }: QueryNode, { principal, hops }: R
 
 /** Whether an operation creates its database, or reads or writes what it holds now. */
 const usesRows = (operation: Operation): operation is Operation & { readonly database: string } =>
-  isDataOperation(operation) || operation.op === 'open' || operation.op === 'branch' || operation.op === 'promote'
+  isDataOperation(operation) || ['open', 'branch', 'promote', 'watch'].includes(operation.op)
 
 /** For work that keeps to the deadline by itself, or that must say whether it has changed something. */
 const untimed =
@@ -138,6 +138,7 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
   schema: handleData,
   createTable: handleData,
   dropTable: handleData,
+  watch: untimed((node, context, operation) => node.live.watch(context, operation)),
 
   // A database as a whole.
   open: untimed(open),

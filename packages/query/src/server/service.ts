@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { Deadline, Mutex } from '@dbcluster/base'
+import { Mutex } from '@dbcluster/base'
 import {
   type CancelSignal,
   type ClientRequest,
@@ -17,7 +17,6 @@ import {
   type LogEntry,
   type Principal,
   type ResultMeta,
-  timeLimitMs,
   toDbClusterError,
   toErrorBody,
 } from '@dbcluster/protocol'
@@ -31,12 +30,15 @@ import { LocalDatabases } from '../database/local-databases.js'
 import { Operations } from '../database/operations.js'
 import { withBytes } from '../jobs/files/part-file.js'
 import { JobRunner } from '../jobs/runner.js'
+import { LiveQueries } from '../live/live-queries.js'
 import type { RequestContext } from '../routing/request-context.js'
 import { Router } from '../routing/router.js'
 import { Admission, type Admitted, IN_PROGRESS_MAX } from './admission.js'
 import type { QueryComponents, QueryNode } from './components.js'
+import { deadlineOf } from './deadline-of.js'
 import { failureOf } from './failure.js'
 import { type GrantedLease, type LeaseRequest, ProcessLeases } from './grant-lease.js'
+import { handleData } from './handle-data.js'
 import { handle } from './handlers.js'
 import { createLeaseService, type LeaseService } from './lease-service.js'
 import { withDatabase } from './only-database.js'
@@ -63,6 +65,7 @@ type Served = { -readonly [K in keyof Call]: Call[K] }
 /** The server of the client protocol, and of requests between nodes. A failed request gets a `ClientResponse` with its error. */
 export class QueryService {
   readonly leases: LeaseService
+  readonly live: LiveQueries
   readonly #node: QueryNode
   readonly #processes: ProcessLeases
   readonly #admission: Admission
@@ -80,6 +83,7 @@ export class QueryService {
     const { network, gates } = components
     const databases = new LocalDatabases(components)
     const dialect = dialectOfNetwork(given)
+    this.live = new LiveQueries(components, databases, (context, read) => handleData(this.#node, context, read))
     this.#node = {
       ...components,
       databases,
@@ -87,6 +91,7 @@ export class QueryService {
       operations: new Operations(components, databases, dialect),
       router: new Router(components, databases),
       jobs: new JobRunner({ ...components, peerId: network.peerId, quietMs: () => gates.quietMs() }),
+      live: this.live,
       reserved: new ReservedNames(components),
       trail: new AuditTrail(components.audit, components.nowMs),
     }
@@ -175,6 +180,7 @@ export class QueryService {
     this.#draining = true
     this.#node.operations.close()
     this.#node.jobs.drain()
+    this.live.close()
     this.#node.databases.endLeases()
     return this.#inFlight === 0 ? Promise.resolve() : new Promise((resolve) => this.#onIdle.push(resolve))
   }
@@ -243,7 +249,7 @@ export class QueryService {
   #checkCapacity(): void {
     if (this.#draining)
       throw new DbClusterError('SHUTTING_DOWN', 'this node is stopping', { hint: 'send the request to another node' })
-    if (this.#inFlight <= IN_PROGRESS_MAX) return
+    if (this.#inFlight - this.live.waiting <= IN_PROGRESS_MAX) return
     throw new DbClusterError(
       'OVERLOADED',
       `this node has ${IN_PROGRESS_MAX} requests in progress, which is its limit`,
@@ -282,12 +288,3 @@ const presentReplicas = ({ replicas, coordinator }: QueryComponents): LocalRepli
   readFile: (name, read) => replicas.readFile(name, read),
   seeds: replicas.seeds,
 })
-
-const deadlineOf = ({ timeoutMs, operation }: ClientRequest, signal?: CancelSignal): Deadline => {
-  // The migration of a large database takes minutes. The protocol allows ten.
-  const mayTakeLonger = operation.op === 'transaction' || operation.op === 'batch'
-  const deadline = new Deadline(mayTakeLonger ? timeoutMs : Math.min(timeoutMs, timeLimitMs(operation.op)))
-  if (signal?.aborted === true) deadline.cancel()
-  signal?.addEventListener('abort', deadline.cancel, { once: true })
-  return deadline
-}

@@ -9,6 +9,7 @@ import { Icon } from '../../ui/icons.js'
 import { Empty, Loaded } from '../../ui/page.js'
 import { type Column, Pager, Table } from '../../ui/table.js'
 import { Cell, kindOf } from './cell.js'
+import { useLiveRows } from './live-rows.js'
 import { open } from './open.js'
 import { RowDialog } from './row-dialog.js'
 import { countRows, readTable, type Selection, selectPage, type TableInfo, TESTS } from './table-sql.js'
@@ -22,7 +23,7 @@ interface RowsProps {
   readonly query: URLSearchParams
 }
 
-/** The tables of a database, and the rows of one. All its reads are peeks, and none repeats by itself. */
+/** The tables of a database, and the rows of one. All its reads are peeks. The rows and their count follow changes. */
 export const Rows = ({ of, query }: RowsProps): JSX.Element => {
   const schema = useResource(async (session, signal) => (await open(session, of)).schema({ peek: true, signal }), [of])
   return (
@@ -100,14 +101,9 @@ const selectionIn = (query: URLSearchParams, { columns }: TableInfo): Selection 
 const Grid = ({ of, query, table, onRefresh }: TableProps & { readonly table: TableInfo }): JSX.Element => {
   const { mayWrite } = useSession()
   const [page, selection] = [pageIn(query), selectionIn(query, table)]
-  const usePeek = ({ sql, args }: ReturnType<typeof countRows>) =>
-    useResource(
-      async (session, signal) => (await (await open(session, of)).query(sql, args, { peek: true, signal })).values,
-      [of, sql, args],
-    )
-  const rows = usePeek(selectPage(table, selection, { limit: PAGE_SIZE + 1, offset: (page - 1) * PAGE_SIZE }))
+  const rows = useLiveRows(of, selectPage(table, selection, { limit: PAGE_SIZE + 1, offset: (page - 1) * PAGE_SIZE }))
   // By itself: counting a large table takes long, and the rows need not wait for it.
-  const count = usePeek(countRows(table, selection))
+  const count = useLiveRows(of, countRows(table, selection))
   const [edited, setEdited] = useState<{ readonly key: Row | undefined } | undefined>(undefined)
   const reload = (): void => {
     rows.reload()

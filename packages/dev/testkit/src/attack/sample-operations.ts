@@ -13,6 +13,7 @@ export const sampleOperations = (
   open: { op: 'open', database },
   create: { op: 'create', database },
   query: { op: 'query', database, statement },
+  watch: { op: 'watch', database, statement },
   execute: { op: 'execute', database, statement: write },
   batch: { op: 'batch', database, statements: [write] },
   transaction: { op: 'transaction', database, statements: [write] },

@@ -45,6 +45,7 @@ export const sampleRequests = (database: string): readonly SampleRequest[] => [
   post('open', 'open', { database }),
   post('create', 'create', { database }),
   post('query', 'query', { database, sql: 'SELECT 1' }),
+  post('watch', 'watch', { database, sql: 'SELECT 1', wait_ms: 0 }),
   post('execute', 'exec', { database, sql }),
   post('batch', 'batch', { database, queries: [sql] }),
   post('transaction', 'transaction', { database, queries: [sql] }),

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { LruMap } from '@dbcluster/base'
+import { LruMap, Shares } from '@dbcluster/base'
 import {
   DbClusterError,
   type InteractResult,
@@ -11,7 +11,6 @@ import {
 } from '@dbcluster/protocol'
 import type { Execution } from '../execution.js'
 import { mayRetry } from '../failures.js'
-import { Shares } from '../shares.js'
 import { OpenTransaction, type OpenTransactionComponents } from './open-transaction.js'
 
 /** Transactions that are open on one node, and the bytes of their writes. One app gets half at most ({@link Shares}). */

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { Shares } from '../src/database/shares.js'
+import { Shares } from '../src/shares.js'
 
 const fill = (shares: Shares, app: string): readonly (() => void)[] => {
   const taken: (() => void)[] = []

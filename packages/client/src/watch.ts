@@ -1,0 +1,81 @@
+import { backoffMs, withJitter } from '@dbcluster/base/portable'
+import {
+  Cancellation,
+  type Consistency,
+  type DbClusterError,
+  isDbClusterError,
+  LIMITS,
+  valuesOf,
+} from '@dbcluster/protocol/client'
+import type { Caller, CallOptions } from './caller.js'
+import { pause } from './deadline.js'
+import { type QueryResult, toObjects } from './results.js'
+import type { OperationOf } from './transport.js'
+
+/** Settings of a live query. */
+export interface WatchOptions extends Pick<CallOptions, 'requestId'> {
+  /** Aborting ends the loop without an error. */
+  readonly signal?: AbortSignal
+  /** The time limit for the first answer. @default 30000 */
+  readonly timeoutMs?: number
+  /** How fresh each result is. `none` counts as `weak`. @default 'weak' */
+  readonly consistency?: Consistency
+  /**
+   * A column whose values rise. The node binds `:after` to its last value, so each result has only new rows. The feed begins after
+   * the argument `after`, or after 0.
+   */
+  readonly cursor?: string
+  /** The `id` of the last result of an earlier loop. The loop goes on from there. @default it begins with the present result */
+  readonly lastEventId?: string
+  /** Called before each attempt to connect again. It may throw to end the loop. */
+  readonly onRetry?: (error: DbClusterError) => void
+}
+
+/** One result of a live query. */
+export interface WatchResult<T> extends QueryResult<T> {
+  /** For `lastEventId`. Every node understands it. */
+  readonly id: string
+}
+
+/** The results of a live query, for `for await`. Nothing is sent before the loop begins, and nothing stays open after it. */
+export type Watch<T> = AsyncGenerator<WatchResult<T>, void, undefined>
+
+/** Pauses between attempts to connect again. */
+const BACKOFF = { firstMs: 100, maxMs: 5_000 }
+
+/** Asks for the next result when the caller has handled the last one. After the first answer, it outlasts every error that may pass. */
+export async function* watch<T>(
+  caller: Caller,
+  query: Pick<OperationOf<'watch'>, 'database' | 'statement'>,
+  { consistency, cursor, lastEventId, onRetry, ...options }: WatchOptions = {},
+): Watch<T> {
+  const { signal = new Cancellation() } = options
+  let operation: OperationOf<'watch'> = {
+    op: 'watch',
+    ...query,
+    ...(consistency && { consistency }),
+    ...(cursor !== undefined && { cursor }),
+    ...(lastEventId && { lastEventId }),
+  }
+  let [isConnected, failures] = [false, 0]
+  while (!signal.aborted) {
+    // After a failure the node answers at once, which shows that the connection is back.
+    const waitMs = isConnected && failures === 0 ? LIMITS.streamWaitMs : 0
+    const limit = isConnected && { timeoutMs: waitMs + LIMITS.queryTimeoutMs }
+    const answer = await caller.call<'watch'>({ waitMs, ...operation }, { ...options, ...limit }).catch((error) => {
+      if (signal.aborted) return
+      if (!isConnected || !isDbClusterError(error) || !(error.retryable || error.code === 'OUTCOME_UNKNOWN'))
+        throw error
+      onRetry?.(error)
+      return pause(withJitter(backoffMs(failures++, BACKOFF), Math.random()), signal)
+    })
+    if (!answer) continue
+    isConnected = true
+    failures = 0
+    const { change } = answer.result
+    if (change === undefined) continue
+    operation = { ...operation, lastEventId: change.id }
+    const result = valuesOf(change.result)
+    yield { id: change.id, rows: toObjects<T>(result), columns: result.columns, values: result.rows, meta: answer.meta }
+  }
+}

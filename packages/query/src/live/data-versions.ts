@@ -1,0 +1,121 @@
+import type { Deadline } from '@dbcluster/base'
+import { DATA_VERSION_PROTOCOL, DbClusterError, decodeMessage, encodeMessage, LIMITS } from '@dbcluster/protocol'
+import type { Changes } from '../database/changes.js'
+import type { DatabaseComponents } from '../database/components.js'
+import { notLeader } from '../database/failures.js'
+import type { HeldLease, ReadLease } from '../database/leases/read-lease.js'
+import type { LocalDatabase } from '../database/local-database.js'
+import type { LocalDatabases } from '../database/local-databases.js'
+import { historyKeyOf } from '../database/placement.js'
+import { fileInUse } from '../database/reads/read.js'
+
+/** Nobody recalls a lease that does not stand, so it is taken again after this time. That happens while a voter's node is unknown. */
+const WITHOUT_RECALL_MS = 1_000
+
+type Lease = ReadLease & HeldLease
+
+/** What a caller waits for. */
+export interface VersionRequest {
+  readonly name: string
+  /** The version that the caller knows. Without it, the present one is returned at once. */
+  readonly seen?: string | undefined
+}
+
+/**
+ * Waits for another version of a database's data, at the leader's node or at a sleeping replica. That node takes a lease once. After
+ * that, each write is either its own, or begins with the end of that lease, so it waits without timers or messages.
+ *
+ * A version is a text: the history of the database, a slash, and the number in the file's header. It is the same on all nodes.
+ */
+export class DataVersions {
+  readonly #components: Pick<DatabaseComponents, 'coordinator' | 'network' | 'reader'>
+  readonly #databases: LocalDatabases
+  /** A lease that was taken after so many announcements. Taking it again would resume a paused leader. */
+  readonly #leases = new WeakMap<LocalDatabase, { readonly count: number; readonly lease: Lease }>()
+
+  constructor(components: Pick<DatabaseComponents, 'coordinator' | 'network' | 'reader'>, databases: LocalDatabases) {
+    this.#components = components
+    this.#databases = databases
+  }
+
+  /** Waits at a node. @throws DbClusterError as {@link here} does; why the node did not answer */
+  async at(peerId: string, { name, seen }: VersionRequest, deadline: Deadline): Promise<string> {
+    const { network } = this.#components
+    if (peerId === network.peerId) return this.here({ name, seen }, deadline)
+    const replaced = this.#databases.running(name)?.hosted.leadership?.onReplaced(peerId, deadline.cancel)
+    try {
+      const payload = encodeMessage(seen === undefined ? { name } : { name, seen })
+      // The deadline ends the request first.
+      const options = {
+        signal: deadline.signal,
+        timeoutMs: deadline.leftMs() + 1_000,
+        requestsMax: LIMITS.waitingRequests,
+      }
+      return String(decodeMessage(await network.request(peerId, DATA_VERSION_PROTOCOL, payload, options)))
+    } finally {
+      replaced?.()
+    }
+  }
+
+  /** @throws DbClusterError `NOT_LEADER`, `NOT_REPLICA` or `DATABASE_UNAVAILABLE` if this node would not see a write; `TIMEOUT`, `CANCELLED` */
+  async here({ name, seen }: VersionRequest, deadline: Deadline): Promise<string> {
+    for (;;) {
+      deadline.check()
+      const database = this.#databases.get(name)
+      const { count } = database.changes
+      const history = historyKeyOf(this.#components.coordinator.database(name))
+      const kept = this.#leases.get(database)
+      const lease = kept?.count === count ? kept.lease : await takeLease(database, deadline)
+      // A sleeping replica also learns of a wake by its record.
+      const stands = lease.role === 'asleep' || lease.epochs !== undefined
+      if (stands) this.#leases.set(database, { count, lease })
+      const version = `${history}/${this.#versionOf(database, lease)}`
+      if (version !== seen) return version
+      if (count === database.changes.count)
+        await announcement(database.changes, deadline, stands ? undefined : WITHOUT_RECALL_MS)
+    }
+  }
+
+  #versionOf(database: LocalDatabase, lease: Lease): number {
+    const { reader } = this.#components
+    if (reader.applicationId === undefined) throw new DbClusterError('INTERNAL', 'the reader cannot read versions')
+    if (lease.released.aborted) throw fileInUse('rqlited needs the file')
+    const file = lease.role === 'asleep' ? lease.file : database.requireRunning().followerFile()
+    try {
+      return reader.applicationId(file)
+    } catch (error) {
+      throw fileInUse(String(error))
+    }
+  }
+}
+
+const takeLease = async (database: LocalDatabase, deadline: Deadline): Promise<Lease> => {
+  const { changes, name, running } = database
+  // The lease of a follower would cost each write a round trip.
+  if (running?.follows === true) throw notLeader(name)
+  if (changes.isUnsettled && running !== undefined) {
+    changes.isUnsettled = false
+    await deadline.wait(running.readBarrier()).catch((error: unknown) => {
+      changes.isUnsettled = true
+      throw error
+    })
+  }
+  const lease = await database.lease('weak', deadline)
+  if (lease === undefined || lease.role === 'follower') throw notLeader(name)
+  return lease
+}
+
+const announcement = async (changes: Changes, deadline: Deadline, limitMs: number | undefined): Promise<void> => {
+  let stopListening: (() => void) | undefined
+  let timer: NodeJS.Timeout | undefined
+  const announced = new Promise<void>((resolve) => {
+    stopListening = changes.listen(resolve)
+    if (limitMs !== undefined) timer = setTimeout(resolve, limitMs)
+  })
+  try {
+    await deadline.wait(announced)
+  } finally {
+    stopListening?.()
+    clearTimeout(timer)
+  }
+}

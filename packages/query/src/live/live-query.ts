@@ -1,0 +1,71 @@
+import { createHash } from 'node:crypto'
+import {
+  DbClusterError,
+  encodeMessage,
+  LIMITS,
+  type Operation,
+  type WatchChange,
+  type WatchOperation,
+} from '@dbcluster/protocol'
+import type { SqlPlanner } from '@dbcluster/sql'
+import { cursorOf } from './cursor.js'
+
+/** A read that creates no database, wakes none and keeps none awake. */
+export type Peek = Extract<Operation, { readonly op: 'query' }>
+
+/** What a request for a live query runs. */
+export interface LiveQuery {
+  /** Requests with the same key share their runs. */
+  readonly key: string
+  readonly read: Peek
+  /** The size of the statement with its arguments. */
+  readonly bytes: number
+  /** The event id of a result. @throws DbClusterError `INVALID_REQUEST` for rows that do not fit the cursor */
+  idOf(result: WatchChange['result']): string
+  /** The key of the request that follows the result with this id. Only a cursor changes it. */
+  keyAfter(id: string): string
+}
+
+/**
+ * Checks a request, and binds its cursor.
+ * @param history of the database, as `historyKeyOf` gives it
+ * @throws DbClusterError `SQL_TOO_LARGE`; as {@link cursorOf} does
+ */
+export const liveQueryOf = (operation: WatchOperation, history: string, planner: SqlPlanner): LiveQuery => {
+  const { database, statement, consistency = 'weak', lastEventId = '' } = operation
+  const { sql, args } = statement
+  // A stale replica could miss the last write for good, because no later run would follow.
+  const level = consistency === 'none' ? 'weak' : consistency
+  const encoded = encodeMessage([sql, args ?? []])
+  if (encoded.length > LIMITS.streamStatementBytes) {
+    const message = `a live query with its arguments has ${encoded.length} bytes, and the limit is ${LIMITS.streamStatementBytes}`
+    throw new DbClusterError('SQL_TOO_LARGE', message, {
+      hint: 'put long lists into a table, or the query into a view',
+    })
+  }
+  const cursor = operation.cursor === undefined ? undefined : cursorOf(operation, history, planner)
+  const base = hashOf(JSON.stringify([history, level, operation.cursor]), encoded)
+  const keyAfter = (id: string): string => (cursor === undefined ? base : `${base} ${id}`)
+  const bound = cursor?.args ?? args
+  return {
+    key: keyAfter(lastEventId),
+    keyAfter,
+    bytes: encoded.length,
+    idOf: cursor?.idOf ?? hashOfResult,
+    read: {
+      op: 'query',
+      database,
+      statement: bound === undefined ? { sql } : { sql, args: bound },
+      consistency: level,
+      json: 'arrays',
+      peek: true,
+    },
+  }
+}
+
+const hashOfResult = ({ columns, rows }: WatchChange['result']): string =>
+  hashOf(JSON.stringify(columns), typeof rows === 'string' ? rows : encodeMessage(rows))
+
+/** 128 bits of SHA-256. @param head is JSON, so its end is unambiguous */
+const hashOf = (head: string, rest: string | Uint8Array): string =>
+  createHash('sha256').update(head).update(rest).digest('hex').slice(0, 32)

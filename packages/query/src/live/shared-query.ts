@@ -1,0 +1,142 @@
+import { setTimeout as pause } from 'node:timers/promises'
+import { Deadline, type LruMap } from '@dbcluster/base'
+import { type DbClusterError, LIMITS, toDbClusterError, type WatchChange } from '@dbcluster/protocol'
+import type { RequestContext } from '../routing/request-context.js'
+import type { LiveQuery, Peek } from './live-query.js'
+
+/** A query runs at most ten times a second. */
+const RUN_INTERVAL_MS = 100
+/** After a slow run, a query rests as long as it has run, up to this time. Constant writes would otherwise keep a reader busy. */
+const REST_MAX_MS = 1_000
+
+/** One request that waits for another result. */
+export interface Waiter {
+  readonly context: RequestContext
+  /** The id of the result that its caller has. */
+  readonly seen: string | undefined
+  /** The last version of the data for which a run has given `seen`. */
+  confirmedFor?: string | undefined
+  /** Its time is over. It ends as soon as a run has confirmed `seen`. */
+  isDue: boolean
+  /** Answers the request. Without an outcome, its caller sends it again. */
+  end(outcome?: WatchChange | DbClusterError): void
+}
+
+/** What a node remembers of a query between two requests. It has no rows. */
+export interface LastRun {
+  readonly nextAtMs: number
+  readonly id?: string
+  readonly version?: string
+}
+
+/** What the queries of one database work with. */
+export interface SharedQueryComponents {
+  /** The version of the data, as far as this node has heard; undefined before the first one. */
+  version(): string | undefined
+  /** Waits until a run may begin, and calls it. */
+  inSlot(run: () => Promise<void>): Promise<void>
+  peek(context: RequestContext, read: Peek): Promise<{ readonly result: unknown }>
+  readonly lastRuns: LruMap<LastRun>
+  /** The query has no waiter and no run. */
+  onUnused(key: string): void
+}
+
+/**
+ * Runs one query for all requests that wait for it. A request gets only rows from a run that began after its arrival. So a caller that
+ * comes from another node never goes back in time, and a slow one gets the newest result.
+ */
+export class SharedQuery {
+  readonly waiters = new Set<Waiter>()
+  readonly #query: LiveQuery
+  readonly #components: SharedQueryComponents
+  #isRunning = false
+  #deadline: Deadline | undefined
+
+  constructor(query: LiveQuery, components: SharedQueryComponents) {
+    this.#query = query
+    this.#components = components
+  }
+
+  add(waiter: Waiter): void {
+    this.waiters.add(waiter)
+    if (!this.#confirm(waiter, this.#components.version())) this.#start()
+  }
+
+  remove(waiter: Waiter): void {
+    if (!this.waiters.delete(waiter) || this.waiters.size > 0) return
+    this.#deadline?.cancel()
+    if (!this.#isRunning) this.#components.onUnused(this.#query.key)
+  }
+
+  /** The data has another version. */
+  onChanged(): void {
+    const version = this.#components.version()
+    for (const waiter of [...this.waiters]) this.#confirm(waiter, version)
+    this.#start()
+  }
+
+  /** Confirms the result of a waiter without a run, if the last run has given it for this version. */
+  #confirm(waiter: Waiter, version: string | undefined): boolean {
+    const last = this.#components.lastRuns.get(this.#query.key)
+    if (version === undefined || last?.version !== version || last.id !== waiter.seen) return false
+    waiter.confirmedFor = version
+    if (waiter.isDue) waiter.end()
+    return true
+  }
+
+  #needsRun(): boolean {
+    const version = this.#components.version()
+    if (version !== undefined) for (const { confirmedFor } of this.waiters) if (confirmedFor !== version) return true
+    return false
+  }
+
+  #start(): void {
+    if (this.#isRunning || !this.#needsRun()) return
+    this.#isRunning = true
+    void this.#runWhileNeeded()
+  }
+
+  async #runWhileNeeded(): Promise<void> {
+    const { lastRuns, inSlot, onUnused } = this.#components
+    const { key } = this.#query
+    while (this.#needsRun()) {
+      const waitMs = (lastRuns.get(key)?.nextAtMs ?? 0) - performance.now()
+      await (waitMs > 0 ? pause(Math.ceil(waitMs)) : inSlot(() => this.#run()))
+    }
+    this.#isRunning = false
+    if (this.waiters.size === 0) onUnused(key)
+  }
+
+  /** Never rejects: the waiters get the error. */
+  async #run(): Promise<void> {
+    const { lastRuns, peek } = this.#components
+    const { key, read, idOf, keyAfter } = this.#query
+    const present = [...this.waiters]
+    const [first, version] = [present[0], this.#components.version()]
+    if (first === undefined || version === undefined) return
+    const startedMs = performance.now()
+    const nextAtMs = (): number => {
+      const nowMs = performance.now()
+      return Math.max(startedMs + RUN_INTERVAL_MS, nowMs + Math.min(nowMs - startedMs, REST_MAX_MS))
+    }
+    const deadline = new Deadline(LIMITS.queryTimeoutMs)
+    this.#deadline = deadline
+    try {
+      const result = (await peek({ ...first.context, deadline }, read)).result as WatchChange['result']
+      const change = { id: idOf(result), result }
+      const last = { id: change.id, version, nextAtMs: nextAtMs() }
+      lastRuns.set(key, last)
+      // A feed goes on as another query, which has to keep the pace.
+      const next = keyAfter(change.id)
+      if (next !== key && lastRuns.peek(next) === undefined) lastRuns.set(next, { nextAtMs: last.nextAtMs })
+      for (const waiter of present) if (waiter.seen !== change.id) waiter.end(change)
+      for (const waiter of [...this.waiters]) this.#confirm(waiter, version)
+    } catch (error) {
+      lastRuns.set(key, { nextAtMs: nextAtMs() })
+      for (const waiter of present) waiter.end(toDbClusterError(error))
+    } finally {
+      deadline.end()
+      this.#deadline = undefined
+    }
+  }
+}
