@@ -9,7 +9,7 @@ import { hasStoreAside, openStore } from '@dbcluster/metadata'
 import { createMonitor, createNodeMetrics, LogTap, type Monitor, serveMetrics } from '@dbcluster/monitor/node'
 import { createNetPortProbe, createPortAllocator, rangeSize } from '@dbcluster/ports'
 import type { DbClusterError, Logger } from '@dbcluster/protocol'
-import { openLeaseMemory, QueryGates, QueryService, Throttle } from '@dbcluster/query'
+import { Eraser, openLeaseMemory, QueryGates, QueryService, Throttle } from '@dbcluster/query'
 import { Connection, FileReader } from '@dbcluster/reader'
 import {
   createReplicaHost,
@@ -18,6 +18,7 @@ import {
   keepQuarantinePurged,
   openDataLevel,
   openWithRoom,
+  Remains,
   RemovedReplicas,
   ReplicaSizes,
   selectRqlited,
@@ -271,6 +272,10 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   onStop(followRoster(coordinator, network))
   await backups?.start()
   onStop(() => backups?.stop())
+  const remains = new Remains(dataDir)
+  const eraser = new Eraser({ coordinator, remains, backups, jobs: query.jobs, peerId: network.peerId, logger })
+  eraser.start()
+  onStop(() => eraser.stop())
   monitor.start()
   onStop(() => monitor.stop())
   const httpUrl = await serving?.start()

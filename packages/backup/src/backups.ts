@@ -17,7 +17,7 @@ import type { HistoryReader } from './history/read/history-reader.js'
 import type { Purged } from './history/write/enforce-purge.js'
 import { FirstImages, type MakeDatabase, type Seed } from './history/write/first-images.js'
 import type { HistoryWriter } from './history/write/history-writer.js'
-import { purgeDatabase } from './history/write/purge.js'
+import { type PurgeOptions, purgeDatabase } from './history/write/purge.js'
 import { NetworkBackups } from './network/network-backups.js'
 import { BackupKeeper } from './schedule/backup-keeper.js'
 import type { Subject } from './schedule/backup-plan.js'
@@ -157,9 +157,14 @@ export class Backups {
    * Makes an image of a database, and deletes all backups and segments before it, of all generations. Of a deleted database nothing stays.
    * @throws DbClusterError `NOT_REPLICA` when this node's replica may lack something, `BACKUP_STORE_FAILED`, `DISK_FULL`
    */
-  async purgeHistory(database: string, signal: AbortSignal, onProgress?: (share: number) => void): Promise<Purged> {
+  purgeHistory(database: string, signal: AbortSignal, onProgress?: (share: number) => void): Promise<Purged> {
+    return this.purge(database, { signal, onProgress })
+  }
+
+  /** The same; with `through`, only of generations that have ended. */
+  async purge(database: string, options: PurgeOptions): Promise<Purged> {
     const parts = { ...this.#components, ...this.#history, catalog: this.catalog(), copier: this.#copier }
-    return purgeDatabase(parts, database, { signal, onProgress }).finally(() => this.#writer?.recheck({ database }))
+    return purgeDatabase(parts, database, options).finally(() => this.#writer?.recheck({ database }))
   }
 
   /** Deletes the backups and segments of this network that are too old, and finds last backups that have gone. Several nodes may do it at once. */

@@ -17,6 +17,7 @@ import {
 } from '@dbcluster/protocol/client'
 import { Caller, type CallOptions } from './caller.js'
 import { Database } from './database.js'
+import { createDeletion, type DatabaseDeletion } from './deletion.js'
 import { type ClientKeys, type ClientTokens, createKeys, createTokens } from './keys.js'
 import { createList, type DatabaseList } from './lists.js'
 import { type AcrossOptions, type AcrossResult, queryAcross } from './query-across.js'
@@ -75,9 +76,7 @@ export interface Client extends AsyncDisposable {
      * @throws DbClusterError `CONFLICT` when there is a database of this name with tables and `replace` is not set, `FILE_INVALID`, `IMPORT_REFUSED`, `DISK_FULL`
      */
     import(name: string, source: FileSource, options?: ImportOptions): Promise<ImportResult>
-    /** Deletes a database with all its rows, on every node. @throws DbClusterError `DATABASE_NOT_FOUND` */
-    delete(name: string, options?: CallOptions): Promise<void>
-  }
+  } & DatabaseDeletion
   readonly backups: ClientBackups
   readonly jobs: ClientJobs
   readonly keys: ClientKeys
@@ -123,9 +122,7 @@ export const createClientOver = (transport: Transport, credential?: string): Cli
           { op: 'import', database: checkDatabaseName(name), replace, ...importSettingsOf(options) },
           { source, ...options },
         ),
-      delete: async (name, options) => {
-        await caller.call<'delete'>({ op: 'delete', database: checkDatabaseName(name) }, options)
-      },
+      ...createDeletion(caller),
     },
     backups: createBackups(caller),
     jobs: createJobs(caller),

@@ -12,6 +12,8 @@ export {
   type DatabaseStatusResult,
   type DatabaseSummary,
   DbClusterError,
+  type DeleteResult,
+  type ErasureReport,
   type ErrorCode,
   type ExportFormat,
   type HistoryEntry,
@@ -66,6 +68,7 @@ export type {
   TransactionResult,
 } from './database.js'
 export type { ExportOptions, PeekOptions, QueryOptions, TransactionOptions, WriteOptions } from './database-options.js'
+export type { DatabaseDeletion, EraseResult } from './deletion.js'
 export type { BranchOptions, HistoryOptions } from './history.js'
 export { createHttpTransport, type HttpTransportInit } from './http/transport.js'
 export type { ClientKeys, ClientTokens, CreatedKey, KeyOptions, TokenOptions } from './keys.js'

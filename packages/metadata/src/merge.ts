@@ -9,6 +9,7 @@ import {
 import { compareCanonical } from './canonical.js'
 import { joinClocks } from './clock.js'
 import { compareCores, type DatabaseCore } from './database-core.js'
+import { joinErasures } from './erasure.js'
 import { compareGrants, joinWithout, roundOf } from './key-changes.js'
 import { joinSettings } from './settings.js'
 import { compareStamped } from './stamped.js'
@@ -74,6 +75,7 @@ const joinDatabases = (first: DatabaseRecord, second: DatabaseRecord): RecordJoi
     compareCores(first, second),
   )
   const settings = tally.joined(first.settings, second.settings, joinSettings)
+  const erasure = tally.joined(first.erasure, second.erasure, joinErasures)
   const replicas = tally.replicas(first.replicas, second.replicas)
   const clock = tally.clocks(first.clock, second.clock)
   return tally.result(first, second, () => ({
@@ -84,6 +86,7 @@ const joinDatabases = (first: DatabaseRecord, second: DatabaseRecord): RecordJoi
     deleted,
     ...(placement === undefined ? {} : { placement }),
     ...(settings === undefined ? {} : { settings }),
+    ...(erasure === undefined ? {} : { erasure }),
     replicas,
     clock,
   }))

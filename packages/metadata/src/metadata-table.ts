@@ -21,6 +21,7 @@ import {
   withTombstone,
 } from './changes.js'
 import { type Digest, type DigestEntry, DigestIndex } from './digest-index.js'
+import { type Erasure, withErasure } from './erasure.js'
 import { withGrant, withoutDatabase, withRevocation } from './key-changes.js'
 import { joinRecords } from './merge.js'
 import { withSettings, withSettingsKept } from './settings.js'
@@ -179,6 +180,11 @@ export class MetadataTable {
   /** {@link withSettingsKept}; nothing for an unknown name. */
   keepSettings(name: string): DatabaseRecord | undefined {
     return this.#change(name, withSettingsKept)
+  }
+
+  /** {@link withErasure}; nothing for an unknown name. */
+  putErasure(name: string, erasure: Erasure): DatabaseRecord | undefined {
+    return this.#change(name, (record) => withErasure(record, this.actor, erasure))
   }
 
   /** {@link withNodeInfo}, of the actor's own node. */

@@ -65,15 +65,21 @@ const decided = fc.record({
   placement: fc.option(placement, { nil: undefined }),
 })
 
+const erasure = fc.option(
+  fc.record({ generation: fc.integer({ min: 1, max: 2 }), pending: fc.subarray(['12D3A', '12D3B', '12D3C']) }),
+  { nil: undefined, freq: 2 },
+)
+
 /** Records as nodes write them: a placement only where the cluster is established. */
 export const validDatabase = (name = 'app_db'): fc.Arbitrary<DatabaseRecord> =>
-  fc.record({ decided, replicas, clock }).map((part) => ({
+  fc.record({ decided, replicas, erasure, clock }).map((part) => ({
     kind: 'database',
     name,
     decree: decreeOf(part.decided.cluster),
     established: part.decided.established,
     deleted: part.decided.deleted,
     ...(part.decided.established && part.decided.placement !== undefined ? { placement: part.decided.placement } : {}),
+    ...(part.erasure && { erasure: { ...part.erasure } }),
     replicas: part.replicas,
     clock: part.clock,
   }))

@@ -130,6 +130,7 @@ export const operations = Type.Union([
   Type.Object({ op: Type.Literal('hibernate'), ...database }, closed),
   Type.Object({ op: Type.Literal('wake'), ...database }, closed),
   Type.Object({ op: Type.Literal('delete'), ...database }, closed),
+  Type.Object({ op: Type.Literal('erase'), ...database, ...jobRequest }, closed),
   Type.Object({ op: Type.Literal('settings'), ...database }, closed),
   Type.Object({ op: Type.Literal('changeSettings'), ...database, ...SETTINGS_CHANGE_FIELDS }, closed),
   Type.Object({ op: Type.Literal('networkStatus') }, closed),

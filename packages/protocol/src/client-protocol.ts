@@ -93,6 +93,8 @@ type PlainOperation =
   | { readonly op: 'hibernate'; readonly database: string }
   | { readonly op: 'wake'; readonly database: string }
   | { readonly op: 'delete'; readonly database: string }
+  /** Deletes a database unless that is done, and removes all that is left of the databases of this name. */
+  | { readonly op: 'erase'; readonly database: string }
   | { readonly op: 'networkStatus' }
   /** Every database with its health, size and activity; of all apps, or of one. For operators. Only nodes send `names`. */
   | ({ readonly op: 'inventory'; readonly app?: string; readonly names?: string[] } & ListRequest)
@@ -268,6 +270,7 @@ export interface OperationResults extends BackupResults, HistoryResults, KeysRes
   readonly hibernate: DatabaseStatusResult
   readonly wake: DatabaseStatusResult
   readonly delete: DeleteResult
+  readonly erase: TransferStatus
   readonly networkStatus: NetworkStatus
   readonly inventory: InventoryResult
   readonly locate: {

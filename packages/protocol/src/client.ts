@@ -35,6 +35,7 @@ export type {
   DatabaseStatusResult,
   ReplicaStatus,
 } from './database-status.js'
+export type { ErasureReport } from './erasure.js'
 export type { ErrorCode } from './error-codes.js'
 export { DbClusterError, type ErrorBody, fromErrorBody, isDbClusterError } from './errors.js'
 export { type HistoryEntry, type HistoryGap, type HistoryPage, parsePosition } from './history.js'

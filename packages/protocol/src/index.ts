@@ -61,6 +61,7 @@ export type {
   ReplicaStatus,
 } from './database-status.js'
 export { OperationSchema, type RaftPosition, StatementSchema } from './deprecated.js'
+export type { ErasureReport } from './erasure.js'
 export { ERROR_CODES, type ErrorCode, type ErrorTraits, errorTraits } from './error-codes.js'
 export {
   DbClusterError,

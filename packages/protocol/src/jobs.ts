@@ -11,6 +11,7 @@ export const JOB_KINDS = [
   'branch',
   'promote',
   'purgeHistory',
+  'erase',
 ] as const
 
 /** See {@link JOB_KINDS}. */

@@ -70,6 +70,7 @@ const TABLE = {
   wake:           { scope: 'read',  repeatable: true, audit: 'wakeDatabase', http: 'POST /v1/database/wake' },
   hibernate:      { scope: 'write', repeatable: true, audit: 'hibernateDatabase', http: 'POST /v1/database/hibernate' },
   delete:         { scope: 'admin', audit: 'deleteDatabase', http: 'DELETE /v1/database/{name}' },
+  erase:          { scope: 'admin', level: KEYS_LEVEL, audit: 'eraseDatabase', http: 'POST /v1/transfers/erase' },
   settings:       { scope: 'read',  repeatable: true, level: SCALE_LEVEL, http: 'GET /v1/database/settings' },
   changeSettings: { scope: 'admin', repeatable: true, changes: true, level: SCALE_LEVEL, audit: 'changeSettings', http: 'POST /v1/database/settings' },
   setReplication: { scope: 'admin', audit: 'setReplication' },

@@ -210,6 +210,16 @@ export const DatabaseRecordSchema = Type.Object(
     placement: Type.Optional(PlacementSchema),
     /** Absent until a setting first changes. */
     settings: Type.Optional(SettingsRecordSchema),
+    /** Nothing may stay of this generation and the earlier ones. `pending` has the nodes that have yet to erase them, sorted. Needs `KEYS_LEVEL`. */
+    erasure: Type.Optional(
+      Type.Object(
+        {
+          generation: Type.Integer({ minimum: 1 }),
+          pending: Type.Array(PeerIdSchema, { maxItems: LIMITS.rosterMembers }),
+        },
+        closed,
+      ),
+    ),
     replicas: Type.Record(PeerIdSchema, Type.Object({ value: ReplicaStateSchema, clock: VectorClockSchema }, closed)),
     clock: VectorClockSchema,
   },

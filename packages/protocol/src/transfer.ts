@@ -1,4 +1,5 @@
 import type { BackupFailure, BackupInfo, DamagedBackup } from './backup-info.js'
+import type { ErasureReport } from './erasure.js'
 
 /** How a database is written into a file: as a SQLite database, as SQL text, or one table as CSV. */
 export type ExportFormat = 'sqlite' | 'sql' | 'csv'
@@ -89,6 +90,8 @@ export interface TransferStatus extends ImportReport {
   readonly reached?: Reached
   /** What a purge has deleted from the store, once it is `done`. */
   readonly purged?: { readonly backups: number; readonly segments: number }
+  /** What an erasure has done and left, once it is `done`. */
+  readonly erased?: ErasureReport
   /** False when the last backup held the very same already. */
   readonly is_new?: boolean
   /** What a check of backups has found, once it is `done`. */
@@ -109,6 +112,7 @@ export interface TransferStatus extends ImportReport {
  * - restore: `fetching` the backup, `loading` the history since then, `replicating` the new database, `done`
  * - branch, promotion: `copying` the database, `replicating` the new one, `done`; of the past, like a restore
  * - purge of a history: `storing` an image and deleting the rest, `done`
+ * - erasure: `erasing`, `done`
  * - check of backups: `checking`, `done`
  */
 export type TransferPhase = (typeof TRANSFER_PHASES)[number]
@@ -124,6 +128,7 @@ export const TRANSFER_PHASES = [
   'storing',
   'fetching',
   'replicating',
+  'erasing',
   'done',
 ] as const
 

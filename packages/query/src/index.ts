@@ -20,6 +20,7 @@ export {
   Pace,
   readRows,
 } from './deprecated.js'
+export { Eraser, type EraserComponents } from './erasure/eraser.js'
 export { withBytes } from './jobs/files/part-file.js'
 export { Throttle } from './jobs/files/throttle.js'
 export type { QueryComponents } from './server/components.js'

@@ -35,6 +35,7 @@ const REQUESTS: Record<JobKind, Operation> = {
   branch: { op: 'branch', database: 'shop', as: 'pr', job },
   promote: { op: 'promote', database: 'shop', as: 'prod', job },
   purgeHistory: { op: 'purgeHistory', database: 'shop', job },
+  erase: { op: 'erase', database: 'shop', job },
 }
 
 const folder = mkdtempSync(join(tmpdir(), 'dbcluster-jobs-'))
@@ -149,7 +150,41 @@ const seeded = (name: string, more: Partial<DatabaseRecord> = {}): DatabaseRecor
   return { ...record, decree: { ...record.decree, generation: 2, seed: seedOf({ app: 'app', job }) }, ...more }
 }
 
-describe.each(JOB_KINDS)('a job of the kind %s', (kind) => {
+describe('an erasure', () => {
+  /** A node whose vote on the deletion waits. */
+  const startErasing = () => {
+    const node = startNode('erase')
+    const { coordinator } = node.components
+    const asked = Promise.withResolvers<void>()
+    const ask = async ({ kind }: CallerRequest) => {
+      if (kind !== 'delete') return {}
+      asked.resolve()
+      return node.step.promise
+    }
+    Object.assign(coordinator, { ask, roster: { members: [{ peerId: HERE }] } })
+    return { ...node, asked: asked.promise }
+  }
+
+  test('that fails or is interrupted does not claim that it has changed nothing', async () => {
+    const node = startErasing()
+    const ended = node.run().catch((error: unknown) => error)
+    await node.asked
+    const next = await restart('erase', node)
+    await expect(next.run()).rejects.toMatchObject({ code: 'OUTCOME_UNKNOWN', hint: 'erase it again' })
+    node.step.reject(new DbClusterError('TIMEOUT', 'no majority voted'))
+    expect(await ended).toMatchObject({ code: 'OUTCOME_UNKNOWN', details: { job, cause: 'TIMEOUT' } })
+  })
+
+  test('does not begin without a majority of the nodes', async () => {
+    const node = startErasing()
+    Object.assign(node.components.coordinator, { roster: { members: [{ peerId: HERE }, { peerId: 'away' }] } })
+    await expect(node.run()).rejects.toMatchObject({ code: 'INSUFFICIENT_NODES' })
+    expect(await node.list()).toEqual([])
+  })
+})
+
+// An erasure cannot be cancelled, and its failures leave the outcome unknown.
+describe.each(JOB_KINDS.filter((kind) => kind !== 'erase'))('a job of the kind %s', (kind) => {
   const { audit } = KINDS[kind]
 
   test('runs once, however often it is requested, also after a restart', async () => {

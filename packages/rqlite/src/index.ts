@@ -51,6 +51,7 @@ export { openDataLevel } from './host/data-level.js'
 export type { ReplicaDirectory } from './host/inspect.js'
 export { keepQuarantinePurged, openWithRoom } from './host/purge-quarantine.js'
 export { purgeQuarantine } from './host/quarantine.js'
+export { Remains, type Remnant } from './host/remains.js'
 export { type RemovedReplica, RemovedReplicas } from './host/removed-replicas.js'
 export type {
   HostedReplica,

@@ -5,7 +5,7 @@ import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { useSession } from '../session.js'
 import { Dialog, FormDialog } from '../ui/dialog.js'
-import { Select, Snippet, TextField } from '../ui/fields.js'
+import { Checkbox, Select, Snippet, TextField } from '../ui/fields.js'
 
 const SCOPES = [
   ['read', 'read: query and export'],
@@ -26,7 +26,10 @@ export const CreateKeyDialog = ({ onClose }: { readonly onClose: () => void }): 
   const { operator } = session.who
   const [app, setApp] = useState('')
   const [scope, setScope] = useState<Scope>('read')
+  const [name, setName] = useState('')
   const [list, setList] = useState('')
+  const [ends, setEnds] = useState(false)
+  const isForOne = /^[^\s,]+$/.test(list.trim())
   const [days, setDays] = useState<(typeof LIFETIMES)[number][0]>('never')
   const [made, setMade] = useState<string | undefined>(undefined)
   const create = async (): Promise<void> => {
@@ -46,7 +49,8 @@ export const CreateKeyDialog = ({ onClose }: { readonly onClose: () => void }): 
       hash: `sha256:${bytesToHex(sha256(utf8ToBytes(secret)))}`,
       scope,
       ...(operator && { app: checkAppName(app.trim()) }),
-      ...(databases && { databases }),
+      ...(name.trim() !== '' && { name: name.trim() }),
+      ...(databases && (isForOne && ends ? { endsWith: list.trim() } : { databases })),
       ...(days !== 'never' && { expiresAtMs: Date.now() + Number(days) * DAY_MS }),
     })
     setMade(`dbc_${key.id}_${secret}`)
@@ -69,6 +73,7 @@ export const CreateKeyDialog = ({ onClose }: { readonly onClose: () => void }): 
       {operator && (
         <TextField label="App" hint="A new name makes a new app." value={app} onChange={setApp} isRequired />
       )}
+      <TextField label="Name" placeholder="who uses the key" value={name} onChange={setName} />
       <Select label="Scope" options={SCOPES} value={scope} onChange={setScope} />
       <TextField
         label="Databases"
@@ -77,6 +82,7 @@ export const CreateKeyDialog = ({ onClose }: { readonly onClose: () => void }): 
         value={list}
         onChange={setList}
       />
+      {isForOne && <Checkbox label="The key ends when this database is deleted" value={ends} onChange={setEnds} />}
       <Select label="Expires" options={LIFETIMES} value={days} onChange={setDays} />
     </FormDialog>
   )

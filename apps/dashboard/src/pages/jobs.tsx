@@ -23,6 +23,7 @@ const KIND_NAMES: Readonly<Record<JobInfo['kind'], string>> = {
   branch: 'Branch',
   promote: 'Promotion',
   purgeHistory: 'Purge of the history',
+  erase: 'Erasure',
 }
 
 /** Which long work runs, and how did the last jobs end? */

@@ -95,7 +95,15 @@ export const KeysPage = (): JSX.Element => {
   )
 }
 
-const ID: Column<KeyInfo> = { label: 'Key', cell: ({ id }) => <code>dbc_{id}_…</code> }
+const ID: Column<KeyInfo> = {
+  label: 'Key',
+  cell: ({ id, name }) => (
+    <>
+      <code>dbc_{id}_…</code>
+      {name && <small>{name}</small>}
+    </>
+  ),
+}
 const APP: Column<KeyInfo> = { label: 'App', cell: ({ app }) => app }
 const COLUMNS: readonly Column<KeyInfo>[] = [
   {
@@ -111,7 +119,10 @@ const COLUMNS: readonly Column<KeyInfo>[] = [
   {
     label: 'Databases',
     kind: 'grow cut',
-    cell: ({ databases, may_create }) => `${databases?.join(', ') ?? 'all'}${may_create ? '' : '; creates none'}`,
+    cell: ({ database, databases, may_create }) =>
+      database === undefined
+        ? `${databases === null ? 'all' : databases.join(', ') || 'none'}${may_create ? '' : '; creates none'}`
+        : `${database}; ends with it`,
   },
   {
     label: 'Expires',

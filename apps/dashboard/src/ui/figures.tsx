@@ -88,6 +88,7 @@ const PHASES: Readonly<Record<TransferStatus['phase'], string>> = {
   storing: 'Storing the backup',
   fetching: 'Fetching the backup',
   replicating: 'Copying to the replicas',
+  erasing: 'Erasing',
   done: 'Done',
 }
 

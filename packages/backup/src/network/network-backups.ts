@@ -6,7 +6,7 @@ import type { LastBackup, Subject } from '../schedule/backup-plan.js'
 import type { BackupStore } from '../store/backup-store.js'
 import { unlessDamaged } from '../store/store-errors.js'
 import { NetworkCatalog, type SavedNetwork } from './network-catalog.js'
-import { digestOfContent, type NetworkContent } from './network-record.js'
+import { digestOfContent, leastOf, type NetworkContent } from './network-record.js'
 
 /** The network as its node knows it. */
 export interface OwnNetwork {
@@ -114,7 +114,7 @@ export class NetworkBackups {
     const content = {
       nodes: newest.content.nodes,
       databases: [...named.values()].filter(({ name }) => existing.has(name)),
-      keys: keys.map((versions) => versions.findLast(({ revoked }) => revoked) ?? versions[0]),
+      keys: keys.map(leastOf),
     }
     return { ...newest, content }
   }

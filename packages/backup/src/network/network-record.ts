@@ -29,3 +29,22 @@ export const NetworkRecordSchema = Type.Object({
 /** Tells whether two nodes would write the same. */
 export const digestOfContent = (content: NetworkContent): string =>
   createHash('sha256').update(canonicalText(content)).digest('hex').slice(0, 16)
+
+type StoredKey = NetworkContent['keys'][number]
+
+/** Merges the versions of a key's record: the last key that had the record, with only the rights that all its versions give. */
+export const leastOf = (all: readonly [StoredKey, ...StoredKey[]]): StoredKey => {
+  const roundOf = ({ grant }: StoredKey): number => grant?.reuse?.round ?? 0
+  const round = Math.max(...all.map(roundOf))
+  const versions = all.filter((key) => roundOf(key) === round)
+  const key = versions.findLast(({ revoked }) => revoked) ?? versions.at(-1) ?? all[0]
+  const without = [...new Set(versions.flatMap((one) => one.without ?? []))]
+  const databases = key.grant?.databases?.filter((name) =>
+    versions.every(({ grant }) => grant?.databases?.includes(name) !== false),
+  )
+  return {
+    ...key,
+    ...(without.length > 0 && { without }),
+    ...(key.grant && databases && { grant: { ...key.grant, databases } }),
+  }
+}

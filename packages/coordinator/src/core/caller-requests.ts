@@ -94,6 +94,8 @@ export interface CallerRequests {
   putKey(about: { readonly id: string; readonly grant?: KeyGrant | undefined; readonly without?: string }): {
     readonly key: KeyRecord
   }
+  /** Merges an erasure into the record of a name. It is on disk here and on its way to all nodes. `NOT_ADMITTED` */
+  putErasure(about: Named & NonNullable<DatabaseRecord['erasure']>): object
   /**
    * Sets values of a database's settings, and removes those that are null. Answered when a majority and the connected nodes of its
    * replicas have them. `DATABASE_NOT_FOUND`, `UPGRADE_REQUIRED`, `INVALID_VALUE`, `INSUFFICIENT_NODES`, `OUTCOME_UNKNOWN`

@@ -176,6 +176,17 @@ const putKey: RequestHandler<'putKey'> = ({ context }, askId, { id, grant, witho
   if (key !== undefined) context.emit({ type: 'answer', askId, result: { ok: true, key } })
 }
 
+const putErasure: RequestHandler<'putErasure'> = ({ context }, askId, { name, generation, pending }) => {
+  if (!context.admitted)
+    return context.emit({
+      type: 'answer',
+      askId,
+      result: { ok: false, error: context.notAdmitted('erase a database') },
+    })
+  context.share(context.table.putErasure(name, { generation, pending }))
+  context.emit({ type: 'answer', askId, result: { ok: true } })
+}
+
 const inSteps =
   <K extends CallerRequest['kind']>(
     stepsOf: (receivers: Receivers, request: CallerRequest<K>, askId: string) => Steps,
@@ -199,6 +210,7 @@ const REQUESTS: { readonly [K in CallerRequest['kind']]: RequestHandler<K> } = {
   hibernate: inSteps(hibernating),
   proveAsleep: onProofAsked,
   putKey,
+  putErasure,
   changeSettings: ({ settings }, askId, request) => settings.change(askId, request),
   drain: onDrain,
   forget: inSteps(forgetting),

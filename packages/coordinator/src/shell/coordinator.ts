@@ -171,6 +171,11 @@ export class Coordinator extends DeprecatedMethods {
     return this.#core?.table.usableDatabases(prefix, range) ?? []
   }
 
+  /** The records of all names that begin with `prefix`, also creations and tombstones, sorted. */
+  records(prefix: string): readonly DatabaseRecord[] {
+    return this.#core?.table.databases(prefix) ?? []
+  }
+
   /** How many usable databases an app has, or all apps together. */
   countDatabases(app?: string): number {
     return this.#core?.table.countUsable(app) ?? 0

@@ -11,6 +11,7 @@ const MAY_GO_ON: Readonly<Record<CallerRequest['kind'], boolean>> = {
   hibernate: false,
   proveAsleep: false,
   putKey: false,
+  putErasure: false,
   changeSettings: true,
   drain: false,
   forget: true,

@@ -1,5 +1,5 @@
-import { checkDatabaseName } from '@dbcluster/protocol'
 import { Type } from '@sinclair/typebox'
+import { deletionEndpoints } from './deletion.js'
 import { defineEndpoint, type Endpoint } from './endpoint.js'
 import {
   DatabaseField,
@@ -113,19 +113,7 @@ export const databaseEndpoints: readonly Endpoint[] = [
     },
     output: MoveOutput,
   }),
-  defineEndpoint('delete', {
-    summary: 'Delete a database with all its rows, on every node',
-    input: { name: DatabaseField },
-    output: Type.Object({
-      deleted: Type.Literal(true),
-      keys: Type.Optional(
-        Type.Array(Type.Object({ id: Type.String(), name: Type.Optional(Type.String()) }), {
-          description: 'the keys that still open the name; absent if there are none',
-        }),
-      ),
-    }),
-    operation: ({ name }) => ({ database: checkDatabaseName(name) }),
-  }),
+  ...deletionEndpoints,
   defineEndpoint('networkStatus', {
     summary: 'The nodes of the network',
     output: Type.Object({

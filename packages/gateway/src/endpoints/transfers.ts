@@ -119,6 +119,18 @@ export const TransferOutput = Type.Object({
     ),
   ),
   purged: Type.Optional(Type.Object({ backups: Type.Integer(), segments: Type.Integer() })),
+  erased: Type.Optional(
+    Type.Object({
+      keys: Type.Array(Type.String(), { description: 'ids of the keys that have lost the name' }),
+      copies: Type.Array(Type.Object({ database: Type.String(), deleted: Type.Boolean() }), {
+        description: 'branches and restored copies, which still have rows; the first 1,000',
+      }),
+      other_networks: Type.Array(Type.String(), { description: 'these have backups of the name in the store' }),
+      pending_nodes: Type.Array(Type.Object({ peer_id: Type.String(), name: Type.String() }), {
+        description: 'these erase it when they are back',
+      }),
+    }),
+  ),
   replayed: Type.Optional(Type.Integer({ description: 'entries of the history that a check has replayed' })),
   gaps: Type.Optional(GapsField),
   is_new: Type.Optional(Type.Boolean({ description: 'false when the last backup held the very same already' })),

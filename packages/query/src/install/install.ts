@@ -2,11 +2,13 @@ import { mkdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { checkLife } from '@dbcluster/auth'
 import type { CallerRequest } from '@dbcluster/coordinator'
+import { COPY_OF } from '@dbcluster/metadata'
 import {
   BINDING_LEVEL,
   internalName,
   JOBS_LEVEL,
   type JobInfo,
+  KEYS_LEVEL,
   SCALE_LEVEL,
   type SettingValues,
   type TransferStatus,
@@ -118,7 +120,7 @@ export class Install {
     const { replaces, foreignKeys, settings } = this.#plan({ source: { ...fetched, usedBytes } }, ahead)
     if (settings.integer_arguments !== undefined)
       coordinator.requireLevel?.(BINDING_LEVEL, 'a database with the setting integer_arguments')
-    const { first, later } = splitSettings(settings, coordinator.level)
+    const { first, later } = splitSettings({ ...settings, ...this.#lineage() }, coordinator.level)
     const request: CallerRequest<'seed'> = {
       kind: 'seed',
       name: this.#name,
@@ -143,6 +145,13 @@ export class Install {
     }
     // With a history, the seed becomes the first image.
     return backups?.withFirstImage({ database: this.#name, seed, file }, make) ?? make()
+  }
+
+  /** An erasure of the source lists its copies by this. */
+  #lineage(): SettingValues {
+    const { source, target } = this.#request
+    const isCopy = source !== undefined && source !== target
+    return isCopy && (this.#node.coordinator.level ?? 0) >= KEYS_LEVEL ? { [COPY_OF]: source } : {}
   }
 
   /** A reserved name takes only its own backup. */

@@ -1,5 +1,5 @@
 import { authorize, scopeCovers } from '@dbcluster/auth'
-import { LABEL_PREFIX, settingValuesOf } from '@dbcluster/metadata'
+import { LABEL_PREFIX, settingValuesOf, wasConfigured } from '@dbcluster/metadata'
 import {
   type DatabaseRecord,
   DbClusterError,
@@ -79,7 +79,7 @@ const isItself: Rule = ({ request }) => request.source === request.target
 const ifRestored: Rule = (situation) => {
   const { request, target } = situation
   if (request.kind !== 'restore') return false
-  return target === undefined || (settingValuesOf(target) === undefined && (!request.replace || isItself(situation)))
+  return target === undefined || (!wasConfigured(target) && (!request.replace || isItself(situation)))
 }
 const ifRestoredAsItself: Rule = (situation) => ifRestored(situation) && isItself(situation)
 

@@ -6,13 +6,14 @@ import type { UploadComponents } from '../install/sources/upload.js'
 import type { RequestContext } from '../routing/request-context.js'
 import { backUp } from './kinds/back-up.js'
 import { checkBackups } from './kinds/check-backups.js'
+import { type EraseComponents, eraseDatabase } from './kinds/erase.js'
 import { exportDatabase } from './kinds/export.js'
 import { branch, importFile, promote, restore } from './kinds/installs.js'
 import { purgeHistory } from './kinds/purge-history.js'
 import type { JobOrder } from './work.js'
 
 /** What all kinds together need of a node. */
-export type JobComponents = InstallComponents & UploadComponents & PastComponents & PresentComponents
+export type JobComponents = InstallComponents & UploadComponents & PastComponents & PresentComponents & EraseComponents
 
 /** How many jobs run at once on a node, and for one app. The rest stay free for other apps. */
 interface Slots {
@@ -33,6 +34,8 @@ export interface Kind<K extends JobKind> {
 const FILES: Slots = { perNode: 16, perApp: 4, what: 'exports and imports' }
 /** A test suite makes a branch for each of its workers, and most are small. */
 const BRANCHES: Slots = { perNode: 64, perApp: 32, what: 'branches and sign-ups' }
+/** An erasure mostly waits for other nodes. */
+const ERASURES: Slots = { perNode: 64, perApp: 32, what: 'erasures' }
 
 /** Every kind of job. A new kind is a row here, and a name in `JOB_KINDS`. `sign-up.ts` begins `create`. */
 // biome-ignore format: a table
@@ -46,4 +49,5 @@ export const KINDS: { readonly [K in JobKind]: Kind<K> } & { readonly create: Om
   branch:       { slots: BRANCHES, audit: 'branchDatabase',  firstPhase: 'copying',   begin: branch },
   promote:      { slots: FILES,    audit: 'promoteDatabase', firstPhase: 'copying',   begin: promote },
   purgeHistory: { slots: FILES,    audit: 'purgeHistory',    firstPhase: 'storing',   begin: purgeHistory },
+  erase:        { slots: ERASURES, audit: 'eraseDatabase',   firstPhase: 'erasing',   begin: eraseDatabase },
 }

@@ -17,6 +17,7 @@ import { resultAfterRestart } from '../install/outcome.js'
 import { Throttle } from './files/throttle.js'
 import { Job } from './job.js'
 import { type JobRecord, JobStore, keyOf } from './job-store.js'
+import { incomplete } from './kinds/erase.js'
 import { KINDS } from './kinds.js'
 import type { Intent, Stage, Work } from './work.js'
 
@@ -77,6 +78,7 @@ export class JobRunner {
       const job = this.#add(record)
       if (!job.isActive) continue
       job.ended = this.#run(job, async ({ stopping }) => {
+        if (record.info.kind === 'erase') throw incomplete(record.info.database, interrupted())
         const result = await resultAfterRestart(metadata, record, stopping)
         if (result === undefined) throw interrupted()
         return result
@@ -111,6 +113,22 @@ export class JobRunner {
 
   all(): readonly JobInfo[] {
     return [...this.#jobs.values()].map(({ info }) => info)
+  }
+
+  /** Ends the jobs of a name up to a generation, and deletes their files and records. Their notes and errors may quote rows. */
+  async erase({
+    app,
+    database,
+    generation,
+  }: Required<Pick<JobInfo, 'app' | 'database' | 'generation'>>): Promise<void> {
+    const reason = new DbClusterError('CANCELLED', `the job was cancelled, because ${database} was erased`)
+    for (const job of [...this.#jobs.values()]) {
+      const { info } = job
+      const isOfIt = info.app === app && info.database === database && (info.generation ?? 1) <= generation
+      if (!isOfIt || info.kind === 'erase') continue
+      await job.cancel(reason)
+      await this.#forget(job)
+    }
   }
 
   /** The node begins to stop. Call it before the coordinator stops, whose errors say nothing about a vote from then on. */
@@ -161,7 +179,8 @@ export class JobRunner {
   async #fail(job: Job, cause: DbClusterError): Promise<void> {
     const { info } = job
     // The other nodes may still complete the install. The stored job stays open, and the next run of this node concludes it.
-    if (this.#stopping.signal.aborted && job.record.intent !== undefined) return job.refuse(undecided(info))
+    if (this.#stopping.signal.aborted && job.record.intent !== undefined)
+      return job.refuse(info.kind === 'erase' ? cause : undecided(info))
     if (!job.isKnown && FALSE_STARTS.has(cause.code)) {
       job.refuse(cause)
       return this.#forget(job)

@@ -154,6 +154,7 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
   ),
   recover: timed<'recover'>(operate),
   delete: timed<'delete'>(deleteDatabase),
+  erase: job,
   settings: timed((node, context, { database }) => settingsResult(existing(node, context, database))),
   changeSettings: timed((node, context, operation) =>
     changeSettings(node, existing(node, context, operation.database), operation),

@@ -191,6 +191,11 @@ export class QueryService {
     return this.#node.jobs.load(this.#node.coordinator)
   }
 
+  /** The jobs of this node, for its `Eraser`. */
+  get jobs(): Pick<JobRunner, 'erase'> {
+    return this.#node.jobs
+  }
+
   /** Ends all jobs, and deletes their files. Nothing is served afterwards. */
   close(): Promise<void> {
     return this.#node.jobs.close()

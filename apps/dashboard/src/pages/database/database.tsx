@@ -4,14 +4,13 @@ import { useState } from 'preact/hooks'
 import { LIVE_MS, useAction, useModule, useResource } from '../../hooks.js'
 import { type DatabaseRef, databaseHref, hrefOf, type Route, TABS, type Tab } from '../../routes.js'
 import { useSession } from '../../session.js'
-import { FormDialog } from '../../ui/dialog.js'
 import { DatabaseBadges } from '../../ui/figures.js'
 import { Icon } from '../../ui/icons.js'
 import { Empty, Failure, Loaded, Page } from '../../ui/page.js'
-import { toast } from '../../ui/toasts.js'
 import { About } from './about.js'
 import { Backups } from './backups.js'
 import { Branches, BranchFacts } from './branches.js'
+import { DeleteDialog } from './delete.js'
 import { ExportDialog } from './export.js'
 import { History } from './history/history.js'
 import { open } from './open.js'
@@ -64,6 +63,11 @@ export const DatabasePage = ({ route }: { readonly route: DatabaseRoute }): JSX.
       )}
     </>
   )
+  const erase = isMissing && session.isAdmin && session.who.databases === null && (
+    <button type="button" class="destroys" onClick={() => setDialog('delete')}>
+      Erase
+    </button>
+  )
   const above = (
     <>
       <a href={hrefOf('databases')}>Databases</a>
@@ -77,7 +81,7 @@ export const DatabasePage = ({ route }: { readonly route: DatabaseRoute }): JSX.
     </>
   )
   return (
-    <Page title={ref.database} above={above} beside={beside} actions={actions}>
+    <Page title={ref.database} above={above} beside={beside} actions={actions || erase}>
       <nav class="tabs" aria-label="Views of the database">
         {TABS.filter((tab) => tab !== 'backups' || session.isAdmin).map((tab) => (
           <a key={tab} href={databaseHref(ref, tab)} aria-current={tab === route.tab ? 'page' : undefined}>
@@ -102,7 +106,7 @@ export const DatabasePage = ({ route }: { readonly route: DatabaseRoute }): JSX.
         </Loaded>
       )}
       {dialog === 'export' && <ExportDialog of={ref} onClose={() => setDialog(undefined)} />}
-      {dialog === 'delete' && <DeleteDialog of={ref} onClose={() => setDialog(undefined)} />}
+      {dialog === 'delete' && <DeleteDialog of={ref} exists={!isMissing} onClose={() => setDialog(undefined)} />}
     </Page>
   )
 }
@@ -124,17 +128,3 @@ const TabView = ({
 const SqlView = ({ of }: { readonly of: DatabaseRef }): JSX.Element => (
   <Loaded resource={useModule(() => import('./sql/sql.js'))}>{({ Sql }) => <Sql of={of} />}</Loaded>
 )
-
-const DeleteDialog = ({ of, onClose }: { readonly of: DatabaseRef; readonly onClose: () => void }): JSX.Element => {
-  const session = useSession()
-  const remove = async (): Promise<void> => {
-    await session.client(of.app).databases.delete(of.database)
-    toast(`${of.database} is deleted`)
-    location.assign(hrefOf('databases'))
-  }
-  return (
-    <FormDialog title={`Delete ${of.database}`} verb="Delete" confirm={of.database} work={remove} onClose={onClose}>
-      <p>The database goes with all its rows, on every node. Its backups stay until their retention ends.</p>
-    </FormDialog>
-  )
-}

@@ -19,6 +19,8 @@ interface PurgeComponents extends Stores, Pick<BackupsComponents, 'stateOf' | 'g
 /** How a purge is watched and ended. */
 export interface PurgeOptions {
   readonly signal: AbortSignal
+  /** It deletes this generation and all earlier ones, which have ended, and leaves later ones alone. @default all of the past */
+  readonly through?: number | undefined
   /** Called with the share of the work that is done, from 0 to 1. */
   readonly onProgress?: ((progress: number) => void) | undefined
 }
@@ -33,10 +35,10 @@ const DONE = { image: 0.3, merge: 0.5, deletion: 0.9 } as const
 export const purgeDatabase = async (
   parts: PurgeComponents,
   database: string,
-  { signal, onProgress }: PurgeOptions,
+  { signal, onProgress, through }: PurgeOptions,
 ): Promise<Purged> => {
   const { catalog, merger, nowMs } = parts
-  const position = await imageForPurge(parts, database, signal)
+  const position = through === undefined ? await imageForPurge(parts, database, signal) : after(through)
   if (position === undefined) return erasePurged(catalog, database, signal).then(() => ({ backups: 0, segments: 0 }))
   onProgress?.(DONE.image)
   const mark = { network: catalog.network, database, position, purgedAtMs: nowMs() }
@@ -52,6 +54,8 @@ export const purgeDatabase = async (
   return { backups, segments: segments + packed }
 }
 
+const after = (generation: number): HistoryPosition => ({ generation: generation + 1, recovery: 0, index: 0 })
+
 /** @returns the position before which all goes; undefined if the name has never had a database */
 const imageForPurge = async (
   { catalog, copier, stateOf, generationOf }: PurgeComponents,
@@ -62,7 +66,7 @@ const imageForPurge = async (
     generationOf?.(database) ??
     (await catalog.list(database, signal)).reduce((last, backup) => Math.max(last, backup.generation), 0)
   if (generation === 0) return undefined
-  if (stateOf(database, generation) === 'ended') return { generation: generation + 1, recovery: 0, index: 0 }
+  if (stateOf(database, generation) === 'ended') return after(generation)
   const copied = await copier.copy({ database }, { needsPosition: true, signal })
   if (copied?.position === undefined) throw replicaMayLack(database)
   return { generation: copied.about.generation, ...copied.position }

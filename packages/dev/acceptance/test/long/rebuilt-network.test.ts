@@ -41,6 +41,12 @@ test('three nodes are destroyed, and a new network has every key and every row, 
   for (const [at, name] of names.entries()) await makeRowsSoon(cluster, name, [at, at + 100])
   await makeRows(cluster, 'gone', [1])
   await cluster.ask(0, { op: 'delete', database: 'gone' })
+  // The name of this one gets a second owner. In the new network, that database is the first of its name again.
+  const keyForUsers = async (of: TestCluster) => (await of.client(0).keys.create({ database: 'users-0' })).key
+  const ofFirstOwner = await keyForUsers(cluster)
+  await cluster.ask(0, { op: 'delete', database: 'users-0' })
+  await makeRowsSoon(cluster, 'users-0', [0, 100])
+  const ofSecondOwner = await keyForUsers(cluster)
   const [key, revoked] = (
     await Promise.all([1, 2].map(() => run(cluster as TestCluster, ['keys', 'create', '--app', 'demo'])))
   ).map((output) => output.trim())
@@ -79,6 +85,8 @@ test('three nodes are destroyed, and a new network has every key and every row, 
     (await (cluster as TestCluster).http.request('/v1/database/list', { key: credential ?? null })).status
   expect(await statusOf(key)).toBe(200)
   expect(await statusOf(revoked)).toBe(401)
+  await eventually('the key of a database opens it again', async () => (await statusOf(ofSecondOwner)) === 200)
+  expect(await statusOf(ofFirstOwner)).toBe(401)
 
   // Once more: nothing is made twice.
   expect(await run(cluster, commands[0] ?? [])).toContain('users-0: is restored already')

@@ -26,6 +26,7 @@ export const sampleOperations = (
   hibernate: { op: 'hibernate', database },
   wake: { op: 'wake', database },
   delete: { op: 'delete', database },
+  erase: { op: 'erase', database },
   settings: { op: 'settings', database },
   changeSettings: { op: 'changeSettings', database, labels: { attacked: 'yes' } },
   networkStatus: { op: 'networkStatus' },

@@ -94,6 +94,7 @@ export const sampleRequests = (database: string): readonly SampleRequest[] => [
     path: `/v1/database/import?database=${database}`,
   },
   transfer('import', 'import', { database }),
+  transfer('erase', 'erase', { database }),
   transfer('backup', 'backup', { database }),
   transfer('checkBackups', 'check', { database }),
   transfer('restore', 'restore', { database, as: 'attacked' }),

@@ -18,6 +18,7 @@ export const READS: readonly OperationName[] = [
   'overview',
   'replicaMap',
   'whoami',
+  'createToken',
   // The sample names one job. The list needs the scope admin.
   'jobs',
 ]

@@ -1,3 +1,4 @@
+import { erase } from './erasure.js'
 import { branch, importFile, promote, restore, rewind, undelete } from './installs.js'
 import { backUp, configure, create, remove, sleep } from './lifecycle.js'
 import { signUp } from './sign-up.js'
@@ -14,7 +15,8 @@ export const STEPS = table({
   configure:   { weight: 5, plan: configure,   next: ['import', 'delete', 'sleep', 'branch', 'execute'] },
   sleep:       { weight: 8, plan: sleep,       next: ['backup'] },
   backup:      { weight: 1, plan: backUp,      next: ['interact'] },
-  delete:      { weight: 5, plan: remove,      next: ['create', 'create', 'signUp', 'undelete'] },
+  delete:      { weight: 5, plan: remove,      next: ['create', 'create', 'signUp', 'undelete', 'erase'] },
+  erase:       { weight: 1, plan: erase,       next: ['create', 'import', 'signUp'] },
 
   fill:        { weight: 2, plan: fill },
   execute:     { weight: 4, plan: execute },

@@ -1,0 +1,35 @@
+import { checkDatabaseName, type DeleteResult, type ErasureReport } from '@dbcluster/protocol/client'
+import type { Caller, CallOptions } from './caller.js'
+import { type BackupOptions, follow } from './transfers/run-job.js'
+
+/** The result of an erasure. */
+export interface EraseResult extends ErasureReport {
+  /** What is left, in sentences for people. */
+  readonly notes: readonly string[]
+}
+
+/** The ways to end a database. */
+export interface DatabaseDeletion {
+  /** The same as below. The result names the keys that would open the next database of this name. */
+  delete(name: string, options: CallOptions & { readonly listKeys: true }): Promise<Required<DeleteResult>>
+  /** Deletes a database with all its rows, on every node. Its backups stay. @throws DbClusterError `DATABASE_NOT_FOUND` */
+  delete(name: string, options?: CallOptions): Promise<void>
+  /**
+   * Deletes a database unless that is done, and removes its replicas, backups and history, and its name from all keys. Nothing can restore
+   * it afterwards. It takes an `admin` key for the whole app.
+   * @throws DbClusterError `DATABASE_NOT_FOUND` if the name never had a database, `DATABASE_PROTECTED`; after `OUTCOME_UNKNOWN`, call it again
+   */
+  erase(name: string, options?: BackupOptions): Promise<EraseResult>
+}
+
+/** The part of `client.databases` that ends them. */
+export const createDeletion = (caller: Caller): DatabaseDeletion => ({
+  delete: (async (name: string, options?: CallOptions & { readonly listKeys?: true }) => {
+    const { result } = await caller.call<'delete'>({ op: 'delete', database: checkDatabaseName(name) }, options)
+    return options?.listKeys === true ? { keys: [], ...result } : undefined
+  }) as DatabaseDeletion['delete'],
+  erase: async (name, options) => {
+    const { erased, notes = [] } = await follow(caller, { op: 'erase', database: checkDatabaseName(name) }, options)
+    return { ...(erased as ErasureReport), notes }
+  },
+})

@@ -1,0 +1,29 @@
+import { sourcesOf } from '@dbcluster/metadata'
+import { compareText, type DatabaseRecord, type ErasureReport, finalName, splitInternalName } from '@dbcluster/protocol'
+
+/**
+ * The databases that were copied from one, directly or through others. Deleted ones count unless they are erased, because their backups stay.
+ * @param records of all names of the app
+ */
+export const findCopies = (records: readonly DatabaseRecord[], database: string): ErasureReport['copies'] => {
+  const bySource = new Map<string, DatabaseRecord[]>()
+  for (const record of records.filter(({ name }) => name === finalName(name)))
+    for (const source of sourcesOf(record)) {
+      if (!bySource.has(source)) bySource.set(source, [])
+      bySource.get(source)?.push(record)
+    }
+  const found = new Map<string, DatabaseRecord | undefined>([[database, undefined]])
+  // The loop also visits the names that it adds.
+  for (const source of found.keys())
+    for (const record of bySource.get(source) ?? []) {
+      const copy = splitInternalName(record.name).database
+      if (!found.has(copy)) found.set(copy, record)
+    }
+  return [...found]
+    .flatMap(([copy, record]) =>
+      record === undefined || record.erasure?.generation === record.decree.generation
+        ? []
+        : { database: copy, deleted: record.deleted },
+    )
+    .sort((a, b) => compareText(a.database, b.database))
+}
