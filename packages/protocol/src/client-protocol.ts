@@ -2,6 +2,7 @@ import type { BackupOperation, BackupResults } from './backup-info.js'
 import type { Consistency } from './consistency.js'
 import type { DeleteResult, KeysOperation, KeysResults, RateState, WhoamiResult } from './credential-info.js'
 import type { DatabaseStatusResult, InventoryResult } from './database-status.js'
+import type { DeletionOperation } from './erasure.js'
 import type { ErrorBody } from './errors.js'
 import type { HistoryOperation, HistoryResults } from './history.js'
 import type { JobKind, JobList, JobRequest, JobsOperation } from './jobs.js'
@@ -92,9 +93,7 @@ type PlainOperation =
   | { readonly op: 'status'; readonly database: string }
   | { readonly op: 'hibernate'; readonly database: string }
   | { readonly op: 'wake'; readonly database: string }
-  | { readonly op: 'delete'; readonly database: string }
-  /** Deletes a database unless that is done, and removes all that is left of the databases of this name. */
-  | { readonly op: 'erase'; readonly database: string }
+  | DeletionOperation
   | { readonly op: 'networkStatus' }
   /** Every database with its health, size and activity; of all apps, or of one. For operators. Only nodes send `names`. */
   | ({ readonly op: 'inventory'; readonly app?: string; readonly names?: string[] } & ListRequest)

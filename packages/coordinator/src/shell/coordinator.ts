@@ -3,7 +3,7 @@ import type { IncomingMessage } from '@dbcluster/network'
 import {
   createNodeMessageChecker,
   type DatabaseRecord,
-  DbClusterError,
+  type DbClusterError,
   decodeMessage,
   encodeMessage,
   FIRST_LEVEL,
@@ -27,7 +27,7 @@ import type { OwnReplica } from '../core/replica/awake-because.js'
 import { DeprecatedMethods } from '../deprecated.js'
 import type { CoordinatorComponents, EffectOf } from './components.js'
 import { EffectPerformer, type Notification } from './effects.js'
-import { interrupted } from './interrupted.js'
+import { interrupted, isStopping } from './interrupted.js'
 import { loadMemory } from './memory.js'
 import { ValuePool } from './value-pool.js'
 
@@ -298,6 +298,3 @@ export class Coordinator extends DeprecatedMethods {
     this.#components.onStoreFailed?.(failure)
   }
 }
-
-const isStopping = (): DbClusterError =>
-  new DbClusterError('SHUTTING_DOWN', 'this node is stopping', { hint: 'send the request to another node' })

@@ -29,3 +29,7 @@ export const interrupted = (kind: CallerRequest['kind'], cause: DbClusterError):
         cause,
       })
     : cause
+
+/** The error of a request that arrives when this node has stopped. */
+export const isStopping = (): DbClusterError =>
+  new DbClusterError('SHUTTING_DOWN', 'this node is stopping', { hint: 'send the request to another node' })
