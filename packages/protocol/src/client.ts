@@ -18,7 +18,6 @@ export {
   CLIENT_PROTOCOL,
   type ClientRequest,
   type ClientResponse,
-  type NodeStatus,
   type Operation,
   type OperationName,
   type OperationResults,
@@ -64,6 +63,7 @@ export {
 } from './lists.js'
 export type { Logger } from './logger.js'
 export { checkAppName, checkDatabaseName } from './names.js'
+export type { NodeStatus } from './network-status.js'
 export {
   isKeyed,
   isRepeatable,

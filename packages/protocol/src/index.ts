@@ -34,8 +34,6 @@ export {
   type ClientResponse,
   type InteractResult,
   type JsonForm,
-  type NetworkStatus,
-  type NodeStatus,
   type Operation,
   type OperationName,
   type OperationResults,
@@ -196,6 +194,7 @@ export {
   splitInternalName,
   successorName,
 } from './names.js'
+export type { NetworkStatus, NodeStatus } from './network-status.js'
 export { nodeLabel } from './node-label.js'
 export {
   type DataOperation,
