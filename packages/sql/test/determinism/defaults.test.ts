@@ -104,6 +104,8 @@ const INSERTS = [
   "INSERT INTO t(id, c) VALUES (60, 'given')",
   "INSERT INTO t VALUES (61, 'x', 'given', 1)",
   'INSERT INTO t(id) VALUES (62) RETURNING id',
+  "INSERT INTO t(id) SELECT 63 WHERE '1'RETURNING id",
+  'INSERT INTO t(id) SELECT 63 WHERE(1)ON CONFLICT DO NOTHING',
 ]
 
 describe('a default that differs by time', () => {
