@@ -88,6 +88,32 @@ describe('a branch', () => {
     expect(seeds).toMatchObject([{ replacesUpTo: 0 }])
   })
 
+  test('wakes a sleeping source if no majority confirms that it sleeps', async () => {
+    begin()
+    const { coordinator, gates } = world.components
+    const { ask } = coordinator
+    let hasWoken = false
+    // After the wake, the database falls asleep again, and every replica has its stop record.
+    const pass = async (): Promise<never> => {
+      hasWoken = true
+      throw new DbClusterError('DATABASE_WAKING', 'this test has no rqlited')
+    }
+    Object.assign(gates, { pass })
+    Object.assign(coordinator, {
+      ask: (request: CallerRequest) =>
+        request.kind === 'proveAsleep' && !hasWoken ? Promise.resolve({}) : ask(request),
+    })
+    expect(await branch()).toMatchObject({ phase: 'done' })
+  })
+
+  test('has the labels of its request beside branch_of, which counts for their limit', async () => {
+    begin()
+    await branch({ labels: { pr: '17', branch_of: 'other' } })
+    expect(seeds[0]?.settings).toEqual({ 'labels.branch_of': 'shop', 'labels.pr': '17' })
+    const labels = Object.fromEntries([...'abcdefghijklmnop'].map((key) => [key, '']))
+    await expect(branch({ as: 'pr2', labels })).rejects.toMatchObject({ code: 'INVALID_VALUE' })
+  })
+
   test('is made by a node that has a replica', async () => {
     const asked: string[] = []
     const answer = (peerId: string) => {

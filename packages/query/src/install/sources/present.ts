@@ -17,14 +17,17 @@ import { checkFreeSpace, sizeOf } from '../../database/disk.js'
 import { hasHistory, historyOf } from '../../database/placement.js'
 import { atOneHolder } from '../../routing/forwarder.js'
 import type { RequestContext } from '../../routing/request-context.js'
+import { hasTables, type TargetComponents } from '../empty-target.js'
 import type { Source } from './source.js'
 
 /** What the present state of a database is copied with. */
-export type PresentComponents = CopyComponents & JobListComponents & Pick<AdminComponents, 'nowMs'>
+export type PresentComponents = CopyComponents & JobListComponents & TargetComponents & Pick<AdminComponents, 'nowMs'>
 
 /** A database that falls asleep, wakes or elects a leader has no complete replica for a moment. A branch waits about 5 s for one. */
 const ATTEMPTS_MAX = 50
 const PAUSE_MS = 100
+/** After so many attempts, it sends a read. */
+const ATTEMPTS_BEFORE_READ = 10
 /** The node copies a sleeping file up to this size itself. That is faster than the start of a copy process, but a wake waits for it. */
 const SMALL_BYTES = 16 * 1024 * 1024
 /** The seed, which also becomes rqlited's snapshot, and the database that rqlited makes of that. */
@@ -32,7 +35,7 @@ const COPIES = 2
 
 /**
  * What a database holds now. The request goes to a node whose replica has all that was acknowledged: that of the leader, or any if the
- * database sleeps. It wakes nothing.
+ * database sleeps. It wakes the database only where a read would.
  * @param begin called on that node
  * @throws DbClusterError `DATABASE_NOT_FOUND`, `DATABASE_UNAVAILABLE`; the error of `begin`
  */
@@ -56,6 +59,9 @@ export const fromPresent = async <T>(
       const hasNoReplica = toDbClusterError(error).details?.replicas !== undefined
       if (!hasNoReplica || context.hops > 0 || attempt === ATTEMPTS_MAX || context.deadline.leftMs() < 2 * PAUSE_MS)
         throw error
+      // A replica that was killed while it fell asleep has no stop record. With another node down, only a wake gives a complete replica.
+      if (attempt === ATTEMPTS_BEFORE_READ)
+        await context.deadline.wait(hasTables(node, context, { database, record: first }).catch(() => undefined))
       await context.deadline.pause(PAUSE_MS)
     }
   }
