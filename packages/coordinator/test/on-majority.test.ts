@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import type { CoordinatorInit } from '../src/index.js'
-import { EMPTY_MEMORY, LocalCluster, rosterOf } from './support/local-cluster.js'
+import { EMPTY_MEMORY, INFO, LocalCluster, rosterOf } from './support/local-cluster.js'
 
 const NODES = ['NodeA', 'NodeB', 'NodeC', 'NodeD', 'NodeE']
 const ON = { createOnMajority: true }
@@ -42,6 +42,16 @@ describe('a creation while a node is down', () => {
     cluster.node('NodeC').dispatch({ type: 'asked', askId: 'seed', request })
     cluster.run()
     expect(cluster.node('NodeC').answers.get('seed')).toMatchObject(madeOn(['NodeC', 'NodeB']))
+  })
+
+  test('counts a node that is stopping as away, and that node sends a caller with a file elsewhere', () => {
+    const cluster = networkOf([ON, ON, ON])
+    cluster.node('NodeC').dispatch({ type: 'selfChanged', info: { ...INFO, version: cluster.version, stopping: true } })
+    expect(cluster.ensure('NodeA', 'app_users')).toMatchObject(madeOn(['NodeA', 'NodeB']))
+    const request = { kind: 'seed', name: 'app_orders', seed: '5eed'.repeat(8), bytes: 1 } as const
+    cluster.node('NodeC').dispatch({ type: 'asked', askId: 'seed', request })
+    cluster.run()
+    expect(cluster.node('NodeC').answers.get('seed')).toMatchObject({ error: { code: 'SHUTTING_DOWN' } })
   })
 
   test('takes every node that is up', () => {

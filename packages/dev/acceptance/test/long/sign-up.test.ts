@@ -9,7 +9,8 @@ import { REPEAT } from '../support/repeat.js'
 
 /** `DBCLUSTER_TEST_REPEAT=50` plays 200. */
 const SIGN_UPS = Math.ceil(4 * REPEAT)
-const AT_ONCE = 2
+const RESTARTS = 3 * Math.ceil(SIGN_UPS / 70)
+const AT_ONCE = 4
 const PLANS = [['free'], ['pro']]
 
 let cluster: TestCluster
@@ -221,17 +222,22 @@ describe('while the nodes restart in turn and responses get lost', () => {
     `each of ${SIGN_UPS} sign-ups exists once, whole, and ends with three replicas`,
     async () => {
       const waiting = [...names]
-      const work = async (count: number): Promise<void> => {
-        for (const name of waiting.splice(0, count)) await signUp(name)
+      const signUps = async (count: number): Promise<void> => {
+        const batch = waiting.splice(0, count)
+        const work = async (): Promise<void> => {
+          for (let name = batch.shift(); name !== undefined; name = batch.shift()) await signUp(name)
+        }
+        await Promise.all(Array.from({ length: AT_ONCE }, work))
       }
-      for (let turn = 0; turn < 3 || waiting.length > 0; turn += 1) {
+      for (let turn = 0; turn < RESTARTS; turn += 1) {
         const node = nodeAt(cluster, turn % 3)
-        // The node goes during the first sign-ups of a turn. From the fourth turn on, others follow while it is down and returns.
-        const [workers, each] = turn < 3 ? [turn === 0 ? AT_ONCE : 1, 1] : [AT_ONCE, 2]
-        const signUps = (count: number) => Promise.all(Array.from({ length: workers }, () => work(count)))
+        const share = Math.ceil(waiting.length / (RESTARTS - turn))
+        const quarter = Math.floor(share / 4)
         const stop = () => (turn % 2 === 0 ? killAll(node) : node.kill('SIGTERM'))
-        await Promise.all([signUps(each), pause(turn === 0 ? 0 : randomInt(1_500)).then(stop)])
-        await Promise.all([signUps(turn < 3 ? 0 : each), node.start().then(() => cluster.settled())])
+        // Some sign-ups meet the stop and the time without the node, some its return, and the others the repairs.
+        await Promise.all([signUps(quarter || share), pause(turn === 0 ? 0 : randomInt(1_500)).then(stop)])
+        await Promise.all([signUps(quarter), node.start().then(() => cluster.settled())])
+        await signUps(quarter && share - 2 * quarter)
         seen.restarts += 1
       }
 

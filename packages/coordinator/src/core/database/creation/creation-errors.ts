@@ -19,7 +19,8 @@ export const tooFewNodes = (context: CoreContext, creation: CreationState): DbCl
     const hint = 'its first replica is on the node with the file: import that through another node'
     const reason = round.busy.includes(own) ? 'it is still removing an earlier one' : declined.get(own)
     const message = `this node cannot hold a replica of ${name}: ${reason}`
-    return new DbClusterError('INSUFFICIENT_NODES', message, { hint })
+    // A client retries that by itself, and then reaches another node.
+    return new DbClusterError(reason === 'stopping' ? 'SHUTTING_DOWN' : 'INSUFFICIENT_NODES', message, { hint })
   }
   const members = context.members.map(({ peerId }) => peerId)
   const majority = Math.floor(members.length / 2) + 1
