@@ -4,17 +4,20 @@ import type { Step } from './step.js'
 /** The SDK retries a sign-up for this long if every response is lost. */
 const TIMEOUT_MS = 10_000
 
-/** Signs a customer up, from a template or empty. Half of the time, the application repeats the call as after a crash. */
-export const signUp: Step['plan'] = ({ name, state, other, chance, stamp }) => {
-  if (state !== undefined && chance.happens(0.7)) return undefined
-  const template = isFilled(other.state) && chance.happens(0.8) ? other.state : undefined
+/** Signs a customer up, with the database of the scene as the template if it has tables. Half of the time, the application repeats the call as after a crash. */
+export const signUp: Step['plan'] = (scene) => {
+  const { chance, stamp } = scene
+  const template = isFilled(scene.state) ? scene.state : undefined
+  const { name, state } = template ? scene.other : scene
+  if (state !== undefined && chance.happens(0.8)) return undefined
   const labels = { plan: String(stamp) }
   const own = chance.happens(0.5) ? { max_size: 2 ** 24 + stamp, protected: chance.happens(0.3) } : {}
   const settings = { ...NO_SETTINGS, max_size: template?.settings.max_size ?? null, ...own, labels }
-  const options = { from: template && other.name, labels, settings: own, owner: `user-${stamp}`, timeoutMs: TIMEOUT_MS }
+  const options = { from: template && scene.name, labels, settings: own, owner: `user-${stamp}`, timeoutMs: TIMEOUT_MS }
   const repeats = chance.happens(0.5)
   return {
-    text: `${template ? `from ${other.name}` : 'empty'}${repeats ? ', twice' : ''}`,
+    target: name,
+    text: `${template ? `into ${name}` : 'empty'}${repeats ? ', twice' : ''}`,
     installs: true,
     // Also a database without tables belongs to somebody else.
     refusals: [state !== undefined && 'CONFLICT'],
