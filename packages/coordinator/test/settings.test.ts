@@ -36,6 +36,25 @@ const valuesAt = (cluster: LocalCluster, database = name): readonly unknown[] =>
 
 const everywhere = (values: unknown): readonly unknown[] => NODES.map(() => values)
 
+test.each<CallerRequest>([
+  { kind: 'changeSettings', name, change: { read_only: true }, life: 1 },
+  { kind: 'delete', name, life: 1 },
+])('a $kind for one life does not reach the next owner of the name at a node that has missed it', (request) => {
+  const cluster = networkOf('0.4.0+4', { replicationFactor: 1 })
+  cluster.hold = ({ to }) => to === 'NodeC'
+  ask(cluster, 'NodeA', { kind: 'delete', name })
+  cluster.pass(3_000)
+  cluster.ensure('NodeA', name, 'again')
+  cluster.pass(3_000)
+  const generationAt = (peerId: string) => cluster.node(peerId).core.usable(name)?.decree.generation
+  expect(NODES.map(generationAt)).toEqual([2, 2, 1])
+  cluster.hold = () => false
+  const answer = ask(cluster, 'NodeC', request)
+  cluster.pass(3_000)
+  expect(answer()).toMatchObject({ error: { code: 'DATABASE_NOT_FOUND' } })
+  expect(valuesAt(cluster)).toEqual(everywhere(undefined))
+})
+
 describe('a change of settings', () => {
   test('is answered only when the nodes of all replicas have it, and is on their disks', () => {
     const cluster = networkOf()

@@ -99,8 +99,9 @@ export interface CallerRequests {
   /**
    * Sets values of a database's settings, and removes those that are null. Answered when a majority and the connected nodes of its
    * replicas have them. `DATABASE_NOT_FOUND`, `UPGRADE_REQUIRED`, `INVALID_VALUE`, `INSUFFICIENT_NODES`, `OUTCOME_UNKNOWN`
+   * @param about.life as for `delete`
    */
-  changeSettings(about: Named & { readonly change: SettingValues<SettingValue | null> }): {
+  changeSettings(about: Named & { readonly change: SettingValues<SettingValue | null>; readonly life?: number }): {
     readonly record: DatabaseRecord
   }
   /** Has the replicas of this node moved away, and places none here; or no longer. */

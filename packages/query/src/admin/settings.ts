@@ -35,16 +35,22 @@ export const settingsResult = (record: DatabaseRecord): SettingsResult => ({
 
 /**
  * Changes all the given settings, or none. Resolves when the change is in force on the connected nodes.
+ * With `life`, the change never reaches a later database of this name.
  * @throws DbClusterError `INVALID_VALUE`, `UPGRADE_REQUIRED`, and the errors of the request `changeSettings`
  */
 export const changeSettings = async (
   { coordinator, nowMs }: Pick<AdminComponents, 'coordinator' | 'nowMs'>,
   record: DatabaseRecord,
-  given: SettingsChange,
+  { life, ...given }: SettingsChange & { readonly life?: number | undefined },
 ): Promise<SettingsResult> => {
   const change = readChange(given, settingsOf(record).labels, nowMs())
   if (change.integer_arguments === true) coordinator.requireLevel?.(BINDING_LEVEL, 'the setting integer_arguments')
-  const changed = await coordinator.ask({ kind: 'changeSettings', name: record.name, change })
+  const changed = await coordinator.ask({
+    kind: 'changeSettings',
+    name: record.name,
+    change,
+    ...(life !== undefined && { life }),
+  })
   // Serving processes keep the former value until their leases end.
   if ('integer_arguments' in change) await pause(LEASE_MS)
   return settingsResult(changed.record)

@@ -157,7 +157,7 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
   erase: job,
   settings: timed((node, context, { database }) => settingsResult(existing(node, context, database))),
   changeSettings: timed((node, context, operation) =>
-    changeSettings(node, existing(node, context, operation.database), operation),
+    changeSettings(node, existing(node, context, operation.database), { ...operation, life: context.principal.life }),
   ),
 
   // Files and backups.

@@ -4,6 +4,7 @@ import {
   DbClusterError,
   GUARDS_LEVEL,
   LIMITS,
+  lifeOf,
   type NodeMessageOf,
   SCALE_LEVEL,
 } from '@dbcluster/protocol'
@@ -126,7 +127,8 @@ export class Settings extends Part {
     const { context } = this
     const { request, confirmed, beganAtMs } = exchange
     const record = context.usable(request.name)
-    if (record === undefined) return { ok: false, error: notFound(request.name) }
+    if (record === undefined || lifeOf(record) !== (request.life ?? lifeOf(record)))
+      return { ok: false, error: notFound(request.name) }
     const silent = context.liveMembers().filter((peerId) => !confirmed.has(peerId))
     const holders = effectiveReplicas(record).map(({ peerId }) => peerId)
     const isInForce = context.isMajorityWithUs(confirmed) && !silent.some((peerId) => holders.includes(peerId))
