@@ -3,10 +3,13 @@ import { DbClusterError } from '@dbcluster/protocol'
 import type { Command } from 'commander'
 import { askUser } from './ask-user.js'
 import { withDatabase } from './database-connection.js'
+import { changeEach } from './each-database.js'
 import type { ConnectionOptions, ProcessInit } from './key-connection.js'
 import { databaseOptions } from './options.js'
+import { hasFilters, type SelectorOptions, selectorOptions } from './selector.js'
+import { withTargets } from './targets.js'
 
-interface DeleteOptions extends ConnectionOptions {
+interface DeleteOptions extends ConnectionOptions, SelectorOptions {
   readonly app?: string
   readonly yes?: true
   readonly erase?: true
@@ -14,36 +17,51 @@ interface DeleteOptions extends ConnectionOptions {
 
 /** `dbcluster db delete`. */
 export const addDeleteCommand = (db: Command, init: ProcessInit): void => {
-  databaseOptions(db.command('delete'))
-    .description('delete a database on all nodes; asks first')
-    .argument('<name>', 'name of the database, such as users')
+  selectorOptions(databaseOptions(db.command('delete')))
+    .description('delete a database, or many, on all nodes; asks first')
+    .argument('[name]', 'name of the database, such as users; none with --match or --label')
     .option('--erase', 'also remove its backups, its history and its name in keys; works for a deleted database too')
     .option('--yes', 'do not ask')
-    .action((given: string, { yes, erase, ...options }: DeleteOptions) =>
-      withDatabase(given, { ...init, ...options }, async ({ client, name }) => {
-        if (yes !== true) await confirm(name, erase ? 'erase it for good, with all backups' : 'delete it')
-        if (!(await deleteOne(client, name, { given, erase }))) process.exitCode = 1
-      }),
-    )
+    .action((given: string | undefined, { yes, erase, ...options }: DeleteOptions) => {
+      if (given !== undefined && !hasFilters(options))
+        return withDatabase(given, { ...init, ...options }, async ({ client, name }) => {
+          if (yes !== true)
+            await confirm(
+              name,
+              `Type the name of the database to ${erase ? 'erase it for good, with all backups' : 'delete it'}`,
+            )
+          process.stdout.write(`${await deleteOne(client, name, { given, erase })}\n`)
+        })
+      return withTargets(given === undefined ? [] : [given], { ...init, ...options }, async (client, names) => {
+        if (yes !== true) {
+          process.stderr.write(`${names.join('\n')}\n`)
+          await confirm(
+            String(names.length),
+            `Type the number of these databases to ${erase ? 'erase them for good, with all backups' : 'delete them'}`,
+          )
+        }
+        const app = options.url === undefined && options.app === undefined ? `${(await client.whoami()).app}_` : ''
+        await changeEach(names, (name) => deleteOne(client, name, { given: app + name, erase }))
+      })
+    })
 }
 
 /**
- * Deletes or erases one database, and prints the outcome.
+ * Deletes or erases one database. It sets the exit code if a node has yet to erase it.
  * @param how `given` is the name that other commands take
- * @returns false if a node has yet to erase it
+ * @returns the outcome, to print
  */
 const deleteOne = async (
   client: Client,
   name: string,
   { given, erase }: { readonly given: string; readonly erase?: boolean | undefined },
-): Promise<boolean> => {
+): Promise<string> => {
   if (erase !== true) {
     const { keys } = await client.databases.delete(name, { listKeys: true })
-    process.stdout.write(`${name} is deleted; for 7 days, \`dbcluster db restore ${given}\` brings it back\n`)
     const ids = keys.map((key) => (key.name === undefined ? key.id : `${key.id} (${key.name})`)).join(', ')
     if (ids !== '')
       process.stderr.write(`These keys still open the name ${name}; \`dbcluster keys revoke\` ends one: ${ids}\n`)
-    return true
+    return `${name} is deleted; for 7 days, \`dbcluster db restore ${given}\` brings it back`
   }
   const { keys, copies, pending_nodes, notes } = await client.databases.erase(name)
   const lines = [
@@ -55,15 +73,15 @@ const deleteOne = async (
     ),
     ...notes,
   ]
-  process.stdout.write(`${lines.join('\n')}\n`)
-  return pending_nodes.length === 0
+  if (pending_nodes.length > 0) process.exitCode = 1
+  return lines.join('\n')
 }
 
 /** @throws DbClusterError `CANCELLED` */
-const confirm = async (name: string, what: string): Promise<void> => {
-  const typed = await askUser(`Type the name of the database to ${what} (${name}): `)
-  if (typed === name) return
-  throw new DbClusterError('CANCELLED', `${JSON.stringify(typed)} is not ${name}: nothing was done`, {
+const confirm = async (answer: string, question: string): Promise<void> => {
+  const typed = await askUser(`${question} (${answer}): `)
+  if (typed === answer) return
+  throw new DbClusterError('CANCELLED', `${JSON.stringify(typed)} is not ${answer}: nothing was done`, {
     hint: 'in a script, --yes answers the question',
   })
 }

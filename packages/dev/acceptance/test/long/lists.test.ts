@@ -181,3 +181,21 @@ test('a query over many lists its failures, and neither wakes nor creates a data
     /^tenant-a: .*no such table: rows.*\n1 of 2 databases failed/,
   )
 })
+
+test('a deletion of many asks for their number, and goes on behind one that fails', async () => {
+  await dbcluster('db', 'set', 'demo_tenant-a', 'protected=true')
+  const remove = (answer: string) =>
+    runCommand(
+      { directory: cluster.directory },
+      ['db', 'delete', '--match', 'demo_tenant-*', '--data-dir', cluster.nodes[1]?.dataDir ?? ''],
+      answer,
+    )
+  expect(await remove('3\n')).toMatchObject({ code: 1, stdout: expect.not.stringContaining('is deleted') })
+  const { code, stdout, stderr } = await remove('2\n')
+  expect([code, stdout]).toEqual([
+    1,
+    expect.stringContaining('tenant-b is deleted; for 7 days, `dbcluster db restore demo_tenant-b`'),
+  ])
+  expect(stderr).toMatch(/tenant-a: .*protected.*\n1 of 2 databases failed/)
+  expect(await listed('db', 'list', '--prefix', 'tenant')).toEqual(['demo_tenant-a', 'demo_tenant-a-before'])
+})
