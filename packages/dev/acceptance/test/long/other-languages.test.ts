@@ -6,6 +6,7 @@ import { promisify } from 'node:util'
 import { REPOSITORY, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { leaderOf, nodeAt } from '../support/placement.js'
+import { inTurn } from '../support/repeat.js'
 
 type Command = readonly [program: string, ...args: string[]]
 
@@ -45,7 +46,7 @@ afterAll(() => cluster?.stop())
 /** Where the toolchain is missing, its test is reported as skipped. */
 const { skip } = test
 
-for (const [name, { probe, install, run }] of Object.entries(TOOLCHAINS)) {
+for (const [name, { probe, install, run }] of inTurn(Object.entries(TOOLCHAINS))) {
   const wherePresent = spawnSync(probe[0], probe.slice(1)).status === 0 ? test : skip
   wherePresent(
     `the example ${name} makes its schema, migrates it and runs transactions (needs ${probe[0]})`,
