@@ -1,14 +1,22 @@
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { eventually, REPOSITORY, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { chromium } from 'playwright-core'
+import { chromium, type Page } from 'playwright-core'
+import { runCommand } from '../support/command.js'
 import { Example } from '../support/example.js'
 import { killAll, leaderOf, nodeAt } from '../support/placement.js'
+import { inTurn } from '../support/repeat.js'
 
-const EXAMPLES = join(REPOSITORY, 'docs/examples')
-/** Those in JavaScript. other-languages.test.ts runs the rest. */
-const NAMES = readdirSync(EXAMPLES).filter((name) => existsSync(join(EXAMPLES, name, 'package.json')))
+/** Each prints its result and ends. Installing them takes long, so commits take turns. */
+const SCRIPTS = inTurn([
+  ['node', '3 passengers have a seat\n'],
+  ['kysely', 'sold Emma\n2 of Emma\n1 of Ulysses\n'],
+  ['vectors', 'kimchi at 0.04\nchili con carne at 0.07\n'],
+  ['prisma', 'Jane Austen wrote Emma (1815) and Persuasion\n'],
+] as const)
+/** Examples in JavaScript. other-languages.test.ts runs the rest. */
+const NAMES = [...SCRIPTS.map(([name]) => name), 'drizzle', 'hono', 'browser', 'customers']
 
 let cluster: TestCluster
 const examples = new Map<string, Example>()
@@ -17,7 +25,10 @@ beforeAll(async () => {
   const install = (name: string): Promise<Example> => Example.install(cluster, name, cluster.gateway.url)
   await Promise.all(NAMES.map(async (name) => examples.set(name, await install(name))))
 })
-afterAll(() => cluster?.stop())
+afterAll(() => {
+  for (const example of examples.values()) example.stop()
+  return cluster?.stop()
+})
 
 const exampleOf = (name: string): Example => {
   const example = examples.get(name)
@@ -25,12 +36,7 @@ const exampleOf = (name: string): Example => {
   return example
 }
 
-test.each([
-  ['node', '3 passengers have a seat\n'],
-  ['kysely', 'sold Emma\n2 of Emma\n1 of Ulysses\n'],
-  ['vectors', 'kimchi at 0.04\nchili con carne at 0.07\n'],
-  ['prisma', 'Jane Austen wrote Emma (1815) and Persuasion\n'],
-])('%s', async (name, output) => {
+test.each(SCRIPTS)('%s', async (name, output) => {
   expect(await exampleOf(name).run()).toContain(output)
 })
 
@@ -69,10 +75,15 @@ test('hono, with a database for each customer', async () => {
   expect(databases).toEqual(expect.arrayContaining(['customer-ann', 'customer-bob']))
 })
 
+const launch = () =>
+  chromium.launch({
+    executablePath: process.env.DBCLUSTER_CHROMIUM ?? '/usr/bin/chromium',
+    args: ['--no-sandbox', '--disable-gpu'],
+  })
+
 test('browser, in Chromium', async () => {
   const url = await exampleOf('browser').serve()
-  const executablePath = process.env.DBCLUSTER_CHROMIUM ?? '/usr/bin/chromium'
-  const browser = await chromium.launch({ executablePath, args: ['--no-sandbox', '--disable-gpu'] })
+  const browser = await launch()
   try {
     const page = await browser.newPage()
     await page.goto(url)
@@ -84,6 +95,67 @@ test('browser, in Chromium', async () => {
     await page.reload()
     await page.getByRole('listitem').last().waitFor()
     expect(await page.getByRole('listitem').allTextContents()).toEqual(['Ann', 'Bob <b>'])
+  } finally {
+    await browser.close()
+  }
+})
+
+test('customers, from the sign-up to the erasure, as the tutorial has it', async () => {
+  const example = exampleOf('customers')
+  const dbcluster = async (...args: readonly string[]): Promise<string> => {
+    const init = { directory: example.directory, variables: { DBCLUSTER_API_KEY: cluster.key } }
+    const { code, stdout, stderr } = await runCommand(init, [...args, '--url', cluster.gateway.url])
+    if (code !== 0) throw new Error(stderr)
+    return stdout
+  }
+  await cluster.settled()
+  await dbcluster('db', 'create', 'template')
+  await dbcluster('migrate', 'migrations', 'template')
+  const url = await example.serve()
+  const browser = await launch()
+  try {
+    const signUp = async (name: string): Promise<Page> => {
+      const page = await (await browser.newContext()).newPage()
+      page.setDefaultTimeout(120_000)
+      await page.goto(url)
+      await page.getByLabel('Team').fill(name)
+      await page.getByRole('button', { name: 'Sign up' }).click()
+      return page
+    }
+    const todosOf = async (page: Page, last: string): Promise<readonly string[]> => {
+      await page.getByRole('listitem').filter({ hasText: last }).waitFor()
+      return page.getByRole('listitem').allTextContents()
+    }
+    const ann = await signUp('acme')
+    await todosOf(ann, 'Add a to-do')
+    await (await signUp('acme')).getByText('Another team has this name.').waitFor()
+
+    const otherTab = await ann.context().newPage()
+    await otherTab.goto(url)
+    await todosOf(otherTab, 'Add a to-do')
+    let requests = 0
+    await ann.route('**/v1/database/exec', async (route) => {
+      const response = await route.fetch()
+      await (++requests === 1 ? route.abort() : route.fulfill({ response }))
+    })
+    await ann.getByLabel('To-do', { exact: true }).fill('Buy <milk>')
+    await ann.getByRole('button', { name: 'Add' }).click()
+    await eventually('the write is repeated', () => requests === 2)
+    expect(await todosOf(otherTab, 'milk')).toEqual(['Add a to-do', 'Buy <milk>'])
+
+    writeFileSync(join(example.directory, 'migrations/0002_due.sql'), 'ALTER TABLE todos ADD COLUMN due TEXT;')
+    await dbcluster('migrate', 'migrations', '--match', 'team-*', '--match', 'template')
+    expect(await dbcluster('db', 'query', '--match', 'team-*', 'SELECT count(*), max(due) FROM todos')).toBe(
+      'team-acme|2|\n',
+    )
+    expect(await example.runScript('report')).toBe('team-acme has 2 open\n')
+
+    const [cookie] = await ann.context().cookies()
+    ann.on('dialog', (dialog) => void dialog.accept())
+    await Promise.all([ann.waitForResponse('**/team'), ann.getByRole('button', { name: 'Erase the team' }).click()])
+    await otherTab.getByRole('button', { name: 'Sign up' }).waitFor()
+    expect(await todosOf(await signUp('acme'), 'Add a to-do')).toEqual(['Add a to-do'])
+    expect((await fetch(`${url}token`, { headers: { cookie: `key=${cookie?.value}` } })).status).toBe(401)
   } finally {
     await browser.close()
   }

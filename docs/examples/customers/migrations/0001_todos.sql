@@ -1,0 +1,2 @@
+CREATE TABLE todos (id INTEGER PRIMARY KEY, title TEXT NOT NULL, done INTEGER NOT NULL DEFAULT 0);
+INSERT INTO todos (title) VALUES ('Add a to-do');

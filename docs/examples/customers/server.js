@@ -1,0 +1,65 @@
+import { readFileSync } from 'node:fs'
+import { createClient } from '@dbcluster/client'
+import { serve } from '@hono/node-server'
+import { buildSync } from 'esbuild'
+import { Hono } from 'hono'
+import { deleteCookie, getCookie, setCookie } from 'hono/cookie'
+
+const { DBCLUSTER_URL: url = 'http://127.0.0.1:8080', DBCLUSTER_API_KEY: apiKey, PORT = '3000' } = process.env
+
+/** Has the application's admin key, which never leaves this server. */
+const admin = createClient({ url, apiKey })
+
+/** Runs work with the key of the team that is signed in. It opens no other database. */
+const asTeam = async (context, work) => {
+  const client = createClient({ url, apiKey: getCookie(context, 'key') ?? 'none' })
+  try {
+    const { databases } = await client.whoami()
+    return await work(client, databases[0])
+  } finally {
+    await client.close()
+  }
+}
+
+const [script] = buildSync({ entryPoints: ['page.js'], bundle: true, format: 'esm', write: false }).outputFiles
+
+const app = new Hono()
+  .get('/', (context) => context.html(readFileSync('index.html', 'utf8')))
+  .get('/page.js', (context) => context.body(script.text, 200, { 'content-type': 'text/javascript' }))
+
+  .post('/team', async (context) => {
+    const { name, owner } = await context.req.json()
+    if (typeof name !== 'string' || !/^[0-9a-f-]{36}$/.test(owner))
+      return context.json({ message: 'send a name, and a UUID as the owner' }, 400)
+    // The same owner may repeat this after a lost response. Anybody else gets CONFLICT for this name.
+    const { key } = await admin.databases.create(`team-${name}`, {
+      from: 'template',
+      owner,
+      labels: { plan: 'free' },
+      settings: { max_size: '10MiB' },
+      key: { name: `sign-up of ${name}` },
+    })
+    setCookie(context, 'key', key.key, { httpOnly: true, sameSite: 'Strict', maxAge: 365 * 86_400 })
+    return context.json({}, 201)
+  })
+
+  .get('/token', (context) =>
+    asTeam(context, async (client, database) => {
+      const { token } = await client.tokens.create(database, { scope: 'write' })
+      return context.json({ url, database, token })
+    }),
+  )
+
+  .delete('/team', (context) =>
+    asTeam(context, async (_, database) => {
+      await admin.databases.erase(database)
+      deleteCookie(context, 'key')
+      return context.json({})
+    }),
+  )
+
+  .onError((error, context) => context.json({ code: error.code, message: error.message }, error.status ?? 500))
+
+serve({ fetch: app.fetch, hostname: '127.0.0.1', port: Number(PORT) }, ({ port }) =>
+  console.log(`http://127.0.0.1:${port}/`),
+)
