@@ -8,6 +8,7 @@ import { benchFlood } from './bench-flood.js'
 import { benchHistory } from './bench-history.js'
 import { benchLarge, LARGE_OPTIONS, LARGE_USAGE } from './bench-large.js'
 import { benchLibsql } from './bench-libsql.js'
+import { benchLive } from './bench-live.js'
 import { benchMany } from './bench-many.js'
 import { benchMigrate } from './bench-migrate.js'
 import { benchQuery } from './bench-query.js'
@@ -39,6 +40,7 @@ const BENCHMARKS = {
   usage: { run: benchUsage, runs: 20, what: 'the share of a read by key that counting takes; a run is a second' },
   query: { run: benchQuery, runs: 500, what: 'a read of one row, and a write' },
   libsql: { run: benchLibsql, runs: 300, what: 'the protocol of libSQL clients beside the HTTP API, and transactions' },
+  live: { run: benchLive, runs: 50, what: '1,000 waiting streams, and the time to an event, with the targets' },
   vectors: { run: benchVectors, runs: 20, what: 'a search of 10,000 vectors beside the scan of libSQL' },
   wake: { run: benchWake, runs: 50, what: 'from a query for a database that sleeps to its first row' },
   wakes: { run: benchWakes, runs: 3, what: 'from twenty such queries at once to the row of each' },
@@ -99,6 +101,9 @@ Of crowd:
 
 Of migrate:
   --databases N     the same as --runs
+
+Of live, which exits with 1 when a target is missed:
+  --seconds N       how long idle nodes are measured (90)
 
 Of history:
   --seconds N       the measured time of each turn (8)

@@ -49,7 +49,7 @@ export type Read = (
   operation: Peek,
 ) => Promise<{ readonly result: unknown; readonly meta?: Partial<ResultMeta> }>
 
-/** The live queries of the clients that have reached this node. SPEC.md has the rules. */
+/** The live queries of the clients that have reached this node. DESIGN.md explains the parts. */
 export class LiveQueries {
   readonly #components: AdminComponents
   readonly #databases: LocalDatabases

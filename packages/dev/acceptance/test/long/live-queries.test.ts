@@ -126,6 +126,22 @@ test('more streams than a key may have requests wait at a gateway, and requests 
   await Promise.all(all.map((stream) => stream.close()))
 })
 
+test('an app gets half of the streams of a node, and its requests still pass', async () => {
+  const { url } = nodeAt(cluster, outsider)
+  // Each counts as 32 streams. Equal ones would wait for the next run of their query.
+  const large = (at: number) => ({ sql: 'SELECT length(?), ?', args: ['x'.repeat(65_000), at] })
+  const all = [await events(url, large(0))]
+  while (all.length < 200 && all.at(-1)?.response.ok) all.push(await events(url, large(all.length)))
+  expect([all.length > 150, all.at(-1)?.response.status]).toEqual([true, 429])
+  expect((await (await handleOf(atNode(outsider))).query(MAX)).values).toEqual([[last]])
+  await Promise.all(all.map((stream) => stream.close()))
+  await eventually('the places are free', async () => {
+    const { response, close } = await events(url, large(0))
+    await close()
+    return response.ok
+  })
+})
+
 test('streams let the leader pause and the database sleep, wake none, and follow the next write', async () => {
   const before = await everyWay(MAX)
   await eventually('the leader stays paused', async () => {

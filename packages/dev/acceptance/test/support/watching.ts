@@ -20,6 +20,11 @@ export class Watching {
     })
   }
 
+  /** What {@link ended} has given; undefined while the loop runs. */
+  get end(): string | undefined {
+    return this.#end
+  }
+
   /** The first value of each row of each result. */
   get values(): unknown[] {
     return this.results.flatMap(({ values }) => values.map(([first]) => first))

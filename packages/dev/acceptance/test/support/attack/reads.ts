@@ -4,6 +4,7 @@ import type { OperationName } from '@dbcluster/protocol'
 export const READS: readonly OperationName[] = [
   'open',
   'query',
+  'watch',
   'schema',
   'list',
   'status',
