@@ -40,6 +40,8 @@ test(
     } catch (error) {
       process.stderr.write(`The steps of DBCLUSTER_TEST_SEED=${SEED}:\n${model.log.join('\n')}\n`)
       throw error
+    } finally {
+      await model.liveViews.stop()
     }
   },
   LIMIT_MS,

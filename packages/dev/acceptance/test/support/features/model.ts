@@ -4,6 +4,7 @@ import { type Chance, pick } from '../chance.js'
 import { now } from '../history/moments.js'
 import { chooseFault, heal, isWhole, sendWith } from './faults.js'
 import { allowedStates, matchState } from './judge.js'
+import { LiveViews } from './live-views.js'
 import { observe } from './observe.js'
 import { isFilled, NO_SETTINGS, type State } from './state.js'
 import type { Call, Moment, Subject } from './step.js'
@@ -39,6 +40,8 @@ export class FeaturesModel {
   readonly log: string[] = []
   /** The kinds of steps that have not succeeded yet. */
   readonly unproven = new Set(Object.keys(STEPS))
+  /** The test stops them. */
+  readonly liveViews: LiveViews
   readonly #cluster: TestCluster
   readonly #chance: Chance
   readonly #databases: Tracked[] = []
@@ -47,6 +50,7 @@ export class FeaturesModel {
   constructor(cluster: TestCluster, chance: Chance) {
     this.#cluster = cluster
     this.#chance = chance
+    this.liveViews = new LiveViews(cluster.httpClient())
   }
 
   /** Plays one step. @throws Error if an answer or a database is wrong */
@@ -126,6 +130,7 @@ export class FeaturesModel {
     target.wasConfigured =
       state !== undefined && (target.wasConfigured || !isDeepStrictEqual(state.settings, NO_SETTINGS))
     if (state !== undefined) target.past.push({ at: await now(), state, clusterId })
+    if (!target.inDoubt) await this.liveViews.match(name, state)
   }
 
   /** The id of the next database with this name, if one appears in time. */
