@@ -93,8 +93,8 @@ describe('two owners of one name', () => {
   test('a revoked key ends its tokens, also under the lease of a serving process', async () => {
     const { stdout: key } = await dbcluster('keys', 'create', '--for', 'acme', '--name', 'short life')
     await everywhere('all nodes know the key', { op: 'whoami' }, key.trim())
-    await using own = clientWith(key.trim())
-    const { token } = await own.tokens.create('acme')
+    const place = { directory: cluster.directory, variables: { DBCLUSTER_API_KEY: key.trim() } }
+    const token = (await runCommand(place, ['keys', 'token', 'acme', '--url', cluster.gateway.url])).stdout.trim()
     const reads = () => read(token, 'acme', nodeAt(cluster, 0).url)
     for (let count = 0; count < 10; count += 1) expect(await reads()).toEqual(['FIRST-OWNER'])
     expect(await admin.keys.revoke(key.trim())).toMatchObject({ name: 'short life', database: 'acme', revoked: true })
