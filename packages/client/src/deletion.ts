@@ -10,10 +10,10 @@ export interface EraseResult extends ErasureReport {
 
 /** The ways to end a database. */
 export interface DatabaseDeletion {
-  /** The same as below. The result names the keys that would open the next database of this name. */
-  delete(name: string, options: CallOptions & { readonly listKeys: true }): Promise<Required<DeleteResult>>
   /** Deletes a database with all its rows, on every node. Its backups stay. @throws DbClusterError `DATABASE_NOT_FOUND` */
   delete(name: string, options?: CallOptions): Promise<void>
+  /** The same as {@link delete}. The result names the keys that would open the next database of this name. */
+  deleteAndListKeys(name: string, options?: CallOptions): Promise<Required<DeleteResult>>
   /**
    * Deletes a database unless that is done, and removes its replicas, backups and history, and its name from all keys. Nothing can restore
    * it afterwards. It takes an `admin` key for the whole app.
@@ -23,13 +23,17 @@ export interface DatabaseDeletion {
 }
 
 /** The part of `client.databases` that ends them. */
-export const createDeletion = (caller: Caller): DatabaseDeletion => ({
-  delete: (async (name: string, options?: CallOptions & { readonly listKeys?: true }) => {
+export const createDeletion = (caller: Caller): DatabaseDeletion => {
+  const deleteAndListKeys: DatabaseDeletion['deleteAndListKeys'] = async (name, options) => {
     const { result } = await caller.call<'delete'>({ op: 'delete', database: checkDatabaseName(name) }, options)
-    return options?.listKeys === true ? { keys: [], ...result } : undefined
-  }) as DatabaseDeletion['delete'],
-  erase: async (name, options) => {
-    const { erased, notes = [] } = await follow(caller, { op: 'erase', database: checkDatabaseName(name) }, options)
-    return { ...(erased as ErasureReport), notes }
-  },
-})
+    return { keys: [], ...result }
+  }
+  return {
+    deleteAndListKeys,
+    delete: async (name, options) => void (await deleteAndListKeys(name, options)),
+    erase: async (name, options) => {
+      const { erased, notes = [] } = await follow(caller, { op: 'erase', database: checkDatabaseName(name) }, options)
+      return { ...(erased as ErasureReport), notes }
+    },
+  }
+}

@@ -57,7 +57,7 @@ const deleteOne = async (
   { given, erase }: { readonly given: string; readonly erase?: boolean | undefined },
 ): Promise<string> => {
   if (erase !== true) {
-    const { keys } = await client.databases.delete(name, { listKeys: true })
+    const { keys } = await client.databases.deleteAndListKeys(name)
     const ids = keys.map((key) => (key.name === undefined ? key.id : `${key.id} (${key.name})`)).join(', ')
     if (ids !== '')
       process.stderr.write(`These keys still open the name ${name}; \`dbcluster keys revoke\` ends one: ${ids}\n`)

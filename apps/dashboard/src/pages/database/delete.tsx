@@ -24,7 +24,7 @@ export const DeleteDialog = ({ of, exists, onClose }: DeleteProps): JSX.Element 
   const run = async (): Promise<readonly string[]> => {
     const { databases } = session.client(of.app)
     if (!erases) {
-      const { keys } = await databases.delete(database, { listKeys: true })
+      const { keys } = await databases.deleteAndListKeys(database)
       return keys.map(({ id, name }) => `The key ${id}${name === undefined ? '' : ` (${name})`} still opens this name.`)
     }
     const { copies, notes } = await databases.erase(database)

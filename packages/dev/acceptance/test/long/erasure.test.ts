@@ -114,7 +114,7 @@ describe('two owners of one name', () => {
     first.export = exported.transfer
     for (const node of NODES)
       for (let count = 0; count < 5; count += 1) await read(first.key, 'acme', nodeAt(cluster, node).url)
-    expect(await admin.databases.delete('acme', { listKeys: true })).toEqual({ deleted: true, keys: [{ id }] })
+    expect(await admin.databases.deleteAndListKeys('acme')).toEqual({ deleted: true, keys: [{ id }] })
     await expect(
       eventually('it is refused', () =>
         read(first.key, 'acme').then(
