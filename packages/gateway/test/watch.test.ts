@@ -56,7 +56,7 @@ test('waiting streams leave the limit of requests alone, and a client that leave
   const streams = await Promise.all([1, 2, 3].map(() => app.request(PATH, post(BODY))))
   expect(streams.map(({ status }) => status)).toEqual([200, 200, 200])
   expect((await app.request('/v1/whoami', { headers: { 'x-api-key': KEY } })).status).toBe(200)
-  await Promise.all(streams.map(({ body }) => body?.cancel()))
+  await Promise.all(streams.map(async ({ body }) => body?.cancel()))
   while (transport.calls.filter(({ options }) => options.signal?.aborted).length < 3) await pause(5)
   expect(lines.filter(({ level }) => level !== 'debug')).toEqual([])
 })

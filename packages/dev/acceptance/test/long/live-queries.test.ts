@@ -59,7 +59,7 @@ const watch = async (client: Client, sql: string, options: WatchOptions = {}): P
   const handle = await handleOf(client)
   const loop = new Watching((signal) => handle.watch(sql, undefined, { signal, ...options }))
   loops.push(loop)
-  await eventually('a live query has begun', () => Promise.race([loop.ended, loop.results.length > 0]))
+  await eventually('a live query has begun', () => Promise.race([loop.ended, Promise.resolve(loop.results.length > 0)]))
   return loop
 }
 /** Over libp2p, through the gateway, and at the node without a replica. */
