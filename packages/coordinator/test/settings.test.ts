@@ -36,6 +36,27 @@ const valuesAt = (cluster: LocalCluster, database = name): readonly unknown[] =>
 
 const everywhere = (values: unknown): readonly unknown[] => NODES.map(() => values)
 
+test('an erasure leaves no label of a creation in the records or the votes of any node', () => {
+  const cluster = networkOf('0.4.0+4')
+  const [erased, settings] = ['app_acme', { 'labels.mail': 'ada@example.org' }]
+  const holders = (): readonly boolean[] =>
+    [...cluster.nodes.values()].map(({ core }) =>
+      JSON.stringify([core.table.database(erased), core.acceptors.get(erased)]).includes(settings['labels.mail']),
+    )
+  ask(cluster, 'NodeA', { ...SEED, name: erased, settings })
+  cluster.pass(3_000)
+  ask(cluster, 'NodeA', { kind: 'delete', name: erased })
+  cluster.pass(3_000)
+  expect(holders()).toEqual(everywhere(true))
+  for (const [at, peerId] of NODES.entries())
+    ask(cluster, peerId, { kind: 'putErasure', name: erased, generation: 1, pending: NODES.slice(at + 1) })
+  cluster.pass(30_000)
+  expect(holders()).toEqual(everywhere(false))
+  cluster.ensure('NodeB', erased, 'again')
+  cluster.pass(3_000)
+  expect(cluster.node('NodeC').core.usable(erased)?.decree.generation).toBe(2)
+})
+
 test.each<CallerRequest>([
   { kind: 'changeSettings', name, change: { read_only: true }, life: 1 },
   { kind: 'delete', name, life: 1 },

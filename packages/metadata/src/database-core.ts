@@ -16,6 +16,8 @@ export const compareCores = (a: DatabaseCore, b: DatabaseCore): number =>
   compareBallots(a.decree.ballot, b.decree.ballot) ||
   compareText(a.decree.clusterId, b.decree.clusterId) ||
   comparePlacements(a.placement, b.placement) ||
+  // An erasure takes the settings out of a decree.
+  Number(a.decree.settings === undefined) - Number(b.decree.settings === undefined) ||
   compareCanonical([a.decree, a.placement ?? null], [b.decree, b.placement ?? null])
 
 /** Which placement of one cluster is the later: an operator's recovery begins a new history, Raft's index orders each. */

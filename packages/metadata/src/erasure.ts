@@ -1,4 +1,4 @@
-import { type DatabaseRecord, lifeOf, RESTORED_LABEL } from '@dbcluster/protocol'
+import { type DatabaseRecord, type Decree, lifeOf, RESTORED_LABEL } from '@dbcluster/protocol'
 import { compareCanonical } from './canonical.js'
 import { incrementClock } from './clock.js'
 import { LABEL_PREFIX, settingValuesOf, withSettings } from './settings.js'
@@ -26,7 +26,14 @@ export const withErasure = (record: DatabaseRecord, actor: string, change: Erasu
   const erased = { ...record, erasure, clock: incrementClock(record.clock, actor) }
   if (!record.deleted || lifeOf(record) > erasure.generation) return erased
   const keys = Object.keys(settingValuesOf(record) ?? {}).filter((key) => !LINEAGE.includes(key))
-  return withSettings(erased, actor, Object.fromEntries(keys.map((key) => [key, null])))
+  const cleared = withSettings(erased, actor, Object.fromEntries(keys.map((key) => [key, null])))
+  return { ...cleared, decree: erasedDecree(record.decree, erasure.generation) }
+}
+
+/** A decree has the labels of a sign-up or a branch. Returns the same decree if it has no settings, or an erasure of this generation does not cover it. */
+export const erasedDecree = (decree: Decree, generation: number): Decree => {
+  const { settings, ...rest } = decree
+  return settings === undefined || decree.generation > generation ? decree : rest
 }
 
 /** Whether a database has had a setting since its life began. {@link COPY_OF} does not count. */

@@ -9,6 +9,7 @@ import { onDialled, onLogShortened, onOffer } from './database/repair/replacing.
 import { onRaftSeen, onResize, onVoterRemoved } from './database/repair/watching.js'
 import type { CoordinatorEvent } from './events.js'
 import type { HostAnswer, HostQuestion, ReplicaRun } from './host-questions.js'
+import { erasedEntry } from './network/consensus/acceptor-memory.js'
 import type { Parts } from './parts.js'
 import { onActivity, onIdleOrEviction } from './places/evicting.js'
 import { onClaim, onNoted } from './replica/address-claim.js'
@@ -184,6 +185,9 @@ const putErasure: RequestHandler<'putErasure'> = ({ context }, askId, { name, ge
       result: { ok: false, error: context.notAdmitted('erase a database') },
     })
   context.share(context.table.putErasure(name, { generation, pending }))
+  const votes = context.acceptors.get(name)
+  const erased = votes && erasedEntry(votes, generation)
+  if (erased !== undefined && erased !== votes) context.rememberAcceptor(erased)
   context.emit({ type: 'answer', askId, result: { ok: true } })
 }
 

@@ -1,3 +1,4 @@
+import { erasedDecree } from '@dbcluster/metadata'
 import {
   type Accepted,
   type AcceptorEntry,
@@ -36,6 +37,17 @@ export const withMemory = (entry: AcceptorEntry | undefined, memory: AcceptorMem
   if (entry?.generation === generation) return entry.next === undefined ? memory : { ...memory, next: entry.next }
   const living = entry?.next?.generation === generation ? entry.generation : after
   return living === 0 ? memory : { ...(memoryOf(entry, living) ?? blankMemory(name, living)), next: memory }
+}
+
+/** The entry without the settings of erased generations. Those have ended, so no vote depends on them. Returns the same entry if it has none. */
+export const erasedEntry = (entry: AcceptorEntry, generation: number): AcceptorEntry => {
+  const erased = <M extends AcceptorMemory>(memory: M): M => {
+    const { accepted } = memory
+    const decree = accepted && erasedDecree(accepted.decree, generation)
+    return decree === accepted?.decree ? memory : { ...memory, accepted: { ...accepted, decree } }
+  }
+  const next = entry.next && erased(entry.next)
+  return erased(next === undefined || next === entry.next ? entry : { ...entry, next })
 }
 
 /**
