@@ -69,7 +69,9 @@ export async function* queryAcross<T>(
 
 /** The names in `match` that must be in the list, because no other filter can leave them out. */
 const namedIn = ({ match = [], exclude, copies: _, ...others }: ListFilters): readonly string[] =>
-  exclude === undefined && Object.keys(selectionOf(others)).length === 0 ? match.filter((one) => !isPattern(one)) : []
+  exclude === undefined && Object.keys(selectionOf(others)).length === 0
+    ? [match].flat().filter((one) => !isPattern(one))
+    : []
 
 const notFound = (database: string): DbClusterError =>
   new DbClusterError('DATABASE_NOT_FOUND', `there is no database ${JSON.stringify(database)} for this credential`, {
