@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import { prepareMigrations } from '@dbcluster/client'
 import { DbClusterError } from '@dbcluster/protocol'
 import { splitStatements } from '@dbcluster/sql'
-import { expect, test } from '@jest/globals'
+import { expect, jest, test } from '@jest/globals'
 import { eachDatabase } from '../src/commands/each-database.js'
 import type { Outcome } from '../src/commands/migrate-each.js'
 import { readMigrationFolder } from '../src/commands/migrate-files.js'
@@ -35,6 +35,18 @@ test('a folder is read as tools write it', async () => {
     await expect(readMigrationFolder(folder, '.')).rejects.toThrow('4_backfill.go is a program')
   } finally {
     await rm(folder, { recursive: true })
+  }
+})
+
+test('a run that the process leaves early, as after a closed pipe, sets the exit code', async () => {
+  const [once, write] = [jest.spyOn(process, 'once'), jest.spyOn(process.stderr, 'write').mockReturnValue(true)]
+  const onOutcome = (): void => once.mock.calls.find(([event]) => event === 'exit')?.[1](0)
+  try {
+    await eachDatabase(['a', 'b'], { concurrency: 1, maxFailures: 1, onOutcome }, async () => ({}))
+    expect([process.exitCode, write.mock.calls]).toEqual([1, [[expect.stringContaining('after 1 of 2 databases')]]])
+  } finally {
+    process.exitCode = undefined
+    jest.restoreAllMocks()
   }
 })
 

@@ -27,8 +27,20 @@ export const eachDatabase = async <T extends { readonly error?: DbClusterError }
       onOutcome(outcome)
     }
   }
-  await Promise.all(Array.from({ length: concurrency }, worker))
-  return outcomes
+  // A closed pipe ends the command at once, and that must not look like success (invariant I15).
+  const onExit = (): void => {
+    const done = outcomes.filter(Boolean).length
+    if (done === names.length) return
+    process.stderr.write(`Stopped after ${done} of ${names.length} databases. Run the command again for the others\n`)
+    process.exitCode ||= 1
+  }
+  process.once('exit', onExit)
+  try {
+    await Promise.all(Array.from({ length: concurrency }, worker))
+    return outcomes
+  } finally {
+    process.off('exit', onExit)
+  }
 }
 
 /** Below the four jobs that a node runs for one application. */

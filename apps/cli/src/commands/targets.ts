@@ -30,6 +30,9 @@ export const withTargets = async <T>(
       },
     )
   }
+  // A script's variable that is not set must not select every database.
+  if (init.prefix === '')
+    throw new DbClusterError('INVALID_REQUEST', '--prefix is empty', { hint: "to select all, write --match '*'" })
   const given = { names, filters: selectorOf(init) }
   const isAppKnown = init.url !== undefined || init.app !== undefined
   const { app, dataDir, ...own } = isAppKnown ? { ...init, ...given } : await findApp(given, init)
@@ -73,7 +76,7 @@ const select = async (client: Client, filters: ListFilters): Promise<readonly st
   const absent = match.filter((one) => !isPattern(one) && !names.includes(one))
   const existing = absent.length === 0 ? [] : await namesOf(client, { match: absent })
   const missing = absent.find((one) => !existing.includes(one))
-  if (names.length > 0 && missing === undefined) return names
+  if (names.length > 0 && missing === undefined) return await checkExclusions(client, filters, names)
   const wanted = [
     ...(match.length === 0 ? [] : [match.join(' or ')]),
     ...(prefix === undefined ? [] : [`${prefix}*`]),
@@ -87,6 +90,31 @@ const select = async (client: Client, filters: ListFilters): Promise<readonly st
       hint: '`dbcluster db list` shows the databases; a pattern is a whole name, with * for any characters',
     },
   )
+}
+
+/**
+ * `db list` shows names with their application. Copied into `--exclude` beside `--app` or `--url`, such a name would spare nothing.
+ * @returns `names`
+ */
+const checkExclusions = async (
+  client: Client,
+  filters: ListFilters,
+  names: readonly string[],
+): Promise<readonly string[]> => {
+  const suspects = filters.exclude?.filter((one) => one.includes('_')) ?? []
+  if (suspects.length === 0) return names
+  const prefix = `${(await client.whoami()).app}_`
+  for (const given of suspects.filter((one) => one.startsWith(prefix) && one !== prefix)) {
+    const own = given.slice(prefix.length)
+    const meant = await namesOf(client, { match: [own], copies: true })
+    const isLiteral = (await namesOf(client, { match: [given], copies: true })).length > 0
+    const spared = isLiteral ? undefined : meant.find((name) => names.includes(name))
+    if (spared !== undefined)
+      throw new DbClusterError('INVALID_REQUEST', `--exclude ${given} does not leave out ${spared}`, {
+        hint: `write it without the application: --exclude '${own}'`,
+      })
+  }
+  return names
 }
 
 const namesOf = async (client: Client, filters: ListFilters): Promise<readonly string[]> => {

@@ -190,6 +190,10 @@ test('a deletion of many asks for their number, and goes on behind one that fail
       ['db', 'delete', '--match', 'demo_tenant-*', '--data-dir', cluster.nodes[1]?.dataDir ?? ''],
       answer,
     )
+  await expect(dbcluster('db', 'delete', '--app', 'demo', '--prefix', '', '--yes')).rejects.toThrow('--prefix is empty')
+  await expect(
+    dbcluster('db', 'delete', '--app', 'demo', '--match', 'tenant-*', '--exclude', 'demo_tenant-b', '--yes'),
+  ).rejects.toThrow('does not leave out tenant-b')
   expect(await remove('3\n')).toMatchObject({ code: 1, stdout: expect.not.stringContaining('is deleted') })
   const { code, stdout, stderr } = await remove('2\n')
   expect([code, stdout]).toEqual([
