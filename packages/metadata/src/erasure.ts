@@ -1,4 +1,4 @@
-import { type DatabaseRecord, type Decree, lifeOf, RESTORED_LABEL } from '@dbcluster/protocol'
+import { type DatabaseRecord, type Decree, LIMITS, lifeOf, RESTORED_LABEL } from '@dbcluster/protocol'
 import { compareCanonical } from './canonical.js'
 import { incrementClock } from './clock.js'
 import { LABEL_PREFIX, settingValuesOf, withSettings } from './settings.js'
@@ -48,4 +48,21 @@ export const wasConfigured = (record: DatabaseRecord): boolean => {
 export const sourcesOf = (record: DatabaseRecord): readonly string[] => {
   const values = settingValuesOf(record) ?? {}
   return LINEAGE.flatMap((key) => (values[key] === undefined ? [] : String(values[key])))
+}
+
+/** The sources of earlier generations whose backups are not erased. */
+export const earlierSourcesOf = ({ decree, erasure }: DatabaseRecord): NonNullable<Decree['earlierSources']> =>
+  (decree.earlierSources ?? []).filter(({ generation }) => generation > (erasure?.generation ?? 0))
+
+/** The `earlierSources` for the decree that follows this record. An erasure of one of them must still list this name. */
+export const inheritedSources = (record: DatabaseRecord | undefined): Decree['earlierSources'] => {
+  if (record === undefined) return undefined
+  const { generation } = record.decree
+  const own =
+    record.established && generation > (record.erasure?.generation ?? 0) ? [...new Set(sourcesOf(record))] : []
+  const sources = [
+    ...earlierSourcesOf(record).filter(({ database }) => !own.includes(database)),
+    ...own.map((database) => ({ database, generation })),
+  ]
+  return sources.length === 0 ? undefined : sources.slice(-LIMITS.earlierSources)
 }

@@ -14,7 +14,15 @@ export { comparePlacements } from './database-core.js'
 export { type DatabaseHealth, databaseHealth, type ReplicaCondition, toldCondition } from './database-health.js'
 export type { Digest, DigestEntry } from './digest-index.js'
 export { effectiveReplicas, pendingMove, wantedReplicas } from './effective-replicas.js'
-export { COPY_OF, type Erasure, erasedDecree, sourcesOf, wasConfigured } from './erasure.js'
+export {
+  COPY_OF,
+  type Erasure,
+  earlierSourcesOf,
+  erasedDecree,
+  inheritedSources,
+  sourcesOf,
+  wasConfigured,
+} from './erasure.js'
 export { howToChange, refusalIfProtected, refusalIfReadOnly } from './guards.js'
 export { mergeRecords } from './merge.js'
 export {

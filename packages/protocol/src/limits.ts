@@ -72,6 +72,8 @@ export const LIMITS = {
   transactionTimeoutMs: 60_000,
   /** Patterns in `match` of a list, and in its `exclude`. */
   listPatterns: 32,
+  /** Sources of earlier copies that a name remembers; the oldest are forgotten. */
+  earlierSources: 32,
   /** An idempotency key. */
   idempotencyKeyChars: 256,
   /** How long a database remembers an idempotency key. */

@@ -53,6 +53,13 @@ export const DecreeSchema = Type.Object(
     replaces: Type.Optional(Type.Integer({ minimum: 1 })),
     /** It replaces that generation only if it has no tables, so `protected` does not forbid it. Needs `GUARDS_LEVEL`. */
     ifEmpty: Type.Optional(Type.Literal(true)),
+    /** The databases that earlier generations of this name were copied from, each with the last such generation. Needs `KEYS_LEVEL`. */
+    earlierSources: Type.Optional(
+      Type.Array(
+        Type.Object({ database: Type.String({ maxLength: 256 }), generation: Type.Integer({ minimum: 1 }) }, closed),
+        { minItems: 1, maxItems: LIMITS.earlierSources },
+      ),
+    ),
     /** The sign-up that made it: a hash of its arguments, and the id of its call. Needs `SIGN_UP_LEVEL`. */
     signUp: Type.Optional(Type.Object({ digest: Hex128, call: Hex128 }, closed)),
   },

@@ -1,14 +1,15 @@
-import { sourcesOf } from '@dbcluster/metadata'
+import { earlierSourcesOf, sourcesOf } from '@dbcluster/metadata'
 import { compareText, type DatabaseRecord, type ErasureReport, finalName, splitInternalName } from '@dbcluster/protocol'
 
 /**
  * The databases that were copied from one, directly or through others. Deleted ones count unless they are erased, because their backups stay.
+ * That holds too if the name has another database by now.
  * @param records of all names of the app
  */
 export const findCopies = (records: readonly DatabaseRecord[], database: string): ErasureReport['copies'] => {
   const bySource = new Map<string, DatabaseRecord[]>()
   for (const record of records.filter(({ name }) => name === finalName(name)))
-    for (const source of sourcesOf(record)) {
+    for (const source of [...sourcesOf(record), ...earlierSourcesOf(record).map((one) => one.database)]) {
       if (!bySource.has(source)) bySource.set(source, [])
       bySource.get(source)?.push(record)
     }
@@ -23,7 +24,10 @@ export const findCopies = (records: readonly DatabaseRecord[], database: string)
     .flatMap(([copy, record]) =>
       record === undefined || record.erasure?.generation === record.decree.generation
         ? []
-        : { database: copy, deleted: record.deleted },
+        : {
+            database: copy,
+            deleted: record.deleted || !sourcesOf(record).some((source) => source !== copy && found.has(source)),
+          },
     )
     .sort((a, b) => compareText(a.database, b.database))
 }

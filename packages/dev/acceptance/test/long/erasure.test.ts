@@ -213,6 +213,9 @@ describe('an erasure', () => {
     await Promise.all([make('gone', 'MARKED-VALUE'), make('stays', 'OTHER-VALUE')])
     const db = await admin.database('gone')
     await Promise.all([db.branch('twig'), admin.backups.restore('gone', { as: 'restored' })])
+    await db.branch('reused')
+    await admin.databases.delete('reused')
+    await (await admin.database('stays')).branch('reused')
     await db.changeSettings({ protected: true })
     await expect(admin.databases.erase('gone')).rejects.toMatchObject({ code: 'DATABASE_PROTECTED' })
     await db.changeSettings({ protected: false })
@@ -221,6 +224,11 @@ describe('an erasure', () => {
     await eventually('the export waits', () => found('MARKED-VALUE').some((file) => file.includes('transfers')))
     const away = nodeAt(cluster, 2)
     await killAll(away)
+    const repeat = { op: 'erase', database: 'reused', job: 'd'.repeat(32), repeated: true } as const
+    await expect(cluster.ask(0, repeat)).rejects.toMatchObject({
+      code: 'OUTCOME_UNKNOWN',
+      message: expect.stringContaining('new owner'),
+    })
     let status = await eventually('the erasure begins', async () => {
       const answer = await cluster.http.request(`/v1/database/gone?erase=true&job=${'e'.repeat(32)}`, {
         method: 'DELETE',
@@ -231,12 +239,12 @@ describe('an erasure', () => {
     while (status.phase !== 'done') status = await cluster.ask(0, { op: 'transfer', transfer: status.transfer })
     expect(status.erased).toEqual({
       keys: [id, expect.any(String)],
-      copies: ['restored', 'twig'].map((database) => ({ database, deleted: false })),
+      copies: ['restored', 'reused', 'twig'].map((database) => ({ database, deleted: database === 'reused' })),
       other_networks: [],
       pending_nodes: [{ peer_id: away.peerId, name: expect.any(String) }],
     })
     expect(status.notes).toEqual([expect.stringContaining('It does so by itself when it is back')])
-    const left = (): readonly string[] => found('MARKED-VALUE', 'twig', 'restored')
+    const left = (): readonly string[] => found('MARKED-VALUE', 'twig', 'restored', 'reused')
     const awayFolder = away.dataDir.slice(cluster.directory.length + 1)
     expect(left().filter((file) => !file.startsWith(awayFolder))).toEqual([])
     expect(left()).not.toEqual([])

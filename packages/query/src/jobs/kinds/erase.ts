@@ -6,6 +6,7 @@ import {
   isJobActive,
   KEYS_LEVEL,
   LIMITS,
+  lifeOf,
   type TransferStatus,
   toDbClusterError,
 } from '@dbcluster/protocol'
@@ -42,7 +43,7 @@ const POLL_MS = 100
 export const eraseDatabase = async (
   node: EraseComponents,
   context: RequestContext,
-  { database, start }: JobOrder<'erase'>,
+  { database, repeated, start }: JobOrder<'erase'>,
 ): Promise<TransferStatus> => {
   const { app } = context.principal
   const subject = { app, database, name: internalName(app, database) }
@@ -50,6 +51,7 @@ export const eraseDatabase = async (
   node.coordinator.requireLevel?.(KEYS_LEVEL, 'an erasure')
   await checkUnused(node, context, database)
   checkErasable(node, subject)
+  if (repeated === true) checkFirstOwner(node, subject)
   return start(async (job) => {
     // From here on the job cannot be cancelled.
     await job.intend({ generation: 0, result: { phase: 'erasing', bytes: null } })
@@ -87,6 +89,16 @@ const checkErasable = ({ coordinator, network }: EraseComponents, { name, databa
     {
       hint: 'nothing has changed: start a majority of the nodes',
     },
+  )
+}
+
+/** A silent node may have run the first attempt, and another customer may have taken the name since. */
+const checkFirstOwner = ({ coordinator }: EraseComponents, { name, database }: Subject): void => {
+  const record = coordinator.database(name)
+  if (record === undefined || lifeOf(record) === 1) return
+  throw new DbClusterError(
+    'CONFLICT',
+    `${database} may have a new owner since the first attempt. Check whose it is, and erase it with a new call`,
   )
 }
 

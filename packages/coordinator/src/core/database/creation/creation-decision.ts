@@ -1,5 +1,12 @@
-import { inheritedOrigin } from '@dbcluster/metadata'
-import { type Decree, GUARDS_LEVEL, type ReplicaAssignment, SCALE_LEVEL } from '@dbcluster/protocol'
+import { inheritedOrigin, inheritedSources } from '@dbcluster/metadata'
+import {
+  type Decree,
+  finalName,
+  GUARDS_LEVEL,
+  KEYS_LEVEL,
+  type ReplicaAssignment,
+  SCALE_LEVEL,
+} from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
 import { highestVote, isVoid, voidDecree } from '../../network/consensus/proposal.js'
 import { type Candidate, candidateOf, chooseNodes, totalCrowding } from '../placement/spread.js'
@@ -47,9 +54,17 @@ export const decide = (context: CoreContext, creation: CreationState): Decision 
   const origin = context.level >= SCALE_LEVEL ? inheritedOrigin(context.table.database(creation.name)) : undefined
   const replaces = context.level >= GUARDS_LEVEL ? slot.after : undefined
   const ifEmpty = replaces !== undefined && seeding?.request.ifEmpty
+  const earlierSources =
+    context.level >= KEYS_LEVEL && inheritedSources(context.table.database(finalName(creation.name)))
   return {
     phase: 'reserving',
-    decree: { ...fresh, ...(origin && { origin }), ...(replaces && { replaces }), ...(ifEmpty && { ifEmpty }) },
+    decree: {
+      ...fresh,
+      ...(earlierSources && { earlierSources }),
+      ...(origin && { origin }),
+      ...(replaces && { replaces }),
+      ...(ifEmpty && { ifEmpty }),
+    },
   }
 }
 
