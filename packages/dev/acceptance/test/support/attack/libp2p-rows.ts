@@ -1,4 +1,4 @@
-import { CLIENT_PROTOCOL, OPERATIONS, type OperationName } from '@dbcluster/protocol'
+import { CLIENT_PROTOCOL, OPERATIONS, type OperationName, WATCH_PROTOCOL } from '@dbcluster/protocol'
 import { answeredCode, requestFrame, sampleOperations } from '@dbcluster/testkit'
 import type { Attacker, AttackRow } from './attack.js'
 import { READS, READS_OF_TRANSFERS } from './reads.js'
@@ -17,6 +17,7 @@ interface Service {
 const FOR_EVERYBODY: Readonly<Record<string, Service>> = {
   // A credential is asked for by each operation: see those.
   [CLIENT_PROTOCOL]: { hex: NONSENSE, held: ['answered'] },
+  [WATCH_PROTOCOL]: { hex: NONSENSE, held: ['answered'] },
   // An empty frame: the node lives.
   '/dbcluster/health/1': { hex: NONSENSE, held: ['answered 9 B'] },
   // The node's nonce, and no proof.
@@ -46,12 +47,13 @@ export const operationRows = (database: string): readonly AttackRow[] =>
   (Object.keys(OPERATIONS) as OperationName[]).map((op) => {
     const operation = sampleOperations(database)[op]
     if (operation === undefined) throw new Error(`the operation ${op} is attacked by nobody`)
+    const protocol = op === 'watch' ? WATCH_PROTOCOL : CLIENT_PROTOCOL
     return {
-      target: `libp2p ${CLIENT_PROTOCOL} ${op}`,
+      target: `libp2p ${protocol} ${op}`,
       attempts: ({ credential }) => [
         {
           kind: 'speak',
-          protocol: CLIENT_PROTOCOL,
+          protocol,
           hex: requestFrame({ credential, requestId: 'attack', timeoutMs: 15_000, operation }),
           framed: true,
           shared: true,
