@@ -30,7 +30,7 @@ const REFUSED: readonly (readonly [sql: string, code: string])[] = [
   ["SELECT load_extension('$FILE')", 'SQL_FORBIDDEN'],
   ["SELECT readfile('$FILE')", 'SQL_FORBIDDEN'],
   ["SELECT writefile('$FILE', 'x')", 'SQL_FORBIDDEN'],
-  ['CREATE TEMP TABLE t (a)', 'SQL_FORBIDDEN'],
+  ['CREATE TEMP VIEW v AS SELECT 1', 'SQL_FORBIDDEN'],
 ]
 
 /** A tenant stays inside its database, and its statements leave nothing behind on a connection. */

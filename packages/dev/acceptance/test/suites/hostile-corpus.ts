@@ -15,6 +15,13 @@ const VICTIM = 'other_vault'
 const SECRET = 'the-words-of-somebody-else'
 const ENDPOINTS = ['exec', 'query', 'transaction', 'batch'] as const
 
+/** Only a transaction may have temporary tables. They end with it, so the second of these finds no table `n`. */
+const IN_TRANSACTION: Readonly<Record<string, string>> = {
+  'CREATE TEMP TABLE n(a)': 'ok',
+  'CREATE TABLE temp.n(a)': 'ok',
+  'INSERT INTO temp.x VALUES (1)': 'SQL_ERROR',
+}
+
 /** Every statement of the corpus, sent to real nodes: nothing outside of the database's own directory is touched. */
 export const describeHostileCorpus = (of: () => TestCluster): void =>
   describe('hostile and tricky statements', () => {
@@ -100,7 +107,8 @@ export const describeHostileCorpus = (of: () => TestCluster): void =>
         const tryAt = async (endpoint: (typeof ENDPOINTS)[number]): Promise<void> => {
           const answer = await send(endpoint, text, argsOf(text))
           expect(answer.text).not.toContain(SECRET)
-          expect([endpoint, outcomeOf(answer, expected, endpoint)]).toEqual([endpoint, 'as expected'])
+          const wanted = (endpoint === 'transaction' && IN_TRANSACTION[sql]) || 'as expected'
+          expect([endpoint, outcomeOf(answer, expected, endpoint)]).toEqual([endpoint, wanted])
         }
         // What changes something goes one after the other; nothing else can get in another's way.
         if (/^(?:write|ddl)/.test(expected)) for (const endpoint of ENDPOINTS) await tryAt(endpoint)
