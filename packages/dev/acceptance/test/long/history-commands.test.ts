@@ -130,7 +130,7 @@ describe.each(['operator', 'key'] as const)('as %s', (way) => {
     expect(await dbcluster('db', 'promote', branch, target, '--yes')).toMatch(/ held at position \d+\.0\.\d+, \S+Z /)
     for (const name of [branch, target]) expect(await rowsAt(cluster, 0, name)).toEqual([9, 10])
     const { labels, expires_at } = await cluster.ask(0, { op: 'settings', database: target })
-    expect([labels, expires_at]).toEqual([{}, null])
+    expect([labels, expires_at]).toEqual([{ restored_from: shop }, null])
   })
 
   test('a replacement without a moment says first when it would give the present state', async () => {
