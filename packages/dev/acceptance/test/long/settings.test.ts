@@ -137,7 +137,8 @@ test('the settings of a sleeper reach the store by themselves, and come back wit
   })
   await expect(dbcluster('db', 'restore', 'demo_books', '--replace', '--yes')).rejects.toThrow('is protected')
   await dbcluster('db', 'restore', 'demo_books', '--as', 'copy')
-  expect(await settingsAt(2, 'copy')).toEqual({ ...settings, database: 'copy' })
+  const labels = { ...settings.labels, restored_from: 'books' }
+  expect(await settingsAt(2, 'copy')).toEqual({ ...settings, labels, database: 'copy' })
   expect(await rowsAt(cluster, 2, 'copy')).toEqual([1])
 
   await books.changeSettings({ protected: null })
