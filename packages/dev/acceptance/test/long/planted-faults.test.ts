@@ -54,8 +54,8 @@ const FAULTS: readonly PlantedFault[] = [
     fault: 'an operation leaves its gate when it begins',
     package: 'query',
     file: 'src/routing/router.ts',
-    text: '    try {\n      return { result: await local.run(',
-    becomes: '    leave()\n    try {\n      return { result: await local.run(',
+    text: '    try {\n      this.#checkLife(route)',
+    becomes: '    leave()\n    try {\n      this.#checkLife(route)',
     noticedBy: 'test/router.test.ts',
   },
 ]
