@@ -56,14 +56,19 @@ export const describeSqlPage = (of: () => TestCluster): void =>
       }
     })
 
-    test.each(refusals)('refuses $example', async ({ example, needsOpenTransaction, code, says, instead }) => {
-      const statements = splitStatements(example).map(({ sql }) => sql)
-      const sql = statements.pop() ?? ''
-      for (const earlier of statements) await rowsOf(earlier)
-      const outcome = needsOpenTransaction
-        ? (await httpConnection(address).open([[{ sql }]], 'COMMIT'))[1]?.outcome
-        : await send(sql)
-      expect(outcome).toMatchObject({ code, message: expect.stringContaining(says) })
-      for (const other of instead) await rowsOf(other)
-    })
+    test.each(refusals)(
+      'refuses $example',
+      async ({ example, needsOpenTransaction, isOfOldSqlite, code, says, instead }) => {
+        const statements = splitStatements(example).map(({ sql }) => sql)
+        const sql = statements.pop() ?? ''
+        for (const earlier of statements) await rowsOf(earlier)
+        const outcome = needsOpenTransaction
+          ? (await httpConnection(address).open([[{ sql }]], 'COMMIT'))[1]?.outcome
+          : await send(sql)
+        const mayRun = isOfOldSqlite && process.env.DBCLUSTER_RQLITED !== undefined
+        if (!mayRun || isFailure(outcome))
+          expect(outcome).toMatchObject({ code, message: expect.stringContaining(says) })
+        for (const other of instead) await rowsOf(other)
+      },
+    )
   })

@@ -8,6 +8,8 @@ export interface Refusal {
   /** Statements, of which the last one is refused. */
   readonly example: string
   readonly needsOpenTransaction: boolean
+  /** An rqlited with a newer SQLite than the embedded one may run it. */
+  readonly isOfOldSqlite: boolean
   readonly code: string
   /** A part of the error's message. */
   readonly says: string
@@ -34,9 +36,12 @@ export const readSqlPage = (): SqlPage => {
   const page = readFileSync(join(REPOSITORY, 'docs/sql.md'), 'utf8')
   const linesOf = (pattern: RegExp): string[][] =>
     [...page.matchAll(pattern)].map(([, lines = '']) => lines.trim().split('\n'))
+  const versions = /^## Two versions of SQLite$.*?^## /ms.exec(page)?.[0] ?? ''
   return {
     blocks: linesOf(/^```sql\n(.*?)^```$/gms).map((lines) => lines.map(toExampleLine)),
-    refusals: linesOf(/^\| refused .*\n.*\n((?:\|.*\n)+)/gm).flatMap((rows) => rows.map(toRefusal)),
+    refusals: linesOf(/^\| refused .*\n.*\n((?:\|.*\n)+)/gm).flatMap((rows) =>
+      rows.map((row) => toRefusal(row, versions.includes(row))),
+    ),
   }
 }
 
@@ -49,13 +54,14 @@ const toExampleLine = (line: string): ExampleLine => {
   return { sql, rows }
 }
 
-const toRefusal = (row: string): Refusal => {
+const toRefusal = (row: string, isOfOldSqlite: boolean): Refusal => {
   const [, example, code, says, advice] = /`([^`]+)` \| `([A-Z_]+)` "([^"]+)" \| (.+) \|$/.exec(row) ?? []
   if (!example || !code || !says || !advice)
     throw new Error(`this row has no example, code, message and advice: ${row}`)
   return {
     example: example.replaceAll('\\|', '|'),
     needsOpenTransaction: row.startsWith('| in an open transaction'),
+    isOfOldSqlite,
     code,
     says,
     instead: advice
