@@ -1,6 +1,7 @@
 import { checkAppName, DbClusterError } from '@dbcluster/protocol/client'
 import { type Client, createClientOver } from './client.js'
 import { createHttpTransport } from './http/transport.js'
+import type { Urls } from './http/urls.js'
 import { createLazyTransport } from './lazy-transport.js'
 import type { Libp2pTransportInit } from './libp2p/init.js'
 
@@ -21,8 +22,11 @@ export type CredentialInit = (
 
 /** A client of a gateway; runs in browsers, workers and Node. */
 export type HttpClientInit = CredentialInit & {
-  /** Where the gateway is: `http://gateway:8080`. */
-  readonly url: string | URL
+  /**
+   * A node or gateway, such as `http://gateway:8080`, or up to 64 of one network, as a list or with commas between them. The first
+   * that is up gets the requests.
+   */
+  readonly url: Urls
   /** @default the global `fetch` */
   readonly fetch?: typeof fetch
 }

@@ -69,3 +69,11 @@ export const pause = (delayMs: number, signal: CancelSignal): Promise<void> =>
     const timer = setTimeout(done, delayMs)
     signal.addEventListener('abort', done, { once: true })
   })
+
+/** A controller that aborts with the deadline: `fetch` takes no other signal. */
+export const abortControllerOf = ({ signal }: Deadline): AbortController => {
+  const controller = new AbortController()
+  signal.addEventListener('abort', () => controller.abort(), { once: true })
+  if (signal.aborted) controller.abort()
+  return controller
+}

@@ -13,8 +13,9 @@ const NOT_SENT: ReadonlySet<unknown> = new Set([
 /** Whether we know that a failed `fetch` did not reach the server. */
 export const certainlyNotSent = (error: unknown): boolean => {
   // By shape: `fetch` may belong to another realm than this code.
-  const { cause } = error as { readonly cause?: { readonly code?: unknown } }
-  return NOT_SENT.has(cause?.code)
+  const { cause } = error as { readonly cause?: { readonly code?: unknown; readonly syscall?: unknown } }
+  // An open connection also ends with EHOSTUNREACH, when its machine is switched off.
+  return NOT_SENT.has(cause?.code) && cause?.syscall !== 'read' && cause?.syscall !== 'write'
 }
 
 /** A gateway of an earlier release refuses the filters and pages of lists, and live queries, as a mistake of the caller. */

@@ -3,20 +3,24 @@ import {
   DbClusterError,
   isDbClusterError,
   mayChange,
+  mayRepeat,
   type OperationName,
 } from '@dbcluster/protocol/client'
-import { type Deadline, pause, startDeadline } from '../deadline.js'
+import { abortControllerOf, type Deadline, pause, startDeadline } from '../deadline.js'
 import { ATTEMPTS_MAX, Attempts, backoffMs, isWorthWaiting } from '../retry.js'
 import type { OperationOf, Transport, TransportAnswer, TransportCallOptions, TransportStatus } from '../transport.js'
 import { requestOf, resultOf } from './endpoints.js'
 import { fetchEvents, readEvent } from './events.js'
 import { certainlyNotSent, orTooOld, unreadableAnswer } from './faults.js'
 import { readError, readMeta } from './read.js'
+import type { Server } from './server.js'
+import { Servers } from './servers.js'
+import { checkUrls, type Urls } from './urls.js'
 
 /** Settings of the HTTP transport. */
 export interface HttpTransportInit {
-  /** Where the gateway is; a path in it is kept as a prefix. */
-  readonly url: string | URL
+  /** Where the nodes or gateways are, at most 64. The first that is up gets the requests. A path is kept as a prefix. */
+  readonly url: Urls
   /** @default the global `fetch` */
   readonly fetch?: typeof fetch
   /** For the jitter of retries. @default Math.random */
@@ -28,32 +32,41 @@ const MEDIA_TYPE = 'application/vnd.dbcluster+json'
 /** An answer that is bytes and nothing else. */
 const BYTES_TYPE = 'application/octet-stream'
 
-/** Speaks to a gateway with `fetch` alone. @throws DbClusterError `CONFIG_INVALID` for a URL that isn't http(s) */
+/** One attempt of a call. */
+interface Attempt {
+  readonly server: Server
+  readonly deadline: Deadline
+  /** Counted from 1. */
+  readonly attempt: number
+}
+
+/** Speaks to nodes or gateways with `fetch` alone. @throws DbClusterError `CONFIG_INVALID` for a URL that isn't http(s) */
 export const createHttpTransport = (init: HttpTransportInit): Transport => new HttpTransport(init)
 
 class HttpTransport implements Transport {
-  readonly #base: string
+  readonly #servers: Servers
   readonly #fetch: typeof fetch
   readonly #random: () => number
   readonly #closing = new Cancellation()
   #status: TransportStatus = { ready: false, reason: 'no answer of the gateway yet' }
 
   constructor({ url, fetch: given, random = Math.random }: HttpTransportInit) {
-    this.#base = checkUrl(url)
     this.#fetch = given ?? ((...args) => fetch(...args))
+    this.#servers = new Servers(checkUrls(url), this.#fetch, this.#closing)
     this.#random = random
   }
 
-  /** Asks the gateway whether it is ready, so that a wrong URL fails here. */
+  /** Asks a server whether it is ready, so that a wrong URL fails here. */
   async connect(): Promise<void> {
     const deadline = startDeadline({ timeoutMs: 10_000, closing: this.#closing })
+    const server = await this.#servers.choose({ signal: deadline.signal, failed: new Set(), needsProof: true })
     try {
-      const response = await this.#fetch(`${this.#base}/readyz`, { signal: abortSignalOf(deadline) })
+      const response = await this.#fetch(`${server.url}/readyz`, { signal: abortControllerOf(deadline).signal })
       const text = await response.text()
       if (!response.ok) throw readError(response, text) ?? unreadableAnswer('connect', response, false)
       this.#status = { ready: true }
     } catch (error) {
-      const fault = deadline.signal.aborted ? deadline.error('connect', false) : this.#unreachable(error)
+      const fault = deadline.signal.aborted ? deadline.error('connect', false) : this.#unreachable(server, error)
       this.#status = { ready: false, reason: fault.message }
       throw fault
     } finally {
@@ -75,18 +88,26 @@ class HttpTransport implements Transport {
   ): Promise<TransportAnswer<O>> {
     const deadline = startDeadline({ closing: this.#closing, ...options })
     const attempts = new Attempts(operation)
+    const failed = new Set<Server>()
+    const sending = { signal: deadline.signal, failed, needsProof: !mayRepeat(operation) }
     try {
-      for (let attempt = 1; ; attempt++) {
+      // A round asks each server that is up. Only rounds have a pause between them.
+      for (let attempt = 1, round = 1; ; attempt++) {
+        const server = await this.#servers.choose(sending)
         if (deadline.signal.aborted) throw deadline.error(operation.op, false)
         try {
-          return await this.#attempt<O>(attempts.next(operation), options, { deadline, attempt })
+          return await this.#attempt<O>(attempts.next(operation), options, { server, deadline, attempt })
         } catch (error) {
           if (!isDbClusterError(error)) throw error
+          if (error.code === 'SHUTTING_DOWN') server.isDown = true
+          else if (error.status >= 499) this.#servers.suspect(server)
           if (!attempts.failed(error)) throw error
-          if (!attempts.isPatient && (attempt >= ATTEMPTS_MAX || !isWorthWaiting(error.code))) throw error
-          const waitMs = Math.max(backoffMs(attempt, this.#random), retryAfterMs(error))
+          if (this.#servers.hasAnother(failed.add(server))) continue
+          if (!attempts.isPatient && (round >= ATTEMPTS_MAX || !isWorthWaiting(error.code))) throw error
+          const waitMs = Math.max(backoffMs(round++, this.#random), retryAfterMs(error))
           if (waitMs >= deadline.remainingMs()) throw error
           await pause(waitMs, deadline.signal)
+          failed.clear()
         }
       }
     } catch (error) {
@@ -99,16 +120,18 @@ class HttpTransport implements Transport {
   async #attempt<O extends OperationName>(
     operation: OperationOf<O>,
     { credential, requestId }: TransportCallOptions,
-    { deadline, attempt }: { readonly deadline: Deadline; readonly attempt: number },
+    { server, deadline, attempt }: Attempt,
   ): Promise<TransportAnswer<O>> {
     const write = mayChange(operation.op)
     const { method, path, body: sent } = requestOf(operation)
     let response: Response
     let body: string | Uint8Array
+    const controller = abortControllerOf(deadline)
+    const stopWatching = this.#servers.watch(server, operation, controller)
     try {
       const init = {
         method,
-        signal: abortSignalOf(deadline),
+        signal: controller.signal,
         headers: {
           accept: MEDIA_TYPE,
           'x-request-id': requestId,
@@ -121,19 +144,23 @@ class HttpTransport implements Transport {
       }
       ;[response, body] = await (operation.op === 'watch' ? fetchEvents : fetchBody)(
         this.#fetch,
-        `${this.#base}${path}`,
+        `${server.url}${path}`,
         init,
       )
     } catch (error) {
       if (deadline.signal.aborted) throw deadline.error(operation.op, write)
-      if (!write || certainlyNotSent(error)) throw this.#unreachable(error)
-      throw new DbClusterError('OUTCOME_UNKNOWN', `the connection to ${this.#base} ended before the answer came`, {
+      server.isDown = true
+      if (!write || certainlyNotSent(error)) throw this.#unreachable(server, error)
+      throw new DbClusterError('OUTCOME_UNKNOWN', `the connection to ${server.url} ended before the answer came`, {
         hint: 'the write may have been applied: read the data before you repeat it',
         requestId,
         cause: error,
       })
+    } finally {
+      stopWatching()
     }
     this.#status = { ready: true }
+    if (response.ok) server.heard()
     if (typeof body !== 'string') {
       return { result: { bytes: body } as TransportAnswer<O>['result'], meta: readMeta({}, attempt) }
     }
@@ -146,12 +173,16 @@ class HttpTransport implements Transport {
     return { result: resultOf(operation, answer) as TransportAnswer<O>['result'], meta: readMeta(answer, attempt) }
   }
 
-  #unreachable(error: unknown): DbClusterError {
+  #unreachable(server: Server, error: unknown): DbClusterError {
     if (isDbClusterError(error)) return error
-    const fault = new DbClusterError('NODE_UNREACHABLE', `no answer from the gateway at ${this.#base}`, {
-      hint: 'check the url and that a node or gateway serves it; in a browser also cors_origins in its configuration',
-      cause: error,
-    })
+    const fault = new DbClusterError(
+      'NODE_UNREACHABLE',
+      `no answer from the gateway at ${this.#servers.describe(server)}`,
+      {
+        hint: 'check the url and that a node or gateway serves it; in a browser also cors_origins in its configuration',
+        cause: error,
+      },
+    )
     this.#status = { ready: false, reason: fault.message }
     return fault
   }
@@ -165,27 +196,6 @@ const fetchBody = async (
   const response = await send(url, init)
   const isBytes = response.headers.get('content-type') === BYTES_TYPE
   return [response, isBytes ? new Uint8Array(await response.arrayBuffer()) : await response.text()]
-}
-
-/** `fetch` takes nothing else. */
-const abortSignalOf = ({ signal }: Deadline): AbortSignal => {
-  const controller = new AbortController()
-  signal.addEventListener('abort', () => controller.abort(), { once: true })
-  if (signal.aborted) controller.abort()
-  return controller.signal
-}
-
-const checkUrl = (url: string | URL): string => {
-  let parsed: URL | undefined
-  try {
-    parsed = new URL(url)
-  } catch {}
-  if (parsed === undefined || !/^https?:$/.test(parsed.protocol) || parsed.search !== '' || parsed.hash !== '') {
-    throw new DbClusterError('CONFIG_INVALID', `${JSON.stringify(String(url))} is not the URL of a gateway`, {
-      hint: "use one like 'http://gateway:8080'",
-    })
-  }
-  return (parsed.origin + parsed.pathname).replace(/\/+$/, '')
 }
 
 const parse = (text: string): Record<string, unknown> | undefined => {
