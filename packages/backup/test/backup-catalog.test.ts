@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
-import { BackupCatalog, type Copy } from '../src/catalog/backup-catalog.js'
+import { BackupCatalog } from '../src/catalog/backup-catalog.js'
+import type { Copy } from '../src/catalog/copy.js'
 import { DirectoryStore } from '../src/store/directory-store.js'
 
 const signal = new AbortController().signal

@@ -9,53 +9,53 @@ import type {
   Roster,
 } from '@dbcluster/protocol'
 import type { RaftPeer, RaftView, ReplicaStart as Start } from '@dbcluster/rqlite'
-import type { EnsuredDatabase, OperatorRequest } from './core/caller-requests.js'
+import type { CallerRequest, CallerRequests, EnsuredDatabase, OperatorRequest } from './core/caller-requests.js'
 import type { CoordinatorCore } from './core/core.js'
 import type { Memory as CoreMemory } from './core/events.js'
 import type { FoundReplica as Found, RaftSeen as Seen } from './core/host-questions.js'
-import type { CoordinatorComponents } from './shell/components.js'
-import type { Coordinator } from './shell/coordinator.js'
+import type { CoordinatorComponents, EffectOf } from './shell/components.js'
 
 /** The methods of the first release's coordinator, on top of `ask` and `onChanged`. */
-export class DeprecatedMethods {
-  get #self(): Coordinator {
-    return this as unknown as Coordinator
-  }
+export abstract class DeprecatedMethods {
+  abstract ask<K extends CallerRequest['kind']>(
+    request: CallerRequest & { readonly kind: K },
+  ): Promise<ReturnType<CallerRequests[K]>>
+  abstract onChanged(listener: (change: EffectOf<'recordChanged' | 'rosterChanged'>) => void): () => void
 
   /** @deprecated Use `ask({ kind: 'ensure', name })`. */
   async ensure(name: string): Promise<EnsuredDatabase> {
-    const { record, created } = await this.#self.ask({ kind: 'ensure', name })
+    const { record, created } = await this.ask({ kind: 'ensure', name })
     return { record, created }
   }
 
   /** @deprecated Use `ask({ kind: 'delete', name })`. */
   async remove(name: string): Promise<void> {
-    await this.#self.ask({ kind: 'delete', name })
+    await this.ask({ kind: 'delete', name })
   }
 
   /** @deprecated Use `ask({ kind: 'hibernate', name })`. */
   async hibernate(name: string): Promise<void> {
-    await this.#self.ask({ kind: 'hibernate', name })
+    await this.ask({ kind: 'hibernate', name })
   }
 
   /** @deprecated Use `ask(request)`. */
   async operate(request: OperatorRequest): Promise<Readonly<Record<string, unknown>>> {
-    return (await this.#self.ask(request)).details
+    return (await this.ask(request)).details
   }
 
   /** @deprecated Use `ask({ kind: 'putKey', id, grant })`. */
   async putKey(id: string, grant: KeyGrant | undefined): Promise<KeyRecord> {
-    return (await this.#self.ask({ kind: 'putKey', id, grant })).key
+    return (await this.ask({ kind: 'putKey', id, grant })).key
   }
 
   /** @deprecated Use `onChanged`. */
   onRecordChanged(listener: (record: MetadataRecord) => void): () => void {
-    return this.#self.onChanged((change) => (change.type === 'recordChanged' ? listener(change.record) : undefined))
+    return this.onChanged((change) => (change.type === 'recordChanged' ? listener(change.record) : undefined))
   }
 
   /** @deprecated Use `onChanged`. */
   onRosterChanged(listener: (roster: Roster) => void): () => void {
-    return this.#self.onChanged((change) => (change.type === 'rosterChanged' ? listener(change.roster) : undefined))
+    return this.onChanged((change) => (change.type === 'rosterChanged' ? listener(change.roster) : undefined))
   }
 }
 

@@ -1,6 +1,7 @@
-import type { ContentHash, ImportReport, ImportSettings } from '@dbcluster/protocol'
+import type { ContentHash, ImportSettings } from '@dbcluster/protocol'
 import type { Engine } from '@dbcluster/sql'
 import type { Rehearsal, RehearsalInit } from './load/rehearse.js'
+import type { CopyFormat, LoadedCopy, LoadProgress } from './process/jobs.js'
 import { runJob } from './process/run-job.js'
 import { SpareProcess } from './process/spare-process.js'
 
@@ -10,29 +11,6 @@ export interface CopiesInit {
   readonly program: string
   /** The version of dbcluster. Each hash names the version that made it. */
   readonly version: string
-}
-
-/**
- * - `sqlite`: a SQLite file
- * - `sql`: SQL text, as `sqlite3 FILE .dump` writes it
- * - `csv`: the rows of one table (RFC 4180), below the names of its columns
- */
-export type CopyFormat = 'sqlite' | 'sql' | 'csv'
-
-/** The progress of `loadCopy`, for display. */
-export interface LoadProgress {
-  /** `loading` reads the file. `checking` verifies that replicas can store its content. */
-  readonly phase: 'loading' | 'checking'
-  /** How much of this phase is done, from 0 to 1. Set only for SQL text and CSV. */
-  readonly progress?: number
-}
-
-/** What `loadCopy` has found in a file. */
-export interface LoadedCopy extends ImportReport {
-  readonly tables: number
-  readonly rows: number
-  /** Indexes whose entries rqlited's SQLite may compute differently, so that it must compute them again. Absent if there are none. */
-  readonly computedIndexes?: readonly string[]
 }
 
 interface Cancellable {

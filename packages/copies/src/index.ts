@@ -1,9 +1,3 @@
-export {
-  type Copies,
-  type CopiesInit,
-  type CopyFormat,
-  createCopies,
-  type LoadedCopy,
-  type LoadProgress,
-} from './copies.js'
+export { type Copies, type CopiesInit, createCopies } from './copies.js'
+export type { CopyFormat, LoadedCopy, LoadProgress } from './process/jobs.js'
 export { serveCopies } from './process/serve-copies.js'

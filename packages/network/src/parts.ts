@@ -19,7 +19,7 @@ import { Protocols } from './requests/protocols.js'
 import { Requests } from './requests/requests.js'
 
 /**
- * The parts of a host. Each has one job, and calls the others directly. They stay when the host stops: a later start
+ * The parts of a host. Each has one job, and declares which of the others it calls. They stay when the host stops: a later start
  * goes on with the same handlers, wanted peers and counters.
  */
 export class Parts {

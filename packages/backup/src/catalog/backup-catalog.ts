@@ -3,17 +3,18 @@ import { rm } from 'node:fs/promises'
 import { Writable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { constants, createGunzip, createGzip } from 'node:zlib'
-import { type CopyPosition, createChecker, DbClusterError, isInternalName } from '@dbcluster/protocol'
+import { createChecker, DbClusterError, isInternalName } from '@dbcluster/protocol'
 import { encryptedSize } from '../encryption/age.js'
 import { type BackupStore, foldersIn } from '../store/backup-store.js'
 import { readJson, writeJson } from '../store/small-entries.js'
 import { unlessDamaged } from '../store/store-errors.js'
 import { type BackupName, contentKeyOf, DATABASES, folderOf, newBackupName, recordKeyOf } from './backup-name.js'
-import { type AboutCopy, BACKUP_FORMAT, type BackupRecord, BackupRecordSchema } from './backup-record.js'
+import { BACKUP_FORMAT, type BackupRecord, BackupRecordSchema } from './backup-record.js'
+import type { Copy } from './copy.js'
+import { holdsSame, type Last } from './copy.js'
 import { backupsInOrder } from './copy-order.js'
 import { Digest, digestOf } from './digest.js'
 import { type Backup, type EndMark, endKeyOf, type Listing, type Note, noteKeyOf, readListing } from './listing.js'
-import { holdsSame, type Last } from './same-copy.js'
 import { schemaVersionOf } from './sqlite-header.js'
 
 /** Each chunk costs the node's main thread a write and a timer. With zlib's 16 KiB, that limits the speed. */
@@ -21,26 +22,6 @@ const CHUNK_BYTES = 256 * 1024
 
 /** Version 0.1.0 writes no note, and may write the last copy of a deleted database for as long as it has the replica. */
 const UNNOTED_FINAL_MS = 30 * 86_400_000
-
-/** A copy of a database, ready for the store. */
-export interface Copy {
-  /** A SQLite file that nobody changes. */
-  readonly file: string
-  readonly takenAtMs: number
-  readonly about: AboutCopy
-  /** Whether the database was deleted or replaced then. @default false */
-  readonly isFinal?: boolean
-  /** What the copy holds. Without it, its time orders it among the other backups. */
-  readonly position?: CopyPosition | undefined
-  /** Whether it holds exactly the state after the entry at `position`. @default false */
-  readonly isImage?: boolean | undefined
-  /** Whether it is stored although the last backup has the same bytes, if that has another position. @default false */
-  readonly needsPosition?: boolean | undefined
-  /** The present time. @default `takenAtMs` */
-  readonly nowMs?: number
-  /** Called with the number of bytes that the store has received. */
-  readonly onStored?: ((bytes: number) => void) | undefined
-}
 
 /** A backup that holds a copy. */
 export interface SavedBackup {

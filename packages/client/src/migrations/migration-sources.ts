@@ -1,5 +1,6 @@
 import { DbClusterError } from '@dbcluster/protocol/client'
 import { fileError } from './file-error.js'
+import type { MigrationSource } from './tool-order.js'
 import { isToolFile, listedByJournal, listedByPrisma, sortedByDate } from './tool-order.js'
 
 /** One migration. */
@@ -15,15 +16,6 @@ export interface Migration {
  * Drizzle's `meta/_journal.json` and Prisma's `migration_lock.toml`.
  */
 export type MigrationsInput = readonly Migration[] | Readonly<Record<string, string | Uint8Array>>
-
-/** A migration before it is read. */
-export interface MigrationSource {
-  readonly name: string
-  readonly file: string
-  readonly content: string | Uint8Array
-  /** Its time in Drizzle's journal. */
-  readonly journalMs?: number | undefined
-}
 
 const MIGRATIONS_MAX = 10_000
 const NAME_MAX_CHARS = 255

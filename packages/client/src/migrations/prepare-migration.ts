@@ -1,9 +1,9 @@
 import { LIMITS } from '@dbcluster/protocol/client'
 import { decodeText } from './decode-text.js'
 import { fileError } from './file-error.js'
-import type { MigrationSource } from './migration-sources.js'
 import { refuseTemplates } from './refuse-templates.js'
 import { changeOf, type TableChange } from './table-changes.js'
+import type { MigrationSource } from './tool-order.js'
 import { type FileStatement, upStatements } from './up-statements.js'
 
 /** A migration as it is sent. */

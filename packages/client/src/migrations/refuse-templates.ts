@@ -1,5 +1,5 @@
 import { fileError, lineAt } from './file-error.js'
-import type { MigrationSource } from './migration-sources.js'
+import type { MigrationSource } from './tool-order.js'
 import type { FileStatement } from './up-statements.js'
 
 const DOLLAR = /\$\{[^{}\n]{1,200}\}/

@@ -1,6 +1,5 @@
 import { decodeText } from './decode-text.js'
 import { fileError } from './file-error.js'
-import type { MigrationSource } from './migration-sources.js'
 
 const JOURNAL = /(?:^|[/\\])_journal\.json$/
 const PRISMA_LOCK = /(?:^|[/\\])migration_lock\.toml$/
@@ -9,6 +8,15 @@ const OF_DIESEL = /[/\\]up\.sql$/i
 /** Drizzle's numbers have at least four digits. */
 const DRIZZLE_NAME = /^\d{4,}_/
 const DATE = /^\d{4}-?\d\d-?\d\d/
+
+/** A migration before it is read. */
+export interface MigrationSource {
+  readonly name: string
+  readonly file: string
+  readonly content: string | Uint8Array
+  /** Its time in Drizzle's journal. */
+  readonly journalMs?: number | undefined
+}
 
 /** Whether a file describes the folder, and is no migration. */
 export const isToolFile = (file: string): boolean => JOURNAL.test(file) || PRISMA_LOCK.test(file)

@@ -1,7 +1,29 @@
-import type { ContentHash, ImportSettings } from '@dbcluster/protocol'
+import type { ContentHash, ImportReport, ImportSettings } from '@dbcluster/protocol'
 import type { Engine } from '@dbcluster/sql'
-import type { CopyFormat, LoadedCopy, LoadProgress } from '../copies.js'
 import type { Rehearsal, RehearsalInit } from '../load/rehearse.js'
+
+/**
+ * - `sqlite`: a SQLite file
+ * - `sql`: SQL text, as `sqlite3 FILE .dump` writes it
+ * - `csv`: the rows of one table (RFC 4180), below the names of its columns
+ */
+export type CopyFormat = 'sqlite' | 'sql' | 'csv'
+
+/** The progress of `loadCopy`, for display. */
+export interface LoadProgress {
+  /** `loading` reads the file. `checking` verifies that replicas can store its content. */
+  readonly phase: 'loading' | 'checking'
+  /** How much of this phase is done, from 0 to 1. Set only for SQL text and CSV. */
+  readonly progress?: number
+}
+
+/** What `loadCopy` has found in a file. */
+export interface LoadedCopy extends ImportReport {
+  readonly tables: number
+  readonly rows: number
+  /** Indexes whose entries rqlited's SQLite may compute differently, so that it must compute them again. Absent if there are none. */
+  readonly computedIndexes?: readonly string[]
+}
 
 /** The input of each kind of job. */
 export interface Jobs {

@@ -1,16 +1,26 @@
+import type { Network } from './network.js'
+import type { Random } from './random.js'
+import type { Schedule } from './schedule.js'
 import type { SimNode } from './sim-node.js'
-import type { World } from './world.js'
+
+/** The nodes that check each other, and what lies between them. */
+interface CheckedWorld {
+  readonly nodes: readonly SimNode[]
+  readonly network: Network
+  readonly random: Random
+  readonly schedule: Schedule
+}
 
 /** Checks that must be missed before a peer counts as unhealthy. */
 const MISSES = 3
 
 /** What each node's network finds out of the others by asking them from time to time. */
 export class HealthChecks {
-  readonly #world: World
+  readonly #world: CheckedWorld
   readonly #everyMs: number
   readonly #missed = new Map<string, number>()
 
-  constructor(world: World, everyMs: number) {
+  constructor(world: CheckedWorld, everyMs: number) {
     this.#world = world
     this.#everyMs = everyMs
   }

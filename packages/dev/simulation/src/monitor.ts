@@ -2,6 +2,7 @@ import type { CoordinatorEffect } from '@dbcluster/coordinator'
 import type { NodeMessage, Roster, StopRecord } from '@dbcluster/protocol'
 import { checkDurable } from './checks/durability.js'
 import { Knowledge } from './checks/knowledge.js'
+import type { ObservedWorld } from './checks/observed-world.js'
 import { Outcomes } from './checks/outcomes.js'
 import { checkSetAside, checkSpawn } from './checks/spawns.js'
 import { type ChosenSlot, VOID_CLUSTER_ID, Votes } from './checks/votes.js'
@@ -11,7 +12,6 @@ import type { Write } from './model/raft/entry.js'
 import type { RaftLog } from './model/raft/raft-log.js'
 import type { StartReplica } from './model/start-replica.js'
 import type { Observer, SimNode } from './sim-node.js'
-import type { World } from './world.js'
 
 /** A promise of the design that a run broke. */
 export class Violation extends Error {
@@ -46,10 +46,13 @@ export class Monitor implements Observer {
   readonly votes: Votes
   readonly outcomes: Outcomes
   readonly knowledge: Knowledge
-  readonly #world: World
+  readonly #world: ObservedWorld
   readonly #isWellFormed: (message: NodeMessage) => boolean
 
-  constructor(world: World, isWellFormed: (message: NodeMessage) => boolean) {
+  constructor(
+    world: ObservedWorld & { readonly seeds: ReadonlyMap<string, readonly Write[]> },
+    isWellFormed: (message: NodeMessage) => boolean,
+  ) {
     this.#world = world
     this.#isWellFormed = isWellFormed
     this.knowledge = new Knowledge(world, (message) => this.fail('I1 memory', message))

@@ -1,5 +1,14 @@
-import type { CoordinatorEffect, CoordinatorEvent } from '@dbcluster/coordinator'
-import type { SimNode } from './sim-node.js'
+import type { CoordinatorCore, CoordinatorEffect, CoordinatorEvent } from '@dbcluster/coordinator'
+import type { Machine } from './model/machine.js'
+import type { SimGates } from './sim-gates.js'
+
+/** What a planted fault may read and change of its node. */
+interface SabotagedNode {
+  readonly peerId: string
+  readonly core: CoordinatorCore | undefined
+  readonly machine: Machine
+  readonly gates: SimGates
+}
 
 /**
  * A fault of the code, planted between a core and its shell: it changes the events that the core gets, or the effects
@@ -7,9 +16,9 @@ import type { SimNode } from './sim-node.js'
  */
 export interface Sabotage {
   /** The events that the core gets in place of this one. */
-  readonly events?: (node: SimNode, event: CoordinatorEvent) => readonly CoordinatorEvent[]
+  readonly events?: (node: SabotagedNode, event: CoordinatorEvent) => readonly CoordinatorEvent[]
   /** What the shell performs in place of the effects of one step. */
-  readonly effects?: (node: SimNode, effects: readonly CoordinatorEffect[]) => readonly CoordinatorEffect[]
+  readonly effects?: (node: SabotagedNode, effects: readonly CoordinatorEffect[]) => readonly CoordinatorEffect[]
   /** The query path acknowledges writes that the leader has only appended. */
   readonly answersEarly?: boolean
 }

@@ -10,14 +10,11 @@ import type { NodeMessage } from '@dbcluster/protocol'
 import type { DiskCopy } from './model/directory.js'
 import type { Machine } from './model/machine.js'
 import { PortPool, RAFT_OFFSET } from './model/port-pool.js'
-import type { RaftFabric } from './model/raft/raft-fabric.js'
-import type { Endpoint, Network } from './network.js'
+import type { Endpoint } from './network.js'
 import { applyWrites, describeNode } from './node-memory.js'
-import type { Random } from './random.js'
 import type { Sabotage } from './sabotage.js'
-import type { Schedule } from './schedule.js'
 import { SimGates } from './sim-gates.js'
-import { SimPerformer } from './sim-performer.js'
+import { SimPerformer, type Surroundings } from './sim-performer.js'
 
 /** What watches a node: told of everything that became real, right after it did. */
 export interface Observer {
@@ -29,7 +26,7 @@ export interface Observer {
   crashed(node: SimNode): void
 }
 
-export interface SimNodeInit {
+export interface SimNodeInit extends Surroundings {
   readonly peerId: string
   /** Where others reach its machine at first. */
   readonly host: string
@@ -37,11 +34,7 @@ export interface SimNodeInit {
   readonly ports: number
   readonly zone: string | undefined
   readonly founder: boolean
-  readonly schedule: Schedule
-  readonly random: Random
-  readonly network: Network
   readonly machine: Machine
-  readonly fabric: RaftFabric
   readonly observer: Observer
   readonly sabotage: Sabotage
 }
@@ -120,6 +113,7 @@ export class SimNode implements Endpoint {
     const life = this.#life
     this.#performer = new SimPerformer(this, this.#init, {
       isOver: () => this.#life !== life,
+      onPerformed: (effect) => this.#init.observer.performed(this, effect),
       burn: () => this.#burn(),
       goOn: (run) => (this.paused ? void this.#inbox.push(run) : run()),
     })

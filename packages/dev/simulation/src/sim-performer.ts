@@ -6,9 +6,15 @@ import {
   type EffectSinks,
   type PerformerComponents,
 } from '@dbcluster/coordinator'
-import type { Logger } from '@dbcluster/protocol'
+import type { StoreWrite } from '@dbcluster/metadata'
+import type { Logger, NodeMessage } from '@dbcluster/protocol'
 import { Answer } from './answer.js'
-import type { SimNode, SimNodeInit } from './sim-node.js'
+import type { RaftFabric } from './model/raft/raft-fabric.js'
+import type { Network } from './network.js'
+import type { Random } from './random.js'
+import type { Schedule } from './schedule.js'
+import type { SimGates } from './sim-gates.js'
+import type { HostingNode } from './sim-replicas.js'
 import { simReplicas } from './sim-replicas.js'
 
 const SILENT: Logger = {
@@ -19,8 +25,28 @@ const SILENT: Logger = {
   child: () => SILENT,
 }
 
+/** What effects use of the node that performs them. */
+interface PerformingNode extends HostingNode {
+  readonly gates: SimGates
+  readonly disk: { readonly low: number; readonly high: number }
+  dispatch(event: CoordinatorEvent): void
+  received(from: string, message: NodeMessage): void
+  written(writes: readonly StoreWrite[]): void
+  rely(writes: readonly StoreWrite[]): void
+  startAnew(): void
+}
+
+/** What effects use of the world around that node. */
+export interface Surroundings {
+  readonly schedule: Schedule
+  readonly random: Random
+  readonly network: Network
+  readonly fabric: RaftFabric
+}
+
 /** One life of a node's process. */
 export interface Life {
+  onPerformed(effect: CoordinatorEffect): void
   readonly isOver: () => boolean
   /** @returns whether the process dies here */
   readonly burn: () => boolean
@@ -30,14 +56,12 @@ export interface Life {
 
 /** The performer that nodes have, in a process that can be stopped between any two effects. */
 export class SimPerformer extends EffectPerformer {
-  readonly #node: SimNode
-  readonly #init: SimNodeInit
+  readonly #node: PerformingNode
   readonly #life: Life
 
-  constructor(node: SimNode, init: SimNodeInit, life: Life) {
+  constructor(node: PerformingNode, init: Surroundings, life: Life) {
     super(componentsOf(node, init, life), sinksOf(node, init, life))
     this.#node = node
-    this.#init = init
     this.#life = life
   }
 
@@ -46,7 +70,7 @@ export class SimPerformer extends EffectPerformer {
     if (effect.type === 'persist') return this.#node.rely(effect.writes)
     if (this.#life.burn()) return
     super.carryOut(effect)
-    if (!this.#life.isOver()) this.#init.observer.performed(this.#node, effect)
+    if (!this.#life.isOver()) this.#life.onPerformed(effect)
   }
 
   protected override onFault(_effect: CoordinatorEffect, error: unknown): void {
@@ -54,7 +78,7 @@ export class SimPerformer extends EffectPerformer {
   }
 }
 
-const componentsOf = (node: SimNode, init: SimNodeInit, life: Life): PerformerComponents => {
+const componentsOf = (node: PerformingNode, init: Surroundings, life: Life): PerformerComponents => {
   const { schedule, random } = init
   const { machine, ports, gates } = node
   const after = (delayMs: number, run: () => void): (() => void) =>
@@ -99,7 +123,7 @@ const componentsOf = (node: SimNode, init: SimNodeInit, life: Life): PerformerCo
 }
 
 /** Answers go nowhere: the monitor reads them from the effects. */
-const sinksOf = (node: SimNode, { network }: SimNodeInit, life: Life): EffectSinks => ({
+const sinksOf = (node: PerformingNode, { network }: Surroundings, life: Life): EffectSinks => ({
   dispatch: (event: CoordinatorEvent) => {
     if (!life.isOver()) node.dispatch(event)
   },

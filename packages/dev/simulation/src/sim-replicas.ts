@@ -2,7 +2,10 @@ import type { PerformerComponents } from '@dbcluster/coordinator'
 import { successorName } from '@dbcluster/protocol'
 import { Answer } from './answer.js'
 import { hasVotersInSnapshot } from './model/directory.js'
-import type { SimNode, SimNodeInit } from './sim-node.js'
+import type { Machine } from './model/machine.js'
+import type { PortPool } from './model/port-pool.js'
+import type { RaftFabric } from './model/raft/raft-fabric.js'
+import type { Random } from './random.js'
 
 type Replicas = PerformerComponents['replicas']
 type View = Parameters<Parameters<ReturnType<Replicas['view']>['then']>[0] & object>[0]
@@ -10,10 +13,17 @@ type View = Parameters<Parameters<ReturnType<Replicas['view']>['then']>[0] & obj
 /** How long rqlited may take for an answer. */
 const ANSWER_MS = 2_000
 
+/** A node as the owner of a machine and its ports. */
+export interface HostingNode {
+  readonly peerId: string
+  readonly machine: Machine
+  readonly ports: PortPool
+}
+
 /** A simulated machine as the host of a node's replicas. */
 export const simReplicas = (
-  node: SimNode,
-  { random, fabric }: SimNodeInit,
+  node: HostingNode,
+  { random, fabric }: { readonly random: Random; readonly fabric: RaftFabric },
   after: (delayMs: number, run: () => void) => void,
 ): Replicas => {
   const { machine, ports } = node

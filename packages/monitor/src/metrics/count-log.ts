@@ -1,8 +1,24 @@
 import type { LogFields } from '@dbcluster/protocol'
 import type { LogTap } from './log-tap.js'
-import type { NodeMetrics } from './node-metrics.js'
 
-type Count = (metrics: NodeMetrics, fields: LogFields) => void
+/** The metrics that follow lines of the log. */
+export interface LogCounters {
+  request(of: {
+    readonly operation: string
+    readonly database: string
+    readonly code: string
+    readonly ms: number
+  }): void
+  slept(): void
+  woke(ms: number): void
+  started(): void
+  replacementBegun(): void
+  replacementEnded(ms: number): void
+  replacementFailed(): void
+  orphaned(): void
+}
+
+type Count = (metrics: LogCounters, fields: LogFields) => void
 
 const ms = ({ duration_ms }: LogFields): number => Number(duration_ms ?? 0)
 const text = (value: unknown): string => (typeof value === 'string' ? value : '')
@@ -32,6 +48,6 @@ const COUNTS: Readonly<Record<string, Count>> = {
 }
 
 /** Counts what is logged. */
-export const countLog = (tap: LogTap, metrics: NodeMetrics): void => {
+export const countLog = (tap: LogTap, metrics: LogCounters): void => {
   for (const [message, count] of Object.entries(COUNTS)) tap.on(message, (fields) => count(metrics, fields))
 }

@@ -1,5 +1,5 @@
 import { Counter, Histogram, Registry } from 'prom-client'
-import { countLog } from './count-log.js'
+import { countLog, type LogCounters } from './count-log.js'
 import { DatabaseLabels } from './database-labels.js'
 import type { LogTap } from './log-tap.js'
 import { type NodeGauges, registerGauges } from './register-gauges.js'
@@ -9,22 +9,9 @@ const REPLACE_SECONDS = [0.5, 1, 2, 5, 10, 20, 30, 60, 120, 300]
 const REQUEST_SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60]
 
 /** What a node counts. */
-export interface NodeMetrics {
+export interface NodeMetrics extends LogCounters {
   readonly registry: Registry
-  request(of: {
-    readonly operation: string
-    readonly database: string
-    readonly code: string
-    readonly ms: number
-  }): void
   clientRequests(code: string, count: number): void
-  slept(): void
-  woke(ms: number): void
-  started(): void
-  replacementBegun(): void
-  replacementEnded(ms: number): void
-  replacementFailed(): void
-  orphaned(): void
   watch(gauges: NodeGauges): void
 }
 

@@ -2,7 +2,10 @@ import { randomBytes } from 'node:crypto'
 import { toDbClusterError } from '@dbcluster/protocol'
 import type { Connection, Libp2p, Stream } from '@libp2p/interface'
 import { BOUNDS } from '../bounds.js'
-import type { Parts } from '../parts.js'
+import type { NetworkConfig } from '../config.js'
+import type { Authors } from '../gossip/authors.js'
+import type { Mismatches } from '../peers/mismatches.js'
+import type { Violations } from '../peers/violations.js'
 import { ADMISSION_PROTOCOL, type HandshakeInit, ProofError, proveAsDialer, proveAsListener } from './handshake.js'
 import type { MemberKeys } from './member-keys.js'
 import { RUN_BYTES } from './proof.js'
@@ -19,6 +22,16 @@ interface Entry {
   readonly reject: (error: Error) => void
 }
 
+/** The parts of the host that {@link Admission} uses. */
+export interface AdmissionParts {
+  readonly config: NetworkConfig
+  readonly self: string
+  readonly mismatches: Mismatches
+  readonly violations: Violations
+  readonly gossip: { readonly authors: Authors }
+  readonly connections: { gained(peerId: string): void; lost(peerId: string): void }
+}
+
 /**
  * Tells members from other holders of the network key. Each connection between two nodes begins with a proof,
  * both ways, that the other side holds the cluster key; the connection's encryption, keyed to the peer ids in that
@@ -28,10 +41,10 @@ interface Entry {
 export class Admission {
   /** Names this run in gossip. */
   readonly run = new Uint8Array(randomBytes(RUN_BYTES))
-  readonly #parts: Parts
+  readonly #parts: AdmissionParts
   readonly #entries = new Map<string, Entry>()
 
-  constructor(parts: Parts) {
+  constructor(parts: AdmissionParts) {
     this.#parts = parts
   }
 

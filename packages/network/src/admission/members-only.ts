@@ -1,10 +1,17 @@
 import type { PeerId, StreamHandler, Topology } from '@libp2p/interface'
 import type { KadDHTComponents } from '@libp2p/kad-dht'
-import type { Parts } from '../parts.js'
+import type { Violations } from '../peers/violations.js'
+import type { Admission } from './admission.js'
+
+/** The parts of the host that keep other peers away from the streams of members. */
+export interface GuardParts {
+  readonly admission: Admission
+  readonly violations: Violations
+}
 
 /** Resets a stream unless its other side has proven itself. */
 export const guardStream =
-  (protocol: string, handler: StreamHandler, { admission, violations }: Parts): StreamHandler =>
+  (protocol: string, handler: StreamHandler, { admission, violations }: GuardParts): StreamHandler =>
   (stream, connection) => {
     if (admission.isProven(connection)) return handler(stream, connection)
     stream.abort(new Error('for members only'))
@@ -17,7 +24,7 @@ type Components = Pick<KadDHTComponents, 'registrar' | 'connectionManager'>
  * The components of a libp2p service that shall exist among members only: their streams are served, theirs alone; they
  * are told to the service once both sides have proven themselves, and the service opens no stream before.
  */
-export const membersOnly = <C extends object>(components: C & Components, parts: Parts): C => {
+export const membersOnly = <C extends object>(components: C & Components, parts: GuardParts): C => {
   const { registrar, connectionManager } = components
   return override(components, {
     registrar: override(registrar, {

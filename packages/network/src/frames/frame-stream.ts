@@ -2,7 +2,10 @@ import { toDbClusterError } from '@dbcluster/protocol'
 import type { Stream } from '@libp2p/interface'
 import { Uint8ArrayList } from 'uint8arraylist'
 import { BOUNDS } from '../bounds.js'
-import type { Parts } from '../parts.js'
+import type { Connections } from '../peers/connections.js'
+import type { SilenceWatcher } from '../peers/silence-watcher.js'
+import type { Violations } from '../peers/violations.js'
+import type { GuestMemory } from '../requests/guest-memory.js'
 import { encodeFrame, type Frame, HEADER_BYTES } from './frame.js'
 import { FrameDecoder } from './frame-decoder.js'
 
@@ -16,8 +19,17 @@ export interface OutgoingFrame {
   readonly sent: boolean
 }
 
+/** The parts of the host that a stream reports its traffic and its faults to. */
+export interface FrameStreamParts {
+  readonly connections: Connections
+  readonly health: { heard(peerId: string): void }
+  readonly memory: GuestMemory
+  readonly silence: SilenceWatcher
+  readonly violations: Violations
+}
+
 export interface FrameStreamInit {
-  readonly parts: Parts
+  readonly parts: FrameStreamParts
   readonly peerId: string
   /** @throws Error if the peer may not send this frame; it is disconnected */
   readonly onFrame: (frame: Frame) => void

@@ -1,22 +1,35 @@
 import type { GossipSub, Message, TopicValidatorResult } from '@chainsafe/libp2p-gossipsub'
+import type { Logger } from '@dbcluster/protocol'
 import { DbClusterError, LIMITS } from '@dbcluster/protocol'
+import type { Admission } from '../admission/admission.js'
+import type { NetworkConfig } from '../config.js'
 import { Listeners } from '../listeners.js'
-import type { IncomingMessage, MessageHandler } from '../network.js'
-import type { Parts } from '../parts.js'
+import type { IncomingMessage, MessageHandler, NetworkCounts } from '../network.js'
+import type { Violations } from '../peers/violations.js'
 import { Authors } from './authors.js'
 import { ENVELOPE_BYTES, openEnvelope, sealEnvelope } from './envelope.js'
+
+/** The parts of the host that {@link Gossip} uses. */
+export interface GossipParts {
+  readonly config: NetworkConfig
+  readonly logger: Logger
+  readonly self: string
+  readonly counts: NetworkCounts
+  readonly admission: Admission
+  readonly violations: Violations
+}
 
 /** Joins gossipsub to the handlers of this host. What is handed out and passed on was made by a member, once. */
 export class Gossip {
   readonly authors = new Authors()
-  readonly #parts: Parts
+  readonly #parts: GossipParts
   /** Handlers by topic, kept while the host is stopped too. */
   readonly #topics = new Map<string, Listeners<[IncomingMessage]>>()
   #pubsub: GossipSub | undefined
   /** Numbers the messages of this run. */
   #counter = 0n
 
-  constructor(parts: Parts) {
+  constructor(parts: GossipParts) {
     this.#parts = parts
   }
 

@@ -1,18 +1,31 @@
 import type { ConnectionGater, MultiaddrConnection } from '@libp2p/interface'
 import { BOUNDS } from '../bounds.js'
-import type { Parts } from '../parts.js'
+import type { NetworkConfig } from '../config.js'
+import type { NetworkCounts } from '../network.js'
+import type { Connections } from './connections.js'
+import type { Redialer } from './redialer.js'
+import type { Violations } from './violations.js'
+
+/** The parts of the host that {@link ConnectionLimit} uses. */
+export interface ConnectionLimitParts {
+  readonly config: NetworkConfig
+  readonly counts: NetworkCounts
+  readonly connections: Connections
+  readonly redialer: Redialer
+  readonly violations: Violations
+}
 
 /**
  * Refuses connections beyond `maxConnections`. Wanted peers, which on a node are the members of its network, do not count. So
  * applications cannot lock members out, and members cannot lock applications out.
  */
 export class ConnectionLimit {
-  readonly #parts: Parts
+  readonly #parts: ConnectionLimitParts
   readonly #handshakes = new Set<MultiaddrConnection>()
   /** Accepted in this turn of the event loop, not yet among the connections. */
   #accepted = 0
 
-  constructor(parts: Parts) {
+  constructor(parts: ConnectionLimitParts) {
     this.#parts = parts
   }
 

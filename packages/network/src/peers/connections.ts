@@ -1,21 +1,42 @@
 import type { Connection, Libp2p } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import { multiaddr } from '@multiformats/multiaddr'
+import type { Admission } from '../admission/admission.js'
 import { BOUNDS } from '../bounds.js'
-import type { Parts } from '../parts.js'
+import type { Gossip } from '../gossip/gossip.js'
+import type { Listeners } from '../listeners.js'
+import type { AddressBook } from './address-book.js'
 import { bareAddress } from './address-book.js'
 
 type Patience = 'shared' | 'each'
+
+/** A part that learns of each change before the application's listeners do. */
+interface PeerObserver {
+  connected(peerId: string): void
+  disconnected(peerId: string): void
+}
+
+/** The parts of the host that {@link Connections} uses. */
+export interface ConnectionsParts {
+  readonly addresses: AddressBook
+  readonly admission: Admission
+  readonly gossip: Gossip
+  readonly limit: { refusal(peerId: string): string | undefined }
+  readonly redialer: PeerObserver
+  readonly health: PeerObserver
+  readonly connected: Listeners<[peerId: string]>
+  readonly disconnected: Listeners<[peerId: string]>
+}
 
 /** The connections of the running host, by peer. Of a node, a peer counts as connected once both sides have proven that they are members. */
 export class Connections {
   /** Undefined while the host is stopped. */
   libp2p: Libp2p | undefined
-  readonly #parts: Parts
+  readonly #parts: ConnectionsParts
   /** Sorted. Each request asks for them, and libp2p would make each id anew. */
   #peers: readonly string[] = []
 
-  constructor(parts: Parts) {
+  constructor(parts: ConnectionsParts) {
     this.#parts = parts
   }
 

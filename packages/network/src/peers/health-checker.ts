@@ -1,8 +1,14 @@
 import { BOUNDS } from '../bounds.js'
+import type { NetworkConfig } from '../config.js'
+import type { Listeners } from '../listeners.js'
 import type { PeerHealth } from '../network.js'
-import type { Parts } from '../parts.js'
+import type { Protocols } from '../requests/protocols.js'
+import type { Requests } from '../requests/requests.js'
+import type { Connections } from './connections.js'
 import { checkTimeoutMs, type HealthEvent, judgeUnanswered, nextHealth, UNKNOWN_HEALTH } from './health.js'
 import { PeerMap } from './peer-map.js'
+import type { Redialer } from './redialer.js'
+import type { SilenceWatcher } from './silence-watcher.js'
 
 /** Every node answers on it, applications too. */
 const HEALTH_PROTOCOL = '/dbcluster/health/1'
@@ -14,14 +20,26 @@ interface Checked {
   isChecking: boolean
 }
 
+/** The parts of the host that {@link HealthChecker} uses. */
+export interface HealthCheckerParts {
+  readonly config: NetworkConfig
+  readonly self: string
+  readonly connections: Connections
+  readonly protocols: Protocols
+  readonly redialer: Redialer
+  readonly requests: Requests
+  readonly silence: SilenceWatcher
+  readonly healthChanged: Listeners<[peerId: string, health: PeerHealth]>
+}
+
 /** Checks peers at a fixed interval and keeps what `nextHealth` makes of it: a node all members, a client its wanted peers. */
 export class HealthChecker {
-  readonly #parts: Parts
+  readonly #parts: HealthCheckerParts
   readonly #peers: PeerMap<Checked>
   readonly #madeAtMs = performance.now()
   #timer: NodeJS.Timeout | undefined
 
-  constructor(parts: Parts) {
+  constructor(parts: HealthCheckerParts) {
     this.#parts = parts
     this.#peers = new PeerMap<Checked>(
       () => ({

@@ -1,6 +1,7 @@
+import type { Logger } from '@dbcluster/protocol'
 import type { Connection, MultiaddrConnection } from '@libp2p/interface'
+import type { Listeners } from '../listeners.js'
 import type { MismatchCause } from '../network.js'
-import type { Parts } from '../parts.js'
 import { bareAddress } from './address-book.js'
 
 /** Hosts remembered as reported. Beyond it, all may be reported again. */
@@ -17,14 +18,20 @@ const WARNINGS: Readonly<Record<MismatchCause, readonly [message: string, hint: 
   ],
 }
 
+/** The parts of the host that {@link Mismatches} uses. */
+export interface MismatchesParts {
+  readonly logger: Logger
+  readonly keyMismatch: Listeners<[address: string, cause: MismatchCause]>
+}
+
 /** Knows the peers that differ from this host: by their network key, or because they are of the first release. */
 export class Mismatches {
-  readonly #parts: Parts
+  readonly #parts: MismatchesParts
   readonly #reported = new Set<string>()
   /** Remote addresses, with their ports, of the open connections that peers of the first release have made. */
   readonly #firstRelease = new Set<string>()
 
-  constructor(parts: Parts) {
+  constructor(parts: MismatchesParts) {
     this.#parts = parts
   }
 

@@ -1,6 +1,7 @@
 import { backoffMs, withJitter } from '@dbcluster/base/portable'
+import type { Logger } from '@dbcluster/protocol'
 import { BOUNDS } from '../bounds.js'
-import type { Parts } from '../parts.js'
+import type { Connections } from './connections.js'
 
 /** Failed dials after which the peer is looked up in the routing table, and again after as many more. */
 const LOOKUP_EVERY = 3
@@ -14,13 +15,19 @@ interface Wanted {
   dialling: boolean
 }
 
+/** The parts of the host that {@link Redialer} uses. */
+export interface RedialerParts {
+  readonly logger: Logger
+  readonly connections: Connections
+}
+
 /** Keeps a connection to each wanted peer: libp2p itself dials once and never again. */
 export class Redialer {
-  readonly #parts: Parts
+  readonly #parts: RedialerParts
   readonly #wanted = new Map<string, Wanted>()
   #running = false
 
-  constructor(parts: Parts) {
+  constructor(parts: RedialerParts) {
     this.#parts = parts
   }
 

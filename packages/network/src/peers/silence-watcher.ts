@@ -1,5 +1,7 @@
+import type { Logger } from '@dbcluster/protocol'
+import type { NetworkConfig } from '../config.js'
 import { Listeners } from '../listeners.js'
-import type { Parts } from '../parts.js'
+import type { Connections } from './connections.js'
 
 /** `silenceMs` has so many ticks. The watcher counts ticks and not time, so a stall of this process counts as one at most. */
 const SILENT_TICKS = 6
@@ -16,14 +18,22 @@ interface Watched {
   isProbing: boolean
 }
 
+/** The parts of the host that {@link SilenceWatcher} uses. */
+export interface SilenceWatcherParts {
+  readonly config: NetworkConfig
+  readonly logger: Logger
+  readonly connections: Connections
+  readonly health: { probe(peerId: string): Promise<unknown> }
+}
+
 /** Probes peers whose responses are late, to distinguish a slow request from a peer that sends nothing at all. */
 export class SilenceWatcher {
-  readonly #parts: Parts
+  readonly #parts: SilenceWatcherParts
   /** Connected peers, and peers with unanswered requests. */
   readonly #peers = new Map<string, Watched>()
   #timer: NodeJS.Timeout | undefined
 
-  constructor(parts: Parts) {
+  constructor(parts: SilenceWatcherParts) {
     this.#parts = parts
   }
 

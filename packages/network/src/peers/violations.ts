@@ -1,6 +1,7 @@
 import { backoffMs } from '@dbcluster/base/portable'
+import type { Logger } from '@dbcluster/protocol'
 import { BOUNDS } from '../bounds.js'
-import type { Parts } from '../parts.js'
+import type { NetworkCounts } from '../network.js'
 import { PeerMap } from './peer-map.js'
 
 /** What peers do wrong, and how much of what is forgiven each one uses up. */
@@ -9,9 +10,16 @@ const WEIGHTS = { framingViolations: 2, admissionsRefused: 4, streamsRefused: 1,
 /** A mistyped key is worth a line, a flood of peers without one isn't worth many. */
 const WARN_EVERY_MS = 10_000
 
+/** The parts of the host that {@link Violations} uses. */
+export interface ViolationsParts {
+  readonly logger: Logger
+  readonly counts: NetworkCounts
+  readonly connections: { abort(peerId: string, error: Error): void }
+}
+
 /** Counts protocol violations per peer. A few are forgiven and forgotten; more ban the peer for a while, longer each time. */
 export class Violations {
-  readonly #parts: Parts
+  readonly #parts: ViolationsParts
   readonly #nowMs: () => number
   readonly #peers = new PeerMap(() => ({
     strikes: 0,
@@ -22,7 +30,7 @@ export class Violations {
   #warnedMs = Number.NEGATIVE_INFINITY
 
   /** `nowMs` is a clock that never jumps. */
-  constructor(parts: Parts, nowMs = () => performance.now()) {
+  constructor(parts: ViolationsParts, nowMs = () => performance.now()) {
     this.#parts = parts
     this.#nowMs = nowMs
   }

@@ -1,17 +1,36 @@
-import type { Parts } from '../parts.js'
+import type { Logger } from '@dbcluster/protocol'
+import type { NetworkConfig } from '../config.js'
+import type { NetworkCounts } from '../network.js'
+import type { Connections } from '../peers/connections.js'
 
 /** The part of the bound that may pass between two counts: a count visits each stream. */
 const COUNT_EVERY = 1 / 16
+
+/** The memory that one incoming stream takes. */
+interface HeldMemory {
+  readonly peerId: string
+  readonly isGuest: boolean
+  readonly heldBytes: number
+}
+
+/** The parts of the host that {@link GuestMemory} uses. */
+export interface GuestMemoryParts {
+  readonly config: NetworkConfig
+  readonly logger: Logger
+  readonly counts: NetworkCounts
+  readonly connections: Connections
+  readonly protocols: { readonly channels: Iterable<HeldMemory> }
+}
 
 /**
  * Bounds what is held for peers that are no members, all of them together. A holder of the network key may be many
  * peers at once, so a bound for each is none; the one with the largest part is disconnected until the rest fits.
  */
 export class GuestMemory {
-  readonly #parts: Parts
+  readonly #parts: GuestMemoryParts
   #sinceCount = 0
 
-  constructor(parts: Parts) {
+  constructor(parts: GuestMemoryParts) {
     this.#parts = parts
   }
 

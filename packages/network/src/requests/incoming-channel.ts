@@ -1,18 +1,39 @@
+import type { Logger } from '@dbcluster/protocol'
 import { Cancellation, DbClusterError, isDbClusterError } from '@dbcluster/protocol'
 import type { Connection, Stream } from '@libp2p/interface'
+import type { Admission } from '../admission/admission.js'
 import { BOUNDS } from '../bounds.js'
 import { FRAME, type Frame } from '../frames/frame.js'
+import type { FrameStreamParts } from '../frames/frame-stream.js'
 import { FrameStream } from '../frames/frame-stream.js'
-import type { Parts } from '../parts.js'
+import type { Listeners } from '../listeners.js'
+import type { HandleOptions, IncomingMessage, RequestHandler } from '../network.js'
+import type { Mismatches } from '../peers/mismatches.js'
 import { encodeError } from './error-frame.js'
-import type { Protocol } from './protocols.js'
+
+/** One protocol, and who handles what comes in on it. */
+export interface Protocol extends Required<HandleOptions> {
+  readonly name: string
+  handler: RequestHandler | undefined
+  readonly messages: Listeners<[IncomingMessage]>
+  /** How many requests the handler is busy with, by peer and over all of its streams. */
+  readonly busy: Map<string, number>
+}
+
+/** The parts of the host that {@link IncomingChannel} uses. */
+export interface IncomingChannelParts extends FrameStreamParts {
+  readonly logger: Logger
+  readonly admission: Admission
+  readonly mismatches: Mismatches
+  readonly protocols: { readonly channels: Set<IncomingChannel> }
+}
 
 /** Serves what a peer asks on one stream. Handlers run side by side; none holds up the stream. */
 export class IncomingChannel {
   readonly peerId: string
   /** The peer has not proven that it is a member. */
   readonly isGuest: boolean
-  readonly #parts: Parts
+  readonly #parts: IncomingChannelParts
   readonly #protocol: Protocol
   readonly #stream: Stream
   readonly #frames: FrameStream
@@ -24,7 +45,11 @@ export class IncomingChannel {
   #paused = false
   #leaving = false
 
-  constructor(parts: Parts, protocol: Protocol, { stream, connection }: { stream: Stream; connection: Connection }) {
+  constructor(
+    parts: IncomingChannelParts,
+    protocol: Protocol,
+    { stream, connection }: { stream: Stream; connection: Connection },
+  ) {
     this.peerId = connection.remotePeer.toString()
     this.isGuest = !parts.admission.isProven(connection)
     this.#knowsGoodbye = !parts.mismatches.isFirstRelease(connection)

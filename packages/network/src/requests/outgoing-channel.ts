@@ -1,9 +1,9 @@
 import { type CancelSignal, type DbClusterError, LIMITS } from '@dbcluster/protocol'
 import { BOUNDS } from '../bounds.js'
 import { FRAME, type Frame } from '../frames/frame.js'
+import type { FrameStreamParts } from '../frames/frame-stream.js'
 import { FrameStream, type OutgoingFrame } from '../frames/frame-stream.js'
-import type { RequestOptions } from '../network.js'
-import type { Parts } from '../parts.js'
+import type { NetworkCounts, RequestOptions } from '../network.js'
 import { decodeError } from './error-frame.js'
 import {
   cancelled,
@@ -24,9 +24,14 @@ interface Pending {
 const NOTHING = new Uint8Array(0)
 const ID_MAX = 0xffff_ffff
 
+/** The parts of the host that {@link OutgoingChannel} uses. */
+export interface OutgoingChannelParts extends FrameStreamParts {
+  readonly counts: NetworkCounts
+}
+
 /** Requests and messages to one peer on one protocol, over one stream that stays open. */
 export class OutgoingChannel {
-  readonly #parts: Parts
+  readonly #parts: OutgoingChannelParts
   readonly #target: RequestTarget
   readonly #frames: FrameStream
   readonly #pending = new Map<number, Pending>()
@@ -34,7 +39,7 @@ export class OutgoingChannel {
   #peerLeft = false
 
   /** `onEnd` is called once; the channel can't be used any more. */
-  constructor(parts: Parts, target: RequestTarget, onEnd: () => void) {
+  constructor(parts: OutgoingChannelParts, target: RequestTarget, onEnd: () => void) {
     this.#parts = parts
     this.#target = target
     this.#frames = new FrameStream({

@@ -5,30 +5,21 @@ import { guardStream } from '../admission/members-only.js'
 import { BOUNDS } from '../bounds.js'
 import { Listeners } from '../listeners.js'
 import type { HandleOptions, IncomingMessage, MessageHandler, RequestHandler } from '../network.js'
-import type { Parts } from '../parts.js'
+import type { IncomingChannelParts, Protocol } from './incoming-channel.js'
 import { IncomingChannel } from './incoming-channel.js'
 
 /** Requests that take longer are cut off when a host stops. */
 const LEAVE_LIMIT_MS = 1_000
 const LEAVE_LOOK_MS = 5
 
-/** One protocol, and who handles what comes in on it. */
-export interface Protocol extends Required<HandleOptions> {
-  readonly name: string
-  handler: RequestHandler | undefined
-  readonly messages: Listeners<[IncomingMessage]>
-  /** How many requests the handler is busy with, by peer and over all of its streams. */
-  readonly busy: Map<string, number>
-}
-
 /** The protocols that peers may use, and the streams on which they do. Handlers stay while the host is stopped. */
 export class Protocols {
   readonly channels = new Set<IncomingChannel>()
-  readonly #parts: Parts
+  readonly #parts: IncomingChannelParts
   readonly #protocols = new Map<string, Protocol>()
   #isLeaving = false
 
-  constructor(parts: Parts) {
+  constructor(parts: IncomingChannelParts) {
     this.#parts = parts
   }
 

@@ -1,13 +1,13 @@
 import type { RequestOptions } from '../network.js'
-import type { Parts } from '../parts.js'
+import type { OutgoingChannelParts } from './outgoing-channel.js'
 import { OutgoingChannel } from './outgoing-channel.js'
 
 /** One outgoing channel per peer and protocol, opened when it is first needed and again after it broke. */
 export class Requests {
-  readonly #parts: Parts
+  readonly #parts: OutgoingChannelParts
   readonly #channels = new Map<string, OutgoingChannel>()
 
-  constructor(parts: Parts) {
+  constructor(parts: OutgoingChannelParts) {
     this.#parts = parts
   }
 

@@ -11,12 +11,6 @@ export const runningHere = (replicas: ReadonlyMap<string, Hosted>, name: string)
   })
 }
 
-/** A replica would soon write what there is no room for. */
-export const noRoom = (dataDir: string): DbClusterError =>
-  new DbClusterError('DISK_FULL', `there is too little room in ${dataDir}`, {
-    hint: 'make room on that disk: the replicas then start by themselves',
-  })
-
 /** Tells why a start came to nothing. Ports that another replica holds are as taken as those of another program. */
 export const tellFailure =
   (listener: HostedReplicaListener) =>

@@ -12,7 +12,7 @@ import type { ReplicaProcess } from '../process/replica-process.js'
 import { stopStrays } from '../process/stop-strays.js'
 import { createHosted } from './create-hosted.js'
 import { dial } from './dial.js'
-import { noRoom, runningHere, tellFailure } from './host-errors.js'
+import { runningHere, tellFailure } from './host-errors.js'
 import { type Hosted, lastViewOf, replicaOf, subjectOf } from './hosted.js'
 import { type ReplicaDirectory, replicaDirectories } from './inspect.js'
 import { keepVoters } from './keep-voters.js'
@@ -21,7 +21,7 @@ import { LaunchMarks } from './launch-mark.js'
 import { listenTo } from './listen-to.js'
 import { prepareStart } from './prepare-start.js'
 import { proveVoters } from './prove-voters.js'
-import { setAside } from './quarantine.js'
+import { purgeReplaced, setAside } from './quarantine.js'
 import { Rebuilds } from './rebuilds.js'
 import type {
   HostedReplica,
@@ -35,7 +35,7 @@ import type {
   WhenQuiet,
 } from './replica-host.js'
 import { replicaSpecOf } from './replica-spec-of.js'
-import { type RoomWatch, watchRoom } from './room-watch.js'
+import { noRoom, type RoomWatch, watchRoom } from './room-watch.js'
 import { type SeedPreparation, Seeds } from './seeds.js'
 import { Snapshots } from './snapshots.js'
 import { standIfFirst } from './stand-for-election.js'
@@ -79,7 +79,8 @@ export class ProcessReplicaHost implements ReplicaHost {
     this.seeds = new Seeds({ ...init, ...components, processes: this.#processes })
     this.#starts = new StartQueue({ limit: init.startsAtOnce })
     const onTight = (): void => this.#snapshots.freeWaysBack(this.#hosted.values())
-    this.#room = watchRoom(init, { ...components, onTight, onShort: (freeBytes) => this.#rebuilds.onShort(freeBytes) })
+    const makeRoom = (): Promise<void> => purgeReplaced(init.dataDir, components.logger)
+    this.#room = watchRoom(init, { ...components, makeRoom, onTight, onShort: (free) => this.#rebuilds.onShort(free) })
     this.#rebuilds = new Rebuilds({
       dataDir: init.dataDir,
       logger: components.logger,

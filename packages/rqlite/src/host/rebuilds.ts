@@ -2,9 +2,10 @@ import { join } from 'node:path'
 import type { DbClusterError, Logger } from '@dbcluster/protocol'
 import { snapshotSince } from '../internals/snapshot-files.js'
 import type { ReplicaProcess } from '../process/replica-process.js'
-import { noRoom, tellFailure } from './host-errors.js'
+import { tellFailure } from './host-errors.js'
 import type { Hosted } from './hosted.js'
 import { RebuildBudget } from './rebuild-budget.js'
+import { noRoom } from './room-watch.js'
 import type { Turns } from './turns.js'
 
 export interface RebuildsComponents {

@@ -1,7 +1,6 @@
 import { freeBytes } from '@dbcluster/base'
 import type { Logger } from '@dbcluster/protocol'
-import { purgeReplaced } from './quarantine.js'
-import type { ReplicaHostInit } from './replica-host.js'
+import { DbClusterError } from '@dbcluster/protocol'
 
 /** A file system that fills up at full speed is noticed before much is missed. */
 const LOOK_EVERY_MS = 250
@@ -27,15 +26,20 @@ export interface RoomWatchInit {
   readonly onBack: (freeBytes: number) => void
 }
 
-/** Watches the disk of a node. When it is full, copies in quarantine that clusters have replaced go first. */
+/** Watches the disk of a node. */
 export const watchRoom = (
-  { dataDir, roomFloorBytes }: Pick<ReplicaHostInit, 'dataDir' | 'roomFloorBytes'>,
-  { logger, onShort, onTight }: { readonly logger: Logger } & Pick<RoomWatchInit, 'onShort' | 'onTight'>,
+  { dataDir, roomFloorBytes }: { readonly dataDir: string; readonly roomFloorBytes?: number },
+  {
+    logger,
+    makeRoom,
+    onShort,
+    onTight,
+  }: { readonly logger: Logger } & Pick<RoomWatchInit, 'makeRoom' | 'onShort' | 'onTight'>,
 ): RoomWatch =>
   new RoomWatch({
     directory: dataDir,
     floorBytes: roomFloorBytes,
-    makeRoom: () => purgeReplaced(dataDir, logger),
+    makeRoom,
     onTight,
     onShort,
     onBack: (free_bytes) =>
@@ -109,3 +113,9 @@ export class RoomWatch {
     this.#timer.unref()
   }
 }
+
+/** A replica would soon write what there is no room for. */
+export const noRoom = (dataDir: string): DbClusterError =>
+  new DbClusterError('DISK_FULL', `there is too little room in ${dataDir}`, {
+    hint: 'make room on that disk: the replicas then start by themselves',
+  })

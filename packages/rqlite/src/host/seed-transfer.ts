@@ -11,7 +11,7 @@ import type { ReplicaAssignment } from '@dbcluster/protocol'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import { lookAgainMs } from '../process/look-again.js'
 import { raftTls } from '../security/raft-tls.js'
-import { noRoom } from './host-errors.js'
+import { noRoom } from './room-watch.js'
 
 /** How soon a replica is tried again that does not listen yet. */
 const TRY_AGAIN = { shortestMs: 10, longestMs: 200 } as const

@@ -1,11 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import type { ReplicaSpec } from '../arguments/replica-spec.js'
+import type { ReplicaSpec, ReplicaStart } from '../arguments/replica-spec.js'
 import { timingOf } from '../arguments/timing.js'
 import type { RqliteClient } from '../client/rqlite-client.js'
 import { raftPortOf } from '../elections/raft-port.js'
 import { lookAgainMs } from '../process/look-again.js'
 import { type Address, addressOf, dial } from './dial.js'
-import type { HostedReplicaRequest } from './replica-host.js'
 
 /** The voters must have been seen down within one heartbeat timeout, which is 500 ms at least. */
 const LOOKS = { shortestMs: 10, longestMs: 60 } as const
@@ -23,7 +22,7 @@ export const standForElection = async (spec: ReplicaSpec, client: RqliteClient, 
 
 /** Lets the replica {@link standForElection} if it is the one to do so: the first in rank, or the first of a new database. */
 export const standIfFirst = async (
-  request: Pick<HostedReplicaRequest, 'rank' | 'start'>,
+  request: { readonly rank?: number; readonly start: ReplicaStart },
   spec: ReplicaSpec,
   { client, signal }: { readonly client: RqliteClient; readonly signal: AbortSignal },
 ): Promise<void> => {

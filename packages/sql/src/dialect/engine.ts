@@ -48,3 +48,12 @@ export const readBuild = (announced: string): { readonly version: string; readon
   const [version = '', options] = announced.split('+')
   return { version, options: options?.split('.') ?? [] }
 }
+
+/** The words of each refusal. @param since the version of SQLite that has it */
+export const unsupported = (what: string, instead: string, since?: string): { message: string; hint: string } => ({
+  message: `rqlited's SQLite does not support ${what}, and it runs writes and the reads beside them`,
+  hint:
+    since === undefined
+      ? instead
+      : `${instead}; or have the operator upgrade to an rqlite with SQLite ${since} or newer`,
+})

@@ -5,19 +5,10 @@ import type { StatementPlan } from '../plan.js'
 import { parse } from '../syntax/parse.js'
 import { columnsOf } from '../syntax/table-definition.js'
 import { wrongVectorIn } from '../vectors/vector-index.js'
-import { OLDEST_ENGINE } from './engine.js'
+import { OLDEST_ENGINE, unsupported } from './engine.js'
 import { missingFunction } from './missing-functions.js'
 import { withoutRewrites } from './stored-form.js'
 import { wrongTypeIn } from './strict-types.js'
-
-/** The words of each refusal. @param since the version of SQLite that has it */
-export const unsupported = (what: string, instead: string, since?: string): { message: string; hint: string } => ({
-  message: `rqlited's SQLite does not support ${what}, and it runs writes and the reads beside them`,
-  hint:
-    since === undefined
-      ? instead
-      : `${instead}; or have the operator upgrade to an rqlite with SQLite ${since} or newer`,
-})
 
 const FAILURE = 'dbcluster unsupported: '
 const PLANTED = new RegExp(`${FAILURE}([^']+)'`)

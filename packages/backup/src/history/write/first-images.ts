@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { toDbClusterError } from '@dbcluster/protocol'
 import type { BackupsComponents } from '../../backups-components.js'
-import type { Copy } from '../../catalog/backup-catalog.js'
+import type { Copy } from '../../catalog/copy.js'
 import { SEED_INDEX } from '../segment-name.js'
 import { Slots } from './slots.js'
 

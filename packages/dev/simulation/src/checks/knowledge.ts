@@ -1,6 +1,6 @@
 import { memoryOf, newestGeneration } from '@dbcluster/coordinator'
 import type { AcceptorEntry, Roster } from '@dbcluster/protocol'
-import type { World } from '../world.js'
+import type { ObservedWorld } from './observed-world.js'
 import { type ChosenSlot, isLaterHistory, VOID_CLUSTER_ID } from './votes.js'
 
 /**
@@ -8,12 +8,12 @@ import { type ChosenSlot, isLaterHistory, VOID_CLUSTER_ID } from './votes.js'
  * store, has opened the way for a second choice, even if nobody has taken it yet.
  */
 export class Knowledge {
-  readonly #world: World
+  readonly #world: ObservedWorld
   readonly #fail: (message: string) => never
   readonly #slots = new Map<string, ChosenSlot>()
   #newest: Roster | undefined
 
-  constructor(world: World, fail: (message: string) => never) {
+  constructor(world: ObservedWorld, fail: (message: string) => never) {
     this.#world = world
     this.#fail = fail
   }

@@ -1,12 +1,12 @@
 import type { CoordinatorEffect } from '@dbcluster/coordinator'
 import { type DatabaseRecord, finalName, type MetadataRecord } from '@dbcluster/protocol'
 import type { SimNode } from '../sim-node.js'
-import type { World } from '../world.js'
+import type { ObservedWorld } from './observed-world.js'
 import { type ChosenSlot, VOID_CLUSTER_ID } from './votes.js'
 
 /** What tables and callers came to believe, held against what was chosen. */
 export class Outcomes {
-  readonly #world: World
+  readonly #world: ObservedWorld
   readonly #fail: (invariant: string, message: string) => never
   readonly #established = new Map<string, string>()
   readonly #deleteAsked = new Set<string>()
@@ -15,7 +15,7 @@ export class Outcomes {
   /** The generation up to which a name is known to have ended. */
   readonly #ended = new Map<string, number>()
 
-  constructor(world: World, fail: (invariant: string, message: string) => never) {
+  constructor(world: ObservedWorld, fail: (invariant: string, message: string) => never) {
     this.#world = world
     this.#fail = fail
   }

@@ -1,13 +1,13 @@
 import type { Directory } from '../model/directory.js'
 import type { StartReplica } from '../model/start-replica.js'
 import type { SimNode } from '../sim-node.js'
-import type { World } from '../world.js'
+import type { ObservedWorld } from './observed-world.js'
 
 type Fail = (invariant: string, message: string) => never
 
 /** What must hold in the moment in which a process of a member is started. */
 export const checkSpawn = (
-  world: World,
+  world: ObservedWorld,
   peerId: string,
   start: StartReplica,
   directory: Directory,
@@ -30,7 +30,7 @@ export const checkSpawn = (
 }
 
 /** I10: a node never runs more rqlited than it has places. Processes of a store that it has lost are no longer its own. */
-const checkPlaces = (world: World, peerId: string, name: string, fail: Fail): void => {
+const checkPlaces = (world: ObservedWorld, peerId: string, name: string, fail: Fail): void => {
   const node = world.nodes.find((other) => other.peerId === peerId)
   if (node?.core === undefined) return
   const { machine, incarnation, core } = node
@@ -40,7 +40,13 @@ const checkPlaces = (world: World, peerId: string, name: string, fail: Fail): vo
 }
 
 /** I5: a member's directory is set aside only if its cluster ended, was never chosen, or has removed that member. */
-export const checkSetAside = (world: World, node: SimNode, name: string, directory: Directory, fail: Fail): void => {
+export const checkSetAside = (
+  world: ObservedWorld,
+  node: SimNode,
+  name: string,
+  directory: Directory,
+  fail: Fail,
+): void => {
   const { clusterId, raftId } = directory
   const record = world.fabric.record(clusterId)
   if (record === undefined || !record.voters.some(({ id }) => id === raftId)) return

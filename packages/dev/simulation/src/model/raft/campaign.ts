@@ -1,4 +1,4 @@
-import type { RaftGroup } from './raft-group.js'
+import type { Voter } from './entry.js'
 import type { RaftServer } from './raft-server.js'
 
 /**
@@ -6,16 +6,17 @@ import type { RaftServer } from './raft-server.js'
  * A voter refuses a candidate that is missing in its configuration, or whose log is behind. While it knows a leader, it refuses
  * all candidates, unless that leader hands over (https://github.com/hashicorp/raft, `requestVote`). Elections are
  * played in one go: their term is above that of everybody who was reached, so nobody voted in it before.
+ * @param contact finds the server that answers the candidate at a voter's address
  * @param options.quietUntilMs a vote restarts the voter's election timer, so it does not stand itself before then
  * @returns whether it was elected
  */
 export const campaign = (
-  group: RaftGroup,
   candidate: RaftServer,
+  contact: (voter: Voter) => RaftServer | undefined,
   options: { readonly handedOver: boolean; readonly quietUntilMs: number },
 ): boolean => {
   const { log } = candidate
-  const voters = log.voters.flatMap((voter) => group.contact(candidate, voter) ?? [])
+  const voters = log.voters.flatMap((voter) => contact(voter) ?? [])
   const granted = voters.filter((voter) => voter === candidate || grants(voter, candidate, options.handedOver))
   if (granted.length <= log.voters.length / 2) return false
   const term = 1 + Math.max(log.term, ...voters.map((voter) => voter.log.term))

@@ -1,14 +1,14 @@
-import type { RaftGroup } from './raft-group.js'
+import type { ClusterRecord } from './cluster-ledger.js'
 import type { RaftServer } from './raft-server.js'
 
 /** Commits what a majority of the newest configuration holds, answers who waited, and takes up the next change. */
-export const advance = (group: RaftGroup, leader: RaftServer, nowMs: number): void => {
+export const advance = (record: ClusterRecord, leader: RaftServer, nowMs: number): void => {
   const { log } = leader
   const held = log.voters.map(({ id }) => leader.match.get(id) ?? 0).sort((a, b) => b - a)
   // What the (n/2+1)-th best voter holds, a majority holds.
   const index = Math.min(held[Math.floor(held.length / 2)] ?? 0, log.lastIndex)
   if (index > leader.commitIndex && log.termAt(index) === log.term) {
-    group.record.committed(leader, leader.commitIndex + 1, index)
+    record.committed(leader, leader.commitIndex + 1, index)
     leader.commitIndex = index
     const answered = leader.proposals.filter(({ entry }) => entry.index <= index)
     leader.proposals = leader.proposals.filter(({ entry }) => entry.index > index)

@@ -139,7 +139,7 @@ export class RaftGroup {
     }
     if (heard > voters.length / 2) leader.quorumMs = nowMs
     else if (nowMs - leader.quorumMs > LEADER_LEASE_MS) return this.#yield(leader, leader.log.term)
-    advance(this, leader, nowMs)
+    advance(this.record, leader, nowMs)
     if (leader.role === 'leader' && !leader.isVoter && leader.log.configurationIndex <= leader.commitIndex)
       this.#yield(leader, leader.log.term)
   }
@@ -175,7 +175,8 @@ export class RaftGroup {
   }
 
   #wins(candidate: RaftServer, handedOver: boolean): boolean {
-    return campaign(this, candidate, { handedOver, quietUntilMs: this.#init.schedule.nowMs + ELECTION_MS.low })
+    const quietUntilMs = this.#init.schedule.nowMs + ELECTION_MS.low
+    return campaign(candidate, (voter) => this.contact(candidate, voter), { handedOver, quietUntilMs })
   }
 
   #elect(server: RaftServer): void {

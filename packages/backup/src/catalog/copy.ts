@@ -1,8 +1,28 @@
 import { canonicalText } from '@dbcluster/metadata'
-import type { Copy } from './backup-catalog.js'
-import type { BackupRecord } from './backup-record.js'
+import type { CopyPosition } from '@dbcluster/protocol'
+import type { AboutCopy, BackupRecord } from './backup-record.js'
 import { comparePositions } from './copy-order.js'
 import type { Backup } from './listing.js'
+
+/** A copy of a database, ready for the store. */
+export interface Copy {
+  /** A SQLite file that nobody changes. */
+  readonly file: string
+  readonly takenAtMs: number
+  readonly about: AboutCopy
+  /** Whether the database was deleted or replaced then. @default false */
+  readonly isFinal?: boolean
+  /** What the copy holds. Without it, its time orders it among the other backups. */
+  readonly position?: CopyPosition | undefined
+  /** Whether it holds exactly the state after the entry at `position`. @default false */
+  readonly isImage?: boolean | undefined
+  /** Whether it is stored although the last backup has the same bytes, if that has another position. @default false */
+  readonly needsPosition?: boolean | undefined
+  /** The present time. @default `takenAtMs` */
+  readonly nowMs?: number
+  /** Called with the number of bytes that the store has received. */
+  readonly onStored?: ((bytes: number) => void) | undefined
+}
 
 /** The last backup of a generation. */
 export interface Last {
