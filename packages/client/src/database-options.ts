@@ -1,6 +1,12 @@
-import type { Consistency, ExportFormat } from '@dbcluster/protocol/client'
+import type { Consistency, ExportFormat, StatementSort } from '@dbcluster/protocol/client'
 import type { CallOptions } from './caller.js'
 import type { OpenExportOptions } from './transfers/open-export.js'
+
+/** Settings of `usage`. */
+export interface UsageOptions extends CallOptions {
+  /** Which statements are the top ones. @default 'own' */
+  readonly sort?: StatementSort | undefined
+}
 
 /** Settings of a read that may leave no trace. */
 export interface PeekOptions extends CallOptions {

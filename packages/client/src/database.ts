@@ -4,6 +4,7 @@ import type {
   MoveRequest,
   MoveStatus,
   OperationName,
+  SchemaDiff,
   SettingsChange,
   SettingsResult,
   TableSchema,
@@ -12,7 +13,14 @@ import type {
 } from '@dbcluster/protocol/client'
 import { checkDatabaseName } from '@dbcluster/protocol/client'
 import type { Caller, CallOptions } from './caller.js'
-import type { ExportOptions, PeekOptions, QueryOptions, TransactionOptions, WriteOptions } from './database-options.js'
+import type {
+  ExportOptions,
+  PeekOptions,
+  QueryOptions,
+  TransactionOptions,
+  UsageOptions,
+  WriteOptions,
+} from './database-options.js'
 import { type BranchOptions, branchOperation, type HistoryOptions, historyOperation } from './history.js'
 import { keyField, refuseKey } from './idempotency-key.js'
 import {
@@ -177,6 +185,11 @@ export class Database {
     return (await this.#call({ op: 'schema', ...(peek && { peek }) }, options)).result
   }
 
+  /** How its schema differs from that of the database `from`, such as its source. It wakes neither. */
+  async diff(from: string, options?: CallOptions): Promise<SchemaDiff> {
+    return (await this.#call({ op: 'diff', from: checkDatabaseName(from) }, options)).result
+  }
+
   /** Where the replicas are, and the state of each. */
   async status(options?: CallOptions): Promise<DatabaseStatusResult> {
     return (await this.#call({ op: 'status' }, options)).result
@@ -198,9 +211,9 @@ export class Database {
     return (await this.#caller.call<'changeSettings'>(operation, options)).result
   }
 
-  /** What the nodes have counted for this database, and its statements with the most time. */
-  async usage(options?: CallOptions): Promise<UsageResult> {
-    return (await this.#call({ op: 'usage' }, options)).result
+  /** What the nodes have counted for this database, and its top statements. */
+  async usage({ sort, ...options }: UsageOptions = {}): Promise<UsageResult> {
+    return (await this.#call({ op: 'usage', ...(sort && { sort }) }, options)).result
   }
 
   /**

@@ -10,6 +10,8 @@ export interface HistoryOptions extends CallOptions {
   readonly until?: Date | string | undefined
   /** A part of the statement as it is shown, in any case; at most 256 characters. */
   readonly match?: string | undefined
+  /** Only writes that are known to have changed at least this many rows. */
+  readonly minRows?: number | undefined
   /** Whether literals and arguments are shown. @default false */
   readonly values?: boolean | undefined
   /** A page ends with the position at which it has this many writes: from 1 to 1,000. @default 100 */
@@ -31,13 +33,14 @@ export interface BranchOptions extends MomentOptions, BackupOptions {
 /** The operation that reads a page of a history. @throws DbClusterError `INVALID_REQUEST` */
 export const historyOperation = (
   database: string,
-  { since, until, match, values, limit, cursor, after }: HistoryOptions,
+  { since, until, match, minRows, values, limit, cursor, after }: HistoryOptions,
 ): OperationOf<'history'> => ({
   op: 'history',
   database,
   ...(since !== undefined && { sinceMs: timeOf(since) }),
   ...(until !== undefined && { untilMs: timeOf(until) }),
   ...(match !== undefined && { match }),
+  ...(minRows !== undefined && { minRows }),
   ...(values && { values }),
   ...(limit !== undefined && { limit }),
   ...(cursor !== undefined && { cursor }),

@@ -43,10 +43,13 @@ export {
   type ReplicaStatus,
   type RestorePreview,
   type ResultMeta,
+  type SchemaChange,
+  type SchemaDiff,
   type Settings,
   type SettingsChange,
   type SettingsResult,
   type SqlValue,
+  type StatementSort,
   type StatementUsage,
   type TableSchema,
   type TokenInfo,
@@ -67,7 +70,14 @@ export type {
   Database,
   TransactionResult,
 } from './database.js'
-export type { ExportOptions, PeekOptions, QueryOptions, TransactionOptions, WriteOptions } from './database-options.js'
+export type {
+  ExportOptions,
+  PeekOptions,
+  QueryOptions,
+  TransactionOptions,
+  UsageOptions,
+  WriteOptions,
+} from './database-options.js'
 export type { DatabaseDeletion, EraseResult } from './deletion.js'
 export type { BranchOptions, HistoryOptions } from './history.js'
 export { createHttpTransport, type HttpTransportInit } from './http/transport.js'

@@ -90,6 +90,7 @@ describe('the description of the API', () => {
         'POST /v1/database/create',
         'POST /v1/transfers/branch',
         'POST /v1/transfers/promote',
+        'GET /v1/database/diff',
         'GET /v1/jobs',
         'POST /v1/execute',
         'POST /v1/batch',

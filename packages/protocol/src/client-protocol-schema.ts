@@ -1,5 +1,6 @@
 import { type Static, type TSchema, Type } from '@sinclair/typebox'
 import { PeerIdSchema } from './ballot.js'
+import { WishSchema } from './capacity-schema.js'
 import type { ClientRequest, Operation } from './client-protocol.js'
 import { CONSISTENCIES } from './consistency.js'
 import { JOB_ID_PATTERN, JOB_STATES } from './jobs.js'
@@ -9,10 +10,12 @@ import { LIMITS } from './limits.js'
 import { LISTED_STATUSES } from './lists.js'
 import { SETTINGS_CHANGE_FIELDS } from './settings-schema.js'
 import { FirstLabelsSchema, SIGN_UP_FIELDS } from './sign-up-schema.js'
-import { DATABASE_FILTERS, DATABASE_SORTS } from './usage.js'
+import { DATABASE_FILTERS, DATABASE_SORTS, STATEMENT_SORTS } from './usage.js'
 import { WATCH_FIELDS } from './watch-schema.js'
 
 const closed = { additionalProperties: false } as const
+const optionalOf = <T extends string>(all: readonly T[]) =>
+  Type.Optional(Type.Union(all.map((one) => Type.Literal(one))))
 
 /** `checkSqlValue` checks the values, because a JSON schema cannot tell bytes and bigints. `checkArgumentCount` checks their number. */
 const Args = Type.Union([Type.Array(Type.Unknown()), Type.Record(Type.String(), Type.Unknown())])
@@ -69,15 +72,6 @@ const selection = {
 }
 const names = Type.Optional(Type.Array(filterText, { maxItems: LIMITS.databasesPerPage }))
 
-const WishSchema = Type.Object(
-  {
-    databases: Type.Integer({ minimum: 1, maximum: LIMITS.plannedDatabases }),
-    awakeShare: Type.Optional(Type.Number({ minimum: 0, maximum: 1 })),
-    sizeBytes: Type.Optional(Type.Integer({ minimum: 0, maximum: LIMITS.plannedSizeBytes })),
-  },
-  closed,
-)
-
 /** Accepts each operation. */
 export const operations = Type.Union([
   Type.Object({ op: Type.Literal('open'), ...database }, closed),
@@ -120,6 +114,7 @@ export const operations = Type.Union([
   ),
   Type.Object({ op: Type.Literal('watch'), ...database, statement: StatementSchema, ...WATCH_FIELDS }, closed),
   Type.Object({ op: Type.Literal('schema'), ...database, peek }, closed),
+  Type.Object({ op: Type.Literal('diff'), ...database, from: database.database }, closed),
   Type.Object(
     { op: Type.Literal('createTable'), ...database, schema: Type.String({ maxLength: LIMITS.sqlBytes }) },
     closed,
@@ -176,6 +171,7 @@ export const operations = Type.Union([
       sinceMs: time,
       untilMs: time,
       match: Type.Optional(filterText),
+      minRows: Type.Optional(Type.Integer({ minimum: 0 })),
       values: Type.Optional(Type.Boolean()),
       limit: Type.Optional(Type.Integer({ minimum: 1, maximum: LIMITS.historyPage })),
       cursor: position,
@@ -255,14 +251,14 @@ export const operations = Type.Union([
     closed,
   ),
   Type.Object({ op: Type.Literal('endTransfer'), ...transfer }, closed),
-  Type.Object({ op: Type.Literal('usage'), ...database }, closed),
+  Type.Object({ op: Type.Literal('usage'), ...database, sort: optionalOf(STATEMENT_SORTS) }, closed),
   Type.Object(
     {
       op: Type.Literal('databases'),
       app,
       ...selection,
-      filter: Type.Optional(Type.Union(DATABASE_FILTERS.map((filter) => Type.Literal(filter)))),
-      sort: Type.Optional(Type.Union(DATABASE_SORTS.map((sort) => Type.Literal(sort)))),
+      filter: optionalOf(DATABASE_FILTERS),
+      sort: optionalOf(DATABASE_SORTS),
       offset: Type.Optional(Type.Integer({ minimum: 0 })),
     },
     closed,

@@ -11,6 +11,7 @@ import type { MonitorOperation, MonitorResults } from './monitor-operations.js'
 import type { NetworkStatus } from './network-status.js'
 import type { MoveRequest, MoveStatus } from './placement-status.js'
 import type { RecoveryResult } from './recovery-result.js'
+import type { DiffOperation, SchemaDiff } from './schema-diff.js'
 import type { SettingsOperation, SettingsResults } from './settings.js'
 import type { CreateOperation, CreateResult } from './sign-up.js'
 import type { ExportFormat, SentImportSettings, TransferStatus } from './transfer.js'
@@ -107,6 +108,7 @@ type PlainOperation =
   | { readonly op: 'recover'; readonly database: string; readonly confirm?: string }
   | BackupOperation
   | CreateOperation
+  | DiffOperation
   | HistoryOperation
   | JobsOperation
   | KeysOperation
@@ -227,6 +229,7 @@ export interface OperationResults extends BackupResults, HistoryResults, KeysRes
   readonly transaction: { readonly results: readonly WriteResult[]; readonly failure?: ErrorBody } & Replayed
   readonly interact: InteractResult
   readonly schema: { readonly tables: readonly TableSchema[] }
+  readonly diff: SchemaDiff
   readonly createTable: WriteResult
   readonly dropTable: WriteResult
   readonly list: Paged & { readonly databases: readonly string[] }

@@ -77,6 +77,7 @@ export {
 } from './operations.js'
 export type { NetworkEvent, NodeReplicas, OverviewResult, Problem, ReplicaMap } from './overview.js'
 export type { MoveRequest, MoveStatus, RepairProgress } from './placement-status.js'
+export type { SchemaChange, SchemaDiff } from './schema-diff.js'
 export { formatMaxSize, type Settings, type SettingsChange, type SettingsResult } from './settings.js'
 export type { SignUp } from './sign-up.js'
 export { needsApostrophe } from './spreadsheet.js'
@@ -102,6 +103,8 @@ export {
   type DatabasePageRequest,
   type DatabaseSort,
   type DatabaseSummary,
+  STATEMENT_SORTS,
+  type StatementSort,
   type StatementUsage,
   type UsageCounts,
   type UsageResult,

@@ -24,6 +24,8 @@ export interface HistoryRequest {
   readonly untilMs?: number
   /** A part of the statement as it is shown, in any case. */
   readonly match?: string
+  /** Only writes that are known to have changed at least this many rows. */
+  readonly minRows?: number
   /** Whether literals and arguments are shown. @default false */
   readonly values?: boolean
   /** A page ends with the position at which it has this many writes. @default `LIMITS.historyPageDefault` */

@@ -236,6 +236,7 @@ export {
   type Stamped,
 } from './records.js'
 export type { RecoveryResult } from './recovery-result.js'
+export type { DiffOperation, SchemaChange, SchemaDiff } from './schema-diff.js'
 export { formatMaxSize, SETTING_NAMES, type Settings, type SettingsChange, type SettingsResult } from './settings.js'
 export type { DatabaseSettings, SettingEntry, SettingsRecord, SettingValue, SettingValues } from './settings-record.js'
 export { SettingValuesSchema } from './settings-record.js'
@@ -280,6 +281,8 @@ export {
   type DatabasePageRequest,
   type DatabaseSort,
   type DatabaseSummary,
+  STATEMENT_SORTS,
+  type StatementSort,
   type StatementUsage,
   type UsageCounts,
   type UsageResult,

@@ -1,6 +1,7 @@
 import type { Operation, OperationName } from './client-protocol.js'
 import type { Scope } from './credential-info.js'
 import {
+  ANALYSIS_LEVEL,
   BINDING_LEVEL,
   FILES_LEVEL,
   FIRST_LEVEL,
@@ -57,6 +58,7 @@ const TABLE = {
   transaction:    { scope: 'write', readersToo: true, leader: true, creates: true, long: true, http: 'POST /v1/database/transaction' },
   interact:       { scope: 'write', readersToo: true, leader: true, creates: true, long: true, http: 'POST /v1/database/interact' },
   schema:         { scope: 'read',  leader: true, creates: true, repeatable: true, http: 'POST /v1/database/schema' },
+  diff:           { scope: 'read',  repeatable: true, level: ANALYSIS_LEVEL, http: 'GET /v1/database/diff' },
   createTable:    { scope: 'write', leader: true, creates: true, http: 'POST /v1/database/create-table' },
   dropTable:      { scope: 'write', leader: true, audit: 'dropTable', http: 'POST /v1/database/drop-table' },
   watch:          { scope: 'read',  repeatable: true, level: WATCH_LEVEL, http: 'POST /v1/database/watch' },
@@ -180,6 +182,7 @@ export const levelFor = (operation: Operation): number => {
   if ('opening' in operation || isKeyOfNewKind(operation)) return KEYS_LEVEL
   if (operation.op === 'branch' && 'labels' in operation) return SIGN_UP_LEVEL
   if (hasJobId(operation) || 'repeated' in operation || OPERATIONS[operation.op].level === JOBS_LEVEL) return JOBS_LEVEL
+  if ('minRows' in operation || (operation.op === 'usage' && 'sort' in operation)) return ANALYSIS_LEVEL
   if (hasSelector(operation)) return SELECTOR_LEVEL
   if (selects(operation) || hasNameWithDigit(operation)) return SCALE_LEVEL
   if ('before' in operation) return HISTORY_LEVEL

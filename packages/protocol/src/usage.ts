@@ -25,11 +25,21 @@ export interface StatementUsage {
   readonly errors: number
   /** Rows returned or changed. */
   readonly rows: number
+  /** The time that SQLite has worked on them. Releases before 0.4.0 leave it out. */
+  readonly own_ms?: number
+  /** The time inside the nodes: also the waits for a wake, a lock, other nodes and the commit. */
   readonly total_ms: number
+  /** Of that time. */
   readonly p99_ms: number
   /** Whether SQLite's plan reads a whole table. Null: the plan is not known. */
   readonly full_scan: boolean | null
+  /** The steps of that plan, with two spaces for each level of the tree. Releases before 0.4.0 leave it out. */
+  readonly plan?: readonly string[] | null
 }
+
+/** Orders of the top statements, the largest first. `mean` is the own time of one run. */
+export const STATEMENT_SORTS = ['own', 'mean', 'total', 'p99', 'count', 'rows', 'errors'] as const
+export type StatementSort = (typeof STATEMENT_SORTS)[number]
 
 /** The usage of one database, summed over the nodes. */
 export interface UsageResult extends UsageCounts {
@@ -37,7 +47,7 @@ export interface UsageResult extends UsageCounts {
   readonly database: string
   /** RFC 3339. The counts are complete from this time on: the latest start of a node. */
   readonly since: string
-  /** The statements with the most total time first. */
+  /** The top statements, by default those with the most own time. */
   readonly statements: readonly StatementUsage[]
   /** Peer ids of members that did not answer. Their counts are missing. */
   readonly silent_nodes: readonly string[]

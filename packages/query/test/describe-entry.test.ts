@@ -49,6 +49,12 @@ describe('an entry', () => {
     for (const values of [false, true]) expect(describeEntry(record, { match, values })).toHaveLength(count)
   })
 
+  test('is filtered by rows changed, without the writes whose rows are not known', () => {
+    const sqls = ['DELETE FROM a', 'DELETE FROM b', 'DELETE FROM c', 'DELETE FROM d']
+    const record = recordOf(sqls, { results: [4, 5, 'SQL_ERROR'] })
+    expect(describeEntry(record, { minRows: 5 })).toMatchObject([{ sql: 'DELETE FROM b' }])
+  })
+
   test('cuts long statements and arguments, and no character', () => {
     const params = [`${'a'.repeat(998)}😀b`, ...Array.from({ length: 200 }, () => 1)]
     const [write] = describeEntry(recordOf([`DELETE FROM t WHERE a IN (${'?,'.repeat(9_000)})`], undefined, params), {

@@ -3,6 +3,7 @@ import { openTrial, type Trial } from './deprecated-copy.js'
 import { Lookups } from './lookups.js'
 import { ReaderPool, type ReaderPoolInit } from './process/reader-pool.js'
 import { ReadFailure } from './read-failure.js'
+import type { Times } from './times.js'
 import type { Caller, DatabaseFile, ReadJob, ReadOutcome, ReadsJob } from './types.js'
 import { PrivateViews } from './views/private-views.js'
 
@@ -34,9 +35,9 @@ export class FileReader {
   }
 
   /** @throws ReadFailure `sqlite`, `rows`, `bytes`, `unsupported`, `moved`; the reason of the caller's signal when it is aborted */
-  async read(job: ReadJob, caller: Caller): Promise<JsonRows> {
-    if (job.schema !== undefined) return this.#pool.read(job, caller.signal)
-    return (await this.readCheap(job)) ?? this.#pool.read(job, caller.signal)
+  async read(job: ReadJob, caller: Caller, times?: Times): Promise<JsonRows> {
+    if (job.schema !== undefined) return this.#pool.read(job, caller.signal, times)
+    return (await this.readCheap(job, times)) ?? this.#pool.read(job, caller.signal, times)
   }
 
   /**
@@ -44,10 +45,12 @@ export class FileReader {
    * reader process.
    * @throws ReadFailure as {@link FileReader.read} does, except `sqlite`: that is the outcome of its statement
    */
-  async readTogether(job: ReadsJob, caller: Caller): Promise<readonly ReadOutcome[]> {
+  async readTogether(job: ReadsJob, caller: Caller, times?: Times): Promise<readonly ReadOutcome[]> {
     const isShort = job.statements.length <= INLINE_STATEMENTS_MAX && job.schema === undefined
-    const outcomes = isShort ? await this.#atEndOfTurn(job.file, () => this.#lookups.readTogether(job)) : undefined
-    return outcomes ?? this.#pool.read(job, caller.signal)
+    const outcomes = isShort
+      ? await this.#atEndOfTurn(job.file, () => this.#lookups.readTogether(job, times))
+      : undefined
+    return outcomes ?? this.#pool.read(job, caller.signal, times)
   }
 
   /**
@@ -55,8 +58,8 @@ export class FileReader {
    * its end under one lock, because locking the file costs several times as much as such a read.
    * @throws ReadFailure as {@link FileReader.read} does
    */
-  readCheap(job: ReadJob): Promise<JsonRows | undefined> {
-    return this.#atEndOfTurn(job.file, () => this.#lookups.read(job.file, job.statement, job.limits))
+  readCheap(job: ReadJob, times?: Times): Promise<JsonRows | undefined> {
+    return this.#atEndOfTurn(job.file, () => this.#lookups.read(job.file, job.statement, job.limits, times))
   }
 
   /** Changes with each change of the schema. @throws ReadFailure `moved` */

@@ -4,6 +4,7 @@ import { Connection } from './connection.js'
 import { openFilesMax } from './open-files-max.js'
 import { ReadFailure } from './read-failure.js'
 import { readTogether } from './read-together.js'
+import { type Times, timed } from './times.js'
 import type { DatabaseFile, ReadOutcome, ReadStatement, ReadsJob, ResultLimits } from './types.js'
 
 /** So many files get SQLite's page cache of 2 MB. Further files get a small one, which limits the memory of all together. */
@@ -34,9 +35,9 @@ export class Lookups {
    * The rows of a cheap statement. Undefined if it is not cheap or cannot run here.
    * @throws ReadFailure `sqlite`, `moved`
    */
-  read(file: DatabaseFile, statement: ReadStatement, limits: ResultLimits): JsonRows | undefined {
+  read(file: DatabaseFile, statement: ReadStatement, limits: ResultLimits, times?: Times): JsonRows | undefined {
     return this.#attempt(file, (connection) =>
-      connection.isCheap(statement, limits) ? connection.read(statement, limits) : undefined,
+      connection.isCheap(statement, limits) ? timed(times, 0, () => connection.read(statement, limits)) : undefined,
     )
   }
 
@@ -44,11 +45,11 @@ export class Lookups {
    * The outcomes of all statements, if all are cheap and their rows are small together; otherwise undefined.
    * @throws ReadFailure `rows`, `unsupported`, `damaged`, `moved`
    */
-  readTogether(job: ReadsJob): readonly ReadOutcome[] | undefined {
+  readTogether(job: ReadsJob, times?: Times): readonly ReadOutcome[] | undefined {
     const limits = { ...job.limits, bytesMax: Math.min(job.limits.bytesMax, LOOKUP_MAX_BYTES) }
     return this.#attempt(job.file, (connection) =>
       job.statements.every((statement) => connection.isCheap(statement, limits))
-        ? readTogether(connection, { ...job, limits })
+        ? readTogether(connection, { ...job, limits }, times)
         : undefined,
     )
   }

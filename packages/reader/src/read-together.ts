@@ -1,6 +1,7 @@
 import type { Connection } from './connection.js'
 import { ReadFailure } from './read-failure.js'
 import { ResultBudget } from './result-budget.js'
+import { type Times, timed } from './times.js'
 import type { ReadOutcome, ReadsJob } from './types.js'
 
 /**
@@ -10,6 +11,7 @@ import type { ReadOutcome, ReadsJob } from './types.js'
 export const readTogether = (
   connection: Pick<Connection, 'read' | 'isInTransaction' | 'end'> & { begin(): unknown },
   { statements, limits, stopsAtFailure }: ReadsJob,
+  times?: Times,
 ): readonly ReadOutcome[] => {
   const budget = new ResultBudget(limits)
   const outcomes: ReadOutcome[] = []
@@ -18,7 +20,7 @@ export const readTogether = (
   try {
     for (const statement of statements) {
       try {
-        outcomes.push(budget.spend((left) => connection.read(statement, left)))
+        outcomes.push(budget.spend((left) => timed(times, outcomes.length, () => connection.read(statement, left))))
       } catch (error) {
         if (!(error instanceof ReadFailure) || error.reason !== 'sqlite') throw error
         outcomes.push({ failure: error.message })

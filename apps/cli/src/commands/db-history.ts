@@ -15,6 +15,7 @@ import { formatCount } from './units.js'
 interface HistoryOptions extends ConnectionOptions {
   readonly app?: string
   readonly match?: string
+  readonly minRows?: number
   readonly since?: number
   readonly until?: number
   readonly values?: true
@@ -26,7 +27,7 @@ interface HistoryOptions extends ConnectionOptions {
 
 const DEFAULT_LIMIT = 50
 const POLL_MS = 1_000
-const READ_OPTIONS = ['match', 'since', 'until', 'values', 'follow', 'limit', 'json'] as const
+const READ_OPTIONS = ['match', 'minRows', 'since', 'until', 'values', 'follow', 'limit', 'json'] as const
 
 const HELP = `
 Find a write, and undo it:
@@ -43,6 +44,11 @@ export const addHistoryCommand = (db: Command, init: ProcessInit): void => {
     .usage('[options] [purge] <name>')
     .argument('<name...>', 'name of the database, such as shop; it may have been deleted')
     .option('--match <text>', 'only statements that contain this text, in any case')
+    .option(
+      '--min-rows <count>',
+      'only writes that changed at least this many rows',
+      integerOption(0, Number.MAX_SAFE_INTEGER),
+    )
     .addOption(timeOption('--since <time>', 'only from this time on, such as 2026-12-17T16:30Z, or 1h for an hour ago'))
     .addOption(timeOption('--until <time>', 'only up to this time'))
     .option('--values', 'show literals and arguments, and cut no statement; --match then finds literals too')
@@ -72,7 +78,7 @@ export const readWords = (
   // An option that was ignored would look as if it had limited the purge.
   const stray = READ_OPTIONS.find((name) => options[name] !== undefined)
   if (isPurge && stray !== undefined)
-    throw invalid(`a purge takes no --${stray}`, 'it always deletes the whole history')
+    throw invalid(`a purge takes no --${stray.replace('minRows', 'min-rows')}`, 'it always deletes the whole history')
   if (!isPurge && options.yes === true) throw invalid('only a purge takes --yes', 'write `db history purge NAME --yes`')
   if ((options.since ?? 0) > (options.until ?? Number.POSITIVE_INFINITY)) {
     throw invalid('--since is later than --until', 'a duration counts back from now: --since 2h --until 1h')
@@ -84,12 +90,13 @@ const invalid = (message: string, hint: string): DbClusterError =>
   new DbClusterError('INVALID_REQUEST', message, { hint })
 
 const show = async (line: BackupLine, name: string, options: HistoryOptions): Promise<void> => {
-  const { match, since, until, values, limit = DEFAULT_LIMIT, json } = options
+  const { match, minRows, since, until, values, limit = DEFAULT_LIMIT, json } = options
   const { app, database } = await line.findName(name)
   const fetchPage: FetchPage = (request) => line.ask<'history'>({ op: 'history', database, ...request }, app)
   const selection: HistorySelection = {
     limit,
     ...(match !== undefined && { match }),
+    ...(minRows !== undefined && { minRows }),
     ...(since !== undefined && { sinceMs: since }),
     ...(until !== undefined && { untilMs: until }),
     ...(values && { values }),
@@ -111,7 +118,7 @@ const show = async (line: BackupLine, name: string, options: HistoryOptions): Pr
     process.stderr.write('The history goes further back: --limit shows more, and --until earlier writes.\n')
   print(table.linesOf(page))
   if (page.entries.length > 0) return
-  const isFiltered = match !== undefined || since !== undefined || until !== undefined
+  const isFiltered = (match ?? minRows ?? since ?? until) !== undefined
   process.stderr.write(`The history of ${name} has no ${isFiltered ? 'such write' : 'writes'}.\n`)
   if (match !== undefined && values !== true) process.stderr.write('To search literals too, add --values.\n')
 }

@@ -1,6 +1,8 @@
+import { toDbClusterError } from '@dbcluster/protocol'
 import type { Command } from 'commander'
 import { confirmName } from './ask-user.js'
 import { withBackups } from './backup-line.js'
+import { describeDiff } from './db-diff.js'
 import { describeRestored, KEPT_IN_QUARANTINE } from './describe-restored.js'
 import { showTransfer } from './follow-transfer.js'
 import type { ConnectionOptions, ProcessInit } from './key-connection.js'
@@ -26,7 +28,13 @@ export const addPromoteCommand = (db: Command, init: ProcessInit): void => {
         const { app, database } = await line.findName(branch)
         const as = await findTarget(line, target, { app, database })
         const consequences = `${target} will hold what ${branch} holds now. Its own rows are not merged.\n${KEPT_IN_QUARANTINE}`
-        if (options.yes !== true) await confirmName(target, consequences)
+        if (options.yes !== true) {
+          // A target that cannot be read may be the reason for the promotion.
+          const diff = await line
+            .ask<'diff'>({ op: 'diff', database, from: as }, app)
+            .then(describeDiff, (error: unknown) => `The schemas were not compared: ${toDbClusterError(error).message}`)
+          await confirmName(target, `${diff}\n\n${consequences}`)
+        }
         const done = await showTransfer({ op: 'promote', database, as }, { ask: line.ask, app, name: target })
         const text = options.json
           ? JSON.stringify(done)

@@ -1,5 +1,5 @@
-import type { StatementUsage, UsageResult } from '@dbcluster/protocol'
-import type { Command } from 'commander'
+import { STATEMENT_SORTS, type StatementSort, type StatementUsage, type UsageResult } from '@dbcluster/protocol'
+import { type Command, Option } from 'commander'
 import { cutTo, withoutControls } from '../shell/text-width.js'
 import { labelsFrom } from './find-node.js'
 import { type AskNetwork, type ConnectionOptions, type ProcessInit, withNetwork } from './key-connection.js'
@@ -9,6 +9,8 @@ import { table } from './table.js'
 import { alignRight, formatDuration, formatNumber } from './usage-figures.js'
 
 interface UsageOptions extends ConnectionOptions {
+  readonly sort?: StatementSort
+  readonly plans?: true
   readonly json?: true
 }
 
@@ -23,13 +25,21 @@ export const addUsageCommand = (db: Command, place: ProcessInit): void => {
     .argument('<name>', 'app and name of the database, such as myapp_users; with --url only the name')
     .addOption(nodeOption())
     .addOption(gatewayOption(CREDENTIAL))
+    .addOption(
+      new Option('--sort <figure>', 'of the statements (default: own, their time without waits)').choices(
+        STATEMENT_SORTS,
+      ),
+    )
+    .option('--plans', 'also show the plan of each statement')
     .option('--json', 'as JSON')
-    .action((name: string, { dataDir, url, json }: UsageOptions) => {
+    .action((name: string, { dataDir, url, sort, plans, json }: UsageOptions) => {
+      const operation = { op: 'usage', ...(sort && { sort }) } as const
       const print = async (ask: AskNetwork, usage: UsageResult): Promise<void> => {
         if (json === true) return void process.stdout.write(`${JSON.stringify(usage, undefined, 2)}\n`)
         process.stdout.write(
           `${describeUsage(name, usage, process.stdout.isTTY ? process.stdout.columns : undefined)}\n`,
         )
+        if (plans === true) process.stdout.write(usage.statements.map(describePlan).join(''))
         if (usage.silent_nodes.length === 0) return
         const labelOf = labelsFrom((await ask<'networkStatus'>({ op: 'networkStatus' })).nodes)
         const silent = usage.silent_nodes.map(labelOf).join(', ')
@@ -37,12 +47,12 @@ export const addUsageCommand = (db: Command, place: ProcessInit): void => {
       }
       if (url !== undefined) {
         return withNetwork({ ...place, dataDir, url, needs: CREDENTIAL }, async (ask) =>
-          print(ask, await ask<'usage'>({ op: 'usage', database: name })),
+          print(ask, await ask<'usage'>({ ...operation, database: name })),
         )
       }
       return withOperatorLine({ ...place, dataDir }, async (line) => {
         const { app, database } = await line.findName(name)
-        await print(line.ask, await line.ask<'usage'>({ op: 'usage', database }, app))
+        await print(line.ask, await line.ask<'usage'>({ ...operation, database }, app))
       })
     })
 }
@@ -57,15 +67,19 @@ export const describeUsage = (name: string, usage: UsageResult, width?: number):
   ])
   const head = `${name} since ${usage.since.replace(/\.\d+Z$/, 'Z')}\n\n${counts}`
   if (usage.statements.length === 0) return `${head}\n\nNo statement was counted.`
-  const figures = [['TOTAL', 'COUNT', 'P99', 'ROWS', 'ERRORS', 'FULL SCAN'], ...usage.statements.map(figuresOf)]
-  const rows = alignRight(figures, [0, 1, 2, 3, 4])
+  const figures = [['OWN', 'TOTAL', 'COUNT', 'P99', 'ROWS', 'ERRORS', 'FULL SCAN'], ...usage.statements.map(figuresOf)]
+  const rows = alignRight(figures, [0, 1, 2, 3, 4, 5])
   const used = rows[0]?.reduce((sum, cell) => sum + cell.length + 2, 0) ?? 0
   const room = width === undefined ? Number.POSITIVE_INFINITY : Math.max(STATEMENT_MIN_CELLS, width - used)
   const texts = ['STATEMENT', ...usage.statements.map(({ fingerprint }) => cutTo(withoutControls(fingerprint), room))]
   return `${head}\n\n${table(rows.map((row, at) => [...row, texts[at] ?? '']))}`
 }
 
-const figuresOf = ({ total_ms, count, p99_ms, rows, errors, full_scan }: StatementUsage): readonly string[] => [
+const describePlan = ({ fingerprint, plan }: StatementUsage): string =>
+  plan?.length ? `\n${[fingerprint, ...plan].map(withoutControls).join('\n  ')}\n` : ''
+
+const figuresOf = ({ own_ms, total_ms, count, p99_ms, rows, errors, full_scan }: StatementUsage): readonly string[] => [
+  own_ms === undefined ? '-' : formatDuration(own_ms),
   formatDuration(total_ms),
   formatNumber(count),
   formatDuration(p99_ms),

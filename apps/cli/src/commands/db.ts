@@ -2,6 +2,7 @@ import type { Command } from 'commander'
 import { addBranchCommand } from './db-branch.js'
 import { addCreateCommand } from './db-create.js'
 import { addDeleteCommand } from './db-delete.js'
+import { addDiffCommand } from './db-diff.js'
 import { addFileCommands } from './db-files.js'
 import { addHistoryCommand } from './db-history.js'
 import { addLifeCommands } from './db-life.js'
@@ -39,6 +40,7 @@ export const addDbCommand = (program: Command, place: ProcessInit): void => {
   addHistoryCommand(db, place)
   addRestoreCommand(db, place)
   addBranchCommand(db, place)
+  addDiffCommand(db, place)
   addPromoteCommand(db, place)
   addDeleteCommand(db, place)
 

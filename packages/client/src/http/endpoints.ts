@@ -109,7 +109,12 @@ const SHAPES: { readonly [O in OperationsWith<'http'>]?: Shape<OperationOf<O>> }
     }),
   },
   history: {
-    fields: ({ op: _, sinceMs, untilMs, ...rest }) => ({ ...rest, since: timeText(sinceMs), until: timeText(untilMs) }),
+    fields: ({ op: _, sinceMs, untilMs, minRows, ...rest }) => ({
+      ...rest,
+      min_rows: minRows,
+      since: timeText(sinceMs),
+      until: timeText(untilMs),
+    }),
   },
 }
 

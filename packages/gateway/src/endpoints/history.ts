@@ -31,6 +31,9 @@ export const historyEndpoints: readonly Endpoint[] = [
       since: time('RFC 3339'),
       until: time('RFC 3339'),
       match: Type.Optional(Type.String({ maxLength: 256, description: 'a part of the statement, in any case' })),
+      min_rows: Type.Optional(
+        Type.Integer({ minimum: 0, description: 'only writes that changed this many rows, or more' }),
+      ),
       values: Type.Optional(Type.Boolean({ description: 'show literals and arguments' })),
       limit: Type.Optional(
         Type.Integer({ minimum: 1, maximum: LIMITS.historyPage, description: 'writes on the page' }),
@@ -38,8 +41,9 @@ export const historyEndpoints: readonly Endpoint[] = [
       cursor: position('cursor of the page before'),
       after: position('only writes after this position'),
     },
-    operation: ({ since, until, ...rest }) => ({
+    operation: ({ since, until, min_rows, ...rest }) => ({
       ...rest,
+      ...(min_rows !== undefined && { minRows: min_rows }),
       ...(since !== undefined && { sinceMs: readTime('since', since) }),
       ...(until !== undefined && { untilMs: readTime('until', until) }),
     }),
@@ -71,6 +75,24 @@ export const historyEndpoints: readonly Endpoint[] = [
       ...(expires_at !== undefined && { expiresAtMs: readTime('expires_at', expires_at) }),
     }),
     output: TransferOutput,
+  }),
+  defineEndpoint('diff', {
+    summary: 'How the schema of a database differs from that of another one',
+    input: {
+      database: DatabaseField,
+      from: Type.String({ ...DatabaseField, description: 'the database to compare it with, such as its source' }),
+    },
+    operation: ({ database, from }) => ({ database, from: checkDatabaseName(from) }),
+    output: Type.Object({
+      changes: Type.Array(
+        Type.Object({
+          type: oneOf(['table', 'index', 'view', 'trigger']),
+          name: Type.String(),
+          change: oneOf(['added', 'removed', 'changed']),
+          lines: Type.Array(Type.String(), { description: 'each begins with +, - or a space' }),
+        }),
+      ),
+    }),
   }),
   defineEndpoint('promote', {
     summary: 'Begin to replace a database with what another one holds now',

@@ -1,4 +1,4 @@
-import { DATABASE_FILTERS, DATABASE_SORTS, LIMITS } from '@dbcluster/protocol'
+import { DATABASE_FILTERS, DATABASE_SORTS, LIMITS, STATEMENT_SORTS } from '@dbcluster/protocol'
 import { Type } from '@sinclair/typebox'
 import { defineEndpoint, type Endpoint } from './endpoint.js'
 import { DatabaseField, LIST_FIELDS, listRequest, NextCursorField, nullable, nullableTime, oneOf } from './fields.js'
@@ -25,9 +25,13 @@ const Statement = Type.Object({
   count: Type.Integer(),
   errors: Type.Integer(),
   rows: Type.Integer({ description: 'returned or changed' }),
-  total_ms: Type.Number(),
+  own_ms: Type.Optional(Type.Number({ description: 'in SQLite, without waits' })),
+  total_ms: Type.Number({ description: 'inside the nodes, with waits' }),
   p99_ms: Type.Number(),
   full_scan: nullable('boolean', { description: 'whether the plan reads a whole table; null: not known' }),
+  plan: Type.Optional(
+    Type.Union([Type.Array(Type.String()), Type.Null()], { description: 'its steps, indented by their level' }),
+  ),
 })
 
 const Database = Type.Object({
@@ -79,12 +83,15 @@ const Event = Type.Object({
 export const monitorEndpoints: readonly Endpoint[] = [
   defineEndpoint('usage', {
     summary: 'What the nodes have counted for a database, and its top statements',
-    input: { database: DatabaseField },
+    input: {
+      database: DatabaseField,
+      sort: Type.Optional(oneOf(STATEMENT_SORTS, { description: 'of the statements; by default own' })),
+    },
     output: Type.Object({
       database: Type.String(),
       ...counts,
       since: time('the counts are complete from then on'),
-      statements: Type.Array(Statement, { description: 'the most total time first' }),
+      statements: Type.Array(Statement, { description: 'the largest first' }),
       silent_nodes,
     }),
   }),

@@ -1,12 +1,12 @@
 import { databaseHealth, toldCondition } from '@dbcluster/metadata'
-import { type DatabaseRecord, internalName, type StatementUsage } from '@dbcluster/protocol'
+import { type DatabaseRecord, internalName, type StatementSort, type StatementUsage } from '@dbcluster/protocol'
 import { Type } from '@sinclair/typebox'
 import type { Answers } from '../answers.js'
 import type { UsageComponents } from './components.js'
-import { FullScans } from './full-scans.js'
 import { quantileMs, roundMs } from './histogram.js'
+import { QueryPlans, scansTable } from './query-plans.js'
 import { type NodeCounts, sumTotals, sumUsage } from './sum-usage.js'
-import { addStatement, byTotalTime, emptyStatement, type StatementTally } from './tallies.js'
+import { addStatement, byOwnTime, emptyStatement, ownMsOf, type StatementTally } from './tallies.js'
 
 /** Statements in one answer. */
 const TOP_STATEMENTS = 25
@@ -21,7 +21,7 @@ const Request = Type.Object({ name: Type.String(), clusterId: Type.String() }, {
 /** The operation `usage`. From now on, this node also reports its counts of a database to other nodes. */
 export const answerUsage = (components: UsageComponents): Answers<'usage'>['usage'] => {
   const { reports, ledger } = components
-  const fullScans = new FullScans()
+  const plans = new QueryPlans()
   const gather = reports.define({
     name: 'usage',
     request: Request,
@@ -35,7 +35,7 @@ export const answerUsage = (components: UsageComponents): Answers<'usage'>['usag
       return { sinceMs, totals: entry?.totals ?? null, statements, ...ledger.awakeTimeOf(record) }
     },
   })
-  return async ({ database }, { principal }) => {
+  return async ({ database, sort = 'own' }, { principal }) => {
     const name = internalName(principal.app, database)
     const record = components.database(name)
     const clusterId = record?.decree.clusterId ?? ''
@@ -47,18 +47,19 @@ export const answerUsage = (components: UsageComponents): Answers<'usage'>['usag
     const schema = { clusterId, definitions: sumTotals(nodes).definitions }
     const describe = async (tally: StatementTally): Promise<StatementUsage> => {
       const { fingerprint, sample, count, errors, rows, totalMs, durations } = tally
-      const full_scan =
+      const plan =
         sample === null || !hasPlans
           ? null
-          : await fullScans.of(schema, fingerprint, () => components.explain(principal, database, sample))
+          : await plans.of(schema, fingerprint, () => components.explain(principal, database, sample))
       const p99_ms = quantileMs(durations, 0.99) ?? 0
-      return { fingerprint, count, errors, rows, total_ms: roundMs(totalMs), p99_ms, full_scan }
+      const times = { own_ms: roundMs(ownMsOf(tally)), total_ms: roundMs(totalMs), p99_ms }
+      return { fingerprint, count, errors, rows, ...times, full_scan: plan && scansTable(plan), plan }
     }
     return {
       database,
       ...counts,
       since: new Date(Math.max(...nodes.map(({ sinceMs }) => sinceMs))).toISOString(),
-      statements: await Promise.all(topStatements(nodes).map(describe)),
+      statements: await Promise.all(topStatements(nodes, sort).map(describe)),
       silent_nodes: gathered.silent,
     }
   }
@@ -68,12 +69,23 @@ const isAvailable = (record: DatabaseRecord, reachable: ReadonlySet<string>): bo
   databaseHealth(record, (id) => (reachable.has(id) ? toldCondition(record, id) : 'unreachable')).status !==
   'unavailable'
 
-const topStatements = (nodes: readonly UsageReport[]): readonly StatementTally[] => {
+const FIGURES: Readonly<Record<StatementSort, (tally: StatementTally) => number>> = {
+  own: ownMsOf,
+  mean: (tally) => ownMsOf(tally) / tally.count,
+  total: ({ totalMs }) => totalMs,
+  p99: ({ durations }) => quantileMs(durations, 0.99) ?? 0,
+  count: ({ count }) => count,
+  rows: ({ rows }) => rows,
+  errors: ({ errors }) => errors,
+}
+
+const topStatements = (nodes: readonly UsageReport[], sort: StatementSort): readonly StatementTally[] => {
   const sums = new Map<string, StatementTally>()
   for (const tally of nodes.flatMap(({ statements }) => statements)) {
     const sum = sums.get(tally.fingerprint) ?? emptyStatement(tally.fingerprint)
     sums.set(tally.fingerprint, sum)
     addStatement(sum, tally)
   }
-  return [...sums.values()].sort(byTotalTime).slice(0, TOP_STATEMENTS)
+  const figure = FIGURES[sort]
+  return [...sums.values()].sort((a, b) => figure(b) - figure(a) || byOwnTime(a, b)).slice(0, TOP_STATEMENTS)
 }

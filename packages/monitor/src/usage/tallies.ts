@@ -32,7 +32,10 @@ export interface StatementTally {
   count: number
   errors: number
   rows: number
+  /** With the waits. */
   totalMs: number
+  /** In SQLite alone. Reports of earlier releases lack it. */
+  ownMs?: number
   readonly durations: Histogram
 }
 
@@ -81,6 +84,7 @@ export const emptyStatement = (fingerprint: string): StatementTally => ({
   errors: 0,
   rows: 0,
   totalMs: 0,
+  ownMs: 0,
   durations: emptyHistogram(),
 })
 
@@ -90,6 +94,7 @@ export const addStatement = (sum: StatementTally, other: StatementTally): void =
   sum.count += other.count
   sum.errors += other.errors
   sum.rows += other.rows
+  sum.ownMs = ownMsOf(sum) + ownMsOf(other)
   sum.totalMs += other.totalMs
   addHistogram(sum.durations, other.durations)
 }
@@ -104,5 +109,9 @@ export const addRequests = (sum: RequestTally, other: RequestTally): void => {
   addHistogram(sum.durations, other.durations)
 }
 
-/** Sorts statements: the most total time first. */
-export const byTotalTime = (a: StatementTally, b: StatementTally): number => b.totalMs - a.totalMs
+/** The own time of a fingerprint. For an earlier release, its total time stands in. */
+export const ownMsOf = ({ ownMs, totalMs }: StatementTally): number => ownMs ?? totalMs
+
+/** Sorts statements: the most own time first. */
+export const byOwnTime = (a: StatementTally, b: StatementTally): number =>
+  ownMsOf(b) - ownMsOf(a) || b.totalMs - a.totalMs

@@ -3,7 +3,7 @@ import type { StatementPlan } from '@dbcluster/sql'
 import { CUT, fingerprintOf, READ_MAX_CHARS } from './fingerprint.js'
 import { observe } from './histogram.js'
 import { SlowLog } from './slow-log.js'
-import { type CountedDatabase, emptyRequests, type RequestTally, type UsageDelivery } from './tallies.js'
+import { type CountedDatabase, emptyRequests, ownMsOf, type RequestTally, type UsageDelivery } from './tallies.js'
 import { tallyOf, UsageTable } from './usage-table.js'
 
 /** Counts wait in a process for at most this time. */
@@ -27,6 +27,8 @@ export interface UsageAccount extends CountedDatabase {
 export interface CountedStatement {
   /** Its plan, or its text if the planner refused it. */
   readonly source: StatementPlan | string
+  /** How long SQLite has worked on it. @default its share of the request's time */
+  readonly ownMs?: number
   readonly isRead: boolean
   readonly rowsReturned: number
   readonly rowsChanged: number
@@ -95,7 +97,7 @@ export class UsageCounter {
     totals.timeMs += durationMs
     const budget = { chars: REQUEST_READ_MAX_CHARS }
     for (const statement of statements) {
-      const { source, isRead, rowsReturned, rowsChanged, code } = statement
+      const { source, isRead, rowsReturned, rowsChanged, code, ownMs = eachMs } = statement
       const { fingerprint, sample } = this.#shapeOf(statement, budget)
       const tally = this.#table.statementOf(entry, fingerprint)
       const errors = code === undefined ? 0 : 1
@@ -109,6 +111,7 @@ export class UsageCounter {
       tally.count += 1
       tally.errors += errors
       tally.rows += Math.max(rowsReturned, rowsChanged)
+      tally.ownMs = ownMsOf(tally) + ownMs
       tally.totalMs += eachMs
       observe(tally.durations, eachMs)
     }

@@ -1,7 +1,7 @@
 import {
   addStatement,
   addTotals,
-  byTotalTime,
+  byOwnTime,
   type CountedDatabase,
   type DatabaseTally,
   emptyStatement,
@@ -10,7 +10,7 @@ import {
   type Totals,
 } from './tallies.js'
 
-/** Fingerprints of one database. At this bound, those with the least total time are dropped. */
+/** Fingerprints of one database. At this bound, those with the least own time are dropped. */
 export const STATEMENTS_PER_DATABASE = 100
 /** Fingerprints of all databases. At this bound, the apps that have the most lose some. */
 export const STATEMENTS_MAX = 10_000
@@ -74,7 +74,7 @@ export class UsageTable {
   }
 
   #trim(entry: UsageEntry): void {
-    const sorted = [...entry.statements.values()].sort(byTotalTime)
+    const sorted = [...entry.statements.values()].sort(byOwnTime)
     for (const tally of sorted.slice(KEPT * STATEMENTS_PER_DATABASE)) this.#drop(entry, tally)
   }
 
@@ -84,7 +84,7 @@ export class UsageTable {
     for (const entry of this.#entries.values()) {
       const ofApp = apps.get(entry.app) ?? []
       apps.set(entry.app, ofApp)
-      for (const [rank, tally] of [...entry.statements.values()].sort(byTotalTime).entries())
+      for (const [rank, tally] of [...entry.statements.values()].sort(byOwnTime).entries())
         ofApp.push({ entry, tally, rank })
     }
     const all = [...apps.values()].flatMap((ofApp) =>
@@ -108,4 +108,4 @@ interface Ranked {
   readonly rank: number
 }
 
-const byRank = (a: Ranked, b: Ranked): number => a.rank - b.rank || byTotalTime(a.tally, b.tally)
+const byRank = (a: Ranked, b: Ranked): number => a.rank - b.rank || byOwnTime(a.tally, b.tally)

@@ -10,6 +10,7 @@ import {
   UsageCounter,
   UsageLedger,
 } from '../../src/usage/index.js'
+import { emptyStatement, emptyTotals } from '../../src/usage/tallies.js'
 
 const PEERS = ['a', 'b', 'c']
 const principal: Principal = { app: 'app', scope: 'read', subject: 'key:k' }
@@ -111,6 +112,24 @@ test('usage sums the requests of all nodes, and has each wake once', async () =>
   expect(await usageOfOne()).toMatchObject({ reads: 2, wakes: 1, silent_nodes: ['c'] })
   up.delete('b')
   expect(await usageOfOne()).toMatchObject({ reads: 1, statements: [{ full_scan: null }] })
+})
+
+test('statements are ranked by their own time; for an earlier release, the total time stands in', async () => {
+  const account = { app: 'app', database: 'one', clusterId: 'app_one', subject: 's' }
+  const tally = (table: string, times: { totalMs: number; ownMs?: number }) => {
+    const { ownMs: _, ...empty } = emptyStatement(table)
+    const databases = [{ ...account, totals: emptyTotals(), statements: [{ ...empty, count: 1, ...times }] }]
+    at('b').ledger.add({ databases, apps: [], codes: [] })
+  }
+  tally('lookup', { totalMs: 900, ownMs: 1 })
+  tally('scan', { totalMs: 60, ownMs: 50 })
+  tally('old', { totalMs: 20 })
+  const ranked = async (sort?: 'total') => {
+    const { statements } = await at('a').usage({ op: 'usage', database: 'one', ...(sort && { sort }) }, { principal })
+    return statements.map(({ fingerprint, own_ms }) => `${fingerprint} ${own_ms}`)
+  }
+  expect(await ranked()).toEqual(['scan 50', 'old 20', 'lookup 1'])
+  expect(await ranked('total')).toEqual(['lookup 1', 'scan 50', 'old 20'])
 })
 
 test('a new database of the same name starts at 0, also if counts of the old one come late', async () => {

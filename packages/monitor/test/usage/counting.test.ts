@@ -1,8 +1,8 @@
 import type { LogFields } from '@dbcluster/protocol'
 import { planStatement } from '@dbcluster/sql'
 import { afterEach, describe, expect, jest, test } from '@jest/globals'
-import { FullScans, scansTable } from '../../src/usage/full-scans.js'
 import { addHistogram, emptyHistogram, observe, quantileMs } from '../../src/usage/histogram.js'
+import { QueryPlans, scansTable } from '../../src/usage/query-plans.js'
 import type { UsageDelivery } from '../../src/usage/tallies.js'
 import { type CountedStatement, REQUEST_READ_MAX_CHARS, UsageCounter } from '../../src/usage/usage-counter.js'
 import { UsageLedger } from '../../src/usage/usage-ledger.js'
@@ -145,6 +145,7 @@ describe('a counter', () => {
 describe('full scans', () => {
   test.each([
     [['SCAN users'], true],
+    [['SCALAR SUBQUERY 1', '  SCAN users'], true],
     [['SCAN users USING COVERING INDEX by_name'], true],
     [['SEARCH a USING INTEGER PRIMARY KEY (rowid=?)', 'SEARCH b USING AUTOMATIC COVERING INDEX (x=?)'], true],
     [['SEARCH users USING INDEX by_name (name=?)'], false],
@@ -155,12 +156,12 @@ describe('full scans', () => {
   })
 
   test('are remembered until the schema changes, and a failure that may pass is not', async () => {
-    const scans = new FullScans()
+    const plans = new QueryPlans()
     const of = (definitions: number, explain: () => Promise<string[]>) =>
-      scans.of({ clusterId: 'c', definitions }, 'SELECT', explain)
+      plans.of({ clusterId: 'c', definitions }, 'SELECT', explain)
     expect(await of(1, () => Promise.reject(new Error('down')))).toBeNull()
-    expect(await of(1, async () => ['SCAN t'])).toBe(true)
-    expect(await of(1, async () => [])).toBe(true)
-    expect(await of(2, async () => [])).toBe(false)
+    expect(await of(1, async () => ['SCAN t'])).toEqual(['SCAN t'])
+    expect(await of(1, async () => [])).toEqual(['SCAN t'])
+    expect(await of(2, async () => [])).toEqual([])
   })
 })

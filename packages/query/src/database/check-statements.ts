@@ -26,11 +26,12 @@ import {
 } from '@dbcluster/sql'
 import type { QueryLimits } from './components.js'
 import { atStatement } from './failures.js'
+import type { Timed } from './own-time.js'
 import type { WriteKey } from './writes/key-table.js'
 import type { Lessons } from './writes/lessons.js'
 
 /** A statement of a request, checked. */
-export interface CheckedStatement {
+export interface CheckedStatement extends Timed {
   readonly plan: StatementPlan
   readonly args?: SqlArgs | undefined
   /** It gives no rows, but ends its transaction unless the first value of its first row is true. */
@@ -123,9 +124,9 @@ const statementsOf = ({ planner, limits }: Checks, operation: DataOperation): re
       )
     }
     case 'createTable':
-      return [{ plan: planCreateTable(planner, operation.schema) }]
+      return [{ plan: planCreateTable(planner, operation.schema), ownTime: { ms: 0 } }]
     case 'dropTable':
-      return [{ plan: planner.plan(dropTableStatement(operation.table)) }]
+      return [{ plan: planner.plan(dropTableStatement(operation.table)), ownTime: { ms: 0 } }]
     case 'schema':
       return []
     case 'export':
@@ -182,7 +183,13 @@ const planned = (planner: Planning, { sql, args, types }: Statement): CheckedSta
   const { plan, temporary } = planner.plan(sql)
   if (Array.isArray(args)) checkArgumentCount(args.length, 'args')
   argumentValues(plan, args)
-  return { plan, args: args as SqlArgs | undefined, ...(types && { types }), ...(temporary && { temporary }) }
+  return {
+    plan,
+    args: args as SqlArgs | undefined,
+    ownTime: { ms: 0 },
+    ...(types && { types }),
+    ...(temporary && { temporary }),
+  }
 }
 
 /** About how large the texts and arguments of statements are. */

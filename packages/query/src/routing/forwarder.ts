@@ -17,6 +17,7 @@ import type { Leadership } from '@dbcluster/rqlite'
 import type { QueryNetwork } from '../database/components.js'
 import { readFailure, writeFailure } from '../database/failures.js'
 import { holdersOf } from '../database/placement.js'
+import { takeOwnTimes } from './own-times.js'
 import type { RequestContext } from './request-context.js'
 
 /** A forwarded request gets this much less time. The other node knows whether anything was applied, so its timeout should come first. */
@@ -81,6 +82,7 @@ export const forward = async (
     throw readOnly ? readFailure(thrown, context.deadline) : writeFailure(thrown, context.deadline)
   }
   const response = decodeMessage(answer) as ClientResponse
+  takeOwnTimes(context, response)
   if (!response.ok) throw fromErrorBody(response.error)
   return response
 }

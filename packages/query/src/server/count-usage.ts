@@ -70,7 +70,7 @@ export class Meter {
     if (source === undefined) return this.#count([], code)
     const start = startOfStatement(source, 0)
     const reads = this.#operation.op === 'query' || /^select\b/i.test(source.slice(start, start + 7))
-    this.#count([{ source, isRead: reads, rowsReturned: 0, rowsChanged: 0, code }], code)
+    this.#count([{ source, ownMs: 0, isRead: reads, rowsReturned: 0, rowsChanged: 0, code }], code)
   }
 
   /** The request has a result. Some of its statements may have failed. */
@@ -111,9 +111,9 @@ export class Meter {
     for (const [at, outcome] of outcomes.entries()) {
       const sql = operation.op === 'interact' ? operation.statements[at]?.sql : undefined
       // Savepoints and commits have no plan. They count only if they fail.
-      const plan = sql !== undefined && transactionControl(sql) !== undefined ? undefined : checked[planned++]?.plan
-      if (plan !== undefined || 'error' in outcome)
-        statements.push(statementOf(plan ?? sql ?? controlOf(operation), outcome))
+      const one = sql !== undefined && transactionControl(sql) !== undefined ? undefined : checked[planned++]
+      if (one !== undefined || 'error' in outcome)
+        statements.push(statementOf(one?.plan ?? sql ?? controlOf(operation), outcome, one?.ownTime?.ms ?? 0))
     }
     this.#count(statements, statements.find(({ code }) => code !== undefined)?.code)
   }
@@ -124,8 +124,9 @@ export class Meter {
   }
 }
 
-const statementOf = (source: StatementPlan | string, outcome: Outcome): CountedStatement => ({
+const statementOf = (source: StatementPlan | string, outcome: Outcome, ownMs: number): CountedStatement => ({
   source,
+  ownMs,
   isRead: typeof source !== 'string' && isRead(source),
   rowsReturned: 'count' in outcome ? outcome.count : (('rows' in outcome ? outcome.rows?.length : 0) ?? 0),
   rowsChanged: ('rowsAffected' in outcome ? outcome.rowsAffected : 0) ?? 0,

@@ -55,6 +55,7 @@ export const handleData = async (node: QueryNode, context: RequestContext, given
   const record = known ?? (await create(node, context, operation))
   // The node that has created the database has chosen its foreign keys.
   const { statements } = record === known ? checked : checkStatements(checksFor(node, record), operation)
+  context.checked = statements
   const route = { record, operation, statements, readOnly, principal, deadline, context, local: node.operations }
   const meter = meterOf(node, context, { operation, record })
   const { result, servedBy, attempts, wokeMs } = await node.router.route(route).catch((error: unknown) => {

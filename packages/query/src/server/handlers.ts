@@ -42,6 +42,7 @@ import { signUp } from '../jobs/sign-up.js'
 import type { RequestContext } from '../routing/request-context.js'
 import type { QueryNode } from './components.js'
 import { type Handled, handleData } from './handle-data.js'
+import { schemaDiff } from './schema-diff.js'
 
 type Of<O extends OperationName> = Operation & { readonly op: O }
 type Handler<O extends OperationName, R = Promise<Handled>> = (
@@ -136,6 +137,7 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
   transaction: handleData,
   interact: handleData,
   schema: handleData,
+  diff: untimed((node, context, operation) => schemaDiff((peek) => handle(node, peek), context, operation)),
   createTable: handleData,
   dropTable: handleData,
   watch: untimed((node, context, operation) => node.live.watch(context, operation)),

@@ -70,7 +70,7 @@ export const leasedRead = async (
   if (statements === undefined) return undefined
   const context: ReadContext =
     time === undefined
-      ? { reader: { read: (job) => reader.readCheap(job) }, limits, deadline: NEVER_ABORTED }
+      ? { reader: { read: (job, _, times) => reader.readCheap(job, times) }, limits, deadline: NEVER_ABORTED }
       : { reader, limits, deadline: time.deadline }
   const meter = usage && account && new Meter(usage, account, { operation, timeoutMs: time?.timeoutMs, startedMs })
   const withObjects = operation.op === 'query' && operation.json === 'arraysAndObjects'

@@ -7,7 +7,8 @@ import { handle } from './handlers.js'
 const PLAN_WITHIN_MS = 2_000
 
 /**
- * The steps of SQLite's plan for a statement, with NULL for each parameter. It is a peek, and does not use up the principal's rate.
+ * The steps of SQLite's plan for a statement, with NULL for each parameter. Each level of the tree adds two spaces.
+ * It is a peek, and does not use up the principal's rate.
  * @throws DbClusterError as a query does
  */
 export const queryPlan = async (
@@ -22,7 +23,12 @@ export const queryPlan = async (
   const deadline = new Deadline(PLAN_WITHIN_MS)
   try {
     const { result } = await handle(node, { from: node.network.peerId, hops: 0, principal, request, deadline })
-    return (result as RowsResult).rows.map((row) => String(row[3]))
+    const indents = new Map<unknown, string>()
+    return (result as RowsResult).rows.map(([id, parent, , detail]) => {
+      const indent = indents.get(parent) ?? ''
+      indents.set(id, `${indent}  `)
+      return `${indent}${detail}`
+    })
   } finally {
     deadline.end()
   }

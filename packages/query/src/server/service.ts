@@ -31,6 +31,7 @@ import { Operations } from '../database/operations.js'
 import { withBytes } from '../jobs/files/part-file.js'
 import { JobRunner } from '../jobs/runner.js'
 import { LiveQueries } from '../live/live-queries.js'
+import { withOwnTimes } from '../routing/own-times.js'
 import type { RequestContext } from '../routing/request-context.js'
 import { Router } from '../routing/router.js'
 import { Admission, type Admitted, IN_PROGRESS_MAX } from './admission.js'
@@ -214,9 +215,9 @@ export class QueryService {
       Object.assign(served, { hops, request, deadline: deadlineOf(request, signal) })
       return principal
     })
-    if (!response.ok) return encodeMessage(response)
+    if (!response.ok) return encodeMessage(withOwnTimes(served, response))
     try {
-      return encodeMessage({ ...response, result: await withBytes(response.result) })
+      return encodeMessage({ ...withOwnTimes(served, response), result: await withBytes(response.result) })
     } catch (error) {
       return encodeMessage({ ok: false, error: toErrorBody(toDbClusterError(error)) })
     }

@@ -1,5 +1,6 @@
 import type { JsonRows } from '@dbcluster/protocol'
 import type { ReadFailureReason } from '../read-failure.js'
+import type { Times } from '../times.js'
 import type { ReadJob, ReadOutcome, ReadsJob } from '../types.js'
 
 /** The methods of a reader process. */
@@ -10,8 +11,8 @@ export interface ReaderMethods {
 
 /** `skipped`: the read waited behind a slow one, and the pool gives it to another process. */
 export type ReadResponse =
-  | { readonly type: 'result'; readonly result: JsonRows | readonly ReadOutcome[] }
-  | { readonly type: 'failure'; readonly reason: ReadFailureReason; readonly message: string }
+  | { readonly type: 'result'; readonly result: JsonRows | readonly ReadOutcome[]; readonly times: Times }
+  | { readonly type: 'failure'; readonly reason: ReadFailureReason; readonly message: string; readonly times?: Times }
   | { readonly type: 'skipped' }
 
 /** When a read takes longer, the reads behind it move to another process. */

@@ -1,6 +1,7 @@
 import type { JsonRows } from '@dbcluster/protocol'
 import { openFilesMax } from '../open-files-max.js'
 import { ReadFailure } from '../read-failure.js'
+import type { Times } from '../times.js'
 import type { DatabaseFile, ReadJob, ReadOutcome, ReadsJob } from '../types.js'
 import { SLOW_READ_MS } from './messages.js'
 import { type Job, ReaderProcess, released } from './reader-process.js'
@@ -51,9 +52,13 @@ export class ReaderPool {
   }
 
   /** @throws ReadFailure; the reason of `signal`, whose end also ends the read */
-  read(request: ReadJob, signal: AbortSignal): Promise<JsonRows>
-  read(request: ReadsJob, signal: AbortSignal): Promise<readonly ReadOutcome[]>
-  read(request: ReadJob | ReadsJob, signal: AbortSignal): Promise<JsonRows | readonly ReadOutcome[]> {
+  read(request: ReadJob, signal: AbortSignal, times?: Times): Promise<JsonRows>
+  read(request: ReadsJob, signal: AbortSignal, times?: Times): Promise<readonly ReadOutcome[]>
+  read(
+    request: ReadJob | ReadsJob,
+    signal: AbortSignal,
+    times: Times = [],
+  ): Promise<JsonRows | readonly ReadOutcome[]> {
     return new Promise((resolve, reject) => {
       if (signal.aborted) return reject(signal.reason as Error)
       const onAbort = (): void => {
@@ -66,7 +71,7 @@ export class ReaderPool {
         if (outcome instanceof ReadFailure) reject(outcome)
         else resolve(outcome)
       }
-      const job: Job = { read: request, settle, lost: 0, isWanted: true }
+      const job: Job = { read: request, settle, times, lost: 0, isWanted: true }
       signal.addEventListener('abort', onAbort, { once: true })
       this.#enqueue([job])
       this.#dispatch([request.file.path])
@@ -201,6 +206,10 @@ export class ReaderPool {
   /** The caller has cancelled. A process that runs this read is killed unless the read ends soon. */
   #drop(job: Job): void {
     job.isWanted = false
+    const runningMs = [...this.#readers].find(({ running }) => running === job)?.runningMs
+    // Only the process knows which statement it has reached, so they share the time.
+    const count = 'statements' in job.read ? job.read.statements.length : 1
+    if (runningMs !== undefined) Object.assign(job.times, new Array(count).fill(runningMs / count))
     const { path } = job.read.file
     const others = this.#waiting.get(path)?.filter((one) => one !== job) ?? []
     if (others.length > 0) this.#waiting.set(path, others)

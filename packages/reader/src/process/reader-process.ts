@@ -1,6 +1,7 @@
 import { Child, LruMap, type NoMethods } from '@dbcluster/base'
 import type { JsonRows } from '@dbcluster/protocol'
 import { ReadFailure } from '../read-failure.js'
+import type { Times } from '../times.js'
 import type { ReadJob, ReadOutcome, ReadsJob } from '../types.js'
 import { type ReaderMethods, type ReadResponse, SLOW_READ_MS } from './messages.js'
 
@@ -13,6 +14,7 @@ const CLOSE_LIMIT_MS = 500
 export interface Job {
   readonly read: ReadJob | ReadsJob
   readonly settle: (outcome: JsonRows | readonly ReadOutcome[] | ReadFailure) => void
+  readonly times: Times
   /** How often its process ended while it was being read. */
   lost: number
   /** Whether its caller still waits. */
@@ -65,9 +67,14 @@ export class ReaderProcess {
     return this.#jobs.values().next().value
   }
 
+  /** For how long the running read has run. */
+  get runningMs(): number {
+    return performance.now() - this.#sinceMs
+  }
+
   /** Whether the reads behind the running one should move to another process. */
   get isSlow(): boolean {
-    return this.#jobs.size > 0 && performance.now() - this.#sinceMs >= SLOW_READ_MS
+    return this.#jobs.size > 0 && this.runningMs >= SLOW_READ_MS
   }
 
   has(path: string): boolean {
@@ -122,6 +129,7 @@ export class ReaderProcess {
     if (job === undefined) return
     this.#jobs.delete(id)
     this.#sinceMs = performance.now()
+    if (response.type !== 'skipped') Object.assign(job.times, response.times)
     if (response.type === 'result') job.settle(response.result)
     if (response.type === 'failure') job.settle(new ReadFailure(response.reason, response.message))
     this.#init.onResponse(response.type === 'skipped' ? job : undefined)

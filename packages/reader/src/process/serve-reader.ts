@@ -3,6 +3,7 @@ import { Channel, type NoMethods, startWatchdog, streamPort, type Watched } from
 import { ReadFailure } from '../read-failure.js'
 import { readSchemaCopy } from '../read-schema-copy.js'
 import { readTogether } from '../read-together.js'
+import { type Times, timed } from '../times.js'
 import type { ReadJob, ReadsJob } from '../types.js'
 import { VIEWS } from '../views/messages.js'
 import { serveViews } from '../views/serve-views.js'
@@ -29,18 +30,21 @@ const serveReads = (stream: Duplex, watched: Watched): void => {
   const files = new OpenFiles()
 
   const read = (job: ReadJob | ReadsJob): ReadResponse => {
+    const times: Times = []
     try {
-      if ('schema' in job) return { type: 'result', result: watched(() => readSchemaCopy(job)) }
+      if ('schema' in job) return { type: 'result', result: watched(() => readSchemaCopy(job)), times }
       const open = files.connect(job.file)
       const result = watched(() =>
-        'statements' in job ? readTogether(open, job) : open.read(job.statement, job.limits),
+        'statements' in job
+          ? readTogether(open, job, times)
+          : timed(times, 0, () => open.read(job.statement, job.limits)),
       )
-      return { type: 'result', result }
+      return { type: 'result', result, times }
     } catch (error) {
       const { reason, message } =
         error instanceof ReadFailure ? error : { reason: 'sqlite' as const, message: String(error) }
       if (reason === 'moved' || reason === 'damaged') files.close(job.file.path)
-      return { type: 'failure', reason, message }
+      return { type: 'failure', reason, message, times }
     }
   }
 

@@ -52,6 +52,8 @@ export type ViewOutcome = ViewRows | { readonly failure: string; readonly code: 
 /** What a {@link ViewJob} gave. */
 export interface ViewResult {
   readonly outcomes: readonly ViewOutcome[]
+  /** The milliseconds that each of them took. */
+  readonly times: readonly number[]
   /** The `application_id` of the file at the view's moment. */
   readonly applicationId: number
   /** Whether a transaction is open now. Some failures end it. */

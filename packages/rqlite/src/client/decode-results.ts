@@ -44,6 +44,7 @@ const decodeResult = (result: Record<string, unknown>, index: number): RqliteRes
     rows: Array.isArray(result.values) ? result.values.map((row) => decodeRow(row, types)) : [],
     rowsAffected: Number(result.rows_affected ?? 0),
     lastInsertId: integer(result.last_insert_id),
+    ...(typeof result.time === 'number' && { timeMs: result.time * 1_000 }),
     ...(typeof result.error === 'string' ? { error: statementError(result.error, index) } : {}),
   }
 }

@@ -152,7 +152,7 @@ export const createRqliteClient = (init: RqliteClientInit): RqliteClient => {
       if (statements.length === 0) return []
       const endpoint = options.returnsRows === true ? '/db/request' : '/db/execute'
       const isTransaction = options.transaction === true
-      const path = `${endpoint}?${AS_WRITTEN}${redirectUnless(options.forward)}&retries=0${isTransaction ? '&transaction' : ''}`
+      const path = `${endpoint}?${AS_WRITTEN}${redirectUnless(options.forward)}&retries=0&timings${isTransaction ? '&transaction' : ''}`
       const added = isTransaction ? [TAKE_WRITE_LOCK] : []
       const request = { what: 'execute', writes: true, method: 'POST', path } as const
       const body = encodeStatements([...added, ...statements])

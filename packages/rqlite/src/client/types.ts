@@ -23,6 +23,8 @@ export interface RqliteResult {
   readonly rowsAffected: number
   /** SQLite's last_insert_rowid of the connection: what it was before, unless this statement inserted. */
   readonly lastInsertId: number | bigint
+  /** How long SQLite took. Only writes that succeed report it. */
+  readonly timeMs?: number
   /** This statement's own failure; the others of a batch are not touched by it, a transaction ends with it. */
   readonly error?: DbClusterError
 }

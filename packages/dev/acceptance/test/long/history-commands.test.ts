@@ -122,6 +122,34 @@ describe.each(['operator', 'key'] as const)('as %s', (way) => {
     expect(await rowsAt(cluster, 0, shop)).toEqual([1, 2, 3, 4])
   })
 
+  test('db diff shows what a branch has changed in its schema, and db history filters by rows', async () => {
+    const branch = `${shop}-diff`
+    await dbcluster('db', 'branch', shop, branch)
+    expect(await dbcluster('db', 'diff', branch)).toBe('The schemas are the same.\n')
+    const sql = "CREATE TABLE notes (at TEXT DEFAULT (datetime('now')))"
+    await execute(branch, sql)
+    await execute(branch, 'CREATE VIRTUAL TABLE words USING fts5(word)')
+    await cluster.ask(0, {
+      op: 'execute',
+      database: branch,
+      statement: { sql: 'DELETE FROM notes' },
+      idempotencyKey: 'k',
+    })
+    await hibernate(cluster, 0, branch)
+    const added =
+      "table notes: added\n+CREATE TABLE notes (\n+  at TEXT DEFAULT (datetime('now'))\n+)\n\ntable words: added\n"
+    expect(await dbcluster('db', 'diff', branch)).toBe(`${added}+CREATE VIRTUAL TABLE words USING fts5(\n+  word\n+)\n`)
+    expect((await run('db', 'promote', branch, shop)).stdout).toContain(added)
+    expect((await cluster.ask(0, { op: 'status', database: branch })).status).toBe('hibernating')
+    expect(await run('db', 'diff', shop, '--from', 'nowhere')).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('nowhere'),
+    })
+    const { entries }: HistoryPage = JSON.parse(await dbcluster('db', 'history', shop, '--min-rows', '5', '--json'))
+    expect(entries).toMatchObject([{ sql: 'DELETE FROM rows', rows: 5 }])
+    await cluster.ask(0, { op: 'delete', database: branch })
+  })
+
   test('db promote asks first, and takes the present rows of a branch but not its settings', async () => {
     const [branch, target] = [`${shop}-now`, `${shop}-ok`]
     await execute(branch, 'INSERT INTO rows VALUES (10)')

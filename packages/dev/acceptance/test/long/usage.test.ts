@@ -136,6 +136,46 @@ describe('usage', () => {
     expect(await scans()).toMatchObject({ [update]: false })
   })
 
+  test('has the own time of each statement on every way, and ranks by it', async () => {
+    const database = 'timed'
+    await makeUsers(database)
+    const heavy = (name: string) => ({
+      sql: `WITH RECURSIVE c(x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM c LIMIT 1000000) SELECT count(*) AS ${name} FROM c`,
+    })
+    const light = (name: string) => ({ sql: `SELECT name AS ${name} FROM users WHERE id = 1` })
+    const write = (name: string) => ({ sql: `UPDATE users AS ${name} SET name = 'x' WHERE id = 1` })
+    await hibernate(cluster, 0, database)
+    await execute(database, write('waited').sql)
+    for (const node of NODES) {
+      await httpAt(node).post('query', { database, ...light(`read${node}`) })
+      await cluster.ask(node, { op: 'execute', database, statement: write(`write${node}`) })
+    }
+    await cluster.ask(0, { op: 'batch', database, statements: [light('a'), heavy('heavy_batch')] })
+    await cluster.ask(1, { op: 'transaction', database, statements: [write('b'), heavy('heavy_transaction')] })
+    const statements = [{ sql: 'SAVEPOINT s' }, light('c'), heavy('heavy_open')]
+    await cluster.ask(2, { op: 'interact', database, statements, end: 'rollback' })
+    const { replicas } = await cluster.ask(0, { op: 'status', database })
+    const outsider = cluster.nodes.findIndex(({ peerId }) => !replicas.some(({ peer_id }) => peer_id === peerId))
+    await cluster.ask(outsider, { op: 'query', database, statement: heavy('heavy_forwarded') })
+
+    const found = (await usageOf(database)).statements
+    expect(found.filter(({ own_ms = 0, total_ms }) => own_ms <= 0 || total_ms <= 0)).toEqual([])
+    expect(found.slice(0, 4).filter(({ fingerprint }) => !fingerprint.includes('heavy_'))).toEqual([])
+    const waited = found.find(({ fingerprint }) => fingerprint.includes('waited'))
+    expect(waited?.own_ms).toBeLessThan((waited?.total_ms ?? 0) / 2)
+    expect(waited?.plan).toEqual(['SEARCH waited USING INTEGER PRIMARY KEY (rowid=?)'])
+    const { body } = await cluster.http.request(`/v1/database/usage?database=${database}&sort=rows`)
+    expect((body as UsageResult).statements[0]).toMatchObject({ rows: 2 })
+    await cluster.ask(0, { op: 'delete', database })
+  })
+
+  test('a comparison of schemas needs both databases in the credential', async () => {
+    for (const query of ['database=shop&from=other', 'database=other&from=shop']) {
+      const { status } = await cluster.http.request(`/v1/database/diff?${query}`, { key: cluster.keys.onlyShop ?? '' })
+      expect(status).toBe(403)
+    }
+  })
+
   test('logs a statement that timed out once, with its key and without its values', async () => {
     const sql = "WITH RECURSIVE c(x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM c) SELECT count(*), 'secret' FROM c"
     const operation = { op: 'query', database, statement: { sql } } as const
@@ -147,6 +187,7 @@ describe('usage', () => {
       return found.length > 0 ? found : undefined
     })
     expect(lines).toHaveLength(1)
+    expect((await usageOf(database)).statements[0]?.fingerprint).toContain('RECURSIVE')
     for (const part of ['A statement was slow', 'key_id', database, 'count(*), ? FROM c'])
       expect(lines[0]).toContain(part)
     expect(lines[0]).not.toContain('secret')

@@ -16,6 +16,8 @@ export interface DescribeOptions {
   readonly values?: boolean | undefined
   /** Only writes whose shown text has this part, whatever its case, spacing and quotes of names. The limits of an entry apply to those. @default all */
   readonly match?: string | undefined
+  /** Only writes that are known to have changed at least this many rows. @default all */
+  readonly minRows?: number | undefined
 }
 
 type Fate = Pick<HistoryWrite, 'outcome' | 'rows' | 'error'>
@@ -37,6 +39,7 @@ export const describeEntry = (record: HistoryRecord, options: DescribeOptions = 
   for (const [index, write] of writesOf(record).entries()) {
     const { caller = null } = write
     const fate = fateOf(record.outcome, index)
+    if ((fate.rows ?? 0) < (options.minRows ?? 0)) continue
     const isFull = shown.length >= ENTRY_MAX_WRITES || chars >= ENTRY_MAX_CHARS
     const text = isFull && match === '' ? undefined : show(write, fate)
     if (text !== undefined && match !== '' && !searchForm(text.sql).includes(match)) continue

@@ -28,7 +28,7 @@ export const listHistory = async (
   context: RequestContext,
   operation: Extract<Operation, { op: 'history' }>,
 ): Promise<HistoryPage> => {
-  const { database, sinceMs, untilMs, match, values = false, limit = LIMITS.historyPageDefault } = operation
+  const { database, sinceMs, untilMs, match, minRows, values = false, limit = LIMITS.historyPageDefault } = operation
   const before = operation.cursor === undefined ? undefined : parsePosition(operation.cursor, 'cursor')
   const after = operation.after === undefined ? undefined : parsePosition(operation.after, 'after')
   const store = backupsOf(node)
@@ -44,7 +44,7 @@ export const listHistory = async (
   const { network } = store.catalog()
   const only = ownPastOf(node, context.principal, database)
   const backups = (await store.listOf(network, name, signal)).filter(only)
-  const describe = (record: HistoryRecord) => describeEntry(record, { values, match })
+  const describe = (record: HistoryRecord) => describeEntry(record, { values, match, minRows })
   const withinMs = Math.min(SEARCH_MAX_MS, context.deadline.leftMs() / 2)
   return store.historyReader.page(
     { network, database: name, backups, only, before, after, sinceMs, untilMs, limit, withinMs, describe },

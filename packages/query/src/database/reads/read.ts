@@ -5,6 +5,7 @@ import type { CheckedStatement } from '../check-statements.js'
 import type { QueryLimits } from '../components.js'
 import { explainMarker, tooLarge, withoutIndex } from '../failures.js'
 import type { HeldLease } from '../leases/read-lease.js'
+import { noteOwnTimes } from '../own-time.js'
 
 /** Statements that only read. They see the database at one moment, and share the limits of one result. */
 export interface Reads extends Pick<ReadsJob, 'statements' | 'stopsAtFailure' | 'schema'> {
@@ -22,7 +23,7 @@ export type ReadSource = (reads: Reads) => Promise<readonly RowsOutcome[] | unde
 export interface ReadContext {
   /** Each method may decline a job by returning undefined. */
   readonly reader: {
-    read(job: ReadJob, caller: Caller): Promise<JsonRows | undefined>
+    read(job: ReadJob, caller: Caller, times: number[]): Promise<JsonRows | undefined>
     readTogether?: FileReader['readTogether']
   }
   readonly limits: Pick<QueryLimits, 'resultRowsMax' | 'resultBytesMax'>
@@ -38,25 +39,29 @@ export interface ReadContext {
 export const read = async (
   { reader, limits: { resultRowsMax, resultBytesMax }, deadline }: ReadContext,
   { file, released }: HeldLease,
-  { statements, stopsAtFailure, schema }: Reads,
+  { statements, checked, stopsAtFailure, schema }: Reads,
 ): Promise<readonly RowsOutcome[] | undefined> => {
   if (released.aborted) throw fileInUse('rqlited needs the file')
   const limits = { rowsMax: resultRowsMax, bytesMax: resultBytesMax }
   const [statement] = statements
+  const times: number[] = []
   try {
     if (statement !== undefined && statements.length === 1) {
       const rows = await reader.read(
         schema === undefined ? { file, statement, limits } : { schema, file, statement, limits },
         deadline,
+        times,
       )
       return rows && [rows]
     }
     const job = { file, statements, limits, stopsAtFailure }
-    const outcomes = await reader.readTogether?.(schema === undefined ? job : { schema, ...job }, deadline)
+    const outcomes = await reader.readTogether?.(schema === undefined ? job : { schema, ...job }, deadline, times)
     return outcomes?.map((outcome) => ('failure' in outcome ? { error: sqliteError(outcome.failure) } : outcome))
   } catch (error) {
     if (!isReadFailure(error)) throw toDbClusterError(error)
     return failedRead(error, limits)
+  } finally {
+    noteOwnTimes(checked, times)
   }
 }
 

@@ -18,6 +18,7 @@ import type { Execution } from '../execution.js'
 import { atIndex, atStatement } from '../failures.js'
 import type { QueryGates } from '../gates.js'
 import type { LocalDatabase } from '../local-database.js'
+import type { OwnTime } from '../own-time.js'
 import { readForWrite } from '../reads/read-for-write.js'
 import { refusePast } from '../reads/read-statement.js'
 import { checkResultSize, firstFailure, type StatementOutcome } from '../results.js'
@@ -77,6 +78,8 @@ export class OpenTransaction {
   /** How fresh its data is known to be; undefined before its first statement. */
   #level: 'weak' | 'strong' | undefined
   #hasEnded = false
+  /** Of the request in progress. The transaction plans its statements again. */
+  #ownTimes = new WeakMap<Statement, OwnTime | undefined>()
 
   /** @param foreignKeys whether they count, if the database has them */
   constructor(components: OpenTransactionComponents, execution: Execution, foreignKeys: boolean) {
@@ -124,6 +127,8 @@ export class OpenTransaction {
   async run(given: Execution, statements: readonly Statement[], commits: boolean): Promise<Progress> {
     const execution = this.#suspendsForeignKeys ? { ...given, foreignKeys: false, suspendsForeignKeys: true } : given
     const results: WriteResult[] = []
+    const timed = statements.filter(({ sql }) => transactionControl(sql) === undefined)
+    this.#ownTimes = new WeakMap(timed.map((one, at) => [one, given.statements[at]?.ownTime]))
     try {
       for (const part of partsOf(statements)) {
         const progress = await this.#runPart(execution, part)
@@ -163,7 +168,9 @@ export class OpenTransaction {
   /** @throws DbClusterError a refusal has the index of its statement among these. None of them has run then */
   async #runTogether(execution: Execution, statements: readonly Statement[]): Promise<Progress> {
     const temporaries = new TemporaryTables(execution.planner, this.#journal.writes)
-    const added = planStatements(temporaries, statements).map((one) => ({ moment: fixedMoment(), ...one }))
+    const added = planStatements(temporaries, statements).map((one, at) =>
+      Object.assign({ moment: fixedMoment() }, one, { ownTime: this.#ownTimes.get(statements[at] as Statement) }),
+    )
     await this.#prepareFor(execution, added)
     const { state, kinds } = this.#journal.totals
     const limited = limitTogether([...kinds, ...added], execution.sizeLimit, kinds.length).slice(kinds.length)

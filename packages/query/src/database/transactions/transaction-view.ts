@@ -42,7 +42,7 @@ export class TransactionView {
   /** Runs rewritten statements, up to the first failure. Their writes stay only after {@link accept}. */
   async run(execution: Execution, statements: readonly CheckedStatement[]): Promise<Viewed | undefined> {
     if (this.#hasUndone && statements.some(({ plan }) => callsPast(plan.sql))) this.reset()
-    const result = await this.#run(execution, { steps: statements.map((one) => stepOf(one, true)) })
+    const result = await this.#run(execution, { steps: statements.map((one) => stepOf(one, true)), timed: statements })
     if (result === undefined) return undefined
     const outcomes = result.outcomes.map((outcome, at) => {
       const statement = statements[at] as CheckedStatement

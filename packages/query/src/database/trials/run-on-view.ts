@@ -4,11 +4,18 @@ import { mentionsSeal } from '@dbcluster/rqlite'
 import { isOlder, VIEW_ENGINE } from '@dbcluster/sql'
 import type { Execution } from '../execution.js'
 import { atIndex, tooLarge } from '../failures.js'
+import { noteOwnTime, noteOwnTimes, type Timed } from '../own-time.js'
 import { fileInUse } from '../reads/read.js'
 import { missingIndex } from './missing-index.js'
 
 /** A view gets this part of the time that a request has left. The rest is for rqlited, which is faster, or for the hint. */
 const TIME_SHARE = 0.8
+
+/** Steps for a view. */
+interface ViewRun extends Pick<ViewJob, 'steps' | 'stopsAtFailure'>, Partial<Pick<ViewJob, 'limits'>> {
+  /** The statement of each step. @default the steps are not timed */
+  readonly timed?: readonly Timed[]
+}
 
 /**
  * Runs a caller's statements on a view, within the limits of the request.
@@ -18,19 +25,21 @@ const TIME_SHARE = 0.8
 export const runOnView = async (
   execution: Execution,
   view: PrivateView,
-  given: Pick<ViewJob, 'steps' | 'stopsAtFailure'> & Partial<Pick<ViewJob, 'limits'>>,
+  { timed, ...given }: ViewRun,
 ): Promise<ViewResult | undefined> => {
   const { deadline, limits } = execution
   const timeLimitMs = Math.floor(TIME_SHARE * deadline.leftMs())
   const job = { limits: { rowsMax: limits.resultRowsMax, bytesMax: limits.resultBytesMax }, timeLimitMs, ...given }
   try {
     const result = await deadline.wait(view.run(job))
+    noteOwnTimes(timed, result.times)
     const isEstimate = result.outcomes.some((one) => 'failure' in one && isForRqlited(execution, one.failure))
     return isEstimate ? { ...result, isEstimate } : result
   } catch (thrown) {
     if ((thrown as Error).name !== 'ViewFailure') throw thrown
     const failure = thrown as ViewFailure
     if (failure.reason === 'unsupported') return undefined
+    if (failure.reason === 'timeout') noteOwnTime(timed?.[failure.step ?? -1], timeLimitMs)
     const error = failure.reason === 'timeout' ? await tooSlow(execution, job, failure) : errorOf(failure, job)
     throw failure.step === undefined || job.steps.length === 1 ? error : atIndex(error, failure.step)
   }

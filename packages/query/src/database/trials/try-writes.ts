@@ -23,7 +23,7 @@ export const tryWrites = async (
     const view = await openView(execution, () => (transaction ? [BEGIN] : []))
     try {
       const steps = sent.map((statement) => stepOf(statement, false))
-      const result = view && (await runOnView(execution, view, { steps, stopsAtFailure: transaction }))
+      const result = view && (await runOnView(execution, view, { steps, timed: sent, stopsAtFailure: transaction }))
       if (result === undefined) break
       const outcomes = result.outcomes.map((outcome, at) => outcomeOnView(sent[at] as CheckedStatement, outcome))
       if (!learns(rewriter, sent, { outcomes, transaction })) return result.isEstimate ? undefined : outcomes

@@ -3,6 +3,7 @@ import { outcomeOf as certaintyOf, isReplicaFault, type RqliteResult, type Rqlit
 import { firstCallOf, isRead, setClock } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import type { SentWrites } from '../notes/sent-writes.js'
+import { noteOwnTime } from '../own-time.js'
 import type { StatementOutcome } from '../results.js'
 import { CLEAR_NOTES, countNoter, FORGET_ID, TEMPORARY } from './counts.js'
 import { DIFFERS_MARKER, raiseVersion } from './data-version.js'
@@ -198,6 +199,7 @@ const outcomeOf = (unit: Unit, results: readonly RqliteResult[]): StatementOutco
 
 const withoutRows = ({ planned, at, countsAt, commitAt }: Unit, results: readonly RqliteResult[]): StatementOutcome => {
   const result = results[at]
+  noteOwnTime(planned, result?.timeMs)
   if (result === undefined || result.error !== undefined) return failure(planned, result)
   const commit = commitAt === undefined ? result : results[commitAt]
   if (commit === undefined || commit.error !== undefined) return failure(planned, commit)

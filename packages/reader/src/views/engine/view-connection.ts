@@ -1,3 +1,4 @@
+import { type Times, timed } from '../../times.js'
 import type { FilePages } from '../pages/file-pages.js'
 import { PrivateFile } from '../pages/private-file.js'
 import type { ViewJob, ViewOutcome, ViewResult, ViewSource, ViewStep } from '../types.js'
@@ -69,10 +70,11 @@ export class ViewConnection implements ViewCallbacks {
     if (history === undefined) this.pages.refresh()
     else this.#repeat([{ before: [SETTINGS], sql: 'SELECT 1' }, ...history])
     const outcomes: ViewOutcome[] = []
+    const times: Times = []
     const budget = { rows: job.limits.rowsMax, bytes: job.limits.bytesMax }
     try {
       for (const step of job.steps) {
-        const outcome = this.#runStep(step, budget)
+        const outcome = timed(times, outcomes.length, () => this.#runStep(step, budget))
         outcomes.push(outcome)
         if ('failure' in outcome && job.stopsAtFailure && !this.#isEstimate) break
       }
@@ -83,7 +85,7 @@ export class ViewConnection implements ViewCallbacks {
     }
     this.#checkPages()
     const { applicationId } = this.#file
-    return { outcomes, applicationId, isInTransaction: this.#isInTransaction(), isEstimate: this.#isEstimate }
+    return { outcomes, times, applicationId, isInTransaction: this.#isInTransaction(), isEstimate: this.#isEstimate }
   }
 
   close(): void {

@@ -11,7 +11,7 @@ const FRESH_MS = 60_000
 interface Plans {
   readonly definitions: number
   readonly atMs: number
-  readonly scans: Map<string, Promise<boolean | null>>
+  readonly steps: Map<string, Promise<readonly string[] | null>>
 }
 
 /** The state of a database that plans hold for. */
@@ -21,29 +21,33 @@ export interface PlannedSchema {
   readonly definitions: number
 }
 
-/** Remembers which statements scan a table. */
-export class FullScans {
+/** Remembers the plans of statements. */
+export class QueryPlans {
   readonly #databases = new LruMap<Plans>(DATABASES_MAX)
 
-  /** Whether a statement scans a table. Null if `explain` fails. */
-  of(schema: PlannedSchema, fingerprint: string, explain: () => Promise<readonly string[]>): Promise<boolean | null> {
-    const { scans } = this.#plansOf(schema)
-    const known = scans.get(fingerprint)
+  /** The steps of a statement's plan. Null if `explain` fails. */
+  of(
+    schema: PlannedSchema,
+    fingerprint: string,
+    explain: () => Promise<readonly string[]>,
+  ): Promise<readonly string[] | null> {
+    const { steps } = this.#plansOf(schema)
+    const known = steps.get(fingerprint)
     if (known !== undefined) return known
-    const found = explain().then(scansTable, (error: unknown) => {
+    const found = explain().catch((error: unknown) => {
       // SQLite would refuse the statement again. Other errors may pass.
-      if (!isDbClusterError(error) || error.status >= 500) scans.delete(fingerprint)
+      if (!isDbClusterError(error) || error.status >= 500) steps.delete(fingerprint)
       return null
     })
-    if (scans.size >= PLANS_MAX) scans.clear()
-    scans.set(fingerprint, found)
+    if (steps.size >= PLANS_MAX) steps.clear()
+    steps.set(fingerprint, found)
     return found
   }
 
   #plansOf({ clusterId, definitions }: PlannedSchema): Plans {
     const known = this.#databases.get(clusterId)
     if (known?.definitions === definitions && performance.now() - known.atMs < FRESH_MS) return known
-    const plans: Plans = { definitions, atMs: performance.now(), scans: new Map() }
+    const plans: Plans = { definitions, atMs: performance.now(), steps: new Map() }
     this.#databases.set(clusterId, plans)
     return plans
   }
@@ -54,9 +58,10 @@ const NO_TABLE = /^(?:\(|(?:\d+ )?CONSTANT ROWS?$|\d+-ROW VALUES CLAUSE$)| VIRTU
 
 /**
  * Whether a plan (https://sqlite.org/eqp.html) reads a whole table: directly, through an index, or to build an automatic index.
- * @param steps the column `detail` of EXPLAIN QUERY PLAN
+ * @param plan the column `detail` of EXPLAIN QUERY PLAN, perhaps indented
  */
-export const scansTable = (steps: readonly string[]): boolean => {
+export const scansTable = (plan: readonly string[]): boolean => {
+  const steps = plan.map((step) => step.trimStart())
   const subqueries = new Set(steps.flatMap((step) => /^(?:CO-ROUTINE|MATERIALIZE) (.+)$/.exec(step)?.[1] ?? []))
   return steps.some((step) => {
     const source = /^SCAN (.+)$/.exec(step)?.[1] ?? /^SEARCH (.+) USING AUTOMATIC /.exec(step)?.[1]

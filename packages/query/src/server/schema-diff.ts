@@ -1,0 +1,27 @@
+import type { DiffOperation, RowsResult, SchemaDiff } from '@dbcluster/protocol'
+import { compareSchemas, type Definition } from '../admin/compare-schemas.js'
+import type { RequestContext } from '../routing/request-context.js'
+
+/** Without what SQLite and the nodes keep for themselves, such as the tables behind a full-text index. */
+const DEFINITIONS = `SELECT type, name, sql FROM sqlite_schema
+  WHERE sql IS NOT NULL AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\' AND tbl_name NOT GLOB '_dbcluster_*'
+  AND name NOT GLOB '_dbcluster_*' AND tbl_name NOT IN (SELECT name FROM pragma_table_list WHERE type = 'shadow')`
+
+/**
+ * The operation `diff`. It reads both schemas with peeks.
+ * @param run handles a request of the same principal
+ * @throws DbClusterError as a peek does
+ */
+export const schemaDiff = async (
+  run: (context: RequestContext) => Promise<{ readonly result: unknown }>,
+  context: RequestContext,
+  { database, from }: DiffOperation,
+): Promise<SchemaDiff> => {
+  const definitionsOf = async (name: string): Promise<readonly Definition[]> => {
+    const operation = { op: 'query', database: name, statement: { sql: DEFINITIONS }, peek: true } as const
+    const { result } = await run({ ...context, request: { ...context.request, operation } })
+    return (result as RowsResult).rows.map(([type, name, sql]) => ({ type, name, sql }) as Definition)
+  }
+  const [before, after] = await Promise.all([definitionsOf(from), definitionsOf(database)])
+  return { changes: compareSchemas(before, after) }
+}
