@@ -35,7 +35,9 @@ export const addDiffCommand = (db: Command, init: ProcessInit): void => {
 /** Each change with a heading, and its lines. */
 export const describeDiff = ({ changes }: SchemaDiff): string =>
   changes
-    .map(({ type, name, change, lines }) => [`${type} ${name}: ${change}`, ...lines].map(withoutControls).join('\n'))
+    .map(({ type, name, change, lines }) =>
+      [`${type} ${name}: ${change}`, ...lines].map((line) => withoutControls(line)).join('\n'),
+    )
     .join('\n\n') || 'The schemas are the same.'
 
 const sourceOf = async (line: BackupLine, name: string): Promise<string> => {

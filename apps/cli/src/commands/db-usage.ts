@@ -76,7 +76,7 @@ export const describeUsage = (name: string, usage: UsageResult, width?: number):
 }
 
 const describePlan = ({ fingerprint, plan }: StatementUsage): string =>
-  plan?.length ? `\n${[fingerprint, ...plan].map(withoutControls).join('\n  ')}\n` : ''
+  plan?.length ? `\n${[fingerprint, ...plan].map((line) => withoutControls(line)).join('\n  ')}\n` : ''
 
 const figuresOf = ({ own_ms, total_ms, count, p99_ms, rows, errors, full_scan }: StatementUsage): readonly string[] => [
   own_ms === undefined ? '-' : formatDuration(own_ms),
