@@ -26,7 +26,7 @@ const NO_HASH = `sha256:${'0'.repeat(64)}`
 
 /**
  * Whom an API key stands for. A key of the configuration ends with a revocation in the metadata as any other does.
- * @throws DbClusterError `UNAUTHENTICATED`; whoever lacks the secret learns no more than that
+ * @throws DbClusterError `UNAUTHENTICATED`; a caller without the secret learns only that
  */
 export const principalOfKey = (lookup: KeyLookup, credential: string): Principal => {
   const presented = parseApiKey(credential)

@@ -3,7 +3,7 @@ import { decodeUtf8 } from '@dbcluster/base'
 import { DbClusterError, type Logger } from '@dbcluster/protocol'
 import { type FetchKeySet, KEY_SET_MAX_BYTES } from './key-set.js'
 
-/** An answer that takes longer is none; whoever waits for it has a request to answer. */
+/** A slower response counts as a failure, because a request is waiting for it. */
 const FETCH_TIMEOUT_MS = 5_000
 
 /** Reads an issuer's key set from its URL or file, bounded in time and size; what fails is logged with its source. */

@@ -39,7 +39,7 @@ interface NamedKey {
 
 /**
  * The keys that an issuer publishes, remembered. They are read again when they are old, and at once when a token names
- * one that isn't there: that is how keys rotate. While the issuer can't be reached the old ones count on, for a day.
+ * an unknown key: that is how keys rotate. While the issuer can't be reached the old ones count on, for a day.
  */
 export const createKeySet = ({ algorithm, fetchKeySet, nowMs, onSkippedKeys }: KeySetInit): KeySource => {
   let keys: readonly NamedKey[] = []

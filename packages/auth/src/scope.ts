@@ -14,5 +14,5 @@ export const highestScope = (words: string): Scope | undefined =>
     .filter(isScope)
     .reduce<Scope | undefined>((best, word) => (best === undefined || scopeCovers(word, best) ? word : best), undefined)
 
-/** Whether a credential that doesn't say so creates databases that are missing: one that only reads changes nothing. */
+/** Whether a credential that doesn't say so creates databases that are missing: a read-only credential changes nothing. */
 export const mayCreateByDefault = (scope: Scope): boolean => scope !== 'read'

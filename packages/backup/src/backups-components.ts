@@ -26,7 +26,7 @@ export interface BackupsInit {
 /** What is copied. */
 export interface WantedCopy {
   readonly database: string
-  /** Id of a cluster that was deleted or replaced. Absent: the one that exists. */
+  /** Id of a cluster that was deleted or replaced. Absent: the current cluster. */
   readonly endedCluster?: string | undefined
   /** Whether the copy should be exactly the state at its position. @default false */
   readonly asImage?: boolean
@@ -63,7 +63,7 @@ export interface BackupsComponents {
   checkRoom(directory: string, bytes: number): Promise<void>
   /** What became of a generation of a database. */
   stateOf(database: string, generation: number): LifeState
-  /** The last generation of a name, also if it was deleted. @default the last one that has a backup */
+  /** The last generation of a name, also if it was deleted. @default the last generation with a backup */
   generationOf?(database: string): number | undefined
   /** Absent: the node stores only whole copies. */
   readonly history?: HistorySource | undefined

@@ -201,7 +201,7 @@ export class Backups {
   }
 
   /**
-   * Copies a database now. One that has not changed since its last backup is not stored again.
+   * Copies a database now. A database that has not changed since its last backup is not stored again.
    * @param onStored told how many bytes the store has got
    * @throws DbClusterError `NOT_REPLICA` when this node's replica may lack something, `BACKUP_STORE_FAILED`, `DISK_FULL`
    */

@@ -8,7 +8,7 @@ export interface CallOptions {
   readonly signal?: AbortSignal
   /** @default 30000, and 60000 for a transaction or batch */
   readonly timeoutMs?: number
-  /** Ties log lines together. @default one that no other request has */
+  /** Ties log lines together. @default a unique id */
   readonly requestId?: string
 }
 

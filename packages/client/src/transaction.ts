@@ -55,7 +55,7 @@ export class Transaction {
     return outcome as StatementOutcome<T>
   }
 
-  /** Runs statements up to the first one that fails. @throws DbClusterError its error, with `statementIndex` */
+  /** Runs statements up to the first failure. @throws DbClusterError its error, with `statementIndex` */
   async batch(statements: readonly StatementInput[], options?: CallOptions): Promise<readonly StatementOutcome[]> {
     return this.#send(toStatements(statements), undefined, options)
   }

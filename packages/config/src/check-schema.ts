@@ -53,7 +53,7 @@ export const checkSchema = (schema: TObject, values: Record<string, unknown>): r
     const finding = toFinding(schema, values, error)
     const id = formatPath(finding.path)
     const earlier = findings.get(id)
-    // One value is told once: its type before its shape, its shape before its range.
+    // Each value is reported once: its type before its shape, its shape before its range.
     if (earlier === undefined || rank(finding.code) < rank(earlier.code)) findings.set(id, finding)
   }
   return [...findings.values()]

@@ -23,7 +23,7 @@ export interface ConfigSources {
   readonly directory: string
 }
 
-/** Tells a fault or a warning about keys; the first one that was given is where it points. */
+/** Reports a fault or a warning about keys. It points to the first key that was given. */
 export interface Reporter {
   fault(code: ConfigFault['code'], paths: readonly KeyPath[], message: string): void
   warn(paths: readonly KeyPath[], message: string): void

@@ -8,7 +8,7 @@ import { DONE } from './progress.js'
  * statement: the caller goes on with those that have no outcome.
  */
 
-/** Runs each statement by itself, up to one that a node refuses. */
+/** Runs each statement by itself, up to the first refusal by a node. */
 export const untilRefusal = async (
   connection: Connection,
   statements: readonly Statement[],
@@ -24,7 +24,7 @@ export const untilRefusal = async (
   }
 }
 
-/** Runs statements in order, up to the one that fails. */
+/** Runs statements in order, up to the first failure. */
 export const untilFailure = async (
   connection: Connection,
   statements: readonly Statement[],

@@ -75,7 +75,7 @@ const shownAt = (body: unknown, path: string): string => {
 }
 
 /**
- * Answers requests in order. One that fails has its error as its result, and the others run all the same.
+ * Answers requests in order. A failed request has its error as its result, and the others run all the same.
  * @throws DbClusterError where the caller has no access to the database, or has reached a limit
  */
 export const answerPipeline = async (stream: SqlStream, requests: readonly WireRequest[]): Promise<unknown> => {

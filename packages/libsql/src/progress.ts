@@ -4,7 +4,7 @@ import { hasFailed, type Outcome, type Statement } from './executor.js'
 import { commits, type Past, remember, type Session, savepointsAfter, statementIn } from './session.js'
 import type { StatementAction, Step } from './steps.js'
 
-/** What a step gave; undefined for one that was skipped. */
+/** What a step gave; undefined for a skipped step. */
 export type StepOutcome = Outcome | undefined
 
 /** What BEGIN, COMMIT and others give that change no rows. */
@@ -58,7 +58,7 @@ export class Progress {
     this.states.push(outcome === undefined ? 'skipped' : hasFailed(outcome) ? 'failed' : 'ok')
   }
 
-  /** Ends the next steps, up to the first one without an outcome. @param stops also behind the first one that failed */
+  /** Ends the next steps, up to the first one without an outcome. @param stops also after the first failure */
   pushAll({ steps }: Ahead, outcomes: readonly Outcome[], stops: boolean): void {
     const left = [...outcomes].reverse()
     for (const { does } of steps) {
@@ -118,7 +118,7 @@ class Request {
   readonly #certain = new Set<ConnectionCall['name']>()
   readonly #isWhole: boolean
 
-  /** @param isWhole whether they are a whole transaction. If a node refuses that, it is sent again as one that stays open */
+  /** @param isWhole whether they are a whole transaction. If a node refuses that, it is sent again as an open transaction */
   constructor(session: Session, autocommit: boolean, isWhole: boolean) {
     this.#isWhole = isWhole
     this.#session = session

@@ -67,7 +67,7 @@ const pastAfter = (past: Past | undefined, outcome: Outcome): Past | undefined =
   const last_insert_rowid = past?.last_insert_rowid ?? 0
   if (!hasFailed(outcome))
     return { changes: outcome.rowsAffected, last_insert_rowid: outcome.lastInsertId || last_insert_rowid }
-  // A write that fails while it runs has changed no rows. One that does not compile changes nothing.
+  // A write that fails while it runs has changed no rows. A write that does not compile changes nothing.
   return outcome.error.code.startsWith('SQLITE_CONSTRAINT') ? { changes: 0, last_insert_rowid } : past
 }
 

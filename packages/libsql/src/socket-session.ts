@@ -19,7 +19,7 @@ const ENTRIES_MAX = 10_000
 /** What a session works with. */
 export interface SocketSessionComponents {
   readonly planner: SqlPlanner
-  /** Whoever the credential belongs to runs statements so. */
+  /** Runs statements as the owner of the credential. */
   readonly executorFor: (credential: string | undefined) => Executor
   /** @throws DbClusterError when the credential is worth nothing */
   readonly verify: (credential: string | undefined) => Promise<void>

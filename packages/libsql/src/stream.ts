@@ -131,7 +131,7 @@ export class SqlStream {
     return { ...described, cols: cols.map((column) => ({ ...column, name: nameAsWritten(step, column.name) })) }
   }
 
-  /** Runs the statements of a text up to the first one that fails. */
+  /** Runs the statements of a text up to the first failure. */
   async #sequence(text: string): Promise<void> {
     const steps = splitStatements(text).map(({ sql }, at) =>
       stepOf(this.#planner, sql, {}, at === 0 ? null : { type: 'ok', step: at - 1 }),

@@ -16,7 +16,7 @@ const ValueSchema = Type.Union([
   Type.Object({ type: Type.Literal('blob'), base64: Type.String() }),
 ])
 
-/** Either the text itself or the number of one that was stored on the stream. */
+/** Either the text itself or the number of a text that was stored on the stream. */
 const sqlText = { sql: nullable(Type.String()), sql_id: nullable(Type.Integer()) }
 
 const StatementSchema = Type.Object({

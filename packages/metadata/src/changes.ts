@@ -31,7 +31,7 @@ const withCore = (record: DatabaseRecord, actor: string, core: DatabaseCore): Da
 
 /**
  * Writes what was decided about a name, in a new record where there was none. Knowledge only grows: a decree that
- * ranks no higher than the one that is there changes nothing and returns the same record.
+ * ranks no higher than the stored decree changes nothing and returns the same record.
  */
 export const withDecree = (record: DatabaseRecord | undefined, actor: string, change: DecreeChange): DatabaseRecord => {
   const { decree, established, deleted = false } = change

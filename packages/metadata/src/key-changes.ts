@@ -31,7 +31,7 @@ export const withGrant = (record: KeyRecord | undefined, actor: string, id: stri
   return getsLife ? { ...record, grant: { ...known, life: getsLife }, clock } : record
 }
 
-/** Takes a database out of the list of a key, also of one that only configurations know. */
+/** Takes a database out of the list of a key, also of a key that only configurations know. */
 export const withoutDatabase = (record: KeyRecord | undefined, actor: string, id: string, name: string): KeyRecord => {
   if (record?.without?.includes(name) === true) return record
   const clock = incrementClock(record?.clock ?? EMPTY_CLOCK, actor)
@@ -39,7 +39,7 @@ export const withoutDatabase = (record: KeyRecord | undefined, actor: string, id
   return { ...(record ?? { kind: 'key', id, revoked: false }), without, clock }
 }
 
-/** Ends a key for good, also one that no record knows; one that is revoked already stays as it is. */
+/** Ends a key for good, even if no record has it. A revoked key stays as it is. */
 export const withRevocation = (record: KeyRecord | undefined, actor: string, id: string): KeyRecord => {
   if (record?.revoked === true) return record
   const clock = incrementClock(record?.clock ?? EMPTY_CLOCK, actor)

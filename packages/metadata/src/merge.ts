@@ -99,7 +99,7 @@ const joinNodes = (first: NodeRecord, second: NodeRecord): RecordJoin<NodeRecord
   return tally.result(first, second, () => ({ kind: 'node', peerId: first.peerId, info, clock }))
 }
 
-/** A revocation is never undone: whoever knows of it prevails, whatever grant comes with it. A later round is another key. */
+/** A revocation is never undone: the record that has it wins, whatever grant comes with it. A later round is another key. */
 const joinKeys = (first: KeyRecord, second: KeyRecord): RecordJoin<KeyRecord> => {
   const tally = new Tally()
   const rounds = roundOf(first.grant) - roundOf(second.grant)

@@ -60,7 +60,7 @@ const isUsable = (record: MetadataRecord | undefined): record is DatabaseRecord 
   record?.kind === 'database' && record.established && !record.deleted
 
 /**
- * All that one node knows: in memory, synchronous, deterministic. No I/O, clock or randomness; whoever holds it stores
+ * All that one node knows: in memory, synchronous, deterministic. No I/O, clock or randomness; its owner stores
  * and gossips what its methods say has changed. Records must have passed the protocol's schema.
  */
 export class MetadataTable {

@@ -102,7 +102,7 @@ export class Selection {
     return { items, paged: isAsked ? { next_cursor: last === undefined ? null : nameOf(last) } : {} }
   }
 
-  /** The next records that may be selected. Fewer than `limit`: there are no more. */
+  /** The next records that may be selected. Fewer than `limit`: this is the last page. */
   #slice(source: DatabaseSource, after: string, limit: number): readonly DatabaseRecord[] {
     const { app, prefix: ofApp, names } = this.#view
     if (names !== undefined) {

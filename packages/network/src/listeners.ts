@@ -1,6 +1,6 @@
 import type { Logger } from '@dbcluster/protocol'
 
-/** Listeners to one kind of event. One that throws is logged; the others still hear of it. */
+/** Listeners to one kind of event. If a listener throws, the error is logged and the others still run. */
 export class Listeners<A extends readonly unknown[]> {
   readonly #logger: Logger
   readonly #listeners = new Set<(...args: A) => void>()

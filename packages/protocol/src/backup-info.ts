@@ -27,7 +27,7 @@ export type BackupOperation =
   | { readonly op: 'previewRestore'; readonly database: string; readonly atMs?: number; readonly network?: string }
   /** Every database that exists or has a backup, with its last one; of all apps or of one for an operator. */
   | ({ readonly op: 'backups'; readonly app?: string } & BackupListRequest)
-  /** All backups of a database, also of one that was deleted. */
+  /** All backups of a database, even if it was deleted. */
   | { readonly op: 'backupsOf'; readonly database: string }
   /** Reads all backups of a database from the store, and opens the last one. {@link TransferStatus} tells how far it is. */
   | { readonly op: 'checkBackups'; readonly database: string }
@@ -83,7 +83,7 @@ export interface RestorePreview {
   readonly notes: readonly string[]
 }
 
-/** A network that is made anew. */
+/** A network that is being restored. */
 export interface RestoredNetwork {
   /** Id of the network that is gone. */
   readonly network: string

@@ -11,7 +11,7 @@ export const ScopeSchema = Type.Union([Type.Literal('read'), Type.Literal('write
 export const KeyIdSchema = Type.String({ pattern: '^[A-Za-z0-9]{1,64}$' })
 /** `sha256:` and the SHA-256 of a key's secret, 64 hex digits. */
 export const KeyHashSchema = Type.String({ pattern: '^sha256:[0-9a-f]{64}$' })
-/** Databases by the app's own names; whoever reads them checks them as names. */
+/** Databases by the app's own names; the reader checks them as names. */
 export const KeyDatabasesSchema = Type.Array(Type.String({ minLength: 1, maxLength: LIMITS.databaseNameChars }), {
   maxItems: LIMITS.databasesPerKey,
 })

@@ -4,7 +4,7 @@ import { LIMITS } from './limits.js'
 const APP = /^[a-z][a-z0-9-]*$/
 const DATABASE = /^[a-z0-9][a-z0-9_-]*$/
 
-/** In place of a database's name: the only one that the credential is for. */
+/** In place of a database's name: the only database that the credential is for. */
 export const ONLY_DATABASE = ''
 
 /** Names of nodes: host names fit. Nothing in them can confuse a terminal, a log line or a command line. */

@@ -4,7 +4,7 @@ const LONG_INTEGERS = /([[,:]\s*)(-?\d{16,})(?=\s*[,\]}])/g
 const INTEGER_MIN_CHARS = 17
 
 /**
- * JSON.parse that rounds no integer: `toInteger` makes the value from the digits of each one that a double may not hold.
+ * JSON.parse that rounds no integer: `toInteger` makes the value from the digits of each integer that a double may not hold.
  * Those become `{"$int":"…"}` first, in the text; an object of that form is an integer anyway.
  * @throws SyntaxError when the text is not JSON, and what `toInteger` throws
  */

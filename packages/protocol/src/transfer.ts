@@ -84,7 +84,7 @@ export interface TransferStatus extends ImportReport {
   /** What an import or a restore has brought, once it is `done`. */
   readonly tables?: number
   readonly rows?: number
-  /** The backup that was made or restored, or the last one that was checked, once that is `done`. */
+  /** The backup that was made or restored, or the last backup that was checked, once that is `done`. */
   readonly backup?: BackupInfo
   /** The state that a restore or a branch holds, once it is `done`. */
   readonly reached?: Reached
@@ -132,7 +132,7 @@ export const TRANSFER_PHASES = [
   'done',
 ] as const
 
-/** Names a transfer. Whoever knows the id still needs a credential of the same app. */
+/** Names a transfer. A caller that knows the id still needs a credential of the same app. */
 export const transferId = (peerId: string, job: string): string => `${peerId}-${job}`
 
 /** Peer id of the node that has the transfer's file. */

@@ -43,7 +43,7 @@ export class Connection {
   /**
    * Opens the file. Its rqlited must have answered a query before: until then it may still replace the file.
    * @param valueMaxBytes values and results beyond this fail with `bytes`
-   * @throws ReadFailure `moved` when the file is not there, or not the one that rqlited writes
+   * @throws ReadFailure `moved` when the file is not there, or not the file that rqlited writes
    */
   constructor(file: DatabaseFile, valueMaxBytes: number) {
     this.file = file
@@ -52,7 +52,7 @@ export class Connection {
     this.#database = open(file.path, valueMaxBytes)
     this.#statements = new ExactStatements(this.#database)
     try {
-      // Only a read opens the write-ahead log. Without one this file is not, or no longer, the one that rqlited writes.
+      // Only a read opens the write-ahead log. Without one this file is not, or no longer, the file that rqlited writes.
       const [mode] = this.#row('PRAGMA journal_mode')
       this.#row('SELECT count(*) FROM sqlite_schema')
       if (mode !== 'wal' || inodeOf(file.path) !== this.#inode) throw movedError(file)

@@ -77,7 +77,7 @@ export class LeasedReads {
     }
   }
 
-  /** Starts no more reads of this file under the leases that this process has, or has requested. */
+  /** Stops starting reads of this file under the leases that this process has, or has requested. */
   revoke(path: string): void {
     this.#table.revoke(path)
   }

@@ -68,7 +68,7 @@ export const typedArguments = (plan: StatementPlan, args: TypedArgs = []): reado
   return args.map((value, at) => checkArgument(value, `args[${at}]`))
 }
 
-/** The SDK and the HTTP API turn a plain -0 into 0. One that arrives here was sent as a REAL. */
+/** The SDK and the HTTP API turn a plain -0 into 0. A -0 that arrives here was sent as a REAL. */
 const checkArgument = (value: unknown, where: string): SqlArgument =>
   value === 0 || isWholeReal(value) ? value : checkSqlValue(value, where)
 

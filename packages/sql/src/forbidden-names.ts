@@ -36,7 +36,7 @@ const TABLE_FUNCTIONS: ReadonlySet<string> = new Set(['fsdir', 'lsdir', 'zipfile
 const FORBIDDEN_TABLES: ReadonlySet<string> = new Set(['sqlite_dbpage', 'sqlite_dbdata', 'sqlite_dbptr'])
 
 /**
- * Of SQLite's own tables the one that applications write: resetting AUTOINCREMENT counters is documented
+ * The only table of SQLite that applications write: resetting AUTOINCREMENT counters is documented
  * (https://sqlite.org/autoinc.html), and query builders do it to empty a table.
  */
 const WRITABLE_RESERVED = 'sqlite_sequence'

@@ -58,7 +58,7 @@ export const startOfStatement = (sql: string, from: number): number => {
 const isOpenComment = (sql: string, start: number, end: number): boolean =>
   end === sql.length && (sql[start] === '-' || sql.indexOf('*/', start + 2) < 0)
 
-/** A text that grows, such as one that is typed line by line. */
+/** A text that grows, for example while it is typed line by line. */
 export interface FinishedStatements {
   readonly statements: readonly StatementSpan[]
   /** What comes after them: the beginning of a statement or of a comment, or nothing. */
@@ -93,7 +93,7 @@ export const splitTokens = (sql: string, tokens: readonly Token[]): readonly Tok
   return ranges
 }
 
-/** `EXPLAIN QUERY PLAN CREATE TEMP TRIGGER`: no more tokens tell whether a statement may contain semicolons. */
+/** `EXPLAIN QUERY PLAN CREATE TEMP TRIGGER`: this many tokens show whether a statement may contain semicolons. */
 const HEAD_TOKENS = 6
 
 /** Tells which semicolons end a statement, while the significant tokens of a text pass by. */

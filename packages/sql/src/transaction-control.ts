@@ -14,7 +14,7 @@ export type TransactionControl =
 
 const FIRST_WORDS = /^(?:begin|commit|end|rollback|savepoint|release)\b/i
 
-/** What a statement does to a transaction. Undefined for one that works in it, or that is not understood: the planner says why. */
+/** What a statement does to a transaction. Undefined for a statement that works in it, or that is not understood: the planner says why. */
 export const transactionControl = (sql: string): TransactionControl | undefined => {
   const start = startOfStatement(sql, 0)
   if (!FIRST_WORDS.test(sql.slice(start, start + 10))) return undefined

@@ -1,4 +1,4 @@
-/** Whether a text takes more than `maxBytes` bytes as UTF-8. Looks at no more of it than it must. */
+/** Whether a text takes more than `maxBytes` bytes as UTF-8. Reads only as much of it as it needs. */
 export const exceedsUtf8Bytes = (text: string, maxBytes: number): boolean => {
   if (text.length > maxBytes) return true
   if (text.length * 3 <= maxBytes) return false

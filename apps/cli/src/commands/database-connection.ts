@@ -21,7 +21,7 @@ export interface DatabasePlace {
 /**
  * Connects to a database for one task, with the SDK: through a gateway with the application's credential, else through a
  * node of this machine with the rights of an operator. It does not create the database.
- * @param given the application's name for the database (`users`); without `url` and `app`, the one that
+ * @param given the application's name for the database (`users`); without `url` and `app`, the name that
  * {@link findDatabaseName} takes
  * @throws DbClusterError `CONFIG_INVALID`, `INVALID_NAME`, `KEY_MISSING`, `NODE_UNREACHABLE`, and what the task throws
  */

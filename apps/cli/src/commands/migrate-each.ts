@@ -42,7 +42,7 @@ export const migrateOne = async ({ client, migrations, options }: Job, database:
     const db = await client.database(database, { open: false })
     const onApplied = (name: string): void => void applied.push(name)
     const { recorded, missing, woke } = await migrations.apply(db, { ...options, create: false, onApplied })
-    // Otherwise thousands of idle databases would push out those in use. One that is in use by now refuses, and stays awake.
+    // Otherwise thousands of idle databases would push out those in use. A database that is in use by now refuses, and stays awake.
     if (woke) await db.hibernate().catch(() => undefined)
     return { database, applied, recorded, missing }
   } catch (error) {

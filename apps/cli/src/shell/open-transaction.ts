@@ -24,7 +24,7 @@ export class OpenTransaction {
     return this.#transaction.isOver
   }
 
-  /** Runs a statement. One that SQLite refuses changes nothing, and the transaction goes on. @throws DbClusterError */
+  /** Runs a statement. A refused statement changes nothing, and the transaction goes on. @throws DbClusterError */
   async run(sql: string, signal: AbortSignal): Promise<Outcome> {
     if (this.isOver) throw ended('the transaction has ended, so this statement was not run', START_OVER)
     try {

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { DbClusterError } from '@dbcluster/protocol'
 import { generateX25519Identity, identityToRecipient } from 'age-encryption'
 
-/** A file has at most so many keys. Each one that does not fit costs a read a key exchange. */
+/** A file has at most so many keys. A read does a key exchange for each key that does not fit. */
 const KEYS_MAX = 16
 const KEY = /^AGE-SECRET-KEY-1[0-9A-Z]{58}$/
 

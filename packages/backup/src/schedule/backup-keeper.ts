@@ -172,7 +172,7 @@ export class BackupKeeper {
     }
   }
 
-  /** One that fell asleep, woke or ended has been as it is since now. */
+  /** A replica that fell asleep, woke or ended begins its new state now. */
   #remember(subject: Subject): void {
     const known = this.#known.get(subject.clusterId)
     const sinceMs = known?.subject.rest === subject.rest ? known?.sinceMs : undefined

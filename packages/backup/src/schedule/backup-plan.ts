@@ -49,7 +49,7 @@ export interface Remembered {
   /** Since when the database rests or is awake as it does now, and is this node's to copy. */
   readonly sinceMs: number
   readonly last?: LastBackup | undefined
-  /** Attempts that failed since the last one that worked. */
+  /** Attempts that failed since the last success. */
   readonly failures: number
   /** `-Infinity` before the first attempt. */
   readonly triedAtMs: number

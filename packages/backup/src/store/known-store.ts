@@ -25,7 +25,7 @@ interface KnownStoreInit {
   readonly logger: Logger
 }
 
-/** A store whose calls fail unless it is the one that this node has used before. A mount point without its share is not. */
+/** A store whose calls fail unless it is the store that this node has used before. A mount point without its share is not. */
 export class KnownStore implements BackupStore {
   readonly place: string
   readonly #store: BackupStore
@@ -117,7 +117,7 @@ export class KnownStore implements BackupStore {
     else await this.#identifying.run(() => this.#identify(ids, use !== 'read', signal))
   }
 
-  /** A read marks no store, so a new network can restore from one that it cannot write to. */
+  /** A read marks no store, so a new network can restore from a read-only store. */
   async #identify(listed: readonly string[], mayMark: boolean, signal: AbortSignal): Promise<void> {
     const { dataDir, logger } = this.#init
     const known = await recallStore(dataDir, this.place).catch((error: unknown) => {

@@ -79,7 +79,7 @@ export const wrongStore = (dataDir: string, place: string, id: string): DbCluste
     },
   )
 
-/** Compares a store with the one that a node remembers, and changes neither. @throws DbClusterError `BACKUP_STORE_FAILED` */
+/** Compares a store with the store that a node remembers, and changes neither. @throws DbClusterError `BACKUP_STORE_FAILED` */
 export const checkStoreIdentity = async (store: BackupStore, dataDir: string, signal: AbortSignal): Promise<void> => {
   const id = await recallStore(dataDir, store.place)
   if (id !== undefined && !(await idsOf(store, signal)).includes(id)) throw wrongStore(dataDir, store.place, id)

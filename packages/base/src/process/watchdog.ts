@@ -56,5 +56,5 @@ export const startWatchdog = (growthMaxBytes: number): Promise<Watched> => {
   )
 }
 
-/** Makes this process end within a second after the one that started it. */
+/** Makes this process end within a second after its parent. */
 export const endWithParent = (): void => void startWatchdog(Number.POSITIVE_INFINITY)

@@ -121,7 +121,7 @@ const SHAPES: { readonly [O in OperationsWith<'http'>]?: Shape<OperationOf<O>> }
 const shapeOf = ({ op }: Operation): Shape<Operation> =>
   (SHAPES as Partial<Record<Operation['op'], Shape<never>>>)[op] ?? {}
 
-/** The request that asks for an operation. @throws DbClusterError `INVALID_REQUEST` for one that HTTP does not have */
+/** The request that asks for an operation. @throws DbClusterError `INVALID_REQUEST` for an operation that HTTP does not have */
 export const requestOf = (operation: Operation): HttpCall => {
   const { http } = OPERATIONS[operation.op]
   if (http === undefined) {

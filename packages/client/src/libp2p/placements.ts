@@ -1,4 +1,4 @@
-/** Most databases whose placement we keep. Beyond that, the one that was not used for the longest time is dropped. */
+/** Most databases whose placement we keep. Beyond that, the least recently used placement is dropped. */
 export const PLACEMENTS_MAX = 4_096
 
 /** Peer ids that hold a database's replicas, the leader's node first. */

@@ -4,7 +4,7 @@ import type { PreparedMigration } from './prepare-migration.js'
 
 /** What may differ between the migrations and a database's record of them. */
 export interface MigrationRules {
-  /** Applies a migration although the database has one that comes after it. @default false */
+  /** Applies a migration although the database has a later migration. @default false */
   readonly allowOutOfOrder?: boolean | undefined
   /** Applies migrations although the database has others that are not among those given. @default false */
   readonly allowMissing?: boolean | undefined
@@ -29,7 +29,7 @@ export interface MigrationStatus {
   readonly toRecord: readonly string[]
   /** They were applied with other statements than they have now. */
   readonly changed: readonly string[]
-  /** They are pending, and the database has one that comes after them. */
+  /** They are pending, and the database has a later migration. */
   readonly outOfOrder: readonly string[]
   /** The database has them, and they are not among those given. */
   readonly missing: readonly string[]

@@ -156,7 +156,7 @@ const callOptionsOf = ({ signal, timeoutMs, requestId }: CallOptions): CallOptio
   ...(requestId !== undefined && { requestId }),
 })
 
-/** Rules may name a migration by its file. @throws DbClusterError `INVALID_REQUEST` if they name one that is not there */
+/** Rules may name a migration by its file. @throws DbClusterError `INVALID_REQUEST` if they name a missing migration */
 const withNames = <T extends MigrationRules>(list: readonly PreparedMigration[], rules: T): T => {
   const find = (given: string): string => {
     const wanted = nameOf(given.replace(/\/$/, ''))

@@ -42,7 +42,7 @@ const describeList = (schema: TSchema): string => {
   return `a list of ${from === 0 ? 'at most' : `${from} to`} ${to} ${each}`
 }
 
-/** A wrong value in words; of a secret only its kind is told. */
+/** A wrong value in words; of a secret only its kind is shown. */
 export const describeFound = (value: unknown, schema: TSchema | undefined): string => {
   if (value === undefined || value === null) return 'nothing'
   if (Array.isArray(value)) return value.length === 0 ? 'an empty list' : 'a list'

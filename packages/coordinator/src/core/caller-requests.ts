@@ -71,7 +71,7 @@ export interface CallerRequests {
    * Ends a database for good. `DATABASE_NOT_FOUND`, `DATABASE_PROTECTED`. Without a majority, `TIMEOUT` if nothing has changed, and
    * `OUTCOME_UNKNOWN` if it may still be deleted
    * @param about.generation ends only this one, which has the final seal. Its settings do not prevent that, and pass to the next one.
-   * Absent: the one that lives
+   * Absent: the live generation
    * @param about.life ends only a database of this life, also if this node learns of a later one on the way
    */
   delete(about: Named & { readonly generation?: number; readonly life?: number | undefined }): {
@@ -89,7 +89,7 @@ export interface CallerRequests {
   proveAsleep(about: Named): { readonly proof: StopRecord | undefined }
   /**
    * Writes an API key, or takes the database `without` out of it, or else revokes it. The answer is the key's record: an id that was there keeps its
-   * grant, one that was revoked stays so. It is on disk here and on its way to all nodes. `NOT_ADMITTED`
+   * grant, a revoked key stays so. It is on disk here and on its way to all nodes. `NOT_ADMITTED`
    */
   putKey(about: { readonly id: string; readonly grant?: KeyGrant | undefined; readonly without?: string }): {
     readonly key: KeyRecord

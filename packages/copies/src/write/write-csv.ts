@@ -55,7 +55,7 @@ const fieldOf = (column: string, spreadsheet: boolean): string =>
   `WHEN 'blob' THEN ${spreadsheet ? `'x'||substr(quote(${column}), 2)` : `iif(length(${column}), hex(${column}), '""')`} ` +
   `WHEN 'text' THEN '"'||replace(${column},'"','""')||'"' ELSE quote(${column}) END`
 
-/** Of whole rows. Between quotes, every second piece is text. One that follows an empty piece goes on behind a doubled quote. */
+/** Of whole rows. Between quotes, every second piece is text. A piece that follows an empty piece goes on behind a doubled quote. */
 const withApostrophes = (rows: Uint8Array): string => {
   const pieces = Buffer.from(rows).toString().split('"')
   const isGuarded = (piece: string, at: number): boolean =>

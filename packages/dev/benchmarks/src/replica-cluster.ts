@@ -22,7 +22,7 @@ export interface ReplicaCluster {
 }
 
 /**
- * Starts one that bootstraps and two that join it, and waits until all are ready.
+ * Starts a replica that bootstraps and two that join it, and waits until all are ready.
  * @param file a SQLite file to begin from
  */
 export const startReplicaCluster = async (

@@ -7,7 +7,7 @@ import type { World } from './world.js'
 export interface ClientRequest {
   readonly kind: 'ensure' | 'delete' | 'seed'
   readonly name: string
-  /** What the file holds that the database is to begin from, made anew for each ask. */
+  /** What the file holds that the database is to begin from, created for each request. */
   readonly content?: () => readonly Write[]
   /** Ends with the first success, or when nobody retries any more. */
   done: boolean

@@ -188,7 +188,7 @@ export class Serving {
     this.#world.schedule.after(this.#world.random.between(low, high), next)
   }
 
-  /** A node that a query was passed on to answers at once: the first node is the one that looks again. */
+  /** A node that a query was passed on to answers at once: the first node does the retry. */
   #lookAgain(task: Task, next: () => void, why: string): void {
     if (task.hops > 0) return task.done({ ok: false, sure: true, why })
     this.#again(task, next, why)

@@ -5,7 +5,7 @@ export interface Total {
 }
 
 /**
- * Tells whether a store is whole. LevelDB skips a damaged stretch of its log without a word; the total, written anew
+ * Tells whether a store is whole. LevelDB skips a damaged stretch of its log without a word; the total, rewritten
  * with every batch, then no longer fits the entries that are left.
  */
 export class ContentTotal {

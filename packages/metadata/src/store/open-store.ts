@@ -49,7 +49,7 @@ const buildStore = async (directory: string): Promise<void> => {
   await syncDirectory(dirname(directory))
 }
 
-/** Moves the store of a directory out of the way: the next one that is opened there is a new one. Only the last such store is kept. */
+/** Moves the store of a directory out of the way: the next open creates a new store. Only the last such store is kept. */
 export const setStoreAside = async (directory: string): Promise<void> => {
   const aside = join(resolve(directory), ASIDE)
   await rm(aside, { recursive: true, force: true })

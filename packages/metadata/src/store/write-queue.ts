@@ -2,7 +2,7 @@ import { DbClusterError, toDbClusterError } from '@dbcluster/protocol'
 import type { StoreWrite } from './key-value-store.js'
 import { encodeStored, type StoredValue } from './store-value.js'
 
-/** Changes that may wait for the disk; a caller beyond that is told so at once. */
+/** Changes that may wait for the disk; a caller beyond that is refused at once. */
 export const PENDING_WRITES_MAX = 100_000
 
 /** Keys under which a store keeps what is its own. */

@@ -46,7 +46,7 @@ export const planFor = (wish: CapacityWish, init: PlanInit): CapacityPlan => {
   const tooSmall = RESOURCES.filter((resource) => most[resource] < 1)
   const tightest = RESOURCES.filter((resource) => most[resource] >= 1).reduce((a, b) => (most[b] < most[a] ? b : a))
   const isBound = most[tightest] < databases
-  // With no more zones than replicas, every zone gets an equal part of them, and replaces a lost node by itself.
+  // With at most as many zones as replicas, every zone gets an equal part of them, and replaces a lost node by itself.
   const zones = new Set(init.members.filter(takesReplicas).map(({ report }) => report.zone)).size || 1
   const groups = zones <= replicationFactor ? zones : 1
   const perGroup = (databases * replicationFactor) / groups

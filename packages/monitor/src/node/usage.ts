@@ -78,7 +78,7 @@ export const watchUsage = (
   }
 }
 
-/** What this node knows of its own replicas. One that sleeps is measured once in each sleep. */
+/** What this node knows of its own replicas. A sleeping replica is measured once in each sleep. */
 export const hostedActivity = ({ coordinator, gates, sizes }: Watched): HostedActivity => {
   const sleepOf = (name: string): string | undefined => {
     const { stopped } = coordinator.ownReplica(name)

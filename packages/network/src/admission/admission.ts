@@ -162,7 +162,7 @@ export class Admission {
     entry.resolve()
   }
 
-  /** A connection that this node dialled is for members; one that failed to prove anything is of no use either. */
+  /** A connection that this node dialled is for members; a connection without a valid proof is of no use either. */
   #refuse(entry: Entry, error: unknown): void {
     // Only the end of the handshake's stream failed.
     if (entry.ready) return

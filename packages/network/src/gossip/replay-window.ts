@@ -1,4 +1,4 @@
-/** Counters below the highest one that are told apart; older ones count as seen. */
+/** Counters below the highest counter that are tracked; older ones count as seen. */
 export const WINDOW = 1_024n
 
 /** Lets each counter pass once, in any order within the window. A few hundred bytes, whatever comes. */

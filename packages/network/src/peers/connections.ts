@@ -33,7 +33,7 @@ export class Connections {
   /** Undefined while the host is stopped. */
   libp2p: Libp2p | undefined
   readonly #parts: ConnectionsParts
-  /** Sorted. Each request asks for them, and libp2p would make each id anew. */
+  /** Sorted. Each request asks for them, and libp2p would build each id again. */
   #peers: readonly string[] = []
 
   constructor(parts: ConnectionsParts) {

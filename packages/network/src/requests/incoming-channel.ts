@@ -76,7 +76,7 @@ export class IncomingChannel {
     return this.#running.size === 0 && this.#frames.isFlushed
   }
 
-  /** Accepts no more requests, answers those that run, and then says goodbye. The peer can send the others to another node. */
+  /** Stops accepting requests, answers those that run, and then says goodbye. The peer can send the others to another node. */
   leave(): void {
     this.#leaving = true
     this.#sayGoodbye()

@@ -45,7 +45,7 @@ export class Protocols {
     for (const protocol of this.#protocols.values()) await this.#serve(libp2p, protocol)
   }
 
-  /** Answers what runs, and tells the askers that no more will be answered. */
+  /** Answers the running requests, and notifies the peers that this host is leaving. */
   async leave(libp2p: Libp2p): Promise<void> {
     // A peer that learns that this host leaves may open another stream at once.
     await libp2p.unhandle([...this.#protocols.keys()])

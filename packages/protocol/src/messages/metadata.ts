@@ -16,7 +16,7 @@ export const MetadataDigestSchema = Type.Object(
   {
     type: Type.Literal('METADATA_DIGEST'),
     buckets: Type.Record(Type.String({ pattern: '^\\d{1,5}$' }), Hash),
-    /** The sender wants to know when nothing differs, too: it is told the receiver's own digest. */
+    /** The sender wants to know when nothing differs, too: the receiver responds with its own digest. */
     answer: Type.Optional(Type.Literal(true)),
   },
   closed,

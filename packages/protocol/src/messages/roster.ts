@@ -88,7 +88,7 @@ const page = {
   last: Type.Boolean(),
 }
 
-/** Before a change of roster: what do you remember? Whoever answers knows this epoch and serves no older one. */
+/** Before a change of roster: what do you remember? A node that answers knows this epoch and serves no older one. */
 export const AcceptorReadSchema = Type.Object(
   {
     type: Type.Literal('NODE_ACCEPTOR_READ'),

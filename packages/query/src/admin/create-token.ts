@@ -15,7 +15,7 @@ import { notFound } from './create-database.js'
 const LIFE_MIN_MS = 1_000
 
 /**
- * Signs a token for one database. Nothing is stored. It allows no more than its maker, and does not outlast it.
+ * Signs a token for one database. Nothing is stored. It has at most the rights of its maker, and does not outlast it.
  * @throws DbClusterError `FORBIDDEN`, `INVALID_VALUE`, `DATABASE_NOT_FOUND`, `UPGRADE_REQUIRED`
  */
 export const createToken = (

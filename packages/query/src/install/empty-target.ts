@@ -60,7 +60,7 @@ export const seedIfEmpty = async (
   const { replacesUpTo: _, ...wanted } = request
   const unsealed = new AbortController()
   const seeded = seedDatabase(node, { ...wanted, ifEmpty: true }, AbortSignal.any([signal, unsealed.signal]))
-  // The outcome does not wait for a seal. One that comes after the end has no effect.
+  // The outcome does not wait for a seal. A seal that comes after the end has no effect.
   void sealWhenDue(node, context, { database, request }).catch((error: unknown) => unsealed.abort(error))
   try {
     await seeded

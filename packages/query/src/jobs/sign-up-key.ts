@@ -30,7 +30,7 @@ export const checkKey = (node: KeyComponents, { app }: Principal, key: NonNullab
 
 /**
  * The key that a sign-up asks for. A repeat gets one only with an `owner`: without it, the caller may be another customer who has chosen
- * the same name. Call it in the turn of the event loop in which the database was recognised, because the key binds to the one that has the name now.
+ * the same name. Call it in the turn of the event loop in which the database was recognised, because the key binds to the name's current database.
  * @throws DbClusterError `OUTCOME_UNKNOWN` if this call has made the database; otherwise why the key was refused
  */
 export const keyOfSignUp = async (

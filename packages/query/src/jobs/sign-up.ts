@@ -56,7 +56,7 @@ export const signUp = async (
   }
 }
 
-/** One request, on the node that the client reached or on the one that has the template. */
+/** One request, on the node that the client reached or on the node that has the template. */
 class SignUpRequest {
   readonly #node: Components
   readonly #context: RequestContext

@@ -3,7 +3,7 @@ import type { ReaderPoolInit } from '../process/reader-pool.js'
 import { PooledView, type PrivateView, type PrivateViewInit } from './private-view.js'
 import { ViewPool } from './view-pool.js'
 
-/** A checkpoint that can be postponed waits this long for open views, and one that cannot waits longer. */
+/** A checkpoint that can be postponed waits this long for open views, and any other checkpoint waits longer. */
 const DRAIN_MS = { optional: 1_000, required: 3_000 } as const
 /** New views wait no longer than this after the checkpoint may begin. The rest of a snapshot can take much longer. */
 const CHECKPOINT_MS = 1_000

@@ -47,7 +47,7 @@ interface Worker {
 export class ViewPool {
   readonly #init: ReaderPoolInit
   #workers: readonly Worker[] = []
-  /** By tenant. The one that has waited longest for its turn is the first. */
+  /** By tenant. The tenant that has waited longest for its turn is the first. */
   readonly #waiting = new Map<string, Set<Waiter>>()
   #poll: NodeJS.Timeout | undefined
 

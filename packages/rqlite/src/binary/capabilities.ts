@@ -24,9 +24,9 @@ export interface RqliteCapabilities {
   readonly checksRaftClients: boolean
   /**
    * A snapshot that fails leaves the next one with a hole (before 10.0; some 9.3 and 9.4 are better): when a reader keeps
-   * the checkpoint from finishing, SQLite starts its WAL anew with the next write, and what was in it is in no snapshot.
+   * the checkpoint from finishing, SQLite restarts its WAL with the next write, and what was in it is in no snapshot.
    * Nothing is seen of that until rqlited starts from its snapshots: "database disk image is malformed". So we take
-   * all snapshots ourselves, and after one that failed have a whole one taken.
+   * all snapshots ourselves, and take a full snapshot after a failure.
    */
   readonly failedSnapshotLeavesHole: boolean
   /**

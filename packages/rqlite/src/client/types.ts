@@ -44,7 +44,7 @@ export interface CallOptions {
 /** How a snapshot is taken. */
 export interface SnapshotOptions extends CallOptions {
   /**
-   * Entries of the log that stay behind it, at least 1: a member that lacks no more than those is sent entries, any other
+   * Entries of the log that stay behind it, at least 1: a member that lacks at most those is sent entries, any other
    * the snapshot. @default what rqlited was started with
    */
   readonly trailingEntries?: number

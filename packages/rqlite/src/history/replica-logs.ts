@@ -63,7 +63,7 @@ export interface ReplicaLogs {
   read(name: string, range: LogRange): Promise<ReplicaLogRead | undefined>
   /**
    * Keeps the entries after an index in the log: through snapshots, the cut for a newcomer, and sleep. The log keeps at most 1 GiB for
-   * that, and no more than the disk has free. Call it on followers too, because each may become the leader.
+   * that, and at most the free space of the disk. Call it on followers too, because each may become the leader.
    * @param afterIndex 0 keeps all; undefined keeps none
    */
   hold(name: string, afterIndex: number | undefined): void

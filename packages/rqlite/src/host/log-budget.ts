@@ -58,7 +58,7 @@ export const logBudget = async (directory: string, limits: LogLimits): Promise<L
   }
 }
 
-/** Writes matter more than their history, so a log holds no more bytes than its disk still has free. */
+/** Writes matter more than their history, so a log holds at most as many bytes as its disk still has free. */
 const heldEntriesOf = async (directory: string, limits: LogLimits, entryBytes: number): Promise<number> => {
   const { heldAfter, heldBytes } = limits
   if (heldAfter === undefined) return 0

@@ -236,7 +236,7 @@ export class ProcessReplicaHost implements ReplicaHost {
     if ('lost' in launch) return void listener({ type: 'replicaLost', reason: launch.lost })
     const spec = replicaSpecOf(request, { directory, ...launch, timing: this.#init.timing, security })
     const start = await this.seeds.prepareReplica(spec, request.decree, { stopStrays, ...turn })
-    // One that came up now would outlive this node: those that run are stopped already.
+    // A replica that started now would outlive this node: those that run are stopped already.
     if (start === undefined || this.#isStopping) return undefined
     return this.#launch(request, { ...spec, start }, listener)
   }

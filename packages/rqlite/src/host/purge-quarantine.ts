@@ -5,7 +5,7 @@ import { purgeQuarantine } from './quarantine.js'
 const LOOK_EVERY_MS = 3_600_000
 const LEAST_MS = 60_000
 
-/** What is deleted when, and who is told. */
+/** What is deleted when, and where that is reported. */
 export interface PurgeInit {
   /** How long directories are kept; 0 for good. */
   readonly retentionMs: number

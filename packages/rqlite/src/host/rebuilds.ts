@@ -20,7 +20,7 @@ export interface RebuildsComponents {
 }
 
 /**
- * Stops replicas that may lack what their log has. The next start makes their SQLite file anew, from snapshot and log:
+ * Stops replicas that may lack what their log has. The next start rebuilds their SQLite file from snapshot and log:
  * unless a snapshot was taken of it meanwhile, it is what it should be then.
  */
 export class Rebuilds {

@@ -69,7 +69,7 @@ export interface HostedReplicaRequest {
   readonly start: ReplicaStart
   /**
    * The recovery of its cluster that a newcomer comes into, or that this start makes. A member that comes back is of the
-   * one that its directory tells. @default 0
+   * recovery that its directory records. @default 0
    */
   readonly recovery?: number
   /** Report when Raft's configuration holds this many voters. */
@@ -90,7 +90,7 @@ export type ReplicaNews =
   | { readonly type: 'replicaGathered'; readonly voters: number }
   /** `cause`: another program has its ports, or the disk is full. */
   | { readonly type: 'replicaFailed'; readonly error: string; readonly cause?: 'portsTaken' | 'noRoom' }
-  /** Its directory is not the one it left: it was not started, and must be removed as a voter and added anew. */
+  /** Its directory is not the one it left: it was not started, and must be removed as a voter and added again. */
   | { readonly type: 'replicaLost'; readonly reason: string }
   /** A write has found that an import sealed the database. A pending seal ends with its import. After a final one, the database must be deleted. */
   | { readonly type: 'replicaSealed'; readonly isPending?: boolean }

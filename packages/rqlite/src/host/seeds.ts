@@ -25,7 +25,7 @@ export interface SeedPreparation {
   readonly stopStrays: () => Promise<void>
   /** Called before the file is copied or sent, which can take minutes: other replicas may start meanwhile. */
   readonly onWait: () => void
-  /** Ends it before its time; the next attempt begins anew. */
+  /** Ends it before its time; the next attempt starts from the beginning. */
   readonly signal: AbortSignal
 }
 

@@ -73,7 +73,7 @@ export class Snapshots {
 
   /**
    * Takes one now.
-   * @param entriesMax keeps no more of the log than this and the held entries, even if the budget allows more
+   * @param entriesMax keeps at most this many entries and the held ones, even if the budget allows more
    * @returns whether everything applied is in a snapshot then
    */
   take(subject: SnapshotSubject, entriesMax = Number.POSITIVE_INFINITY): Promise<boolean> {
@@ -149,7 +149,7 @@ export class Snapshots {
   }
 
   /**
-   * Takes one that leaves next to nothing of the log: a newcomer is sent the database as it is then, not all that led to
+   * Takes a snapshot that leaves next to nothing of the log: a newcomer is sent the database as it is then, not all that led to
    * it. While it replays that, it knows only voters of long ago, and has no vote for those of today.
    */
   async takeForNewcomer(subject: SnapshotSubject): Promise<void> {

@@ -18,7 +18,7 @@ export const startOf = async (
 ): Promise<ReplicaStart | undefined> => {
   if (start.kind === 'warm' || (start.kind === 'bootstrap' && decree.seed === undefined)) return start
   const state = await raftStateOf(directory)
-  // One that begins from a file is a member as soon as that is loaded.
+  // A replica that begins from a file is a member as soon as that is loaded.
   if (start.kind === 'bootstrap') return state === 'member' ? { kind: 'restart' } : start
   // Its first start as a member got further than its node heard.
   if (start.kind === 'join') return state === 'member' ? { kind: 'restart' } : start

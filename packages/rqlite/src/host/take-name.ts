@@ -17,7 +17,7 @@ export interface Owner extends Pick<LaunchMark, 'clusterId'> {
 type Stop = (name: string) => Promise<void>
 
 /**
- * Gives a replica's directory the name of its database. One that was made beside the database whose place it takes has its
+ * Gives a replica's directory the name of its database. A replica that was made beside the database whose place it takes has its
  * directory under the successor's name until its first start under its own. Its cluster may be chosen before it has said that it
  * is a member of it.
  * @returns the name that it had, if it had another one

@@ -27,7 +27,7 @@ export interface SnapshotOf {
 
 /**
  * Takes a snapshot, and syncs it. Until then the replica keeps a way back, if its disk has room for one.
- * After one that was not seen to succeed the next one holds the whole database, where one with only the
+ * After an unconfirmed snapshot, the next one holds the whole database, where one with only the
  * changes would have a hole. The host writes a mark before it asks rqlited, so a node that adopts the process knows that, too.
  * @throws Error when rqlited took none, or nobody could make sure that it would be sound
  */
@@ -54,5 +54,5 @@ export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
   await rm(snapshotOpen, { force: true })
 }
 
-/** Whether the last snapshot was not seen to succeed. One that rqlited takes by itself would have a hole then. */
+/** Whether the last snapshot was not seen to succeed. A snapshot that rqlited takes by itself would have a hole then. */
 export const hasOpenSnapshot = (directory: string): boolean => existsSync(replicaFiles(directory).snapshotOpen)

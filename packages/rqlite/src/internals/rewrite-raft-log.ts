@@ -50,7 +50,7 @@ const boltFileOf = (buckets: ReadonlyMap<string, readonly Pair[]>): Buffer => {
   return Buffer.concat([metaOf(0, root, next), metaOf(1, root, next), pageOf(2, BOLT.freelist), ...leaves])
 }
 
-/** A page with its head. One that needs more bytes than a page has goes on in the next pages. */
+/** A page with its head. Content that does not fit continues in the next pages. */
 const pageOf = (id: number, kind: number, bytes = PAGE_BYTES): Buffer => {
   const length = Math.ceil(bytes / PAGE_BYTES)
   const page = Buffer.alloc(length * PAGE_BYTES)

@@ -4,7 +4,7 @@ import { replicaFiles } from '../process/replica-files.js'
 import { rqliteFiles } from './data-directory.js'
 
 /**
- * Brings the SQLite file and the snapshots of a stopped replica to the disk. rqlited syncs neither: it builds the file anew
+ * Brings the SQLite file and the snapshots of a stopped replica to the disk. rqlited syncs neither: it rebuilds the file
  * from a snapshot and the log when it starts. A file that is read while the replica sleeps must survive a loss of power by
  * itself, and so must the snapshots that it wakes from. Only what the system still holds in memory is written.
  */

@@ -36,7 +36,7 @@ export const withSync = async (
   const walBytes = await bytesOf(replicaFiles(directory).wal)
   if (!wasMarked) await writeMark(directory, wayBack)
   await request()
-  // The name comes first: one that is read after the sync could be that of a snapshot from the leader.
+  // The name comes first: a name that is read after the sync could be that of a snapshot from the leader.
   const taken = await storedSnapshot(directory)
   await syncSnapshots(directory)
   const changedBytes = Math.max(walBytes, ENTRY_BYTES * ((taken?.index ?? 0) - fromIndex))

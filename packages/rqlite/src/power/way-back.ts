@@ -16,7 +16,7 @@ const KEEP_AT_WAKE_FROM_BYTES = 1024 * 1024
 
 /**
  * Gives a running replica a way back for its next snapshot. A copy serves until the snapshots since then have changed as many bytes as
- * the database has. So all copies together cost no more than the changes, and a replay has about that much to do.
+ * the database has. So all copies together cost at most as much as the changes, and a replay has about that much to do.
  * @param isLogDue the log is to be cut, so only a copy of the newest snapshot will do
  * @returns undefined if the disk has no room for a copy
  * @throws Error when the copy fails, or the leader replaces the snapshot meanwhile

@@ -34,7 +34,7 @@ export interface Launched {
 }
 
 /**
- * One live rqlited for this replica: the one that an earlier run of this node left behind, if it is what the spec asks
+ * One live rqlited for this replica: the process that an earlier run of this node left behind, if it is what the spec asks
  * for; else a new one, after any other process on this directory was stopped.
  * @throws DbClusterError `RQLITED_REFUSED` when the directory forbids this start; what the system says otherwise
  */

@@ -22,7 +22,7 @@ export const raftStateOf = async (directory: string): Promise<RaftStateOnDisk> =
 export const hasRaftState = async (directory: string): Promise<boolean> => (await raftStateOf(directory)) !== 'absent'
 
 /**
- * Refuses a start that could found a second cluster of one name or join a member anew. An unfinished bootstrap or join
+ * Refuses a start that could found a second cluster of one name or join a member again. An unfinished bootstrap or join
  * may be tried again as what it was: rqlited bootstraps only without a configuration, and takes a repeated join of the
  * same id and address for done.
  * @throws DbClusterError `RQLITED_REFUSED`

@@ -24,13 +24,13 @@ export interface ReplicaFiles {
   readonly history: string
   /** A recovery that was ordered, until it is carried out. */
   readonly recover: string
-  /** There while a snapshot is under way, and after one that was not seen to succeed. */
+  /** There while a snapshot is in progress, and after a snapshot whose success is unconfirmed. */
   readonly snapshotOpen: string
   /** There from before a snapshot until that is synced. It names the boot of the machine, and the way back. */
   readonly snapshotUnsynced: string
   /** Names the newest snapshot that is synced. */
   readonly snapshotSynced: string
-  /** The SQLite file. rqlited makes it anew when it starts, and when it installs a snapshot. */
+  /** The SQLite file. rqlited rebuilds it when it starts, and when it installs a snapshot. */
   readonly database: string
   /** What rqlited's SQLite file will be brought up to by the next checkpoint. */
   readonly wal: string
@@ -91,7 +91,7 @@ export const replaceFile = async (path: string, text: string): Promise<void> => 
   await rename(draft, path)
 }
 
-/** Removes a file for good: it does not come back after a crash. One that isn't there is no error. */
+/** Removes a file for good: it does not come back after a crash. A missing file is no error. */
 export const removeFile = async (path: string): Promise<void> => {
   try {
     await unlink(path)
@@ -126,7 +126,7 @@ export const readJsonFile = async (path: string): Promise<unknown> => {
 /** The size of a file; 0 if it is missing. */
 export const bytesOf = async (path: string): Promise<number> => (await stat(path).catch(() => undefined))?.size ?? 0
 
-/** Keeps the last run's log as `rqlited.log.1` and starts anew. */
+/** Keeps the last run's log as `rqlited.log.1` and starts a new log. */
 export const rotateLog = async (files: ReplicaFiles): Promise<void> => {
   await rename(files.log, files.previousLog).catch(() => undefined)
 }

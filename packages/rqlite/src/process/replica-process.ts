@@ -25,7 +25,7 @@ export interface ReplicaProcess {
   readonly state: ReplicaProcessState
   /** Speaks to this replica, whether its process is up or not. */
   readonly client: RqliteClient
-  /** Starts it, or adopts the one that is running already; returns at once. After `failed` it begins anew. */
+  /** Starts it, or adopts a process that is already running; returns at once. After `failed` it starts again. */
   start(): void
   /**
    * SIGTERM, and SIGKILL after the grace. Resolves when the process is gone.

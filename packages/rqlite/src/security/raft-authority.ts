@@ -4,7 +4,7 @@ import { encodeCertificate } from './encode-certificate.js'
 const DAY_MS = 24 * 3_600_000
 /** How long a replica's certificate is good for. */
 export const CERTIFICATE_LIFETIME_MS = 365 * DAY_MS
-/** An authority is made anew at each start of a node, so that it outlives all that it signs. */
+/** An authority is created at each start of a node, so that it outlives all that it signs. */
 const AUTHORITY_LIFETIME_MS = 10 * CERTIFICATE_LIFETIME_MS
 /** Certificates count from so long ago, for machines whose clocks disagree. */
 const BACKDATED_MS = 30 * DAY_MS

@@ -28,7 +28,7 @@ export const securityFiles = (replicaDirectory: string): SecurityFiles => {
 }
 
 /**
- * Makes them ready for the start of an rqlited. They are written anew unless this run of the node has written them lately. A spec without
+ * Makes them ready for the start of an rqlited. They are rewritten unless this run of the node has written them lately. A spec without
  * security has none.
  */
 export const writeSecurityFiles = async (spec: ReplicaSpec, nowMs: number): Promise<void> => {

@@ -24,7 +24,7 @@ export const watchRenewal = (spec: ReplicaSpec, clock: Clock, renew: () => void)
   let cancel = (): void => undefined
 
   const look = async (): Promise<void> => {
-    // A file that isn't there or can't be read is made anew too.
+    // A file that isn't there or can't be read is rewritten too.
     const endsAtMs = (await certificateEnd(spec.directory)) ?? 0
     if (ended) return
     const waitMs = endsAtMs - aheadMs - Date.now()

@@ -1,7 +1,7 @@
 import { hkdfSync } from 'node:crypto'
 
 /**
- * A secret for one purpose, made from the cluster key with HKDF-SHA256 (RFC 5869): whoever learns it learns neither the
+ * A secret for one purpose, made from the cluster key with HKDF-SHA256 (RFC 5869): it reveals neither the
  * cluster key nor what was derived for another purpose. Same inputs, same secret, on every node.
  * @param clusterKey 32 bytes
  * @param purpose `dbcluster/<what>/<version>`; a new version is a new secret

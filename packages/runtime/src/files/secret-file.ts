@@ -5,7 +5,7 @@ import { DbClusterError, type Logger } from '@dbcluster/protocol'
 const octal = (mode: number): string => `0${(mode & 0o777).toString(8)}`
 
 /**
- * Reads a file that holds a secret; undefined where there is none. One that others may read is set to 0600 with a
+ * Reads a file that holds a secret; undefined where there is none. A file that others may read is set to 0600 with a
  * warning. Where that can't be done (another owner, a read-only mount) its group's access is accepted with a warning,
  * since Kubernetes mounts secrets so, and everybody's is refused.
  * @throws DbClusterError `KEY_INVALID` when everybody may read it or it can't be read

@@ -24,7 +24,7 @@ export interface ClosableAuditLog extends AuditLog {
 /** The fixed message of every line, to be searched for. */
 const EVENT = 'Audit'
 
-/** Writes audit entries to the log, and to a file of their own. A file that can't be written to is told of, and stops nothing. */
+/** Writes audit entries to the log, and to a file of their own. A file that can't be written to is reported, and stops nothing. */
 export const createAuditLog = ({ logger, file, fileMaxBytes, filesMax }: AuditLogInit): ClosableAuditLog => {
   const backend = file === undefined ? undefined : openFile({ file, fileMaxBytes, filesMax, logger })
   return {

@@ -11,7 +11,7 @@ const ABOUT = new Set('file files path dir id ids name names type kind count byt
 /** What stands in the place of a secret. */
 export const REDACTED = '[redacted]'
 
-/** Nested objects are followed this deep in log lines; what is deeper is told as `…`. */
+/** Nested objects are followed this deep in log lines; what is deeper is shown as `…`. */
 const DEPTH_MAX = 4
 
 /** Entries of a list or object that are told. */

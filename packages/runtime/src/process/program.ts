@@ -33,7 +33,7 @@ export const readArguments = (argv: readonly string[]): ProgramArguments => {
 }
 
 /**
- * Path of the configuration file: the one that was given, or the one of the repository that the program is in.
+ * Path of the configuration file: the given path, or the file of the repository that the program is in.
  * @throws DbClusterError `CONFIG_INVALID` when there is none
  */
 export const configurationFile = (

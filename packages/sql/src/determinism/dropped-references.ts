@@ -7,7 +7,7 @@ const LOST = 'dbcluster lost rows: '
 
 /**
  * DROP TABLE deletes the rows of the table first, and so, through foreign keys, rows of other tables, or what refers to it in them. That is
- * seldom meant: a migration that makes a table anew loses its children. This is a query that fails if there are such rows; undefined if the
+ * seldom meant: a migration that recreates a table loses its children. This is a query that fails if there are such rows; undefined if the
  * statement can change no other table.
  */
 export const checkReferences = ({ verb, target }: StatementPlan, schema: KnownSchema): string | undefined => {

@@ -127,6 +127,6 @@ const guardedSelectAt = (source: Source, at: number): Guarded | undefined => {
   return { original: withoutEmptySelect(original), length: whole.length }
 }
 
-/** What is between a parenthesis and the one that closes it. */
+/** What is between a parenthesis and its closing parenthesis. */
 const within = (source: Source, open: number): string =>
   source.sql.slice(source.tokens[open]?.end, source.tokens[source.close(open)]?.start)

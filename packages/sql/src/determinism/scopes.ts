@@ -28,7 +28,7 @@ export class Scopes {
     this.#common = new Map(tree.all('commonTable').map((table) => [tree.nameOf(table), table]))
   }
 
-  /** The tables of a core. The one that it writes comes first. */
+  /** The tables of a core. The table that it writes comes first. */
   tablesOf(core: Node): readonly TableUse[] {
     return remembered(this.#tables, core, () => tablesOf(this.tree, core))
   }

@@ -32,7 +32,7 @@ export const strictPolicy = (where: string, hint: string, over: Partial<Policy> 
 }
 
 /**
- * Whether a default's value differs by time or call. A time value that isn't a plain literal counts as one that does.
+ * Whether a default's value differs by time or call. A time value that isn't a plain literal is assumed to differ.
  * @throws DbClusterError `NONDETERMINISTIC_SQL` for what could not be written in at an INSERT either
  */
 export const isVolatileDefault = (tree: Tree, clause: Node): boolean => {

@@ -58,7 +58,7 @@ const rewriteWholeDefault = (statement: Statement, clause: Node): void => {
   if (!isEnclosed) statement.replace(value, ['(', value, ')'])
 }
 
-/** With so many digits, a decimal is far from the middle between two REALs. SQLite reads no more than 19. */
+/** With so many digits, a decimal is far from the middle between two REALs. SQLite reads at most 19. */
 const EXACT_DIGITS = 19
 
 const SCALE = 10n ** 18n

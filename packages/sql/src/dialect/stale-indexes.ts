@@ -6,7 +6,7 @@ import { planStatement, type StatementPlan } from '../plan.js'
 import { parse } from '../syntax/parse.js'
 
 /**
- * The statements that store the indexes of a REINDEX again, if their form is not the one that they would get now.
+ * The statements that store the indexes of a REINDEX again, if their form differs from the form that they would get now.
  * @param rewrite gives a definition that form
  */
 export const renewIndexes = (

@@ -111,7 +111,7 @@ export interface TableUse {
   readonly node: Node
 }
 
-/** The tables of a core, also those of joins in parentheses. The one that it writes comes first. */
+/** The tables of a core, also those of joins in parentheses. The table that it writes comes first. */
 export const tablesOf = (tree: Tree, core: Node): readonly TableUse[] => {
   const write = core.kind === 'upsert' || core.kind === 'returning' ? core.parent : core
   const read = (from: Node | undefined): readonly Node[] =>

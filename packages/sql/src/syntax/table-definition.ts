@@ -19,7 +19,7 @@ export interface ColumnDefinition {
   readonly notNull: boolean
 }
 
-/** The columns of a CREATE TABLE, or the one that an ALTER TABLE defines. */
+/** The columns of a CREATE TABLE, or the column that an ALTER TABLE defines. */
 export const columnsOf = (tree: Tree): readonly ColumnDefinition[] =>
   childrenOf(tree.root, 'columnDefinition').map((node) => {
     const type = typeOf(tree, node)

@@ -52,7 +52,7 @@ interface Merging {
 
 /**
  * Turns series of packs into one segment for each database, and then deletes the packs. Any node may merge any series at any time, also
- * one that still grows, and several nodes may do so at once.
+ * a series that still grows, and several nodes may do so at once.
  */
 export class Merger {
   /** Merges that failed since the start. */

@@ -91,7 +91,7 @@ export class Packer {
     })
   }
 
-  /** Whether this process has written a series, and adds no more to it. */
+  /** Whether this process has written a series, and will not add to it. */
   hasClosed({ folder, writer }: Series): boolean {
     return writer === this.#writer && folder !== this.openFolder
   }

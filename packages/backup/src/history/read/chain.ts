@@ -39,7 +39,7 @@ export const findChain = async (store: HistoryStore, init: ChainInit, signal: Ab
   let lastIndex = afterIndex
   if (timeline !== undefined) {
     for await (const segment of segmentsFrom(store, { timeline, index: afterIndex + 1 }, signal)) {
-      // A write that was in progress at the time is in the segment after the one that covers the time.
+      // A write that was in progress at the time is in the segment after the segment that covers the time.
       if (lastIndex >= wanted || (segments.at(-2)?.throughMs ?? 0) > atMs) break
       if (segment.first > lastIndex + 1) return { store, afterIndex, segments, lastIndex, isBroken: true }
       if (segment.last <= lastIndex) continue

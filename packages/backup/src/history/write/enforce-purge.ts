@@ -54,7 +54,7 @@ export const enforcePurge = async (
 }
 
 /**
- * Deletes the segments of a timeline up to an index, the oldest first. One that reaches beyond the index is replaced by its later part.
+ * Deletes the segments of a timeline up to an index, the oldest first. A segment that reaches beyond the index is replaced by its later part.
  * @returns how many were deleted
  */
 export const deleteSegments = async (

@@ -63,7 +63,7 @@ export class KnownHistory {
       this.doubtImage()
     }
     this.#recovery = recovery
-    // A replica that was made anew has lost its hold.
+    // A replica that was rebuilt has lost its hold.
     if (this.#cursor !== undefined) this.#hold(this.#cursor.index)
   }
 
@@ -130,7 +130,7 @@ export class KnownHistory {
     return { clusterId, recovery: this.#recovery, ...end, ...(this.#image && { image: this.#image }) }
   }
 
-  /** Takes the report of another node. One that is late or repeated changes nothing. */
+  /** Takes the report of another node. A late or repeated report changes nothing. */
   learn({ recovery, index, throughMs, imageIndex, image }: HistoryReport): void {
     if (recovery !== this.#recovery) return
     const ahead = index - (this.#cursor?.index ?? -1)

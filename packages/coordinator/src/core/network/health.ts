@@ -49,7 +49,7 @@ export class Health extends Part {
     for (const { peerId } of members) if (before.includes(peerId) !== this.misses(peerId)) this.#log(peerId)
   }
 
-  /** A member without a connection is missed after some time, also one that this node has not met since its start. */
+  /** A member without a connection is missed after some time, even if this node has not met it since its start. */
   #isMissed(peerId: string): boolean {
     const { nowMs, config } = this.context
     const disconnectedMs = DISCONNECTED_CHECKS * config.healthCheckIntervalMs

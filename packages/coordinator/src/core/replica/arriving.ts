@@ -40,7 +40,7 @@ const placedHere = (peerId: string, record: DatabaseRecord): ReplicaAssignment |
   // A newcomer that was lost when this node restarted.
   const assignment = placed ?? (own?.address && { peerId, ...own.address })
   const isReported = own !== undefined && (own.address?.raftId ?? assignment?.raftId) === assignment?.raftId
-  // It was started and lost, or refused, before. One that only waited for a place is not.
+  // It was started and lost, or refused, before. Waiting for a place does not count.
   const isDone = isReported && (established ? own?.status === 'lost' : own?.status !== 'starting')
   return deleted || isDone ? undefined : assignment
 }

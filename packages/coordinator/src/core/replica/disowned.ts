@@ -4,7 +4,7 @@ import type { LocalReplica } from '../events.js'
 
 /**
  * Why causally newer metadata says that a local replica is obsolete (design invariant I5); undefined if it does not say so.
- * A placement is a copy of Raft's committed configuration, and a Raft id is never used twice: one that was a voter, and
+ * A placement is a copy of Raft's committed configuration, and a Raft id is never used twice: a replica that was a voter, and
  * is none in a later placement, will never be one again. Of a newcomer that no placement has held yet the record says
  * nothing: it may join in this very moment.
  */

@@ -79,7 +79,7 @@ export interface Replica {
   /** When its restart began. Undefined once it serves, and at its first start. */
   readonly wakingSinceMs?: number | undefined
   /**
-   * It slept, and has not been started since. Only such a replica may wait for the others: the rqlited of one that was awake may have
+   * It slept, and has not been started since. Only such a replica may wait for the others: the rqlited of a replica that was awake may have
    * outlived its node, and only a start takes it over.
    */
   readonly hasSlept: boolean

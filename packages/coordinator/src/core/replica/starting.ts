@@ -38,7 +38,7 @@ export const start = (pass: ReconcileContext): boolean => {
   const { decree, established, placement } = known
   const bootstraps = decree.replicas[0]?.raftId === assignment.raftId
   const voters = standingsOf(pass.hosting, known)
-  // The first one stands for election, so it should be one that stays. A repair waits for all, so none is spare then.
+  // The first replica stands for election, so it should be a replica that stays. A repair waits for all, so none is spare then.
   const staying = voters.filter(({ condition }) => condition === 'sound' || condition === 'away')
   const raftIds = (staying.length > 0 ? staying : voters).map(({ raftId }) => raftId)
   const rank = established && how.kind === 'restart' ? startRank(name, raftIds, assignment.raftId) : undefined

@@ -107,7 +107,7 @@ export const onReady = (pass: ReconcileContext, recovery?: number): void => {
   pass.emit({ type: 'openGate', name: saved.name, woke: true })
 }
 
-/** This replica follows another one that is awake, or starts, in a later run. */
+/** This replica follows another replica that is awake, or starts, in a later run. */
 export const followAwake = (pass: ReconcileContext): boolean => {
   const awake = pass.states.filter(({ status }) => status === 'active' || status === 'starting')
   if (!pass.isAhead || pass.replica.phase !== 'asleep') return wakeFor(pass, Math.max(0, ...awake.map(runOf)))

@@ -28,7 +28,7 @@ export interface Work {
 /** The turns of one kind of work in one database. */
 export class Cell {
   readonly title: string
-  /** After a failure, the cell takes no more turns. */
+  /** After a failure, the cell stops taking turns. */
   failure: string | undefined
   readonly #pid: number
   readonly #work: Work

@@ -4,7 +4,7 @@ import { goalOf } from './goals.js'
 import { TARGETS } from './targets.js'
 import { WORKLOADS } from './workloads.js'
 
-/** Groups of processes whose processor time is told, each as a column. */
+/** Groups of processes whose processor time is reported, each as a column. */
 const PROCESSES = ['node', 'rqlited', 'gateway', 'others', 'load'] as const
 
 /** Whether some ratio was half of its goal or less in every round, whatever else the machine did. */

@@ -39,7 +39,7 @@ export class Machine {
     this.peerId = init.peerId
   }
 
-  /** Starts a replica's rqlited, after ending what runs of it; one that runs already, as asked, is adopted. */
+  /** Starts a replica's rqlited, after ending what runs of it; a matching process that already runs is adopted. */
   start(request: StartReplica, listener: ReplicaListener): void {
     const { name, decree, assignment } = request
     if (this.isUnderFormerName(request)) this.#takeName(name)

@@ -73,7 +73,7 @@ export class Rqlited {
     const isSame = own.decree.clusterId === decree.clusterId && own.assignment.raftId === assignment.raftId
     const isThere = own.assignment.raftPort === assignment.raftPort
     const isAlike = start.kind === own.start.kind && (own.recovery ?? 0) === (recovery ?? 0)
-    // One that this node has started itself it ends, and starts anew.
+    // The node restarts a process that it has started itself.
     const isKnown = this.#listener !== undefined && start.kind === 'restart' && this.#isBehind(start.voters ?? [])
     return isSame && isThere && !isKnown && (start.kind === 'restart' || isAlike) && own.start.kind !== 'warm'
   }
@@ -161,7 +161,7 @@ export class Rqlited {
     if (!this.#hasEdited && start.kind === 'recover') this.#recover([{ id: assignment.raftId, address }])
     if (!this.#hasEdited && 'voters' in start) log.moveVoters(start.voters ?? [])
     this.#hasEdited = true
-    // A member is of the history that its directory tells, a newcomer of the one that it comes into.
+    // A member is in the history that its directory records; a newcomer is in the history that it joins.
     if (log.lastIndex === 0) directory.recovery = request.recovery ?? 0
     const { recovery } = directory
     const server = new RaftServer({ id: assignment.raftId, clusterId, recovery, peerId, address, log })

@@ -3,7 +3,7 @@ import { createAll } from './create-all.js'
 
 const names = ['app_one', 'app_two'] as const
 
-/** Machines that get other addresses: a new subnet, or containers that are started anew. */
+/** Machines that get other addresses: a new subnet, or containers that are restarted. */
 export const newAddresses: Scenario = {
   name: 'new-addresses',
   about:

@@ -16,7 +16,7 @@ export interface RogueMessage {
     | 'noise in a frame'
   readonly hex?: string
   readonly bytes?: number
-  /** Peer id of whoever it pretends to come from. */
+  /** Peer id of the sender that it pretends to be. */
   readonly author?: string
 }
 

@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net'
 
-/** A connection that says what it is told to, however wrong. */
+/** A connection that sends the given bytes, even if they are invalid. */
 export interface RawConnection {
   readonly socket: Socket
   /** Everything that came back so far. */
@@ -17,7 +17,7 @@ export const openRaw = (url: string, { deaf = false }: { readonly deaf?: boolean
     else socket.on('data', (data) => (text += data.toString('latin1')))
     socket.once('connect', () => resolve({ socket, received: () => text }))
     socket.once('error', reject)
-    // Whoever is attacked may reset the connection at any time.
+    // The server may reset the connection at any time.
     socket.on('error', () => undefined)
   })
 

@@ -55,7 +55,7 @@ export interface BareClusterInit {
   readonly security?: ReplicaSecurity | undefined
 }
 
-/** Starts one that bootstraps and two that join it, and waits until all three vote. */
+/** Starts an rqlited that bootstraps and two that join it, and waits until all three vote. */
 export const startBareCluster = async (
   binary: RqliteBinary,
   ports: readonly number[],

@@ -162,7 +162,7 @@ const end = async (directory: string, endings: readonly (() => Promise<void>)[])
   for (const ref of processesIn(directory)) signalProcess(ref, 'SIGKILL')
 }
 
-/** For whoever looks for the reason of a failure: DBCLUSTER_TEST_LOGS=DIRECTORY. */
+/** To find the reason for a failure: DBCLUSTER_TEST_LOGS=DIRECTORY. */
 const keepLogs = (directory: string): void => {
   const target = process.env.DBCLUSTER_TEST_LOGS
   if (target === undefined || target === '') return

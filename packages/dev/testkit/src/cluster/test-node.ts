@@ -152,7 +152,7 @@ const readProcessRecord = (directory: string, database: string): readonly Rqlite
   }
 }
 
-/** Its own `-auth` file tells the credential, first the one that the node uses; without that file it asks for none. */
+/** Its own `-auth` file lists the credentials, the node's first; without that file it asks for none. */
 const credentialOf = (directory: string): Readonly<Record<string, string>> => {
   const file = join(directory, 'security', 'auth.json')
   if (!existsSync(file)) return {}

@@ -10,7 +10,7 @@ export interface AppProcessInit {
   /** @default the app as it is built in this repository */
   readonly program?: string | undefined
   readonly args: readonly string[]
-  /** A command that becomes the program after it, such as one that enters a network namespace. @default none */
+  /** A command that becomes the program after it, for example to enter a network namespace. @default none */
   readonly launcher?: readonly string[]
   /** Its output is added to this file. */
   readonly logFile: string

@@ -22,7 +22,7 @@ const EXPECTED: ReadonlySet<string> = new Set([
   'SHUTTING_DOWN',
   'RQLITED_START_FAILED',
   'TIMEOUT',
-  // A gateway that gets no processor takes a body for one that comes too slowly.
+  // A gateway that gets no processor concludes that a body arrives too slowly.
   'REQUEST_TOO_SLOW',
   'OUTCOME_UNKNOWN',
   'SQLITE_FULL',
@@ -58,7 +58,7 @@ const isExpected = ({ invocation: { f } }: Operation, code: string): boolean =>
   (f === 'marks.write' && EXPECTED_OF_LIBSQL.has(code)) ||
   (f === 'backup.create' && EXPECTED_OF_BACKUPS.has(code))
 
-/** Nothing happened that must not, whatever goes wrong: every node starts, every database recovers, every error is one that is known. */
+/** Nothing happened that must not, whatever goes wrong: every node starts, every database recovers, every error is a known error. */
 export const checkProblems = (operations: readonly Operation[], events: readonly HistoryEvent[]): Verdict => {
   const findings = new Findings()
   for (const event of events) if (event.type === 'problem') findings.add(event.what)

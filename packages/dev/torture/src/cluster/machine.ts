@@ -19,6 +19,6 @@ export interface Machine {
   move(host: Host): Promise<void>
   /** Lets packets from one host to another pass, or silently swallows them. @throws Error on a loopback machine */
   setWay(from: Host, to: Host, way: 'open' | 'cut'): Promise<void>
-  /** A directory with this much room and no more. @throws Error on a loopback machine */
+  /** A directory with exactly this much room. @throws Error on a loopback machine */
   smallDirectory(name: string, bytes: number): Promise<string>
 }

@@ -20,7 +20,7 @@ export type FullRead = 'register.read' | 'list.read' | 'bank.audit' | 'marks.rea
 
 /**
  * What a client asked for. `key` is `<database>/<name>`, and every value that is written to a key is written once only:
- * whoever reads it tells which write it saw.
+ * a read of it shows which write it saw.
  */
 export type Invocation =
   | { readonly f: 'register.write'; readonly key: string; readonly value: number }

@@ -1,6 +1,6 @@
 /** An operation on one object, as the search needs it. */
 export interface Call<A> {
-  /** When it was called and when it had ended; infinite for one that may take effect at any time, or never. */
+  /** When it was called and when it had ended; infinite for an operation that may take effect at any time, or never. */
   readonly start: number
   readonly end: number
   readonly action: A

@@ -21,7 +21,7 @@ export interface FieldInit {
   readonly crowd: readonly string[]
   /** The nodes' `discovery.health_check_interval`. */
   readonly healthCheckMs: number
-  /** The fault that is under way, for whoever tells of the progress. */
+  /** The current fault, for progress reports. */
   readonly onFault: (fault: string | undefined) => void
 }
 
@@ -61,7 +61,7 @@ export class Field {
     return [...this.members.map(({ host }) => host), this.cluster.machine.clients]
   }
 
-  /** What the nodes say of a database; the first one that answers is believed. */
+  /** What the nodes say of a database; the first response counts. */
   async status(database: string): Promise<DatabaseStatusResult | undefined> {
     for (const { peerId, node } of this.members) {
       if (!node.running) continue
@@ -120,7 +120,7 @@ export class Field {
     this.#init.history.add({ type: 'problem', what })
   }
 
-  /** Starts nodes that are down; one that won't come up is a problem. */
+  /** Starts nodes that are down; a node that does not start is a problem. */
   async start(members: readonly Member[]): Promise<void> {
     await Promise.all(
       members.map(async ({ node, name }) => {

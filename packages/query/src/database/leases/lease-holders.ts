@@ -3,7 +3,7 @@ import { LEASE_MS } from './read-lease.js'
 
 /** Another process of this node that reads files under leases. */
 export interface LeaseHolder {
-  /** Resolves when the process starts no more reads of this file under its present or requested leases. */
+  /** Resolves when the process has stopped starting reads of this file under its present or requested leases. */
   revoke(path: string): Promise<unknown>
 }
 

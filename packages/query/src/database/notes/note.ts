@@ -57,7 +57,7 @@ export const withNote = (
   return [...statements.slice(0, -1), { sql: `${last} /*dbcluster1 ${text}*/` }]
 }
 
-/** The note of a request. Undefined if it has none, or one that cannot be read. */
+/** The note of a request. Undefined if it has none, or if it is unreadable. */
 export const noteIn = (statements: readonly { readonly sql: string }[]): Note | undefined =>
   readNote(statements.at(-1)?.sql, (stored) => unpack(stored, statements))
 

@@ -60,7 +60,7 @@ export const answerRead = async (source: ReadSource, request: ReadRequest): Prom
   return operation.json === undefined ? valuesOf(rows) : rows
 }
 
-/** Runs a client's reads. @returns the outcome of each, up to the one that stopped them; undefined if the source cannot give the rows */
+/** Runs a client's reads. @returns the outcome of each, up to the read that stopped them; undefined if the source cannot give the rows */
 export const readChecked: typeof readStored = (source, checked, options) =>
   (checked.some(({ plan }) => readsCatalog(plan)) ? readCatalog : readStored)(source, checked, options)
 

@@ -16,7 +16,7 @@ export interface Reads extends Pick<ReadsJob, 'statements' | 'stopsAtFailure' | 
 /** The rows of one statement, or SQLite's error. */
 export type RowsOutcome = JsonRows | RowsResult | { readonly error: DbClusterError }
 
-/** Runs reads. @returns the outcome of each, up to the one that stopped them; undefined if this source cannot give the rows */
+/** Runs reads. @returns the outcome of each, up to the read that stopped them; undefined if this source cannot give the rows */
 export type ReadSource = (reads: Reads) => Promise<readonly RowsOutcome[] | undefined>
 
 /** What reads a file, for whom, and within which limits. */

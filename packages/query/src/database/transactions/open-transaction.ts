@@ -35,7 +35,7 @@ import { Journal } from './journal.js'
 import { partsOf, refusePartialFailure } from './parts.js'
 import { TransactionView } from './transaction-view.js'
 
-/** What statements gave, up to the one that failed. */
+/** What statements gave, up to the first failure. */
 export interface Progress {
   readonly results: readonly WriteResult[]
   readonly failure?: DbClusterError
@@ -120,7 +120,7 @@ export class OpenTransaction {
   }
 
   /**
-   * Runs statements up to the first one that fails.
+   * Runs statements up to the first failure.
    * @param commits whether what the transaction did stays if none does
    * @throws DbClusterError what ends the transaction: `SQLITE_BUSY`, `SQLITE_BUSY_SNAPSHOT`, and why the replica did not answer
    */

@@ -11,7 +11,7 @@ export const partsOf = (statements: readonly Statement[]): readonly (readonly St
   return parts.filter((part) => part.length > 0)
 }
 
-/** SQLite keeps the rows before the one that failed; here they would be undone. @throws DbClusterError `SQL_FORBIDDEN` */
+/** SQLite keeps the rows before the row that failed; here they would be undone. @throws DbClusterError `SQL_FORBIDDEN` */
 export const refusePartialFailure = (sql: string): void => {
   if (/^(?:create|explain)\b/i.test(sql) || !(hasPhrase(sql, 'INSERT OR FAIL') || hasPhrase(sql, 'UPDATE OR FAIL')))
     return

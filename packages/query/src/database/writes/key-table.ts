@@ -10,7 +10,7 @@ import { NOTES } from './counts.js'
 
 /** The idempotency key of a request. */
 export interface WriteKey {
-  /** Hash of the caller's key, in hex. Whoever can read the database can read the table, and a key may hold a customer's data. */
+  /** Hash of the caller's key, in hex. Every reader of the database can read the table, and a key may hold a customer's data. */
   readonly id: string
   /** Hash of the statements and their arguments, in hex. */
   readonly request: string

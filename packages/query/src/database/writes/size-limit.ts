@@ -114,7 +114,7 @@ const mayGrow = ({ plan }: Limited): boolean => !isRead(plan) && plan.verb !== '
 
 const deletes = ({ plan }: Limited): boolean => plan.verb === 'DELETE' || plan.verb.startsWith('DROP')
 
-/** A database above its limit takes no more rows, but it takes other writes that do not make it larger. */
+/** A database above its limit refuses new rows, but it takes other writes that do not make it larger. */
 const ceilingOf = (statements: readonly Limited[], { limitBytes, allowedBytes }: SizeLimit): number | undefined => {
   const writes = statements.filter(mayGrow)
   if (writes.length === 0) return undefined

@@ -52,7 +52,7 @@ export interface WriteUnits {
   readonly statements: readonly RqliteStatement[]
   /** They must go to rqlite's endpoint that gives rows. */
   readonly returnsRows: boolean
-  /** What each did; in a transaction up to the one that failed. @throws DbClusterError `OUTCOME_UNKNOWN` */
+  /** What each did; in a transaction up to the first failure. @throws DbClusterError `OUTCOME_UNKNOWN` */
   collect(results: readonly RqliteResult[]): readonly StatementOutcome[]
   /** Describes them for the history. @param offset how many statements the sender puts before them */
   sentBy(callers: SentWrites['callers'], offset?: number): SentWrites
@@ -140,7 +140,7 @@ export const writeUnits = (
   return { statements, returnsRows, collect, sentBy }
 }
 
-/** Outside of a transaction, only statements of the same text stop with one that fails. */
+/** Outside of a transaction, only statements of the same text stop at a failure. */
 const oneText = (check: string | undefined, sql: string, after: readonly string[]): string => {
   const first = check === undefined ? TEMPORARY.sql : `${CHECK} ${check}`
   return after.length === 0 ? `${first};${sql}` : `${first};BEGIN IMMEDIATE;${sql}\n;${after.join(';')};COMMIT`

@@ -14,7 +14,7 @@ export interface ViewFiles {
 const POINTER_BYTES = 4
 const OK = 0
 
-/** Replaces SQLite's file system by one that has only private files (https://sqlite.org/vfs.html). It ignores all paths. */
+/** Replaces SQLite's file system with private files (https://sqlite.org/vfs.html). It ignores all paths. */
 export const installViewVfs = (sqlite: WasmSqlite, running: () => ViewFiles): void => {
   const { capi, wasm } = sqlite.library
   const files = new Map<Pointer, PrivateFile>()

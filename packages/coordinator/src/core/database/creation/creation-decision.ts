@@ -19,7 +19,7 @@ const FAILURES_PER_NODE = 2
 /** What a proposer does with the promises that came. */
 export type Decision =
   /**
-   * - `reserving`: it begins a cluster, or continues a proposed one that may still gather
+   * - `reserving`: it begins a cluster, or continues a proposed cluster that may still gather
    * - `establishing`: it asks for votes for good. A majority may have given them already, the cluster has gathered, or
    *   the proposer closes the generation
    */

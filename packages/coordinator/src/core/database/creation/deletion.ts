@@ -64,7 +64,7 @@ export class Deletions extends Part {
     this.#nextCheckMs = nowMs + config.abandonMs * (1 + 0.6 * stagger)
     for (const name of acceptors.ended) {
       const entry = acceptors.get(name)
-      // Without a record nothing is known yet: one that lives may still arrive.
+      // Without a record nothing is known yet: the record of a live database may still arrive.
       if (entry?.deleted && table.database(name) === undefined) continue
       if (!entry?.deleted || this.#isOver(name, entry.generation)) acceptors.ended.delete(name)
       else if (admitted) this.begin(name, entry.generation)

@@ -26,10 +26,10 @@ interface Target extends Candidate {
 }
 
 /**
- * The move that this node should make next. One that improves a spread comes first. Each move lowers the crowding of a database, or keeps
+ * The move that this node should make next. A move that improves a spread comes first. Each move lowers the crowding of a database, or keeps
  * it and evens the load, so the moves come to an end.
  * @param skipped databases that stay where they are
- * @param isSpread no move improves a spread, so the first one that evens the load will do
+ * @param isSpread no move improves a spread, so the first move that evens the load will do
  */
 export const nextMove = (view: View, skipped: ReadonlySet<string>, isSpread: boolean): BalancingMove | undefined => {
   const { context, replicas } = view

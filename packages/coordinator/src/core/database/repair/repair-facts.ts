@@ -26,7 +26,7 @@ export const standingsOf = (
     const peerId = peerOfRaftId(raftId)
     const reported = replicas[peerId]?.value
     const state = reported?.clusterId === decree.clusterId ? reported : undefined
-    // Without an address it is the one that was decreed.
+    // Without an address it is the address in the decree.
     const subject = state && (state.address ?? decree.replicas.find((replica) => replica.peerId === peerId))
     const status = subject?.raftId === raftId ? state?.status : undefined
     // A leader places a voter only after that voter's node has reported it. So a report of another replica is newer.

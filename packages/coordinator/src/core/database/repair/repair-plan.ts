@@ -46,7 +46,7 @@ export type RepairMove =
 
 /**
  * Decides the next step. A dead voter goes before the newcomer comes, so that the same live ones make the quorum all
- * the time, and only once the newcomer is up; a live one that leaves goes after the newcomer has caught up.
+ * the time, and only once the newcomer is up; a live voter that leaves goes after the newcomer has caught up.
  */
 export const planRepair = (facts: RepairFacts): RepairMove => {
   const { voters, wanted, newcomerReady } = facts

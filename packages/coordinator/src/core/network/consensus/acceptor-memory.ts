@@ -51,7 +51,7 @@ export const erasedEntry = (entry: AcceptorEntry, generation: number): AcceptorE
 }
 
 /**
- * What a new acceptor, or one that stays when another goes, knows after reading a second memory. This is knowledge
+ * What a new acceptor, or an acceptor that stays when another goes, knows after reading a second memory. This is knowledge
  * and no vote: no proposer counts it under the ballot it came with.
  */
 export const learn = (known: AcceptorEntry | undefined, other: AcceptorEntry): AcceptorEntry => {

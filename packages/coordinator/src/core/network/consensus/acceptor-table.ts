@@ -7,9 +7,9 @@ export const ENTRIES_PER_PAGE = 200
 /** What an acceptor remembers, by name. It never forgets a name. */
 export class AcceptorTable extends Map<string, AcceptorEntry> {
   readonly #names = new SortedKeys()
-  /** Names whose entries say that they ended. `Deletions` takes out those that need no more work. */
+  /** Names whose entries say that they ended. `Deletions` takes out those that are finished. */
   readonly ended = new Set<string>()
-  /** Names with an open vote on their end. `Endings` takes out those that need no more work. */
+  /** Names with an open vote on their end. `Endings` takes out those that are finished. */
   readonly unsettled = new Set<string>()
 
   /** Whether a copy of it takes more than one page. */

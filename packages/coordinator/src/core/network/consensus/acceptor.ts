@@ -56,7 +56,7 @@ export const promise = (known: AcceptorEntry | undefined, slot: Slot): Verdict =
 
 /**
  * Phase 2. The first vote (`established: false`) reserves: a higher ballot may still choose another cluster, since no
- * write can have been acknowledged. The second (`established: true`) is the one that chooses: a majority of them is
+ * write can have been acknowledged. The second (`established: true`) chooses: a majority of them is
  * final, and every later promise quorum meets at least one.
  */
 export const accept = (

@@ -47,7 +47,7 @@ export const ballotBefore = (epoch: number): Ballot => ({ round: historyOf(epoch
 
 /**
  * What an acceptor has promised and accepted for this epoch once it was asked: without a roster in phase 1, with it in phase 2. A promise
- * needs a higher ballot than all before, and a vote one that is not lower: otherwise nothing changes, and the proposer sees which ballot
+ * needs a higher ballot than all before, and a vote needs at least the same ballot: otherwise nothing changes, and the proposer sees which ballot
  * stands in its way.
  */
 export const voteAfter = (

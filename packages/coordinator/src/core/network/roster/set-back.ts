@@ -69,7 +69,7 @@ export class SetBack extends Part {
     this.#components.onMayStart()
   }
 
-  /** 0 for an unknown node, or one that has another store now. */
+  /** 0 for an unknown node, or for a node that has another store now. */
   #countOf({ peerId, incarnation }: RosterMember): number {
     const known = this.#counts.get(peerId)
     return known?.member.incarnation === incarnation ? known.count : 0

@@ -18,7 +18,7 @@ export class RaftLog {
     return this.#entries.at(-1)?.term ?? 0
   }
 
-  /** The newest configuration, committed or not: the one that Raft goes by. */
+  /** The newest configuration, committed or not: Raft uses it. */
   get voters(): readonly Voter[] {
     return this.#configurations.at(-1)?.voters ?? []
   }

@@ -60,7 +60,7 @@ const lose = async (field: Field, member: Member, resting?: string): Promise<voi
   if (field.members.length < MEMBERS_MIN) await field.cluster.addMember()
 }
 
-/** Whole again, on other nodes than the one that is gone. */
+/** Whole again, without the lost node. */
 const replaced = async (field: Field, database: string, gone: Member): Promise<void> => {
   const startedMs = performance.now()
   const isWhole = await field.recovered(database, REPLACED_LIMIT_MS, gone)

@@ -10,7 +10,7 @@ import { allServe, crowdIsWhole, PATIENCE } from '../settle.js'
 const COUNTS = 3
 /** What a node logs when it learns that its disk is old. */
 const NOTICED = 'This machine was set back'
-/** What it logs at each start, also when it starts anew within its process. */
+/** What it logs at each start, also when it restarts within its process. */
 const STARTED = 'The HTTP API is served'
 
 /**
