@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { type FileHandle, mkdir, open, readdir, rename, rm, rmdir, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { syncPath } from '@dbcluster/base'
 import { DbClusterError } from '@dbcluster/protocol'
 import type { BackupStore, StoredEntry } from './backup-store.js'
 import { OneAtATime } from './one-at-a-time.js'
@@ -41,7 +42,7 @@ export class DirectoryStore implements BackupStore {
       }
       const path = join(this.place, key)
       await call(() => moveInto(temporary, path))
-      await call(() => syncDirectory(dirname(path)))
+      await call(() => syncPath(dirname(path)))
     } catch (error) {
       await call(() => rm(temporary, { force: true })).catch(() => undefined)
       throw error
@@ -158,16 +159,6 @@ const moveInto = async (from: string, to: string, attempts = MOVE_ATTEMPTS): Pro
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT' || attempts === 1) throw error
     await moveInto(from, to, attempts - 1)
-  }
-}
-
-/** A new name is on disk only once its directory is. */
-const syncDirectory = async (directory: string): Promise<void> => {
-  const handle = await open(directory, 'r')
-  try {
-    await handle.sync()
-  } finally {
-    await handle.close()
   }
 }
 

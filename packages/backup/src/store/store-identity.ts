@@ -1,5 +1,6 @@
-import { readdir, readFile, rename, writeFile } from 'node:fs/promises'
+import { readdir, readFile, rename } from 'node:fs/promises'
 import { join } from 'node:path'
+import { replaceAtomically } from '@dbcluster/base'
 import { DbClusterError } from '@dbcluster/protocol'
 import { type BackupStore, foldersIn } from './backup-store.js'
 import { writeJson } from './small-entries.js'
@@ -48,11 +49,8 @@ export const hasHadStore = async (dataDir: string): Promise<boolean> =>
   (await readdir(dataDir)).some((name) => name === MEMORY || name === FORMER)
 
 /** Writes what {@link recallStore} reads. */
-export const rememberStore = async (dataDir: string, place: string, id: string): Promise<void> => {
-  const file = memoryFile(dataDir)
-  await writeFile(`${file}.new`, `${JSON.stringify({ place, id })}\n`, { flush: true })
-  await rename(`${file}.new`, file)
-}
+export const rememberStore = (dataDir: string, place: string, id: string): Promise<void> =>
+  replaceAtomically(memoryFile(dataDir), `${JSON.stringify({ place, id })}\n`, { mode: 0o666 })
 
 /** Makes the node of a data directory accept the store that it finds next. @returns whether it remembered one */
 export const forgetStore = (dataDir: string): Promise<boolean> =>

@@ -1,6 +1,6 @@
-import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { mkdir, readdir, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { KeyedMutex } from '@dbcluster/base'
+import { KeyedMutex, replaceAtomically } from '@dbcluster/base'
 import { type AuditEntry, type JobInfo, type Logger, toDbClusterError } from '@dbcluster/protocol'
 import type { Intent } from './work.js'
 
@@ -42,8 +42,7 @@ export class JobStore {
     const file = this.#fileOf(record)
     return this.#change(file, async () => {
       await mkdir(this.#directory, { recursive: true, mode: 0o700 })
-      await writeFile(`${file}.new`, JSON.stringify(record), { mode: 0o600, flush: true })
-      await rename(`${file}.new`, file)
+      await replaceAtomically(file, JSON.stringify(record))
     })
   }
 

@@ -1,8 +1,7 @@
 import { copyFile, rename, rm, stat } from 'node:fs/promises'
-import { freeBytes } from '@dbcluster/base'
+import { freeBytes, syncPath } from '@dbcluster/base'
 import { DbClusterError, isDbClusterError } from '@dbcluster/protocol'
 import { beginFirstSnapshot } from '../internals/first-snapshot.js'
-import { syncFile } from '../internals/sync-to-disk.js'
 import { replicaFiles } from '../process/replica-files.js'
 import { ReplayProcess, type ReplayProcessInit } from './replay-process.js'
 import type { ReplayEntry, ReplayRequest } from './replica-logs.js'
@@ -89,7 +88,7 @@ export const replay = async (
   }
   await checkDisk()
   await move(replicaFiles(directory).database, file)
-  await syncFile(file)
+  await syncPath(file)
 }
 
 const runOnFreePorts = async (

@@ -1,11 +1,11 @@
 import { mkdir, stat, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { syncPath } from '@dbcluster/base'
 import type { ReplicaAssignment } from '@dbcluster/protocol'
 import { hostAndPort } from '../arguments/replica-arguments.js'
 import { replicaFiles, writeJsonFile } from '../process/replica-files.js'
 import { rqliteFiles } from './data-directory.js'
 import { raftLogFile } from './raft-log.js'
-import { syncFile } from './sync-to-disk.js'
 
 /** The log entry for which a first snapshot stands. */
 export const FIRST_SNAPSHOT = { term: 1, index: 1 } as const
@@ -36,7 +36,7 @@ export const completeFirstSnapshot = async (
   suffrage: 'voter' | 'nonvoter' = 'voter',
 ): Promise<void> => {
   const path = firstSnapshotFile(directory)
-  await syncFile(path)
+  await syncPath(path)
   const Servers = members.map(({ raftId, host, raftPort }) => ({
     Suffrage: suffrage === 'voter' ? 0 : 1,
     ID: raftId,

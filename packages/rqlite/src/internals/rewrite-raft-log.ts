@@ -1,4 +1,4 @@
-import { writeDurably } from '../process/replica-files.js'
+import { replaceDurably } from '@dbcluster/base'
 import { BOLT, type BoltEntry, BoltFile } from './bolt-file.js'
 import { keyOf, LOG_BUCKET, raftLogFile } from './raft-log.js'
 
@@ -28,7 +28,7 @@ export const rewriteRaftLog = async (directory: string, fromIndex: number): Prom
     }
     return kept
   })
-  await writeDurably(path, boltFileOf(buckets))
+  await replaceDurably(path, boltFileOf(buckets))
 }
 
 const boltFileOf = (buckets: ReadonlyMap<string, readonly Pair[]>): Buffer => {

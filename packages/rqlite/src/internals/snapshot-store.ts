@@ -2,10 +2,11 @@
 import { mkdirSync, watch } from 'node:fs'
 import { copyFile, link, mkdir, readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
+import { syncPath } from '@dbcluster/base'
 import { bytesOf, readJsonFile, replicaFiles, writeJsonFile } from '../process/replica-files.js'
 import { rqliteFiles } from './data-directory.js'
 import { type SnapshotName, snapshotNamesAmong } from './snapshot-files.js'
-import { syncFile, syncSnapshots } from './sync-to-disk.js'
+import { syncSnapshots } from './sync-to-disk.js'
 
 /** The fields of `meta.json` that say where a snapshot stands in the log. Its other fields are carried along. */
 export interface SnapshotPosition {
@@ -65,7 +66,7 @@ export const replaceSnapshots = async (
     await mkdir(join(store, meta.ID), { mode: 0o700 })
     await writeJsonFile(join(store, meta.ID, 'meta.json'), { ...meta, Size: await bytesOf(target) })
   }
-  await Promise.all([syncFile(store), syncSnapshots(directory)])
+  await Promise.all([syncPath(store), syncSnapshots(directory)])
 }
 
 /** Calls `onChange` when a snapshot appears or goes, until the signal is aborted. Does nothing where the system allows no watch. */

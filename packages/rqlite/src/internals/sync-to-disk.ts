@@ -1,5 +1,6 @@
-import { open, readdir } from 'node:fs/promises'
+import { readdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { syncPath } from '@dbcluster/base'
 import { replicaFiles } from '../process/replica-files.js'
 import { rqliteFiles } from './data-directory.js'
 
@@ -9,7 +10,7 @@ import { rqliteFiles } from './data-directory.js'
  * itself, and so must the snapshots that it wakes from. Only what the system still holds in memory is written.
  */
 export const syncToDisk = async (directory: string): Promise<void> => {
-  await Promise.all([syncFile(replicaFiles(directory).database), syncSnapshots(directory)])
+  await Promise.all([syncPath(replicaFiles(directory).database), syncSnapshots(directory)])
 }
 
 /** Brings the snapshots of a replica to the disk. It may run. */
@@ -21,21 +22,11 @@ export const syncSnapshots = async (directory: string): Promise<void> => {
 
 /** rqlited removes the files of a snapshot when it installs the next one. */
 const syncUnlessGone = (path: string): Promise<void> =>
-  syncFile(path).catch((error: NodeJS.ErrnoException) => {
+  syncPath(path).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'ENOENT') throw error
   })
 
 const filesIn = async (path: string): Promise<readonly string[]> => {
   const entries = await readdir(path, { recursive: true, withFileTypes: true }).catch(() => [])
   return entries.filter((entry) => entry.isFile()).map((entry) => join(entry.parentPath, entry.name))
-}
-
-/** Of a file its content, of a directory the names in it. */
-export const syncFile = async (path: string): Promise<void> => {
-  const file = await open(path, 'r')
-  try {
-    await file.sync()
-  } finally {
-    await file.close()
-  }
 }

@@ -2,10 +2,9 @@
 import { constants, createReadStream } from 'node:fs'
 import { copyFile, link, open, readdir, rename, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { freeBytes } from '@dbcluster/base'
+import { freeBytes, syncPath } from '@dbcluster/base'
 import { type SnapshotName, snapshotNamesAmong } from '../internals/snapshot-files.js'
 import { snapshotFile } from '../internals/snapshot-store.js'
-import { syncFile } from '../internals/sync-to-disk.js'
 import { bytesOf, replicaFiles } from '../process/replica-files.js'
 import { isMarked } from './snapshot-records.js'
 
@@ -48,7 +47,7 @@ export const copySnapshot = async (directory: string, id: string): Promise<boole
   if (!(await hasRoomFor(directory, await bytesOf(from)))) return false
   try {
     await copyFile(from, draft, constants.COPYFILE_FICLONE_FORCE).catch(() => copyInPieces(from, draft))
-    await syncFile(draft)
+    await syncPath(draft)
     await rename(draft, copyPath(directory, id))
     return true
   } catch (error) {

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { chmod, mkdir, open, rename, rm, stat, truncate, unlink, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { replaceDurably, syncPath } from '@dbcluster/base'
 import { rqliteFiles } from '../internals/data-directory.js'
 
 /** The directory that rqlited is started with. */
@@ -64,21 +65,7 @@ export const makeReplicaDirectories = async (files: ReplicaFiles): Promise<void>
 
 /** Replaces a JSON file so that a crash leaves the old one or the new one. */
 export const writeJsonFile = (path: string, value: unknown): Promise<void> =>
-  writeDurably(path, `${JSON.stringify(value)}\n`)
-
-/** Replaces any file in the same way. */
-export const writeDurably = async (path: string, content: string | Uint8Array): Promise<void> => {
-  const draft = `${path}.new`
-  const file = await open(draft, 'w', 0o600)
-  try {
-    await file.writeFile(content)
-    await file.sync()
-  } finally {
-    await file.close()
-  }
-  await rename(draft, path)
-  await syncDirectory(dirname(path))
-}
+  replaceDurably(path, `${JSON.stringify(value)}\n`)
 
 /**
  * Replaces a file. A reader finds the old text or the new one. After a loss of power the old text may be back: use this only for what
@@ -99,16 +86,7 @@ export const removeFile = async (path: string): Promise<void> => {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return
     throw error
   }
-  await syncDirectory(dirname(path))
-}
-
-const syncDirectory = async (path: string): Promise<void> => {
-  const directory = await open(path, 'r')
-  try {
-    await directory.sync()
-  } finally {
-    await directory.close()
-  }
+  await syncPath(dirname(path))
 }
 
 /**

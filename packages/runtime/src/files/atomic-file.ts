@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto'
-import { link, mkdir, open, rename, rm } from 'node:fs/promises'
+import { link, mkdir, rm, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
+import { replaceDurably, syncPath } from '@dbcluster/base'
 
 /** Settings of {@link writeFileAtomic} and {@link createFileExclusive}. */
 export interface AtomicFileInit {
@@ -15,25 +16,26 @@ export interface AtomicFileInit {
 export const writeFileAtomic = async (
   file: string,
   data: string | Uint8Array,
-  init: AtomicFileInit = {},
+  { mode = 0o600 }: AtomicFileInit = {},
 ): Promise<void> => {
-  const temporary = await writeTemporary(file, data, init)
+  const temporary = await temporaryBeside(file)
   try {
-    await rename(temporary, file)
+    await replaceDurably(file, data, { mode, draft: temporary })
   } catch (error) {
-    await rm(temporary, { force: true })
+    // The first error names the cause.
+    await rm(temporary, { force: true }).catch(() => undefined)
     throw error
   }
-  await syncDirectory(dirname(file))
 }
 
 /** The same, but only where no file is yet; false, and nothing changed, where there is one. */
 export const createFileExclusive = async (
   file: string,
   data: string | Uint8Array,
-  init: AtomicFileInit = {},
+  { mode = 0o600 }: AtomicFileInit = {},
 ): Promise<boolean> => {
-  const temporary = await writeTemporary(file, data, init)
+  const temporary = await temporaryBeside(file)
+  await writeFile(temporary, data, { flag: 'wx', mode, flush: true })
   try {
     // Unlike rename, link fails where the name is taken.
     await link(temporary, file)
@@ -43,33 +45,12 @@ export const createFileExclusive = async (
   } finally {
     await rm(temporary, { force: true })
   }
-  await syncDirectory(dirname(file))
+  await syncPath(dirname(file))
   return true
 }
 
-const writeTemporary = async (
-  file: string,
-  data: string | Uint8Array,
-  { mode = 0o600 }: AtomicFileInit,
-): Promise<string> => {
+/** Makes the directory of a file. @returns a path in it that no other writer uses */
+const temporaryBeside = async (file: string): Promise<string> => {
   await mkdir(dirname(file), { recursive: true, mode: 0o700 })
-  const temporary = `${file}.${randomBytes(6).toString('hex')}.tmp`
-  const handle = await open(temporary, 'wx', mode)
-  try {
-    await handle.writeFile(data)
-    await handle.sync()
-  } finally {
-    await handle.close()
-  }
-  return temporary
-}
-
-/** A new name is on disk only once its directory is. */
-const syncDirectory = async (directory: string): Promise<void> => {
-  const handle = await open(directory, 'r')
-  try {
-    await handle.sync()
-  } finally {
-    await handle.close()
-  }
+  return `${file}.${randomBytes(6).toString('hex')}.tmp`
 }

@@ -1,0 +1,43 @@
+import { open, rename, writeFile } from 'node:fs/promises'
+import { dirname } from 'node:path'
+
+/** Settings of {@link replaceAtomically} and {@link replaceDurably}. */
+export interface ReplaceInit {
+  /** Permissions of a new draft, which the file then has. @default 0o600 */
+  readonly mode?: number
+  /**
+   * A free path for the draft, on the same file system. Writers that may run at the same time each need their own.
+   * @default `<path>.new`, which is overwritten if a crash has left it
+   */
+  readonly draft?: string
+}
+
+/** Syncs the content of a file, or the names in a directory. A new name is on disk only after its directory is synced. */
+export const syncPath = async (path: string): Promise<void> => {
+  const handle = await open(path, 'r')
+  try {
+    await handle.sync()
+  } finally {
+    await handle.close()
+  }
+}
+
+/**
+ * Replaces a file: writes a draft, syncs it and renames it. A reader finds the old content or the new, never a part. After a power cut
+ * the old content may be back. A failure may leave the draft behind.
+ */
+export const replaceAtomically = async (
+  path: string,
+  content: string | Uint8Array,
+  { mode = 0o600, draft }: ReplaceInit = {},
+): Promise<void> => {
+  const written = draft ?? `${path}.new`
+  await writeFile(written, content, { flag: draft === undefined ? 'w' : 'wx', mode, flush: true })
+  await rename(written, path)
+}
+
+/** Like {@link replaceAtomically}, and the new content survives a power cut once the promise has resolved. */
+export const replaceDurably = async (path: string, content: string | Uint8Array, init?: ReplaceInit): Promise<void> => {
+  await replaceAtomically(path, content, init)
+  await syncPath(dirname(path))
+}
