@@ -72,6 +72,8 @@ export interface Action {
   /** Does nothing while the last work still runs. */
   run(work: (signal: AbortSignal) => Promise<unknown>): void
   cancel(): void
+  /** Forgets the last error. */
+  reset(): void
 }
 
 /** The state of a button that sends something. */
@@ -95,6 +97,7 @@ export const useAction = (): Action => {
     error: state.error,
     run: (work) => void run(work),
     cancel: () => running.current?.abort(),
+    reset: () => setState(({ isRunning }) => ({ isRunning })),
   }
 }
 

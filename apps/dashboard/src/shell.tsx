@@ -38,8 +38,13 @@ export const Shell = ({ route, onSignOut }: { readonly route: Route; readonly on
     scrollTo(0, 0)
   }, [place])
   const current = route.page === 'database' ? 'databases' : route.page
+  const skip = (): void =>
+    (main.current?.querySelector<HTMLElement>('[role=grid] [tabindex="0"]') ?? main.current)?.focus()
   return (
     <div class="shell">
+      <button type="button" class="skip" onClick={skip}>
+        Skip to the content
+      </button>
       <header class="side">
         <Logo />
         <nav aria-label="Pages">

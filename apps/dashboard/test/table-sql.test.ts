@@ -1,6 +1,7 @@
 import type { SqlValue } from '@dbcluster/client'
 import { expect, test } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
+import { type Link, matchesIn, whereOfLink } from '../src/pages/database/rows/links.js'
 import {
   countRows,
   deleteRow,
@@ -11,7 +12,7 @@ import {
   selectPage,
   selectRow,
   updateRow,
-} from '../src/pages/database/table-sql.js'
+} from '../src/pages/database/rows/table-sql.js'
 import { fromTyped, type Typed } from '../src/pages/database/values.js'
 
 const open = async (schema: string, name = 't') => {
@@ -143,4 +144,26 @@ test.each([
   )
   const column = table.columns.find((one) => one.name === name)
   expect(all(countRows(table, { ...ALL, column, test, text }))).toEqual([[count]])
+})
+
+test('links follow foreign keys in both directions, with several columns and exact values', async () => {
+  const schema = `CREATE TABLE Parent (a, b, PRIMARY KEY (b, a));
+    CREATE TABLE t (x, y, z REFERENCES gone, FOREIGN KEY (x, y) REFERENCES PARENT);
+    PRAGMA foreign_keys = OFF;
+    INSERT INTO Parent VALUES ('7', x'01'), (7, x'01'), (7, x'02'), (1e30, 9007199254740993)`
+  const [child, parent] = [await open(schema), await open(schema, 'Parent')]
+  const [link] = child.table.links
+  expect(JSON.stringify([child.table.links, parent.table.links])).toBe(
+    '[[{"table":"Parent","pairs":[["x","b"],["y","a"]],"isOutgoing":true}],' +
+      '[{"table":"t","pairs":[["b","x"],["a","y"]],"isOutgoing":false}]]',
+  )
+  const whereOf = (row: Record<string, SqlValue>) => whereOfLink(link as Link, (name) => row[name])
+  const follow = (row: Record<string, SqlValue>, text = '') =>
+    parent.page({ text, matches: matchesIn(whereOf(row) ?? '', ['a', 'b']) ?? [] }).map(([rowid]) => rowid)
+  expect(follow({ x: Uint8Array.of(1), y: 7 })).toEqual([2])
+  expect(follow({ x: Uint8Array.of(1), y: '7' }, '7')).toEqual([1])
+  expect(follow({ x: 9007199254740993n, y: 1e30 })).toEqual([4])
+  expect(whereOf({ x: null, y: 7 })).toBeUndefined()
+  for (const bad of ['{', '7', '[["c","text",""]]', '[["a","number","x"]]'])
+    expect(matchesIn(bad, ['a'])).toBeUndefined()
 })

@@ -5,6 +5,7 @@ import { formatTime } from '../format.js'
 import { useResource } from '../hooks.js'
 import { useSession } from '../session.js'
 import { FormDialog } from '../ui/dialog.js'
+import { SearchField } from '../ui/fields.js'
 import { Age, Badge } from '../ui/figures.js'
 import { Icon } from '../ui/icons.js'
 import { Empty, Loaded, Page } from '../ui/page.js'
@@ -23,6 +24,18 @@ const inOrder = (keys: readonly KeyInfo[]): readonly KeyInfo[] =>
     (a, b) => Number(isOver(a)) - Number(isOver(b)) || (b.created_at ?? '').localeCompare(a.created_at ?? ''),
   )
 
+/** Each word must be in the name, the id, the app, the scope or the databases. A whole key is found by its id. */
+const search = (keys: readonly KeyInfo[], text: string): readonly KeyInfo[] => {
+  const words = text
+    .toLowerCase()
+    .split(/\s+/)
+    .map((word) => /^dbc_([a-z\d]*)/.exec(word)?.[1] ?? word)
+  return keys.filter(({ name, id, app, scope, database, databases }) => {
+    const all = [name, id, app, scope, database, databases].join(' ').toLowerCase()
+    return words.every((word) => all.includes(word))
+  })
+}
+
 /** Who may do what? */
 export const KeysPage = (): JSX.Element => {
   const { who } = useSession()
@@ -32,6 +45,12 @@ export const KeysPage = (): JSX.Element => {
   )
   const [dialog, setDialog] = useState<'create' | KeyInfo | undefined>(undefined)
   const [page, setPage] = useState(1)
+  // Not in the address: it may be a whole key.
+  const [text, setText] = useState('')
+  const onSearch = (typed: string): void => {
+    setText(typed)
+    setPage(1)
+  }
   const close = (): void => {
     setDialog(undefined)
     resource.reload()
@@ -50,15 +69,21 @@ export const KeysPage = (): JSX.Element => {
   )
   return (
     <Page title="Keys" actions={create}>
+      <div class="toolbar">
+        <SearchField label="Search the keys" placeholder="Name, id or database" value={text} onChange={onSearch} />
+      </div>
       <Loaded resource={resource}>
-        {(keys) => {
+        {(all) => {
+          const keys = search(all, text)
           const rows = keys.slice((page - 1) * PAGE_SIZE, page * PAGE_SIZE)
           return (
             <div class="card flush">
-              {keys.length === 0 ? (
+              {all.length === 0 ? (
                 <Empty title="No keys were created yet">
                   Give each application its own key, with only the rights that it needs.
                 </Empty>
+              ) : keys.length === 0 ? (
+                <Empty title="No key matches">Change the search.</Empty>
               ) : (
                 <>
                   <Table
@@ -90,17 +115,26 @@ export const KeysPage = (): JSX.Element => {
         Keys in a node's configuration (<code>auth.api_keys</code>) and JWTs are not in this list.
       </p>
       {dialog === 'create' && <CreateKeyDialog onClose={close} />}
-      {typeof dialog === 'object' && <RevokeDialog id={dialog.id} onClose={close} />}
+      {typeof dialog === 'object' && <RevokeDialog of={dialog} onClose={close} />}
     </Page>
   )
 }
 
 const ID: Column<KeyInfo> = {
   label: 'Key',
+  kind: 'statement',
   cell: ({ id, name }) => (
     <>
-      <code>dbc_{id}_…</code>
-      {name && <small>{name}</small>}
+      {name ? (
+        <strong>
+          <bdi>{name}</bdi>
+        </strong>
+      ) : (
+        <span class="dim">No name</span>
+      )}
+      <small>
+        <code>dbc_{id}_…</code>
+      </small>
     </>
   ),
 }
@@ -139,7 +173,13 @@ const COLUMNS: readonly Column<KeyInfo>[] = [
   },
 ]
 
-const RevokeDialog = ({ id, onClose }: { readonly id: string; readonly onClose: () => void }): JSX.Element => {
+const RevokeDialog = ({
+  of: { id, name },
+  onClose,
+}: {
+  readonly of: KeyInfo
+  readonly onClose: () => void
+}): JSX.Element => {
   const session = useSession()
   const revoke = async (): Promise<void> => {
     await session.call<'revokeKey'>({ op: 'revokeKey', id })
@@ -147,7 +187,7 @@ const RevokeDialog = ({ id, onClose }: { readonly id: string; readonly onClose: 
     onClose()
   }
   return (
-    <FormDialog title="Revoke a key" verb="Revoke" confirm={id} work={revoke} onClose={onClose}>
+    <FormDialog title={`Revoke ${name ?? 'a key'}`} verb="Revoke" confirm={id} work={revoke} onClose={onClose}>
       <p>
         All nodes refuse the key from now on. This cannot be undone.
         {session.who.subject === `key:${id}` && ' You are signed in with this key.'}

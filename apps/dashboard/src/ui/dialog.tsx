@@ -45,6 +45,15 @@ export const Dialog = ({ title, onClose, children }: DialogProps): JSX.Element =
   )
 }
 
+/** The end of a dialog that only shows something. */
+export const CloseButton = ({ onClose }: { readonly onClose: () => void }): JSX.Element => (
+  <footer>
+    <button type="button" onClick={onClose}>
+      Close
+    </button>
+  </footer>
+)
+
 interface FormDialogProps extends DialogProps {
   readonly onClose: () => void
   /** The text of the button. */
@@ -53,6 +62,8 @@ interface FormDialogProps extends DialogProps {
   readonly work: (signal: AbortSignal) => Promise<unknown>
   /** It destroys something: the user must type this name first. */
   readonly confirm?: string | undefined
+  /** Whether the work has all that it needs. @default true */
+  readonly isReady?: boolean
   /** Whether aborting the work now leaves everything as it was. Otherwise it cannot be cancelled, because a request may still take effect. */
   readonly canStop?: boolean
   /** Escape and a reload would lose something that was typed. */
@@ -70,6 +81,7 @@ export const FormDialog = ({
   verb,
   work,
   confirm,
+  isReady = true,
   canStop = false,
   hasEdits = false,
   progress,
@@ -79,10 +91,10 @@ export const FormDialog = ({
   const action = useAction()
   const [typed, setTyped] = useState('')
   useLeaveWarning(hasEdits || action.isRunning)
-  const isConfirmed = confirm === undefined || typed.trim() === confirm
+  const mayStart = isReady && (confirm === undefined || typed.trim() === confirm)
   const onSubmit = (event: Event): void => {
     event.preventDefault()
-    if (isConfirmed) action.run(work)
+    if (mayStart) action.run(work)
   }
   return (
     <Dialog title={title} onClose={action.isRunning || hasEdits ? undefined : onClose}>
@@ -107,7 +119,7 @@ export const FormDialog = ({
           <button
             type="submit"
             class={confirm === undefined ? 'primary' : 'danger'}
-            disabled={!isConfirmed}
+            disabled={!mayStart}
             aria-busy={action.isRunning}
           >
             {verb}

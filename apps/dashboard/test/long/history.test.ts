@@ -5,6 +5,7 @@ import type { Client } from '@dbcluster/client'
 import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals'
 import type { Browser } from 'playwright-core'
+import { byKeyboard } from '../suites/by-keyboard.js'
 import { launch, Tab, withChromium } from '../support/browser.js'
 import { startOperatorDashboard } from '../support/operator.js'
 
@@ -188,6 +189,8 @@ withChromium('the history and branches in the dashboard, over real nodes', () =>
     await tab.shows(/^Cancelled$/)
     expect(await client.jobs.get(job)).toMatchObject({ error: { message: 'the job was cancelled' } })
   })
+
+  byKeyboard({ client: () => client, openTab: (hash) => openTab(hash, cluster.key) })
 
   test('without a store, the tab says what to configure', async () => {
     const bare = await startTestCluster({ nodes: 1, gateway: false, sets: SERVES_HTTP })

@@ -22,6 +22,9 @@ export const launch = (): Promise<Browser> => chromium.launch({ executablePath: 
 /** The machine may be slow, and busy. */
 const PATIENCE_MS = 90_000
 
+const TABS_MAX = 60
+const SCREENSHOTS = process.env.DBCLUSTER_SCREENSHOTS
+
 /** One tab, and all that went wrong in it. */
 export class Tab {
   readonly page: Page
@@ -77,6 +80,38 @@ export class Tab {
       .fill(text)
   }
 
+  async press(...keys: readonly string[]): Promise<void> {
+    for (const key of keys) await this.page.keyboard.press(key)
+  }
+
+  /** Types a text where the focus is, and then presses keys. */
+  async type(text: string, ...keys: readonly string[]): Promise<void> {
+    await this.page.keyboard.type(text)
+    await this.press(...keys)
+  }
+
+  /** The label or the text of what has the focus. */
+  focused(): Promise<string | undefined> {
+    return this.page.evaluate(() => {
+      const element = document.activeElement as HTMLInputElement
+      return element.ariaLabel ?? (element.labels?.[0] ?? element).textContent?.trim()
+    })
+  }
+
+  /** Presses Tab until a control has the focus. */
+  async reach(name: string, key: 'Tab' | 'Shift+Tab' = 'Tab'): Promise<void> {
+    const { page } = this
+    await page
+      .getByLabel(name, { exact: true })
+      .or(page.getByText(name, { exact: true }))
+      .first()
+      .waitFor()
+    for (let presses = 0; (await this.focused()) !== name; presses++) {
+      if (presses === TABS_MAX) throw new Error(`${key} does not reach ${name}`)
+      await this.press(key)
+    }
+  }
+
   /** Waits for a text. A timeout shows what the page says instead. */
   async shows(text: string | RegExp): Promise<void> {
     try {
@@ -101,11 +136,21 @@ export class Tab {
       .evaluateAll((rows) => rows.map((row) => [...row.children].map((cell) => cell.textContent ?? '')))
   }
 
+  /** Checks what the tab shows, narrow and dark. For screenshots, it also takes the wide and light look. */
+  async checkNarrow(name: string): Promise<void> {
+    const { page } = this
+    if (SCREENSHOTS !== undefined) await page.screenshot({ path: join(SCREENSHOTS, `${name}.png`) })
+    await page.setViewportSize({ width: 390, height: 800 })
+    await page.emulateMedia({ colorScheme: 'dark' })
+    await this.check(`${name}-narrow`)
+    await page.setViewportSize({ width: 1280, height: 800 })
+    await page.emulateMedia({ colorScheme: 'light' })
+  }
+
   /** Checks what the tab shows now: no fault so far, no serious finding of axe-core, and nothing wider than the screen. */
   async check(name: string): Promise<void> {
     const { page } = this
-    const directory = process.env.DBCLUSTER_SCREENSHOTS
-    if (directory !== undefined) await page.screenshot({ path: join(directory, `${name}.png`), fullPage: true })
+    if (SCREENSHOTS !== undefined) await page.screenshot({ path: join(SCREENSHOTS, `${name}.png`), fullPage: true })
     // The browser's tools may run it, although the page may not.
     if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(axe.source)
     const findings = await page.evaluate(async () => {

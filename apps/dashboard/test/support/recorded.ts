@@ -228,9 +228,11 @@ const answersFor = (count: number): Answers => {
         count: 90_000 >> (2 * at),
         errors: at,
         rows: 200_000 >> at,
+        own_ms: 9_000 >> at,
         total_ms: 48_000 >> at,
         p99_ms: 2.5 * 3 ** at,
         full_scan: at === 1,
+        plan: [at === 1 ? 'SCAN orders' : 'SEARCH orders USING INTEGER PRIMARY KEY (rowid=?)'],
       })),
     }),
     schema: () => ({
@@ -258,6 +260,7 @@ const answersFor = (count: number): Answers => {
       keys: upTo(isEmpty ? 0 : 4).map((at) => ({
         id: `4Fq9Lm2XbT${at}`,
         app: 'shop',
+        ...(at < 3 && { name: ['Deployments', 'Checkout service', 'Support tool'][at] as string }),
         scope: at === 0 ? 'admin' : 'write',
         databases: at === 2 ? names.slice(0, 2) : null,
         may_create: at !== 2,

@@ -9,6 +9,7 @@ import { Age, Badge, Stats, type Tone } from '../../ui/figures.js'
 import { Card, Loaded } from '../../ui/page.js'
 import { Table } from '../../ui/table.js'
 import { nodeName } from '../names.js'
+import { TokenDialog } from './create-token.js'
 import { MoveButton } from './move.js'
 import { open } from './open.js'
 import { SettingsCard } from './settings.js'
@@ -144,14 +145,21 @@ type Way = keyof typeof SNIPPETS
 
 const Connect = ({ of }: { readonly of: DatabaseRef }): JSX.Element => {
   const [way, setWay] = useState<Way>('curl')
+  const [wantsToken, setWantsToken] = useState(false)
   const url = useResource((session) => session.apiUrl(), []).value ?? 'http://GATEWAY:8080'
   const ways = (Object.keys(SNIPPETS) as readonly Way[]).map((name) => [name, name] as const)
   return (
     <Card title="Connect" actions={<Segments label="Client" options={ways} value={way} onChange={setWay} />}>
       <Snippet text={SNIPPETS[way](url, of.database)} />
-      <p class="dim">
-        Set <code>DBCLUSTER_API_KEY</code> to a key of the app {of.app}.
-      </p>
+      <div class="toolbar">
+        <p class="dim">
+          Set <code>DBCLUSTER_API_KEY</code> to a key of the app {of.app}.
+        </p>
+        <button type="button" onClick={() => setWantsToken(true)}>
+          Create token
+        </button>
+      </div>
+      {wantsToken && <TokenDialog of={of} onClose={() => setWantsToken(false)} />}
     </Card>
   )
 }

@@ -9,6 +9,7 @@ import { Age, Progress } from '../../ui/figures.js'
 import { Card, Empty, Failure, Loaded } from '../../ui/page.js'
 import { Table } from '../../ui/table.js'
 import { toast } from '../../ui/toasts.js'
+import { RestoreToTime } from './history/restore-to-time.js'
 import { RestoreDialog } from './restore.js'
 
 /** The backups of a database, also of a deleted one. */
@@ -40,7 +41,15 @@ export const Backups = ({ of, exists }: { readonly of: DatabaseRef; readonly exi
     </button>
   )
   return (
-    <Card title="Backups" actions={button}>
+    <Card
+      title="Backups"
+      actions={
+        <>
+          {session.isAdmin && <RestoreToTime of={of} exists={exists} />}
+          {button}
+        </>
+      }
+    >
       {backingUp.isRunning && <Progress of={status} />}
       <Failure error={backingUp.error} />
       <Loaded resource={backups}>

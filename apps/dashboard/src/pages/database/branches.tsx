@@ -16,6 +16,7 @@ import { DatabaseLink } from '../names.js'
 import { open } from './open.js'
 import { PromoteDialog } from './promote.js'
 import { toastReached } from './restore.js'
+import { CompareButton } from './schema-diff.js'
 
 /** The label that names the source of a branch. */
 const SOURCE_LABEL = 'branch_of'
@@ -38,10 +39,15 @@ export const Branches = ({ of, query }: { readonly of: DatabaseRef; readonly que
     [of, page],
     POLL_MS,
   )
-  const promote = (branch: DatabaseRef): JSX.Element => (
-    <button type="button" aria-label={`Promote ${branch.database}`} onClick={() => setPromoted(branch)}>
-      Promote
-    </button>
+  const actionsOf = ({ app, database }: DatabaseRef): JSX.Element => (
+    <div class="row-actions">
+      <CompareButton branch={{ app, database }} from={of.database} />
+      {scope === 'admin' && (
+        <button type="button" aria-label={`Promote ${database}`} onClick={() => setPromoted({ app, database })}>
+          Promote
+        </button>
+      )}
+    </div>
   )
   return (
     <>
@@ -75,7 +81,7 @@ export const Branches = ({ of, query }: { readonly of: DatabaseRef; readonly que
                     { label: 'Expires', cell: ({ expires }) => expires },
                     { label: 'Data', kind: 'number wide', cell: ({ data_bytes }) => formatBytes(data_bytes) },
                     { label: 'Last query', kind: 'number wide', cell: ({ last_query }) => <Age time={last_query} /> },
-                    scope === 'admin' && { label: 'Actions', kind: 'bare number last', cell: (one) => promote(one) },
+                    { label: 'Actions', kind: 'bare number last', cell: (one) => actionsOf(one) },
                   ]}
                 />
                 <Pager
@@ -119,9 +125,12 @@ export const BranchFacts = ({
     <>
       {/* Users can set the label to any text. */}
       {source !== undefined && /^[a-z\d][a-z\d_-]*$/.test(source) && (
-        <span class="dim">
-          Branch of <a href={databaseHref({ app: of.app, database: source }, 'branches')}>{source}</a>
-        </span>
+        <>
+          <span class="dim">
+            Branch of <a href={databaseHref({ app: of.app, database: source }, 'branches')}>{source}</a>
+          </span>
+          <CompareButton branch={of} from={source} kind="link dim" />
+        </>
       )}
       {settings.expires_at && <Badge tone="waiting">Expires {formatTime(settings.expires_at)}</Badge>}
     </>

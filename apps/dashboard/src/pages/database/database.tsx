@@ -15,7 +15,7 @@ import { ExportDialog } from './export.js'
 import { History } from './history/history.js'
 import { open } from './open.js'
 import { Queries } from './queries.js'
-import { Rows } from './rows.js'
+import { Rows } from './rows/rows.js'
 
 type DatabaseRoute = Extract<Route, { page: 'database' }>
 
@@ -122,7 +122,7 @@ const TabView = ({
   if (route.tab === 'rows') return <Rows of={of} query={route.query} />
   if (route.tab === 'branches') return <Branches of={of} query={route.query} />
   if (route.tab === 'sql') return <SqlView of={of} />
-  return route.tab === 'queries' ? <Queries of={of} /> : <About of={of} status={status} />
+  return route.tab === 'queries' ? <Queries of={of} query={route.query} /> : <About of={of} status={status} />
 }
 
 const SqlView = ({ of }: { readonly of: DatabaseRef }): JSX.Element => (

@@ -7,6 +7,7 @@ import { FormDialog } from '../../ui/dialog.js'
 import { Progress } from '../../ui/figures.js'
 import { open } from './open.js'
 import { toastReached } from './restore.js'
+import { SchemaDiff } from './schema-diff.js'
 
 interface PromoteProps {
   readonly branch: DatabaseRef
@@ -37,6 +38,7 @@ export const PromoteDialog = ({ branch, target, onClose }: PromoteProps): JSX.El
         What {branch.database} holds now takes the place of {target.database}. Nothing is merged: {target.database}{' '}
         loses its writes since the branch was made. It keeps its limits and labels.
       </p>
+      <SchemaDiff branch={branch} from={target.database} />
     </FormDialog>
   )
 }

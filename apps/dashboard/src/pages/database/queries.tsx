@@ -1,22 +1,33 @@
-import type { StatementUsage } from '@dbcluster/client'
+import type { StatementSort, StatementUsage } from '@dbcluster/client'
+import { STATEMENT_SORTS } from '@dbcluster/protocol/client'
 import type { JSX } from 'preact'
 import { formatMs, formatNumber, formatTime } from '../../format.js'
 import { LIVE_MS, useResource } from '../../hooks.js'
-import type { DatabaseRef } from '../../routes.js'
+import { type DatabaseRef, databaseHref, type Query } from '../../routes.js'
+import { CloseButton, Dialog } from '../../ui/dialog.js'
+import { Snippet } from '../../ui/fields.js'
 import { Badge, Bar } from '../../ui/figures.js'
 import { Empty, Loaded, SilentNodes } from '../../ui/page.js'
 import { type Column, Table } from '../../ui/table.js'
 import { open } from './open.js'
+import { Plan, rowsOfSteps } from './plan.js'
 
-/** The statements that take the most time. */
-export const Queries = ({ of }: { readonly of: DatabaseRef }): JSX.Element => {
-  const usage = useResource(async (session, signal) => (await open(session, of)).usage({ signal }), [of], LIVE_MS)
+/** The top statements, by default those that SQLite has worked on the longest. */
+export const Queries = ({ of, query }: { readonly of: DatabaseRef; readonly query: URLSearchParams }): JSX.Element => {
+  const sort = STATEMENT_SORTS.find((name) => name === query.get('sort'))
+  const usage = useResource(
+    async (session, signal) => (await open(session, of)).usage({ sort, signal }),
+    [of, sort],
+    LIVE_MS,
+  )
+  const hrefWith = (changes: Query): string => databaseHref(of, 'queries', { sort, ...changes })
+  const planned = query.get('plan')
   return (
     <Loaded resource={usage}>
       {({ statements, since, silent_nodes }) => (
         <>
           <SilentNodes nodes={silent_nodes} />
-          <div class="card flush">
+          <div class="card flush" aria-busy={usage.isLoading}>
             {statements.length === 0 ? (
               <Empty title="No statements yet">They appear here without their values, with count and time.</Empty>
             ) : (
@@ -24,51 +35,98 @@ export const Queries = ({ of }: { readonly of: DatabaseRef }): JSX.Element => {
                 label="Top queries"
                 rows={statements}
                 keyOf={({ fingerprint }) => fingerprint}
-                columns={columnsFor(statements)}
+                columns={columnsFor(statements, sort ?? 'own', hrefWith)}
               />
             )}
           </div>
           <p class="dim">
-            Since {formatTime(since)}. A full scan reads the whole table; an index on the columns of its condition may
-            avoid that.
+            Since {formatTime(since)}. Own time is what SQLite has worked on a statement. Total time and p99 also have
+            the waits for a wake, a lock, other nodes and the commit.
           </p>
+          {planned !== null && (
+            <PlanDialog
+              statement={statements.find(({ fingerprint }) => fingerprint === planned)}
+              onClose={() => location.replace(hrefWith({}))}
+            />
+          )}
         </>
       )}
     </Loaded>
   )
 }
 
-const columnsFor = (statements: readonly StatementUsage[]): readonly Column<StatementUsage>[] => {
-  const allMs = statements.reduce((sum, { total_ms }) => sum + total_ms, 0)
+/** A server of an earlier release reports only the total time. */
+const ownMsOf = ({ own_ms, total_ms }: StatementUsage): number => own_ms ?? total_ms
+
+const columnsFor = (
+  statements: readonly StatementUsage[],
+  sort: StatementSort,
+  hrefWith: (changes: Query) => string,
+): readonly Column<StatementUsage>[] => {
+  const allMs = statements.reduce((sum, statement) => sum + ownMsOf(statement), 0)
+  const figure = (
+    name: StatementSort,
+    label: string,
+    cell: Column<StatementUsage>['cell'],
+  ): Column<StatementUsage> => ({
+    label,
+    kind: 'number',
+    sortHref: hrefWith({ sort: name === 'own' ? undefined : name }),
+    sorted: name === sort ? 'descending' : undefined,
+    cell,
+  })
   return [
     {
       label: 'Statement',
       kind: 'grow statement',
-      cell: ({ fingerprint, full_scan }) => (
+      cell: ({ fingerprint, full_scan, plan }) => (
         <>
-          <code>{fingerprint}</code> {full_scan && <Badge tone="warning">full scan</Badge>}
+          <code>{fingerprint}</code>
+          <small>
+            {Boolean(plan?.length) && <a href={hrefWith({ plan: fingerprint })}>Plan</a>}{' '}
+            {full_scan && <Badge tone="warning">full scan</Badge>}
+          </small>
         </>
       ),
     },
-    {
-      label: 'Total time',
-      kind: 'number',
-      sorted: 'descending',
-      cell: ({ total_ms }) => (
-        <div class="use">
-          {formatMs(total_ms)}
-          <Bar share={total_ms / allMs} />
-        </div>
-      ),
-    },
-    { label: 'Count', kind: 'number', cell: ({ count }) => formatNumber(count) },
-    { label: 'Mean', kind: 'number', cell: ({ total_ms, count }) => formatMs(total_ms / count) },
-    { label: 'p99', kind: 'number', cell: ({ p99_ms }) => formatMs(p99_ms) },
-    { label: 'Rows', kind: 'number', cell: ({ rows }) => formatNumber(rows) },
-    {
-      label: 'Errors',
-      kind: 'number',
-      cell: ({ errors }) => <span class={errors === 0 ? 'dim' : undefined}>{formatNumber(errors)}</span>,
-    },
+    figure('own', 'Own time', (statement) => (
+      <div class="use">
+        {formatMs(ownMsOf(statement))}
+        <Bar share={ownMsOf(statement) / allMs} />
+      </div>
+    )),
+    figure('count', 'Count', ({ count }) => formatNumber(count)),
+    figure('mean', 'Own, mean', (statement) => formatMs(ownMsOf(statement) / statement.count)),
+    figure('total', 'Total time', ({ total_ms }) => formatMs(total_ms)),
+    figure('p99', 'p99', ({ p99_ms }) => formatMs(p99_ms)),
+    figure('rows', 'Rows', ({ rows }) => formatNumber(rows)),
+    figure('errors', 'Errors', ({ errors }) => (
+      <span class={errors === 0 ? 'dim' : undefined}>{formatNumber(errors)}</span>
+    )),
   ]
+}
+
+const PlanDialog = (props: {
+  readonly statement: StatementUsage | undefined
+  readonly onClose: () => void
+}): JSX.Element => {
+  const { statement, onClose } = props
+  return (
+    <Dialog title="Query plan" onClose={onClose}>
+      {statement?.plan ? (
+        <>
+          <Snippet text={statement.fingerprint} />
+          <Plan rows={rowsOfSteps(statement.plan)} />
+          {statement.full_scan && (
+            <p class="dim">
+              A full scan reads the whole table. An index on the columns of its condition may avoid that.
+            </p>
+          )}
+        </>
+      ) : (
+        <p>The nodes have no plan of this statement now, or it is no longer among the top ones.</p>
+      )}
+      <CloseButton onClose={onClose} />
+    </Dialog>
+  )
 }

@@ -13,7 +13,8 @@ interface RestoreProps {
   readonly of: DatabaseRef
   readonly exists: boolean
   readonly title: string
-  readonly moment: Pick<RestoreOptions, 'at' | 'before'>
+  /** Undefined while the user has not chosen one. */
+  readonly moment: Pick<RestoreOptions, 'at' | 'before'> | undefined
   /** The moment in words that follow "The state". */
   readonly state: string
   readonly onClose: () => void
@@ -40,6 +41,7 @@ export const RestoreDialog = ({ of, exists, title, moment, state, onClose, child
       title={title}
       verb="Restore"
       confirm={replace ? of.database : undefined}
+      isReady={moment !== undefined}
       work={restore}
       onClose={onClose}
       progress={<Progress of={status} />}

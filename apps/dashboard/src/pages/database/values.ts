@@ -16,6 +16,14 @@ export const toShown = (value: SqlValue): string => {
   return `${text.slice(0, SHOWN_CHARS)}${text.length > SHOWN_CHARS ? '…' : ''}`.replaceAll(/\r?\n/g, '↵')
 }
 
+/** Whether a value of a page may be only the start of the stored one. */
+export const mayBeCut = (value: SqlValue): boolean =>
+  (typeof value === 'string' || value instanceof Uint8Array) && value.length > SHOWN_CHARS
+
+/** Whether a field of one line gives a value of a page back unchanged. U+FFFD may stand for bytes that are not UTF-8. */
+export const fitsOneLine = (value: SqlValue): boolean =>
+  !mayBeCut(value) && !(typeof value === 'string' && /[\r\n\ufffd]/.test(value))
+
 /** How the user says what a typed text means. `default` leaves the column out of an INSERT. */
 export type Kind = 'text' | 'number' | 'blob' | 'null' | 'default'
 
@@ -28,6 +36,9 @@ export interface Typed {
 export const toTyped = (value: SqlValue): Typed => {
   if (value === null) return { kind: 'null', text: '' }
   if (value instanceof Uint8Array) return { kind: 'blob', text: toHex(value) }
+  // With all its digits, it would be read as an integer.
+  if (typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER)
+    return { kind: 'number', text: value.toExponential() }
   return { kind: typeof value === 'string' ? 'text' : 'number', text: String(value) }
 }
 

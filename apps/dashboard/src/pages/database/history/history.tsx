@@ -3,7 +3,7 @@ import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { formatCount, formatTime } from '../../../format.js'
 import { useResource } from '../../../hooks.js'
-import { type DatabaseRef, databaseHref } from '../../../routes.js'
+import { type DatabaseRef, databaseHref, type Query } from '../../../routes.js'
 import { useSession } from '../../../session.js'
 import { Checkbox, SearchField } from '../../../ui/fields.js'
 import { Icon } from '../../../ui/icons.js'
@@ -11,6 +11,8 @@ import { Empty, Loaded, Notice } from '../../../ui/page.js'
 import { BranchDialog } from '../branches.js'
 import { open } from '../open.js'
 import { RestoreDialog } from '../restore.js'
+import { type Range, RangeForm, rangeIn } from './filters.js'
+import { RestoreToTime } from './restore-to-time.js'
 import { readPages, type Step, timelineOf } from './steps.js'
 import { Writes } from './writes.js'
 
@@ -38,6 +40,8 @@ export const History = ({ of, exists, query }: HistoryProps): JSX.Element => {
     )
   }
   const search = query.get('search') ?? ''
+  const range = rangeIn(query)
+  const hrefWith = (changes: Query): string => databaseHref(of, 'history', { ...Object.fromEntries(query), ...changes })
   return (
     <>
       <div class="toolbar">
@@ -45,27 +49,37 @@ export const History = ({ of, exists, query }: HistoryProps): JSX.Element => {
           label="Search the statements"
           placeholder="Search, such as DELETE"
           value={search}
-          onChange={(text) => location.replace(databaseHref(of, 'history', { search: text }))}
+          onChange={(text) => location.replace(hrefWith({ search: text }))}
         />
         <div class="actions">
           <Checkbox label="Show values" value={values} onChange={setValues} />
           <button type="button" onClick={() => setRound(round + 1)}>
             Refresh
           </button>
+          <RestoreToTime of={of} exists={exists} />
         </div>
       </div>
-      <Pages key={`${round} ${search}`} of={of} exists={exists} match={search.trim()} values={values} />
+      <RangeForm range={range} onChange={(changes) => location.assign(hrefWith(changes))} />
+      <Pages
+        key={JSON.stringify([round, search, range])}
+        of={of}
+        exists={exists}
+        range={range}
+        match={search.trim()}
+        values={values}
+      />
     </>
   )
 }
 
 interface PagesProps extends Omit<HistoryProps, 'query'> {
   readonly match: string
+  readonly range: Range
   readonly values: boolean
 }
 
 /** It does not poll: each request reads the store, and a write must not move while the user aims at its button. */
-const Pages = ({ of, exists, match, values }: PagesProps): JSX.Element => {
+const Pages = ({ of, exists, match, range, values }: PagesProps): JSX.Element => {
   // The cursors that led to this page. Going back drops the last one.
   const [cursors, setCursors] = useState<readonly string[]>([])
   const [chosen, setChosen] = useState<{ readonly step: Step; readonly to: 'restore' | 'branch' } | undefined>(
@@ -76,7 +90,7 @@ const Pages = ({ of, exists, match, values }: PagesProps): JSX.Element => {
     async (session, signal) => {
       const database = await open(session, of)
       return readPages(
-        (page) => database.history({ ...page, match: match || undefined, values, signal }),
+        (page) => database.history({ ...page, ...range, match: match || undefined, values, signal }),
         cursor,
         PAGE_SIZE,
       )
@@ -107,7 +121,9 @@ const Pages = ({ of, exists, match, values }: PagesProps): JSX.Element => {
         {(page) => (
           <div class="card flush" aria-busy={isLoading}>
             <Timeline page={page} onChoose={(step, to) => setChosen({ step, to })} />
-            {page.entries.length === 0 && <NoWrites page={page} match={match} values={values} isFirst={!cursor} />}
+            {page.entries.length === 0 && (
+              <NoWrites page={page} match={match} range={range} values={values} isFirst={!cursor} />
+            )}
             <div class="pager">
               <span>{formatCount(page.entries.length, 'write')}</span>
               <div class="actions">
@@ -152,11 +168,13 @@ const Pages = ({ of, exists, match, values }: PagesProps): JSX.Element => {
 }
 
 const NoWrites = (
-  props: Pick<PagesProps, 'match' | 'values'> & { readonly page: HistoryPage; readonly isFirst: boolean },
+  props: Pick<PagesProps, 'match' | 'range' | 'values'> & { readonly page: HistoryPage; readonly isFirst: boolean },
 ): JSX.Element => {
   if (props.page.cursor !== null)
     return <Empty title="Nothing found so far">The history goes further back: choose Older.</Empty>
   if (!props.isFirst) return <Empty title="No older writes" />
+  if (Object.values(props.range).some((value) => value !== undefined))
+    return <Empty title="No write matches">Change the filter or the search.</Empty>
   if (props.match === '')
     return <Empty title="No writes yet">Each write appears here, with its caller and its outcome.</Empty>
   return (

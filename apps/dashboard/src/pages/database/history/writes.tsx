@@ -10,8 +10,14 @@ const WRITES_PER_CLICK = 200
 const CHARS_SHOWN = 300
 
 /** Statements, each with its outcome and its caller. */
-export const Writes = ({ writes }: { readonly writes: readonly HistoryEntry[] }): JSX.Element => {
-  const [count, setCount] = useState(WRITES_SHOWN)
+export const Writes = ({
+  writes,
+  shown = WRITES_SHOWN,
+}: {
+  readonly writes: readonly HistoryEntry[]
+  readonly shown?: number
+}): JSX.Element => {
+  const [count, setCount] = useState(shown)
   const left = writes.length - count
   return (
     <ul class="writes">

@@ -8,6 +8,7 @@ import { Failure } from '../../../ui/page.js'
 import { Pager, Table } from '../../../ui/table.js'
 import { Cell, kindOf } from '../cell.js'
 import { download } from '../download.js'
+import { Plan } from '../plan.js'
 import { toCsv, toJson } from './result-files.js'
 import type { Outcome } from './script.js'
 
@@ -47,11 +48,7 @@ export const Result = ({ outcome, name }: { readonly outcome: Outcome; readonly 
       </header>
       <Failure error={error} />
       {hasRows && <Grid columns={columns} rows={values} />}
-      {isPlan && (
-        <div class="plan">
-          {values?.length ? <Steps rows={values} parent={0} /> : 'SQLite needs no plan for this statement.'}
-        </div>
-      )}
+      {isPlan && <Plan rows={values ?? []} />}
     </article>
   )
 }
@@ -91,30 +88,5 @@ const Grid = ({ columns, rows }: { readonly columns: readonly string[]; readonly
         />
       )}
     </>
-  )
-}
-
-/** The rows of EXPLAIN QUERY PLAN as a tree. A child's id is above its parent's, so rows that only look like a plan end too. */
-const Steps = ({ rows, parent }: { readonly rows: Rows; readonly parent: number }): JSX.Element | null => {
-  const children = rows.filter(([id, of]) => of === parent && Number(id) > parent)
-  if (children.length === 0) return null
-  return (
-    <ul>
-      {children.map(([id, , , detail]) => (
-        <li key={String(id)}>
-          <code>{String(detail)}</code> {scansTable(String(detail), rows) && <Badge tone="warning">full scan</Badge>}
-          <Steps rows={rows} parent={Number(id)} />
-        </li>
-      ))}
-    </ul>
-  )
-}
-
-/** SQLite also says SCAN of rows that the plan itself has made. */
-const scansTable = (detail: string, plan: Rows): boolean => {
-  const [, name] = /^SCAN (?!CONSTANT ROW|\(|.*VIRTUAL TABLE)(.*)/s.exec(detail) ?? []
-  return (
-    name !== undefined &&
-    !plan.some(([, , , other]) => other === `CO-ROUTINE ${name}` || other === `MATERIALIZE ${name}`)
   )
 }

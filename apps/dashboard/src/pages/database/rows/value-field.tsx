@@ -1,11 +1,11 @@
 import type { SqlValue } from '@dbcluster/client'
 import type { JSX } from 'preact'
 import { useId } from 'preact/hooks'
-import { formatBytes } from '../../format.js'
-import { Select } from '../../ui/fields.js'
-import { Notice } from '../../ui/page.js'
-import { holdsNumbers, type TableColumn } from './table-sql.js'
-import { type Kind, type Typed, toShown, toTyped } from './values.js'
+import { formatBytes } from '../../../format.js'
+import { Select } from '../../../ui/fields.js'
+import { Notice } from '../../../ui/page.js'
+import { type Kind, type Typed, toShown, toTyped } from '../values.js'
+import { naturalKind, type TableColumn } from './table-sql.js'
 
 /** Browsers get slow with longer texts in a field. */
 const EDITED_MAX_LENGTH = 200_000
@@ -16,13 +16,15 @@ interface ValueFieldProps {
   readonly value: SqlValue | undefined
   readonly edit: Typed | undefined
   readonly isFixed: boolean
+  /** Whether it gets the focus when its dialog opens. */
+  readonly hasFocus: boolean
   readonly onEdit: (typed: Typed) => void
 }
 
 const KINDS: readonly Kind[] = ['text', 'number', 'blob', 'null', 'default']
 
 /** One value of a row, with its type. */
-export const ValueField = ({ column, value, edit, isFixed, onEdit }: ValueFieldProps): JSX.Element => {
+export const ValueField = ({ column, value, edit, isFixed, hasFocus, onEdit }: ValueFieldProps): JSX.Element => {
   const id = useId()
   const length = typeof value === 'string' || value instanceof Uint8Array ? value.length : 0
   const isTooLong = length > EDITED_MAX_LENGTH
@@ -36,9 +38,8 @@ export const ValueField = ({ column, value, edit, isFixed, onEdit }: ValueFieldP
   const hasText = kind !== 'null' && kind !== 'default'
   // A text area turns CR LF into LF.
   const hasCrLf = /\r\n/.test(first.text) && !/(?<!\r)\n|\r(?!\n)/.test(first.text)
-  const natural: Kind = holdsNumbers(column) ? 'number' : /blob/i.test(column.type) ? 'blob' : 'text'
   const onInput = (typed: string): void =>
-    onEdit({ kind: hasText ? kind : natural, text: hasCrLf ? typed.replaceAll('\n', '\r\n') : typed })
+    onEdit({ kind: hasText ? kind : naturalKind(column), text: hasCrLf ? typed.replaceAll('\n', '\r\n') : typed })
   const notes = [column.type, column.isKey && 'key', column.isRequired && 'not null', column.isGenerated && 'generated']
   return (
     <div class="field">
@@ -49,6 +50,7 @@ export const ValueField = ({ column, value, edit, isFixed, onEdit }: ValueFieldP
         <textarea
           id={id}
           rows={1}
+          autofocus={hasFocus}
           value={hasText ? text.replaceAll(/\r\n?/g, '\n') : ''}
           placeholder={hasText ? '' : kind.toUpperCase()}
           readOnly={isFixed || isTooLong}

@@ -1,9 +1,9 @@
 import { isDbClusterError, type SqlInputArgs, type SqlValue } from '@dbcluster/client'
 import { useCallback, useEffect, useState } from 'preact/hooks'
-import { LIVE_MS, type Resource } from '../../hooks.js'
-import type { DatabaseRef } from '../../routes.js'
-import { useSession } from '../../session.js'
-import { open } from './open.js'
+import { LIVE_MS, type Resource } from '../../../hooks.js'
+import type { DatabaseRef } from '../../../routes.js'
+import { useSession } from '../../../session.js'
+import { open } from '../open.js'
 
 type Rows = readonly (readonly SqlValue[])[]
 

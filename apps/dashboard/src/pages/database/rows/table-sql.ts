@@ -1,6 +1,7 @@
 import type { QueryResult, SqlValue } from '@dbcluster/client'
 import { quoteIdentifier as quote } from '@dbcluster/sql'
-import { type Bound, readNumber, SHOWN_CHARS } from './values.js'
+import { type Bound, fromTyped, type Kind, mayBeCut, readNumber, SHOWN_CHARS } from '../values.js'
+import { FOREIGN_KEYS, type Link, linksOf, type Match } from './links.js'
 
 export interface TableColumn {
   readonly name: string
@@ -22,6 +23,7 @@ export interface TableInfo {
   readonly columns: readonly TableColumn[]
   /** SQL expressions whose values identify a row. Empty where rows cannot be edited, as in a view. */
   readonly key: readonly string[]
+  readonly links: readonly Link[]
 }
 
 export interface Statement {
@@ -33,13 +35,14 @@ interface Reader {
   query(sql: string, args: readonly SqlValue[], options: { peek: true }): Promise<Pick<QueryResult<unknown>, 'values'>>
 }
 
-/** Reads the columns of a table, without a trace. */
+/** Reads the columns and the foreign keys of a table, without a trace. */
 export const readTable = async (database: Reader, name: string): Promise<TableInfo> => {
   const peek = async (sql: string): Promise<readonly (readonly SqlValue[])[]> =>
     (await database.query(sql, [name], { peek: true })).values
-  const [described, [[kind, withoutRowid] = []]] = await Promise.all([
+  const [described, [[kind, withoutRowid] = []], foreignKeys] = await Promise.all([
     peek('SELECT name, type, "notnull", pk, hidden FROM pragma_table_xinfo(?) ORDER BY cid'),
     peek("SELECT type, wr FROM pragma_table_list(?) WHERE schema = 'main'"),
+    peek(FOREIGN_KEYS),
   ])
   if (described.length === 0) throw new Error(`There is no table ${JSON.stringify(name)}. Choose one of the list.`)
   const columns = described
@@ -58,16 +61,20 @@ export const readTable = async (database: Reader, name: string): Promise<TableIn
   )
   const primaryKey = columns.filter(({ isKey }) => isKey).map(({ sql }) => sql)
   const isEditable = kind === 'table' || kind === 'virtual'
-  return { name, columns, key: !isEditable ? [] : withoutRowid === 1 ? primaryKey : rowid.slice(0, 1) }
+  const key = !isEditable ? [] : withoutRowid === 1 ? primaryKey : rowid.slice(0, 1)
+  return { name, columns, key, links: linksOf(name, foreignKeys) }
 }
 
-/** Whether a column takes numbers, by SQLite's rules of affinity (https://sqlite.org/datatype3.html). Dates count as texts. */
-export const holdsNumbers = ({ type }: TableColumn): boolean => /int|real|floa|doub|num|dec|bool/i.test(type)
+/** The kind of values that a column takes, by SQLite's rules of affinity (https://sqlite.org/datatype3.html). Dates count as texts. */
+export const naturalKind = ({ type }: TableColumn): Kind =>
+  /int|real|floa|doub|num|dec|bool/i.test(type) ? 'number' : /blob/i.test(type) ? 'blob' : 'text'
 
 export const TESTS = ['contains', '=', '≠', '<', '>', 'is null', 'is not null'] as const
 
 /** Which rows are wanted, and in which order. */
 export interface Selection {
+  /** Exact values, from a link along a foreign key. They hold beside the test. */
+  readonly matches?: readonly Match[]
   /** Absent: any column. */
   readonly column?: TableColumn | undefined
   readonly test: (typeof TESTS)[number]
@@ -84,7 +91,17 @@ const joined = (terms: readonly string[], operator: 'AND' | 'OR'): string => {
   return `(${joined(terms.slice(0, half), operator)}) ${operator} (${joined(terms.slice(half), operator)})`
 }
 
-const whereOf = (table: TableInfo, { column, test, text }: Selection): Statement => {
+const whereOf = (table: TableInfo, selection: Selection): Statement => {
+  const tested = testOf(table, selection)
+  const [terms, args] = [tested.sql === '' ? [] : [`(${tested.sql})`], [...tested.args]]
+  for (const match of selection.matches ?? []) {
+    const { sql, value } = fromTyped(match, match.column)
+    terms.push(`${quote(table.name)}.${quote(match.column)} = ${sql.replace('?', `?${args.push(value)}`)}`)
+  }
+  return { sql: terms.length === 0 ? '' : ` WHERE ${joined(terms, 'AND')}`, args }
+}
+
+const testOf = (table: TableInfo, { column, test, text }: Selection): Statement => {
   const needsValue = !test.startsWith('is')
   if (needsValue && text === '') return { sql: '', args: [] }
   const operator = test === '≠' ? 'IS NOT' : test
@@ -100,12 +117,25 @@ const whereOf = (table: TableInfo, { column, test, text }: Selection): Statement
     return `iif(typeof(${sql}) = 'text', ${asText}, ${sql} ${operator} CAST(?1 AS NUMERIC))`
   }
   return {
-    sql: ` WHERE ${joined((column ? [column] : table.columns).map(termOf), 'OR')}`,
+    sql: joined((column ? [column] : table.columns).map(termOf), 'OR'),
     args: needsValue ? [text] : [],
   }
 }
 
-/** One page: the key of each row, and then the start of each value. */
+/** A row of a page: its key, and then the start of each value. */
+export type PageRow = readonly SqlValue[]
+
+/** A text that differs for each row of a table. */
+export const idOfRow = ({ key }: TableInfo, row: PageRow): string =>
+  JSON.stringify(row.slice(0, key.length).map((value) => `${typeof value} ${value}`))
+
+/** What a page shows of a row for certain. */
+export const seenOnPage = ({ key }: TableInfo, row: PageRow): SeenRow => ({
+  key: row.slice(0, key.length),
+  values: row.slice(key.length).map((value) => (mayBeCut(value) ? undefined : value)),
+})
+
+/** One page of rows. */
 export const selectPage = (
   table: TableInfo,
   selection: Selection,
@@ -141,8 +171,8 @@ export const selectRow = (table: TableInfo, key: readonly SqlValue[]): Statement
 /** A row as the user saw it. */
 export interface SeenRow {
   readonly key: readonly SqlValue[]
-  /** One for each column. */
-  readonly values: readonly SqlValue[]
+  /** One for each column; undefined where the user has seen only a part. */
+  readonly values: readonly (SqlValue | undefined)[]
 }
 
 /** New values by the name of their column. */
@@ -166,7 +196,7 @@ const isComparable = (value: SqlValue): boolean => {
 const whereUnchanged = (table: TableInfo, { key, values }: SeenRow): Statement => {
   const compared = table.columns
     .map((column, at) => ({ column, value: values[at] ?? null }))
-    .filter(({ column, value }) => !column.isGenerated && isComparable(value))
+    .filter(({ column, value }, at) => values[at] !== undefined && !column.isGenerated && isComparable(value))
   const terms = [...byKey(table), ...compared.map(({ column }) => `${column.sql} IS ? COLLATE BINARY`)]
   return { sql: ` WHERE ${joined(terms, 'AND')}`, args: [...key, ...compared.map(({ value }) => value)] }
 }

@@ -1,13 +1,15 @@
 import type { SqlValue } from '@dbcluster/client'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import { useResource } from '../../hooks.js'
-import type { DatabaseRef } from '../../routes.js'
-import { useSession } from '../../session.js'
-import { Dialog, FormDialog } from '../../ui/dialog.js'
-import { Loaded } from '../../ui/page.js'
-import { toast } from '../../ui/toasts.js'
-import { open, openExisting } from './open.js'
+import { useResource } from '../../../hooks.js'
+import { type DatabaseRef, databaseHref } from '../../../routes.js'
+import { useSession } from '../../../session.js'
+import { CloseButton, Dialog, FormDialog } from '../../../ui/dialog.js'
+import { Loaded } from '../../../ui/page.js'
+import { toast } from '../../../ui/toasts.js'
+import { open, openExisting } from '../open.js'
+import { fromTyped, type Typed, toShown } from '../values.js'
+import { whereOfLink } from './links.js'
 import {
   deleteRow,
   insertRow,
@@ -18,13 +20,14 @@ import {
   updateRow,
 } from './table-sql.js'
 import { ValueField } from './value-field.js'
-import { fromTyped, type Typed, toShown } from './values.js'
 
 interface RowDialogProps {
   readonly of: DatabaseRef
   readonly table: TableInfo
   /** Absent: a new row. */
   readonly rowKey: readonly SqlValue[] | undefined
+  /** The column whose field gets the focus. @default the first */
+  readonly focused?: string | undefined
   readonly onChanged: () => void
   readonly onClose: () => void
 }
@@ -48,18 +51,33 @@ export const RowDialog = (props: RowDialogProps): JSX.Element => {
   )
 }
 
-const CloseButton = ({ onClose }: { readonly onClose: () => void }): JSX.Element => (
-  <footer>
-    <button type="button" onClick={onClose}>
-      Close
-    </button>
-  </footer>
-)
+/** Links to the rows that this one refers to, and to those that refer to it. */
+const Related = ({
+  of,
+  table,
+  row,
+  onClose,
+}: Pick<RowDialogProps, 'of' | 'table' | 'onClose'> & { readonly row: SeenRow }): JSX.Element | null => {
+  const valueIn = (name: string) => row.values[table.columns.findIndex((column) => column.name === name)]
+  const links = table.links.flatMap((link, at) => {
+    const where = whereOfLink(link, valueIn)
+    const columns = link.pairs.map(([own, other]) => (link.isOutgoing ? own : other)).join(', ')
+    return where === undefined ? (
+      []
+    ) : (
+      <a key={at} href={databaseHref(of, 'rows', { table: link.table, where })} onClick={onClose}>
+        {link.isOutgoing ? 'Its row of' : 'Rows of'} {link.table} ({columns})
+      </a>
+    )
+  })
+  return links.length === 0 ? null : <p class="related">{links}</p>
+}
 
 const RowForm = ({
   of,
   table,
   row: given,
+  focused,
   onChanged,
   onClose,
 }: RowDialogProps & { readonly row: SeenRow | undefined }): JSX.Element => {
@@ -95,15 +113,19 @@ const RowForm = ({
         column={column}
         value={row?.values[at]}
         edit={edits.get(column.name)}
+        hasFocus={column.name === focused}
         isFixed={!session.mayWrite || column.isGenerated}
         onEdit={(typed) => setEdits(new Map(edits).set(column.name, typed))}
       />
     ),
   )
+  // A link would drop what was typed.
+  const related = row && edits.size === 0 && <Related of={of} table={table} row={row} onClose={onClose} />
   if (!session.mayWrite) {
     return (
       <Dialog title={`Row of ${table.name}`} onClose={onClose}>
         <div class="fields">{fields}</div>
+        {related}
         <CloseButton onClose={onClose} />
       </Dialog>
     )
@@ -140,6 +162,7 @@ const RowForm = ({
       onClose={onClose}
     >
       {fields}
+      {related}
     </FormDialog>
   )
 }
