@@ -149,7 +149,6 @@ test.each([
 test('links follow foreign keys in both directions, with several columns and exact values', async () => {
   const schema = `CREATE TABLE Parent (a, b, PRIMARY KEY (b, a));
     CREATE TABLE t (x, y, z REFERENCES gone, FOREIGN KEY (x, y) REFERENCES PARENT);
-    PRAGMA foreign_keys = OFF;
     INSERT INTO Parent VALUES ('7', x'01'), (7, x'01'), (7, x'02'), (1e30, 9007199254740993)`
   const [child, parent] = [await open(schema), await open(schema, 'Parent')]
   const [link] = child.table.links
@@ -162,7 +161,8 @@ test('links follow foreign keys in both directions, with several columns and exa
     parent.page({ text, matches: matchesIn(whereOf(row) ?? '', ['a', 'b']) ?? [] }).map(([rowid]) => rowid)
   expect(follow({ x: Uint8Array.of(1), y: 7 })).toEqual([2])
   expect(follow({ x: Uint8Array.of(1), y: '7' }, '7')).toEqual([1])
-  expect(follow({ x: 9007199254740993n, y: 1e30 })).toEqual([4])
+  const matches = matchesIn(whereOf({ x: 9007199254740993n, y: 1e30 }) ?? '', ['a', 'b']) ?? []
+  expect(parent.all(countRows(parent.table, { ...ALL, matches }))).toEqual([[1]])
   expect(whereOf({ x: null, y: 7 })).toBeUndefined()
   for (const bad of ['{', '7', '[["c","text",""]]', '[["a","number","x"]]'])
     expect(matchesIn(bad, ['a'])).toBeUndefined()
