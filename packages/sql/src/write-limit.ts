@@ -6,9 +6,12 @@ import { child, childrenOf, operandsOf } from './syntax/node.js'
 import { parse } from './syntax/parse.js'
 import { tablesOf } from './syntax/queries.js'
 
+/** Not as a part of a name such as `orders`. A digit may come first, as in `?1LIMIT`. */
+const KEYWORD = /(?<![a-z_])(?:limit|order)(?!\w)/i
+
 /** False for a statement that surely is no UPDATE or DELETE with ORDER BY or LIMIT. */
 export const mayHaveLimit = ({ verb, sql }: StatementPlan): boolean =>
-  (verb === 'UPDATE' || verb === 'DELETE') && /limit|order/i.test(sql)
+  (verb === 'UPDATE' || verb === 'DELETE') && KEYWORD.test(sql)
 
 /**
  * An UPDATE or DELETE whose LIMIT is that of a subquery on the table's key. SQLite does the same if it is compiled with that syntax

@@ -5,6 +5,7 @@ import {
   bind,
   createSqlPlanner,
   makeDeterministic,
+  needsKnownSchema,
   planStatement,
   returningAsQuery,
 } from '../src/index.js'
@@ -41,11 +42,18 @@ describe.each(Object.entries(TABLES))('LIMIT in a write to a table with %s', (_,
     ['UPDATE t SET v = n FROM (SELECT 8 n UNION ALL SELECT 8) WHERE id > 1 ORDER BY id LIMIT 2', [], '1d 28 38 4a'],
     ["UPDATE t SET v = length(hex(randomblob(2))) WHERE v < 'c' ORDER BY random() LIMIT 2", [], '1d 2c 34 44'],
     ['UPDATE t SET v = (SELECT 0 LIMIT 1) LIMIT 0', [], '1d 2c 3b 4a'],
+    ['DELETE FROM t WHERE id > ?1LIMIT?2', [3, 0], '1d 2c 3b 4a'],
+    ['DELETE FROM t WHERE id > ?1ORDER/**/BY(v)LIMIT(1)', [1], '1d 2c 3b'],
   ])('%s', (sql, args, expected, returned = []) => {
     expect(runRewritten(sqlite, sql, { args })).toEqual(returned)
     expect(sqlite.rows('SELECT id || v FROM t ORDER BY id').join(' ')).toBe(expected)
   })
 })
+
+test.each(['DELETE FROM orders WHERE order_id = ?', 'UPDATE plans SET rate_limit = ?, limits = ? WHERE border = ?'])(
+  'a name that contains a keyword costs no search for a LIMIT: %s',
+  (sql) => expect(needsKnownSchema(planStatement(sql), undefined)).toBe(false),
+)
 
 describe('a write with LIMIT', () => {
   beforeEach(() => {

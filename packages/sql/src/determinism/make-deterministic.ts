@@ -128,7 +128,9 @@ export const surelyInserts = ({ insertsEachRow, target }: StatementPlan, schema:
 const mayBeVolatile = ({ kind, sql }: StatementPlan): boolean =>
   VOLATILE.test(sql) || MAY_BE_RANDOM.test(sql) || (kind === 'ddl' && /trigger|default/i.test(sql))
 
-const VOLATILE = /current_|(?<!up)date|time|julianday|unixepoch|changes|last_insert|sqlite_|pragma_|fts5_source/i
+/** Many columns have date or time in their names, so a parenthesis or a comment must follow these words. */
+const VOLATILE =
+  /current_(?:date|time)|(?:(?<!up)date|time|timediff|changes)["`\]]?\s*[(/-]|julianday|unixepoch|last_insert|sqlite_|pragma_|fts5_source/i
 
 const withOmittedDefaults = ({ plan, args }: Statement, { schema }: DeterminismContext): StatementPlan => {
   if ((schema.get(asciiLower(plan.target ?? ''))?.defaults ?? []).length === 0) return plan

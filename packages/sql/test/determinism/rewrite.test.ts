@@ -57,6 +57,16 @@ describe('a time is written as SQLite would have evaluated it', () => {
     }
   })
 
+  test.each(['date', 'time', 'datetime', 'julianday', 'unixepoch', 'strftime', 'timediff'])(
+    'however the call of %s is written',
+    (name) => {
+      for (const quoted of [name.toUpperCase(), `"${name}"`, `[${name}]`, `\`${name}\``]) {
+        for (const gap of ['', ' \t\n\f\r', '/**/', ' -- \n'])
+          expect(rewritten(`UPDATE r SET v = ${quoted}${gap}('now', 'now')`).sql).toContain('2026-02-28')
+      }
+    },
+  )
+
   test('in UPDATE, DELETE, upserts, RETURNING and common tables too', () => {
     for (const sql of [
       "UPDATE s SET at = datetime('now', 'subsec') WHERE datetime(at) <= datetime('now')",
