@@ -11,7 +11,7 @@ import { toStatement } from './statements.js'
 /** Settings of a query over many databases. `timeoutMs` is the time for each. */
 export interface AcrossOptions extends Omit<QueryOptions, 'peek'> {
   readonly args?: SqlInputArgs
-  /** Databases that are read at a time, from 1 to 64. That is also how many results wait for the caller. @default 16 */
+  /** Databases that are read at a time, from 1 to 64. That is also how many results wait for the caller. @default 32 */
   readonly concurrency?: number
 }
 
@@ -38,7 +38,7 @@ const ENDS_ALL: ReadonlySet<string> = new Set([
 export async function* queryAcross<T>(
   { caller, list }: { readonly caller: Caller; readonly list: DatabaseList<string> },
   { filters, statement }: { readonly filters: ListFilters; readonly statement: string | SqlFragment },
-  { args, concurrency = 16, ...options }: AcrossOptions = {},
+  { args, concurrency = 32, ...options }: AcrossOptions = {},
 ): AsyncGenerator<AcrossResult<T>> {
   if (!Number.isInteger(concurrency) || concurrency < 1 || concurrency > CONCURRENCY_MAX) {
     throw new DbClusterError('INVALID_REQUEST', `concurrency is ${concurrency}`, {

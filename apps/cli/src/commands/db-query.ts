@@ -36,7 +36,7 @@ export const addQueryCommand = (db: Command, init: ProcessInit): void => {
     .addOption(new Option('--mode <mode>', 'how to print rows (default: box on a terminal, else list)').choices(MODES))
     .option('--json', 'the same as --mode json')
     .option('--headers', 'begin list, tabs and csv with the names of the columns')
-    .option('--concurrency <number>', 'databases at a time', integerOption(1, 64), 16)
+    .option('--concurrency <number>', 'databases at a time', integerOption(1, 64), 32)
     .option('--timeout <seconds>', 'for one database', integerOption(1, 600), LIMITS.queryTimeoutMs / 1_000)
     .addHelpText('after', HELP)
     .action((sql: string, options: QueryOptions) =>

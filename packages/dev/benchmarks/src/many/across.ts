@@ -6,6 +6,8 @@ import { progress } from './progress.js'
 
 /** The target is 20 wakes for 1,000 databases. */
 const DATABASES_PER_WAKE = 50
+/** A database that fell asleep during an election cannot be read without a wake. The row fails if a larger share did. */
+const UNREADABLE_SHARE_MAX = 0.005
 
 /** One query over all sleeping databases, with the SDK's defaults. The slowest run counts. The row fails if it wakes one. */
 export const acrossRow = (fleet: Fleet): Row => ({
@@ -18,14 +20,16 @@ export const acrossRow = (fleet: Fleet): Row => ({
     await using client = createClient({ url: ours.nodes[0]?.url ?? '', apiKey: ours.key })
     for (let run = 0; run < fleet.config.runs; run++) {
       const beganAtMs = performance.now()
-      let count = 0
+      let [count, unreadable] = [0, 0]
       for await (const result of client.databases.query({ match: ['*'] }, 'SELECT count(*) FROM users')) {
-        if (result.error !== undefined) throw result.error
-        count += result.rows.length
+        if (result.error === undefined) count += result.rows.length
+        else if (result.error.details?.asleep === true) unreadable += 1
+        else throw result.error
       }
       const tookMs = performance.now() - beganAtMs
-      if (count < databases.length) throw new Error(`${count} of ${databases.length} databases gave their row`)
-      progress(`  ${count} databases in ${tookMs.toFixed(0)} ms`)
+      if (count + unreadable < databases.length || unreadable > UNREADABLE_SHARE_MAX * databases.length)
+        throw new Error(`${count} of ${databases.length} databases gave their row, and ${unreadable} need a wake`)
+      progress(`  ${count} databases in ${tookMs.toFixed(0)} ms; ${unreadable} need a wake`)
       figures.value = Math.max(figures.value ?? 0, tookMs)
     }
     await fleet.checkProcesses()
