@@ -1,7 +1,7 @@
 import { open, rename, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 
-/** Settings of {@link replaceAtomically} and {@link replaceDurably}. */
+/** Settings of {@link replaceDurably}. */
 export interface ReplaceInit {
   /** Permissions of a new draft, which the file then has. @default 0o600 */
   readonly mode?: number
@@ -23,10 +23,10 @@ export const syncPath = async (path: string): Promise<void> => {
 }
 
 /**
- * Replaces a file: writes a draft, syncs it and renames it. A reader finds the old content or the new, never a part. After a power cut
- * the old content may be back. A failure may leave the draft behind.
+ * Replaces a file: writes a draft, syncs it and renames it. A reader finds the old content or the new, never a part. The new content
+ * survives a power cut once the promise has resolved. A failure may leave the draft behind.
  */
-export const replaceAtomically = async (
+export const replaceDurably = async (
   path: string,
   content: string | Uint8Array,
   { mode = 0o600, draft }: ReplaceInit = {},
@@ -34,10 +34,5 @@ export const replaceAtomically = async (
   const written = draft ?? `${path}.new`
   await writeFile(written, content, { flag: draft === undefined ? 'w' : 'wx', mode, flush: true })
   await rename(written, path)
-}
-
-/** Like {@link replaceAtomically}, and the new content survives a power cut once the promise has resolved. */
-export const replaceDurably = async (path: string, content: string | Uint8Array, init?: ReplaceInit): Promise<void> => {
-  await replaceAtomically(path, content, init)
   await syncPath(dirname(path))
 }

@@ -1,6 +1,6 @@
 import { readdir, readFile, rename } from 'node:fs/promises'
 import { join } from 'node:path'
-import { replaceAtomically } from '@dbcluster/base'
+import { replaceDurably } from '@dbcluster/base'
 import { DbClusterError } from '@dbcluster/protocol'
 import { type BackupStore, foldersIn } from './backup-store.js'
 import { writeJson } from './small-entries.js'
@@ -50,7 +50,7 @@ export const hasHadStore = async (dataDir: string): Promise<boolean> =>
 
 /** Writes what {@link recallStore} reads. */
 export const rememberStore = (dataDir: string, place: string, id: string): Promise<void> =>
-  replaceAtomically(memoryFile(dataDir), `${JSON.stringify({ place, id })}\n`, { mode: 0o666 })
+  replaceDurably(memoryFile(dataDir), `${JSON.stringify({ place, id })}\n`, { mode: 0o666 })
 
 /** Makes the node of a data directory accept the store that it finds next. @returns whether it remembered one */
 export const forgetStore = (dataDir: string): Promise<boolean> =>

@@ -1,6 +1,6 @@
 import { mkdir, readdir, readFile, rm } from 'node:fs/promises'
-import { join } from 'node:path'
-import { KeyedMutex, replaceAtomically } from '@dbcluster/base'
+import { dirname, join } from 'node:path'
+import { KeyedMutex, replaceDurably, syncPath } from '@dbcluster/base'
 import { type AuditEntry, type JobInfo, type Logger, toDbClusterError } from '@dbcluster/protocol'
 import type { Intent } from './work.js'
 
@@ -41,8 +41,9 @@ export class JobStore {
   save(record: JobRecord): Promise<void> {
     const file = this.#fileOf(record)
     return this.#change(file, async () => {
-      await mkdir(this.#directory, { recursive: true, mode: 0o700 })
-      await replaceAtomically(file, JSON.stringify(record))
+      const created = await mkdir(this.#directory, { recursive: true, mode: 0o700 })
+      if (created !== undefined) await syncPath(dirname(created))
+      await replaceDurably(file, JSON.stringify(record))
     })
   }
 
