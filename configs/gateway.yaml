@@ -12,6 +12,9 @@ gateway:
   # A copy of data_dir/keys/network.key of a node. A relative path starts from the directory in which the
   # command was typed.
   network_key_file: "./data/keys/network.key"
+  # Where the gateway keeps the addresses of all nodes, so that it starts when its bootstrap peers are gone.
+  # Default: a file in the cache directory of the systemd unit, else none.
+  # members_file: "./data/gateway-members.json"
   # Maximum size of a request body, up to 20MiB.
   # max_body: 8MiB
   # How long one statement may take, including the time to wake the database.

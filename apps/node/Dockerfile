@@ -18,6 +18,7 @@ RUN ln -s /opt/dbcluster/dist/dbcluster.js /usr/local/bin/dbcluster \
 
 ENV NODE_ENV=production \
     DBCLUSTER_NODE__DATA_DIR=/var/lib/dbcluster \
+    DBCLUSTER_GATEWAY__MEMBERS_FILE=/var/lib/dbcluster/gateway-members.json \
     DBCLUSTER_METRICS__LISTEN=0.0.0.0:9100
 USER node
 WORKDIR /var/lib

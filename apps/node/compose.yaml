@@ -41,8 +41,8 @@ services:
         --set gateway.network_key_file=/first/keys/network.key
         --set gateway.bootstrap_peers=/dns4/node1/tcp/4001/p2p/$$(dbcluster keys show --data-dir /first | sed -n 's/^peer id *//p')
     environment: {}
-    volumes: ["node1:/first:ro"]
+    volumes: ["gateway:/var/lib/dbcluster", "node1:/first:ro"]
     ports: ["127.0.0.1:8080:8080"]
     healthcheck: { test: ["CMD", "wget", "-q", "-O", "/dev/null", "http://127.0.0.1:8080/readyz"] }
 
-volumes: { node1: {}, node2: {}, node3: {} }
+volumes: { node1: {}, node2: {}, node3: {}, gateway: {} }

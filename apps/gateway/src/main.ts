@@ -34,6 +34,7 @@ const main = async (): Promise<void> => {
   onShutdownSignals({
     onShutdown: (signal) => void stop(signal).catch(endWith),
     onImmediate: () => process.exit(1),
+    onReload: () => void starting?.then((gateway) => gateway.reload()).catch(endWith),
   })
   starting = startGateway(config, logger)
   await starting

@@ -3,21 +3,26 @@ import type { GatewayConfig } from '@dbcluster/config'
 import { type ApiInit, addProcessMetrics, startApi } from '@dbcluster/gateway'
 import { type ErrorCode, isDbClusterError, type Logger } from '@dbcluster/protocol'
 import { loadNetworkKey } from '@dbcluster/runtime'
+import { followMembers } from './follow-members.js'
+import { openMembersFile } from './members-file.js'
 import { VERSION } from './version.js'
 
 /** A running gateway. */
 export interface RunningGateway {
   readonly url: string
+  /** Reads the TLS certificate again. Never rejects. */
+  reload(): Promise<void>
   /** Closes the HTTP server first, so that requests in progress can still reach the nodes. Idempotent. */
   stop(): Promise<void>
 }
 
 /** Builds a gateway and starts it. The nodes may start later. */
 export const startGateway = async (config: GatewayConfig, logger: Logger): Promise<RunningGateway> => {
-  const { gateway } = config
-  const networkKey = await loadNetworkKey(gateway.networkKeyFile, logger)
-  const transport = createLibp2pTransport({ bootstrapPeers: gateway.bootstrapPeers, networkKey, logger })
-  const { bootstrapPeers: _, networkKeyFile: __, ...http } = gateway
+  const { bootstrapPeers, networkKeyFile, membersFile, ...http } = config.gateway
+  const networkKey = await loadNetworkKey(networkKeyFile, logger)
+  const transport = createLibp2pTransport({ bootstrapPeers, networkKey, logger })
+  const file = openMembersFile(membersFile, bootstrapPeers, logger)
+  const stopFollowing = await followMembers({ network: transport.network, file, logger })
   // `Required` makes the compiler report a setting that is not passed on.
   const api: Required<Omit<ApiInit, 'dashboardDirectory'>> = { ...http, version: VERSION }
   const server = await startApi(api, { transport, logger, registry: addProcessMetrics() })
@@ -25,8 +30,10 @@ export const startGateway = async (config: GatewayConfig, logger: Logger): Promi
   const connecting = keepConnecting(transport, logger)
   return {
     url: server.url,
+    reload: server.reloadCertificate,
     stop: async () => {
       await server.close()
+      await stopFollowing()
       await transport.close()
       await connecting
     },

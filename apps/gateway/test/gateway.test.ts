@@ -3,6 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { type AddressInfo, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
 import { type GatewayConfig, loadGatewayConfig } from '@dbcluster/config'
 import {
   createNetwork,
@@ -12,8 +13,18 @@ import {
   type Network,
   type RequestHandler,
 } from '@dbcluster/network'
-import { CLIENT_PROTOCOL, type ClientRequest, decodeMessage, encodeMessage, type Logger } from '@dbcluster/protocol'
+import {
+  CLIENT_PROTOCOL,
+  type ClientRequest,
+  decodeMessage,
+  encodeMessage,
+  type Logger,
+  MEMBERS_PROTOCOL,
+  type MemberList,
+} from '@dbcluster/protocol'
+import { writeFileAtomic } from '@dbcluster/runtime'
 import { afterEach, describe, expect, test } from '@jest/globals'
+import { openMembersFile } from '../src/members-file.js'
 import { type RunningGateway, startGateway } from '../src/start-gateway.js'
 
 const nothing = (): void => undefined
@@ -59,7 +70,8 @@ const configOf = async (networkKey: Uint8Array, peers: readonly string[]): Promi
   cleanups.push(() => rm(directory, { recursive: true, force: true }))
   await writeFile(join(directory, 'network.key'), formatSwarmKey(networkKey), { mode: 0o600 })
   const gateway = { listen: '127.0.0.1:0', bootstrap_peers: peers, network_key_file: './network.key' }
-  return loadGatewayConfig({ text: JSON.stringify({ gateway }), directory }).config
+  const env = { CACHE_DIRECTORY: join(directory, 'cache') }
+  return loadGatewayConfig({ text: JSON.stringify({ gateway }), directory, env }).config
 }
 
 const start = async (config: GatewayConfig): Promise<RunningGateway> => {
@@ -122,6 +134,72 @@ describe('the gateway', () => {
     const config = await configOf(generateNetworkKey(), [])
     const broken = { ...config, gateway: { ...config.gateway, networkKeyFile: '/nonexistent/network.key' } }
     await expect(startGateway(broken, logger)).rejects.toMatchObject({ code: 'KEY_MISSING' })
+  })
+})
+
+describe('the members', () => {
+  const listOf = (epoch: number, nodes: readonly Network[]): MemberList => ({
+    networkId: 'n',
+    epoch,
+    members: nodes.map((node) => ({ peerId: node.peerId, multiaddrs: [...node.multiaddrs()] })),
+  })
+  const offer = (node: Network, list: MemberList): unknown =>
+    node.handle(MEMBERS_PROTOCOL, async () => encodeMessage(list), { audience: 'everyone' })
+  const untilStored = async ({ gateway }: GatewayConfig, list: MemberList): Promise<void> => {
+    const file = openMembersFile(gateway.membersFile, gateway.bootstrapPeers, logger)
+    for (const deadline = Date.now() + 60_000; (await file.read())?.epoch !== list.epoch; await pause(20))
+      if (Date.now() > deadline) throw new Error('the list was not stored within 60 s')
+    expect(await file.read()).toEqual(list)
+  }
+  const startNodes = async (key: Uint8Array): Promise<readonly [Network, Network, Network]> => {
+    const startOne = async (): Promise<Network> => {
+      const node = await createNode(key, 0, Promise.resolve())
+      await node.start()
+      return node
+    }
+    return [await startOne(), await startOne(), await startOne()]
+  }
+
+  test('are followed by their newest roster, and serve after a restart without a bootstrap peer', async () => {
+    const key = generateNetworkKey()
+    const [first, second, third] = await startNodes(key)
+    const [old, present] = [listOf(2, [first, second]), listOf(4, [second, third])]
+    offer(first, old)
+    offer(second, present)
+    const config = await configOf(key, first.multiaddrs())
+    const before = await start(config)
+    await untilStored(config, present)
+    await Promise.all([first.stop(), second.stop()])
+    await untilReady(before.url)
+    await before.stop()
+    const { url } = await start(config)
+    await untilReady(url)
+    expect((await query(url)).headers.get('x-served-by')).toBe(third.peerId)
+  })
+
+  test('are learnt again if their file is damaged', async () => {
+    const key = generateNetworkKey()
+    const [node] = await startNodes(key)
+    offer(node, listOf(1, [node]))
+    const config = await configOf(key, node.multiaddrs())
+    await writeFileAtomic(config.gateway.membersFile ?? '', '{"list":{"members":[')
+    const { url } = await start(config)
+    await untilStored(config, listOf(1, [node]))
+    expect((await query(url)).status).toBe(200)
+  })
+
+  test('are not taken from a file of other bootstrap peers, and a file that cannot be written is reported once', async () => {
+    const { membersFile = '' } = (await configOf(generateNetworkKey(), [])).gateway
+    const warnings: string[] = []
+    const open = (file: string, peer: string) =>
+      openMembersFile(file, [peer], { ...logger, warn: (message) => warnings.push(message) })
+    const list = { networkId: 'n', epoch: 1, members: [{ peerId: 'a'.repeat(52), multiaddrs: [] }] }
+    await open(membersFile, 'a').write(list)
+    expect([await open(membersFile, 'a').read(), await open(membersFile, 'b').read()]).toEqual([list, undefined])
+    const blocked = open(join(membersFile, 'below'), 'a')
+    await blocked.write(list)
+    await blocked.write(list)
+    expect(warnings).toEqual(['The members could not be stored'])
   })
 })
 

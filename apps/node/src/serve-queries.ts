@@ -10,10 +10,12 @@ import {
   WATCH_PROTOCOL,
 } from '@dbcluster/protocol'
 import type { QueryService } from '@dbcluster/query'
+import { serveMembers } from './serve-members.js'
 
 /** Applications bring a credential; what comes by the other protocols was vouched for by a member of the roster. */
 export const serveQueries = (network: Network, coordinator: Coordinator, query: QueryService): void => {
   network.handle(CLIENT_PROTOCOL, (incoming) => query.handleClient(incoming), { audience: 'everyone' })
+  serveMembers(network, coordinator)
   const fromMembers = { allow: (peerId: string) => coordinator.trusts(peerId) }
   network.handle(FORWARD_PROTOCOL, (incoming) => query.handleForward(incoming), fromMembers)
   network.handle(LEASE_PROTOCOL, (incoming) => query.handleLease(incoming), fromMembers)

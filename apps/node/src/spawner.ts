@@ -1,5 +1,8 @@
 import { serveSpawner } from '@dbcluster/rqlite'
 import { isDataDirectoryLocked } from '@dbcluster/runtime'
+import { ignoreHangUp } from './ignore-hang-up.js'
+
+ignoreHangUp()
 
 const [, , dataDir = ''] = process.argv
 

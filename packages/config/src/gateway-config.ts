@@ -1,4 +1,4 @@
-import { resolve } from 'node:path'
+import { join, resolve } from 'node:path'
 import { type HostPort, isPlaceholderPeer, parseHostPort } from './addresses.js'
 import { checkPeers } from './check-node-file.js'
 import { checkTlsFiles, type HttpConfig, toHttpConfig } from './http-config.js'
@@ -14,6 +14,8 @@ export interface GatewayConfig {
     /** Without placeholders; may be empty, then the gateway never becomes ready. */
     readonly bootstrapPeers: readonly string[]
     readonly networkKeyFile: string
+    /** Absent: the gateway forgets the members when it stops. */
+    readonly membersFile?: string
     /** @deprecated Use `bodyMaxBytes`. */
     readonly maxBodyBytes: number
   }
@@ -29,11 +31,15 @@ export const loadGatewayConfig = (sources: ConfigSources): Loaded<GatewayConfig>
   const { file, warnings } = loadFile(program, sources)
   const { gateway, log } = file
   const http = toHttpConfig(gateway, sources.directory)
+  // systemd puts colons between several directories.
+  const [cache] = sources.env?.CACHE_DIRECTORY?.split(':') ?? []
+  const membersFile = gateway.members_file ?? (cache ? join(cache, 'members.json') : undefined)
   const config = {
     gateway: {
       listen: parseHostPort(gateway.listen) ?? { host: '0.0.0.0', port: 8080 },
       bootstrapPeers: gateway.bootstrap_peers.filter((peer) => !isPlaceholderPeer(peer)),
       networkKeyFile: resolve(sources.directory, gateway.network_key_file),
+      ...(membersFile !== undefined && { membersFile: resolve(sources.directory, membersFile) }),
       maxBodyBytes: http.bodyMaxBytes,
       ...http,
     },

@@ -31,6 +31,8 @@ export interface GatewayComponents {
   readonly logger: Logger
   /** Registry for the gateway's metrics. @default a new registry */
   readonly registry?: Registry
+  /** For `/readyz?majority` of a node: why it reaches no majority of its network, or undefined if it does. @default it does */
+  readonly whyCutOff?: () => Promise<string | undefined>
 }
 
 /** A gateway: a Hono app with all routes. Pass it to `serveGateway`, or mount it in another Hono app. */
@@ -48,7 +50,7 @@ export interface GatewayApp extends Hono<GatewayEnv> {
  */
 export const createGateway =
   (init: GatewayInit = {}) =>
-  ({ transport, logger, registry }: GatewayComponents): GatewayApp => {
+  ({ transport, logger, registry, whyCutOff }: GatewayComponents): GatewayApp => {
     const config = resolveConfig(init)
     const metrics = createMetrics(registry)
     const rateChecks = new SharedInterval(RATE_CHECK_INTERVAL_MS)
@@ -59,7 +61,7 @@ export const createGateway =
       ),
       ...FILE_ENDPOINTS.map((endpoint) => serveFile(endpoint, components)),
       ...createLibsqlRoutes(components),
-      ...createSite(components),
+      ...createSite({ ...components, whyCutOff }),
     ]
     const respond = createResponder(components)
     const app = createApp(routes, { config, respond, logger })

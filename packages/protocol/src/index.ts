@@ -168,6 +168,7 @@ export {
   selects,
 } from './lists.js'
 export type { LogFields, Logger } from './logger.js'
+export { MEMBERS_PROTOCOL, type MemberList, MemberListSchema } from './member-list.js'
 export type { Accepted, DeclineReason } from './messages/creation.js'
 export {
   createNodeMessageChecker,
@@ -246,6 +247,7 @@ export { FirstLabelsSchema, SIGN_UP_FIELDS } from './sign-up-schema.js'
 export { isFormula, needsApostrophe } from './spreadsheet.js'
 export { checkArgumentCount, checkStatementCount } from './statement-count.js'
 export { isStatementRefusal } from './statement-refusal.js'
+export { streamStopped, tooManyStreams } from './stream-errors.js'
 export type { Reached } from './transfer.js'
 export {
   type ExportFormat,

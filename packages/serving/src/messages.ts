@@ -1,5 +1,5 @@
 import type { Channel } from '@dbcluster/base'
-import type { ApiInit } from '@dbcluster/gateway'
+import type { ApiInit, Certificate } from '@dbcluster/gateway'
 import type { UsageDelivery } from '@dbcluster/monitor/usage'
 import type { ClientRequest, ClientResponse, LogFields } from '@dbcluster/protocol'
 import type { GrantedLease, LeaseRenewal, LeaseReport, LeaseRequest } from '@dbcluster/query'
@@ -23,7 +23,9 @@ export interface ServingInit {
 /** The methods that a node calls in a serving process. */
 export interface ServingMethods {
   /** @returns the URL that the process listens on. @throws DbClusterError `LISTEN_FAILED`, `CONFIG_INVALID` */
-  start(init: ServingInit): string
+  start(init: ServingInit & { readonly certificate: Certificate | undefined }): string
+  /** The node follows the files, so that a process that starts while they are invalid gets the last valid pair. */
+  setCertificate(certificate: Certificate): void
   /** Ends the leases on the file at this path, because another node may write. */
   revoke(path: string): void
   /** Closes the file at this path, because rqlited is about to close or replace it. */
@@ -43,6 +45,8 @@ export interface NodeMethods {
   renew(report: LeaseReport): LeaseRenewal | undefined
   /** The metrics of all serving processes together, as text for Prometheus. */
   summedMetrics(): string
+  /** Why the node reaches no majority of its network; null if it does. */
+  whyCutOff(): string | null
   addUsage(delivery: UsageDelivery): void
   log(line: { readonly level: LogLevel; readonly message: string; readonly fields: LogFields }): void
 }

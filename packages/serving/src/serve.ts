@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream'
 import { Channel, streamPort } from '@dbcluster/base'
-import { type GatewayServer, startApi } from '@dbcluster/gateway'
+import { type Certificate, type GatewayServer, serveApi } from '@dbcluster/gateway'
 import { UsageCounter } from '@dbcluster/monitor/usage'
 import type { Logger } from '@dbcluster/protocol'
 import { FileReader } from '@dbcluster/reader'
@@ -10,6 +10,9 @@ import type { LogLevel, NodeChannel, NodeMethods, ServingInit, ServingMethods } 
 import { ServingRegistry } from './metrics.js'
 import { NodeTransport } from './node-transport.js'
 
+/** A health check fails if the node process takes longer than this to answer. */
+const NODE_SILENCE_MS = 5_000
+
 /**
  * The whole program of a serving process: it serves the HTTP API for the node at the other end of `stream`.
  * @param end ends this process
@@ -18,12 +21,12 @@ export const serve = (stream: Duplex, end: () => void): void => {
   // Ctrl-C in a terminal reaches all processes of a node. The node stops this one when its requests are answered.
   process.on('SIGINT', () => undefined)
   const registry = new ServingRegistry(async () => (await node.request('summedMetrics', undefined)) ?? '')
-  let server: GatewayServer | undefined
+  let serving: Promise<GatewayServer> | undefined
   let reads: LeasedReads | undefined
   let reader: FileReader | undefined
   let usage: UsageCounter | undefined
 
-  const start = async (init: ServingInit): Promise<string> => {
+  const start = async (init: ServingInit & { readonly certificate: Certificate | undefined }): Promise<string> => {
     reader = new FileReader(init.reader)
     const logger = loggerTo(node, init.debug)
     usage = new UsageCounter(
@@ -39,12 +42,18 @@ export const serve = (stream: Duplex, end: () => void): void => {
       requestRenewal: (report) => node.request('renew', report).catch(() => undefined),
     })
     const transport = new NodeTransport(node, reads)
-    server = await startApi(init.api, { transport, logger, registry })
-    return server.url
+    serving = serveApi({ ...init.api, tls: init.certificate }, { transport, logger, registry, whyCutOff })
+    return (await serving).url
+  }
+
+  const whyCutOff = async (): Promise<string | undefined> => {
+    const reason = await node.request('whyCutOff', undefined, AbortSignal.timeout(NODE_SILENCE_MS))
+    return reason === undefined ? 'the node process does not answer' : (reason ?? undefined)
   }
 
   const node: NodeChannel = new Channel<NodeMethods, ServingMethods>(streamPort(stream), {
     start,
+    setCertificate: async (certificate) => (await serving)?.setCertificate(certificate),
     revoke: (path) => reads?.revoke(path),
     release: async (path) => {
       reads?.revoke(path)
@@ -53,7 +62,7 @@ export const serve = (stream: Duplex, end: () => void): void => {
     collectMetrics: () => registry.getMetricsAsJSON(),
     flushUsage: () => usage?.flush(),
     stop: async () => {
-      await server?.close()
+      await (await serving)?.close()
       await reader?.close()
       node.flush()
       end()

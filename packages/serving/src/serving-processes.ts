@@ -1,4 +1,5 @@
 import { Child, type Handlers } from '@dbcluster/base'
+import { type Certificate, type CertificateWatch, watchCertificate } from '@dbcluster/gateway'
 import type { UsageLedger } from '@dbcluster/monitor/usage'
 import type { LogFields, Logger } from '@dbcluster/protocol'
 import type { LeaseHolder, QueryService } from '@dbcluster/query'
@@ -26,6 +27,8 @@ export interface ServingProcessesComponents {
   readonly query: Pick<QueryService, 'answer' | 'grant'> & Partial<Pick<QueryService, 'leases'>>
   /** Gets the counts of the reads that the processes answer by themselves. */
   readonly ledger?: Pick<UsageLedger, 'add'>
+  /** Why this node reaches no majority of its network, or undefined if it does. @default it does */
+  readonly whyCutOff?: () => string | undefined
   /** Peer id of this node. */
   readonly peerId: string
   readonly logger: Logger
@@ -47,6 +50,7 @@ export class ServingProcesses {
   readonly #serving = new Set<ServingProcess>()
   readonly #metrics = new SummedMetrics()
   #api: ServingProcessesInit['api']
+  #certificate: CertificateWatch | undefined
   #boundPort: number | undefined
   #isStopping = false
 
@@ -58,11 +62,19 @@ export class ServingProcesses {
 
   /** @returns the address. @throws DbClusterError `LISTEN_FAILED`, `CONFIG_INVALID` */
   async start(): Promise<string> {
+    const { tls } = this.#api
+    const { logger } = this.#components
+    this.#certificate = tls && (await watchCertificate(tls, { onChange: (pair) => this.#setCertificate(pair), logger }))
     // The first process binds the port. The others share it, even when the system has chosen it.
     const url = await this.#startOne()
     if (this.#api.listen.port === 0) this.#boundPort = Number(new URL(url).port)
     await Promise.all(Array.from({ length: this.#init.processes - 1 }, () => this.#startOne()))
     return url
+  }
+
+  /** Reads the files of the certificate now, if there are any, and logs the outcome. Never rejects. */
+  async reloadCertificate(): Promise<void> {
+    await this.#certificate?.reload()
   }
 
   /** Resolves when no serving process has this file open. */
@@ -86,6 +98,7 @@ export class ServingProcesses {
   /** Refuses new requests, answers those in progress, and ends all processes. */
   async stop(): Promise<void> {
     this.#isStopping = true
+    this.#certificate?.stop()
     await Promise.all(
       [...this.#serving].map(({ child }) => child.channel.request('stop', undefined).catch(() => child.kill())),
     )
@@ -112,7 +125,7 @@ export class ServingProcesses {
       removeMetrics()
     })
     const url = await child.channel
-      .request('start', { sql, reader, debug, api: this.#api, slowQueryMs })
+      .request('start', { sql, reader, debug, api: this.#api, slowQueryMs, certificate: this.#certificate?.current })
       .catch((error: unknown) => {
         child.kill()
         throw error
@@ -128,8 +141,12 @@ export class ServingProcesses {
     return url
   }
 
+  async #setCertificate(certificate: Certificate): Promise<void> {
+    await Promise.all([...this.#serving].map(({ child }) => child.channel.request('setCertificate', certificate)))
+  }
+
   #handlers(grant: Handlers<NodeMethods>['grant']): Handlers<NodeMethods> {
-    const { query, peerId, ledger, logger } = this.#components
+    const { query, peerId, ledger, logger, whyCutOff } = this.#components
     return {
       answer: (request, incoming) => {
         const { response, cancel } = query.answer(peerId, request)
@@ -139,6 +156,7 @@ export class ServingProcesses {
       grant,
       renew: (report) => query.leases?.renew(report),
       summedMetrics: () => this.metrics(),
+      whyCutOff: () => whyCutOff?.() ?? null,
       addUsage: (delivery) => ledger?.add(delivery),
       log: ({ level, message, fields }) => logger[level](message, fields),
     }

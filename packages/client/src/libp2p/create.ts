@@ -1,16 +1,22 @@
 import type { Logger } from '@dbcluster/protocol/client'
 import type { Transport } from '../transport.js'
-import type { NetworkPackage } from './exchange.js'
+import type { NetworkPackage, Nodes } from './exchange.js'
 import type { Libp2pTransportInit } from './init.js'
 import { NodeTransport } from './transport.js'
 
 const CONNECT_TIMEOUT_MS = 10_000
 
+/** A transport that speaks libp2p to the nodes. */
+export interface Libp2pTransport extends Transport {
+  /** Its host, which the transport starts and stops. Calls go to every node that it is connected to. */
+  readonly network: Nodes['network']
+}
+
 /** A transport over a network in client mode: a member that hosts nothing. */
 export const createNodeTransport = (
   { createNetwork, decodeMessage, encodeMessage, parseSwarmKey }: NetworkPackage,
   init: Libp2pTransportInit,
-): Transport => {
+): Libp2pTransport => {
   const network = createNetwork({
     mode: 'client',
     networkKey: typeof init.networkKey === 'string' ? parseSwarmKey(init.networkKey) : init.networkKey,

@@ -28,8 +28,8 @@ export interface NodeTransportConfig {
 
 /** Sends each request to the node of the leader, if we know it. If a node fails, the next attempt asks another one. */
 export class NodeTransport implements Transport {
+  readonly network: Nodes['network']
   readonly #nodes: Nodes
-  readonly #network: Nodes['network']
   readonly #config: NodeTransportConfig
   readonly #placements = new Placements()
   readonly #router: Router
@@ -38,7 +38,7 @@ export class NodeTransport implements Transport {
   readonly #closing = new Cancellation()
   /** Addresses of nodes that do not seem to have our network key or version; none once a node is connected. */
   readonly #mismatches = new Map<string, string>()
-  readonly #isSilent = (peerId: string): boolean => this.#network.health(peerId).silent === true
+  readonly #isSilent = (peerId: string): boolean => this.network.health(peerId).silent === true
   #starting: Promise<void> | undefined
   #started = false
   #wasConnected = false
@@ -46,7 +46,7 @@ export class NodeTransport implements Transport {
   constructor(nodes: Nodes, config: NodeTransportConfig) {
     const { network } = nodes
     this.#nodes = nodes
-    this.#network = network
+    this.network = network
     this.#config = config
     this.#router = new Router(this.#placements, () => network.connectedPeers(), this.#isSilent)
     this.#locator = new Locator(nodes, this.#placements, this.#closing)
@@ -63,7 +63,7 @@ export class NodeTransport implements Transport {
     try {
       await this.#start()
       await this.#anyPeer(deadline)
-      if (this.#network.connectedPeers().length === 0) throw this.#unreachable(deadline)
+      if (this.network.connectedPeers().length === 0) throw this.#unreachable(deadline)
     } finally {
       deadline.release()
     }
@@ -72,7 +72,7 @@ export class NodeTransport implements Transport {
   status(): TransportStatus {
     if (this.#closing.aborted) return { ready: false, reason: 'the client is closed' }
     if (!this.#started) return { ready: false, reason: 'not connected yet' }
-    if (this.#network.connectedPeers().length > 0) return { ready: true }
+    if (this.network.connectedPeers().length > 0) return { ready: true }
     const { bootstrapPeers } = this.#config
     const where =
       bootstrapPeers.length === 0 ? 'there are no bootstrap peers' : `looking at ${bootstrapPeers.join(', ')}`
@@ -83,7 +83,7 @@ export class NodeTransport implements Transport {
     if (this.#closing.aborted) return
     this.#closing.abort()
     await this.#starting?.catch(() => undefined)
-    if (this.#started) await this.#network.stop()
+    if (this.#started) await this.network.stop()
   }
 
   async call<O extends OperationName>(
@@ -124,7 +124,7 @@ export class NodeTransport implements Transport {
     const choose = (asked: ReadonlySet<string>): string | undefined => this.#router.choose(operation, key, asked)
     let lastResort: string | undefined
     for (let attempt = 1; ; attempt++) {
-      if (this.#network.connectedPeers().length === 0) await this.#anyPeer(deadline)
+      if (this.network.connectedPeers().length === 0) await this.#anyPeer(deadline)
       const peerId = lastResort ?? choose(failed)
       if (peerId === undefined) throw this.#unreachable(deadline)
       if (deadline.signal.aborted) throw deadline.error(operation.op, false)
@@ -144,7 +144,7 @@ export class NodeTransport implements Transport {
         if (attempt >= ATTEMPTS_MAX && !attempts.isPatient) throw error
         // If there is a node that has not failed yet, we ask it at once. If all have failed, we wait first.
         failed.add(peerId)
-        const untried = this.#network.connectedPeers().filter((peer) => !failed.has(peer))
+        const untried = this.network.connectedPeers().filter((peer) => !failed.has(peer))
         const fresh = !untried.every(this.#isSilent)
         const isFinal = isTooOld || !(attempts.isPatient || isWorthWaiting(error.code))
         if (isFinal && untried.length === 0) throw error
@@ -170,7 +170,7 @@ export class NodeTransport implements Transport {
   }
 
   #start(): Promise<void> {
-    this.#starting ??= this.#network.start().then(
+    this.#starting ??= this.network.start().then(
       () => {
         this.#started = true
       },
@@ -197,12 +197,12 @@ export class NodeTransport implements Transport {
         resolve()
       }
       const timer = this.#wasConnected ? undefined : setTimeout(done, connectTimeoutMs)
-      const stopWaiting = this.#network.onPeerConnected(done)
-      const stopCounting = this.#network.onKeyMismatch(() => {
+      const stopWaiting = this.network.onPeerConnected(done)
+      const stopCounting = this.network.onKeyMismatch(() => {
         if (this.#mismatches.size >= bootstrapPeers.length) done()
       })
       deadline.signal.addEventListener('abort', done, { once: true })
-      if (deadline.signal.aborted || this.#network.connectedPeers().length > 0) done()
+      if (deadline.signal.aborted || this.network.connectedPeers().length > 0) done()
     })
   }
 

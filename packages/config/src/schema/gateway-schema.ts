@@ -1,5 +1,5 @@
 import { type Static, Type } from '@sinclair/typebox'
-import { section, text, texts } from './fields.js'
+import { optionalText, section, text, texts } from './fields.js'
 import { httpFields } from './http.js'
 import { LogSection } from './log.js'
 
@@ -18,6 +18,10 @@ const GatewaySection = section('The HTTP gateway.', {
     default: './data/keys/network.key',
     description:
       'The network key: a copy of data_dir/keys/network.key of a node. A relative path starts from the directory in which the command was typed.',
+  }),
+  members_file: optionalText({
+    description:
+      'Where the gateway keeps the addresses of all nodes, so that it starts when its bootstrap peers are gone. Default: members.json in $CACHE_DIRECTORY, which the systemd unit sets; else no file.',
   }),
   ...httpFields,
 })

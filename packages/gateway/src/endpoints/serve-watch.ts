@@ -4,8 +4,10 @@ import {
   DbClusterError,
   LIMITS,
   type Logger,
+  streamStopped,
   toDbClusterError,
   toErrorBody,
+  tooManyStreams,
   type WatchOperation,
 } from '@dbcluster/protocol'
 import { type CallComponents, type Caller, callNodes } from '../call-nodes.js'
@@ -83,7 +85,7 @@ export const serveWatch = (given: Components): GuardedRoute => {
       const events = new EventStream(() => end())
       keepAlive.add(events.keepAlive)
       onDisconnect(() => end())
-      request.onStop?.(() => fail(stopping()))
+      request.onStop?.(() => fail(streamStopped()))
       const following = { operation, format, events, caller: { ...caller, onDisconnect: onAbortOf(ended.signal) } }
       follow(components, following, first).then(() => end(), fail)
       return { status: 200, headers: { 'x-served-by': first.meta.servedBy, ...HEADERS }, body: events.body }
@@ -142,12 +144,3 @@ const errorEvent = (error: DbClusterError, requestId: string, logger: Logger): U
   const body = { ...toErrorBody(hideInternalCause(error)), request_id: requestId }
   return eventOf('event', 'error', writeBody({ error: body }, 'plain'))
 }
-
-const stopping = (): DbClusterError =>
-  new DbClusterError('SHUTTING_DOWN', 'this server is stopping', { hint: 'connect again, with Last-Event-ID' })
-
-const tooManyStreams = (held: number): DbClusterError =>
-  new DbClusterError('CONCURRENCY_LIMITED', `this app has ${held} live queries on this server, which is its limit`, {
-    hint: 'end the streams that you no longer read, or spread them over more nodes or gateways',
-    details: { of: 'streams', limit: held, remaining: 0, retry_after: 1 },
-  })

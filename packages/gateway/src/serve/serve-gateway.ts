@@ -1,10 +1,12 @@
 import { createServer as createHttpServer, type IncomingMessage, type RequestListener, type Server } from 'node:http'
-import { createServer as createTlsServer } from 'node:https'
+import { createServer as createTlsServer, type Server as TlsServer } from 'node:https'
 import type { Socket } from 'node:net'
+import type { SecureContextOptions } from 'node:tls'
 import { DbClusterError } from '@dbcluster/protocol'
 import type { GatewayApp } from '../gateway.js'
 import { createListener } from '../http/listener.js'
 import { STOP_EVENT } from '../http/node-http.js'
+import { type Certificate, checkCertificate } from './certificate.js'
 import { handleClientErrors } from './client-error.js'
 import { type Connections, closeIfOverLimit, closeSlowReaders, trackConnections } from './connections.js'
 
@@ -19,13 +21,18 @@ export interface ServeInit {
   /** The most open connections. Further connections are closed at once. @default 10000 */
   readonly maxConnections?: number
   /** Certificate chain and private key in PEM format. With them, the server accepts only HTTPS. @default plain HTTP */
-  readonly tls?: { readonly cert: string; readonly key: string }
+  readonly tls?: Certificate
 }
 
 /** A listening gateway. */
 export interface GatewayServer {
   /** Contains the port that the server is bound to. */
   readonly url: string
+  /**
+   * Uses another certificate for new connections. Open connections stay.
+   * @throws DbClusterError `CONFIG_INVALID` for an unusable pair, or on a server without TLS
+   */
+  setCertificate(certificate: Certificate): void
   /** Stops accepting connections, closes idle connections, and waits for requests in progress. Idempotent. */
   close(): Promise<void>
 }
@@ -72,6 +79,11 @@ export const serveGateway = async (
   let closing: Promise<void> | undefined
   return {
     url: `${tls === undefined ? 'http' : 'https'}://${host.includes(':') ? `[${host}]` : host}:${boundPort}`,
+    setCertificate: (certificate) => {
+      if (tls === undefined)
+        throw new DbClusterError('CONFIG_INVALID', 'a server that started without TLS cannot change to it')
+      ;(server as TlsServer).setSecureContext(secureOptions(certificate))
+    },
     close: () => {
       sockets?.close()
       closing ??= close(server, connections, closeGraceMs).finally(stopSweeping)
@@ -90,15 +102,13 @@ const createServer = (listener: RequestListener, tls: ServeInit['tls']): Server 
     maxHeaderSize: HEADERS_MAX_BYTES,
   }
   if (tls === undefined) return createHttpServer(serverOptions, listener)
-  try {
-    const tlsOptions = { ...tls, handshakeTimeout: HANDSHAKE_TIMEOUT_MS, minVersion: 'TLSv1.2' } as const
-    return createTlsServer({ ...serverOptions, ...tlsOptions }, listener)
-  } catch (cause) {
-    throw new DbClusterError('CONFIG_INVALID', 'the TLS certificate or key of the gateway is invalid', {
-      hint: 'set tls_cert_file to a certificate chain and tls_key_file to its private key, both in PEM format',
-      cause,
-    })
-  }
+  return createTlsServer({ ...serverOptions, ...secureOptions(tls), handshakeTimeout: HANDSHAKE_TIMEOUT_MS }, listener)
+}
+
+/** `setSecureContext` resets every option that it does not get again. */
+const secureOptions = (certificate: Certificate): SecureContextOptions => {
+  checkCertificate(certificate)
+  return { ...certificate, minVersion: 'TLSv1.2' }
 }
 
 const listen = (server: Server, host: string, port: number): Promise<void> =>

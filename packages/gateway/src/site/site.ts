@@ -1,6 +1,6 @@
 import type { Transport } from '@dbcluster/client'
 import type { GatewayConfig } from '../config.js'
-import type { HttpResponse } from '../http/request.js'
+import type { HttpRequest, HttpResponse } from '../http/request.js'
 import type { Route } from '../http/route.js'
 import type { GatewayMetrics } from '../metrics.js'
 import { writeBody } from '../response/body.js'
@@ -14,18 +14,21 @@ export interface SiteComponents {
   readonly transport: Transport
   readonly metrics: GatewayMetrics
   readonly config: GatewayConfig
+  readonly whyCutOff?: (() => Promise<string | undefined>) | undefined
 }
 
 /** Creates the routes that need no credential: dashboard, health, readiness, metrics and API documentation. */
-export const createSite = ({ transport, metrics, config }: SiteComponents): readonly Route[] => {
+export const createSite = ({ transport, metrics, config, whyCutOff }: SiteComponents): readonly Route[] => {
   const openApi = json(JSON.stringify(createOpenApi(config.version)))
   const docs = pageResponse(createDocs(config.version))
-  const pages: Readonly<Record<string, () => HttpResponse | Promise<HttpResponse>>> = {
+  const pages: Readonly<Record<string, (request: HttpRequest) => HttpResponse | Promise<HttpResponse>>> = {
     '/healthz': () => json(writeBody({ status: 'ok' }, 'plain')),
-    '/readyz': () => {
+    '/readyz': async ({ search }) => {
       const status = transport.status()
-      if (status.ready) return json(writeBody({ status: 'ready' }, 'plain'))
-      const { headers, body } = json(writeBody({ status: 'unavailable', reason: status.reason }, 'plain'))
+      const needsMajority = new URLSearchParams(search).has('majority')
+      const reason = status.ready ? (needsMajority ? await whyCutOff?.() : undefined) : status.reason
+      if (reason === undefined) return json(writeBody({ status: 'ready' }, 'plain'))
+      const { headers, body } = json(writeBody({ status: 'unavailable', reason }, 'plain'))
       return { status: 503, headers: { ...headers, 'retry-after': '1' }, body }
     },
     '/metrics': async () => ({
@@ -37,7 +40,11 @@ export const createSite = ({ transport, metrics, config }: SiteComponents): read
     '/docs': () => docs,
   }
   return [
-    ...Object.entries(pages).map(([path, page]) => ({ method: 'GET', path, handle: async () => page() })),
+    ...Object.entries(pages).map(([path, page]) => ({
+      method: 'GET',
+      path,
+      handle: async (request: HttpRequest) => page(request),
+    })),
     ...createDashboard(config.dashboardDirectory, docs),
   ]
 }

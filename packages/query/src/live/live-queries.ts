@@ -14,7 +14,9 @@ import {
   type MetadataRecord,
   type OperationResults,
   type ResultMeta,
+  streamStopped,
   toDbClusterError,
+  tooManyStreams,
   WATCH_LEVEL,
   type WatchChange,
   type WatchOperation,
@@ -83,7 +85,7 @@ export class LiveQueries {
     const { coordinator, planner } = this.#components
     const { app } = context.principal
     coordinator.requireLevel?.(WATCH_LEVEL, 'a live query')
-    if (this.#isClosed) throw stopping()
+    if (this.#isClosed) throw streamStopped()
     const record = coordinator.database(internalName(app, operation.database))
     if (record === undefined) throw notFound(operation.database, 'a live query creates none; list shows what is there')
     const query = liveQueryOf(operation, historyKeyOf(record), planner)
@@ -103,7 +105,7 @@ export class LiveQueries {
   /** A request on `DATA_VERSION_PROTOCOL`. Accept it from members only. @throws DbClusterError as `DataVersions.here` does */
   async handleVersion(incoming: { readonly payload: Uint8Array; readonly signal: CancelSignal }): Promise<Uint8Array> {
     const request = this.#versionChecker.check(decodeMessage(incoming.payload))
-    if (this.#isClosed) throw stopping()
+    if (this.#isClosed) throw streamStopped()
     const deadline = new Deadline(LIMITS.streamWaitMs + LIMITS.queryTimeoutMs)
     if (incoming.signal.aborted) deadline.cancel()
     incoming.signal.addEventListener('abort', deadline.cancel, { once: true })
@@ -137,7 +139,7 @@ export class LiveQueries {
   close(): void {
     this.#isClosed = true
     clearTimeout(this.#recheck)
-    for (const watched of [...this.#watched.values()]) watched.end(stopping())
+    for (const watched of [...this.#watched.values()]) watched.end(streamStopped())
     for (const deadline of this.#peerWaits) deadline.cancel()
   }
 
@@ -235,12 +237,3 @@ export class LiveQueries {
     }
   }
 }
-
-const stopping = (): DbClusterError =>
-  new DbClusterError('SHUTTING_DOWN', 'this node is stopping', { hint: 'send the request to another node' })
-
-const tooManyStreams = (held: number): DbClusterError =>
-  new DbClusterError('CONCURRENCY_LIMITED', `this app has ${held} live queries on this node, which is its limit`, {
-    hint: 'end the streams that you no longer read, or spread them over more nodes',
-    details: { of: 'streams', limit: held, remaining: 0, retry_after: 1 },
-  })

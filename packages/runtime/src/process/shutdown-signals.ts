@@ -1,3 +1,5 @@
+import { isatty } from 'node:tty'
+
 /** Signals that end a program in order: from a process manager, from Ctrl-C, from a terminal that closes. */
 const SIGNALS = ['SIGTERM', 'SIGINT', 'SIGHUP'] as const
 
@@ -13,12 +15,17 @@ export interface ShutdownHandlers {
   readonly onShutdown: (signal: NodeJS.Signals) => void
   /** A later Ctrl-C of a person who doesn't want to wait: end at once. */
   readonly onImmediate: (signal: NodeJS.Signals) => void
+  /** SIGHUP calls this instead of `onShutdown`, unless the terminal of the program's output has closed. @default SIGHUP stops it */
+  readonly onReload?: () => void
 }
 
 /** Listens for signals that end the program; returns a function that stops listening. */
-export const onShutdownSignals = ({ onShutdown, onImmediate }: ShutdownHandlers): (() => void) => {
+export const onShutdownSignals = ({ onShutdown, onImmediate, onReload }: ShutdownHandlers): (() => void) => {
   let firstAtMs: number | undefined
+  const terminals = [1, 2].filter((fd) => isatty(fd))
   const handle = (signal: NodeJS.Signals): void => {
+    // The descriptor of a closed terminal is no terminal any longer.
+    if (signal === 'SIGHUP' && onReload !== undefined && terminals.every((fd) => isatty(fd))) return onReload()
     const nowMs = performance.now()
     if (firstAtMs === undefined) {
       firstAtMs = nowMs

@@ -1,4 +1,4 @@
-import { CLIENT_PROTOCOL, OPERATIONS, type OperationName, WATCH_PROTOCOL } from '@dbcluster/protocol'
+import { CLIENT_PROTOCOL, MEMBERS_PROTOCOL, OPERATIONS, type OperationName, WATCH_PROTOCOL } from '@dbcluster/protocol'
 import { answeredCode, requestFrame, sampleOperations } from '@dbcluster/testkit'
 import type { Attacker, AttackRow } from './attack.js'
 import { READS, READS_OF_TRANSFERS } from './reads.js'
@@ -18,6 +18,8 @@ const FOR_EVERYBODY: Readonly<Record<string, Service>> = {
   // A credential is asked for by each operation: see those.
   [CLIENT_PROTOCOL]: { hex: NONSENSE, held: ['answered'] },
   [WATCH_PROTOCOL]: { hex: NONSENSE, held: ['answered'] },
+  // Peer ids and addresses of the members, for gateways.
+  [MEMBERS_PROTOCOL]: { hex: NONSENSE, held: ['answered'] },
   // An empty frame: the node lives.
   '/dbcluster/health/1': { hex: NONSENSE, held: ['answered 9 B'] },
   // The node's nonce, and no proof.
