@@ -16,6 +16,7 @@ import { addNodeCommand } from './commands/node.js'
 import { reportError } from './commands/report-error.js'
 import { addStatusCommand } from './commands/status.js'
 import { addTopCommand } from './commands/top.js'
+import { exitWithoutProbes, useDefaultUrl } from './commands/urls.js'
 import { clustersFolderOf } from './dev/running-clusters.js'
 import { VERSION } from './version.js'
 
@@ -47,6 +48,8 @@ addDbCommand(program, place)
 addJobsCommand(program, place)
 addMigrateCommand(program, place)
 addTopCommand(program, place)
+useDefaultUrl(program, process.env.DBCLUSTER_URL)
+const onEnded = exitWithoutProbes(program)
 
 // The reader of a pipe, such as `head`, has seen enough.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
@@ -60,3 +63,4 @@ try {
   if (!(error instanceof CommanderError)) reportError(error)
   process.exitCode = 1
 }
+onEnded()

@@ -3,7 +3,7 @@ import { homedir } from 'node:os'
 import { join } from 'node:path'
 import type { Database } from '@dbcluster/client'
 import { isDbClusterError } from '@dbcluster/protocol'
-import { type Command, Option } from 'commander'
+import { type Command, InvalidArgumentError, Option } from 'commander'
 import { History } from '../shell/history.js'
 import { runInteractive } from '../shell/interactive.js'
 import { linesOf, linesOfFile } from '../shell/lines-of.js'
@@ -12,10 +12,12 @@ import { openDatabase } from '../shell/open-database.js'
 import { Results } from '../shell/results.js'
 import { SessionInput } from '../shell/session-input.js'
 import { Shell } from '../shell/shell.js'
+import { WriteKeys } from '../shell/write-keys.js'
 import { askUser } from './ask-user.js'
 import { type DatabasePlace, withDatabase } from './database-connection.js'
 import type { ConnectionOptions, ProcessInit } from './key-connection.js'
 import { databaseOptions } from './options.js'
+import { hasSeveralUrls } from './urls.js'
 
 interface ShellOptions extends ConnectionOptions {
   readonly app?: string
@@ -23,9 +25,13 @@ interface ShellOptions extends ConnectionOptions {
   readonly json?: true
   readonly headers?: true
   readonly create?: true
+  readonly idempotencyKey?: string
   /** `--no-bail` */
   readonly bail: boolean
 }
+
+/** Leaves room for the number of the write in a key of 256 characters. */
+const KEY_MAX_CHARS = 200
 
 /** `dbcluster db shell`: SQL that is typed, given as arguments, or read from a pipe. */
 export const addShellCommand = (db: Command, init: ProcessInit): void => {
@@ -40,6 +46,11 @@ export const addShellCommand = (db: Command, init: ProcessInit): void => {
     .option('--headers', 'begin list, tabs and csv with the names of the columns')
     .option('--create', 'create the database if it is missing')
     .option('--no-bail', 'go on after a statement that fails')
+    .option(
+      '--idempotency-key <key>',
+      'apply each write once, even if the same statements run again within an hour',
+      keyOption,
+    )
     .action(async (name: string, sql: readonly string[], options: ShellOptions) => {
       // Files in dot commands are named from where the command was typed.
       process.chdir(init.directory)
@@ -48,13 +59,29 @@ export const addShellCommand = (db: Command, init: ProcessInit): void => {
     })
 }
 
+const keyOption = (key: string): string => {
+  if (key !== '' && key.length <= KEY_MAX_CHARS) return key
+  throw new InvalidArgumentError(`Expected 1 to ${KEY_MAX_CHARS} characters.`)
+}
+
 const runShell = async (place: DatabasePlace, sql: readonly string[], options: ShellOptions): Promise<boolean> => {
   const { stdin, stdout, stderr } = process
   const interactive = sql.length === 0 && stdin.isTTY && stdout.isTTY
+  // With several URLs, a write has to outlive the loss of one.
+  const keys = new WriteKeys(options.idempotencyKey ?? hasSeveralUrls(options.url), stderr)
+  if (interactive) keys.refuse('the prompt')
   const database = await open(place, options.create === true, interactive)
   const mode = options.json === true ? 'json' : (options.mode ?? (stdout.isTTY ? 'box' : 'list'))
   const results = new Results(stdout, { mode, headers: options.headers })
-  const shell = new Shell({ client: place.client, database, results, notes: stderr, interactive, bail: options.bail })
+  const shell = new Shell({
+    client: place.client,
+    database,
+    keys,
+    results,
+    notes: stderr,
+    interactive,
+    bail: options.bail,
+  })
   const succeeded = interactive ? await converse(shell) : await runAll(shell, sql)
   return (await shell.close()) && succeeded
 }

@@ -27,7 +27,10 @@ export const nodeOption = (): Option => dataDirOption(' (default: ./data, or a n
 
 /** For commands that also work over HTTP. @param credential what they need there */
 export const gatewayOption = (credential: string): Option =>
-  new Option('--url <url>', `use this gateway instead of a local node; set DBCLUSTER_API_KEY to ${credential}`)
+  new Option(
+    '--url <url>',
+    `use this node or gateway over HTTP, or the first that is up of several, with commas or repeated (env: DBCLUSTER_URL); set DBCLUSTER_API_KEY to ${credential}`,
+  ).argParser((url, earlier: string | undefined) => (earlier === undefined ? url : `${earlier},${url}`))
 
 /** Adds the options of commands about API keys. */
 export const keyOptions = (command: Command): Command =>

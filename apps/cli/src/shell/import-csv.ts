@@ -19,6 +19,7 @@ const USAGE = '[--skip N] [--separator C] [--encoding E] [--decimal C] FILE TABL
 export const importCsv = async ({ shell, signal }: CommandContext, args: readonly string[]): Promise<void> => {
   const { file, table, settings } = readArguments(args)
   const { database, notes: screen } = shell
+  shell.keys.refuse('.import')
   if (shell.isInTransaction) {
     throw new DbClusterError('CONFLICT', 'a transaction is open, and ROLLBACK would not undo .import', {
       hint: 'COMMIT or ROLLBACK first',

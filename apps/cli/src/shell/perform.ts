@@ -4,6 +4,13 @@ import { foreignKeysPragma, type StatementKind, transactionControl } from '@dbcl
 import { formatCount } from '../commands/units.js'
 import type { Rows } from './modes.js'
 import { checkStatement } from './waiting-transaction.js'
+import type { WriteKeys } from './write-keys.js'
+
+/** Where statements run, and with which keys. */
+export interface Target {
+  readonly database: Database
+  readonly keys: WriteKeys
+}
 
 /** What one statement did. */
 export interface Outcome {
@@ -14,10 +21,14 @@ export interface Outcome {
 }
 
 /** Runs one statement. @throws DbClusterError */
-export const perform = async (database: Database, sql: string, signal: AbortSignal): Promise<Outcome> => {
+export const perform = async ({ database, keys }: Target, sql: string, signal: AbortSignal): Promise<Outcome> => {
   if (foreignKeysPragma(sql)?.on === false) throw looksLikeDump()
   const kind = kindOf(sql)
-  if (kind !== 'read') return describe(kind, await database.execute(sql, [], { signal }))
+  if (kind !== 'read')
+    return describe(
+      kind,
+      await keys.send([sql], (idempotencyKey) => database.execute(sql, [], { signal, idempotencyKey })),
+    )
   const { columns, values } = await database.query(sql, [], { signal })
   return describe(kind, { columns, values })
 }
@@ -33,11 +44,13 @@ export const performWithin = async (transaction: Transaction, sql: string, signa
 
 /** Runs statements as one transaction. @throws DbClusterError with `statementIndex` */
 export const performTogether = async (
-  database: Database,
+  { database, keys }: Target,
   statements: readonly string[],
   signal: AbortSignal,
 ): Promise<readonly Outcome[]> => {
-  const { results } = await database.transaction(statements, { signal })
+  const { results } = await keys.send(statements, (idempotencyKey) =>
+    database.transaction(statements, { signal, idempotencyKey }),
+  )
   return results.map((result, index) => describe(kindOf(statements[index] ?? ''), result))
 }
 

@@ -6,11 +6,13 @@ import { OpenTransaction } from './open-transaction.js'
 import { type Outcome, perform, performTogether } from './perform.js'
 import type { Results, Screen } from './results.js'
 import { WaitingTransaction } from './waiting-transaction.js'
+import type { WriteKeys } from './write-keys.js'
 
 /** What a shell works with. */
 export interface ShellInit {
   readonly client: Client
   readonly database: Database
+  readonly keys: WriteKeys
   readonly results: Results
   /** Errors, progress, and what a person wants to know beside results. */
   readonly notes: Screen
@@ -23,6 +25,7 @@ export interface ShellInit {
 /** A session with one database at a time: runs statements and prints what they return. */
 export class Shell {
   readonly client: Client
+  readonly keys: WriteKeys
   readonly results: Results
   readonly notes: Screen
   readonly interactive: boolean
@@ -35,8 +38,9 @@ export class Shell {
   #transaction: OpenTransaction | WaitingTransaction | undefined
   #tables: Promise<readonly TableSchema[]> | undefined
 
-  constructor({ client, database, results, notes, interactive, bail }: ShellInit) {
+  constructor({ client, database, keys, results, notes, interactive, bail }: ShellInit) {
     this.client = client
+    this.keys = keys
     this.results = results
     this.notes = notes
     this.interactive = interactive
@@ -90,7 +94,7 @@ export class Shell {
     if (control !== undefined && !('name' in control))
       return control.kind === 'commit' ? this.#commit(signal) : this.#rollback()
     const transaction = this.#transaction
-    if (transaction === undefined) return this.#show(async () => [await perform(this.#database, sql, signal)])
+    if (transaction === undefined) return this.#show(async () => [await perform(this, sql, signal)])
     if (transaction instanceof OpenTransaction) return this.#show(async () => [await transaction.run(sql, signal)])
     transaction.add(sql)
     const count = transaction.statements.length
@@ -131,7 +135,7 @@ export class Shell {
     }
     if (transaction instanceof WaitingTransaction) {
       const { statements } = transaction
-      if (statements.length > 0) await this.#show(() => performTogether(this.#database, statements, signal))
+      if (statements.length > 0) await this.#show(() => performTogether(this, statements, signal))
       return
     }
     await this.#show(async () => {

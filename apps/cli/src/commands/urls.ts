@@ -1,0 +1,39 @@
+import type { Command } from 'commander'
+
+/**
+ * Makes `url` the default of `--url` in all commands. A data directory wins over it, and so does an option that cannot stand beside
+ * `--url`: both ask for a node of this machine.
+ */
+export const useDefaultUrl = (program: Command, url: string | undefined): void => {
+  if (url === undefined || url === '') return
+  program.hook('preAction', (_program, command) => {
+    if (!command.options.some((option) => option.long === '--url')) return
+    const given = command.opts()
+    const isLocal = command.options.some(
+      (option) => given[option.attributeName()] !== undefined && (option.long === '--data-dir' || isLocalOnly(option)),
+    )
+    if (given.url === undefined && !isLocal) command.setOptionValueWithSource('url', url, 'env')
+  })
+}
+
+/** Whether a value of `--url` has more than one URL. */
+export const hasSeveralUrls = (url: unknown): boolean => typeof url === 'string' && url.includes(',')
+
+/**
+ * Ends the process after a command with several URLs, when its output is written. An aborted `fetch` goes on connecting to a
+ * machine that is switched off, which would keep the process alive for 10 s.
+ * @returns a function to call when the command has ended
+ */
+export const exitWithoutProbes = (program: Command): (() => void) => {
+  let mayProbe = false
+  program.hook('preAction', (_program, command) => {
+    mayProbe = hasSeveralUrls(command.opts().url)
+  })
+  return () => {
+    if (mayProbe) process.stdout.write('', () => process.stderr.write('', () => process.exit()))
+  }
+}
+
+/** Commander keeps the arguments of `conflicts` in a field that its types leave out. */
+const isLocalOnly = (option: object): boolean =>
+  (option as { readonly conflictsWith: readonly string[] }).conflictsWith.includes('url')
