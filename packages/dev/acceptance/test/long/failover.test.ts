@@ -1,0 +1,216 @@
+/** docs/gateways.md: clients outlive the loss of any node, with several URLs or behind the load balancer of that page (I15). */
+import { mkdirSync } from 'node:fs'
+import { join } from 'node:path'
+import tls from 'node:tls'
+import { createClient, type Database } from '@dbcluster/client'
+import { eventually, findPortRanges, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals'
+import { createClient as createLibsqlClient, type Client as LibsqlClient } from '@libsql/client'
+import { runCommand } from '../support/command.js'
+import { HAPROXY, type Haproxy, startHaproxy } from '../support/haproxy.js'
+import { serveLossy } from '../support/lossy-server.js'
+import { killAll, leaderOf, nodeAt } from '../support/placement.js'
+import { SteadyWriter } from '../support/steady-writer.js'
+
+const INSERT = 'INSERT INTO rows (name) VALUES (?)'
+
+let cluster: TestCluster
+let urls: readonly string[]
+const cleanUps: (() => unknown)[] = []
+
+beforeAll(async () => {
+  const port = (await findPortRanges(1, 3))[0]?.start ?? 0
+  cluster = await startTestCluster({
+    sets: ['http.processes=1', 'database.hibernation_timeout=1h'],
+    launcher: (index) => ['env', `DBCLUSTER_HTTP__LISTEN=127.0.0.1:${port + index}`],
+  })
+  urls = cluster.nodes.map(({ url }) => url)
+  const sql = 'CREATE TABLE IF NOT EXISTS rows (id INTEGER PRIMARY KEY, name TEXT)'
+  await eventually('the table is made', () => cluster.ask(0, { op: 'execute', database: 'shop', statement: { sql } }))
+})
+afterEach(async () => {
+  for (const cleanUp of cleanUps.splice(0).reverse()) await cleanUp()
+})
+afterAll(() => cluster?.stop())
+
+const databaseAt = (url: string | readonly string[]): Promise<Database> => {
+  const client = createClient({ url, apiKey: cluster.key })
+  cleanUps.push(() => client.close())
+  return client.database('shop', { open: false })
+}
+
+/** Stops a node in order and starts it again, then does the same with a kill. All writers must go on after each loss. */
+const loseNodes = async (writers: readonly SteadyWriter[], choose: () => Promise<number>): Promise<void> => {
+  cleanUps.push(...writers.map((writer) => () => writer.stop()))
+  const allGoOn = (): Promise<unknown> => Promise.all(writers.map((writer) => writer.goesOn()))
+  for (const isKilled of [false, true]) {
+    await allGoOn()
+    const node = nodeAt(cluster, await choose())
+    await (isKilled ? killAll(node) : node.kill('SIGTERM'))
+    await allGoOn()
+    await node.start()
+    await cluster.settled()
+  }
+  await Promise.all(writers.map((writer) => writer.stop()))
+}
+
+/** Follows the new rows, and returns a check: the feed has every acknowledged row, and no row twice. */
+const followRows = (db: Database): ((writers: readonly SteadyWriter[]) => Promise<readonly string[]>) => {
+  const names: string[] = []
+  const following = (async () => {
+    const sql = 'SELECT id, name FROM rows WHERE id > :after ORDER BY id'
+    for await (const { rows } of db.watch<{ name: string }>(sql, {}, { cursor: 'id' })) {
+      names.push(...rows.map(({ name }) => name))
+      if (names.at(-1) === 'end') return
+    }
+  })()
+  return async (writers) => {
+    await db.execute(INSERT, ['end'], { idempotencyKey: true })
+    await following
+    await db.execute('DELETE FROM rows', [], { idempotencyKey: true })
+    expect(names).toEqual([...new Set(names)])
+    expect(names).toEqual(expect.arrayContaining(writers.flatMap(({ acknowledged }) => acknowledged)))
+    return names
+  }
+}
+
+describe('with several URLs', () => {
+  const run = (url: string, ...args: readonly string[]) =>
+    runCommand(
+      { directory: cluster.directory, variables: { DBCLUSTER_API_KEY: cluster.key, DBCLUSTER_URL: url } },
+      args,
+    )
+
+  test('the SDK outlives its first node, applies each write once, and returns to that node', async () => {
+    const db = await databaseAt(urls)
+    const check = followRows(db)
+    const keyed = new SteadyWriter('keyed', (name) => db.execute(INSERT, [name], { idempotencyKey: true }))
+    const writers = [keyed, new SteadyWriter('plain', (name) => db.execute(INSERT, [name]))]
+    const isAtFirst = async (): Promise<boolean> =>
+      (await db.query('SELECT 1', [], { consistency: 'none' })).meta.servedBy === nodeAt(cluster, 0).peerId
+    await loseNodes(writers, () => eventually('the client uses the first node', isAtFirst).then(() => 0))
+    await check(writers)
+    expect(keyed.errors).not.toContainEqual(expect.objectContaining({ code: 'OUTCOME_UNKNOWN' }))
+  }, 300_000)
+
+  test('a transaction and an export go on at another URL', async () => {
+    let turn = 0
+    const inTurn: typeof fetch = (url, init) => fetch(`${urls[turn++ % 3]}${new URL(String(url)).pathname}`, init)
+    const db = await createClient({ url: 'http://any', apiKey: cluster.key, fetch: inTurn }).database('shop')
+    await db.transaction(async (transaction) => {
+      for (const name of ['a', 'b', 'c']) await transaction.execute(INSERT, [name])
+    })
+    expect(await new Response(await db.export({ format: 'csv', table: 'rows' })).text()).toMatch(/a.*b.*c/s)
+  })
+
+  test('the command takes them from --url and from DBCLUSTER_URL, unless it gets a data directory', async () => {
+    const closed = `http://127.0.0.1:${(await findPortRanges(1, 1))[0]?.start}`
+    const count = ['db', 'shell', 'shop', 'DELETE FROM rows; SELECT count(*) FROM rows']
+    expect(await run(`${closed},${urls[1]}`, ...count)).toEqual({ code: 0, stdout: '0\n', stderr: '' })
+    expect(await run('nonsense', 'db', 'list', '--url', urls[1] ?? '', '--url', closed)).toMatchObject({ code: 0 })
+    expect(await run('nonsense', 'db', 'list', '--data-dir', nodeAt(cluster, 0).dataDir)).toMatchObject({ code: 0 })
+  })
+
+  test('the shell applies a write once if its response is lost, and a script with a key if it runs twice', async () => {
+    const lossy = await serveLossy(async ({ url, headers }, body) => {
+      const sent = { authorization: headers.authorization ?? '', 'content-type': 'application/json' }
+      await (await fetch(`${urls[0]}${url}`, { method: 'POST', headers: sent, body })).text()
+    })
+    cleanUps.push(lossy.close)
+    const shell = (url: string, ...args: readonly string[]) => run(url, 'db', 'shell', 'shop', ...args)
+    const insert = "INSERT INTO rows (name) VALUES ('once')"
+    expect(await shell(`${lossy.url},${urls[1]}`, insert)).toEqual({ code: 0, stdout: '', stderr: '' })
+    expect(lossy.lost).toBe(1)
+    const script = [
+      '--idempotency-key',
+      'k',
+      insert,
+      `BEGIN; ${insert}; COMMIT;`,
+      'VACUUM',
+      'SELECT count(*) FROM rows',
+    ]
+    expect(await shell(urls[1] ?? '', ...script)).toEqual({ code: 0, stdout: '3\n', stderr: '' })
+    const again = { code: 0, stdout: '3\n', stderr: expect.stringMatching(/k#1 was applied before.*k#2/s) }
+    expect(await shell(urls[2] ?? '', ...script)).toEqual(again)
+  })
+})
+
+/** Where HAProxy is missing, its tests are reported as skipped. */
+const { skip } = describe
+const withHaproxy = HAPROXY === undefined ? skip : describe
+withHaproxy('behind HAProxy (skipped without it: .ci/install-programs installs it)', () => {
+  const start = async (name: string, nodeUrls: readonly string[]): Promise<Haproxy> => {
+    mkdirSync(join(cluster.directory, name))
+    const haproxy = await startHaproxy(join(cluster.directory, name), nodeUrls)
+    // The clients have no setting for an authority, and a running process cannot take NODE_EXTRA_CA_CERTS.
+    const { createSecureContext } = tls
+    const trust = jest.spyOn(tls, 'createSecureContext')
+    trust.mockImplementation((options) => createSecureContext({ ...options, ca: haproxy.ca }))
+    cleanUps.push(haproxy.stop, () => trust.mockRestore())
+    await eventually('HAProxy serves', async () => (await fetch(`https://${haproxy.address}/readyz`)).ok).catch(
+      (cause: unknown) => Promise.reject(new Error(haproxy.log(), { cause })),
+    )
+    return haproxy
+  }
+
+  /** Writes two rows in three requests, which the balancer gives to different nodes. */
+  const writePair = async (client: LibsqlClient, name: string): Promise<void> => {
+    const transaction = await client.transaction('write')
+    try {
+      await transaction.execute({ sql: INSERT, args: [name] })
+      await transaction.execute({ sql: INSERT, args: [`twin of ${name}`] })
+      await transaction.commit()
+    } finally {
+      transaction.close()
+    }
+  }
+
+  test('libSQL clients and a live query outlive the leader, and each transaction is whole or absent', async () => {
+    const { address, log } = await start('haproxy', urls)
+    const check = followRows(await databaseAt(`https://${address}`))
+    const writers: SteadyWriter[] = []
+    for (const scheme of ['https', 'wss']) {
+      const client = createLibsqlClient({ url: `${scheme}://${address}/db/shop/`, authToken: cluster.key })
+      cleanUps.push(() => client.close())
+      await writePair(client, `${scheme} pair first`)
+      writers.push(new SteadyWriter(`${scheme} pair`, (name) => writePair(client, name)))
+      writers.push(new SteadyWriter(`${scheme} row`, (name) => client.execute({ sql: INSERT, args: [name] })))
+    }
+    await loseNodes(writers, () => leaderOf(cluster, 0, 'shop'))
+    const names = await check(writers)
+    const twins = names.filter((name) => name.startsWith('twin')).map((name) => name.slice('twin of '.length))
+    expect(twins).toEqual(names.filter((name) => /^\w+ pair/.test(name)))
+    for (const node of [1, 2, 3])
+      expect(log()).toMatch(new RegExp(`nodes/node${node} .*POST \\S*/db/shop/v\\d/pipeline`))
+  }, 300_000)
+
+  test('its log has the address and the request id of an audited request, and it hides the metrics', async () => {
+    const { address, log } = await start('audit', urls)
+    const headers = { 'x-api-key': cluster.key, 'content-type': 'application/json' }
+    const woken = await fetch(`https://${address}/v1/database/wake`, {
+      method: 'POST',
+      headers,
+      body: '{"database":"shop"}',
+    })
+    const id = woken.headers.get('x-request-id') ?? 'none'
+    await eventually('the balancer logs it', () => new RegExp(`127\\.0\\.0\\.1:\\d+ .*{${id}}`).test(log()))
+    const audited = new RegExp(`wakeDatabase.*${id}`)
+    await eventually('a node audits it', () => cluster.nodes.some(({ output }) => audited.test(output)))
+    for (const path of ['metrics', '%6detrics']) expect((await fetch(`https://${address}/${path}`)).status).toBe(403)
+  })
+
+  test('a request whose response is lost reaches one server only', async () => {
+    const lossy = await serveLossy(async () => undefined)
+    cleanUps.push(lossy.close)
+    const { url } = lossy
+    const db = await databaseAt(`https://${(await start('lossy', [url, url, url])).address}`)
+    for (const sent of [1, 2, 3, 4]) {
+      await expect(db.execute(INSERT, ['lost'])).rejects.toMatchObject({ code: 'OUTCOME_UNKNOWN' })
+      expect(lossy.lost).toBe(sent)
+    }
+  })
+})
+
+test('a gateway has learnt of all nodes', () => {
+  expect(cluster.gateway.output).toMatch(/Following the members.*members=3/)
+})
