@@ -18,7 +18,7 @@ export class WriteKeys {
   }
 
   /** Sends `statements` with their key. The user's key gets the number of the write, so a second run of the script has the same keys. */
-  async send<T extends { readonly replayed?: boolean }>(
+  async send<T extends { readonly replayed?: boolean | undefined }>(
     statements: readonly string[],
     write: (idempotencyKey: string | boolean) => Promise<T>,
   ): Promise<T> {
