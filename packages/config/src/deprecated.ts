@@ -7,7 +7,7 @@ export const DEPRECATED_KEYS: Readonly<Record<string, string>> = {
 }
 
 /** Where the way out of the single-cluster mode is described. */
-const MIGRATION_GUIDE = 'docs/migration.md'
+const MIGRATION_GUIDE = 'docs/files.md#coming-from-another-system'
 
 /** The text that refuses a deprecated key. */
 export const deprecatedMessage = (key: string): string =>

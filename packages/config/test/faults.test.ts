@@ -244,7 +244,7 @@ const NODE_CASES: readonly Case[] = [
     'database:\n  data_dir: ./data/rqlite',
     '2:3 DEPRECATED_KEY database.data_dir',
     'remove it',
-    'docs/migration.md',
+    'docs/files.md#coming-from-another-system',
     'back up ./data/rqlite',
     'import the backup into a new database',
   ],

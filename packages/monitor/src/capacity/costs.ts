@@ -3,7 +3,13 @@ import type { CapacityFacts, CapacityReport, ProcessesUse } from './report.js'
 
 const MIB = 1024 * 1024
 
-/** The figures of the calculation, with the values that apply until the network has measured its own. docs/capacity.md has their method. */
+/**
+ * The figures of the calculation, with the values that apply until the network has measured its own.
+ *
+ * The awake share is an assumption. The last two are estimates, with a margin above the 8 KB that a sleeping replica takes in all.
+ * The others were measured with empty, idle databases on two cores, with Linux and rqlite 8.26. A replica takes 0.008 cores while its
+ * leader runs, and the default assumes a quarter of that.
+ */
 // biome-ignore format: a table
 const FIGURES = {
   awakeShare:     { name: 'most replicas awake in a day',       unit: 'share', value: 0.1 },

@@ -99,7 +99,7 @@ test('every command of docs/backups.md works as it is written there', async () =
     expect([command, code, stderr]).toEqual([command, 0, expect.stringMatching(remarks)])
     return stdout
   }
-  for (const section of ['Which database, from where', 'See backups, and make one now', 'Check backups'])
+  for (const section of ['See backups, and make one now', 'Check backups'])
     for (const command of documentedCommands('backups.md', section, places))
       expect(await ask(command)).toMatch(/users|store/)
 

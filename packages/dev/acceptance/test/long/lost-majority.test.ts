@@ -25,7 +25,7 @@ const replaceMachine = async (node: TestNode): Promise<void> => {
   await node.start()
 }
 
-test('two of three machines are destroyed, and by the commands of docs/lost-majority.md everything is replicated again', async () => {
+test('two of three machines are destroyed, and by the commands of docs/troubleshooting.md everything is replicated again', async () => {
   const survivor = nodeAt(cluster, 0)
   const lost = [nodeAt(cluster, 1), nodeAt(cluster, 2)]
   for (const name of [...AWAKE, ASLEEP]) await makeRowsSoon(cluster, name, [1, 2])
@@ -39,9 +39,9 @@ test('two of three machines are destroyed, and by the commands of docs/lost-majo
     return stdout
   }
   const places = { '/var/lib/dbcluster': survivor.dataDir }
-  const [network = [], databases = [], ...others] = documentedCommands(
-    'lost-majority.md',
-    'Go on with the machine that is left',
+  const [network = [], databases = [], list = [], ...others] = documentedCommands(
+    'troubleshooting.md',
+    'Two of three machines are gone',
     places,
   )
   expect(others).toEqual([])
@@ -55,7 +55,6 @@ test('two of three machines are destroyed, and by the commands of docs/lost-majo
   }
 
   await Promise.all(lost.map(replaceMachine))
-  const [list = []] = documentedCommands('lost-majority.md', 'Add new machines', places)
   await eventually('no database lacks a replica', async () => !(await run(list)).includes(cluster.app), {
     limitMs: 120_000,
   })

@@ -61,7 +61,7 @@ const importFile = async (name: string, file: string): Promise<void> => {
   expect(JSON.parse(stdout)).toMatchObject({ database: name, tables: 2, rows: ROWS + 100 })
 }
 
-test(`a database of ${ROWS} rows moves from an rqlite of one node with the commands of docs/migration.md`, async () => {
+test(`a database of ${ROWS} rows moves from an rqlite of one node with the commands of docs/files.md`, async () => {
   await askOld('execute?transaction', [
     'CREATE TABLE teams (id INTEGER PRIMARY KEY, name TEXT NOT NULL)',
     `CREATE TABLE users (id INTEGER PRIMARY KEY, team INTEGER REFERENCES teams(id) ON DELETE CASCADE, name TEXT NOT NULL,
@@ -72,7 +72,7 @@ test(`a database of ${ROWS} rows moves from an rqlite of one node with the comma
     `INSERT INTO users (team, name) WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < ${ROWS})
       SELECT 1 + i % 100, 'user ''' || i FROM n`,
   ])
-  const page = readFileSync(new URL('../../../../../docs/migration.md', import.meta.url), 'utf8')
+  const page = readFileSync(new URL('../../../../../docs/files.md', import.meta.url), 'utf8')
   expect(page).toContain('/db/backup -o old.sqlite')
   expect(page).toContain('dbcluster db import users old.sqlite --url')
 
