@@ -54,6 +54,24 @@ const COUNT = 'SELECT abs(count(*)) FROM t'
 const turnEnds = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
 
 describe('a file reader', () => {
+  it('notes the time of each statement: here, in a process, and when the caller gives up', async () => {
+    const timesOf = async (sqls: readonly string[], signal = new AbortController().signal): Promise<number[]> => {
+      const statements = sqls.map((sql) => ({ sql, params: [] }))
+      const times: number[] = []
+      const job = { file: written.file, statements, limits: LIMITS, stopsAtFailure: false }
+      await reader.readTogether(job, { signal }, times).catch(() => undefined)
+      return times.map(Math.sign)
+    }
+    const byKey = 'SELECT name FROM t WHERE id = 1'
+    expect(await timesOf([byKey, byKey])).toEqual([1, 1])
+    expect(await timesOf([COUNT, 'SELECT * FROM nowhere', byKey])).toEqual([1, 1, 1])
+    const stop = new AbortController()
+    const endless = timesOf([ENDLESS], stop.signal)
+    await turnEnds().then(turnEnds)
+    stop.abort()
+    expect(await endless).toEqual([1])
+  })
+
   it('keeps its transaction on a fixed file for a moment, and never for another object', async () => {
     const [lookups, fixed] = [new Lookups(), { ...written.file, isFixed: true }]
     const statement = { sql: 'SELECT name FROM t WHERE id = 1', params: [] }
