@@ -40,7 +40,7 @@ export interface CountedStatement {
 
 /** One request that was answered. */
 export interface CountedRequest {
-  /** They share the time of the request equally. */
+  /** They share the waits of the request equally. */
   readonly statements: readonly CountedStatement[]
   readonly durationMs: number
   /** The code of its first error. */
@@ -94,6 +94,8 @@ export class UsageCounter {
     const entry = this.#table.entryOf(account)
     const { totals } = entry
     const eachMs = durationMs / statements.length
+    const allOwnMs = statements.reduce((sum, { ownMs = eachMs }) => sum + ownMs, 0)
+    const waitMs = Math.max(0, durationMs - allOwnMs) / statements.length
     totals.timeMs += durationMs
     const budget = { chars: REQUEST_READ_MAX_CHARS }
     for (const statement of statements) {
@@ -112,8 +114,8 @@ export class UsageCounter {
       tally.errors += errors
       tally.rows += Math.max(rowsReturned, rowsChanged)
       tally.ownMs = ownMsOf(tally) + ownMs
-      tally.totalMs += eachMs
-      observe(tally.durations, eachMs)
+      tally.totalMs += ownMs + waitMs
+      observe(tally.durations, ownMs + waitMs)
     }
     if (durationMs > this.#slowQueryMs) this.#logSlow(account, request)
   }

@@ -132,6 +132,17 @@ test('statements are ranked by their own time; for an earlier release, the total
   expect(await ranked('total')).toEqual(['lookup 1', 'scan 50', 'old 20'])
 })
 
+test('the statements of a request keep their own times, and share its waits', async () => {
+  const counted = { isRead: true, rowsReturned: 0, rowsChanged: 0, code: undefined }
+  const statements = [80, 2].map((ownMs) => ({ source: planStatement(`SELECT * FROM t${ownMs}`), ownMs, ...counted }))
+  const account = { app: 'app', database: 'one', clusterId: 'app_one', subject: 's' }
+  at('a').counter.count(account, { statements, durationMs: 102, code: undefined })
+  expect((await usageOfOne()).statements).toMatchObject([
+    { own_ms: 80, total_ms: 90 },
+    { own_ms: 2, total_ms: 12 },
+  ])
+})
+
 test('a new database of the same name starts at 0, also if counts of the old one come late', async () => {
   read('a', 'app_one', 1)
   await usageOfOne()
