@@ -6,6 +6,7 @@ export const READS: readonly OperationName[] = [
   'query',
   'watch',
   'schema',
+  'diff',
   'list',
   'status',
   'settings',
