@@ -31,6 +31,8 @@ const LAYERS = {
   gateway: { imports: ['protocol', 'client', 'libsql', 'sql'] },
   serving: { imports: ['protocol', 'sql', 'reader', 'client', 'monitor', 'query', 'gateway'] },
   runtime: { imports: ['protocol', 'auth', 'config', 'metadata', 'network', 'ports', 'rqlite', 'sql'] },
+  // Private, and bundled into the node and the command.
+  join: { imports: ['protocol', 'network', 'runtime'], types: ['config', 'coordinator'] },
   // For development only; not published
   'dev/testkit': { imports: ['.*'] },
   'dev/simulation': { imports: ['protocol', 'metadata', 'coordinator'], types: ['rqlite'] },

@@ -48,6 +48,9 @@ catalogs:
     '@libp2p/kad-dht':
       specifier: 16.4.5
       version: 16.4.5
+    '@libp2p/logger':
+      specifier: 6.2.13
+      version: 6.2.13
     '@libp2p/noise':
       specifier: 17.0.3
       version: 17.0.3
@@ -302,6 +305,9 @@ importers:
       '@dbcluster/gateway':
         specifier: workspace:*
         version: link:../../packages/gateway
+      '@dbcluster/join':
+        specifier: workspace:*
+        version: link:../../packages/join
       '@dbcluster/network':
         specifier: workspace:*
         version: link:../../packages/network
@@ -504,6 +510,9 @@ importers:
       '@dbcluster/gateway':
         specifier: workspace:*
         version: link:../../packages/gateway
+      '@dbcluster/join':
+        specifier: workspace:*
+        version: link:../../packages/join
       '@dbcluster/metadata':
         specifier: workspace:*
         version: link:../../packages/metadata
@@ -1201,6 +1210,49 @@ importers:
         specifier: 'catalog:'
         version: 7.1.2
 
+  packages/join:
+    dependencies:
+      '@dbcluster/base':
+        specifier: workspace:*
+        version: link:../base
+      '@dbcluster/config':
+        specifier: workspace:*
+        version: link:../config
+      '@dbcluster/coordinator':
+        specifier: workspace:*
+        version: link:../coordinator
+      '@dbcluster/network':
+        specifier: workspace:*
+        version: link:../network
+      '@dbcluster/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@dbcluster/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@sinclair/typebox':
+        specifier: 'catalog:'
+        version: 0.34.52
+    devDependencies:
+      '@jest/globals':
+        specifier: 'catalog:'
+        version: 30.5.2
+      '@swc/core':
+        specifier: 'catalog:'
+        version: 1.16.22
+      '@swc/jest':
+        specifier: 'catalog:'
+        version: 0.2.39(@swc/core@1.16.22)
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      jest:
+        specifier: 'catalog:'
+        version: 30.5.2(@types/node@20.19.43)
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
+
   packages/libsql:
     dependencies:
       '@dbcluster/protocol':
@@ -1347,6 +1399,9 @@ importers:
       '@libp2p/kad-dht':
         specifier: 'catalog:'
         version: 16.4.5
+      '@libp2p/logger':
+        specifier: 'catalog:'
+        version: 6.2.13
       '@libp2p/noise':
         specifier: 'catalog:'
         version: 17.0.3

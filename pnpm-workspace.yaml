@@ -20,6 +20,7 @@ catalog:
   "@libp2p/identify": 4.1.14
   "@libp2p/interface": 3.3.0
   "@libp2p/kad-dht": 16.4.5
+  "@libp2p/logger": 6.2.13
   "@libp2p/noise": 17.0.3
   "@libp2p/peer-id": 6.0.15
   "@libp2p/ping": 3.1.13

@@ -1,92 +1,173 @@
 /**
- * Follows docs/production.md word by word: three machines with systemd, each block of the page run
- * or written where its first line says (`sh on=10.0.0.1`, `yaml on=… file=…`). Then a node is killed, and one is stopped.
+ * Follows docs/production.md on machines with systemd: each block of the page runs where its first line says (`sh on=10.0.0.1`).
+ * Then, under load, each machine is killed in turn, and the first one is replaced by an empty one. VERBOSE=1 shows all output.
  *
  *     node .ci/check-three-machines.mjs
  *
- * Needs root, and of Debian's packages systemd-container, debootstrap, openssh-client, iproute2. The first run installs a
- * Debian below node_modules/.cache.
+ * Needs root, Linux 5.14, and of Debian's packages systemd-container, debootstrap, openssh-client, iproute2, haproxy. The first
+ * run installs a Debian below node_modules/.cache.
  */
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { attempt, createReport, ROOT, run } from './check-report.mjs'
+import { attempt, createReport, run } from './check-report.mjs'
+import { blocksOf, Reader } from './machines/guide.mjs'
+import { startLoad } from './machines/load.mjs'
 import { makeRoot } from './machines/make-root.mjs'
-import { runInside, startMachines } from './machines/start-machines.mjs'
+import { runInside, startMachines, until } from './machines/start-machines.mjs'
 
-const PAGE = join(ROOT, 'docs/production.md')
-const MACHINES = ['10.0.0.1', '10.0.0.2', '10.0.0.3']
-const TOOLS = ['systemd-nspawn', 'debootstrap', 'ssh', 'ip']
+const NODES = ['10.0.0.1', '10.0.0.2', '10.0.0.3']
+const [FIRST, SECOND, THIRD] = NODES
+const GATEWAY = '10.0.0.4'
+const TOOLS = ['systemd-nspawn', 'debootstrap', 'ssh', 'ip', 'haproxy']
 
-/** The blocks of the page that name a machine, in their order: `{ on: [machine], file, text }`. */
-const readBlocks = () => {
-  const page = readFileSync(PAGE, 'utf8')
-  return [...page.matchAll(/^```\w+ on=(\S+)(?: file=(\S+))?\n([\s\S]*?)^```$/gm)].map(([, on, file, text]) => ({
-    on: on.split(','),
-    file,
-    text,
-  }))
+/** Runs blocks of the page. @param only the one machine whose blocks count */
+const follow = async ({ step, reader }, heading, only) => {
+  for (const { on, text } of blocksOf(heading))
+    for (const address of on.filter((one) => one !== 'workstation' && one === (only ?? one)))
+      await step(
+        `${address}: ${text
+          .trim()
+          .replaceAll(/ *(#.*)?\n/g, '; ')
+          .slice(0, 90)}`,
+        () => {
+          const printed = reader.type(address, text)
+          return !text.includes('AS answer') || printed.includes('"answer":42') ? [] : [printed]
+        },
+      )
 }
 
-/** What a reader puts in place of what the page leaves open. */
-const fillIn = (text, machine, on) =>
-  text
-    .replace(/advertise_address: ".*"/, `advertise_address: "${machine}"`)
-    .replaceAll(/\/ip4\/(\S+?)\/tcp\/4001\/p2p\/PEER_ID/g, (address, other) =>
-      address.replace(
-        'PEER_ID',
-        /^peer id +(\S+)$/m.exec(on(other, 'dbcluster keys show --data-dir /var/lib/dbcluster'))[1],
-      ),
-    )
+/** The faults of a script that must fail with some text. */
+const refusal = (reader, address, script, expected) => {
+  const printed = reader.type(address, `! ${script}`)
+  return expected.test(printed) ? [] : [printed]
+}
 
-/** Runs or writes each block. Later ones build on earlier ones, so the first that fails ends the walk. */
-const follow = async (report, blocks, on) => {
-  for (const { on: machines, file, text } of blocks) {
-    for (const machine of machines) {
-      let done = false
-      await report.check(`${machine}: ${file === undefined ? text.split('\n')[0] : `write ${file}`}`, () => {
-        const filled = fillIn(text, machine, on)
-        const printed = on(machine, file === undefined ? filled : `cat > ${file} <<'END'\n${filled}END\n`)
-        done = !text.includes('AS answer') || printed.includes('"answer":42')
-        return done ? [] : [printed]
-      })
-      if (done) continue
-      console.log(on(machine, 'journalctl -o cat -n 50 -u "dbcluster-*"'))
-      return false
-    }
+/** The next loss needs the replicas of the last one. */
+const untilWhole = (reader, address) =>
+  until('three healthy nodes with all replicas', () => {
+    const { nodes, repairs } = JSON.parse(reader.type(address, 'dbcluster node list --json'))
+    if (nodes.length !== 3 || repairs !== undefined || nodes.some(({ health }) => health !== 'healthy')) return false
+    return reader.type(address, 'dbcluster db list').match(/3 of 3 replicas up|hibernating/g)?.length === 3
+  })
+
+const checkLosses = async (context) => {
+  const { step, reader, machines } = context
+  const load = await startLoad(NODES, reader.key)
+  await step('the SDK and a libSQL client write', load.check)
+  for (const address of NODES) {
+    await machines.get(address).kill()
+    await step(`without ${address}, both write, and no acknowledged write is lost`, load.check)
+    await machines.get(address).boot()
+    await step(`${address} returns by itself`, () => untilWhole(reader, address === FIRST ? SECOND : FIRST))
   }
-  return true
+  await machines.get(FIRST).kill()
+  machines.get(FIRST).replaceDisk()
+  await machines.get(FIRST).boot()
+  reader.copyFiles(FIRST)
+  await follow(context, 'Install', FIRST)
+  await follow(context, 'Replace a machine')
+  await step('the empty machine gets all replicas', () => untilWhole(reader, FIRST))
+  await machines.get(SECOND).kill()
+  await step(`with it and without ${SECOND}, no acknowledged write is lost`, load.check)
+  await machines.get(SECOND).boot()
+  await step(`${SECOND} returns by itself`, () => untilWhole(reader, FIRST))
 }
+
+const checkLostDirectory = async ({ step, reader, machines }) => {
+  await step('a node without its directory founds no network, and neither does init there', async () => {
+    reader.type(THIRD, 'systemctl stop dbcluster-node; rm -r /var/lib/dbcluster; ! systemctl start dbcluster-node')
+    reader.type(THIRD, 'journalctl -u dbcluster-node -o cat | grep "founds no network"')
+    await until('the loss', () => reader.type(FIRST, 'dbcluster node list').includes('unhealthy'))
+    reader.type(FIRST, 'dbcluster node forget machine3; dbcluster invite')
+    return refusal(reader, THIRD, `dbcluster init --address ${THIRD}`, /has been a node of a network/)
+  })
+  const rule = ['ipproto', 'tcp', 'sport', '7001-7999', 'blackhole']
+  for (const [address, expected] of [
+    [THIRD, /does not reach the Raft port 7001 of 10.0.0.3/],
+    [FIRST, /does not reach the Raft port 79\d\d of the inviting node 10.0.0.1/],
+  ])
+    await step(`join names a closed Raft port of ${address}`, () => {
+      machines.get(address).ip('rule', 'add', ...rule)
+      const faults = refusal(reader, THIRD, 'dbcluster join TOKEN', expected)
+      machines.get(address).ip('rule', 'del', ...rule)
+      return faults
+    })
+  await step('the same token then works there, from standard input', async () => {
+    reader.type(THIRD, 'echo TOKEN | dbcluster join')
+    await untilWhole(reader, THIRD)
+  })
+}
+
+const checkGateway = async ({ step, reader }) => {
+  reader.type(GATEWAY, 'npm install --global ./dbcluster.tgz')
+  await step('another machine cannot use that token', () =>
+    refusal(reader, GATEWAY, 'dbcluster join TOKEN', /was used/),
+  )
+  await step('a gateway joins, serves, and has no cluster key', async () => {
+    reader.type(SECOND, 'dbcluster invite --gateway')
+    reader.type(GATEWAY, 'dbcluster join TOKEN; test ! -e /var/lib/dbcluster/keys/cluster.key')
+    const list = `curl -s http://${GATEWAY}:8080/v1/database/list -H "X-API-Key: $KEY"`
+    await until('its answer', () => reader.type(GATEWAY, list).includes('libsql'))
+  })
+}
+
+const checkSecrets = ({ step, reader, machines }) =>
+  step('no log and no process list has a key or a token', () => {
+    const keys = reader.type(SECOND, 'cat /var/lib/dbcluster/keys/{network,cluster}.key').match(/[0-9a-f]{64}/g)
+    const secrets = [...keys, reader.key, ...reader.tokens]
+    return [...machines].flatMap(([address, machine]) => {
+      const seen = machine.run('journalctl --all --output cat; cat /proc/[0-9]*/cmdline || true')
+      if (keys.length !== 2 || !seen.includes('/etc/dbcluster/')) return [`${address}: nothing to compare`]
+      return secrets.some((secret) => seen.includes(secret)) ? [address] : []
+    })
+  })
 
 /** What the unit file promises. Each script fails where a command in it does. */
-const checkUnit = async (report, on) => {
-  await report.check('a killed node takes its rqlited with it, and systemd starts it again', () => {
+const checkUnit = async ({ step, reader }) => {
+  await step('a killed node takes its rqlited with it, and systemd starts it again', () => {
     const script = `
-      rqlited=$(pgrep -x rqlited)
+      rqlited=$(pgrep -o -x rqlited)
       systemctl kill --kill-whom=main --signal=KILL dbcluster-node
       timeout 30 tail --pid=$rqlited -f /dev/null
       systemctl start dbcluster-node`
-    on('10.0.0.2', script)
+    reader.type(SECOND, script)
   })
-  await report.check('systemctl stop lets the node stop its rqlited in order', () => {
+  await step('systemctl stop lets the node stop its rqlited in order', () => {
     const script = `
       systemctl stop dbcluster-node
-      journalctl -u dbcluster-node -o cat | grep 'INFO Stopped'
+      journalctl -u dbcluster-node -o cat --since=-2min | grep 'INFO Stopped'
       ! pgrep -x rqlited`
-    on('10.0.0.3', script)
+    reader.type(THIRD, script)
   })
 }
 
 const inside = async () => {
   const report = createReport()
-  const onMachine = await startMachines(makeRoot(), MACHINES)
-  const on = (machine, script) =>
-    machine === 'workstation' ? run('bash', ['-ec', script]) : onMachine(machine, script)
-  const [, ...blocks] = readBlocks()
-  if (await follow(report, blocks, on)) await checkUnit(report, on)
-  report.finish()
-  // The machines still run; they end with this process.
-  process.exit()
+  const machines = await startMachines(makeRoot(), [...NODES, GATEWAY])
+  const reader = new Reader(machines)
+  // The machines still run at the end; they end with this process.
+  const finish = () => {
+    report.finish()
+    process.exit()
+  }
+  /** Later steps build on earlier ones, so the first that fails ends the walk. */
+  const step = async (name, check) => {
+    let hasPassed = false
+    await report.check(name, async () => {
+      const faults = (await check()) ?? []
+      hasPassed = faults.length === 0
+      return faults
+    })
+    if (hasPassed) return
+    for (const address of machines.keys())
+      console.log(address, attempt('ssh', [`root@${address}`, 'journalctl -o cat -n 40 -u "dbcluster-*"']).stdout)
+    finish()
+  }
+  const context = { step, reader, machines }
+  for (const address of machines.keys()) reader.copyFiles(address)
+  await follow(context, 'Install')
+  await follow(context, 'Three machines')
+  for (const check of [checkLosses, checkLostDirectory, checkGateway, checkSecrets, checkUnit]) await check(context)
+  finish()
 }
 
 const outside = () => {
@@ -99,7 +180,7 @@ const outside = () => {
   }
   makeRoot()
   // The first block needs a package registry, which the machines' network does not reach.
-  run('bash', ['-ec', readBlocks()[0].text], { timeoutMs: 900_000 })
+  run('bash', ['-ec', blocksOf('Install')[0].text], { timeoutMs: 900_000 })
   process.exitCode = runInside([fileURLToPath(import.meta.url), 'inside'], process.env)
 }
 

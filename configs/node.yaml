@@ -59,6 +59,8 @@ discovery:
   # Addresses of other nodes of the network. A node without any founds a new network. Replace the placeholder
   # by the address that another node logs when it is ready.
   bootstrap_peers: ["/ip4/127.0.0.1/tcp/4001/p2p/..."]
+  # With false, a node without bootstrap peers and without data stops instead of founding a network.
+  may_found: true
   # How often to look for more peers.
   discovery_interval: 30s
   # How often each peer is checked; 3 missed checks make it unhealthy.

@@ -11,15 +11,14 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { ROOT, run } from '../check-report.mjs'
-import { rqlitedPath } from '../rqlited-path.mjs'
 
 const PACKAGES = 'systemd,systemd-sysv,dbus,openssh-server,openssh-client,iproute2,curl,ca-certificates'
 const DEBIAN = 'bookworm'
 const DIRECTORY = join(ROOT, 'node_modules/.cache/dbcluster-machine')
 
 /**
- * A Debian with systemd and sshd, as somebody prepares a machine for dbcluster: Node.js, npm and rqlited are there, and root may
- * log in by a key from one machine to the other. Made once; returns its directory.
+ * A Debian with systemd and sshd, as somebody prepares a machine for dbcluster: Node.js and npm are there, and root may
+ * log in by a key. Made once; returns its directory.
  */
 export const makeRoot = () => {
   const root = join(DIRECTORY, DEBIAN)
@@ -30,13 +29,9 @@ export const makeRoot = () => {
     run('debootstrap', ['--variant=minbase', `--include=${PACKAGES}`, DEBIAN, unfinished], { timeoutMs: 1_800_000 })
     renameSync(unfinished, root)
   }
-  for (const [from, to] of [
-    [process.execPath, 'usr/bin/node'],
-    [rqlitedPath(), 'usr/local/bin/rqlited'],
-  ]) {
-    copyFileSync(from, join(root, to))
-    chmodSync(join(root, to), 0o755)
-  }
+  copyFileSync(process.execPath, join(root, 'usr/bin/node'))
+  chmodSync(join(root, 'usr/bin/node'), 0o755)
+  rmSync(join(root, 'usr/local/bin/rqlited'), { force: true })
   addNpm(root)
   allowLogin(join(root, 'root/.ssh'))
   return root

@@ -14,10 +14,13 @@ import { addMigrateCommand } from './commands/migrate.js'
 import { addNetworkCommand } from './commands/network.js'
 import { addNodeCommand } from './commands/node.js'
 import { reportError } from './commands/report-error.js'
+import { addRqliteCommand } from './commands/rqlite.js'
+import { addSetupCommands } from './commands/setup.js'
 import { addStatusCommand } from './commands/status.js'
 import { addTopCommand } from './commands/top.js'
 import { exitWithoutProbes, useDefaultUrl } from './commands/urls.js'
 import { clustersFolderOf } from './dev/running-clusters.js'
+import { systemConfigOf } from './setup/system-paths.js'
 import { VERSION } from './version.js'
 
 /** Where the command was typed: npm and pnpm change to the directory of the package. */
@@ -26,7 +29,13 @@ const directory = process.env.INIT_CWD ?? process.cwd()
 const place = {
   directory,
   clustersFolder: clustersFolderOf(import.meta.url, process.env),
+  serviceConfig: systemConfigOf('node'),
   credential: process.env.DBCLUSTER_API_KEY,
+}
+
+const programs = {
+  command: fileURLToPath(import.meta.url),
+  node: fileURLToPath(new URL('./node.js', import.meta.url)),
 }
 
 const program = new Command('dbcluster')
@@ -34,7 +43,9 @@ const program = new Command('dbcluster')
   .version(VERSION)
   .showHelpAfterError('(--help lists commands and options)')
 
-addDevCommand(program, place, fileURLToPath(new URL('./node.js', import.meta.url)))
+addDevCommand(program, place, programs.node)
+addSetupCommands(program, { ...place, programs })
+addRqliteCommand(program, directory)
 addDashboardCommand(program, place)
 addKeysCommand(program, place)
 addConfigCommand(program, directory)

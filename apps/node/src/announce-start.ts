@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import type { NodeConfig } from '@dbcluster/config'
 import type { Coordinator } from '@dbcluster/coordinator'
+import { addressForOthers } from '@dbcluster/join'
 import type { Network } from '@dbcluster/network'
 import type { Logger } from '@dbcluster/protocol'
 import { writeFileAtomic } from '@dbcluster/runtime'
@@ -31,7 +32,3 @@ export const announceStart = async (
     logger.info('Node is ready', fields)
   })
 }
-
-/** The multiaddr to give to other nodes as a bootstrap peer. A node that listens everywhere has one for each interface. */
-const addressForOthers = (multiaddrs: readonly string[], host: string): string | undefined =>
-  multiaddrs.find((multiaddr) => multiaddr.split('/')[2] === host) ?? multiaddrs.at(-1)

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { loadNodeConfig } from '@dbcluster/config'
+import { loadNodeConfig, loadSharedSettings } from '@dbcluster/config'
 import type { DbClusterError } from '@dbcluster/protocol'
 import {
   configurationFile,
@@ -28,7 +28,9 @@ const main = async (): Promise<void> => {
   if (given.help) return void process.stdout.write(USAGE)
   if (given.version) return void process.stdout.write(`${VERSION}\n`)
   const file = configurationFile(given.config, { directory, own })
-  const { config, warnings } = loadNodeConfig({ file, env: process.env, sets: given.sets, directory })
+  const sources = { file, env: process.env, sets: given.sets, directory }
+  const { config, warnings } = loadNodeConfig(sources)
+  const sharedSettings = loadSharedSettings(sources)
   const logger = createLogger({ level: config.log.level, format: config.log.format })
   for (const warning of warnings) logger.warn(warning)
   const production = process.env.NODE_ENV === 'production'
@@ -53,7 +55,7 @@ const main = async (): Promise<void> => {
     starting.catch(endWith)
   }
   const start = (): Promise<Node> =>
-    startNode({ config, logger, pathEnv: process.env.PATH, production, programs, onFatal, onDiskIsOld })
+    startNode({ config, sharedSettings, logger, pathEnv: process.env.PATH, production, programs, onFatal, onDiskIsOld })
   let starting = start()
   const stop = async (signal: string): Promise<void> => {
     logger.info('Stopping', { signal })

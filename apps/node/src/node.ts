@@ -1,10 +1,11 @@
 import { rm } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
-import type { NodeConfig } from '@dbcluster/config'
+import type { NodeConfig, SharedSettings } from '@dbcluster/config'
 import { admissionWait, type Coordinator, createCoordinator, followRoster } from '@dbcluster/coordinator'
 import { createCopies } from '@dbcluster/copies'
 import { addProcessMetrics } from '@dbcluster/gateway'
+import { type Inviter, openInviter } from '@dbcluster/join'
 import { hasStoreAside, openStore } from '@dbcluster/metadata'
 import { createMonitor, createNodeMetrics, LogTap, type Monitor, serveMetrics } from '@dbcluster/monitor/node'
 import { createNetPortProbe, createPortAllocator, rangeSize } from '@dbcluster/ports'
@@ -53,6 +54,8 @@ import { VERSION } from './version.js'
 /** What a node is made of. */
 export interface NodeInit {
   readonly config: NodeConfig
+  /** What the machines get that this node invites. */
+  readonly sharedSettings: SharedSettings
   readonly logger: Logger
   /** `PATH`, in which an rqlited is looked for. */
   readonly pathEnv: string | undefined
@@ -94,15 +97,9 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   const markDataLevel = openDataLevel(dataDir, logger)
   const periodMs = timingOf(config.rqlite.timing).electionMs
   const leaseMemory = await openLeaseMemory(join(dataDir, 'leases.json'), periodMs, logger)
-  const { keyFile: networkKeyFile, clusterKeyFile } = config.network
-  const { bootstrapPeers } = config.discovery
-  const { keys, identity, others } = await openNodeKeys({
-    dataDir,
-    networkKeyFile,
-    clusterKeyFile,
-    bootstrapPeers,
-    logger,
-  })
+  const keyFiles = { networkKeyFile: config.network.keyFile, clusterKeyFile: config.network.clusterKeyFile }
+  const { bootstrapPeers, mayFound = true } = config.discovery
+  const { keys, identity, others } = await openNodeKeys({ ...keyFiles, dataDir, bootstrapPeers, mayFound, logger })
   const { path: configuredPath, allowEmbedded } = config.rqlite
   const binary = await selectRqlited(
     { configuredPath, allowEmbedded, pathEnv: init.pathEnv, production: init.production },
@@ -113,7 +110,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   onStop(() => store.close())
   logger.info('Starting cluster manager', { node_id: identity.peerId, max_databases: config.database.maxDatabases })
 
-  const network = openNetwork(config, { keys, identity, others }, logger)
+  const network = openNetwork(config, { keys, identity, others }, { logger, entrances: () => inviter.entrances() })
   const ports = createPortAllocator({ http: config.database.httpPorts, raft: config.database.raftPorts })({
     probeHttp: createNetPortProbe('127.0.0.1'),
     probeRaft: createNetPortProbe(advertiseAddress),
@@ -193,6 +190,10 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   const backups = await openBackups(config, { ...forBackups, peerId: identity.peerId, query: () => query })
   const audit = createAuditLog({ logger, ...config.audit })
   onStop(() => audit.close())
+  const inviter: Inviter = await openInviter(
+    { dataDir, keys, shared: init.sharedSettings, address: advertiseAddress, raftPorts: config.database.raftPorts },
+    { coordinator, network, audit, logger, nowMs: Date.now },
+  )
   const monitor: Monitor = createMonitor(
     {
       ...{ config, coordinator, network, replicas, sizes, gates, backups, logTap, metrics, logger },
@@ -238,6 +239,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     nowMs: Date.now,
     admission: config.limits,
     audit,
+    inviter,
   })
   // After the coordinator has stopped, which ends what it still makes from a file.
   onStop(() => query.close())
@@ -258,7 +260,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
       { query, ledger: monitor.ledger, peerId: network.peerId, logger },
     )
   // The first node has no bootstrap peers. If it has given its store up, it waits for the others to connect.
-  await coordinator.start({ founder: others.length === 0 && !(await hasStoreAside(metadataOf(dataDir))) })
+  await coordinator.start({ founder: mayFound && others.length === 0 && !(await hasStoreAside(metadataOf(dataDir))) })
   onStop(() => coordinator.stop())
   await markDataLevel(coordinator.level)
   await query.loadJobs()

@@ -1,17 +1,22 @@
 import type { NodeConfig } from '@dbcluster/config'
-import { createNetwork, type Network } from '@dbcluster/network'
+import { createNetwork, type Entrance, type Network } from '@dbcluster/network'
 import type { Logger } from '@dbcluster/protocol'
 import { timingOf } from '@dbcluster/rqlite'
 import { deriveKey, type NodeKeys } from '@dbcluster/runtime'
 
 /** The libp2p side of a node, not started yet. */
-export const openNetwork = (config: NodeConfig, { keys, identity, others }: NodeKeys, logger: Logger): Network =>
+export const openNetwork = (
+  config: NodeConfig,
+  { keys, identity, others }: NodeKeys,
+  { logger, entrances }: { readonly logger: Logger; readonly entrances: () => readonly Entrance[] },
+): Network =>
   createNetwork({
     mode: 'node',
     privateKey: identity.privateKey,
     networkKey: keys.networkKey,
     acceptedNetworkKeys: keys.acceptedNetworkKeys,
     memberKeys: [keys.clusterKey, ...keys.acceptedClusterKeys].map((key) => deriveKey(key, 'dbcluster/members/1', 32)),
+    entrances,
     listenAddresses: config.node.listenAddresses,
     bootstrapPeers: others,
     maxConnections: config.node.maxConnections,

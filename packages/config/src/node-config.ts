@@ -82,6 +82,8 @@ export interface NodeConfig {
   readonly discovery: {
     /** Without placeholders. */
     readonly bootstrapPeers: readonly string[]
+    /** Whether the node founds a network if it has neither peers nor data. @default true */
+    readonly mayFound?: boolean
     readonly discoveryIntervalMs: number
     readonly healthCheckIntervalMs: number
     readonly antiEntropyIntervalMs: number
@@ -190,6 +192,7 @@ const toNodeConfig = (file: NodeFile, sources: NodeConfigSources): NodeConfig =>
     },
     discovery: {
       bootstrapPeers: discovery.bootstrap_peers.filter((peer) => !isPlaceholderPeer(peer)),
+      mayFound: discovery.may_found,
       discoveryIntervalMs: toMilliseconds(discovery.discovery_interval),
       healthCheckIntervalMs: toMilliseconds(discovery.health_check_interval),
       antiEntropyIntervalMs: toMilliseconds(discovery.anti_entropy_interval),

@@ -46,6 +46,11 @@ export const BOUNDS = {
   protectTimeoutMs: 3_000,
   /** From connecting to both sides having proven that they hold the cluster key; applications never do. */
   admissionTimeoutMs: 5_000,
+  /** One request at an entrance and its answer, with the handshakes; then the connection ends. */
+  entranceTimeoutMs: 15_000,
+  /** The request at an entrance, and its answer; a larger one ends the connection. */
+  entranceRequestBytes: 4 * 1024,
+  entranceAnswerBytes: 2 * MIB,
   /** Misdeeds of one peer, each less than a minute after the one before, that shut it out. */
   strikes: 8,
   strikeMemoryMs: 60_000,

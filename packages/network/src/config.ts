@@ -3,6 +3,7 @@ import type { PrivateKey } from '@libp2p/interface'
 import { multiaddr } from '@multiformats/multiaddr'
 import { MEMBER_KEY_BYTES, type MemberKeys, toMemberKey } from './admission/member-keys.js'
 import { BOUNDS } from './bounds.js'
+import type { Entrance } from './entrance/serve-entrance.js'
 import { decodePrivateKey, ephemeralPrivateKey } from './identity.js'
 import { type PeerAddress, parsePeerAddress } from './peers/address-book.js'
 import { NETWORK_KEY_BYTES } from './swarm-key.js'
@@ -22,6 +23,8 @@ export interface NetworkInit {
    * host's own; the others, two at most, are accepted while it is being exchanged.
    */
   readonly memberKeys?: readonly Uint8Array[]
+  /** The entrances that are open now, for peers without the network key. Called for each connection. @default none */
+  readonly entrances?: () => readonly Entrance[]
   /** Multiaddrs; ignored in client mode. */
   readonly listenAddresses: readonly string[]
   /** Multiaddrs told to others instead of the listening ones. */
@@ -51,6 +54,7 @@ export interface NetworkConfig {
   readonly networkKeys: readonly [Uint8Array, ...Uint8Array[]]
   /** Undefined in client mode. */
   readonly memberKeys: MemberKeys | undefined
+  readonly entrances: () => readonly Entrance[]
   readonly listenAddresses: readonly string[]
   readonly announceAddresses: readonly string[]
   readonly bootstrapPeers: readonly PeerAddress[]
@@ -75,6 +79,7 @@ export const resolveConfig = (init: NetworkInit): NetworkConfig => {
     privateKey: init.privateKey === undefined ? ephemeralPrivateKey() : decodePrivateKey(init.privateKey),
     networkKeys,
     memberKeys: init.mode === 'client' ? undefined : memberKeys(init.memberKeys ?? []),
+    entrances: init.entrances ?? (() => []),
     listenAddresses: init.mode === 'client' ? [] : addresses('listenAddresses', init.listenAddresses),
     announceAddresses: addresses('announceAddresses', init.announceAddresses ?? []),
     bootstrapPeers: init.bootstrapPeers.map(parsePeerAddress),

@@ -12,6 +12,8 @@ export {
   NETWORK_KEY_BYTES,
   type NetworkComponents,
 } from './deprecated.js'
+export { type EntranceRequest, requestAtEntrance } from './entrance/request-at-entrance.js'
+export type { Entrance } from './entrance/serve-entrance.js'
 export { generateIdentity, peerIdOf } from './identity.js'
 export type {
   Audience,

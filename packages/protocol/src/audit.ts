@@ -11,6 +11,7 @@ export type AuditAction =
   | 'backUpDatabase'
   | 'checkBackups'
   | 'releaseNames'
+  | 'join'
   | 'access'
 
 /** One administrative act, or one refused attempt. Never secrets, never tenant data: names and ids only. */

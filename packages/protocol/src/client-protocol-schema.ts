@@ -1,5 +1,4 @@
 import { type Static, type TSchema, Type } from '@sinclair/typebox'
-import { PeerIdSchema } from './ballot.js'
 import { WishSchema } from './capacity-schema.js'
 import type { ClientRequest, Operation } from './client-protocol.js'
 import { CONSISTENCIES } from './consistency.js'
@@ -8,6 +7,7 @@ import { TimestampSchema } from './key-record.js'
 import { KEYS_OPERATIONS } from './keys-schema.js'
 import { LIMITS } from './limits.js'
 import { LISTED_STATUSES } from './lists.js'
+import { NODES_OPERATIONS } from './nodes-schema.js'
 import { SETTINGS_CHANGE_FIELDS } from './settings-schema.js'
 import { FirstLabelsSchema, SIGN_UP_FIELDS } from './sign-up-schema.js'
 import { DATABASE_FILTERS, DATABASE_SORTS, STATEMENT_SORTS } from './usage.js'
@@ -198,9 +198,7 @@ export const operations = Type.Union([
     { op: Type.Literal('moveReplica'), ...database, to: NodeSchema, from: Type.Optional(NodeSchema) },
     closed,
   ),
-  Type.Object({ op: Type.Literal('drainNode'), peerId: PeerIdSchema, on: Type.Boolean() }, closed),
-  Type.Object({ op: Type.Literal('forgetNode'), peerId: PeerIdSchema }, closed),
-  Type.Object({ op: Type.Literal('recoverNetwork') }, closed),
+  ...NODES_OPERATIONS,
   Type.Object(
     {
       op: Type.Literal('export'),

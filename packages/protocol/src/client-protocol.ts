@@ -8,7 +8,7 @@ import type { HistoryOperation, HistoryResults } from './history.js'
 import type { JobKind, JobList, JobRequest, JobsOperation } from './jobs.js'
 import type { ListRequest, Paged } from './lists.js'
 import type { MonitorOperation, MonitorResults } from './monitor-operations.js'
-import type { NetworkStatus } from './network-status.js'
+import type { InviteResult, JoinRole, NetworkStatus } from './network-status.js'
 import type { MoveRequest, MoveStatus } from './placement-status.js'
 import type { RecoveryResult } from './recovery-result.js'
 import type { DiffOperation, SchemaDiff } from './schema-diff.js'
@@ -116,6 +116,8 @@ type PlainOperation =
   | SettingsOperation
   | WatchOperation
   | { readonly op: 'whoami' }
+  /** Lets one machine join through this node; for operators. `hash` is that of the secret, in the form of an API key's. */
+  | { readonly op: 'invite'; readonly role: JoinRole; readonly hash: string }
   /** Moves a node's replicas away and places none there, or no longer; for operators. */
   | { readonly op: 'drainNode'; readonly peerId: string; readonly on: boolean }
   /** Strikes a node that is down off the roster, for good; for operators. */
@@ -251,6 +253,7 @@ export interface OperationResults extends BackupResults, HistoryResults, KeysRes
   readonly setReplication: { readonly database: string; readonly replication_factor: number }
   readonly moveReplica: MoveStatus
   readonly recover: RecoveryResult
+  readonly invite: InviteResult
   readonly drainNode: { readonly peer_id: string; readonly draining: boolean; readonly databases: number }
   readonly forgetNode: { readonly peer_id: string; readonly members: number }
   readonly recoverNetwork: { readonly members: number }

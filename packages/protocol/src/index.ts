@@ -136,6 +136,7 @@ export {
   HISTORY_LEVEL,
   IDEMPOTENCY_LEVEL,
   JOBS_LEVEL,
+  JOIN_LEVEL,
   KEYS_LEVEL,
   LEASE_LEVEL,
   LEVEL,
@@ -195,8 +196,9 @@ export {
   splitInternalName,
   successorName,
 } from './names.js'
-export type { NetworkStatus, NodeStatus } from './network-status.js'
+export type { InviteResult, JoinRole, NetworkStatus, NodeStatus } from './network-status.js'
 export { nodeLabel } from './node-label.js'
+export { JoinRoleSchema } from './nodes-schema.js'
 export {
   type DataOperation,
   hasNameWithDigit,

@@ -82,6 +82,9 @@ export const SIGN_UP_LEVEL = 4
 /** The level from which nodes compare schemas, sort the top statements, and filter the history by rows. */
 export const ANALYSIS_LEVEL = 4
 
+/** The level from which a node invites other machines. */
+export const JOIN_LEVEL = 4
+
 /** The level of a node that announces none, and of data without a mark. */
 export const FIRST_LEVEL = 1
 

@@ -35,3 +35,15 @@ export interface NetworkStatus {
   /** Present where the node that was asked is not admitted yet: why, and what to do. */
   readonly waiting?: { readonly reason: string; readonly advice: string }
 }
+
+/** What an invited machine becomes. */
+export type JoinRole = 'node' | 'gateway'
+
+/** An invitation that a node has stored. */
+export interface InviteResult {
+  /** The multiaddr of the node, with its peer id. */
+  readonly inviter: string
+  readonly network_id: string
+  /** RFC 3339, by the clock of the node. */
+  readonly expires_at: string
+}

@@ -8,6 +8,7 @@ import {
   HISTORY_LEVEL,
   IDEMPOTENCY_LEVEL,
   JOBS_LEVEL,
+  JOIN_LEVEL,
   KEYS_LEVEL,
   MONITOR_LEVEL,
   RESERVATIONS_LEVEL,
@@ -123,6 +124,7 @@ const TABLE = {
   // The network.
   networkStatus:  { scope: 'read',     repeatable: true, http: 'GET /v1/network/status' },
   inventory:      { scope: 'operator', repeatable: true },
+  invite:         { scope: 'operator', level: JOIN_LEVEL, audit: 'invite' },
   drainNode:      { scope: 'operator', audit: 'drainNode' },
   forgetNode:     { scope: 'operator', audit: 'forgetNode' },
   recoverNetwork: { scope: 'operator', audit: 'recoverNetwork' },

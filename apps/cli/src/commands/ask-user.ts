@@ -1,5 +1,6 @@
 import { once } from 'node:events'
 import { createInterface } from 'node:readline/promises'
+import { Writable } from 'node:stream'
 import { DbClusterError } from '@dbcluster/protocol'
 
 /** Asks a question on the terminal. @returns an empty text when the input ends without an answer, as in a script */
@@ -12,6 +13,23 @@ export const askUser = async (question: string): Promise<string> => {
     return (answer ?? '').trim()
   } finally {
     terminal.close()
+  }
+}
+
+/** Reads one line of standard input. A terminal shows the question, but not the answer. @throws DbClusterError `CANCELLED` */
+export const askSecret = async (question: string): Promise<string> => {
+  const isTerminal = process.stdin.isTTY === true
+  const nowhere = new Writable({ write: (_chunk, _encoding, done) => done() })
+  const lines = createInterface({ input: process.stdin, output: nowhere, terminal: isTerminal })
+  if (isTerminal) process.stderr.write(question)
+  try {
+    return await new Promise<string>((resolve, reject) => {
+      lines.once('line', resolve).once('close', () => resolve(''))
+      lines.once('SIGINT', () => reject(new DbClusterError('CANCELLED', 'cancelled with Ctrl+C')))
+    })
+  } finally {
+    lines.close()
+    if (isTerminal) process.stderr.write('\n')
   }
 }
 

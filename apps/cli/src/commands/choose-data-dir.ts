@@ -4,6 +4,7 @@ import { DbClusterError } from '@dbcluster/protocol'
 import type { ClusterFile } from '../dev/cluster.js'
 import { ownerOf } from '../dev/leftovers.js'
 import { runningClusters } from '../dev/running-clusters.js'
+import { configuredDataDir } from '../setup/system-paths.js'
 
 /** Where a command was typed, and where it finds the clusters of `npm start`. */
 export interface Workplace {
@@ -11,15 +12,17 @@ export interface Workplace {
   readonly directory: string
   /** The folder of `announceCluster`. */
   readonly clustersFolder: string
+  /** The configuration of this machine's service. */
+  readonly serviceConfig?: string
 }
 
 /**
  * The data directory of the node that a command asks: the one that `--data-dir` names, else `./data` if that has
- * keys, else that of the one cluster that `npm start` runs.
+ * keys, else that of the one cluster that `npm start` runs, else that of the service.
  * @throws DbClusterError `NODE_UNREACHABLE` if there is none of them, `INVALID_REQUEST` if several clusters run
  */
 export const chooseDataDir = async (
-  { directory, clustersFolder }: Workplace,
+  { directory, clustersFolder, serviceConfig }: Workplace,
   given: string | undefined,
 ): Promise<string> => {
   const usual = resolve(directory, given ?? 'data')
@@ -28,11 +31,13 @@ export const chooseDataDir = async (
   const dataDirs = await Promise.all(clusters.map(runningNode))
   const [only] = dataDirs
   if (only === undefined) {
+    const ofService = serviceConfig && configuredDataDir(serviceConfig)
+    if (ofService) return ofService
     throw new DbClusterError(
       'NODE_UNREACHABLE',
       `found no node: there are no keys in ${usual}, and no \`npm start\` runs`,
       {
-        hint: 'name the data directory of a node on this machine, such as --data-dir /var/lib/dbcluster',
+        hint: 'run the command as root, or name the data directory of a node on this machine, such as --data-dir /var/lib/dbcluster',
       },
     )
   }

@@ -37,8 +37,9 @@ const readMembership = async ({ node, network, discovery }: NodeConfig, logger: 
   const others = discovery.bootstrapPeers.filter((peer) => !peer.endsWith(`/p2p/${identity?.peerId}`))
   const { keyFile: networkKeyFile, clusterKeyFile } = network
   const isNew = identity === undefined && !existsSync(networkKeyFile) && !existsSync(clusterKeyFile)
-  if (isNew && others.length === 0) return { others, keys: undefined }
-  const files = { networkKeyFile, clusterKeyFile }
+  const { mayFound } = discovery
+  if (isNew && others.length === 0 && mayFound !== false) return { others, keys: undefined }
+  const files = { networkKeyFile, clusterKeyFile, mayFound }
   return { others, keys: await loadOrCreateKeys({ ...files, bootstrapPeers: others, firstStart: false, logger }) }
 }
 

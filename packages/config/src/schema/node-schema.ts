@@ -126,7 +126,12 @@ const DiscoverySection = section('How nodes find and watch each other.', {
   bootstrap_peers: texts('peer-multiaddr', {
     default: [],
     description:
-      'Multiaddrs, with peer id, of nodes of the network to join. A node without bootstrap peers founds a new network. A placeholder ending in /p2p/... is ignored with a warning.',
+      'Multiaddrs, with peer id, of nodes of the network to join. A placeholder ending in /p2p/... is ignored with a warning.',
+  }),
+  may_found: flag({
+    default: true,
+    description:
+      'Whether a node without bootstrap peers and without data founds a new network. `dbcluster init` and `join` write false.',
   }),
   discovery_interval: duration(100, { default: '30s', description: 'How often to look for more peers.' }),
   health_check_interval: duration(100, {

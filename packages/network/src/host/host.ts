@@ -3,6 +3,7 @@ import { noise } from '@libp2p/noise'
 import { tcp } from '@libp2p/tcp'
 import { createLibp2p, type Libp2pOptions } from 'libp2p'
 import { BOUNDS } from '../bounds.js'
+import { serveEntrance } from '../entrance/serve-entrance.js'
 import type { Parts } from '../parts.js'
 import { privateNetwork } from '../pnet/private-network.js'
 import { BoundedDatastore } from './bounded-datastore.js'
@@ -62,6 +63,11 @@ const hostOptions = ({ config, limit, mismatches, datastore }: Parts): Libp2pOpt
   streamMuxers: [boundedMuxer()],
   connectionProtector: privateNetwork({
     keys: config.networkKeys,
+    detours: () =>
+      config.entrances().map((entrance) => ({
+        key: entrance.key,
+        serve: (connection) => serveEntrance(entrance, connection, config.privateKey),
+      })),
     onMismatch: (address) => mismatches.report(address, 'key'),
     onFirstRelease: (connection) => mismatches.onFirstRelease(connection),
   }),

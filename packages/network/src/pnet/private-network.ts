@@ -6,11 +6,21 @@ import { FIRST_NONCE_BYTES, FirstKeystream, Keystream, NONCE_BYTES } from './key
 import { ProtectedConnection } from './protected-connection.js'
 
 /** What every libp2p connection begins with, in both directions: a length and multistream-select's name. */
-const HELLO = Buffer.from('\x13/multistream/1.0.0\n')
+export const HELLO = Buffer.from('\x13/multistream/1.0.0\n')
+
+/** A further key. libp2p never gets a connection that was opened with it. */
+export interface Detour {
+  /** 32 bytes. */
+  readonly key: Uint8Array
+  /** The connection ends when the promise settles. */
+  serve(connection: MultiaddrConnection): Promise<void>
+}
 
 export interface PrivateNetworkInit {
   /** 32 bytes each. The first is this host's own, the same on every member; the others are accepted as well. */
   readonly keys: readonly [Uint8Array, ...Uint8Array[]]
+  /** Called for each inbound connection. @default none */
+  readonly detours?: () => readonly Detour[]
   /** The other side at this address doesn't seem to have the same key. */
   readonly onMismatch?: (address: string) => void
   /** The other side is of the first release. An inbound connection goes on with its cipher; an outbound one fails. */
@@ -53,6 +63,7 @@ class Handshake {
   /** Only a peer of the first release gets all of it. */
   readonly #nonce = new Uint8Array(randomBytes(FIRST_NONCE_BYTES))
   #received = new Uint8Array(0)
+  #detours: readonly Detour[] = []
 
   constructor(init: PrivateNetworkInit, connection: MultiaddrConnection, signal: AbortSignal) {
     this.#init = init
@@ -70,6 +81,7 @@ class Handshake {
   }
 
   async accept(): Promise<ProtectedConnection> {
+    this.#detours = this.#init.detours?.() ?? []
     await this.#exchangeNonces()
     await this.#receive(FIRST_NONCE_BYTES).catch(() => undefined)
     // The first release now waits for the rest of our nonce. A later one with another key has sent more, and must get
@@ -87,7 +99,11 @@ class Handshake {
       throw new Error('network key mismatch suspected: the other side did not begin as libp2p does')
     }
     if (isFirst) this.#init.onFirstRelease?.(this.#connection)
-    return this.#establish(scheme, key)
+    const connection = this.#establish(scheme, key)
+    const detour = this.#detours.find((candidate) => candidate.key === key)
+    if (detour === undefined) return connection
+    await detour.serve(connection)
+    throw new Error('the connection was not for libp2p')
   }
 
   async #exchangeNonces(): Promise<void> {
@@ -105,10 +121,12 @@ class Handshake {
   }
 
   /** The key under which the bytes after the nonce begin as libp2p does, as far as they have arrived. */
-  #findKey({ Cipher, nonceBytes }: Scheme): Uint8Array | undefined {
+  #findKey(scheme: Scheme): Uint8Array | undefined {
+    const { Cipher, nonceBytes } = scheme
+    const keys = [...this.#init.keys, ...(scheme === CURRENT ? this.#detours.map(({ key }) => key) : [])]
     const nonce = this.#received.subarray(0, nonceBytes)
     const hello = this.#received.subarray(nonceBytes, nonceBytes + HELLO.length)
-    return this.#init.keys.find((key) => HELLO.subarray(0, hello.length).equals(new Cipher(key, nonce).apply(hello)))
+    return keys.find((key) => HELLO.subarray(0, hello.length).equals(new Cipher(key, nonce).apply(hello)))
   }
 
   #establish({ Cipher, nonceBytes }: Scheme, key: Uint8Array): ProtectedConnection {

@@ -2,7 +2,7 @@ import type { Authenticator } from '@dbcluster/auth'
 import type { Backups } from '@dbcluster/backup'
 import type { Coordinator } from '@dbcluster/coordinator'
 import type { Answers } from '@dbcluster/monitor'
-import type { Logger } from '@dbcluster/protocol'
+import type { InviteResult, JoinRole, Logger } from '@dbcluster/protocol'
 import type { RemovedReplicas, ReplicaLogs, ReplicaSizes } from '@dbcluster/rqlite'
 import type { DatabaseComponents } from '../database/components.js'
 
@@ -41,6 +41,8 @@ export interface AdminComponents extends DatabaseComponents {
   readonly backups?: Backups | undefined
   /** Answers requests for usage, health and capacity. Without it, they are refused. */
   readonly monitor?: Answers | undefined
+  /** Stores invitations for other machines. Without it, they are refused. */
+  readonly inviter?: { invite(role: JoinRole, hash: string): Promise<InviteResult> } | undefined
   readonly logger: Logger
   readonly authenticator: Authenticator
   readonly admission: AdmissionLimits

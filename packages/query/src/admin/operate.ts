@@ -1,6 +1,8 @@
 import {
   DbClusterError,
+  type InviteResult,
   isDbClusterError,
+  JOIN_LEVEL,
   type Operation,
   type OperationResults,
   type RecoveryResult,
@@ -45,6 +47,17 @@ const notUp = (cause: DbClusterError): DbClusterError =>
     hint: 'other nodes replace its replicas by themselves. If it will not come back, `dbcluster node forget` removes it',
     cause,
   })
+
+/** Stores an invitation on this node. @throws DbClusterError `UPGRADE_REQUIRED`, `NOT_ADMITTED`, `CONFLICT`, `OVERLOADED` */
+export const invite = async (
+  { coordinator, inviter }: Pick<AdminComponents, 'coordinator' | 'inviter'>,
+  _context: RequestContext,
+  { role, hash }: Extract<Operation, { op: 'invite' }>,
+): Promise<InviteResult> => {
+  if (inviter === undefined) throw new DbClusterError('INVALID_REQUEST', 'this node makes no invitations')
+  coordinator.requireLevel?.(JOIN_LEVEL, 'an invitation')
+  return await inviter.invite(role, hash)
+}
 
 type ReplicaOperation = Extract<Operation, { op: 'setReplication' | 'recover' }>
 

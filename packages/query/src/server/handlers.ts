@@ -30,7 +30,7 @@ import { locate } from '../admin/locate.js'
 import { callMonitor, whoami } from '../admin/monitor.js'
 import { moveReplica } from '../admin/move-replica.js'
 import { networkStatus } from '../admin/network-status.js'
-import { operateDatabase, operateNode } from '../admin/operate.js'
+import { invite, operateDatabase, operateNode } from '../admin/operate.js'
 import { restorableOf } from '../admin/restorable.js'
 import { changeSettings, settingsResult } from '../admin/settings.js'
 import { databaseStatus, inventory, sleepOrWake } from '../admin/status.js'
@@ -202,6 +202,7 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
   // The network.
   networkStatus: timed((node, { principal }) => networkStatus(node, principal.operator === true)),
   inventory: timed(inventory),
+  invite: timed(invite),
   drainNode: timed<'drainNode'>(operateNode),
   forgetNode: timed<'forgetNode'>(operateNode),
   recoverNetwork: timed<'recoverNetwork'>(operateNode),

@@ -3,7 +3,7 @@ import { access, open } from 'node:fs/promises'
 import { delimiter, join, resolve } from 'node:path'
 import { DbClusterError } from '@dbcluster/protocol'
 import { embeddedRqlitedPath } from './embedded.js'
-import { RECOMMENDED_RQLITE, RECOMMENDED_RQLITE_URL } from './versions.js'
+import { howToGetRqlite } from './versions.js'
 
 /** Where a binary was found. */
 export type RqlitedSource = 'configured' | 'path' | 'embedded'
@@ -24,9 +24,7 @@ export interface FoundRqlited {
   readonly source: RqlitedSource
 }
 
-const HOW_TO_GET =
-  `install rqlite ${RECOMMENDED_RQLITE} from ${RECOMMENDED_RQLITE_URL} and put rqlited on PATH, or name it with ` +
-  '`rqlite.path` in the configuration or the environment variable DBCLUSTER_RQLITED'
+const HOW_TO_GET = `${howToGetRqlite(process.platform, process.arch)}. To name another rqlited, set \`rqlite.path\` in the configuration or the environment variable DBCLUSTER_RQLITED`
 
 const EXECUTABLE = process.platform === 'win32' ? 'rqlited.exe' : 'rqlited'
 

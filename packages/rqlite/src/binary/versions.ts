@@ -4,6 +4,16 @@ export const RECOMMENDED_RQLITE = '8.43.4'
 /** Where the recommended version is published. */
 export const RECOMMENDED_RQLITE_URL = `https://github.com/rqlite/rqlite/releases/tag/v${RECOMMENDED_RQLITE}`
 
+/** How to get an rqlited on a system, for hints. The arguments are as in `process`. */
+export const howToGetRqlite = (platform: string, arch: string): string => {
+  if (platform === 'darwin')
+    return `rqlite ${RECOMMENDED_RQLITE} has no download for macOS. \`brew install rqlite\` gives a newer, untested version, which a node checks at its first start. For production, use Linux`
+  if (platform === 'win32') return 'run dbcluster in WSL 2, and there `dbcluster rqlite install`'
+  if (platform === 'linux' && (arch === 'x64' || arch === 'arm64'))
+    return `install rqlite ${RECOMMENDED_RQLITE} with \`dbcluster rqlite install\``
+  return 'run dbcluster on Linux for x64 or ARM64, and there `dbcluster rqlite install`'
+}
+
 /** Versions on which the test suite has run. A node checks any other binary before it uses it. */
 export const TESTED_RQLITE: readonly string[] = ['8.26.7', RECOMMENDED_RQLITE]
 

@@ -28,6 +28,8 @@ export interface KeysInit {
   readonly clusterKeyFile: string
   /** Real ones, without placeholders. With any, this node joins a network and makes no keys. */
   readonly bootstrapPeers: readonly string[]
+  /** With false, this node makes no keys, also without bootstrap peers. @default true */
+  readonly mayFound?: boolean | undefined
   /** Whether this node has never run: it has no identity yet. Later, keys that are gone are a loss and no beginning. */
   readonly firstStart: boolean
   readonly logger: Logger
@@ -55,6 +57,7 @@ export const loadOrCreateKeys = async (init: KeysInit): Promise<NetworkKeys> => 
     ...(network === undefined ? [networkKeyFile] : []),
     ...(cluster === undefined ? [clusterKeyFile] : []),
   ]
+  if (init.mayFound === false) throw lostKeys(missing)
   if (bootstrapPeers.length > 0) throw keyMissing(missing, 'this node has bootstrap peers, so it joins their network')
   if (!firstStart) throw keyMissing(missing, 'this node has run before, so its network has keys')
   if (missing.length === 1) throw keyMissing(missing, 'the other key is there, so this network has both')
@@ -105,6 +108,12 @@ const readAccepted = async (
 const keyMissing = (files: readonly string[], why: string): DbClusterError =>
   new DbClusterError('KEY_MISSING', `there is no key in ${files.join(' and ')}: ${why}`, {
     hint: 'copy the file from a node of the network; `dbcluster keys show` there says where it is',
+    details: { files },
+  })
+
+const lostKeys = (files: readonly string[]): DbClusterError =>
+  new DbClusterError('KEY_MISSING', `there is no key in ${files.join(' and ')}, and this node founds no network`, {
+    hint: 'mount its disk. If the data is lost, run `dbcluster invite` on another node, and the line that it prints here',
     details: { files },
   })
 

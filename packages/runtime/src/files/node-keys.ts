@@ -18,7 +18,7 @@ export interface NodeKeysInit extends Omit<KeysInit, 'firstStart'> {
 
 /** Reads the keys of a node, or makes them at its first start. @throws DbClusterError `KEY_MISSING`, `KEY_INVALID` */
 export const openNodeKeys = async (init: NodeKeysInit): Promise<NodeKeys> => {
-  const { dataDir, networkKeyFile, clusterKeyFile, bootstrapPeers, logger } = init
+  const { dataDir, networkKeyFile, clusterKeyFile, bootstrapPeers, mayFound, logger } = init
   const identityFile = join(dataDir, 'keys', 'identity.key')
   const known = await readIdentity(identityFile, logger)
   const isOwn = (peer: string, peerId: string | undefined): boolean =>
@@ -27,6 +27,7 @@ export const openNodeKeys = async (init: NodeKeysInit): Promise<NodeKeys> => {
     networkKeyFile,
     clusterKeyFile,
     bootstrapPeers: bootstrapPeers.filter((peer) => !isOwn(peer, known?.peerId)),
+    mayFound,
     firstStart: known === undefined,
     logger,
   })

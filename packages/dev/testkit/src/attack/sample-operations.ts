@@ -49,6 +49,7 @@ export const sampleOperations = (
   previewRestore: { op: 'previewRestore', database },
   jobs: { op: 'jobs', job: '0'.repeat(32) },
   moveReplica: { op: 'moveReplica', database, to: '12D3KooWnobody' },
+  invite: { op: 'invite', role: 'node', hash: `sha256:${'0'.repeat(64)}` },
   drainNode: { op: 'drainNode', peerId: '12D3KooWnobody', on: true },
   forgetNode: { op: 'forgetNode', peerId: '12D3KooWnobody' },
   recoverNetwork: { op: 'recoverNetwork' },

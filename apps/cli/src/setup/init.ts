@@ -1,0 +1,67 @@
+import { existsSync } from 'node:fs'
+import { rm } from 'node:fs/promises'
+import { loadNodeConfig } from '@dbcluster/config'
+import { checkAppName, DbClusterError } from '@dbcluster/protocol'
+import { loadOrCreateIdentity, loadOrCreateKeys } from '@dbcluster/runtime'
+import type { SetupPlace } from '../commands/setup.js'
+import { onWarnings } from '../commands/warnings.js'
+import { askBackups, BACKUP_KEY, type BackupOptions } from './ask-backups.js'
+import { foundNetwork } from './found-network.js'
+import { Machine } from './machine.js'
+import { machineSettings, renderConfig, setting } from './render-config.js'
+import { type SetupOptions, Target } from './target.js'
+
+/** The options of `dbcluster init`. */
+export interface InitOptions extends SetupOptions, BackupOptions {
+  readonly address: string
+  readonly app: string
+}
+
+/** `dbcluster init`. Only the API key goes to standard output. @throws DbClusterError `CONFLICT` on a used machine, `CONFIG_INVALID` */
+export const init = async (options: InitOptions, place: SetupPlace): Promise<void> => {
+  const { address, app, set } = options
+  checkAppName(app)
+  const target = new Target({ role: 'node', setup: 'init', directory: place.directory }, options)
+  if (!(await target.checkUnused()) && existsSync(target.configFile)) throw wasNode(target.configFile)
+  const machine = new Machine(target, options, place.programs)
+  const own = await machineSettings(target, address, set)
+  const backups = await askBackups(options, target, place.directory)
+  const text = renderConfig(target, [...own, setting('database.create_on_majority', true), ...backups.settings], set)
+  const { config } = loadNodeConfig({ text, directory: '/' })
+  if (config.discovery.bootstrapPeers.length > 0)
+    throw new DbClusterError('CONFIG_INVALID', 'a new network has no bootstrap peers', { hint: 'use `dbcluster join`' })
+
+  await machine.stopService()
+  await target.write(async () => {
+    await createKeys(target)
+    await target.install(text, backups.secrets)
+  })
+  const asUser = await machine.check()
+  process.stderr.write('Founding the network\n')
+  const key = await foundNetwork(target, { app, asUser }, place)
+  await machine.start()
+
+  process.stderr.write(`\nThe API key of the app ${app}. Store it now: it is not shown again.\n`)
+  process.stdout.write(`${key}\n`)
+  if (BACKUP_KEY in backups.secrets)
+    process.stderr.write(
+      `Keep a copy of ${target.keyFile(BACKUP_KEY)} elsewhere: no backup can be restored without it.\n`,
+    )
+  const { replicationFactor } = config.database
+  const need = replicationFactor > 1 ? ` A database needs ${replicationFactor} nodes.` : ''
+  process.stderr.write(`Next: \`dbcluster invite\` for each further machine.${need}\n`)
+}
+
+const createKeys = async (target: Target): Promise<void> => {
+  const [networkKeyFile, clusterKeyFile] = [target.keyFile('network.key'), target.keyFile('cluster.key')]
+  // The network key is written last. Without it, an earlier attempt has ended before anything used the other key.
+  if (!existsSync(networkKeyFile)) await rm(clusterKeyFile, { force: true })
+  const logger = onWarnings()
+  await loadOrCreateKeys({ networkKeyFile, clusterKeyFile, bootstrapPeers: [], firstStart: true, logger })
+  await loadOrCreateIdentity(target.keyFile('identity.key'), logger)
+}
+
+const wasNode = (configFile: string): DbClusterError =>
+  new DbClusterError('CONFLICT', `${configFile} exists, so this machine has been a node of a network`, {
+    hint: 'to return to that network, run `dbcluster invite` on another node, and the line that it prints here. To found a new one, move the file away',
+  })

@@ -1,0 +1,120 @@
+import { execFile } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { link, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { dirname, join, resolve } from 'node:path'
+import { promisify } from 'node:util'
+import { DbClusterError } from '@dbcluster/protocol'
+import { howToGetRqlite, RECOMMENDED_RQLITE } from '@dbcluster/rqlite'
+import { untilInterrupted } from '../commands/until-interrupted.js'
+import { ARCHIVE_MAX_BYTES, download } from './download.js'
+
+/** The options of `dbcluster rqlite install`. */
+export interface InstallOptions {
+  /** In lower case. */
+  readonly sha256?: string
+  readonly from?: string
+  readonly to: string
+}
+
+/** The machine that gets the program. */
+export interface InstallMachine {
+  /** Where the command was typed. */
+  readonly directory: string
+  /** As in `process`. */
+  readonly platform: string
+  readonly arch: string
+  /** Runs the checks of `dbcluster doctor` on a binary. */
+  passes(rqlited: string): Promise<boolean>
+}
+
+/** The names that rqlite's releases have for the processors on which dbcluster runs. */
+const ARCHITECTURES: Readonly<Record<string, string>> = { x64: 'amd64', arm64: 'arm64' }
+
+/** The archive of the recommended release. @throws DbClusterError `RQLITED_NOT_FOUND` on other systems than Linux on x64 and ARM64 */
+export const releaseUrl = ({ platform, arch }: Pick<InstallMachine, 'platform' | 'arch'>): string => {
+  const [version, name] = [`v${RECOMMENDED_RQLITE}`, ARCHITECTURES[arch]]
+  if (platform === 'linux' && name !== undefined)
+    return `https://github.com/rqlite/rqlite/releases/download/${version}/rqlite-${version}-linux-${name}.tar.gz`
+  throw new DbClusterError(
+    'RQLITED_NOT_FOUND',
+    `this command has no rqlite ${RECOMMENDED_RQLITE} for ${platform}-${arch}`,
+    {
+      hint: howToGetRqlite(platform, arch),
+    },
+  )
+}
+
+/**
+ * Installs rqlited. Nothing of the archive is unpacked before its checksum is compared, and the program gets its name only after
+ * it has passed the checks.
+ * @throws DbClusterError `FILE_INVALID`, `RQLITED_NOT_FOUND`, `RQLITED_REFUSED`, `CONFLICT` if another program has that name
+ */
+export const installRqlite = async (options: InstallOptions, machine: InstallMachine): Promise<void> => {
+  const from = options.from ?? releaseUrl(machine)
+  const to = resolve(machine.directory, options.to)
+  // Beside the target, because /tmp may not allow programs to run.
+  const folder = await mkdtemp(join(dirname(to), '.rqlite-')).catch((cause: NodeJS.ErrnoException) => {
+    throw new DbClusterError('CONFIG_INVALID', `cannot write to ${dirname(to)}: ${cause.code}`, {
+      hint: 'run the command as root, or name another place with --to',
+      cause,
+    })
+  })
+  try {
+    const [archive, binary] = [join(folder, 'archive.tar.gz'), join(folder, 'rqlited')]
+    const source = /^https?:\/\//.test(from) ? new URL(from) : resolve(machine.directory, from)
+    const sha256 = await untilInterrupted((signal) => download(source, archive, signal))
+    compare(sha256, options.sha256, source)
+    const program = await unpack(archive)
+    if (existsSync(to)) return await requireSame(to, program)
+    await writeFile(binary, program, { mode: 0o755, flush: true })
+    if (!(await machine.passes(binary)))
+      throw new DbClusterError('RQLITED_REFUSED', 'the checks have not passed, and nothing was installed', {
+        hint: 'correct what has failed, and run the command again',
+      })
+    await link(binary, to)
+    process.stdout.write(`Installed ${to}\n`)
+  } finally {
+    await rm(folder, { recursive: true, force: true })
+  }
+}
+
+const compare = (arrived: string, expected: string | undefined, source: URL | string): void => {
+  process.stdout.write(`SHA-256 of the archive: ${arrived}\n`)
+  if (arrived === expected) return
+  if (expected !== undefined)
+    throw new DbClusterError('FILE_INVALID', `the archive has the checksum ${arrived}, not ${expected}`, {
+      hint: 'nothing was installed. Check that the checksum is that of this archive; if it is, do not trust the source',
+    })
+  if (source instanceof URL && source.protocol === 'http:')
+    throw new DbClusterError('FILE_INVALID', 'an archive that came over plain HTTP needs a checksum', {
+      hint: 'nothing was installed. Add --sha256 with a checksum from a source that you trust',
+    })
+  process.stdout.write(
+    'It was compared with nothing. With --sha256, your other machines accept only the same archive.\n',
+  )
+}
+
+/** `tar` writes to its output, so no name in the archive can lead to a file elsewhere. */
+const unpack = async (archive: string): Promise<Buffer> => {
+  const tar = async (...args: readonly string[]): Promise<Buffer> =>
+    (await promisify(execFile)('tar', args, { encoding: 'buffer', maxBuffer: ARCHIVE_MAX_BYTES })).stdout
+  try {
+    const member = /^(?:\.\/)?(?:\w[\w.-]*\/)?rqlited$/m.exec(String(await tar('-tzf', archive)))?.[0]
+    if (member === undefined) throw new Error('it has no file rqlited')
+    return await tar('-xzOf', archive, member)
+  } catch (cause) {
+    throw new DbClusterError('FILE_INVALID', `tar cannot unpack the archive: ${(cause as Error).message.trim()}`, {
+      hint: 'it must be the .tar.gz of an rqlite release, and tar must be installed',
+      cause,
+    })
+  }
+}
+
+/** A node would run a mix of versions if its binary changed while it runs. */
+const requireSame = async (file: string, program: Buffer): Promise<void> => {
+  if (program.equals(await readFile(file).catch(() => Buffer.alloc(0))))
+    return void process.stdout.write(`${file} is this program already\n`)
+  throw new DbClusterError('CONFLICT', `${file} exists, and is another program`, {
+    hint: 'name a new file with --to, and see docs/rqlite.md#upgrade-rqlite',
+  })
+}

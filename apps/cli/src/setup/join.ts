@@ -1,0 +1,90 @@
+import { setTimeout as pause } from 'node:timers/promises'
+import { loadNodeConfig, type ParsedSet } from '@dbcluster/config'
+import { fetchWelcome, type Joiner, parseToken, type Welcome } from '@dbcluster/join'
+import { DbClusterError } from '@dbcluster/protocol'
+import { loadOrCreateIdentity } from '@dbcluster/runtime'
+import { askSecret } from '../commands/ask-user.js'
+import { withOperatorLine } from '../commands/operator-line.js'
+import type { SetupPlace } from '../commands/setup.js'
+import { onWarnings } from '../commands/warnings.js'
+import { addressTowards, requireOpenPorts } from './join-ports.js'
+import { Machine } from './machine.js'
+import { machineSettings, renderConfig, setting } from './render-config.js'
+import { type SetupOptions, Target } from './target.js'
+
+/** The options of `dbcluster join`. */
+export interface JoinOptions extends SetupOptions {
+  readonly address?: string
+}
+
+/** A new member first copies the votes on all names, which takes longest. */
+const ADMITTED_WITHIN_MS = 120_000
+const POLL_MS = 250
+
+/**
+ * `dbcluster join`. The identity is on disk before the token is used, so the same command can continue after any failure.
+ * @throws DbClusterError `CONFLICT` on a used machine, `NODE_UNREACHABLE` for closed ports, `NOT_ADMITTED`, and those of a refused token
+ */
+export const joinNetwork = async (
+  given: string | undefined,
+  options: JoinOptions,
+  place: SetupPlace,
+): Promise<void> => {
+  // Standard input may have the whole line that `invite` prints.
+  const token = parseToken((given ?? (await askSecret('Token: '))).trim().replace(/^dbcluster join /, ''))
+  const { role, networkId } = token
+  const target = new Target({ role, setup: `join ${networkId} as ${role}`, directory: place.directory }, options)
+  await target.checkUnused()
+  const machine = new Machine(target, options, place.programs)
+  const own =
+    role === 'node'
+      ? await machineSettings(target, options.address ?? (await addressTowards(token.inviter)), options.set)
+      : [setting('gateway.network_key_file', target.keyFile('network.key'))]
+  // A key of the backup store may be valid only beside the shared ones.
+  const beforeWelcome = renderConfig(
+    target,
+    own,
+    options.set.filter((set) => !set.startsWith('backup.')),
+  )
+
+  await machine.stopService()
+  await target.write(async () => {
+    const { privateKey } = await loadOrCreateIdentity(target.keyFile('identity.key'), onWarnings())
+    const joiner: Joiner = { token, privateKey }
+    if (role === 'node') await requireOpenPorts(joiner, loadNodeConfig({ text: beforeWelcome, directory: '/' }).config)
+    const welcome = await fetchWelcome(joiner)
+    await target.install(
+      renderConfig(target, [...own, ...settingsOf(welcome, target)], options.set),
+      secretsOf(welcome),
+    )
+  })
+  await machine.check()
+  if ((await machine.start()) && role === 'node') await untilAdmitted({ ...place, dataDir: target.dataDir })
+}
+
+const settingsOf = ({ peers, settings, files }: Welcome, target: Target): readonly ParsedSet[] => [
+  setting(target.role === 'node' ? 'discovery.bootstrap_peers' : 'gateway.bootstrap_peers', peers),
+  ...settings,
+  ...files.map(({ path, name }) => ({ path, value: target.keyFile(name) })),
+]
+
+/** The network key comes first: with it, the directory belongs to this network. */
+const secretsOf = ({ networkKey, clusterKey, files }: Welcome): Readonly<Record<string, string>> => ({
+  'network.key': networkKey,
+  ...(clusterKey === undefined ? {} : { 'cluster.key': clusterKey }),
+  ...Object.fromEntries(files.map(({ name, text }) => [name, text])),
+})
+
+const untilAdmitted = (from: SetupPlace & { readonly dataDir: string }): Promise<void> =>
+  withOperatorLine(from, async (line) => {
+    process.stderr.write('Waiting for the members to admit this node\n')
+    const untilMs = performance.now() + ADMITTED_WITHIN_MS
+    for (; ; await pause(POLL_MS)) {
+      const { waiting, nodes } = await line.ask({ op: 'networkStatus' })
+      if (waiting === undefined) return void process.stdout.write(`Joined. The network has ${nodes.length} nodes.\n`)
+      if (performance.now() > untilMs)
+        throw new DbClusterError('NOT_ADMITTED', `this node runs, but is not a member yet: ${waiting.reason}`, {
+          hint: `${waiting.advice}. The node keeps trying, and \`dbcluster node list\` shows when it is admitted`,
+        })
+    }
+  })

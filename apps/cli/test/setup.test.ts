@@ -1,0 +1,120 @@
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { loadNodeConfig, loadSharedSettings } from '@dbcluster/config'
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
+import { chooseDataDir } from '../src/commands/choose-data-dir.js'
+import { askBackups } from '../src/setup/ask-backups.js'
+import { machineSettings, renderConfig } from '../src/setup/render-config.js'
+import { dropIn } from '../src/setup/service.js'
+import { Target } from '../src/setup/target.js'
+
+let directory: string
+beforeEach(() => {
+  directory = mkdtempSync(join(tmpdir(), 'dbcluster-setup-'))
+  jest.spyOn(process.stderr, 'write').mockReturnValue(true)
+})
+afterEach(() => {
+  jest.restoreAllMocks()
+  rmSync(directory, { recursive: true })
+})
+
+const targetOf = (setup = 'init', dataDir = 'data'): Target =>
+  new Target(
+    { role: 'node', setup, directory },
+    { dataDir, config: 'node.yaml', set: [], service: false, doctor: false },
+  )
+
+const configOf = (text: string) => loadNodeConfig({ text, directory: '/' })
+
+test('a directory with anything in it is refused, but not a new file system', async () => {
+  mkdirSync(join(directory, 'data/lost+found'), { recursive: true })
+  expect(await targetOf().checkUnused()).toBe(false)
+  writeFileSync(join(directory, 'data/notes.txt'), '')
+  await expect(targetOf().write(async () => undefined)).rejects.toMatchObject({ code: 'CONFLICT' })
+  expect(readdirSync(join(directory, 'data'))).toEqual(['lost+found', 'notes.txt'])
+})
+
+test('only the same setup continues with the keys of an unfinished one, and none after its end', async () => {
+  const target = targetOf('join A')
+  await target.write(async () => undefined)
+  expect(await targetOf('join B').checkUnused()).toBe(false)
+  await target.write(() => target.install(`node: { data_dir: ${target.dataDir} }`, { 'network.key': 'key' }))
+  await expect(targetOf('join B').checkUnused()).rejects.toMatchObject({ code: 'CONFLICT' })
+  expect(await target.checkUnused()).toBe(true)
+  await target.finish()
+  await expect(target.checkUnused()).rejects.toMatchObject({ code: 'CONFLICT' })
+})
+
+test('the configuration of a node with another directory is refused, and an own one is kept beside the new', async () => {
+  const old = `node: { data_dir: ${join(directory, 'data')}, zone: a }`
+  writeFileSync(join(directory, 'node.yaml'), old)
+  await expect(targetOf('join A', 'other').checkUnused()).rejects.toMatchObject({ code: 'CONFLICT' })
+  await targetOf().install('{}', {})
+  const aside = readdirSync(directory).filter((name) => name.endsWith('.old'))
+  expect(aside.map((name) => readFileSync(join(directory, name), 'utf8'))).toEqual([old])
+})
+
+test('the configuration serves HTTP, founds no network, fits the machine, and keeps an odd path as it is', async () => {
+  const target = targetOf('init', 'a "b": #c\nlog: {}')
+  const { config, warnings } = configOf(renderConfig(target, await machineSettings(target, '127.0.0.1', []), []))
+  expect(warnings).toEqual([])
+  expect(config).toMatchObject({
+    node: { dataDir: target.dataDir },
+    http: { listen: { host: '0.0.0.0', port: 8080 } },
+    discovery: { mayFound: false },
+  })
+  expect(config.database.maxDatabases).toBeGreaterThan(100)
+  const serviceConfig = target.configFile
+  await target.install(renderConfig(target, await machineSettings(target, '127.0.0.1', []), []), {})
+  expect(await chooseDataDir({ directory, clustersFolder: directory, serviceConfig }, undefined)).toBe(target.dataDir)
+})
+
+test.each(['discovery.may_found=true', 'node.data_dir=/x', 'databse.balance=true', 'http.processes=many'])(
+  '--set %s is refused',
+  (set) => {
+    expect(() => renderConfig(targetOf(), [], [set])).toThrow(expect.objectContaining({ code: 'CONFIG_INVALID' }))
+  },
+)
+
+test.each(['0.0.0.0', '192.0.2.1'])('%s is not an address of this machine', async (address) => {
+  await expect(machineSettings(targetOf(), address, [])).rejects.toMatchObject({ code: 'CONFIG_INVALID' })
+})
+
+test('the secrets of a bucket go into files, which a node shares with its settings', async () => {
+  writeFileSync(join(directory, 'secret'), 'of the bucket')
+  const target = targetOf()
+  const store = 'https://s3.eu-west-1.amazonaws.com/safe/db/main'
+  const options = { backupStore: store, backupKey: 'new', s3AccessKeyId: 'id', s3SecretFile: 'secret' }
+  const { settings, secrets } = await askBackups(options, target, directory)
+  expect(secrets).toEqual({ 's3-secret.key': 'of the bucket', 'backup.key': expect.stringContaining('AGE-SECRET-KEY') })
+  const jwt = 'auth.jwt=[{algorithm: EdDSA, key_file: issuer.pem}, {algorithm: EdDSA, jwks: "https://id.test/keys"}]'
+  const text = renderConfig(target, settings, [jwt, 'node.zone=a', 'http.max_body=1MiB', 'http.processes=2'])
+  expect(configOf(text).config.backup?.store).toMatchObject({
+    s3: { bucket: 'safe', prefix: 'db/main', region: 'eu-west-1' },
+  })
+  const shared = loadSharedSettings({ text, directory })
+  expect(shared.nodeFiles.map(({ file }) => file)).toEqual([
+    ...['backup.key', 's3-secret.key'].map((name) => target.keyFile(name)),
+    join(directory, 'issuer.pem'),
+  ])
+  expect([...new Set(shared.node.map(({ path }) => path[0]))]).toEqual(['auth', 'backup', 'http'])
+  expect(shared.gateway).toEqual([{ path: ['gateway', 'max_body'], value: '1MiB' }])
+})
+
+test.each([
+  { backupStore: 's3://bucket' },
+  { backupStore: 'https://id:password@s3.test/bucket' },
+  { backupStore: 'https://s3.test/bucket', s3AccessKeyId: '', s3SecretFile: '/dev/null' },
+  { backupStore: 'none', backupKey: 'new' },
+  { backupStore: 'backups', backupKey: 'missing.key' },
+])('%j is refused', async (options) => {
+  await expect(askBackups(options, targetOf(), directory)).rejects.toMatchObject({
+    code: 'CONFIG_INVALID',
+    message: expect.not.stringContaining('password'),
+  })
+})
+
+test('a path stays one value in a unit', () => {
+  expect(dropIn(['/a b/100%"\nUser=root'])).toBe('[Service]\nReadWritePaths="-/a b/100%%\\"\\nUser=root"\n')
+})

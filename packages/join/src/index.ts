@@ -1,0 +1,5 @@
+export { addressForOthers } from './address-for-others.js'
+export { type Inviter, openInviter } from './inviter.js'
+export { type ClosedPort, checkPorts, fetchWelcome, type Joiner } from './joiner.js'
+export type { Welcome } from './messages.js'
+export { createSecret, formatToken, hashOf, parseToken, type Token } from './token.js'
