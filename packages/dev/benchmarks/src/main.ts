@@ -3,6 +3,7 @@ import { benchBlob } from './bench-blob.js'
 import { benchBranch } from './bench-branch.js'
 import { benchCreate } from './bench-create.js'
 import { benchCrowd } from './bench-crowd.js'
+import { benchCustomers, CUSTOMERS_OPTIONS, CUSTOMERS_USAGE } from './bench-customers.js'
 import { benchFailover } from './bench-failover.js'
 import { benchFlood } from './bench-flood.js'
 import { benchHistory } from './bench-history.js'
@@ -49,6 +50,11 @@ const BENCHMARKS = {
     run: benchCrowd,
     runs: 1_000,
     what: 'a write to each of so many real databases, with few places to be awake',
+  },
+  customers: {
+    run: benchCustomers,
+    runs: 10_000,
+    what: 'so many real databases, written once and read after a restart',
   },
   migrate: { run: benchMigrate, runs: 1_000, what: 'a migration of so many sleeping databases, killed and run again' },
   branch: { run: benchBranch, runs: 20, what: 'from asking for a branch of 1 MB to its first acknowledged write' },
@@ -99,6 +105,8 @@ Of crowd:
   --profile DIR     writes CPU profiles of the nodes there
   --max-awake N     places on each node (20); each port range has five times as many ports
 
+${CUSTOMERS_USAGE}
+
 Of migrate:
   --databases N     the same as --runs
 
@@ -146,6 +154,7 @@ const main = async (): Promise<void> => {
       ...SIZE_OPTIONS,
       ...LARGE_OPTIONS,
       ...STORE_OPTIONS,
+      ...CUSTOMERS_OPTIONS,
     },
     allowPositionals: true,
   })
