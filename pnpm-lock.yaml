@@ -1305,6 +1305,9 @@ importers:
         specifier: 'catalog:'
         version: 3.0.0
     devDependencies:
+      '@dbcluster/base':
+        specifier: workspace:*
+        version: link:../base
       '@jest/globals':
         specifier: 'catalog:'
         version: 30.5.2

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto'
-import { mkdir, open, rename, rm, stat } from 'node:fs/promises'
+import { mkdir, rename, rm, stat } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
+import { syncPath } from '@dbcluster/base'
 import { DbClusterError, isDbClusterError } from '@dbcluster/protocol'
 import { ClassicLevel } from 'classic-level'
 import type { KeyValueStore } from './key-value-store.js'
@@ -45,8 +46,8 @@ const buildStore = async (directory: string): Promise<void> => {
   await initializeLevel(level, randomBytes(8).toString('hex'))
   await level.close()
   await rename(building, join(directory, LEVEL))
-  await syncDirectory(directory)
-  await syncDirectory(dirname(directory))
+  await syncPath(directory)
+  await syncPath(dirname(directory))
 }
 
 /** Moves the store of a directory out of the way: the next open creates a new store. Only the last such store is kept. */
@@ -54,20 +55,11 @@ export const setStoreAside = async (directory: string): Promise<void> => {
   const aside = join(resolve(directory), ASIDE)
   await rm(aside, { recursive: true, force: true })
   await rename(join(resolve(directory), LEVEL), aside)
-  await syncDirectory(resolve(directory))
+  await syncPath(resolve(directory))
 }
 
 /** Whether a store was set aside in this directory. Its node has been a member of a network, so it must not found another one. */
 export const hasStoreAside = (directory: string): Promise<boolean> => exists(join(resolve(directory), ASIDE))
-
-const syncDirectory = async (directory: string): Promise<void> => {
-  const handle = await open(directory, 'r')
-  try {
-    await handle.sync()
-  } finally {
-    await handle.close()
-  }
-}
 
 const exists = (path: string): Promise<boolean> =>
   stat(path).then(
