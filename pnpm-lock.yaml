@@ -168,6 +168,9 @@ catalogs:
     lossless-json:
       specifier: 4.3.3
       version: 4.3.3
+    p-queue:
+      specifier: 9.3.5
+      version: 9.3.5
     picocolors:
       specifier: 1.1.1
       version: 1.1.1
@@ -628,6 +631,9 @@ importers:
       aws4fetch:
         specifier: 'catalog:'
         version: 1.0.20
+      p-queue:
+        specifier: 'catalog:'
+        version: 9.3.5
     devDependencies:
       '@dbcluster/base':
         specifier: workspace:*
@@ -1264,6 +1270,9 @@ importers:
       '@sinclair/typebox':
         specifier: 'catalog:'
         version: 0.34.52
+      p-queue:
+        specifier: 'catalog:'
+        version: 9.3.5
     devDependencies:
       '@dbcluster/base':
         specifier: workspace:*
@@ -1564,6 +1573,9 @@ importers:
       '@dbcluster/sql':
         specifier: workspace:*
         version: link:../sql
+      p-queue:
+        specifier: 'catalog:'
+        version: 9.3.5
     devDependencies:
       '@dbcluster/base':
         specifier: workspace:*
@@ -1656,6 +1668,9 @@ importers:
       '@peculiar/asn1-x509':
         specifier: 'catalog:'
         version: 2.11.1
+      p-queue:
+        specifier: 'catalog:'
+        version: 9.3.5
       undici:
         specifier: 'catalog:'
         version: 7.30.2

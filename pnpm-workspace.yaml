@@ -60,6 +60,7 @@ catalog:
   kysely: 0.28.19
   libp2p: 3.3.11
   lossless-json: 4.3.3
+  p-queue: 9.3.5
   picocolors: 1.1.1
   playwright-core: 1.66.0
   preact: 11.3.0

@@ -1,4 +1,5 @@
 import { DbClusterError, LIMITS, type SqlValue } from '@dbcluster/protocol'
+import PQueue from 'p-queue'
 import { hasFailed, type Outcome } from './executor.js'
 
 /** No statement begins once the rows that wait for their client take so much. */
@@ -21,8 +22,7 @@ export type Hold = (bytes: number) => () => void
 export class AnswerBudget {
   readonly #hold: Hold | undefined
   #bytes = 0
-  #reading = 0
-  readonly #waiting: (() => void)[] = []
+  readonly #reads = new PQueue({ concurrency: READING_MAX })
 
   constructor(hold?: Hold) {
     this.#hold = hold
@@ -39,16 +39,8 @@ export class AnswerBudget {
   }
 
   /** Runs a read when few others are running. */
-  async throttle<T>(read: () => Promise<T>): Promise<T> {
-    if (this.#reading < READING_MAX) this.#reading += 1
-    else await new Promise<void>((resolve) => this.#waiting.push(resolve))
-    try {
-      return await read()
-    } finally {
-      const next = this.#waiting.shift()
-      if (next === undefined) this.#reading -= 1
-      else next()
-    }
+  throttle<T>(read: () => Promise<T>): Promise<T> {
+    return this.#reads.add(read)
   }
 
   /**

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { readdir, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DbClusterError } from '@dbcluster/protocol'
+import PQueue from 'p-queue'
 import type { ReplicaHostInit } from '../host/replica-host.js'
 import { FLOOR_BYTES } from '../host/room-watch.js'
 import type { ProcessHost } from '../process/process-host.js'
@@ -29,8 +30,7 @@ export class Replays {
   readonly #init: ReplaysInit
   readonly #stop = new AbortController()
   readonly #running = new Set<Promise<void>>()
-  readonly #waiting = new Set<() => void>()
-  #places = RUNNING_MAX
+  readonly #queue = new PQueue({ concurrency: RUNNING_MAX })
   #cleared: Promise<void> | undefined
 
   constructor(init: ReplaysInit) {
@@ -71,53 +71,38 @@ export class Replays {
       const { value: first } = await rest.next()
       if (first === undefined) return
       await this.clearLeftovers()
-      await this.#enter(signal)
-      const directory = join(dataDir, REPLAYS, randomBytes(8).toString('hex'))
-      try {
-        await replay(
-          request,
-          { first, rest },
-          { ...this.#init, directory, signal, freeBytesMin: FLOORS * roomFloorBytes },
-        )
-      } finally {
-        await rm(directory, { recursive: true, force: true }).finally(() => this.#leave())
-      }
+      await this.#inTurn(signal, async () => {
+        const directory = join(dataDir, REPLAYS, randomBytes(8).toString('hex'))
+        try {
+          await replay(
+            request,
+            { first, rest },
+            { ...this.#init, directory, signal, freeBytesMin: FLOORS * roomFloorBytes },
+          )
+        } finally {
+          await rm(directory, { recursive: true, force: true })
+        }
+      })
     } finally {
       await rest.return()
     }
   }
 
-  async #enter(signal: AbortSignal): Promise<void> {
+  async #inTurn(signal: AbortSignal, work: () => Promise<void>): Promise<void> {
     signal.throwIfAborted()
-    if (this.#places > 0) {
-      this.#places -= 1
-      return
-    }
-    if (this.#waiting.size >= WAITING_MAX)
+    if (this.#queue.size >= WAITING_MAX)
       throw new DbClusterError('OVERLOADED', `${WAITING_MAX} replays are waiting on this node`, {
         hint: 'try again when some restores have ended',
       })
-    await new Promise<void>((resolve, reject) => {
-      const admit = (): void => {
-        signal.removeEventListener('abort', giveUp)
-        resolve()
-      }
-      const giveUp = (): void => {
-        this.#waiting.delete(admit)
-        reject(signal.reason)
-      }
-      signal.addEventListener('abort', giveUp, { once: true })
-      this.#waiting.add(admit)
-    })
-  }
-
-  #leave(): void {
-    const [admit] = this.#waiting
-    if (admit === undefined) this.#places += 1
-    else {
-      this.#waiting.delete(admit)
-      admit()
+    // The queue frees the place of an aborted task at once. A running replay must keep it until its process and files are gone.
+    const waiting = new AbortController()
+    const giveUp = (): void => waiting.abort(signal.reason)
+    signal.addEventListener('abort', giveUp, { once: true })
+    const start = (): Promise<void> => {
+      signal.removeEventListener('abort', giveUp)
+      return work()
     }
+    await this.#queue.add(start, { signal: waiting.signal })
   }
 }
 

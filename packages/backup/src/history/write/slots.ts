@@ -1,10 +1,11 @@
+import PQueue from 'p-queue'
+
 /** Runs a limited number of tasks at the same time. The others wait in the order of their calls. */
 export class Slots {
-  #free: number
-  readonly #waiting = new Set<() => void>()
+  readonly #queue: PQueue
 
   constructor(count: number) {
-    this.#free = count
+    this.#queue = new PQueue({ concurrency: count })
   }
 
   /**
@@ -13,13 +14,7 @@ export class Slots {
    */
   async run<T>(task: (release: () => void) => Promise<T>, signal: AbortSignal): Promise<T> {
     signal.throwIfAborted()
-    if (this.#free > 0) this.#free -= 1
-    else await new Promise<void>((resolve) => this.#waiting.add(resolve))
-    let isHeld = true
-    const release = (): void => {
-      if (isHeld) this.#handOn()
-      isHeld = false
-    }
+    const release = await this.#acquire()
     try {
       signal.throwIfAborted()
       return await task(release)
@@ -28,10 +23,8 @@ export class Slots {
     }
   }
 
-  #handOn(): void {
-    const [next] = this.#waiting
-    if (next === undefined) this.#free += 1
-    else this.#waiting.delete(next)
-    next?.()
+  /** The queue gets no signal: it would add a listener for each of thousands of waiting tasks. */
+  #acquire(): Promise<() => void> {
+    return new Promise((admit) => void this.#queue.add(() => new Promise<void>((release) => admit(release))))
   }
 }
