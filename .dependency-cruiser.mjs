@@ -165,15 +165,8 @@ export default {
     {
       name: 'no-cycles',
       severity: 'error',
-      comment: 'a cycle has no first file to read (types may know each other)',
-      from: {},
-      to: { circular: true, viaOnly: { dependencyTypesNot: ['type-only'] } },
-    },
-    {
-      name: 'no-cycles-of-types',
-      severity: 'error',
-      comment: "no files of query or of the coordinator's core import each other in a circle, not even their types",
-      from: { path: '^packages/(query/src|coordinator/src/core)/' },
+      comment: 'a cycle has no first file to read; imports of types count too',
+      from: { path: '^(packages|apps)/' },
       to: { circular: true },
     },
     ...QUERY_FOLDERS.slice(1).map((folder, at) => ({

@@ -1,4 +1,4 @@
-import type { BackupOperation, BackupResults } from './backup-info.js'
+import type { BackupOperation, BackupResults } from './backup-operations.js'
 import type { Consistency } from './consistency.js'
 import type { DeleteResult, KeysOperation, KeysResults, RateState, WhoamiResult } from './credential-info.js'
 import type { DatabaseStatusResult, InventoryResult } from './database-status.js'
@@ -6,6 +6,7 @@ import type { DeletionOperation } from './erasure.js'
 import type { ErrorBody } from './errors.js'
 import type { HistoryOperation, HistoryResults } from './history.js'
 import type { JobKind, JobList, JobRequest, JobsOperation } from './jobs.js'
+import type { RowsResult } from './json-rows.js'
 import type { ListRequest, Paged } from './lists.js'
 import type { MonitorOperation, MonitorResults } from './monitor-operations.js'
 import type { InviteResult, JoinRole, NetworkStatus } from './network-status.js'
@@ -15,7 +16,7 @@ import type { DiffOperation, SchemaDiff } from './schema-diff.js'
 import type { SettingsOperation, SettingsResults } from './settings.js'
 import type { CreateOperation, CreateResult } from './sign-up.js'
 import type { ExportFormat, SentImportSettings, TransferStatus } from './transfer.js'
-import type { SqlArgs, SqlValue } from './values.js'
+import type { SqlArgs } from './values.js'
 import type { WatchOperation, WatchResult } from './watch.js'
 
 /** libp2p protocol on which applications and gateways speak to nodes. */
@@ -173,16 +174,6 @@ export interface ResultMeta {
   readonly wokeMs?: number
   /** Present where the node limits the credential's rate. */
   readonly rate?: RateState
-}
-
-/** Rows travel as arrays; only the last hop makes objects of them. */
-export interface RowsResult {
-  readonly columns: readonly string[]
-  readonly rows: readonly (readonly SqlValue[])[]
-  /** Declared types of the columns, where they are wanted: `VARCHAR(20)`; null for an expression. */
-  readonly types?: readonly (string | null)[]
-  /** With `types`: the numbers that are REALs although they have no fraction, each as `row * columns.length + column`. Releases before 0.3.0 leave it out. */
-  readonly reals?: readonly number[]
 }
 
 /** Result of a write. `rowsAffected` is 0 for DDL; `lastInsertId` is 0 unless this statement inserted. */

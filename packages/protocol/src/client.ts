@@ -1,5 +1,6 @@
 // The part that the SDK holds in its bundle: nothing here leads to a dependency.
-export type { BackupInfo, BackupListRequest, BackupSummary, RestorePreview } from './backup-info.js'
+export type { BackupInfo, BackupSummary } from './backup-info.js'
+export type { BackupListRequest, RestorePreview } from './backup-operations.js'
 export { fromBase64 } from './base64.js'
 export { Cancellation, type CancelSignal } from './cancellation.js'
 export {
@@ -22,7 +23,6 @@ export {
   type OperationName,
   type OperationResults,
   type ResultMeta,
-  type RowsResult,
   type StatementResult,
   type TableSchema,
   type WriteResult,
@@ -48,23 +48,16 @@ export {
   type JobList,
 } from './jobs.js'
 export { writeJson } from './json.js'
+export type { RowsResult } from './json-rows.js'
 export { type JsonRows, valuesOf } from './json-rows.js'
 export { FIRST_LEVEL } from './levels.js'
 export { LIMITS } from './limits.js'
-export {
-  eachPage,
-  hasSelector,
-  isPattern,
-  type ListFilters,
-  type ListRequest,
-  type Paged,
-  selectionOf,
-  selects,
-} from './lists.js'
+export { eachPage, isPattern, type ListFilters, type ListRequest, type Paged, selectionOf } from './lists.js'
 export type { Logger } from './logger.js'
 export { checkAppName, checkDatabaseName } from './names.js'
 export type { NodeStatus } from './network-status.js'
 export {
+  hasSelector,
   isKeyed,
   isRepeatable,
   levelFor,
@@ -73,6 +66,7 @@ export {
   needsLeader,
   OPERATIONS,
   type OperationsWith,
+  selects,
   timeLimitMs,
 } from './operations.js'
 export type { NetworkEvent, NodeReplicas, OverviewResult, Problem, ReplicaMap } from './overview.js'

@@ -2,16 +2,18 @@ export type { AuditAction, AuditEntry, AuditLog } from './audit.js'
 export {
   type BackupFailure,
   type BackupInfo,
-  type BackupListRequest,
   type BackupSummary,
   type CopyPosition,
   chooseBackup,
   type DamagedBackup,
-  type Reservations,
-  type ReservationsChange,
-  type RestoredNetwork,
-  type RestorePreview,
 } from './backup-info.js'
+export type {
+  BackupListRequest,
+  Reservations,
+  ReservationsChange,
+  RestoredNetwork,
+  RestorePreview,
+} from './backup-operations.js'
 export { type Ballot, BallotSchema, compareBallots, compareText, PeerIdSchema, ZERO_BALLOT } from './ballot.js'
 export { fromBase64, toBase64 } from './base64.js'
 export { Cancellation, type CancelSignal } from './cancellation.js'
@@ -38,7 +40,6 @@ export {
   type OperationName,
   type OperationResults,
   type ResultMeta,
-  type RowsResult,
   type Statement,
   type StatementResult,
   type TableSchema,
@@ -110,6 +111,7 @@ export {
   type JobsOperation,
 } from './jobs.js'
 export { RawJson, type WriteJsonOptions, writeJson } from './json.js'
+export type { RowsResult } from './json-rows.js'
 export { type JsonRows, valuesOf } from './json-rows.js'
 export { databasesOfKey, hasKeyEnded, idOfKey, recordOfKey } from './key-life.js'
 export { type KeyGrant, KeyNameSchema, type KeyRecord, KeyRecordSchema } from './key-record.js'
@@ -157,7 +159,6 @@ export {
 export { LIMITS } from './limits.js'
 export {
   eachPage,
-  hasSelector,
   isPattern,
   LISTED_STATUSES,
   type ListFilters,
@@ -166,7 +167,6 @@ export {
   parseLabelFilters,
   RESTORED_LABEL,
   selectionOf,
-  selects,
 } from './lists.js'
 export type { LogFields, Logger } from './logger.js'
 export { MEMBERS_PROTOCOL, type MemberList, MemberListSchema } from './member-list.js'
@@ -202,6 +202,7 @@ export { JoinRoleSchema } from './nodes-schema.js'
 export {
   type DataOperation,
   hasNameWithDigit,
+  hasSelector,
   isDataOperation,
   isKeyed,
   isRepeatable,
@@ -212,6 +213,7 @@ export {
   OPERATIONS,
   type OperationsWith,
   type OperationTraits,
+  selects,
   timeLimitMs,
 } from './operations.js'
 export type { NetworkEvent, NodeReplicas, OverviewResult, Problem, ReplicaMap } from './overview.js'

@@ -1,6 +1,15 @@
-import type { RowsResult } from './client-protocol.js'
 import { parseJsonExactly } from './parse-json.js'
 import { fromJsonValue, normalizeInteger, type SqlValue } from './values.js'
+
+/** Rows travel as arrays; only the last hop makes objects of them. */
+export interface RowsResult {
+  readonly columns: readonly string[]
+  readonly rows: readonly (readonly SqlValue[])[]
+  /** Declared types of the columns, where they are wanted: `VARCHAR(20)`; null for an expression. */
+  readonly types?: readonly (string | null)[]
+  /** With `types`: the numbers that are REALs although they have no fraction, each as `row * columns.length + column`. Releases before 0.3.0 leave it out. */
+  readonly reals?: readonly number[]
+}
 
 /**
  * Rows as the JSON that SQLite made of them, which loses nothing: integers have all their digits, and blobs are

@@ -1,4 +1,3 @@
-import type { Operation } from './client-protocol.js'
 import { DbClusterError } from './errors.js'
 
 /** The statuses that a list can select. A database that is still being created is in no list. */
@@ -49,7 +48,8 @@ export interface Paged {
   readonly next_cursor?: string | null
 }
 
-const SELECTOR_FIELDS = ['match', 'exclude', 'copies']
+/** The filters of level 4. */
+export const SELECTOR_FIELDS = ['match', 'exclude', 'copies']
 
 /** The fields that select from a list. `exists` is for backups, `names` for inventories that nodes request from each other. */
 const LIST_FIELDS = [
@@ -65,22 +65,11 @@ const LIST_FIELDS = [
   ...SELECTOR_FIELDS,
 ]
 
-/** The operations whose answers grow with the number of databases. */
-const LISTS: ReadonlySet<string> = new Set(['list', 'inventory', 'backups', 'databases', 'replicaMap'])
-
 /** The fields of an object that select from a list, without those that are undefined. */
 export const selectionOf = <T extends object>(given: T): Pick<T, keyof T & keyof ListRequest> =>
   Object.fromEntries(
     Object.entries(given).filter(([field, value]) => LIST_FIELDS.includes(field) && value !== undefined),
   ) as T
-
-/** Whether an operation asks for a part of a list. */
-export const selects = (operation: Operation): boolean =>
-  LISTS.has(operation.op) && Object.keys(selectionOf(operation)).length > 0
-
-/** Whether an operation asks for a list with a filter of level 4. */
-export const hasSelector = (operation: Operation): boolean =>
-  LISTS.has(operation.op) && SELECTOR_FIELDS.some((field) => field in operation)
 
 /** Requests one page after the other. A database that exists all the time is on exactly one of them. */
 export async function* eachPage<P extends Paged>(

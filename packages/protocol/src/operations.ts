@@ -18,7 +18,7 @@ import {
   WATCH_LEVEL,
 } from './levels.js'
 import { LIMITS } from './limits.js'
-import { hasSelector, selects } from './lists.js'
+import { SELECTOR_FIELDS, selectionOf } from './lists.js'
 import { beginsWithDigit } from './names.js'
 import { importSettingsOf } from './transfer.js'
 
@@ -205,3 +205,14 @@ const hasJobId = (operation: Operation): boolean => 'job' in operation && operat
 
 const hasFileSettings = (operation: Operation): boolean =>
   operation.op === 'import' ? Object.keys(importSettingsOf(operation)).length > 0 : 'spreadsheet' in operation
+
+/** The operations whose answers grow with the number of databases. */
+const LISTS: ReadonlySet<string> = new Set(['list', 'inventory', 'backups', 'databases', 'replicaMap'])
+
+/** Whether an operation asks for a part of a list. */
+export const selects = (operation: Operation): boolean =>
+  LISTS.has(operation.op) && Object.keys(selectionOf(operation)).length > 0
+
+/** Whether an operation asks for a list with a filter of level 4. */
+export const hasSelector = (operation: Operation): boolean =>
+  LISTS.has(operation.op) && SELECTOR_FIELDS.some((field) => field in operation)
