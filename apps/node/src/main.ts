@@ -67,6 +67,7 @@ const main = async (): Promise<void> => {
   onShutdownSignals({
     onShutdown: (signal) => void stop(signal).catch((error: unknown) => endWith(error)),
     onImmediate: () => process.exit(1),
+    onReload: () => void starting.then((node) => node.reload()).catch(endWith),
   })
   await starting
   await notifyReady(process.env, logger)

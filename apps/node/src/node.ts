@@ -50,6 +50,7 @@ import { portSource } from './port-source.js'
 import { replicaSecrets } from './replica-secrets.js'
 import { serveQueries } from './serve-queries.js'
 import { VERSION } from './version.js'
+import { whyCutOff } from './why-cut-off.js'
 
 /** What a node is made of. */
 export interface NodeInit {
@@ -80,8 +81,8 @@ export interface NodeInit {
 /** How one part of a node ends. */
 export type Cleanup = () => unknown
 
-/** The object graph, bottom up; each part says how it ends, and they end in reverse. */
-export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => void): Promise<void> => {
+/** The object graph, bottom up; each part says how it ends, and they end in reverse. @returns what reloads the certificate */
+export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => void): Promise<() => void> => {
   const { config, programs } = init
   const logTap = new LogTap()
   const metrics = createNodeMetrics(logTap)
@@ -257,7 +258,13 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
         debug: log.level === 'debug',
         slowQueryMs: log.slowQueryMs,
       },
-      { query, ledger: monitor.ledger, peerId: network.peerId, logger },
+      {
+        query,
+        ledger: monitor.ledger,
+        peerId: network.peerId,
+        logger,
+        whyCutOff: () => whyCutOff(coordinator, network),
+      },
     )
   // The first node has no bootstrap peers. If it has given its store up, it waits for the others to connect.
   await coordinator.start({ founder: mayFound && others.length === 0 && !(await hasStoreAside(metadataOf(dataDir))) })
@@ -288,4 +295,5 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   onStop(await disk.start(() => coordinator.refreshSelf()))
   coordinator.refreshSelf()
   await announceStart(config.node, { coordinator, network, httpUrl, logger })
+  return () => void serving?.reloadCertificate()
 }

@@ -2,6 +2,8 @@ import { buildNode, type Cleanup, type NodeInit } from './node.js'
 
 /** One node: its processes, its part in the network, its query path. */
 export interface Node {
+  /** Begins to read the TLS certificate again. The log has the outcome. */
+  reload(): void
   /**
    * Stops this node's rqlited processes, each when nothing is under way on it, answers what is left, and leaves. Nothing
    * acknowledged is lost. Idempotent.
@@ -20,10 +22,10 @@ export const startNode = async (init: NodeInit): Promise<Node> => {
     for (let cleanup = cleanups.pop(); cleanup !== undefined; cleanup = cleanups.pop()) await cleanup()
   }
   try {
-    await buildNode(init, (cleanup) => {
+    const reload = await buildNode(init, (cleanup) => {
       cleanups.push(cleanup)
     })
-    return { stop }
+    return { reload, stop }
   } catch (error) {
     await stop()
     throw error

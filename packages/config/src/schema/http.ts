@@ -23,7 +23,7 @@ export const httpFields = {
   }),
   tls_cert_file: optionalText({
     description:
-      'Certificate chain (PEM). With it and tls_key_file only HTTPS is served. A new certificate needs a restart.',
+      'Certificate chain (PEM). With it and tls_key_file only HTTPS is served. Both are read again when they change, and on SIGHUP.',
   }),
   tls_key_file: optionalText({ description: 'Private key (PEM) of tls_cert_file.' }),
   query_timeout: duration(10, {

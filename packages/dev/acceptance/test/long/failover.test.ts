@@ -214,3 +214,11 @@ withHaproxy('behind HAProxy (skipped without it: .ci/install-programs installs i
 test('a gateway has learnt of all nodes', () => {
   expect(cluster.gateway.output).toMatch(/Following the members.*members=3/)
 })
+
+test('a node without a majority fails the health check of a balancer', async () => {
+  const statusOf = async (path: string): Promise<number> => (await fetch(`${urls[0]}${path}`)).status
+  expect(await statusOf('/readyz?majority')).toBe(200)
+  await Promise.all([1, 2].map((index) => killAll(nodeAt(cluster, index))))
+  await eventually('the check fails', async () => (await statusOf('/readyz?majority')) === 503)
+  expect(await statusOf('/readyz')).toBe(200)
+})
