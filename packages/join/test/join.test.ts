@@ -36,10 +36,10 @@ let network: Network
 let inviter: Inviter
 const servers: Server[] = []
 
-const listen = async (host: string, port = 0): Promise<number> => {
-  const server = createServer((socket) => socket.end('220 another program'))
+const listen = async (host: string, isSilent = false): Promise<number> => {
+  const server = createServer((socket) => isSilent || socket.end('220 another program'))
   servers.push(server)
-  await once(server.listen(port, host), 'listening')
+  await once(server.listen(0, host), 'listening')
   return (server.address() as AddressInfo).port
 }
 
@@ -266,14 +266,14 @@ test('open ports pass, and a port that is taken is named before the token is use
   expect(await checkPorts(await machineWith(token), '127.0.0.1', [await freePort()])).toEqual([])
 })
 
-test('the inviter reports a closed port, and one on which another program answers', async () => {
+test('the inviter reports a closed port, one on which another program answers, and one that stays silent', async () => {
   const token = await invite()
   const { inviter: node, ...claim } = token
   const payload = encodeMessage({
     type: 'ports',
     ...claim,
     host: '127.0.0.1',
-    ports: [await freePort(), await listen('127.0.0.1')],
+    ports: [await freePort(), await listen('127.0.0.1'), await listen('127.0.0.1', true)],
   })
   const answer = await requestAtEntrance({
     node,
@@ -281,5 +281,7 @@ test('the inviter reports a closed port, and one on which another program answer
     privateKey: await generateIdentity(),
     payload,
   })
-  expect(decodeMessage(answer)).toMatchObject({ faults: ['ECONNREFUSED', 'another program answers there'] })
+  expect(decodeMessage(answer)).toMatchObject({
+    faults: ['ECONNREFUSED', 'another program answers there', 'another program answers there'],
+  })
 })

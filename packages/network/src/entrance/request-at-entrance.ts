@@ -51,15 +51,21 @@ export const requestAtEntrance = async (request: EntranceRequest): Promise<Uint8
 const dial = async (address: string): Promise<MultiaddrConnection> => {
   // libp2p's transport hands each connection to an upgrader. This one leaves it as it is.
   const upgrader = { upgradeOutbound: async (connection: unknown) => connection } as unknown as Upgrader
-  const options = { upgrader, signal: AbortSignal.timeout(BOUNDS.dialTimeoutMs) }
+  // The socket keeps this signal, so it must not abort after the dial.
+  const late = new AbortController()
+  const timer = setTimeout(() => late.abort(), BOUNDS.dialTimeoutMs)
+  const options = { upgrader, signal: late.signal }
   try {
     return (await tcp()({ logger: defaultLogger() }).dial(
       multiaddr(address),
       options,
     )) as unknown as MultiaddrConnection
   } catch (cause) {
-    const reason = (cause as NodeJS.ErrnoException).code ?? `no response in ${BOUNDS.dialTimeoutMs / 1_000} s`
+    const { code, message } = cause as NodeJS.ErrnoException
+    const reason = late.signal.aborted ? `no response in ${BOUNDS.dialTimeoutMs / 1_000} s` : (code ?? message)
     throw new DbClusterError('NODE_UNREACHABLE', `cannot connect to ${address}: ${reason}`, { cause })
+  } finally {
+    clearTimeout(timer)
   }
 }
 
