@@ -4,12 +4,12 @@ import { Writable } from 'node:stream'
 import { DbClusterError } from '@dbcluster/protocol'
 
 /** Asks a question on the terminal. @returns an empty text when the input ends without an answer, as in a script */
-export const askUser = async (question: string): Promise<string> => {
-  const terminal = createInterface({ input: process.stdin, output: process.stdout })
+export const askUser = async (question: string, output: Writable = process.stdout): Promise<string> => {
+  const terminal = createInterface({ input: process.stdin, output })
   const ended = once(terminal, 'close').then(() => undefined)
   try {
     const answer = await Promise.race([terminal.question(question), ended])
-    if (answer === undefined) process.stdout.write('\n')
+    if (answer === undefined) output.write('\n')
     return (answer ?? '').trim()
   } finally {
     terminal.close()

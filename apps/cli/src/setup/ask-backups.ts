@@ -93,7 +93,9 @@ const askBucket = async (
 const newKey = (target: Target): Promise<string> =>
   readFile(target.keyFile(BACKUP_KEY), 'utf8').catch(async () => (await createBackupKey()).text)
 
-const ask = async (question: string, how = askUser): Promise<string> => (process.stdin.isTTY ? how(question) : '')
+/** Standard output is for the API key. */
+const ask = async (question: string, how = askUser): Promise<string> =>
+  process.stdin.isTTY ? how(question, process.stderr) : ''
 
 const read = (file: string): Promise<string> =>
   readFile(file, 'utf8').catch((cause: NodeJS.ErrnoException) => {
