@@ -1,14 +1,8 @@
 import { type Command, Option } from 'commander'
 import type { InitOptions } from '../setup/init.js'
 import type { JoinOptions } from '../setup/join.js'
-import type { Workplace } from './choose-data-dir.js'
+import type { SetupPlace } from '../setup/machine.js'
 import { listOption, nodeOption } from './options.js'
-
-/** Where the command was typed, and the programs of this installation. */
-export interface SetupPlace extends Workplace {
-  /** Absolute paths. */
-  readonly programs: { readonly command: string; readonly node: string }
-}
 
 /** `dbcluster init`, `invite` and `join`: from empty machines to a network. Other commands start faster without their code. */
 export const addSetupCommands = (program: Command, place: SetupPlace): void => {

@@ -2,10 +2,16 @@ import { type SpawnOptions, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { loadNodeConfig } from '@dbcluster/config'
 import { DbClusterError } from '@dbcluster/protocol'
-import type { SetupPlace } from '../commands/setup.js'
+import type { Workplace } from '../commands/choose-data-dir.js'
 import { childEnvironment } from '../dev/child-environment.js'
 import { findService, type Service } from './service.js'
 import type { SetupOptions, Target } from './target.js'
+
+/** Where the command was typed, and the programs of this installation. */
+export interface SetupPlace extends Workplace {
+  /** Absolute paths. */
+  readonly programs: { readonly command: string; readonly node: string }
+}
 
 /** The steps of a setup that run programs: with a service as its user, else as the user of this command. */
 export class Machine {
