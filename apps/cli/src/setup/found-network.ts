@@ -6,7 +6,7 @@ import { createApiKey } from '@dbcluster/auth'
 import { DbClusterError } from '@dbcluster/protocol'
 import { onShutdownSignals } from '@dbcluster/runtime'
 import { withOperatorLine } from '../commands/operator-line.js'
-import type { SetupPlace } from '../commands/setup.js'
+import type { SetupPlace } from './machine.js'
 import type { Target } from './target.js'
 
 /** A first start may check an untested rqlited. */
