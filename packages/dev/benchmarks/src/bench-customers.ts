@@ -106,7 +106,7 @@ const forEach = async (
 ): Promise<void> => {
   let done = 0
   const lane = async (at: number): Promise<void> => {
-    await using client = createClient({ url: nodes[at % nodes.length]?.url ?? '', apiKey: key, timeoutMs: STALL_MS })
+    await using client = createClient({ url: nodes[at % nodes.length]?.url ?? '', apiKey: key })
     for (const name of names) {
       await work(client, name).catch((error: unknown) => failures.push(`${name}: ${reasonOf(error)}`))
       done += 1
@@ -117,8 +117,10 @@ const forEach = async (
 }
 
 const write = async (client: Client, name: string): Promise<void> => {
-  const database = await client.database(name)
-  await database.transaction(['CREATE TABLE t (name TEXT)', ['INSERT INTO t VALUES (?)', [name]]])
+  const database = await client.database(name, { open: false })
+  await database.transaction(['CREATE TABLE t (name TEXT)', ['INSERT INTO t VALUES (?)', [name]]], {
+    timeoutMs: STALL_MS,
+  })
 }
 
 const check = async (client: Client, name: string): Promise<void> => {

@@ -15,13 +15,14 @@ const LOADS = [
   { callers: 32, count: 128 },
 ] as const
 /** Each row begins with `n = 1`. `n` is its value afterwards, and 0 for a deleted row. */
-const WRITES = [
+const STATEMENTS = [
+  { name: 'SELECT', sql: 'SELECT * FROM orders WHERE id = ?', needsRows: true, n: 1 },
   { name: 'INSERT', sql: 'INSERT INTO orders VALUES (?, 1)', needsRows: false, n: 1 },
   { name: 'UPDATE', sql: 'UPDATE orders SET n = n + 1 WHERE id = ?', needsRows: true, n: 2 },
   { name: 'DELETE', sql: 'DELETE FROM orders WHERE id = ?', needsRows: true, n: 0 },
 ] as const
 
-/** Writes by key to a table that a foreign key refers to, here and with another program. Both nodes are new, so they are equally warm. */
+/** Reads and writes by key on a table that a foreign key refers to, here and with another program. Both nodes are new, so they are equally warm. */
 export const againstResults = async (
   program: string,
   { megabytes, runs, seconds }: SizeConfig,
@@ -31,10 +32,10 @@ export const againstResults = async (
   const size = Math.max(...megabytes)
   const [here, there] = [await createSubject(ours, size), await createSubject(theirs, size)]
   const pairs = LOADS.flatMap((load) =>
-    WRITES.map((write) => {
-      const title = `\`${write.name}\` by key, ${load.callers} at a time`
+    STATEMENTS.map((statement) => {
+      const title = `\`${statement.name}\` by key, ${load.callers} at a time`
       const cellOf = (subject: Subject, where: string) =>
-        new Cell(`${title}, ${where}`, subject.node.pid, workOf(subject, write, load))
+        new Cell(`${title}, ${where}`, subject.node.pid, workOf(subject, statement, load))
       return {
         title: `${title}, to the other checkout`,
         cells: [cellOf(here, 'here'), cellOf(there, 'there')] as const,
@@ -51,10 +52,13 @@ export const againstResults = async (
 
 const workOf = (
   { cluster, node, db }: Subject,
-  { sql, needsRows, n }: (typeof WRITES)[number],
+  { name, sql, needsRows, n }: (typeof STATEMENTS)[number],
   { callers, count }: (typeof LOADS)[number],
 ): Work => {
-  const [url, headers] = [`${node.url}/v1/database/exec`, { 'x-api-key': cluster.key }]
+  const [url, headers] = [
+    `${node.url}/v1/database/${name === 'SELECT' ? 'query' : 'exec'}`,
+    { 'x-api-key': cluster.key },
+  ]
   const call = async (first: number): Promise<void> => {
     for (let id = first; id <= count; id += callers) await post(url, { database: db.name, sql, args: [id] }, headers)
   }
