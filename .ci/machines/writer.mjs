@@ -4,6 +4,9 @@ import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { ROOT } from '../check-report.mjs'
 
+/** Writes that take this long are reported. */
+const SLOW_SECONDS = 5
+
 const { URLS, BALANCER, KEY } = process.env
 /** The SDK as it was packed. */
 const sdk = await import(join(ROOT, 'apps/cli/dist/client/index.js'))
@@ -22,10 +25,13 @@ const CLIENTS = {
   },
 }
 
-const tallies = Object.fromEntries(Object.keys(CLIENTS).map((name) => [name, { acknowledged: [], errors: [] }]))
+const tallies = Object.fromEntries(
+  Object.keys(CLIENTS).map((name) => [name, { acknowledged: [], errors: [], slow: [] }]),
+)
 
-const keepWriting = async ({ write }, { acknowledged, errors }) => {
+const keepWriting = async ({ write }, { acknowledged, errors, slow }) => {
   for (let number = 1; ; number += 1) {
+    const [sinceMs, failed] = [performance.now(), errors.length]
     try {
       // Without a key, so that a write that was applied twice shows.
       if (acknowledged.length === 0) await write('CREATE TABLE IF NOT EXISTS numbers (n INTEGER)')
@@ -34,6 +40,8 @@ const keepWriting = async ({ write }, { acknowledged, errors }) => {
     } catch (error) {
       errors.push(error.code ?? error.message)
     }
+    const seconds = Math.round((performance.now() - sinceMs) / 1_000)
+    if (seconds >= SLOW_SECONDS) slow.push(`${seconds} s: ${errors[failed] ?? 'ok'}`)
     await pause(50)
   }
 }
@@ -44,7 +52,8 @@ const compare = async ({ read }, tally) => {
   const rows = await read('SELECT n FROM numbers')
   const stored = new Set(rows.map(({ n }) => n))
   const lost = acknowledged.filter((number) => !stored.has(number))
-  return { acknowledged: acknowledged.length, failed: tally.errors.length, lost, twice: rows.length - stored.size }
+  const [failed, twice] = [tally.errors.length, rows.length - stored.size]
+  return { acknowledged: acknowledged.length, failed, lost, twice, slow: tally.slow.splice(0) }
 }
 
 const ANSWERS = {
