@@ -17,6 +17,8 @@ export const openDatabase = (path: string, options: DatabaseSyncOptions = {}): D
     enableForeignKeyConstraints: false,
     // rqlited's SQLite takes "text" for a string where no column has that name.
     enableDoubleQuotedStringLiterals: true,
+    // That mode only restricts writes, and refuses some schemas that rqlited accepts.
+    defensive: options.readOnly !== true,
     timeout: BUSY_TIMEOUT_MS,
     ...options,
   })
@@ -26,7 +28,7 @@ export const openDatabase = (path: string, options: DatabaseSyncOptions = {}): D
 
 /** Opens a file that nobody writes, and that may be hostile. It needs no locks, and no log beside it. */
 export const openCopy = (path: string): Database => {
-  const database = openDatabase(`${pathToFileURL(path).href}?immutable=1`, { readOnly: true, defensive: true })
+  const database = openDatabase(`${pathToFileURL(path).href}?immutable=1`, { readOnly: true })
   database.exec('PRAGMA trusted_schema = OFF')
   return database
 }

@@ -34,6 +34,20 @@ it('copies what only the log has, and leaves a file without one', async () => {
   expect(workshop.files().filter((name) => name.startsWith('copy'))).toEqual(['copy.sqlite'])
 })
 
+it('copies, checks and exports a database with a trigger on a table that is named like a part of a full-text index', async () => {
+  const { copies, signal } = workshop
+  const [from, copy] = [workshop.path('live.sqlite'), workshop.path('copy.sqlite')]
+  const writer = openDatabase(from, { defensive: false })
+  writer.exec(`PRAGMA journal_mode = wal; CREATE TABLE notes_content (body);
+    CREATE VIRTUAL TABLE notes USING fts5(body, content = 'notes_content');
+    CREATE TRIGGER indexed AFTER INSERT ON notes_content BEGIN INSERT INTO notes (rowid, body) VALUES (new.rowid, new.body); END;
+    INSERT INTO notes_content VALUES ('word')`)
+  await copies.copyDatabase(from, copy, { signal }).finally(() => writer.close())
+  await copies.checkCopy(copy, { signal })
+  await copies.writeOut({ copy, to: workshop.path('out.sqlite'), format: 'sqlite' }, { signal })
+  expect(workshop.rows('out.sqlite', "SELECT body FROM notes('word')")).toEqual([['word']])
+})
+
 it('notices when the log is begun anew while it is copied', async () => {
   const log = workshop.path('log')
   writeFileSync(log, Buffer.alloc(20_000_000))

@@ -201,6 +201,8 @@ const open = (path: string, valueMaxBytes: number): DatabaseSyncInstance => {
   try {
     return new DatabaseSync(path, {
       readOnly: true,
+      // That mode only restricts writes, and would refuse some schemas that rqlited accepts.
+      defensive: false,
       returnArrays: true,
       // SQL still cannot load one. Only `addFastDistances` enables that, for a moment.
       allowExtension: true,

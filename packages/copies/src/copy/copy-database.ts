@@ -31,7 +31,7 @@ export const copyDatabase = (job: Jobs['copyDatabase'], { result }: JobContext):
     }
   }
   // SQLite puts the log into the file when it opens it, and deletes it when it is not needed any more.
-  const copy = openDatabase(result)
+  const copy = openDatabase(result, { defensive: false })
   // An image keeps the header of its replica: a replay needs the data version, and an import recognises such a header.
   if (job.asImage === true) copy.exec('PRAGMA schema_version; PRAGMA wal_checkpoint(TRUNCATE)')
   // An import of any other copy must not take the data version for the owner's application id.

@@ -20,14 +20,13 @@ export const schemaObjects = (database: Database): readonly SchemaObject[] =>
 /**
  * Gives objects other texts. Only what SQLite does not store rows by may differ: defaults, bodies of triggers and views
  * (https://sqlite.org/lang_altertable.html#otheralter). An index whose expressions differ must be computed again.
+ * The connection must not be in defensive mode.
  */
 export const replaceTexts = (database: Database, objects: readonly SchemaObject[], texts: readonly string[]): void => {
-  database.enableDefensive(false)
   database.exec('PRAGMA writable_schema = ON; BEGIN')
   const update = database.prepare('UPDATE sqlite_schema SET sql = ? WHERE rowid = ?')
   for (const [at, { rowid, sql }] of objects.entries()) {
     if (texts[at] !== undefined && texts[at] !== sql) update.run(texts[at], rowid)
   }
   database.exec('COMMIT; PRAGMA writable_schema = RESET')
-  database.enableDefensive(true)
 }

@@ -11,7 +11,7 @@ export const writeSqliteFile = (copy: string, to: string): void => {
   const from = openDatabase(copy, { readOnly: true })
   from.prepare('VACUUM INTO ?').run(to)
   from.close()
-  const written = openDatabase(to)
+  const written = openDatabase(to, { defensive: false })
   written.exec(`PRAGMA application_id=${ownersApplicationId(written)}`)
   dropOwnTables(written)
   const objects = schemaObjects(written)

@@ -20,7 +20,7 @@ export class OpenFiles {
       this.#byPath.set(file.path, connection)
     }
     if (connection !== this.#current) {
-      this.#current?.limitCache(CACHE_KIB.other)
+      if (this.#current !== undefined) this.#shrink(this.#current)
       this.#current = connection
       connection.limitCache(CACHE_KIB.current)
     }
@@ -36,5 +36,14 @@ export class OpenFiles {
 
   closeAll(): void {
     for (const path of this.#byPath.keys()) this.close(path)
+  }
+
+  /** SQLite reads the schema for this. A fault in it must not fail the read of another database. */
+  #shrink(connection: Connection): void {
+    try {
+      connection.limitCache(CACHE_KIB.other)
+    } catch {
+      this.close(connection.file.path)
+    }
   }
 }
