@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { Mutex } from '@dbcluster/base'
-import { createChecker, DbClusterError, type JoinRole, JoinRoleSchema, type Logger } from '@dbcluster/protocol'
+import { createChecker, DbClusterError, JoinRoleSchema, type Logger } from '@dbcluster/protocol'
 import { writeFileAtomic } from '@dbcluster/runtime'
 import { type Static, Type } from '@sinclair/typebox'
 
@@ -15,6 +15,8 @@ const InvitationSchema = Type.Object({
   hash: Type.String(),
   role: JoinRoleSchema,
   expiresAtMs: Type.Integer(),
+  /** A fingerprint of the keys that it may fetch. */
+  keys: Type.String(),
   /** The peer id that has used it first. */
   joiner: Type.Optional(Type.String()),
 })
@@ -51,7 +53,7 @@ export class Invitations {
   }
 
   /** @throws DbClusterError `CONFLICT` for a known hash, `OVERLOADED`, `STORE_WRITE_FAILED` */
-  add(role: JoinRole, hash: string): Promise<Invitation> {
+  add({ role, hash, keys }: Pick<Invitation, 'role' | 'hash' | 'keys'>): Promise<Invitation> {
     return this.#changes.run(async () => {
       const { all } = this
       if (all.some((known) => known.hash === hash)) throw new DbClusterError('CONFLICT', 'this invitation exists')
@@ -64,7 +66,7 @@ export class Invitations {
             hint: `invite on another node, or wait until ${timeOf(oldest)}`,
           },
         )
-      const invitation = { hash, role, expiresAtMs: this.#nowMs() + VALID_MS }
+      const invitation = { hash, role, keys, expiresAtMs: this.#nowMs() + VALID_MS }
       await this.#store([...all, invitation].slice(-INVITATIONS_MAX))
       return invitation
     })

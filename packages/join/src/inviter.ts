@@ -72,7 +72,7 @@ export class Inviter {
   /** @throws DbClusterError `NOT_ADMITTED`, `CONFLICT`, `OVERLOADED`, `STORE_WRITE_FAILED` */
   async invite(role: JoinRole, hash: string): Promise<InviteResult> {
     const networkId = this.#requireNetwork()
-    const invitation = await this.#invitations.add(role, hash)
+    const invitation = await this.#invitations.add({ role, hash, keys: fingerprintOf(this.#init.keys) })
     return { inviter: this.#ownAddress(), network_id: networkId, expires_at: timeOf(invitation) }
   }
 
@@ -109,11 +109,16 @@ export class Inviter {
     }
   }
 
-  async #answer({ hash, role }: Invitation, from: string, request: JoinRequest): Promise<PortsAnswer | Welcome> {
+  async #answer({ hash, role, keys }: Invitation, from: string, request: JoinRequest): Promise<PortsAnswer | Welcome> {
     const hasSecret = timingSafeEqual(Buffer.from(hashOf(request.secret)), Buffer.from(hash))
     if (!hasSecret || request.role !== role || request.networkId !== this.#requireNetwork())
       throw new DbClusterError('UNAUTHENTICATED', 'the token differs from the one that this node has made', {
         hint: 'copy the whole line that `dbcluster invite` has printed',
+      })
+    // The operator may have exchanged the keys to lock out the machine that holds this token.
+    if (keys !== fingerprintOf(this.#init.keys))
+      throw new DbClusterError('UNAUTHENTICATED', 'the token is older than the keys of the network', {
+        hint: 'run `dbcluster invite` again',
       })
     // A gateway's token must not make this node dial addresses of the joiner's choice.
     if (request.type === 'ports' && role !== 'node')
@@ -171,6 +176,9 @@ export class Inviter {
     return roster.networkId
   }
 }
+
+const fingerprintOf = ({ networkKey, clusterKey }: NetworkKeys): string =>
+  hashOf(formatSwarmKey(networkKey) + formatClusterKey(clusterKey))
 
 const readShared = async ({ path, name, file }: SharedFile): Promise<Welcome['files'][number]> => {
   const text = await readFile(file, 'utf8').catch((cause: Error) => {

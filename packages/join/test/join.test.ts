@@ -256,6 +256,14 @@ test('no key is handed out while one is being exchanged', async () => {
   await expect(fetchWelcome(joiner)).rejects.toMatchObject({ code: 'CONFLICT' })
 })
 
+test.each(['networkKey', 'clusterKey'])('a token from before an exchange of the %s gets no new key', async (key) => {
+  const stranger = await machineWith(await invite())
+  await fetchWelcome(stranger)
+  await startInviter({ keys: { ...keys, [key]: generateNetworkKey() } })
+  await expect(fetchWelcome(stranger)).rejects.toMatchObject({ code: 'UNAUTHENTICATED' })
+  expect(await fetchWelcome(await machineWith(await invite()))).toHaveProperty('clusterKey')
+})
+
 test('open ports pass, and a port that is taken is named before the token is used', async () => {
   const token = await invite()
   const taken = await listen('127.0.0.1')
