@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { createHttpTransport, type OperationOf } from '@dbcluster/client'
-import { DbClusterError, type OperationName, type OperationResults } from '@dbcluster/protocol'
+import { checkAppName, DbClusterError, type OperationName, type OperationResults } from '@dbcluster/protocol'
 import type { Workplace } from './choose-data-dir.js'
 import { withOperatorLine } from './operator-line.js'
 
@@ -34,16 +34,17 @@ const TIMEOUT_MS = 30_000
 /**
  * Connects to the network for one task: through a gateway with an administrator's credential, else to the node of a data
  * directory as an operator.
- * @param init `needs` describes the credential, where another one will do
+ * @param init `needs` describes the credential, where another one will do. A gateway refuses the credential of another `app`
  * @throws DbClusterError `CONFIG_INVALID`, `KEY_MISSING`, `NODE_UNREACHABLE`
  */
 export const withNetwork = async <T>(
-  init: ConnectionInit & { readonly needs?: string },
+  init: ConnectionInit & { readonly needs?: string; readonly app?: string | undefined },
   task: (ask: AskNetwork) => Promise<T>,
 ): Promise<T> => {
-  const { url } = init
+  const { url, app } = init
   if (url === undefined) return await withOperatorLine(init, (line) => task(line.ask))
-  const credential = requireCredential(init.credential, init.needs ?? 'a credential with the scope admin')
+  const key = requireCredential(init.credential, init.needs ?? 'a credential with the scope admin')
+  const credential = app === undefined ? key : `${checkAppName(app)}:${key}`
   const transport = createHttpTransport({ url })
   try {
     return await task(async <O extends OperationName>(operation: OperationOf<O>) => {
