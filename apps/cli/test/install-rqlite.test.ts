@@ -73,6 +73,19 @@ test('the program of an archive with the right checksum is checked and installed
   expect(statSync(join(directory, 'bin/rqlited')).mode & 0o100).toBe(0o100)
 })
 
+test('the user of a service can run the program, whatever the umask', async () => {
+  const umask = process.umask(0o077)
+  await install({ from: 'release.tar.gz' }).finally(() => process.umask(umask))
+  expect(statSync(join(directory, 'bin/rqlited')).mode & 0o777).toBe(0o755)
+})
+
+test.each(['http://', 'http://user:s3cret@127.0.0.1:1/archive'])('--from %s is refused', async (from) => {
+  await expect(install({ from })).rejects.toMatchObject({
+    code: 'CONFIG_INVALID',
+    message: expect.not.stringContaining('s3cret'),
+  })
+})
+
 test('without --sha256, the checksum that arrived is printed', async () => {
   await install({ from: 'release.tar.gz' })
   expect(printed).toContain(`SHA-256 of the archive: ${sha256}\nIt was compared with nothing.`)

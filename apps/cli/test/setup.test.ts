@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { loadNodeConfig, loadSharedSettings } from '@dbcluster/config'
@@ -44,6 +44,22 @@ test('only the same setup continues with the keys of an unfinished one, and none
   expect(await target.checkUnused()).toBe(true)
   await target.finish()
   await expect(target.checkUnused()).rejects.toMatchObject({ code: 'CONFLICT' })
+})
+
+test('the user of a service can pass through the folders that a setup makes, whatever the umask', async () => {
+  const umask = process.umask(0o077)
+  await targetOf('init', 'srv/db/data')
+    .write(async () => undefined)
+    .finally(() => process.umask(umask))
+  const modes = ['', 'srv', 'srv/db', 'srv/db/data'].map((path) => statSync(join(directory, path)).mode & 0o777)
+  expect(modes).toEqual([0o700, 0o755, 0o755, 0o700])
+})
+
+test('a backup key that a repeated setup replaces is kept beside the new one', async () => {
+  const target = targetOf()
+  for (const text of ['first', 'first', 'second']) await target.install('{}', { 'backup.key': text })
+  const texts = readdirSync(target.keyFile('')).map((name) => readFileSync(target.keyFile(name), 'utf8'))
+  expect(texts).toEqual(['second', 'first'])
 })
 
 test('the configuration of a node with another directory is refused, and an own one is kept beside the new', async () => {

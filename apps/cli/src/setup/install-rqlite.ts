@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { link, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { chmod, link, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { DbClusterError } from '@dbcluster/protocol'
@@ -47,10 +47,10 @@ export const releaseUrl = ({ platform, arch }: Pick<InstallMachine, 'platform' |
 /**
  * Installs rqlited. Nothing of the archive is unpacked before its checksum is compared, and the program gets its name only after
  * it has passed the checks.
- * @throws DbClusterError `FILE_INVALID`, `RQLITED_NOT_FOUND`, `RQLITED_REFUSED`, `CONFLICT` if another program has that name
+ * @throws DbClusterError `FILE_INVALID`, `RQLITED_NOT_FOUND`, `RQLITED_REFUSED`, `CONFIG_INVALID`, `CONFLICT` if another program has that name
  */
 export const installRqlite = async (options: InstallOptions, machine: InstallMachine): Promise<void> => {
-  const from = options.from ?? releaseUrl(machine)
+  const source = sourceOf(options.from ?? releaseUrl(machine), machine.directory)
   const to = resolve(machine.directory, options.to)
   // Beside the target, because /tmp may not allow programs to run.
   const folder = await mkdtemp(join(dirname(to), '.rqlite-')).catch((cause: NodeJS.ErrnoException) => {
@@ -61,12 +61,13 @@ export const installRqlite = async (options: InstallOptions, machine: InstallMac
   })
   try {
     const [archive, binary] = [join(folder, 'archive.tar.gz'), join(folder, 'rqlited')]
-    const source = /^https?:\/\//.test(from) ? new URL(from) : resolve(machine.directory, from)
     const sha256 = await untilInterrupted((signal) => download(source, archive, signal))
     compare(sha256, options.sha256, source)
     const program = await unpack(archive)
     if (existsSync(to)) return await requireSame(to, program)
-    await writeFile(binary, program, { mode: 0o755, flush: true })
+    await writeFile(binary, program, { flush: true })
+    // The umask must not keep the user of the service from running it.
+    await chmod(binary, 0o755)
     if (!(await machine.passes(binary)))
       throw new DbClusterError('RQLITED_REFUSED', 'the checks have not passed, and nothing was installed', {
         hint: 'correct what has failed, and run the command again',
@@ -76,6 +77,16 @@ export const installRqlite = async (options: InstallOptions, machine: InstallMac
   } finally {
     await rm(folder, { recursive: true, force: true })
   }
+}
+
+/** The error does not quote the URL, which may have a password. */
+const sourceOf = (from: string, directory: string): URL | string => {
+  if (!/^https?:\/\//.test(from)) return resolve(directory, from)
+  const url = URL.canParse(from) ? new URL(from) : undefined
+  if (url !== undefined && url.username + url.password === '') return url
+  throw new DbClusterError('CONFIG_INVALID', '--from is not a valid URL, or has a user name or a password', {
+    hint: 'correct it, or download the archive yourself and name its file with --from',
+  })
 }
 
 const compare = (arrived: string, expected: string | undefined, source: URL | string): void => {

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import { mkdir, readdir, readFile, rm } from 'node:fs/promises'
+import { chmod, mkdir, readdir, readFile, rm } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
 import { DbClusterError, type JoinRole } from '@dbcluster/protocol'
 import { LOCK_FILE, lockDataDirectory, writeFileAtomic } from '@dbcluster/runtime'
@@ -75,9 +75,8 @@ export class Target {
 
   /** Marks the directory as unfinished, and keeps nodes and other setups out while `write` runs. @throws DbClusterError `DATA_DIR_LOCKED` */
   async write<T>(write: () => Promise<T>): Promise<T> {
-    // The user of the service must be able to pass through these.
     for (const path of [this.dataDir, this.configFile])
-      await mkdir(dirname(path), { recursive: true, mode: 0o755 }).catch((cause: Error) => this.#unusable(cause))
+      await makePassable(dirname(path)).catch((cause: Error) => this.#unusable(cause))
     const lock = await lockDataDirectory(this.dataDir)
     try {
       await this.checkUnused()
@@ -88,24 +87,29 @@ export class Target {
     }
   }
 
-  /** Writes the secret files, and the configuration last. A configuration that differs is kept beside the new one. */
+  /** Writes the secret files, and the configuration last. */
   async install(config: string, secrets: Readonly<Record<string, string>>): Promise<void> {
-    const { configFile } = this
-    for (const [name, text] of Object.entries(secrets)) await writeFileAtomic(this.keyFile(name), text)
-    const old = await readFile(configFile, 'utf8').catch(() => config)
-    const aside = `${configFile}.${Date.now()}.old`
-    try {
-      if (old !== config) await writeFileAtomic(aside, old)
-      await writeFileAtomic(configFile, config)
-    } catch (cause) {
-      this.#unusable(cause as Error)
-    }
-    process.stderr.write(`Wrote ${configFile}${old === config ? '' : `; the earlier one is now ${aside}`}\n`)
+    for (const [name, text] of Object.entries(secrets)) await this.#replace(this.keyFile(name), text)
+    await this.#replace(this.configFile, config)
+    process.stderr.write(`Wrote ${this.configFile}\n`)
   }
 
   /** From now on, `init` and `join` refuse the directory. */
   async finish(): Promise<void> {
     await rm(join(this.dataDir, UNFINISHED))
+  }
+
+  /** A file that differs is kept beside the new one: backups may have been encrypted with an earlier key. */
+  async #replace(file: string, text: string): Promise<void> {
+    const old = await readFile(file, 'utf8').catch(() => text)
+    const aside = `${file}.${Date.now()}.old`
+    try {
+      if (old !== text) await writeFileAtomic(aside, old)
+      await writeFileAtomic(file, text)
+    } catch (cause) {
+      this.#unusable(cause as Error)
+    }
+    if (old !== text) process.stderr.write(`The earlier ${file} is now ${aside}\n`)
   }
 
   #unusable(cause: Error): never {
@@ -114,4 +118,12 @@ export class Target {
       cause,
     })
   }
+}
+
+/** Makes the missing folders of a path. The user of the service must be able to pass through them, whatever the umask. */
+const makePassable = async (folder: string): Promise<void> => {
+  if (existsSync(folder)) return
+  await makePassable(dirname(folder))
+  await mkdir(folder, { recursive: true })
+  await chmod(folder, 0o755)
 }
