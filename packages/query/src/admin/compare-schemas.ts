@@ -20,11 +20,12 @@ export const compareSchemas = (
   after: readonly Definition[],
 ): readonly SchemaChange[] => {
   const [olds, news] = [byName(before), byName(after)]
+  const names = new Set([...before, ...after].flatMap(namesIn))
   const changes: SchemaChange[] = []
   for (const [id, { type, name }] of new Map([...olds, ...news])) {
     const [old, present] = [olds.get(id), news.get(id)]
     if (old?.sql === present?.sql) continue
-    const lines = compareLines(linesOf(old), linesOf(present))
+    const lines = compareLines(linesOf(old, names), linesOf(present, names))
     if (lines.every((line) => line.startsWith(' '))) continue
     changes.push({ type, name, change: old === undefined ? 'added' : present ? 'changed' : 'removed', lines })
   }
@@ -37,45 +38,70 @@ const folded = (name: string): string => name.replace(/[A-Z]+/g, (letters) => le
 const byName = (definitions: readonly Definition[]): ReadonlyMap<string, Definition> =>
   new Map(definitions.map((one) => [`${one.type} ${folded(one.name)}`, one]))
 
+/** The tokens of one line. */
+interface Part {
+  readonly tokens: readonly Token[]
+  /** Whether it is a column or a constraint of a table. */
+  readonly isInList: boolean
+}
+
 /** A table gets a line for each column and constraint, and a trigger one for each statement. */
-const linesOf = (definition: Definition | undefined): readonly Line[] => {
-  if (definition === undefined) return []
-  const { sql, type } = definition
-  const lines: Line[] = []
+const partsOf = ({ sql, type }: Definition): readonly Part[] => {
+  const parts: Part[] = []
   let tokens: Token[] = []
   let depth = 0
-  const endLine = (indent: string): void => {
-    if (tokens.length > 0) lines.push(lineOf(sql, tokens, indent))
+  const endLine = (isInList: boolean): void => {
+    if (tokens.length > 0) parts.push({ tokens, isInList })
     tokens = []
   }
   for (const token of significantTokens(sql)) {
     if (token.type === 'rparen') depth -= 1
     const isInList = type === 'table' && depth === 1
-    if (type === 'table' && depth === 0 && token.type === 'rparen') endLine('  ')
+    if (type === 'table' && depth === 0 && token.type === 'rparen') endLine(true)
     // Without its comma, the last column stays the same when another one follows it.
-    if (isInList && token.type === 'comma') endLine('  ')
+    if (isInList && token.type === 'comma') endLine(true)
     else tokens.push(token)
-    if (token.type === 'semicolon' || (type === 'table' && depth === 0 && token.type === 'lparen')) endLine('')
+    if (token.type === 'semicolon' || (type === 'table' && depth === 0 && token.type === 'lparen')) endLine(false)
     if (token.type === 'lparen') depth += 1
   }
-  endLine('')
-  return lines
+  endLine(false)
+  return parts
 }
 
-const lineOf = (sql: string, tokens: readonly Token[], indent: string): Line => {
-  const spaced = tokens.map(
-    ({ start, end }, at) => `${start > (tokens[at - 1]?.end ?? start) ? ' ' : ''}${sql.slice(start, end)}`,
-  )
-  // SQLite takes `DEFAULT "Text"` for a string.
-  const keys = spaced.map((text, at) =>
-    /^ ?default$/i.test(spaced[at - 1] ?? '') && text.endsWith('"') ? text.trim() : keyOf(text.trim(), tokens[at]),
-  )
-  return { text: indent + spaced.join(''), key: JSON.stringify(keys) }
+/** The folded names of an object and of its columns. */
+const namesIn = (definition: Definition): readonly string[] => {
+  const firsts = partsOf(definition).flatMap(({ tokens, isInList }) => (isInList ? tokens.slice(0, 1) : []))
+  return [definition.name, ...firsts.map((token) => unquoted(definition.sql, token))].map(folded)
 }
 
-const keyOf = (text: string, token: Token | undefined): string => {
-  if (token?.type === 'string') return text
-  return folded(token?.type === 'quoted' ? text.slice(1, -1) : text)
+const unquoted = (sql: string, { type, start, end }: Token): string =>
+  type === 'quoted' ? sql.slice(start + 1, end - 1) : sql.slice(start, end)
+
+const linesOf = (definition: Definition | undefined, names: ReadonlySet<string>): readonly Line[] => {
+  if (definition === undefined) return []
+  const { sql } = definition
+  return partsOf(definition).map(({ tokens, isInList }) => {
+    const spaced = tokens.map(
+      ({ start, end }, at) => `${start > (tokens[at - 1]?.end ?? start) ? ' ' : ''}${sql.slice(start, end)}`,
+    )
+    return { text: (isInList ? '  ' : '') + spaced.join(''), key: JSON.stringify(keysOf(sql, tokens, names)) }
+  })
+}
+
+const DEFAULT_KEYWORD = /^(?:null|true|false|current_(?:date|time|timestamp))$/
+const BEFORE_NAME = /^(?:constraint|collate|references|as|\.)$/
+
+/** SQLite takes a word after DEFAULT for a string, and so a text in double quotes that names nothing. Their case counts. */
+const keysOf = (sql: string, tokens: readonly Token[], names: ReadonlySet<string>): readonly string[] => {
+  const words = tokens.map(({ start, end }) => folded(sql.slice(start, end)))
+  return tokens.map((token, at) => {
+    const text = unquoted(sql, token)
+    const [word = '', last = ''] = [words[at], words[at - 1]]
+    if (token.type !== 'word' && token.type !== 'quoted') return token.type === 'string' ? text : word
+    const isDefault = last === 'default' && words[at - 2] !== 'set' && !DEFAULT_KEYWORD.test(word)
+    const isName = !word.startsWith('"') || names.has(folded(text)) || BEFORE_NAME.test(last) || words[at + 1] === '.'
+    return isName && !isDefault ? folded(text) : `'${text}'`
+  })
 }
 
 /** A line that has moved is removed in one place and added in another. */

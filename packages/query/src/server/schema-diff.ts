@@ -2,10 +2,15 @@ import type { DiffOperation, RowsResult, SchemaDiff } from '@dbcluster/protocol'
 import { compareSchemas, type Definition } from '../admin/compare-schemas.js'
 import type { RequestContext } from '../routing/request-context.js'
 
-/** Without what SQLite and the nodes keep for themselves, such as the tables behind a full-text index. */
+/**
+ * Without what SQLite and the nodes keep for themselves, such as the tables behind a full-text index. SQLite knows those only by their
+ * names, and an app may have made `NAME_content` itself. The full-text modules write that name in single quotes.
+ */
 const DEFINITIONS = `SELECT type, name, sql FROM sqlite_schema
   WHERE sql IS NOT NULL AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\' AND tbl_name NOT GLOB '_dbcluster_*'
-  AND name NOT GLOB '_dbcluster_*' AND tbl_name NOT IN (SELECT name FROM pragma_table_list WHERE type = 'shadow')`
+  AND name NOT GLOB '_dbcluster_*'
+  AND NOT (type = 'table' AND name IN (SELECT name FROM pragma_table_list WHERE type = 'shadow')
+    AND (name NOT LIKE '%\\_content' ESCAPE '\\' OR sql GLOB 'CREATE TABLE ''*'))`
 
 /**
  * The operation `diff`. It reads both schemas with peeks.

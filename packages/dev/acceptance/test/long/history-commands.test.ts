@@ -145,10 +145,22 @@ describe.each(['operator', 'key'] as const)('as %s', (way) => {
       code: 1,
       stderr: expect.stringContaining('nowhere'),
     })
+    await execute(branch, 'CREATE TABLE posts_content (body)')
+    await execute(branch, "CREATE VIRTUAL TABLE posts USING fts5(body, content = 'posts_content')")
+    expect(await dbcluster('db', 'diff', branch)).toContain('table posts_content: added')
     const { entries }: HistoryPage = JSON.parse(await dbcluster('db', 'history', shop, '--min-rows', '5', '--json'))
     expect(entries).toMatchObject([{ sql: 'DELETE FROM rows', rows: 5 }])
     await cluster.ask(0, { op: 'delete', database: branch })
   })
+
+  if (way === 'key')
+    test('a command with --app refuses the key of another app', async () => {
+      expect(await run('db', 'promote', `${shop}-now`, shop, '--yes', '--app', 'other')).toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining('other'),
+      })
+      expect(await dbcluster('db', 'diff', shop, '--from', shop, '--app', 'demo')).toBe('The schemas are the same.\n')
+    })
 
   test('db promote asks first, and takes the present rows of a branch but not its settings', async () => {
     const [branch, target] = [`${shop}-now`, `${shop}-ok`]
