@@ -83,10 +83,10 @@ export const addKeysCommand = (program: Command, place: ProcessInit): void => {
     .description('exchange a key in three steps, each on all nodes before the next: prepare, switch, finish')
     .addArgument(new Argument('<key>', 'which key').choices(['network', 'cluster']))
     .addArgument(new Argument('<step>', 'which step').choices([...ROTATION_STEPS]))
-    .addOption(filesOption())
+    .addOption(nodeOption())
     .addOption(keysDirOption())
-    .action(async (which: 'network' | 'cluster', step: RotationStep, { dataDir, dir }: DataOption) => {
-      const { networkKeyFile, clusterKeyFile } = files(dataDir, dir)
+    .action(async (which: 'network' | 'cluster', step: RotationStep, { dataDir, dir }: Partial<DataOption>) => {
+      const { networkKeyFile, clusterKeyFile } = files(dir ?? (await chooseDataDir(place, dataDir)), dir)
       const file = which === 'network' ? networkKeyFile : clusterKeyFile
       process.stdout.write(`${await rotateKey({ which, file, step, logger })}\n${AFTERWARDS[step]}\n`)
     })
