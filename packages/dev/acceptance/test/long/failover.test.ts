@@ -116,8 +116,8 @@ describe('with several URLs', () => {
       const sent = { authorization: headers.authorization ?? '', 'content-type': 'application/json' }
       await (await fetch(`${urls[0]}${url}`, { method: 'POST', headers: sent, body })).text()
     })
-    cleanUps.push(lossy.close)
     const shell = (url: string, ...args: readonly string[]) => run(url, 'db', 'shell', 'shop', ...args)
+    cleanUps.push(lossy.close, () => shell(urls[0] ?? '', 'DELETE FROM rows'))
     const insert = "INSERT INTO rows (name) VALUES ('once')"
     expect(await shell(`${lossy.url},${urls[1]}`, insert)).toEqual({ code: 0, stdout: '', stderr: '' })
     expect(lossy.lost).toBe(1)

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { createClient } from '@dbcluster/client'
 import { appProgram, eventually, findPortRanges, type PortRange, processesBelow } from '@dbcluster/testkit'
-import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals'
 
 /* `init`, `invite` and `join` on one machine, without services. .ci/check-three-machines.mjs has those. */
 
@@ -102,7 +102,8 @@ let first: Program
 test(
   'init stops at a failed check, can then be repeated, and refuses its directory afterwards',
   async () => {
-    const failed = await init(...sets('rqlite.path=/nowhere/rqlited'))
+    const env = jest.replaceProperty(process, 'env', { ...process.env, DBCLUSTER_RQLITED: '/nowhere/rqlited' })
+    const failed = await init().finally(() => env.restore())
     expect(failed).toMatchObject({ code: 1, stdout: '', stderr: expect.stringContaining('Failed: rqlited.') })
     const done = await init('--no-doctor', ...sets('database.replication_factor=1', 'http.max_body=1MiB'))
     expect(done).toMatchObject({ code: 0, stdout: expect.stringMatching(/^dbc_\S+\n$/) })
