@@ -49,20 +49,20 @@ export class Parts {
 
   // Peers: where they are, who they are, and how they do.
   readonly addresses = new AddressBook()
-  readonly connections = new Connections(this)
-  readonly limit = new ConnectionLimit(this)
-  readonly admission = new Admission(this)
-  readonly mismatches = new Mismatches(this)
+  readonly connections: Connections = new Connections(this)
+  readonly limit: ConnectionLimit = new ConnectionLimit(this)
+  readonly admission: Admission = new Admission(this)
+  readonly mismatches: Mismatches = new Mismatches(this)
   readonly violations: Violations
   readonly redialer: Redialer
   readonly health: HealthChecker
-  readonly silence = new SilenceWatcher(this)
+  readonly silence: SilenceWatcher = new SilenceWatcher(this)
 
   // What is exchanged with them.
-  readonly requests = new Requests(this)
-  readonly protocols = new Protocols(this)
-  readonly memory = new GuestMemory(this)
-  readonly gossip = new Gossip(this)
+  readonly requests: Requests = new Requests(this)
+  readonly protocols: Protocols = new Protocols(this)
+  readonly memory: GuestMemory = new GuestMemory(this)
+  readonly gossip: Gossip = new Gossip(this)
 
   constructor(config: NetworkConfig, logger: Logger, datastore?: NetworkComponents['datastore']) {
     this.datastore = datastore

@@ -32,6 +32,8 @@ beforeAll(async () => {
       `backup.directory=${directory}`,
       'database.hibernation_timeout=0',
       'database.balance=false',
+      // Otherwise the outsider may replace a node that restarts slowly.
+      'database.replacement_grace=1h',
       'http.listen=127.0.0.1:0',
       'http.processes=1',
       'http.cors_origins=[https://app.example]',
