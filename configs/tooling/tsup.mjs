@@ -74,12 +74,23 @@ export const library = (entry = ['src/index.ts'], overrides = {}) => ({
 const REQUIRE =
   "import { createRequire as createRequireForBundle } from 'node:module'; const require = createRequireForBundle(import.meta.url);"
 
+/** An app imports its manifest for the version. The rest names private packages. */
+const onlyVersion = {
+  name: 'only-version',
+  setup(build) {
+    build.onLoad({ filter: /\/apps\/[^/]+\/package\.json$/ }, ({ path }) => {
+      const { version } = JSON.parse(readFileSync(path, 'utf8'))
+      return { contents: JSON.stringify({ version }), loader: 'json' }
+    })
+  },
+}
+
 /**
  * An entry point that a person or a process manager starts: one file with everything in it but `external`, made from
  * the sources of the workspace. It starts in half the time, runs wherever it is copied to, and needs nothing to be built
  * first. Not minified, so that stack traces can be read without a map.
  */
-export const application = (entry = ['src/main.ts'], { external = [], ...overrides } = {}) =>
+export const application = (entry = ['src/main.ts'], { external = [], esbuildPlugins = [], ...overrides } = {}) =>
   library(entry, {
     onSuccess: undefined,
     external,
@@ -89,6 +100,7 @@ export const application = (entry = ['src/main.ts'], { external = [], ...overrid
     // esbuild does it by itself; tsup's second pass over megabytes only takes time.
     treeshake: false,
     banner: { js: REQUIRE },
+    esbuildPlugins: [onlyVersion, ...esbuildPlugins],
     esbuildOptions(options) {
       options.conditions = ['@dbcluster/source']
     },
