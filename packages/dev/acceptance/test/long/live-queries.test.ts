@@ -22,26 +22,24 @@ const directory = mkdtempSync(join(tmpdir(), 'live-'))
 const loops: Watching[] = []
 let cluster: TestCluster
 /** The node without a replica. No test kills it. */
-let outsider: number
+const outsider = 3
 let last = 1
 
 beforeAll(async () => {
   cluster = await startTestCluster({
     nodes: 4,
+    // Otherwise it would replace a killed node that restarts slowly.
+    launcher: (index) => (index === outsider ? ['env', 'DBCLUSTER_DATABASE__MAX_DATABASES=0'] : []),
     sets: [
       `backup.directory=${directory}`,
       'database.hibernation_timeout=0',
       'database.balance=false',
-      // Otherwise the outsider may replace a node that restarts slowly.
-      'database.replacement_grace=1h',
       'http.listen=127.0.0.1:0',
       'http.processes=1',
       'http.cors_origins=[https://app.example]',
     ],
   })
   await makeRowsSoon(cluster, database, [last])
-  const placed = await placedOn(cluster, 0, database)
-  outsider = cluster.nodes.findIndex(({ index }) => !placed.includes(index))
   await allActive(cluster, outsider, database)
 })
 afterEach(() => Promise.all(loops.splice(0).map((loop) => loop.stop())))
