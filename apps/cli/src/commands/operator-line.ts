@@ -45,7 +45,9 @@ const ask = async <O extends OperationName>(
     return (await transport.call<O>(operation, { credential, requestId: randomUUID(), timeoutMs: ANSWER_MS })).result
   } catch (error) {
     if (!isDbClusterError(error) || error.code !== 'DATABASE_NOT_FOUND' || !('database' in operation)) throw error
-    throw new DbClusterError('DATABASE_NOT_FOUND', `there is no database ${app}_${operation.database}`, {
+    const isSource = 'from' in operation && error.message.includes(JSON.stringify(operation.from))
+    const missing = isSource ? operation.from : operation.database
+    throw new DbClusterError('DATABASE_NOT_FOUND', `there is no database ${app}_${missing}`, {
       hint: '`dbcluster db list` shows the names of all databases',
       cause: error,
     })
