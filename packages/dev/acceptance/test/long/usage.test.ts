@@ -122,15 +122,22 @@ describe('usage', () => {
   })
 
   test('has statements without their values, and their plans while the database sleeps', async () => {
+    const update = 'UPDATE users SET name = ? WHERE name = ?'
     const scans = async (): Promise<Record<string, boolean | null>> => {
       await hibernate(cluster, 0, database)
-      const { statements } = await usageOf(database, 1)
+      // A response lacks the plans while the replicas are slow to stop.
+      const statements = await eventually('the plans are known', async () => {
+        const found = (await usageOf(database, 1)).statements
+        return (
+          [BY_KEY, update].every((sql) => found.some((one) => one.fingerprint === sql && one.full_scan !== null)) &&
+          found
+        )
+      })
       expect(JSON.stringify(statements)).not.toContain('secret')
       expect((await cluster.ask(0, { op: 'status', database })).status).toBe('hibernating')
       return Object.fromEntries(statements.map(({ fingerprint, full_scan }) => [fingerprint, full_scan]))
     }
     await execute(database, "UPDATE users SET name = 'x' WHERE name = 'secret'")
-    const update = 'UPDATE users SET name = ? WHERE name = ?'
     expect(await scans()).toMatchObject({ [BY_KEY]: false, [update]: true, 'SELEKT ?': null })
     await execute(database, 'CREATE INDEX by_name ON users (name)')
     expect(await scans()).toMatchObject({ [update]: false })
