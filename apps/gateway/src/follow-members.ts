@@ -74,7 +74,7 @@ export const followMembers = async ({ network, file, logger }: FollowComponents)
   }
 }
 
-/** A node that was away or was removed has an old roster. One that has lost its data may have founded another network. */
+/** A node that was away or was removed has an old roster. A node without its data may have founded another network. */
 const newest = (lists: readonly MemberList[], known: MemberList | undefined): MemberList | undefined => {
   const ours = lists.filter(({ networkId }) => networkId === known?.networkId)
   const candidates = ours.length === 0 ? lists : ours.filter(({ epoch }) => epoch >= (known?.epoch ?? 0))
