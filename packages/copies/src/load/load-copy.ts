@@ -34,7 +34,8 @@ export const loadCopy = (
     loadCsv(from, { table: defaultTable, ...settings }, { ...place, onNote })
   else skipped = loadSqlText(sqlSource(from, settings.encoding, onNote), place)
   place.onProgress({ phase: 'checking' })
-  const database = openDatabase(place.result, { defensive: true })
+  // Defensive mode refuses a trigger on `notes_content` beside a full-text table `notes`. No statement here fires a trigger.
+  const database = openDatabase(place.result, { defensive: false })
   // Triggers and views of the file must not call functions with side effects.
   database.exec('PRAGMA trusted_schema = OFF')
   const applicationId = importedApplicationId(database, { from, engine, mayBeBackup, onNote })
@@ -50,9 +51,7 @@ export const loadCopy = (
   const stale = refuseDamage(database, onNote)
   const orphans = orphanRows(database, onNote)
   const found = countRows(database)
-  database.enableDefensive(false)
   replaceTexts(database, objects, texts)
-  database.enableDefensive(true)
   refuseFindings(unreadableDefinitions(database, engine))
   const changed = objects.filter(({ sql }, at) => sql !== texts[at])
   refuseFindings(rebuildIndexes(database, [...stale, ...computedIndexesOf(database, changed)]))
