@@ -80,6 +80,10 @@ export const byKeyboard = ({ client, openTab }: Setting): void =>
       await tab.shows('777')
       await tab.type('ne')
       await tab.press('Enter')
+      // For the page, this could be a new row that has taken the rowid.
+      await tab.shows('Check the row, and save again')
+      expect(await cellOf('note', 11)).not.toBe('mine')
+      await tab.press('Enter')
       await tab.shows('1–50 of 81')
       await tab.shows('mine')
       expect([await cellOf('note', 11), await cellOf('total', 11), await tab.focused()]).toEqual(['mine', 777, 'mine'])

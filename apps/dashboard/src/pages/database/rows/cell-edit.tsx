@@ -36,6 +36,8 @@ interface Edit {
   readonly typed: Typed
   /** The edit began with a typed character. */
   readonly isReplacing: boolean
+  /** A save was refused, and the user was asked to check the row. */
+  readonly isWarned?: true
 }
 
 /** An edit in progress, and what can be done with it. */
@@ -75,12 +77,16 @@ export const useCellEdit = (of: DatabaseRef, live: Sheet, onSaved: () => void) =
   const at = table.key.length + table.columns.indexOf(column)
   const present = presentRows?.get(id)?.[at]
   const write = async (): Promise<void> => {
-    const row = sheet.rows.find((one) => idOfRow(table, one) === id) ?? []
+    // A new row that has taken the rowid looks like a changed one. So only the user can accept the present values.
+    const row = (edit.isWarned ? sheet : edit.sheet).rows.find((one) => idOfRow(table, one) === id) ?? []
     const changes = new Map([[column.name, fromTyped(typed, column.name)]])
     const { sql, args } = updateRow(table, seenOnPage(table, row.with(at, old)), changes)
     const { rowsAffected } = await (await openExisting(session, of)).execute(sql, args)
     onSaved()
-    if (rowsAffected === 0) throw new Error(NOT_SAVED)
+    if (rowsAffected === 0) {
+      setEdit((last) => last && { ...last, isWarned: true })
+      throw new Error(`${NOT_SAVED} ${edit.isWarned ? 'Cancel, and edit it again.' : 'Check the row, and save again.'}`)
+    }
     toast(`${column.name} is saved`)
     setEdit(undefined)
   }
@@ -96,7 +102,7 @@ export const useCellEdit = (of: DatabaseRef, live: Sheet, onSaved: () => void) =
 }
 
 const NOT_SAVED =
-  'Nothing was changed. Somebody has changed or deleted this row since you began, or a trigger ignored the change. Cancel, and edit it again.'
+  'Nothing was changed. Somebody has changed, replaced or deleted this row since you began, or a trigger ignored the change.'
 
 const withPresentValues = ({ table, rows }: Sheet, live: Sheet): readonly [Sheet, ReadonlyMap<string, PageRow>] => {
   const isSameTable = JSON.stringify(table) === JSON.stringify(live.table)
