@@ -20,7 +20,7 @@ const PLACES_MAX = 60_000
 const TESTED_PLACES = 10_000
 /** `max_databases` is rounded up to a multiple of this. */
 const PLACES_STEP = 100
-const TESTED_SIZE_BYTES = 500_000_000
+const TESTED_SIZE_BYTES = 2_000_000_000
 
 /** What a plan starts from. */
 export interface PlanInit {
@@ -154,7 +154,7 @@ const warningsFor = (
       `The default port ranges are too small. Let the nodes reach each other on ports ${ranges.raft}-${ranges.raft + ranges.size - 1}.`,
     databases > databasesPerApp &&
       `One app may have ${counted(databasesPerApp, 'database')}. For more, raise limits.databases_per_app.`,
-    plan.size_bytes > TESTED_SIZE_BYTES && 'The largest tested size of a database is 500 MB.',
+    plan.size_bytes > TESTED_SIZE_BYTES && 'The largest tested size of a database is 2 GB.',
     members.some(({ pools }) => pools.memory.nodes > 1) &&
       'Some of the present nodes share a machine. The plan gives each node such a machine of its own.',
   ].filter((warning) => warning !== false)

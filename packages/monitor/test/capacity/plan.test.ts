@@ -55,7 +55,7 @@ describe('a plan', () => {
     [{ databases: 10_000, awakeShare: 1 }, 'at most 64 nodes'],
     [{ databases: 20_000, awakeShare: 0 }, 'largest tested number of replicas'],
     [{ databases: 10_001 }, 'limits.databases_per_app'],
-    [{ databases: 1, sizeBytes: GB }, 'largest tested size'],
+    [{ databases: 1, sizeBytes: 3 * GB }, 'largest tested size of a database is 2 GB'],
     [{ databases: 1, sizeBytes: 50 * GB }, 'No number of these nodes is enough: each needs more disk'],
     [{ databases: 1_000_000 }, 'No number of these nodes is enough: each needs more memory'],
   ])('for %j warns: %s', (wish, text) => {
