@@ -48,7 +48,7 @@ export const BackupSection = section(
     interval: duration(60_000, {
       default: '1h',
       description:
-        'Only without a history: how often a database is copied while it is awake and changes. It is then also copied when it falls asleep.',
+        'Without a history: how often a database is copied while it is awake and changes. With one: how far back a restore without a time goes at most, and how late changed settings are stored.',
     }),
     retention_days: integer(1, 36_500, {
       default: 30,
