@@ -124,6 +124,16 @@ test('a repeat that wants rows is an error with the counts, and is not applied',
   expect(await rows('SELECT n FROM t')).toEqual([[5]])
 })
 
+test.each(['PRAGMA foreign_keys=ON', 'PRAGMA synchronous = NORMAL'])(
+  'a repeat with %s, which has no rows, gets the counts',
+  async (pragma) => {
+    const texts = [pragma, 'INSERT INTO t (n) VALUES (1)']
+    const results = [counts(0), counts(1, 1)]
+    expect(await transaction(texts)).toMatchObject({ results })
+    expect(await transaction(texts)).toEqual({ results, replayed: true })
+  },
+)
+
 test('writes that share a commit are each applied once, beside repeats, failures and writes without a key', async () => {
   const add = (at: number) => execute('INSERT INTO t (n) VALUES (?)', `${key} ${at}`, [at])
   const first = await Promise.all([1, 2, 3, 4].map(add))

@@ -14,6 +14,9 @@ import { splitTokens, startOfStatement } from './split.js'
 export const NO_EFFECT = 'no_effect'
 const NOTHING = `PRAGMA ${NO_EFFECT}`
 
+/** Whether a statement stands in for a PRAGMA that gives no columns, such as `PRAGMA foreign_keys = ON`. */
+export const hasNoEffect = ({ sql }: { readonly sql: string }): boolean => sql === NOTHING
+
 /** What stands in for a PRAGMA without an argument and with one. Undefined: it runs as it is. */
 type StandIns = readonly [read: string | undefined, set: string]
 

@@ -9,7 +9,7 @@ export {
 export type { BoundPlan } from './bind.js'
 export { argumentValues, type BoundStatement, bindTyped, typedArguments, type WireParameter } from './bind.js'
 export { type ConnectionCall, connectionCalls } from './connection-calls.js'
-export { foreignKeysPragma } from './connection-pragmas.js'
+export { foreignKeysPragma, hasNoEffect } from './connection-pragmas.js'
 export type { DefinitionVerb } from './definition.js'
 export {
   type BindEncoding,

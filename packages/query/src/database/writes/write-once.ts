@@ -8,7 +8,7 @@ import {
   valuesOf,
   type WriteResult,
 } from '@dbcluster/protocol'
-import { isRead, KEYS_TABLE } from '@dbcluster/sql'
+import { hasNoEffect, isRead, KEYS_TABLE } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import type { Execution } from '../execution.js'
 import { mayRetry, readFailure } from '../failures.js'
@@ -104,13 +104,16 @@ const lookUp = async (
   )
 }
 
+const returnsRows = ({ plan, assert }: CheckedStatement): boolean =>
+  plan.returning || (isRead(plan) && assert !== true && !hasNoEffect(plan))
+
 /** Rows are not stored. A result without them would look like a write that has found no row. */
 const replayed = (
   { op, idempotencyKey }: KeyedOperation,
   results: readonly WriteResult[],
   statements: readonly CheckedStatement[],
 ): unknown => {
-  if (!statements.some(({ plan, assert }) => plan.returning || (isRead(plan) && assert !== true)))
+  if (!statements.some(returnsRows))
     return op === 'execute' ? { ...results[0], replayed: true } : { results, replayed: true }
   const counts = results.map(({ rowsAffected, lastInsertId }) => ({
     rows_affected: rowsAffected,
