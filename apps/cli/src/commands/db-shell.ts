@@ -33,6 +33,9 @@ interface ShellOptions extends ConnectionOptions {
 /** Leaves room for the number of the write in a key of 256 characters. */
 const KEY_MAX_CHARS = 200
 
+/** All writes are applied, but the output lacks the rows of a repeated one. */
+const LOST_ROWS_EXIT_CODE = 2
+
 /** `dbcluster db shell`: SQL that is typed, given as arguments, or read from a pipe. */
 export const addShellCommand = (db: Command, init: ProcessInit): void => {
   databaseOptions(db.command('shell'))
@@ -54,8 +57,7 @@ export const addShellCommand = (db: Command, init: ProcessInit): void => {
     .action(async (name: string, sql: readonly string[], options: ShellOptions) => {
       // Files in dot commands are named from where the command was typed.
       process.chdir(init.directory)
-      const succeeded = await withDatabase(name, { ...init, ...options }, (place) => runShell(place, sql, options))
-      if (!succeeded) process.exitCode = 1
+      process.exitCode = await withDatabase(name, { ...init, ...options }, (place) => runShell(place, sql, options))
     })
 }
 
@@ -64,7 +66,8 @@ const keyOption = (key: string): string => {
   throw new InvalidArgumentError(`Expected 1 to ${KEY_MAX_CHARS} characters.`)
 }
 
-const runShell = async (place: DatabasePlace, sql: readonly string[], options: ShellOptions): Promise<boolean> => {
+/** @returns the exit code */
+const runShell = async (place: DatabasePlace, sql: readonly string[], options: ShellOptions): Promise<number> => {
   const { stdin, stdout, stderr } = process
   const interactive = sql.length === 0 && stdin.isTTY && stdout.isTTY
   // With several URLs, a write has to outlive the loss of one.
@@ -83,7 +86,8 @@ const runShell = async (place: DatabasePlace, sql: readonly string[], options: S
     bail: options.bail,
   })
   const succeeded = interactive ? await converse(shell) : await runAll(shell, sql)
-  return (await shell.close()) && succeeded
+  if (!(await shell.close()) || !succeeded) return 1
+  return keys.hasLostRows && !interactive ? LOST_ROWS_EXIT_CODE : 0
 }
 
 /** Asks a person before it creates a database. */

@@ -20,15 +20,20 @@ export interface Outcome {
   readonly summary: string
 }
 
+/** A read in a transaction that was applied before. */
+const NOT_KEPT: Outcome = { rows: undefined, summary: 'rows not kept' }
+
 /** Runs one statement. @throws DbClusterError */
 export const perform = async ({ database, keys }: Target, sql: string, signal: AbortSignal): Promise<Outcome> => {
   if (foreignKeysPragma(sql)?.on === false) throw looksLikeDump()
   const kind = kindOf(sql)
-  if (kind !== 'read')
-    return describe(
-      kind,
-      await keys.send([sql], (idempotencyKey) => database.execute(sql, [], { signal, idempotencyKey })),
-    )
+  if (kind !== 'read') {
+    const [result = {}] = await keys.send([sql], async (idempotencyKey) => {
+      const outcome = await database.execute(sql, [], { signal, idempotencyKey })
+      return { results: [outcome], replayed: outcome.replayed }
+    })
+    return describe(kind, result)
+  }
   const { columns, values } = await database.query(sql, [], { signal })
   return describe(kind, { columns, values })
 }
@@ -48,10 +53,13 @@ export const performTogether = async (
   statements: readonly string[],
   signal: AbortSignal,
 ): Promise<readonly Outcome[]> => {
-  const { results } = await keys.send(statements, (idempotencyKey) =>
+  const results = await keys.send(statements, (idempotencyKey) =>
     database.transaction(statements, { signal, idempotencyKey }),
   )
-  return results.map((result, index) => describe(kindOf(statements[index] ?? ''), result))
+  return results.map((result, index) => {
+    const kind = kindOf(statements[index] ?? '')
+    return kind === 'read' && result.values === undefined ? NOT_KEPT : describe(kind, result)
+  })
 }
 
 /** The nodes check each statement. What this program does not understand goes to them as a read, for their answer. */

@@ -1,3 +1,4 @@
+import type { StatementOutcome } from '@dbcluster/client'
 import { DbClusterError, isDbClusterError } from '@dbcluster/protocol'
 import { significantTokens } from '@dbcluster/sql'
 import type { Screen } from './results.js'
@@ -5,11 +6,26 @@ import type { Screen } from './results.js'
 /** Refusals that a key may cause: the network is not upgraded yet, or the database has no room for the key. Nothing was applied. */
 const KEY_REFUSALS: ReadonlySet<string> = new Set(['UPGRADE_REQUIRED', 'INVALID_REQUEST', 'DATABASE_FULL'])
 
+/** The response to a write, with one result for each statement. */
+interface Written {
+  readonly results: readonly Pick<StatementOutcome, 'columns' | 'values' | 'rowsAffected'>[]
+  readonly replayed?: boolean | undefined
+}
+
+type Write = (idempotencyKey: string | boolean) => Promise<Written>
+
+/** The details of `ALREADY_APPLIED`. */
+interface AppliedDetails {
+  readonly idempotency_key: string
+  readonly results: readonly { readonly rows_affected: number }[]
+}
+
 /** Gives the writes of a shell their idempotency keys. */
 export class WriteKeys {
   readonly #key: string | boolean
   readonly #notes: Screen
   #count = 0
+  #hasLostRows = false
 
   /** @param key the user's key for the whole script; `true` makes a key for each write that can take one */
   constructor(key: string | boolean, notes: Screen) {
@@ -17,11 +33,29 @@ export class WriteKeys {
     this.#notes = notes
   }
 
-  /** Sends `statements` with their key. The user's key gets the number of the write, so a second run of the script has the same keys. */
-  async send<T extends { readonly replayed?: boolean | undefined }>(
-    statements: readonly string[],
-    write: (idempotencyKey: string | boolean) => Promise<T>,
-  ): Promise<T> {
+  /** Whether a repeat found its write applied, and could not show the rows that it had returned. */
+  get hasLostRows(): boolean {
+    return this.#hasLostRows
+  }
+
+  /**
+   * Sends `statements` with their key. The user's key gets the number of the write, so a second run of the script has the same keys.
+   * @returns what each statement did; only the counts if the write was applied before
+   */
+  async send(statements: readonly string[], write: Write): Promise<Written['results']> {
+    try {
+      return (await this.#sendWithKey(statements, write)).results
+    } catch (error) {
+      // The script goes on. Otherwise no later run could reach the statements behind this one.
+      if (!isDbClusterError(error) || error.code !== 'ALREADY_APPLIED') throw error
+      this.#hasLostRows = true
+      const { idempotency_key: key, results } = error.details as unknown as AppliedDetails
+      this.#notes.write(`${appliedBefore(key)} Its rows are missing from the output.\n`)
+      return results.map(({ rows_affected }) => ({ rowsAffected: rows_affected }))
+    }
+  }
+
+  async #sendWithKey(statements: readonly string[], write: Write): Promise<Written> {
     if (this.#key === false || statements.some((sql) => /^VACUUM\b/.test(wordsOf(sql)))) return await write(false)
     if (this.#key === true) {
       // A keyed write is a transaction, in which OR FAIL would keep no rows.
@@ -32,8 +66,7 @@ export class WriteKeys {
     }
     const key = `${this.#key}#${++this.#count}`
     const result = await write(key)
-    if (result.replayed === true)
-      this.#notes.write(`The write with the key ${key} was applied before, and did not run again.\n`)
+    if (result.replayed === true) this.#notes.write(`${appliedBefore(key)}\n`)
     return result
   }
 
@@ -45,6 +78,9 @@ export class WriteKeys {
     })
   }
 }
+
+const appliedBefore = (key: string): string =>
+  `The write with the key ${key} was applied before, and did not run again.`
 
 const wordsOf = (sql: string): string =>
   significantTokens(sql)
