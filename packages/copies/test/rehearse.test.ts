@@ -20,6 +20,17 @@ const rebuild = (last: string) => {
   return workshop.copies.rehearse({ copy, statements }, { signal: workshop.signal })
 }
 
+test('a rehearsal runs a trigger on a table that is named like a part of a full-text index', async () => {
+  const copy = workshop.path('copy.sqlite')
+  const database = openDatabase(copy, { defensive: false })
+  database.exec(`CREATE TABLE notes_content (body);
+    CREATE VIRTUAL TABLE notes USING fts5(body, content = 'notes_content');
+    CREATE TRIGGER indexed AFTER INSERT ON notes_content BEGIN INSERT INTO notes (rowid, body) VALUES (new.rowid, new.body); END`)
+  database.close()
+  const statements = ["INSERT INTO notes_content VALUES ('word')"]
+  expect(await workshop.copies.rehearse({ copy, statements }, { signal: workshop.signal })).toEqual({})
+})
+
 test('a rehearsal tells the first statement that fails, and why', async () => {
   expect(await rebuild('DROP TABLE parent')).toEqual({})
   workshop.remove()

@@ -29,7 +29,8 @@ export const rehearse = ({
   goesOn = false,
   limits,
 }: RehearsalInit): Rehearsal => {
-  const database = openDatabase(copy, { enableForeignKeyConstraints: foreignKeys })
+  // The copy is that of a replica, and the defensive mode refuses some schemas that rqlited accepts.
+  const database = openDatabase(copy, { enableForeignKeyConstraints: foreignKeys, defensive: false })
   const left = {
     rows: limits?.rowsMax ?? Number.POSITIVE_INFINITY,
     bytes: limits?.bytesMax ?? Number.POSITIVE_INFINITY,
