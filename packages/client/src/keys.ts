@@ -8,6 +8,10 @@ export interface KeyOptions {
   readonly name?: string | undefined
   /** The key opens only this database, which must exist, and ends when it is deleted. @default all databases of the app */
   readonly database?: string | undefined
+  /** In place of `database`: the key opens every database that has one of these names, now or later. At most 1,000. */
+  readonly databases?: readonly string[] | undefined
+  /** Whether the key may create databases. @default true for the scopes `write` and `admin`, except with `database` */
+  readonly mayCreate?: boolean | undefined
   /** @default 'write' */
   readonly scope?: Scope | undefined
   /** @default never */
@@ -68,11 +72,13 @@ export const createKeySecret = async (secret: string = randomId() + randomId()):
 
 /** The part of a client that works with keys. */
 export const createKeys = (caller: Caller): ClientKeys => ({
-  create: async ({ name, database, scope = 'write', expiresAt, ...options } = {}) => {
+  create: async ({ name, database, databases, mayCreate, scope = 'write', expiresAt, ...options } = {}) => {
     const { hash, keyOf } = await createKeySecret()
     const wanted = {
       ...(name !== undefined && { name }),
       ...(database !== undefined && { endsWith: checkDatabaseName(database) }),
+      ...(databases !== undefined && { databases: databases.map((one) => checkDatabaseName(one)) }),
+      ...(mayCreate !== undefined && { mayCreate }),
       ...(expiresAt !== undefined && { expiresAtMs: timeOf(expiresAt) }),
     }
     const { key } = (await caller.call<'createKey'>({ op: 'createKey', hash, scope, ...wanted }, options)).result

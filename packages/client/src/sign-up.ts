@@ -8,7 +8,7 @@ import { worthAnotherAttempt } from './retry.js'
 /** Settings of `client.databases.create`. `timeoutMs` covers all retries, and is 60 s by default. */
 export interface CreateOptions extends Loose<SignUp>, CallOptions {
   /** Also makes an API key that opens only this database, and ends with it. It takes an `admin` key for the whole app. */
-  readonly key?: boolean | Omit<KeyOptions, 'database'> | undefined
+  readonly key?: boolean | Omit<KeyOptions, 'database' | 'databases' | 'mayCreate'> | undefined
 }
 type Loose<T> = { readonly [K in keyof T]?: T[K] | undefined }
 
