@@ -27,8 +27,8 @@ export const openDatabase = (path: string, options: DatabaseSyncOptions = {}): D
 }
 
 /** Opens a file that nobody writes, and that may be hostile. It needs no locks, and no log beside it. */
-export const openCopy = (path: string): Database => {
-  const database = openDatabase(`${pathToFileURL(path).href}?immutable=1`, { readOnly: true })
+export const openCopy = (path: string, { defensive = false } = {}): Database => {
+  const database = openDatabase(`${pathToFileURL(path).href}?immutable=1`, { readOnly: true, defensive })
   database.exec('PRAGMA trusted_schema = OFF')
   return database
 }

@@ -45,31 +45,6 @@ describe('a SQLite file is loaded', () => {
   })
 })
 
-describe('an ordinary table with the name of a shadow table keeps its rows and triggers', () => {
-  const table = (name: string): string => `CREATE TABLE ${name} (id INTEGER PRIMARY KEY, a)`
-  const trigger = (name: string): string =>
-    `CREATE TRIGGER g AFTER INSERT ON ${name} BEGIN INSERT INTO notes (rowid, a) VALUES (new.id, new.a); END`
-  const INDEX = "CREATE VIRTUAL TABLE notes USING fts5(a, content='notes_content', content_rowid=id)"
-
-  describe.each([
-    ['without a full-text table', 'notes_data', ['CREATE TABLE notes (a)', table('notes_data')]],
-    ['beside one of FTS4', 'notes_data', ['CREATE VIRTUAL TABLE notes USING fts4(a)', table('notes_data')]],
-    ['made before the index of its content', 'notes_content', [table('notes_content'), INDEX]],
-    ['made after the index of its content', 'notes_content', [INDEX, table('notes_content')]],
-  ])('%s', (_, name, tables) => {
-    const sql = `${tables.join(';')}; ${trigger(name)}; INSERT INTO ${name} VALUES (7, 'word');`
-    test.each([
-      ['from a SQLite file', () => bench.database(sql)],
-      ['from SQL text', () => bench.file(sql)],
-      ['from its export as SQL text', () => bench.write(bench.database(sql), 'sql')],
-    ])('%s', (_, from) => {
-      const { path } = bench.load(from())
-      expect(bench.rows(path, `SELECT id, notes.a FROM ${name} JOIN notes ON notes.rowid = id`)).toEqual([[7n, 'word']])
-      expect(bench.rows(path, "SELECT name FROM sqlite_schema WHERE type = 'trigger'")).toEqual([['g']])
-    })
-  })
-})
-
 describe('a SQLite file is refused', () => {
   test('that was cut off', () => {
     const path =

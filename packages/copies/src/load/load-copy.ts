@@ -34,8 +34,7 @@ export const loadCopy = (
     loadCsv(from, { table: defaultTable, ...settings }, { ...place, onNote })
   else skipped = loadSqlText(sqlSource(from, settings.encoding, onNote), place)
   place.onProgress({ phase: 'checking' })
-  // Defensive mode refuses a trigger on `notes_content` beside a full-text table `notes`. No statement here fires a trigger.
-  const database = openDatabase(place.result, { defensive: false })
+  const database = openDatabase(place.result, { defensive: true })
   // Triggers and views of the file must not call functions with side effects.
   database.exec('PRAGMA trusted_schema = OFF')
   const applicationId = importedApplicationId(database, { from, engine, mayBeBackup, onNote })
@@ -51,7 +50,9 @@ export const loadCopy = (
   const stale = refuseDamage(database, onNote)
   const orphans = orphanRows(database, onNote)
   const found = countRows(database)
+  database.enableDefensive(false)
   replaceTexts(database, objects, texts)
+  database.enableDefensive(true)
   refuseFindings(unreadableDefinitions(database, engine))
   const changed = objects.filter(({ sql }, at) => sql !== texts[at])
   refuseFindings(rebuildIndexes(database, [...stale, ...computedIndexesOf(database, changed)]))

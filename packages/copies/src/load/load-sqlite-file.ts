@@ -18,7 +18,7 @@ export const isSqliteFile = (path: string): boolean => {
 
 /** Rewrites the content of an uploaded SQLite file into a new file. */
 export const loadSqliteFile = (from: string, { result }: JobContext): void => {
-  const source = openCopy(from)
+  const source = openCopy(from, { defensive: true })
   // SQLite reads the missing end of the last page as zeros, and notices nothing.
   const { size } = statSync(from)
   const bytes = Number(firstValue(source, 'SELECT page_count * page_size FROM pragma_page_count, pragma_page_size'))
