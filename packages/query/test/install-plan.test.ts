@@ -159,3 +159,11 @@ test.each<[Name, string, Partial<Situation>, string | number]>([
 ])('%s %s', (...[name, , situation, expected]) => {
   expect(outcome(name, situation)).toBe(expected)
 })
+
+test.each<[Name, Partial<Situation>, string]>([
+  ['branch', { source: { ...large, settings: { max_size: 100 } } }, 'db set app_pr max_size'],
+  ['promote', { source: large, target: prod({ max_size: 100 }) }, 'db set app_prod max_size'],
+  ['import', { source: large, maxSizeBytes: 100 }, 'first create the database'],
+])('a %s that is too large names the limit that can be raised', (name, situation, advice) => {
+  expect(() => plan(name, situation)).toThrow(expect.objectContaining({ hint: expect.stringContaining(advice) }))
+})

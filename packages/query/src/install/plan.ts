@@ -1,5 +1,5 @@
 import { authorize, scopeCovers } from '@dbcluster/auth'
-import { LABEL_PREFIX, settingValuesOf, wasConfigured } from '@dbcluster/metadata'
+import { howToChange, LABEL_PREFIX, settingValuesOf, wasConfigured } from '@dbcluster/metadata'
 import {
   type DatabaseRecord,
   DbClusterError,
@@ -193,13 +193,25 @@ const checkLabelCount = ({ request, target }: Situation, settings: SettingValues
   )
 }
 
-const checkSize = ({ request, caller, source, target, maxSizeBytes }: Situation, settings: SettingValues): void => {
+const checkSize = (situation: Situation, settings: SettingValues): void => {
+  const { request, caller, source, target, maxSizeBytes } = situation
   // A backup comes back as it was. Above its limit, it then takes only deletions.
   if (request.kind === 'restore' && (target === undefined || settings.max_size !== undefined)) return
   const limitBytes = Number(settings.max_size ?? (target && settingValuesOf(target))?.max_size ?? maxSizeBytes)
   const { usedBytes = 0 } = source
-  if (limitBytes > 0 && usedBytes > limitBytes)
-    throw databaseFull(internalName(caller.app, request.target), limitBytes, `the ${usedBytes} bytes of this file`)
+  if (limitBytes === 0 || usedBytes <= limitBytes) return
+  const cause = `the ${usedBytes} bytes of this file`
+  throw databaseFull(internalName(caller.app, request.target), limitBytes, cause, howToMakeRoom(situation))
+}
+
+/** Names the place where the limit comes from, because the target may not exist yet. */
+const howToMakeRoom = ({ request, caller, source, target }: Situation): string => {
+  const raise = (database: string): string => howToChange(internalName(caller.app, database), 'max_size=SIZE')
+  if (request.settings?.max_size !== undefined) return 'Ask for a larger max_size'
+  if (target !== undefined) return raise(request.target)
+  if (isCopy(request) && request.source !== undefined && source.settings?.max_size !== undefined)
+    return `The limit is that of the source. ${raise(request.source)}`
+  return `The limit is the node's database.max_size, so first create the database without tables. ${raise(request.target)}`
 }
 
 const changedMeanwhile = ({ kind, target }: InstallRequest): DbClusterError =>

@@ -100,12 +100,17 @@ export const explainFull = (
 ): DbClusterError | undefined => (isFull(error) ? databaseFull(name, limitBytes, 'this write') : undefined)
 
 /** @param cause what would make the database too large */
-export const databaseFull = (name: string, limitBytes: number, cause: string): DbClusterError =>
+export const databaseFull = (
+  name: string,
+  limitBytes: number,
+  cause: string,
+  advice = `Delete rows or drop tables to make room. ${howToChange(name, 'max_size=SIZE')}`,
+): DbClusterError =>
   new DbClusterError(
     'DATABASE_FULL',
     `with ${cause}, the database ${splitInternalName(name).database} would be larger than its max_size of ${formatSize(limitBytes)}`,
     {
-      hint: `it was not applied. Delete rows or drop tables to make room. ${howToChange(name, 'max_size=SIZE')}`,
+      hint: `it was not applied. ${advice}`,
       details: { max_size: limitBytes },
     },
   )
