@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
 import { chooseDataDir } from '../src/commands/choose-data-dir.js'
 import { askBackups } from '../src/setup/ask-backups.js'
 import { machineSettings, renderConfig } from '../src/setup/render-config.js'
-import { dropIn } from '../src/setup/service.js'
+import { dropIn, requireVisible } from '../src/setup/service.js'
 import { Target } from '../src/setup/target.js'
 
 let directory: string
@@ -132,5 +132,17 @@ test.each([
 })
 
 test('a path stays one value in a unit', () => {
-  expect(dropIn(['/a b/100%"\nUser=root'])).toBe('[Service]\nReadWritePaths="-/a b/100%%\\"\\nUser=root"\n')
+  expect(dropIn('/var/lib/dbcluster', ['/a b/100%"\nUser=root'])).toBe(
+    '[Service]\nReadWritePaths="-/a b/100%%\\"\\nUser=root"\n',
+  )
+})
+
+test('a service gets the keys that root has written into another data directory', () => {
+  expect(dropIn('/srv/$a 100%', [])).toBe('[Service]\nExecStartPre=-+/bin/chown -R dbcluster: "/srv/$$a 100%%/keys"\n')
+})
+
+test('a data directory that the units hide is refused', () => {
+  for (const hidden of ['/home/db', '/root/data', '/run/user/0/db', '/tmp', '/var/tmp/db'])
+    expect(() => requireVisible(hidden)).toThrow(expect.objectContaining({ code: 'CONFIG_INVALID' }))
+  for (const visible of ['/var/lib/dbcluster', '/homes/db', '/srv/tmp']) requireVisible(visible)
 })

@@ -12,18 +12,21 @@ const USER = 'dbcluster'
 const UNITS = '/etc/systemd/system'
 /** Where systemd looks for the programs of a service (systemd.exec(5)). */
 const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
+/** What `ProtectHome=` and `PrivateTmp=` hide from the units. `ReadWritePaths=` does not bring it back. */
+const HIDDEN = ['/home', '/root', '/run/user', '/tmp', '/var/tmp']
 
 /**
  * The service of a target, if this command may install one.
  * @param command the program of this command, in the folder `dist` of its package
  * @returns otherwise the reason, for people
- * @throws DbClusterError `CONFIG_INVALID` if the service could not find its programs
+ * @throws DbClusterError `CONFIG_INVALID` if the service could not find its programs or its data directory
  */
 export const findService = (target: Target, options: SetupOptions, command: string): Service | string => {
   if (!options.service) return 'because of --no-service'
   if (options.config !== undefined) return 'because of --config'
   if (!existsSync('/run/systemd/system')) return 'because this machine does not run systemd'
   if (process.getuid?.() !== 0) return 'because only root may'
+  requireVisible(target.dataDir)
   const name = `dbcluster-${target.role}`
   const unitFile = join(dirname(command), '..', `${name}.service`)
   const isFound = (program: string): boolean =>
@@ -31,6 +34,15 @@ export const findService = (target: Target, options: SetupOptions, command: stri
   if (existsSync(unitFile) && isFound('node') && isFound(name)) return new Service(target, name, unitFile)
   throw new DbClusterError('CONFIG_INVALID', `a service would not find node and ${name} in ${PATH}`, {
     hint: 'install Node.js for the whole system, and dbcluster with `npm install --global`; or add --no-service',
+  })
+}
+
+/** `doctor` runs outside the unit, and would pass. @throws DbClusterError `CONFIG_INVALID` if the units hide the directory */
+export const requireVisible = (dataDir: string): void => {
+  const hidden = HIDDEN.find((folder) => `${dataDir}/`.startsWith(`${folder}/`))
+  if (hidden === undefined) return
+  throw new DbClusterError('CONFIG_INVALID', `a service would not see ${dataDir}, because its unit hides ${hidden}`, {
+    hint: 'nothing was changed. Name another place with --data-dir, such as /srv/dbcluster, or add --no-service',
   })
 }
 
@@ -70,7 +82,7 @@ export class Service {
     const unit = join(UNITS, `${this.name}.service`)
     await writeFileAtomic(unit, await readFile(this.#unitFile), { mode: 0o644 })
     await run('mkdir', '-p', '-m', '755', `${unit}.d`)
-    await writeFileAtomic(`${unit}.d/paths.conf`, dropIn(writable), { mode: 0o644 })
+    await writeFileAtomic(`${unit}.d/paths.conf`, dropIn(this.#target.dataDir, writable), { mode: 0o644 })
     await run('systemctl', 'daemon-reload')
     await run('systemctl', 'enable', '--now', this.name).catch(async (cause: unknown) => {
       const log = await run('journalctl', '--unit', this.name, '--output', 'cat', '--lines', '15')
@@ -83,10 +95,20 @@ export class Service {
   }
 }
 
-/** Lets a unit write to directories; "-" lets it start without them. The escapes are those of systemd.syntax(7) and systemd.unit(5). */
-export const dropIn = (writable: readonly string[]): string => {
-  const quote = (path: string): string => JSON.stringify(`-${path}`).replaceAll('%', '%%')
-  return `[Service]\n${writable.map((path) => `ReadWritePaths=${quote(path)}\n`).join('')}`
+/**
+ * Lets a unit write to directories; "-" lets it start without them. Also gives it the keys that root has written since its
+ * last start, as the unit itself does for the default directory. The escapes are those of systemd.syntax(7), systemd.unit(5)
+ * and systemd.service(5).
+ */
+export const dropIn = (dataDir: string, writable: readonly string[]): string => {
+  const quote = (text: string): string => JSON.stringify(text).replaceAll('%', '%%')
+  const keys = quote(join(dataDir, 'keys')).replaceAll('$', () => '$$')
+  const lines = [
+    '[Service]',
+    ...(dataDir === SYSTEM_DATA_DIR ? [] : [`ExecStartPre=-+/bin/chown -R ${USER}: ${keys}`]),
+    ...writable.map((path) => `ReadWritePaths=${quote(`-${path}`)}`),
+  ]
+  return `${lines.join('\n')}\n`
 }
 
 const run = async (program: string, ...args: readonly string[]): Promise<string> => {
