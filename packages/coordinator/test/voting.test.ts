@@ -81,6 +81,17 @@ describe('what an acceptor says', () => {
   }
 })
 
+test('an acceptor logs a request to create a database', () => {
+  const stage = acceptor()
+  say(stage, request)
+  expect(stage.node.all('log')).toContainEqual(
+    expect.objectContaining({
+      message: 'Received database create request',
+      fields: { database: 'app_users', requester: 'NodeB' },
+    }),
+  )
+})
+
 describe('an acceptor votes in its own epoch alone:', () => {
   const questions = [
     { name: 'promises', message: request, answer: 'DATABASE_CREATE_RESPONSE', granted: 'granted' },

@@ -44,6 +44,7 @@ export class Voting extends Part {
   }
 
   onCreateRequest(from: string, message: CreateRequest): void {
+    this.context.log('info', 'Received database create request', { database: message.name, requester: from })
     const { memory, ...news } = this.#vote(message, (known) => promise(known, this.#slotOf(message)))
     const reply = { ...keyOf(message), type: 'DATABASE_CREATE_RESPONSE' } as const
     if (memory === undefined) return this.context.send(from, { ...reply, granted: false, ...news })
