@@ -56,7 +56,7 @@ export const configInvalid = (what: string, faults: readonly ConfigFault[]): DbC
   const count = sorted.length === 1 ? '1 fault' : `${sorted.length} faults`
   const lines = sorted.map((fault) => `  ${formatFault(fault)}`)
   return new DbClusterError('CONFIG_INVALID', `${count} in the configuration of the ${what}:\n${lines.join('\n')}`, {
-    hint: 'correct these and start again; https://github.com/dbcluster/dbcluster/tree/main/packages/config#readme lists every key with its default',
+    hint: 'correct these and start again; https://github.com/dbcluster/dbcluster/blob/main/docs/configuration.md lists every key with its default',
     details: { faults: sorted },
   })
 }
