@@ -93,6 +93,11 @@ const invite = async (machine: string, ...args: readonly string[]): Promise<stri
   return stdout
 }
 
+const withoutRqlited = <T>(command: () => Promise<T>): Promise<T> => {
+  const env = jest.replaceProperty(process, 'env', { ...process.env, DBCLUSTER_RQLITED: '/nowhere/rqlited' })
+  return command().finally(() => env.restore())
+}
+
 const read = (...path: readonly string[]): string => readFileSync(join(home, ...path), 'utf8')
 const init = (...more: readonly string[]) =>
   dbcluster('a', ['init', '--address', '127.0.0.1', '--backup-store', '../backups', ...nodeOptions('a'), ...more])
@@ -102,8 +107,7 @@ let first: Program
 test(
   'init stops at a failed check, can then be repeated, and refuses its directory afterwards',
   async () => {
-    const env = jest.replaceProperty(process, 'env', { ...process.env, DBCLUSTER_RQLITED: '/nowhere/rqlited' })
-    const failed = await init().finally(() => env.restore())
+    const failed = await withoutRqlited(init)
     expect(failed).toMatchObject({ code: 1, stdout: '', stderr: expect.stringContaining('Failed: rqlited.') })
     const done = await init('--no-doctor', ...sets('database.replication_factor=1', 'http.max_body=1MiB'))
     expect(done).toMatchObject({ code: 0, stdout: expect.stringMatching(/^dbc_\S+\n$/) })
@@ -122,7 +126,7 @@ test(
   'a join that has failed can be repeated by its machine and by no other; the node then serves with the shared settings',
   async () => {
     const line = await invite('a')
-    const failed = await dbcluster('b', ['join', ...nodeOptions('b'), ...sets('rqlite.path=/nowhere/rqlited')], line)
+    const failed = await withoutRqlited(() => dbcluster('b', ['join', ...nodeOptions('b')], line))
     expect(failed).toMatchObject({ code: 1, stderr: expect.stringContaining('Failed: rqlited.') })
     const other = await dbcluster('c', ['join', ...nodeOptions('c')], line)
     expect(other).toMatchObject({ code: 1, stderr: expect.stringContaining('the token was used by another machine') })
