@@ -141,8 +141,8 @@ test('a service gets the keys that root has written into another data directory'
   expect(dropIn('/srv/$a 100%', [])).toBe('[Service]\nExecStartPre=-+/bin/chown -R dbcluster: "/srv/$$a 100%%/keys"\n')
 })
 
-test('a data directory that the units hide is refused', () => {
+test('a directory that the units hide is refused', () => {
   for (const hidden of ['/home/db', '/root/data', '/run/user/0/db', '/tmp', '/var/tmp/db'])
-    expect(() => requireVisible(hidden)).toThrow(expect.objectContaining({ code: 'CONFIG_INVALID' }))
-  for (const visible of ['/var/lib/dbcluster', '/homes/db', '/srv/tmp']) requireVisible(visible)
+    expect(() => requireVisible(hidden, '--data-dir')).toThrow(expect.objectContaining({ code: 'CONFIG_INVALID' }))
+  for (const visible of ['/var/lib/dbcluster', '/homes/db', '/srv/tmp']) requireVisible(visible, '--data-dir')
 })

@@ -1,10 +1,10 @@
 import { type SpawnOptions, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { loadNodeConfig } from '@dbcluster/config'
+import { loadNodeConfig, type NodeConfig } from '@dbcluster/config'
 import { DbClusterError } from '@dbcluster/protocol'
 import type { Workplace } from '../commands/choose-data-dir.js'
 import { childEnvironment } from '../dev/child-environment.js'
-import { findService, type Service } from './service.js'
+import { findService, requireVisible, type Service } from './service.js'
 import type { SetupOptions, Target } from './target.js'
 
 /** Where the command was typed, and the programs of this installation. */
@@ -41,6 +41,8 @@ export class Machine {
    */
   async check(): Promise<SpawnOptions> {
     const { role, configFile } = this.#target
+    const store = typeof this.#service !== 'string' && role === 'node' ? storeDirectoryOf(configFile) : undefined
+    if (store !== undefined) requireVisible(store, '--set backup.directory=DIR')
     const asUser =
       typeof this.#service === 'string' ? { env: childEnvironment(process.env) } : await this.#service.handOver()
     if (role !== 'node' || !this.#options.doctor) return asUser
@@ -76,7 +78,12 @@ export class Machine {
 }
 
 /** The directories that a node writes to. */
-const writableOf = (file: string): readonly string[] => {
-  const { node, backup } = loadNodeConfig({ file, directory: '/' }).config
-  return [node.dataDir, ...(backup !== undefined && 'directory' in backup.store ? [backup.store.directory] : [])]
+const writableOf = (file: string): readonly string[] =>
+  [configOf(file).node.dataDir, storeDirectoryOf(file)].filter((directory) => directory !== undefined)
+
+const storeDirectoryOf = (file: string): string | undefined => {
+  const store = configOf(file).backup?.store
+  return store !== undefined && 'directory' in store ? store.directory : undefined
 }
+
+const configOf = (file: string): NodeConfig => loadNodeConfig({ file, directory: '/' }).config

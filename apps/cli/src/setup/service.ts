@@ -26,7 +26,7 @@ export const findService = (target: Target, options: SetupOptions, command: stri
   if (options.config !== undefined) return 'because of --config'
   if (!existsSync('/run/systemd/system')) return 'because this machine does not run systemd'
   if (process.getuid?.() !== 0) return 'because only root may'
-  requireVisible(target.dataDir)
+  requireVisible(target.dataDir, '--data-dir')
   const name = `dbcluster-${target.role}`
   const unitFile = join(dirname(command), '..', `${name}.service`)
   const isFound = (program: string): boolean =>
@@ -38,11 +38,11 @@ export const findService = (target: Target, options: SetupOptions, command: stri
 }
 
 /** `doctor` runs outside the unit, and would pass. @throws DbClusterError `CONFIG_INVALID` if the units hide the directory */
-export const requireVisible = (dataDir: string): void => {
-  const hidden = HIDDEN.find((folder) => `${dataDir}/`.startsWith(`${folder}/`))
+export const requireVisible = (directory: string, option: string): void => {
+  const hidden = HIDDEN.find((folder) => `${directory}/`.startsWith(`${folder}/`))
   if (hidden === undefined) return
-  throw new DbClusterError('CONFIG_INVALID', `a service would not see ${dataDir}, because its unit hides ${hidden}`, {
-    hint: 'nothing was changed. Name another place with --data-dir, such as /srv/dbcluster, or add --no-service',
+  throw new DbClusterError('CONFIG_INVALID', `a service would not see ${directory}, because its unit hides ${hidden}`, {
+    hint: `no service was started. Name another place with ${option}, such as one in /srv, or add --no-service`,
   })
 }
 
