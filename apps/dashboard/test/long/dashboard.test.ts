@@ -102,7 +102,7 @@ withChromium('the dashboard over real nodes', () => {
     const [saved] = await Promise.all([tab.page.waitForEvent('download'), tab.button('Download as CSV').click()])
     expect(readFileSync(await saved.path(), 'utf8')).toBe(`\ufeff"body"\r\n"first"\r\n"'=1+1"\r\n`)
 
-    await tab.page.getByRole('textbox', { name: 'SQL' }).fill('')
+    await tab.typeSql('')
     await tab.page.keyboard.type('SELECT * FROM notes WHERE bi')
     await tab.page.getByRole('option', { name: 'big', exact: true }).click()
     await tab.page.keyboard.type(' = 1')
@@ -347,7 +347,7 @@ withChromium('the dashboard over real nodes', () => {
     await tab.shows('1 row changed')
     expect(await tab.button('Delete').count()).toBe(0)
 
-    await tab.page.getByRole('textbox', { name: 'SQL' }).fill('SELECT 42 AS typed')
+    await tab.typeSql('SELECT 42 AS typed')
     const id = key.split('_')[1] ?? ''
     await admin.button(`Revoke ${id}`).click()
     await confirm(admin, id, 'Revoke')
@@ -510,7 +510,7 @@ withChromium('the dashboard over real nodes', () => {
     )
     const tab = await openTab(operator.link)
     const own = await openTab(`${victim?.url}/#/databases/demo/notes/sql`, cluster.key)
-    await own.page.getByRole('textbox', { name: 'SQL' }).fill('SELECT 1 AS kept')
+    await own.typeSql('SELECT 1 AS kept')
     await tab.shows('4 of 4 nodes are up')
     await victim?.kill('SIGKILL')
 

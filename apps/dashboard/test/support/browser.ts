@@ -121,8 +121,14 @@ export class Tab {
     }
   }
 
+  /** Replaces the text of the editor. `fill` selects it through the DOM, which the editor undoes if it has just got the focus. */
+  async typeSql(sql: string): Promise<void> {
+    await this.page.getByRole('textbox', { name: 'SQL' }).press('ControlOrMeta+a')
+    await (sql === '' ? this.page.keyboard.press('Delete') : this.page.keyboard.insertText(sql))
+  }
+
   async runSql(sql: string): Promise<void> {
-    await this.page.getByRole('textbox', { name: 'SQL' }).fill(sql)
+    await this.typeSql(sql)
     await this.page.locator('.editor button[aria-busy=false]').waitFor()
     await this.page.keyboard.press('Control+Enter')
   }
