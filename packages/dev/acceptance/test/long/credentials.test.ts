@@ -23,6 +23,7 @@ import { describeHttps } from '../suites/https.js'
 import { describeKeySets } from '../suites/key-sets.js'
 import { READS, READS_OF_TRANSFERS } from '../support/attack/reads.js'
 import { type KeySetIssuer, startKeySetIssuer } from '../support/key-set-issuer.js'
+import { inTurn } from '../support/repeat.js'
 import { residentMiB } from '../support/resident.js'
 
 const DATABASE = 'users'
@@ -216,11 +217,13 @@ test('names that are paths, controls or look-alikes are refused everywhere, and 
   expect(files()).toEqual(before)
 })
 
-test.each([
-  ['as many connections as it may have requests', AT_ONCE, 1],
-  ['ten times as many', 10 * AT_ONCE, 1],
-  ['a hundred requests ahead on each', AT_ONCE, 100],
-])(
+test.each(
+  inTurn([
+    ['as many connections as it may have requests', AT_ONCE, 1],
+    ['ten times as many', 10 * AT_ONCE, 1],
+    ['a hundred requests ahead on each', AT_ONCE, 100],
+  ] as const),
+)(
   'a flood of one key, from %s, leaves the other keys served, and the gateway small',
   async (_what, connections, pipelined) => {
     const json = { database: 'flooded', sql: 'SELECT 1' }

@@ -6,7 +6,7 @@ import { type DatabaseHashes, databaseHashes, distinct } from '../support/dump.j
 import { failure } from '../support/errors.js'
 import { REFUSED, writeEverything } from '../support/every-construct.js'
 import { killAll, leaderOf } from '../support/placement.js'
-import { REPEAT } from '../support/repeat.js'
+import { inTurn, REPEAT } from '../support/repeat.js'
 import { localValue, pastNode, replicasOf } from '../support/rqlite-view.js'
 
 /** As POSIX has them, so that no file of time zones is needed (https://pubs.opengroup.org, environment variable TZ). */
@@ -111,10 +111,12 @@ describe('what differs by time, chance or replica', () => {
     }
   })
 
-  test.each([
-    ['stops', stopAndStart],
-    ['is killed', killAndStart],
-  ])('stays what it was when everything %s and starts again', async (_, restart) => {
+  test.each(
+    inTurn([
+      ['stops', stopAndStart],
+      ['is killed', killAndStart],
+    ] as const),
+  )('stays what it was when everything %s and starts again', async (_, restart) => {
     await restart([0, 1, 2])
     expect(await databaseHashes(cluster, database)).toEqual(before)
   })

@@ -8,6 +8,7 @@ import type { Client } from '@dbcluster/client'
 import { startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { runCommand } from '../support/command.js'
+import { halfInTurn } from '../support/repeat.js'
 
 let folder: string
 let cluster: TestCluster
@@ -65,7 +66,7 @@ const ROWS = [
 ]
 const DUMP = `CREATE TABLE t (id, name, price);\nINSERT INTO t VALUES (1, 'Zoë', 20.25), (2, 'Bob', 7.5);\n`
 
-test.each<[string, string | Uint8Array, string]>([
+const FILES: readonly [name: string, content: string | Uint8Array, note: string][] = [
   ['plain.csv', PLAIN, ''],
   ['windows.csv', Buffer.from(PLAIN, 'latin1'), 'read as windows-1252'],
   [
@@ -78,22 +79,27 @@ test.each<[string, string | Uint8Array, string]>([
   ['title.csv', `Report,,\n,,\n${PLAIN}`, 'the header is in line 3'],
   ['windows.sql', Buffer.from(DUMP, 'latin1'), 'read as windows-1252'],
   ['dump.sql.gz', gzipSync(DUMP), ''],
-])('%s gives the same rows in a new database, a new table and a table that exists', async (name, content, note) => {
-  file(name, content)
-  const stem = name.split('.')[0] ?? ''
-  const isCsv = name.endsWith('.csv')
-  const outcomes = [await dbcluster('db', 'import', 'each', name)]
-  expect(await rowsOf('each', `SELECT * FROM ${isCsv ? stem : 't'}`)).toEqual(ROWS)
-  await client.databases.delete('each')
-  if (isCsv) {
-    const create = `CREATE TABLE old_${stem} (id INTEGER PRIMARY KEY, name TEXT, price REAL)`
-    outcomes.push(await shell(`.import ${name} new_${stem}`, create, `.import ${name} old_${stem}`))
-    for (const table of [`new_${stem}`, `old_${stem}`])
-      expect(await rowsOf('work', `SELECT * FROM ${table}`)).toEqual(ROWS)
-  }
-  for (const outcome of outcomes)
-    expect(outcome).toMatchObject({ code: 0, stderr: note === '' ? '' : expect.stringContaining(note) })
-})
+]
+
+test.each(halfInTurn(FILES))(
+  '%s gives the same rows in a new database, a new table and a table that exists',
+  async (name, content, note) => {
+    file(name, content)
+    const stem = name.split('.')[0] ?? ''
+    const isCsv = name.endsWith('.csv')
+    const outcomes = [await dbcluster('db', 'import', 'each', name)]
+    expect(await rowsOf('each', `SELECT * FROM ${isCsv ? stem : 't'}`)).toEqual(ROWS)
+    await client.databases.delete('each')
+    if (isCsv) {
+      const create = `CREATE TABLE old_${stem} (id INTEGER PRIMARY KEY, name TEXT, price REAL)`
+      outcomes.push(await shell(`.import ${name} new_${stem}`, create, `.import ${name} old_${stem}`))
+      for (const table of [`new_${stem}`, `old_${stem}`])
+        expect(await rowsOf('work', `SELECT * FROM ${table}`)).toEqual(ROWS)
+    }
+    for (const outcome of outcomes)
+      expect(outcome).toMatchObject({ code: 0, stderr: note === '' ? '' : expect.stringContaining(note) })
+  },
+)
 
 test('the shell matches a header in another spelling, assigns an empty key, and names one that is no number', async () => {
   file('contacts.csv', 'ID,Name,E-Mail\r\n,Ann,ann@example.com\r\n')

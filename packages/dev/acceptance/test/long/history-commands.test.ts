@@ -6,6 +6,7 @@ import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testk
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { hibernate } from '../support/asleep.js'
 import { CommandTerminal, runCommand } from '../support/command.js'
+import { inTurn } from '../support/repeat.js'
 import { makeRowsSoon, rowsAt } from '../support/rows.js'
 
 let cluster: TestCluster
@@ -38,7 +39,7 @@ const makeWithImage = async (database: string): Promise<void> => {
   )
 }
 
-describe.each(['operator', 'key'] as const)('as %s', (way) => {
+describe.each(inTurn(['operator', 'key'] as const))('as %s', (way) => {
   const run = (...args: readonly string[]) => runCommand(place(), [...args, ...WAYS[way]()])
   const dbcluster = async (...args: readonly string[]): Promise<string> => {
     const { code, stdout, stderr } = await run(...args)

@@ -8,6 +8,7 @@ import { runCommand } from '../support/command.js'
 import { hasImage, now } from '../support/history/moments.js'
 import { createSwitchedStore, type SwitchedStore } from '../support/history/switched-store.js'
 import { killAll, leaderOf, nodeAt } from '../support/placement.js'
+import { inTurn } from '../support/repeat.js'
 import { makeRowsSoon, rowsAt, writeSoon } from '../support/rows.js'
 
 const LOSS_MAX_MS = 5_000
@@ -175,7 +176,7 @@ test('while the store is down, backups fail and writes go on; it then gets the h
   expect(await backups.check(database)).toMatchObject({ damaged: [], gaps: [], failures: [] })
 })
 
-test.each(['deleted', 'replaced'])(
+test.each(inTurn(['deleted', 'replaced']))(
   'the last moments of a database can be restored right after it was %s',
   async (database) => {
     const { databases } = cluster.httpClient()

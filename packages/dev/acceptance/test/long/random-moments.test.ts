@@ -11,7 +11,7 @@ import { hasImage, now } from '../support/history/moments.js'
 import { RandomWrites, SCHEMA } from '../support/history/random-writes.js'
 import { createSwitchedStore, type SwitchedStore } from '../support/history/switched-store.js'
 import { killAll, leaderOf, nodeAt, settledOn } from '../support/placement.js'
-import { inTurn, REPEAT } from '../support/repeat.js'
+import { halfInTurn, REPEAT } from '../support/repeat.js'
 import { replicasOf } from '../support/rqlite-view.js'
 
 const SEED = Number(process.env.DBCLUSTER_TEST_SEED ?? randomInt(2 ** 31))
@@ -189,7 +189,7 @@ test('a random workload runs through kills, sleeps, a recovery, and a store that
 
 test('restores to those moments equal what the database held then', async () => {
   expect(new Set(moments.map(({ hash }) => hash)).size).toBe(MOMENTS)
-  const chosen = moments.filter((_, at) => inTurn([0, 1]).includes(at % 2))
+  const chosen = halfInTurn(moments)
   const restored: Moment[] = []
   for (let from = 0; from < chosen.length; from += 2)
     restored.push(...(await Promise.all(chosen.slice(from, from + 2).map(restore))))

@@ -55,7 +55,8 @@ const keepWriting = async (way: keyof typeof WAYS): Promise<void> => {
       if (code === 'OUTCOME_UNKNOWN') writes.unknown.push(n)
       if (!isAllowed) writes.wrong.push(`${way} ${code}: ${message}`)
     }
-    await pause(20)
+    // Between the restarts, the other databases need the processor.
+    await pause(restarts.begun > restarts.ended ? 50 : 500)
   }
 }
 

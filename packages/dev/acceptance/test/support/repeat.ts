@@ -12,3 +12,7 @@ export const inTurn = <T>(variants: readonly T[], shift = 0): T[] =>
   variants.filter(
     (_, at) => REPEAT > 1 || process.env.DBCLUSTER_TEST_PART === undefined || at === (PART + shift) % variants.length,
   )
+
+/** Every second one of many costly variants. The next commit gets the others, as with {@link inTurn}. */
+export const halfInTurn = <T>(variants: readonly T[]): T[] =>
+  variants.filter((_, at) => inTurn([0, 1]).includes(at % 2))
