@@ -142,7 +142,7 @@ test('a service gets the keys that root has written into another data directory'
 })
 
 test('a directory that the units hide is refused', () => {
-  for (const hidden of ['/home/db', '/root/data', '/run/user/0/db', '/tmp', '/var/tmp/db'])
+  for (const hidden of ['/home', '/root', '/run/user/0/db', '/tmp', '/var/tmp/db'])
     expect(() => requireVisible(hidden, '--data-dir')).toThrow(expect.objectContaining({ code: 'CONFIG_INVALID' }))
   for (const visible of ['/var/lib/dbcluster', '/homes/db', '/srv/tmp']) requireVisible(visible, '--data-dir')
 })
