@@ -133,6 +133,16 @@ describe('with several URLs', () => {
     const again = { code: 0, stdout: '3\n', stderr: expect.stringMatching(/k#1 was applied before.*k#2/s) }
     expect(await shell(urls[2] ?? '', ...script)).toEqual(again)
   })
+
+  test('a repeated script goes on after a write with RETURNING, and exits with 2', async () => {
+    const shell = (...args: readonly string[]) => run(urls[0] ?? '', 'db', 'shell', 'shop', ...args)
+    cleanUps.push(() => shell('DELETE FROM rows'))
+    const insert = "INSERT INTO rows (name) VALUES ('returned') RETURNING name"
+    const script = ['--idempotency-key', 'r', insert, "SELECT count(*) FROM rows WHERE name = 'returned'"]
+    expect(await shell(...script)).toEqual({ code: 0, stdout: 'returned\n1\n', stderr: '' })
+    const again = { code: 2, stdout: '1\n', stderr: expect.stringContaining('rows are missing') }
+    expect(await shell(...script)).toEqual(again)
+  })
 })
 
 /** Where HAProxy is missing, its tests are reported as skipped. */
