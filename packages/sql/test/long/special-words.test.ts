@@ -1,3 +1,3 @@
 import { describeSpecialWords } from '../suites/special-words.js'
 
-describeSpecialWords()
+describeSpecialWords(150 * Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1))
