@@ -254,7 +254,7 @@ export class Backups {
   catalog(): BackupCatalog {
     const network = this.#components.network()
     if (network !== undefined) {
-      // A new catalog compiles the schema of records.
+      // A catalog remembers the marks that it has read.
       if (this.#catalog?.network !== network.id) this.#catalog = new BackupCatalog(this.#init.store, network.id)
       return this.#catalog
     }

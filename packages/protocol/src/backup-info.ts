@@ -25,6 +25,8 @@ export interface BackupInfo {
   readonly image?: true
   /** The generation had never had a table when it was copied. */
   readonly empty?: true
+  /** Only in lists: its record cannot be read, or is that of another backup. A check also reads the file. */
+  readonly damaged?: true
   /** Absent: it is in the store. Else a node still has the replica of the database that was deleted or replaced then. */
   readonly quarantine?: {
     readonly peer_id: string

@@ -1,7 +1,14 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type BackupInfo, DbClusterError, type ForwardRequest, type TransferStatus } from '@dbcluster/protocol'
+import { Backups, type BackupsComponents, DirectoryStore } from '@dbcluster/backup'
+import {
+  type BackupInfo,
+  DbClusterError,
+  type ForwardRequest,
+  type OperationResults,
+  type TransferStatus,
+} from '@dbcluster/protocol'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { createWorld, HERE, recordOf, type World, type WorldInit } from './support/world.js'
 
@@ -97,6 +104,26 @@ describe('without a store for backups', () => {
       hint: expect.stringContaining('no store for backups'),
     })
   })
+})
+
+test('the backup of another database is marked in lists, and neither previewed nor restored', async () => {
+  const store = new DirectoryStore(mkdtempSync(join(folder, 'store-')))
+  const components = { network: () => ({ id: 'n' }), nowMs: Date.now, checkRoom: async () => undefined }
+  const init = { store, directory: folder, intervalMs: 1, keepMs: 1 }
+  const backups = new Backups(init, components as unknown as BackupsComponents)
+  const about = { generation: 1, cluster_id: 'c1', replication_factor: 3, foreign_keys: true, rqlite_major: 8 }
+  const copy = { file, takenAtMs: END_MS, about: { database: 'app_alice', ...about } }
+  await backups.catalog().save(copy, new AbortController().signal)
+  cpSync(join(store.place, 'databases/n/app_alice'), join(store.place, 'databases/n/app_users'), { recursive: true })
+
+  const world = worldWith({ removed: [], optional: { backups } })
+  const { databases } = await world.result<OperationResults['backups']>({ op: 'backups' })
+  expect(databases.map(({ last }) => last?.damaged)).toEqual([undefined, true])
+  expect(await world.result({ op: 'backupsOf', database: 'users' })).toMatchObject({ backups: [{ damaged: true }] })
+  const damaged = { code: 'BACKUP_DAMAGED' }
+  await expect(world.result({ op: 'previewRestore', database: 'users' })).rejects.toMatchObject(damaged)
+  await expect(restore(world)).rejects.toMatchObject(damaged)
+  expect(world.records.size).toBe(0)
 })
 
 const at = (index: number) => ({ position: { recovery: 0, index } })

@@ -160,7 +160,7 @@ const describeDatabases = (databases: readonly BackupSummary[], { nameOf }: Back
       exists ? nameOf(database) : `${nameOf(database)} (not in this network)`,
       String(backups),
       formatBytes(stored_bytes),
-      last === null ? 'none' : formatAge(Date.now() - Date.parse(last.taken_at)),
+      last === null ? 'none' : last.damaged === true ? 'DAMAGED' : formatAge(Date.now() - Date.parse(last.taken_at)),
     ]),
   ])
 
@@ -170,12 +170,12 @@ const describeBackups = (backups: readonly BackupInfo[]): string =>
     ['TIME', 'SIZE', 'GENERATION', 'IN', 'KIND'],
     ...backups
       .toReversed()
-      .map(({ taken_at, stored_bytes, generation, empty, quarantine, image }) => [
+      .map(({ taken_at, stored_bytes, generation, empty, quarantine, image, damaged }) => [
         taken_at,
         formatBytes(stored_bytes),
         empty === true ? `${generation} (no tables)` : String(generation),
         quarantine === undefined ? 'store' : 'quarantine',
-        image === true ? 'image' : 'copy',
+        damaged === true ? 'DAMAGED' : image === true ? 'image' : 'copy',
       ]),
   ])
 

@@ -3,18 +3,31 @@ import { rm } from 'node:fs/promises'
 import { Writable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { constants, createGunzip, createGzip } from 'node:zlib'
-import { createChecker, DbClusterError, isInternalName } from '@dbcluster/protocol'
+import { DbClusterError, isInternalName } from '@dbcluster/protocol'
 import { encryptedSize } from '../encryption/age.js'
 import { type BackupStore, foldersIn } from '../store/backup-store.js'
-import { readJson, writeJson } from '../store/small-entries.js'
+import { runAhead } from '../store/fetch-ahead.js'
+import { Marks } from '../store/marks.js'
+import { writeJson } from '../store/small-entries.js'
 import { unlessDamaged } from '../store/store-errors.js'
 import { type BackupName, contentKeyOf, DATABASES, folderOf, newBackupName, recordKeyOf } from './backup-name.js'
-import { BACKUP_FORMAT, type BackupRecord, BackupRecordSchema } from './backup-record.js'
+import { BACKUP_FORMAT, type BackupRecord } from './backup-record.js'
 import type { Copy } from './copy.js'
 import { holdsSame, type Last } from './copy.js'
 import { backupsInOrder } from './copy-order.js'
 import { Digest, digestOf } from './digest.js'
-import { type Backup, type EndMark, endKeyOf, type Listing, type Note, noteKeyOf, readListing } from './listing.js'
+import {
+  type Backup,
+  type EndMark,
+  endKeyOf,
+  type Listing,
+  type Note,
+  noteKeyOf,
+  positionTextOf,
+  readListing,
+} from './listing.js'
+import { purgeKeyOf } from './purge-mark.js'
+import { damagedBackup, isMisplaced, type NotedName, readRecord } from './read-record.js'
 import { schemaVersionOf } from './sqlite-header.js'
 
 /** Each chunk costs the node's main thread a write and a timer. With zlib's 16 KiB, that limits the speed. */
@@ -34,11 +47,12 @@ export interface SavedBackup {
 export class BackupCatalog {
   readonly store: BackupStore
   readonly network: string
-  readonly #checker = createChecker(BackupRecordSchema)
+  readonly #marks: Marks
 
   constructor(store: BackupStore, network: string) {
     this.store = store
     this.network = network
+    this.#marks = new Marks(store)
   }
 
   /**
@@ -59,7 +73,9 @@ export class BackupCatalog {
       ...(copy.isImage && { isImage: true }),
     }
     const same = last?.backup.isFinal === isFinal && holdsSame(last, copy, digest.sha256) ? last.backup : undefined
-    if (same !== undefined && (await this.isIntact(same, signal))) {
+    // A new note might contradict the position in the record.
+    const hasLostNote = same?.note === undefined && last?.record?.key !== undefined
+    if (same !== undefined && !hasLostNote && (await this.isIntact(same, signal))) {
       if (same.note === undefined) await this.#writeNote(same, note, signal)
       return { backup: { ...same, note: same.note ?? note }, isNew: false }
     }
@@ -73,8 +89,9 @@ export class BackupCatalog {
     const storedBytes = await this.#writeContent(name, copy, signal)
     const taken_at = new Date(takenAtMs).toISOString()
     const facts = { schema_version, ...digest, stored_bytes: storedBytes }
-    const value: BackupRecord = { format: BACKUP_FORMAT, taken_at, ...about, ...facts }
-    await writeJson(this.store, { key: recordKeyOf(name), value }, signal)
+    const key = recordKeyOf(name)
+    const value = { format: BACKUP_FORMAT, key, position: positionTextOf(note), taken_at, ...about, ...facts }
+    await writeJson(this.store, { key, value }, signal)
     const backup = { ...name, storedBytes, note }
     if (!(await this.isPresent(backup, signal))) {
       await this.remove(backup, signal)
@@ -107,18 +124,24 @@ export class BackupCatalog {
 
   /** Records that a generation had ended by a time. */
   markEnd(mark: EndMark, signal: AbortSignal): Promise<void> {
-    return writeJson(this.store, { key: endKeyOf(mark), value: {} }, signal)
+    return this.#marks.write(endKeyOf(mark), signal)
   }
 
-  /** Everything that the store has of one database, or of all. */
+  /** Everything that the store has of one database, or of all, without marks that belong elsewhere. */
   async listing(database: string | undefined, signal: AbortSignal): Promise<Listing> {
+    const listing = await this.#listed(database, signal)
+    const ends = await this.#marks.genuine(listing.ends, endKeyOf, signal)
+    return { ...listing, ends, purges: await this.#marks.genuine(listing.purges, purgeKeyOf, signal) }
+  }
+
+  async #listed(database: string | undefined, signal: AbortSignal): Promise<Listing> {
     const folder = folderOf({ network: this.network, ...(database && { database }) })
     return readListing(await this.store.list(folder, signal))
   }
 
   /** All complete backups, of one database or of all, by their times. */
   async list(database: string | undefined, signal: AbortSignal): Promise<readonly Backup[]> {
-    return (await this.listing(database, signal)).backups
+    return (await this.#listed(database, signal)).backups
   }
 
   /** The same of every network that uses the store: a rebuilt network begins with the backups of the old one. */
@@ -150,8 +173,26 @@ export class BackupCatalog {
     { database, generation }: Pick<BackupName, 'database' | 'generation'>,
     signal: AbortSignal,
   ): Promise<Last | undefined> {
-    const backup = backupsInOrder(await this.list(database, signal)).findLast((one) => one.generation === generation)
-    return backup && { backup, record: await unlessDamaged(this.read(backup, signal)) }
+    const backups = backupsInOrder(await this.list(database, signal)).filter((one) => one.generation === generation)
+    return this.lastOwn(backups, signal)
+  }
+
+  /** The last of these backups that was not written under another name. */
+  async lastOwn(backups: readonly Backup[], signal: AbortSignal): Promise<Last | undefined> {
+    for (const backup of backups.toReversed()) {
+      const reading = this.read(backup, signal)
+      if (!(await reading.then(() => false, isMisplaced))) return { backup, record: await unlessDamaged(reading) }
+    }
+    return undefined
+  }
+
+  /** Those backups whose record cannot be read, or belongs elsewhere. It reads no files. */
+  async damagedAmong(backups: readonly Backup[], signal: AbortSignal): Promise<ReadonlySet<Backup>> {
+    const damaged = new Set<Backup>()
+    await runAhead(backups, async (backup) => {
+      if ((await unlessDamaged(this.read(backup, signal))) === undefined) damaged.add(backup)
+    })
+    return damaged
   }
 
   /** Whether a backup has a valid record, and a file of the right size. It does not read the file. */
@@ -174,12 +215,9 @@ export class BackupCatalog {
     return (await unlessDamaged(this.verify(name, signal))) !== undefined
   }
 
-  /** @throws DbClusterError `BACKUP_NOT_FOUND`, `BACKUP_DAMAGED` when it is no record, or one of a newer version */
-  async read(name: BackupName, signal: AbortSignal): Promise<BackupRecord> {
-    const record = await readJson(this.store, recordKeyOf(name), signal)
-    if (!this.#checker.is(record)) throw damaged(name, 'its record is not JSON, or lacks fields')
-    if (record.format <= BACKUP_FORMAT) return record
-    throw damaged(name, `its format ${record.format} is newer than this version of dbcluster knows`)
+  /** See {@link readRecord}. */
+  read(name: NotedName, signal: AbortSignal): Promise<BackupRecord> {
+    return readRecord(this.store, name, signal)
   }
 
   /**
@@ -214,10 +252,10 @@ export class BackupCatalog {
         { signal },
       )
     } catch (error) {
-      throw isZlibError(error) ? damaged(name, 'it cannot be decompressed') : error
+      throw isZlibError(error) ? damagedBackup(name, 'it cannot be decompressed') : error
     }
     if (digest.finish().sha256 === record.sha256) return record
-    throw damaged(name, 'its content does not match its checksum')
+    throw damagedBackup(name, 'its content does not match its checksum')
   }
 
   /** Whether a backup is still there: another node may have deleted it as too old. */
@@ -228,14 +266,14 @@ export class BackupCatalog {
 
   /** Deletes the files and notes of backups that were begun before this time, and have no record. */
   async removeHalves(beforeMs: number, signal: AbortSignal): Promise<void> {
-    for (const { key, name, note } of (await this.listing(undefined, signal)).halves) {
+    for (const { key, name, note } of (await this.#listed(undefined, signal)).halves) {
       const beganAtMs = note?.beganAtMs ?? name.takenAtMs + (name.isFinal ? UNNOTED_FINAL_MS : 0)
       if (beganAtMs < beforeMs) await this.store.delete(key, signal)
     }
   }
 
   /** Deletes a backup. Its record goes first, so that no half of it is ever listed. */
-  async remove(name: BackupName & Pick<Backup, 'note'>, signal: AbortSignal): Promise<void> {
+  async remove(name: NotedName, signal: AbortSignal): Promise<void> {
     await this.store.delete(recordKeyOf(name), signal)
     await this.store.delete(contentKeyOf(name), signal)
     if (name.note !== undefined) await this.store.delete(noteKeyOf(name, name.note), signal)
@@ -258,9 +296,3 @@ const notKept = ({ place }: BackupStore, name: BackupName): DbClusterError =>
 
 const isZlibError = (error: unknown): boolean =>
   String((error as NodeJS.ErrnoException | undefined)?.code).startsWith('Z_')
-
-const damaged = (name: BackupName, reason: string): DbClusterError =>
-  new DbClusterError('BACKUP_DAMAGED', `the backup ${recordKeyOf(name)} cannot be used: ${reason}`, {
-    hint: 'restore an earlier one with --at: `dbcluster backup list` shows the times. `dbcluster backup now` makes a new one',
-    details: { database: name.database },
-  })

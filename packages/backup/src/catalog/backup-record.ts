@@ -9,6 +9,10 @@ export const BACKUP_FORMAT = 1
  */
 export const BackupRecordSchema = Type.Object({
   format: Type.Integer({ minimum: 1 }),
+  /** The key of this record. Absent: a version up to 0.4.0 wrote it. */
+  key: Type.Optional(Type.String()),
+  /** What the key of its note says, such as `r0-i1234-image`. Absent: the note has no position, or `key` is absent. */
+  position: Type.Optional(Type.String()),
   database: Type.String(),
   generation: Type.Integer({ minimum: 1 }),
   cluster_id: Type.String(),
@@ -36,5 +40,5 @@ export type BackupRecord = Static<typeof BackupRecordSchema>
 /** What the maker of a backup says about the database; the rest follows from the file. */
 export type AboutCopy = Omit<
   BackupRecord,
-  'format' | 'taken_at' | 'schema_version' | 'bytes' | 'sha256' | 'stored_bytes'
+  'format' | 'key' | 'position' | 'taken_at' | 'schema_version' | 'bytes' | 'sha256' | 'stored_bytes'
 >

@@ -53,11 +53,14 @@ const NOTE = /^(.+)\.(\d{8}T\d{9}Z)(?:-r(\d+)-i(\d+)(-estimated|-image)?)?(-empt
 const END = /^databases\/([^/]+)\/([^/]+)\/([^/-]+)-g([1-9]\d*)\.ended$/
 
 /** The key of a backup's note. */
-export const noteKeyOf = (name: BackupName, { beganAtMs, position, isEmpty, isImage }: Note): string => {
-  const kind = position?.estimated ? '-estimated' : isImage ? '-image' : ''
-  const place = position && `-r${position.recovery}-i${position.index}${kind}`
-  return `${stemOf(name)}.${formatStamp(beganAtMs)}${place ?? ''}${isEmpty ? '-empty' : ''}.note`
+export const noteKeyOf = (name: BackupName, note: Note): string => {
+  const parts = [formatStamp(note.beganAtMs), positionTextOf(note) ?? [], note.isEmpty ? 'empty' : []]
+  return `${stemOf(name)}.${parts.flat().join('-')}.note`
 }
+
+/** `r0-i1234-image`; undefined for a note without a position. */
+export const positionTextOf = ({ position, isImage }: Note): string | undefined =>
+  position && `r${position.recovery}-i${position.index}${position.estimated ? '-estimated' : isImage ? '-image' : ''}`
 
 /** The key of the mark of a generation's end. */
 export const endKeyOf = (mark: EndMark): string =>

@@ -2,10 +2,12 @@ import { DbClusterError, isDbClusterError } from '@dbcluster/protocol'
 import { BackupCatalog } from '../catalog/backup-catalog.js'
 import { DATABASES } from '../catalog/backup-name.js'
 import { readListing } from '../catalog/listing.js'
+import { purgeKeyOf } from '../catalog/purge-mark.js'
 import { HistoryStore } from '../history/history-store.js'
 import { enforcePurge } from '../history/write/enforce-purge.js'
 import { type BackupStore, deleteAllIn } from '../store/backup-store.js'
 import { fetchAhead } from '../store/fetch-ahead.js'
+import { Marks } from '../store/marks.js'
 import { DecryptionError, decrypt, peek } from './age.js'
 import type { BackupKey, BackupKeys } from './backup-keys.js'
 import { EncryptedStore, KEY_MARKS, keyMarkOf } from './encrypted-store.js'
@@ -69,7 +71,8 @@ export const encryptAll = async (
     onProgress?.(done, entries.length)
   }
   // An upload may have brought back what a purge had just deleted.
-  for (const mark of rewritten === 0 ? [] : readListing(await encrypted.list(DATABASES, signal)).purges) {
+  const purges = rewritten === 0 ? [] : readListing(await encrypted.list(DATABASES, signal)).purges
+  for (const mark of await new Marks(encrypted).genuine(purges, purgeKeyOf, signal)) {
     const stores = { catalog: new BackupCatalog(encrypted, mark.network), segments: new HistoryStore(encrypted) }
     await enforcePurge(stores, mark, { signal })
   }

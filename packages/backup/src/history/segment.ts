@@ -55,7 +55,7 @@ export const readContent = (name: SegmentName, content: Buffer): readonly Histor
   const key = segmentKeyOf(name)
   const { head, rest: commands } = splitLine<Head>(key, content)
   if (head.format > SEGMENT_FORMAT) throw versionTooOld(`the segment ${key}`, head.format, SEGMENT_FORMAT)
-  if (head.key !== key) throw damagedEntry(key, 'it was written under another name')
+  if (head.key !== key) throw misplacedEntry(key)
   let [index, appendedAtMs, end] = [0, 0, 0]
   const records = head.entries.map(([indexStep, term, timeStep, bytes, outcome]) => {
     index += indexStep
@@ -87,8 +87,20 @@ export const splitLine = <T>(key: string, content: Buffer): { readonly head: T; 
 }
 
 /** The error for a segment or a pack that cannot be read. */
-export const damagedEntry = (key: string, reason: string): DbClusterError =>
+export const damagedEntry = (
+  key: string,
+  reason: string,
+  hint = 'restore an earlier moment, or a later backup; `dbcluster backup now` makes a new image',
+): DbClusterError =>
   new DbClusterError('BACKUP_DAMAGED', `the part ${key} of the history is damaged: ${reason}`, {
-    hint: 'restore an earlier moment, or a later backup; `dbcluster backup now` makes a new image',
+    hint,
     details: { key },
   })
+
+/** The error for a segment or a pack whose first line has another key. */
+export const misplacedEntry = (key: string): DbClusterError =>
+  damagedEntry(
+    key,
+    'it was written under another name',
+    'somebody has copied or renamed it. Move all such files out of the store',
+  )

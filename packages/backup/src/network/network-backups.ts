@@ -54,7 +54,8 @@ export class NetworkBackups {
     const content = own.content()
     const rest = digestOfContent(content)
     const found = (await this.#catalog.list(id, signal)).at(-1)
-    if (found?.digest === rest && (await unlessDamaged(this.#catalog.read(found, signal))) !== undefined)
+    const stored = found && (await unlessDamaged(this.#catalog.read(found, signal)))
+    if (found !== undefined && stored !== undefined && digestOfContent(stored) === rest)
       return { rest, currentAtMs: found.takenAtMs }
     // The new record must sort last, also if the node that wrote the one before has a fast clock.
     const takenAtMs = Math.max(this.#components.nowMs(), (found?.takenAtMs ?? 0) + 1)

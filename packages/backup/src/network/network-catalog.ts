@@ -8,7 +8,7 @@ import { digestOfContent, NETWORK_FORMAT, type NetworkContent, NetworkRecordSche
 export interface SavedNetwork {
   readonly network: string
   readonly takenAtMs: number
-  /** See `digestOfContent`. */
+  /** Of all fields but the format: see `digestOfContent`. */
   readonly digest: string
   readonly key: string
 }
@@ -18,6 +18,8 @@ const FOLDER = 'networks'
 const KEY = /^networks\/([^/]+)\/([^/-]+)-([0-9a-f]{16})\.json$/
 /** Earlier records of a network that are kept: a restore takes from them what the last one lacks. */
 const RECORDS_MAX = 100
+
+const nameOf = (network: string, takenAtMs: number): string => `${FOLDER}/${network}/${formatStamp(takenAtMs)}`
 
 /** What networks have beside the content of their databases. All methods throw `BACKUP_STORE_FAILED` when the store does. */
 export class NetworkCatalog {
@@ -35,8 +37,9 @@ export class NetworkCatalog {
     about: { takenAtMs: number; signal: AbortSignal },
   ): Promise<void> {
     const { takenAtMs, signal } = about
-    const key = `${FOLDER}/${network}/${formatStamp(takenAtMs)}-${digestOfContent(content)}.json`
-    await writeJson(this.#store, { key, value: { format: NETWORK_FORMAT, ...content } }, signal)
+    const named = { name: nameOf(network, takenAtMs), ...content }
+    const key = `${named.name}-${digestOfContent(named)}.json`
+    await writeJson(this.#store, { key, value: { format: NETWORK_FORMAT, ...named } }, signal)
     const all = await this.list(network, signal)
     for (const old of all.slice(0, -RECORDS_MAX)) await this.#store.delete(old.key, signal)
   }
@@ -53,15 +56,16 @@ export class NetworkCatalog {
   }
 
   /** @throws DbClusterError `BACKUP_DAMAGED` */
-  async read({ key, digest }: SavedNetwork, signal: AbortSignal): Promise<NetworkContent> {
+  async read({ key, digest, network, takenAtMs }: SavedNetwork, signal: AbortSignal): Promise<NetworkContent> {
     const record = await readJson(this.#store, key, signal)
     if (this.#checker.is(record) && record.format <= NETWORK_FORMAT) {
-      const { format: _, ...content } = record
-      if (digestOfContent(content) === digest) return content
+      const { format: _, ...named } = record
+      const { name = nameOf(network, takenAtMs), ...content } = named
+      if (name === nameOf(network, takenAtMs) && digestOfContent(named) === digest) return content
     }
     throw new DbClusterError(
       'BACKUP_DAMAGED',
-      `${key} cannot be used: it is damaged, or a newer version has written it`,
+      `${key} cannot be used: it is damaged, was written under another name, or is of a newer version`,
       {
         hint: 'restore with the version that wrote it, or from a copy of the store',
       },

@@ -23,6 +23,8 @@ export type NetworkContent = Static<typeof NetworkContentSchema>
 /** The same as it is stored. Fields may be added; a reader ignores those that it does not know. */
 export const NetworkRecordSchema = Type.Object({
   format: Type.Integer({ minimum: 1 }),
+  /** Its key up to the digest, which covers this field. Absent: a version up to 0.4.0 wrote it. */
+  name: Type.Optional(Type.String()),
   ...NetworkContentSchema.properties,
 })
 

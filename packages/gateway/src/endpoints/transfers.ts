@@ -15,6 +15,7 @@ const Backup = Type.Object({
   ),
   image: Type.Optional(Type.Literal(true, { description: 'the history can be replayed on it' })),
   empty: Type.Optional(Type.Literal(true, { description: 'the generation had never had a table' })),
+  damaged: Type.Optional(Type.Literal(true, { description: 'its record is damaged, or that of another backup' })),
   quarantine: Type.Optional(
     Type.Object(
       { peer_id: Type.String(), rank: Type.Integer() },

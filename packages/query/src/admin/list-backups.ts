@@ -1,11 +1,20 @@
 import { type Backup, type Backups, describeBackup } from '@dbcluster/backup'
-import { type BackupSummary, compareText, type Operation, type OperationResults, selects } from '@dbcluster/protocol'
+import {
+  type BackupInfo,
+  type BackupSummary,
+  compareText,
+  LIMITS,
+  type Operation,
+  type OperationResults,
+  selects,
+} from '@dbcluster/protocol'
 import type { RequestContext } from '../routing/request-context.js'
 import { failingHere } from './backup-failures.js'
 import { backupsOf } from './backups.js'
 import type { StoreComponents } from './components.js'
 import { selectionFor } from './lists.js'
 import { ownPastOf } from './own-past.js'
+import { type RestorableComponents, restorableOf } from './restorable.js'
 
 /** Databases whose backups are listed at the same time. */
 const LISTED_AT_ONCE = 16
@@ -30,10 +39,12 @@ export const listBackups = async (
   const existing = request.exists === false ? [] : (await selection.find(coordinator)).map(({ name }) => name)
   const isDeleted = (name: string): boolean => selection.includes(name, undefined) && !coordinator.database(name)
   const deleted = request.exists === true ? [] : [...stored.names].filter(isDeleted)
+  const lasts = new Map<string, Backup>()
   const summarize = async (database: string): Promise<BackupSummary> => {
     const isOwn = ownPastOf(node, principal, database.slice(principal.app.length + 1))
     const found = stored.names.has(database) ? (await stored.of(database)).filter(isOwn) : []
     const last = found.at(-1)
+    if (last !== undefined) lasts.set(database, last)
     return {
       database,
       exists: coordinator.database(database) !== undefined,
@@ -51,8 +62,31 @@ export const listBackups = async (
     found.push(...summaries.filter(({ exists, backups }) => exists || backups > 0))
   }
   const { items, paged } = selection.cut(found, ({ database }) => database)
-  return { databases: items, ...paged }
+  // A longer list has no pages, and would take too many requests.
+  const checked = items.slice(0, LIMITS.databasesPerPage).flatMap(({ database }) => lasts.get(database) ?? [])
+  const damaged = await backupsOf(node).catalog().damagedAmong(checked, deadline.signal)
+  const databases = items.map((item) => ({
+    ...item,
+    last: item.last && marked(item.last, lasts.get(item.database), damaged),
+  }))
+  return { databases, ...paged }
 }
+
+/** The copies of one database, the oldest state first. @throws DbClusterError `BACKUP_STORE_FAILED` */
+export const listBackupsOf = async (
+  node: RestorableComponents,
+  context: RequestContext,
+  database: string,
+): Promise<OperationResults['backupsOf']> => {
+  const copies = await restorableOf(node, context, database)
+  const inStore = copies.flatMap(({ stored }) => stored ?? [])
+  const damaged =
+    inStore.length === 0 ? undefined : await backupsOf(node).catalog().damagedAmong(inStore, context.deadline.signal)
+  return { backups: copies.map(({ info, stored }) => marked(info, stored, damaged)) }
+}
+
+const marked = (info: BackupInfo, stored: Backup | undefined, damaged: ReadonlySet<Backup> | undefined): BackupInfo =>
+  stored !== undefined && damaged?.has(stored) === true ? { ...info, damaged: true } : info
 
 /** The backups in the store, by the full name of their database. */
 interface Stored {

@@ -23,7 +23,7 @@ import { deleteDatabase } from '../admin/delete-database.js'
 import { listHistory } from '../admin/history/list-history.js'
 import { shipEnded, shipHistory } from '../admin/history/ship-history.js'
 import { manageKeys } from '../admin/keys.js'
-import { listBackups } from '../admin/list-backups.js'
+import { listBackups, listBackupsOf } from '../admin/list-backups.js'
 import { listJobs } from '../admin/list-jobs.js'
 import { listDatabases } from '../admin/lists.js'
 import { locate } from '../admin/locate.js'
@@ -31,7 +31,6 @@ import { callMonitor, whoami } from '../admin/monitor.js'
 import { moveReplica } from '../admin/move-replica.js'
 import { networkStatus } from '../admin/network-status.js'
 import { invite, operateDatabase, operateNode } from '../admin/operate.js'
-import { restorableOf } from '../admin/restorable.js'
 import { changeSettings, settingsResult } from '../admin/settings.js'
 import { databaseStatus, inventory, sleepOrWake } from '../admin/status.js'
 import { checkUnreserved } from '../install/check-unreserved.js'
@@ -172,9 +171,7 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
   endTransfer: timed<'endTransfer'>(serveTransfer),
   backup: job,
   backups: timed(listBackups),
-  backupsOf: untimed(async (node, context, { database }) => ({
-    backups: (await restorableOf(node, context, database)).map(({ info }) => info),
-  })),
+  backupsOf: untimed((node, context, { database }) => listBackupsOf(node, context, database)),
   checkBackups: job,
   previewRestore: timed(previewRestore),
   restore: job,

@@ -8,7 +8,7 @@ import type { HistoryStore } from '../history-store.js'
 import { partAfter } from '../segment.js'
 import { historyFolderOf, type Timeline } from '../segment-name.js'
 import { Attempts } from '../write/attempts.js'
-import { noticeKeyOf, noticesFolderOf, packKeyOf, readPackListing, type Series } from './pack-name.js'
+import { noticeKeyOf, packKeyOf, type Series } from './pack-name.js'
 import type { PackStore } from './pack-store.js'
 import type { Packer } from './packer.js'
 import { Runs } from './runs.js'
@@ -118,7 +118,8 @@ export class Merger {
         merged += 1
       }
       packs.keepOnly(packer.openFolder)
-      await this.#enforce(merged > 0 ? await this.#notices(signal) : purges, merging)
+      // A purge writes its notice before it lists segments. So either it finds what this merge has written, or this finds the notice.
+      await this.#enforce(merged > 0 ? await packs.notices(network(), signal) : purges, merging)
       const old = purges.filter(({ purgedAtMs }) => nowMs() - purgedAtMs > NOTICE_KEEP_MS)
       if (old.length > 0) await deleteAllIn(packs.store, old.map(noticeKeyOf), signal)
       return dropped
@@ -163,12 +164,6 @@ export class Merger {
       logger.debug('Versions of merged packs could not be erased', { error: toDbClusterError(thrown).message })
     })
     return dropped
-  }
-
-  /** A purge writes its notice before it lists segments. So either it finds what this merge has written, or this finds the notice. */
-  async #notices(signal: AbortSignal): Promise<readonly PurgeMark[]> {
-    const { packs, network } = this.#components
-    return readPackListing((await packs.store.list(noticesFolderOf(network()), signal)).map(({ key }) => key)).purges
   }
 
   /** The caller enforces the marks that it has given. */

@@ -1,10 +1,20 @@
 import { LruMap } from '@dbcluster/base/portable'
 import { isDbClusterError } from '@dbcluster/protocol'
+import type { PurgeMark } from '../../catalog/purge-mark.js'
 import type { BackupStore } from '../../store/backup-store.js'
+import { Marks } from '../../store/marks.js'
 import { readBytes, writeBytes } from '../../store/small-entries.js'
 import { deflate } from '../segment.js'
 import { decodePack, type Pack } from './pack.js'
-import { type PackListing, packKeyOf, packsFolderOf, readPackListing, type Series } from './pack-name.js'
+import {
+  noticeKeyOf,
+  noticesFolderOf,
+  type PackListing,
+  packKeyOf,
+  packsFolderOf,
+  readPackListing,
+  type Series,
+} from './pack-name.js'
 
 /** The cache holds the node's own series, so its merge reads nothing from the store. */
 const CACHE = { packs: 10_000, bytes: 64 * 1024 * 1024 } as const
@@ -20,14 +30,26 @@ export type FoundPack = Pack | 'gone' | 'damaged'
 /** The packs in a store. A pack never changes, so it is cached. Every method throws `BACKUP_STORE_FAILED` when the store fails. */
 export class PackStore {
   readonly store: BackupStore
+  readonly #marks: Marks
   readonly #cache = new LruMap<Cached>(CACHE.packs, { size: { max: CACHE.bytes, of: ({ bytes }) => bytes.length } })
 
   constructor(store: BackupStore) {
     this.store = store
+    this.#marks = new Marks(store)
   }
 
-  async list(network: string, signal: AbortSignal): Promise<PackListing> {
-    return readPackListing((await this.store.list(packsFolderOf(network), signal)).map(({ key }) => key))
+  list(network: string, signal: AbortSignal): Promise<PackListing> {
+    return this.#listIn(packsFolderOf(network), signal)
+  }
+
+  /** Lists only the notices of purges. */
+  async notices(network: string, signal: AbortSignal): Promise<readonly PurgeMark[]> {
+    return (await this.#listIn(noticesFolderOf(network), signal)).purges
+  }
+
+  async #listIn(folder: string, signal: AbortSignal): Promise<PackListing> {
+    const { series, purges } = readPackListing((await this.store.list(folder, signal)).map(({ key }) => key))
+    return { series, purges: await this.#marks.genuine(purges, noticeKeyOf, signal) }
   }
 
   /** @returns the bytes that it takes in the store */

@@ -1,5 +1,5 @@
 import { versionTooOld } from '@dbcluster/protocol'
-import { contentOf, damagedEntry, inflate, readContent, type Segment, splitLine } from '../segment.js'
+import { contentOf, inflate, misplacedEntry, readContent, type Segment, splitLine } from '../segment.js'
 import { parseSegmentName, type SegmentName, segmentKeyOf } from '../segment-name.js'
 import type { Run } from './runs.js'
 
@@ -44,7 +44,7 @@ export const packContentOf = (key: string, segments: readonly Segment[], runs: r
 export const decodePack = async (key: string, stored: Uint8Array): Promise<Pack> => {
   const { head, rest } = splitLine<Head>(key, await inflate(key, stored))
   if (head.format > PACK_FORMAT) throw versionTooOld(`the pack ${key}`, head.format, PACK_FORMAT)
-  if (head.key !== key) throw damagedEntry(key, 'it was written under another name')
+  if (head.key !== key) throw misplacedEntry(key)
   const nameIn = (folder: string, of: string): SegmentName | undefined =>
     of.startsWith(`${folder}/`) ? parseSegmentName(of) : undefined
   return {

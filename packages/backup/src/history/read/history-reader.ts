@@ -4,7 +4,7 @@ import type { HistoryStore } from '../history-store.js'
 import type { PackStore } from '../packs/pack-store.js'
 import { openWholeHistory } from '../packs/whole-history.js'
 import type { Timeline } from '../segment-name.js'
-import { anchorsOf, type Chain, findChain, isBeyond, type ReplayEnd, recordsOf } from './chain.js'
+import { anchorsOf, type Chain, findChain, isBeyond, isSameTimeline, type ReplayEnd, recordsOf } from './chain.js'
 import { beginningOf } from './generations.js'
 import { planAt } from './plan-at.js'
 import { planBefore } from './plan-before.js'
@@ -118,8 +118,15 @@ export class HistoryReader {
   ): Promise<{ readonly store: HistoryStore; readonly timelines: readonly Timeline[] }> {
     const networks = [...new Set(backups.map(({ network }) => network))]
     const store = await openWholeHistory(this.#packs, { networks, database }, signal)
-    const timelines = await Promise.all(networks.map((network) => store.timelines({ network, database }, signal)))
-    return { store, timelines: timelines.flat() }
+    const found = await Promise.all(networks.map((network) => store.timelines({ network, database }, signal)))
+    const timelines = found.flat()
+    // Plans go by names. If two folders claim one timeline, the segments of the folder that was copied here fail.
+    for (const timeline of timelines) {
+      if (!timelines.some((other) => other !== timeline && isSameTimeline(other, timeline))) continue
+      const last = await store.last(timeline, signal)
+      if (last !== undefined) await store.get(last, signal)
+    }
+    return { store, timelines }
   }
 
   #whole({ network, database }: Subject, signal: AbortSignal): Promise<HistoryStore> {

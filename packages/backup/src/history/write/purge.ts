@@ -3,7 +3,7 @@ import type { BackupsComponents } from '../../backups-components.js'
 import { purgeKeyOf } from '../../catalog/purge-mark.js'
 import { erasePurged } from '../../erase-deleted.js'
 import { type Copier, replicaMayLack } from '../../schedule/copier.js'
-import { writeJson } from '../../store/small-entries.js'
+import { Marks } from '../../store/marks.js'
 import type { Merger } from '../packs/merger.js'
 import { noticeKeyOf } from '../packs/pack-name.js'
 import { enforcePurge, type Purged, type Stores } from './enforce-purge.js'
@@ -43,7 +43,7 @@ export const purgeDatabase = async (
   onProgress?.(DONE.image)
   const mark = { network: catalog.network, database, position, purgedAtMs: nowMs() }
   // The mark comes first: from then on no node stores the past again, and the cleaner completes a purge that was interrupted.
-  for (const key of [purgeKeyOf(mark), noticeKeyOf(mark)]) await writeJson(catalog.store, { key, value: {} }, signal)
+  for (const key of [purgeKeyOf(mark), noticeKeyOf(mark)]) await new Marks(catalog.store).write(key, signal)
   // The last leader of a sleeping database may be about to store its rest.
   await parts.writer?.reporter.sent()
   const packed = await merger.merge(signal, { marks: [mark], dropsDamaged: true })

@@ -38,7 +38,12 @@ export const findStoredEnd = async (
     // A purge and the retention delete segments last, so this order cannot miss both a segment and what has replaced it.
     const last = await segments.last(timeline, signal)
     const { backups, purges } = await context.catalog().listing(timeline.database, signal)
-    const { index: imageIndex = 0, backup: image } = imagesOf(backups, timeline).at(-1) ?? {}
+    const images = imagesOf(backups, timeline)
+    // An image of another database would make this node skip its entries up to that index.
+    const ahead = images.filter(({ index }) => index > applied).map(({ backup }) => backup)
+    const own = await context.catalog().lastOwn(ahead, signal)
+    const { index: imageIndex = 0, backup: image } =
+      images.findLast(({ index, backup }) => index <= applied || backup === own?.backup) ?? {}
     const throughMs = last?.throughMs ?? image?.note?.beganAtMs ?? 0
     return { index: Math.max(last?.last ?? imageIndex, purgedIndexOf(timeline, purges)), throughMs, imageIndex }
   }

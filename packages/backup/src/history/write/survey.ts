@@ -30,8 +30,9 @@ export const survey = async (
   const catalog = context.catalog()
   const timeline = timelineOf(catalog, subject, recovery)
   const images = imagesOf(await catalog.list(subject.database, signal), timeline)
-  const newest = images.at(-1)
-  const record = newest && (await unlessDamaged(catalog.read(newest.backup, signal)))
+  const backups = images.map(({ backup }) => backup)
+  const { backup: own, record } = (await catalog.lastOwn(backups, signal)) ?? {}
+  const newest = images.find(({ backup }) => backup === own)
   if (newest === undefined || record === undefined || !hasItsSize(newest.backup, record)) return undefined
   const range = { timeline, from: newest.index, to: index }
   // A node surveys all its sleeping databases after a start, and most have nothing in packs.

@@ -74,6 +74,7 @@ export const previewRestore = async (
 ): Promise<RestorePreview> => {
   const { copy, timeMs = node.nowMs(), isPresent, notes } = await findPast(node, context, operation)
   const { coordinator } = node
+  if (copy.stored !== undefined) await backupsOf(node).catalog().read(copy.stored, context.deadline.signal)
   const { generation } = copy.info
   const living = coordinator.database(internalName(context.principal.app, operation.database))
   const has_ended = living?.decree.generation !== generation || copy.stored?.network !== coordinator.roster?.networkId

@@ -68,15 +68,23 @@ const checkHistory = async (
   const isDamaged = (backup: Backup | undefined): boolean =>
     backup !== undefined && known.some(({ taken_at }) => Date.parse(taken_at) === backup.takenAtMs)
   let replayed = 0
-  for await (const stretch of backups.historyReader.stretches(name, checked, work.signal)) {
-    const writes = stretch.chain.segments.reduce((sum, segment) => sum + segment.writes, 0)
-    if (writes === 0 || isDamaged(stretch.from) || isDamaged(stretch.to)) continue
-    const reason = await faultOf(node, stretch, work)
-    if (reason === undefined) replayed += writes
-    else damaged.push({ taken_at: describeBackup(stretch.from).taken_at, reason })
+  try {
+    for await (const stretch of backups.historyReader.stretches(name, checked, work.signal)) {
+      const writes = stretch.chain.segments.reduce((sum, segment) => sum + segment.writes, 0)
+      if (writes === 0 || isDamaged(stretch.from) || isDamaged(stretch.to)) continue
+      const reason = await faultOf(node, stretch, work)
+      if (reason === undefined) replayed += writes
+      else damaged.push({ taken_at: describeBackup(stretch.from).taken_at, reason })
+    }
+    const subject = { network: backups.catalog().network, database: name, backups: checked, only }
+    return { damaged, replayed, gaps: await backups.historyReader.gaps(subject, work.signal) }
+  } catch (thrown) {
+    // The first segment of a timeline is read to find its stretches.
+    const { code, message } = toDbClusterError(thrown)
+    const last = checked.at(-1)
+    if (code !== 'BACKUP_DAMAGED' || last === undefined) throw thrown
+    return { damaged: [...damaged, { taken_at: describeBackup(last).taken_at, reason: message }], replayed, gaps: [] }
   }
-  const subject = { network: backups.catalog().network, database: name, backups: checked, only }
-  return { damaged, replayed, gaps: await backups.historyReader.gaps(subject, work.signal) }
 }
 
 /** Replays a stretch, and compares the result with the next image. @returns what is wrong, if anything */
