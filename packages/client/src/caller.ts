@@ -1,4 +1,5 @@
 import { DbClusterError, type OperationName, timeLimitMs } from '@dbcluster/protocol/client'
+import { checkOptions, type OptionNames } from './check-options.js'
 import type { AskNodes } from './transfers/ask-nodes.js'
 import type { OperationOf, Transport, TransportAnswer } from './transport.js'
 
@@ -11,6 +12,16 @@ export interface CallOptions {
   /** Ties log lines together. @default a unique id */
   readonly requestId?: string
 }
+
+/** The names of {@link CallOptions}. */
+export const CALL_OPTIONS: OptionNames<CallOptions> = { signal: '', timeoutMs: 'timeout', requestId: '' }
+
+/** Only the settings that every method takes, for a call that a method makes on its own. */
+export const callOptionsOf = ({ signal, timeoutMs, requestId }: CallOptions): CallOptions => ({
+  ...(signal && { signal }),
+  ...(timeoutMs !== undefined && { timeoutMs }),
+  ...(requestId !== undefined && { requestId }),
+})
 
 const TIMEOUT_MAX_MS = 600_000
 const REQUEST_ID = /^[\w.:-]{1,128}$/
@@ -33,10 +44,14 @@ export class Caller {
     return async (operation, signal) => (await this.call(operation, { requestId, ...(signal && { signal }) })).result
   }
 
+  /** @param names all options of the method, if it has more than every method has */
   async call<O extends OperationName>(
     operation: OperationOf<O>,
-    { signal, timeoutMs = timeLimitMs(operation.op), requestId = this.#nextId() }: CallOptions = {},
+    options: CallOptions = {},
+    names: OptionNames<CallOptions> = CALL_OPTIONS,
   ): Promise<TransportAnswer<O>> {
+    checkOptions(operation.op, options, names)
+    const { signal, timeoutMs = timeLimitMs(operation.op), requestId = this.#nextId() } = options
     if (!Number.isInteger(timeoutMs) || timeoutMs < 1 || timeoutMs > TIMEOUT_MAX_MS) {
       throw new DbClusterError('INVALID_REQUEST', `timeoutMs is ${timeoutMs}`, {
         hint: `pass whole milliseconds from 1 to ${TIMEOUT_MAX_MS}`,

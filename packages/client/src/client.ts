@@ -15,11 +15,12 @@ import {
   selectionOf,
   type WhoamiResult,
 } from '@dbcluster/protocol/client'
-import { Caller, type CallOptions } from './caller.js'
+import { CALL_OPTIONS, Caller, type CallOptions, callOptionsOf } from './caller.js'
+import { checkOptions, type OptionNames } from './check-options.js'
 import { Database } from './database.js'
 import { createDeletion, type DatabaseDeletion } from './deletion.js'
 import { type ClientKeys, type ClientTokens, createKeys, createTokens } from './keys.js'
-import { createList, type DatabaseList } from './lists.js'
+import { createList, type DatabaseList, LIST_OPTIONS } from './lists.js'
 import { type AcrossOptions, type AcrossResult, queryAcross } from './query-across.js'
 import type { Row } from './results.js'
 import { type CreatedDatabase, type CreateOptions, signUp } from './sign-up.js'
@@ -27,7 +28,7 @@ import type { SqlFragment } from './sql.js'
 import { type ClientBackups, createBackups } from './transfers/backups.js'
 import { type ClientJobs, createJobs } from './transfers/jobs.js'
 import type { FileSource } from './transfers/parts-of.js'
-import { type ImportResult, type SendImportOptions, sendImport } from './transfers/send-import.js'
+import { type ImportResult, SEND_IMPORT_OPTIONS, type SendImportOptions, sendImport } from './transfers/send-import.js'
 import type { Transport } from './transport.js'
 
 /** Settings of an import. */
@@ -44,6 +45,19 @@ export interface OpenOptions extends CallOptions {
   /** False: nothing is sent now. A missing database is then created by its first statement without `peek`. @default true */
   readonly open?: boolean
 }
+
+const IMPORT_OPTIONS: OptionNames<ImportOptions> = {
+  ...SEND_IMPORT_OPTIONS,
+  requestId: '',
+  replace: '',
+  format: '',
+  encoding: 'charset',
+  table: '',
+  separator: 'delimiter',
+  skip: '',
+  decimal: '',
+}
+const OPEN_OPTIONS: OptionNames<OpenOptions> = { ...CALL_OPTIONS, open: 'create' }
 
 /** The app's handle on its databases. */
 export interface Client extends AsyncDisposable {
@@ -100,14 +114,14 @@ export interface Client extends AsyncDisposable {
 /** A client over any transport. `createClient` is the usual way to one. */
 export const createClientOver = (transport: Transport, credential?: string): Client => {
   const caller = new Caller(transport, credential)
-  const list = createList(
-    async (fields, options) => (await caller.call<'list'>({ op: 'list', ...fields }, options)).result,
-  )
+  const list = createList<string>(caller, 'list')
   return {
     connect: () => transport.connect(),
-    database: async (name, { open = true, ...options } = {}) => {
+    database: async (name, options = {}) => {
+      checkOptions('database', options, OPEN_OPTIONS)
+      const { open = true } = options
       const database = checkDatabaseName(name)
-      if (open) await caller.call<'open'>({ op: 'open', database }, options)
+      if (open) await caller.call<'open'>({ op: 'open', database }, callOptionsOf(options))
       return new Database(database, caller)
     },
     databases: {
@@ -116,12 +130,15 @@ export const createClientOver = (transport: Transport, credential?: string): Cli
       create: (name, options) => signUp(caller, name, options),
       page: async (request, options) =>
         (await caller.call<'databases'>({ ...request, op: 'databases' }, options)).result,
-      import: (name, source, { requestId, replace = false, ...options } = {}) =>
-        sendImport(
+      import: async (name, source, options = {}) => {
+        checkOptions('import', options, IMPORT_OPTIONS)
+        const { requestId, replace = false, bytes, job, onProgress, signal } = options
+        return sendImport(
           caller.steps(requestId),
           { op: 'import', database: checkDatabaseName(name), replace, ...importSettingsOf(options) },
-          { source, ...options },
-        ),
+          { source, bytes, job, onProgress, signal },
+        )
+      },
       ...createDeletion(caller),
     },
     backups: createBackups(caller),
@@ -132,7 +149,7 @@ export const createClientOver = (transport: Transport, credential?: string): Cli
       status: async (options) => (await caller.call<'networkStatus'>({ op: 'networkStatus' }, options)).result,
       overview: async (options) => (await caller.call<'overview'>({ op: 'overview' }, options)).result,
       map: async (options = {}) =>
-        (await caller.call<'replicaMap'>({ op: 'replicaMap', ...selectionOf(options) }, options)).result,
+        (await caller.call<'replicaMap'>({ op: 'replicaMap', ...selectionOf(options) }, options, LIST_OPTIONS)).result,
       activity: async (period, options) => (await caller.call<'activity'>({ op: 'activity', period }, options)).result,
     },
     whoami: async (options) => (await caller.call<'whoami'>({ op: 'whoami' }, options)).result,

@@ -1,9 +1,10 @@
 import { checkAppName, DbClusterError } from '@dbcluster/protocol/client'
+import { checkOptions, type OptionNames } from './check-options.js'
 import { type Client, createClientOver } from './client.js'
 import { createHttpTransport } from './http/transport.js'
 import type { Urls } from './http/urls.js'
 import { createLazyTransport } from './lazy-transport.js'
-import type { Libp2pTransportInit } from './libp2p/init.js'
+import { LIBP2P_OPTIONS, type Libp2pTransportInit } from './libp2p/init.js'
 
 /**
  * An API key or a JWT. It belongs to one app, and the client sees the databases of that app. The type allows
@@ -37,12 +38,22 @@ export type Libp2pClientInit = CredentialInit & Libp2pTransportInit
 /** Settings of {@link createClient}. */
 export type ClientInit = HttpClientInit | Libp2pClientInit
 
+const CLIENT_OPTIONS: OptionNames<HttpClientInit & Libp2pClientInit> = {
+  url: '',
+  apiKey: '',
+  token: '',
+  app: '',
+  fetch: '',
+  ...LIBP2P_OPTIONS,
+}
+
 /**
  * Makes a client. With `url` it speaks HTTP to a gateway; with `bootstrapPeers` it speaks libp2p to the nodes (loaded
  * when it is first needed). Nothing is sent before `connect()` or the first call.
  * @throws DbClusterError `CONFIG_INVALID` when a setting is missing or not valid, `INVALID_NAME` for the name of the app
  */
 export const createClient = (init: ClientInit): Client => {
+  checkOptions('createClient', init, CLIENT_OPTIONS, 'CONFIG_INVALID')
   const key = checkCredential(init)
   // The nodes check that the key belongs to the app.
   const credential = init.app === undefined ? key : `${checkAppName(init.app)}:${key}`

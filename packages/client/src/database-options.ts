@@ -1,6 +1,7 @@
 import type { Consistency, ExportFormat, StatementSort } from '@dbcluster/protocol/client'
-import type { CallOptions } from './caller.js'
-import type { OpenExportOptions } from './transfers/open-export.js'
+import { CALL_OPTIONS, type CallOptions } from './caller.js'
+import type { OptionNames } from './check-options.js'
+import { OPEN_EXPORT_OPTIONS, type OpenExportOptions } from './transfers/open-export.js'
 
 /** Settings of `usage`. */
 export interface UsageOptions extends CallOptions {
@@ -49,4 +50,18 @@ export interface WriteOptions extends CallOptions {
 export interface TransactionOptions extends WriteOptions {
   /** False: foreign keys are off, as the rebuild of a table needs it. No statement may then return rows. @default true */
   readonly foreignKeys?: boolean
+}
+
+// The names of the options above.
+export const USAGE_OPTIONS: OptionNames<UsageOptions> = { ...CALL_OPTIONS, sort: '' }
+export const PEEK_OPTIONS: OptionNames<PeekOptions> = { ...CALL_OPTIONS, peek: '' }
+export const QUERY_OPTIONS: OptionNames<QueryOptions> = { ...PEEK_OPTIONS, consistency: '' }
+export const WRITE_OPTIONS: OptionNames<WriteOptions> = { ...CALL_OPTIONS, idempotencyKey: '' }
+export const TRANSACTION_OPTIONS: OptionNames<TransactionOptions> = { ...WRITE_OPTIONS, foreignKeys: '' }
+export const EXPORT_OPTIONS: OptionNames<ExportOptions> = {
+  ...OPEN_EXPORT_OPTIONS,
+  requestId: '',
+  format: '',
+  table: '',
+  spreadsheet: '',
 }

@@ -13,15 +13,21 @@ import type {
 } from '@dbcluster/protocol/client'
 import { checkDatabaseName } from '@dbcluster/protocol/client'
 import type { Caller, CallOptions } from './caller.js'
-import type {
-  ExportOptions,
-  PeekOptions,
-  QueryOptions,
-  TransactionOptions,
-  UsageOptions,
-  WriteOptions,
+import type { OptionNames } from './check-options.js'
+import {
+  type ExportOptions,
+  PEEK_OPTIONS,
+  type PeekOptions,
+  QUERY_OPTIONS,
+  type QueryOptions,
+  TRANSACTION_OPTIONS,
+  type TransactionOptions,
+  USAGE_OPTIONS,
+  type UsageOptions,
+  WRITE_OPTIONS,
+  type WriteOptions,
 } from './database-options.js'
-import { type BranchOptions, branchOperation, type HistoryOptions, historyOperation } from './history.js'
+import { BRANCH_OPTIONS, type BranchOptions, branchOperation, type HistoryOptions, readHistory } from './history.js'
 import { keyField, refuseKey } from './idempotency-key.js'
 import {
   type BatchOutcome,
@@ -37,7 +43,7 @@ import { type SqlFragment, type SqlInterpolation, sql as sqlTag } from './sql.js
 import type { SqlInputArgs } from './sql-values.js'
 import { type StatementInput, toStatement, toStatements } from './statements.js'
 import { type BeginOptions, Transaction } from './transaction.js'
-import { openExport } from './transfers/open-export.js'
+import { exportDatabase } from './transfers/export-database.js'
 import { type BackupOptions, follow } from './transfers/run-job.js'
 import type { OperationOf } from './transport.js'
 import { type Watch, type WatchOptions, watch } from './watch.js'
@@ -76,6 +82,7 @@ export class Database {
     const { result, meta } = await this.#call(
       { op: 'execute', statement: toStatement(statement, args), ...keyField(options) },
       options,
+      WRITE_OPTIONS,
     )
     return { meta, ...(result.replayed && { replayed: true }), ...toOutcome<T>(result) }
   }
@@ -84,17 +91,12 @@ export class Database {
   async query<T = Row>(
     statement: string | SqlFragment,
     args?: SqlInputArgs,
-    { consistency, peek, ...options }: QueryOptions = {},
+    options: QueryOptions = {},
   ): Promise<QueryResult<T>> {
-    const { result, meta } = await this.#call(
-      {
-        op: 'query',
-        statement: toStatement(statement, args),
-        ...(consistency === undefined ? {} : { consistency }),
-        ...(peek && { peek }),
-      },
-      options,
-    )
+    const { consistency, peek } = options
+    const read = { ...(consistency !== undefined && { consistency }), ...(peek && { peek }) }
+    const operation = { op: 'query', statement: toStatement(statement, args), ...read } as const
+    const { result, meta } = await this.#call(operation, options, QUERY_OPTIONS)
     return { rows: toObjects<T>(result), columns: result.columns, values: result.rows, meta }
   }
 
@@ -120,7 +122,11 @@ export class Database {
     options?: CallOptions,
   ): Promise<{ readonly results: readonly BatchOutcome[]; readonly meta: ExecuteResult['meta'] }> {
     refuseKey(options, 'a batch')
-    const { result, meta } = await this.#call({ op: 'batch', statements: toStatements(statements) }, options)
+    const { result, meta } = await this.#call(
+      { op: 'batch', statements: toStatements(statements) },
+      options,
+      WRITE_OPTIONS,
+    )
     return { results: result.results.map(toBatchOutcome), meta }
   }
 
@@ -164,6 +170,7 @@ export class Database {
     const { result, meta } = await this.#call(
       { op: 'transaction', statements: toStatements(statements), ...keys, ...keyField(options) },
       options,
+      TRANSACTION_OPTIONS,
     )
     return { results: result.results.map((one) => toOutcome(one)), meta, ...(result.replayed && { replayed: true }) }
   }
@@ -181,8 +188,8 @@ export class Database {
   }
 
   /** Tables and views. */
-  async schema({ peek, ...options }: PeekOptions = {}): Promise<{ readonly tables: readonly TableSchema[] }> {
-    return (await this.#call({ op: 'schema', ...(peek && { peek }) }, options)).result
+  async schema(options: PeekOptions = {}): Promise<{ readonly tables: readonly TableSchema[] }> {
+    return (await this.#call({ op: 'schema', ...(options.peek && { peek: true }) }, options, PEEK_OPTIONS)).result
   }
 
   /** How its schema differs from that of the database `from`, such as its source. It wakes neither. */
@@ -212,8 +219,9 @@ export class Database {
   }
 
   /** What the nodes have counted for this database, and its top statements. */
-  async usage({ sort, ...options }: UsageOptions = {}): Promise<UsageResult> {
-    return (await this.#call({ op: 'usage', ...(sort && { sort }) }, options)).result
+  async usage(options: UsageOptions = {}): Promise<UsageResult> {
+    return (await this.#call({ op: 'usage', ...(options.sort && { sort: options.sort }) }, options, USAGE_OPTIONS))
+      .result
   }
 
   /**
@@ -242,30 +250,16 @@ export class Database {
    * @returns its content; `for await` reads it too, and `new Response(stream).blob()` keeps it in memory
    * @throws DbClusterError `DATABASE_NOT_FOUND`, `TABLE_NOT_FOUND`, `DISK_FULL`
    */
-  async export({
-    format = 'sqlite',
-    table,
-    spreadsheet,
-    requestId,
-    ...options
-  }: ExportOptions = {}): Promise<ReadableStream<Uint8Array<ArrayBuffer>>> {
-    const operation = {
-      op: 'export',
-      database: this.name,
-      format,
-      ...(table === undefined ? {} : { table }),
-      ...(spreadsheet && { spreadsheet }),
-    } as const
-    const { stream } = await openExport(this.#caller.steps(requestId), operation, options)
-    return stream
+  export(options?: ExportOptions): Promise<ReadableStream<Uint8Array<ArrayBuffer>>> {
+    return exportDatabase(this.#caller, this.name, options)
   }
 
   /**
    * A page of the writes of the database, the newest first; also of a deleted one. It wakes none. Takes an `admin` key.
    * @throws DbClusterError `BACKUPS_OFF`, `BACKUP_STORE_FAILED`
    */
-  async history(options: HistoryOptions = {}): Promise<HistoryPage> {
-    return (await this.#caller.call<'history'>(historyOperation(this.name, options), options)).result
+  history(options?: HistoryOptions): Promise<HistoryPage> {
+    return readHistory(this.#caller, this.name, options)
   }
 
   /** Backs the database up, and deletes all its earlier backups and history. The result has `purged`. Takes an `admin` key. */
@@ -278,7 +272,7 @@ export class Database {
    * @throws DbClusterError `CONFLICT` when the name has tables, `DATABASE_NOT_FOUND`, `HISTORY_GAP`
    */
   async branch(name: string, options: BranchOptions = {}): Promise<TransferStatus> {
-    return follow(this.#caller, branchOperation(this.name, name, options), options)
+    return follow(this.#caller, branchOperation(this.name, name, options), options, BRANCH_OPTIONS)
   }
 
   /**
@@ -292,7 +286,8 @@ export class Database {
   #call<O extends OperationName>(
     operation: Omit<OperationOf<O>, 'database'> & { readonly op: O },
     options?: CallOptions,
+    names?: OptionNames<CallOptions>,
   ) {
-    return this.#caller.call<O>({ database: this.name, ...operation } as unknown as OperationOf<O>, options)
+    return this.#caller.call<O>({ database: this.name, ...operation } as unknown as OperationOf<O>, options, names)
   }
 }

@@ -1,5 +1,6 @@
 import { checkDatabaseName, type DeleteResult, type ErasureReport } from '@dbcluster/protocol/client'
-import type { Caller, CallOptions } from './caller.js'
+import { CALL_OPTIONS, type Caller, type CallOptions } from './caller.js'
+import type { OptionNames } from './check-options.js'
 import { type BackupOptions, follow } from './transfers/run-job.js'
 
 /** The result of an erasure. */
@@ -22,10 +23,16 @@ export interface DatabaseDeletion {
   erase(name: string, options?: BackupOptions): Promise<EraseResult>
 }
 
+const DELETE_OPTIONS: OptionNames<CallOptions> = { ...CALL_OPTIONS, 'databases.erase()': 'erase' }
+
 /** The part of `client.databases` that ends them. */
 export const createDeletion = (caller: Caller): DatabaseDeletion => {
   const deleteAndListKeys: DatabaseDeletion['deleteAndListKeys'] = async (name, options) => {
-    const { result } = await caller.call<'delete'>({ op: 'delete', database: checkDatabaseName(name) }, options)
+    const { result } = await caller.call<'delete'>(
+      { op: 'delete', database: checkDatabaseName(name) },
+      options,
+      DELETE_OPTIONS,
+    )
     return { keys: [], ...result }
   }
   return {

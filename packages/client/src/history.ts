@@ -1,7 +1,8 @@
-import { checkDatabaseName } from '@dbcluster/protocol/client'
-import type { CallOptions } from './caller.js'
-import { type MomentOptions, momentOf, timeOf } from './moment.js'
-import type { BackupOptions } from './transfers/run-job.js'
+import { checkDatabaseName, type HistoryPage } from '@dbcluster/protocol/client'
+import { CALL_OPTIONS, type Caller, type CallOptions } from './caller.js'
+import type { OptionNames } from './check-options.js'
+import { EXPIRY_NAMES, MOMENT_OPTIONS, type MomentOptions, momentOf, timeOf } from './moment.js'
+import { BACKUP_OPTIONS, type BackupOptions } from './transfers/run-job.js'
 import type { OperationOf } from './transport.js'
 
 /** Selects writes from the history of a database. */
@@ -30,22 +31,47 @@ export interface BranchOptions extends MomentOptions, BackupOptions {
   readonly labels?: Readonly<Record<string, string>> | undefined
 }
 
-/** The operation that reads a page of a history. @throws DbClusterError `INVALID_REQUEST` */
-export const historyOperation = (
+const HISTORY_OPTIONS: OptionNames<HistoryOptions> = {
+  ...CALL_OPTIONS,
+  since: 'from',
+  until: 'to',
+  match: 'search',
+  minRows: '',
+  values: '',
+  limit: '',
+  cursor: '',
+  after: 'follow',
+}
+
+/** The names of {@link BranchOptions}. */
+export const BRANCH_OPTIONS: OptionNames<BranchOptions> = {
+  ...MOMENT_OPTIONS,
+  ...BACKUP_OPTIONS,
+  expiresAt: EXPIRY_NAMES,
+  labels: '',
+}
+
+/** Reads a page of a history. @throws DbClusterError `INVALID_REQUEST` */
+export const readHistory = async (
+  caller: Caller,
   database: string,
-  { since, until, match, minRows, values, limit, cursor, after }: HistoryOptions,
-): OperationOf<'history'> => ({
-  op: 'history',
-  database,
-  ...(since !== undefined && { sinceMs: timeOf(since) }),
-  ...(until !== undefined && { untilMs: timeOf(until) }),
-  ...(match !== undefined && { match }),
-  ...(minRows !== undefined && { minRows }),
-  ...(values && { values }),
-  ...(limit !== undefined && { limit }),
-  ...(cursor !== undefined && { cursor }),
-  ...(after !== undefined && { after }),
-})
+  options: HistoryOptions = {},
+): Promise<HistoryPage> => {
+  const { since, until, match, minRows, values, limit, cursor, after } = options
+  const operation = {
+    op: 'history',
+    database,
+    ...(since !== undefined && { sinceMs: timeOf(since) }),
+    ...(until !== undefined && { untilMs: timeOf(until) }),
+    ...(match !== undefined && { match }),
+    ...(minRows !== undefined && { minRows }),
+    ...(values && { values }),
+    ...(limit !== undefined && { limit }),
+    ...(cursor !== undefined && { cursor }),
+    ...(after !== undefined && { after }),
+  } as const
+  return (await caller.call<'history'>(operation, options, HISTORY_OPTIONS)).result
+}
 
 /** The operation that makes a branch. @throws DbClusterError `INVALID_NAME`, `INVALID_REQUEST`, `INVALID_VALUE` */
 export const branchOperation = (database: string, as: string, options: BranchOptions): OperationOf<'branch'> => ({

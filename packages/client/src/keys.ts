@@ -1,12 +1,16 @@
 import { checkDatabaseName, DbClusterError, type KeyInfo, type Scope, type TokenInfo } from '@dbcluster/protocol/client'
-import { type Caller, type CallOptions, randomId } from './caller.js'
-import { timeOf } from './moment.js'
+import { CALL_OPTIONS, type Caller, type CallOptions, randomId } from './caller.js'
+import type { OptionNames } from './check-options.js'
+import { EXPIRY_NAMES, timeOf } from './moment.js'
 
 /** Settings of a new API key. */
 export interface KeyOptions {
   /** A label for people: at most 128 characters. */
   readonly name?: string | undefined
-  /** The key opens only this database, which must exist, and ends when it is deleted. @default all databases of the app */
+  /**
+   * The key opens only this database, which must exist, and ends when it is deleted. `undefined` is refused.
+   * @default all databases of the app
+   */
   readonly database?: string | undefined
   /** In place of `database`: the key opens every database that has one of these names, now or later. At most 1,000. */
   readonly databases?: readonly string[] | undefined
@@ -32,12 +36,37 @@ export interface TokenOptions {
   readonly expiresInSeconds?: number | undefined
 }
 
+type KeyFilter = { readonly database?: string | undefined } & CallOptions
+
+/** The options of a key that do not choose its databases. */
+export const OWN_KEY_OPTIONS: OptionNames<Omit<KeyOptions, 'database' | 'databases' | 'mayCreate'>> = {
+  name: '',
+  scope: 'readOnly',
+  expiresAt: EXPIRY_NAMES,
+}
+const KEY_FILTER_OPTIONS: OptionNames<KeyFilter> = {
+  ...CALL_OPTIONS,
+  database: 'for db databaseName',
+  'createClient({ app })': 'app',
+}
+const KEY_OPTIONS: OptionNames<KeyOptions & CallOptions> = {
+  ...KEY_FILTER_OPTIONS,
+  ...OWN_KEY_OPTIONS,
+  databases: 'dbs',
+  mayCreate: 'create noCreate',
+}
+const TOKEN_OPTIONS: OptionNames<TokenOptions & CallOptions> = {
+  ...CALL_OPTIONS,
+  scope: '',
+  expiresInSeconds: EXPIRY_NAMES,
+}
+
 /** The API keys of an app. All methods need an `admin` key for the whole app. */
 export interface ClientKeys {
   /** Makes a key. Its secret does not leave this process. @throws DbClusterError `DATABASE_NOT_FOUND`, `QUOTA_EXCEEDED` */
   create(options?: KeyOptions & CallOptions): Promise<CreatedKey>
   /** The keys of the app, also revoked ones; with `database`, those that name it. */
-  list(options?: { readonly database?: string | undefined } & CallOptions): Promise<readonly KeyInfo[]>
+  list(options?: KeyFilter): Promise<readonly KeyInfo[]>
   /** Ends a key and its tokens for good. @param id its id, or the whole key @throws DbClusterError `KEY_NOT_FOUND` */
   revoke(id: string, options?: CallOptions): Promise<KeyInfo>
 }
@@ -72,7 +101,13 @@ export const createKeySecret = async (secret: string = randomId() + randomId()):
 
 /** The part of a client that works with keys. */
 export const createKeys = (caller: Caller): ClientKeys => ({
-  create: async ({ name, database, databases, mayCreate, scope = 'write', expiresAt, ...options } = {}) => {
+  create: async (options = {}) => {
+    const { name, database, databases, mayCreate, scope = 'write', expiresAt } = options
+    const unset = ['database', 'databases'].find((field) => field in Object(options))
+    if (unset && database === undefined && databases === undefined)
+      throw new DbClusterError('INVALID_REQUEST', `${unset} is undefined, so the key would open all databases`, {
+        hint: 'pass the name; for a key of the whole app, leave the option out',
+      })
     const { hash, keyOf } = await createKeySecret()
     const wanted = {
       ...(name !== undefined && { name }),
@@ -81,12 +116,14 @@ export const createKeys = (caller: Caller): ClientKeys => ({
       ...(mayCreate !== undefined && { mayCreate }),
       ...(expiresAt !== undefined && { expiresAtMs: timeOf(expiresAt) }),
     }
-    const { key } = (await caller.call<'createKey'>({ op: 'createKey', hash, scope, ...wanted }, options)).result
+    const { key } = (await caller.call<'createKey'>({ op: 'createKey', hash, scope, ...wanted }, options, KEY_OPTIONS))
+      .result
     return { ...key, key: keyOf(key.id) }
   },
-  list: async ({ database, ...options } = {}) => {
+  list: async (options = {}) => {
+    const { database } = options
     const filter = database === undefined ? {} : { opening: checkDatabaseName(database) }
-    return (await caller.call<'listKeys'>({ op: 'listKeys', ...filter }, options)).result.keys
+    return (await caller.call<'listKeys'>({ op: 'listKeys', ...filter }, options, KEY_FILTER_OPTIONS)).result.keys
   },
   revoke: async (given, options) => {
     const id = /^dbc_([A-Za-z0-9]+)_/.exec(given)?.[1] ?? given
@@ -96,9 +133,10 @@ export const createKeys = (caller: Caller): ClientKeys => ({
 
 /** The part of a client that makes tokens. */
 export const createTokens = (caller: Caller): ClientTokens => ({
-  create: async (database, { scope = 'read', expiresInSeconds, ...options } = {}) => {
+  create: async (database, options = {}) => {
+    const { scope = 'read', expiresInSeconds } = options
     const life = expiresInSeconds === undefined ? {} : { lifeMs: expiresInSeconds * 1_000 }
     const operation = { op: 'createToken', database: checkDatabaseName(database), scope, ...life } as const
-    return (await caller.call<'createToken'>(operation, options)).result
+    return (await caller.call<'createToken'>(operation, options, TOKEN_OPTIONS)).result
   },
 })

@@ -1,6 +1,7 @@
 import * as network from '@dbcluster/network'
+import { checkOptions } from './check-options.js'
 import { createNodeTransport, type Libp2pTransport } from './libp2p/create.js'
-import type { Libp2pTransportInit } from './libp2p/init.js'
+import { LIBP2P_OPTIONS, type Libp2pTransportInit } from './libp2p/init.js'
 
 export type { Libp2pTransport } from './libp2p/create.js'
 export type { Libp2pTransportInit } from './libp2p/init.js'
@@ -10,4 +11,7 @@ export type { Transport, TransportAnswer, TransportCallOptions, TransportStatus 
  * A transport that speaks libp2p to the nodes.
  * @throws DbClusterError `KEY_INVALID` for an invalid `networkKey`, `CONFIG_INVALID` for invalid `bootstrapPeers`
  */
-export const createLibp2pTransport = (init: Libp2pTransportInit): Libp2pTransport => createNodeTransport(network, init)
+export const createLibp2pTransport = (init: Libp2pTransportInit): Libp2pTransport => {
+  checkOptions('createLibp2pTransport', init, LIBP2P_OPTIONS, 'CONFIG_INVALID')
+  return createNodeTransport(network, init)
+}

@@ -1,5 +1,13 @@
-import { eachPage, LIMITS, type ListRequest, type Paged, selectionOf } from '@dbcluster/protocol/client'
-import type { CallOptions } from './caller.js'
+import {
+  type BackupListRequest,
+  eachPage,
+  LIMITS,
+  type ListRequest,
+  type Paged,
+  selectionOf,
+} from '@dbcluster/protocol/client'
+import { CALL_OPTIONS, type Caller, type CallOptions, callOptionsOf } from './caller.js'
+import { checkOptions, type OptionNames } from './check-options.js'
 
 /** The ways to read a list that grows with the number of databases. All filters of a call must match. */
 export interface DatabaseList<Item, Request = ListRequest> {
@@ -18,15 +26,35 @@ export interface ListPage<Item> extends Required<Paged> {
 
 const PAGE_SIZE = 100
 
-/** @param request sends the operation of the list with these fields */
-export const createList = <Item>(
-  request: (fields: ListRequest, options: CallOptions) => Promise<Paged & { readonly databases: readonly Item[] }>,
-): DatabaseList<Item> => {
-  const read = async (options: ListRequest & CallOptions = {}, more?: ListRequest) =>
+/** What selects from a list. The nodes refuse `exists` in other lists than that of backups. */
+export const FILTER_OPTIONS: OptionNames<BackupListRequest> = {
+  prefix: '',
+  pattern: '',
+  match: '',
+  exclude: '',
+  copies: '',
+  search: '',
+  labels: '',
+  status: '',
+  exists: 'deleted',
+  limit: '',
+  cursor: 'nextCursor',
+  'databases.page()': 'filter unhealthy sort offset',
+  'createClient({ app })': 'app',
+}
+
+/** The options of a list. */
+export const LIST_OPTIONS: OptionNames<BackupListRequest & CallOptions> = { ...FILTER_OPTIONS, ...CALL_OPTIONS }
+
+/** The list of databases, or that of their backups. */
+export const createList = <Item>(caller: Caller, op: 'list' | 'backups'): DatabaseList<Item> => {
+  const read = async (options: ListRequest & CallOptions = {}, more?: ListRequest) => {
+    checkOptions(op, options, LIST_OPTIONS)
     // A query string cannot say that there is no pattern. Without the parameter, all databases would be selected.
-    options.match?.length === 0
-      ? { databases: [], next_cursor: null }
-      : request({ ...selectionOf(options), ...more }, options)
+    if (options.match?.length === 0) return { databases: [], next_cursor: null }
+    const { result } = await caller.call({ op, ...selectionOf(options), ...more }, callOptionsOf(options))
+    return result as Paged & { readonly databases: readonly Item[] }
+  }
   return {
     list: async (options) => (await read(options)).databases,
     listPage: async (options) => (await read(options, { limit: options?.limit ?? PAGE_SIZE })) as ListPage<Item>,

@@ -1,4 +1,5 @@
 import { DbClusterError, parsePosition } from '@dbcluster/protocol/client'
+import type { OptionNames } from './check-options.js'
 
 /** Chooses a past state of a database. Give one of the two. */
 export interface MomentOptions {
@@ -7,6 +8,15 @@ export interface MomentOptions {
   /** What it held just before the write at this `position` of its history, such as `1.0.5812`. */
   readonly before?: string | undefined
 }
+
+/** The names of {@link MomentOptions}. */
+export const MOMENT_OPTIONS: OptionNames<MomentOptions> = {
+  at: 'time timestamp date moment when until before',
+  before: 'position',
+}
+
+/** What callers may write for an option that sets an expiry. */
+export const EXPIRY_NAMES = 'expires expiresAt expiresIn expiresInSeconds expiry expiration ttl'
 
 const DAY_MS = 86_400_000
 

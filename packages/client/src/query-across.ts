@@ -1,8 +1,9 @@
 import { DbClusterError, isDbClusterError, isPattern, type ListFilters, selectionOf } from '@dbcluster/protocol/client'
-import type { Caller } from './caller.js'
+import { type Caller, callOptionsOf } from './caller.js'
+import { checkOptions, type OptionNames } from './check-options.js'
 import { Database } from './database.js'
-import type { QueryOptions } from './database-options.js'
-import type { DatabaseList } from './lists.js'
+import { QUERY_OPTIONS, type QueryOptions } from './database-options.js'
+import { type DatabaseList, FILTER_OPTIONS } from './lists.js'
 import type { QueryResult } from './results.js'
 import type { SqlFragment } from './sql.js'
 import type { SqlInputArgs } from './sql-values.js'
@@ -21,6 +22,14 @@ export type AcrossResult<T> = { readonly database: string } & (
   | { readonly error: DbClusterError }
 )
 
+/** Filters work among the options too. */
+const ACROSS_OPTIONS: OptionNames<AcrossOptions> = {
+  ...QUERY_OPTIONS,
+  args: '',
+  concurrency: '',
+  ...FILTER_OPTIONS,
+}
+
 const CONCURRENCY_MAX = 64
 
 /** Errors of the statement or of the caller. Every other database would fail too. */
@@ -38,8 +47,12 @@ const ENDS_ALL: ReadonlySet<string> = new Set([
 export async function* queryAcross<T>(
   { caller, list }: { readonly caller: Caller; readonly list: DatabaseList<string> },
   { filters, statement }: { readonly filters: ListFilters; readonly statement: string | SqlFragment },
-  { args, concurrency = 32, ...options }: AcrossOptions = {},
+  options: AcrossOptions = {},
 ): AsyncGenerator<AcrossResult<T>> {
+  checkOptions('databases.query', filters, FILTER_OPTIONS)
+  checkOptions('databases.query', options, ACROSS_OPTIONS)
+  const { args, concurrency = 32, consistency } = options
+  const call = callOptionsOf(options)
   if (!Number.isInteger(concurrency) || concurrency < 1 || concurrency > CONCURRENCY_MAX) {
     throw new DbClusterError('INVALID_REQUEST', `concurrency is ${concurrency}`, {
       hint: `pass a whole number from 1 to ${CONCURRENCY_MAX}`,
@@ -48,10 +61,12 @@ export async function* queryAcross<T>(
   // Wrong arguments fail here, also if nothing is selected.
   toStatement(statement, args)
   const read = (database: string): Promise<AcrossResult<T>> =>
-    new Database(database, caller).query<T>(statement, args, { ...options, peek: true }).then(
-      (result) => ({ database, ...result }),
-      (error: DbClusterError) => ({ database, error }),
-    )
+    new Database(database, caller)
+      .query<T>(statement, args, { peek: true, ...call, ...(consistency && { consistency }) })
+      .then(
+        (result) => ({ database, ...result }),
+        (error: DbClusterError) => ({ database, error }),
+      )
   const running: Promise<AcrossResult<T>>[] = []
   const next = async (): Promise<AcrossResult<T>> => {
     const result = await (running.shift() as Promise<AcrossResult<T>>)
@@ -59,7 +74,7 @@ export async function* queryAcross<T>(
     return result
   }
   const missing = new Set(namedIn(filters))
-  for await (const database of list.iterate({ ...options, ...selectionOf(filters) })) {
+  for await (const database of list.iterate({ ...call, ...selectionOf(options), ...selectionOf(filters) })) {
     missing.delete(database)
     if (running.push(read(database)) >= concurrency) yield await next()
   }

@@ -1,7 +1,8 @@
 import { checkDatabaseName, DbClusterError, type SignUp, timeLimitMs } from '@dbcluster/protocol/client'
-import { type Caller, type CallOptions, randomId } from './caller.js'
+import { CALL_OPTIONS, type Caller, type CallOptions, callOptionsOf, randomId } from './caller.js'
+import { checkOptions, type OptionNames } from './check-options.js'
 import { Database } from './database.js'
-import { type CreatedKey, createKeySecret, type KeyOptions } from './keys.js'
+import { type CreatedKey, createKeySecret, type KeyOptions, OWN_KEY_OPTIONS } from './keys.js'
 import { timeOf } from './moment.js'
 import { worthAnotherAttempt } from './retry.js'
 
@@ -11,6 +12,15 @@ export interface CreateOptions extends Loose<SignUp>, CallOptions {
   readonly key?: boolean | Omit<KeyOptions, 'database' | 'databases' | 'mayCreate'> | undefined
 }
 type Loose<T> = { readonly [K in keyof T]?: T[K] | undefined }
+
+const CREATE_OPTIONS: OptionNames<CreateOptions> = {
+  ...CALL_OPTIONS,
+  from: 'template',
+  labels: '',
+  settings: 'maxSize readOnly protected expires expiresAt hibernationTimeout integerArguments',
+  owner: '',
+  key: 'keyScope scope',
+}
 
 /** The outcome of a sign-up. */
 export interface CreatedDatabase {
@@ -27,11 +37,10 @@ const PAUSE_MS = 250
 const DISTURBED = ['CREATION_FAILED', 'TIMEOUT']
 
 /** Repeats a sign-up until it has an outcome or its time is over. A node's restart takes longer than the transport retries. */
-export const signUp = async (
-  caller: Caller,
-  name: string,
-  { from, labels, settings, owner, key, timeoutMs = timeLimitMs('create'), ...options }: CreateOptions = {},
-): Promise<CreatedDatabase> => {
+export const signUp = async (caller: Caller, name: string, options: CreateOptions = {}): Promise<CreatedDatabase> => {
+  checkOptions('create', options, CREATE_OPTIONS)
+  const { from, labels, settings, owner, key, timeoutMs = timeLimitMs('create') } = options
+  if (key) checkOptions('key', key, OWN_KEY_OPTIONS)
   const { name: keyName, scope = 'write', expiresAt } = typeof key === 'object' ? (key ?? {}) : {}
   const secret = key ? await createKeySecret() : undefined
   const wanted = {
@@ -54,7 +63,7 @@ export const signUp = async (
   for (let leftMs = timeoutMs; ; ) {
     try {
       const { result } = await caller.call<'create'>(operation, {
-        ...options,
+        ...callOptionsOf(options),
         timeoutMs: Math.min(leftMs, timeLimitMs('create')),
       })
       const made = secret && result.key && { key: { ...result.key, key: secret.keyOf(result.key.id) } }

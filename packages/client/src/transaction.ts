@@ -1,6 +1,7 @@
 import { Mutex } from '@dbcluster/base/portable'
 import { DbClusterError, fromErrorBody, isDbClusterError, isStatementRefusal } from '@dbcluster/protocol/client'
-import type { Caller, CallOptions } from './caller.js'
+import { CALL_OPTIONS, type Caller, type CallOptions, callOptionsOf } from './caller.js'
+import { checkOptions, type OptionNames } from './check-options.js'
 import { type Row, type StatementOutcome, toOutcome } from './results.js'
 import type { SqlFragment } from './sql.js'
 import type { SqlInputArgs } from './sql-values.js'
@@ -19,6 +20,9 @@ export interface BeginOptions {
   readonly immediate?: boolean
 }
 
+const BEGIN_OPTIONS: OptionNames<BeginOptions> = { immediate: '', 'transaction([…])': 'foreignKeys' }
+const STATEMENT_OPTIONS: OptionNames<CallOptions> = { ...CALL_OPTIONS, 'commit()': 'end' }
+
 /**
  * A transaction that stays open between calls. It sees its own writes; others see them after {@link Transaction.commit}. A statement
  * that fails or is refused changes nothing, and the transaction goes on. Any other error ends it, and all later calls fail. Its calls
@@ -34,7 +38,9 @@ export class Transaction {
   readonly #requests = new Mutex()
 
   /** @internal use `database.begin()` */
-  constructor(caller: Caller, database: string, { immediate = true }: BeginOptions = {}) {
+  constructor(caller: Caller, database: string, options: BeginOptions = {}) {
+    checkOptions('begin', options, BEGIN_OPTIONS)
+    const { immediate = true } = options
     this.#immediate = immediate
     this.#caller = caller
     this.#database = database
@@ -77,9 +83,10 @@ export class Transaction {
   #send<T>(
     statements: OperationOf<'interact'>['statements'],
     end: End | undefined,
-    options: CallOptions | undefined,
+    options: CallOptions = {},
   ): Promise<readonly StatementOutcome<T>[]> {
-    return this.#requests.run(() => this.#interact<T>(statements, end, options))
+    checkOptions('an open transaction', options, STATEMENT_OPTIONS)
+    return this.#requests.run(() => this.#interact<T>(statements, end, callOptionsOf(options)))
   }
 
   async #interact<T>(

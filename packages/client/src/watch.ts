@@ -7,7 +7,8 @@ import {
   LIMITS,
   valuesOf,
 } from '@dbcluster/protocol/client'
-import type { Caller, CallOptions } from './caller.js'
+import { CALL_OPTIONS, type Caller, type CallOptions, callOptionsOf } from './caller.js'
+import { checkOptions, type OptionNames } from './check-options.js'
 import { pause } from './deadline.js'
 import { type QueryResult, toObjects } from './results.js'
 import type { OperationOf } from './transport.js'
@@ -31,6 +32,15 @@ export interface WatchOptions extends Pick<CallOptions, 'requestId'> {
   readonly onRetry?: (error: DbClusterError) => void
 }
 
+const WATCH_OPTIONS: OptionNames<WatchOptions> = {
+  ...CALL_OPTIONS,
+  consistency: '',
+  cursor: '',
+  lastEventId: '',
+  onRetry: '',
+  'args ({ after })': 'after',
+}
+
 /** One result of a live query. */
 export interface WatchResult<T> extends QueryResult<T> {
   /** For `lastEventId`. Every node understands it. */
@@ -47,9 +57,11 @@ const BACKOFF = { firstMs: 100, maxMs: 5_000 }
 export async function* watch<T>(
   caller: Caller,
   query: Pick<OperationOf<'watch'>, 'database' | 'statement'>,
-  { consistency, cursor, lastEventId, onRetry, ...options }: WatchOptions = {},
+  options: WatchOptions = {},
 ): Watch<T> {
-  const { signal = new Cancellation() } = options
+  checkOptions('watch', options, WATCH_OPTIONS)
+  const { consistency, cursor, lastEventId, onRetry, signal = new Cancellation() } = options
+  const call = callOptionsOf(options)
   let operation: OperationOf<'watch'> = {
     op: 'watch',
     ...query,
@@ -62,7 +74,7 @@ export async function* watch<T>(
     // After a failure the node answers at once, which shows that the connection is back.
     const waitMs = isConnected && failures === 0 ? LIMITS.streamWaitMs : 0
     const limit = isConnected && { timeoutMs: waitMs + LIMITS.queryTimeoutMs }
-    const answer = await caller.call<'watch'>({ waitMs, ...operation }, { ...options, ...limit }).catch((error) => {
+    const answer = await caller.call<'watch'>({ waitMs, ...operation }, { ...call, ...limit }).catch((error) => {
       if (signal.aborted) return
       if (!isConnected || !isDbClusterError(error) || !(error.retryable || error.code === 'OUTCOME_UNKNOWN'))
         throw error

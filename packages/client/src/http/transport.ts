@@ -6,6 +6,7 @@ import {
   mayRepeat,
   type OperationName,
 } from '@dbcluster/protocol/client'
+import { checkOptions, type OptionNames } from '../check-options.js'
 import { abortControllerOf, type Deadline, pause, startDeadline } from '../deadline.js'
 import { ATTEMPTS_MAX, Attempts, backoffMs, isWorthWaiting } from '../retry.js'
 import type { OperationOf, Transport, TransportAnswer, TransportCallOptions, TransportStatus } from '../transport.js'
@@ -27,6 +28,8 @@ export interface HttpTransportInit {
   readonly random?: () => number
 }
 
+const HTTP_OPTIONS: OptionNames<HttpTransportInit> = { url: '', fetch: '', random: '' }
+
 /** JSON with rows as arrays, and with tags for integers that a JavaScript number cannot hold. */
 const MEDIA_TYPE = 'application/vnd.dbcluster+json'
 /** An answer that is bytes and nothing else. */
@@ -41,7 +44,10 @@ interface Attempt {
 }
 
 /** Speaks to nodes or gateways with `fetch` alone. @throws DbClusterError `CONFIG_INVALID` for a URL that isn't http(s) */
-export const createHttpTransport = (init: HttpTransportInit): Transport => new HttpTransport(init)
+export const createHttpTransport = (init: HttpTransportInit): Transport => {
+  checkOptions('createHttpTransport', init, HTTP_OPTIONS, 'CONFIG_INVALID')
+  return new HttpTransport(init)
+}
 
 class HttpTransport implements Transport {
   readonly #servers: Servers

@@ -1,4 +1,5 @@
 import type { Logger } from '@dbcluster/protocol/client'
+import type { OptionNames } from '../check-options.js'
 
 /** Settings of the libp2p transport. */
 export interface Libp2pTransportInit {
@@ -12,4 +13,13 @@ export interface Libp2pTransportInit {
   readonly connectTimeoutMs?: number
   /** @default nothing is logged */
   readonly logger?: Logger
+}
+
+/** The names of {@link Libp2pTransportInit}. */
+export const LIBP2P_OPTIONS: OptionNames<Libp2pTransportInit> = {
+  bootstrapPeers: '',
+  networkKey: '',
+  privateKey: '',
+  connectTimeoutMs: '',
+  logger: '',
 }

@@ -1,5 +1,6 @@
 import { Cancellation, DbClusterError, isDbClusterError } from '@dbcluster/protocol/client'
-import type { CallOptions } from '../caller.js'
+import { CALL_OPTIONS, type CallOptions, callOptionsOf } from '../caller.js'
+import { checkOptions, type OptionNames } from '../check-options.js'
 import type { Database } from '../database.js'
 import type { PeekOptions } from '../database-options.js'
 import { pause } from '../deadline.js'
@@ -16,6 +17,19 @@ export interface MigrateOptions extends MigrationRules, CallOptions {
   readonly create?: boolean | undefined
   /** Called after each migration that this call has applied. */
   readonly onApplied?: ((name: string) => void) | undefined
+}
+
+/** One object may serve all three methods. */
+const MIGRATE_OPTIONS: OptionNames<MigrateOptions> = {
+  ...CALL_OPTIONS,
+  allowOutOfOrder: '',
+  allowMissing: '',
+  allowDrop: '',
+  acceptChanged: '',
+  baseline: '',
+  create: '',
+  onApplied: '',
+  'status()': 'status dryRun',
 }
 
 /** What {@link Migrations.apply} did. All lists hold names. */
@@ -150,14 +164,9 @@ const peeking = async <T>(options: MigrateOptions, work: (read: PeekOptions) => 
   }
 }
 
-const callOptionsOf = ({ signal, timeoutMs, requestId }: CallOptions): CallOptions => ({
-  ...(signal && { signal }),
-  ...(timeoutMs !== undefined && { timeoutMs }),
-  ...(requestId !== undefined && { requestId }),
-})
-
-/** Rules may name a migration by its file. @throws DbClusterError `INVALID_REQUEST` if they name a missing migration */
+/** Checks the options. They may name a migration by its file. @throws DbClusterError `INVALID_REQUEST` if it is missing */
 const withNames = <T extends MigrationRules>(list: readonly PreparedMigration[], rules: T): T => {
+  checkOptions('a migration', rules, MIGRATE_OPTIONS)
   const find = (given: string): string => {
     const wanted = nameOf(given.replace(/\/$/, ''))
     if (list.some(({ name }) => name === wanted)) return wanted

@@ -6,10 +6,11 @@ import {
   type RestorePreview,
   type TransferStatus,
 } from '@dbcluster/protocol/client'
-import type { Caller, CallOptions } from '../caller.js'
+import { CALL_OPTIONS, type Caller, type CallOptions } from '../caller.js'
+import type { OptionNames } from '../check-options.js'
 import { createList, type DatabaseList } from '../lists.js'
-import { type MomentOptions, momentOf } from '../moment.js'
-import { type BackupOptions, follow } from './run-job.js'
+import { MOMENT_OPTIONS, type MomentOptions, momentOf } from '../moment.js'
+import { BACKUP_OPTIONS, type BackupOptions, follow } from './run-job.js'
 
 /** Settings of a restore. */
 export interface RestoreOptions extends MomentOptions, BackupOptions {
@@ -20,6 +21,17 @@ export interface RestoreOptions extends MomentOptions, BackupOptions {
   /** Id of the earlier network that made the backup. @default this network, or any other if it has no backup with a table */
   readonly network?: string | undefined
 }
+
+type PreviewOptions = Pick<RestoreOptions, 'at' | 'network'> & CallOptions
+
+const RESTORE_OPTIONS: OptionNames<RestoreOptions> = {
+  ...MOMENT_OPTIONS,
+  ...BACKUP_OPTIONS,
+  as: 'target to into',
+  replace: '',
+  network: '',
+}
+const PREVIEW_OPTIONS: OptionNames<PreviewOptions> = { ...CALL_OPTIONS, at: MOMENT_OPTIONS.at, network: '' }
 
 /**
  * The backups of an app's databases. Its lists have every database that exists or has a backup, with its last one. All methods need
@@ -37,27 +49,27 @@ export interface ClientBackups extends DatabaseList<BackupSummary, BackupListReq
    */
   restore(name: string, options?: RestoreOptions): Promise<TransferStatus>
   /** The state that a restore would give. It changes nothing. @throws DbClusterError `BACKUP_NOT_FOUND`, `HISTORY_GAP` */
-  preview(name: string, options?: Pick<RestoreOptions, 'at' | 'network'> & CallOptions): Promise<RestorePreview>
+  preview(name: string, options?: PreviewOptions): Promise<RestorePreview>
   /** Reads all backups of a database. They are fine if the result has a `backup`, and `damaged` and `failures` are empty. */
   check(name: string, options?: BackupOptions): Promise<TransferStatus>
 }
 
 /** The part of a client that works with backups. */
 export const createBackups = (caller: Caller): ClientBackups => ({
-  ...createList(
-    async (fields, options) => (await caller.call<'backups'>({ op: 'backups', ...fields }, options)).result,
-  ),
+  ...createList<BackupSummary>(caller, 'backups'),
   of: async (name, options) =>
     (await caller.call<'backupsOf'>({ op: 'backupsOf', database: checkDatabaseName(name) }, options)).result.backups,
   create: async (name, options) => follow(caller, { op: 'backup', database: checkDatabaseName(name) }, options),
   check: async (name, options) => follow(caller, { op: 'checkBackups', database: checkDatabaseName(name) }, options),
-  preview: async (name, { at, network, ...options } = {}) => {
+  preview: async (name, options = {}) => {
+    const { at, network } = options
     const choice = { database: checkDatabaseName(name), ...momentOf({ at }), ...(network !== undefined && { network }) }
-    return (await caller.call<'previewRestore'>({ op: 'previewRestore', ...choice }, options)).result
+    return (await caller.call<'previewRestore'>({ op: 'previewRestore', ...choice }, options, PREVIEW_OPTIONS)).result
   },
-  restore: async (name, { as = name, replace = false, network, ...options } = {}) => {
+  restore: async (name, options = {}) => {
+    const { as = name, replace = false, network } = options
     const names = { database: checkDatabaseName(name), as: checkDatabaseName(as) }
     const choice = { ...momentOf(options), ...(network !== undefined && { network }) }
-    return follow(caller, { op: 'restore', ...names, replace, ...choice }, options)
+    return follow(caller, { op: 'restore', ...names, replace, ...choice }, options, RESTORE_OPTIONS)
   },
 })

@@ -6,7 +6,7 @@ import {
   type JobInfo,
   type JobList,
 } from '@dbcluster/protocol/client'
-import type { Caller, CallOptions } from '../caller.js'
+import { type Caller, type CallOptions, callOptionsOf } from '../caller.js'
 
 /** The exports, imports, backups, checks, restores, branches, promotions and purges of an app. Nodes keep an ended job for a day. */
 export interface ClientJobs {
@@ -26,9 +26,10 @@ export const createJobs = (caller: Caller): ClientJobs => {
   return {
     list,
     get,
-    cancel: async (job, options) => {
+    cancel: async (job, options = {}) => {
       const found = await get(job, options)
-      if (isJobActive(found)) await caller.call({ op: 'endTransfer', transfer: found.status.transfer }, options)
+      if (isJobActive(found))
+        await caller.call({ op: 'endTransfer', transfer: found.status.transfer }, callOptionsOf(options))
       return get(job, options)
     },
   }

@@ -1,4 +1,5 @@
 import { LIMITS, type TransferStatus } from '@dbcluster/protocol/client'
+import { checkOptions, type OptionNames } from '../check-options.js'
 import type { OperationOf } from '../transport.js'
 import type { AskNodes } from './ask-nodes.js'
 import { beginJob } from './run-job.js'
@@ -21,6 +22,9 @@ export interface OpenExportOptions {
   readonly signal?: AbortSignal | undefined
 }
 
+/** The names of {@link OpenExportOptions}. */
+export const OPEN_EXPORT_OPTIONS: OptionNames<OpenExportOptions> = { onProgress: '', signal: '' }
+
 /**
  * Has the nodes write a database into a file, and opens it when it is complete.
  * @throws DbClusterError why there is no file
@@ -28,8 +32,10 @@ export interface OpenExportOptions {
 export const openExport = async (
   ask: AskNodes,
   operation: OperationOf<'export'>,
-  { onProgress, signal }: OpenExportOptions = {},
+  options: OpenExportOptions = {},
 ): Promise<ExportedFile> => {
+  checkOptions('openExport', options, OPEN_EXPORT_OPTIONS)
+  const { onProgress, signal } = options
   let status = await beginJob(ask, operation, { signal })
   const { transfer } = status
   const read = async (at: number): Promise<Uint8Array> =>

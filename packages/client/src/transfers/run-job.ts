@@ -9,6 +9,7 @@ import {
   type TransferStatus,
 } from '@dbcluster/protocol/client'
 import { type Caller, type CallOptions, randomId } from '../caller.js'
+import { checkOptions, type OptionNames } from '../check-options.js'
 import type { OperationOf } from '../transport.js'
 import type { AskNodes } from './ask-nodes.js'
 
@@ -25,6 +26,15 @@ export interface JobOptions {
 /** Settings of a backup, a restore, a branch, a promotion or a purge. */
 export interface BackupOptions extends JobOptions, Pick<CallOptions, 'requestId'> {}
 
+/** The names of {@link JobOptions}. */
+export const JOB_OPTIONS: OptionNames<JobOptions> = {
+  job: 'idempotencyKey',
+  onProgress: '',
+  signal: '',
+}
+/** The names of {@link BackupOptions}. */
+export const BACKUP_OPTIONS: OptionNames<BackupOptions> = { ...JOB_OPTIONS, requestId: '' }
+
 /** Sends the file of a job. It calls `onLastPart` before the node can have all of it. */
 type SendFile = (transfer: string, onLastPart: () => void) => Promise<void>
 
@@ -33,12 +43,17 @@ const LOST = ['NODE_UNREACHABLE', 'TIMEOUT', 'TRANSFER_NOT_FOUND', 'SHUTTING_DOW
 /** These refuse a poll, while the job goes on. */
 const REFUSED = ['UNAUTHENTICATED', 'RATE_LIMITED', 'CONCURRENCY_LIMITED', 'OVERLOADED']
 
-/** {@link runJob} for a method of the SDK. */
-export const follow = (
+/** {@link runJob} for a method of the SDK. @param names all options of the method */
+export const follow = async (
   caller: Caller,
   operation: OperationOf<JobKind>,
-  options?: BackupOptions,
-): Promise<TransferStatus> => runJob(caller.steps(options?.requestId), operation, options)
+  options: BackupOptions = {},
+  names: OptionNames<BackupOptions> = BACKUP_OPTIONS,
+): Promise<TransferStatus> => {
+  checkOptions(operation.op, options, names)
+  const { requestId, job, onProgress, signal } = options
+  return runJob(caller.steps(requestId), operation, { job, onProgress, signal })
+}
 
 /**
  * Begins a job, and waits until it is done. One call is one job, however many responses are lost.
@@ -49,6 +64,7 @@ export const runJob = async (
   operation: OperationOf<JobKind>,
   { send, ...options }: JobOptions & { readonly send?: SendFile } = {},
 ): Promise<TransferStatus> => {
+  checkOptions('runJob', options, JOB_OPTIONS)
   const { signal, onProgress } = options
   let status = await beginJob(ask, operation, options)
   const { transfer, job } = status

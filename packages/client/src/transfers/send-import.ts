@@ -1,8 +1,9 @@
 import { type ImportReport, LIMITS, type TransferStatus } from '@dbcluster/protocol/client'
+import { checkOptions, type OptionNames } from '../check-options.js'
 import type { OperationOf } from '../transport.js'
 import type { AskNodes } from './ask-nodes.js'
 import { type FileSource, partsOf, sizeOf } from './parts-of.js'
-import { type JobOptions, runJob } from './run-job.js'
+import { JOB_OPTIONS, type JobOptions, runJob } from './run-job.js'
 
 /** Parts that are on their way at once; the node keeps them in memory. */
 const PARTS_AT_ONCE = 2
@@ -20,6 +21,9 @@ export interface SendImportOptions extends JobOptions {
   readonly onProgress?: ((status: TransferStatus) => void) | undefined
 }
 
+/** The names of {@link SendImportOptions}. */
+export const SEND_IMPORT_OPTIONS: OptionNames<SendImportOptions> = { ...JOB_OPTIONS, bytes: '' }
+
 /** What an import has brought. */
 export interface ImportResult extends ImportReport {
   readonly tables: number
@@ -33,16 +37,22 @@ export interface ImportResult extends ImportReport {
 export const sendImport = async (
   ask: AskNodes,
   operation: OperationOf<'import'>,
-  { source, bytes = sizeOf(source), ...options }: SendImportOptions & { readonly source: FileSource },
+  { source, ...options }: SendImportOptions & { readonly source: FileSource },
 ): Promise<ImportResult> => {
+  checkOptions('sendImport', options, SEND_IMPORT_OPTIONS)
+  const { bytes = sizeOf(source), job, onProgress, signal } = options
   const send = (transfer: string, onLastPart: () => void): Promise<void> =>
     sendParts(partsOf(source, keepAlive(ask, transfer)), async (at, part) => {
       if (part.length < LIMITS.partBytes) onLastPart()
-      await ask<'writePart'>({ op: 'writePart', transfer, at, bytes: part }, options.signal)
+      await ask<'writePart'>({ op: 'writePart', transfer, at, bytes: part }, signal)
       const sent = at + part.length
-      options.onProgress?.({ transfer, phase: 'receiving', bytes: sent, ...(bytes ? { progress: sent / bytes } : {}) })
+      onProgress?.({ transfer, phase: 'receiving', bytes: sent, ...(bytes ? { progress: sent / bytes } : {}) })
     })
-  const done = await runJob(ask, { ...operation, ...(bytes === undefined ? {} : { bytes }) }, { ...options, send })
+  const done = await runJob(
+    ask,
+    { ...operation, ...(bytes === undefined ? {} : { bytes }) },
+    { job, onProgress, signal, send },
+  )
   const { tables = 0, rows = 0, left_out, orphans, notes } = done
   return { tables, rows, ...(left_out && { left_out }), ...(orphans && { orphans }), ...(notes && { notes }) }
 }
