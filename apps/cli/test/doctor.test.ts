@@ -24,7 +24,7 @@ let directory: string
 /** Holds a port, and answers as a bucket does. */
 let server: Server
 let port: number
-let bucket: { status: number; readonly methods: string[] }
+let bucket: { status: number; readonly methods: string[]; headers?: Record<string, string> }
 
 beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), 'dbcluster-doctor-test-'))
@@ -32,7 +32,11 @@ beforeEach(async () => {
   server = createServer((request, response) => {
     bucket.methods.push(String(request.method))
     const body = request.url?.includes('list-type') ? '<ListBucketResult></ListBucketResult>' : ''
-    request.resume().on('end', () => response.writeHead(bucket.status, { connection: 'close', etag: '"1"' }).end(body))
+    request
+      .resume()
+      .on('end', () =>
+        response.writeHead(bucket.status, { connection: 'close', etag: '"1"', ...bucket.headers }).end(body),
+      )
   }).listen(0, '127.0.0.1')
   await once(server, 'listening')
   port = (server.address() as AddressInfo).port
@@ -162,6 +166,9 @@ test('a bucket must take an entry, which is deleted again', async () => {
   const config = configOf(...Object.entries(keys).map(([key, value]) => `backup.s3_${key}=${value}`))
   expect((await checkBackupStore(config, signal)).status).toBe('ok')
   expect(bucket.methods).toEqual(['GET', 'PUT', 'DELETE', 'GET'])
+  bucket.headers = { 'x-guploader-uploadid': 'id' }
+  const softly = { status: 'warning', message: expect.stringContaining('soft deletion') }
+  expect(await checkBackupStore(config, signal)).toMatchObject(softly)
   bucket.status = 403
   await expect(checkBackupStore(config, signal)).rejects.toMatchObject({ code: 'BACKUP_STORE_FAILED' })
 })

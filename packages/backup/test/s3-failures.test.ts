@@ -8,6 +8,8 @@ import { readJson, writeJson } from '../src/store/small-entries.js'
 const signal = new AbortController().signal
 let answer: (request: IncomingMessage, response: ServerResponse, body: Buffer) => unknown
 let store: S3Store
+/** A store that has learnt nothing about the bucket yet. */
+let openStore: () => S3Store
 const server = createServer((request, response) => {
   const chunks: Buffer[] = []
   request.on('data', (chunk) => chunks.push(chunk)).on('end', () => answer(request, response, Buffer.concat(chunks)))
@@ -17,7 +19,8 @@ beforeAll(async () => {
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
   const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   const key = { accessKeyId: 'id', secretAccessKey: 'secret', sessionToken: 'token' }
-  store = new S3Store({ endpoint, region: 'r', bucket: 'box', prefix: '', pathStyle: true, ...key })
+  openStore = () => new S3Store({ endpoint, region: 'r', bucket: 'box', prefix: '', pathStyle: true, ...key })
+  store = openStore()
 })
 afterAll(() => {
   server.closeAllConnections()
@@ -158,6 +161,62 @@ test('keys keep their numeric entities and CDATA, behind the spaces of a slow an
   const keys = ['a&#47;b&#x2D;c', '<![CDATA[d]]>'].map((key) => `<Contents><Key>${key}</Key></Contents>`)
   answer = (_request, response) => response.end(` \n<?xml version="1.0"?>${listing(keys.join(''))}`)
   expect((await CALLS.list()).map(({ key }) => key)).toEqual(['a/b-c', 'd'])
+})
+
+describe('a store that names versions, and answers their listing with 501', () => {
+  const likeR2 =
+    (versioning: string): typeof answer =>
+    ({ method, url = '' }, response) => {
+      if (method === 'PUT') return response.writeHead(200, { etag: '"tag"', 'x-amz-version-id': '7e5f' }).end()
+      if (url.includes('versioning'))
+        return response.end(`<VersioningConfiguration>${versioning}</VersioningConfiguration>`)
+      return response.writeHead(501).end(refusal('NotImplemented'))
+    }
+  const written = async (): Promise<S3Store> => {
+    const bucket = openStore()
+    await writeJson(bucket, { key: 'k', value: 1 }, signal)
+    return bucket
+  }
+
+  test('has nothing to erase, and gets that request once', async () => {
+    answer = likeR2('')
+    const bucket = await written()
+    for (const folder of ['f', 'g']) {
+      expect(await bucket.eraseDeleted(folder, 0, signal)).toEqual({ count: 0 })
+      await writeJson(bucket, { key: 'k', value: 1 }, signal)
+    }
+    expect(bucket.requests.list).toBe(1)
+  })
+
+  test('reports no versioning', async () => {
+    answer = likeR2('')
+    expect(await (await written()).protection(signal)).toEqual({ hasVersions: false, hasObjectLock: false })
+  })
+
+  test('fails an erasure if it says that versioning is on', async () => {
+    answer = likeR2('<Status>Enabled</Status>')
+    await expect((await written()).eraseDeleted('f', 0, signal)).rejects.toThrow('NotImplemented')
+  })
+})
+
+test('versions are erased one by one where the store refuses DeleteObjects, and a locked one keeps its marker', async () => {
+  const entry = (kind: string, key: string, id: string): string =>
+    `<${kind}><Key>f/${key}</Key><VersionId>${id}</VersionId><IsLatest>${kind === 'DeleteMarker'}</IsLatest><LastModified>2026-01-01T00:00:00Z</LastModified></${kind}>`
+  const versions = ['free', 'gone', 'locked'].map((key) => entry('DeleteMarker', key, '2') + entry('Version', key, '1'))
+  const deleted: string[] = []
+  answer = ({ method, url = '' }, response) => {
+    if (method === 'POST') return response.writeHead(400).end(refusal('NotImplemented'))
+    if (url.includes('versioning'))
+      return response.end('<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>')
+    if (method === 'GET') return response.end(`<ListVersionsResult>${versions.join('')}</ListVersionsResult>`)
+    if (url.includes('locked')) return response.writeHead(403).end(refusal('RetentionPolicyNotMet'))
+    if (url.endsWith('gone?versionId=1')) return response.writeHead(404).end(refusal('NoSuchVersion'))
+    deleted.push(url.replace('/box/f/', ''))
+    return response.writeHead(204).end()
+  }
+  const kept = await openStore().eraseDeleted('f', Number.POSITIVE_INFINITY, signal)
+  expect(kept).toEqual({ count: 1, reason: 'RetentionPolicyNotMet' })
+  expect(deleted.sort()).toEqual(['free?versionId=1', 'free?versionId=2', 'gone?versionId=2'])
 })
 
 test('a key that may not see versions erases nothing, which is an error once the bucket has shown one', async () => {

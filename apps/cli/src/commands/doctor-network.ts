@@ -187,7 +187,7 @@ export const checkBackupStore = async ({ backup, node }: NodeConfig, signal: Abo
 
 const checkBucket = async (store: S3Store, inTime: AbortSignal): Promise<Finding> => {
   await probeStore(store, inTime)
-  const { hasVersions, hasObjectLock } = await store.protection(inTime)
+  const { hasVersions, hasObjectLock, mayDeleteSoftly } = await store.protection(inTime)
   if (hasObjectLock)
     return {
       status: 'warning',
@@ -195,5 +195,11 @@ const checkBucket = async (store: S3Store, inTime: AbortSignal): Promise<Finding
       hint: 'purged and expired data stays in the bucket until its lock ends',
     }
   const versions = hasVersions ? ', and has versioning; nodes erase old versions if their key may' : ''
+  if (mayDeleteSoftly === true)
+    return {
+      status: 'warning',
+      message: `${store.place} can be written${versions}. Google Cloud Storage has soft deletion, which dbcluster cannot see`,
+      hint: 'by default, purged and erased data stays for 7 days. To prevent that, run `gcloud storage buckets update gs://BUCKET --clear-soft-delete`',
+    }
   return { status: 'ok', message: `${store.place} can be written${versions}` }
 }

@@ -6,20 +6,40 @@ export interface BucketProtection {
   /** Versioning is on, or was. */
   readonly hasVersions: boolean
   readonly hasObjectLock: boolean
+  /** The store keeps deleted objects by default, and S3 has no request that shows or erases them. */
+  readonly mayDeleteSoftly?: true
 }
 
 /** @throws what the client throws, except refusals */
 export const hasVersions = async (client: S3Client, signal: AbortSignal): Promise<boolean> =>
-  client.hasSeenVersions ||
-  Boolean(textIn(rootOf(await settingOf(client, 'versioning', signal), 'VersioningConfiguration'), 'Status'))
+  client.hasSeenVersions || Boolean(await versioningOf(client, signal))
+
+/**
+ * Whether a listing of versions has failed because the store has none. Cloudflare R2 names a version in each answer to an upload, and
+ * answers the listing with 501.
+ * @throws as {@link hasVersions} does
+ */
+export const lacksVersions = async (client: S3Client, failure: unknown, signal: AbortSignal): Promise<boolean> =>
+  failure instanceof S3Refusal && failure.status === 501 && (await versioningOf(client, signal)) !== 'Enabled'
 
 /** @throws as {@link hasVersions} does */
 export const protectionOf = async (client: S3Client, signal: AbortSignal): Promise<BucketProtection> => {
+  const isVersioned = (await hasVersions(client, signal)) && (await listsVersions(client, signal))
   // A lock needs versions.
-  if (!(await hasVersions(client, signal))) return { hasVersions: false, hasObjectLock: false }
-  const lock = rootOf(await settingOf(client, 'object-lock', signal), 'ObjectLockConfiguration')
-  return { hasVersions: true, hasObjectLock: textIn(lock, 'ObjectLockEnabled') === 'Enabled' }
+  const lock = isVersioned ? await settingOf(client, 'object-lock', signal) : new Uint8Array()
+  const hasObjectLock = textIn(rootOf(lock, 'ObjectLockConfiguration'), 'ObjectLockEnabled') === 'Enabled'
+  return { hasVersions: isVersioned, hasObjectLock, ...(client.hasSeenGoogle && { mayDeleteSoftly: true }) }
 }
+
+/** A key that may not list them gets another refusal than a store that has none. */
+const listsVersions = (client: S3Client, signal: AbortSignal): Promise<boolean> =>
+  client.send({ method: 'GET', query: { versions: '', 'max-keys': '1' } }, signal).then(
+    () => true,
+    async (error: unknown) => !(await lacksVersions(client, error, signal)),
+  )
+
+const versioningOf = async (client: S3Client, signal: AbortSignal): Promise<string | undefined> =>
+  textIn(rootOf(await settingOf(client, 'versioning', signal), 'VersioningConfiguration'), 'Status')
 
 const settingOf = async (client: S3Client, name: string, signal: AbortSignal): Promise<Uint8Array> => {
   try {

@@ -32,6 +32,8 @@ export interface S3Answer {
 export class S3Client {
   /** Whether an answer has named a version. That shows versioning also to a key that may not read the bucket's settings. */
   hasSeenVersions = false
+  /** Whether an answer has come from Google Cloud Storage, whatever the name of the endpoint. */
+  hasSeenGoogle = false
   readonly requests = { put: 0, list: 0, get: 0, delete: 0 }
   readonly #url: string
   readonly #client: AwsClient
@@ -72,6 +74,7 @@ export class S3Client {
     })
     const { status } = response
     const bytes = new Uint8Array(await response.arrayBuffer())
+    this.hasSeenGoogle ||= response.headers.has('x-guploader-uploadid')
     if (!response.ok) throw refusalOf(status, rootOf(bytes, 'Error'))
     const isObject = method === 'GET' && path !== ''
     // S3 sends its status before it has finished some requests, and then the error in the body.
@@ -109,6 +112,10 @@ export const etagOf = (answer: S3Answer): string => {
   if (etag === null || answer.bytes.length > 0) throw notFromS3(answer, 'does not confirm the upload')
   return etag
 }
+
+/** Whether a refusal says that the bucket lacks the object, or the version. */
+export const isMissingKey = (error: unknown): boolean =>
+  error instanceof S3Refusal && error.status === 404 && error.code !== 'NoSuchBucket'
 
 /** An answer that is an error. */
 export class S3Refusal extends Error {

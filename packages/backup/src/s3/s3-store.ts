@@ -1,14 +1,13 @@
 import { monotonicMs } from '@dbcluster/base'
 import type { StoreRequests } from '@dbcluster/protocol'
 import { type BackupStore, foldersOf, type KeptVersions, type StoredEntry } from '../store/backup-store.js'
-import { runAhead } from '../store/fetch-ahead.js'
 import { entryNotFound, storeFailed } from '../store/store-errors.js'
-import { type BucketProtection, hasVersions, protectionOf } from './bucket-protection.js'
-import { deleteObjects } from './delete-objects.js'
+import { type BucketProtection, hasVersions, lacksVersions, protectionOf } from './bucket-protection.js'
+import { deleteObject, deleteObjects } from './delete-objects.js'
 import { eraseVersions } from './erase-versions.js'
 import { type Listing, parseListing } from './parse-listing.js'
 import { partsOf } from './parts-of.js'
-import { etagOf, notFromS3, S3Client, S3Refusal } from './s3-client.js'
+import { etagOf, isMissingKey, notFromS3, S3Client, S3Refusal } from './s3-client.js'
 import type { S3Config } from './s3-config.js'
 import { uploadParts } from './upload-parts.js'
 
@@ -16,8 +15,6 @@ import { uploadParts } from './upload-parts.js'
 const PART_BYTES = 8 * 1024 * 1024
 /** A bucket without versioning is asked again after this time. The answer to an upload shows a change sooner. */
 const UNVERSIONED_TRUST_MS = 6 * 3_600_000
-/** How a store refuses a request that it lacks. */
-const UNKNOWN_REQUEST = [400, 405, 501]
 
 /** A range of an object, and the size and the tag of all of it. */
 interface Piece {
@@ -32,6 +29,8 @@ export class S3Store implements BackupStore {
   readonly #client: S3Client
   readonly #prefix: string
   #unversionedUntilMs = 0
+  /** The store has no request that lists versions, so the versions that its answers name mean nothing. */
+  #lacksVersions = false
 
   constructor(config: S3Config) {
     this.#client = new S3Client(config)
@@ -89,45 +88,37 @@ export class S3Store implements BackupStore {
     )
   }
 
-  async delete(key: string, signal: AbortSignal): Promise<void> {
-    const path = this.#prefix + key
-    await this.#trying(`delete ${key}`, signal, async () => {
-      const answer = await this.#client.send({ method: 'DELETE', path }, signal).catch((error: unknown) => {
-        // Amazon answers 204 for a missing key, Google 404.
-        if (!isMissingKey(error)) throw error
-      })
-      if (answer !== undefined && answer.bytes.length > 0) throw notFromS3(answer, 'does not confirm the deletion')
-    })
+  delete(key: string, signal: AbortSignal): Promise<void> {
+    return this.#trying(`delete ${key}`, signal, () => deleteObject(this.#client, { key: this.#prefix + key }, signal))
   }
 
   async deleteAll(keys: readonly string[], signal: AbortSignal): Promise<void> {
     await this.#trying(`delete ${keys[0]} and others`, signal, async () => {
-      try {
-        const [refusal] = await deleteObjects(
-          this.#client,
-          keys.map((key) => ({ key: this.#prefix + key })),
-          signal,
-        )
-        if (refusal !== undefined) throw new Error(refusal.reason)
-      } catch (error) {
-        if (!(error instanceof S3Refusal && UNKNOWN_REQUEST.includes(error.status))) throw error
-        await runAhead(keys, (key) => this.delete(key, signal))
-      }
+      const targets = keys.map((key) => ({ key: this.#prefix + key }))
+      const [refusal] = await deleteObjects(this.#client, targets, signal)
+      if (refusal !== undefined) throw new Error(refusal.reason)
     })
   }
 
   eraseDeleted(folder: string, beforeMs: number, signal: AbortSignal): Promise<KeptVersions> {
     const tried = `erase the versions of deleted objects in ${folder}, which needs s3:ListBucketVersions and s3:DeleteObjectVersion`
     return this.#trying(tried, signal, async () => {
-      if (!this.#client.hasSeenVersions && monotonicMs() < this.#unversionedUntilMs) return { count: 0 }
-      if (await hasVersions(this.#client, signal))
-        return eraseVersions(this.#client, { prefix: `${this.#prefix}${folder}/`, beforeMs }, signal)
+      const mayHaveVersions = this.#client.hasSeenVersions && !this.#lacksVersions
+      if (!mayHaveVersions && monotonicMs() < this.#unversionedUntilMs) return { count: 0 }
+      this.#lacksVersions = false
+      try {
+        if (await hasVersions(this.#client, signal))
+          return await eraseVersions(this.#client, { prefix: `${this.#prefix}${folder}/`, beforeMs }, signal)
+      } catch (error) {
+        if (!(await lacksVersions(this.#client, error, signal))) throw error
+        this.#lacksVersions = true
+      }
       this.#unversionedUntilMs = monotonicMs() + UNVERSIONED_TRUST_MS
       return { count: 0 }
     })
   }
 
-  /** Whether the bucket has versioning and Object Lock. @throws DbClusterError `BACKUP_STORE_FAILED` */
+  /** What keeps deleted objects in the bucket. @throws DbClusterError `BACKUP_STORE_FAILED` */
   protection(signal: AbortSignal): Promise<BucketProtection> {
     return this.#trying('report its settings', signal, () => protectionOf(this.#client, signal))
   }
@@ -173,6 +164,3 @@ export class S3Store implements BackupStore {
     }
   }
 }
-
-const isMissingKey = (error: unknown): boolean =>
-  error instanceof S3Refusal && error.status === 404 && error.code !== 'NoSuchBucket'
