@@ -8,7 +8,9 @@ const FOLDER = join(ROOT, 'configs', 'prometheus')
 /** The installed promtool; else the one of Debian's package, unpacked into `dir` and not installed. */
 const findPromtool = (dir) => {
   if (attempt('promtool', ['--version']).status === 0) return 'promtool'
-  if (attempt('apt-get', ['download', 'prometheus'], { cwd: dir }).status !== 0) return undefined
+  const apt = (...args) => attempt('apt-get', args, { cwd: dir }).status === 0
+  // A new machine has no lists of packages yet.
+  if (!apt('download', 'prometheus') && !(apt('update') && apt('download', 'prometheus'))) return undefined
   run('sh', ['-c', 'dpkg-deb -x prometheus_*.deb .'], { cwd: dir })
   return join(dir, 'usr', 'bin', 'promtool')
 }

@@ -26,7 +26,15 @@ jobs:
         with:
           # The upgrade tests build earlier releases from the history.
           fetch-depth: 0
+          # Not the merge commit, which lacks the trailer "Checks: all".
+          ref: ${{ github.event.pull_request.head.sha }}
       - uses: actions/setup-node@v4
         with:
           node-version: ${{ matrix.node }}
       - run: .ci/run
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-logs-${{ matrix.node }}
+          path: test-logs
+          if-no-files-found: ignore

@@ -26,7 +26,7 @@ jobs:
           node-version: "22"
       - name: Put the pinned pnpm on the path
         run: corepack enable
-      - run: .ci/run
+      - run: .ci/run --all
       - uses: changesets/action@v1
         with:
           version: pnpm release:version

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 
 /**
@@ -6,6 +7,8 @@ import { fileURLToPath } from 'node:url'
  */
 const LONG = 'test/long/'
 const namesLong = process.argv.some((argument) => argument.includes(LONG.slice(0, -1)))
+
+const tool = (name) => fileURLToPath(new URL(name, import.meta.url))
 
 // A test that hangs fails after this time. It says nothing about speed: the machine may be slow, or busy.
 const MINUTE_MS = 60_000
@@ -16,10 +19,13 @@ const LONG_LIMIT_MS = 15 * MINUTE_MS
  * so that one package's tests need no build of the others.
  */
 export const jestConfig = (overrides = {}) => ({
-  testEnvironment: fileURLToPath(new URL('./tests/environment.mjs', import.meta.url)),
+  testEnvironment: tool('tests/environment.mjs'),
   testEnvironmentOptions: { customExportConditions: ['@dbcluster/source', 'node', 'node-addons'] },
   extensionsToTreatAsEsm: ['.ts'],
-  setupFiles: [fileURLToPath(new URL('./promise-with-resolvers.mjs', import.meta.url))],
+  setupFiles: [
+    tool('promise-with-resolvers.mjs'),
+    ...(existsSync('node_modules/fast-check') ? [tool('tests/seed-fast-check.mjs')] : []),
+  ],
   transform: {
     '^.+\\.ts$': [
       '@swc/jest',
@@ -35,6 +41,6 @@ export const jestConfig = (overrides = {}) => ({
   testPathIgnorePatterns: ['/node_modules/', ...(namesLong ? [] : [`<rootDir>/${LONG}`])],
   testTimeout: namesLong ? LONG_LIMIT_MS : 5 * MINUTE_MS,
   passWithNoTests: true,
-  reporters: ['default', fileURLToPath(new URL('./tests/tally-reporter.mjs', import.meta.url))],
+  reporters: ['default', tool('tests/tally-reporter.mjs')],
   ...overrides,
 })

@@ -1,14 +1,15 @@
 /**
  * Outlives a test run that can no longer clean up after itself: waits until standard input ends, as it does however
  * its parent ends, then kills every process whose command line names the given directory, and removes that.
+ * Its `*.log` files are first copied to LOGS, if that is given.
  *
- *   node reaper.mjs DIRECTORY
+ *   node reaper.mjs DIRECTORY [LOGS]
  */
-import { readdirSync, readFileSync, rmSync } from 'node:fs'
-import { basename } from 'node:path'
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { basename, join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 
-const [directory = ''] = process.argv.slice(2)
+const [directory = '', logs = ''] = process.argv.slice(2)
 if (!basename(directory).startsWith('dbcluster-test-')) throw new Error(`${directory} was not made by the testkit`)
 
 const read = (file) => {
@@ -49,4 +50,11 @@ for (let round = 0; round < 50; round += 1) {
   }
   await pause(20)
 }
-rmSync(directory, { recursive: true, force: true, maxRetries: 5 })
+try {
+  const names =
+    logs === '' || !existsSync(directory) ? [] : readdirSync(directory).filter((name) => name.endsWith('.log'))
+  if (names.length > 0) mkdirSync(logs, { recursive: true })
+  for (const name of names) copyFileSync(join(directory, name), join(logs, `${directory.slice(-6)}-${name}`))
+} finally {
+  rmSync(directory, { recursive: true, force: true, maxRetries: 5 })
+}

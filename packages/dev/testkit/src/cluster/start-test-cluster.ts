@@ -1,4 +1,4 @@
-import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createApiKey } from '@dbcluster/auth'
@@ -158,17 +158,5 @@ const settle = async (nodes: readonly TestNode[], line: DirectLine): Promise<voi
 /** Clients first, so that nothing of theirs fails; then every process, without grace: what they hold is thrown away. */
 const end = async (directory: string, endings: readonly (() => Promise<void>)[]): Promise<void> => {
   await Promise.allSettled(endings.map((ending) => ending()))
-  keepLogs(directory)
   for (const ref of processesIn(directory)) signalProcess(ref, 'SIGKILL')
-}
-
-/** To find the reason for a failure: DBCLUSTER_TEST_LOGS=DIRECTORY. */
-const keepLogs = (directory: string): void => {
-  const target = process.env.DBCLUSTER_TEST_LOGS
-  if (target === undefined || target === '') return
-  mkdirSync(target, { recursive: true })
-  const prefix = directory.slice(-6)
-  for (const file of readdirSync(directory).filter((name) => name.endsWith('.log'))) {
-    copyFileSync(join(directory, file), join(target, `${prefix}-${file}`))
-  }
 }

@@ -10,9 +10,10 @@ export interface Reaper {
 /**
  * Makes sure that nothing which names `directory` in its command line outlives this process, nor the directory itself:
  * a process of its own watches a pipe that the system closes when we end, by SIGKILL too.
+ * It copies the directory's logs to the folder DBCLUSTER_TEST_LOGS, if that is set.
  */
 export const startReaper = (directory: string): Reaper => {
-  const child = spawn(process.execPath, [REAPER_PROGRAM, directory], {
+  const child = spawn(process.execPath, [REAPER_PROGRAM, directory, process.env.DBCLUSTER_TEST_LOGS ?? ''], {
     stdio: ['pipe', 'ignore', 'ignore'],
     // Ctrl-C reaches the whole group; the reaper must be the one who stays.
     detached: true,

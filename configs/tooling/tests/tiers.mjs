@@ -1,0 +1,70 @@
+/** Which command runs which test files, and how much processor time those files may take. */
+import { costOf } from './times.mjs'
+
+/** A file outside `test/long/` that takes more processor time than this is too costly for `npm test`. */
+const QUICK_MAX_SECONDS = 2
+
+const acceptance = (...names) => names.map((name) => `packages/dev/acceptance/test/${name}.test.ts`)
+
+/** The real cluster of `npm test`. */
+const QUICK_CLUSTER = acceptance('steady')
+
+/** The long files that each `.ci/run` plays. */
+const CORE = [
+  ...acceptance('long/features-model', 'long/random-moments', 'long/restarts', 'long/read-your-writes'),
+  ...acceptance('long/differential', 'long/transactions', 'long/power-cut', 'long/unauthorized-access'),
+  'packages/dev/simulation/test/long/scenarios.test.ts',
+  'packages/backup/test/long/backup-model.test.ts',
+  'packages/backup/test/long/history-model.test.ts',
+]
+
+/** The upgrade from the last release is in the core too. */
+const UPGRADE = /\/test\/long\/upgrade-from-[\d.]+\.test\.ts$/
+
+/** These install from the registries of npm, Python, Go and Rust, so their result depends on more than the commit. */
+const REGISTRY = acceptance('long/examples', 'long/other-languages')
+
+export const TIERS = ['quick', 'medium', 'core', 'long', 'registry']
+
+/**
+ * `otherMinutes` is what a command spends outside the test files: install, build and checks.
+ * The files get the remaining minutes on two cores.
+ */
+const COMMANDS = [
+  { name: 'npm test', tiers: TIERS.slice(0, 1), minutes: 4, otherMinutes: 1 },
+  { name: '.ci/run', tiers: TIERS.slice(0, 3), minutes: 30, otherMinutes: 8 },
+  { name: '.ci/run --all', tiers: TIERS.slice(0, 4), minutes: 82, otherMinutes: 8 },
+]
+const CORES = 2
+/** Tests also wait, so the queue cannot keep the processors busy all the time. */
+const BUSY_SHARE = 0.9
+
+/** Adds its `tier` to each of all test files. @throws Error when a list names a file that does not exist */
+export const withTiers = (files) => {
+  const paths = files.map(({ path }) => path)
+  const missing = [...QUICK_CLUSTER, ...CORE, ...REGISTRY].filter((path) => !paths.includes(path))
+  if (missing.length > 0) throw new Error(`configs/tooling/tests/tiers.mjs names missing files: ${missing.join(', ')}`)
+  const upgrades = paths.filter((path) => UPGRADE.test(path))
+  const core = [...CORE, upgrades.sort(new Intl.Collator('en', { numeric: true }).compare).at(-1)]
+  const tierOf = (file) => {
+    if (REGISTRY.includes(file.path)) return 'registry'
+    if (core.includes(file.path)) return 'core'
+    if (file.isLong) return 'long'
+    return QUICK_CLUSTER.includes(file.path) || costOf(file).processor <= QUICK_MAX_SECONDS ? 'quick' : 'medium'
+  }
+  return files.map((file) => ({ ...file, tier: tierOf(file) }))
+}
+
+/** For each command, a `line` that compares its files with its budget, and a `fault` if they exceed it. */
+export const budgetsOf = (files) =>
+  COMMANDS.map(({ name, tiers, minutes, otherMinutes }) => {
+    const costs = files.filter(({ tier }) => tiers.includes(tier)).map((file) => ({ ...file, ...costOf(file) }))
+    const used = Math.round(costs.reduce((sum, { processor }) => sum + processor, 0))
+    const budget = Math.round((minutes - otherMinutes) * 60 * CORES * BUSY_SHARE)
+    const estimated = costs.filter(({ isMeasured }) => !isMeasured).length
+    const line = `${name}: ${costs.length} files take ${used} of ${budget} s of processor time (${estimated} not measured)`
+    if (used <= budget) return { line }
+    const costliest = costs.toSorted((a, b) => b.processor - a.processor).slice(0, 5)
+    const advice = 'Shrink or merge tests, or change the tiers in configs/tooling/tests/tiers.mjs. The costliest:'
+    return { line, fault: [advice, ...costliest.map(({ path, processor }) => `${processor} s ${path}`)].join('\n') }
+  })
