@@ -53,8 +53,9 @@ test('the fast distances give the bits of the plain ones, with or without the li
   Object.defineProperty(plain, 'loadExtension', { value: () => plain.exec('not for this platform') })
   addFastDistances(plain)
   const fast = 'vec_distance_cosine(?1, ?2), vec_distance_l2(?1, ?2)'
+  let angle = 0
   for (const length of [1, 3, 16, 100, 1_536]) {
-    const random = () => new Uint8Array(Float32Array.from({ length }, () => Math.random() - 0.5).buffer)
+    const random = () => new Uint8Array(Float32Array.from({ length }, () => Math.sin((++angle) ** 2) / 2).buffer)
     for (const pair of [
       [random(), random()],
       [random(), new Uint8Array(4 * length)],

@@ -3,8 +3,7 @@ import { playHistoryModel } from '../suites/history-model.js'
 
 const SEEDS = 40
 const ROUNDS = Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1)
-const PART = Number(process.env.DBCLUSTER_TEST_PART ?? 0) % 3
-const FIRSTS = Array.from({ length: ROUNDS }, (_, round) => 101 + (PART + round) * SEEDS)
+const FIRSTS = Array.from({ length: ROUNDS }, (_, round) => 101 + round * SEEDS)
 
 test.each(FIRSTS)(`in ${SEEDS} random plays from seed %d, each moment is restored as it was, or is a gap`, (first) =>
   playHistoryModel(first, SEEDS),

@@ -25,7 +25,6 @@ const PAUSES_MS = [MINUTE_MS, 25 * MINUTE_MS, 2 * HOUR_MS, 2 * HOUR_MS, 2 * DAY_
 
 /**
  * Plays random months in the life of a database against the real backups of three nodes, one history for each seed.
- * `DBCLUSTER_TEST_SEED` plays one seed alone.
  * @throws Error with the seed, the fault and the steps that led to it
  */
 export const playBackupModel = (firstSeed: number, count: number): Promise<void> =>

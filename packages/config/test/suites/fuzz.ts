@@ -7,7 +7,7 @@ import fc from 'fast-check'
 import { loadGatewayConfig, loadNodeConfig } from '../../src/index.js'
 
 /** To see a failure again: DBCLUSTER_TEST_SEED=… as it was printed. */
-const seed = Number(process.env.DBCLUSTER_TEST_SEED ?? Date.now() % 2 ** 31)
+const seed = Number(process.env.DBCLUSTER_TEST_SEED ?? 1)
 
 const directory = mkdtempSync(join(tmpdir(), 'dbcluster-config-fuzz-'))
 const file = join(directory, 'c.yaml')

@@ -10,8 +10,7 @@ import { startWriters } from './support/writers.js'
 /** Four nodes; three of them have a replica of `users`. The tests follow one another. */
 let cluster: TestCluster
 beforeAll(async () => {
-  // A node counts as dead after some of these checks; a busy machine must not look like a dead node.
-  const sets = ['database.hibernation_timeout=3s', 'discovery.health_check_interval=2s']
+  const sets = ['database.hibernation_timeout=3s']
   cluster = await startTestCluster({ nodes: 4, gateway: false, sets })
   await makeUsers(cluster)
 })

@@ -6,6 +6,8 @@ export interface EventuallyInit {
   readonly limitMs?: number
   /** @default a tenth of the time waited so far, from 20 to 200: each poll costs the nodes processor time */
   readonly everyMs?: number
+  /** An error for which it returns false ends the wait. @default every error means "not yet" */
+  readonly mayRetry?: (error: unknown) => boolean
 }
 
 /**
@@ -15,7 +17,7 @@ export interface EventuallyInit {
 export const eventually = async <T>(
   what: string,
   look: () => T | Promise<T>,
-  { limitMs = 120_000, everyMs }: EventuallyInit = {},
+  { limitMs = 120_000, everyMs, mayRetry }: EventuallyInit = {},
 ): Promise<Exclude<T, false | undefined>> => {
   const startedAtMs = performance.now()
   for (;;) {
@@ -24,6 +26,7 @@ export const eventually = async <T>(
       const found = await look()
       if (found !== false && found !== undefined) return found as Exclude<T, false | undefined>
     } catch (error) {
+      if (mayRetry?.(error) === false) throw new Error(`${what}: failed for good: ${error}`, { cause: error })
       last = error
     }
     const waitedMs = performance.now() - startedAtMs

@@ -1,5 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
-import { existsSync } from 'node:fs'
+import { existsSync, mkdtempSync, rmdirSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterEach, describe, expect, test } from '@jest/globals'
 import { eventually, processesIn, startTimeOf } from '../src/index.js'
@@ -34,10 +36,12 @@ describe('a test run that cannot clean up', () => {
   })
 
   test('a directory that is not of the testkit is never touched', async () => {
-    const run = spawn(process.execPath, [REAPER, '/tmp'], { stdio: ['pipe', 'ignore', 'ignore'] })
+    const other = mkdtempSync(join(tmpdir(), 'other-'))
+    const run = spawn(process.execPath, [REAPER, other], { stdio: ['pipe', 'ignore', 'ignore'] })
     run.stdin.end()
     const code = await new Promise((resolve) => run.once('exit', resolve))
     expect(code).toBe(1)
-    expect(existsSync('/tmp')).toBe(true)
+    expect(existsSync(other)).toBe(true)
+    rmdirSync(other)
   })
 })

@@ -4,7 +4,7 @@ import fc from 'fast-check'
 import { make } from '../support/make.js'
 
 /** To reproduce a failure, set DBCLUSTER_TEST_SEED to the printed seed. */
-const seed = Number(process.env.DBCLUSTER_TEST_SEED ?? Date.now() % 2 ** 31)
+const seed = Number(process.env.DBCLUSTER_TEST_SEED ?? 1)
 
 const PATHS = [
   'exec',

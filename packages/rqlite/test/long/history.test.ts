@@ -1,4 +1,4 @@
-import { randomBytes, randomInt } from 'node:crypto'
+import { randomBytes } from 'node:crypto'
 import { copyFile, mkdir, readdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { LogEntry } from '@dbcluster/protocol'
@@ -8,6 +8,7 @@ import { raftLogEnd, raftLogSize } from '../../src/internals/raft-log.js'
 import { eventually } from '../support/eventually.js'
 import { type Image, imageOf, pagesOf, readLog, replayed, sqlOf } from '../support/history.js'
 import { addressOf, createHostBench, type HostBench, NAME, type TestHost } from '../support/host-bench.js'
+import { randomOf } from '../support/power-bench.js'
 import { clientOf, directoryOf, table, write } from '../support/replica-rows.js'
 import { binaryUnderTest } from '../support/rqlited.js'
 import { silentLogger } from '../support/silent-logger.js'
@@ -25,6 +26,9 @@ const SCHEMA = [
   'CREATE TABLE audit (what)',
   "CREATE TRIGGER a AFTER DELETE ON p BEGIN INSERT INTO audit VALUES ('gone ' || old.id); END",
 ]
+
+const random = randomOf(Number(process.env.DBCLUSTER_TEST_SEED ?? 1))
+const randomInt = (below: number): number => Math.floor(random() * below)
 
 const randomStatement = (): RqliteStatement => {
   const n = randomInt(200)

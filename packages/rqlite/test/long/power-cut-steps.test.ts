@@ -12,7 +12,13 @@ const disks = (await Promise.all([1, 2, 3].map(mountPowerDisk))).filter((disk) =
 const { skip } = test
 const onDisks = disks.length < 3 ? skip : test
 
-const SEEDS = Array.from({ length: Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1) }, (_, at) => at + 1)
+const {
+  DBCLUSTER_TEST_REPEAT: repeat = 1,
+  DBCLUSTER_TEST_SEED: firstSeed = 1,
+  DBCLUSTER_TEST_VARIANTS: variants,
+} = process.env
+/** Five seeds in a row cut each step with each share. `npm run test:release` plays that many. */
+const SEEDS = Array.from({ length: Number(repeat) * (variants === 'all' ? 5 : 1) }, (_, at) => Number(firstSeed) + at)
 /** The share of the unsynced pages that reach the disk. */
 const SHARES = [0, 0.5, 1, 0.9, 0.1]
 /** So small that each snapshot may cut the log. */

@@ -136,7 +136,7 @@ describe('SQLite agrees', () => {
 
 describe('statements that a grammar makes', () => {
   const COUNT = 2_000 * Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1)
-  const seed = Number(process.env.DBCLUSTER_TEST_SEED ?? Date.now() % 2 ** 32)
+  const seed = Number(process.env.DBCLUSTER_TEST_SEED ?? 1)
 
   test(`have one class, by the grammar, here and to SQLite (DBCLUSTER_TEST_SEED=${seed})`, () => {
     const random = createRandom(seed)

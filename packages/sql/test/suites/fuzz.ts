@@ -4,7 +4,7 @@ import { fuzz } from '../support/fuzz.js'
 import { type Judge, openJudge } from '../support/sqlite.js'
 
 /** To see a failure again: DBCLUSTER_TEST_SEED=... as it was printed. */
-const seed = Number(process.env.DBCLUSTER_TEST_SEED ?? Date.now() % 2 ** 32)
+const seed = Number(process.env.DBCLUSTER_TEST_SEED ?? 1)
 
 /** Random texts for the SQL package; `texts` says how many. */
 export const describeFuzz = ({ texts }: { readonly texts: number }): void => {

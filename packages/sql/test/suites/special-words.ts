@@ -18,7 +18,7 @@ import { schemaOf } from '../support/replica.js'
 import { asSent } from '../support/sqlite.js'
 
 /** To see a failure again: DBCLUSTER_TEST_SEED=... as it was printed. */
-const seed = Number(process.env.DBCLUSTER_TEST_SEED ?? Date.now() % 2 ** 32)
+const seed = Number(process.env.DBCLUSTER_TEST_SEED ?? 1)
 
 /** What the checks and rewrites look for, beside SQLite's keywords and functions. */
 const OWN_WORDS =

@@ -10,7 +10,7 @@ interface Playable {
 }
 
 /**
- * Runs a model once for each seed. `DBCLUSTER_TEST_SEED` plays one seed alone.
+ * Runs a model once for each seed. `DBCLUSTER_TEST_SEED` moves the seeds, so that 1 becomes that number.
  * @throws Error with the seed, the fault and the steps that led to it
  */
 export const playSeeds = async (
@@ -18,8 +18,8 @@ export const playSeeds = async (
   count: number,
   create: (random: Random) => Playable,
 ): Promise<void> => {
-  const only = process.env.DBCLUSTER_TEST_SEED
-  for (const seed of only === undefined ? Array.from({ length: count }, (_, at) => firstSeed + at) : [Number(only)]) {
+  const first = firstSeed - 1 + Number(process.env.DBCLUSTER_TEST_SEED ?? 1)
+  for (let seed = first; seed < first + count; seed += 1) {
     const play = create(randomOf(seed))
     try {
       await play.run()

@@ -22,6 +22,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { describeHttps } from '../suites/https.js'
 import { describeKeySets } from '../suites/key-sets.js'
 import { READS, READS_OF_TRANSFERS } from '../support/attack/reads.js'
+import { delayAllowedMs } from '../support/flood-delay.js'
 import { type KeySetIssuer, startKeySetIssuer } from '../support/key-set-issuer.js'
 import { inTurn } from '../support/repeat.js'
 import { residentMiB } from '../support/resident.js'
@@ -259,6 +260,7 @@ test.each(
     // The flood was one: more was refused or cut off than was let in, where more was asked than may be.
     if (connections * pipelined > AT_ONCE) expect((outcomes[429] ?? 0) + (outcomes.closed ?? 0)).toBeGreaterThan(0)
     expect(mib).toBeLessThan(300)
+    expect(during).toBeLessThan(delayAllowedMs(before))
   },
 )
 

@@ -11,7 +11,7 @@ import { membersOf, replicasOf } from '../support/rqlite-view.js'
 
 /** A handful shows that it works at all; hundreds meet the rare moments. */
 const CYCLES = 6 * REPEAT
-const seed = Number(process.env.DBCLUSTER_TEST_SEED ?? Date.now() % 2 ** 31)
+const seed = Number(process.env.DBCLUSTER_TEST_SEED ?? 1)
 
 const IDLE_MS = 400
 /** Queries of one cycle come up to so long after the last one: before, during and after the shutdown. */

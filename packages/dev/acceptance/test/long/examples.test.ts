@@ -8,7 +8,7 @@ import { Example } from '../support/example.js'
 import { killAll, leaderOf, nodeAt } from '../support/placement.js'
 import { inTurn } from '../support/repeat.js'
 
-/** Each prints its result and ends. Installing them takes long, so commits take turns. */
+/** Each prints its result and ends. */
 const SCRIPTS = inTurn([
   ['node', '3 passengers have a seat\n'],
   ['kysely', 'sold Emma\n2 of Emma\n1 of Ulysses\n'],

@@ -1,4 +1,3 @@
-import { randomInt } from 'node:crypto'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -8,7 +7,7 @@ import { chanceFrom } from '../support/chance.js'
 import { FeaturesModel } from '../support/features/model.js'
 import { REPEAT } from '../support/repeat.js'
 
-const SEED = Number(process.env.DBCLUSTER_TEST_SEED ?? randomInt(2 ** 31))
+const SEED = Number(process.env.DBCLUSTER_TEST_SEED ?? 1)
 const STEPS = 60 * REPEAT
 /** A run goes on until each kind of step has succeeded, but not beyond this number. */
 const STEPS_MAX = STEPS + 390

@@ -207,11 +207,10 @@ test('a gateway and a node stop at once under streams, and the SDK connects agai
   for (const server of [cluster.gateway, leader]) {
     const stream = await events(server.url, {})
     await stream.next()
-    const startedMs = performance.now()
     await server.kill('SIGTERM')
-    // Without its end, a stream would take the 65 s that requests get.
-    expect(performance.now() - startedMs).toBeLessThan(30_000)
+    // A server that waited for the stream would cut it off at last, without this event and without a clean end.
     expect(await stream.next()).toMatchObject({ event: 'error', data: { error: { code: 'SHUTTING_DOWN' } } })
+    expect(await stream.next()).toBeUndefined()
     await write()
   }
   await Promise.all([cluster.gateway.start(), leader.start()])
@@ -229,7 +228,7 @@ test('a revoked key and an expired key end their streams without a write', async
   const loop = await watch(atNode(outsider, revoked.key), MAX)
   const stream = await events(nodeAt(cluster, outsider).url, {}, { 'x-api-key': revoked.key })
   expect((await stream.next())?.data.rows).toEqual([[last]])
-  const expiring = await watch(atNode(outsider, (await makeKey({ expiresAtMs: Date.now() + 3_000 })).key), MAX)
+  const expiring = await watch(atNode(outsider, (await makeKey({ expiresAtMs: Date.now() + 10_000 })).key), MAX)
   await cluster.ask((outsider + 1) % 4, { op: 'revokeKey', id: revoked.id })
   expect(await stream.next()).toMatchObject({ event: 'error', data: { error: { details: { reason: 'revoked' } } } })
   expect(await stream.next()).toBeUndefined()

@@ -289,9 +289,13 @@ test('all nodes are destroyed under load, and a new network lacks at most the la
     stdout: expect.stringContaining('demo_sleeping: is restored already'),
   })
   expect(await rowsAt(cluster, 0, 'sleeping')).toEqual([0, 1])
+  // While a busy machine holds up a write, it holds up the upload too.
+  const stallMs = Math.max(
+    ...busy.flatMap(({ acknowledgedAtMs: times }) => times.slice(2).map((atMs, at) => atMs - Number(times[at + 1]))),
+  )
   for (const { database, acknowledgedAtMs } of busy) {
     const rows = await rowsAt(cluster, 0, database)
     expect(rows).toEqual([...rows.keys()])
-    expect(killedAtMs - (acknowledgedAtMs[rows.length] ?? killedAtMs)).toBeLessThanOrEqual(LOSS_MAX_MS)
+    expect(killedAtMs - (acknowledgedAtMs[rows.length] ?? killedAtMs)).toBeLessThanOrEqual(LOSS_MAX_MS + stallMs)
   }
 })

@@ -14,6 +14,8 @@ interface PlantedFault {
   readonly text: string
   readonly becomes: string
   readonly noticedBy: string
+  /** Part of the name of the test that must fail. */
+  readonly failing: string
 }
 
 /** Each was planted once, and no test noticed it. */
@@ -25,6 +27,7 @@ const FAULTS: readonly PlantedFault[] = [
     text: 'new Map(writes.map((write) => [write.key, write]))',
     becomes: 'new Map([...writes].reverse().map((write) => [write.key, write]))',
     noticedBy: 'test/effect-performer.test.ts',
+    failing: 'the last one is on disk',
   },
   {
     fault: 'half of the members count as a majority when memories are read',
@@ -33,6 +36,7 @@ const FAULTS: readonly PlantedFault[] = [
     text: 'this.#done.size > this.#roster.members.length / 2',
     becomes: 'this.#done.size >= this.#roster.members.length / 2',
     noticedBy: 'test/memory-reader.test.ts',
+    failing: 'what half of the members remember is not enough',
   },
   {
     fault: 'voters are told as they are after the proof',
@@ -41,6 +45,7 @@ const FAULTS: readonly PlantedFault[] = [
     text: '() => before,',
     becomes: '() => after,',
     noticedBy: 'test/prove-voters.test.ts',
+    failing: 'those from before the proof',
   },
   {
     fault: 'a write counts as not sent when rqlited closed the connection under it',
@@ -49,6 +54,7 @@ const FAULTS: readonly PlantedFault[] = [
     text: "  'UND_ERR_CONNECT_TIMEOUT',\n",
     becomes: "  'UND_ERR_CONNECT_TIMEOUT',\n  'UND_ERR_SOCKET',\n",
     noticedBy: 'test/request-error.test.ts',
+    failing: 'UND_ERR_SOCKET',
   },
   {
     fault: 'an operation leaves its gate when it begins',
@@ -57,11 +63,12 @@ const FAULTS: readonly PlantedFault[] = [
     text: '    try {\n      this.#checkLife(route)',
     becomes: '    leave()\n    try {\n      this.#checkLife(route)',
     noticedBy: 'test/router.test.ts',
+    failing: 'behind its gate until it has ended',
   },
 ]
 
-/** Runs one test file of a package in a copy of it. @returns what jest printed, and whether all passed */
-const runTest = ({ package: name, file, text, becomes, noticedBy }: PlantedFault): { output: string; ok: boolean } => {
+/** Runs the test in a copy of its package, which has the fault. @returns what jest printed */
+const runTest = ({ package: name, file, text, becomes, noticedBy, failing }: PlantedFault): string => {
   const packages = join(REPOSITORY, 'packages')
   // A neighbour of the package, since what it depends on is linked by relative paths.
   const copy = mkdtempSync(join(packages, 'planted-'))
@@ -73,18 +80,16 @@ const runTest = ({ package: name, file, text, becomes, noticedBy }: PlantedFault
     if (source.split(text).length !== 2) throw new Error(`${file} does not have this text once: ${text}`)
     writeFileSync(join(copy, file), source.replace(text, becomes))
     const jest = join(REPOSITORY, 'node_modules', 'jest', 'bin', 'jest.js')
-    const args = ['--experimental-vm-modules', '--no-warnings', jest, noticedBy, '--reporters=default']
-    const { status, stderr } = spawnSync(process.execPath, args, { cwd: copy, encoding: 'utf8' })
-    return { output: stderr, ok: status === 0 }
+    const args = ['--experimental-vm-modules', '--no-warnings', jest, noticedBy, '-t', failing, '--reporters=default']
+    return spawnSync(process.execPath, args, { cwd: copy, encoding: 'utf8' }).stderr
   } finally {
     rmSync(copy, { recursive: true, force: true })
   }
 }
 
 test.each(FAULTS)('a test notices that $fault', (planted) => {
-  const { output, ok } = runTest(planted)
-  expect({ ok, output }).toEqual({
-    ok: false,
-    output: expect.stringMatching(/Tests: +\d+ failed, \d+ passed|Tests: +\d+ failed, \d+ total/),
-  })
+  const output = runTest(planted)
+  expect(output).toMatch(/^Tests: +1 failed, /m)
+  // A broken import or a timeout would fail the test too, but not by an expectation.
+  expect(output).toMatch(/expect\(received\)/)
 })

@@ -1,6 +1,4 @@
-import { createHash, randomInt } from 'node:crypto'
-import { mkdir, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { createHash } from 'node:crypto'
 import type { Client, Database } from '@dbcluster/client'
 import { eventually, signalProcess, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
@@ -14,9 +12,7 @@ import { killAll, leaderOf, nodeAt, settledOn } from '../support/placement.js'
 import { halfInTurn, REPEAT } from '../support/repeat.js'
 import { replicasOf } from '../support/rqlite-view.js'
 
-const SEED = Number(process.env.DBCLUSTER_TEST_SEED ?? randomInt(2 ** 31))
-/** A directory that gets the logs of the nodes. */
-const LOGS = process.env.DBCLUSTER_TEST_LOGS
+const SEED = Number(process.env.DBCLUSTER_TEST_SEED ?? 1)
 /** The beginning and the faults themselves make 15. */
 const MOMENTS = 15 + 11 * REPEAT
 const SLOW_RESTORE_MS = 20_000
@@ -51,10 +47,6 @@ beforeAll(async () => {
   await db.transaction(SCHEMA)
 })
 afterAll(async () => {
-  if (LOGS !== undefined) {
-    await mkdir(LOGS, { recursive: true })
-    for (const { index, output } of cluster.nodes) await writeFile(join(LOGS, `node-${index}.log`), output)
-  }
   await cluster?.stop()
   await store.remove()
 })

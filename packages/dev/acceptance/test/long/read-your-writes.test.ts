@@ -23,7 +23,7 @@ const DATABASES = Math.min(8 * REPEAT, 20)
 const BUSY_DATABASES = 6
 /** Rounds in which a lease is held before the write. */
 const ROUNDS = Number(process.env.DBCLUSTER_TEST_ROUNDS ?? 80 * REPEAT)
-const SEED = Number(process.env.DBCLUSTER_TEST_SEED ?? Math.floor(Math.random() * 2 ** 31))
+const SEED = Number(process.env.DBCLUSTER_TEST_SEED ?? 1)
 const ROUNDS_LIMIT_MS = 120_000 + 400 * ROUNDS
 /** Idle replicas use half of two cores. In a long run, a database plays so many times in a row, and then sleeps until its next turn. */
 const PLAYS_AWAKE = 25

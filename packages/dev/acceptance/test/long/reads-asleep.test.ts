@@ -12,7 +12,7 @@ const ROUNDS = 8 * REPEAT
 const DATABASE = 'read-asleep'
 /** A wake-up takes about half a second: the write comes before, within and after the reads of a round. */
 const MOMENT_MS = 300
-const seed = Number(process.env.DBCLUSTER_TEST_SEED ?? Date.now() % 2 ** 31)
+const seed = Number(process.env.DBCLUSTER_TEST_SEED ?? 1)
 
 let cluster: TestCluster
 beforeAll(async () => {

@@ -1,4 +1,5 @@
-import { eventually, signalProcess, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { readFileSync } from 'node:fs'
+import { eventually, processesBelow, signalProcess, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { leaderOf, nodeAt } from '../support/placement.js'
 import { makeRows, rowsAt, writeSoon } from '../support/rows.js'
@@ -78,10 +79,18 @@ describe('everything ends and starts again', () => {
       const { replicas } = await cluster.ask(leader, { op: 'status', database: 'second' })
       return replicas.some(({ in_flight }) => (in_flight ?? 0) > 0)
     })
+    // The query stands still, so that it lasts as long as the handover does.
+    const readers = await eventually('a reader runs', () => {
+      const below = processesBelow(nodeAt(cluster, leader).pid)
+      const found = below.filter(({ pid }) => readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes('/reader.js'))
+      return found.length > 0 && found
+    })
+    for (const reader of readers) signalProcess(reader, 'SIGSTOP')
     const stopped = nodeAt(cluster, leader).kill('SIGTERM')
     await eventually('another node leads', async () => (await leaderOf(cluster, other, 'first')) !== leader)
     await writeSoon(cluster, other, 'first', 1)
     expect(isAnswered).toBe(false)
+    for (const reader of readers) signalProcess(reader, 'SIGCONT')
     expect((await slow).rows).toEqual([[20_000_000]])
     await stopped
     await nodeAt(cluster, leader).start()

@@ -1,8 +1,8 @@
-import { randomInt } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
 import { type Client, createClient } from '@dbcluster/client'
 import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { chanceFrom } from '../support/chance.js'
 import { runCommand } from '../support/command.js'
 import { killAll, nodeAt } from '../support/placement.js'
 import { REPEAT } from '../support/repeat.js'
@@ -11,6 +11,7 @@ import { REPEAT } from '../support/repeat.js'
 const SIGN_UPS = Math.ceil(4 * REPEAT)
 const RESTARTS = 3 * Math.ceil(SIGN_UPS / 70)
 const AT_ONCE = 4
+const chance = chanceFrom(Number(process.env.DBCLUSTER_TEST_SEED ?? 1))
 const PLANS = [['free'], ['pro']]
 
 let cluster: TestCluster
@@ -167,10 +168,10 @@ describe('while the nodes restart in turn and responses get lost', () => {
     const { url } = cluster.gateway
     let responses = 0
     const lossy: typeof fetch = async (target, init) => {
-      const node = cluster.nodes[randomInt(4)]
+      const node = cluster.nodes[chance.integer(0, 3)]
       const response = await fetch(String(target).replace(url, urlOf(node) ?? url), init)
       responses += 1
-      if (responses > 1 && randomInt(3) > 0) return response
+      if (responses > 1 && chance.happens(2 / 3)) return response
       seen.lost += 1
       await response.text()
       throw new TypeError('fetch failed')
@@ -235,7 +236,7 @@ describe('while the nodes restart in turn and responses get lost', () => {
         const quarter = Math.floor(share / 4)
         const stop = () => (turn % 2 === 0 ? killAll(node) : node.kill('SIGTERM'))
         // Some sign-ups meet the stop and the time without the node, some its return, and the others the repairs.
-        await Promise.all([signUps(quarter || share), pause(turn === 0 ? 0 : randomInt(1_500)).then(stop)])
+        await Promise.all([signUps(quarter || share), pause(turn === 0 ? 0 : chance.integer(0, 1_500)).then(stop)])
         await Promise.all([signUps(quarter), node.start().then(() => cluster.settled())])
         await signUps(quarter && share - 2 * quarter)
         seen.restarts += 1

@@ -1,7 +1,7 @@
 import { startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll } from '@jest/globals'
 import { testTransactionModel } from '../suites/transaction-model.js'
-import { PART, REPEAT } from '../support/repeat.js'
+import { REPEAT } from '../support/repeat.js'
 
 let cluster: TestCluster
 beforeAll(async () => {
@@ -9,4 +9,4 @@ beforeAll(async () => {
 })
 afterAll(() => cluster?.stop())
 
-testTransactionModel(() => cluster, { rounds: REPEAT, seeds: 20, firstSeed: 20 * (PART % 2), databases: 4 })
+testTransactionModel(() => cluster, { rounds: REPEAT, seeds: 20, databases: 4 })

@@ -19,6 +19,7 @@ import { httpRows } from '../support/attack/http-rows.js'
 import { operationRows, protocolRows, topicRows } from '../support/attack/libp2p-rows.js'
 import { listeningPorts } from '../support/attack/listening.js'
 import { rqlitedRows } from '../support/attack/rqlited-rows.js'
+import { delayAllowedMs } from '../support/flood-delay.js'
 import { REPEAT } from '../support/repeat.js'
 import { residentMiB } from '../support/resident.js'
 import { makeRows, rowsAt } from '../support/rows.js'
@@ -191,6 +192,7 @@ test(`${CONNECTIONS} connections that say nothing, or garbage, leave others serv
   )
   expect(results.map(({ outcome }) => outcome)).toEqual(['done', 'done'])
   expect(mostMiB).toBeLessThan(600)
+  expect(medianMs).toBeLessThan(delayAllowedMs(before.medianMs))
   // A newcomer gets in, and the nodes still know each other.
   await eventually('a new client is served', async () => {
     const fresh = await cluster.client(0).database('users')

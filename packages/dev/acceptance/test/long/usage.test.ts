@@ -253,7 +253,8 @@ describe('peeks', () => {
     for (const untilMs = Date.now() + 2 * SLEEP_MS; Date.now() < untilMs; await pause(100)) await look()
     const after = await summary()
     expect(after).toMatchObject({ status: 'hibernating', awake_because: null, reads: 0, writes: 2, wakes: 0 })
-    expect(Math.abs(Date.parse(after?.last_query ?? '') - Date.parse(last_query ?? ''))).toBeLessThan(50)
+    // The time is computed from an age, so it varies a little. The last peek was more than twice this much later.
+    expect(Math.abs(Date.parse(after?.last_query ?? '') - Date.parse(last_query ?? ''))).toBeLessThan(SLEEP_MS)
   })
 
   test('a wake counts once, and a new database of the same name starts at 0', async () => {

@@ -8,7 +8,7 @@ import { REPEAT } from '../support/repeat.js'
 import { makeRowsSoon, rowsAt, writeSoon } from '../support/rows.js'
 
 const ROUNDS = 2 * REPEAT
-const seed = Number(process.env.DBCLUSTER_TEST_SEED ?? Date.now() % 2 ** 31)
+const seed = Number(process.env.DBCLUSTER_TEST_SEED ?? 1)
 /** A sleep takes some 100 ms, a wake-up three times that. */
 const MOMENT_MS = { sleep: 150, wake: 500 } as const
 

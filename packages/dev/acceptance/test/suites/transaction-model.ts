@@ -19,8 +19,6 @@ interface ModelInit {
   readonly rounds?: number
   /** Of one round. */
   readonly seeds: number
-  /** @default 0 */
-  readonly firstSeed?: number
   /** Databases on which seeds are played side by side. Odd seeds get the fallback. */
   readonly databases: number
 }
@@ -31,7 +29,7 @@ interface ModelInit {
  */
 export const testTransactionModel = (cluster: () => TestCluster, init: ModelInit): void => {
   const { rounds = 1, seeds, databases } = init
-  const firstSeed = Number(process.env.DBCLUSTER_TEST_SEED ?? init.firstSeed ?? 0)
+  const firstSeed = Number(process.env.DBCLUSTER_TEST_SEED ?? 0)
   const firsts = Array.from({ length: rounds }, (_, round) => firstSeed + round * seeds)
   const tables: Table[] = []
   test.each(firsts)(

@@ -1,11 +1,11 @@
 import { eventually, signalProcess, type TestCluster, type TestNode } from '@dbcluster/testkit'
-import { writeSoon } from './rows.js'
+import { retried, writeSoon } from './rows.js'
 import { membersOf, replicasOf } from './rqlite-view.js'
 
 /** A database `users` with the row 0, on a machine that may be busy. */
 export const makeUsers = async (cluster: TestCluster): Promise<void> => {
   const sql = 'CREATE TABLE IF NOT EXISTS rows (n INTEGER PRIMARY KEY)'
-  await eventually('a database is made', () => cluster.ask(0, { op: 'execute', database: 'users', statement: { sql } }))
+  await retried('a database is made', () => cluster.ask(0, { op: 'execute', database: 'users', statement: { sql } }))
   await writeSoon(cluster, 0, 'users', 0)
 }
 

@@ -1,5 +1,16 @@
-import type { Consistency } from '@dbcluster/protocol'
+import { type Consistency, errorTraits } from '@dbcluster/protocol'
 import { eventually, type TestCluster } from '@dbcluster/testkit'
+
+/** Errors that the documentation lets a client retry. `OUTCOME_UNKNOWN` is among them because the statements here are idempotent. */
+const mayRetry = (error: unknown): boolean => {
+  const { code = '' } = error as { readonly code?: string }
+  return errorTraits(code).retryable || code === 'OUTCOME_UNKNOWN'
+}
+
+/** Repeats an idempotent request as a client would. @throws at once any error that a client could not retry */
+export const retried = async (what: string, request: () => Promise<unknown>): Promise<void> => {
+  await eventually(what, () => request().then(() => true), { mayRetry })
+}
 
 /** Makes a database with a table of numbers, and puts some in. */
 export const makeRows = async (cluster: TestCluster, database: string, numbers: readonly number[]): Promise<void> => {
@@ -8,7 +19,7 @@ export const makeRows = async (cluster: TestCluster, database: string, numbers: 
   if (statements.length > 0) await cluster.ask(0, { op: 'transaction', database, statements })
 }
 
-/** The same, as often as it takes: a creation may fail on a machine that is busy. */
+/** The same, with retries: a creation may fail on a machine that is busy. */
 export const makeRowsSoon = async (
   cluster: TestCluster,
   database: string,
@@ -16,10 +27,9 @@ export const makeRowsSoon = async (
 ): Promise<void> => {
   const schema = 'CREATE TABLE IF NOT EXISTS rows (n INTEGER PRIMARY KEY)'
   const statements = numbers.map((n) => ({ sql: 'INSERT OR IGNORE INTO rows VALUES (?)', args: [n] }))
-  await eventually(`${database} is made`, async () => {
+  await retried(`${database} is made`, async () => {
     await cluster.ask(0, { op: 'createTable', database, schema })
     if (statements.length > 0) await cluster.ask(0, { op: 'transaction', database, statements })
-    return true
   })
 }
 
@@ -52,13 +62,12 @@ export const rowsByHttp = async (
   return body.rows.map(([n]) => n)
 }
 
-/** Writes one number through a node, as soon as that works. Resolves with the time it took, in milliseconds. */
+/** Writes one number through a node, with retries. Resolves with the time it took, in milliseconds. */
 export const writeSoon = async (cluster: TestCluster, node: number, database: string, n: number): Promise<number> => {
   const startedMs = performance.now()
-  await eventually(`node ${node} takes a write for ${database}`, async () => {
-    const statement = { sql: 'INSERT OR IGNORE INTO rows VALUES (?)', args: [n] }
-    await cluster.ask(node, { op: 'execute', database, statement }, { timeoutMs: 3_000 })
-    return true
-  })
+  const statement = { sql: 'INSERT OR IGNORE INTO rows VALUES (?)', args: [n] }
+  await retried(`node ${node} takes a write for ${database}`, () =>
+    cluster.ask(node, { op: 'execute', database, statement }, { timeoutMs: 3_000 }),
+  )
   return performance.now() - startedMs
 }

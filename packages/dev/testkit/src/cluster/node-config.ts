@@ -38,7 +38,8 @@ export const nodeConfigText = (init: NodeConfigInit): string =>
       port_range_raft_start: init.raft.start,
       port_range_raft_end: init.raft.end,
     },
-    discovery: { bootstrap_peers: init.bootstrapPeers, health_check_interval: '1s' },
+    // Three missed checks make a node dead. On a busy machine, a node can stand still for three seconds.
+    discovery: { bootstrap_peers: init.bootstrapPeers, health_check_interval: '2s' },
     auth: {
       api_keys: init.apiKeys.map(({ id, app, scope, hash, databases }) => ({ id, app, scope, hash, databases })),
       jwt: [...(init.jwtSecret === undefined ? [] : [{ algorithm: 'HS256', key: init.jwtSecret }]), ...init.jwt],
