@@ -167,6 +167,34 @@ describe('a file that drops a table', () => {
       expect(await column('SELECT name FROM roles')).toEqual(['admin'])
     },
   )
+
+  describe('beside foreign keys that SQLite cannot check', () => {
+    beforeEach(async () => {
+      await given(`${ROLES}; CREATE TABLE p (a); CREATE TABLE "it's" (a REFERENCES p (a), role REFERENCES roles);
+        CREATE TABLE q (a); CREATE TABLE d (a REFERENCES q (a))`)
+      await db.transaction(['INSERT INTO grants VALUES (7)', 'INSERT INTO d VALUES (1)'], { foreignKeys: false })
+    })
+
+    test('leaves their tables out of the count, with a note', async () => {
+      expect(await apply(REBUILD)).toMatchObject({
+        applied: ['1_a'],
+        notes: [expect.stringContaining('"d" referencing "q"'), expect.stringContaining(`"it's" referencing "p"`)],
+      })
+    })
+
+    test('may repair one of them', async () => {
+      const { notes } = await apply('DROP TABLE q; CREATE TABLE q (a UNIQUE); INSERT INTO q VALUES (1)')
+      expect(notes).toEqual([expect.stringContaining(`"it's"`)])
+    })
+
+    test.each([
+      ['leaves orphans elsewhere', 'DROP TABLE roles', 'no parent'],
+      ['repairs one and leaves orphans there', 'DROP TABLE q; CREATE TABLE q (a UNIQUE)', 'no parent'],
+      ['makes another', 'DROP TABLE roles; CREATE TABLE roles (id, name)', 'foreign key mismatch - "grants"'],
+    ])('fails if it %s', async (_, sql, message) => {
+      await expect(apply(sql)).rejects.toThrow(message)
+    })
+  })
 })
 
 test.each(['FORBIDDEN', 'CANCELLED'] as const)('a migration stays in doubt if its retry is %s', async (last) => {

@@ -10,8 +10,11 @@ const fixed = (value: string): string =>
     randomBytes,
   }).plan.sql
 
-test('a write may count the rows whose foreign key has no parent', () => {
-  const count = '( select COUNT(*) FROM pragma_foreign_key_check )'
+test.each([
+  '( select COUNT(*) FROM pragma_foreign_key_check )',
+  "(SELECT count(*) FROM pragma_foreign_key_check('t'))",
+  '(SELECT sum((SELECT count(*) FROM pragma_foreign_key_check(name))) FROM sqlite_schema)',
+])('a write may count the rows whose foreign key has no parent: %s', (count) => {
   expect(fixed(count)).toBe(`INSERT INTO t VALUES (${count})`)
 })
 
@@ -19,6 +22,8 @@ test.each([
   '(SELECT "table" FROM pragma_foreign_key_check)',
   '(SELECT count(*) FROM pragma_foreign_key_check GROUP BY parent)',
   '(SELECT count(*) FROM (SELECT * FROM pragma_foreign_key_check))',
+  '(SELECT count(*) FROM pragma_foreign_key_check(name) GROUP BY parent)',
+  '(SELECT "table" FROM pragma_foreign_key_check(name))',
   '(SELECT count(*) FROM pragma_page_count)',
 ])('a write may not use %s', (value) => {
   expect(() => fixed(value)).toThrow(expect.objectContaining({ code: 'NONDETERMINISTIC_SQL' }))

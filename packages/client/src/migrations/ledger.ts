@@ -1,11 +1,12 @@
 import { DbClusterError, isDbClusterError } from '@dbcluster/protocol/client'
 import type { CallOptions } from '../caller.js'
-import type { Database } from '../database.js'
+import type { Database, TransactionResult } from '../database.js'
 import type { PeekOptions } from '../database-options.js'
 import type { StatementInput } from '../statements.js'
 import { lineAt, placeText } from './file-error.js'
+import { countOrphans, findMismatches, isMismatch } from './orphans.js'
 import { markAdopted, type OtherRecord } from './other-records.js'
-import type { PreparedMigration } from './prepare-migration.js'
+import type { CheckedMigration, PreparedMigration } from './prepare-migration.js'
 
 /** What a database has recorded in its table `dbcluster_migrations`: the hash of each migration, by its name. */
 export type Ledger = ReadonlyMap<string, string>
@@ -14,8 +15,6 @@ const CREATE = `CREATE TABLE IF NOT EXISTS dbcluster_migrations (
   name TEXT PRIMARY KEY, sha256 TEXT NOT NULL, applied_at TEXT NOT NULL
 ) WITHOUT ROWID`
 const NOW = "strftime('%Y-%m-%dT%H:%M:%SZ', 'now')"
-/** The nodes allow `pragma_foreign_key_check` in a write in exactly this form. */
-const ORPHANS = '(SELECT count(*) FROM pragma_foreign_key_check)'
 
 /**
  * Fails, on NOT NULL, unless the table has as many rows as the caller has read. So of two runners only one applies a migration,
@@ -67,29 +66,41 @@ export const record = (
 /**
  * Runs a migration and records it, in one transaction. Without foreign keys, the transaction fails if it leaves more rows without
  * a parent than it has found. Until its end, `sha256` holds the number of those that it has found.
+ * @returns also `notes` about the tables that it has left out of that count
  * @throws DbClusterError as the nodes answer; {@link explainFailure} adds the place
  */
 export const run = async (
   db: Database,
-  { name, sha256, statements, foreignKeys }: PreparedMigration,
+  migration: CheckedMigration,
   { ledger, ...options }: CallOptions & { readonly ledger: Ledger },
-) => {
-  const hash = foreignKeys ? '?' : `CASE WHEN ${ORPHANS} <= CAST(sha256 AS INTEGER) THEN ? END`
-  const finish: StatementInput = [`UPDATE dbcluster_migrations SET sha256 = ${hash} WHERE name = ?`, [sha256, name]]
-  const send = (orphans: string) =>
-    db.transaction([CREATE, claim(name, ledger.size, orphans), ...statements.map(({ sql }) => sql), finish], {
-      foreignKeys,
-      ...options,
-    })
+): Promise<TransactionResult & { readonly notes?: readonly string[] }> => {
+  const { name, sha256, statements, foreignKeys, file } = migration
+  const send = (before: string, after = countOrphans([])): Promise<TransactionResult> => {
+    const hash = foreignKeys ? '?' : `CASE WHEN ${after} <= CAST(sha256 AS INTEGER) THEN ? END`
+    const finish: StatementInput = [`UPDATE dbcluster_migrations SET sha256 = ${hash} WHERE name = ?`, [sha256, name]]
+    const all = [CREATE, claim(name, ledger.size, before), ...statements.map(({ sql }) => sql), finish]
+    return db.transaction(all, { foreignKeys, ...options })
+  }
   if (foreignKeys) return await send('0')
   try {
-    return await send(ORPHANS)
+    return await send(countOrphans([]))
   } catch (error) {
-    // SQLite cannot count while a foreign key names no unique columns ("foreign key mismatch"). This migration may repair that.
-    if (isDbClusterError(error) && error.code === 'SQL_ERROR' && error.statementIndex === 1) return await send('0')
+    if (!isMismatch(error) || !failedAtClaim(error)) throw error
+  }
+  const mismatches = await findMismatches(db, migration, options)
+  // The others must be repaired, and have no orphans then.
+  const untouched = mismatches.filter(({ isTouched }) => !isTouched)
+  try {
+    const notes = untouched.map(({ table, message }) => `${file} did not check ${table} for orphans: ${message}`)
+    return { notes, ...(await send(countOrphans(mismatches), countOrphans(untouched))) }
+  } catch (error) {
+    // Nodes before 0.5.0 count only all tables. There, a migration passes if it repairs them all.
+    if (failedAtClaim(error) && error.code === 'NONDETERMINISTIC_SQL') return await send('0')
     throw error
   }
 }
+
+const failedAtClaim = (error: unknown): error is DbClusterError => isDbClusterError(error) && error.statementIndex === 1
 
 /** The error of {@link run} with the file, and the line if a statement of the file has failed. */
 export const explainFailure = (migration: PreparedMigration, cause: DbClusterError): DbClusterError => {
@@ -113,6 +124,11 @@ const ownFailure = ({ statements }: PreparedMigration, cause: DbClusterError): D
   if (code === 'SQLITE_CONSTRAINT_NOTNULL' && statementIndex === OWN_BEFORE + statements.length) {
     return new DbClusterError('SQLITE_CONSTRAINT_FOREIGNKEY', 'it would leave rows whose foreign key has no parent', {
       hint: 'foreign keys are off in this file, so ON DELETE CASCADE does nothing: copy all rows into the new table, or delete the rows that refer to the others',
+    })
+  }
+  if (isMismatch(cause) && statementIndex === OWN_BEFORE + statements.length) {
+    return new DbClusterError(code, message, {
+      hint: 'give the columns that this foreign key refers to a unique index, in this file or an earlier one',
     })
   }
   const isTooOld =

@@ -42,6 +42,8 @@ export interface MigrateResult {
   readonly missing: readonly string[]
   /** Whether the database slept before this call wrote to it. */
   readonly woke: boolean
+  /** Sentences for people, such as which tables could not be checked for orphans. Absent if there is none. */
+  readonly notes?: readonly string[]
 }
 
 /** Migrations that are read and checked. One object serves any number of databases, also at the same time. */
@@ -95,6 +97,7 @@ const apply = async (
 ): Promise<MigrateResult> => {
   const call = callOptionsOf(options)
   const done = { applied: [] as string[], recorded: [] as string[], woke: false }
+  const notes: string[] = []
   const inspectNow = () => peeking(options, (read) => inspect({ db, list, rules: options, read }))
   let { ledger, status, adopted } = await inspectNow()
   /** The migration of which an attempt may have been applied, or may still be. */
@@ -103,16 +106,17 @@ const apply = async (
     if (status.conflict !== undefined) throw withDoubt(status.conflict, inDoubt)
     const toRecord = list.filter(({ name }) => status.toRecord.includes(name))
     const next = toRecord[0] ?? list.find(({ name }) => name === status.pending[0])
-    if (next === undefined) return { missing: status.missing, ...done }
+    if (next === undefined) return { missing: status.missing, ...done, ...(notes.length > 0 && { notes }) }
     const step = toRecord.length > 0 ? toRecord : [next]
     let isOurs = true
     try {
       const sent = { ledger, ...call }
       const keys = () => peeking(options, (read) => keepsForeignKeys(db, next, read))
-      const { meta } = await (toRecord.length > 0
+      const result: Awaited<ReturnType<typeof run>> = await (toRecord.length > 0
         ? record(db, step, { adopted, ...sent })
         : run(db, { ...next, foreignKeys: await keys() }, sent))
-      done.woke ||= meta.wokeMs !== undefined
+      notes.push(...(result.notes ?? []))
+      done.woke ||= result.meta.wokeMs !== undefined
       ledger = new Map([...ledger, ...step.map(({ name, sha256 }) => [name, sha256] as const)])
       status = compare(list, { ledger }, options)
     } catch (error) {

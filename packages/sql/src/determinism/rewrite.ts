@@ -193,11 +193,17 @@ class Rewriter {
   }
 }
 
-const COUNT_OF_ORPHANS = ['(', 'select', 'count', '(', '*', ')', 'from', 'pragma_foreign_key_check', ')']
+const COUNT_OF_ORPHANS = ['(', 'select', 'count', '(', '*', ')', 'from', 'pragma_foreign_key_check']
 
-/** Only the order of that function's rows differs between replicas, so a write may count them with exactly this subquery. */
-const countsOrphans = (tree: Tree, { end }: Node): boolean =>
-  COUNT_OF_ORPHANS.every((text, index) => asciiLower(tree.text(end + 1 - COUNT_OF_ORPHANS.length + index)) === text)
+/**
+ * Only the order of that function's rows differs between replicas, so a write may count them with exactly this subquery. One token in
+ * parentheses may name a table.
+ */
+const countsOrphans = (tree: Tree, { from }: Node): boolean => {
+  const rest = tree.text(from + 1) === '(' && tree.text(from + 3) === ')' ? from + 4 : from + 1
+  const start = from + 1 - COUNT_OF_ORPHANS.length
+  return tree.text(rest) === ')' && COUNT_OF_ORPHANS.every((text, at) => asciiLower(tree.text(start + at)) === text)
+}
 
 const bytesOf = (blob: string): Uint8Array =>
   Uint8Array.from({ length: Math.min(16, (blob.length - 3) >> 1) }, (_, at) =>
