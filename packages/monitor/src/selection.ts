@@ -38,6 +38,8 @@ export class Selection {
   readonly #view: View
   readonly #request: ListRequest
   readonly #up: ReadonlySet<string>
+  /** Whether a pattern of `match` fits only restored copies in an app, by {@link keyOf}. It is decided at the first copy that fits. */
+  readonly #fitsOnlyCopies = new Map<string, boolean>()
 
   /**
    * @param up peer ids of the nodes that are up, for the filter by status
@@ -60,8 +62,7 @@ export class Selection {
   includes(name: string, record: DatabaseRecord | undefined): boolean {
     const { cursor = '', labels = {}, status, exclude = [] } = this.#request
     if (name <= cursor || !this.#view.sees(name) || finalName(name) !== name) return false
-    const own = name.slice(name.indexOf('_') + 1)
-    const forms = this.#view.app === undefined ? [own, name] : [own]
+    const forms = this.#formsOf(name)
     const isNamed =
       forms.some((form) => this.#matches(form, record)) && !forms.some((form) => exclude.some((one) => fits(form, one)))
     const wanted = Object.entries(labels)
@@ -86,7 +87,8 @@ export class Selection {
     const found: DatabaseRecord[] = []
     let after = this.#request.cursor ?? ''
     for (let size = Math.min(limit + 1, SLICE); ; size = SLICE) {
-      const slice = this.#slice(source, after, size)
+      const slice = this.#slice(source, this.#start, { after, limit: size })
+      for (const copy of slice.filter((record) => this.#mayLeaveOut(record))) await this.#decide(source, copy)
       for (const record of slice) if (this.includes(record.name, record) && isWanted(record)) found.push(record)
       if (found.length > limit || slice.length < size) return found
       after = slice.at(-1)?.name ?? after
@@ -102,27 +104,66 @@ export class Selection {
     return { items, paged: isAsked ? { next_cursor: last === undefined ? null : nameOf(last) } : {} }
   }
 
-  /** The next records that may be selected. Fewer than `limit`: this is the last page. */
-  #slice(source: DatabaseSource, after: string, limit: number): readonly DatabaseRecord[] {
-    const { app, prefix: ofApp, names } = this.#view
+  /** What the full names of all selected databases begin with. */
+  get #start(): string {
+    const { prefix = '', match = [], pattern = match.length === 1 ? match.join() : '' } = this.#request
+    return this.#view.app === undefined ? '' : this.#view.prefix + (prefix || headOf(pattern))
+  }
+
+  /** The next records that the credential may see and whose names may begin with `start`. Fewer than `limit`: they are the last. */
+  #slice(source: DatabaseSource, start: string, { after = '', limit }: NameRange): readonly DatabaseRecord[] {
+    const { names } = this.#view
     if (names !== undefined) {
       const recordOf = (name: string) => source.databases(name, { limit: 1 }).filter((record) => record.name === name)
       return names.filter((name) => name > after).flatMap(recordOf)
     }
-    const { prefix = '', match = [], pattern = match.length === 1 ? match.join() : '' } = this.#request
-    const head = prefix || (pattern.split(/[*?]/, 1)[0] ?? '')
     // A source of an earlier release ignores the range.
-    return source.databases(app === undefined ? '' : ofApp + head, { after, limit }).filter(({ name }) => name > after)
+    return source.databases(start, { after, limit }).filter(({ name }) => name > after)
+  }
+
+  #formsOf(name: string): readonly string[] {
+    const own = name.slice(name.indexOf('_') + 1)
+    return this.#view.app === undefined ? [own, name] : [own]
+  }
+
+  #mayLeaveOut(record: DatabaseRecord): boolean {
+    return this.#request.match !== undefined && this.#request.copies !== true && isCopy(record)
+  }
+
+  /** Searches the copy's app for another database that fits each of its patterns. Other filters and the cursor play no part. */
+  async #decide(source: DatabaseSource, copy: DatabaseRecord): Promise<void> {
+    for (const pattern of this.#request.match?.filter(isPattern) ?? []) {
+      const isMatch = (name: string): boolean => this.#formsOf(name).some((form) => fits(form, pattern))
+      const key = keyOf(copy, pattern)
+      if (this.#fitsOnlyCopies.has(key) || !isMatch(copy.name)) continue
+      const start = appPrefixOf(copy) + (this.#view.app === undefined ? '' : headOf(pattern))
+      const isOther = (one: DatabaseRecord): boolean =>
+        finalName(one.name) === one.name && isMatch(one.name) && !isCopy(one)
+      for (let after = ''; !this.#fitsOnlyCopies.has(key); await nextTurn()) {
+        const slice = this.#slice(source, start, { after, limit: SLICE })
+        const hasOther = slice.some(isOther)
+        if (hasOther || slice.length < SLICE) this.#fitsOnlyCopies.set(key, !hasOther)
+        after = slice.at(-1)?.name ?? after
+      }
+    }
   }
 
   #matches(name: string, record: DatabaseRecord | undefined): boolean {
-    const { prefix = '', pattern = '*', search = '', match, copies = false } = this.#request
+    const { prefix = '', pattern = '*', search = '', match } = this.#request
     if (!name.startsWith(prefix) || !name.includes(search.toLowerCase()) || !fits(name, pattern)) return false
     const isLeftOut = (one: string): boolean =>
-      !copies && isPattern(one) && settingsOf(record).labels[RESTORED_LABEL] !== undefined
+      record !== undefined &&
+      isPattern(one) &&
+      this.#mayLeaveOut(record) &&
+      !this.#fitsOnlyCopies.get(keyOf(record, one))
     return match?.some((one) => fits(name, one) && !isLeftOut(one)) ?? true
   }
 }
+
+const isCopy = (record: DatabaseRecord): boolean => settingsOf(record).labels[RESTORED_LABEL] !== undefined
+const appPrefixOf = ({ name }: DatabaseRecord): string => name.slice(0, name.indexOf('_') + 1)
+const keyOf = (record: DatabaseRecord, pattern: string): string => appPrefixOf(record) + pattern
+const headOf = (pattern: string): string => pattern.split(/[*?]/, 1)[0] ?? ''
 
 /** The field `labels` of a database in a list, if it has any. */
 export const labelsField = (record: DatabaseRecord): Pick<DatabaseSummary, 'labels'> => {

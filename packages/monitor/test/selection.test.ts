@@ -152,9 +152,23 @@ test.each<[ListRequest, string]>([
   [{ match: ['t*', 't1-before'] }, 'app_t1 app_t1-before'],
   [{ match: ['t*'], copies: true }, 'app_t1 app_t1-before'],
   [{ pattern: 't*' }, 'app_t1 app_t1-before'],
+  [{ match: ['t1-*'] }, 'app_t1-before'],
+  [{ match: ['t*', '*-before'] }, 'app_t1 app_t1-before'],
+  // Neither another filter nor a later page turns a pattern into one for copies.
+  [{ match: ['t*'], exclude: ['t1'] }, ''],
+  [{ match: ['t*'], prefix: 't1-' }, ''],
+  [{ match: ['t*'], cursor: 'app_t1' }, ''],
 ])('of a database and its restored copy, %j selects %s', async (request, names) => {
   const copy = labelled(recordOf('app_t1-before'), { 'labels.restored_from': 't1' })
   expect((await read(sourceOf([recordOf('app_t1'), copy]), request)).names.join(' ')).toBe(names)
+})
+
+test('whether a pattern matches only copies is decided for each app', async () => {
+  const copies = ['app_t1', 'other_t1'].map((name) => labelled(recordOf(name), { 'labels.restored_from': 'shop' }))
+  const source = sourceOf([...copies, recordOf('other_t2')])
+  const names = async (match: string) => (await read(source, { match: [match] }, { principal: OPERATOR })).names
+  expect(await names('t*')).toEqual(['app_t1', 'other_t2'])
+  expect(await names('other_t*')).toEqual(['other_t2'])
 })
 
 test('an operator excludes by the full name or by the name in the app', async () => {

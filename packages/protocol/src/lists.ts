@@ -20,7 +20,7 @@ export interface ListFilters {
   readonly pattern?: string
   /**
    * Names or patterns, of which one must match. Here a pattern leaves out the copies that restores have made under other names, which
-   * have the label {@link RESTORED_LABEL}. Needs level 4, like the next two.
+   * have the label {@link RESTORED_LABEL}, unless it matches no other database of their app. Needs level 4, like the next two.
    */
   readonly match?: readonly string[]
   /** Names or patterns, of which none may match. */

@@ -31,7 +31,9 @@ const patterns = (description: string) =>
 export const LIST_FIELDS = {
   prefix: filterText('the beginning of the name'),
   pattern: filterText('the whole name, with * for any characters and ? for one: tenant-*'),
-  match: patterns('a name or a pattern; may be repeated, and one must match. A pattern leaves out restored copies'),
+  match: patterns(
+    'a name or a pattern; may be repeated, and one must match. A pattern leaves out restored copies, unless it matches only those',
+  ),
   exclude: patterns('a name or a pattern that must not match; may be repeated'),
   copies: Type.Optional(Type.Boolean({ description: 'true: the patterns of match select restored copies too' })),
   search: filterText('a part of the name'),
