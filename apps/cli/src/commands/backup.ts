@@ -16,6 +16,7 @@ import { unpackBackup } from './backup-unpack.js'
 import { chooseDataDir } from './choose-data-dir.js'
 import { followTransfer } from './follow-transfer.js'
 import type { ConnectionOptions, ProcessInit } from './key-connection.js'
+import { namesInMap, noteCopies } from './left-out-copies.js'
 import { fetchPages } from './list-pages.js'
 import { atOption } from './moment.js'
 import { withOperatorLine } from './operator-line.js'
@@ -141,7 +142,10 @@ const refuseNamesWithFilters = (command: Command): void => {
 
 const askForAll = async (line: BackupLine, options: BackupOptions): Promise<OperationResults['backups']> => {
   const operation = { op: 'backups', ...filtersOf(options), ...(options.deleted && { exists: false }) } as const
-  return { databases: (await fetchPages<'backups'>(line.ask, operation)).flatMap((page) => page.databases) }
+  const pages = await fetchPages<'backups'>(line.ask, operation)
+  if (!options.deleted)
+    await noteCopies(filtersOf(options), namesInMap(line.ask, (options.url ?? options.app) !== undefined))
+  return { databases: pages.flatMap((page) => page.databases) }
 }
 
 const askFor = async (line: BackupLine, name: string): Promise<OperationResults['backupsOf']> => {

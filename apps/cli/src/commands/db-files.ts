@@ -8,7 +8,7 @@ import { DbClusterError, type ImportSettings, importSettingsOf, settingsOfFileNa
 import { type Command, Option } from 'commander'
 import { openDatabase } from '../shell/open-database.js'
 import { withDatabase } from './database-connection.js'
-import { FormulaFinder } from './formula-finder.js'
+import { describeFormulas, FormulaFinder } from './formula-finder.js'
 import { describeOrphans, inFile, printNotes } from './import-report.js'
 import type { ConnectionOptions, ProcessInit } from './key-connection.js'
 import { databaseOptions, integerOption } from './options.js'
@@ -129,7 +129,9 @@ const exportFile = (given: string, file: string, init: ProcessInit & ExportOptio
     } finally {
       progress.clear()
       if (formulas?.first !== undefined)
-        printNotes(process.stderr, file === STANDARD ? 'standard output' : file, [describeFormulas(formulas)])
+        printNotes(process.stderr, file === STANDARD ? 'standard output' : file, [
+          `${describeFormulas(formulas)}; --spreadsheet writes a file in which texts stay texts`,
+        ])
       await part?.close()
       if (part !== undefined) await rm(partOf(path), { force: true })
     }
@@ -137,9 +139,6 @@ const exportFile = (given: string, file: string, init: ProcessInit & ExportOptio
       json === true ? JSON.stringify({ database: name, file, bytes }) : `${name} is in ${file}, ${formatBytes(bytes)}`
     process.stdout.write(`${text}\n`)
   })
-
-const describeFormulas = ({ count, first }: FormulaFinder): string =>
-  `a spreadsheet would compute ${formatCount(count, 'text')} as a formula, such as ${JSON.stringify(first)}; --spreadsheet writes a file in which texts stay texts`
 
 /** The file appears under its name when it is complete; until then it has another. */
 const partOf = (path: string): string => `${path}.part`

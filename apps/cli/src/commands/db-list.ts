@@ -9,6 +9,7 @@ import {
 import { type Command, Option } from 'commander'
 import { type LabelOf, labelsFrom } from './find-node.js'
 import { type AskNetwork, type ConnectionOptions, type ProcessInit, withNetwork } from './key-connection.js'
+import { namesInMap, noteCopies } from './left-out-copies.js'
 import { fetchPages } from './list-pages.js'
 import { gatewayOption, integerOption, nodeOption } from './options.js'
 import { ProgressLine } from './progress-line.js'
@@ -70,6 +71,7 @@ export const addListCommand = (db: Command, place: ProcessInit): void => {
     .action((options: ListOptions) =>
       withNetwork({ ...place, dataDir: options.dataDir, url: options.url, needs: CREDENTIAL }, async (ask) => {
         const inventory = await fetchList(ask, options)
+        await noteCopies(filtersOf(options), namesInMap(ask, options.url !== undefined))
         if (options.json === true) return void process.stdout.write(`${JSON.stringify(inventory, undefined, 2)}\n`)
         const labelOf = labelsFrom((await ask<'networkStatus'>({ op: 'networkStatus' })).nodes)
         process.stdout.write(`${describeInventory(inventory, { labelOf, nowMs: Date.now() })}\n`)

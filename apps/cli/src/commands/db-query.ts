@@ -3,6 +3,7 @@ import { DbClusterError, LIMITS, type SqlValue } from '@dbcluster/protocol'
 import { type Command, Option } from 'commander'
 import { formatRows } from '../shell/modes.js'
 import { reportFailures } from './each-database.js'
+import { FormulaFinder, formulaWarning } from './formula-finder.js'
 import type { ConnectionOptions, ProcessInit } from './key-connection.js'
 import { databaseOptions, integerOption } from './options.js'
 import { ProgressLine } from './progress-line.js'
@@ -88,6 +89,7 @@ class RowPrinter {
   #first: { readonly database: string; readonly columns: readonly string[] } | undefined
   #rows: (readonly SqlValue[])[] = []
   #hasPrinted = false
+  readonly #formulas = new FormulaFinder()
 
   constructor({ json, mode = process.stdout.isTTY ? 'box' : 'list', headers }: QueryOptions) {
     this.#mode = json === true ? 'json' : mode
@@ -115,6 +117,7 @@ class RowPrinter {
     if (this.#first !== undefined && (this.#rows.length > 0 || (!this.#hasPrinted && this.#mode !== 'json')))
       this.#flush()
     if (this.#mode === 'json') process.stdout.write(this.#hasPrinted ? ']\n' : '[]\n')
+    if (this.#formulas.count > 0) process.stderr.write(formulaWarning(this.#formulas))
   }
 
   #flush(): void {
@@ -123,6 +126,7 @@ class RowPrinter {
     const { isTTY, columns: width } = process.stdout
     const headers = this.#headers === true && !this.#hasPrinted
     const how = { headers, width: isTTY ? width : undefined, nullText: undefined, separator: undefined, table: '' }
+    if (this.#mode === 'csv') this.#formulas.addRows(headers ? [columns, ...this.#rows] : this.#rows)
     const text = formatRows(this.#mode, { columns, rows: this.#rows }, how)
     if (this.#mode === 'json') process.stdout.write(`${this.#hasPrinted ? ',\n' : '['}${text.slice(1, -1)}`)
     else if (text !== '') process.stdout.write(`${text}\n`)

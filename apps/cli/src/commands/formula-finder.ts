@@ -1,9 +1,19 @@
-import { isFormula } from '@dbcluster/protocol'
+import { isFormula, type SqlValue } from '@dbcluster/protocol'
+import { withoutControls } from '../shell/text-width.js'
+import { formatCount } from './units.js'
 
 /** Characters of a text that decide whether it is a formula. */
 const START_CHARS = 64
 
-/** Finds the texts that a spreadsheet would compute in a plain CSV export, while it passes in parts. Each text stands in quotes there. */
+/** The warning about what a finder has found. */
+export const describeFormulas = ({ count, first }: FormulaFinder): string =>
+  `a spreadsheet would compute ${formatCount(count, 'text')} as a formula, such as ${JSON.stringify(first)}`
+
+/** The warning for the CSV of a query, with a line break. */
+export const formulaWarning = (finder: FormulaFinder): string =>
+  `CSV: ${withoutControls(describeFormulas(finder))}; import such columns as text\n`
+
+/** Finds the texts that a spreadsheet would compute in plain CSV. */
 export class FormulaFinder {
   readonly #decoder = new TextDecoder()
   #isInText = false
@@ -14,6 +24,12 @@ export class FormulaFinder {
   count = 0
   first: string | undefined
 
+  /** Takes the values of a result. */
+  addRows(rows: readonly (readonly SqlValue[])[]): void {
+    for (const row of rows) for (const value of row) if (typeof value === 'string') this.#judge(value)
+  }
+
+  /** Takes the next part of an export. Each text stands in quotes there. */
   add(part: Uint8Array): void {
     for (const [at, piece] of this.#decoder.decode(part, { stream: true }).split('"').entries()) {
       if (at > 0) this.#passQuote()
@@ -23,11 +39,14 @@ export class FormulaFinder {
     }
   }
 
+  #judge(text: string): void {
+    if (!isFormula(text)) return
+    this.count += 1
+    this.first ??= text.slice(0, START_CHARS)
+  }
+
   #passQuote(): void {
-    if (this.#start !== undefined && isFormula(this.#start)) {
-      this.count += 1
-      this.first ??= this.#start
-    }
+    if (this.#start !== undefined) this.#judge(this.#start)
     this.#start = this.#isInText || this.#hasJustClosed ? undefined : ''
     this.#hasJustClosed = this.#isInText
     this.#isInText = !this.#isInText

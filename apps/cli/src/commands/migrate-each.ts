@@ -10,6 +10,7 @@ export interface Outcome {
   readonly recorded: readonly string[]
   /** The database has them, and the folder does not. */
   readonly missing: readonly string[]
+  readonly notes?: readonly string[] | undefined
   /** Only of a run that changes nothing. */
   readonly status?: MigrationStatus
   readonly error?: DbClusterError
@@ -41,10 +42,10 @@ export const migrateOne = async ({ client, migrations, options }: Job, database:
   try {
     const db = await client.database(database, { open: false })
     const onApplied = (name: string): void => void applied.push(name)
-    const { recorded, missing, woke } = await migrations.apply(db, { ...options, create: false, onApplied })
+    const { recorded, missing, woke, notes } = await migrations.apply(db, { ...options, create: false, onApplied })
     // Otherwise thousands of idle databases would push out those in use. A database that is in use by now refuses, and stays awake.
     if (woke) await db.hibernate().catch(() => undefined)
-    return { database, applied, recorded, missing }
+    return { database, applied, recorded, missing, notes }
   } catch (error) {
     return { ...NOTHING, database, applied, error: toDbClusterError(error) }
   }

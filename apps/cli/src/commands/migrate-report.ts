@@ -7,8 +7,10 @@ import type { Outcome } from './migrate-each.js'
 /** What a run has found or done. */
 export interface Run {
   readonly outcomes: readonly Outcome[]
-  /** Databases that it did not begin, because too many had failed. */
+  /** Databases that it did not begin, because too many had failed, or as `unfinished` says. */
   readonly notTried: readonly string[]
+  /** Why new databases may still be behind. */
+  readonly unfinished?: string
 }
 
 /** Names that a line lists. `--json` has all. */
@@ -31,6 +33,9 @@ export const outcomeLine = ({ database, applied, recorded }: Outcome): string | 
   const parts = [...part('recorded', recorded), ...part('applied', applied)]
   return parts.length === 0 ? undefined : `${database}: ${parts.join('; ')}`
 }
+
+/** Whether a run has changed a database. */
+export const hasChanged = ({ applied, recorded }: Outcome): boolean => applied.length + recorded.length > 0
 
 /** Whether a run would change a database. */
 export const isBehind = ({ status, error }: Outcome): boolean =>
@@ -58,10 +63,15 @@ export const statementLines = ({ outcomes }: Run, { list }: Migrations): readonl
 }
 
 /** The failures, with all databases that have the same one; and the migrations that only databases have. */
-export const problemLines = ({ outcomes, notTried }: Run): readonly string[] => {
+export const problemLines = ({ outcomes, notTried, unfinished }: Run): readonly string[] => {
   const failed = outcomes.filter(({ error }) => error !== undefined)
   const ahead = outcomes.filter(({ error, missing }) => error === undefined && missing.length > 0)
+  const noted = outcomes.flatMap((outcome) => outcome.notes?.map((note) => ({ ...outcome, notes: [note] })) ?? [])
   return [
+    ...grouped(noted, ({ notes }) => `Note: ${notes?.[0]}`).flatMap(({ text, names }) => [
+      withoutControls(text),
+      `  in ${counted(names.length, 'database')}: ${listed(names)}`,
+    ]),
     ...grouped(ahead, ({ missing }) => `Note: the folder lacks ${listed(missing)}`).flatMap(({ text, names }) => [
       text,
       `  applied in ${counted(names.length, 'database')}: ${listed(names)}`,
@@ -71,7 +81,8 @@ export const problemLines = ({ outcomes, notTried }: Run): readonly string[] => 
       `  in ${counted(names.length, 'database')}: ${listed(names)}`,
       ...(first.error?.hint === undefined ? [] : [`  ${pc.bold('What to do:')} ${withoutControls(first.error.hint)}`]),
     ]),
-    ...(notTried.length === 0
+    ...(unfinished === undefined ? [] : [`${withoutControls(unfinished)}. Run the command again.`]),
+    ...(notTried.length === 0 || unfinished !== undefined
       ? []
       : [
           `Stopped after ${counted(failed.length, 'failure')}. Remove their cause and run the command again; a higher --max-failures goes past them.`,
@@ -91,9 +102,10 @@ export const summaryLine = (run: Run): string => {
 /** A run as `--json` prints it. */
 export const runAsJson = (run: Run) => ({
   counts: countsOf(run),
+  unfinished: run.unfinished,
   databases: [
     ...run.outcomes.map((outcome) => {
-      const { database, applied, recorded, missing, status, error } = outcome
+      const { database, applied, recorded, missing, notes, status, error } = outcome
       const lists =
         status === undefined
           ? { applied, recorded }
@@ -103,7 +115,14 @@ export const runAsJson = (run: Run) => ({
               changed: status.changed,
               out_of_order: status.outOfOrder,
             }
-      return { database, state: stateOf(outcome), ...lists, missing, ...(error && { error: toErrorBody(error) }) }
+      return {
+        database,
+        state: stateOf(outcome),
+        ...lists,
+        missing,
+        notes,
+        ...(error && { error: toErrorBody(error) }),
+      }
     }),
     ...run.notTried.map((database) => ({ database, state: 'not_tried' })),
   ],
@@ -111,7 +130,7 @@ export const runAsJson = (run: Run) => ({
 
 const stateOf = (outcome: Outcome): 'failed' | 'migrated' | 'pending' | 'up_to_date' => {
   if (outcome.error !== undefined) return 'failed'
-  if (outcome.applied.length + outcome.recorded.length > 0) return 'migrated'
+  if (hasChanged(outcome)) return 'migrated'
   return isBehind(outcome) ? 'pending' : 'up_to_date'
 }
 

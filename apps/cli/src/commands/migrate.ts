@@ -1,4 +1,5 @@
 import type { MigrationRules } from '@dbcluster/client'
+import type { ListFilters } from '@dbcluster/protocol'
 import { type Command, Option } from 'commander'
 import { eachDatabase } from './each-database.js'
 import type { ConnectionOptions, ProcessInit } from './key-connection.js'
@@ -16,6 +17,7 @@ import {
   statementLines,
   summaryLine,
 } from './migrate-report.js'
+import { migrateInRounds } from './migrate-rounds.js'
 import { databaseOptions, integerOption, listOption } from './options.js'
 import { ProgressLine } from './progress-line.js'
 import { type SelectorOptions, selectorOptions } from './selector.js'
@@ -39,6 +41,7 @@ const LOG_EVERY_SECONDS = 10
 
 const HELP = `
 The exit code is 1 if a database has failed, and with --status 2 if one lacks a migration.
+With filters, templates go first, and databases that appear meanwhile get the files too.
 After a failure or an interruption, run the command again: no file is applied twice.
 
 Examples:
@@ -72,26 +75,33 @@ export const addMigrateCommand = (program: Command, init: ProcessInit): void => 
       const rules = { baseline, acceptChanged, allowMissing, allowOutOfOrder, allowDrop }
       migrations.checkRules(rules)
       if (skipped.length > 0) print(process.stderr, [`Left out, as no migrations: ${listed(skipped)}`])
-      const run = await withTargets(names, { ...init, ...options }, (client, targets) =>
-        goThrough(targets, { client, migrations, options: { timeoutMs: 1_000 * options.timeout, ...rules } }, options),
-      )
+      const run = await withTargets(names, { ...init, ...options }, (client, targets, filters) => {
+        const job = { client, migrations, options: { timeoutMs: 1_000 * options.timeout, ...rules } }
+        return goThrough({ names: targets, ...(names.length === 0 && { filters }) }, job, options)
+      })
       if (options.json === true) print(process.stdout, [JSON.stringify(runAsJson(run), undefined, 2)])
       else {
         print(process.stdout, [...(options.dryRun ? statementLines(run, migrations) : []), ...pendingLines(run)])
         print(process.stderr, problemLines(run))
         print(process.stdout, [summaryLine(run) + (options.dryRun ? '. Nothing was changed.' : '')])
       }
-      if (run.outcomes.some(({ error }) => error !== undefined)) process.exitCode = 1
+      if (run.unfinished !== undefined || run.outcomes.some(({ error }) => error !== undefined)) process.exitCode = 1
       else if (options.status === true && run.outcomes.some(isBehind)) process.exitCode = PENDING_EXIT_CODE
     })
 }
 
-const goThrough = async (names: readonly string[], job: Job, options: Options): Promise<Run> => {
+/** Databases, and the filters that selected them if the user gave no names. */
+interface Targets {
+  readonly names: readonly string[]
+  readonly filters?: ListFilters
+}
+
+const goThrough = async ({ names, filters }: Targets, job: Job, options: Options): Promise<Run> => {
   const onlyReads = options.status === true || options.dryRun === true
   const line = new ProgressLine(process.stderr)
-  const seen = { done: 0, failed: 0, seconds: 0 }
+  const seen = { begun: 0, done: 0, failed: 0, seconds: 0 }
   const progress = (): string =>
-    `${seen.done.toLocaleString('en-US')} of ${counted(names.length, 'database')}, ${seen.failed} failed, ${seen.seconds} s`
+    `${seen.done.toLocaleString('en-US')} of ${counted(Math.max(names.length, seen.begun), 'database')}, ${seen.failed} failed, ${seen.seconds} s`
   const timer = setInterval(() => {
     seen.seconds++
     line.show(progress())
@@ -107,13 +117,29 @@ const goThrough = async (names: readonly string[], job: Job, options: Options): 
     }
     line.show(progress())
   }
-  try {
-    const maxFailures = onlyReads ? Number.POSITIVE_INFINITY : options.maxFailures
-    const outcomes = await eachDatabase(names, { concurrency: options.concurrency, maxFailures, onOutcome }, (name) =>
+  const migrate = (batch: readonly string[]): Promise<readonly Outcome[]> => {
+    seen.begun += batch.length
+    const maxFailures = onlyReads ? Number.POSITIVE_INFINITY : options.maxFailures - seen.failed
+    return eachDatabase(batch, { concurrency: options.concurrency, maxFailures, onOutcome }, (name) =>
       (onlyReads ? inspectOne : migrateOne)(job, name),
     )
+  }
+  const note = (text: string): void => {
+    line.clear()
+    print(process.stderr, [text])
+  }
+  // A closed pipe may end the command between two rounds too (invariant I15).
+  const onExit = (): void => {
+    process.exitCode ||= 1
+  }
+  process.once('exit', onExit)
+  try {
+    if (filters !== undefined && !onlyReads)
+      return await migrateInRounds(names, { client: job.client, filters, migrate, note })
+    const outcomes = await migrate(names)
     return { outcomes, notTried: names.slice(outcomes.length) }
   } finally {
+    process.off('exit', onExit)
     clearInterval(timer)
     line.clear()
   }

@@ -21,7 +21,7 @@ export const selectorOptions = (command: Command): Command =>
       repeated,
     )
     .option('--exclude <pattern>', 'leave out the databases that match this; may be repeated', repeated)
-    .option('--copies', 'the patterns of --match select restored copies too')
+    .option('--copies', 'a pattern of --match selects restored copies beside other databases too')
     .option('--label <key=value>', 'only databases with this label; may be repeated', repeated)
     .option('--prefix <text>', 'only databases whose name begins with this')
 

@@ -5,6 +5,7 @@ import { readPlan } from '../dev/plan.js'
 import { chooseDataDir } from './choose-data-dir.js'
 import { type DatabaseConnectionInit, withDatabase } from './database-connection.js'
 import { findDatabaseName } from './database-name.js'
+import { noteCopies } from './left-out-copies.js'
 import { hasFilters, type SelectorOptions, selectorOf } from './selector.js'
 
 type Init = DatabaseConnectionInit & SelectorOptions
@@ -76,6 +77,7 @@ const select = async (client: Client, filters: ListFilters): Promise<readonly st
   const absent = match.filter((one) => !isPattern(one) && !names.includes(one))
   const existing = absent.length === 0 ? [] : await namesOf(client, { match: absent })
   const missing = absent.find((one) => !existing.includes(one))
+  if (missing === undefined) await noteCopies(filters, (wider) => namesOf(client, wider), names)
   if (names.length > 0 && missing === undefined) return await checkExclusions(client, filters, names)
   const wanted = [
     ...(match.length === 0 ? [] : [match.join(' or ')]),
@@ -117,7 +119,8 @@ const checkExclusions = async (
   return names
 }
 
-const namesOf = async (client: Client, filters: ListFilters): Promise<readonly string[]> => {
+/** The databases that filters select. */
+export const namesOf = async (client: Client, filters: ListFilters): Promise<readonly string[]> => {
   const names: string[] = []
   try {
     for await (const name of client.databases.iterate(filters)) names.push(name)

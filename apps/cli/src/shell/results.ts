@@ -1,4 +1,5 @@
 import { appendFileSync, writeFileSync } from 'node:fs'
+import { FormulaFinder, formulaWarning } from '../commands/formula-finder.js'
 import { formatRows, type ModeName, type Rows } from './modes.js'
 
 /** Where text goes. `process.stdout` is one. */
@@ -24,8 +25,12 @@ export class Results {
   readonly settings: ResultSettings
   readonly #screen: Screen
   #file: { readonly screen: Screen; readonly isForOne: boolean } | undefined
+  readonly #notes: Screen
+  /** It warns of formulas once. */
+  #hasWarned = false
 
-  constructor(screen: Screen, settings: ResultSettings) {
+  constructor(screen: Screen, settings: ResultSettings, notes: Screen = process.stderr) {
+    this.#notes = notes
     this.#screen = screen
     this.settings = settings
   }
@@ -58,6 +63,11 @@ export class Results {
   printRows(rows: Rows): void {
     const { mode, insertTable: table = 'table', headers, nullText, separator } = this.settings
     this.print(formatRows(mode, rows, { headers, nullText, separator, width: this.width, table }))
+    if (mode !== 'csv' || this.#hasWarned) return
+    const formulas = new FormulaFinder()
+    formulas.addRows(rows.rows)
+    this.#hasWarned = formulas.count > 0
+    if (this.#hasWarned) this.#notes.write(formulaWarning(formulas))
   }
 
   get #output(): Screen {
