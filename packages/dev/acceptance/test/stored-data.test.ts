@@ -1,6 +1,7 @@
 /** The fixtures are data directories and backup stores that the earlier releases wrote. `long/stored-data.test.ts` makes them. */
 import { test } from '@jest/globals'
-import { expectData, FORMATS, loadFixture } from './suites/stored-data.js'
+import { ENCRYPTED, expectData, FORMATS, loadFixture } from './suites/stored-data.js'
+import { expectFeatures } from './suites/stored-features.js'
 import { expectHistories } from './suites/stored-history.js'
 import { createStoredNetwork } from './support/stored-network.js'
 
@@ -12,8 +13,20 @@ test.concurrent.each([...FORMATS])(
       loadFixture(network, format)
       await expectData(await network.start(), format)
       if (format >= 3) await expectHistories(network.access)
+      if (format >= 4) await expectFeatures(network.access)
     } finally {
       await network.dispose()
     }
   },
 )
+
+test.concurrent('an encrypted store opens with its key, and gives each moment', async () => {
+  const network = await createStoredNetwork(1, { hasStore: true, isEncrypted: true })
+  try {
+    loadFixture(network, ENCRYPTED.format, ENCRYPTED.variant)
+    await network.start()
+    await expectHistories(network.access)
+  } finally {
+    await network.dispose()
+  }
+})

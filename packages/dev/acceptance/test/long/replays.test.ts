@@ -12,7 +12,7 @@ const network = await createStoredNetwork(1, { hasStore: true, sets: ['backup.me
 
 beforeAll(async () => {
   await network.start()
-  await writeHistories(network.access)
+  await writeHistories(network)
 })
 afterAll(() => network.dispose())
 

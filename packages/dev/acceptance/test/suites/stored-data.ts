@@ -1,21 +1,24 @@
 /** What an earlier release stores, and what today's nodes must find of it. */
 import { execFileSync } from 'node:child_process'
-import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { keyIdOf } from '@dbcluster/auth'
 import { eventually, type HttpAnswer, type HttpHelper, type TestNode } from '@dbcluster/testkit'
 import { expect } from '@jest/globals'
-import type { StoredNetwork } from '../support/stored-network.js'
+import { keyOf, type StoredNetwork } from '../support/stored-network.js'
+import { FEATURES } from './stored-features.js'
 import { HISTORIES } from './stored-history.js'
 
-/** Each format of a data directory, and the release that writes it. Imports came with format 2, and the history with 3. */
+/** Each format of a data directory, and the release that writes it. Imports came with format 2, the history with 3, and packs with 4. */
 export const FORMATS = [
   { format: 1, commit: '01cdc4c' },
   { format: 2, commit: 'f5d3292' },
   { format: 3, commit: 'ef6d3d2d' },
+  { format: 4, commit: '7a77591d' },
 ] as const
+
+/** The fixture with an encrypted store. It has only histories. */
+export const ENCRYPTED = { format: 4, commit: '7a77591d', variant: '-encrypted' } as const
 
 const SCHEMA = 'CREATE TABLE t (id INTEGER PRIMARY KEY AUTOINCREMENT, value, at TEXT DEFAULT CURRENT_TIMESTAMP)'
 /** Arguments, and how SQLite quotes each. */
@@ -33,10 +36,6 @@ const VALUES: readonly (readonly [argument: unknown, quoted: string])[] = [
 
 const SETTINGS = { protected: true, labels: { plan: 'pro' } }
 
-const keyOf = (secret: string) => {
-  const hash = `sha256:${createHash('sha256').update(secret).digest('hex')}`
-  return { hash, id: keyIdOf(hash), key: `dbc_${keyIdOf(hash)}_${secret}` }
-}
 const [READER, REVOKED] = [keyOf('reader'), keyOf('revoked')]
 
 const ok = async (answering: Promise<HttpAnswer>): Promise<unknown> => {
@@ -73,7 +72,8 @@ export const writeData = async (http: HttpHelper, format: number): Promise<void>
 /** All that {@link writeData} wrote is there, and each database takes a write. */
 export const expectData = async (http: HttpHelper, format: number): Promise<void> => {
   const databases = ['asleep', 'awake', ...(format >= 2 ? ['imported'] : [])]
-  expect(await ok(http.get('list'))).toEqual({ databases: [...databases, ...(format >= 3 ? HISTORIES : [])] })
+  const others = [...(format >= 3 ? HISTORIES : []), ...(format >= 4 ? [FEATURES] : [])]
+  expect(await ok(http.get('list'))).toEqual({ databases: [...databases, ...others].sort() })
   if (format >= 3) expect(await ok(http.get('settings?database=asleep'))).toMatchObject(SETTINGS)
   expect((await http.get('status?database=deleted')).status).toBe(404)
   const query = (database: string, sql: string) => ok(http.post('query', { database, sql }))
@@ -95,27 +95,36 @@ export const expectData = async (http: HttpHelper, format: number): Promise<void
   )
 }
 
-const fixtureOf = (format: number, suffix = ''): string =>
+const fixtureOf = (format: number, suffix: string): string =>
   fileURLToPath(new URL(`../fixtures/format-${format}${suffix}.tar.gz`, import.meta.url))
 
 /** Keys, what a node derives from them at each start, and logs, which name the machine. */
 const LEFT_OUT = ['keys', 'security', '*.log.*', 'rqlited.log', 'audit.log', 'LOG', 'LOG.old']
 
+/** A node remembers the path and the identity of its store in this file. */
+const KNOWN_STORE = 'backup-store.json'
+
+const replaceIn = (file: string, text: string, by: string): void =>
+  writeFileSync(file, readFileSync(file, 'utf8').replaceAll(text, by))
+
 /** Keeps the data directory of a single node, and its store, as the fixture of its format. Needs GNU tar. */
-export const saveFixture = ({ nodes, store }: StoredNetwork, format: number): void => {
+export const saveFixture = ({ nodes, store }: StoredNetwork, format: number, variant = ''): void => {
   const { dataDir } = nodes[0] as TestNode
   // The record of a process has its arguments, with paths of this machine.
   for (const name of readdirSync(dataDir, { recursive: true, encoding: 'utf8' })) {
-    const file = join(dataDir, name)
-    if (name.endsWith('process.json')) writeFileSync(file, readFileSync(file, 'utf8').replaceAll(dataDir, 'data'))
+    if (name.endsWith('process.json')) replaceIn(join(dataDir, name), dataDir, 'data')
   }
+  if (format >= 4) replaceIn(join(dataDir, KNOWN_STORE), store, 'STORE')
   const options = ['--owner=0', '--group=0', '--numeric-owner', ...LEFT_OUT.map((name) => `--exclude=${name}`)]
-  execFileSync('tar', [...options, '-czf', fixtureOf(format), '-C', dataDir, '.'])
-  if (format >= 3) execFileSync('tar', [...options, '-czf', fixtureOf(format, '-store'), '-C', store, '.'])
+  execFileSync('tar', [...options, '-czf', fixtureOf(format, variant), '-C', dataDir, '.'])
+  if (format >= 3) execFileSync('tar', [...options, '-czf', fixtureOf(format, `${variant}-store`), '-C', store, '.'])
 }
 
 /** Unpacks the fixture of a format. */
-export const loadFixture = ({ nodes, store }: StoredNetwork, format: number): void => {
-  for (const { dataDir } of nodes) execFileSync('tar', ['-xzf', fixtureOf(format), '-C', dataDir])
-  if (format >= 3) execFileSync('tar', ['-xzf', fixtureOf(format, '-store'), '-C', store])
+export const loadFixture = ({ nodes, store }: StoredNetwork, format: number, variant = ''): void => {
+  for (const { dataDir } of nodes) {
+    execFileSync('tar', ['-xzf', fixtureOf(format, variant), '-C', dataDir])
+    if (format >= 4) replaceIn(join(dataDir, KNOWN_STORE), 'STORE', store)
+  }
+  if (format >= 3) execFileSync('tar', ['-xzf', fixtureOf(format, `${variant}-store`), '-C', store])
 }

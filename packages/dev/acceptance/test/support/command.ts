@@ -7,6 +7,8 @@ import { appProgram, eventually } from '@dbcluster/testkit'
 export interface CommandInit {
   readonly directory: string
   readonly variables?: Readonly<Record<string, string>>
+  /** @default today's command */
+  readonly program?: string
 }
 
 const start = ({ directory, variables }: CommandInit, [command = '', ...args]: readonly string[]): ChildProcess =>
@@ -18,7 +20,7 @@ const start = ({ directory, variables }: CommandInit, [command = '', ...args]: r
 
 /** Runs the `dbcluster` command as a script does, with a text as its standard input. */
 export const runCommand = async (init: CommandInit, args: readonly string[], input = '') => {
-  const child = start(init, [process.execPath, appProgram('cli'), ...args])
+  const child = start(init, [process.execPath, init.program ?? appProgram('cli'), ...args])
   const output = { stdout: '', stderr: '' }
   for (const name of ['stdout', 'stderr'] as const) {
     child[name]?.setEncoding('utf8').on('data', (text: string) => {

@@ -2,7 +2,7 @@ import { createHash, createPrivateKey, createPublicKey } from 'node:crypto'
 import { mkdirSync, mkdtempSync, realpathSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { createApiKey } from '@dbcluster/auth'
+import { createApiKey, keyIdOf } from '@dbcluster/auth'
 import {
   appProgram,
   createHttpHelper,
@@ -43,6 +43,12 @@ const KEEP_ALL = ['backup.history_days=36500', 'backup.retention_days=36500']
 
 const seedOf = (word: string): Buffer => createHash('sha256').update(word).digest()
 
+/** The API key with this secret. */
+export const keyOf = (secret: string) => {
+  const hash = `sha256:${seedOf(secret).toString('hex')}`
+  return { hash, id: keyIdOf(hash), key: `dbc_${keyIdOf(hash)}_${secret}` }
+}
+
 const writeKeys = ({ dataDir, index }: TestNode): void => {
   const seed = seedOf(`identity ${index}`)
   const pair = createPrivateKey({ key: Buffer.concat([PKCS8, seed]), format: 'der', type: 'pkcs8' })
@@ -58,10 +64,30 @@ const writeKeys = ({ dataDir, index }: TestNode): void => {
   }
 }
 
+const BECH32 = 'QPZRY9X8GF2TVDW0S3JN54KHCE6MUA7L'
+const BECH32_GENERATOR = [0x3b6a57b2, 0x26508e6d, 0x1ea119fa, 0x3d4233dd, 0x2a1462b3]
+
+/** An identity of age: 32 bytes in Bech32 (BIP 173). */
+const backupKey = (): string => {
+  const prefix = 'age-secret-key-'
+  const bits = [...seedOf('backup')].map((byte) => byte.toString(2).padStart(8, '0')).join('')
+  const words = (bits.match(/.{1,5}/g) ?? []).map((group) => Number.parseInt(group.padEnd(5, '0'), 2))
+  const codes = [...Buffer.from(prefix)]
+  const covered = [...codes.map((code) => code >> 5), 0, ...codes.map((code) => code & 31), ...words, 0, 0, 0, 0, 0, 0]
+  const step = (sum: number, word: number): number =>
+    BECH32_GENERATOR.reduce(
+      (next, term, at) => ((sum >> (25 + at)) & 1 ? next ^ term : next),
+      ((sum & 0x1ffffff) << 5) ^ word,
+    )
+  const sum = covered.reduce(step, 1) ^ 1
+  const checksum = [25, 20, 15, 10, 5, 0].map((shift) => (sum >> shift) & 31)
+  return `${prefix.toUpperCase()}1${[...words, ...checksum].map((word) => BECH32[word]).join('')}`
+}
+
 /** Makes the directories of so many nodes, each of which holds a replica of every database. */
 export const createStoredNetwork = async (
   count: number,
-  { hasStore = false, sets: more = [] as readonly string[] } = {},
+  { hasStore = false, isEncrypted = false, sets: more = [] as readonly string[] } = {},
 ): Promise<StoredNetwork> => {
   const directory = mkdtempSync(join(realpathSync(tmpdir()), 'dbcluster-test-'))
   const reaper = startReaper(directory)
@@ -71,6 +97,11 @@ export const createStoredNetwork = async (
   const store = join(directory, 'store')
   mkdirSync(store)
   if (hasStore) sets.push(`backup.directory=${store}`, ...KEEP_ALL)
+  if (isEncrypted) {
+    const file = join(directory, 'backup.key')
+    writeFileSync(file, `${backupKey()}\n`, { mode: 0o600 })
+    sets.push(`backup.encryption_key_file=${file}`, 'backup.encrypted_only=true')
+  }
   const configOf = (index: number): string => join(directory, `node-${index}.yaml`)
   const nodes = Array.from({ length: count }, (_, index) => {
     return new TestNode({

@@ -1,0 +1,4 @@
+import { earlierRelease } from '@dbcluster/testkit'
+import { testRollingUpgrade } from '../suites/rolling-upgrade.js'
+
+testRollingUpgrade({ old: await earlierRelease('7a77591d'), level: 4 })

@@ -1,0 +1,171 @@
+/** Three nodes of an earlier release are upgraded one at a time, while its SDK and its gateway write (invariant I14). The tests follow one another. */
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
+import { pathToFileURL } from 'node:url'
+import { type Client, createClient } from '@dbcluster/client'
+import { errorTraits, LEVEL, type Operation } from '@dbcluster/protocol'
+import { appProgram, type EarlierRelease, eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { allActive } from '../support/asleep.js'
+import { runCommand } from '../support/command.js'
+import { nodeAt } from '../support/placement.js'
+import { inTurn } from '../support/repeat.js'
+import { startWriters, type Writers } from '../support/writers.js'
+
+const NODES = [0, 1, 2]
+
+type Way = [name: string, client: () => Client]
+
+/** The release from which the nodes are upgraded. */
+export interface Upgrade {
+  readonly old: EarlierRelease
+  readonly level: number
+  /** Needs the next level. */
+  readonly tooNew?: Operation
+}
+
+/** Registers the tests. */
+export const testRollingUpgrade = ({ old, level, tooNew }: Upgrade): void => {
+  const NEW = appProgram('node')
+  const store = mkdtempSync(join(tmpdir(), 'dbcluster-backups-'))
+
+  let cluster: TestCluster
+  let oldSdk: Client
+  let writers: Writers
+  const reads = { counts: [0, 0, 0], stale: [] as string[], ending: new AbortController() }
+
+  /** Reads in bursts, so that followers request leases. */
+  const keepReading = async (node: number): Promise<void> => {
+    const query = { op: 'query', database: 'busy', statement: { sql: 'SELECT count(*) FROM rows' } } as const
+    for (let turn = 1; !reads.ending.signal.aborted; turn += 1) {
+      const expected = writers.acknowledged.length
+      const found = (await cluster.ask(node, query).catch(() => undefined))?.rows[0]?.[0]
+      if (found !== undefined) reads.counts[node] = (reads.counts[node] ?? 0) + 1
+      if (Number(found) < expected) reads.stale.push(`${found} of ${expected} rows at node ${node}`)
+      if (found === undefined || turn % 4 === 0) await pause(1_000)
+    }
+  }
+
+  beforeAll(async () => {
+    const sets = [`backup.directory=${store}`, 'http.listen=127.0.0.1:0', 'http.processes=1']
+    cluster = await startTestCluster({ programs: old, sets })
+    const sdk = await import(pathToFileURL(old.sdk).href)
+    const bootstrapPeers = cluster.nodes.flatMap((node) => node.multiaddrs)
+    oldSdk = sdk.createClient({ bootstrapPeers, networkKey: cluster.networkKey, apiKey: cluster.key })
+    // Without a constraint, a write that is applied twice shows.
+    await (await oldSdk.database('busy')).execute('CREATE TABLE rows (n)')
+    writers = await startWriters([oldSdk, cluster.httpClient()], 'busy', 1)
+    for (const node of NODES) void keepReading(node)
+  })
+
+  afterAll(async () => {
+    reads.ending.abort()
+    await writers?.stop()
+    await oldSdk?.close()
+    await cluster?.stop()
+    rmSync(store, { recursive: true, force: true })
+  })
+
+  const restart = async (index: number, program: string): Promise<void> => {
+    await nodeAt(cluster, index).kill('SIGTERM')
+    await nodeAt(cluster, index).start(program)
+    await cluster.settled()
+    await allActive(cluster, index, 'busy')
+    await writers.reached(writers.acknowledged.length + 5)
+  }
+
+  const clientAt = (node: number): Client => createClient({ url: nodeAt(cluster, node).url, apiKey: cluster.key })
+
+  /** Reads and writes with a command, and lists the nodes. */
+  const useCommand = async (program: string, node: number): Promise<void> => {
+    const init = { program, directory: cluster.directory, variables: { DBCLUSTER_API_KEY: cluster.key } }
+    const { url, dataDir } = nodeAt(cluster, node)
+    const script =
+      'CREATE TABLE notes (n);\nBEGIN;\nINSERT INTO notes VALUES (41);\nCOMMIT;\nSELECT n + 1 FROM notes;\nDROP TABLE notes;\n'
+    const [shell, list] = await Promise.all([
+      runCommand(init, ['db', 'shell', 'busy', '--url', url], script),
+      runCommand(init, ['node', 'list', '--data-dir', dataDir]),
+    ])
+    expect(shell).toMatchObject({ code: 0, stdout: expect.stringContaining('42') })
+    expect(list.stdout.match(/ healthy /g)).toHaveLength(NODES.length)
+  }
+
+  const levels = () => Promise.all(NODES.map(async (node) => (await cluster.ask(node, { op: 'networkStatus' })).level))
+
+  test(`with two of three nodes upgraded, the network stays at level ${level}`, async () => {
+    for (const node of [0, 1]) await restart(node, NEW)
+    expect(await levels()).toEqual([level, level, level])
+    if (tooNew !== undefined) await expect(cluster.ask(0, tooNew)).rejects.toMatchObject({ code: 'UPGRADE_REQUIRED' })
+  })
+
+  test.each<Way>([
+    ['new-node', () => clientAt(0)],
+    ...inTurn<Way>([
+    ['old-node', () => clientAt(2)],
+    ['libp2p', () => cluster.client()],
+  ])])('today’s SDK manages databases in the mixed network: %s', (name, client) => manage(client(), name))
+
+  test('today’s command works at the old node', () => useCommand(appProgram('cli'), 2))
+
+  test('a node can go back after that, and with the last upgrade the level rises', async () => {
+    await restart(0, old.node)
+    for (const node of [0, 2]) await restart(node, NEW)
+    await eventually('all nodes have the level', async () => (await levels()).every((one) => one === LEVEL))
+  })
+
+  test.each(inTurn<Way>([
+    ['old-sdk', () => oldSdk],
+    ['old-gateway', () => cluster.httpClient()],
+  ]))('programs of the release manage databases at the new level: %s', (name, client) => manage(client(), name))
+
+  test('the command of the release works at the new level', () => useCommand(old.command, 0))
+
+  test('no read at any node has lacked an acknowledged write', () => {
+    reads.ending.abort()
+    expect(reads.stale).toEqual([])
+    expect(Math.min(...reads.counts)).toBeGreaterThan(10)
+  })
+
+  test('the database and its history have each acknowledged write once, and no message was refused', async () => {
+    const errors = [...writers.errors]
+    await writers.stop()
+    expect(errors.filter((code) => code !== 'OUTCOME_UNKNOWN' && !errorTraits(code).retryable)).toEqual([])
+    const client = clientAt(1)
+    await client.backups.restore('busy', { as: 'replayed', at: new Date() })
+    for (const name of ['busy', 'replayed']) {
+      const rows = await rowsOf(client, name)
+      expect(new Set(rows).size).toBe(rows.length)
+      expect(writers.acknowledged.filter((n) => !rows.includes(n))).toEqual([])
+    }
+    // The history has gone on in packs, and has no gap.
+    expect(readdirSync(store)).toEqual(expect.arrayContaining(['history', 'packs']))
+    expect(await client.backups.check('busy')).toMatchObject({ damaged: [], gaps: [] })
+    const lines = [...cluster.nodes, cluster.gateway].flatMap(({ output }) => output.split('\n'))
+    expect(lines.filter((line) => /Ignored an invalid|message was refused|Refused a node|banned/i.test(line))).toEqual(
+      [],
+    )
+  })
+}
+
+const rowsOf = async (client: Client, name: string): Promise<readonly number[]> =>
+  (await (await client.database(name)).query<{ n: number }>('SELECT n FROM rows ORDER BY n')).rows.map(({ n }) => n)
+
+/** Imports into an empty database, writes in an open transaction, backs it up, branches, protects, replaces and deletes it. */
+const manage = async (client: Client, name: string): Promise<void> => {
+  const [database, branch] = [await client.database(name), `${name}-branch`]
+  await client.databases.import(name, new Blob(['CREATE TABLE rows (n); INSERT INTO rows VALUES (1);']))
+  await database.transaction((open) => open.execute('INSERT INTO rows VALUES (2)'))
+  const { backup } = await client.backups.create(name)
+  await database.execute('INSERT INTO rows VALUES (3)')
+  await database.branch(branch)
+  await database.changeSettings({ protected: true })
+  await expect(client.databases.delete(name)).rejects.toMatchObject({ code: 'DATABASE_PROTECTED' })
+  await database.changeSettings({ protected: false })
+  await client.backups.restore(name, { replace: true, at: backup?.taken_at })
+  expect(await rowsOf(client, name)).toEqual([1, 2])
+  expect(await rowsOf(client, branch)).toEqual([1, 2, 3])
+  for (const one of [name, branch]) await client.databases.delete(one)
+  await expect(database.status()).rejects.toMatchObject({ code: 'DATABASE_NOT_FOUND' })
+}
