@@ -79,7 +79,7 @@ export interface Copies {
    * Counts the tables and rows of a copy that nobody writes.
    * @throws DbClusterError `FILE_INVALID` when it is damaged; the signal's reason
    */
-  countCopy(file: string, options: Cancellable): Promise<LoadedCopy>
+  countCopy(file: string, options: Cancellable & { readonly withHidden?: boolean }): Promise<LoadedCopy>
   /**
    * What a database holds, while nobody writes it.
    * @param workplace a folder for temporary files; it is made, and disappears. Successive calls with the same one share a process
@@ -102,7 +102,8 @@ export const createCopies = ({ program, version }: CopiesInit): Copies => ({
     runJob({ type: 'loadCopy', ...about, settings, defaultTable }, { program, to, signal, onProgress }),
   rehearse: (about, { signal }) => runJob({ type: 'rehearse', ...about }, { program, to: about.copy, signal }),
   hashContent: createHasher({ program, version }),
-  countCopy: (file, { signal }) => runJob({ type: 'countCopy', file }, { program, to: file, signal }),
+  countCopy: (file, { signal, withHidden }) =>
+    runJob({ type: 'countCopy', file, withHidden }, { program, to: file, signal }),
   checkCopy: (file, { signal }) => runJob({ type: 'checkCopy', file }, { program, to: file, signal }),
 })
 

@@ -27,7 +27,8 @@ let replication: Promise<unknown>
 
 beforeAll(async () => {
   sleeper = await startReplica()
-  await sleeper.replica.client.execute([{ sql: 'CREATE TABLE t AS SELECT zeroblob(50000) AS a' }])
+  const keys = 'CREATE TABLE _dbcluster_keys AS SELECT zeroblob(50000) AS id'
+  await sleeper.replica.client.execute([{ sql: 'CREATE TABLE t AS SELECT zeroblob(50000) AS a' }, { sql: keys }])
   await sleeper.sleep()
 })
 afterEach(async () => {
@@ -79,6 +80,13 @@ describe('a branch', () => {
     expect(seeds[0]?.settings).toEqual({ 'labels.branch_of': 'shop', max_size: 1e6, expires_at: NOW_MS + 1 })
     expect(seeds[0]?.content.equals(readFileSync(sleeper.replica.file))).toBe(true)
     expect(world.audited).toMatchObject([{ action: 'branchDatabase', outcome: 'done', database: 'shop', as: 'pr' }])
+    expect(readdirSync(world.components.seedsDirectory)).toEqual([])
+  })
+
+  test('is made of a database that only its idempotency keys take beyond its size limit', async () => {
+    begin({ records: [withSettings('app_shop', { max_size: 70_000 })] })
+    await branch()
+    expect(seeds[0]?.content.equals(readFileSync(sleeper.replica.file))).toBe(true)
     expect(readdirSync(world.components.seedsDirectory)).toEqual([])
   })
 

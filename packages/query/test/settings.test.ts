@@ -117,6 +117,26 @@ describe('max_size', () => {
     expect(await numberOf('SELECT sum(length(data)) FROM t')).toBe(1)
   })
 
+  test('idempotency keys take none of it: a full database takes keyed updates', async () => {
+    const keyed = (sql: string, idempotencyKey: string) =>
+      world.result({ op: 'execute', database, statement: { sql }, idempotencyKey })
+    // The schema gets a second page with the table of the keys.
+    const [used, padding] = ["SELECT unused FROM dbstat WHERE name = 'sqlite_schema'", "CREATE VIEW pad AS SELECT '"]
+    await execute(`${padding}${'x'.repeat((await numberOf(used)) - 150)}'`)
+    await execute(insert(9_000))
+    set({ max_size: await numberOf(USED_BYTES) })
+    const update = 'UPDATE t SET data = data WHERE id = 1'
+    for (let round = 0; round < 8; round += 1)
+      await Promise.all(Array.from({ length: 50 }, (_, at) => keyed(update, `${round} ${at}`)))
+    await execute(update)
+    expect(await open()([update], 'commit')).not.toHaveProperty('failure')
+    await expect(keyed(insert(9_000), 'more')).rejects.toMatchObject(FULL)
+    // A node that reads the size again must not take the keys for data above the limit.
+    set({ max_size: 1 })
+    await expect(execute('UPDATE t SET data = zeroblob(109000) WHERE id = 1')).rejects.toMatchObject(FULL)
+    await execute('DROP VIEW pad')
+  })
+
   test('above its limit, a database takes only writes that do not make it larger', async () => {
     await together('transaction', insert(40_000), insert(40_000))
     set({ max_size: 20_000 })

@@ -2,12 +2,16 @@ import { quoteIdentifier } from '@dbcluster/sql'
 import { type Database, firstValue, openCopy, rowsOf } from '../open-database.js'
 import type { JobResults, Jobs } from '../process/jobs.js'
 
+const HIDDEN_BYTES =
+  "SELECT total(pgsize) FROM temp.dbstat WHERE name IN (SELECT name FROM sqlite_schema WHERE tbl_name GLOB '_dbcluster_*')"
+
 /** Counts the tables and rows of a copy that nobody writes. Runs in a process of its own. */
-export const countCopy = ({ file }: Jobs['countCopy']): JobResults['countCopy'] => {
+export const countCopy = ({ file, withHidden }: Jobs['countCopy']): JobResults['countCopy'] => {
   const database = openCopy(file)
   const found = countRows(database)
+  const hidden = withHidden && { hiddenBytes: Number(firstValue(database, HIDDEN_BYTES)) }
   database.close()
-  return found
+  return { ...found, ...hidden }
 }
 
 /** The tables of the database's owner, and the rows in them. */

@@ -23,6 +23,8 @@ export interface LoadedCopy extends ImportReport {
   readonly rows: number
   /** Indexes whose entries rqlited's SQLite may compute differently, so that it must compute them again. Absent if there are none. */
   readonly computedIndexes?: readonly string[]
+  /** What the tables of the nodes take, such as that of the idempotency keys. Only on request. */
+  readonly hiddenBytes?: number
 }
 
 /** The input of each kind of job. */
@@ -43,7 +45,7 @@ export interface Jobs {
     readonly mayBeBackup?: boolean
   }
   readonly checkCopy: { readonly file: string }
-  readonly countCopy: { readonly file: string }
+  readonly countCopy: { readonly file: string; readonly withHidden?: boolean | undefined }
   readonly hashContent: { readonly file: string }
   readonly rehearse: RehearsalInit
 }

@@ -32,7 +32,7 @@ import type { Fetched, Source } from './sources/source.js'
 /** What a file is installed with. */
 export type InstallComponents = UnreservedComponents &
   JobListComponents &
-  Pick<AdminComponents, 'admission' | 'backups' | 'maxSizeBytes' | 'nowMs' | 'replicas' | 'seedsDirectory'>
+  Pick<AdminComponents, 'admission' | 'backups' | 'copies' | 'maxSizeBytes' | 'nowMs' | 'replicas' | 'seedsDirectory'>
 
 /** More databases than the jobs of one app can make at once in the largest network. With so much room, no other node is asked. */
 const AMPLE_QUOTA = 2_500
@@ -117,7 +117,7 @@ export class Install {
     const [usedBytes, bytes] = await Promise.all([usedBytesOf(file), replicas.seeds.bytes(seed)])
     await this.#checkUnreserved()
     const ahead = await this.#jobsAhead(job.id)
-    const { replaces, foreignKeys, settings } = this.#plan({ source: { ...fetched, usedBytes } }, ahead)
+    const { replaces, foreignKeys, settings } = await this.#planFile({ ...fetched, usedBytes }, ahead, signal)
     if (settings.integer_arguments !== undefined)
       coordinator.requireLevel?.(BINDING_LEVEL, 'a database with the setting integer_arguments')
     const { first, later } = splitSettings({ ...settings, ...this.#lineage() }, coordinator.level)
@@ -175,6 +175,21 @@ export class Install {
       nowMs: nowMs(),
       ...known,
     })
+  }
+
+  /** Idempotency keys do not count for a size limit. They are measured only if the file is too large with them. */
+  async #planFile(
+    source: Fetched & { readonly file: string; readonly usedBytes: number },
+    jobs: readonly JobInfo[],
+    signal: AbortSignal,
+  ): Promise<InstallPlan> {
+    try {
+      return this.#plan({ source }, jobs)
+    } catch (error) {
+      if (toDbClusterError(error).code !== 'DATABASE_FULL') throw error
+      const { hiddenBytes = 0 } = await this.#node.copies.countCopy(source.file, { signal, withHidden: true })
+      return this.#plan({ source: { ...source, usedBytes: source.usedBytes - hiddenBytes } }, jobs)
+    }
   }
 
   /** The jobs of all nodes that get the last places of the quota before this one: older ones, and those that replicate already. */

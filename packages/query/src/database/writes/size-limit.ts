@@ -1,6 +1,6 @@
 import { compareCanonical, howToChange } from '@dbcluster/metadata'
 import { type DatabaseRecord, DbClusterError, formatSize, splitInternalName } from '@dbcluster/protocol'
-import { isRead, type StatementPlan, type TemporaryChange } from '@dbcluster/sql'
+import { HIDDEN_TABLES, isRead, KEYS_TABLE, type StatementPlan, type TemporaryChange } from '@dbcluster/sql'
 
 /*
  * The size limit is a query behind a write, in the same transaction and the same entry of the Raft log. It has the limit in its text,
@@ -8,8 +8,16 @@ import { isRead, type StatementPlan, type TemporaryChange } from '@dbcluster/sql
  */
 
 /** Bytes of the pages in use. Applications cannot create tables in `temp`, so none of theirs can stand in for these functions. */
-export const USED_BYTES =
+const ALL_BYTES =
   'SELECT (page_count - freelist_count) * page_size FROM temp.pragma_page_count, temp.pragma_freelist_count, temp.pragma_page_size'
+
+const HIDDEN_NAMES = [...HIDDEN_TABLES, `${KEYS_TABLE}_expiry`].map((name) => `'${name}'`).join()
+const PAGES = 'SELECT pgsize FROM temp.dbstat WHERE name'
+/** The definition of the keys may have added two pages to a schema, when the database was full. */
+const SCHEMA_PAGES = `${PAGES}='sqlite_schema' AND EXISTS(${PAGES}='${KEYS_TABLE}') LIMIT 2 OFFSET 1`
+
+/** The bytes that count for the limit: all but those of the node's own tables. It reads their pages, so it takes longer with many keys. */
+export const USED_BYTES = `SELECT (${ALL_BYTES}) - coalesce(sum(pgsize), 0) FROM (${PAGES} IN (${HIDDEN_NAMES}) UNION ALL SELECT * FROM (${SCHEMA_PAGES}))`
 
 /** What the query fails with; SQLite quotes it back. */
 const FULL_MARKER = 'dbcluster database is full'
@@ -55,7 +63,7 @@ export class SizeWatch {
 
 /** A query that fails if the database is larger than this. */
 export const checkSize = (ceilingBytes: number): string =>
-  `SELECT json_extract('{}', CASE WHEN (${USED_BYTES}) > ${ceilingBytes} THEN '${FULL_MARKER}' ELSE '$' END)`
+  `SELECT json_extract('{}', CASE WHEN (${ALL_BYTES}) <= ${ceilingBytes} THEN '$' WHEN (${USED_BYTES}) <= ${ceilingBytes} THEN '$' ELSE '${FULL_MARKER}' END)`
 
 /** Gives each statement its own check, for statements that commit one by one. */
 export const limitEach = <T extends Limited>(statements: readonly T[], limit: SizeLimit | undefined): readonly T[] =>
