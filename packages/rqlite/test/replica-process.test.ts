@@ -1,5 +1,7 @@
+import { spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
-import { readFile, readlink, rm, stat } from 'node:fs/promises'
+import { copyFile, readFile, readlink, rm, stat } from 'node:fs/promises'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
@@ -196,6 +198,45 @@ describe('adoption', () => {
     await ready(after)
     expect(isAlive(pid)).toBe(false)
     expect(after.state.adopted).toBe(false)
+  })
+
+  /** Whether a program survives the start of a replica that looks for processes on its directory. */
+  const survives = async (commandOf: (data: string) => Promise<readonly string[]>): Promise<boolean> => {
+    const spec = await bench.spec('one')
+    const before = bench.create(spec)
+    before.start()
+    await ready(before)
+    await before.stop()
+    await rm(join(spec.directory, 'process.json'))
+    const [path = '', ...args] = await commandOf(join(spec.directory, 'rqlite'))
+    const other = spawn(path, args, { stdio: ['pipe', 'pipe', 'inherit'] })
+    try {
+      await once(other.stdout, 'data')
+      const after = bench.create({ ...spec, start: { kind: 'restart' } })
+      after.start()
+      await ready(after)
+      return isAlive(other.pid ?? 0)
+    } finally {
+      other.kill('SIGKILL')
+    }
+  }
+  const WAITS = ['-c', 'echo started; read line']
+
+  test('leaves another program alone whose last argument is its directory', async () => {
+    expect(await survives(async (data) => ['/bin/sh', ...WAITS, '-raft-addr', data])).toBe(true)
+  })
+
+  const IN_CONTAINER = ['--user', '--map-root-user', '--mount', 'sh', '-c']
+  /** Where the machine allows no mounts it is reported as skipped. */
+  const { skip } = test
+  const withContainers = spawnSync('unshare', [...IN_CONTAINER, 'true']).status === 0 ? test : skip
+
+  withContainers('leaves an rqlited alone that has another directory at the same path', async () => {
+    const path = join(bench.directory, 'rqlited')
+    await copyFile('/bin/sh', path)
+    const script = 'mount -t tmpfs none "$0" && exec "$@" "$0"'
+    const command = async (data: string) => ['unshare', ...IN_CONTAINER, script, data, path, ...WAITS, '-raft-addr']
+    expect(await survives(command)).toBe(true)
   })
 
   test('finds a process that was started but not yet recorded', async () => {

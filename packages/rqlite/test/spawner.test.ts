@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
-import { createSpawnerHost, type RunningProcess, type SpawnerHost } from '../src/index.js'
+import { createNodeProcessHost, createSpawnerHost, type RunningProcess, type SpawnerHost } from '../src/index.js'
 import { eventually } from './support/eventually.js'
 import { buildSpawnerProgram } from './support/spawner-program.js'
 
@@ -74,13 +74,40 @@ describe('a spawner', () => {
     // The system sends SIGHUP to some process groups that have a stopped member.
     running.signal('SIGSTOP')
     process.kill(before, 'SIGKILL')
-    await eventually('its end is noticed', () => host.pid === undefined)
+    await eventually('its end is noticed', () => host.pid !== before)
     expect(isAlive(running.pid)).toBe(true)
     const next = await shell('exit 5')
     expect(await next.exited).toEqual({ code: 5, signal: undefined })
     expect(spawnerPid()).not.toBe(before)
     expect(running.signal('SIGTERM')).toBe(true)
     expect(await running.exited).toEqual({ code: undefined, signal: undefined })
+  })
+
+  test.each(['started', 'adopted'])(
+    'that replaces a killed one guards a paused process that the node has %s',
+    async (how) => {
+      const command = { path: '/bin/sleep', args: ['180'], environment: {}, logFile: join(directory, 'log') }
+      const own = await (how === 'started' ? host : createNodeProcessHost()).spawn(command)
+      started.push(own)
+      host.start()
+      const running = how === 'started' ? own : await host.find(own, '180')
+      const before = spawnerPid()
+      process.kill(before, 'SIGKILL')
+      await eventually('its end is noticed', () => host.pid !== before)
+      // The next spawner has read all earlier messages when it responds.
+      await (await shell('exit 0')).exited
+      running?.signal('SIGSTOP')
+      host.close()
+      await own.exited
+    },
+    60_000,
+  )
+
+  test('that is killed is replaced at once while processes run', async () => {
+    await shell('sleep 60')
+    const before = spawnerPid()
+    process.kill(before, 'SIGKILL')
+    await eventually('another one runs', () => ![before, undefined].includes(host.pid))
   })
 
   test('that has lost its node stops its processes, unless another node comes in time; then it ends', async () => {

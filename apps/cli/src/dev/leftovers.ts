@@ -45,7 +45,7 @@ export const endRqliteds = async (dataDir: string, graceMs = RQLITED_GRACE_MS): 
       const data = join(directory, 'rqlite')
       // A record without a process was written just before a start. Then only the argument identifies the process.
       const known = record.process == null ? undefined : await host.find(record.process, data)
-      const running = known === undefined ? await host.findByLastArgument(data) : [known]
+      const running = known === undefined ? await host.findByLastArgument(data, 'rqlited') : [known]
       for (const rqlited of running) {
         rqlited.signal(graceMs > 0 ? 'SIGTERM' : 'SIGKILL')
         const timer = setTimeout(() => rqlited.signal('SIGKILL'), graceMs)

@@ -110,7 +110,7 @@ export class Replays {
 export const clearReplays = async (dataDir: string, processes: ProcessHost): Promise<void> => {
   for (const name of await readdir(join(dataDir, REPLAYS)).catch(() => [])) {
     const directory = join(dataDir, REPLAYS, name)
-    for (const process of await processes.findByLastArgument(replicaFiles(directory).data)) {
+    for (const process of await processes.findByLastArgument(replicaFiles(directory).data, 'rqlited')) {
       process.signal('SIGKILL')
       await process.exited
     }

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { open } from 'node:fs/promises'
-import { pidsByLastArgument, readProcArguments, readProcStat } from './proc-files.js'
+import { isRqlitedOn, pidsByLastArgument, readProcArguments, readProcStat } from './proc-files.js'
 import type { ProcessExit, ProcessHost, ProcessIdentity, RunningProcess, Signal } from './process-host.js'
 
 export interface NodeProcessHostInit {
@@ -12,13 +12,13 @@ export interface NodeProcessHostInit {
 
 /** Processes of this machine. Adoption needs Linux's /proc; elsewhere nothing is found, so nothing is adopted. */
 export const createNodeProcessHost = (init: NodeProcessHostInit = {}): ProcessHost => {
-  const pollMs = init.pollMs ?? 200
+  const { pollMs } = init
 
   const find = async (identity: ProcessIdentity, lastArgument: string): Promise<RunningProcess | undefined> => {
     const stat = await readProcStat(identity.pid)
     if (stat === undefined || !stat.alive || stat.startTime !== identity.startTime) return undefined
     if ((await readProcArguments(identity.pid)).at(-1) !== lastArgument) return undefined
-    const found = watch(identity, pollMs)
+    const found = watchProcess(identity, pollMs)
     found.signal('SIGCONT')
     return found
   }
@@ -38,11 +38,12 @@ export const createNodeProcessHost = (init: NodeProcessHostInit = {}): ProcessHo
       }
     },
     find,
-    async findByLastArgument(lastArgument) {
+    async findByLastArgument(lastArgument, only) {
       const found: RunningProcess[] = []
       for (const pid of await pidsByLastArgument(lastArgument)) {
         const stat = await readProcStat(pid)
-        if (stat?.alive === true) found.push(watch({ pid, startTime: stat.startTime }, pollMs))
+        if (stat?.alive !== true || (only === 'rqlited' && !(await isRqlitedOn(pid, lastArgument)))) continue
+        found.push(watchProcess({ pid, startTime: stat.startTime }, pollMs))
       }
       return found
     },
@@ -62,7 +63,14 @@ const runningChild = async (child: ChildProcess): Promise<RunningProcess> => {
   child.unref()
   const { pid } = child
   if (pid === undefined) throw new Error('the system gave the child no pid')
-  const startTime = (await readProcStat(pid))?.startTime ?? `spawned-${Date.now()}`
+  const startTime = await readProcStat(pid).then(
+    (stat) => stat?.startTime ?? `spawned-${Date.now()}`,
+    (error: unknown) => {
+      // Nobody could recognize the process later.
+      child.kill('SIGKILL')
+      throw error
+    },
+  )
   return { pid, startTime, exited, signal: resumingAtStop((name) => child.kill(name)), release: () => undefined }
 }
 
@@ -84,28 +92,22 @@ const resumingAtStop =
   }
 
 /** Watches a process that is not our child. */
-const watch = (identity: ProcessIdentity, pollMs: number): RunningProcess => {
+export const watchProcess = (identity: ProcessIdentity, pollMs = 200): RunningProcess => {
   const { pid, startTime } = identity
   let timer: NodeJS.Timeout | undefined
-  const alive = async (): Promise<boolean> => {
-    const stat = await readProcStat(pid)
-    return stat?.alive === true && stat.startTime === startTime
-  }
+  const alive = (): Promise<boolean> =>
+    readProcStat(pid).then(
+      (stat) => stat?.alive === true && stat.startTime === startTime,
+      () => true,
+    )
   let released = false
   const exited = new Promise<ProcessExit>((resolve) => {
-    const look = (): void => {
-      alive().then(
-        (is) => {
-          if (released) return
-          if (!is) resolve({ code: undefined, signal: undefined })
-          else {
-            timer = setTimeout(look, pollMs)
-            timer.unref()
-          }
-        },
-        () => undefined,
-      )
-    }
+    const look = (): void =>
+      void alive().then((is) => {
+        if (released) return
+        if (is) timer = setTimeout(look, pollMs).unref()
+        else resolve({ code: undefined, signal: undefined })
+      })
     look()
   })
   return {

@@ -1,4 +1,7 @@
-import { readdir, readFile } from 'node:fs/promises'
+import type { BigIntStats } from 'node:fs'
+import { readdir, readFile, readlink, stat } from 'node:fs/promises'
+import { basename, dirname, join, resolve } from 'node:path'
+import { rqliteFiles } from '../internals/data-directory.js'
 
 /** What /proc tells about one process. */
 export interface ProcStat {
@@ -7,7 +10,16 @@ export interface ProcStat {
   readonly alive: boolean
 }
 
-/** Reads /proc/<pid>/stat (proc(5)); undefined when there is no such process, or no /proc. */
+/** Errors that say nothing about the other process. Taken for its end, they would put two processes on one directory. */
+const OWN_SHORTAGES: ReadonlySet<string | undefined> = new Set(['EMFILE', 'ENFILE', 'ENOMEM'])
+
+/** Handles a failed read of /proc. @throws when this process lacks descriptors or memory */
+const absent = (error: unknown): undefined => {
+  if (OWN_SHORTAGES.has((error as NodeJS.ErrnoException).code)) throw error
+  return undefined
+}
+
+/** Reads /proc/<pid>/stat (proc(5)); undefined when there is no such process, or no /proc. @throws as {@link absent} does */
 export const readProcStat = async (pid: number): Promise<ProcStat | undefined> => {
   try {
     const text = await readFile(`/proc/${pid}/stat`, 'latin1')
@@ -15,8 +27,8 @@ export const readProcStat = async (pid: number): Promise<ProcStat | undefined> =
     const fields = text.slice(text.lastIndexOf(')') + 2).split(' ')
     const [state = 'X'] = fields
     return { startTime: fields[19] ?? '', alive: state !== 'Z' && state !== 'X' }
-  } catch {
-    return undefined
+  } catch (error) {
+    return absent(error)
   }
 }
 
@@ -25,8 +37,8 @@ export const readProcArguments = async (pid: number): Promise<readonly string[]>
   try {
     const text = await readFile(`/proc/${pid}/cmdline`, 'utf8')
     return text === '' ? [] : text.replace(/\0$/, '').split('\0')
-  } catch {
-    return []
+  } catch (error) {
+    return absent(error) ?? []
   }
 }
 
@@ -44,11 +56,37 @@ export const pidsByLastArgument = async (lastArgument: string): Promise<readonly
   return found
 }
 
+/** Whether a process is an rqlited on this very directory. In a container, the same path is another directory. */
+export const isRqlitedOn = async (pid: number, directory: string): Promise<boolean> =>
+  (await readProcArguments(pid)).includes('-raft-addr') &&
+  (await seesSameFile(pid, resolve(directory))) &&
+  (await runsRqlited(pid, directory))
+
+/** If the directory was deleted, its parent decides. */
+const seesSameFile = async (pid: number, path: string): Promise<boolean> => {
+  const own = await statOf(path)
+  if (own === undefined && dirname(path) !== path) return seesSameFile(pid, dirname(path))
+  return isSame(own, await statOf(join(`/proc/${pid}/root`, path)))
+}
+
+/** An upgrade may have moved the executable, so its name decides. With another name, it must have the Raft log open. */
+const runsRqlited = async (pid: number, directory: string): Promise<boolean> => {
+  if (basename((await readlink(`/proc/${pid}/exe`).catch(absent)) ?? '').includes('rqlited')) return true
+  const log = await statOf(rqliteFiles(directory).raftLog)
+  const descriptors = (await readdir(`/proc/${pid}/fd`).catch(absent)) ?? []
+  return (await Promise.all(descriptors.map((fd) => statOf(`/proc/${pid}/fd/${fd}`)))).some((open) => isSame(log, open))
+}
+
+const statOf = (path: string): Promise<BigIntStats | undefined> => stat(path, { bigint: true }).catch(absent)
+
+const isSame = (one: BigIntStats | undefined, other: BigIntStats | undefined): boolean =>
+  one !== undefined && one.dev === other?.dev && one.ino === other.ino
+
 /** All pids; empty where there is no /proc. */
 const listPids = async (): Promise<readonly number[]> => {
   try {
     return (await readdir('/proc')).filter((name) => /^\d+$/.test(name)).map(Number)
-  } catch {
-    return []
+  } catch (error) {
+    return absent(error) ?? []
   }
 }

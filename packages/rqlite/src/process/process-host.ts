@@ -41,6 +41,9 @@ export interface ProcessHost {
   spawn(command: SpawnCommand): Promise<RunningProcess>
   /** The live process with this identity whose arguments end with `lastArgument`; undefined when there is none. A paused one is resumed. */
   find(identity: ProcessIdentity, lastArgument: string): Promise<RunningProcess | undefined>
-  /** Live processes of any parent whose arguments end with `lastArgument`; none where the system can't tell. */
-  findByLastArgument(lastArgument: string): Promise<readonly RunningProcess[]>
+  /**
+   * Live processes of any parent whose arguments end with `lastArgument`; none where the system can't tell.
+   * @param only `rqlited` leaves out other programs, and processes for which that path is another directory. @default all
+   */
+  findByLastArgument(lastArgument: string, only?: 'rqlited'): Promise<readonly RunningProcess[]>
 }

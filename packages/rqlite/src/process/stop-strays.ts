@@ -11,7 +11,7 @@ export const stopStrays = async (
   files: Pick<ReplicaFiles, 'data'>,
   { host, clock, logger }: { readonly host: ProcessHost; readonly clock: Clock; readonly logger: Logger },
 ): Promise<void> => {
-  for (const stray of await host.findByLastArgument(files.data)) {
+  for (const stray of await host.findByLastArgument(files.data, 'rqlited')) {
     logger.warn('Stopping an rqlited that an earlier run of this node left behind', {
       pid: stray.pid,
       directory: files.data,

@@ -1,10 +1,12 @@
 import { Child, type NoMethods } from '@dbcluster/base'
-import { createNodeProcessHost, type NodeProcessHostInit, signalPid } from '../node-process-host.js'
+import { createNodeProcessHost, type NodeProcessHostInit, signalPid, watchProcess } from '../node-process-host.js'
 import type { ProcessExit, ProcessHost, ProcessIdentity, RunningProcess, Signal } from '../process-host.js'
-import type { SpawnerMethods } from './spawner-messages.js'
+import type { Guarded, SpawnerMethods } from './spawner-messages.js'
 
 /** A helper that only starts processes needs very little heap. */
 const SMALL_HEAP = ['--max-old-space-size=32', '--max-semi-space-size=1']
+/** The pause before a spawner is replaced that ended soon after its start. */
+const RESTART_PAUSE_MS = 1_000
 
 type Spawner = Child<SpawnerMethods, NoMethods>
 
@@ -35,6 +37,9 @@ export const createSpawnerHost = ({ program, argument, ...init }: SpawnerHostIni
   const direct = createNodeProcessHost(init)
   let spawner: Spawner | undefined
   let lastId = 0
+  let isClosed = false
+  /** The live processes that are not children of the present spawner, by pid. */
+  const guarded = new Map<number, Guarded>()
 
   const connected = (): Spawner => {
     if (spawner?.channel.isClosed === false) return spawner
@@ -43,8 +48,34 @@ export const createSpawnerHost = ({ program, argument, ...init }: SpawnerHostIni
       { kind: 'daemon', program, args: [argument], nodeOptions: SMALL_HEAP },
       {},
     )
+    isClosed = false
     spawner.unref()
+    for (const process of guarded.values()) spawner.channel.notify('guard', process)
+    const replaceAtMs = performance.now() + RESTART_PAUSE_MS
+    void spawner.channel.closed.then(() => setTimeout(replace, Math.max(0, replaceAtMs - performance.now())).unref())
     return spawner
+  }
+
+  /** Without a spawner, a paused process would stay stopped for ever if this node died. */
+  const replace = (): void => {
+    if (!isClosed && guarded.size > 0) connected()
+  }
+
+  const guard = (process: RunningProcess, lastArgument: string): RunningProcess => {
+    const { pid, startTime } = process
+    const entry = { pid, startTime, lastArgument }
+    const forget = (): void => {
+      if (guarded.get(pid) === entry && guarded.delete(pid)) spawner?.channel.notify('forget', pid)
+    }
+    guarded.set(pid, entry)
+    if (spawner?.channel.isClosed === false) spawner.channel.notify('guard', entry)
+    else replace()
+    void process.exited.then(forget)
+    const release = (): void => {
+      forget()
+      process.release()
+    }
+    return { ...process, release }
   }
 
   return {
@@ -52,8 +83,14 @@ export const createSpawnerHost = ({ program, argument, ...init }: SpawnerHostIni
     get pid() {
       return spawner?.channel.isClosed === false ? spawner.pid : undefined
     },
-    close: () => spawner?.disconnect(),
-    find: direct.find,
+    close() {
+      isClosed = true
+      spawner?.disconnect()
+    },
+    async find(identity, lastArgument) {
+      const found = await direct.find(identity, lastArgument)
+      return found && guard(found, lastArgument)
+    },
     findByLastArgument: direct.findByLastArgument,
     async spawn(command) {
       const { channel } = connected()
@@ -61,7 +98,8 @@ export const createSpawnerHost = ({ program, argument, ...init }: SpawnerHostIni
       const id = lastId
       const identity = await channel.request('spawn', { id, command })
       if (identity === undefined) throw new Error('the process that starts others ended')
-      return watch({ ...identity, id }, channel, () => direct.find(identity, command.args.at(-1) ?? ''))
+      const adopt = (): RunningProcess => guard(watchProcess(identity, init.pollMs), command.args.at(-1) ?? '')
+      return watch({ ...identity, id }, channel, adopt)
     },
   }
 }
@@ -70,20 +108,19 @@ export const createSpawnerHost = ({ program, argument, ...init }: SpawnerHostIni
 const watch = (
   { id, pid, startTime }: ProcessIdentity & { readonly id: number },
   channel: Spawner['channel'],
-  adopt: () => Promise<RunningProcess | undefined>,
+  adopt: () => RunningProcess,
 ): RunningProcess => {
   let isWatched = true
   let adopted: RunningProcess | undefined
-  /** A signal that was requested after the spawner ended and before the adoption. */
-  let pendingSignal: Signal | undefined
+  /** The spawner may end before it has sent this signal. */
+  let endSignal: Signal | undefined
 
   const waitForExit = async (): Promise<Partial<ProcessExit> | undefined> => {
     const exit = await channel.request('wait', id)
     if (exit !== undefined || !isWatched) return exit
-    adopted = await adopt()
-    if (!isWatched) return void adopted?.release()
-    if (pendingSignal !== undefined) adopted?.signal(pendingSignal)
-    return adopted?.exited
+    adopted = adopt()
+    if (endSignal !== undefined) adopted.signal(endSignal)
+    return adopted.exited
   }
 
   return {
@@ -100,7 +137,7 @@ const watch = (
       if (adopted !== undefined) return adopted.signal(name)
       // A write waits for SIGCONT, so pauses do not take the way through the spawner.
       if (name === 'SIGSTOP' || name === 'SIGCONT') return signalPid(pid, name)
-      if (channel.isClosed) pendingSignal = name
+      endSignal = name
       channel.notify('signal', { id, name })
       // The node may exit before this turn of the event loop ends.
       channel.flush()

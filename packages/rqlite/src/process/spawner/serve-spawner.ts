@@ -3,7 +3,7 @@ import { Channel, type Handlers, type IpcEnd, ipcPort, type NoMethods } from '@d
 import { createNodeProcessHost } from '../node-process-host.js'
 import type { ProcessExit, RunningProcess, Signal } from '../process-host.js'
 import { type EarlierReply, serveEarlierNode } from './serve-earlier-node.js'
-import type { SpawnerMethods } from './spawner-messages.js'
+import type { Guarded, SpawnerMethods } from './spawner-messages.js'
 
 /** The side of a Node.js IPC channel that a child process has: `process` itself. */
 export interface SpawnerChannel {
@@ -36,6 +36,7 @@ export const serveSpawner = (channel: SpawnerChannel, { end, isNodeThere, orphan
   const host = createNodeProcessHost({ sharesSession: true })
   const running = new Map<number, RunningProcess>()
   const exits = new Map<number, Promise<ProcessExit>>()
+  const guarded = new Map<number, Guarded>()
 
   const handlers: Handlers<SpawnerMethods> = {
     spawn: async ({ id, command }) => {
@@ -49,6 +50,8 @@ export const serveSpawner = (channel: SpawnerChannel, { end, isNodeThere, orphan
     },
     wait: async (id) => (await exits.get(id)?.finally(() => exits.delete(id))) ?? {},
     signal: ({ id, name }) => void running.get(id)?.signal(name),
+    guard: (process) => void guarded.set(process.pid, process),
+    forget: (pid) => void guarded.delete(pid),
   }
   const node = new Channel<NoMethods, SpawnerMethods>(ipcPort(channel as unknown as IpcEnd), handlers)
   channel.on('message', (message) => {
@@ -57,6 +60,12 @@ export const serveSpawner = (channel: SpawnerChannel, { end, isNodeThere, orphan
   })
 
   const endOrphans = async (): Promise<void> => {
+    for (const process of guarded.values()) {
+      const found = await host.find(process, process.lastArgument).catch(() => undefined)
+      // The node's ids are positive.
+      if (found !== undefined) running.set(-found.pid, found)
+      void found?.exited.then(() => running.delete(-found.pid))
+    }
     const signalAll = (name: Signal): void => {
       for (const process of running.values()) process.signal(name)
     }
