@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { Duplex, PassThrough } from 'node:stream'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { DbClusterError } from '@dbcluster/protocol'
-import { describe, expect, it } from '@jest/globals'
+import { afterEach, describe, expect, it, jest } from '@jest/globals'
 import { BatchStream, Channel, Child, type Handlers, type NoMethods, streamPort } from '../src/index.js'
 
 interface Methods {
@@ -143,6 +143,7 @@ it.each([1, 3, 1_000])('a batch stream reads batches that arrive in chunks of %d
 describe('a child', () => {
   const start = (script: string) =>
     new Child<Methods, NoMethods>({ kind: 'worker', nodeOptions: ['-e'], program: script }, {})
+  afterEach(() => void jest.useRealTimers())
 
   it('reports its exit, and ends open requests', async () => {
     const child = start('process.exit(3)')
@@ -150,8 +151,28 @@ describe('a child', () => {
     expect(await child.exited).toEqual({ code: 3, signal: null, isOutOfMemory: false })
   })
 
-  it('is killed at a time limit, and the request ends only after the exit', async () => {
-    const child = start("require('fs').closeSync(3); setInterval(() => {}, 1000)")
+  it('that the system refuses to start ends like any other', async () => {
+    // Node.js throws this error, like the lack of memory, instead of reporting it as an event.
+    const child = start('x'.repeat(2 ** 22))
+    child.kill()
+    expect(await child.channel.request('run', undefined)).toBeUndefined()
+    expect(await child.exited).toMatchObject({ code: null, signal: null, startError: 'spawn E2BIG' })
+  })
+
+  it('outlasts its limit while it gets no processor, but not for ever', async () => {
+    const child = start('for (;;);')
+    process.kill(child.pid ?? 0, 'SIGSTOP')
+    const kill = jest.spyOn(child, 'kill')
+    jest.useFakeTimers({ doNotFake: ['setImmediate', 'nextTick'] })
+    void child.killUnless(child.exited, 200)
+    jest.advanceTimersByTime(20_000)
+    const killsSoFar = kill.mock.calls.length
+    jest.advanceTimersByTime(20_000)
+    expect([killsSoFar, await child.exited]).toMatchObject([0, { signal: 'SIGKILL' }])
+  })
+
+  it('is killed at a limit of processor time, and the request ends only after the exit', async () => {
+    const child = start("require('fs').closeSync(3); for (;;);")
     expect(await child.killUnless(child.channel.request('run', undefined), 200)).toBeUndefined()
     expect(() => process.kill(child.pid ?? 0, 0)).toThrow('ESRCH')
     expect(await child.exited).toMatchObject({ signal: 'SIGKILL' })

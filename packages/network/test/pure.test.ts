@@ -1,4 +1,4 @@
-import { describe, expect, test } from '@jest/globals'
+import { describe, expect, jest, test } from '@jest/globals'
 import fc from 'fast-check'
 import { BOUNDS } from '../src/bounds.js'
 import { formatSwarmKey, generateIdentity, generateNetworkKey, parseSwarmKey, peerIdOf } from '../src/index.js'
@@ -59,7 +59,43 @@ describe('health', () => {
   })
 
   test('a check takes no longer than the interval, nor than 5 s', () => {
-    expect([200, 10_000].map(checkTimeoutMs)).toEqual([200, 5_000])
+    expect([200, 10_000].map((intervalMs) => checkTimeoutMs(intervalMs))).toEqual([200, 5_000])
+  })
+
+  /** Checks a peer each second for a minute. @returns the second in which it was dropped */
+  const droppedAfter = async (answerMsAt: (nowMs: number) => number): Promise<number | undefined> => {
+    jest.useFakeTimers({ now: 0 })
+    const { health, connections, requests, config } = createParts()
+    let droppedAt: number | undefined
+    Object.assign(config, { healthCheckIntervalMs: 1_000 })
+    connections.isConnected = () => true
+    connections.abort = () => {
+      droppedAt ??= Math.round(Date.now() / 1_000)
+    }
+    requests.request = (peerId, _protocol, payload, options) =>
+      new Promise((resolve, reject) => {
+        setTimeout(reject, options?.timeoutMs)
+        setTimeout(() => {
+          health.heard(peerId)
+          resolve(payload)
+        }, answerMsAt(Date.now()))
+      })
+    health.start()
+    health.track('peer')
+    await jest.advanceTimersByTimeAsync(60_000)
+    health.stop()
+    jest.useRealTimers()
+    return droppedAt
+  }
+
+  test('a peer that becomes slower than the interval is kept', async () => {
+    // It gets a processor at these moments, and answers all checks then.
+    const turnsMs = [2_500, 5_900, 12_500, 19_100, 26_500, 33_900, 41_300, 48_700, 56_100, 63_500]
+    expect(await droppedAfter((nowMs) => (turnsMs.find((atMs) => atMs > nowMs) ?? 0) - nowMs)).toBeUndefined()
+  })
+
+  test('a quick peer that falls silent is dropped after three checks', async () => {
+    expect(await droppedAfter((nowMs) => (nowMs < 10_000 ? 1 : 1e6))).toBeLessThanOrEqual(15)
   })
 })
 

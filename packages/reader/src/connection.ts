@@ -63,7 +63,7 @@ export class Connection {
       this.#reloadSchema()
     } catch (error) {
       this.#database.close()
-      throw error
+      throw MACHINE_FAULT.test(messageOf(error)) || FILE_IS_GONE.test(messageOf(error)) ? readFailure(error) : error
     }
   }
 
@@ -233,12 +233,16 @@ const messageOf = (error: unknown): string =>
 /** What SQLite says when the file under an open connection was replaced or cut. */
 const FILE_IS_GONE = /^(?:disk I\/O error|unable to open database file|locking protocol)/
 
+/** What SQLite says when it gets no memory, or no room for a temporary file. */
+const MACHINE_FAULT = /^(?:out of memory|database or disk is full)$/
+
 /** SQLite's error as a failure of a read. */
 export const readFailure = (error: unknown): ReadFailure => {
   if (error instanceof ReadFailure) return error
   const message = messageOf(error)
   if (message === 'string or blob too big') return new ReadFailure('bytes', message)
   if (message.startsWith('database disk image is malformed')) return new ReadFailure('damaged', message)
+  if (MACHINE_FAULT.test(message)) return new ReadFailure('unavailable', message)
   return new ReadFailure(FILE_IS_GONE.test(message) ? 'moved' : 'sqlite', message)
 }
 

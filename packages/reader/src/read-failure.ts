@@ -2,13 +2,22 @@
  * Why a read gave no rows.
  * - `sqlite`: the statement failed; the message is SQLite's.
  * - `rows`, `bytes`: the result is larger than its limit.
- * - `killed`: the process that read took too much memory or was killed, and so did the next one.
+ * - `killed`: the read took too much memory, also in a process of its own.
+ * - `unavailable`: the machine lacks processes, memory or temporary space at the moment. A retry may succeed.
  * - `unsupported`: only rqlited can give this result: an argument holds the character U+0000, at which the binding would cut
  *   it off.
  * - `damaged`: the file makes no sense. rqlited has replaced it, or the disk has lost something: ask rqlited, which finds out.
  * - `moved`: rqlited has replaced the file, or is about to: open it again.
  */
-export type ReadFailureReason = 'sqlite' | 'rows' | 'bytes' | 'killed' | 'unsupported' | 'damaged' | 'moved'
+export type ReadFailureReason =
+  | 'sqlite'
+  | 'rows'
+  | 'bytes'
+  | 'killed'
+  | 'unavailable'
+  | 'unsupported'
+  | 'damaged'
+  | 'moved'
 
 /** A read that failed. Between processes it travels as its reason and message. */
 export class ReadFailure extends Error {

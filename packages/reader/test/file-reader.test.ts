@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process'
 import { readdirSync, readlinkSync } from 'node:fs'
+import { setTimeout as pause } from 'node:timers/promises'
 import type { RowsResult } from '@dbcluster/protocol'
 import { valuesOf } from '@dbcluster/protocol'
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals'
@@ -166,9 +167,45 @@ describe('a file reader', () => {
         for (const pid of readerPids()) process.kill(pid, 'SIGKILL')
       }
     })()
-    await expect(endless).rejects.toMatchObject({ reason: 'killed' })
+    await expect(endless).rejects.toMatchObject({ reason: 'unavailable' })
     await killing
     expect((await read(COUNT)).rows).toEqual([[2]])
+  })
+
+  it('does not blame a read for a process that cannot start', async () => {
+    await reader.close()
+    reader = new FileReader({ program: `${program}.missing`, processesMax: 2 })
+    await expect(read(COUNT)).rejects.toMatchObject({
+      reason: 'unavailable',
+      message: expect.stringContaining('exit code 1'),
+    })
+  })
+
+  it.each([0, 1, 2])('does not blame a read for a process with only %d free descriptors', async (free) => {
+    await read(COUNT)
+    await reader.release(written.file.path)
+    const [pid = 0] = readerPids()
+    const taken = readdirSync(`/proc/${pid}/fd`).map(Number)
+    const limit = Array.from({ length: 100 }, (_, fd) => fd).filter((fd) => !taken.includes(fd))[free]
+    execFileSync('prlimit', [`--pid=${pid}`, `--nofile=${limit}:`])
+    // The process may also end, and then a new one answers.
+    const outcome = await read(COUNT).then(
+      () => 'rows',
+      ({ reason }) => reason,
+    )
+    expect(['moved', 'rows']).toContain(outcome)
+  })
+
+  it('keeps a process that gets no processor, when its read is given up or its file is released', async () => {
+    await read(COUNT)
+    const [pid = 0] = readerPids()
+    process.kill(pid, 'SIGSTOP')
+    await expect(read(COUNT, AbortSignal.timeout(50))).rejects.toThrow()
+    const released = reader.release(written.file.path)
+    await Promise.race([released, pause(700)])
+    expect(readerPids()).toEqual([pid])
+    process.kill(pid, 'SIGCONT')
+    await released
   })
 
   it('goes on with the file that took the place of the one that it had open', async () => {

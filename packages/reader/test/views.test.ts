@@ -1,11 +1,14 @@
+import { execFileSync } from 'node:child_process'
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
 import { afterAll, afterEach, beforeEach, describe, expect, test } from '@jest/globals'
 import { FileReader, type PrivateView, type ViewStep } from '../src/index.js'
 import { readerProgram } from './support/reader-program.js'
 import { WrittenFile } from './support/written-file.js'
 
-const reader = new FileReader({ program: readerProgram(), processesMax: 2 })
+const program = readerProgram()
+const reader = new FileReader({ program, processesMax: 2 })
 const { views } = reader
 let written: WrittenFile
 beforeEach(() => {
@@ -117,6 +120,33 @@ test.each([
   await rows(view)
   await expect(run(view, ['DELETE FROM t', sql], limitMs)).rejects.toMatchObject({ reason })
   expect(await rows(view, SUM)).toEqual([[13]])
+})
+
+const signalProcesses = (signal: NodeJS.Signals): readonly number[] =>
+  execFileSync('ps', ['-o', 'pid=,args=', '--ppid', String(process.pid)], { encoding: 'utf8' })
+    .split('\n')
+    .filter((line) => line.includes(`${program} views`))
+    .map((line) => Number.parseInt(line, 10))
+    .filter((pid) => process.kill(pid, signal))
+
+test('a process that gets no processor outlasts the time limit of its job', async () => {
+  const view = open()
+  await rows(view)
+  const stopped = signalProcesses('SIGSTOP')
+  const late = run(view, [SUM], 50).catch(() => undefined)
+  await Promise.race([late, pause(800)])
+  expect(signalProcesses('SIGCONT')).toEqual(expect.arrayContaining([...stopped]))
+  await late
+})
+
+test('a job is not blamed for processes that the system kills', async () => {
+  // The history is read just before the job goes to a process.
+  const history = (): readonly ViewStep[] => {
+    signalProcesses('SIGKILL')
+    return []
+  }
+  const view = views.open({ path: written.file.path, foreignKeys: true, spillDirectory: spills(), history })
+  await expect(run(view, [SUM])).rejects.toMatchObject({ reason: 'unavailable' })
 })
 
 test('the slow jobs of one tenant leave a process to another one, whose view moves there', async () => {

@@ -8,7 +8,7 @@ import { SummedMetrics } from './metrics.js'
 
 /** The delay before a process that ended is replaced. */
 const RESTART_DELAY_MS = 500
-/** A process that does not close a file within this time is killed. */
+/** A process that does not close a file within this much processor time is killed. */
 const RELEASE_TIMEOUT_MS = 2_000
 /** A usage report waits this long for a process. Counts that arrive later are in the next report. */
 const FLUSH_TIMEOUT_MS = 2_000
@@ -95,7 +95,7 @@ export class ServingProcesses {
     )
   }
 
-  /** Refuses new requests, answers those in progress, and ends all processes. */
+  /** Refuses new requests, answers those in progress, and ends all processes. Idempotent. */
   async stop(): Promise<void> {
     this.#isStopping = true
     this.#certificate?.stop()
@@ -131,8 +131,9 @@ export class ServingProcesses {
         throw error
       })
     if (url === undefined) {
-      const { code, signal } = await child.exited
-      throw new Error(`a process that serves HTTP ended with ${signal ?? `exit code ${code}`} while it started`)
+      const { code, signal, startError } = await child.exited
+      const how = startError ?? signal ?? `exit code ${code}`
+      throw new Error(`a process that serves HTTP ended with ${how} while it started`)
     }
     void child.exited.then(({ code, signal }) => {
       const fields = { pid: child.pid, exit_code: code, signal }
@@ -167,7 +168,12 @@ export class ServingProcesses {
     if (!mayHaveFiles) return
     // After a failure the file may still be open, so only the exit ends the wait.
     const released = child.channel.request('release', path).catch(() => child.exited)
-    await child.killUnless<unknown>(released, RELEASE_TIMEOUT_MS)
+    await child.killUnless<unknown>(released, RELEASE_TIMEOUT_MS, () =>
+      this.#components.logger.error('Killing a process that serves HTTP: it does not close a database', {
+        pid: child.pid,
+        path,
+      }),
+    )
   }
 
   /** Retries until a new process listens. */

@@ -3,6 +3,7 @@ import cluster from 'node:cluster'
 import type { Socket } from 'node:net'
 import { Channel, type Handlers, type Methods } from './channel.js'
 import { ipcPort, type Port, streamPort } from './ports.js'
+import { afterProcessorTime } from './processor-time.js'
 import { MEMORY_SIGNAL } from './watchdog.js'
 
 /** Settings of a {@link Child}. */
@@ -30,6 +31,8 @@ export interface ChildExit {
   readonly signal: string | null
   /** Whether its watchdog ended it at the memory limit. */
   readonly isOutOfMemory: boolean
+  /** Why the system did not start it, such as `spawn EMFILE`. */
+  readonly startError?: string
 }
 
 /** A child process and the channel to it. The constructor starts the process. */
@@ -38,58 +41,60 @@ export class Child<Remote extends Methods<Remote>, Local extends Methods<Local>>
   readonly channel: Channel<Remote, Local>
   /** Resolves before the open requests of the channel do. Never rejects. */
   readonly exited: Promise<ChildExit>
-  readonly #process: ChildProcess
+  /** Undefined if the system did not start it. */
+  readonly #process: ChildProcess | undefined
   readonly #pipe: Socket | undefined
 
   constructor(init: ChildInit, handlers: Handlers<Local>) {
-    const child = launch(init)
+    const { child, exited } = start(init)
     this.#process = child
-    // `stdio` is missing when the system has no file descriptors left.
-    this.#pipe = child.stdio?.[init.kind === 'server' ? 4 : 3] as Socket | undefined
-    this.channel = new Channel(init.kind === 'daemon' ? ipcPort(child) : this.#pipePort(), handlers)
-    this.exited = new Promise((resolve) => {
-      const onExit = (code: number | null, signal: string | null): void => {
-        resolve({ code, signal, isOutOfMemory: signal === MEMORY_SIGNAL })
-        this.channel.close()
-      }
-      child.once('exit', onExit)
-      // A process without a pid was not started. Other errors do not mean that the process is gone.
-      child.on('error', () => child.pid === undefined && onExit(null, null))
-    })
+    this.#pipe = child?.stdio[init.kind === 'server' ? 4 : 3] as Socket | undefined
+    this.channel = new Channel(init.kind === 'daemon' && child ? ipcPort(child) : this.#pipePort(), handlers)
+    this.exited = exited
+    void exited.then(() => this.channel.close())
   }
 
   get pid(): number | undefined {
-    return this.#process.pid
+    return this.#process?.pid
   }
 
-  /** Kills the process unless `work` settles in time. */
-  async killUnless<T>(work: Promise<T>, limitMs: number): Promise<T> {
-    const timer = setTimeout(() => this.kill(), limitMs)
+  /**
+   * Kills the process unless `work` settles before the process has had `limitMs` of processor time. So an overloaded machine
+   * kills nothing. A process that hangs without using a processor gets 30 s more.
+   * @param onKill is called before the kill
+   */
+  async killUnless<T>(work: Promise<T>, limitMs: number, onKill?: () => void): Promise<T> {
+    const { pid } = this
+    if (pid === undefined) return work
+    const cancel = afterProcessorTime(pid, limitMs, () => {
+      onKill?.()
+      this.kill()
+    })
     try {
       return await work
     } finally {
-      clearTimeout(timer)
+      cancel()
     }
   }
 
   /** Ends the process at once, even in the middle of a statement. The system releases its file locks. */
   kill(): void {
     // A caller may wait for the exit, so this process must not end before it.
-    this.#process.ref()
-    this.#process.kill('SIGKILL')
+    this.#process?.ref()
+    this.#process?.kill('SIGKILL')
   }
 
   /** Lets this process exit while the child runs. */
   unref(): void {
-    this.#process.unref()
-    this.#process.channel?.unref()
+    this.#process?.unref()
+    this.#process?.channel?.unref()
     this.#pipe?.unref()
   }
 
   /** Closes the channel to a `daemon` and leaves it running. */
   disconnect(): void {
     this.channel.close()
-    if (this.#process.connected) this.#process.disconnect()
+    if (this.#process?.connected) this.#process.disconnect()
   }
 
   /** A child with a broken pipe is killed. The channel stays open until the exit. */
@@ -99,6 +104,26 @@ export class Child<Remote extends Methods<Remote>, Local extends Methods<Local>>
       return streamPort(this.#pipe)({ onBatch, onEnd: (error) => error !== undefined && this.kill() })
     }
   }
+}
+
+/** Node.js throws some refusals of the system, such as `ENOMEM`, and reports others as an event. */
+const start = (init: ChildInit): { readonly child?: ChildProcess; readonly exited: Promise<ChildExit> } => {
+  try {
+    const child = launch(init)
+    const exited = new Promise<ChildExit>((resolve) => {
+      child.once('exit', (code, signal) => resolve({ code, signal, isOutOfMemory: signal === MEMORY_SIGNAL }))
+      // Errors of a process with a pid do not mean that it is gone.
+      child.on('error', (error) => child.pid === undefined && resolve(notStarted(error)))
+    })
+    return child.pid === undefined ? { exited } : { child, exited }
+  } catch (error) {
+    return { exited: new Promise((resolve) => setImmediate(resolve, notStarted(error))) }
+  }
+}
+
+const notStarted = (error: unknown): ChildExit => {
+  const { code, message } = error as NodeJS.ErrnoException
+  return { code: null, signal: null, isOutOfMemory: false, startError: `spawn ${code ?? message}` }
 }
 
 const launch = ({ kind, program, args = [], nodeOptions = [], env = {} }: ChildInit): ChildProcess => {

@@ -5,7 +5,7 @@ import type { PeerHealth } from '../network.js'
 import type { Protocols } from '../requests/protocols.js'
 import type { Requests } from '../requests/requests.js'
 import type { Connections } from './connections.js'
-import { checkTimeoutMs, type HealthEvent, judgeUnanswered, nextHealth, UNKNOWN_HEALTH } from './health.js'
+import { checkTimeoutMs, type HealthEvent, judgeUnanswered, nextHealth, RecentDelay, UNKNOWN_HEALTH } from './health.js'
 import { PeerMap } from './peer-map.js'
 import type { Redialer } from './redialer.js'
 import type { SilenceWatcher } from './silence-watcher.js'
@@ -18,6 +18,9 @@ interface Checked {
   health: PeerHealth
   lastHeardMs: number
   isChecking: boolean
+  readonly delay: RecentDelay
+  /** When the first check began that has had no answer on the present connection. */
+  owesSinceMs: number | undefined
 }
 
 /** The parts of the host that {@link HealthChecker} uses. */
@@ -37,6 +40,8 @@ export class HealthChecker {
   readonly #parts: HealthCheckerParts
   readonly #peers: PeerMap<Checked>
   readonly #madeAtMs = performance.now()
+  /** How late the timer of this process is. */
+  readonly #ownDelay = new RecentDelay()
   #timer: NodeJS.Timeout | undefined
 
   constructor(parts: HealthCheckerParts) {
@@ -46,6 +51,8 @@ export class HealthChecker {
         health: { ...UNKNOWN_HEALTH, lastSeenAt: undefined },
         lastHeardMs: Number.NEGATIVE_INFINITY,
         isChecking: false,
+        delay: new RecentDelay(),
+        owesSinceMs: undefined,
       }),
       (peerId) => parts.redialer.isWanted(peerId),
     )
@@ -54,9 +61,14 @@ export class HealthChecker {
   }
 
   start(): void {
+    const { healthCheckIntervalMs } = this.#parts.config
+    let lastMs = performance.now()
     this.#timer ??= setInterval(() => {
+      const nowMs = performance.now()
+      this.#ownDelay.add(nowMs - lastMs - healthCheckIntervalMs, nowMs)
+      lastMs = nowMs
       for (const peerId of [...this.#peers.keys()]) void this.#check(peerId)
-    }, this.#parts.config.healthCheckIntervalMs)
+    }, healthCheckIntervalMs)
   }
 
   stop(): void {
@@ -88,7 +100,11 @@ export class HealthChecker {
   /** Any frame from a peer is a sign of life. */
   heard(peerId: string): void {
     const checked = this.#peers.get(peerId)
-    if (checked !== undefined) checked.lastHeardMs = performance.now()
+    if (checked === undefined) return
+    checked.lastHeardMs = performance.now()
+    if (checked.owesSinceMs === undefined) return
+    checked.delay.add(checked.lastHeardMs - checked.owesSinceMs, checked.lastHeardMs)
+    checked.owesSinceMs = undefined
   }
 
   connected(peerId: string): void {
@@ -96,6 +112,8 @@ export class HealthChecker {
   }
 
   disconnected(peerId: string): void {
+    const checked = this.#peers.get(peerId)
+    if (checked !== undefined) checked.owesSinceMs = undefined
     this.#apply(peerId, 'disconnected')
   }
 
@@ -106,7 +124,9 @@ export class HealthChecker {
     if (!connections.isConnected(peerId)) return this.#apply(peerId, 'missed')
     checked.isChecking = true
     const startedMs = performance.now()
-    const timeoutMs = checkTimeoutMs(config.healthCheckIntervalMs)
+    checked.owesSinceMs ??= startedMs
+    const delayMs = Math.max(checked.delay.at(startedMs), this.#ownDelay.at(startedMs))
+    const timeoutMs = checkTimeoutMs(config.healthCheckIntervalMs, delayMs)
     const event = await this.probe(peerId, timeoutMs).then(
       () => 'answered' as const,
       () => {

@@ -29,8 +29,29 @@ export const nextHealth = (record: HealthRecord, event: HealthEvent): HealthReco
   }
 }
 
-/** How long a check may take: no longer than the time to the next one. */
-export const checkTimeoutMs = (intervalMs: number): number => Math.min(intervalMs, BOUNDS.healthCheckTimeoutMs)
+/** A check may take this many times as long as the longest recent delay. */
+const DELAY_FACTOR = 4
+const DELAY_HALF_LIFE_MS = 15_000
+
+/** The longest recent delay of a peer, or of this process. It fades with time. */
+export class RecentDelay {
+  #delayMs = 0
+  #atMs = 0
+
+  at(nowMs: number): number {
+    return this.#delayMs / 2 ** ((nowMs - this.#atMs) / DELAY_HALF_LIFE_MS)
+  }
+
+  add(delayMs: number, nowMs: number): void {
+    // A partition or a long pause says no more about the load than this.
+    this.#delayMs = Math.max(this.at(nowMs), Math.min(delayMs, BOUNDS.healthCheckTimeoutMs / 2))
+    this.#atMs = nowMs
+  }
+}
+
+/** How long a check may take: the time to the next one, or longer after delays, so that overload does not look like death. */
+export const checkTimeoutMs = (intervalMs: number, recentDelayMs = 0): number =>
+  Math.min(Math.max(intervalMs, Math.ceil(DELAY_FACTOR * recentDelayMs)), BOUNDS.healthCheckTimeoutMs)
 
 /**
  * What a check that wasn't answered within its time means. Nothing, when this process itself stood still (a paused

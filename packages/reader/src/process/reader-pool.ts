@@ -182,18 +182,18 @@ export class ReaderPool {
         if (reader.jobCount === 0) this.#dispatch()
         else this.#pollLater()
       },
-      onEnd: (unanswered) => this.#onEnd(reader, unanswered),
+      onEnd: (unanswered, failure) => this.#onEnd(reader, unanswered, failure),
     })
     this.#readers.add(reader)
     return reader
   }
 
-  #onEnd(reader: ReaderProcess, [running, ...behind]: readonly Job[]): void {
+  #onEnd(reader: ReaderProcess, [running, ...behind]: readonly Job[], failure: ReadFailure): void {
     if (!this.#readers.delete(reader)) return
     if (running !== undefined && running.lost < LOST_MAX) {
       running.lost += 1
       this.#enqueue([running])
-    } else running?.settle(new ReadFailure('killed', 'the process that read it was killed twice'))
+    } else running?.settle(failure)
     this.#enqueue(behind)
     this.#dispatch()
   }
@@ -222,8 +222,8 @@ export class ReaderPool {
     this.#timer ??= setTimeout(() => {
       this.#timer = undefined
       for (const reader of [...this.#readers].filter(({ isSlow }) => isSlow)) {
-        if (reader.running?.isWanted === false) this.#kill(reader)
-        else this.#enqueue(reader.takeWaiting())
+        this.#enqueue(reader.takeWaiting())
+        if (reader.running?.isWanted === false) reader.abandon(() => this.#kill(reader))
       }
       this.#dispatch()
     }, SLOW_READ_MS)

@@ -3,12 +3,16 @@ import type { JsonRows } from '@dbcluster/protocol'
 import { ReadFailure } from '../read-failure.js'
 import type { Times } from '../times.js'
 import type { ReadJob, ReadOutcome, ReadsJob } from '../types.js'
+import { describeExit, isCausedByStatement } from './exit-cause.js'
 import { type ReaderMethods, type ReadResponse, SLOW_READ_MS } from './messages.js'
 
 /** Rows pass through the heap of a process. */
 const HEAP_MIB = 256
-/** A process cannot close a file during a read. It is killed if that read takes this much longer. */
+/** A process cannot close a file during a read. It is killed if that read takes this much more processor time. */
 const CLOSE_LIMIT_MS = 500
+
+/** The processor time that a read gets after its caller has gone. A new process would cost about as much. */
+const ABANDONED_LIMIT_MS = 100
 
 /** One read, and the caller that waits for it. */
 export interface Job {
@@ -27,8 +31,11 @@ export interface ReaderProcessInit {
   readonly filesMax: number
   /** Called after each response. @param skipped the process has not run this job */
   onResponse(skipped: Job | undefined): void
-  /** @param unanswered in the order in which the process had them. The first one was running */
-  onEnd(unanswered: readonly Job[]): void
+  /**
+   * @param unanswered in the order in which the process had them. The first one was running
+   * @param failure of that one, if it is not tried again
+   */
+  onEnd(unanswered: readonly Job[], failure: ReadFailure): void
 }
 
 /** One reader process as its parent sees it: the reads that it has got, and the files that it has open. */
@@ -41,13 +48,26 @@ export class ReaderProcess {
   #lastId = 0
   /** When the first of the jobs began. */
   #sinceMs = 0
+  /** Resolves when the process has started, or has ended. */
+  readonly #started: Promise<unknown>
+  #hasStarted = false
+  /** Called at the next response. */
+  #onProgress: (() => void) | undefined
 
   constructor(init: ReaderProcessInit) {
     const nodeOptions = [`--max-old-space-size=${HEAP_MIB}`]
     this.#init = init
     this.#child = new Child<ReaderMethods, NoMethods>({ kind: 'worker', program: init.program, nodeOptions }, {})
     this.#files = new LruMap(init.filesMax, { onEvict: (_, path) => this.#child.channel.notify('close', path) })
-    void this.#child.exited.then(() => init.onEnd(this.#takeJobs(0)))
+    this.#started = this.#child.channel.request('close', '').then(() => {
+      this.#hasStarted = !this.#child.channel.isClosed
+    })
+    // In a batch with a read, the response would wait for that read.
+    this.#child.channel.flush()
+    void this.#child.exited.then((exit) => {
+      const reason = this.#hasStarted && isCausedByStatement(exit) ? 'killed' : 'unavailable'
+      init.onEnd(this.#takeJobs(0), new ReadFailure(reason, `its process ${describeExit(exit)}`))
+    })
     this.#child.unref()
   }
 
@@ -112,6 +132,15 @@ export class ReaderProcess {
     await this.#child.killUnless<unknown>(closed, CLOSE_LIMIT_MS)
   }
 
+  /** Kills the process unless the running read ends soon. Its start does not count: the next process would need that time too. */
+  abandon(onKill: () => void): void {
+    if (this.#onProgress !== undefined) return
+    const answered = new Promise<void>((resolve) => {
+      this.#onProgress = resolve
+    })
+    void this.#started.then(() => this.#child.killUnless(answered, ABANDONED_LIMIT_MS, onKill))
+  }
+
   /** @returns the reads that it has not answered */
   kill(): readonly Job[] {
     this.#child.kill()
@@ -119,6 +148,7 @@ export class ReaderProcess {
   }
 
   #takeJobs(from: number): readonly Job[] {
+    if (from === 0) this.#onProgress?.()
     const taken = [...this.#jobs].slice(from)
     for (const [id] of taken) this.#jobs.delete(id)
     return taken.map(([, job]) => job)
@@ -128,6 +158,8 @@ export class ReaderProcess {
     const job = this.#jobs.get(id)
     if (job === undefined) return
     this.#jobs.delete(id)
+    this.#onProgress?.()
+    this.#onProgress = undefined
     this.#sinceMs = performance.now()
     if (response.type !== 'skipped') Object.assign(job.times, response.times)
     if (response.type === 'result') job.settle(response.result)

@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream'
 import { Channel, type NoMethods, startWatchdog, streamPort, type Watched } from '@dbcluster/base'
-import { ReadFailure } from '../read-failure.js'
+import { readFailure } from '../connection.js'
 import { readSchemaCopy } from '../read-schema-copy.js'
 import { readTogether } from '../read-together.js'
 import { type Times, timed } from '../times.js'
@@ -41,8 +41,7 @@ const serveReads = (stream: Duplex, watched: Watched): void => {
       )
       return { type: 'result', result, times }
     } catch (error) {
-      const { reason, message } =
-        error instanceof ReadFailure ? error : { reason: 'sqlite' as const, message: String(error) }
+      const { reason, message } = readFailure(error)
       if (reason === 'moved' || reason === 'damaged') files.close(job.file.path)
       return { type: 'failure', reason, message, times }
     }

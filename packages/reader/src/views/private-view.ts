@@ -1,15 +1,23 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
+import type { ChildExit } from '@dbcluster/base'
+import { describeExit, isCausedByStatement } from '../process/exit-cause.js'
 import type { ViewResponse } from './messages.js'
 import type { Mark } from './pages/file-pages.js'
 import type { ViewJob, ViewResult, ViewSource, ViewStep } from './types.js'
 import { ViewFailure } from './view-failure.js'
 import type { ViewPool, ViewProcess } from './view-pool.js'
 
-/** SQLite checks the time between its instructions, but a single one can take minutes. Its process is killed this much later. */
+/** SQLite checks the time between its instructions, but a single one can take minutes. Its process is killed after this much more processor time. */
 const GRACE_MS = 500
 /** A job waits for a checkpoint in pauses of this length, so many times. */
 const MOVED = { pauseMs: 25, triesMax: 400 } as const
+
+/** The process has ended during a job. */
+interface Lost {
+  readonly type: 'lost'
+  readonly exit: ChildExit
+}
 
 /** Settings of a {@link PrivateView}. */
 export interface PrivateViewInit extends ViewSource {
@@ -52,15 +60,16 @@ export class PooledView implements PrivateView {
     for (let tries = 1; ; tries += 1) {
       const response = await this.#send(job, untilMs)
       this.#checkOpen()
-      if (response?.type === 'result') {
+      if (response.type === 'result') {
         this.#mark = response.mark
         return response.result
       }
       this.reset()
-      if (response === undefined) {
+      if (response.type === 'lost') {
         if (performance.now() >= untilMs) throw new ViewFailure('timeout', 'its process was killed')
         // The memory of other views may have ended the process.
-        if (wasLost) throw new ViewFailure('memory', 'its process has ended twice')
+        const reason = isCausedByStatement(response.exit) ? 'memory' : 'unavailable'
+        if (wasLost) throw new ViewFailure(reason, `its process ${describeExit(response.exit)}`)
         wasLost = true
       } else if (response.type === 'failure') {
         const { reason, message, step } = response
@@ -84,29 +93,25 @@ export class PooledView implements PrivateView {
     this.#onClose()
   }
 
-  /** @returns undefined if the process has ended */
-  async #send(job: ViewJob, untilMs: number): Promise<ViewResponse | undefined> {
+  async #send(job: ViewJob, untilMs: number): Promise<ViewResponse | Lost> {
     this.#checkOpen()
     const { tenant = '', history, ...source } = this.#init
     const process = await this.#pool.acquire({ tenant, home: this.#home?.process, view: this })
     const timeLimitMs = Math.max(0, untilMs - performance.now())
     let timer: NodeJS.Timeout | undefined
-    const killAfter = (ms: number): void => {
-      clearTimeout(timer)
-      timer = setTimeout(() => this.#pool.end(process), ms + GRACE_MS)
-    }
     try {
       this.#checkOpen()
       if (timeLimitMs === 0) throw new ViewFailure('timeout', 'no process was free')
       if (this.#home?.process !== process) this.reset()
       const build = this.#home === undefined && { build: { source, mark: this.#mark, history: history?.() ?? [] } }
       this.#home ??= { process, id: randomUUID() }
-      killAfter(timeLimitMs)
-      this.#abort = () => killAfter(0)
       const running = process.channel.request('run', { id: this.#home.id, job: { ...job, timeLimitMs }, ...build })
       process.channel.flush()
-      const response = await running
-      if (response?.type === 'result' && !this.#isClosed) this.#pool.pin(this, process, response.buildMs)
+      this.#abort = () =>
+        void process.killUnless(running, GRACE_MS, () => this.#pool.end(process)).catch(() => undefined)
+      timer = setTimeout(this.#abort, timeLimitMs)
+      const response = (await running) ?? { type: 'lost', exit: await process.exited }
+      if (response.type === 'result' && !this.#isClosed) this.#pool.pin(this, process, response.buildMs)
       return response
     } finally {
       clearTimeout(timer)

@@ -1,5 +1,6 @@
 import type { Duplex } from 'node:stream'
 import { Channel, LruMap, streamPort, type Watched } from '@dbcluster/base'
+import { OVERRUN_EXIT_CODE } from '../process/exit-cause.js'
 import { ViewConnection } from './engine/view-connection.js'
 import { ViewEngine } from './engine/view-engine.js'
 import { WasmSqlite } from './engine/wasm-sqlite.js'
@@ -42,12 +43,12 @@ export const serveViews = async (stream: Duplex, watched: Watched): Promise<void
       return { type: 'result', result, mark: view.pages.mark, buildMs: view.buildMs }
     } catch (error) {
       // Any other error has left SQLite in the middle of a call.
-      if (!(error instanceof ViewFailure)) return process.exit(1)
+      if (!(error instanceof ViewFailure)) return process.exit(isOfSystem(error) ? 1 : OVERRUN_EXIT_CODE)
       view?.close()
       pages?.close()
       return { type: 'failure', reason: error.reason, message: error.message, step: error.step }
     } finally {
-      if (sqlite.hasOverflowed) process.exit(1)
+      if (sqlite.hasOverflowed) process.exit(OVERRUN_EXIT_CODE)
       if (sqlite.heap.length > HEAP_MAX_BYTES) parent.notify('retire', undefined)
     }
   }
@@ -61,3 +62,6 @@ export const serveViews = async (stream: Duplex, watched: Watched): Promise<void
   )
   parent.notify('ready', undefined)
 }
+
+/** Whether a system call has failed. */
+const isOfSystem = (error: unknown): boolean => (error as NodeJS.ErrnoException | undefined)?.syscall !== undefined

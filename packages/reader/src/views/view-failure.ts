@@ -2,12 +2,12 @@
  * Why a view gave no result.
  * - `timeout`: the job did not end within its time limit.
  * - `rows`, `bytes`: the result is larger than its limit.
- * - `memory`: the job took too much memory or stack, or its process was killed twice.
+ * - `memory`: the job took too much memory or stack.
  * - `size`: the private pages are many times larger than the database. `disk`: the disk has no room for them.
  * - `outdated`: others have written, and a checkpoint has overwritten the pages that the view showed.
  * - `moved`: rqlited is changing or replacing the file, or the view was closed.
  * - `unsupported`: views cannot read this file.
- * - `unavailable`: no process could be started.
+ * - `unavailable`: no process could be started, or the system has ended it twice.
  */
 export type ViewFailureReason =
   | 'timeout'

@@ -1,4 +1,5 @@
 import { Child } from '@dbcluster/base'
+import { describeExit } from '../process/exit-cause.js'
 import type { ReaderPoolInit } from '../process/reader-pool.js'
 import { VIEWS, type ViewMethods, type ViewParentMethods } from './messages.js'
 import { ViewFailure } from './view-failure.js'
@@ -168,9 +169,9 @@ export class ViewPool {
     const worker: Worker = { process, idleTimer, isReady: false, isRetired: false, pin: undefined, job: undefined }
     this.#workers = [...this.#workers, worker]
     process.unref()
-    void process.exited.then(({ code, signal }) => {
+    void process.exited.then((exit) => {
       this.end(process)
-      if (!worker.isReady) this.#refuseAll(`its process ended at the start, with ${signal ?? code}`)
+      if (!worker.isReady) this.#refuseAll(`its new process ${describeExit(exit)}`)
     })
   }
 

@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url'
 import type { ClientResponse, Logger } from '@dbcluster/protocol'
 import { type GrantedLease, monotonicMs } from '@dbcluster/query'
 import { buildProgram, readerProgram } from '@dbcluster/reader/test-program'
-import { afterEach, beforeAll, beforeEach, expect, it } from '@jest/globals'
+import { afterEach, beforeAll, beforeEach, expect, it, jest } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
 import { ServingProcesses } from '../../src/serving-processes.js'
 
@@ -201,7 +201,7 @@ it('has ended the reads of a file when release resolves, and answers them by way
   close()
 })
 
-it('kills a process that hangs when a file must be released', async () => {
+it('waits for a starved process when a file must be released, and kills it only if it hangs', async () => {
   const { path, close } = writtenFile()
   const serving = create(1)
   const url = await serving.start()
@@ -209,8 +209,15 @@ it('kills a process that hangs when a file must be released', async () => {
   await untilLeased(url)
   const [hanging = 0] = pids()
   process.kill(hanging, 'SIGSTOP')
-  await serving.release(path)
+  jest.useFakeTimers({ doNotFake: ['setImmediate', 'nextTick'] })
+  const released = serving.release(path)
+  jest.advanceTimersByTime(20_000)
+  const errorsSoFar = [...errors]
+  jest.advanceTimersByTime(20_000)
+  jest.useRealTimers()
+  await released
   expect(pids()).not.toContain(hanging)
+  expect([errorsSoFar, errors[0]]).toEqual([[], 'Killing a process that serves HTTP: it does not close a database'])
   close()
 })
 

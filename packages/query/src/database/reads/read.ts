@@ -34,7 +34,7 @@ export interface ReadContext {
  * Reads the file of a replica. This is the only way to it, in the node and in serving processes, for the leader, a follower and a
  * sleeping replica. Reads never enter the Raft log: nothing could end them there, and each replica would run them again at each start.
  * @returns undefined for the few results that only rqlited can give
- * @throws DbClusterError `RESULT_TOO_LARGE`; `DATABASE_UNAVAILABLE` if a retry may help
+ * @throws DbClusterError `RESULT_TOO_LARGE`; `DATABASE_UNAVAILABLE` or `OVERLOADED` if a retry may help
  */
 export const read = async (
   { reader, limits: { resultRowsMax, resultBytesMax }, deadline }: ReadContext,
@@ -98,6 +98,10 @@ const failedRead = (
       // Not OVERLOADED, which is retried: each attempt would end two more processes.
       throw new DbClusterError('RESULT_TOO_LARGE', `the read needs more memory than a reader may have: ${message}`, {
         hint: 'read fewer rows at a time, and compute smaller values',
+      })
+    case 'unavailable':
+      throw new DbClusterError('OVERLOADED', `the node cannot run the read at the moment: ${message}`, {
+        hint: 'send it again. If that fails too, check the memory, the temporary directory and the limits of processes and open files on the node',
       })
     case 'moved':
       throw fileInUse(message)
