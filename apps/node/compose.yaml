@@ -8,7 +8,7 @@ x-node: &node
   build: .
   init: true
   restart: unless-stopped
-  stop_grace_period: 60s
+  stop_grace_period: 180s
 
 x-joining-node: &joining-node
   <<: *node

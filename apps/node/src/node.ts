@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
-import type { NodeConfig, SharedSettings } from '@dbcluster/config'
+import { setTimeout as pause } from 'node:timers/promises'
 import { admissionWait, type Coordinator, createCoordinator, followRoster } from '@dbcluster/coordinator'
 import { createCopies } from '@dbcluster/copies'
 import { addProcessMetrics } from '@dbcluster/gateway'
@@ -9,7 +9,6 @@ import { type Inviter, openInviter } from '@dbcluster/join'
 import { hasStoreAside, openStore } from '@dbcluster/metadata'
 import { createMonitor, createNodeMetrics, LogTap, type Monitor, serveMetrics } from '@dbcluster/monitor/node'
 import { createNetPortProbe, createPortAllocator, rangeSize } from '@dbcluster/ports'
-import type { DbClusterError, Logger } from '@dbcluster/protocol'
 import { Eraser, openLeaseMemory, QueryGates, QueryService, Throttle } from '@dbcluster/query'
 import { Connection, FileReader } from '@dbcluster/reader'
 import {
@@ -42,6 +41,7 @@ import { createSqlPlanner } from '@dbcluster/sql'
 import { announceStart } from './announce-start.js'
 import { describeSelf } from './describe-self.js'
 import { metadataOf } from './forget-metadata.js'
+import type { NodeInit } from './node-init.js'
 import { openAuthenticator } from './open-authenticator.js'
 import { openBackups } from './open-backups.js'
 import { openElections } from './open-elections.js'
@@ -52,31 +52,8 @@ import { serveQueries } from './serve-queries.js'
 import { VERSION } from './version.js'
 import { whyCutOff } from './why-cut-off.js'
 
-/** What a node is made of. */
-export interface NodeInit {
-  readonly config: NodeConfig
-  /** What the machines get that this node invites. */
-  readonly sharedSettings: SharedSettings
-  readonly logger: Logger
-  /** `PATH`, in which an rqlited is looked for. */
-  readonly pathEnv: string | undefined
-  readonly production: boolean
-  /** Absolute paths of the programs that a node runs beside itself. */
-  readonly programs: {
-    /** Starts rqlited processes. */
-    readonly spawner: string
-    /** Reads databases. */
-    readonly reader: string
-    /** Makes copies of databases. */
-    readonly copies: string
-    /** Serves the HTTP API. */
-    readonly serve: string
-  }
-  /** This node can do nothing more, and had better be started anew. */
-  readonly onFatal: (error: DbClusterError) => void
-  /** The machine was set back to an older copy of its disk. Stopped, and started again after `forgetMetadata`, this node is a new one. */
-  readonly onDiskIsOld: () => void
-}
+/** Most requests end within this time. The node hands its leaders over without waiting for the others. */
+const HTTP_HEAD_START_MS = 1_000
 
 /** How one part of a node ends. */
 export type Cleanup = () => unknown
@@ -276,6 +253,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   onStop(() => query.drain())
   // Leadership passes to other nodes first, while this node still passes requests on.
   onStop(() => replicas.stopAll((name, stop) => gates.leave(name, stop)))
+  onStop(() => serving?.stop())
   onStop(() => elections.leave())
   onStop(() => coordinator.stopOffering())
   onStop(followRoster(coordinator, network))
@@ -289,7 +267,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   onStop(() => monitor.stop())
   const httpUrl = await serving?.start()
   if (httpUrl !== undefined) logger.info('The HTTP API is served', { url: httpUrl })
-  onStop(() => serving?.stop())
+  onStop(() => serving && Promise.race([serving.stop(), pause(HTTP_HEAD_START_MS, undefined, { ref: false })]))
   const sources = serving === undefined ? [metrics.registry] : [metrics.registry, serving]
   if (config.metrics.listen !== undefined) onStop(await serveMetrics(sources, config.metrics.listen))
   onStop(await disk.start(() => coordinator.refreshSelf()))

@@ -1,4 +1,5 @@
-import { buildNode, type Cleanup, type NodeInit } from './node.js'
+import { buildNode, type Cleanup } from './node.js'
+import type { NodeInit } from './node-init.js'
 
 /** One node: its processes, its part in the network, its query path. */
 export interface Node {

@@ -9,7 +9,7 @@ import { appProgram, eventually, startTestCluster, type TestCluster } from '@dbc
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals'
 import { hibernate } from '../support/asleep.js'
 import { makeLargeFile, SUMMARY } from '../support/large-file.js'
-import { nodeAt } from '../support/placement.js'
+import { leaderOf, nodeAt } from '../support/placement.js'
 import { replicasOf } from '../support/rqlite-view.js'
 import { nothingLeft, transferFiles } from '../support/transfer-files.js'
 
@@ -175,4 +175,29 @@ describe('a client goes away', () => {
     await nothingLeft(cluster)
     expect((await cluster.ask(0, { op: 'list' })).databases).not.toContain('killed')
   })
+})
+
+test('a node that stops during an upload hands its leaders over at once', async () => {
+  await contentOf('reference')
+  const node = nodeAt(cluster, await leaderOf(cluster, 0, 'reference'))
+  const other = (node.index + 1) % cluster.nodes.length
+  const leaving = new AbortController()
+  const body = new ReadableStream<Uint8Array>({
+    start: (controller) => controller.enqueue(new Uint8Array(file.subarray(0, FILE_BYTES / 2))),
+  })
+  const headers = { 'x-api-key': cluster.key }
+  const init = { method: 'POST', headers, body, duplex: 'half', signal: leaving.signal } as const
+  let isOver = false
+  const upload = Promise.allSettled([fetch(`${node.url}/v1/database/import?database=stopped`, init)]).then(() => {
+    isOver = true
+  })
+  await eventually('half of it has arrived', () => transferFiles(cluster).some((path) => path.endsWith('/upload')))
+  const stopped = node.kill('SIGTERM')
+  await eventually('another node leads', async () => (await leaderOf(cluster, other, 'reference')) !== node.index)
+  const wasOver = isOver
+  leaving.abort()
+  await Promise.all([upload, stopped])
+  const { exit } = node
+  await node.start()
+  expect({ wasOver, exit }).toEqual({ wasOver: false, exit: { code: 0, signal: null } })
 })
