@@ -1,7 +1,7 @@
 import { checkSqlValue, type SqlValue } from '@dbcluster/protocol/client'
 
-/** A value as callers may give it. Booleans become 1 and 0. */
-export type SqlInput = SqlValue | boolean | ArrayBuffer
+/** A value as callers may give it. Booleans become 1 and 0, and a `Float32Array` the BLOB of a vector. */
+export type SqlInput = SqlValue | boolean | ArrayBuffer | Float32Array
 
 /** Arguments: positional for `?` and `?NNN`, or by name, without the sigil, for `:n`, `@n` and `$n`. */
 export type SqlInputArgs = readonly SqlInput[] | Readonly<Record<string, SqlInput>>
@@ -9,5 +9,6 @@ export type SqlInputArgs = readonly SqlInput[] | Readonly<Record<string, SqlInpu
 /** Checks one value. @throws TypeError for `undefined` @throws DbClusterError `INVALID_VALUE` for NaN, dates, objects … */
 export const toSqlValue = (value: unknown, where: string): SqlValue => {
   if (value === undefined) throw new TypeError(`${where} is undefined; pass null for NULL`)
+  if (value instanceof Float32Array) return new Uint8Array(value.buffer, value.byteOffset, value.byteLength)
   return checkSqlValue(value, where)
 }

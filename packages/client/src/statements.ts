@@ -48,7 +48,8 @@ const build = ({ sql, args, assert }: Parts, where: string): WireStatement => {
 
 const toArgs = (args: SqlInputArgs, where: string): NonNullable<WireStatement['args']> => {
   if (isList(args)) return Array.from(args, (value, at) => toSqlValue(value, `args[${at}] of ${where}`))
-  if (typeof args !== 'object' || args === null || Object.getPrototypeOf(args)?.constructor?.name === 'Date') {
+  const isValue = args === null || ArrayBuffer.isView(args) || Object.getPrototypeOf(args)?.constructor?.name === 'Date'
+  if (typeof args !== 'object' || isValue) {
     throw new TypeError(`the args of ${where} are neither an array nor an object of named values`)
   }
   return Object.fromEntries(

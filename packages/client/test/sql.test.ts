@@ -41,6 +41,23 @@ describe('the sql tag', () => {
 })
 
 describe('statements', () => {
+  test('take a Float32Array as the bytes of a vector, also a part of one', () => {
+    const vector = Float32Array.of(9, 1, -2).subarray(1)
+    const bytes = Uint8Array.of(0, 0, 0x80, 0x3f, 0, 0, 0, 0xc0)
+    const all = toStatements([['a', [vector]], ['a', { vector }], sql`${vector}`])
+    expect(all.map(({ args }) => args)).toEqual([[bytes], { vector: bytes }, [bytes]])
+    expect(() => toStatement('a', vector as never)).toThrow(TypeError)
+  })
+
+  test('refuse other typed arrays with advice that works', () => {
+    expect(() => toStatement('a', [Float64Array.of(1) as never])).toThrow(
+      expect.objectContaining({
+        message: expect.stringContaining('is a typed array'),
+        hint: expect.stringContaining('Float32Array.from('),
+      }),
+    )
+  })
+
   test('have four forms', () => {
     expect(toStatements(['a', ['b', [1]], ['c'], { sql: 'd', args: { n: true } }, sql`e ${1}`])).toEqual([
       { sql: 'a' },

@@ -81,6 +81,11 @@ export const checkSqlValue = (value: unknown, where: string): SqlValue => {
       if (value === null || value instanceof Uint8Array) return value
       if (value instanceof ArrayBuffer) return new Uint8Array(value)
       if (value instanceof Date) return refuse('a Date', 'SQLite has no type for dates; pass its toISOString()')
+      if (ArrayBuffer.isView(value))
+        return refuse(
+          'a typed array',
+          'pass bytes as a Uint8Array; the SDK also takes a vector: Float32Array.from(array)',
+        )
       return refuse('an object', 'pass it as a text, with JSON.stringify(object)')
     case 'undefined':
       return refuse('undefined', 'pass null for NULL')
