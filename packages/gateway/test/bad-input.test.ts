@@ -1,5 +1,7 @@
 import { LIMITS } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
+import { Type } from '@sinclair/typebox'
+import { createInputChecker } from '../src/request/input-checker.js'
 import { KEY, make, post } from './support/make.js'
 
 const BASE = '/v1/database'
@@ -369,6 +371,13 @@ const rows: readonly Row[] = [
     'INVALID_REQUEST',
     'hash must be "sha256:" and the SHA-256 of the secret, as 64 lower-case hex digits',
   ],
+  [
+    'a control character in the name of the key of a sign-up',
+    ...of({ database: 'users', key: { hash: `sha256:${'0'.repeat(64)}`, name: 'a\nb' } }, 'create'),
+    400,
+    'INVALID_REQUEST',
+    'key.name must be a label for people, without control characters',
+  ],
   // Queries in the URL.
   [
     'no database in the URL',
@@ -556,6 +565,11 @@ describe('bad input is refused before any node hears of it', () => {
     expect(error.request_id).toBe(response.headers.get('x-request-id'))
     expect(JSON.stringify(error)).not.toMatch(/node_modules|\.ts:|\.js:| {4}at /)
     expect(transport.calls).toEqual([])
+  })
+
+  test('a field without a description shows its pattern', () => {
+    const check = createInputChecker(Type.Object({ id: Type.String({ pattern: '^a+$' }) }))
+    expect(() => check({ id: 'b' })).toThrow('id must be a text that matches ^a+$')
   })
 
   test('a 401 says how to authenticate, a 405 what is allowed, a 404 what was meant', async () => {

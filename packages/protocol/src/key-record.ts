@@ -23,6 +23,7 @@ export const KeyNameSchema = Type.String({
   minLength: 1,
   maxLength: LIMITS.keyNameChars,
   pattern: '^[^\\u0000-\\u001f\\u007f-\\u009f]*$',
+  description: 'a label for people, without control characters',
 })
 /** The life of a database, as `lifeOf` gives it. 0: the database waits for the restore of its network. */
 export const LifeSchema = Type.Integer({ minimum: 0 })
