@@ -14,12 +14,12 @@ export const describe = async (
   is_readonly: isRead(plan),
 })
 
-const parametersOf = ({ parameters: { count, names } }: StatementPlan): readonly { name?: string }[] => {
-  const byNumber = new Map([...names].map(([name, number]) => [number, name]))
-  return Array.from({ length: count }, (_, at) => {
-    const name = byNumber.get(at + 1)
-    return name === undefined ? {} : { name }
-  })
+/** As in SQLite, a parameter has the name of its first placeholder that is more than `?`. */
+const parametersOf = ({ sql, parameters: { count, uses } }: StatementPlan): readonly { name?: string }[] => {
+  const parameters = Array.from({ length: count }, (): { name?: string } => ({}))
+  for (const { start, end, parameter } of uses.toReversed())
+    if (end - start > 1) parameters[parameter - 1] = { name: sql.slice(start, end) }
+  return parameters
 }
 
 const columnsOf = async (connection: Connection, plan: StatementPlan): Promise<unknown> => {

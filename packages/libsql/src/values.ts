@@ -13,6 +13,9 @@ import {
 } from '@dbcluster/protocol'
 import type { WireStatement, WireValue } from './wire.js'
 
+/** Numbers that arguments named `?NNN` may skip. Each takes memory for a NULL. */
+const GAPS_MAX = 64
+
 /**
  * The arguments of a statement. A float without a fraction is a `WholeReal`, which executors pass on to the nodes as it is.
  * @throws DbClusterError `INVALID_VALUE` for positional and named ones together, for invalid Unicode, and for what is no base64
@@ -24,6 +27,11 @@ export const readArguments = ({ args, named_args: named }: WireStatement): SqlAr
     throw new DbClusterError('INVALID_VALUE', 'the statement has positional and named arguments', {
       hint: 'send either args or named_args',
     })
+  }
+  // A description calls the parameter `?3` by that name.
+  if (named.every(({ name }) => /^\?0*[1-9]\d*$/.test(name) && Number(name.slice(1)) <= named.length + GAPS_MAX)) {
+    for (const { name, value } of named) positional[Number(name.slice(1)) - 1] = readValue(value) as SqlValue
+    return Array.from(positional, (value) => value ?? null)
   }
   return Object.fromEntries(named.map(({ name, value }) => [name.replace(/^[:@$]/, ''), readValue(value) as SqlValue]))
 }

@@ -2,6 +2,7 @@ import { DbClusterError } from '@dbcluster/protocol'
 import { createSqlPlanner } from '@dbcluster/sql'
 import { describe, expect, test } from '@jest/globals'
 import { answerPipeline, readBaton, readPipeline, SqlStream } from '../src/index.js'
+import { readArguments } from '../src/values.js'
 import { SqliteExecutor } from './support/sqlite-executor.js'
 
 interface Answer {
@@ -185,4 +186,19 @@ test('a BEGIN that fails at the end of a request leaves its hint for the next re
   }
   const { baton } = (await send(null, 'BEGIN IMMEDIATE')) as { readonly baton: string }
   expect(await send(baton, 'SELECT 1')).toMatchObject({ results: [{ error: { message: 'database is locked: wait' } }] })
+})
+
+test.each([
+  ['?3', [undefined, undefined, '?3']],
+  ['?, :a, ?2, ?1, ?04, ?4', ['?1', ':a', undefined, '?04']],
+])('the parameters of %s have the names that SQLite gives them', async (sql, names) => {
+  const { send } = open()
+  await send(execute('CREATE TABLE t (a)'))
+  const { results } = await send({ type: 'describe', sql: `INSERT INTO t SELECT max(0, ${sql})` })
+  expect(results[0]?.response?.result).toMatchObject({ params: names.map((name) => (name ? { name } : {})) })
+})
+
+test('an argument may have the name that the description gives to a number', () => {
+  const named_args = ['?3', '?1'].map((name) => ({ name, value: { type: 'text', value: name } as const }))
+  expect(readArguments({ named_args })).toEqual(['?1', null, '?3'])
 })
