@@ -1,5 +1,7 @@
 /** docs/gateways.md: clients outlive the loss of any node, with several URLs or behind the load balancer of that page (I15). */
+import { once } from 'node:events'
 import { mkdirSync } from 'node:fs'
+import { get } from 'node:https'
 import { join } from 'node:path'
 import tls from 'node:tls'
 import { createClient, type Database } from '@dbcluster/client'
@@ -206,7 +208,15 @@ withHaproxy('behind HAProxy (skipped without it: .ci/install-programs installs i
     await eventually('the balancer logs it', () => new RegExp(`127\\.0\\.0\\.1:\\d+ .*{${id}}`).test(log()))
     const audited = new RegExp(`wakeDatabase.*${id}`)
     await eventually('a node audits it', () => cluster.nodes.some(({ output }) => audited.test(output)))
-    for (const path of ['metrics', '%6detrics']) expect((await fetch(`https://${address}/${path}`)).status).toBe(403)
+    // `fetch` would resolve the dots itself.
+    const statusOf = async (path: string): Promise<number | undefined> => {
+      const [response] = await once(get(`https://${address}`, { path, headers, agent: false }), 'response')
+      return response.resume().statusCode
+    }
+    for (const path of ['/metrics', '/%6detrics?a', '/v1/../metrics', '/%zz/%2E%2e\\metrics'])
+      expect([path, await statusOf(path)]).toEqual([path, 403])
+    for (const path of ['/db/metrics-eu/v2', '/db/metrics/v2', '/v1/history/metrics'])
+      expect([path, await statusOf(path)]).not.toEqual([path, 403])
   })
 
   test('a request whose response is lost reaches one server only', async () => {
