@@ -116,6 +116,10 @@ test('a program that fails the checks is not installed, and another program is n
 test('Linux gets the archive of its processor, and other systems a way that exists there', () => {
   expect(releaseUrl({ platform: 'linux', arch: 'x64' })).toMatch(/\/v8\.43\.4\/rqlite-v8\.43\.4-linux-amd64\.tar\.gz$/)
   expect(releaseUrl({ platform: 'linux', arch: 'arm64' })).toMatch(/-linux-arm64\.tar\.gz$/)
+  expect(releaseUrl({ platform: 'linux', arch: 'x64', isMusl: true })).toMatch(/-linux-amd64-musl\.tar\.gz$/)
+  expect(() => releaseUrl({ platform: 'linux', arch: 'arm64', isMusl: true })).toThrow(
+    expect.objectContaining({ code: 'RQLITED_NOT_FOUND', hint: expect.stringContaining('glibc') }),
+  )
   for (const [platform, way] of [
     ['darwin', 'brew install rqlite'],
     ['win32', 'WSL 2'],

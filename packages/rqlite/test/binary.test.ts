@@ -197,3 +197,10 @@ describe('finding it', () => {
     expect((await findRqlited({ production: true, allowEmbedded: true })).source).toBe('embedded')
   })
 })
+
+test('a binary that needs a newer C library is refused with that reason', () => {
+  const output = "rqlited: /lib/x86_64-linux-gnu/libc.so.6: version `GLIBC_2.34' not found (required by rqlited)\n"
+  expect(() => describeFrom({ path: 'rqlited', source: 'configured' }, output, output)).toThrow(
+    expect.objectContaining({ code: 'RQLITED_REFUSED', hint: expect.stringContaining('Debian 12') }),
+  )
+})

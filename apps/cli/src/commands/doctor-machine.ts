@@ -39,12 +39,15 @@ interface SystemReport {
 /** Call it before any socket is open: the report looks up the name of each. */
 const systemReport = (): SystemReport => process.report.getReport() as SystemReport
 
+/** Undefined on a system without glibc. */
+export const glibcVersion = (): string | undefined => systemReport().header.glibcVersionRuntime
+
 /** Loads SQLite's native binding, which other commands do without. */
 export const loadReader = (): Promise<typeof import('@dbcluster/reader')> => import('@dbcluster/reader')
 
 /** Whether SQLite's binding loads, with which a node reads its databases. */
 export const checkLibc = async (): Promise<Finding> => {
-  const glibc = systemReport().header.glibcVersionRuntime
+  const glibc = glibcVersion()
   const system = `${process.platform}-${process.arch}${glibc === undefined ? '' : ` with glibc ${glibc}`}`
   try {
     await loadReader()
@@ -55,7 +58,7 @@ export const checkLibc = async (): Promise<Finding> => {
       status: 'failed',
       message: `SQLite's binding does not load on ${system}, so rqlited cannot be checked: ${(error as Error).message}`,
       hint: isOld
-        ? 'use a system with glibc 2.29 or newer, such as Debian 11'
+        ? "use a system with glibc 2.34 or newer, such as Debian 12, which rqlite's release needs too"
         : 'install dbcluster again, on this machine',
     }
   }

@@ -13,15 +13,18 @@ export const addRqliteCommand = (program: Command, directory: string): void => {
     .option('--from <source>', 'the URL or file of an archive, instead of the release on github.com')
     .option('--to <file>', 'where the program goes', '/usr/local/bin/rqlited')
     .action(async (options: InstallOptions) => {
-      const [{ installRqlite }, { runDoctor }] = await Promise.all([
+      const [{ installRqlite }, { runDoctor }, { glibcVersion }] = await Promise.all([
         import('../setup/install-rqlite.js'),
         import('./doctor-run.js'),
+        import('./doctor-machine.js'),
       ])
       const passes = async (rqlited: string): Promise<boolean> => {
         await runDoctor({ rqlited, set: [] }, directory)
         return process.exitCode === 0
       }
-      await installRqlite(options, { directory, platform: process.platform, arch: process.arch, passes })
+      const { platform, arch } = process
+      const isMusl = platform === 'linux' && glibcVersion() === undefined
+      await installRqlite(options, { directory, platform, arch, isMusl, passes })
     })
 }
 

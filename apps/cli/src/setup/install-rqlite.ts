@@ -23,6 +23,8 @@ export interface InstallMachine {
   /** As in `process`. */
   readonly platform: string
   readonly arch: string
+  /** Whether its C library is musl, as on Alpine. @default false */
+  readonly isMusl?: boolean
   /** Runs the checks of `dbcluster doctor` on a binary. */
   passes(rqlited: string): Promise<boolean>
 }
@@ -30,11 +32,19 @@ export interface InstallMachine {
 /** The names that rqlite's releases have for the processors on which dbcluster runs. */
 const ARCHITECTURES: Readonly<Record<string, string>> = { x64: 'amd64', arm64: 'arm64' }
 
-/** The archive of the recommended release. @throws DbClusterError `RQLITED_NOT_FOUND` on other systems than Linux on x64 and ARM64 */
-export const releaseUrl = ({ platform, arch }: Pick<InstallMachine, 'platform' | 'arch'>): string => {
+/** The archive of the recommended release. @throws DbClusterError `RQLITED_NOT_FOUND` on other systems than Linux on x64, and on ARM64 with glibc */
+export const releaseUrl = ({
+  platform,
+  arch,
+  isMusl,
+}: Pick<InstallMachine, 'platform' | 'arch' | 'isMusl'>): string => {
   const [version, name] = [`v${RECOMMENDED_RQLITE}`, ARCHITECTURES[arch]]
+  if (isMusl && arch === 'arm64')
+    throw new DbClusterError('RQLITED_NOT_FOUND', `rqlite ${RECOMMENDED_RQLITE} has no archive for ARM64 with musl`, {
+      hint: 'use a system with glibc 2.34 or newer, such as Debian 12',
+    })
   if (platform === 'linux' && name !== undefined)
-    return `https://github.com/rqlite/rqlite/releases/download/${version}/rqlite-${version}-linux-${name}.tar.gz`
+    return `https://github.com/rqlite/rqlite/releases/download/${version}/rqlite-${version}-linux-${name}${isMusl ? '-musl' : ''}.tar.gz`
   throw new DbClusterError(
     'RQLITED_NOT_FOUND',
     `this command has no rqlite ${RECOMMENDED_RQLITE} for ${platform}-${arch}`,

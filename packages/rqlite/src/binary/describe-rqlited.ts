@@ -40,8 +40,13 @@ export const describeFrom = (found: FoundRqlited, versionOutput: string, help: s
   const version = parseVersion(versionOutput)
   const flags = parseFlags(help)
   if (version === undefined || !flags.has('-raft-addr')) {
-    throw new DbClusterError('RQLITED_REFUSED', `${found.path} does not answer like rqlited`, {
-      hint: 'check that the path leads to rqlited, built for this machine',
+    const glibc = /GLIBC_([\d.]+)' not found/.exec(versionOutput)?.[1]
+    const fault = glibc === undefined ? 'does not answer like rqlited' : `needs glibc ${glibc}, which this system lacks`
+    throw new DbClusterError('RQLITED_REFUSED', `${found.path} ${fault}`, {
+      hint:
+        glibc === undefined
+          ? 'check that the path leads to rqlited, built for this machine'
+          : 'use a newer system, such as Debian 12 or Ubuntu 22.04',
       details: { path: found.path, answer: versionOutput.slice(0, 200) },
     })
   }
