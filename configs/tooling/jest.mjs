@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
+import { bundledLibraries } from './tests/bundle-libraries.mjs'
 
 /**
  * Tests that take long are in this folder of their package. They run only when the command line names the folder or one
@@ -36,7 +37,7 @@ export const jestConfig = (overrides = {}) => ({
       },
     ],
   },
-  moduleNameMapper: { '^(\\.{1,2}/.*)\\.js$': '$1' },
+  moduleNameMapper: { '^(\\.{1,2}/.*)\\.js$': '$1', ...bundledLibraries() },
   testMatch: ['<rootDir>/test/**/*.test.ts', '<rootDir>/src/**/*.test.ts'],
   testPathIgnorePatterns: ['/node_modules/', ...(namesLong ? [] : [`<rootDir>/${LONG}`])],
   testTimeout: namesLong ? LONG_LIMIT_MS : 5 * MINUTE_MS,
