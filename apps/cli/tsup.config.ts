@@ -1,17 +1,16 @@
+import { rmSync } from 'node:fs'
 import { cp } from 'node:fs/promises'
 import { defineConfig } from 'tsup'
-import { application, WITH_BINDINGS, writeMain } from '../../configs/tooling/tsup.mjs'
+import { application, cachedApplication, WITH_BINDINGS, writeMain } from '../../configs/tooling/tsup.mjs'
 
 /** They share their code. `network` is what `dbcluster/client` loads to speak libp2p. */
-const ENTRIES = { dbcluster: 'src/main.ts', sdk: 'src/sdk.ts', network: '../../packages/network/src/index.ts' }
+const MODULES = { sdk: 'src/sdk.ts', network: '../../packages/network/src/index.ts' }
+
+const filesOf = (program: string): readonly string[] => [`${program}.js`, `${program}.bundle.js`]
 
 /** The files of the node's build that belong into this package. */
 const OF_NODE = [
-  'node.js',
-  'spawner.js',
-  'reader.js',
-  'copies.js',
-  'serve.js',
+  ...['node', 'spawner', 'reader', 'copies', 'serve'].flatMap(filesOf),
   'prebuilds',
   'sqlite',
   'sqlite3.wasm',
@@ -21,8 +20,15 @@ const OF_NODE = [
 /** Puts the node, its native bindings and the gateway beside the command. turbo builds them first. */
 const onSuccess = async (): Promise<void> => {
   for (const name of OF_NODE) await cp(`../node/dist/${name}`, `dist/${name}`, { recursive: true })
-  await cp('../gateway/dist/main.js', 'dist/gateway.js')
+  for (const name of filesOf('gateway')) await cp(`../gateway/dist/${name}`, `dist/${name}`)
   writeMain('dbcluster')
 }
 
-export default defineConfig(application(ENTRIES, { ...WITH_BINDINGS, splitting: true, onSuccess }))
+// The two builds run side by side, so neither may clean the folder.
+export default defineConfig(() => {
+  rmSync('dist', { recursive: true, force: true })
+  return [
+    cachedApplication({ dbcluster: 'src/main.ts' }, { ...WITH_BINDINGS, clean: false, onSuccess }),
+    application(MODULES, { splitting: true, clean: false }),
+  ]
+})

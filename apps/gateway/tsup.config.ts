@@ -1,4 +1,9 @@
 import { defineConfig } from 'tsup'
-import { addDashboard, application } from '../../configs/tooling/tsup.mjs'
+import { addDashboard, cachedApplication, writeMain } from '../../configs/tooling/tsup.mjs'
 
-export default defineConfig(application(undefined, { onSuccess: async () => addDashboard() }))
+const onSuccess = (): void => {
+  addDashboard()
+  writeMain('gateway')
+}
+
+export default defineConfig(cachedApplication({ gateway: 'src/main.ts' }, { onSuccess }))

@@ -2,7 +2,7 @@ import { cp } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { basename, resolve } from 'node:path'
 import { defineConfig } from 'tsup'
-import { addDashboard, application, WITH_BINDINGS, writeMain } from '../../configs/tooling/tsup.mjs'
+import { addDashboard, cachedApplication, WITH_BINDINGS, writeMain } from '../../configs/tooling/tsup.mjs'
 
 const SQLITE = '../../packages/reader/node_modules/@photostructure/sqlite'
 const WASM = '../../packages/reader/node_modules/@sqlite.org/sqlite-wasm/sqlite-wasm/jswasm/sqlite3.wasm'
@@ -37,4 +37,4 @@ const onSuccess = async (): Promise<void> => {
   writeMain('node')
 }
 
-export default defineConfig(application(PROGRAMS, { ...WITH_BINDINGS, splitting: false, onSuccess }))
+export default defineConfig(cachedApplication(PROGRAMS, { ...WITH_BINDINGS, onSuccess }))

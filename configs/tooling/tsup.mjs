@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { isBuiltin } from 'node:module'
 import { dirname, join, relative, resolve } from 'node:path'
 
 /** An import of the private package `base`, or a relative import, in a file of types. */
@@ -85,8 +86,25 @@ const onlyVersion = {
   },
 }
 
+/** Our code uses only undici's `Pool`. Its index loads fetch, WebSocket and mocks too, which takes a tenth of a command's start. */
+const onlyPool = {
+  name: 'only-pool',
+  setup(build) {
+    build.onResolve({ filter: /^undici$/ }, ({ importer, resolveDir }) =>
+      importer.endsWith('/rqlite/src/client/http-channel.ts')
+        ? { path: 'undici', namespace: 'only-pool', pluginData: resolveDir }
+        : undefined,
+    )
+    build.onLoad({ filter: /./, namespace: 'only-pool' }, ({ pluginData: resolveDir }) => ({
+      resolveDir,
+      contents: `export const Pool = require('undici/lib/dispatcher/pool.js')
+        Object.assign(require('undici/lib/dispatcher/dispatcher.js').prototype, require('undici/lib/api/index.js'))`,
+    }))
+  },
+}
+
 /**
- * An entry point that a person or a process manager starts: one file with everything in it but `external`, made from
+ * An entry point that a person or a process manager starts: a bundle with everything in it but `external`, made from
  * the sources of the workspace. It starts in half the time, runs wherever it is copied to, and needs nothing to be built
  * first. Not minified, so that stack traces can be read without a map.
  */
@@ -100,12 +118,61 @@ export const application = (entry = ['src/main.ts'], { external = [], esbuildPlu
     // esbuild does it by itself; tsup's second pass over megabytes only takes time.
     treeshake: false,
     banner: { js: REQUIRE },
-    esbuildPlugins: [onlyVersion, ...esbuildPlugins],
+    esbuildPlugins: [onlyVersion, onlyPool, ...esbuildPlugins],
     esbuildOptions(options) {
       options.conditions = ['@dbcluster/source']
     },
     ...overrides,
   })
+
+/** Turns each import of a module of Node.js into a call of `require`, because a script has no imports. */
+const requireBuiltins = {
+  name: 'require-builtins',
+  setup(build) {
+    build.onResolve({ filter: /^[\w:/]+$/ }, ({ path, kind }) =>
+      isBuiltin(path) && kind !== 'require-call'
+        ? { path: path.replace(/^(node:)?/, 'node:'), namespace: 'builtin' }
+        : undefined,
+    )
+    build.onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => ({
+      contents: `module.exports = require('${path}')`,
+    }))
+  },
+}
+
+/**
+ * An {@link application} whose programs start with V8's code cache. Each `NAME` of `entry` becomes `NAME.bundle.js`, and a `NAME.js`
+ * that passes it to run-program.mjs.
+ */
+export const cachedApplication = (entry, { define, esbuildPlugins = [], onSuccess, ...overrides } = {}) => {
+  const names = Object.keys(entry)
+  const meta = { 'import.meta': 'importMeta', ...(define?.__dirname && { __dirname: 'importMeta.dirname' }) }
+  return application(Object.fromEntries(names.map((name) => [`${name}.bundle`, entry[name]])), {
+    ...overrides,
+    splitting: false,
+    banner: {},
+    // tsup's plugin for that would take the imports before `requireBuiltins` does.
+    removeNodeProtocol: false,
+    define: { ...define, ...meta },
+    esbuildPlugins: [requireBuiltins, ...esbuildPlugins],
+    onSuccess: async () => {
+      cpSync(new URL('./run-program.mjs', import.meta.url), 'dist/run-program.js')
+      for (const name of names) writeProgram(name)
+      await onSuccess?.()
+    },
+  })
+}
+
+const writeProgram = (name) => {
+  const bundle = `${name}.bundle.js`
+  // esbuild leaves such characters in comments and regular expressions. One of them doubles the memory of the source.
+  const code = readFileSync(`dist/${bundle}`, 'utf8')
+    .replace(/^#!.*/, '')
+    .replaceAll(/[\u0080-\uffff]/g, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`)
+  writeFileSync(`dist/${bundle}`, `(async function (require, importMeta) { 'use strict'; ${code}\n})\n`)
+  const start = `import { runProgram } from './run-program.js'\nawait runProgram('${bundle}', import.meta)\n`
+  writeFileSync(`dist/${name}.js`, `#!/usr/bin/env node\n${start}`, { mode: 0o755 })
+}
 
 /** By itself the SQLite library looks for its binary one folder above the program, which is outside of `dist`. */
 const sqliteBesideProgram = {

@@ -11,7 +11,13 @@ import { MEMORY, ROOT } from './paths.mjs'
 const STAMPS = new URL('built/', MEMORY)
 
 /** With `OF_PACKAGE`, a superset of the inputs in turbo.json. */
-const OF_ROOT = ['pnpm-lock.yaml', 'tsconfig.base.json', 'turbo.json', 'configs/tooling/tsup.mjs']
+const OF_ROOT = [
+  'pnpm-lock.yaml',
+  'tsconfig.base.json',
+  'turbo.json',
+  'configs/tooling/tsup.mjs',
+  'configs/tooling/run-program.mjs',
+]
 const OF_PACKAGE = ['src', 'package.json', 'tsconfig.json', 'tsup.config.ts', 'build.mjs']
 
 /** A line for each file at or below a path. It has the time of the last status change, which no program can set back. */

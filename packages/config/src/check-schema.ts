@@ -4,7 +4,7 @@ import type { ErrorObject } from 'ajv'
 import { Ajv2020 } from 'ajv/dist/2020.js'
 import { DEPRECATED_KEYS, deprecatedMessage } from './deprecated.js'
 import type { FaultCode } from './faults.js'
-import { formatPath, type KeyPath, parsePointer, valueAt } from './key-path.js'
+import { formatPath, isMapping, type KeyPath, parsePointer, valueAt } from './key-path.js'
 import { describeExpected, describeFound, suggestValue } from './schema/describe.js'
 import { TEXT_FORMATS } from './schema/formats.js'
 import { leafKeys, propertyNames, schemaAt } from './schema/walk.js'
@@ -41,15 +41,43 @@ const createCompiler = (): Ajv2020 => {
   return ajv
 }
 
-/** Keeps what it has compiled, by schema: compiling one takes the processor 60 ms. */
+/** Keeps what it has compiled, by schema. */
 const compiler = createCompiler()
+
+/** For each schema, the part that is compiled in one piece. Of the keys of a mapping, it has only the names and defaults. */
+const OUTLINES = new WeakMap<TSchema, object>()
+
+const outlineOf = (schema: TSchema): object => {
+  const known = OUTLINES.get(schema)
+  if (known !== undefined) return known
+  const keys = Object.entries<TSchema>(schema.properties ?? {})
+  const properties = Object.fromEntries(
+    keys.map(([name, key]) => [name, 'default' in key ? { default: key.default } : true]),
+  )
+  // The mapping around it fills in its own default.
+  const outline = { ...schema, default: undefined, ...(keys.length > 0 && { properties }) }
+  OUTLINES.set(schema, outline)
+  return outline
+}
+
+/** Compiles only the schemas of the keys that are given. To compile them all would take a tenth of a node's start. */
+const errorsOf = (schema: TSchema, value: unknown, pointer: string): readonly ErrorObject[] => {
+  const given: Record<string, unknown> = isMapping(value) ? { ...value } : {}
+  const validate = compiler.compile(outlineOf(schema))
+  const own = validate(value) ? [] : (validate.errors ?? [])
+  const below = Object.entries<TSchema>(schema.properties ?? {}).flatMap(([name, key]) => {
+    const inner = isMapping(value) ? value[name] : undefined
+    // The default of a section is empty, and gets the defaults of its keys here.
+    const isDue = given[name] !== undefined || (inner !== undefined && key.properties !== undefined)
+    return isDue ? errorsOf(key, inner, `${pointer}/${name}`) : []
+  })
+  return [...own.map((error) => ({ ...error, instancePath: pointer + error.instancePath })), ...below]
+}
 
 /** Checks `values` against the schema, fills defaults into it, and tells everything that doesn't fit. */
 export const checkSchema = (schema: TObject, values: Record<string, unknown>): readonly Finding[] => {
-  const validate = compiler.compile(schema)
-  if (validate(values)) return []
   const findings = new Map<string, Finding>()
-  for (const error of validate.errors ?? []) {
+  for (const error of errorsOf(schema, values, '')) {
     const finding = toFinding(schema, values, error)
     const id = formatPath(finding.path)
     const earlier = findings.get(id)

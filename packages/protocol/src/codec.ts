@@ -1,5 +1,5 @@
 import type { Static, TSchema } from '@sinclair/typebox'
-import { Ajv2020, type ErrorObject, type ValidateFunction } from 'ajv/dist/2020.js'
+import { Ajv2020, type ErrorObject, type FuncKeywordDefinition, type ValidateFunction } from 'ajv/dist/2020.js'
 import { decode, type EncodeOptions, encode, Token, Tokenizer, Type } from 'cborg'
 import { DbClusterError } from './errors.js'
 import { asReal, isWholeReal } from './values.js'
@@ -73,8 +73,41 @@ const AJV_OPTIONS = {
   code: { optimize: false },
 }
 
+/**
+ * Takes the place of Ajv's `discriminator`, with the same messages. Ajv would compile all branches at once, which takes half a second
+ * for the operations. This compiles each branch at its first use.
+ */
+const LAZY_DISCRIMINATOR: FuncKeywordDefinition = {
+  keyword: 'discriminator',
+  type: 'object',
+  compile: ({ propertyName: tag }: { readonly propertyName: string }, { oneOf }) => {
+    const branches = new Map((oneOf as TSchema[]).map((branch) => [branch.properties[tag].const as unknown, branch]))
+    if (branches.has(undefined) || branches.size < oneOf.length)
+      throw new TypeError(`each branch needs its own constant as "${tag}"`)
+    const validate: ReturnType<NonNullable<FuncKeywordDefinition['compile']>> = (value, place) => {
+      const branch = branches.get(value[tag])
+      const ofBranch = branch === undefined ? undefined : compile(branch)
+      if (ofBranch?.(value)) return true
+      const message =
+        typeof value[tag] === 'string' ? `value of tag "${tag}" must be in oneOf` : `tag "${tag}" must be string`
+      const errors = ofBranch?.errors ?? [{ keyword: 'discriminator', instancePath: '', message }]
+      validate.errors = errors.map((error) => ({
+        ...error,
+        instancePath: `${place?.instancePath}${error.instancePath}`,
+      }))
+      return false
+    }
+    return validate
+  },
+}
+
 const compile = (schema: TSchema): ValidateFunction => {
-  const compiled = COMPILED.get(schema) ?? new Ajv2020(AJV_OPTIONS).compile(schema)
+  const known = COMPILED.get(schema)
+  if (known !== undefined) return known
+  const compiled = new Ajv2020(AJV_OPTIONS)
+    .removeKeyword('discriminator')
+    .addKeyword(LAZY_DISCRIMINATOR)
+    .compile(schema)
   COMPILED.set(schema, compiled)
   return compiled
 }

@@ -9,7 +9,7 @@ const OPTIONS = {
 } as const
 
 /** More than the longest option. */
-const OVERLAP_CHARS = 32
+const OVERLAP_BYTES = 32
 
 /**
  * The optional functions of the SQLite in a binary. The file holds the texts that `PRAGMA compile_options` gives, so no rqlited has
@@ -17,10 +17,18 @@ const OVERLAP_CHARS = 32
  */
 export const sqliteOptionsOf = async (path: string): Promise<readonly string[]> => {
   const found = new Set<string>()
-  let text = ''
-  for await (const piece of createReadStream(path, { encoding: 'latin1', highWaterMark: 1024 * 1024 })) {
-    text = text.slice(-OVERLAP_CHARS) + piece
-    for (const [name, option] of Object.entries(OPTIONS)) if (text.includes(`\0${option}\0`)) found.add(name)
+  let bytes = Buffer.alloc(0)
+  for await (const piece of createReadStream(path, { highWaterMark: 1024 * 1024 })) {
+    bytes = Buffer.concat([bytes.subarray(-OVERLAP_BYTES), piece])
+    for (const [name, option] of Object.entries(OPTIONS))
+      if (!found.has(name) && hasText(bytes, option)) found.add(name)
   }
   return [...found].sort()
+}
+
+/** Whether a text stands between two zeros. A search that includes them is slow, because a binary is full of zeros. */
+const hasText = (bytes: Buffer, text: string): boolean => {
+  for (let at = bytes.indexOf(text); at !== -1; at = bytes.indexOf(text, at + 1))
+    if (bytes[at - 1] === 0 && bytes[at + text.length] === 0) return true
+  return false
 }

@@ -1,10 +1,9 @@
-import { createHash } from 'node:crypto'
-import { createReadStream } from 'node:fs'
 import { join } from 'node:path'
 import { DbClusterError, type Logger } from '@dbcluster/protocol'
 import type { RqliteBinary } from '../binary/describe-rqlited.js'
 import { EMBEDDED_SHA256, TESTED_RQLITE } from '../binary/versions.js'
 import { readJsonFile, writeJsonFile } from '../process/replica-files.js'
+import { rememberedSha256Of, sha256Of } from './binary-hash.js'
 import type { CheckResult } from './check.js'
 import { type CheckRqlitedInit, checkRqlited, RQLITED_CHECKS } from './check-rqlited.js'
 
@@ -43,9 +42,10 @@ export const isTestedRqlited = async (binary: RqliteBinary): Promise<boolean> =>
  */
 export const admitRqlited = async (init: AdmitRqlitedInit): Promise<readonly CheckResult[]> => {
   const { binary, dataDir, logger } = init
-  if (await isTestedRqlited(binary)) return []
   const { path, version } = binary
-  const [file, sha256] = [join(dataDir, RECORD_FILE), await sha256Of(path)]
+  if (TESTED_RQLITE.includes(version)) return []
+  const [file, sha256] = [join(dataDir, RECORD_FILE), await rememberedSha256Of(path, dataDir)]
+  if (sha256 === EMBEDDED_SHA256) return []
   const known = (await readJsonFile(file)) as Partial<CheckRecord> | undefined
   const isSame = known?.format === FORMAT && known.sha256 === sha256 && known.version === version
   if (isSame && hasAllChecks(known.results)) return known.results
@@ -74,9 +74,3 @@ export const admitRqlited = async (init: AdmitRqlitedInit): Promise<readonly Che
 /** A later release may have more checks. */
 const hasAllChecks = (results: unknown): results is readonly CheckResult[] =>
   Array.isArray(results) && RQLITED_CHECKS.every((name) => results.some((result) => result?.name === name))
-
-const sha256Of = async (path: string): Promise<string> => {
-  const hash = createHash('sha256')
-  for await (const piece of createReadStream(path, { highWaterMark: 1024 * 1024 })) hash.update(piece)
-  return hash.digest('hex')
-}

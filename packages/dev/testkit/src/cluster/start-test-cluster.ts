@@ -1,4 +1,4 @@
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createApiKey } from '@dbcluster/auth'
@@ -17,6 +17,8 @@ import { TestNode } from './test-node.js'
 
 const APP = 'demo'
 const KEY_FILES = ['network.key', 'cluster.key']
+/** With the founder's record, the other nodes need not hash rqlited. */
+const HASH_FILE = 'rqlited-hash.json'
 
 /**
  * Starts real processes: nodes, and a gateway, with keys, free ports and a directory of their own. When it fails,
@@ -81,6 +83,8 @@ const build = async (init: TestClusterInit, { directory, onStop, stop }: Surroun
   for (const node of others) {
     mkdirSync(keys(node), { recursive: true, mode: 0o700 })
     for (const file of KEY_FILES) copyFileSync(join(keys(founder), file), join(keys(node), file))
+    const hash = join(founder.dataDir, HASH_FILE)
+    if (existsSync(hash)) copyFileSync(hash, join(node.dataDir, HASH_FILE))
   }
   await Promise.all(others.map((node) => startNode(node, founder.multiaddrs)))
   const peers = nodes.flatMap((node) => node.multiaddrs)
