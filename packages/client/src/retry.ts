@@ -48,6 +48,9 @@ export const worthAnotherAttempt = (code: string, write: boolean): boolean =>
 const endsDoubt = (error: DbClusterError): boolean =>
   isJobFailure(error) || error.details?.idempotency_key !== undefined
 
+/** Whether an error says what has become of an open transaction. */
+const hasFate = (error: DbClusterError): boolean => error.details?.fate !== undefined
+
 /** The failed attempts of one call. */
 export class Attempts {
   readonly #operation: Operation
@@ -70,15 +73,26 @@ export class Attempts {
 
   /** Notes a failed attempt. @returns whether another one may succeed */
   failed(error: DbClusterError): boolean {
-    if (error.code === 'OUTCOME_UNKNOWN' && mayChange(this.#operation.op)) this.#doubt = error
+    if (error.code === 'OUTCOME_UNKNOWN' && mayChange(this.#operation)) this.#doubt = error
     if (this.isPatient && error.retryable) return true
-    return !isJobFailure(error) && worthAnotherAttempt(error.code, !mayRepeat(this.#operation))
+    return !isJobFailure(error) && !hasFate(error) && worthAnotherAttempt(error.code, !mayRepeat(this.#operation))
   }
 
   /** The error of the whole call. A last attempt that changed nothing does not speak for an earlier one. */
   outcome(last: unknown): unknown {
     const doubt = this.#doubt
+    if (this.#operation.op === 'interact' && !mayChange(this.#operation)) return withoutDoubt(last)
     if (doubt === undefined || doubt === last || (isDbClusterError(last) && endsDoubt(last))) return last
     return new DbClusterError(doubt.code, doubt.message, { ...doubt, cause: last })
   }
 }
+
+/** Only a commit applies an open transaction. A lost connection, or a server before 0.5.0, reports an unknown outcome for other requests too. */
+const withoutDoubt = (error: unknown): unknown =>
+  isDbClusterError(error) && error.code === 'OUTCOME_UNKNOWN' && !hasFate(error)
+    ? new DbClusterError('TIMEOUT', 'a request of the transaction got no answer', {
+        hint: 'nothing of the transaction was applied: begin it again',
+        requestId: error.requestId,
+        cause: error,
+      })
+    : error

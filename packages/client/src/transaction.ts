@@ -2,6 +2,7 @@ import { Mutex } from '@dbcluster/base/portable'
 import { DbClusterError, fromErrorBody, isDbClusterError, isStatementRefusal } from '@dbcluster/protocol/client'
 import { CALL_OPTIONS, type Caller, type CallOptions, callOptionsOf } from './caller.js'
 import { checkOptions, type OptionNames } from './check-options.js'
+import { refuseKey } from './idempotency-key.js'
 import { type Row, type StatementOutcome, toOutcome } from './results.js'
 import type { SqlFragment } from './sql.js'
 import type { SqlInputArgs } from './sql-values.js'
@@ -35,6 +36,8 @@ export class Transaction {
   /** What the nodes call it; undefined before the first statement. */
   #name: string | undefined
   #isOver = false
+  /** Undefined after a commit that ended with an error. */
+  #isCommitted: boolean | undefined = false
   readonly #requests = new Mutex()
 
   /** @internal use `database.begin()` */
@@ -74,6 +77,33 @@ export class Transaction {
     await this.#send([], 'commit', options)
   }
 
+  /**
+   * Whether its changes were kept. Call it after {@link commit} has failed with `OUTCOME_UNKNOWN` or `CANCELLED`: it asks the nodes.
+   * If the commit has not arrived, it rolls the transaction back, so `false` is final.
+   * @throws DbClusterError `OUTCOME_UNKNOWN` if no node knows it; `UPGRADE_REQUIRED` below level 5
+   */
+  async wasCommitted(options: CallOptions = {}): Promise<boolean> {
+    checkOptions('wasCommitted', options, CALL_OPTIONS)
+    await this.#requests.idle()
+    const transaction = this.#name
+    if (this.#isCommitted !== undefined || transaction === undefined) return this.#isCommitted === true
+    const [named, given] = [{ database: this.#database, transaction }, callOptionsOf(options)]
+    const ask = async () => (await this.#caller.call<'outcome'>({ op: 'outcome', ...named }, given)).result.outcome
+    let outcome = await ask()
+    if (outcome === 'open') {
+      await this.#caller
+        .call({ op: 'interact', statements: [], end: 'rollback', ...named }, given)
+        .catch(() => undefined)
+      outcome = await ask()
+    }
+    if (outcome === 'open' || outcome === 'unknown')
+      throw new DbClusterError('OUTCOME_UNKNOWN', 'no node knows whether the transaction was committed', {
+        hint: 'read the data before you run it again',
+      })
+    this.#isCommitted = outcome === 'committed'
+    return this.#isCommitted
+  }
+
   /** Undoes what the transaction did. It may have ended already. */
   async rollback(options?: CallOptions): Promise<void> {
     await this.#requests.idle()
@@ -85,6 +115,7 @@ export class Transaction {
     end: End | undefined,
     options: CallOptions = {},
   ): Promise<readonly StatementOutcome<T>[]> {
+    refuseKey(options, 'a transaction that stays open')
     checkOptions('an open transaction', options, STATEMENT_OPTIONS)
     return this.#requests.run(() => this.#interact<T>(statements, end, callOptionsOf(options)))
   }
@@ -107,11 +138,13 @@ export class Transaction {
     } as const
     const { result } = await this.#caller.call<'interact'>(operation, options).catch((error: unknown) => {
       this.#isOver = !(isDbClusterError(error) && isStatementRefusal(error))
+      if (end === 'commit' && this.#isOver) this.#isCommitted = undefined
       throw error
     })
     this.#name = result.transaction
     this.#isOver = result.transaction === undefined
     if (result.failure !== undefined) throw fromErrorBody(result.failure)
+    this.#isCommitted = end === 'commit'
     return result.results.map((one) => toOutcome<T>(one))
   }
 }

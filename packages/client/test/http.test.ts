@@ -265,3 +265,58 @@ describe('one call is one job', () => {
     await expect(database.changeSettings({ protected: true })).rejects.toMatchObject({ code: 'OUTCOME_UNKNOWN' })
   })
 })
+
+describe('an open transaction', () => {
+  const step = answer(200, { transaction: 'b', results: [{ rows_affected: 1, last_insert_id: 1 }], meta: {} })
+  const ended = answer(200, { results: [], meta: {} })
+  const outcome = (value: string): Handler => answer(200, { outcome: value, meta: {} })
+  const unknown = answer(504, { error: { code: 'OUTCOME_UNKNOWN', message: 'it timed out' } })
+  const begin = async (...handlers: readonly Handler[]) => {
+    const { url, seen } = await serve(opened, step, ...handlers)
+    const transaction = (await databaseOf(url)).begin()
+    await transaction.execute('I')
+    return { transaction, paths: () => seen.slice(2).map((request) => request.url?.split('/').at(-1)) }
+  }
+
+  test('a statement without an answer fails with TIMEOUT, also at a server that says OUTCOME_UNKNOWN', async () => {
+    for (const handler of [() => undefined, unknown]) {
+      const { transaction } = await begin(handler)
+      await expect(transaction.execute('I', [], { timeoutMs: 100 })).rejects.toMatchObject({ code: 'TIMEOUT' })
+      expect(await transaction.wasCommitted()).toBe(false)
+    }
+  })
+
+  test.each<[readonly Handler[], unknown, readonly string[]]>([
+    [[outcome('committed')], true, ['outcome']],
+    [[outcome('rolled_back')], false, ['outcome']],
+    [[outcome('open'), ended, outcome('rolled_back')], false, ['outcome', 'interact', 'outcome']],
+    [[outcome('open'), page(404), outcome('committed')], true, ['outcome', 'interact', 'outcome']],
+    [[outcome('unknown')], 'OUTCOME_UNKNOWN', ['outcome']],
+    [[answer(404, { error: { code: 'ROUTE_NOT_FOUND', message: 'no' } })], 'UPGRADE_REQUIRED', ['outcome']],
+  ])('a commit is sent once, and wasCommitted() asks for its outcome: %#', async (handlers, expected, asked) => {
+    const { transaction, paths } = await begin(cut, ...handlers)
+    await expect(transaction.commit()).rejects.toMatchObject({ code: 'OUTCOME_UNKNOWN' })
+    expect(await transaction.wasCommitted().catch(({ code }) => code)).toBe(expected)
+    expect(paths()).toEqual(['interact', ...asked])
+  })
+
+  test('its requests refuse an idempotency key, and it goes on', async () => {
+    const { transaction, paths } = await begin(ended)
+    const keyed = { idempotencyKey: 'k' } as object
+    for (const call of [
+      transaction.execute('I', [], keyed),
+      transaction.batch(['I'], keyed),
+      transaction.commit(keyed),
+    ])
+      await expect(call).rejects.toMatchObject({ message: expect.stringContaining('takes no idempotencyKey') })
+    await transaction.commit()
+    expect([await transaction.wasCommitted(), paths()]).toEqual([true, ['interact']])
+  })
+})
+
+test('an idempotency key with half of a surrogate pair is refused', async () => {
+  const database = await databaseOf((await serve(opened, written)).url)
+  await expect(database.execute('I', [], { idempotencyKey: 'a\ud800' })).rejects.toMatchObject({
+    code: 'INVALID_REQUEST',
+  })
+})

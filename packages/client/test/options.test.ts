@@ -103,6 +103,7 @@ const CALLS = {
   'transaction.batch': (options) => db.begin().batch(['x'], options),
   'transaction.commit': (options) => db.begin().commit(options),
   'transaction.rollback': (options) => db.begin().rollback(options),
+  'transaction.wasCommitted': (options) => db.begin().wasCommitted(options),
   'migrations.checkRules': (options) => migrations.checkRules(options),
   'migrations.status': (options) => migrations.status(db, options),
   'migrations.apply': (options) => migrations.apply(db, options),

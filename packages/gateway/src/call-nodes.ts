@@ -1,10 +1,12 @@
 import type { OperationOf, Transport, TransportAnswer } from '@dbcluster/client'
 import {
   Cancellation,
+  commitInSteps,
   DbClusterError,
   isDbClusterError,
   mayChange,
   OPERATIONS,
+  type Operation,
   type OperationName,
 } from '@dbcluster/protocol'
 import type { GatewayConfig } from './config.js'
@@ -34,7 +36,21 @@ export const timeLimitOf = (op: OperationName, config: GatewayConfig): number =>
  * Sends an operation to the nodes. The call ends at the time limit or when the HTTP client disconnects, even if the
  * transport does not respond.
  */
-export const callNodes = async <O extends OperationName>(
+export const callNodes = <O extends OperationName>(
+  components: CallComponents,
+  operation: OperationOf<O> & { readonly op: O },
+  caller: Caller,
+): Promise<TransportAnswer<O>> => {
+  if (operation.op !== 'interact') return callOnce<O>(components, operation, caller)
+  const { credential, requestId, onDisconnect, timeoutMs = timeLimitOf(operation.op, components.config) } = caller
+  const startedMs = performance.now()
+  return commitInSteps(operation, (step) => {
+    const leftMs = Math.max(1, timeoutMs - Math.floor(performance.now() - startedMs))
+    return callOnce<O>(components, step, { credential, requestId, onDisconnect, timeoutMs: leftMs })
+  })
+}
+
+const callOnce = async <O extends OperationName>(
   { transport, config }: CallComponents,
   operation: OperationOf<O> & { readonly op: O },
   caller: Caller,
@@ -54,7 +70,7 @@ export const callNodes = async <O extends OperationName>(
       reject(error)
       signal.abort(error)
     }
-    const timer = setTimeout(() => fail(timeoutError(operation.op, timeoutMs)), timeoutMs + GRACE_MS)
+    const timer = setTimeout(() => fail(timeoutError(operation, timeoutMs)), timeoutMs + GRACE_MS)
     stopListening = onDisconnect(() =>
       fail(new DbClusterError('CANCELLED', 'the HTTP client closed the connection', { requestId })),
     )
@@ -81,9 +97,11 @@ const withHttpHint = (op: OperationName, error: unknown): unknown => {
   return new DbClusterError('TIMEOUT', message, { hint: timeoutHint(op), details, requestId, cause: error })
 }
 
-const timeoutError = (op: OperationName, timeoutMs: number): DbClusterError =>
-  mayChange(op)
+const timeoutError = (operation: Operation, timeoutMs: number): DbClusterError => {
+  const { op } = operation
+  return mayChange(operation)
     ? new DbClusterError('OUTCOME_UNKNOWN', `${op} got no answer within ${timeoutMs} ms`, {
         hint: 'the write may have been applied: read the data before you repeat it',
       })
     : new DbClusterError('TIMEOUT', `${op} got no answer within ${timeoutMs} ms`, { hint: timeoutHint(op) })
+}

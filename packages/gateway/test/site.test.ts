@@ -105,6 +105,7 @@ describe('the description of the API', () => {
         'GET /v1/transfers/{transfer}/{at}',
         'POST /v1/database/import',
         'POST /v1/database/interact',
+        'POST /v1/database/outcome',
         'POST /v1/transfers/erase',
         'POST /v1/transfers/export',
         'POST /v1/transfers/import',

@@ -1,4 +1,4 @@
-import { DbClusterError } from '@dbcluster/protocol'
+import { DbClusterError, type ErrorCode } from '@dbcluster/protocol'
 import { AnswerBudget } from './answer-budget.js'
 import type { Executor, Interacted, Interaction, Outcome, Statement } from './executor.js'
 
@@ -40,10 +40,8 @@ export class BudgetedExecutor implements Executor {
           .interact({ transaction, immediate: false, statements: [], end: 'rollback' })
           .catch(() => undefined)
       }
-      throw dropped(
-        error,
-        end === 'commit' ? 'the transaction may have been committed' : 'the transaction was rolled back',
-      )
+      if (end === 'commit') throw dropped(error, 'the transaction may have been committed')
+      throw dropped(error, 'the transaction was rolled back', 'OVERLOADED')
     }
   }
 
@@ -75,12 +73,8 @@ export class BudgetedExecutor implements Executor {
   }
 }
 
-const dropped = (cause: unknown, consequence: string): DbClusterError =>
-  new DbClusterError(
-    'OUTCOME_UNKNOWN',
-    `the rows were dropped, because too many others wait for the client, and ${consequence}`,
-    {
-      hint: 'read answers as they arrive, close cursors, and request fewer rows at a time',
-      cause,
-    },
-  )
+const dropped = (cause: unknown, consequence: string, code: ErrorCode = 'OUTCOME_UNKNOWN'): DbClusterError =>
+  new DbClusterError(code, `the rows were dropped, because too many others wait for the client, and ${consequence}`, {
+    hint: 'read answers as they arrive, close cursors, and request fewer rows at a time',
+    cause,
+  })

@@ -106,7 +106,7 @@ export class Connection {
     return { ended: { code, message, ...(hint !== undefined && { hint }) }, ...kept }
   }
 
-  /** Ends the transaction for the client. @throws DbClusterError `TRANSACTION_NOT_FOUND` if it was committed already */
+  /** Ends the transaction for the client. @throws DbClusterError `TRANSACTION_NOT_FOUND` if it was committed; `OUTCOME_UNKNOWN` if it may be */
   rollback(): Promise<void> {
     return this.#leave(AUTOCOMMIT)
   }
@@ -155,7 +155,8 @@ export class Connection {
       await this.executor.interact({ transaction, immediate: false, statements: [], end: 'rollback' })
     } catch (error) {
       // Only a commit applies anything, and a node that this request did not reach lets the transaction expire.
-      if (toDbClusterError(error).details?.fate === 'committed') throw error
+      const fate = toDbClusterError(error).details?.fate
+      if (fate === 'committed' || fate === 'inDoubt') throw error
     }
   }
 }

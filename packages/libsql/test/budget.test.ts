@@ -89,7 +89,7 @@ test('a transaction whose rows were dropped cannot be committed', async () => {
     if (interaction.end === undefined) await Promise.all([openCursor(1, LARGE), openCursor(2, LARGE)])
     return interact(interaction)
   }
-  expect(await openCursor(3, ...steps)).toBe('OUTCOME_UNKNOWN')
+  expect(await openCursor(3, ...steps)).toBe('OVERLOADED')
   expect(await send({ type: 'execute', stream_id: 3, stmt: { sql: 'COMMIT' } })).toBe('TRANSACTION_CLOSED')
   expect(run('SELECT a FROM t')).toMatchObject({ rows: [] })
 })

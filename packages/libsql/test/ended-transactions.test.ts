@@ -132,3 +132,9 @@ test('a stream of a socket cannot be opened again in the middle of its transacti
   }
   expect(rows()).toEqual([])
 })
+
+test('a ROLLBACK does not succeed while the commit of an earlier request may be applied', async () => {
+  await send('BEGIN', 'INSERT INTO t VALUES (1)')
+  failNext('interact', new DbClusterError('OUTCOME_UNKNOWN', 'the commit has begun', { details: { fate: 'inDoubt' } }))
+  expect(await send('ROLLBACK')).toEqual(['OUTCOME_UNKNOWN'])
+})

@@ -112,6 +112,7 @@ export const operations = Type.Union([
     },
     closed,
   ),
+  Type.Object({ op: Type.Literal('outcome'), ...database, transaction: Type.String({ maxLength: 64 }) }, closed),
   Type.Object({ op: Type.Literal('watch'), ...database, statement: StatementSchema, ...WATCH_FIELDS }, closed),
   Type.Object({ op: Type.Literal('schema'), ...database, peek }, closed),
   Type.Object({ op: Type.Literal('diff'), ...database, from: database.database }, closed),

@@ -10,6 +10,7 @@ import type { RowsResult } from './json-rows.js'
 import type { ListRequest, Paged } from './lists.js'
 import type { MonitorOperation, MonitorResults } from './monitor-operations.js'
 import type { InviteResult, JoinRole, NetworkStatus } from './network-status.js'
+import type { OutcomeOperation, OutcomeResult } from './open-transactions.js'
 import type { MoveRequest, MoveStatus } from './placement-status.js'
 import type { RecoveryResult } from './recovery-result.js'
 import type { DiffOperation, SchemaDiff } from './schema-diff.js'
@@ -81,7 +82,11 @@ type PlainOperation =
       readonly database: string
       /** What the last answer named it. Absent: begins one. */
       readonly transaction?: string
-      /** Whether a new transaction waits until no other one writes, as after BEGIN IMMEDIATE. @default false */
+      /**
+       * Whether a new transaction waits until no other one writes, as after BEGIN IMMEDIATE. With `transaction`, `false` announces that
+       * an empty commit follows: `commitInSteps` needs a mark that earlier releases accept and ignore.
+       * @default false
+       */
       readonly immediate?: boolean
       /** Whether foreign keys count in a new transaction. Needs level 3. @default true, where the database has them */
       readonly foreignKeys?: boolean
@@ -89,6 +94,7 @@ type PlainOperation =
       /** What to do when all statements have succeeded. @default the transaction stays open */
       readonly end?: 'commit' | 'rollback'
     }
+  | OutcomeOperation
   | { readonly op: 'schema'; readonly database: string; readonly peek?: boolean }
   | { readonly op: 'createTable'; readonly database: string; readonly schema: string }
   | { readonly op: 'dropTable'; readonly database: string; readonly table: string }
@@ -221,6 +227,7 @@ export interface OperationResults extends BackupResults, HistoryResults, KeysRes
   /** `failure` only where the request wants it reported. Then nothing was applied. */
   readonly transaction: { readonly results: readonly WriteResult[]; readonly failure?: ErrorBody } & Replayed
   readonly interact: InteractResult
+  readonly outcome: OutcomeResult
   readonly schema: { readonly tables: readonly TableSchema[] }
   readonly diff: SchemaDiff
   readonly createTable: WriteResult

@@ -144,6 +144,7 @@ export {
   LEVEL,
   MIGRATION_LEVEL,
   MONITOR_LEVEL,
+  OUTCOME_LEVEL,
   PACKS_LEVEL,
   RESERVATIONS_LEVEL,
   readVersion,
@@ -199,6 +200,7 @@ export {
 export type { InviteResult, JoinRole, NetworkStatus, NodeStatus } from './network-status.js'
 export { nodeLabel } from './node-label.js'
 export { JoinRoleSchema } from './nodes-schema.js'
+export { commitInSteps, type OutcomeOperation, type OutcomeResult } from './open-transactions.js'
 export {
   type DataOperation,
   hasNameWithDigit,

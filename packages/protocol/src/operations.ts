@@ -11,6 +11,7 @@ import {
   JOIN_LEVEL,
   KEYS_LEVEL,
   MONITOR_LEVEL,
+  OUTCOME_LEVEL,
   RESERVATIONS_LEVEL,
   SCALE_LEVEL,
   SELECTOR_LEVEL,
@@ -58,6 +59,7 @@ const TABLE = {
   batch:          { scope: 'write', readersToo: true, leader: true, creates: true, long: true, http: 'POST /v1/database/batch' },
   transaction:    { scope: 'write', readersToo: true, leader: true, creates: true, long: true, http: 'POST /v1/database/transaction' },
   interact:       { scope: 'write', readersToo: true, leader: true, creates: true, long: true, http: 'POST /v1/database/interact' },
+  outcome:        { scope: 'read',  repeatable: true, level: OUTCOME_LEVEL, http: 'POST /v1/database/outcome' },
   schema:         { scope: 'read',  leader: true, creates: true, repeatable: true, http: 'POST /v1/database/schema' },
   diff:           { scope: 'read',  repeatable: true, level: ANALYSIS_LEVEL, http: 'GET /v1/database/diff' },
   createTable:    { scope: 'write', leader: true, creates: true, http: 'POST /v1/database/create-table' },
@@ -167,10 +169,16 @@ export const isKeyed = (operation: Operation): operation is KeyedOperation =>
 
 /** Whether this very request may be sent again when its outcome is unknown. */
 export const mayRepeat = (operation: Operation): boolean =>
-  isRepeatable(operation.op) || hasJobId(operation) || isKeyed(operation)
+  isRepeatable(operation.op) || hasJobId(operation) || isKeyed(operation) || staysUncommitted(operation)
 
 /** Whether a request without a response may have changed something. Its error is then `OUTCOME_UNKNOWN`. */
-export const mayChange = (op: OperationName): boolean => !isRepeatable(op) || OPERATIONS[op].changes === true
+export const mayChange = (given: Operation | OperationName): boolean =>
+  typeof given === 'string'
+    ? !isRepeatable(given) || OPERATIONS[given].changes === true
+    : mayChange(given.op) && !staysUncommitted(given)
+
+/** Only its commit applies an open transaction. Each name of it is used once, so a repeated request does not run again. */
+const staysUncommitted = (operation: Operation): boolean => operation.op === 'interact' && operation.end !== 'commit'
 
 /** Milliseconds that an operation gets when its caller names none. Only a batch or a transaction may ask for more. */
 export const timeLimitMs = (op: OperationName): number =>

@@ -1,5 +1,12 @@
 import type { OperationOf, Transport, TransportAnswer, TransportCallOptions, TransportStatus } from '@dbcluster/client'
-import { type ClientRequest, DbClusterError, fromErrorBody, mayChange, type OperationName } from '@dbcluster/protocol'
+import {
+  type ClientRequest,
+  DbClusterError,
+  fromErrorBody,
+  mayChange,
+  type Operation,
+  type OperationName,
+} from '@dbcluster/protocol'
 import { withBytes } from '@dbcluster/query'
 import type { LeasedReads } from './leased-reads.js'
 import type { NodeChannel } from './messages.js'
@@ -43,17 +50,15 @@ export class NodeTransport implements Transport {
     const request = { operation, ...options } as ClientRequest
     const response = await this.#node.request('answer', request, signal)
     if (response === undefined)
-      throw signal?.aborted
-        ? new DbClusterError('CANCELLED', 'the caller cancelled the request')
-        : nodeEnded(operation.op)
+      throw signal?.aborted ? new DbClusterError('CANCELLED', 'the caller cancelled the request') : nodeEnded(operation)
     if (!response.ok) throw fromErrorBody(response.error)
     return response as TransportAnswer<O> & typeof response
   }
 }
 
 /** This process outlives a killed node for a moment. */
-const nodeEnded = (op: OperationName): DbClusterError =>
-  mayChange(op)
+const nodeEnded = (operation: Operation): DbClusterError =>
+  mayChange(operation)
     ? new DbClusterError('OUTCOME_UNKNOWN', 'the node ended before it answered', {
         hint: 'the write may have been applied: read the data before you repeat it',
       })

@@ -40,7 +40,13 @@ export class OpenTransaction {
   /** The transaction stays open if a deferred constraint fails. @throws DbClusterError */
   async commit(signal: AbortSignal): Promise<void> {
     if (this.isOver) throw ended('the transaction had ended, and nothing of it was applied', 'run it again from BEGIN')
-    await this.#transaction.commit({ signal })
+    try {
+      await this.#transaction.commit({ signal })
+    } catch (error) {
+      if (toDbClusterError(error).code !== 'OUTCOME_UNKNOWN') throw error
+      const isCommitted = await this.#transaction.wasCommitted({ signal }).catch(() => Promise.reject(error))
+      if (!isCommitted) throw ended('the commit got no answer, and nothing was applied', 'run it again from BEGIN')
+    }
   }
 
   /** Never fails: a node that does not get the request ends the transaction by itself. */

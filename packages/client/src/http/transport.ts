@@ -128,7 +128,7 @@ class HttpTransport implements Transport {
     { credential, requestId }: TransportCallOptions,
     { server, deadline, attempt }: Attempt,
   ): Promise<TransportAnswer<O>> {
-    const write = mayChange(operation.op)
+    const write = mayChange(operation)
     const { method, path, body: sent } = requestOf(operation)
     let response: Response
     let body: string | Uint8Array

@@ -9,6 +9,7 @@ import {
   type JsonRows,
   LIMITS,
   mayChange,
+  type Operation,
   type OperationName,
   type RowsResult,
   valuesOf,
@@ -61,11 +62,11 @@ export const exchange = async <O extends OperationName>(
         : [CLIENT_PROTOCOL, { signal, timeoutMs, onSilent }]
     response = decodeMessage(await network.request(peerId, protocol, encodeMessage(request), options))
   } catch (error) {
-    throw localFault(error, operation.op, deadline)
+    throw localFault(error, operation, deadline)
   }
   if (!isResponse(response)) {
     throw new DbClusterError(
-      mayChange(operation.op) ? 'OUTCOME_UNKNOWN' : 'INTERNAL',
+      mayChange(operation) ? 'OUTCOME_UNKNOWN' : 'INTERNAL',
       `${peerId} sent an invalid answer`,
       {
         hint: 'the versions of node and client may be incompatible: update the older one',
@@ -82,10 +83,10 @@ export const exchange = async <O extends OperationName>(
  * The error for the caller. Our deadline knows why a request ended: time limit, signal or `close()`. A time limit of the
  * network layer counts as ours; after it, the outcome of a write is unknown.
  */
-const localFault = (error: unknown, op: OperationName, deadline: Deadline): unknown => {
+const localFault = (error: unknown, operation: Operation, deadline: Deadline): unknown => {
   if (!isDbClusterError(error)) return error
   if (error.code === 'NODE_UNREACHABLE') return error
-  if (deadline.signal.aborted || error.code === 'TIMEOUT') return deadline.error(op, mayChange(op))
+  if (deadline.signal.aborted || error.code === 'TIMEOUT') return deadline.error(operation.op, mayChange(operation))
   return error
 }
 

@@ -5,6 +5,7 @@ import type { HttpRequest, HttpResponse } from '../http/request.js'
 import type { GuardedRoute } from '../http/route.js'
 import { type BodyOptions, checkContentType, readBody, readChunks } from '../request/body.js'
 import { readTimeoutMs } from '../request/headers.js'
+import { withIdempotencyKey } from '../request/idempotency-key.js'
 import { parseJson } from '../request/json.js'
 import { queryInput } from '../request/query-input.js'
 import { type Fields, type Format, writeBody } from '../response/body.js'
@@ -23,10 +24,12 @@ export const serveEndpoint = (endpoint: Endpoint, components: GuardComponents & 
     const { headers, requestId, onDisconnect } = request
     const timeoutMs = readTimeoutMs(headers, timeLimitOf(endpoint.op, components.config))
     const format = formatOf(headers)
-    const operation = endpoint.operation(await readInput(endpoint, request, admission), format)
+    const input = await readInput(endpoint, request, admission)
+    const operation = withIdempotencyKey(endpoint.operation(input, format), headers)
     const caller = { credential: admission.credential, requestId, timeoutMs, onDisconnect }
     const { result, meta } = await callNodes<OperationName>(components, operation, caller)
-    return toResponse(endpoint.respond(result, format), meta, format)
+    const response = toResponse(endpoint.respond(result, format), meta, format)
+    return operation.op === 'interact' ? { isRepeatable: !mayChange(operation), ...response } : response
   },
 })
 

@@ -169,11 +169,28 @@ export const statementEndpoints: readonly Endpoint[] = [
       results: Type.Array(WriteOutput, { description: 'of the statements that succeeded' }),
       failure: Type.Optional(ErrorOutput.properties.error),
     }),
-    operation: ({ queries, ...rest }) => ({ statements: toStatements(queries), ...rest }),
+    // Between nodes, `immediate: false` has another meaning in a later request.
+    operation: ({ queries, immediate, ...rest }) => ({
+      statements: toStatements(queries),
+      ...(immediate === true && { immediate }),
+      ...rest,
+    }),
     respond: ({ transaction, results, failure }, format) => ({
       transaction,
       results: resultList(results, format),
       failure,
+    }),
+  }),
+  defineEndpoint('outcome', {
+    summary: 'Whether a transaction that stayed open has committed. It changes nothing',
+    input: {
+      database: DatabaseField,
+      transaction: Type.String({ maxLength: 64, description: 'any name that the transaction has had' }),
+    },
+    output: Type.Object({
+      outcome: oneOf(['committed', 'rolled_back', 'open', 'unknown'], {
+        description: 'open: no commit has arrived, but one may be on its way. unknown: only the data can show it',
+      }),
     }),
   }),
   defineEndpoint('createTable', {

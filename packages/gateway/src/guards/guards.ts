@@ -30,7 +30,7 @@ export const createBufferedGuard =
         rateChecks,
         reserveBody: reservation.reserveBody,
       })
-      request.onClose(reserveResponse(reservation, response, isRepeatable))
+      request.onClose(reserveResponse(reservation, response, response.isRepeatable ?? isRepeatable))
       return response
     } finally {
       reservation.release()

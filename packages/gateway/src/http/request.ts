@@ -33,6 +33,8 @@ export interface HttpResponse {
   readonly headers: Readonly<Record<string, string>>
   /** A stream is sent while it is produced. */
   readonly body: string | Uint8Array | ReadableStream<Uint8Array>
+  /** Whether the client may retry the request if this response is dropped. @default as its route says */
+  readonly isRepeatable?: boolean
 }
 
 /** A response that is ready to be sent. */

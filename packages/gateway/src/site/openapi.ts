@@ -24,6 +24,13 @@ const FAILURES: Readonly<Record<string, string>> = {
   '507': 'The disk of the node is full',
 }
 
+const IDEMPOTENCY_KEY = {
+  name: 'Idempotency-Key',
+  in: 'header',
+  description: 'the same as idempotency_key, in printable ASCII',
+  schema: { type: 'string' },
+}
+
 const LAST_EVENT_ID = {
   name: 'Last-Event-ID',
   in: 'header',
@@ -87,6 +94,7 @@ const describe = (endpoint: EndpointSpec): Json => {
       ...('op' in endpoint ? [{ $ref: '#/components/parameters/timeout' }] : []),
       { $ref: '#/components/parameters/requestId' },
       ...(operationId === 'watch' ? [LAST_EVENT_ID] : []),
+      ...('idempotency_key' in input.properties ? [IDEMPOTENCY_KEY] : []),
     ],
     ...(bodyType && { requestBody: { required: true, content: { [bodyType]: { schema: plainSchema(bodySchema) } } } }),
     responses: {

@@ -27,17 +27,17 @@ export interface DataRequest extends Pick<CheckedOperation, 'statements' | 'read
 
 /** Runs the SQL operations of clients on the replicas of this node. */
 export class Operations {
+  readonly transactions: Transactions
   readonly #components: DatabaseComponents
   readonly #databases: LocalDatabases
   readonly #dialect: Dialect
   readonly #scheduler = new FairScheduler(() => performance.now())
-  readonly #transactions: Transactions
 
   constructor(components: DatabaseComponents, databases: LocalDatabases, dialect: Dialect) {
     this.#components = components
     this.#databases = databases
     this.#dialect = dialect
-    this.#transactions = new Transactions({ gates: components.gates, viewDialect: dialect.forEngine(VIEW_ENGINE) })
+    this.transactions = new Transactions({ gates: components.gates, viewDialect: dialect.forEngine(VIEW_ENGINE) })
   }
 
   /**
@@ -60,7 +60,7 @@ export class Operations {
     const limitBytes = readOnly ? 0 : sizeLimitOf(this.#components, request.record)
     const unlimited = this.#execution(request, viaFollower)
     const execution = limitBytes === 0 ? unlimited : await withSizeLimit(unlimited, request.record, limitBytes)
-    if (operation.op === 'interact') return this.#transactions.answer(execution, operation, principal)
+    if (operation.op === 'interact') return this.transactions.answer(execution, operation, principal)
     if (!readOnly && isKeyed(operation)) return writeOnce(execution, operation, (keyed) => this.#write(request, keyed))
     if (!readOnly || !isReadOperation(operation)) return this.#write(request, execution)
     const result = await this.#read(request, operation, execution)
@@ -70,7 +70,7 @@ export class Operations {
 
   /** Rolls open transactions back. */
   close(): void {
-    this.#transactions.close()
+    this.transactions.close()
   }
 
   /** @param fallback with it, rqlited answers what the file cannot */

@@ -1,6 +1,13 @@
 import { checkLife } from '@dbcluster/auth'
 import { LruMap } from '@dbcluster/base'
-import { type DatabaseRecord, DbClusterError, LIMITS, needsLeader, toDbClusterError } from '@dbcluster/protocol'
+import {
+  type DatabaseRecord,
+  DbClusterError,
+  LIMITS,
+  mayChange,
+  needsLeader,
+  toDbClusterError,
+} from '@dbcluster/protocol'
 import type { DatabaseComponents } from '../database/components.js'
 import { mayRetry } from '../database/failures.js'
 import type { LocalDatabases } from '../database/local-databases.js'
@@ -42,6 +49,8 @@ export interface Route extends DataRequest {
 }
 
 type Served = Omit<Routed, 'attempts'>
+
+const changesNothing = ({ readOnly, operation }: Route): boolean => readOnly || !mayChange(operation)
 
 /** Brings a request to a replica that may serve it: the one here, or the leader. Only the node that the client reached retries. */
 export class Router {
@@ -127,7 +136,10 @@ export class Router {
     if (served !== undefined) return served
     const endsAtSilence =
       follower === undefined && readOnly && STATELESS.has(operation.op) && holdersOf(record).length > 1
-    const { result, meta } = await forward(network, target, context, { readOnly, leadership, endsAtSilence })
+    // The commit of an open transaction takes two requests.
+    const sent = operation.op === 'interact' ? operation : context.request.operation
+    const options = { operation: sent, readOnly: changesNothing(route), leadership, endsAtSilence }
+    const { result, meta } = await forward(network, target, context, options)
     if (needsLeader(operation)) this.#leaders.set(record.name, meta.servedBy)
     if (meta.servedBy !== target) follower?.forget()
     return { result, servedBy: meta.servedBy, wokeMs: meta.wokeMs ?? 0 }
@@ -236,12 +248,13 @@ export class Router {
 
   /** Resolves when the next attempt may start. @throws DbClusterError the error for the client, if there is none */
   async #pauseOrThrow(
-    { record, readOnly, deadline, context: { hops } }: Route,
+    route: Route,
     error: DbClusterError,
     { attempt, failingSinceMs }: { readonly attempt: number; readonly failingSinceMs: number },
   ): Promise<void> {
     const { coordinator, network } = this.#components
-    const { name } = record
+    const { record, deadline } = route
+    const [{ name }, { hops }] = [record, route.context]
     this.#leaders.delete(name)
     const replica = this.#databases.running(name)
     replica?.forget()
@@ -253,7 +266,8 @@ export class Router {
       // Without a majority, the advice to wake the database would not help.
       throw noMajority() ?? error
     }
-    const isRetryable = mayRetry(error, readOnly)
+    // The fate of a transaction is the answer of its leader, and no fault on the way.
+    const isRetryable = error.details?.fate === undefined && mayRetry(error, changesNothing(route))
     const gone = isRetryable ? noMajority() : undefined
     // A replica has had no leader for long, and this attempt showed that no majority is back. More attempts would only delay the error.
     const isKnownGone = coordinator.ownReplica(name).leaderless || error.details?.missing_nodes !== undefined

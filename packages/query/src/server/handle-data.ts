@@ -2,6 +2,7 @@ import { authorize } from '@dbcluster/auth'
 import { settingsOf } from '@dbcluster/metadata'
 import {
   ALTER_COLUMN_LEVEL,
+  commitInSteps,
   type DatabaseRecord,
   type DataOperation,
   DbClusterError,
@@ -58,7 +59,10 @@ export const handleData = async (node: QueryNode, context: RequestContext, given
   context.checked = statements
   const route = { record, operation, statements, readOnly, principal, deadline, context, local: node.operations }
   const meter = meterOf(node, context, { operation, record })
-  const { result, servedBy, attempts, wokeMs } = await node.router.route(route).catch((error: unknown) => {
+  const routed = commitInSteps(operation, (step) =>
+    node.router.route(step === operation ? route : { ...route, operation: step }),
+  )
+  const { result, servedBy, attempts, wokeMs } = await routed.catch((error: unknown) => {
     meter?.failed(statements, toDbClusterError(error))
     throw error
   })

@@ -42,6 +42,7 @@ import type { RequestContext } from '../routing/request-context.js'
 import type { QueryNode } from './components.js'
 import { type Handled, handleData } from './handle-data.js'
 import { schemaDiff } from './schema-diff.js'
+import { transactionOutcome } from './transaction-outcome.js'
 
 type Of<O extends OperationName> = Operation & { readonly op: O }
 type Handler<O extends OperationName, R = Promise<Handled>> = (
@@ -135,6 +136,7 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
   batch: handleData,
   transaction: handleData,
   interact: handleData,
+  outcome: untimed(transactionOutcome),
   schema: handleData,
   diff: untimed((node, context, operation) => schemaDiff((peek) => handle(node, peek), context, operation)),
   createTable: handleData,

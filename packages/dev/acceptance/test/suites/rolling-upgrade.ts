@@ -23,7 +23,7 @@ export interface Upgrade {
   readonly old: EarlierRelease
   readonly level: number
   /** Needs the next level. */
-  readonly tooNew?: Operation
+  readonly tooNew: Operation
 }
 
 /** Registers the tests. */
@@ -97,15 +97,28 @@ export const testRollingUpgrade = ({ old, level, tooNew }: Upgrade): void => {
   test(`with two of three nodes upgraded, the network stays at level ${level}`, async () => {
     for (const node of [0, 1]) await restart(node, NEW)
     expect(await levels()).toEqual([level, level, level])
-    if (tooNew !== undefined) await expect(cluster.ask(0, tooNew)).rejects.toMatchObject({ code: 'UPGRADE_REQUIRED' })
+    await expect(cluster.ask(0, tooNew)).rejects.toMatchObject({ code: 'UPGRADE_REQUIRED' })
   })
 
   test.each<Way>([
     ['new-node', () => clientAt(0)],
     ...inTurn<Way>([
-    ['old-node', () => clientAt(2)],
-    ['libp2p', () => cluster.client()],
-  ])])('today’s SDK manages databases in the mixed network: %s', (name, client) => manage(client(), name))
+      ['old-node', () => clientAt(2)],
+      ['libp2p', () => cluster.client()],
+    ]),
+  ])('today’s SDK manages databases in the mixed network: %s', (name, client) => manage(client(), name))
+
+  test.each(NODES)(
+    'a request with the last statement and the commit of a transaction works at node %i',
+    async (node) => {
+      const step = (sql: string) => ({ op: 'interact' as const, database: 'busy', statements: [{ sql }] })
+      const { transaction = '' } = await cluster.ask(node, step(`CREATE TABLE at${node} (n)`))
+      const ended = await cluster.ask(node, { ...step(`INSERT INTO at${node} VALUES (1)`), transaction, end: 'commit' })
+      expect(ended).toEqual({ results: [expect.objectContaining({ rowsAffected: 1 })] })
+      const statement = { sql: `SELECT n FROM at${node}` }
+      expect(await cluster.ask(node, { op: 'query', database: 'busy', statement })).toMatchObject({ rows: [[1]] })
+    },
+  )
 
   test('today’s command works at the old node', () => useCommand(appProgram('cli'), 2))
 
@@ -115,10 +128,12 @@ export const testRollingUpgrade = ({ old, level, tooNew }: Upgrade): void => {
     await eventually('all nodes have the level', async () => (await levels()).every((one) => one === LEVEL))
   })
 
-  test.each(inTurn<Way>([
-    ['old-sdk', () => oldSdk],
-    ['old-gateway', () => cluster.httpClient()],
-  ]))('programs of the release manage databases at the new level: %s', (name, client) => manage(client(), name))
+  test.each(
+    inTurn<Way>([
+      ['old-sdk', () => oldSdk],
+      ['old-gateway', () => cluster.httpClient()],
+    ]),
+  )('programs of the release manage databases at the new level: %s', (name, client) => manage(client(), name))
 
   test('the command of the release works at the new level', () => useCommand(old.command, 0))
 

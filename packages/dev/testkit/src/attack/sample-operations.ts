@@ -17,6 +17,7 @@ export const sampleOperations = (
   execute: { op: 'execute', database, statement: write },
   batch: { op: 'batch', database, statements: [write] },
   transaction: { op: 'transaction', database, statements: [write] },
+  outcome: { op: 'outcome', database, transaction: 'a'.repeat(32) },
   interact: { op: 'interact', database, statements: [write], end: 'commit' },
   schema: { op: 'schema', database },
   createTable: { op: 'createTable', database, schema: write.sql },

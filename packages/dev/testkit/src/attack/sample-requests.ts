@@ -49,6 +49,7 @@ export const sampleRequests = (database: string): readonly SampleRequest[] => [
   post('execute', 'exec', { database, sql }),
   post('batch', 'batch', { database, queries: [sql] }),
   post('transaction', 'transaction', { database, queries: [sql] }),
+  post('outcome', 'outcome', { database, transaction: 'a'.repeat(32) }),
   post('interact', 'interact', { database, queries: [sql], end: 'commit' }),
   libsql('execute', { stmt: { sql: 'SELECT 1' } }),
   libsql('batch', { batch: { steps: [{ stmt: { sql: 'SELECT 1' } }] } }),

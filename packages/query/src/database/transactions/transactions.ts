@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto'
-import { LruMap, Shares } from '@dbcluster/base'
+import { Deadline, LruMap, Shares } from '@dbcluster/base'
 import {
   DbClusterError,
   type InteractResult,
-  type Operation,
+  type OutcomeResult,
   type Principal,
   type Statement,
   toDbClusterError,
@@ -11,6 +11,7 @@ import {
 } from '@dbcluster/protocol'
 import type { Execution } from '../execution.js'
 import { mayRetry } from '../failures.js'
+import { announcesCommit, Course, endedBy, type InteractOperation, inDoubt, notFound, onlyEnds } from './course.js'
 import { OpenTransaction, type OpenTransactionComponents } from './open-transaction.js'
 
 /** Transactions that are open on one node, and the bytes of their writes. One app gets half at most ({@link Shares}). */
@@ -24,34 +25,16 @@ const IDLE_WANTED_MS = 2_000
 const PLACE_WANTED_MS = 3_000
 /** The longest life of a transaction. */
 const LIFE_MS = 60_000
+/** How long a commit goes on after the time limit of its request. */
+const COMMIT_GRACE_MS = 10_000
 
 /** Former names of transactions that are remembered. */
 const NAMES_MAX = 10_000
 
-/** What became of a transaction under one of its names. */
-type Fate = 'renamed' | 'committed' | 'rolledBack'
-
-const MESSAGES: Readonly<Record<Fate | 'unknown', readonly [message: string, hint: string]>> = {
-  renamed: [
-    'this name of the transaction was used already',
-    'each answer gives the transaction another name: go on with that of the last one',
-  ],
-  committed: ['the transaction was committed already: its changes are there', 'begin another one for more'],
-  rolledBack: [
-    'the transaction has ended, and nothing of it was applied',
-    'it was idle for 10 s, or for 2 s while others waited, or was open for 60 s, or another app needed the place of its database, or an error ended it: begin it again',
-  ],
-  unknown: [
-    'the node of the leader knows no transaction of this name',
-    'the leader has changed, or the transaction ended long ago. Only a commit applies anything: if your last request was one, look whether its changes are there',
-  ],
-}
-
-type InteractOperation = Extract<Operation, { readonly op: 'interact' }>
-
 /** An open transaction, and what it holds on this node. */
 interface Held {
   readonly open: OpenTransaction
+  readonly course: Course
   /** Whether its time is over. It holds nothing then. */
   isExpired: boolean
   /** Its name and its timer between two requests. */
@@ -66,8 +49,8 @@ interface Held {
  */
 export class Transactions {
   readonly #components: Omit<OpenTransactionComponents, 'hold'>
-  /** The fate of each earlier name. A response may get lost, and its request arrive again. */
-  readonly #fates = new LruMap<Fate>(NAMES_MAX)
+  /** By former names. */
+  readonly #courses = new LruMap<Course>(NAMES_MAX)
   readonly #idle = new Map<string, Held>()
   readonly #places = new Shares(OPEN_MAX)
   readonly #bytes = new Shares(BYTES_MAX)
@@ -80,43 +63,34 @@ export class Transactions {
    * Begins a transaction or goes on with one.
    * @throws DbClusterError `TRANSACTION_NOT_FOUND`, `OVERLOADED`, and what ended the transaction
    */
-  async answer(execution: Execution, operation: InteractOperation, { app, scope }: Principal): Promise<InteractResult> {
-    const { transaction, immediate, foreignKeys = true, statements, end } = operation
+  async answer(execution: Execution, operation: InteractOperation, principal: Principal): Promise<InteractResult> {
+    const { transaction, foreignKeys = true } = operation
     if (execution.viaFollower) {
       throw new DbClusterError('NO_LEADER', `the node of the leader of ${execution.database.name} can't be reached`, {
         hint: 'send it again when another leader is elected',
       })
     }
+    const course = transaction === undefined ? undefined : this.#courseOf(transaction, execution.clusterId)
     // A follower that has just started knows no leader, and tries requests itself. It must not answer for the leader.
-    if (transaction === undefined || !this.#knows(transaction))
-      await execution.database.leaseForWrite('weak', execution.deadline)
-    const held =
-      transaction === undefined ? this.#begin(execution, app, foreignKeys) : this.#take(execution, transaction)
-    if (held === undefined) return this.#answerFormer(transaction ?? '', statements.length === 0 ? end : undefined)
-    const note = (fate: Fate): void => this.#fates.set(transaction ?? '', fate)
-    note('renamed')
-    try {
-      // A credential that cannot write has no reason to keep writers waiting.
-      if (immediate === true && scope !== 'read') await held.open.takeWriteLock(execution)
-      const { results, failure, isOver } = await held.open.run(execution, statements as Statement[], end === 'commit')
-      const answer = { results, ...(failure && { failure: toErrorBody(failure) }) }
-      const isDone = end !== undefined && failure === undefined
-      if (isDone || isOver === true) {
-        note(isDone && end === 'commit' ? 'committed' : 'rolledBack')
-        return answer
-      }
-      if (held.isExpired || this.#isInTheWay(held)) throw notFound('rolledBack')
-      return { transaction: this.#keep(held), ...answer }
-    } catch (thrown) {
-      const error = toDbClusterError(thrown)
-      const isCommit = end === 'commit'
-      if (!isCommit || error.code !== 'OUTCOME_UNKNOWN')
-        note(isCommit && error.details?.applied === true ? 'committed' : 'rolledBack')
-      // Another attempt would only find that the transaction has ended, and hide why.
-      throw transaction !== undefined && mayRetry(error, !isCommit) ? endedBy(error) : error
-    } finally {
-      if (held.idle === undefined) held.end()
-    }
+    if (course === undefined) await execution.database.leaseForWrite('weak', execution.deadline)
+    if (transaction === undefined)
+      return this.#run(this.#begin(execution, principal.app, foreignKeys), execution, operation, principal)
+    if (course === undefined) throw notFound('unknown')
+    const held = this.#take(execution, course, operation)
+    if (held === undefined && this.#idle.has(transaction)) throw notFound('unknown')
+    if (held === undefined) return course.answerAgain(transaction, operation, execution.deadline)
+    if (operation.end !== 'commit' || !held.open.hasWriteLock) return this.#run(held, execution, operation, principal)
+    // The commit outlives its request, so that the caller can learn its outcome.
+    const deadline = new Deadline(execution.deadline.leftMs() + COMMIT_GRACE_MS)
+    const committing = this.#run(held, { ...execution, deadline }, operation, principal).finally(() => deadline.end())
+    return execution.deadline.wait(committing).catch((error: unknown) => {
+      throw error === execution.deadline.error ? inDoubt() : error
+    })
+  }
+
+  /** What has become of a transaction. @returns undefined if this node does not know the name */
+  outcomeOf(name: string, clusterId: string, deadline: Deadline): Promise<OutcomeResult> | undefined {
+    return this.#courseOf(name, clusterId)?.outcome(deadline)
   }
 
   /** Rolls all of them back. */
@@ -124,19 +98,45 @@ export class Transactions {
     for (const held of [...this.#idle.values()]) this.#expire(held)
   }
 
-  /**
-   * Answers a request with a name that no open transaction has.
-   * @param end set if the request only commits or rolls back. A repeated one gets the same response again
-   */
-  #answerFormer(name: string, end: 'commit' | 'rollback' | undefined): InteractResult {
-    const fate = this.#fates.get(name)
-    const isDone = (fate === 'committed' && end === 'commit') || (fate === 'rolledBack' && end === 'rollback')
-    if (isDone) return { results: [] }
-    throw notFound(fate ?? 'unknown')
+  async #run(
+    held: Held,
+    execution: Execution,
+    operation: InteractOperation,
+    { scope }: Principal,
+  ): Promise<InteractResult> {
+    const { transaction, immediate, statements, end } = operation
+    const { open, course } = held
+    const isCommit = end === 'commit'
+    try {
+      // A credential that cannot write has no reason to keep writers waiting.
+      if (immediate === true && scope !== 'read') await open.takeWriteLock(execution)
+      const { results, failure, isOver } = await open.run(execution, statements as Statement[], isCommit)
+      const answer = { results, ...(failure && { failure: toErrorBody(failure) }) }
+      const isDone = end !== undefined && failure === undefined
+      if (isDone || isOver === true) {
+        course.settle(isDone && isCommit ? 'committed' : 'rolledBack')
+        return answer
+      }
+      if (held.isExpired || this.#isInTheWay(held)) throw notFound('rolledBack')
+      if (failure !== undefined || !announcesCommit(operation)) course.settle('open')
+      return { transaction: this.#keep(held), ...answer }
+    } catch (thrown) {
+      const error = toDbClusterError(thrown)
+      const isUnknown = error.code === 'OUTCOME_UNKNOWN'
+      if (isCommit && isUnknown) course.settle('inDoubt')
+      else course.settle(isCommit && error.details?.applied === true ? 'committed' : 'rolledBack')
+      // Without a commit, rqlited undoes all that it runs.
+      if (!isCommit && isUnknown) execution.deadline.check()
+      // Another attempt would only find that the transaction has ended, and hide why.
+      throw transaction !== undefined && mayRetry(error, !isCommit) ? endedBy(error) : error
+    } finally {
+      if (held.idle === undefined) held.end()
+    }
   }
 
-  #knows(transaction: string): boolean {
-    return this.#idle.has(transaction) || this.#fates.get(transaction) !== undefined
+  #courseOf(name: string, clusterId: string): Course | undefined {
+    const course = this.#idle.get(name)?.course ?? this.#courses.get(name)
+    return course?.clusterId === clusterId ? course : undefined
   }
 
   #begin(execution: Execution, app: string, foreignKeys: boolean): Held {
@@ -155,13 +155,19 @@ export class Transactions {
       open.end()
       leave()
     }
-    const held: Held = { open, isExpired: false, idle: undefined, end }
+    const held: Held = { open, course: new Course(execution.clusterId), isExpired: false, idle: undefined, end }
     return held
   }
 
-  #take({ database, clusterId }: Execution, transaction: string): Held | undefined {
-    const held = this.#idle.get(transaction)
-    if (held?.open.database !== database || held.open.clusterId !== clusterId) return undefined
+  /** The caller of a commit in two steps knows only the name of the first step, so that name can end the transaction too. */
+  #take({ database }: Execution, course: Course, operation: InteractOperation): Held | undefined {
+    const { transaction = '' } = operation
+    const held =
+      onlyEnds(operation) && course.awaitsCommit(transaction)
+        ? [...this.#idle.values()].find((one) => one.course === course)
+        : this.#idle.get(transaction)
+    if (held?.idle === undefined || held.open.database !== database) return undefined
+    course.onRequest(held.idle.name, operation)
     this.#forgetName(held)
     return held
   }
@@ -187,7 +193,7 @@ export class Transactions {
   }
 
   #expire(held: Held): void {
-    if (held.idle !== undefined) this.#fates.set(held.idle.name, 'rolledBack')
+    if (held.idle !== undefined) held.course.settle('rolledBack', held.idle.name)
     this.#forgetName(held)
     held.isExpired = true
     held.end()
@@ -197,21 +203,10 @@ export class Transactions {
     if (held.idle === undefined) return
     clearTimeout(held.idle.timer)
     this.#idle.delete(held.idle.name)
+    this.#courses.set(held.idle.name, held.course)
     held.idle = undefined
   }
 }
-
-const notFound = (fate: Fate | 'unknown'): DbClusterError => {
-  const [message, hint] = MESSAGES[fate]
-  return new DbClusterError('TRANSACTION_NOT_FOUND', message, { hint, details: { fate } })
-}
-
-const endedBy = (cause: DbClusterError): DbClusterError =>
-  new DbClusterError('TRANSACTION_NOT_FOUND', `${MESSAGES.rolledBack[0]}: ${cause.message}`, {
-    hint: 'begin it again',
-    details: { fate: 'rolledBack' satisfies Fate },
-    cause,
-  })
 
 const overloaded = (what: string): DbClusterError =>
   new DbClusterError('OVERLOADED', `this app has ${what} on this node, which is its share`, {

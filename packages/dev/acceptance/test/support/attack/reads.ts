@@ -7,6 +7,7 @@ export const READS: readonly OperationName[] = [
   'watch',
   'schema',
   'diff',
+  'outcome',
   'list',
   'status',
   'settings',

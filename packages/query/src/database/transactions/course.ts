@@ -1,0 +1,126 @@
+import type { Deadline } from '@dbcluster/base'
+import { DbClusterError, type InteractResult, type Operation, type OutcomeResult } from '@dbcluster/protocol'
+
+/** A request of an open transaction. */
+export type InteractOperation = Extract<Operation, { readonly op: 'interact' }>
+
+/** `inDoubt`: rqlited got the commit, and has not answered. */
+type State = 'open' | 'committed' | 'rolledBack' | 'inDoubt'
+
+const OUTCOMES: Readonly<Record<State, OutcomeResult['outcome']>> = {
+  open: 'open',
+  committed: 'committed',
+  rolledBack: 'rolled_back',
+  inDoubt: 'unknown',
+}
+
+/** Why no open transaction has a name. Errors have it in `details.fate`. */
+const FATES = {
+  renamed: [
+    'this name of the transaction was used already',
+    'each answer gives the transaction another name: go on with that of the last one',
+  ],
+  committed: ['the transaction was committed already: its changes are there', 'begin another one for more'],
+  rolledBack: [
+    'the transaction has ended, and nothing of it was applied',
+    'it was idle for 10 s, or for 2 s while others waited, or was open for 60 s, or another app needed the place of its database, or an error ended it: begin it again',
+  ],
+  unknown: [
+    'the node of the leader knows no transaction of this name',
+    'the leader has changed, or the transaction ended long ago. This request has applied nothing. If an earlier one was a commit, ask POST /v1/database/outcome, or look whether its changes are there',
+  ],
+} as const
+
+/** What a node remembers of one transaction, also after its end. A response may get lost, and its request arrive again. */
+export class Course {
+  readonly clusterId: string
+  #state: State = 'open'
+  /** The names that stand for its end. It has two if its last statements and its commit were two requests. */
+  #lastNames: readonly string[] = []
+  /** Set from the first request of a commit until its result. */
+  #commit: { readonly done: Promise<void>; readonly resolve: () => void } | undefined
+  #isCommitting = false
+
+  constructor(clusterId: string) {
+    this.clusterId = clusterId
+  }
+
+  /** Notes a request that runs. @param name the name that the transaction had until now */
+  onRequest(name: string, operation: InteractOperation): void {
+    this.#isCommitting = operation.end === 'commit'
+    const announced = onlyEnds(operation) ? this.#lastNames : []
+    this.#lastNames = [...announced, name]
+    if (this.#commit !== undefined || !(this.#isCommitting || announcesCommit(operation))) return
+    let resolve = (): void => undefined
+    const done = new Promise<void>((settle) => {
+      resolve = settle
+    })
+    this.#commit = { done, resolve }
+  }
+
+  /** Notes the result of a request, or the end of an idle transaction. @param idleName its name while it was idle */
+  settle(state: State, idleName?: string): void {
+    this.#state = state
+    if (state === 'open') this.#lastNames = []
+    else if (idleName !== undefined) this.#lastNames = [...this.#lastNames, idleName]
+    this.#isCommitting = false
+    this.#commit?.resolve()
+    this.#commit = undefined
+  }
+
+  /** Whether the request with this name has announced a commit that has not arrived. */
+  awaitsCommit(name: string): boolean {
+    return this.#commit !== undefined && !this.#isCommitting && this.#lastNames.includes(name)
+  }
+
+  /** Waits for a commit that runs. @throws DbClusterError `TIMEOUT`, `CANCELLED` */
+  async outcome(deadline: Deadline): Promise<OutcomeResult> {
+    if (this.#isCommitting && this.#commit !== undefined) await deadline.wait(this.#commit.done)
+    return { outcome: OUTCOMES[this.#state] }
+  }
+
+  /**
+   * Answers a request with a name that was used already. A repeated commit or rollback gets the same response again.
+   * @throws DbClusterError `TRANSACTION_NOT_FOUND`; `OUTCOME_UNKNOWN` while a commit may be applied
+   */
+  async answerAgain(name: string, operation: InteractOperation, deadline: Deadline): Promise<InteractResult> {
+    // Clients roll back after an error, which must not take as long as the commit.
+    if (this.#commit !== undefined && this.#lastNames.includes(name) && operation.end !== 'rollback')
+      await deadline.wait(this.#commit.done).catch(() => undefined)
+    const state = this.#state
+    if (!this.#lastNames.includes(name)) throw notFound('renamed')
+    if (state === 'inDoubt' || this.#commit !== undefined) throw inDoubt()
+    if (state === 'open') throw notFound('renamed')
+    if (onlyEnds(operation) && operation.end === (state === 'committed' ? 'commit' : 'rollback')) return { results: [] }
+    throw notFound(state)
+  }
+}
+
+/** Whether a request commits or rolls back, and has no statements. */
+export const onlyEnds = ({ statements, end }: InteractOperation): boolean =>
+  end !== undefined && statements.length === 0
+
+/** Whether a request has the last statements of its transaction, as `commitInSteps` sends them. */
+export const announcesCommit = ({ transaction, immediate, end }: InteractOperation): boolean =>
+  transaction !== undefined && immediate === false && end === undefined
+
+/** The error for a name that no open transaction has. */
+export const notFound = (fate: keyof typeof FATES): DbClusterError => {
+  const [message, hint] = FATES[fate]
+  return new DbClusterError('TRANSACTION_NOT_FOUND', message, { hint, details: { fate } })
+}
+
+/** The error for a transaction that another error has ended. */
+export const endedBy = (cause: DbClusterError): DbClusterError =>
+  new DbClusterError('TRANSACTION_NOT_FOUND', `${FATES.rolledBack[0]}: ${cause.message}`, {
+    hint: 'begin it again',
+    details: { fate: 'rolledBack' },
+    cause,
+  })
+
+/** The error for a commit without a result. */
+export const inDoubt = (): DbClusterError =>
+  new DbClusterError('OUTCOME_UNKNOWN', 'the commit of the transaction has begun, and may have been applied', {
+    hint: 'before you run it again, ask POST /v1/database/outcome or wasCommitted() of the SDK, or read the data',
+    details: { outcome: 'unknown', fate: 'inDoubt' },
+  })
