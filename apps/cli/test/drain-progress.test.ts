@@ -1,6 +1,6 @@
 import type { NodeStatus } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
-import { DrainProgress } from '../src/commands/drain-progress.js'
+import { DrainProgress, quarantineOf } from '../src/commands/drain-progress.js'
 
 const MINUTE_MS = 60_000
 
@@ -79,5 +79,22 @@ describe('the progress of a drain', () => {
     expect(progress.look([node('B')], 1_000)).toEqual([])
     expect(progress.isEmpty).toBe(false)
     expect(progress.look([node('B')], MINUTE_MS)[1]).toBe('  A does not answer: look at that node first')
+  })
+})
+
+describe('the end of a drain', () => {
+  const end = (more: Partial<NodeStatus>, { level = 5, waitedMs = 0 } = {}) =>
+    quarantineOf({ nodes: [leaving([], more)], level }, 'A', waitedMs)
+
+  test('calls a node empty only when it has reported an empty quarantine', () => {
+    expect(end({ quarantine: { waiting: 0, kept: [] } })).toBe('It is empty.')
+    expect([end({}), end({ quarantine: { waiting: 1, kept: [] } })]).toEqual([undefined, undefined])
+    expect(end({ quarantine: { waiting: 0, kept: ['x_1'] } })).toContain('the only copy of rows of x_1')
+    expect(end({}, { level: 4 })).toContain('their rows stay')
+  })
+
+  test('fails when the quarantine stays for 15 minutes', () => {
+    const waiting = { quarantine: { waiting: 1, kept: [] } }
+    expect(() => end(waiting, { waitedMs: 15 * MINUTE_MS })).toThrow('has not emptied its quarantine')
   })
 })

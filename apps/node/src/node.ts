@@ -164,6 +164,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   for (const path of [transfersDirectory, seedsDirectory]) await rm(path, { recursive: true, force: true })
   const copies = createCopies({ program: programs.copies, version: VERSION })
   const removedReplicas = new RemovedReplicas(dataDir)
+  const remains = new Remains(dataDir)
   const forBackups = { coordinator, network, copies, removedReplicas, logger, binary, logs: replicas.logs }
   const backups = await openBackups(config, { ...forBackups, peerId: identity.peerId, query: () => query })
   const audit = createAuditLog({ logger, ...config.audit })
@@ -198,6 +199,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     reservationsFile: join(dataDir, 'reserved-names.json'),
     jobsDirectory: join(dataDir, 'jobs'),
     removedReplicas,
+    remains,
     gates,
     leaseMemory,
     backups,
@@ -259,8 +261,8 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   onStop(followRoster(coordinator, network))
   await backups?.start()
   onStop(() => backups?.stop())
-  const remains = new Remains(dataDir)
-  const eraser = new Eraser({ coordinator, remains, backups, jobs: query.jobs, peerId: network.peerId, logger })
+  const { peerId } = network
+  const eraser = new Eraser({ coordinator, network, remains, backups, jobs: query.jobs, peerId, logger })
   eraser.start()
   onStop(() => eraser.stop())
   monitor.start()

@@ -23,6 +23,13 @@ export interface NodeStatus extends NodePlacement {
   readonly draining?: true
   /** Told to operators of a node that is being emptied: databases with a replica there, by full name, the first 100. */
   readonly leaving?: readonly string[]
+  /** For operators, of a drained node without replicas. Absent also if it does not answer, or a release before 0.5.0 is on the way. */
+  readonly quarantine?: {
+    /** Directories that it deletes once their databases have all replicas. */
+    readonly waiting: number
+    /** Databases of which it may have the only copy, by full name, the first 100. It keeps those. */
+    readonly kept: readonly string[]
+  }
 }
 
 /** The network as one node sees it. */

@@ -1,10 +1,15 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { COPY_OF, MetadataTable } from '@dbcluster/metadata'
-import type { DatabaseRecord, Decree } from '@dbcluster/protocol'
-import type { Remnant } from '@dbcluster/rqlite'
+import type { DatabaseRecord, Decree, NodeRecord } from '@dbcluster/protocol'
+import { Remains, type Remnant } from '@dbcluster/rqlite'
 import { expect, test } from '@jest/globals'
-import { isErased } from '../src/erasure/eraser.js'
+import { judge, quarantineLeft } from '../src/erasure/drained-node.js'
+import { Eraser, isErased } from '../src/erasure/eraser.js'
 import { findCopies } from '../src/erasure/find-copies.js'
-import { HERE, recordOf } from './support/world.js'
+import { silentLogger } from './support/logger.js'
+import { createWorld, HERE, recordOf } from './support/world.js'
 
 const [name, next] = ['app_acme', 'app_acme.next']
 const withDecree = (of: string, decree: Partial<Decree>): DatabaseRecord => {
@@ -49,4 +54,59 @@ test('copies are found through deleted and erased ones, and an erasure keeps no 
     { database: 'deleted', deleted: true },
     { database: 'grandchild', deleted: false },
   ])
+})
+
+const THREE = ['nodeA', 'nodeB', 'nodeC']
+const living = recordOf(name, THREE)
+const moved: Remnant = { name, clusterId: living.decree.clusterId, isReplaced: true }
+const ended: Remnant = { name, clusterId: living.decree.clusterId, generation: 1 }
+
+test.each<[string, string, Remnant, DatabaseRecord | undefined, readonly string[]]>([
+  ['a moved replica', 'goes', moved, living, THREE],
+  ['a moved replica while a node is down', 'waits', moved, living, ['nodeA', 'nodeB']],
+  ['a moved replica while the others start', 'waits', moved, { ...living, replicas: {} }, THREE],
+  ['a moved replica of a database that was deleted since', 'goes', moved, { ...living, deleted: true }, []],
+  ['one of three replicas of a deleted database', 'goes', ended, { ...living, deleted: true }, THREE],
+  ['the only replica of a deleted database', 'kept', ended, { ...recordOf(name), deleted: true }, THREE],
+  ['a replica that differed from its cluster', 'kept', { ...moved, isReplaced: false }, living, THREE],
+  ['a replica without a record', 'kept', moved, undefined, THREE],
+])('in the quarantine of a drained node, %s %s', (_, verdict, remnant, record, up) => {
+  expect(judge(remnant, record, new Set(up))).toBe(verdict)
+})
+
+test.each([
+  [{ draining: true, databases: 0 }, 0],
+  [{ draining: true, databases: 1 }, 1],
+  [{ databases: 0 }, 1],
+])('a node with %j leaves %i moved replicas in quarantine, and keeps a copy that differed', async (value, waiting) => {
+  const dataDir = mkdtempSync(join(tmpdir(), 'dbcluster-drain-'))
+  for (const [id, mark] of Object.entries({ aaaaaa: { replaced: true }, bbbbbb: {} })) {
+    const directory = join(dataDir, 'quarantine', `${name}.2026-01-01T00-00-00-000Z.${id}`)
+    mkdirSync(directory, { recursive: true })
+    writeFileSync(join(directory, 'member.json'), JSON.stringify({ clusterId: moved.clusterId, raftId: 'r' }))
+    writeFileSync(join(directory, 'removed.json'), JSON.stringify(mark))
+  }
+  const { coordinator, network } = createWorld({ records: [living] }).components
+  const remains = new Remains(dataDir)
+  let onLook = (): void => undefined
+  const looked = new Promise<void>((resolve) => {
+    onLook = resolve
+  })
+  const nodes = (): readonly NodeRecord[] => {
+    onLook()
+    return [{ peerId: HERE, info: { value } } as NodeRecord]
+  }
+  const eraser = new Eraser({
+    coordinator: { ...coordinator, nodes, records: () => [], onChanged: () => () => undefined },
+    ...{ network, remains, backups: undefined, jobs: { erase: async () => undefined } },
+    ...{ peerId: HERE, logger: silentLogger },
+  })
+  try {
+    eraser.start()
+    await looked
+    await eraser.stop()
+    expect(await quarantineLeft(remains, coordinator)).toEqual({ waiting, kept: [name] })
+  } finally {
+    rmSync(dataDir, { recursive: true })
+  }
 })

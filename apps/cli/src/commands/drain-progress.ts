@@ -1,4 +1,4 @@
-import { DbClusterError, type NodeStatus, type RepairProgress } from '@dbcluster/protocol'
+import { DbClusterError, type NetworkStatus, type NodeStatus, type RepairProgress } from '@dbcluster/protocol'
 import { describeRepairs } from './describe-nodes.js'
 import { labelsFrom } from './find-node.js'
 
@@ -8,6 +8,8 @@ const TELL_MS = 60_000
 const GIVE_UP_MS = 15 * 60_000
 /** How many databases to name in one line. */
 const NAMES = 5
+/** The level of the first release whose drained nodes delete their quarantine. */
+const QUARANTINE_LEVEL = 5
 
 /** Compares successive states of the network during a drain, and reports the progress. */
 export class DrainProgress {
@@ -59,6 +61,35 @@ export class DrainProgress {
       `  ${adviceFor(this.#peerId, nodes)}`,
     ]
   }
+}
+
+/**
+ * What is left on a drained node without replicas.
+ * @returns undefined while it has more to delete
+ * @throws DbClusterError `CONFLICT` when an operator undid the drain, `TIMEOUT` after 15 minutes
+ */
+export const quarantineOf = (
+  { nodes, level = 1 }: NetworkStatus,
+  peerId: string,
+  waitedMs: number,
+): string | undefined => {
+  const node = nodes.find((one) => one.peer_id === peerId)
+  const { waiting, kept = [] } = node?.quarantine ?? {}
+  if (waiting === 0 && kept.length === 0) return 'It is empty.'
+  if (waiting === 0)
+    return `It has no replicas. Its data_dir/quarantine may have the only copy of rows of ${kept.join(', ')}: save what you need.`
+  if (waiting === undefined && level < QUARANTINE_LEVEL)
+    return 'It has no replicas. Before release 0.5.0, their rows stay in its data_dir/quarantine.'
+  // Another node learns of a new drain a moment later.
+  if (node !== undefined && node.draining !== true && waitedMs >= TELL_MS) throw undone(node, nodes)
+  if (waitedMs < GIVE_UP_MS) return undefined
+  throw new DbClusterError(
+    'TIMEOUT',
+    `${labelsFrom(nodes)(peerId)} has no replicas, but has not emptied its quarantine`,
+    {
+      hint: 'see that it is up, and that `dbcluster db list --unhealthy` shows no database. The drain itself goes on: run the command again to watch it',
+    },
+  )
 }
 
 /** `1 replica`, `2 replicas` */

@@ -2,13 +2,15 @@ import { nodeLabel } from '@dbcluster/protocol'
 import type { Command } from 'commander'
 import type { Workplace } from './choose-data-dir.js'
 import { describeNodes } from './describe-nodes.js'
-import { DrainProgress, replicas } from './drain-progress.js'
+import { DrainProgress, quarantineOf, replicas } from './drain-progress.js'
 import { argumentFor, findNode } from './find-node.js'
 import { type OperatorLine, withOperatorLine } from './operator-line.js'
 import { nodeOption } from './options.js'
 
 /** How often to check the progress of a drain. */
 const LOOK_EVERY_MS = 1_000
+/** A quarantine is usually empty before so many checks. */
+const QUIET_LOOKS = 5
 
 const NODE_ARGUMENT = 'name of the node, or the beginning of its peer id'
 
@@ -58,7 +60,8 @@ export const addNodeCommand = (program: Command, place: Workplace): void => {
             const { nodes, repairs } = await line.ask({ op: 'networkStatus' })
             for (const text of progress.look(nodes, performance.now(), repairs)) process.stdout.write(`${text}\n`)
           }
-          if (progress.isEmpty) process.stdout.write(`It is empty. Stop it, then: dbcluster node forget ${argument}\n`)
+          if (!options.wait) return
+          process.stdout.write(`${await emptied(line, peerId)} Stop it, then: dbcluster node forget ${argument}\n`)
         }),
     )
 
@@ -72,8 +75,23 @@ export const addNodeCommand = (program: Command, place: Workplace): void => {
         const { peerId, label } = await find(line, given)
         const { members } = await line.ask({ op: 'forgetNode', peerId })
         process.stdout.write(`${label} is forgotten; the network has ${members} nodes\n`)
+        process.stdout.write('Wipe its disk: it has keys, and may have rows that no erasure reaches from now on.\n')
       }),
     )
+}
+
+/** Waits until a node without replicas has emptied its quarantine. @returns what is left on it */
+const emptied = async (line: OperatorLine, peerId: string): Promise<string> => {
+  const sinceMs = performance.now()
+  for (let looks = 1; ; looks += 1) {
+    const left = quarantineOf(await line.ask({ op: 'networkStatus' }), peerId, performance.now() - sinceMs)
+    if (left !== undefined) return left
+    if (looks === QUIET_LOOKS)
+      process.stdout.write(
+        'It deletes its quarantine when those databases have all replicas: dbcluster db list --unhealthy\n',
+      )
+    await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS))
+  }
 }
 
 /** The node that the command line names. */

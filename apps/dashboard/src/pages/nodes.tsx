@@ -179,7 +179,10 @@ const DrainDialog = ({ node, onClose }: NodeDialogProps): JSX.Element => {
         Its replicas move to other nodes while their databases keep working, and it takes no new ones. A replica moves
         only if a node without one of that database has room.
       </p>
-      <p>When it is empty, you can stop it for good. You can undo the drain at any time.</p>
+      <p>
+        When it has no replicas, it deletes its quarantine, and you can stop it for good. You can undo the drain at any
+        time.
+      </p>
     </FormDialog>
   )
 }
@@ -194,6 +197,7 @@ const ForgetDialog = ({ node, onClose }: NodeDialogProps): JSX.Element => {
   return (
     <FormDialog title={`Forget ${nameOf(node)}`} verb="Forget" confirm={nameOf(node)} work={forget} onClose={onClose}>
       <p>The node leaves the network, and no longer counts for its majority. Do this only if it will not come back.</p>
+      <p>Then wipe its disk: it has keys, and may have rows that no erasure reaches from now on.</p>
     </FormDialog>
   )
 }

@@ -3,7 +3,7 @@ import type { Backups } from '@dbcluster/backup'
 import type { Coordinator } from '@dbcluster/coordinator'
 import type { Answers } from '@dbcluster/monitor'
 import type { InviteResult, JoinRole, Logger } from '@dbcluster/protocol'
-import type { RemovedReplicas, ReplicaLogs, ReplicaSizes } from '@dbcluster/rqlite'
+import type { Remains, RemovedReplicas, ReplicaLogs, ReplicaSizes } from '@dbcluster/rqlite'
 import type { DatabaseComponents } from '../database/components.js'
 
 /** How much of a node one credential, and one database, may take: the section `limits` of its configuration. */
@@ -33,6 +33,8 @@ export interface AdminComponents extends DatabaseComponents {
   readonly sizes: Pick<ReplicaSizes, 'of'>
   /** Replicas in this node's quarantine whose databases were deleted or replaced, the oldest first. */
   readonly removedReplicas: Pick<RemovedReplicas, 'list'>
+  /** All of this node's quarantine. Without it, the status of a drain says nothing of that. */
+  readonly remains?: Pick<Remains, 'list'> | undefined
   /** Takes images of replicas, and replays histories. Without it, the node does neither. */
   readonly logs?: Pick<ReplicaLogs, 'takeImage' | 'replay'> | undefined
   /** Of this node's rqlited. A restore warns if a history was written with another one. */

@@ -9,6 +9,9 @@ import {
   readVersion,
 } from '@dbcluster/protocol'
 import { readBuild } from '@dbcluster/sql'
+import { quarantineLeft } from '../erasure/drained-node.js'
+import { peerAnswers } from '../routing/forwarder.js'
+import type { RequestContext } from '../routing/request-context.js'
 import type { AdminComponents } from './components.js'
 
 /** Databases that are listed for a node that is being drained. */
@@ -54,6 +57,25 @@ export const networkStatus = (
   const [first, ...others] = up.flatMap(({ peer_id }) => infos.get(peer_id)?.repairs ?? [])
   if (coordinator.admitted) return { nodes, level, ...(first && { repairs: others.reduce(addProgress, first) }) }
   return { nodes, level, waiting: admissionWait(coordinator.roster, network.connectedPeers()) }
+}
+
+/** The status for a request. An operator also learns what drained nodes still have in quarantine, which only they know. */
+export const answerNetworkStatus = async (node: AdminComponents, context: RequestContext): Promise<NetworkStatus> => {
+  const { coordinator, network, remains } = node
+  const forOperator = context.principal.operator === true
+  const status = networkStatus(node, forOperator)
+  const drained = status.nodes.filter((one) => one.draining && one.databases === 0 && one.health !== 'unhealthy')
+  if (!forOperator || drained.length === 0) return status
+  const others = drained.map(({ peer_id }) => peer_id).filter((peerId) => peerId !== network.peerId)
+  const answers = await peerAnswers<NetworkStatus>(network, others, context)
+  const own = remains && others.length < drained.length ? await quarantineLeft(remains, coordinator) : undefined
+  const nodes = status.nodes.map((one) => {
+    const { peer_id } = one
+    const answered = answers.get(peer_id)?.nodes.find((other) => other.peer_id === peer_id)
+    const quarantine = peer_id === network.peerId ? own : answered?.quarantine
+    return quarantine === undefined ? one : { ...one, quarantine }
+  })
+  return { ...status, nodes }
 }
 
 const databasesOn = (coordinator: AdminComponents['coordinator'], peerId: string): readonly string[] =>

@@ -11,11 +11,17 @@ import {
   toDbClusterError,
 } from '@dbcluster/protocol'
 import type { Remains, Remnant } from '@dbcluster/rqlite'
+import { nodesUp } from '../admin/lists.js'
+import type { QueryNetwork } from '../database/components.js'
 import type { JobRunner } from '../jobs/runner.js'
+import { isDrained, judge } from './drained-node.js'
 
 /** What a node erases with. */
 export interface EraserComponents {
-  readonly coordinator: Pick<Coordinator, 'ask' | 'record' | 'records' | 'onChanged'>
+  readonly coordinator: Pick<Coordinator, 'ask' | 'record' | 'records' | 'onChanged'> &
+    Partial<Pick<Coordinator, 'nodes'>>
+  /** Without it, a drain leaves the quarantine as it is. */
+  readonly network?: QueryNetwork | undefined
   readonly remains: Remains
   readonly backups: Pick<Backups, 'purge'> | undefined
   readonly jobs: Pick<JobRunner, 'erase'>
@@ -26,10 +32,12 @@ export interface EraserComponents {
 const RETRY = { firstMs: 100, maxMs: 30_000 } as const
 /** A replica needs a moment to stop, so the first attempts fail without a warning. */
 const QUIET_ATTEMPTS = 8
+/** How often a drained node checks whether the rest of its quarantine can go. */
+const DRAINED_MS = 2_000
 
 /**
  * Does this node's part of each erasure in the metadata, and then takes the node out of the erasure's `pending`. It has no state of its own,
- * so a node that was away or has crashed does the same when it returns.
+ * so a node that was away or has crashed does the same when it returns. It also empties the quarantine at the end of a drain.
  */
 export class Eraser {
   readonly #components: EraserComponents
@@ -46,10 +54,13 @@ export class Eraser {
 
   /** Call it after the coordinator and the backups have started. */
   start(): void {
-    const { coordinator } = this.#components
+    const { coordinator, peerId } = this.#components
     for (const record of coordinator.records('')) this.#onRecord(record)
     this.#unsubscribe = coordinator.onChanged((change) => {
-      if (change.type === 'recordChanged' && change.record.kind === 'database') this.#onRecord(change.record)
+      if (change.type !== 'recordChanged') return
+      const { record } = change
+      if (record.kind === 'database') this.#onRecord(record)
+      else if (record.kind === 'node' && record.peerId === peerId && isDrained(record)) this.#wakeUp.abort()
     })
     this.#running = this.#run()
   }
@@ -74,7 +85,8 @@ export class Eraser {
     await this.#eraseQuarantine(() => true).catch((error: unknown) => this.#warn(undefined, error))
     while (!signal.aborted) {
       this.#wakeUp = new AbortController()
-      let nextMs = performance.now() + RETRY.maxMs
+      const hasDrained = await this.#eraseDrained()
+      let nextMs = performance.now() + (hasDrained ? DRAINED_MS : RETRY.maxMs)
       for (const [name, { attempts, atMs }] of [...this.#due]) {
         if (atMs <= performance.now() && !signal.aborted) await this.#attempt(name, attempts)
         nextMs = Math.min(nextMs, this.#due.get(name)?.atMs ?? nextMs)
@@ -112,6 +124,21 @@ export class Eraser {
     })
     await coordinator.ask({ kind: 'putErasure', name, generation, pending: pending.filter((one) => one !== peerId) })
     logger.info('A database was erased on this node', { database: name })
+  }
+
+  /** @returns whether this node is drained */
+  async #eraseDrained(): Promise<boolean> {
+    const { coordinator, network, remains, peerId, logger } = this.#components
+    const isDue = (): boolean => coordinator.nodes?.().some((one) => one.peerId === peerId && isDrained(one)) === true
+    if (network === undefined || !isDue()) return false
+    const others = new Set([...nodesUp(network)].filter((one) => one !== peerId))
+    try {
+      const count = await remains.erase(isDue, (one) => judge(one, coordinator.record(one.name), others) === 'goes')
+      if (count > 0) logger.info('This drained node has deleted directories in quarantine', { count })
+    } catch (error) {
+      logger.warn('Quarantine could not be purged', { error: toDbClusterError(error).message })
+    }
+    return true
   }
 
   #eraseQuarantine(isWanted: (name: string) => boolean): Promise<number> {

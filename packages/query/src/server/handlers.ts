@@ -29,7 +29,7 @@ import { listDatabases } from '../admin/lists.js'
 import { locate } from '../admin/locate.js'
 import { callMonitor, whoami } from '../admin/monitor.js'
 import { moveReplica } from '../admin/move-replica.js'
-import { networkStatus } from '../admin/network-status.js'
+import { answerNetworkStatus } from '../admin/network-status.js'
 import { invite, operateDatabase, operateNode } from '../admin/operate.js'
 import { changeSettings, settingsResult } from '../admin/settings.js'
 import { databaseStatus, inventory, sleepOrWake } from '../admin/status.js'
@@ -199,7 +199,7 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
   revokeKey: timed<'revokeKey'>(keys),
 
   // The network.
-  networkStatus: timed((node, { principal }) => networkStatus(node, principal.operator === true)),
+  networkStatus: timed(answerNetworkStatus),
   inventory: timed(inventory),
   invite: timed(invite),
   drainNode: timed<'drainNode'>(operateNode),

@@ -1,8 +1,9 @@
-import { rm, stat } from 'node:fs/promises'
+import { readdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
+import { Mutex } from '@dbcluster/base'
 import { readMember } from '../process/raft-state.js'
 import { replicaFiles } from '../process/replica-files.js'
-import { readLastState } from './last-state.js'
+import { readLastState, wasReplaced } from './last-state.js'
 import { launchedMember } from './launch-mark.js'
 import { quarantined } from './quarantine.js'
 
@@ -13,11 +14,15 @@ export interface Remnant {
   readonly clusterId?: string | undefined
   /** The generation that has ended. */
   readonly generation?: number | undefined
+  /** Its cluster has gone on without it, and a majority holds all that it held. */
+  readonly isReplaced?: boolean | undefined
 }
 
-/** The directories of replicas on a node, for an erasure. */
+/** The directories of replicas on a node, for an erasure or a drain. */
 export class Remains {
   readonly #dataDir: string
+  /** A directory that is half deleted would be listed as one without marks. */
+  readonly #turns = new Mutex()
 
   constructor(dataDir: string) {
     this.#dataDir = dataDir
@@ -30,6 +35,16 @@ export class Remains {
     return hasData ? { name, clusterId: await clusterOf(directory) } : undefined
   }
 
+  /** The replicas in quarantine. */
+  list(): Promise<readonly Remnant[]> {
+    return this.#turns.run(async () => {
+      const remnants: Remnant[] = []
+      for (const { name, directory } of await quarantined(this.#dataDir))
+        remnants.push(await remnantIn(directory, name))
+      return remnants
+    })
+  }
+
   /**
    * Deletes replicas in quarantine.
    * @returns how many
@@ -37,15 +52,27 @@ export class Remains {
   async erase(mayBeErased: (name: string) => boolean, isErased: (remnant: Remnant) => boolean): Promise<number> {
     let count = 0
     for (const { name, directory } of await quarantined(this.#dataDir)) {
-      if (!mayBeErased(name)) continue
-      const last = await readLastState(directory).catch(() => undefined)
-      if (!isErased({ name, clusterId: await clusterOf(directory), generation: last?.generation })) continue
-      await rm(directory, { recursive: true, force: true })
+      if (!mayBeErased(name) || !isErased(await remnantIn(directory, name))) continue
+      await this.#turns.run(() => removeReplica(directory))
       count += 1
     }
     return count
   }
 }
+
+/** The marks go last. After a crash, they still say that the rest may go. */
+const removeReplica = async (directory: string): Promise<void> => {
+  const entries = await readdir(directory).catch(() => [])
+  const contents = entries.filter((entry) => !entry.endsWith('.json')).map((entry) => join(directory, entry))
+  for (const path of [...contents, directory]) await rm(path, { recursive: true, force: true })
+}
+
+const remnantIn = async (directory: string, name: string): Promise<Remnant> => ({
+  name,
+  clusterId: await clusterOf(directory),
+  generation: (await readLastState(directory).catch(() => undefined))?.generation,
+  isReplaced: await wasReplaced(directory).catch(() => false),
+})
 
 const clusterOf = async (directory: string): Promise<string | undefined> => {
   const launched = await launchedMember(directory).catch(() => undefined)

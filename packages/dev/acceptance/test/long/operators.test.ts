@@ -1,7 +1,9 @@
 import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterEach, describe, expect, test } from '@jest/globals'
 import { hibernate } from '../support/asleep.js'
+import { runCommand } from '../support/command.js'
 import { failure } from '../support/errors.js'
+import { filesWith } from '../support/files-with.js'
 import { operatorToken } from '../support/operator.js'
 import { killAll, leaderOf, makeUsers, nodeAt, placedOn, settledOn } from '../support/placement.js'
 import { rowsAt, writeSoon } from '../support/rows.js'
@@ -35,17 +37,28 @@ describe('an operator', () => {
     const { peerId } = nodeAt(cluster, leaving)
     const other = three.find((node) => node !== leaving) ?? 0
     expect(await failure(cluster.ask(other, { op: 'drainNode', peerId, on: true }))).toBe('FORBIDDEN')
-    await cluster.ask(other, { op: 'drainNode', peerId, on: true }, { credential: operatorCredential() })
+    const command = (...args: string[]) =>
+      runCommand(cluster, ['node', ...args, '--data-dir', nodeAt(cluster, other).dataDir])
+    const traces = () => filesWith(nodeAt(cluster, leaving).dataDir, 'secret_of_a_customer')
+    await cluster.ask(other, {
+      op: 'execute',
+      database: 'users',
+      statement: { sql: 'CREATE TABLE secret_of_a_customer (a)' },
+    })
+    expect(traces()).not.toEqual([])
+    expect(await command('drain', peerId)).toMatchObject({ code: 0, stdout: expect.stringContaining('It is empty.') })
+    expect(traces()).toEqual([])
     const after = [0, 1, 2, 3].filter((node) => node !== leaving)
     await settledOn(cluster, 'users', { nodes: after, ask: other })
     await writeSoon(cluster, other, 'users', 1)
     const busy = await failure(cluster.ask(other, { op: 'forgetNode', peerId }, { credential: operatorCredential() }))
     expect(busy).toBe('CONFLICT')
     await nodeAt(cluster, leaving).kill('SIGTERM')
-    const forgotten = await eventually('it is forgotten', () =>
-      cluster.ask(other, { op: 'forgetNode', peerId }, { credential: operatorCredential() }),
+    const forgotten = await eventually(
+      'it is forgotten',
+      async () => (await command('forget', peerId)).stdout || undefined,
     )
-    expect(forgotten).toEqual({ peer_id: peerId, members: 3 })
+    expect(forgotten).toMatch(/is forgotten; the network has 3 nodes\nWipe its disk/)
     expect(await rowsAt(cluster, other, 'users', 'strong')).toEqual([0, 1])
   })
 
