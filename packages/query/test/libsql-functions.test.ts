@@ -19,6 +19,11 @@ beforeAll(async () => {
     INDEX,
     "CREATE INDEX far ON docs(libsql_vector_idx(e, 'metric=l2')) WHERE docs.id > 1",
     "INSERT INTO docs VALUES (1, 'a1', vector32('[1,0]')), (2, 'b2', '[0,1]'), (4, 'dd', NULL)",
+    'CREATE TABLE asks(ask INTEGER PRIMARY KEY, name TEXT, type, k)',
+    "INSERT INTO asks VALUES (1, 'a1', '[0,1]', 1), (2, 'b2', '[1,0]', 2)",
+    'CREATE TABLE keyed(id PRIMARY KEY, e "F32_BLOB(2)") WITHOUT ROWID',
+    'CREATE INDEX by_key ON keyed(libsql_vector_idx(e))',
+    "INSERT INTO keyed VALUES (x'00ff', '[1,0]'), ('[1]', '[1,1]'), (0.1 + 0.2, '[0,1]'), (9007199254740993, '[-1,0]')",
   ].map((sql) => ({ sql }))
   await world.result({ op: 'transaction', database, statements })
   await execute('INSERT INTO docs VALUES (3, :v, vector(:v))', { v: '[9,9]' })
@@ -36,6 +41,68 @@ test.each<[string, SqlArgs, unknown]>([
   ["SELECT * FROM vector_top_k('near', vector32(?), ?)", ['[1,0.1]', 9], [[1], [3], [2]]],
   ['SELECT d.id FROM vector_top_k(:i, :v, 9) k JOIN docs d ON k.rowid = d.rowid', { i: 'far', v: '[9,8]' }, [[3], [2]]],
   ["SELECT vector_distance_cos(e, ?), vector_distance_l2('[4,4]', e) FROM docs WHERE id = 1", ['[0,3]'], [[1, 5]]],
+  [
+    "SELECT (SELECT id FROM vector_top_k('near', (SELECT column2 FROM (VALUES ('a1', '[0,1]'), ('b2', '[1,0]')) WHERE column1 = name), 1)) FROM asks",
+    [],
+    [[2], [1]],
+  ],
+  ["SELECT (SELECT id FROM vector_top_k('near', (SELECT e), 1)) FROM docs WHERE id < 4", [], [[1], [2], [3]]],
+  ["SELECT (SELECT id FROM vector_top_k('near', iif(rowid = 1, '[0,1]', '[1,0]'), 1)) FROM asks", [], [[2], [1]]],
+  [
+    "SELECT (SELECT group_concat(id) FROM vector_top_k('near', s.e, 2)) FROM docs s WHERE s.id < 3",
+    [],
+    [['1,3'], ['2,3']],
+  ],
+  ["SELECT ask FROM asks WHERE 3 IN vector_top_k('near', type, k)", [], [[2]]],
+  ["SELECT v.* FROM vector_top_k('near', '[1,0]', 1) v JOIN docs d ON d.rowid = v.rowid", [], [[1]]],
+  ["SELECT x.rowid, * FROM (SELECT rowid, * FROM vector_top_k('near', '[0,1]', 1) WHERE oid > 0) x", [], [[2, 2, 2]]],
+  ["SELECT (SELECT _rowid_ FROM vector_top_k('near', '[1,1]', 1), (SELECT 1)) FROM asks", [], [[3], [3]]],
+  ["SELECT (SELECT v.rowid FROM asks v WHERE k = 1) FROM vector_top_k('near', '[1,1]', 1) v", [], [[1]]],
+  ["SELECT v.id FROM docs s CROSS JOIN vector_top_k('near', s.e, ?) v WHERE s.id = 3", [2], [[3], [1]]],
+  [
+    "SELECT d.name, v.rowid FROM docs s, vector_top_k('near', s.e, 3) v JOIN docs d ON d.id = v.id WHERE s.id = 2 AND d.id <> s.id",
+    [],
+    [
+      ['[9,9]', 3],
+      ['a1', 1],
+    ],
+  ],
+  [
+    "SELECT * FROM asks CROSS JOIN vector_top_k('near', type, k)",
+    [],
+    [
+      [1, 'a1', '[0,1]', 1, 2],
+      [2, 'b2', '[1,0]', 2, 1],
+      [2, 'b2', '[1,0]', 2, 3],
+    ],
+  ],
+  [
+    "SELECT ask, v.* FROM asks LEFT JOIN vector_top_k('near', type, k) v ON id = 3 OR 0",
+    [],
+    [
+      [1, null],
+      [2, 3],
+    ],
+  ],
+  [
+    "WITH json_each(q) AS (SELECT '[0,1]') SELECT id, name FROM json_each JOIN vector_top_k('near', q, 2) JOIN docs USING (id)",
+    [],
+    [
+      [2, 'b2'],
+      [3, '[9,9]'],
+    ],
+  ],
+  ["SELECT DISTINCT count(*) OVER () FROM asks JOIN vector_top_k('near', type, 2)", [], [[4]]],
+  [
+    "SELECT * FROM (SELECT 2 AS id) JOIN vector_top_k('near', (SELECT e FROM docs WHERE id = 3), 3) USING (id)",
+    [],
+    [[2]],
+  ],
+  [
+    "SELECT typeof(id) FROM asks JOIN vector_top_k('by_key', type, 9) JOIN keyed USING (id) WHERE ask = 2",
+    [],
+    [['blob'], ['text'], ['real'], ['integer']],
+  ],
   ["SELECT sql FROM sqlite_master WHERE sql LIKE '%(libsql_vector_idx(e, ''metric=cos%'", [], [[INDEX]]],
 ])('%s has one answer alone, in a batch and in an open transaction', async (sql, args, rows) => {
   const statement = { sql, args }
@@ -61,10 +128,54 @@ test.each([
   ["DELETE FROM docs WHERE vector_distance_cos(e, '[1,2]') > 1", 'SQL_FORBIDDEN', 'vector_distance_cos()'],
   ["DELETE FROM docs WHERE id IN (SELECT id FROM vector_top_k('near', '[1,2]', 1))", 'SQL_FORBIDDEN', 'vector_top_k()'],
   ['UPDATE docs SET e = vector32(name)', 'SQL_FORBIDDEN', 'vector32()'],
+  ['UPDATE docs SET e = vector32(json(name))', 'SQL_FORBIDDEN', 'vector32()'],
+  ["UPDATE docs SET e = vector32(json('[1,'))", 'SQL_ERROR', 'malformed JSON'],
+  ["UPDATE docs SET e = vector32(x'00')", 'SQL_ERROR', 'a blob of 1 bytes'],
+  ["CREATE TABLE c(e DEFAULT (vector32(json('[1]'))))", 'SQL_FORBIDDEN', 'vector32()'],
+  ["SELECT id FROM asks JOIN vector_top_k('near', type, -k)", 'SQLITE_MISMATCH', 'datatype mismatch'],
+  ["SELECT DISTINCT id FROM asks LEFT JOIN vector_top_k('near', type, 1)", 'SQL_FORBIDDEN', 'beside DISTINCT'],
+  ["SELECT id FROM asks FULL JOIN vector_top_k('near', type, 1)", 'SQL_FORBIDDEN', 'a RIGHT or FULL JOIN'],
+  ["SELECT 1 FROM docs s JOIN vector_top_k('near', s.e, 1) USING (id)", 'SQL_FORBIDDEN', 'USING or NATURAL'],
+  ["SELECT * FROM asks JOIN vector_top_k('near', type, 1) JOIN docs USING (id)", 'SQL_FORBIDDEN', 'beside *'],
+  ['SELECT (SELECT max(rowid) FROM generate_series(5, 6)) FROM asks', 'SQL_FORBIDDEN', 'has no rowid'],
   ['SELECT * FROM docs, generate_series(1, id)', 'SQL_FORBIDDEN', 'cannot take a column'],
   ["SELECT vec_length('[1]')", 'SQL_FORBIDDEN', 'sqlite-vec'],
 ])('%s fails with its reason', (sql, code, words) =>
   expect(execute(sql)).rejects.toMatchObject({ code, message: expect.stringContaining(words) }),
+)
+
+test.each<[string, SqlArgs]>([
+  ['vector32(json(?))', ['[1, 2]']],
+  ["vector32(X'0000803F00000040')", []],
+  ["vector('[' || :a || ',' || :b || ']')", { a: 1, b: 2 }],
+  ["vector32(json_extract(?, '$.e'))", ['{"e":[1,2]}']],
+  ["vector32(replace(replace(trim(?), '{', '['), '}', ']'))", [' {1,2} ']],
+  ['vector32(CASE WHEN ? THEN json_array(1, 2) ELSE zeroblob(8) END)', [1]],
+  ['vector32(vector32(?))', ['[1,2]']],
+  ["iif(?1 ISNULL, vector32(unhex('0000803F00000040')), vector32(json(?1)))", [null]],
+])('a write takes the constant %s', async (vector, args) => {
+  await execute(`UPDATE docs SET e = ${vector} WHERE id = 4`, args)
+  const { rows } = await execute('SELECT hex(e) FROM docs WHERE id = 4')
+  await execute('UPDATE docs SET e = NULL WHERE id = 4')
+  expect(rows).toEqual([['0000803F00000040']])
+})
+
+test.each(['[\n  -1,\n  -2\n]', ' \t[-1,-2]\r\n', '[-.5,-1.]', '[-01,\v-.2E+1\f]', '[+0,-1e-0]'])(
+  'an index takes the text %j, and a search finds it',
+  async (text) => {
+    await execute('UPDATE docs SET e = ? WHERE id = 4', [text])
+    const { rows } = await execute("SELECT id FROM vector_top_k('near', '[-1,-2]', 1)")
+    await execute('UPDATE docs SET e = NULL WHERE id = 4')
+    expect(rows).toEqual([[4]])
+  },
+)
+
+test.each(['[1,2,]', '[1 2,3]', '[.,1]', '[1,-.e1]', '[1e,2]', '[1.2.3,4]', '[+-1,2]', '[1,[2]]', '[1,2]x', '[]', ''])(
+  'an index refuses the text %j, which would break each search',
+  (text) =>
+    expect(execute('UPDATE docs SET e = ?', [text])).rejects.toMatchObject({
+      message: expect.stringContaining('vector index(insert)'),
+    }),
 )
 
 test('vector32 of NULL fails only where it is evaluated', async () => {

@@ -1,8 +1,9 @@
+import { ROWID_NAMES } from './determinism/known-schema.js'
 import { quoteIdentifier } from './identifier.js'
 import { type PlanLimits, planStatement, type StatementPlan } from './plan.js'
 import { refusal } from './refusals.js'
 import { applyEdits, type Edit, insertion } from './syntax/edits.js'
-import { child, type Node, operandsOf } from './syntax/node.js'
+import { child, childrenOf, type Node, operandsOf } from './syntax/node.js'
 import { parse } from './syntax/parse.js'
 import type { Tree } from './syntax/tree.js'
 
@@ -38,6 +39,11 @@ export const withoutSeries = (plan: StatementPlan, limits: PlanLimits): Statemen
 const readsColumn = (node: Node): boolean =>
   node.kind === 'column' || (node.kind !== 'subquery' && operandsOf(node).some(readsColumn))
 
+const namesRowid = (tree: Tree, node: Node): boolean =>
+  node.kind === 'column'
+    ? node.children.length === 0 && ROWID_NAMES.includes(tree.nameOf(node))
+    : node.kind !== 'subquery' && node.kind !== 'from' && node.children.some((one) => namesRowid(tree, one))
+
 const editsOf = (tree: Tree, table: Node): readonly Edit[] => {
   const list = child(table, 'list') as Node
   const operands = operandsOf(list)
@@ -48,6 +54,13 @@ const editsOf = (tree: Tree, table: Node): readonly Edit[] => {
     const hint = 'join a fixed series, and limit it with ON: JOIN generate_series(1, 100) AS s ON s.value <= t.n'
     throw refusal('SQL_FORBIDDEN', 'generate_series() in a join cannot take a column', hint, tree.span(table).start)
   }
+  // SQLite would take the rowid of an outer table.
+  const select = table.parent?.parent
+  const hasAlias = childrenOf(select, 'result').some((one) => ROWID_NAMES.includes(tree.nameOf(child(one, 'alias'))))
+  const isAlone = isInFrom && table.parent?.children.length === 1 && select?.kind === 'select' && !hasAlias
+  const rowid = isAlone ? select?.children.find((clause) => namesRowid(tree, clause)) : undefined
+  if (rowid !== undefined)
+    throw refusal('SQL_FORBIDDEN', 'generate_series() has no rowid', 'use row_number() OVER ()', tree.span(rowid).start)
   const [first, second, third] = BETWEEN
   const rest = [`${first}${LAST}${second}1${third}`, `${second}1${third}`, third][operands.length - 1]
   const alias = isInFrom && child(table, 'alias') === undefined ? ' AS generate_series ' : ''

@@ -1,6 +1,7 @@
 import { around, type Edit, insertion } from './syntax/edits.js'
 import { child, childrenOf, descendants, type Node, operandsOf } from './syntax/node.js'
 import { tryParse } from './syntax/parse.js'
+import { hasKeyword } from './syntax/queries.js'
 import type { Tree } from './syntax/tree.js'
 
 /*
@@ -57,11 +58,8 @@ const firstCoreOf = (query: Node): Node | undefined => childrenOf(query, 'select
 /** Whether a column within this node can get its values from several sources. */
 const mixes = (tree: Tree, node: Node): boolean =>
   descendants(node).some(
-    (one) => one.kind === 'compound' || one.kind === 'values' || (one.kind === 'join' && isFullJoin(tree, one)),
+    (one) => one.kind === 'compound' || one.kind === 'values' || (one.kind === 'join' && hasKeyword(tree, one, 'FULL')),
   )
-
-const isFullJoin = (tree: Tree, { from, end }: Node): boolean =>
-  tree.tokens.slice(from, end).some((_, at) => tree.keyword(from + at) === 'FULL')
 
 /** Whether the ORDER BY of a query, if it has one, means the same with another SELECT before the first. */
 const takesFirstSelect = (tree: Tree, query: Node): boolean => {

@@ -8,7 +8,7 @@ export const plannerOfNetwork = ({ planner, coordinator }: QueryComponents): Sql
 
 /** Gives statements the form that all rqliteds of the network need. */
 export const dialectOfNetwork = ({ coordinator }: QueryComponents): Dialect =>
-  new Dialect({ engine: () => engineOf(coordinator), evaluate: createEvaluator() })
+  new Dialect({ engine: () => engineOf(coordinator), evaluate: createEvaluator(), level: () => coordinator.level })
 
 /** What the SQLite of each member can do. Any of them may get a replica, and apply each write. */
 const engineOf = (coordinator: QueryComponents['coordinator']): Engine => {

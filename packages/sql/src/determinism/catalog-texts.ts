@@ -126,7 +126,7 @@ const HEAD = quoteString(`(${DEFAULT_HEAD}`)
 const originalSql = (column: string): string => {
   const end = `instr(replace(value,'''''','..'),'''')`
   const part = `iif(key=0,value,replace(substr(value,1,${end}-1),'''''','''')||substr(value,${end}+3))`
-  const parts = `json_each('['||replace(json_quote(${column}),${HEAD},'","')||']')`
+  const parts = `temp.json_each('['||replace(json_quote(${column}),${HEAD},'","')||']')`
   return `iif(instr(${column},${HEAD}),(SELECT group_concat(${part},'')FROM ${parts}),${column})`
 }
 

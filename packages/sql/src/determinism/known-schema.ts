@@ -107,7 +107,8 @@ const skipsRows = (trigger: string): boolean =>
     ?.all('raise')
     .some(({ children }) => children.length === 0) !== false
 
-const ROWID_NAMES = ['rowid', 'oid', '_rowid_']
+/** The names of a rowid, in lower case. */
+export const ROWID_NAMES: readonly string[] = ['rowid', 'oid', '_rowid_']
 const VIRTUAL_TABLE: KnownTable = {
   defaults: [],
   surelyInserts: false,

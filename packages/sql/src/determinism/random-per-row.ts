@@ -75,15 +75,15 @@ export const withRandomRows = (
       context,
     )
     blobs.push(blob)
-    const placeholder = isNamed ? `:_dbc_${blobs.length}` : `?${plan.parameters.count + blobs.length}`
+    const placeholder = isNamed ? `:_dbcluster_${blobs.length}` : `?${plan.parameters.count + blobs.length}`
     return editOf(scopes.tree, site, pieceOf(site, asLiterals ? `X'${toHex(blob)}'` : placeholder, rows))
   })
   const needed = sites.flatMap(({ numberings }) =>
     numberings.flatMap(({ id, edits }) => edits?.(rows.get(id) ?? 1) ?? []),
   )
-  const elsewhere = new Map(needed.map((edit) => [edit.text, edit]))
+  const elsewhere = new Map(needed.map((edit) => [`${edit.start} ${edit.text}`, edit]))
   const all = [...edits, ...elsewhere.values(), ...keptNames(scopes, sites)]
-  const named = blobs.map((blob, at) => [`_dbc_${at + 1}`, blob] as const)
+  const named = blobs.map((blob, at) => [`_dbcluster_${at + 1}`, blob] as const)
   const withBlobs = isNamed ? { ...args, ...Object.fromEntries(named) } : [...((args ?? []) as SqlValue[]), ...blobs]
   const bytes = blobs.reduce((sum, { length }) => sum + length, 0)
   return { sql: applyEdits(moved, all), args: asLiterals ? args : withBlobs, bytes }

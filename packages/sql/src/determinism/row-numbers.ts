@@ -2,7 +2,7 @@ import { quoteIdentifier } from '../identifier.js'
 import { type Edit, insertion } from '../syntax/edits.js'
 import { hasOneRow, type InsertShape, insertShapeOf } from '../syntax/insert-shape.js'
 import { child, childrenOf, descendants, type Node, operandsOf, walk } from '../syntax/node.js'
-import { isStar, type Place, type TableUse } from '../syntax/queries.js'
+import { isStar, type Place, starTablesOf, type TableUse } from '../syntax/queries.js'
 import type { Tree } from '../syntax/tree.js'
 import { keyOf } from './known-schema.js'
 import { markerSql, shortageSql } from './marker.js'
@@ -74,11 +74,17 @@ export class RowNumbers {
   /** In SQLite 3.45, ORDER BY and GROUP BY cannot name the columns of an outer query. FROM can, and passes the number on. */
   #asColumn({ id, sql, edits }: Numbering, core: Node): Numbering {
     const { end } = this.#tree.span(child(core, 'from') ?? cannot('in ORDER BY without FROM', 'leave ORDER BY out'))
-    const column = `_dbc_outer${id}_${core.from}`
+    const column = `_dbcluster_outer${id}_${core.from}`
+    const stars = childrenOf(core, 'result')
+      .filter(({ children }) => children.length === 0)
+      .map((star) => {
+        const tables = starTablesOf(this.#tree, core) ?? cannot('in a subquery with this *', 'name its result columns')
+        return { ...this.#tree.span(star), text: ` ${tables.map(({ alias }) => `${quoteIdentifier(alias)}.*`)} ` }
+      })
     return {
       id,
       sql: () => column,
-      edits: (rows) => [...(edits?.(rows) ?? []), insertion(end, `,(SELECT ${sql(rows)}AS ${column})`)],
+      edits: (rows) => [...(edits?.(rows) ?? []), ...stars, insertion(end, `,(SELECT ${sql(rows)}AS ${column})`)],
     }
   }
 
@@ -118,7 +124,7 @@ export class RowNumbers {
     const byConflict = core.kind === 'upsert' && this.#insert && conflictKeysOf(scopes, core, this.#insert)
     if (byConflict) return lookedUp(id, { ...byConflict, rows: `FROM ${UPSERT_ROWS}` }, false)
     const keys = tables.flatMap((table) => keyOf(scopes.schema, table))
-    const matches = keys.map((key, at) => `_dbc_${at} IS ${key}`)
+    const matches = keys.map((key, at) => `_dbcluster_${at} IS ${key}`)
     const grouped = all.length > tables.length ? ` GROUP BY ${keys}` : ''
     const rows = this.#rowsOf(core, first) + grouped
     return lookedUp(id, { keys, matches, order: `ORDER BY ${keys}`, rows }, mayMiss)
@@ -131,7 +137,7 @@ export class RowNumbers {
     if (core.kind !== 'select') return cannot('for the rows of a view', 'write to the table of the view')
     if (table === undefined || from === undefined || other !== undefined || hasStar || this.#random.has(from))
       return cannot('at this place of a query that reads a view or subquery', SUBQUERY_HINT)
-    const column = `_dbc_row${core.from}`
+    const column = `_dbcluster_row${core.from}`
     const alias = table.alias === '' ? '' : ` AS ${quoteIdentifier(table.alias)}`
     const text = `(SELECT *,row_number()OVER()AS ${column} FROM ${table.text()})${alias}`
     const edit = { ...this.#tree.span({ from: from.from + 1, end: from.end }), text }
@@ -202,7 +208,7 @@ const counted = (id: number, number: string): Numbering => ({
 
 /** How a row finds itself among the numbered ones. */
 interface Lookup {
-  /** Expressions over `rows`, which get the names `_dbc_0`, `_dbc_1` and so on. */
+  /** Expressions over `rows`, which get the names `_dbcluster_0`, `_dbcluster_1` and so on. */
   readonly keys: readonly string[]
   readonly matches: readonly string[]
   readonly order: string
@@ -212,18 +218,18 @@ interface Lookup {
 /**
  * SQLite computes the inner query once. Without an index on it, the time would grow with the square of the rows. SQLite builds one
  * only for the inner loop of a join, and only if it expects many rows. It expects 25 of each `json_each`: the first one adds an
- * outer loop, and the empty ones add to the estimate.
+ * outer loop, and the empty ones add to the estimate. The schema `temp` has no table that could hide the function.
  */
 const lookedUp = (id: number, { keys, matches, order, rows }: Lookup, mayMiss: boolean): Numbering => {
-  const columns = keys.map((key, at) => `${key} AS _dbc_${at}`)
-  const numbered = `SELECT ${columns},row_number()OVER(${order})AS _dbc_n,count(*)OVER()AS _dbc_all ${rows}`
-  const none = `SELECT ${keys.map(() => 'NULL')},0,0 FROM json_each('[]'),json_each('[]'),json_each('[]')`
-  const lookup = `FROM json_each('[0]')AS _dbc CROSS JOIN(${numbered} UNION ALL ${none})WHERE ${matches.join(' AND ')}`
+  const columns = keys.map((key, at) => `${key} AS _dbcluster_${at}`)
+  const numbered = `SELECT ${columns},row_number()OVER(${order})AS _dbcluster_n,count(*)OVER()AS _dbcluster_all ${rows}`
+  const none = `SELECT ${keys.map(() => 'NULL')},0,0 FROM temp.json_each('[]'),temp.json_each('[]'),temp.json_each('[]')`
+  const lookup = `FROM temp.json_each('[0]')AS _dbcluster_one CROSS JOIN(${numbered} UNION ALL ${none})WHERE ${matches.join(' AND ')}`
   return {
     id,
     sql: (count) => {
       // Some more than there are, for rows that others insert before the next attempt.
-      const found = `(SELECT CASE WHEN _dbc_all>${count} THEN ${shortageSql(id, '(_dbc_all+_dbc_all/16)')}ELSE _dbc_n END ${lookup})`
+      const found = `(SELECT CASE WHEN _dbcluster_all>${count} THEN ${shortageSql(id, '(_dbcluster_all+_dbcluster_all/16)')}ELSE _dbcluster_n END ${lookup})`
       return mayMiss ? found : `coalesce(${found},${markerSql('unnumbered')})`
     },
   }

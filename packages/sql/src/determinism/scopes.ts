@@ -1,4 +1,5 @@
 import { child, childrenOf, descendants, type Node } from '../syntax/node.js'
+import { tryParse } from '../syntax/parse.js'
 import { type Place, placesOf, type Query, type TableUse, tablesOf } from '../syntax/queries.js'
 import { Source } from '../syntax/source.js'
 import type { Tree } from '../syntax/tree.js'
@@ -39,6 +40,15 @@ export class Scopes {
     return name === '' || isCommon || isView(this.schema, name)
   }
 
+  /** Whether a subquery, common table or view may have a column with this name in lower case. */
+  mayReturn({ name, node }: TableUse, column: string): boolean {
+    const common = this.tree.commonTableOf(node)
+    const view = common === undefined && name !== '' ? tryParse(viewText(this.schema, name) ?? '') : undefined
+    const [tree, owner] = view === undefined ? [this.tree, common ?? node] : [view, view.root]
+    const results = childrenOf(child(child(owner, 'query'), 'select'), 'result').map(({ children }) => children.at(-1))
+    return (child(owner, 'names')?.children ?? results).some((one) => tree.nameOf(one) === column)
+  }
+
   /** The aliases of a core's result columns, in lower case. */
   aliasesOf(core: Node): ReadonlySet<string> {
     const aliases = (): readonly Node[] => childrenOf(core, 'result').flatMap((result) => child(result, 'alias') ?? [])
@@ -47,13 +57,12 @@ export class Scopes {
 
   /** Whether a subquery uses a column of a query around it. SQLite then evaluates it for each row, and otherwise once. */
   isCorrelated(query: Query): boolean {
-    const isOuter = (node: Node): boolean =>
-      node.kind === 'column' && (this.#ownerOf(node) ?? query).depth < query.depth
+    const isOuter = (node: Node): boolean => node.kind === 'column' && (this.ownerOf(node) ?? query).depth < query.depth
     return remembered(this.#correlated, query, () => descendants(query.node).some(isOuter))
   }
 
   /** The innermost query that has a column, or the table that qualifies it. */
-  #ownerOf(column: Node): Query | undefined {
+  ownerOf(column: Node): Query | undefined {
     const { tree } = this
     const [name, qualifier] = [tree.nameOf(column), tree.qualifierOf(column)]
     if (/^(?:TRUE|FALSE)$/.test(tree.keyword(column.from))) return undefined

@@ -55,7 +55,7 @@ export const conflictKeysOf = (
     const place = term?.kind === 'column' && direction === undefined ? inserted.indexOf(tree.nameOf(term)) : -1
     if (place < 0) return undefined
     const column = `${alias}.${quoteIdentifier(tree.nameOf(term))}`
-    matches.push(`_dbc_${keys.length}=${roughly(column)}`, `${column}=+_dbc_${keys.length + 1}`)
+    matches.push(`_dbcluster_${keys.length}=${roughly(column)}`, `${column}=+_dbcluster_${keys.length + 1}`)
     keys.push(roughly(`c${place}`), `c${place}`)
   }
   return { keys, matches, order: '' }

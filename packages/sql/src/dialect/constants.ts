@@ -28,25 +28,35 @@ const isVariable = (tree: Tree, at: number): boolean => {
  * @throws DbClusterError `SQL_ERROR` with SQLite's message; `SQL_TOO_LARGE`
  */
 export const foldConstant = (statement: Statement, call: Expression): boolean => {
-  const { tree } = statement
   if (!OUTERMOST.test(call.name) && !MATH_FUNCTION.test(call.name)) return false
   if (statement.count({ from: call.from + 1, end: call.end }, isVariable) > 0) return false
+  const expression = expressionWithArguments(statement, call)
+  if (expression === undefined) return true
+  const literal = literalFor(statement, call, expression)
+  spend(statement, literal.length)
+  // The result of this function counts as JSON, and not as a text, for other JSON functions.
+  statement.replace(call, [call.name === 'json_array_insert' ? `(json(${literal}))` : `(${literal})`])
+  return true
+}
+
+/**
+ * The text of a call, or of a part of it, with literals for its parameters. The work of computing it is counted.
+ * @returns undefined if the statement is rewritten without its arguments
+ * @throws DbClusterError `SQL_TOO_LARGE`
+ */
+export const expressionWithArguments = (statement: Statement, call: Expression, part = call): string | undefined => {
+  const { tree } = statement
   const workPerChar = statement.count(call, isCall) * 2 ** statement.count(call, isJsonBuilder)
   let expression = ''
   let isComplete = true
-  for (let at = call.from; at < call.end; at++) {
+  for (let at = part.from; at < part.end; at++) {
     const value = tree.type(at) === 'variable' ? statement.argument(at, () => true) : undefined
     const text = value === undefined ? tree.text(at) : literalOf(value)
     isComplete &&= value !== undefined || tree.type(at) !== 'variable'
     spend(statement, text.length * workPerChar)
     expression += `${text} `
   }
-  if (!isComplete) return true
-  const literal = literalFor(statement, call, expression)
-  spend(statement, literal.length)
-  // The result of this function counts as JSON, and not as a text, for other JSON functions.
-  statement.replace(call, [call.name === 'json_array_insert' ? `(json(${literal}))` : `(${literal})`])
-  return true
+  return isComplete ? expression : undefined
 }
 
 const literalFor = (statement: Statement, call: Expression, expression: string): string => {
@@ -68,7 +78,8 @@ const literalFor = (statement: Statement, call: Expression, expression: string):
   }
 }
 
-const spend = (statement: Statement, chars: number): void => {
+/** Counts work for the constants of a statement. @throws DbClusterError `SQL_TOO_LARGE` beyond its limit */
+export const spend = (statement: Statement, chars: number): void => {
   statement.workLeft -= chars
   if (statement.workLeft >= 0) return
   throw new DbClusterError(

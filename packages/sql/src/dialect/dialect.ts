@@ -21,6 +21,8 @@ export interface DialectInit {
   /** What all rqliteds can do that may run a statement. It is called only for statements that may depend on it. */
   readonly engine: () => Engine
   readonly evaluate: Evaluate
+  /** The level of the network, which decides the stored form of a vector index. @default the newest */
+  readonly level?: () => number | undefined
 }
 
 /** The parser of SQLite 3.45 has a stack of 100 entries. A subquery takes up to 9 of them. */
@@ -148,7 +150,8 @@ export class Dialect {
   }
 
   #rewritten(plan: StatementPlan, values: readonly SqlArgument[] | undefined, schema?: KnownSchema): Rewritten {
-    return rewriteStatement(plan, { engine: this.engine(), evaluate: this.#init.evaluate, values }, schema)
+    const { evaluate, level } = this.#init
+    return rewriteStatement(plan, { engine: this.engine(), evaluate, level: level?.(), values }, schema)
   }
 }
 

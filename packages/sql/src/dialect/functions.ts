@@ -1,6 +1,7 @@
 import type { SqlArgument } from '@dbcluster/protocol'
 import { child, operandsOf } from '../syntax/node.js'
 import type { Tree } from '../syntax/tree.js'
+import { foldVector } from '../vectors/vector-constants.js'
 import { INDEX_FUNCTION, storedKey, vectorIndexOf } from '../vectors/vector-index.js'
 import { foldConstant } from './constants.js'
 import type { Expression } from './expressions.js'
@@ -24,7 +25,10 @@ export const rewriteCall: Rule = (statement, call, place) => {
     throw statement.refusal(call.from, what, 'split the call into several', '3.48')
   }
   if (call.kind === 'call' && call.name === INDEX_FUNCTION)
-    return statement.replace(call, storedKey(vectorIndexOf(statement.tree, call.node, statement.schema)))
+    return statement.replace(
+      call,
+      storedKey(vectorIndexOf(statement.tree, call.node, statement.schema), statement.level),
+    )
   // The search needs the schema, so `withVectorSearch` has replaced it wherever it can run.
   if (call.kind === 'table' && call.name === 'vector_top_k') {
     const instead =
@@ -39,6 +43,7 @@ export const rewriteCall: Rule = (statement, call, place) => {
   }
   // In the FROM clause, log(…) searches a full-text table of that name.
   if (call.kind === 'table' && !call.name.startsWith('jsonb_')) return
+  if (foldVector(statement, call)) return
   const template = withoutMathFunction(statement, call)
   // The rewrite of mod() has limits that its value has not. The others serve all arguments with one text.
   if ((template === undefined || call.name === 'mod') && foldConstant(statement, call)) return

@@ -25,6 +25,8 @@ export interface StatementInit {
   readonly tree: Tree
   readonly engine: Engine
   readonly evaluate: Evaluate
+  /** The level of the network. @default the newest */
+  readonly level?: number | undefined
   /** Without them, the rewrite holds for all arguments that pass none of {@link Statement.argumentTests}. */
   readonly values: readonly SqlArgument[] | undefined
   readonly charsMax: number
@@ -46,6 +48,7 @@ export class Statement {
   readonly tree: Tree
   readonly engine: Engine
   readonly evaluate: Evaluate
+  readonly level: number | undefined
   readonly rewrites: Rewrites
   readonly schema: KnownSchema | undefined
   readonly argumentTests: ArgumentTest[] = []
@@ -57,11 +60,12 @@ export class Statement {
   readonly #counts = new Map<unknown, Uint32Array>()
   #laterRows: Uint8Array | undefined
 
-  constructor({ plan, tree, engine, evaluate, values, charsMax, schema }: StatementInit) {
+  constructor({ plan, tree, engine, evaluate, level, values, charsMax, schema }: StatementInit) {
     this.schema = schema
     this.tree = tree
     this.engine = engine
     this.evaluate = evaluate
+    this.level = level
     this.rewrites = new Rewrites(tree, charsMax)
     this.workLeft = 4 * charsMax
     this.#values = values

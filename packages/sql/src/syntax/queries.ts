@@ -1,5 +1,5 @@
 import { quoteIdentifier } from '../identifier.js'
-import { child, childrenOf, type Node, operandsOf } from './node.js'
+import { child, childrenOf, type Node, operandsOf, walk } from './node.js'
 import type { Tree } from './tree.js'
 
 /** The statement itself, or a query in parentheses. */
@@ -127,4 +127,23 @@ export const tablesOf = (tree: Tree, core: Node): readonly TableUse[] => {
     const schema = node === write && own?.children.length === 1 && child(node, 'with') !== undefined ? 'main.' : ''
     return { name, alias, node, text, reference: () => `${schema}${text()} AS ${quoteIdentifier(alias)}` }
   })
+}
+
+/** Whether a node has one of these keywords. */
+export const hasKeyword = (tree: Tree, { from, end }: Node, ...keywords: readonly string[]): boolean =>
+  tree.tokens.slice(from, end).some((_, at) => keywords.includes(tree.keyword(from + at)))
+
+/** Whether a node is the NATURAL or the USING of a join, which makes one column of two. */
+export const sharesColumns = (tree: Tree, node: Node): boolean =>
+  node.kind === 'join' ? hasKeyword(tree, node, 'NATURAL') : node.kind === 'on' && tree.keyword(node.from) === 'USING'
+
+/** The tables of a SELECT, if `alias.*` for each is the same as `*`. A rewrite that adds a column to FROM must not let `*` show it. */
+export const starTablesOf = (tree: Tree, core: Node): readonly TableUse[] | undefined => {
+  const tables = tablesOf(tree, core)
+  let isSame = new Set(['', ...tables.map(({ alias }) => alias)]).size > tables.length
+  walk(child(core, 'from') ?? core, (node) => {
+    isSame &&= !sharesColumns(tree, node)
+    return node.kind === 'query' ? 'skip' : undefined
+  })
+  return isSame ? tables : undefined
 }

@@ -62,7 +62,8 @@ const formOf = (plan: StatementPlan): Form | undefined => {
   return { plan: planStatement(applyEdits(plan.sql, edits), { sqlMaxBytes: 4 * LIMITS.sqlBytes }), sources }
 }
 
-const bytesOf = (value: SqlArgument): Uint8Array => {
+/** What `vector32()` gives. @throws DbClusterError `SQL_ERROR` for a value that is no vector */
+export const bytesOf = (value: SqlArgument): Uint8Array => {
   try {
     return vectorBytes(isWholeReal(value) ? value.$real : value)
   } catch (error) {

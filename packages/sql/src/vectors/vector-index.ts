@@ -1,4 +1,5 @@
 import { VECTOR_DIMENSIONS_MAX } from '@dbcluster/base/portable'
+import { DbClusterError } from '@dbcluster/protocol'
 import type { KnownSchema } from '../determinism/known-schema.js'
 import { sql, type Template } from '../dialect/rewrites.js'
 import { withoutRewrites } from '../dialect/stored-form.js'
@@ -17,6 +18,8 @@ export interface VectorIndex {
   readonly table: string
   readonly column: Node
   readonly dimensions: number
+  /** Whether the type of the column stands in quotes. */
+  readonly isQuoted: boolean
   readonly metric: 'cos' | 'l2'
 }
 
@@ -52,13 +55,18 @@ export const vectorIndexOf = (tree: Tree, call: Node, schema: KnownSchema | unde
   if (known === undefined) throw refusal('SQL_ERROR', `no such table: main.${table}`, 'create the table first')
   const type = known.types?.get(tree.nameOf(column))
   if (type === undefined) throw refusal('SQL_ERROR', `no such column: ${tree.writtenName(column)}`, EXAMPLE)
-  const dimensions = Number(TYPE.exec(type)?.[1] ?? 0)
+  const [, quoted] = /^["'`[]\s*(.*\))\s*["'`\]]$/s.exec(type) ?? []
+  const dimensions = Number(TYPE.exec(quoted ?? type)?.[1] ?? 0)
   if (dimensions < 1 || dimensions > VECTOR_DIMENSIONS_MAX) {
     const message = `vector index: unexpected vector column type: ${type}. Only 1 to ${VECTOR_DIMENSIONS_MAX} floats of 32 bits are supported`
     throw refusal('SQL_FORBIDDEN', message, EXAMPLE)
   }
-  return { table, column, dimensions, metric: texts.some((text) => /^metric=l2$/i.test(text)) ? 'l2' : 'cos' }
+  const metric = texts.some((text) => /^metric=l2$/i.test(text)) ? 'l2' : 'cos'
+  return { table, column, dimensions, isQuoted: quoted !== undefined, metric }
 }
+
+/** The level from which a vector index takes a type in quotes, and texts that are not JSON. */
+const VECTOR_SPELLING_LEVEL = 5
 
 const FAILURE = 'dbcluster vector: '
 const PLANTED = /dbcluster vector: (\S+) != (\d+)/
@@ -69,14 +77,38 @@ export const NULL_VECTOR = `json_extract('{}','${FAILURE}NULL != 0')`
 /**
  * What replicas index in the place of the call: NULL, so the index holds no vectors. It fails for a value that is neither NULL nor a
  * vector with the column's dimensions. Every SQLite can compute it.
+ * @param level of the network. A node of level 4 checks all rows by its own form when it restores a backup, so that form stays until then
+ * @throws DbClusterError `UPGRADE_REQUIRED` for a type in quotes, which such a node cannot search
  */
-export const storedKey = ({ column, dimensions }: VectorIndex): Template => {
-  const isList = sql`json_valid(${column}) AND ${column} GLOB '[[]*' AND ${column} NOT GLOB '?*[^-+.0-9eE, ]*?'`
-  const ofText = sql`CASE WHEN ${isList} THEN json_array_length(${column}) ELSE 'text' END`
+export const storedKey = ({ column, dimensions, isQuoted }: VectorIndex, level = VECTOR_SPELLING_LEVEL): Template => {
+  const isOld = level < VECTOR_SPELLING_LEVEL
+  if (isOld && isQuoted) {
+    const message = `a vector index on a type in quotes needs level ${VECTOR_SPELLING_LEVEL}, and the network has level ${level}`
+    throw new DbClusterError('UPGRADE_REQUIRED', message, {
+      hint: 'write the type without quotes, or upgrade all nodes first',
+    })
+  }
+  const ofText = (isOld ? lengthOfJson : lengthOfText)(column)
   const ofBlob = sql`CASE length(${column})%4 WHEN 0 THEN length(${column})/4 ELSE 'blob' END`
   const found = sql`CASE typeof(${column}) WHEN 'blob' THEN ${ofBlob} WHEN 'text' THEN ${ofText} ELSE typeof(${column}) END`
   const fails = sql`json_extract('{}','${FAILURE}'||${found}||' != ${String(dimensions)}')`
   return sql`CASE WHEN ${found} NOT IN (${String(dimensions)},'null') THEN ${fails} END`
+}
+
+const lengthOfJson = (text: Node): Template => {
+  const isList = sql`json_valid(${text}) AND ${text} GLOB '[[]*' AND ${text} NOT GLOB '?*[^-+.0-9eE, ]*?'`
+  return sql`CASE WHEN ${isList} THEN json_array_length(${text}) ELSE 'text' END`
+}
+
+const SPACES = 'char(32,9,10,11,12,13)'
+
+/** libSQL also reads `.5`, `1.`, `+1` and `01`. With other digits, they are strict JSON, which all versions of SQLite judge alike. */
+const lengthOfText = (text: Node): Template => {
+  const json = sql`replace(replace(replace(replace(replace(${text},'0','1'),'.','1.1'),'+','-'),char(11),' '),char(12),' ')`
+  const hasOnlyNumbers = sql`trim(${text},${SPACES}) NOT GLOB '?*[^-+.0-9eE,'||${SPACES}||']*?' AND ${text} NOT GLOB '*[^0-9].[^0-9]*'`
+  const isList = sql`ltrim(${text},${SPACES}) GLOB '[[]*' AND ${hasOnlyNumbers} AND json_valid(${json})`
+  const count = sql`length(${text})-length(replace(${text},',',''))+(${text} GLOB '*[0-9]*')`
+  return sql`CASE WHEN ${isList} THEN ${count} ELSE 'text' END`
 }
 
 /** The words for the failure of a {@link storedKey} or of {@link NULL_VECTOR}, if this message of SQLite reports one. */

@@ -3,6 +3,7 @@ import { withoutRewrites } from '../../src/dialect/stored-form.js'
 import {
   announceBuild,
   commonEngine,
+  Dialect,
   type KnownSchema,
   knownSchemaOf,
   OLDEST_ENGINE,
@@ -225,4 +226,19 @@ test('a network can do what each of its builds can', () => {
   )
   expect(commonEngine(engines)).toEqual({ version: '3.9.10', options: ['math'] })
   expect(readBuild(announceBuild('8', []))).toEqual({ version: '8', options: [] })
+})
+
+test('until level 5, a vector index gets the form that a node of level 4 would give it', () => {
+  const dialect = new Dialect({ engine: () => OLDEST_ENGINE, evaluate: () => null, level: () => 4 })
+  const schema = schemaOf('CREATE TABLE d (e F32_BLOB(2), q "F32_BLOB(2)")')
+  const [plain, quoted] = ['e', 'q'].map((column) => `CREATE INDEX i ON d (libsql_vector_idx(${column}))`) as [
+    string,
+    string,
+  ]
+  const old = rewrite(plain, dialect, schema)
+  expect(old).toContain("AND (e) NOT GLOB '?*[^-+.0-9eE, ]*?' THEN json_array_length((e))")
+  expect(() => rewrite(quoted, dialect, schema)).toThrow(withCode('UPGRADE_REQUIRED'))
+  const renewed = oldest.afterReindex(planStatement('REINDEX'), schemaOf('CREATE TABLE d (e F32_BLOB(2))', old))
+  expect(renewed.at(-1)?.sql).toBe(rewrite(plain, oldest, schema))
+  expect(renewed.at(-1)?.sql).not.toBe(old)
 })

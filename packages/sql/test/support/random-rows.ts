@@ -38,6 +38,10 @@ export const RANDOM_WRITES: readonly RandomWrite[] = [
   ['UPDATE t SET v = (SELECT random() WHERE id = id)', 't', 60, 60],
   ['UPDATE t SET v = (SELECT random() FROM w WHERE w.n >= t.n ORDER BY random() LIMIT 1)', 't', 60, 60],
   ['UPDATE t SET v = (SELECT id + n FROM numbers WHERE id > 0 ORDER BY random() LIMIT 1)', 't', 60, 60],
+  ['UPDATE t SET v = (SELECT * FROM numbers WHERE numbers.n = t.n ORDER BY random() LIMIT 1)', 't', 60, 60],
+  ['UPDATE t AS _dbc SET v = random()', 't', 60, 60],
+  ['UPDATE t SET v = random() WHERE n > :_dbc_1', 't', 10, 10, { _dbc_1: 50 }],
+  ['WITH json_each(a) AS (SELECT 1 WHERE 0) UPDATE t SET v = random()', 't', 60, 60],
   ['UPDATE t SET v = (SELECT group_concat(hex(randomblob(1))) FROM w WHERE b <= 9 AND id > 0)', 't', 60, 60],
   ['INSERT INTO o SELECT lower(hex(randomblob(16))) , n FROM t u where u.n IS NOT NULL', 'o', 60, 60],
   [
