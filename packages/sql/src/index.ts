@@ -1,4 +1,5 @@
 export { alterColumn, altersColumn } from './alter-column/alter-column.js'
+export { conversionOf } from './alter-column/conversion.js'
 export { explainAlteration, otherDefinitionsIn } from './alter-column/failures.js'
 export {
   APPLICATION_ID_TABLE,

@@ -116,6 +116,60 @@ export const testAlterColumn = (world: () => World, setViews: (hasViews: boolean
     await expectSound()
   })
 
+  describe('a new type', () => {
+    const convert = async (old: string, value: string, next: string): Promise<void> => {
+      await migrate('DROP TABLE IF EXISTS made', `CREATE TABLE made(v ${old})`, `INSERT INTO made VALUES (${value})`)
+      await execute(alter('v', next, 'made'))
+    }
+
+    test.each([
+      ['REAL', '1735689600123456', 'TEXT', '1735689600123456'],
+      ['REAL', '-85.4182525100126', 'TEXT', '-85.4182525100126'],
+      ['', '1.5e-30', 'VARCHAR(9)', '1.5e-30'],
+      ['', '1e300', 'TEXT', '1.0e+300'],
+      ['', '0.0', 'TEXT', '0.0'],
+      ['TEXT', "'9223372036854775807'", 'INTEGER', 9223372036854775807n],
+      ['TEXT', "' -0012.50e1 '", 'INTEGER', -125],
+      ['TEXT', "'89490200001234567891 x'", 'INTEGER', '89490200001234567891 x'],
+      ['TEXT', "'0.30000000000000004'", 'REAL', 0.30000000000000004],
+      ['TEXT', "'1e23'", 'REAL', 1e23],
+      ['TEXT', "'0.000'", 'REAL', 0],
+      ['INT', '1735689600123456', 'REAL', 1735689600123456],
+    ])('keeps the %s %s as %s', async (old, value, next, expected) => {
+      await convert(old, value, next)
+      expect(await rows('SELECT v FROM made')).toEqual([[expected]])
+    })
+
+    test.each([
+      ['REAL', '0.30000000000000004', 'TEXT'],
+      ['REAL', '1735689600.123456', '"TEXT"(9)'],
+      ['TEXT', "'89490200001234567891'", 'INTEGER'],
+      ['TEXT', "'9007199254740993.0'", 'NUMERIC'],
+      ['TEXT', "'99999999999999.99'", 'DECIMAL(16,2)'],
+      ['TEXT', "'3.14159265358979323846'", 'REAL'],
+      ['TEXT', "'9007199254740993'", 'REAL'],
+      ['TEXT', "'1e999'", 'REAL'],
+      ['TEXT', "'1e-999'", 'INT'],
+      ['INT', '9007199254740993', 'DOUBLE'],
+    ])('is refused if the %s %s would lose digits as %s', async (old, value, next) => {
+      const message = expect.stringContaining(`made.v = ${value.slice(0, 16)}`)
+      await expect(convert(old, value, next)).rejects.toMatchObject({ code: 'SQL_FORBIDDEN', message })
+      expect(await rows(`SELECT v = ${value} FROM made`)).toEqual([[1]])
+    })
+  })
+
+  test.each(Object.keys(WAYS))('rows that are older than a column get its default with NOT NULL: %s', async (way) => {
+    await reset()
+    await WAYS[way]?.([
+      'ALTER TABLE t ADD role text',
+      'CREATE INDEX by_role ON t(role)',
+      alter('role', "text NOT NULL DEFAULT 'user'"),
+      alter('role', "text DEFAULT 'guest'"),
+    ])
+    expect(await rows("SELECT count(*) FROM t WHERE role = 'user'")).toEqual([[4]])
+    await expectSound()
+  })
+
   describe('a refusal changes nothing', () => {
     beforeAll(reset)
 

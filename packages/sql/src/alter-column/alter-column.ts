@@ -11,7 +11,8 @@ import { parse } from '../syntax/parse.js'
 import { alterationOf, columnsOf } from '../syntax/table-definition.js'
 import { isVectorIndex } from '../vectors/vector-index.js'
 import { changeOf, columnIn, obstacleTo, type TableColumn } from './column-change.js'
-import { checkDefinitions, type Refusal, refuseIf } from './failures.js'
+import { conversionOf } from './conversion.js'
+import { checkDefinitions, type Refusal, refuseIf, refuseLosses } from './failures.js'
 import { asStored, foreignColumnIn, replaceText, withColumn } from './table-text.js'
 
 /** Each ALTER COLUMN sends the text of its table several times. This limits them together, for one request. */
@@ -76,26 +77,29 @@ const statementsFor = (plan: StatementPlan, context: AlterColumnContext): Omit<A
   if (!('old' in columns)) return { plan: first, after: [refuseIf('1', columns)], schema, onCopy: [] }
 
   const { old, next } = columns
-  const { converts, reorders, movesDefault } = changeOf(old, next)
+  const { converts, reorders, movesDefault, fillsDefault } = changeOf(old, next)
   const changed = own.map((one) => (one.type === 'table' ? { ...one, sql: next.tree.sql } : one))
   const others = all.filter((one) => !isOwn(one))
   const edited = withDefinitions([...schema, ...knownSchemaOf(changed)], [...others, ...changed])
   // The node updates rows without the owner's triggers. It creates them again in their order.
   const paused = converts || reorders || movesDefault ? own.filter(({ type }) => type === 'trigger') : []
   const [table, column] = [`main.${quoteIdentifier(name)}`, quoteIdentifier(old.name)]
-  const store = `UPDATE OR ABORT ${table} SET ${column}=${column}`
+  const storing = (value: string): string => `UPDATE OR ABORT ${table} SET ${column}=${value}`
+  const store = storing(column)
   const reindex = `REINDEX ${table}`
   const renewed = converts ? context.dialect.afterReindex(planStatement(reindex), edited) : []
+  const conversion = converts ? conversionOf(next.tree.sql, old.name) : undefined
+  // Behind the edit, SQLite takes `IS NULL` for false without looking.
+  const nulls = refuseIf(hasRow(table, `typeof(${column})='null'`), ['nulls', `${name}.${old.name}`])
+  const rewrites = converts || reorders || fillsDefault
   const statements = [
-    ...(next.notNull && !old.notNull
-      ? [refuseIf(hasRow(table, `${column} IS NULL`), ['nulls', `${name}.${old.name}`])]
-      : []),
-    ...(converts ? [checkChildren(old, next)] : []),
+    ...(next.notNull && !old.notNull && !fillsDefault ? [nulls] : []),
+    ...(conversion ? [checkChildren(old, next), refuseLosses(conversion, `${name}.${old.name}`)] : []),
     ...paused.map((trigger) => `DROP TRIGGER ${quoteIdentifier(trigger.name)}`),
-    ...(movesDefault ? [old.defaults.length === 0 ? `${store} WHERE ${column} IS NULL` : store] : []),
+    ...(movesDefault && !fillsDefault ? [old.defaults.length === 0 ? `${store} WHERE ${column} IS NULL` : store] : []),
     ...replaceText(next.tree, old.tree.sql),
     // An update must find the old entries of each index. It then converts the values, and checks all that depends on them.
-    ...(converts || reorders ? [reindex, store] : []),
+    ...(rewrites ? [reindex, ...(fillsDefault ? [nulls] : []), storing(conversion?.value ?? column)] : []),
     ...(converts && columnsOf(next.tree).some(({ generated }) => generated) ? [reindex] : []),
     ...checkRows(next, table),
     ...renewed.map(({ sql }) => sql),

@@ -17,6 +17,8 @@ export interface ColumnChange {
   readonly reorders: boolean
   /** Rows that are older than the column do not store its value. They would show the new default. */
   readonly movesDefault: boolean
+  /** Those rows have NULL, which the new definition forbids. They get its default, as in libSQL. */
+  readonly fillsDefault: boolean
   readonly isInKey: boolean
 }
 
@@ -31,11 +33,12 @@ export const changeOf = (old: TableColumn, next: TableColumn): ColumnChange => {
   const differs = (aspect: (column: TableColumn) => unknown): boolean => aspect(old) !== aspect(next)
   const isInKey = primaryKeyOf(old.tree).includes(asciiLower(old.name))
   const mayBeAdded = !isInKey && child(old.node, 'unique') === undefined && old.node.from > firstColumnAt(old.tree)
-  const converts = differs(affinityOf)
+  const converts = differs(storageOf)
   return {
     converts,
     reorders: differs(collationOf),
     movesDefault: mayBeAdded && differs(defaultOf),
+    fillsDefault: mayBeAdded && next.notNull && !hasDefault(old) && hasDefault(next),
     isInKey,
   }
 }
@@ -75,17 +78,28 @@ const integerKindOf = (column: TableColumn): boolean | string => {
   return type === undefined ? column.type : type === 'integer'
 }
 
-/** https://sqlite.org/datatype3.html#determination_of_column_affinity. INTEGER and NUMERIC store the same values. */
-const affinityOf = (column: TableColumn): string => {
-  const type = typeOf(column)
-  if (type === undefined) return column.type
+/** INTEGER and NUMERIC store the same values. */
+export type Affinity = 'blob' | 'numeric' | 'real' | 'text'
+
+/** https://sqlite.org/datatype3.html#determination_of_column_affinity. Of a type that begins with a quote, SQLite keeps the quoted part. */
+export const affinityIn = (column: TableColumn): Affinity => {
+  const type = /^["'`[]/.test(column.type) ? column.typeName : asciiLower(column.type)
   const has = (...parts: readonly string[]): boolean => parts.some((part) => type.includes(part))
-  if (hasOption(column.tree, 'strict')) return has('int') ? 'int' : type
   if (has('int')) return 'numeric'
   if (has('char', 'clob', 'text')) return 'text'
-  if (type === '' || has('blob')) return 'blob'
+  if (type === '' || has('blob') || (type === 'any' && hasOption(column.tree, 'strict'))) return 'blob'
   return has('real', 'floa', 'doub') ? 'real' : 'numeric'
 }
+
+/** Equal for two types that take the same values. */
+const storageOf = (column: TableColumn): string => {
+  const type = typeOf(column)
+  if (type === undefined) return column.type
+  if (hasOption(column.tree, 'strict')) return type.includes('int') ? 'int' : type
+  return affinityIn(column)
+}
+
+const hasDefault = (column: TableColumn): boolean => !/^(?:DEFAULT[\s(]*NULL[\s)]*)?$/i.test(defaultOf(column))
 
 const collationOf = ({ tree, node }: TableColumn): string =>
   tree.nameOf(childrenOf(node, 'collation').at(-1)) || 'binary'

@@ -2,6 +2,7 @@ import { DbClusterError, type ErrorCode } from '@dbcluster/protocol'
 import { textOf } from '../determinism/marker.js'
 import type { SchemaRow } from '../determinism/schema-row.js'
 import { quoteString } from '../identifier.js'
+import type { Conversion } from './conversion.js'
 
 /*
  * The node only guesses the text of the table. So each refusal is a statement that fails behind the check of that guess, in the
@@ -51,6 +52,11 @@ const REASONS = {
     (condition) => `CHECK constraint failed: ${condition}`,
     'existing rows break the new constraint: update or delete them first',
   ],
+  digits: [
+    'SQL_FORBIDDEN',
+    (value) => `the new type would lose digits of ${value}`,
+    "choose a type that holds this value, or change such values first, for example with round(). To keep all digits of REALs as texts, give the column no type, store printf('%!.17g', x) with UPDATE, and then make it TEXT",
+  ],
   stale: [
     'SQLITE_SCHEMA',
     () => 'the definition of the table is not the one that the node expected',
@@ -67,6 +73,10 @@ const failure = (reason: keyof typeof REASONS, hex: string): string =>
 /** A query that fails with a refusal if the condition is true. */
 export const refuseIf = (condition: string, [reason, detail]: Refusal): string =>
   `${failure(reason, `hex(${quoteString(detail)})`)}WHERE ${condition}`
+
+/** A query that fails with the first value that a conversion would change. @param column as `table.column` */
+export const refuseLosses = ({ losses }: Conversion, column: string): string =>
+  `${failure('digits', `hex(${quoteString(`${column} = `)}||lost)`)}FROM(${losses})`
 
 /** A query that fails unless a table, its indexes and its triggers have exactly these rows. Its error has the real ones. */
 export const checkDefinitions = (table: string, expected: readonly SchemaRow[]): string => {

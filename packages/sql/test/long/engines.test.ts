@@ -1,5 +1,6 @@
 import type { SqlArgs, SqlArgument } from '@dbcluster/protocol'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { conversionOf } from '../../src/alter-column/conversion.js'
 import { missingFunction } from '../../src/dialect/missing-functions.js'
 import { type Dialect, OLDEST_ENGINE, planStatement, withLiterals } from '../../src/index.js'
 import { literalOf } from '../../src/with-literals.js'
@@ -113,4 +114,20 @@ test('each function that reads have and rqlited lacks is known as optional', asy
     .filter((name) => !present.includes(String(name)) && missingFunction(OLDEST_ENGINE, String(name)) === undefined)
   // The first is rewritten, and the second is forbidden.
   expect(['if', 'load_extension']).toEqual(expect.arrayContaining(unknown))
+})
+
+test('all versions refuse the same values for a new type of a column', async () => {
+  const reals = Array.from({ length: 3_000 }, (_, at) => Math.sin(at + 1) * 10 ** ((at % 18) - 6))
+  const short = reals.map((real) => Number(real.toPrecision(15)))
+  const lost = async (type: string, values: readonly SqlArgument[]): Promise<unknown> => {
+    const { losses } = conversionOf(`CREATE TABLE t(c ${type})`, 'c')
+    const rows = values.map((value) => `(${literalOf(value)})`)
+    const sql = `SELECT count(*) FROM (${losses.replaceAll('main."t"', `(SELECT column1 AS c FROM (VALUES ${rows}))`)})`
+    return [await inRqlited(sql), reader(sql), wasm.rows(sql)].flat(2)
+  }
+  const long = reals.filter((real, at) => real !== short[at]).length
+  expect(await lost('TEXT', short)).toEqual([0, 0, 0])
+  expect(await lost('TEXT', reals)).toEqual([long, long, long])
+  expect(await lost('REAL', short.map(String))).toEqual([0, 0, 0])
+  expect(await lost('REAL', reals.map(String))).toEqual([0, 0, 0])
 })
