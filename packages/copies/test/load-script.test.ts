@@ -85,3 +85,26 @@ describe.each(['database', 'file'] as const)('from a %s', (make) => {
     }
   })
 })
+
+describe('an import names a no-break space', () => {
+  test.each([
+    ['CREATE\u00a0TABLE t (\na,\nb\n);', 1],
+    ['CREATE TABLE t (a);\nINSERT INTO t\u00a0VALUES (1);', 2],
+    ['CREATE TABLE t (a);\nINSERT INTO t VALUES (1,\u00a02);', 2],
+    ['CREATE TABLE t (\na\u00a0TEXT);\nINSERT INTO t (a) VALUES (1);', 2],
+    ['CREATE TABLE t (a);\n\u00a0\nCREATE TABLE u (a);', 2],
+  ])('in the error of %j', (sql, line) => {
+    for (const encoding of ['utf8', 'latin1'] as const)
+      expect(() => bench.load(bench.file(Buffer.from(sql, encoding)))).toThrow(
+        new RegExp(`in line ${line} has a no-break space \\(U\\+00A0\\)`),
+      )
+  })
+
+  test('in a note, if SQLite takes it for a part of a name', () => {
+    const notesOf = (text: string) =>
+      bench.load(bench.file(text), text.startsWith('n,') ? { table: 't' } : {}).found.notes
+    expect(notesOf('CREATE TABLE t (a\u2009TEXT);')).toEqual([expect.stringContaining('special space (U+2009)')])
+    expect(notesOf('n,first\u00a0name\n1,x\n')).toEqual([expect.stringContaining('no-break space (U+00A0)')])
+    expect(notesOf('CREATE TABLE t ("a\u00a0b" DEFAULT \'\u00a0\' /* \u00a0 */);')).toBeUndefined()
+  })
+})

@@ -4,6 +4,7 @@ import { quoteIdentifier } from '@dbcluster/sql'
 import { findEncoding } from '../text/find-encoding.js'
 import { refuseForeignFile } from '../text/foreign-file.js'
 import { lineError, shown } from '../text/line-error.js'
+import { specialSpaceIn } from '../text/special-space.js'
 import { type FileTraits, readerOfExisting, readerOfNew } from './column-readers.js'
 import type { CsvInit } from './find-dialect.js'
 import type { Header } from './find-header.js'
@@ -145,6 +146,8 @@ const namedColumns = ({ columns }: Survey, { names, record }: Header, { into, on
     taken.add(name.toLowerCase())
     if (name !== written)
       onNote(`field ${at + 1} has no name of its own in the header, so its column is ${shown(name)}`)
+    const space = into === undefined ? specialSpaceIn(name) : undefined
+    if (space !== undefined) onNote(`the name of the column ${shown(name)} has ${space}, which queries must have too`)
     return [{ at, name, survey }]
   })
   if (named.length > COLUMNS_MAX)

@@ -1,5 +1,6 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import type { Database } from '../open-database.js'
+import { isWrongValue, type Mismatches, mendAlteredColumns } from '../schema/altered-columns.js'
 import { computedIndexes } from '../schema/computed-indexes.js'
 import type { Finding } from '../schema/stored-schema.js'
 
@@ -22,21 +23,53 @@ const KEPT = "It is kept as it is. For full-text search, run INSERT INTO name(na
  * @throws DbClusterError `FILE_INVALID` when tables and indexes contradict each other
  */
 export const refuseDamage = (database: Database, onNote?: (note: string) => void): readonly string[] => {
+  const { stale, damage, lines } = check(database, onNote)
+  if (damage.length === 0) return stale
+  const recover = 'let `sqlite3 FILE .recover` write what is left as SQL, and import that'
+  throw new DbClusterError('FILE_INVALID', `the database is damaged: ${damage.join('; ')}`, {
+    hint:
+      lines.size === 0
+        ? `if libSQL's ALTER COLUMN has changed an indexed column, run REINDEX there. Otherwise ${recover}`
+        : recover,
+  })
+}
+
+/**
+ * As {@link refuseDamage}, for an import. It mends what libSQL's ALTER COLUMN has left.
+ * @throws DbClusterError `IMPORT_REFUSED` for rows that cannot fit their columns
+ */
+export const mendOrRefuseDamage = (database: Database, onNote: (note: string) => void): readonly string[] => {
+  const found = check(database, onNote)
+  if (found.damage.length === 0) return found.stale
+  refuseFindings(mendAlteredColumns(database, found, onNote) ?? [])
+  return refuseDamage(database)
+}
+
+interface Checked extends Mismatches {
+  readonly stale: readonly string[]
+  /** The first lines about damage. */
+  readonly damage: readonly string[]
+}
+
+const check = (database: Database, onNote?: (note: string) => void): Checked => {
   const computed = new Set(computedIndexes(database))
-  const stale = new Set<string>()
+  const [stale, indexes, lines] = [new Set<string>(), new Set<string>(), new Set<string>()]
   const damage: string[] = []
+  let broken = 0
   database.exec('PRAGMA ignore_check_constraints = ON')
-  const check = database.prepare(`PRAGMA integrity_check(${computed.size === 0 ? ROWS_MAX : 2 ** 31 - 1})`)
-  for (const [line] of check.iterate() as Iterable<readonly [string]>) {
+  const all = database.prepare(`PRAGMA integrity_check(${2 ** 31 - 1})`)
+  for (const [line] of all.iterate() as Iterable<readonly [string]>) {
     const [, first, index = first] = OTHER_ENTRIES.exec(line) ?? []
     if (index !== undefined && computed.has(index)) stale.add(index)
     else if (OTHER_CONTENT.test(line)) onNote?.(`${line.split('\n')[0]}. ${KEPT}`)
-    else if (line !== 'ok' && damage.push(line) === ROWS_MAX) break
+    else if (line !== 'ok') {
+      if (damage.length < ROWS_MAX) damage.push(line.split('\n', ROWS_MAX + 1).join('\n'))
+      if (index === undefined) lines.add(line)
+      else indexes.add(index)
+      if (index === undefined && !isWrongValue(line) && ++broken === ROWS_MAX) break
+    }
   }
-  if (damage.length === 0) return [...stale]
-  throw new DbClusterError('FILE_INVALID', `the database is damaged: ${damage.join('; ')}`, {
-    hint: 'let `sqlite3 FILE .recover` write what is left as SQL, and import that',
-  })
+  return { stale: [...stale], damage, indexes, lines }
 }
 
 /** @throws DbClusterError `IMPORT_REFUSED` with all findings */

@@ -9,7 +9,7 @@ import { replaceTexts, schemaObjects } from '../schema/schema-objects.js'
 import { storedSchema } from '../schema/stored-schema.js'
 import { storeVectorIndexes } from '../schema/vector-indexes.js'
 import { sqlSource } from '../text/sql-source.js'
-import { refuseDamage, refuseFindings } from './check-content.js'
+import { mendOrRefuseDamage, refuseDamage, refuseFindings } from './check-content.js'
 import { rebuildIndexes, unreadableDefinitions } from './check-for-rqlited.js'
 import { countRows } from './count-rows.js'
 import { loadCsv } from './load-csv.js'
@@ -29,10 +29,10 @@ export const loadCopy = (
   const notes: string[] = []
   const onNote = (note: string): void => void notes.push(note)
   let skipped: readonly string[] = []
-  if (isSqliteFile(from)) loadSqliteFile(from, place)
+  if (isSqliteFile(from)) loadSqliteFile(from, place, onNote)
   else if (textFormat(from, settings) === 'csv')
     loadCsv(from, { table: defaultTable, ...settings }, { ...place, onNote })
-  else skipped = loadSqlText(sqlSource(from, settings.encoding, onNote), place)
+  else skipped = loadSqlText(sqlSource(from, settings.encoding, onNote), place, onNote)
   place.onProgress({ phase: 'checking' })
   const database = openDatabase(place.result, { defensive: true })
   // Triggers and views of the file must not call functions with side effects.
@@ -47,7 +47,7 @@ export const loadCopy = (
   stored.notes.forEach(onNote)
   const objects = loaded.filter(({ sql }) => !isVectorIndex(sql))
   const texts = stored.texts.filter((_, at) => !isVectorIndex(loaded[at]?.sql ?? ''))
-  const stale = refuseDamage(database, onNote)
+  const stale = mendOrRefuseDamage(database, onNote)
   const orphans = orphanRows(database, onNote)
   const found = countRows(database)
   database.enableDefensive(false)

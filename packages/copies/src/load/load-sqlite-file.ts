@@ -1,9 +1,12 @@
-import { closeSync, openSync, readSync, statSync } from 'node:fs'
+import { chmodSync, closeSync, copyFileSync, openSync, readSync, rmSync, statSync } from 'node:fs'
 import { DbClusterError } from '@dbcluster/protocol'
+import { messageOf } from '../failure-of.js'
 import { firstValue, openCopy } from '../open-database.js'
 import type { JobContext } from '../process/jobs.js'
 import { addLoadingFunctions, LackingFunctions } from '../schema/lacking-functions.js'
+import { dropRandomRowids } from '../schema/random-rowid.js'
 import { schemaObjects } from '../schema/schema-objects.js'
+import type { OnNote } from '../text/line-error.js'
 
 /** How each SQLite file begins (https://sqlite.org/fileformat2.html#magic_header_string). */
 const BEGINNING = 'SQLite format 3\0'
@@ -17,7 +20,27 @@ export const isSqliteFile = (path: string): boolean => {
 }
 
 /** Rewrites the content of an uploaded SQLite file into a new file. */
-export const loadSqliteFile = (from: string, { result }: JobContext): void => {
+export const loadSqliteFile = (from: string, { result }: JobContext, onNote: OnNote): void => {
+  try {
+    rewrite(from, result)
+  } catch (error) {
+    if (!UNKNOWN_OPTION.test(messageOf(error))) throw error
+    const plain = `${result}.plain`
+    try {
+      copyFileSync(from, plain)
+      chmodSync(plain, 0o600)
+      dropRandomRowids(plain, onNote)
+      rewrite(plain, result)
+    } finally {
+      rmSync(plain, { force: true })
+    }
+  }
+}
+
+/** What SQLite says of libSQL's `RANDOM ROWID`. */
+const UNKNOWN_OPTION = /^malformed database schema .* - (?:near "rowid": syntax error|unknown table option: random)/is
+
+const rewrite = (from: string, result: string): void => {
   const source = openCopy(from, { defensive: true })
   // SQLite reads the missing end of the last page as zeros, and notices nothing.
   const { size } = statSync(from)

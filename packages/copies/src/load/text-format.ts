@@ -16,7 +16,11 @@ const ROWS = /[,;\t|].*[\r\n]|^\S+[\r\n]+\S[^;]*$/
  * @throws DbClusterError `FILE_INVALID` for other formats; `INVALID_REQUEST` for settings that SQL has no use for
  */
 export const textFormat = (path: string, { format, encoding: _, ...ofCsv }: ImportSettings): ImportFormat => {
-  const head = refuseForeignFile(path)
+  // A no-break space must not hide a keyword. The head has one character for each byte.
+  const head = refuseForeignFile(path).replace(
+    /(?<=CREATE|INSERT|ALTER|DROP|PRAGMA|BEGIN|^)(?:\xc2?\xa0|\xe2\x80[\x80-\x8b\xaf])+/gim,
+    ' ',
+  )
   const given = Object.entries(ofCsv).flatMap(([name, value]) => (value === undefined ? [] : [name]))
   // A field in quotes may hold SQL.
   const rest = head.replace(OPENING, '')

@@ -45,7 +45,7 @@ export const storedSchema = (
   const originals = objects.map((object) => ({ ...object, sql: originalDefinition(object.sql) }))
   // The indexes get their stored form too, so the upserts of triggers must not go by their present texts.
   const schema = knownSchemaOf(originals.filter(({ type }) => type !== 'index'))
-  const dialect = dialectOf(engine)
+  const dialect = dialectOf(engine, level)
   const planner = refusingSqliteFaults(createSqlPlanner(), () => engine.version)
   // A stored definition holds neither the time of its creation nor random values.
   const context = { nowMs: 0, randomBytes: (count: number) => new Uint8Array(count), schema, level }
@@ -89,9 +89,9 @@ const refuseMarks = (original: string): void => {
 }
 
 /** Gives definitions the form that rqliteds with this engine need. */
-export const dialectOf = (engine: Engine): Dialect => {
+export const dialectOf = (engine: Engine, level?: number): Dialect => {
   const empty = openDatabase(':memory:')
-  return new Dialect({ engine: () => engine, evaluate: (query) => firstValue(empty, query) })
+  return new Dialect({ engine: () => engine, evaluate: (query) => firstValue(empty, query), level: () => level })
 }
 
 const placeOf = ({ type, name, table }: SchemaObject): string =>

@@ -10,7 +10,10 @@ import {
 import { messageOf } from '../../failure-of.js'
 import { type Database, rowsOf } from '../../open-database.js'
 import { addLoadingFunctions, LackingFunctions } from '../../schema/lacking-functions.js'
+import { randomRowidNote, withoutRandomRowid } from '../../schema/random-rowid.js'
 import { dialectOf } from '../../schema/stored-schema.js'
+import type { OnNote } from '../../text/line-error.js'
+import { DoubtfulRows, mayBeShadow } from './doubtful-rows.js'
 import { DumpPragmas } from './dump-pragmas.js'
 import { RowBatch } from './row-batch.js'
 import { headOf, ownTableOf, type SystemTable, systemTableOf } from './system-tables.js'
@@ -19,6 +22,9 @@ import { headOf, ownTableOf, type SystemTable, systemTableOf } from './system-ta
 interface Head {
   readonly sql: string
   readonly table: SystemTable | 'application'
+  readonly target: string
+  /** Whether the import may leave its table out. */
+  readonly isDoubtful: boolean
 }
 
 /**
@@ -38,8 +44,11 @@ export class DumpScript {
   readonly #early: string[] = []
   readonly #skipped = new Set<string>()
   readonly #pragmas: DumpPragmas
+  readonly #doubtful = new DoubtfulRows()
+  readonly #onNote: OnNote
 
-  constructor(database: Database, sqlMaxBytes: number) {
+  constructor(database: Database, sqlMaxBytes: number, onNote: OnNote) {
+    this.#onNote = onNote
     this.#database = database
     addLoadingFunctions(database)
     this.#planner = createSqlPlanner({ sqlMaxBytes })
@@ -54,13 +63,16 @@ export class DumpScript {
 
   /** An INSERT of literals. @param bytes its head up to VALUES, one character for each byte */
   insert(bytes: string, values: string, offset: number): void {
-    const { sql, table } = this.#heads.get(bytes) ?? this.#checkHead(bytes)
-    if (table === 'application' || table === 'statistics') this.#batch.add(sql, { values, offset })
+    const { sql, table, target, isDoubtful } = this.#heads.get(bytes) ?? this.#checkHead(bytes)
+    if (isDoubtful) {
+      this.#batch.flush()
+      this.#doubtful.insert(target, offset, () => this.#pragmas.insert(sql + values))
+    } else if (table === 'application' || table === 'statistics') this.#batch.add(sql, { values, offset })
     else if (table === 'definitions') this.#defineVirtualTable(values)
   }
 
   /** Any other statement, without its semicolon. */
-  statement(text: string): void {
+  statement(text: string, offset: number): void {
     this.#batch.flush()
     // The first line of what `sqlite3 FILE .recover` writes.
     const sql = text.replace(/^\.dbconfig [^\n]*\n\s*/, '')
@@ -75,31 +87,34 @@ export class DumpScript {
       case 'PRAGMA':
         return this.#pragmas.run(sql)
       default:
-        return this.#run(sql)
+        return this.#run(sql, offset)
     }
   }
 
   /** Ends the text. @param rest what stands behind the last semicolon */
-  finish(rest: string): void {
+  finish(rest: string, offset: number): void {
     const isCut = this.#pragmas.isInTransaction && rest !== '' && !/^(?:COMMIT|END)\b/i.test(rest)
     if (isCut) throw incomplete('it ends in the middle of a statement')
-    if (rest !== '') this.statement(rest)
+    if (rest !== '') this.statement(rest, offset)
     this.#batch.flush()
     if (this.#pragmas.isInTransaction) throw incomplete('its transaction has no COMMIT')
     for (const trigger of this.#early) this.#database.exec(trigger)
+    this.#doubtful.finish(this.#database, this.#onNote)
   }
 
   #checkHead(bytes: string): Head {
     const sql = Buffer.from(bytes, 'latin1').toString()
     const system = systemTableOf(sql)
     this.#noteSkipped(sql)
-    const target = system === undefined ? this.#planner.plan(`${sql}(NULL)`).target : undefined
-    const head: Head = { sql, table: system ?? (this.#virtual.has(target ?? '') ? 'other' : 'application') }
+    const { target = '' } = system === undefined ? this.#planner.plan(`${sql}(NULL)`) : {}
+    const table = system ?? (this.#virtual.has(target) ? 'other' : 'application')
+    const head: Head = { sql, table, target, isDoubtful: table === 'application' && mayBeShadow(target) }
     this.#heads.set(bytes, head)
     return head
   }
 
-  #run(text: string): void {
+  #run(written: string, offset: number): void {
+    const text = withoutRandomRowid(written)
     const head = headOf(text)
     // A database whose last table with AUTOINCREMENT was dropped still has the table of its counters.
     if (/^(?:CREATE|DELETE)\b[^(]*\bsqlite_sequence\b/i.test(head)) this.#database.exec(MAKE_SEQUENCE)
@@ -110,8 +125,12 @@ export class DumpScript {
     }
     if (isRead(plan) || plan.verb === 'VACUUM') return
     if (plan.verb === 'CREATE TABLE' && this.#isShadow(plan.target)) return this.#emptyShadow(plan.target ?? '')
+    const { target = '' } = plan
+    if (text !== written) this.#onNote(randomRowidNote(target))
+    if (plan.isInsert && mayBeShadow(target))
+      return this.#doubtful.insert(target, offset, () => this.#pragmas.insert(plan.sql))
     if (plan.isInsert) return this.#pragmas.insert(plan.sql)
-    if (plan.kind === 'ddl') this.#lacking.standIn(this.#database, plan.sql, plan.target ?? '')
+    if (plan.kind === 'ddl') this.#lacking.standIn(this.#database, plan.sql, target)
     try {
       // The rows of an export have passed their CHECK constraints with the digits that replicas give a REAL.
       this.#database.exec(plan.verb === 'CREATE TABLE' ? this.#dialect.rewrite({ plan }).plan.sql : plan.sql)
