@@ -10,6 +10,7 @@ import { DatabaseSync } from '@photostructure/sqlite'
 import { leaderOf, nodeAt } from '../support/placement.js'
 import { SQL_CASES, type SqlCase } from '../support/sql/cases.js'
 import { DIALECT_CASES } from '../support/sql/dialect-cases.js'
+import { VECTOR_CASES } from '../support/sql/vector-cases.js'
 
 type Rows = SqlCase['expected']
 
@@ -91,7 +92,7 @@ export const describeSqlCases = (of: () => TestCluster): void =>
       }
     }
 
-    test.each([...SQL_CASES, ...DIALECT_CASES])('$name', async (one) => {
+    test.each([...SQL_CASES, ...DIALECT_CASES, ...VECTOR_CASES])('$name', async (one) => {
       const { how, check, checksExport, expected } = one
       await prepare(one)
       const rows = await send(one)
@@ -108,7 +109,7 @@ const rowsOf = (result: ResultSet | undefined): Rows => (result?.rows ?? []).map
 
 /** The SQLite file that a script makes. */
 const fileOf = (script: string, path: string): Promise<Buffer> => {
-  const file = new DatabaseSync(path)
+  const file = new DatabaseSync(path, { defensive: false })
   file.exec(script)
   file.close()
   return readFile(path)
