@@ -89,6 +89,9 @@ export const JOIN_LEVEL = 4
 /** The level from which nodes ask each other for the outcome of an open transaction. */
 export const OUTCOME_LEVEL = 5
 
+/** The level from which writes carry a proof, with which each replica checks that it has applied them. */
+export const PROOF_LEVEL = 5
+
 /** The level of a node that announces none, and of data without a mark. */
 export const FIRST_LEVEL = 1
 

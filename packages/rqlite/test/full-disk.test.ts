@@ -1,9 +1,9 @@
 import { existsSync, writeFileSync } from 'node:fs'
-import { mkdir, statfs, utimes } from 'node:fs/promises'
+import { mkdir, stat, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeEach, describe, expect, test } from '@jest/globals'
 import { setAside } from '../src/host/quarantine.js'
-import { snapshotSince } from '../src/internals/snapshot-files.js'
+import { newestSnapshotName } from '../src/internals/snapshot-files.js'
 import { eventually } from './support/eventually.js'
 import { createHostBench, type HostBench, NAME, type TestHost } from './support/host-bench.js'
 import { binaryUnderTest } from './support/rqlited.js'
@@ -88,7 +88,26 @@ describe('a replica whose disk fills up', () => {
     await write([one, two, three], 1)
     await disk?.fill(TOO_LITTLE_BYTES)
     expect(await two.host.sleep(NAME, { run: 1 })).toBeUndefined()
-    expect(await snapshotSince(join(two.dataDir, NAME), 0)).toBe(false)
+    expect(await newestSnapshotName(join(two.dataDir, NAME))).toBeUndefined()
+  })
+
+  onDisk('begins no snapshot that would fill it, and is not lost', async () => {
+    const [one, two, three] = await bench.cluster()
+    await write([one, two, three], 1)
+    await one.host.get(NAME)?.client.execute([{ sql: 'CREATE TABLE large AS SELECT zeroblob(3000000)' }])
+    await write([one, two, three], 2)
+    await eventually('it has applied all', async () => JSON.stringify(await rows(two)) === '[1,2]')
+    await disk?.fill(4 * 1024 * 1024)
+    expect(await two.host.logs.takeImage(NAME, { to: join(one.dataDir, 'image') })).toBeUndefined()
+    expect((await stat(two.host.file(NAME))).size).toBeLessThan(1024 * 1024)
+    await disk?.free()
+    expect(await two.host.logs.takeImage(NAME, { to: join(one.dataDir, 'image') })).toBeDefined()
+    // The disk is full in the moment after a snapshot.
+    await disk?.fill()
+    await eventually('it has stopped', () => heard(two, 'failed').length > 0)
+    await disk?.free()
+    await two.bring({ kind: 'restart' })
+    expect([await rows(two), heard(two, 'lost')]).toEqual([[1, 2], []])
   })
 })
 
@@ -115,16 +134,4 @@ test('a replica on which a write fails as on a bad disk is rebuilt, until that i
   expect(await one.host.view(NAME)).toBeDefined()
   expect(heard(one, 'failed')).toHaveLength(3)
   expect(heard(one, 'lost')).toEqual([])
-})
-
-describe('a snapshot', () => {
-  onDisk('is told from one that was taken before', async () => {
-    const directory = join(disk?.path ?? '', 'app_other')
-    expect(await snapshotSince(directory, 0)).toBe(false)
-    const snapshot = join(directory, 'rqlite', 'rsnapshots', '2-7-1')
-    await mkdir(snapshot, { recursive: true })
-    await utimes(snapshot, 1_000, 1_000)
-    expect(await snapshotSince(directory, 1_000_001)).toBe(false)
-    expect(await snapshotSince(directory, 999_999)).toBe(true)
-  })
 })

@@ -71,6 +71,12 @@ export interface ExecuteOptions extends CallOptions {
    * extra look at each statement. @default false
    */
   readonly returnsRows?: boolean
+  /**
+   * Lets each replica prove that it has applied the entry as the leader did. Only the client of a hosted replica does that, and adds a
+   * statement before the last one. A request that is no transaction needs `misses`: an SQL expression that is 0 if all its writes have
+   * succeeded, and otherwise depends on which have failed. @default no proof
+   */
+  readonly proof?: { readonly misses?: string | undefined } | undefined
 }
 
 /** One member of a Raft cluster. */

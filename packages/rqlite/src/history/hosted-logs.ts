@@ -73,11 +73,12 @@ export class HostedLogs implements ReplicaLogs {
 
   takeImage(name: string, { to, signal }: ImageRequest): Promise<ReplicaImage | undefined> {
     const { turns, snapshots, room } = this.#components
-    return turns.queue(name, async (stopping) => {
+    return turns.queue(name, async (superseded) => {
       signal?.throwIfAborted()
       const hosted = this.#components.hosted.get(name)
       // On a full disk, the file may lack a write.
-      if (hosted === undefined || stopping.aborted || room.short) return undefined
+      if (hosted === undefined || superseded.aborted || room.short) return undefined
+      const stopping = AbortSignal.any([superseded, hosted.condemned.signal])
       const hasOwnSnapshots = !this.#init.binary.capabilities.failedSnapshotLeavesHole
       const tools = { snapshots, hasOwnSnapshots, signal: signal ? AbortSignal.any([signal, stopping]) : stopping }
       try {

@@ -46,7 +46,8 @@ export const takeImage = async (hosted: Hosted, to: string, tools: ImageTools): 
     await pipeline(source, createWriteStream(to, { mode: 0o600 }), { signal })
     const after = await statOf(file)
     const isSameFile = after?.ino === before.ino && after.mtimeNs === before.mtimeNs
-    isExact = isSameFile && (await newestSnapshotName(directory))?.index === snapshot.index
+    // A snapshot without a way back is not proved yet.
+    isExact = isSameFile && (await newestSnapshotName(directory))?.index === snapshot.index && (await hosted.prove())
     return isExact ? snapshot.index : undefined
   } finally {
     if (!isExact) await rm(to, { force: true })

@@ -10,8 +10,12 @@ import { createReplicaProcess } from '../process/create-replica-process.js'
 import type { ProcessHost } from '../process/process-host.js'
 import { replicaFiles } from '../process/replica-files.js'
 import type { ReplicaProcess } from '../process/replica-process.js'
+import { originOf } from '../proof/proof-table.js'
+import type { ProverComponents } from '../proof/prover.js'
+import { ReplicaProof } from '../proof/replica-proof.js'
 import type { Hosted } from './hosted.js'
 import { onProcessReplaced } from './on-process-replaced.js'
+import type { Rebuilds } from './rebuilds.js'
 import type { HostedReplicaListener, ReplicaHostComponents } from './replica-host.js'
 import { viewOf } from './view-of.js'
 import { WriteWatch } from './write-watch.js'
@@ -23,20 +27,19 @@ export interface HostedInit extends Pick<ReplicaHostComponents, 'logger' | 'rele
   readonly processes: ProcessHost
   readonly listener: HostedReplicaListener
   readonly ordinal: number
-  readonly onFault: (process: ReplicaProcess, error: DbClusterError) => void
+  readonly rebuilds: Rebuilds
 }
 
 /** Makes a replica for a host to run. Its process has not started yet. */
 export const createHosted = (spec: ReplicaSpec, init: HostedInit): Hosted => {
-  const { binary, logger, listener, ordinal, elections } = init
-  const onFault = (error: DbClusterError): void => init.onFault(process, error)
+  const { binary, logger, listener, ordinal, elections, rebuilds } = init
+  const onFault = (error: DbClusterError): void => rebuilds.onFault(hosted, error)
   const onSealed = (isPending: boolean): void => listener({ type: 'replicaSealed', isPending })
   const { database: name, raftId, clusterId, recovery = 0, directory, start } = spec
-  const end = new AbortController()
+  const [end, condemned] = [new AbortController(), new AbortController()]
   let watched: WatchedReplica | undefined
   const writes = new WriteWatch()
-  const wrapClient = (plain: RqliteClient): RqliteClient => {
-    const client = writes.wrap(plain)
+  const watch = (client: RqliteClient): RqliteClient => {
     if (elections === undefined || start.kind === 'warm') return client
     const voters = 'voters' in start ? start.voters : undefined
     watched = elections.watch(
@@ -50,16 +53,30 @@ export const createHosted = (spec: ReplicaSpec, init: HostedInit): Hosted => {
     )
     return watched.client
   }
+  let proof!: ReplicaProof
+  const wrapClient = (plain: RqliteClient): RqliteClient => {
+    const components: ProverComponents = {
+      ...{ client: watch(writes.wrap(plain)), directory, origin: originOf(clusterId, recovery) },
+      launch: () => process.state.launches,
+      term: () => watched?.term ?? 0,
+      mayAccept: (verdict) => rebuilds.mayAccept(hosted, verdict),
+      onUnproved: (verdict) => rebuilds.onUnproved(hosted, verdict, true),
+    }
+    proof = new ReplicaProof(components, plain)
+    return proof.client
+  }
   const settings = { spec: elections?.isQuiet ? withLongTimeouts(spec) : spec, binary, onFault, onSealed, wrapClient }
   const process: ReplicaProcess = createReplicaProcess(settings)({ logger, host: init.processes })
   process.onStateChanged(() => watched?.onProcessChanged())
-  const about = { file: replicaFiles(directory).database, raftId, clusterId, spec, listener, ordinal }
+  const about = { file: replicaFiles(directory).database, raftId, clusterId, spec, listener, ordinal, condemned }
   // A lease can stand for long, and may have been taken while the process was stopping.
   onProcessReplaced(process, () => void init.releaseFile?.(about.file).catch(() => undefined))
   onProcessReplaced(process, () => writes.reset())
   const stillLeads = (term: number): Promise<boolean> =>
     viewOf(process.client).then((view) => view?.isLeader === true && view.term === term)
-  return { ...about, process, end, watched, stillLeads, writeRunningMs: writes.runningMs }
+  const prove = (): Promise<boolean> => rebuilds.prove(hosted)
+  const hosted: Hosted = { ...about, process, end, watched, stillLeads, writeRunningMs: writes.runningMs, proof, prove }
+  return hosted
 }
 
 /** The node hands the leader's role over itself. rqlited could wait a whole election timeout for that. */

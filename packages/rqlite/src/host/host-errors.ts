@@ -11,6 +11,20 @@ export const runningHere = (replicas: ReadonlyMap<string, Hosted>, name: string)
   })
 }
 
+/** Reads the file of a running replica. The proof follows the read, so it covers all that the read has seen. */
+export const readProved = async <T>(
+  hosted: Hosted,
+  stopping: AbortSignal,
+  read: (path: string, stopping: AbortSignal) => Promise<T>,
+): Promise<T> => {
+  // A rebuild waits for this read.
+  const result = await read(hosted.file, AbortSignal.any([stopping, hosted.condemned.signal]))
+  if (await hosted.prove()) return result
+  throw new DbClusterError('DATABASE_UNAVAILABLE', `the replica of ${hosted.spec.database} here may lack a write`, {
+    hint: 'send the request again: the replica is being rebuilt',
+  })
+}
+
 /** Tells why a start came to nothing. Ports that another replica holds are as taken as those of another program. */
 export const tellFailure =
   (listener: HostedReplicaListener) =>

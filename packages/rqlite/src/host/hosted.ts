@@ -2,6 +2,7 @@ import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import type { RaftView } from '../client/types.js'
 import type { WatchedReplica } from '../elections/watched-replica.js'
 import type { ReplicaProcess } from '../process/replica-process.js'
+import type { ReplicaProof } from '../proof/replica-proof.js'
 import type { HostedReplica, HostedReplicaListener } from './replica-host.js'
 import type { RoomWatch } from './room-watch.js'
 import type { SnapshotSubject, Snapshots } from './snapshots.js'
@@ -25,11 +26,16 @@ export interface Hosted {
   readonly clusterId: string
   readonly listener: HostedReplicaListener
   readonly end: AbortController
+  /** Aborted when its file may lack a write. Its end follows. */
+  readonly condemned: AbortController
   /** Undefined for a newcomer that waits, and on a host without elections. */
   readonly watched: WatchedReplica | undefined
   /** Whether it still leads in this term; false also when that is not known. */
   readonly stillLeads: (term: number) => Promise<boolean>
   readonly writeRunningMs: () => number
+  readonly proof: ReplicaProof
+  /** Whether its file has all that it has applied. If not, it is rebuilt. It never rejects. */
+  readonly prove: () => Promise<boolean>
   /** Which of all that this host has run. */
   readonly ordinal: number
   /** The voters that its newest snapshot names, as far as this host has seen to it. */
@@ -39,10 +45,11 @@ export interface Hosted {
 }
 
 /** What a snapshot needs of it. */
-export const subjectOf = ({ spec, process, watched }: Hosted): SnapshotSubject => ({
+export const subjectOf = ({ spec, process, watched, prove }: Hosted): SnapshotSubject => ({
   name: spec.database,
   directory: spec.directory,
   client: process.client,
+  prove,
   restsAt: () => watched?.restingView?.lastLogIndex,
 })
 
@@ -56,6 +63,7 @@ export const replicaOf = ({
   stillLeads,
   writeRunningMs,
   watched,
+  proof,
 }: Hosted): HostedReplica => {
   const { pid, launches } = process.state
   // Each request calls this several times. A spread would make it ten times slower.
@@ -65,6 +73,7 @@ export const replicaOf = ({
     clusterId,
     stillLeads,
     writeRunningMs,
+    proof,
     leadership: watched,
     client: process.client,
     pid,

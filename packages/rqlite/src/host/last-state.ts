@@ -39,6 +39,8 @@ export const lastStateOf = async (
 ): Promise<LastState | undefined> => {
   if (generation === undefined) return undefined
   const view = hosted && (await viewOf(hosted.process.client))
+  if (hosted !== undefined && view !== undefined && !(await hosted.prove()))
+    return { generation, rank: LAST_RANK, ...(settings && { settings }) }
   const order = hosted === undefined ? await orderAsleep(directory) : orderAwake(view)
   const own = hosted?.raftId ?? (await readMember(directory))?.raftId
   const at = own === undefined ? -1 : order.indexOf(own)

@@ -1,7 +1,10 @@
+import { setTimeout as pause } from 'node:timers/promises'
 import type { Logger } from '@dbcluster/protocol'
 import type { ReplicaProcess } from '../process/replica-process.js'
 import type { HostedReplicaListener, HostedReplicaRequest } from './replica-host.js'
 import { watchVoters } from './watch-voters.js'
+
+const PROVE_AGAIN_MS = 250
 
 /** Passes on what becomes of a replica's process, until the signal ends that. */
 export const listenTo = (
@@ -13,10 +16,17 @@ export const listenTo = (
     readonly signal: AbortSignal
     /** The recovery that its directory is of. */
     readonly recovery: number
+    /** For a replica that is being rebuilt: it is ready only when this holds. */
+    readonly prove: (() => Promise<boolean>) | undefined
   },
 ): void => {
-  const { listener, logger, signal, recovery } = about
+  const { listener, logger, signal, recovery, prove } = about
   const onReady = async (): Promise<void> => {
+    while (prove !== undefined && !(await prove())) {
+      await pause(PROVE_AGAIN_MS, undefined, { ref: false })
+      if (signal.aborted || process.state.phase !== 'ready') return
+    }
+    if (signal.aborted) return
     listener({ type: 'replicaReady', recovery })
     if (gather === undefined) return
     const voters = await watchVoters(process.client, gather, signal).catch((error: unknown) => {

@@ -12,7 +12,7 @@ import type { ReplicaProcess } from '../process/replica-process.js'
 import { stopStrays } from '../process/stop-strays.js'
 import { createHosted } from './create-hosted.js'
 import { dial } from './dial.js'
-import { runningHere, tellFailure } from './host-errors.js'
+import { readProved, runningHere, tellFailure } from './host-errors.js'
 import { type Hosted, lastViewOf, replicaOf, subjectOf } from './hosted.js'
 import { type ReplicaDirectory, replicaDirectories } from './inspect.js'
 import { keepVoters } from './keep-voters.js'
@@ -75,21 +75,14 @@ export class ProcessReplicaHost implements ReplicaHost {
     this.#marks = new LaunchMarks(init.dataDir)
     this.#processes = components.processes ?? createNodeProcessHost()
     const [{ capabilities }, heldAfter] = [init.binary, (name: string) => this.logs.holds.of(name)]
-    this.#snapshots = new Snapshots({ ...components, capabilities, policy: init.snapshots, heldAfter })
+    this.#snapshots = new Snapshots({ ...init, ...components, capabilities, policy: init.snapshots, heldAfter })
     this.seeds = new Seeds({ ...init, ...components, processes: this.#processes })
     this.#starts = new StartQueue({ limit: init.startsAtOnce })
     const onTight = (): void => this.#snapshots.freeWaysBack(this.#hosted.values())
     const makeRoom = (): Promise<void> => purgeReplaced(init.dataDir, components.logger)
     this.#room = watchRoom(init, { ...components, makeRoom, onTight, onShort: (free) => this.#rebuilds.onShort(free) })
-    this.#rebuilds = new Rebuilds({
-      dataDir: init.dataDir,
-      logger: components.logger,
-      turns: this.#turns,
-      hosted: this.#hosted,
-      hadRoomAtMs: () => this.#room.hadRoomAtMs,
-      end: (name) => this.#end(name, true),
-    })
     const parts = { hosted: this.#hosted, turns: this.#turns, snapshots: this.#snapshots, room: this.#room }
+    this.#rebuilds = new Rebuilds({ ...init, ...components, ...parts, end: (name) => this.#end(name, true) })
     this.logs = new HostedLogs(init, { ...components, ...parts, processes: this.#processes })
   }
 
@@ -136,10 +129,7 @@ export class ProcessReplicaHost implements ReplicaHost {
   }
 
   readFile<T>(name: string, read: (path: string, stopping: AbortSignal) => Promise<T>): Promise<T> {
-    return this.#turns.queue(name, async (stopping) => {
-      runningHere(this.#hosted, name)
-      return read(this.file(name), stopping)
-    })
+    return this.#turns.queue(name, async (stopping) => readProved(runningHere(this.#hosted, name), stopping, read))
   }
 
   async view(name: string, mayLag = false): Promise<RaftView | undefined> {
@@ -243,13 +233,13 @@ export class ProcessReplicaHost implements ReplicaHost {
 
   #launch(request: HostedReplicaRequest, spec: ReplicaSpec, listener: HostedReplicaListener): ReplicaProcess {
     const [{ database: name }, { logger }, { binary }, { decree }] = [spec, this.#components, this.#init, request]
-    const onFault = this.#rebuilds.onFault.bind(this.#rebuilds, name)
-    const [ordinal, processes] = [++this.#launches, this.#processes]
-    const hosted = createHosted(spec, { ...this.#components, binary, decree, listener, onFault, ordinal, processes })
+    const [ordinal, processes, rebuilds] = [++this.#launches, this.#processes, this.#rebuilds]
+    const hosted = createHosted(spec, { ...this.#components, binary, decree, listener, rebuilds, ordinal, processes })
     const { process, end } = hosted
     this.#hosted.set(name, hosted)
     this.logs.holds.onLaunch(name, spec.start)
-    listenTo(process, request, { listener, logger, signal: end.signal, recovery: spec.recovery ?? 0 })
+    const prove = rebuilds.isSuspect(name) ? hosted.prove : undefined
+    listenTo(process, request, { listener, logger, prove, signal: end.signal, recovery: spec.recovery ?? 0 })
     this.#snapshots.keep(subjectOf(hosted), end.signal, (work) => this.#turns.queue(name, work))
     process.start()
     void standIfFirst(request, spec, { client: process.client, signal: end.signal })
@@ -283,7 +273,7 @@ export class ProcessReplicaHost implements ReplicaHost {
   }
 
   /** @param isSuspect its file may lack a write. rqlited 9.2 and newer would take a snapshot of it on SIGTERM */
-  async #end(name: string, isSuspect = this.#room.short): Promise<void> {
+  async #end(name: string, isSuspect = this.#room.short || this.#rebuilds.isSuspect(name)): Promise<void> {
     const hosted = this.#hosted.get(name)
     hosted?.end.abort()
     // Also of a replica that sleeps: its file is read, and the next start may replace it.

@@ -1,31 +1,38 @@
-import { join } from 'node:path'
-import type { DbClusterError, Logger } from '@dbcluster/protocol'
-import { snapshotSince } from '../internals/snapshot-files.js'
-import type { ReplicaProcess } from '../process/replica-process.js'
+import { freeBytes } from '@dbcluster/base'
+import { DbClusterError, type Logger } from '@dbcluster/protocol'
+import { bytesOf } from '../process/replica-files.js'
+import type { Verdict } from '../proof/verdict.js'
 import { tellFailure } from './host-errors.js'
 import type { Hosted } from './hosted.js'
 import { RebuildBudget } from './rebuild-budget.js'
-import { noRoom } from './room-watch.js'
+import { FLOOR_BYTES, noRoom } from './room-watch.js'
 import type { Turns } from './turns.js'
 
 export interface RebuildsComponents {
   readonly dataDir: string
+  /** @default 16 MiB */
+  readonly roomFloorBytes?: number
   readonly logger: Logger
   readonly turns: Turns
   readonly hosted: ReadonlyMap<string, Hosted>
-  /** When there was last enough room on the disk. */
-  readonly hadRoomAtMs: () => number
   /** Kills a replica's process, so that it takes no snapshot as it stops. */
   readonly end: (name: string) => Promise<void>
 }
 
+/** A replica that was stopped because it may lack a write, and has not been proved since. */
+interface Suspect {
+  /** The entry for which it has given up the leader's role. */
+  readonly yieldedFor?: number | undefined
+}
+
 /**
- * Stops replicas that may lack what their log has. The next start rebuilds their SQLite file from snapshot and log:
- * unless a snapshot was taken of it meanwhile, it is what it should be then.
+ * Stops replicas that may lack what their log has. The next start builds their SQLite file from the snapshot and the log. No snapshot
+ * is taken of a file that is not proved, so that start repairs them.
  */
 export class Rebuilds {
   readonly #components: RebuildsComponents
   readonly #budget = new RebuildBudget()
+  readonly #suspects = new Map<string, Suspect>()
 
   constructor(components: RebuildsComponents) {
     this.#components = components
@@ -36,43 +43,78 @@ export class Rebuilds {
     const { dataDir, hosted, logger } = this.#components
     const about = { data_dir: dataDir, free_bytes: freeBytes, replicas: hosted.size }
     logger.error('The disk is full: replicas stop until there is free space', about)
-    for (const name of hosted.keys()) this.#rebuild(name, noRoom(dataDir))
+    for (const replica of hosted.values()) this.#rebuild(replica, noRoom(dataDir))
   }
 
-  /** A write failed on this replica for want of room or memory, or of a sound disk; it may not have on the others. */
-  onFault(name: string, process: ReplicaProcess, error: DbClusterError): void {
-    const hosted = this.#components.hosted.get(name)
-    if (hosted?.process !== process || hosted.end.signal.aborted) return
-    const mayRebuild = this.#budget.take(name)
+  /** A statement has failed on this replica for lack of space, memory or descriptors, or on a bad disk. Others may have applied it. */
+  onFault(replica: Hosted, error: DbClusterError): void {
+    if (this.#isEnding(replica)) return
+    const mayRebuild = this.#budget.take(replica.spec.database)
     const then = mayRebuild ? 'it is rebuilt' : 'rebuilding it did not help, and is not tried again for now'
-    const about = { database: name, error: error.message }
+    const about = { database: replica.spec.database, error: error.message }
     this.#components.logger.error(`A replica could not carry out a statement: ${then}`, about)
-    if (mayRebuild) this.#rebuild(name, error)
+    if (mayRebuild) this.#rebuild(replica, error)
+  }
+
+  /** Its proof has failed. @param leads whether it gives up the leader's role for that */
+  onUnproved(replica: Hosted, { differs, doubts }: Verdict, leads = false): void {
+    if (this.#isEnding(replica)) return
+    const { database } = replica.spec
+    const finding = differs
+      ? 'a write did not do the same as at the leader'
+      : 'its last write has failed, and no leader has confirmed that'
+    this.#components.logger.error('A replica may lack a write: it is rebuilt from its log', { database, finding })
+    if (leads) this.#suspects.set(database, { yieldedFor: doubts[0] })
+    this.#rebuild(replica, new DbClusterError('DATABASE_UNAVAILABLE', `the replica may lack a write: ${finding}`))
+  }
+
+  /** Whether the file of a replica has all that it has applied. If its proof fails, it is rebuilt. Never rejects. */
+  async prove(replica: Hosted): Promise<boolean> {
+    const miss = await replica.proof.findMiss().catch(() => null)
+    if (miss) this.onUnproved(replica, miss)
+    if (miss !== undefined || replica.condemned.signal.aborted) return false
+    if (!replica.end.signal.aborted && replica.process.state.phase === 'ready')
+      this.#suspects.delete(replica.spec.database)
+    return true
+  }
+
+  /** Whether the replica must be proved before it counts as ready. */
+  isSuspect(name: string): boolean {
+    return this.#suspects.has(name)
+  }
+
+  /**
+   * Whether a new leader may declare that a write has failed everywhere. It first gives up its role once, so that a replica that has
+   * the write can take it. And the write must have failed again in a new process, on a disk with room for it.
+   */
+  async mayAccept(replica: Hosted, { doubts }: Verdict): Promise<boolean> {
+    const { dataDir, roomFloorBytes = FLOOR_BYTES } = this.#components
+    if (this.#isEnding(replica) || this.#suspects.get(replica.spec.database)?.yieldedFor !== doubts[0]) return false
+    return (await freeBytes(dataDir)) >= 2 * roomFloorBytes + (await bytesOf(replica.file))
   }
 
   /** Drops what is known of a database that is no longer here. */
   forget(name: string): void {
     this.#budget.forget(name)
+    this.#suspects.delete(name)
   }
 
-  #rebuild(name: string, reason: DbClusterError): void {
-    const { logger, turns, hadRoomAtMs } = this.#components
-    const wholeAtMs = hadRoomAtMs()
-    turns
-      .queue(name, () => this.#stop(name, reason, wholeAtMs))
-      .catch((error: unknown) => {
-        logger.error('A replica could not be stopped', { database: name, error: String(error) })
-      })
+  #isEnding(replica: Hosted): boolean {
+    return replica.end.signal.aborted || replica.condemned.signal.aborted
   }
 
-  async #stop(name: string, reason: DbClusterError, wholeAtMs: number): Promise<void> {
-    const { dataDir, hosted, end } = this.#components
-    const replica = hosted.get(name)
-    if (replica === undefined || replica.end.signal.aborted) return
-    await end(name)
-    const { listener } = replica
-    if (await snapshotSince(join(dataDir, name), wholeAtMs))
-      listener({ type: 'replicaLost', reason: `${reason.message}, and it took a snapshot then` })
-    else tellFailure(listener)(reason)
+  #rebuild(replica: Hosted, reason: DbClusterError): void {
+    const { logger, turns, end } = this.#components
+    const { database } = replica.spec
+    replica.condemned.abort()
+    this.#suspects.set(database, this.#suspects.get(database) ?? {})
+    const stop = async (): Promise<void> => {
+      if (replica.end.signal.aborted) return
+      await end(database)
+      tellFailure(replica.listener)(reason)
+    }
+    turns.queue(database, stop).catch((error: unknown) => {
+      logger.error('A replica could not be stopped', { database, error: String(error) })
+    })
   }
 }

@@ -8,6 +8,7 @@ import type { Elections } from '../elections/elections.js'
 import type { Leadership } from '../elections/watched-replica.js'
 import type { ReplicaLogs } from '../history/replica-logs.js'
 import type { ProcessHost } from '../process/process-host.js'
+import type { Proof } from '../proof/replica-proof.js'
 import type { ReplicaSecurity } from '../security/replica-security.js'
 import type { ReplicaDirectory } from './inspect.js'
 import type { SeedPace } from './seed-transfer.js'
@@ -127,6 +128,8 @@ export interface HostedReplica {
   readonly incarnation: string
   /** Undefined on a host without elections. */
   readonly leadership?: Leadership | undefined
+  /** Shows that its file has all that it has applied. Without it, writes get no proof. */
+  readonly proof?: Proof | undefined
   /** For how long its rqlited is known to have been applying one write; 0 if it is not. It sends no request. */
   readonly writeRunningMs?: () => number
   /** Whether it leads in this term. @deprecated Use `client.status()`. */
@@ -164,7 +167,7 @@ export interface ReplicaHost {
   /**
    * Lets the SQLite file of a replica be read for as long as that takes. Snapshots wait meanwhile: they would wait for the
    * end of the read too, and all writes with them. The signal is aborted when the replica has to stop.
-   * @throws DbClusterError `NOT_REPLICA`
+   * @throws DbClusterError `NOT_REPLICA`; `DATABASE_UNAVAILABLE` if what was read may lack a write
    */
   readFile<T>(name: string, read: (path: string, stopping: AbortSignal) => Promise<T>): Promise<T>
   /**

@@ -53,7 +53,6 @@ export class RoomWatch {
   #watching = false
   #tight = false
   #short = false
-  #hadRoomAtMs = Date.now()
 
   constructor(init: RoomWatchInit) {
     this.#init = init
@@ -62,11 +61,6 @@ export class RoomWatch {
   /** Whether there was too little at the last look. */
   get short(): boolean {
     return this.#short
-  }
-
-  /** When there was last enough, as files' times have it: what was written before is whole. */
-  get hadRoomAtMs(): number {
-    return this.#hadRoomAtMs
   }
 
   /** Looks again and again from now on. Idempotent. */
@@ -84,7 +78,6 @@ export class RoomWatch {
   /** Looks now. @returns whether there is too little */
   async look(): Promise<boolean> {
     const { floorBytes = FLOOR_BYTES, makeRoom, onTight, onShort, onBack } = this.#init
-    const atMs = Date.now()
     const isShort = (freeBytes = Number.POSITIVE_INFINITY): boolean =>
       freeBytes < (this.#short ? BACK_AT * floorBytes : floorBytes)
     let freeBytes = await this.#freeBytes()
@@ -98,7 +91,6 @@ export class RoomWatch {
     const short = isShort(freeBytes)
     const changed = short !== this.#short
     this.#short = short
-    if (!short) this.#hadRoomAtMs = atMs
     if (changed && freeBytes !== undefined) (short ? onShort : onBack)(freeBytes)
     return short
   }

@@ -45,6 +45,8 @@ export interface SnapshotKeeperInit extends Required<SnapshotPolicy> {
   readonly client: RqliteClient
   /** Where its log ends, while it is known not to grow. @default that is never known */
   readonly restsAt?: () => number | undefined
+  /** Proves its file, and has it rebuilt if that fails. It never rejects. @default nothing is proved */
+  readonly prove?: () => Promise<boolean>
   /** The history still needs the entries after this index. @default it needs none */
   readonly heldAfter?: () => number | undefined
   /** Takes one. @param isRequired whether it may end private views */
@@ -74,6 +76,7 @@ export const keepSnapshots = async (init: SnapshotKeeperInit): Promise<void> => 
     const state = restsAt === undefined ? undefined : `${restsAt} ${init.heldAfter?.()}`
     if (state !== undefined && state === checked) continue
     await init.syncReceived()
+    if ((await init.prove?.()) === false) continue
     skip -= 1
     if (skip > 0) continue
     checked = state

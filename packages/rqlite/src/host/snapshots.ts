@@ -12,8 +12,9 @@ import { syncReceived, syncStopped } from '../power/unsynced-snapshot.js'
 import { prepareWayBack } from '../power/way-back.js'
 import { replicaFiles } from '../process/replica-files.js'
 import { freeLog, type LogBudget, logBudget } from './log-budget.js'
+import { FLOOR_BYTES } from './room-watch.js'
 import { DEFAULT_SNAPSHOT_POLICY, keepSnapshots, type SnapshotOutcome, type SnapshotPolicy } from './snapshot-keeper.js'
-import { type SnapshotOf, takeSnapshot } from './take-snapshot.js'
+import { checkRoomForSnapshot, type SnapshotOf, takeSnapshot } from './take-snapshot.js'
 import { viewOf } from './view-of.js'
 
 /**
@@ -26,6 +27,8 @@ export interface SnapshotsInit {
   readonly capabilities: RqliteCapabilities
   readonly logger: Logger
   readonly policy: Partial<SnapshotPolicy> | undefined
+  /** A snapshot must leave so much of the disk free. @default 16 MiB */
+  readonly roomFloorBytes?: number
   /** Ends the reads of a SQLite file. @default nobody reads */
   readonly releaseFile?: (path: string) => Promise<unknown>
   /** @default there are no views */
@@ -41,6 +44,8 @@ export interface SnapshotSubject {
   readonly client: RqliteClient
   /** Where its log ends, while it is known not to grow. */
   readonly restsAt?: () => number | undefined
+  /** Whether its file has all that it has applied. A snapshot of another file would keep the fault for ever. @default it has */
+  readonly prove?: () => Promise<boolean>
 }
 
 /** Entries that stay where a newcomer is about to join, and those from which on a log is worth shortening for it. */
@@ -128,17 +133,18 @@ export class Snapshots {
   }
 
   async #take(
-    { name, directory, client }: SnapshotSubject,
+    { name, directory, client, prove }: SnapshotSubject,
     entriesMax: number,
     mustWait: (view: RaftView) => boolean | Promise<boolean>,
   ): Promise<boolean> {
-    const { capabilities, logger } = this.#init
+    const { capabilities, logger, roomFloorBytes = FLOOR_BYTES } = this.#init
     try {
       const view = await client.status({ timeoutMs: STATUS_LIMIT_MS })
       if (await mustWait(view)) return false
       const budget = await this.#budget(name, directory)
       const trailingEntries = budget.heldEntries + Math.min(budget.trailingEntries, entriesMax)
-      const of = { directory, client, capabilities, trailingEntries }
+      const of = { directory, client, capabilities, trailingEntries, prove }
+      await checkRoomForSnapshot(directory, roomFloorBytes)
       await this.#takeEndingReads(of)
       if (await hasSkippedVoters(directory, view)) await this.#takeEndingReads({ ...of, isWhole: true })
       return true

@@ -1,9 +1,11 @@
 import { existsSync } from 'node:fs'
 import { rm, writeFile } from 'node:fs/promises'
+import { freeBytes } from '@dbcluster/base'
 import type { RqliteCapabilities } from '../binary/capabilities.js'
 import type { RqliteClient } from '../client/rqlite-client.js'
-import { requireWholeSnapshot } from '../internals/snapshot-files.js'
+import { newestSnapshotName, requireWholeSnapshot } from '../internals/snapshot-files.js'
 import { syncSnapshots } from '../internals/sync-to-disk.js'
+import { markAsDamaged } from '../power/snapshot-records.js'
 import { withSync } from '../power/unsynced-snapshot.js'
 import { prepareWayBack, trailingEntriesFor, WHOLE_LOG } from '../power/way-back.js'
 import { bytesOf, replicaFiles } from '../process/replica-files.js'
@@ -23,6 +25,8 @@ export interface SnapshotOf {
   readonly trailingEntries?: number
   /** Copy the whole database, and not only what has changed. @default false */
   readonly isWhole?: boolean
+  /** Whether the file has all that it has applied. @default it has */
+  readonly prove?: (() => Promise<boolean>) | undefined
 }
 
 /**
@@ -32,7 +36,8 @@ export interface SnapshotOf {
  * @throws Error when rqlited took none, or nobody could make sure that it would be sound
  */
 export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
-  const { directory, client, capabilities, trailingEntries: wanted = TRAILING_ENTRIES } = of
+  const { directory, client, capabilities, prove, trailingEntries: wanted = TRAILING_ENTRIES } = of
+  if ((await prove?.()) === false) throw new Error('its file is not proved')
   const { snapshotOpen, database, wal } = replicaFiles(directory)
   const request = async (trailingEntries: number, isWhole: boolean): Promise<void> => {
     if (isWhole) await requireWholeSnapshot(directory)
@@ -49,9 +54,25 @@ export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
   await withSync(directory, wayBack, async () => {
     if (wayBack === undefined) return request(wanted, isWhole)
     // A whole snapshot can take so long that no margin covers the entries that arrive meanwhile.
-    return request(isWhole ? WHOLE_LOG : await trailingEntriesFor(directory, wayBack, wanted), isWhole)
+    await request(isWhole ? WHOLE_LOG : await trailingEntriesFor(directory, wayBack, wanted), isWhole)
+    // The snapshot also has the entries that have arrived since the proof.
+    if ((await prove?.()) !== false) return
+    await markAsDamaged(directory, wayBack)
+    throw new Error('it may lack a write')
   })
   await rm(snapshotOpen, { force: true })
+}
+
+/**
+ * A snapshot moves the write-ahead log into the SQLite file. Then it copies that file, or it copies the log and adds it to the last copy.
+ * @throws Error unless `floorBytes` stay free after that
+ */
+export const checkRoomForSnapshot = async (directory: string, floorBytes: number): Promise<void> => {
+  const { database, wal } = replicaFiles(directory)
+  const isWhole = hasOpenSnapshot(directory) || (await newestSnapshotName(directory)) === undefined
+  const neededBytes = 2 * (await bytesOf(wal)) + (await bytesOf(isWhole ? database : wal))
+  const free = await freeBytes(directory)
+  if (free < neededBytes + floorBytes) throw new Error(`it takes ${neededBytes} bytes, and the disk has ${free} free`)
 }
 
 /** Whether the last snapshot was not seen to succeed. A snapshot that rqlited takes by itself would have a hole then. */

@@ -52,6 +52,12 @@ export const decodeCommand = (command: Uint8Array, { onlyLast = false } = {}): D
   }
 }
 
+/** The texts of the last statements of a command; none if it runs no SQL on the writing connection. @throws Error when the bytes are no command */
+export const lastStatementsOf = (command: Uint8Array, count: number): readonly string[] =>
+  allBytesIn(requestIn(fieldsOf(command)) ?? [], REQUEST.statements)
+    .slice(-count)
+    .map((statement) => bytesIn(fieldsOf(statement), STATEMENT.sql).toString())
+
 /**
  * Whether a command may change the database. An unknown type may. So may a request with both kinds of statements: rqlited puts it into
  * the log only if one of them writes.

@@ -1,6 +1,6 @@
 /** Reads and marks the files in a replica's directories of snapshots. */
 import { existsSync } from 'node:fs'
-import { open, readdir, rm, stat, writeFile } from 'node:fs/promises'
+import { open, readdir, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { replicaFiles } from '../process/replica-files.js'
 import { FULL_NEEDED, type RqliteFiles, rqliteFiles } from './data-directory.js'
@@ -11,19 +11,6 @@ const ROLLBACK_JOURNAL = Buffer.from([1, 1])
 const WAL = Buffer.from([2, 2])
 
 const filesOf = (directory: string): RqliteFiles => rqliteFiles(replicaFiles(directory).data)
-
-/** Whether a replica has a snapshot, or a part of one, that was written after this time (Unix, in milliseconds). */
-export const snapshotSince = async (directory: string, sinceMs: number): Promise<boolean> => {
-  for (const path of filesOf(directory).snapshots) {
-    const names = await readdir(path, { recursive: true }).catch((): string[] => [])
-    for (const name of names) {
-      if (name === FULL_NEEDED) continue // only a request for a snapshot
-      const found = await stat(join(path, name)).catch(() => undefined)
-      if (found !== undefined && found.mtimeMs > sinceMs) return true
-    }
-  }
-  return false
-}
 
 /** What the name of a snapshot says: the last entry in it, and when rqlited had made its checkpoint (Unix, in milliseconds). */
 export interface SnapshotName {

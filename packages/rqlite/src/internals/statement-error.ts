@@ -22,8 +22,12 @@ const BY_TEXT: readonly (readonly [RegExp, ErrorCode])[] = [
   [/constraint failed/, 'SQLITE_CONSTRAINT'],
   [/^datatype mismatch/, 'SQLITE_MISMATCH'],
   [/^database or disk is full/, 'SQLITE_FULL'],
-  [/^disk I\/O error/, 'SQLITE_IOERR'],
-  [/^database disk image is malformed/, 'SQLITE_CORRUPT'],
+  // No statement of a caller names a file, so SQLite has failed to open or lock one of its own.
+  [
+    /^(?:disk I\/O error|unable to open (?:a temporary )?database|access permission denied|locking protocol)/,
+    'SQLITE_IOERR',
+  ],
+  [/^(?:database disk image is malformed|file is not a database)/, 'SQLITE_CORRUPT'],
   [/^database is locked/, 'SQLITE_BUSY'],
   [/^database table is locked/, 'SQLITE_LOCKED'],
   [/^out of memory/, 'SQLITE_NOMEM'],

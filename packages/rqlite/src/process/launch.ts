@@ -58,7 +58,9 @@ export const launch = async (context: LaunchContext): Promise<Launched> => {
   await requireStartFromSnapshot(spec.directory)
   await rotateLog(files)
   await writeProcessRecord(files, processRecord(spec, args, null))
-  const process = await host.spawn({ path: binary.path, args, environment: RQLITED_ENVIRONMENT, logFile: files.log })
+  // SQLite would put its temporary files into /var/tmp, whose free space nobody watches.
+  const environment = { ...RQLITED_ENVIRONMENT, SQLITE_TMPDIR: spec.directory }
+  const process = await host.spawn({ path: binary.path, args, environment, logFile: files.log })
   try {
     await writeProcessRecord(files, processRecord(spec, args, process))
   } catch (error) {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
 import { admitRqlited, checkRqlited } from '../../src/index.js'
-import { snapshotSince } from '../../src/internals/snapshot-files.js'
+import { newestSnapshotName } from '../../src/internals/snapshot-files.js'
 import { eventually } from '../support/eventually.js'
 import { createHostBench, type HostBench, type TestHost } from '../support/host-bench.js'
 import { imitate, openFile } from '../support/imitation.js'
@@ -32,7 +32,7 @@ test('a replica that lacks a write is not lost, although its rqlited would take 
   ])
   await eventually('it has stopped', () => one.told.length > 1)
   expect(one.told.map(({ what }) => what)).toEqual(['ready', 'failed'])
-  expect(await snapshotSince(directoryOf(one), 0)).toBe(false)
+  expect(await newestSnapshotName(directoryOf(one))).toBeUndefined()
 })
 
 test('a read after a wake has each write, although rqlited would keep its file', async () => {
