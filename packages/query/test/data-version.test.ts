@@ -43,6 +43,50 @@ test.each<[string, Operation]>([
   expect((await world.result<RowsResult>({ op: 'query', database, statement: READ })).rows).toEqual([[amount + 1]])
 })
 
+const UPDATE_NONE = { sql: 'UPDATE keyed SET v = 1 WHERE id = 9' }
+const DUPLICATE = { sql: 'INSERT INTO keyed VALUES (2, 0), (1, 0)' }
+
+/** Reads in a transaction, lets another request run, and then writes. @returns the code of the failure */
+const writeAfter = async (other: Operation): Promise<string | undefined> => {
+  const schema = ['DROP TABLE IF EXISTS keyed', 'CREATE TABLE keyed(id INTEGER PRIMARY KEY, v)']
+  const statements = [...schema, 'INSERT INTO keyed VALUES (1, 0)'].map((sql) => ({ sql }))
+  await world.result({ op: 'transaction', database, statements })
+  const { transaction = '' } = await world.result<InteractResult>({ op: 'interact', database, statements: [READ] })
+  await world.ask(other)
+  const answer = await world.ask({ op: 'interact', database, transaction, statements: [ADD], end: 'commit' })
+  return (answer.ok ? (answer.result as InteractResult).failure : answer.error)?.code
+}
+
+test.each<[string, Operation]>([
+  ['an insert of a duplicate key', { op: 'execute', database, statement: DUPLICATE }],
+  ['an update of no row', { op: 'execute', database, statement: UPDATE_NONE }],
+  ['a batch of both', { op: 'batch', database, statements: [DUPLICATE, UPDATE_NONE, READ] }],
+  ['a transaction that fails', { op: 'transaction', database, statements: [ADD, DUPLICATE] }],
+  ['a transaction that changes no row', { op: 'transaction', database, statements: [UPDATE_NONE] }],
+])('an open transaction commits after %s', async (_, other) => {
+  expect(await writeAfter(other)).toBeUndefined()
+})
+
+test.each<[string, Operation]>([
+  [
+    'has kept a row under OR FAIL',
+    { op: 'execute', database, statement: { sql: DUPLICATE.sql.replace('INSERT', 'INSERT OR FAIL') } },
+  ],
+  ['stands in a batch beside a write', { op: 'batch', database, statements: [DUPLICATE, ADD] }],
+])('an open transaction does not commit after a failed write that %s', async (_, other) => {
+  expect(await writeAfter(other)).toBe('SQLITE_BUSY_SNAPSHOT')
+})
+
+test('an open transaction does not commit after a write that counts no row, but has run a trigger', async () => {
+  const view = [
+    'CREATE VIEW amounts AS SELECT * FROM account',
+    `CREATE TRIGGER adds INSTEAD OF UPDATE ON amounts BEGIN ${ADD.sql}; END`,
+  ]
+  await world.result({ op: 'transaction', database, statements: view.map((sql) => ({ sql })) })
+  const other: Operation = { op: 'execute', database, statement: { sql: 'UPDATE amounts SET amount = 0' } }
+  expect(await writeAfter(other)).toBe('SQLITE_BUSY_SNAPSHOT')
+})
+
 test('no data version looks like an application id that a person has chosen', () => {
   const headers = Array.from({ length: 5_000 }, () => {
     const field = Buffer.alloc(4)

@@ -72,6 +72,11 @@ export class FileReader {
     return this.#lookups.applicationId(file)
   }
 
+  /** The rows of a query on a small table of the node, which holds only numbers; none if the table is missing. @throws ReadFailure */
+  hiddenRows(file: DatabaseFile, sql: string): readonly (readonly number[])[] {
+    return this.#lookups.hiddenRows(file, sql)
+  }
+
   /** Closes the file, as rqlited requires before it stops. Reads in progress fail with `moved`. */
   release(path: string): Promise<void> {
     const moved = this.#waiting.filter((read) => read.path === path)

@@ -93,6 +93,17 @@ export class Lookups {
     return this.#connection(file).applicationId()
   }
 
+  /** The rows of a query on a small table of the node, which holds only numbers; none if the table is missing. @throws ReadFailure */
+  hiddenRows(file: DatabaseFile, sql: string): readonly (readonly number[])[] {
+    try {
+      const limits = { rowsMax: Number.POSITIVE_INFINITY, bytesMax: LOOKUP_MAX_BYTES }
+      return JSON.parse(this.#connection(file).read({ sql, params: [] }, limits).rows) as number[][]
+    } catch (error) {
+      if (error instanceof ReadFailure && error.message.startsWith('no such table')) return []
+      throw error
+    }
+  }
+
   /** Closes a file. */
   release(path: string): void {
     const opened = this.#connections.peek(path)

@@ -13,7 +13,7 @@ import { tablesOf } from './syntax/queries.js'
 export const KEYS_TABLE = '_dbcluster_keys'
 
 /** The tables that nodes make in a database. */
-export const HIDDEN_TABLES: readonly string[] = [APPLICATION_ID_TABLE, SEAL_TABLE, KEYS_TABLE]
+export const HIDDEN_TABLES: readonly string[] = [APPLICATION_ID_TABLE, SEAL_TABLE, KEYS_TABLE, '_dbcluster_proof']
 
 const LISTS = /^(?:sqlite_(?:temp_)?(?:schema|master)|pragma_table_list)$/
 /** {@link HIDDEN_TABLES} and their indexes have this prefix, and so do the temporary tables of rqlited's connection. */

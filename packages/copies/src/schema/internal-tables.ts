@@ -1,4 +1,4 @@
-import { APPLICATION_ID_TABLE, KEYS_TABLE, quoteIdentifier } from '@dbcluster/sql'
+import { HIDDEN_TABLES, quoteIdentifier } from '@dbcluster/sql'
 import type { Database } from '../open-database.js'
 import { schemaObjects } from './schema-objects.js'
 import { vectorShadowTables } from './vector-indexes.js'
@@ -28,11 +28,11 @@ export const dropOwnTables = (database: Database): void => {
   dropTables(database, isOwnTable)
 }
 
-/** Drops the tables that an import leaves out. @returns their names, without SQLite's statistics, the application id and the idempotency keys */
+/** Drops the tables that an import leaves out. @returns their names, without SQLite's statistics and the tables that nodes hide */
 export const dropInternalTables = (database: Database): readonly string[] => {
   const others = new Set([...OF_OTHER_SYSTEMS, ...vectorShadowTables(database)])
   return dropTables(database, (name) => isOwnTable(name) || others.has(name.toLowerCase())).filter(
-    (name) => !/^sqlite_/i.test(name) && name !== APPLICATION_ID_TABLE && name !== KEYS_TABLE,
+    (name) => !/^sqlite_/i.test(name) && !HIDDEN_TABLES.includes(name),
   )
 }
 

@@ -2,6 +2,10 @@
 export class Changes {
   /** A write has failed, and rqlited may still apply it. A reader clears this before it sends a read through Raft. */
   isUnsettled = false
+  /** Counts the writes of this node that may have changed a row or the schema. */
+  effects = 0
+  /** When a write last ended without an outcome, by `monotonicMs`. */
+  unknownAtMs = Number.NEGATIVE_INFINITY
   readonly #listeners = new Set<() => void>()
   #count = 0
 

@@ -61,7 +61,7 @@ export interface DatabaseComponents {
    * only the leader's node answers `weak` reads. Without `views`, writes get no trial, and rqlited runs open transactions.
    */
   readonly reader: Pick<FileReader, 'read' | 'schemaVersion' | 'copy'> &
-    Partial<Pick<FileReader, 'readTogether' | 'applicationId' | 'views'>>
+    Partial<Pick<FileReader, 'readTogether' | 'applicationId' | 'hiddenRows' | 'views'>>
   /** From `openLeaseMemory`. Without it, this node takes no part in standing leases, and polls rqlited for its `weak` reads. */
   readonly leaseMemory?: LeaseMemory
   /** One gate in front of each replica here. */

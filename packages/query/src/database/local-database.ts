@@ -1,6 +1,6 @@
 import { type Deadline, monotonicMs } from '@dbcluster/base'
-import { type Consistency, DbClusterError } from '@dbcluster/protocol'
-import type { ExecuteOptions, RqliteResult, RqliteStatement } from '@dbcluster/rqlite'
+import { type Consistency, DbClusterError, LEVEL, PROOF_LEVEL } from '@dbcluster/protocol'
+import { type ExecuteOptions, outcomeOf, type RqliteResult, type RqliteStatement } from '@dbcluster/rqlite'
 import { Changes } from './changes.js'
 import type { DatabaseComponents } from './components.js'
 import { notLeader, writeFailure } from './failures.js'
@@ -20,12 +20,14 @@ import { type Seal, sealOf } from './writes/seal.js'
 import { SizeWatch } from './writes/size-limit.js'
 
 /** How a request with writes is sent. */
-export interface CommitOptions extends Pick<ExecuteOptions, 'transaction' | 'returnsRows'> {
+export interface CommitOptions extends Pick<ExecuteOptions, 'transaction' | 'returnsRows' | 'proof'> {
   readonly deadline: Deadline
   /** Only below level 4: the leader's node is gone, but its rqlited still leads. The follower here passes the request on over the Raft port. */
   readonly viaFollower?: boolean
   /** For the history. A trial has none. */
   readonly writes?: SentWrites | undefined
+  /** Whether these results have left the data as it was. @default only a rollback does */
+  readonly changesNothing?: (results: readonly RqliteResult[]) => boolean
 }
 
 /**
@@ -41,7 +43,10 @@ export class LocalDatabase {
   /** Lets an open transaction write alone. */
   readonly writeLock = new WriteLock()
   /** Collects single writes into one {@link commit}. */
-  readonly group = new GroupCommit((statements, options) => this.commit(statements, options))
+  readonly group = new GroupCommit(
+    (statements, options) => this.commit(statements, options),
+    () => this.proves,
+  )
   readonly changes = new Changes()
   readonly schema = new SchemaCache()
   readonly size = new SizeWatch()
@@ -87,6 +92,11 @@ export class LocalDatabase {
     return sealOf(this.#components.coordinator, this.name, this.requireRunning().hosted)
   }
 
+  /** Whether writes get a proof, with which each replica checks that it has applied them. */
+  get proves(): boolean {
+    return (this.#components.coordinator.level ?? LEVEL) >= PROOF_LEVEL && this.running?.hosted.proof !== undefined
+  }
+
   /** Whether a job still uses the file, or the replica runs. */
   get isInUse(): boolean {
     return this.#jobs.size > 0 || this.running !== undefined
@@ -113,7 +123,8 @@ export class LocalDatabase {
     const released = this.#release.signal
     let lease: ReadLease | undefined
     if (level === 'weak') lease = await this.leases.awake(replica, deadline, minLeftMs)
-    else if (level === 'none' || !replica.follows) lease = await leaseOf(replica, level, deadline)
+    else if (level === 'none') lease = await this.leases.stale(replica, deadline)
+    else if (!replica.follows) lease = await leaseOf(replica, level, deadline)
     return lease && { released, ...lease }
   }
 
@@ -153,8 +164,7 @@ export class LocalDatabase {
         if (error.code === 'RESULT_TOO_LARGE') await this.leases.afterCommit(replica, way)
         throw error
       })
-      const isRolledBack = options.transaction === true && results.at(-1)?.error !== undefined
-      if (!isRolledBack) await this.leases.afterCommit(replica, way)
+      if (!isRolledBack(results, options)) await this.leases.afterCommit(replica, way)
       return results
     })
   }
@@ -212,10 +222,11 @@ export class LocalDatabase {
   async #send(
     replica: RunningReplica,
     statements: readonly RqliteStatement[],
-    { deadline, viaFollower = false, transaction = false, returnsRows = false, writes }: CommitOptions,
+    options: CommitOptions,
   ): Promise<readonly RqliteResult[]> {
+    const { deadline, viaFollower = false, transaction = false, returnsRows = false, writes, proof } = options
     const timeoutMs = Math.max(1, Math.ceil(deadline.leftMs()))
-    const call = { transaction, returnsRows, forward: viaFollower, signal: deadline.signal, timeoutMs }
+    const call = { transaction, returnsRows, proof, forward: viaFollower, signal: deadline.signal, timeoutMs }
     const sentAtMs = monotonicMs()
     let hasSucceeded = false
     try {
@@ -223,8 +234,11 @@ export class LocalDatabase {
         ? this.#notebook.send(statements, writes, (noted) => replica.client.execute(noted, call))
         : replica.client.execute(statements, call))
       hasSucceeded = true
+      if (!isRolledBack(results, options) && options.changesNothing?.(results) !== true) this.changes.effects += 1
       return results
     } catch (error) {
+      this.changes.effects += 1
+      if (outcomeOf(error) === 'unknown') this.changes.unknownAtMs = monotonicMs()
       throw writeFailure(error, deadline, transaction)
     } finally {
       replica.appliedEntry(hasSucceeded && !viaFollower ? sentAtMs : undefined)
@@ -240,6 +254,9 @@ export class LocalDatabase {
     return lease === undefined || released.aborted ? undefined : { released, ...lease }
   }
 }
+
+const isRolledBack = (results: readonly RqliteResult[], { transaction }: CommitOptions): boolean =>
+  transaction === true && results.at(-1)?.error !== undefined
 
 /** The lease of a replica whose rqlited confirms that it leads, or of any replica at the level `none`. */
 const leaseOf = (replica: RunningReplica, level: Consistency, deadline: Deadline): Promise<ReadLease | undefined> => {

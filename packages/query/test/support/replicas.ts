@@ -15,6 +15,7 @@ import {
   type ReplicaSpec,
 } from '@dbcluster/rqlite'
 import { silentLogger } from './logger.js'
+import { withProof } from './rqlited.js'
 
 const READY_MS = 120_000
 const POLL_MS = 50
@@ -67,6 +68,7 @@ export const startReplicas = async (count: number): Promise<TestReplicas> => {
     }
   })
   let processes: ReplicaProcess[] = []
+  const proofs = new WeakMap<ReplicaProcess, ReturnType<typeof withProof>>()
   let starts = 0
   let leader = 0
   const launch = async (change: (spec: ReplicaSpec) => ReplicaSpec): Promise<void> => {
@@ -124,9 +126,10 @@ export const startReplicas = async (count: number): Promise<TestReplicas> => {
   return {
     local: {
       get app_users() {
+        const proved = proofs.get(leading()) ?? withProof(join(directory, String(leader)), leading().client)
+        proofs.set(leading(), proved)
         return {
-          file: join(directory, String(leader), 'rqlite', 'db.sqlite'),
-          client: leading().client,
+          ...proved,
           raftId: 'raft-here',
           clusterId: 'c'.repeat(32),
           incarnation: String(starts),

@@ -2,8 +2,8 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { freePorts } from '@dbcluster/ports/free-ports'
-import type { HostedReplica } from '@dbcluster/rqlite'
-import { createReplicaProcess, describeRqlited, findRqlited } from '@dbcluster/rqlite'
+import type { HostedReplica, RqliteClient } from '@dbcluster/rqlite'
+import { createReplicaProcess, describeRqlited, findRqlited, ReplicaProof } from '@dbcluster/rqlite'
 import { silentLogger } from './logger.js'
 
 /** A real rqlited of one member, and the way to end it. */
@@ -50,7 +50,18 @@ export const startReplica = async ({ foreignKeys = true } = {}): Promise<TestRep
     await stop()
     throw error
   }
-  const { client } = rqlited
-  const file = join(directory, 'rqlite', 'db.sqlite')
-  return { replica: { file, client, raftId: spec.raftId, clusterId: spec.clusterId, incarnation: '1' }, sleep, stop }
+  const about = { raftId: spec.raftId, clusterId: spec.clusterId, incarnation: '1' }
+  return { replica: { ...withProof(directory, rqlited.client), ...about }, sleep, stop }
+}
+
+/** Gives writes their proof, as a host does. Nothing rebuilds the replica, so each failure counts as that of all replicas. */
+export const withProof = (
+  directory: string,
+  client: RqliteClient,
+): Pick<HostedReplica, 'file' | 'client' | 'proof'> => {
+  const proof = new ReplicaProof({
+    ...{ client, directory, origin: 1, launch: () => 1, term: () => 0 },
+    ...{ mayAccept: async () => true, onUnproved: () => undefined },
+  })
+  return { file: join(directory, 'rqlite', 'db.sqlite'), client: proof.client, proof }
 }

@@ -4,7 +4,7 @@ import { UNDO } from '../../database/writes/write-units.js'
 
 /** What nodes add to the statements of callers, beside queries. Callers cannot send any of these. */
 const OWN = new RegExp(
-  `^(?:BEGIN|COMMIT|ROLLBACK|PRAGMA (?:journal_size_limit|application_id|foreign_keys)=|CREATE TEMP TABLE |CREATE TABLE ${APPLICATION_ID_TABLE}\\(|CREATE \\w+ IF NOT EXISTS _dbcluster_|(?:REPLACE INTO|INSERT INTO|DELETE FROM) (?:temp\\.)?_dbcluster_)`,
+  `^(?:BEGIN|COMMIT|ROLLBACK|PRAGMA (?:(?:temp\\.)?journal_size_limit|application_id|foreign_keys)=|CREATE TEMP TABLE |CREATE TABLE ${APPLICATION_ID_TABLE}\\(|CREATE \\w+ IF NOT EXISTS _dbcluster_|(?:REPLACE INTO|INSERT INTO|DELETE FROM) (?:temp\\.)?_dbcluster_)`,
 )
 /** In a text of several statements, it comes before each one of the caller. */
 const CLOCK = /^PRAGMA journal_size_limit=/

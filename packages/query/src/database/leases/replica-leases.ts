@@ -1,11 +1,11 @@
 import { BurstDetector, type Deadline, monotonicMs } from '@dbcluster/base'
 import { type Consistency, DbClusterError, FIRST_LEVEL, LEASE_LEVEL, toDbClusterError } from '@dbcluster/protocol'
-import type { DatabaseFile } from '@dbcluster/reader'
 import type { RaftView } from '@dbcluster/rqlite'
 import type { DatabaseComponents } from '../components.js'
 import { notLeader } from '../failures.js'
 import { historyKeyOf, holdersOf, nodeOf, nodesOfVoters } from '../placement.js'
 import { DatabaseLease, type Leader, type Members } from './database-lease.js'
+import { FileVersions } from './file-versions.js'
 import { GrantPolicy } from './grant-policy.js'
 import { waitUntil } from './lease-holders.js'
 import { LEASE_MS, type ReadLease } from './read-lease.js'
@@ -34,6 +34,7 @@ export class ReplicaLeases {
   readonly policy = new GrantPolicy()
   readonly #components: Components
   readonly #name: string
+  readonly #versions: FileVersions
   readonly #reads = new BurstDetector(IN_USE.reads, IN_USE.withinMs)
   /** The term in which the leader here last checked its file. */
   #term = 0
@@ -43,6 +44,7 @@ export class ReplicaLeases {
     this.standing = new DatabaseLease(leases, name)
     this.#components = components
     this.#name = name
+    this.#versions = new FileVersions(components.reader)
   }
 
   /**
@@ -67,6 +69,19 @@ export class ReplicaLeases {
     }
     if (basis !== undefined) return { role: 'leader', file: replica.file, term: this.#term, ...basis }
     return replica.leaderLease(deadline, minLeftMs)
+  }
+
+  /**
+   * A lease for reads at the level `none`. The file may be behind, but it must be a state that the database has had.
+   * @throws DbClusterError `DATABASE_UNAVAILABLE`, `TIMEOUT`
+   */
+  async stale(replica: RunningReplica, deadline: Deadline): Promise<ReadLease> {
+    const lease = await replica.staleLease(deadline)
+    if (replica.hosted.proof?.isSettled === true && !replica.follows) return lease
+    if (this.#versions.isPastState(replica, lease.file)) return lease
+    throw new DbClusterError('DATABASE_UNAVAILABLE', `the replica of ${this.#name} on this node may lack a write`, {
+      hint: 'it waits for the leader to confirm that the write has failed everywhere; the other replicas are tried meanwhile',
+    })
   }
 
   /** Takes the writer's lease. @throws DbClusterError as {@link awake} does */
@@ -96,8 +111,11 @@ export class ReplicaLeases {
 
   /** The version of the leader's data, if a follower is to get a lease now. */
   versionToGrant(replica: RunningReplica): number | undefined {
-    const grants = this.standing.mayGrant && this.policy.grants(() => replica.readBarrier())
-    return grants ? this.#versionOf(replica.file) : undefined
+    if (!this.standing.mayGrant || !this.policy.grants(() => replica.readBarrier())) return undefined
+    const { proof } = replica.hosted
+    if (proof?.isSettled !== false) return this.#versions.of(replica, replica.file)
+    void proof.settle().catch(() => undefined)
+    return undefined
   }
 
   /** Resolves when a write may be sent. @throws DbClusterError as {@link awake} does */
@@ -161,7 +179,7 @@ export class ReplicaLeases {
     const isRunning = this.#components.replicas.get(this.#name)?.pid !== undefined
     if (record === undefined || leader === undefined || !isRunning) return
     const members = { history: historyKeyOf(record), voters: holdersOf(record).toSorted() }
-    this.standing.follow(leader, members, () => this.#versionOf(replica.followerFile()))
+    this.standing.follow(leader, members, () => this.#versions.of(replica, replica.followerFile()))
   }
 
   #leaderOf(replica: RunningReplica): Leader {
@@ -195,14 +213,5 @@ export class ReplicaLeases {
     const nowMs = monotonicMs()
     this.#reads.record(nowMs)
     return this.#reads.isBurst(nowMs)
-  }
-
-  /** The version of the data in a file (`writes/data-version.ts`); undefined if the file cannot be read now. */
-  #versionOf(file: DatabaseFile): number | undefined {
-    try {
-      return this.#components.reader.applicationId?.(file)
-    } catch {
-      return undefined
-    }
   }
 }

@@ -129,8 +129,9 @@ export class RunningReplica {
   /** Sends a {@link readBarrier}. @returns what rqlited reports after it */
   async proveLeadership(): Promise<RaftView> {
     const term = this.#view?.raft.term
-    await this.readBarrier()
+    await this.#barrierOnly()
     const raft = await this.presentRaft()
+    await this.#settle(raft)
     if (raft.term === term) this.#appliedInTerm = term
     return raft
   }
@@ -173,9 +174,9 @@ export class RunningReplica {
    * write. Callers that wait at the same time share one.
    * @throws DbClusterError `NOT_LEADER`, `DATABASE_UNAVAILABLE`, and why it failed
    */
-  readBarrier(): Promise<void> {
-    this.#nextBarrier ??= this.#runBarrier()
-    return this.#nextBarrier
+  async readBarrier(): Promise<void> {
+    await this.#barrierOnly()
+    await this.#settle()
   }
 
   /** The index up to which this leader has applied its log. It includes every write acknowledged before the call. */
@@ -248,6 +249,16 @@ export class RunningReplica {
     this.#hasCaughtUp = await this.client.ready({ timeoutMs: CATCH_UP_LIMIT_MS }).catch(() => false)
     this.#catchingUp = undefined
     return this.#hasCaughtUp
+  }
+
+  #barrierOnly(): Promise<void> {
+    this.#nextBarrier ??= this.#runBarrier()
+    return this.#nextBarrier
+  }
+
+  /** To have applied an entry is not enough: its writes may have failed on this machine alone. */
+  async #settle(view?: RaftView): Promise<void> {
+    await this.hosted.proof?.settle(view).catch((thrown: unknown) => Promise.reject(this.#unavailable(thrown)))
   }
 
   async #runBarrier(): Promise<void> {

@@ -55,9 +55,9 @@ export const runFenced = async (
   { version, commits }: { readonly version: number | undefined; readonly commits: boolean },
 ): Promise<FencedOutcome> => {
   const { database, deadline, caller, suspendsForeignKeys } = execution
-  const { statements, collect, sentBy } = writeUnits(planned, true, true)
+  const { statements, proof, collect, sentBy } = writeUnits(planned, true, { wantsRows: true, proves: database.proves })
   const sent = [checkVersion(version), ...statements]
-  const call = { deadline, transaction: true, returnsRows: true, writes: commits ? sentBy(caller, 1) : undefined }
+  const call = { deadline, transaction: true, returnsRows: true, ...(commits && { proof, writes: sentBy(caller, 1) }) }
   const [found, ...results] = await (suspendsForeignKeys === true
     ? tryWithoutForeignKeys(execution, sent)
     : database.commit(commits ? sent : [...sent, UNDO], call))

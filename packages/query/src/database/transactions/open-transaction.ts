@@ -34,6 +34,7 @@ import { fixedMoment } from './fixed-moment.js'
 import { Journal } from './journal.js'
 import { partsOf, refusePartialFailure } from './parts.js'
 import { TransactionView } from './transaction-view.js'
+import { UnchangedData } from './unchanged-data.js'
 
 /** What statements gave, up to the first failure. */
 export interface Progress {
@@ -77,6 +78,7 @@ export class OpenTransaction {
   #unlock: (() => void) | undefined
   /** How fresh its data is known to be; undefined before its first statement. */
   #level: 'weak' | 'strong' | undefined
+  #unchanged: UnchangedData | undefined
   #hasEnded = false
   /** Of the request in progress. The transaction plans its statements again. */
   #ownTimes = new WeakMap<Statement, OwnTime | undefined>()
@@ -106,7 +108,9 @@ export class OpenTransaction {
     if (this.#hasEnded) this.end()
     if (this.#view.version === undefined) return
     const { rows } = await readForWrite(execution, { sql: READ_VERSION, params: [] })
-    if (rows[0]?.[0] !== this.#view.version) throw changed()
+    const version = Number(rows[0]?.[0])
+    if (version !== this.#view.version && (await this.#unchanged?.holds(execution)) !== true) throw changed()
+    this.#view.version = version
   }
 
   /** Gives up what it holds. Idempotent. */
@@ -205,7 +209,9 @@ export class OpenTransaction {
     if (checkpoint !== undefined) await execution.deadline.wait(checkpoint)
     // Without standing leases, a weak read can miss the writes of a new leader.
     this.#level = writes.length > 0 || this.database.leases.standing.isEnabled ? 'weak' : 'strong'
+    this.#unchanged = new UnchangedData(this.database)
     await this.#view.open(execution, this.#level)
+    this.#unchanged.onLease()
   }
 
   /** The view runs the statements even if rqlited must give their results: it shows that they end. */

@@ -26,18 +26,21 @@ export const CLEAR_NOTES: readonly RqliteStatement[] = [
   { sql: `DELETE FROM ${NOTES}` },
 ]
 
-/**
- * Gives the statements that note the counts of the statement at an index. They follow it at once.
- * @param statements all of the request
- */
-export const countNoter = (
-  statements: readonly { readonly plan: StatementPlan }[],
-): ((at: number, changes?: string) => readonly string[]) => {
+/** Gives the statements that note the counts of the statement at an index. They follow it at once. */
+export interface CountNoter {
+  (at: number, changes?: string, id?: string): readonly string[]
+  /** The index of the last statement that calls `changes()`; -1 if there is none. */
+  readonly lastUse: number
+}
+
+/** @param statements all of the request */
+export const countNoter = (statements: readonly { readonly plan: StatementPlan }[]): CountNoter => {
   const lastUse = statements.findLastIndex(({ plan }) => firstCallOf(plan.sql, ['changes']) !== undefined)
-  return (at, changes = 'changes()') => [
-    `INSERT INTO ${NOTES} VALUES (${at}, ${changes}, last_insert_rowid())`,
+  const note = (at: number, changes = 'changes()', id = 'last_insert_rowid()'): readonly string[] => [
+    `INSERT INTO ${NOTES} VALUES (${at}, ${changes}, ${id})`,
     ...(at < lastUse ? [restoreChanges(at, statements.length)] : []),
   ]
+  return Object.assign(note, { lastUse })
 }
 
 /** A note sets `changes()` to 1. This sets it back, by writing a spare note once for each row. */

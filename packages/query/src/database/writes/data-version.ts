@@ -1,5 +1,8 @@
 import { randomInt } from 'node:crypto'
 import type { RqliteStatement } from '@dbcluster/rqlite'
+import { isRead } from '@dbcluster/sql'
+import type { CheckedStatement } from '../check-statements.js'
+import type { StatementOutcome } from '../results.js'
 
 /**
  * Each request with writes gives its database a new random version. An open transaction commits only if the version that it began
@@ -11,16 +14,29 @@ import type { RqliteStatement } from '@dbcluster/rqlite'
 const VERSION_MAX = 2 ** 31
 
 /** Images keep the version in their header. An import would take a small number or four letters there for the owner's `application_id`. */
-const newVersion = (): number => {
+export const newVersion = (): number => {
   const version = randomInt(2 ** 24, VERSION_MAX)
   const text = String.fromCharCode(version >> 24, (version >> 16) & 0xff, (version >> 8) & 0xff, version & 0xff)
   return /\W/.test(text) ? version : newVersion()
 }
 
 /** Gives the data a new version. It comes last, so that a reader that sees the version also sees all rows of the request. */
-export const raiseVersion = (): RqliteStatement => ({
-  sql: `PRAGMA application_id=${newVersion()}`,
-})
+export const raiseVersion = (version = newVersion()): RqliteStatement => ({ sql: `PRAGMA application_id=${version}` })
+
+/**
+ * Whether a statement has left all rows as they were, unless the schema has {@link SIDE_EFFECTS}. An insert that adds no row may still
+ * raise an AUTOINCREMENT counter.
+ */
+export const isWithoutEffect = ({ plan }: CheckedStatement, outcome: StatementOutcome): boolean => {
+  if (isRead(plan)) return true
+  if ('error' in outcome) return outcome.error.code !== 'OUTCOME_UNKNOWN' && !/\bfail\b/i.test(plan.sql)
+  return plan.kind === 'write' && !plan.isInsert && outcome.result.rowsAffected === 0
+}
+
+const hasWord = (word: string): string => `lower(sql) GLOB '*[^a-z0-9_]${word}[^a-z0-9_]*'`
+
+/** Gives a row if a write may change the database although it fails or counts no row: under `FAIL`, or by a trigger that runs first. */
+export const SIDE_EFFECTS = `SELECT 1 FROM sqlite_schema WHERE ${hasWord('fail')} OR type = 'trigger' AND (${hasWord('instead')} OR ${hasWord('ignore')} OR ${hasWord('before')} OR NOT ${hasWord('after')}) LIMIT 1`
 
 /** What {@link checkVersion} fails with; SQLite quotes it back. */
 export const CHANGED_MARKER = 'dbcluster data has changed'

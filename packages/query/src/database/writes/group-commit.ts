@@ -5,7 +5,7 @@ import { writeFailure } from '../failures.js'
 import type { SentWrites } from '../notes/sent-writes.js'
 import type { StatementOutcome } from '../results.js'
 import { limitGroup } from './size-limit.js'
-import { type PlannedStatement, writeUnits } from './write-units.js'
+import { type PlannedStatement, type WriteUnits, writeUnits } from './write-units.js'
 
 /** Statements of one group. */
 const GROUP_MAX_STATEMENTS = 128
@@ -22,10 +22,9 @@ const MISSES_MAX = 6
 /** Sends statements as one entry of the Raft log. */
 export type Commit = (
   statements: readonly RqliteStatement[],
-  options: {
+  options: Pick<WriteUnits, 'returnsRows' | 'proof' | 'changesNothing'> & {
     readonly deadline: Deadline
     readonly transaction: boolean
-    readonly returnsRows: boolean
     readonly writes: SentWrites
   },
 ) => Promise<readonly RqliteResult[]>
@@ -45,6 +44,7 @@ interface Queued {
  */
 export class GroupCommit {
   readonly #commit: Commit
+  readonly #proves: () => boolean
   #queue: Queued[] = []
   #isSending = false
   /** Ends the wait for returning writers when the queue has this length. */
@@ -54,8 +54,10 @@ export class GroupCommit {
   /** Groups that will be sent without a wait. */
   #hurried = 0
 
-  constructor(commit: Commit) {
+  /** @param proves whether entries get a proof now */
+  constructor(commit: Commit, proves = (): boolean => false) {
     this.#commit = commit
+    this.#proves = proves
   }
 
   /**
@@ -149,12 +151,10 @@ export class GroupCommit {
     deadline: Deadline,
   ): Promise<readonly StatementOutcome[]> {
     const planned = group.map((one) => one.planned)
-    const { statements, returnsRows, collect, sentBy } = writeUnits(
-      transaction ? limitGroup(planned) : planned,
-      transaction,
-    )
+    const limited = transaction ? limitGroup(planned) : planned
+    const { statements, collect, sentBy, ...layout } = writeUnits(limited, transaction, { proves: this.#proves() })
     const writes = sentBy(group.map((one) => one.caller))
-    return collect(await this.#commit(statements, { deadline, transaction, returnsRows, writes }))
+    return collect(await this.#commit(statements, { deadline, transaction, writes, ...layout }))
   }
 
   /**

@@ -120,10 +120,9 @@ const send = async (
   options: WriteOptions,
 ): Promise<readonly StatementOutcome[]> => {
   const transaction = options.transaction || planned[0]?.key !== undefined
-  const { statements, returnsRows, collect, sentBy } = writeUnits(planned, transaction)
-  return collect(
-    await database.commit(statements, { deadline, viaFollower, transaction, returnsRows, writes: sentBy(caller) }),
-  )
+  const { statements, collect, sentBy, ...layout } = writeUnits(planned, transaction, { proves: database.proves })
+  const writes = sentBy(caller)
+  return collect(await database.commit(statements, { deadline, viaFollower, transaction, writes, ...layout }))
 }
 
 /** A group is a transaction, which VACUUM cannot be in. And a result that is too large would fail the whole group. */

@@ -3,10 +3,11 @@ import type { RqliteResult, RqliteStatement } from '@dbcluster/rqlite'
 import { CLOCK_QUERY, isRead, setClock, withLiterals } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import type { Execution } from '../execution.js'
+import type { CommitOptions } from '../local-database.js'
 import type { Place, SentWrites } from '../notes/sent-writes.js'
 import type { StatementOutcome } from '../results.js'
 import { CLEAR_NOTES, countNoter, FORGET_ID, NOTES, TEMPORARY } from './counts.js'
-import { DIFFERS_MARKER, raiseVersion } from './data-version.js'
+import { DIFFERS_MARKER, newVersion, READ_VERSION, raiseVersion } from './data-version.js'
 import { storeKeys } from './key-table.js'
 import { checkSize } from './size-limit.js'
 import { writeError } from './write-units.js'
@@ -21,20 +22,20 @@ const BEFORE = [...CLEAR_NOTES, { sql: 'PRAGMA foreign_keys=OFF' }]
 /**
  * Sends statements with foreign keys off. SQLite changes the setting only between transactions, so the statements must begin and end
  * their own. All of it is one entry of the Raft log: no other write comes between, and every replica ends with the setting that it had.
- * @param writes for the history; a trial has none
+ * @param commit a trial has none
  * @returns a result for each statement. A failure stops none of the others
  */
 export const withForeignKeysOff = async (
   { database, deadline, viaFollower, foreignKeys, suspendsForeignKeys }: Execution,
   statements: readonly RqliteStatement[],
-  writes?: SentWrites,
+  commit?: Pick<CommitOptions, 'writes' | 'proof'>,
 ): Promise<readonly RqliteResult[]> => {
   const after = { sql: `PRAGMA foreign_keys=${foreignKeys || suspendsForeignKeys === true ? 'ON' : 'OFF'}` }
   const results = await database.commit([...BEFORE, ...statements, after], {
     deadline,
     viaFollower,
     returnsRows: true,
-    writes,
+    ...commit,
   })
   return results.slice(BEFORE.length, BEFORE.length + statements.length)
 }
@@ -86,18 +87,21 @@ export const runWithoutForeignKeys = async (
     if (ceilingBytes !== undefined) text += `;${checkSize(ceilingBytes)}`
     return { statement, at: BEFORE.length, sql, start }
   })
+  const version = newVersion()
   const sent = [
-    { sql: [text, ...keys, raiseVersion().sql, 'COMMIT'].join(';') },
+    { sql: [text, ...keys, raiseVersion(version).sql, 'COMMIT'].join(';') },
     ROLLBACK,
     { sql: `SELECT changes, id FROM ${NOTES} ORDER BY at` },
     { sql: CLOCK_QUERY },
   ]
-  const results = await withForeignKeysOff(execution, sent, {
+  const writes: SentWrites = {
     callers: execution.caller,
     isAtomic: true,
     places: () => places,
     outcomes: (all) => outcomesOf(statements, clocks, all.slice(BEFORE.length)),
-  })
+  }
+  const proof = execution.database.proves ? { misses: `(${READ_VERSION})!=${version}` } : undefined
+  const results = await withForeignKeysOff(execution, sent, { writes, proof })
   return outcomesOf(statements, clocks, results)
 }
 

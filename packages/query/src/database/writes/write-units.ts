@@ -1,13 +1,20 @@
 import { DbClusterError, type RowsResult, type WriteResult } from '@dbcluster/protocol'
-import { outcomeOf as certaintyOf, isReplicaFault, type RqliteResult, type RqliteStatement } from '@dbcluster/rqlite'
+import {
+  outcomeOf as certaintyOf,
+  type ExecuteOptions,
+  isReplicaFault,
+  type RqliteResult,
+  type RqliteStatement,
+} from '@dbcluster/rqlite'
 import { firstCallOf, isRead, setClock } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import type { SentWrites } from '../notes/sent-writes.js'
 import { noteOwnTime } from '../own-time.js'
 import type { StatementOutcome } from '../results.js'
 import { CLEAR_NOTES, countNoter, FORGET_ID, TEMPORARY } from './counts.js'
-import { DIFFERS_MARKER, raiseVersion } from './data-version.js'
+import { DIFFERS_MARKER, isWithoutEffect, raiseVersion } from './data-version.js'
 import { keepsCounts, storeKeys } from './key-table.js'
+import { Misses } from './misses.js'
 import { checkSize } from './size-limit.js'
 
 /** Runs a query so that its failure ends the text that it begins. rqlite takes a text that begins with a SELECT for a read. */
@@ -52,10 +59,22 @@ export interface WriteUnits {
   readonly statements: readonly RqliteStatement[]
   /** They must go to rqlite's endpoint that gives rows. */
   readonly returnsRows: boolean
+  /** Undefined if they only read, or need no proof. */
+  readonly proof: ExecuteOptions['proof']
+  /** Whether none of these outcomes has changed a row or the schema. Triggers are not considered. */
+  changesNothing(results: readonly RqliteResult[]): boolean
   /** What each did; in a transaction up to the first failure. @throws DbClusterError `OUTCOME_UNKNOWN` */
   collect(results: readonly RqliteResult[]): readonly StatementOutcome[]
   /** Describes them for the history. @param offset how many statements the sender puts before them */
   sentBy(callers: SentWrites['callers'], offset?: number): SentWrites
+}
+
+/** What a request needs beside its statements. */
+interface Layout {
+  /** rqlite's endpoint that gives rows, in any case. @default false */
+  readonly wantsRows?: boolean
+  /** The network has the level for proofs. @default false */
+  readonly proves?: boolean
 }
 
 interface Unit {
@@ -71,13 +90,14 @@ interface Unit {
 /**
  * Lays statements out for one request.
  * @param transaction must be true if a statement has a key
- * @param wantsRows whether it needs rqlite's endpoint that gives rows in any case
  */
 export const writeUnits = (
   planned: readonly PlannedStatement[],
   transaction: boolean,
-  wantsRows = false,
+  { wantsRows = false, proves = false }: Layout = {},
 ): WriteUnits => {
+  const writes = planned.some(({ plan }) => !isRead(plan))
+  const misses = proves && writes && !transaction ? new Misses(planned) : undefined
   const returnsRows =
     wantsRows || planned.some(({ plan, assert }) => plan.returning || (isRead(plan) && assert !== true))
   const note = planned.some(({ key }) => key !== undefined) ? countNoter(planned) : undefined
@@ -87,6 +107,7 @@ export const writeUnits = (
   const statements: RqliteStatement[] = needsTable ? [TEMPORARY] : []
   // A stored id must not come from an earlier request, which a restarted replica has not run.
   if (note !== undefined) statements.push(...CLEAR_NOTES, FORGET_ID)
+  if (misses !== undefined) statements.push(misses.start)
   const push = (statement: RqliteStatement): number => statements.push(statement) - 1
   const beganAtMs = Date.now()
   let clock = ''
@@ -110,7 +131,12 @@ export const writeUnits = (
     const lastCheck = after.length === 0 ? sizeCheck : undefined
     if (lastCheck !== undefined && !transaction) push({ sql: 'BEGIN IMMEDIATE' })
     const isOneText = !transaction && (check !== undefined || after.length > 0)
-    const at = push(isOneText ? { ...bound, sql: oneText(check, bound.sql, after) } : as(bound))
+    const text = isOneText ? { ...bound, sql: oneText(check, bound.sql, after) } : as(bound)
+    const [noted, isQuery] = [isRead(plan) ? undefined : misses, asQuery && !isOneText]
+    if (isQuery) for (const sql of noted?.beforeQuery(index) ?? []) push({ sql })
+    const at = push(
+      noted === undefined || isQuery ? text : { ...text, sql: noted.marked(index, text.sql, returnsRows) },
+    )
     // ROLLBACK has an effect only if the text has failed.
     for (const sql of isOneText && after.length > 0 ? ['ROLLBACK'] : after) push(as({ sql }))
     const countsAt =
@@ -118,6 +144,8 @@ export const writeUnits = (
         ? push(one.changed === undefined ? COUNTS : countsOfTried(one.changed))
         : undefined
     if (note !== undefined && keepsCounts(one)) for (const sql of note(index)) push(as({ sql }))
+    // The note is within the transaction of a size check, and is rolled back with it.
+    for (const sql of noted?.after(index, !isQuery) ?? []) push({ sql })
     let commitAt: number | undefined
     if (lastCheck !== undefined && transaction) push(as({ sql: lastCheck }))
     else if (lastCheck !== undefined) {
@@ -127,7 +155,7 @@ export const writeUnits = (
     return { planned: one, at, countsAt, commitAt, end: statements.length }
   })
   if (note !== undefined) for (const sql of storeKeys(planned)) push({ sql: returnsRows ? `${AS_QUERY}${sql}` : sql })
-  if (planned.some(({ plan }) => !isRead(plan))) push(raiseVersion())
+  if (writes) push(raiseVersion())
   const collect = (results: readonly RqliteResult[], read = outcomeOf): readonly StatementOutcome[] =>
     transaction ? untilFailed(units, results, read) : units.map((unit) => read(unit, results))
   const sentBy: WriteUnits['sentBy'] = (callers, offset = 0) => ({
@@ -137,7 +165,10 @@ export const writeUnits = (
     // Without results, one of the sender's statements has ended the transaction.
     outcomes: (results) => (results.length > offset ? collect(results.slice(offset), withoutRows) : []),
   })
-  return { statements, returnsRows, collect, sentBy }
+  const proof = proves && writes ? { misses: misses?.expression } : undefined
+  const changesNothing = (results: readonly RqliteResult[]): boolean =>
+    note === undefined && units.every((unit) => isWithoutEffect(unit.planned, withoutRows(unit, results)))
+  return { statements, returnsRows, proof, changesNothing, collect, sentBy }
 }
 
 /** Outside of a transaction, only statements of the same text stop at a failure. */

@@ -1,0 +1,48 @@
+import type { DatabaseFile } from '@dbcluster/reader'
+import type { Proof } from '@dbcluster/rqlite'
+import type { DatabaseComponents } from '../components.js'
+import type { RunningReplica } from './running-replica.js'
+
+/** A version in a grant has 31 bits. */
+const VERSIONS = 2 ** 31
+
+/** Reads what the file of a running replica says about its own state. */
+export class FileVersions {
+  readonly #reader: DatabaseComponents['reader']
+  /** The last file that was found to be a past state. */
+  #past: { readonly run: string; readonly version: number } | undefined
+
+  constructor(reader: DatabaseComponents['reader']) {
+    this.#reader = reader
+  }
+
+  /**
+   * The version for a grant. It names the last write (`writes/data-version.ts`), and by the proof what all writes did.
+   * @returns undefined if the file cannot be read now
+   */
+  of(replica: RunningReplica, file: DatabaseFile): number | undefined {
+    try {
+      const last = this.#reader.applicationId?.(file)
+      return last === undefined ? undefined : (last + (this.#proofOf(replica, file)?.sum ?? 0)) % VERSIONS
+    } catch {
+      return undefined
+    }
+  }
+
+  /** Whether the file is a state that its database has had. A file that cannot be read now counts as one: its read reports the cause. */
+  isPastState(replica: RunningReplica, file: DatabaseFile): boolean {
+    try {
+      const version = this.#reader.applicationId?.(file) ?? 0
+      if (this.#past?.run === file.run && this.#past.version === version) return true
+      if (this.#proofOf(replica, file)?.isPastState === false) return false
+      this.#past = { run: file.run, version }
+      return true
+    } catch {
+      return true
+    }
+  }
+
+  #proofOf({ hosted }: RunningReplica, file: DatabaseFile): ReturnType<Proof['ofFile']> | undefined {
+    return hosted.proof?.ofFile((sql) => this.#reader.hiddenRows?.(file, sql) ?? [])
+  }
+}
