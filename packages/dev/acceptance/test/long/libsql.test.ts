@@ -2,7 +2,6 @@ import { startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
 import { type Client, createClient } from '@libsql/client/http'
 import { createClient as createWebSocketClient } from '@libsql/client/ws'
-import { testTransactionModel } from '../suites/transaction-model.js'
 
 let cluster: TestCluster
 
@@ -338,5 +337,3 @@ describe.each([
     expect(await amounts()).toEqual([100, 100])
   })
 })
-
-testTransactionModel(() => cluster, { seeds: 8, databases: 2 })

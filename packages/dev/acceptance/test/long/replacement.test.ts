@@ -1,21 +1,30 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { eventually, signalProcess, startTestCluster, type TestCluster } from '@dbcluster/testkit'
-import { afterEach, describe, expect, test } from '@jest/globals'
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
 import { hibernate } from '../support/asleep.js'
-import { killAll, leaderOf, makeUsers, nodeAt, placedOn, settledOn } from '../support/placement.js'
-import { inTurn } from '../support/repeat.js'
-import { rowsAt, writeSoon } from '../support/rows.js'
+import { killAll, leaderOf, nodeAt, placedOn, settledOn } from '../support/placement.js'
+import { makeRowsSoon, retried, rowsAt, writeSoon } from '../support/rows.js'
 import { startWriters } from '../support/writers.js'
 
+/** Each test has its own database, and leaves all four nodes running. ../life.test.ts has the death of a leader. */
 let cluster: TestCluster
-afterEach(() => cluster?.stop())
-
-const start = async (): Promise<void> => {
+let database: string
+let databases = 0
+beforeAll(async () => {
   // A machine that is busy must not look like one that is dead.
   const sets = ['database.hibernation_timeout=0', 'discovery.health_check_interval=3s']
   cluster = await startTestCluster({ nodes: 4, gateway: false, sets })
-}
+})
+afterAll(() => cluster?.stop())
+
+beforeEach(async () => {
+  databases += 1
+  database = `users${databases}`
+  await cluster.settled()
+})
+// Otherwise the next death would move its replicas too.
+afterEach(() => retried(`${database} is deleted`, () => cluster.ask(0, { op: 'delete', database })))
 
 /** Who has a replica, who leads, who has none. */
 const look = async (): Promise<{
@@ -23,9 +32,9 @@ const look = async (): Promise<{
   readonly leader: number
   readonly spare: number
 }> => {
-  await makeUsers(cluster)
-  const placed = await placedOn(cluster, 0, 'users')
-  const leader = await leaderOf(cluster, 0, 'users')
+  await makeRowsSoon(cluster, database, [0])
+  const placed = await placedOn(cluster, 0, database)
+  const leader = await leaderOf(cluster, 0, database)
   return { placed, leader, spare: [0, 1, 2, 3].find((node) => !placed.includes(node)) ?? 0 }
 }
 
@@ -33,82 +42,81 @@ const isSetAside = (node: number): Promise<unknown> =>
   eventually(`the copy on node ${node} is set aside`, () => {
     const { dataDir } = nodeAt(cluster, node)
     const quarantine = join(dataDir, 'quarantine')
-    const kept = existsSync(quarantine) && readdirSync(quarantine).some((name) => name.startsWith('demo_users.'))
-    return kept && !existsSync(join(dataDir, 'demo_users'))
+    const kept = existsSync(quarantine) && readdirSync(quarantine).some((name) => name.startsWith(`demo_${database}.`))
+    return kept && !existsSync(join(dataDir, `demo_${database}`))
   })
 
 describe('a node that dies', () => {
-  test.each(inTurn(['a follower', 'the leader']))(
-    'with its rqlited, which is %s: a node without a replica takes its place while writes go on, none is lost; its own copy is set aside when it returns',
-    async (which) => {
-      await start()
-      const { placed, leader, spare } = await look()
-      const victim = which === 'the leader' ? leader : (placed.find((node) => node !== leader) ?? leader)
-      const writers = await startWriters([cluster.client(spare)], 'users')
-      await writers.reached(50)
-      await killAll(nodeAt(cluster, victim))
-      const diedMs = performance.now()
-      const after = [...placed.filter((node) => node !== victim), spare].sort()
-      await settledOn(cluster, 'users', { nodes: after, ask: spare })
-      process.stdout.write(`\n${which} replaced within ${Math.round(performance.now() - diedMs)} ms\n`)
-      await writers.reached(writers.acknowledged.length + 50)
-      await writers.stop()
-      const rows = new Set(await rowsAt(cluster, spare, 'users', 'strong'))
-      expect(writers.acknowledged.filter((row) => !rows.has(row))).toEqual([])
+  test('with its rqlited, which follows: a node without a replica takes its place while writes go on, none is lost; its own copy is set aside when it returns', async () => {
+    const { placed, leader, spare } = await look()
+    const victim = placed.find((node) => node !== leader) ?? leader
+    const writers = await startWriters([cluster.client(spare)], database)
+    await writers.reached(50)
+    await killAll(nodeAt(cluster, victim))
+    const diedMs = performance.now()
+    const after = [...placed.filter((node) => node !== victim), spare].sort()
+    await settledOn(cluster, database, { nodes: after, ask: spare })
+    process.stdout.write(`\na follower was replaced within ${Math.round(performance.now() - diedMs)} ms\n`)
+    await writers.reached(writers.acknowledged.length + 50)
+    await writers.stop()
+    const rows = new Set(await rowsAt(cluster, spare, database, 'strong'))
+    expect(writers.acknowledged.filter((row) => !rows.has(row))).toEqual([])
 
-      await nodeAt(cluster, victim).start()
-      await isSetAside(victim)
-      expect(await placedOn(cluster, victim, 'users')).toEqual(after)
-    },
-  )
+    await nodeAt(cluster, victim).start()
+    await isSetAside(victim)
+    expect(await placedOn(cluster, victim, database)).toEqual(after)
+  })
 
   test('without its rqlited, or only pauses: it is replaced, and does no harm when it comes back', async () => {
-    await start()
     const { placed, leader, spare } = await look()
     nodeAt(cluster, leader).signal('SIGSTOP')
     const after = [...placed.filter((node) => node !== leader), spare].sort()
-    await settledOn(cluster, 'users', { nodes: after, ask: spare })
-    await writeSoon(cluster, spare, 'users', 1)
+    await settledOn(cluster, database, { nodes: after, ask: spare })
+    await writeSoon(cluster, spare, database, 1)
     nodeAt(cluster, leader).signal('SIGCONT')
     await isSetAside(leader)
-    expect(await rowsAt(cluster, spare, 'users', 'strong')).toEqual([0, 1])
+    expect(await rowsAt(cluster, spare, database, 'strong')).toEqual([0, 1])
   })
 })
 
 describe('a node that dies while a database sleeps', () => {
   test('is replaced: the database is woken for it; its own copy is set aside when it returns, and nothing is lost', async () => {
-    await start()
     const { placed, spare } = await look()
-    await writeSoon(cluster, spare, 'users', 1)
-    await hibernate(cluster, spare, 'users')
+    await writeSoon(cluster, spare, database, 1)
+    await hibernate(cluster, spare, database)
     const [victim = 0, witness = 0] = placed
     await killAll(nodeAt(cluster, victim))
     const diedMs = performance.now()
     const after = [...placed.filter((node) => node !== victim), spare].sort()
-    await settledOn(cluster, 'users', { nodes: after, ask: spare })
+    await settledOn(cluster, database, { nodes: after, ask: spare })
     process.stdout.write(`\nreplaced asleep within ${Math.round(performance.now() - diedMs)} ms\n`)
-    await writeSoon(cluster, witness, 'users', 2)
+    await writeSoon(cluster, witness, database, 2)
     await nodeAt(cluster, victim).start()
     await isSetAside(victim)
-    expect(await rowsAt(cluster, victim, 'users', 'strong')).toEqual([0, 1, 2])
-    expect(await placedOn(cluster, victim, 'users')).toEqual(after)
+    expect(await rowsAt(cluster, victim, database, 'strong')).toEqual([0, 1, 2])
+    expect(await placedOn(cluster, victim, database)).toEqual(after)
   })
 })
 
 describe('a newcomer', () => {
   test('that is paused in the middle of a replacement holds up no write', async () => {
-    await start()
     const { placed, leader, spare } = await look()
     const victim = placed.find((node) => node !== leader) ?? leader
     await killAll(nodeAt(cluster, victim))
-    const own = await eventually('the newcomer is up', () => nodeAt(cluster, spare).rqliteds()[0])
+    const own = await eventually('the newcomer is up', () =>
+      nodeAt(cluster, spare)
+        .rqliteds()
+        .find((one) => one.database === `demo_${database}`),
+    )
     nodeAt(cluster, spare).signal('SIGSTOP')
     signalProcess(own, 'SIGSTOP')
-    for (const n of [1, 2, 3]) await writeSoon(cluster, leader, 'users', n)
+    for (const n of [1, 2, 3]) await writeSoon(cluster, leader, database, n)
     signalProcess(own, 'SIGCONT')
     nodeAt(cluster, spare).signal('SIGCONT')
     const after = [...placed.filter((node) => node !== victim), spare].sort()
-    await settledOn(cluster, 'users', { nodes: after, ask: leader })
-    expect(await rowsAt(cluster, leader, 'users', 'strong')).toEqual([0, 1, 2, 3])
+    await settledOn(cluster, database, { nodes: after, ask: leader })
+    expect(await rowsAt(cluster, leader, database, 'strong')).toEqual([0, 1, 2, 3])
+    await nodeAt(cluster, victim).start()
+    await isSetAside(victim)
   })
 })

@@ -5,6 +5,8 @@ import { join } from 'node:path'
 import type { Client } from '@dbcluster/client'
 import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { testLargeDump } from '../suites/large-dump.js'
+import { describeMoveFromRqlite } from '../suites/move-from-rqlite.js'
 import { hibernate } from '../support/asleep.js'
 import { runCommand } from '../support/command.js'
 import { dump } from '../support/dump.js'
@@ -190,6 +192,9 @@ describe('the command', () => {
     expect([stdout, stderr]).toEqual(['hollow was made: 0 rows in 0 tables\n', ''])
   })
 })
+
+testLargeDump(() => cluster, folder)
+describeMoveFromRqlite(() => cluster, folder)
 
 test('nothing of a finished export or import stays on any node', async () => {
   await eventually('all files are gone', () =>
