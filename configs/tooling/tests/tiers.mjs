@@ -34,11 +34,13 @@ export const TIERS = ['quick', 'medium', 'core', 'long', 'registry']
 const COMMANDS = [
   { name: 'npm test', tiers: TIERS.slice(0, 1), minutes: 4, otherMinutes: 1 },
   { name: '.ci/run', tiers: TIERS.slice(0, 3), minutes: 30, otherMinutes: 8 },
-  { name: '.ci/run --all', tiers: TIERS.slice(0, 4), minutes: 82, otherMinutes: 8 },
+  { name: '.ci/run --all', tiers: TIERS.slice(0, 4), minutes: 70, otherMinutes: 8 },
 ]
 const CORES = 2
 /** Tests also wait, so the queue cannot keep the processors busy all the time. */
 const BUSY_SHARE = 0.9
+/** An estimate may be this much too high. That alone must not stop the run that would measure the file. */
+const ESTIMATE_ERROR = 0.15
 
 /** Adds its `tier` to each of all test files. @throws Error when a list names a file that does not exist */
 export const withTiers = (files) => {
@@ -60,11 +62,12 @@ export const withTiers = (files) => {
 export const budgetsOf = (files) =>
   COMMANDS.map(({ name, tiers, minutes, otherMinutes }) => {
     const costs = files.filter(({ tier }) => tiers.includes(tier)).map((file) => ({ ...file, ...costOf(file) }))
-    const used = Math.round(costs.reduce((sum, { processor }) => sum + processor, 0))
+    const sumOf = (some) => Math.round(some.reduce((sum, { processor }) => sum + processor, 0))
+    const used = sumOf(costs)
     const budget = Math.round((minutes - otherMinutes) * 60 * CORES * BUSY_SHARE)
-    const estimated = costs.filter(({ isMeasured }) => !isMeasured).length
-    const line = `${name}: ${costs.length} files take ${used} of ${budget} s of processor time (${estimated} not measured)`
-    if (used <= budget) return { line }
+    const estimated = costs.filter(({ isMeasured }) => !isMeasured)
+    const line = `${name}: ${costs.length} files take ${used} of ${budget} s of processor time (${estimated.length} not measured)`
+    if (used - ESTIMATE_ERROR * sumOf(estimated) <= budget) return { line }
     const costliest = costs.toSorted((a, b) => b.processor - a.processor).slice(0, 5)
     const advice = 'Shrink or merge tests, or change the tiers in configs/tooling/tests/tiers.mjs. The costliest:'
     return { line, fault: [advice, ...costliest.map(({ path, processor }) => `${processor} s ${path}`)].join('\n') }
