@@ -1,5 +1,5 @@
 import { VECTOR_DIMENSIONS_MAX } from '@dbcluster/base/portable'
-import { DbClusterError } from '@dbcluster/protocol'
+import { DbClusterError, VECTOR_SPELLING_LEVEL } from '@dbcluster/protocol'
 import type { KnownSchema } from '../determinism/known-schema.js'
 import { sql, type Template } from '../dialect/rewrites.js'
 import { withoutRewrites } from '../dialect/stored-form.js'
@@ -64,9 +64,6 @@ export const vectorIndexOf = (tree: Tree, call: Node, schema: KnownSchema | unde
   const metric = texts.some((text) => /^metric=l2$/i.test(text)) ? 'l2' : 'cos'
   return { table, column, dimensions, isQuoted: quoted !== undefined, metric }
 }
-
-/** The level from which a vector index takes a type in quotes, and texts that are not JSON. */
-const VECTOR_SPELLING_LEVEL = 5
 
 const FAILURE = 'dbcluster vector: '
 const PLANTED = /dbcluster vector: (\S+) != (\d+)/
