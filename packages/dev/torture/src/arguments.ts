@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util'
 import type { Fault } from './nemesis/fault.js'
-import { FAULTS } from './nemesis/faults/all.js'
+import { FAULTS_BY_NAME } from './nemesis/faults/all.js'
 
 /** With the other databases, they fit on three nodes. */
 const IDLE_MAX = 20
@@ -9,6 +9,7 @@ export const USAGE = `Tortures real nodes and gateways, and judges what their cl
 
   pnpm torture [--minutes M] [--seed S] [--out DIRECTORY]   a run (default: 3 minutes, a new seed)
   pnpm torture --faults NAME,NAME                           a run with these kinds of fault only
+  pnpm torture --faults machine                             with the faults of machines only; "all" adds them to the others
   pnpm torture --idle N                                     with N more databases that stay awake, mostly paused (0 to ${IDLE_MAX})
   pnpm torture check FILE                                   judges the history of an earlier run again
 `
@@ -58,12 +59,12 @@ export const readArguments = (argv: readonly string[], newSeed: () => number): A
   if (!Number.isInteger(idle) || idle < 0 || idle > IDLE_MAX)
     throw new Error(`--idle ${values.idle}: a whole number from 0 to ${IDLE_MAX} is expected`)
   const inside = values.inside === undefined ? undefined : Number(values.inside)
-  const faults = values.faults?.split(',').map(faultNamed)
+  const faults = values.faults?.split(',').flatMap(faultsNamed)
   return { command: 'run', minutes, seed, idle, faults, out: values.out, inside }
 }
 
-const faultNamed = (name: string): Fault => {
-  const found = FAULTS.find((fault) => fault.name === name)
+const faultsNamed = (name: string): readonly Fault[] => {
+  const found = FAULTS_BY_NAME.get(name)
   if (found !== undefined) return found
-  throw new Error(`--faults ${name}: one of ${FAULTS.map((fault) => fault.name).join(', ')} is expected`)
+  throw new Error(`--faults ${name}: one of ${[...FAULTS_BY_NAME.keys()].join(', ')} is expected`)
 }

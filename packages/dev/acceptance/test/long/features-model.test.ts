@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { chanceFrom } from '../support/chance.js'
+import { Machines } from '../support/features/machines.js'
 import { FeaturesModel } from '../support/features/model.js'
 import { REPEAT } from '../support/repeat.js'
 
@@ -14,24 +15,31 @@ const STEPS_MAX = STEPS + 390
 const LIMIT_MS = 15 * 60_000 * Math.max(1, REPEAT)
 
 const store = mkdtempSync(join(tmpdir(), 'dbcluster-features-'))
+const machines = process.env.DBCLUSTER_TEST_MACHINE_FAULTS === '1' ? new Machines(chanceFrom(SEED + 1)) : undefined
 let cluster: TestCluster
 
 beforeAll(async () => {
   process.stderr.write(`DBCLUSTER_TEST_SEED=${SEED}\n`)
+  await machines?.prepare(3)
   cluster = await startTestCluster({
     sets: [`backup.directory=${store}`, 'http.listen=127.0.0.1:0', 'http.processes=1'],
-    launcher: (index) => (index === 2 ? ['env', 'DBCLUSTER_DATABASE__FOREIGN_KEYS=false'] : []),
+    launcher: (index) => [
+      ...(machines?.launcher(index) ?? []),
+      ...(index === 2 ? ['env', 'DBCLUSTER_DATABASE__FOREIGN_KEYS=false'] : []),
+    ],
   })
+  await machines?.moveIn(cluster)
 })
 afterAll(async () => {
   await cluster?.stop()
+  await machines?.dispose()
   rmSync(store, { recursive: true, force: true })
 })
 
 test(
   'every answer is true when all features meet, responses get lost and nodes are killed',
   async () => {
-    const model = new FeaturesModel(cluster, chanceFrom(SEED))
+    const model = new FeaturesModel(cluster, chanceFrom(SEED), machines)
     try {
       for (let step = 1; step <= (model.unproven.size > 0 ? STEPS_MAX : STEPS); step += 1) await model.step(step)
       await model.finish()

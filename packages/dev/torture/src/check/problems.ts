@@ -26,6 +26,7 @@ const EXPECTED: ReadonlySet<string> = new Set([
   'REQUEST_TOO_SLOW',
   'OUTCOME_UNKNOWN',
   'SQLITE_FULL',
+  'DISK_FULL',
   // Of transactions that stay open: others write, or the node that knew of it is gone.
   'SQLITE_BUSY',
   'SQLITE_BUSY_SNAPSHOT',
@@ -48,10 +49,11 @@ const EXPECTED_OF_LIBSQL: ReadonlySet<string> = new Set([
   'HTTP_408',
   'HTTP_503',
   'HTTP_504',
+  'HTTP_507',
 ])
 
-/** Further errors of a backup: the run cancels a slow one, a node restarts during it, or has no space for the copy. */
-const EXPECTED_OF_BACKUPS: ReadonlySet<string> = new Set(['CANCELLED', 'TRANSFER_NOT_FOUND', 'DISK_FULL'])
+/** Further errors of a backup: the run cancels a slow one, or a node restarts during it. */
+const EXPECTED_OF_BACKUPS: ReadonlySet<string> = new Set(['CANCELLED', 'TRANSFER_NOT_FOUND'])
 
 const isExpected = ({ invocation: { f } }: Operation, code: string): boolean =>
   EXPECTED.has(code) ||

@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isAlive, processesBelow, type RqlitedRef, signalProcess, type TestNode } from '@dbcluster/testkit'
+import type { OwnDisks } from '@dbcluster/testkit/machines'
 import type { Host } from './machine.js'
 
 /** The part of a node's configuration file that names addresses. */
@@ -15,6 +16,8 @@ export class Member {
   readonly host: Host
   /** The file system of its data directory is small. */
   readonly isSmall: boolean
+  /** In a run with faults of machines. */
+  readonly disks: OwnDisks | undefined
   readonly peerId: string
   /** Of its HTTP API. */
   readonly url: string
@@ -22,10 +25,11 @@ export class Member {
   readonly port: number
   readonly configFile: string
 
-  constructor(init: Pick<Member, 'node' | 'host' | 'isSmall' | 'url' | 'port' | 'configFile'>) {
+  constructor(init: Pick<Member, 'node' | 'host' | 'isSmall' | 'disks' | 'url' | 'port' | 'configFile'>) {
     this.node = init.node
     this.host = init.host
     this.isSmall = init.isSmall
+    this.disks = init.disks
     this.peerId = init.node.peerId
     this.url = init.url
     this.port = init.port

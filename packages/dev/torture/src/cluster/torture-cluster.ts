@@ -18,6 +18,7 @@ import {
   TestGateway,
   TestNode,
 } from '@dbcluster/testkit'
+import { mountOwnDisks, whyNoOwnDisks } from '@dbcluster/testkit/machines'
 import type { Machine } from './machine.js'
 import { Member } from './member.js'
 
@@ -46,6 +47,8 @@ export interface TortureClusterInit {
   readonly sets: readonly string[]
   /** How long it is to run: what its disks have to hold grows with that. */
   readonly minutes: number
+  /** Whether each node gets a data disk and a temporary directory of its own, where the machine allows that. */
+  readonly wantsOwnDisks: boolean
 }
 
 /** A client, and what it goes through. */
@@ -113,6 +116,7 @@ const build = async (
   const peers = (): readonly string[] => members.map(({ namedMultiaddr }) => namedMultiaddr)
   const backupDirectory = join(directory, 'backups')
   mkdirSync(backupDirectory)
+  const hasOwnDisks = init.wantsOwnDisks && machine.kind === 'namespaces' && whyNoOwnDisks() === undefined
   let next = 0
   const addMember = async (): Promise<Member> => {
     const index = next
@@ -121,7 +125,10 @@ const build = async (
     const dataDir = join(directory, `node-${index}`)
     const isSmall = machine.kind === 'namespaces' && index === init.nodes - 1
     const smallDiskBytes = SMALL_DISK_BYTES.least + init.minutes * SMALL_DISK_BYTES.perMinute
-    if (isSmall) symlinkSync(await machine.smallDirectory(host.name, smallDiskBytes), dataDir)
+    // In these namespaces, /run belongs to the run.
+    const disks = hasOwnDisks ? await mountOwnDisks(`/run/disks/${host.name}`, smallDiskBytes) : undefined
+    if (disks !== undefined) symlinkSync(disks.data.path, dataDir)
+    else if (isSmall) symlinkSync(await machine.smallDirectory(host.name, smallDiskBytes), dataDir)
     const founder = members[0]
     if (founder !== undefined) copyKeys(founder.node.dataDir, dataDir)
     const configFile = join(directory, `node-${index}.yaml`)
@@ -139,13 +146,13 @@ const build = async (
       rqlitedPath: process.env.DBCLUSTER_RQLITED,
     })
     writeFileSync(configFile, text)
-    const { launcher } = host
+    const launcher = [...host.launcher, ...(disks?.launcher ?? [])]
     const startLimitMs = START_LIMIT_MS
     const listen = `${host.dnsName}:${control.start + 1}`
     const sets = [...init.sets, `http.listen=${listen}`, `backup.directory=${backupDirectory}`]
     const node = new TestNode({ index, directory, dataDir, configFile, sets, launcher, startLimitMs })
     await node.start()
-    const member = new Member({ node, host, isSmall, url: `http://${listen}`, port: control.start, configFile })
+    const member = new Member({ node, host, isSmall, disks, url: `http://${listen}`, port: control.start, configFile })
     members.push(member)
     members.sort((one, other) => one.node.index - other.node.index)
     return member

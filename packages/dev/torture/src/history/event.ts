@@ -27,7 +27,8 @@ export type Invocation =
   /** Set `to` where `from` stands; where it does not, the operation fails. */
   | { readonly f: 'register.cas'; readonly key: string; readonly value: readonly [from: number, to: number] }
   | { readonly f: 'register.read'; readonly key: string; readonly level: Level }
-  | { readonly f: 'list.append'; readonly key: string; readonly value: number }
+  /** `sweeps`: in one transaction with two updates of 2,000 rows. */
+  | { readonly f: 'list.append'; readonly key: string; readonly value: number; readonly sweeps?: true }
   | { readonly f: 'list.read'; readonly key: string; readonly level: Level }
   | {
       readonly f: 'bank.transfer'

@@ -7,6 +7,8 @@ import type { Field } from './field.js'
 /** Limits for one step of healing: failure detection, a new replica, its snapshot; on a busy machine. */
 export const PATIENCE = { limitMs: 180_000, everyMs: 250 } as const
 const ASK_LIMIT_MS = 5_000
+/** For replicas that all serve already. */
+const AGREE_LIMIT_MS = 90_000
 
 /** Waits until each database answers through Raft, and all its replicas serve. @throws Error when one does not */
 export const allServe = async (field: Field): Promise<void> => {
@@ -20,6 +22,40 @@ export const allServe = async (field: Field): Promise<void> => {
     }
     await eventually(`all replicas of ${database} serve`, serves, PATIENCE)
   }
+}
+
+/**
+ * Waits until all replicas of each database have the same entries, up to the last one that all have. A later repair
+ * could hide a difference from the comparison at the end. @throws Error when they do not
+ */
+export const replicasAgree = async (field: Field): Promise<void> => {
+  for (const database of field.databases) {
+    const agree = async (): Promise<boolean> => {
+      const holders = await field.holdersOf(database)
+      const atEach = (sql: string): Promise<readonly string[]> =>
+        Promise.all(holders.map((member) => readOwn(field, member, { database, sql })))
+      const last = Math.min(...(await atEach('SELECT ifnull(max(seq), 0) FROM entries')).map(Number))
+      const sums = await atEach(`SELECT count(*), sum(seq * value % 1000003) FROM entries WHERE seq <= ${last}`)
+      if (holders.length >= 3 && new Set(sums).size === 1) return true
+      throw new Error(holders.map(({ name }, at) => `${name} has ${sums[at]}`).join('; '))
+    }
+    await eventually(`the replicas of ${database} have the same entries`, agree, {
+      ...PATIENCE,
+      limitMs: AGREE_LIMIT_MS,
+    })
+  }
+}
+
+/** The first row of a query, as the node's own replica has it. */
+const readOwn = async (
+  { cluster }: Field,
+  { peerId, name }: Member,
+  { database, sql }: { readonly database: string; readonly sql: string },
+): Promise<string> => {
+  const read = { op: 'query', database, statement: { sql }, consistency: 'none' } as const
+  const { result, meta } = await cluster.line.answer(peerId, read, { timeoutMs: ASK_LIMIT_MS })
+  if (meta.servedBy !== peerId) throw new Error(`the replica on ${name} does not serve`)
+  return String(result.rows[0])
 }
 
 /** Waits until each database of the crowd has all its replicas, awake or asleep. @throws Error when one does not */

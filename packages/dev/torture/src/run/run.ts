@@ -40,6 +40,7 @@ const PACES = {
   many: { timing: 'lan', healthCheckMs: 5_000, balanceMs: 10_000 },
 } as const
 const paceOf = ({ idle }: RunInit): (typeof PACES)[keyof typeof PACES] => PACES[idle > 0 ? 'many' : 'few']
+const hasMachineFaults = ({ faults }: RunInit): boolean => faults.some(({ isOfMachine }) => isOfMachine)
 /** Databases that are left alone for some seconds sleep. */
 const SETS = [
   'database.hibernation_timeout=3s',
@@ -88,6 +89,7 @@ export const run = async (init: RunInit): Promise<RunResult> => {
       `database.max_awake=${MAX_AWAKE + init.idle}`,
     ],
     minutes: init.minutes,
+    wantsOwnDisks: hasMachineFaults(init),
   })
   try {
     const result = await onCluster(init, cluster)
@@ -109,7 +111,8 @@ const onCluster = async (init: RunInit, cluster: TortureCluster): Promise<RunRes
   await drainFirstNode(cluster, true)
   const handles = await openHandles(clients, DATABASES)
   const banks = Math.ceil(minutes * BANKS_PER_MINUTE) + 1
-  await prepareDatabases(handles, { banks, accounts: ACCOUNTS, balance: BALANCE })
+  const sweeps = hasMachineFaults(init)
+  await prepareDatabases(handles, { banks, accounts: ACCOUNTS, balance: BALANCE, sweeps })
 
   const history = createHistoryWriter(historyFile)
   const header = {
@@ -134,7 +137,7 @@ const onCluster = async (init: RunInit, cluster: TortureCluster): Promise<RunRes
   const crowd = new Crowd({ ...common, databases: others, awake })
   await crowd.create()
   await drainFirstNode(cluster, false)
-  const load = startLoad({ ...common, workers: WORKERS, endpoints: libsqlEndpoints(cluster) }, handles)
+  const load = startLoad({ ...common, workers: WORKERS, sweeps, endpoints: libsqlEndpoints(cluster) }, handles)
   const backups = new Backups({ ...common, minutes })
   const random = new Random(seed)
   const { onFault } = progress

@@ -63,6 +63,11 @@ export class Choices {
     return { f: 'register.write', key: this.#key(database, 'register', random, true), value: this.#value() }
   }
 
+  /** A write for which SQLite needs a temporary file. Its entry in a list shows where it was applied. */
+  sweep(random: Random, database: string): ClientInvocation {
+    return { f: 'list.append', key: this.#key(database, 'list', random, true), value: this.#value(), sweeps: true }
+  }
+
   /** A `weak` read of what {@link rareWrite} writes. */
   weakRead(random: Random, database: string): ClientInvocation {
     return { f: 'register.read', key: this.#key(database, 'register', random, false), level: 'weak' }

@@ -23,6 +23,7 @@ const IMPATIENT_SHARE = 0.05
 const READ_PHASE_MS = 4_000
 /** A follower gets a lease a second after a write, or sooner after many reads. */
 const RARE_WRITE_PAUSE_MS = [400, 1_600] as const
+const SWEEP_PAUSE_MS = [100, 700] as const
 const READERS = 2
 /** Leases are granted where reads outnumber writes. So a reader sends bursts, each to one node. */
 const BURST_READS = 32
@@ -33,6 +34,8 @@ const PAUSE_AFTER_BURST_MS = [100, 400] as const
 export interface LoadInit {
   readonly seed: number
   readonly workers: number
+  /** Whether one more worker sends writes that need temporary files. */
+  readonly sweeps: boolean
   readonly databases: readonly string[]
   readonly clients: readonly NamedClient[]
   readonly endpoints: readonly LibsqlEndpoint[]
@@ -136,6 +139,16 @@ export const startLoad = (init: LoadInit, handles: Handles): Load => {
       },
     )
 
+  const sweep = (random: Random): Promise<void> =>
+    repeat(
+      random,
+      () => SWEEP_PAUSE_MS,
+      () => {
+        const [database, { via }] = [random.pick(init.databases), random.pick(clients)]
+        return database === mostlyRead() ? undefined : { database, via, invocation: choices.sweep(random, database) }
+      },
+    )
+
   const readOften = (random: Random): Promise<void> => {
     const atNodes = clients.filter(({ via }) => via.startsWith('http-'))
     let [via, reads] = ['', 0]
@@ -190,6 +203,7 @@ export const startLoad = (init: LoadInit, handles: Handles): Load => {
     ...Array.from({ length: LIBSQL_WORKERS }, () => workWithLibsql),
     ...Array.from({ length: READERS }, () => readOften),
     writeRarely,
+    ...(init.sweeps ? [sweep] : []),
   ]
   const working = workers.map((worker, at) => worker(new Random(init.seed * 1_000 + at + 1)))
   return {

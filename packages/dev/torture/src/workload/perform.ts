@@ -33,6 +33,12 @@ export const perform = async (db: Database, invocation: ClientInvocation, timeou
     }
     case 'list.append': {
       const append = 'INSERT INTO entries (list, value) VALUES (?, ?)'
+      if (invocation.sweeps) {
+        const add = ['UPDATE swept SET total = total + ?', [invocation.value]] as const
+        const sweep = 'UPDATE swept SET sweeps = sweeps + 1'
+        await db.transaction([sweep, add, [append, [name, invocation.value]]], { timeoutMs })
+        return {}
+      }
       const { meta } = await db.execute(append, [name, invocation.value], { timeoutMs })
       return { servedBy: meta.servedBy }
     }

@@ -13,7 +13,8 @@ export const TABLES = [
     amount INTEGER NOT NULL, made_at TEXT DEFAULT (datetime('now')))`,
   'CREATE TABLE marks (id INTEGER NOT NULL, step INTEGER NOT NULL)',
   'CREATE INDEX marks_of_transaction ON marks (id)',
+  'CREATE TABLE swept (id INTEGER PRIMARY KEY, sweeps INTEGER NOT NULL, total INTEGER NOT NULL, padding TEXT)',
 ] as const
 
 /** Names of the tables, in an order that stays. */
-export const TABLE_NAMES = ['registers', 'entries', 'accounts', 'transfers', 'marks'] as const
+export const TABLE_NAMES = ['registers', 'entries', 'accounts', 'transfers', 'marks', 'swept'] as const

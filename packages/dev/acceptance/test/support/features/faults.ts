@@ -12,6 +12,8 @@ export interface Fault {
   readonly url: string
   /** Whether the response with this number, from 1, gets lost. The server has handled its request. */
   readonly loses?: (response: number) => boolean
+  /** Codes with which it may make the call fail, beside the retryable ones. */
+  readonly excuses?: readonly string[]
   readonly before?: () => Promise<unknown>
   readonly during?: () => Promise<unknown>
 }
@@ -49,7 +51,7 @@ export const chooseFault = (cluster: TestCluster, chance: Chance, risk: keyof ty
 /** Whether all nodes run. */
 export const isWhole = ({ nodes }: TestCluster): boolean => nodes.every(({ running }) => running)
 
-/** Starts the node that is down. */
+/** Starts the nodes that are down. */
 export const heal = async (cluster: TestCluster): Promise<void> => {
   await Promise.all(cluster.nodes.filter(({ running }) => !running).map((node) => node.start()))
   await cluster.settled()

@@ -5,6 +5,7 @@ import { now } from '../history/moments.js'
 import { chooseFault, heal, isWhole, sendWith } from './faults.js'
 import { allowedStates, matchState } from './judge.js'
 import { LiveViews } from './live-views.js'
+import type { Machines } from './machines.js'
 import { observe } from './observe.js'
 import { isFilled, NO_SETTINGS, type State } from './state.js'
 import type { Call, Moment, Subject } from './step.js'
@@ -44,10 +45,13 @@ export class FeaturesModel {
   readonly liveViews: LiveViews
   readonly #cluster: TestCluster
   readonly #chance: Chance
+  readonly #machines: Machines | undefined
   readonly #databases: Tracked[] = []
   #last: Choice | undefined
 
-  constructor(cluster: TestCluster, chance: Chance) {
+  /** @param machines adds their faults */
+  constructor(cluster: TestCluster, chance: Chance, machines?: Machines) {
+    this.#machines = machines
     this.#cluster = cluster
     this.#chance = chance
     this.liveViews = new LiveViews(cluster.httpClient())
@@ -103,7 +107,8 @@ export class FeaturesModel {
     const cluster = this.#cluster
     const { name, state: before } = target
     const risk = riskOf(call, before)
-    const fault = chooseFault(cluster, this.#chance, risk)
+    const way = chooseFault(cluster, this.#chance, risk)
+    const fault = this.#machines?.disturb(cluster, way) ?? way
     const limitMs = pick(this.#chance, HOLD_MS)
     let installed: string | undefined
     const onFirstLoss = async (body: string): Promise<void> => {
@@ -114,7 +119,11 @@ export class FeaturesModel {
     const failure = await sendWith(fault, call, { apiKey: cluster.key, database: subject.name, onFirstLoss })
     this.#note(`    ${failure === undefined ? 'ok' : `${failure.code}: ${failure.message}`}`)
 
-    const allowed = allowedStates(call, before, failure)
+    const allowed = allowedStates(
+      { ...call, excuses: [...(call.excuses ?? []), ...(fault.excuses ?? [])] },
+      before,
+      failure,
+    )
     const { lines, clusterId } = await observe(cluster, name)
     const state = await matchState(name, lines, allowed)
     if (installed !== undefined && installed !== clusterId) throw new Error(`one call has installed ${name} twice`)

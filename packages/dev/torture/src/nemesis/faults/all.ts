@@ -2,6 +2,7 @@ import type { Fault } from '../fault.js'
 import { moveAll, moveNode } from './addresses.js'
 import { fillDisk } from './disk-full.js'
 import { killGateway, killHost, killLeaderRqlited, killNode, killRqliteds, restartAll, stopNode } from './kills.js'
+import { FAULTS_OF_MACHINES } from './machine.js'
 import { cutInTwo, cutLeaderOff, cutOnePair, cutOneWay, unplug } from './partitions.js'
 import { pauseHost, pauseLeaderRqlited, pauseNode } from './pauses.js'
 import { stealPort } from './ports.js'
@@ -10,7 +11,7 @@ import { replaceAsleep, replaceAwake } from './replace.js'
 import { rollBackMachine } from './rollback.js'
 import { lull, sleepUnderLoad } from './sleep.js'
 
-/** Everything that can go wrong; one round of a run has each once, in an order of its own. */
+/** The faults of a run that chooses none. One round has each once, in an order of its own. */
 export const FAULTS: readonly Fault[] = [
   killLeaderRqlited,
   killRqliteds,
@@ -38,3 +39,10 @@ export const FAULTS: readonly Fault[] = [
   rollBackMachine,
   recoverDatabase,
 ]
+
+/** What `--faults` takes: the name of each kind, and of groups. */
+export const FAULTS_BY_NAME: ReadonlyMap<string, readonly Fault[]> = new Map([
+  ['all', [...FAULTS, ...FAULTS_OF_MACHINES]],
+  ['machine', FAULTS_OF_MACHINES],
+  ...[...FAULTS, ...FAULTS_OF_MACHINES].map((fault): [string, readonly Fault[]] => [fault.name, [fault]]),
+])
