@@ -1,4 +1,5 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { LEVEL } from '@dbcluster/protocol'
@@ -8,6 +9,9 @@ import { leaveLastState, readLastState } from '../src/host/last-state.js'
 import { launchedMember } from '../src/host/launch-mark.js'
 import { readStopRecord } from '../src/host/stop-record.js'
 import { readDataLevel, writeDataLevel } from '../src/index.js'
+import { votersOnDisk } from '../src/internals/voters-on-disk.js'
+import { isOfThisBoot, readMark, writeMark } from '../src/power/snapshot-records.js'
+import { readProcStat } from '../src/process/proc-files.js'
 import { readProcessRecord } from '../src/process/process-record.js'
 import { readMember } from '../src/process/raft-state.js'
 import { replicaFiles } from '../src/process/replica-files.js'
@@ -74,4 +78,32 @@ test('a file that a loss of power has emptied counts as missing, and one that ca
   expect(await READERS.process()).toBeUndefined()
   mkdirSync(member)
   await expect(READERS.member()).rejects.toMatchObject({ code: 'EISDIR' })
+})
+
+/** Takes all free descriptors of this process during the work. A lower limit makes that cheap. */
+const withoutDescriptors = async (work: () => Promise<unknown>): Promise<unknown> => {
+  const prlimit = (...args: readonly string[]): string =>
+    execFileSync('prlimit', [`--pid=${process.pid}`, ...args], { encoding: 'utf8' }).trim()
+  const before = prlimit('--nofile', '--noheadings', '--output=SOFT')
+  prlimit('--nofile=1000:')
+  const taken: number[] = []
+  try {
+    expect(() => {
+      for (;;) taken.push(openSync('/dev/null', 'r'))
+    }).toThrow('EMFILE')
+    return await work()
+  } finally {
+    for (const descriptor of taken) closeSync(descriptor)
+    prlimit(`--nofile=${before}:`)
+  }
+}
+
+test.each<[string, () => Promise<unknown>]>([
+  ['the mark of a snapshot', () => readMark(directory)],
+  ['the id of this boot', async () => isOfThisBoot({})],
+  ['the snapshots', () => votersOnDisk(directory)],
+  ['a process', () => readProcStat(process.pid)],
+])('a lack of descriptors does not pass for the absence of %s', async (_, read) => {
+  await writeMark(directory, undefined)
+  await expect(withoutDescriptors(read)).rejects.toMatchObject({ code: 'EMFILE' })
 })

@@ -47,7 +47,10 @@ export const keepVoters = (
     if (!(await isKept())) hosted.votersKept = undefined
   }
   hosted.awaitsVotersCheck = true
-  void turns.queue(subject.name, keep).catch(() => undefined)
+  void turns.queue(subject.name, keep).catch(() => {
+    // The next poll tries again.
+    hosted.votersKept = undefined
+  })
 }
 
 const textOf = (voters: readonly RaftPeer[]): string =>

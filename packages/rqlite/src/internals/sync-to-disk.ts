@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path'
 import { syncPath } from '@dbcluster/base'
 import { replicaFiles } from '../process/replica-files.js'
 import { rqliteFiles } from './data-directory.js'
+import { absent } from '../process/absent.js'
 
 /**
  * Brings the SQLite file and the snapshots of a stopped replica to the disk. rqlited syncs neither: it rebuilds the file
@@ -27,6 +28,6 @@ const syncUnlessGone = (path: string): Promise<void> =>
   })
 
 const filesIn = async (path: string): Promise<readonly string[]> => {
-  const entries = await readdir(path, { recursive: true, withFileTypes: true }).catch(() => [])
+  const entries = (await readdir(path, { recursive: true, withFileTypes: true }).catch(absent)) ?? []
   return entries.filter((entry) => entry.isFile()).map((entry) => join(entry.parentPath, entry.name))
 }

@@ -5,6 +5,7 @@ import type { RaftPeer } from '../arguments/replica-spec.js'
 import { readJsonFile, replicaFiles, writeJsonFile } from '../process/replica-files.js'
 import { rqliteFiles } from './data-directory.js'
 import { hasConfigurationAfter } from './raft-log.js'
+import { absent } from '../process/absent.js'
 
 /** What rqlited notes with a snapshot, as far as it is of use here. */
 interface SnapshotMeta {
@@ -84,7 +85,7 @@ const newestSnapshot = async (directory: string): Promise<Snapshot | undefined> 
 }
 
 const snapshotsIn = async (path: string): Promise<readonly Snapshot[]> => {
-  const names = await readdir(path).catch(() => [])
+  const names = (await readdir(path).catch(absent)) ?? []
   const found = names.map(async (name): Promise<readonly Snapshot[]> => {
     const file = join(path, name, 'meta.json')
     const meta = name.endsWith('.tmp') ? undefined : await readJsonFile(file)

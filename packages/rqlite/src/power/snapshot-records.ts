@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { uptime } from 'node:os'
 import type { SnapshotPosition } from '../internals/snapshot-store.js'
 import { readJsonFile, removeFile, replicaFiles, writeJsonFile } from '../process/replica-files.js'
+import { absent } from '../process/absent.js'
 
 /** A synced state from which the log leads to the present one. */
 export interface WayBack {
@@ -63,7 +64,7 @@ export const isOfThisBoot = ({ boot }: { readonly boot?: string }): boolean => b
 const bootId = (): string => {
   try {
     return readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim()
-  } catch {
-    return String(Math.round((Date.now() / 1_000 - uptime()) / 60))
+  } catch (error) {
+    return absent(error) ?? String(Math.round((Date.now() / 1_000 - uptime()) / 60))
   }
 }

@@ -2,21 +2,13 @@ import type { BigIntStats } from 'node:fs'
 import { readdir, readFile, readlink, stat } from 'node:fs/promises'
 import { basename, dirname, join, resolve } from 'node:path'
 import { rqliteFiles } from '../internals/data-directory.js'
+import { absent } from './absent.js'
 
 /** What /proc tells about one process. */
 export interface ProcStat {
   readonly startTime: string
   /** A zombie has ended and only waits for its parent. */
   readonly alive: boolean
-}
-
-/** Errors that say nothing about the other process. Taken for its end, they would put two processes on one directory. */
-const OWN_SHORTAGES: ReadonlySet<string | undefined> = new Set(['EMFILE', 'ENFILE', 'ENOMEM'])
-
-/** Handles a failed read of /proc. @throws when this process lacks descriptors or memory */
-const absent = (error: unknown): undefined => {
-  if (OWN_SHORTAGES.has((error as NodeJS.ErrnoException).code)) throw error
-  return undefined
 }
 
 /** Reads /proc/<pid>/stat (proc(5)); undefined when there is no such process, or no /proc. @throws as {@link absent} does */

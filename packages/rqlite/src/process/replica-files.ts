@@ -3,6 +3,7 @@ import { chmod, mkdir, open, rename, rm, stat, truncate, unlink, writeFile } fro
 import { dirname, join } from 'node:path'
 import { replaceDurably, syncPath } from '@dbcluster/base'
 import { rqliteFiles } from '../internals/data-directory.js'
+import { absent } from './absent.js'
 
 /** The directory that rqlited is started with. */
 const DATA = 'rqlite'
@@ -92,12 +93,13 @@ export const removeFile = async (path: string): Promise<void> => {
 /**
  * The content of a small JSON file; undefined when it is missing or not JSON. A start reads a dozen of them. Through the thread pool,
  * each read would wait four times for a processor, which many starts at once keep busy.
+ * @throws as {@link absent} does
  */
 export const readJsonFile = async (path: string): Promise<unknown> => {
   try {
     return JSON.parse(readFileSync(path, 'utf8'))
-  } catch {
-    return undefined
+  } catch (error) {
+    return absent(error)
   }
 }
 
