@@ -1,9 +1,9 @@
 import { readdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { syncPath } from '@dbcluster/base'
+import { absent } from '../process/absent.js'
 import { replicaFiles } from '../process/replica-files.js'
 import { rqliteFiles } from './data-directory.js'
-import { absent } from '../process/absent.js'
 
 /**
  * Brings the SQLite file and the snapshots of a stopped replica to the disk. rqlited syncs neither: it rebuilds the file

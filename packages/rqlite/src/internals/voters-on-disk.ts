@@ -2,10 +2,10 @@ import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DbClusterError } from '@dbcluster/protocol'
 import type { RaftPeer } from '../arguments/replica-spec.js'
+import { absent } from '../process/absent.js'
 import { readJsonFile, replicaFiles, writeJsonFile } from '../process/replica-files.js'
 import { rqliteFiles } from './data-directory.js'
 import { hasConfigurationAfter } from './raft-log.js'
-import { absent } from '../process/absent.js'
 
 /** What rqlited notes with a snapshot, as far as it is of use here. */
 interface SnapshotMeta {

@@ -12,10 +12,11 @@ const SEED = Number(process.env.DBCLUSTER_TEST_SEED ?? 1)
 const STEPS = 60 * REPEAT
 /** A run goes on until each kind of step has succeeded, but not beyond this number. */
 const STEPS_MAX = STEPS + 390
-const LIMIT_MS = 15 * 60_000 * Math.max(1, REPEAT)
+const HAS_MACHINE_FAULTS = process.env.DBCLUSTER_TEST_MACHINE_FAULTS === '1'
+const LIMIT_MS = (HAS_MACHINE_FAULTS ? 40 : 15) * 60_000 * Math.max(1, REPEAT)
 
 const store = mkdtempSync(join(tmpdir(), 'dbcluster-features-'))
-const machines = process.env.DBCLUSTER_TEST_MACHINE_FAULTS === '1' ? new Machines(chanceFrom(SEED + 1)) : undefined
+const machines = HAS_MACHINE_FAULTS ? new Machines(chanceFrom(SEED + 1)) : undefined
 let cluster: TestCluster
 
 beforeAll(async () => {
