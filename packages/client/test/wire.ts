@@ -95,8 +95,9 @@ export const describeWire = (
         const ended = gate()
         backend.answer = ({ operation: { op } }) => {
           if (op === 'networkStatus') return { nodes: [] }
-          if (op === 'endTransfer') ended.open()
-          return result
+          if (op !== 'endTransfer') return result
+          ended.open()
+          return { ended: true }
         }
         expect(await act()).toEqual(result)
         if (result === done) await ended.promise
@@ -122,11 +123,29 @@ export const describeWire = (
         status: 'active',
         cluster_id: 'ab',
         replication_factor: 1,
-        replicas: [{ peer_id: 'p', status: 'active', http_port: 1, raft_port: 2, leader: true, last_query: null }],
+        replicas: [
+          {
+            ...{ peer_id: 'p', status: 'active', http_port: 1, raft_port: 2, leader: true, last_query: null },
+            ...{ last_operation: null, in_flight: 0, size_bytes: 4096, awake_because: null },
+          },
+        ],
+        summary: '1 of 1 replicas up',
+        replicas_up: 1,
+        replicas_missing: 0,
+        awake_because: null,
         rqlite_version: '8',
       }
       const nodes = [
-        { peer_id: 'p', health: 'healthy', last_seen: null, databases: 1, max_databases: 2, rqlite_version: '8' },
+        {
+          peer_id: 'p',
+          name: 'db1',
+          address: '10.0.0.1',
+          health: 'healthy',
+          last_seen: null,
+          databases: 1,
+          max_databases: 2,
+          rqlite_version: '8',
+        },
       ]
       const tables = [{ name: 'users', columns: ['id'], sql: 'CREATE …', type: 'table' }]
       const results = [{ rowsAffected: 1, lastInsertId: BIG }]
@@ -415,7 +434,10 @@ export const describeWire = (
       const ended = gate()
       const leaving = new AbortController()
       backend.answer = ({ operation }) => {
-        if (operation.op === 'endTransfer') ended.open()
+        if (operation.op === 'endTransfer') {
+          ended.open()
+          return { ended: true }
+        }
         if (operation.op === 'networkStatus') return { nodes: [] }
         if (operation.op === 'transfer') leaving.abort()
         return { transfer, phase: 'copying', bytes: null }

@@ -11,7 +11,7 @@ import {
   type GatewayServer,
   serveGateway,
 } from '../src/index.js'
-import { createMemoryLogger, KEY, post } from './support/make.js'
+import { createMemoryLogger, KEY, post, uncheckedUrls } from './support/make.js'
 import { type Answer, RecordingTransport } from './support/recording-transport.js'
 
 const QUERY = { database: 'users', sql: 'SELECT 1 AS one' }
@@ -104,6 +104,7 @@ test('middleware may read the body, set the credential and replace the response'
     context.res = Response.json(rows)
   })
   server = await serveGateway(outer.route('/', app), { port: 0 })
+  uncheckedUrls.add(server.url)
   expect(await (await fetch(`${server.url}/v1/database/query`, post(QUERY))).json()).toEqual([[1]])
   expect(transport.calls[0]?.options.credential).toBe('dbc_users_secret')
 })

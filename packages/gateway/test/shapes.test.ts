@@ -7,12 +7,30 @@ const STATUS = {
   status: 'active',
   cluster_id: 'ab'.repeat(16),
   replication_factor: 1,
-  replicas: [{ peer_id: '12D3', status: 'active', http_port: 5001, raft_port: 7001, leader: true, last_query: null }],
+  replicas: [
+    {
+      ...{ peer_id: '12D3', status: 'active', http_port: 5001, raft_port: 7001, leader: true, last_query: null },
+      ...{ last_operation: null, in_flight: 0, size_bytes: 4096, awake_because: null },
+    },
+  ],
+  summary: '1 of 1 replicas up',
+  replicas_up: 1,
+  replicas_missing: 0,
+  awake_because: null,
   rqlite_version: '8.26.7',
 }
 const NODES = {
   nodes: [
-    { peer_id: '12D3', health: 'healthy', last_seen: null, databases: 1, max_databases: 100, rqlite_version: '8.26.7' },
+    {
+      peer_id: '12D3',
+      name: 'db1',
+      address: '10.0.0.1',
+      health: 'healthy',
+      last_seen: null,
+      databases: 1,
+      max_databases: 100,
+      rqlite_version: '8.26.7',
+    },
   ],
 }
 

@@ -46,8 +46,11 @@ interface OpenApi {
 interface OpenApiOperation {
   readonly operationId: string
   readonly parameters: readonly { readonly name?: string; readonly in?: string; readonly $ref?: string }[]
-  readonly requestBody?: { readonly content: Readonly<Record<string, { readonly schema: object }>> }
-  readonly responses: Readonly<Record<string, object>>
+  readonly requestBody?: Body
+  readonly responses: Readonly<Record<string, Body>>
+}
+interface Body {
+  readonly content: Readonly<Record<string, { readonly schema: object }>>
 }
 
 describe('the description of the API', () => {
@@ -56,7 +59,7 @@ describe('the description of the API', () => {
   test('is OpenAPI 3.1 whose references resolve, with unique ids and declared path parameters', async () => {
     const document = await load()
     expect(document.openapi).toBe('3.1.0')
-    const references = [...JSON.stringify(document).matchAll(/"\$ref":"#([^"]+)"/g)].map((match) => match[1] ?? '')
+    const references = [...JSON.stringify(document).matchAll(/"\$ref":"#?([^"]+)"/g)].map((match) => match[1] ?? '')
     expect(references.length).toBeGreaterThan(10)
     for (const reference of references) {
       const target = reference
@@ -141,8 +144,9 @@ describe('the description of the API', () => {
     )
     const ajv = new Ajv2020({ strict: false, validateFormats: false })
     for (const operation of Object.values(paths).flatMap((methods) => Object.values(methods))) {
-      const schema = operation.requestBody?.content['application/json']?.schema
-      if (schema !== undefined) expect(() => ajv.compile(schema)).not.toThrow()
+      const bodies = [operation.requestBody, operation.responses[200]]
+      for (const { schema } of bodies.flatMap((body) => Object.values(body?.content ?? {})))
+        expect(ajv.validateSchema(schema)).toBe(true)
     }
     const exec = paths['/v1/database/exec']?.post?.requestBody?.content['application/json']?.schema ?? {}
     expect(ajv.validate(exec, { database: 'users', sql: 'x', args: [1] })).toBe(true)

@@ -26,15 +26,17 @@ const StatementSchema = Type.Object({
   want_rows: nullable(Type.Boolean()),
 })
 
-const ConditionSchema = Type.Recursive((Condition) =>
-  Type.Union([
-    Type.Object({ type: Type.Literal('ok'), step: Type.Integer({ minimum: 0 }) }),
-    Type.Object({ type: Type.Literal('error'), step: Type.Integer({ minimum: 0 }) }),
-    Type.Object({ type: Type.Literal('not'), cond: Condition }),
-    Type.Object({ type: Type.Literal('and'), conds: Type.Array(Condition) }),
-    Type.Object({ type: Type.Literal('or'), conds: Type.Array(Condition) }),
-    Type.Object({ type: Type.Literal('is_autocommit') }),
-  ]),
+const ConditionSchema = Type.Recursive(
+  (Condition) =>
+    Type.Union([
+      Type.Object({ type: Type.Literal('ok'), step: Type.Integer({ minimum: 0 }) }),
+      Type.Object({ type: Type.Literal('error'), step: Type.Integer({ minimum: 0 }) }),
+      Type.Object({ type: Type.Literal('not'), cond: Condition }),
+      Type.Object({ type: Type.Literal('and'), conds: Type.Array(Condition) }),
+      Type.Object({ type: Type.Literal('or'), conds: Type.Array(Condition) }),
+      Type.Object({ type: Type.Literal('is_autocommit') }),
+    ]),
+  { $id: 'LibsqlCondition' },
 )
 
 const BatchSchema = Type.Object({

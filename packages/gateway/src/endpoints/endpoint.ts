@@ -39,6 +39,8 @@ export interface Endpoint extends EndpointSpec {
 }
 
 export const JSON_TYPE = 'application/json'
+/** JSON in the format `tagged`. */
+export const TAGGED_TYPE = 'application/vnd.dbcluster+json'
 export const BYTES_TYPE = 'application/octet-stream'
 
 /** The definition of an endpoint. Its method and path come from `OPERATIONS`. */
@@ -74,7 +76,7 @@ export const defineEndpoint = <F extends TProperties, O extends OperationsWith<'
     takesFile: hasPathValues && takesBody,
     input,
     output,
-    responseTypes: [output.format === 'binary' ? BYTES_TYPE : JSON_TYPE],
+    responseTypes: output.format === 'binary' ? [BYTES_TYPE] : [JSON_TYPE, TAGGED_TYPE],
     operation: (raw, format) => {
       const checked = check(raw)
       if ('database' in checked) checkDatabaseName(checked.database)

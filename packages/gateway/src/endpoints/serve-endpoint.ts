@@ -11,9 +11,7 @@ import { queryInput } from '../request/query-input.js'
 import { type Fields, type Format, writeBody } from '../response/body.js'
 import { rateHeaders } from '../response/rate-headers.js'
 import { metaFields } from '../response/results.js'
-import { BYTES_TYPE, type Endpoint, JSON_TYPE } from './endpoint.js'
-
-const TAGGED_TYPE = 'application/vnd.dbcluster+json'
+import { BYTES_TYPE, type Endpoint, JSON_TYPE, TAGGED_TYPE } from './endpoint.js'
 
 /** Creates the route of an endpoint. It reads the input, sends the operation to the nodes, and serializes the result. */
 export const serveEndpoint = (endpoint: Endpoint, components: GuardComponents & CallComponents): GuardedRoute => ({

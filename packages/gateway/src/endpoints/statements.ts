@@ -72,6 +72,11 @@ export const ErrorOutput = Type.Object({
   }),
 })
 
+/** The failure of one statement, in a response with the status 200. */
+const StatementError = Type.Omit(ErrorOutput.properties.error, ['request_id'])
+
+const DefinitionOutput = Type.Pick(WriteOutput, ['rows_affected'])
+
 /** The response is JSON, so the nodes may send the rows as JSON text that the gateway copies without parsing. */
 const JSON_ROWS_BY_FORMAT = { plain: 'arraysAndObjects', tagged: 'arrays' } as const
 
@@ -112,7 +117,7 @@ export const statementEndpoints: readonly Endpoint[] = [
   defineEndpoint('batch', {
     summary: 'Run statements in order, each succeeding or failing alone',
     input: { database: DatabaseField, queries: queries(statement) },
-    output: Type.Object({ results: Type.Array(Type.Union([WriteOutput, ErrorOutput])) }),
+    output: Type.Object({ results: Type.Array(Type.Union([WriteOutput, Type.Object({ error: StatementError })])) }),
     operation: ({ database, queries }) => ({ database, statements: toStatements(queries) }),
     respond: ({ results }, format) => ({ results: resultList(results, format) }),
   }),
@@ -167,7 +172,7 @@ export const statementEndpoints: readonly Endpoint[] = [
         Type.String({ description: 'for the next request; left out when the transaction has ended' }),
       ),
       results: Type.Array(WriteOutput, { description: 'of the statements that succeeded' }),
-      failure: Type.Optional(ErrorOutput.properties.error),
+      failure: Type.Optional(StatementError),
     }),
     // Between nodes, `immediate: false` has another meaning in a later request.
     operation: ({ queries, immediate, ...rest }) => ({
@@ -199,14 +204,14 @@ export const statementEndpoints: readonly Endpoint[] = [
       database: DatabaseField,
       schema: Type.String({ description: 'a CREATE TABLE or CREATE VIRTUAL TABLE statement' }),
     },
-    output: WriteOutput,
+    output: DefinitionOutput,
     operation: ({ database, schema }) => ({ database, schema: checkSql(schema, 'schema') }),
     respond: ({ rowsAffected }) => ({ rows_affected: rowsAffected }),
   }),
   defineEndpoint('dropTable', {
     summary: 'Drop a table',
     input: { database: DatabaseField, table_name: Type.String({ minLength: 1, maxLength: 1_024 }) },
-    output: WriteOutput,
+    output: DefinitionOutput,
     operation: ({ database, table_name }) => ({ database, table: table_name }),
     respond: ({ rowsAffected }) => ({ rows_affected: rowsAffected }),
   }),

@@ -1,12 +1,16 @@
 import { CONSISTENCIES, ERROR_CODES } from '@dbcluster/protocol'
+import { type TSchema, Type } from '@sinclair/typebox'
 import { ENDPOINTS } from '../endpoints/all.js'
-import { BYTES_TYPE, type EndpointSpec, JSON_TYPE } from '../endpoints/endpoint.js'
+import { BYTES_TYPE, type EndpointSpec, JSON_TYPE, TAGGED_TYPE } from '../endpoints/endpoint.js'
+import { oneOf } from '../endpoints/fields.js'
 import { FILE_ENDPOINTS } from '../endpoints/files.js'
 import { ErrorOutput } from '../endpoints/statements.js'
 import { BytesOutput } from '../endpoints/transfers.js'
 import { LIBSQL_SPECS } from '../libsql/specs.js'
+import { type Json, refTo, toJsonSchema, toTagged } from './json-schemas.js'
 
-type Json = Readonly<Record<string, unknown>>
+/** Converts a schema for the document. */
+type Convert = (schema: TSchema) => Json
 
 /** Error statuses that any endpoint may return. */
 const FAILURES: Readonly<Record<string, string>> = {
@@ -14,10 +18,14 @@ const FAILURES: Readonly<Record<string, string>> = {
   '401': 'No credential, or not a valid one',
   '403': 'The credential does not allow it',
   '404': 'No such database or table',
+  '405': 'The path does not support the method',
+  '408': 'The request did not arrive in time',
   '409': 'An assertion failed, or a conflict',
   '413': 'Request or result too large',
   '415': 'The body is not JSON',
   '429': 'Too many requests; see Retry-After',
+  '431': 'The headers are too large',
+  '499': 'The caller has disconnected, or the work was cancelled',
   '500': 'It failed inside',
   '503': 'Nothing was done and it may be tried again; see Retry-After',
   '504': 'No answer in time; a write may have been applied',
@@ -31,6 +39,21 @@ const IDEMPOTENCY_KEY = {
   schema: { type: 'string' },
 }
 
+/** The server sends these before it knows the route, so they may have the error format of the API on any path. */
+const BEFORE_ROUTING: readonly string[] = ['400', '408', '431']
+
+/** What the format `tagged` adds. */
+const TAGGED_SCHEMAS = {
+  Meta: Type.Object({
+    served_by: Type.String({ description: 'peer id of the node' }),
+    duration_ms: Type.Number(),
+    consistency: Type.Optional(oneOf(CONSISTENCIES)),
+    attempts: Type.Optional(Type.Integer()),
+    woke_ms: Type.Optional(Type.Number({ description: 'how long the database took to wake' })),
+  }),
+  TaggedInteger: Type.Object({ $int: Type.String({ pattern: '^-?\\d+$' }) }),
+}
+
 const LAST_EVENT_ID = {
   name: 'Last-Event-ID',
   in: 'header',
@@ -40,10 +63,14 @@ const LAST_EVENT_ID = {
 
 /** The API as an OpenAPI 3.1 document (https://spec.openapis.org/oas/v3.1.0). */
 export const createOpenApi = (version: string): Json => {
+  const schemas: Record<string, Json> = {}
+  const convert: Convert = (schema) => toJsonSchema(schema, schemas)
+  for (const [name, schema] of Object.entries({ Error: ErrorOutput, ...TAGGED_SCHEMAS }))
+    schemas[name] = convert(schema)
   const paths: Record<string, Record<string, Json>> = {}
   for (const endpoint of [...ENDPOINTS, ...FILE_ENDPOINTS, ...LIBSQL_SPECS]) {
     const { path, method } = endpoint
-    paths[path] = { ...paths[path], [method.toLowerCase()]: describe(endpoint) }
+    paths[path] = { ...paths[path], [method.toLowerCase()]: describe(endpoint, convert) }
   }
   return {
     openapi: '3.1.0',
@@ -70,59 +97,58 @@ export const createOpenApi = (version: string): Json => {
         },
         requestId: { name: 'X-Request-Id', in: 'header', schema: { type: 'string', maxLength: 128 } },
       },
-      schemas: { Error: plainSchema(ErrorOutput) },
+      schemas,
       responses: Object.fromEntries(
         Object.entries(FAILURES).map(([status, description]) => [
           `E${status}`,
-          { description, content: { [JSON_TYPE]: { schema: { $ref: '#/components/schemas/Error' } } } },
+          { description, content: { [JSON_TYPE]: { schema: refTo('Error') } } },
         ]),
       ),
     },
   }
 }
 
-const describe = (endpoint: EndpointSpec): Json => {
-  const { operationId, summary, source, takesFile, input, output, errorOutput, responseTypes } = endpoint
+const describe = (endpoint: EndpointSpec, convert: Convert): Json => {
+  const { operationId, summary, source, takesFile, input, errorOutput } = endpoint
   const bodyType = takesFile ? BYTES_TYPE : source === 'body' ? JSON_TYPE : undefined
   const bodySchema = takesFile ? BytesOutput : input
   return {
     operationId,
     summary,
     parameters: [
-      ...(source === 'body' ? [] : parametersOf(endpoint)),
+      ...(source === 'body' ? [] : parametersOf(endpoint, convert)),
       // File transfers have no time limit.
       ...('op' in endpoint ? [{ $ref: '#/components/parameters/timeout' }] : []),
       { $ref: '#/components/parameters/requestId' },
       ...(operationId === 'watch' ? [LAST_EVENT_ID] : []),
       ...('idempotency_key' in input.properties ? [IDEMPOTENCY_KEY] : []),
     ],
-    ...(bodyType && { requestBody: { required: true, content: { [bodyType]: { schema: plainSchema(bodySchema) } } } }),
+    ...(bodyType && { requestBody: { required: true, content: { [bodyType]: { schema: convert(bodySchema) } } } }),
     responses: {
-      '200': {
-        description: 'Done',
-        content: Object.fromEntries(responseTypes.map((type) => [type, { schema: plainSchema(output) }])),
-      },
+      '200': { description: 'Done', content: contentOf(endpoint, convert) },
       ...Object.fromEntries(
-        Object.entries(FAILURES).map(([status, description]) => [
-          status,
-          errorOutput === undefined
-            ? { $ref: `#/components/responses/E${status}` }
-            : { description, content: { [JSON_TYPE]: { schema: plainSchema(errorOutput) } } },
-        ]),
+        Object.entries(FAILURES).map(([status, description]) => {
+          if (errorOutput === undefined) return [status, { $ref: `#/components/responses/E${status}` }]
+          const own = convert(errorOutput)
+          const schema = BEFORE_ROUTING.includes(status) ? { anyOf: [own, refTo('Error')] } : own
+          return [status, { description, content: { [JSON_TYPE]: { schema } } }]
+        }),
       ),
     },
   }
 }
 
-const parametersOf = ({ path, input }: EndpointSpec): readonly Json[] =>
+const contentOf = ({ output, responseTypes }: EndpointSpec, convert: Convert): Json =>
+  Object.fromEntries(
+    responseTypes.map((type) => [type, { schema: type === TAGGED_TYPE ? toTagged(convert(output)) : convert(output) }]),
+  )
+
+const parametersOf = ({ path, input }: EndpointSpec, convert: Convert): readonly Json[] =>
   Object.entries(input.properties)
     .filter(([name]) => name !== 'bytes')
     .map(([name, schema]) => ({
       name,
       in: path.includes(`{${name}}`) ? 'path' : 'query',
       required: (input.required ?? []).includes(name),
-      schema: plainSchema(schema),
+      schema: convert(schema),
     }))
-
-/** Removes the symbols that TypeBox adds to a schema. */
-const plainSchema = (schema: unknown): unknown => JSON.parse(JSON.stringify(schema))

@@ -19,7 +19,7 @@ export interface SiteComponents {
 
 /** Creates the routes that need no credential: dashboard, health, readiness, metrics and API documentation. */
 export const createSite = ({ transport, metrics, config, whyCutOff }: SiteComponents): readonly Route[] => {
-  const openApi = json(JSON.stringify(createOpenApi(config.version)))
+  let openApi: HttpResponse | undefined
   const docs = pageResponse(createDocs(config.version))
   const pages: Readonly<Record<string, (request: HttpRequest) => HttpResponse | Promise<HttpResponse>>> = {
     '/healthz': () => json(writeBody({ status: 'ok' }, 'plain')),
@@ -36,7 +36,10 @@ export const createSite = ({ transport, metrics, config, whyCutOff }: SiteCompon
       headers: { 'content-type': metrics.registry.contentType },
       body: await metrics.registry.metrics(),
     }),
-    '/openapi.json': () => openApi,
+    '/openapi.json': () => {
+      openApi ??= json(JSON.stringify(createOpenApi(config.version)))
+      return openApi
+    },
     '/docs': () => docs,
   }
   return [

@@ -101,23 +101,40 @@ const request = fc.record({
   type,
 })
 
+/** Has the fields of the result of each operation that these requests can reach. */
+const ANY_RESULT = {
+  ...{ columns: [], rows: [], results: [], rowsAffected: 0, lastInsertId: 0, tables: [], databases: [], nodes: [] },
+  ...{
+    created: true,
+    deleted: true,
+    clusterId: 'c',
+    cluster_id: 'c',
+    database: 'users',
+    status: 'active',
+    summary: '',
+  },
+  ...{
+    replicas: [],
+    replicas_up: 0,
+    replicas_missing: 0,
+    replication_factor: 1,
+    awake_because: null,
+    rqlite_version: '8',
+  },
+  keys: [],
+  key: {
+    ...{ id: 'k1', app: 'app', scope: 'read', databases: null, may_create: false },
+    ...{ expires_at: null, created_at: null, created_by: '', revoked: false },
+  },
+}
+
 /** Sends `runs` random HTTP requests. */
 export const describeFuzz = ({ runs }: { readonly runs: number }): void =>
   test(`${runs} random requests get an answer that the API describes (seed ${seed})`, async () => {
     const { app, lines } = make((operation) => {
       // Only valid operations reach the nodes, whatever the input was.
       expect(typeof operation.op).toBe('string')
-      return {
-        columns: [],
-        rows: [],
-        tables: [],
-        databases: [],
-        results: [],
-        keys: [],
-        nodes: [],
-        key: {},
-        created: true,
-      }
+      return ANY_RESULT
     })
     await fc.assert(
       fc.asyncProperty(request, async (one) => {

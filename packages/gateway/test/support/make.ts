@@ -1,6 +1,7 @@
 import type { LogFields, Logger } from '@dbcluster/protocol'
 import { afterEach } from '@jest/globals'
 import { createGateway, type GatewayApp, type GatewayInit, type GatewayServer, serveGateway } from '../../src/index.js'
+import { checkResponses } from './check-responses.js'
 import { type Answer, RecordingTransport } from './recording-transport.js'
 
 export interface LoggedLine {
@@ -36,8 +37,13 @@ export interface Made {
   readonly lines: LoggedLine[]
 }
 
+/** The URLs of servers that change the responses of the gateway, in the present test. */
+export const uncheckedUrls = new Set<string>()
+checkResponses((origin) => !uncheckedUrls.has(origin))
+
 const servers: Promise<GatewayServer>[] = []
 afterEach(async () => {
+  uncheckedUrls.clear()
   for (const server of servers.splice(0)) await (await server).close()
 })
 

@@ -82,6 +82,7 @@ export class TestGateway {
   /** Starts it and waits until it reaches a node. @throws Error with its last words when it ends instead */
   async start(): Promise<void> {
     this.#process.launch()
+    this.#process.announce(this.url)
     const ready = async (): Promise<boolean> => !this.running || (await this.#isReady())
     await eventually('the gateway is ready', ready, { limitMs: this.#startLimitMs })
     this.#process.checkRunning()

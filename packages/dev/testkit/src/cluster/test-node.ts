@@ -42,6 +42,7 @@ export class TestNode {
   readonly dataDir: string
   readonly #process: AppProcess
   readonly #startLimitMs: number
+  #lastUrl: string | undefined
 
   constructor(init: TestNodeInit) {
     const { index, directory, dataDir, configFile, sets, launcher = [] } = init
@@ -98,6 +99,8 @@ export class TestNode {
    */
   async start(program?: string): Promise<void> {
     this.#process.launch(program)
+    // Clients may reach it at its last URL before it has written its announcement.
+    if (this.#lastUrl !== undefined) this.#process.announce(this.#lastUrl)
     await eventually(
       `node ${this.index} listens`,
       () => {
@@ -108,6 +111,8 @@ export class TestNode {
       { limitMs: this.#startLimitMs, everyMs: 20 },
     )
     this.#process.checkRunning()
+    this.#lastUrl = this.#announcement().http_url
+    if (this.#lastUrl !== undefined) this.#process.announce(this.#lastUrl)
   }
 
   /** Sends a signal and waits until the process is gone; its rqlited processes live on after SIGKILL. */

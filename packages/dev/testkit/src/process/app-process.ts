@@ -1,8 +1,18 @@
 import { type ChildProcess, spawn } from 'node:child_process'
+import { channel } from 'node:diagnostics_channel'
 import { closeSync, openSync, readFileSync } from 'node:fs'
 import { appProgram } from '../repository.js'
 
 const LAST_LINES = 15
+
+/** The channel of `node:diagnostics_channel` that gets a {@link ServerStart} for each start of a node or gateway that serves HTTP. */
+export const SERVER_STARTS = 'dbcluster.testkit.server.start'
+
+/** A message on {@link SERVER_STARTS}. */
+export interface ServerStart {
+  readonly url: string
+  readonly isEarlierRelease: boolean
+}
 
 /** How one app is run. */
 export interface AppProcessInit {
@@ -82,6 +92,12 @@ export class AppProcess {
     } finally {
       closeSync(log)
     }
+  }
+
+  /** Publishes that this run serves HTTP at a URL. */
+  announce(url: string): void {
+    const isEarlierRelease = this.#program !== undefined && this.#program !== appProgram(this.#init.app)
+    channel(SERVER_STARTS).publish({ url, isEarlierRelease } satisfies ServerStart)
   }
 
   /** Sends a signal, and does not wait. */
