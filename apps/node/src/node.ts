@@ -96,7 +96,8 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     nowMs: systemClock.nowMs,
   })
   const processesPerTenant = Math.max(2, availableParallelism())
-  const readers = { program: programs.reader, processesPerTenant, processesMax: 2 * processesPerTenant + 4 }
+  // One database gets a quarter of all processes, and so one for each processor.
+  const readers = { program: programs.reader, processesPerTenant, processesMax: 4 * processesPerTenant }
   const reader = new FileReader(readers)
   onStop(() => reader.close())
   const sqliteOptions = await sqliteOptionsOf(binary.path)

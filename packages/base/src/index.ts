@@ -11,6 +11,6 @@ export { Channel, type Handlers, type IncomingRequest, type NoMethods } from './
 export { Child, type ChildExit, type ChildInit } from './process/child.js'
 export { type IpcEnd, ipcPort, streamPort } from './process/ports.js'
 export { endWithParent, MEMORY_SIGNAL, startWatchdog, type Watched } from './process/watchdog.js'
-export { Shares } from './shares.js'
+export { type Holder, hasShare, holderOf, Shares, usedUp } from './shares.js'
 export { type SuggestOptions, suggest } from './suggest.js'
 export { replaceDurably, syncPath } from './sync-files.js'

@@ -1,8 +1,14 @@
 import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { DbClusterError } from '@dbcluster/protocol'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
 import { WebSocket } from 'ws'
+import { resolveConfig } from '../src/config.js'
+import { ResourceLimiter } from '../src/guards/resource-limiter.js'
 import { createGateway, type GatewayServer, serveGateway } from '../src/index.js'
+import { LibsqlSockets, type SocketsComponents } from '../src/libsql/sockets.js'
+import { createMetrics } from '../src/metrics.js'
 import { createMemoryLogger } from './support/make.js'
 import { RecordingTransport } from './support/recording-transport.js'
 
@@ -36,8 +42,8 @@ afterEach(() => server.close())
 const writers = () =>
   transport.calls.flatMap(({ operation, options }) => (operation.op === 'execute' ? options.credential : []))
 
-const connect = async (headers = {}) => {
-  const socket = new WebSocket(`${server.url.replace('http', 'ws')}/db/users/`, 'hrana3', { headers })
+const connect = async (headers = {}, url = server.url) => {
+  const socket = new WebSocket(`${url.replace('http', 'ws')}/db/users/`, 'hrana3', { headers })
   const closed = once(socket, 'close').then(([code]) => code)
   const answers: { readonly type: string }[] = []
   socket.on('message', (data) => answers.push(JSON.parse(String(data))))
@@ -52,6 +58,38 @@ const connect = async (headers = {}) => {
   return { send, closed }
 }
 const greet = async (credential: string) => (await (await connect()).send(hello(credential)))[0]
+
+test('the tokens of one database get a share of the sockets, and a new token takes the place of the last one', async () => {
+  transport.answer = (_, { credential }) => {
+    const [database] = String(credential).split('/')
+    return { app: 'app', scope: 'read', subject: credential, databases: [database] }
+  }
+  const [config, { logger }] = [resolveConfig({}), createMemoryLogger()]
+  const components = { transport, config, logger, limiter: new ResourceLimiter(config), metrics: createMetrics() }
+  const sockets = new LibsqlSockets(components as unknown as SocketsComponents, 8)
+  const own = createServer().on('upgrade', (...given) => sockets.upgrade(...given))
+  await once(own.listen(0, '127.0.0.1'), 'listening')
+  const open = () => connect({}, `http://127.0.0.1:${(own.address() as AddressInfo).port}`)
+  try {
+    const first = await open()
+    const answers = await first.send(hello('acme/1'))
+    for (const token of ['acme/2', 'acme/3', 'beta/1']) answers.push(...(await (await open()).send(hello(token))))
+    answers.push(...(await first.send(hello('beta/2'))))
+    expect(answers).toMatchObject([WELCOME, WELCOME, { error: { code: 'CONCURRENCY_LIMITED' } }, WELCOME, WELCOME])
+  } finally {
+    sockets.close()
+    await once(own.close(), 'close')
+  }
+})
+
+test('nodes that cannot say whose a credential is still verify it', async () => {
+  const { answer } = transport
+  transport.answer = (operation, options) => {
+    if (operation.op === 'whoami') throw new DbClusterError('INVALID_REQUEST', 'a message was refused')
+    return answer(operation, options)
+  }
+  expect([await greet('shop'), await greet('wrong')]).toMatchObject([WELCOME, { error: { code: 'UNAUTHENTICATED' } }])
+})
 
 test('sockets count for the credential of their last hello, so one app cannot lock out another', async () => {
   const first = await connect()

@@ -7,8 +7,8 @@ export const streamStopped = (): DbClusterError =>
   })
 
 /** Refuses a live query of an app that has `held` of them on one node or gateway. */
-export const tooManyStreams = (held: number): DbClusterError =>
-  new DbClusterError('CONCURRENCY_LIMITED', `this app has ${held} live queries on this server, which is its limit`, {
+export const tooManyStreams = (held: number, of: 'app' | 'database' = 'app'): DbClusterError =>
+  new DbClusterError('CONCURRENCY_LIMITED', `this ${of} has ${held} live queries on this server, which is its limit`, {
     hint: 'end the streams that you no longer read, or spread them over more nodes or gateways',
     details: { of: 'streams', limit: held, remaining: 0, retry_after: 1 },
   })

@@ -37,6 +37,8 @@ export interface WatchChange {
 export interface WatchResult {
   /** Lets a gateway limit the streams of each app. */
   readonly app?: string
+  /** Within the app: those of each database, and of its admins. Absent: the credential has no share of its own. */
+  readonly part?: string | undefined
   /** Without it, the caller sends the same request again. */
   readonly change?: WatchChange
 }

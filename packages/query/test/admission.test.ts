@@ -131,6 +131,23 @@ test('a flood of refused attempts is counted and not written out', async () => {
   expect(told).toBe(21)
 })
 
+test('the credentials of one database leave room for those of another one, and an admin gets in when the app is full', () => {
+  const limits = { keyRatePerSecond: 0, keyConcurrency: 9_999, databaseRatePerSecond: 0, databaseConcurrency: 9_999 }
+  const admission = new Admission({ ...limits, databasesPerApp: 0, importMaxBytes: 0 }, () => 0)
+  const enter = (more: object) => () =>
+    admission.enter({
+      principal: { app: 'one', subject: 's', scope: 'read', ...more },
+      hops: 0,
+      request: { operation: { op: 'list' } },
+    } as never)
+  Array.from({ length: 1_000 }, enter({ databases: ['acme'] }))
+  expect(enter({ databases: ['acme'], scope: 'admin' })).toThrow('this database has 1000 requests in progress')
+  enter({ databases: ['beta'] })()
+  Array.from({ length: 999 }, enter({}))
+  expect(enter({})).toThrow('this app has 2000 requests in progress')
+  expect(enter({ scope: 'admin' })).not.toThrow()
+})
+
 test('an app with many credentials and databases leaves room for the requests of another app', () => {
   const limits = { keyRatePerSecond: 0, keyConcurrency: 200, databaseRatePerSecond: 0, databaseConcurrency: 1_000 }
   const admission = new Admission({ ...limits, databasesPerApp: 0, importMaxBytes: 0 }, () => 0)

@@ -377,6 +377,9 @@ describe('no transaction takes what others need', () => {
     let opened = 0
     while ((await begin('app')).ok) opened += 1
     expect([opened, (await begin('other')).ok]).toEqual([1_000, true])
+    const customer = { hops: 1, principal: { app: 'other', databases: [database] } }
+    for (opened = 0; (await shared.ask(interact({}), customer)).ok; ) opened += 1
+    expect([opened, (await begin('other')).ok]).toEqual([250, true])
     await shared.service.drain()
   })
 })

@@ -126,6 +126,20 @@ test('the backup of another database is marked in lists, and neither previewed n
   expect(world.records.size).toBe(0)
 })
 
+test('the jobs of one database leave places for other databases, and an admin restores when the app has none left', async () => {
+  const world = worldWith({ records: ['acme', 'beta', 'gamma'].map((name) => recordOf(`app_${name}`)) })
+  const begin = async (database: string): Promise<string | undefined> => {
+    const caller = { hops: 1, principal: { databases: [database] } }
+    const response = await world.ask({ op: 'import', database, replace: true }, caller)
+    return response.ok ? undefined : response.error.code
+  }
+  const refusals = []
+  for (const database of ['acme', 'acme', 'acme', 'beta', 'beta', 'gamma']) refusals.push(await begin(database))
+  const LIMITED = 'CONCURRENCY_LIMITED'
+  expect(refusals).toEqual([undefined, undefined, LIMITED, undefined, LIMITED, undefined])
+  expect(await restore(world)).toMatchObject({ rows: 2 })
+})
+
 const at = (index: number) => ({ position: { recovery: 0, index } })
 
 test.each([

@@ -402,19 +402,22 @@ describe('no read takes what others need', () => {
     expect((await read(COUNT)).rows).toEqual([[2]])
   })
 
-  it('a tenant with many slow reads leaves a process for another one', async () => {
-    await reader.close()
-    reader = new FileReader({ program, processesMax: 3, processesPerTenant: 3 })
-    const other = new WrittenFile()
-    const end = new AbortController()
-    const slow = Array.from({ length: 5 }, () => read(ENDLESS, end.signal, { ...written.file, tenant: 'a' }))
-    while (readerPids().length < 2) await turnEnds()
-    for (let round = 0; round < 20; round += 1) {
-      expect((await read('SELECT abs(1)', undefined, { ...other.file, tenant: 'b' })).rows).toEqual([[1]])
-    }
-    end.abort(new Error('over'))
-    await Promise.allSettled(slow)
-    await reader.release(other.file.path)
-    other.remove()
-  })
+  it.each(['b', 'a'])(
+    'a file of the tenant a with many slow reads leaves a process for a file of %s',
+    async (tenant) => {
+      await reader.close()
+      reader = new FileReader({ program, processesMax: 8, processesPerTenant: 2 })
+      const other = new WrittenFile()
+      const end = new AbortController()
+      const slow = Array.from({ length: 5 }, () => read(ENDLESS, end.signal, { ...written.file, tenant: 'a' }))
+      while (readerPids().length < 2) await turnEnds()
+      for (let round = 0; round < 20; round += 1) {
+        expect((await read('SELECT abs(1)', undefined, { ...other.file, tenant })).rows).toEqual([[1]])
+      }
+      end.abort(new Error('over'))
+      await Promise.allSettled(slow)
+      await reader.release(other.file.path)
+      other.remove()
+    },
+  )
 })

@@ -160,6 +160,28 @@ test('the slow jobs of one tenant leave a process to another one, whose view mov
   expect(await ended).toMatchObject(slow.map(() => ({ reason: { reason: 'moved' } })))
 })
 
+test('the slow jobs of one database leave a process to another one of its tenant', async () => {
+  const [own, other] = [new FileReader({ program, processesMax: 4 }), new WrittenFile()]
+  const openOn = ({ file: { path } }: WrittenFile) =>
+    own.views.open({
+      path,
+      foreignKeys: true,
+      spillDirectory: spills(),
+      tenant: 'a',
+      history: () => [{ sql: 'BEGIN' }],
+    })
+  const slow = [openOn(written), openOn(written), openOn(written)]
+  const ended = Promise.allSettled(slow.map((one) => run(one, [ENDLESS], 600_000)))
+  try {
+    expect(await rows(openOn(other), 'SELECT 1')).toEqual([[1]])
+  } finally {
+    for (const one of slow) one.close()
+    await ended
+    await own.close()
+    other.remove()
+  }
+})
+
 test('more views than a process keeps open still have their moments', async () => {
   const all = []
   for (let count = 0; count < 20; count += 1) {

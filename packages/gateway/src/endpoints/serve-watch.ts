@@ -25,7 +25,7 @@ import { metaFields, queryFields } from '../response/results.js'
 import { formatOf, readInput } from './serve-endpoint.js'
 import { watchEndpoint } from './watch.js'
 
-/** Streams of this process. That leaves a fifth of the default number of connections to other requests. One app gets half. */
+/** Streams of this process. That leaves a fifth of the default number of connections to other requests. An app gets half, and a database half of that. */
 const STREAMS_MAX = 8_000
 
 const HEADERS = {
@@ -68,9 +68,12 @@ export const serveWatch = (given: Components): GuardedRoute => {
       const operation = { ...input, ...lastEventIdOf(request) } as WatchOperation
       const caller = { credential: admission.credential, requestId, onDisconnect }
       const first = await callNodes<'watch'>(components, { ...operation, waitMs: 0 }, { timeoutMs, ...caller })
-      const { app = '' } = first.result
-      const leave = streams.take(app)
-      if (leave === undefined) throw tooManyStreams(streams.of(app))
+      const holder = { app: first.result.app ?? '', part: first.result.part }
+      const leave = streams.take(holder)
+      if (leave === undefined) {
+        const { of, held } = streams.usedUp(holder)
+        throw tooManyStreams(held, of)
+      }
 
       const ended = new AbortController()
       const end = (last?: Uint8Array): void => {

@@ -1,10 +1,11 @@
 import type { IncomingMessage } from 'node:http'
 import type { Duplex } from 'node:stream'
+import { type Holder, holderOf, Shares } from '@dbcluster/base'
 import { SocketSession } from '@dbcluster/libsql'
-import { DbClusterError, isDbClusterError, type Logger } from '@dbcluster/protocol'
+import { DbClusterError, isDbClusterError, type Logger, toDbClusterError } from '@dbcluster/protocol'
 import { createSqlPlanner } from '@dbcluster/sql'
 import { type WebSocket, WebSocketServer } from 'ws'
-import { type CallComponents, callNodes } from '../call-nodes.js'
+import { type CallComponents, type Caller, callNodes } from '../call-nodes.js'
 import type { GuardComponents } from '../guards/guards.js'
 import type { Reservation } from '../guards/resource-limiter.js'
 import type { OnDisconnect } from '../http/request.js'
@@ -15,6 +16,8 @@ import { NodeExecutor } from './executor.js'
  * Protocol versions in order of preference (https://github.com/tursodatabase/libsql/blob/main/docs/HRANA_3_SPEC.md).
  */
 const PROTOCOLS = ['hrana3', 'hrana2', 'hrana1']
+/** Sockets with a credential in this process: the default number of connections. An app gets half, and a database half of that. */
+const SOCKETS_MAX = 10_000
 /** The gateway closes a socket that has more unread bytes than this. */
 const UNREAD_MAX_BYTES = 64 * 1024 * 1024
 /** Concurrent requests per socket. At this limit, the gateway stops reading from the socket. */
@@ -36,8 +39,10 @@ export class LibsqlSockets {
   readonly #components: SocketsComponents
   readonly #planner = createSqlPlanner()
   readonly #server: WebSocketServer
+  readonly #places: Shares
 
-  constructor(components: SocketsComponents) {
+  constructor(components: SocketsComponents, socketsMax = SOCKETS_MAX) {
+    this.#places = new Shares(socketsMax)
     this.#components = components
     this.#server = new WebSocketServer({
       noServer: true,
@@ -76,6 +81,29 @@ export class LibsqlSockets {
     return origin.replace(/^https?:\/\//, '') === host
   }
 
+  /** @returns undefined if the nodes are too old to say it @throws DbClusterError if they refuse the credential */
+  async #holderOf(caller: Caller): Promise<Holder | undefined> {
+    try {
+      const { databases, ...principal } = (await callNodes<'whoami'>(this.#components, { op: 'whoami' }, caller)).result
+      return holderOf({ ...principal, ...(databases && { databases: [...databases] }) })
+    } catch (thrown) {
+      if (!['INVALID_REQUEST', 'UPGRADE_REQUIRED'].includes(toDbClusterError(thrown).code)) throw thrown
+      // Every release knows this operation.
+      await callNodes(this.#components, { op: 'networkStatus' }, caller)
+      return undefined
+    }
+  }
+
+  /** @returns a function that frees the place @throws DbClusterError `CONCURRENCY_LIMITED` */
+  #takePlace(holder: Holder): () => void {
+    const leave = this.#places.take(holder)
+    if (leave !== undefined) return leave
+    const { of, held } = this.#places.usedUp(holder)
+    throw new DbClusterError('CONCURRENCY_LIMITED', `this ${of} has ${held} WebSockets here, which is its share`, {
+      hint: 'close the clients that you no longer use, or connect with an http: URL',
+    })
+  }
+
   #serve(webSocket: WebSocket, { headers }: IncomingMessage, database: string): void {
     const requestId = crypto.randomUUID()
     const disconnectListeners = new Set<() => void>()
@@ -94,6 +122,7 @@ export class LibsqlSockets {
       counted = { credential, reservation }
       return reservation
     }
+    let leavePlace: (() => void) | undefined
     const session = new SocketSession(
       {
         planner: this.#planner,
@@ -101,8 +130,9 @@ export class LibsqlSockets {
           new NodeExecutor(this.#components, { credential, requestId, onDisconnect, database }),
         verify: async (credential = '') => {
           countFor(credential)
-          // Every release knows this operation, and its answer does not grow with the number of databases.
-          await callNodes(this.#components, { op: 'networkStatus' }, { credential, requestId, onDisconnect })
+          const holder = await this.#holderOf({ credential, requestId, onDisconnect })
+          leavePlace?.()
+          if (holder !== undefined && webSocket.readyState === webSocket.OPEN) leavePlace = this.#takePlace(holder)
         },
         onRefused: () => webSocket.close(POLICY_VIOLATION, 'the hello was refused'),
         hold: (bytes) => counted?.reservation.reserveResponse(bytes) ?? (() => undefined),
@@ -145,6 +175,7 @@ export class LibsqlSockets {
     webSocket.on('error', () => webSocket.terminate())
     webSocket.on('close', () => {
       stopPinging()
+      leavePlace?.()
       counted?.reservation.release()
       for (const listener of disconnectListeners) listener()
       void session.close()

@@ -1,5 +1,6 @@
 import { createHash, randomBytes } from 'node:crypto'
 import { authorize, checkLife } from '@dbcluster/auth'
+import { holderOf } from '@dbcluster/base'
 import { canonicalText } from '@dbcluster/metadata'
 import {
   DbClusterError,
@@ -76,7 +77,8 @@ const begin = (
     const doubtful: typeof work = (job) => work(job).catch((error: unknown) => Promise.reject(inDoubt(subject, error)))
     const about = withGeneration(node, subject)
     checkLife(context.principal, (name) => node.coordinator.record(name))
-    return node.jobs.start(about, aboutCall(context), operation.repeated === true ? doubtful : work)
+    const caller = { ...aboutCall(context), part: holderOf(context.principal).part }
+    return node.jobs.start(about, caller, operation.repeated === true ? doubtful : work)
   }
   const kind = KINDS[operation.op] as Kind<JobKind>
   return kind.begin(node, { ...context, request: { ...context.request, operation } }, { ...operation, start })

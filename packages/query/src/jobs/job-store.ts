@@ -1,6 +1,6 @@
 import { mkdir, readdir, readFile, rm } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { KeyedMutex, replaceDurably, syncPath } from '@dbcluster/base'
+import { type Holder, KeyedMutex, replaceDurably, syncPath } from '@dbcluster/base'
 import { type AuditEntry, type JobInfo, type Logger, toDbClusterError } from '@dbcluster/protocol'
 import type { Intent } from './work.js'
 
@@ -10,6 +10,8 @@ export interface JobRecord {
   /** The entry for the audit log, which gets its outcome in the end. */
   readonly audit: Omit<AuditEntry, 'outcome' | 'code'>
   readonly intent?: Intent
+  /** Whose share of the app's places it counts for, while it runs. */
+  readonly part?: Holder['part']
 }
 
 /** Names a job on its node. Callers choose ids, so each app has its own. */

@@ -1,5 +1,6 @@
 import { setMaxListeners } from 'node:events'
 import { join } from 'node:path'
+import { type Holder, hasShare, usedUp } from '@dbcluster/base'
 import type { Coordinator } from '@dbcluster/coordinator'
 import {
   type AuditLog,
@@ -52,6 +53,9 @@ export interface JobRunnerInit {
 /** Which job a request wants. */
 export type JobSubject = Pick<JobInfo, 'job' | 'kind' | 'app' | 'database' | 'source' | 'digest' | 'generation'>
 
+/** The request that begins a job, for the audit log, and the part of its app that it counts for. */
+type JobCaller = Omit<JobRecord['audit'], 'action'> & Pick<Holder, 'part'>
+
 /** The jobs of a node. It admits, runs and cancels them, and stores and audits each outcome once. */
 export class JobRunner {
   /** Limits the parts that this node only forwards: the file is on another node. */
@@ -90,14 +94,14 @@ export class JobRunner {
    * Starts a job, unless this node has one with its id.
    * @throws DbClusterError `CONCURRENCY_LIMITED`, `SHUTTING_DOWN`, `CONFLICT`; why it failed, if it did so before its first status
    */
-  async start(subject: JobSubject, caller: Omit<JobRecord['audit'], 'action'>, work: Work): Promise<TransferStatus> {
+  async start(subject: JobSubject, { part, ...caller }: JobCaller, work: Work): Promise<TransferStatus> {
     const { audit: action, firstPhase: phase } = KINDS[subject.kind]
     let job = this.get(subject)
     if (job === undefined) {
-      this.#admit(subject)
+      this.#admit({ app: subject.app, part }, subject.kind)
       const status = { transfer: transferId(this.#init.peerId, subject.job), job: subject.job, phase, bytes: null }
       const info: JobInfo = { ...subject, state: 'running', started_at: this.#now(), ended_at: null, status }
-      job = this.#add({ info, audit: { ...caller, action } })
+      job = this.#add({ info, part, audit: { ...caller, action } })
       const stored = this.#store?.save(job.record)
       job.ended = this.#run(job, work)
       await stored
@@ -143,13 +147,18 @@ export class JobRunner {
     await Promise.all([...this.#jobs.values()].map((job) => job.cancel(interrupted())))
   }
 
-  #admit({ app, kind }: JobSubject): void {
+  #admit(holder: Holder, kind: JobSubject['kind']): void {
     this.#stopping.signal.throwIfAborted()
     const { slots } = KINDS[kind]
     const active = [...this.#jobs.values()].filter((job) => job.isActive && KINDS[job.info.kind].slots === slots)
-    const own = active.filter(({ info }) => info.app === app).length
-    if (own < slots.perApp && active.length < slots.perNode) return
-    const whose = own < slots.perApp ? `${slots.perNode} ${slots.what}` : `${slots.perApp} ${slots.what} of ${app}`
+    const own = active.filter(({ info }) => info.app === holder.app)
+    const ofPart = own.filter(({ record: { part } }) => part !== undefined && part === holder.part).length
+    const { perNode: size, perApp, what } = slots
+    const usage = { size, perApp, free: size - active.length, ofApp: own.length, ofPart }
+    if (hasShare(holder, usage)) return
+    const { of, held } = usedUp(holder, usage)
+    const whose =
+      usage.free > 0 ? `${held} ${what} of ${of === 'app' ? holder.app : 'this database'}` : `${size} ${what}`
     throw new DbClusterError('CONCURRENCY_LIMITED', `this node has ${whose} in progress, which is its limit`, {
       hint: 'wait until one of them has ended; `dbcluster jobs` lists them',
       details: { retry_after: 1 },

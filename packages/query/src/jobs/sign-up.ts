@@ -1,5 +1,6 @@
 import { createHash, randomBytes } from 'node:crypto'
 import { authorize } from '@dbcluster/auth'
+import { holderOf } from '@dbcluster/base'
 import { canonicalText } from '@dbcluster/metadata'
 import {
   type CreateOperation,
@@ -151,7 +152,8 @@ class SignUpRequest {
     const running = jobs.all().find((job) => job.state === 'running' && job.digest === digest)
     const subject = { job: running?.job ?? randomId(), kind: 'create', app: principal.app, database, digest } as const
     const about = withGeneration(this.#node, { ...subject, ...(from !== undefined && { source: from }) })
-    let status = await this.#install.start(source, (work) => jobs.start(about, aboutCall(this.#context), work))
+    const caller = { ...aboutCall(this.#context), part: holderOf(principal).part }
+    let status = await this.#install.start(source, (work) => jobs.start(about, caller, work))
     const job = jobs.get(subject)
     while (job !== undefined && status.phase !== 'done' && deadline.error === undefined)
       status = await job.status(Math.min(STATUS_WAIT_MS, deadline.leftMs()))

@@ -1,5 +1,5 @@
 import { authorize } from '@dbcluster/auth'
-import { Deadline, LruMap, Shares } from '@dbcluster/base'
+import { Deadline, holderOf, LruMap, Shares } from '@dbcluster/base'
 import {
   type CancelSignal,
   createChecker,
@@ -90,12 +90,16 @@ export class LiveQueries {
     if (record === undefined) throw notFound(operation.database, 'a live query creates none; list shows what is there')
     const query = liveQueryOf(operation, historyKeyOf(record), planner)
     const bytes = query.bytes + (context.request.credential?.length ?? 0)
-    const leave = this.#streams.take(app, Math.ceil(bytes / STREAM_BYTES))
-    if (leave === undefined) throw tooManyStreams(this.#streams.of(app))
+    const holder = holderOf(context.principal)
+    const leave = this.#streams.take(holder, Math.ceil(bytes / STREAM_BYTES))
+    if (leave === undefined) {
+      const { of, held } = this.#streams.usedUp(holder)
+      throw tooManyStreams(held, of)
+    }
     this.#waiting += 1
     try {
       const change = await this.#wait(context, operation, { record, query })
-      return change !== undefined && (await this.#isAllowed(context)) ? { app, change } : { app }
+      return change !== undefined && (await this.#isAllowed(context)) ? { change, ...holder } : holder
     } finally {
       this.#waiting -= 1
       leave()

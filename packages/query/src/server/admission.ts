@@ -1,4 +1,4 @@
-import { Shares } from '@dbcluster/base'
+import { holderOf, Shares } from '@dbcluster/base'
 import { DbClusterError, type RateState } from '@dbcluster/protocol'
 import type { AdmissionLimits } from '../admin/components.js'
 import { callerOf } from '../database/fair-scheduler.js'
@@ -14,7 +14,7 @@ export interface Admitted {
   leave(): void
 }
 
-/** Requests that a node works on at once. One app gets half at most ({@link Shares}), however many credentials it has. */
+/** Requests that a node works on at once. An app gets half, and a database half of that ({@link Shares}), however many credentials it has. */
 export const IN_PROGRESS_MAX = 4_000
 
 /**
@@ -26,7 +26,7 @@ export class Admission {
   readonly #keyRate: RateLimiter | undefined
   readonly #databaseRate: RateLimiter | undefined
   readonly #running = new InProgress()
-  readonly #apps = new Shares(IN_PROGRESS_MAX)
+  readonly #shares = new Shares(IN_PROGRESS_MAX)
 
   constructor(limits: AdmissionLimits, nowMs: () => number) {
     this.#limits = limits
@@ -48,8 +48,12 @@ export class Admission {
     this.#running.check(limits)
     const rate = caller === undefined ? undefined : take(this.#keyRate, `key/${caller}`, 'credential')
     if (name !== undefined) take(this.#databaseRate, `database/${name}`, 'database')
-    const leaveApp = this.#apps.take(principal.app)
-    if (leaveApp === undefined) throw tooMany('app', this.#apps.of(principal.app))
+    const holder = holderOf(principal)
+    const leaveShare = this.#shares.take(holder)
+    if (leaveShare === undefined) {
+      const { of, held } = this.#shares.usedUp(holder)
+      throw tooMany(of, held)
+    }
     this.#running.add(limits, 1)
     let left = false
     return {
@@ -57,7 +61,7 @@ export class Admission {
       leave: () => {
         if (left) return
         left = true
-        leaveApp()
+        leaveShare()
         this.#running.add(limits, -1)
       },
     }

@@ -1,3 +1,4 @@
+import { hasShare } from '@dbcluster/base'
 import type { JsonRows } from '@dbcluster/protocol'
 import { openFilesMax } from '../open-files-max.js'
 import { ReadFailure } from '../read-failure.js'
@@ -20,8 +21,8 @@ export interface ReaderPoolInit {
   /** The most reader processes. They start on demand. */
   readonly processesMax: number
   /**
-   * The most processes for one tenant. More start only while several tenants read. The last free process is reserved
-   * for a tenant that has none.
+   * The most processes for one tenant, unless all of them run slow reads of other files. More start only while several tenants
+   * read. The last free process is reserved for a tenant that has none.
    * @default tenants have no shares
    */
   readonly processesPerTenant?: number
@@ -131,15 +132,15 @@ export class ReaderPool {
   /** Waits for a process that has the file open, unless that is slow or works for another tenant. */
   #readerFor(jobs: readonly Job[], batches: Batches): ReaderProcess | undefined {
     const { path, tenant } = (jobs[0] as Job).read.file
-    const hasShare = this.#hasShare(tenant, batches)
+    const mayTake = this.#mayTakeProcess({ path, tenant }, batches)
     const readers = [...this.#readers]
     // A batch has one tenant, so the process counts for that tenant's share.
     const usable = readers.filter((reader) => {
       const batch = batches.get(reader)
-      if (batch === undefined) return hasShare && reader.jobCount === 0
+      if (batch === undefined) return mayTake && reader.jobCount === 0
       return batch.length < BATCH_MAX && batch[0]?.read.file.tenant === tenant && !batch.some(isRetry)
     })
-    if (jobs.some(isRetry)) return hasShare ? this.#startInsteadOf(usable.find((one) => !batches.has(one))) : undefined
+    if (jobs.some(isRetry)) return mayTake ? this.#startInsteadOf(usable.find((one) => !batches.has(one))) : undefined
     const own = readers.filter((reader) => {
       const job = firstJob(reader, batches)
       return reader.has(path) && !reader.isSlow && (job === undefined || job.read.file.tenant === tenant)
@@ -148,20 +149,24 @@ export class ReaderPool {
     const [emptiest] = usable.sort((a, b) => a.fileCount - b.fileCount)
     const { processesMax, processesPerTenant = processesMax } = this.#init
     const wanted = emptiest === undefined ? processesMax : emptiest.fileCount < this.#filesMax ? 0 : processesPerTenant
-    return hasShare && readers.length < wanted ? this.#start() : emptiest
+    return mayTake && readers.length < wanted ? this.#start() : emptiest
   }
 
-  /** A tenant gets another process only while it has fewer than are free. */
-  #hasShare(tenant: DatabaseFile['tenant'], batches: Batches): boolean {
-    const { processesMax, processesPerTenant } = this.#init
+  /** Tenants share the processes as apps do, and their files as databases do. */
+  #mayTakeProcess({ path, tenant }: { path: string; tenant: DatabaseFile['tenant'] }, batches: Batches): boolean {
+    const { processesMax: size, processesPerTenant } = this.#init
     if (processesPerTenant === undefined) return true
-    let [own, free] = [0, processesMax]
+    const usage = { size, free: size, ofApp: 0, ofPart: 0 }
+    let areAllSlow = true
     for (const reader of this.#readers) {
-      const job = firstJob(reader, batches)
-      if (job !== undefined) free -= 1
-      if (job !== undefined && job.read.file.tenant === tenant) own += 1
+      const file = firstJob(reader, batches)?.read.file
+      if (file !== undefined) usage.free -= 1
+      if (file === undefined || file.tenant !== tenant) continue
+      usage.ofApp += 1
+      if (file.path === path) usage.ofPart += 1
+      areAllSlow &&= reader.isSlow
     }
-    return own < Math.min(processesPerTenant, free)
+    return hasShare({ part: path }, usage) && (usage.ofApp < processesPerTenant || (usage.ofPart === 0 && areAllSlow))
   }
 
   /** A retry gets a new process. No other file takes its memory there, or has to be closed during the read. */

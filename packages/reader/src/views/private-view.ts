@@ -96,7 +96,7 @@ export class PooledView implements PrivateView {
   async #send(job: ViewJob, untilMs: number): Promise<ViewResponse | Lost> {
     this.#checkOpen()
     const { tenant = '', history, ...source } = this.#init
-    const process = await this.#pool.acquire({ tenant, home: this.#home?.process, view: this })
+    const process = await this.#pool.acquire({ tenant, path: source.path, home: this.#home?.process, view: this })
     const timeLimitMs = Math.max(0, untilMs - performance.now())
     let timer: NodeJS.Timeout | undefined
     try {

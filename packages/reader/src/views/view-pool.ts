@@ -1,4 +1,4 @@
-import { Child } from '@dbcluster/base'
+import { Child, hasShare } from '@dbcluster/base'
 import { describeExit } from '../process/exit-cause.js'
 import type { ReaderPoolInit } from '../process/reader-pool.js'
 import { VIEWS, type ViewMethods, type ViewParentMethods } from './messages.js'
@@ -22,6 +22,8 @@ export type ViewProcess = Child<ViewMethods, ViewParentMethods>
 /** What a job needs. */
 export interface Claim {
   readonly tenant: string
+  /** Of its database. */
+  readonly path: string
   /** The process that has its view. */
   readonly home: ViewProcess | undefined
   readonly view: object
@@ -37,13 +39,13 @@ interface Worker {
   readonly idleTimer: NodeJS.Timeout
   isReady: boolean
   isRetired: boolean
-  pin: { readonly tenant: string; readonly view: object } | undefined
-  job: { readonly tenant: string; readonly sinceMs: number } | undefined
+  pin: Omit<Claim, 'home'> | undefined
+  job: { readonly tenant: string; readonly path: string; readonly sinceMs: number } | undefined
 }
 
 /**
  * The processes that hold views. Each runs one job at a time, and tenants take turns. Another process starts only when all are
- * busy with slow jobs. A tenant gets a process only while it uses fewer than are left.
+ * busy with slow jobs. Tenants and their databases have shares of the processes ({@link hasShare}).
  */
 export class ViewPool {
   readonly #init: ReaderPoolInit
@@ -80,8 +82,8 @@ export class ViewPool {
     const worker = this.#workers.find((one) => one.process === process)
     const pins = this.#workers.flatMap(({ pin }) => pin ?? [])
     if (worker?.job === undefined || 2 * (pins.length + 1) > this.#init.processesMax) return
-    const { tenant } = worker.job
-    if (pins.every((pin) => pin.tenant !== tenant)) worker.pin = { tenant, view }
+    const { tenant, path } = worker.job
+    if (pins.every((pin) => pin.tenant !== tenant)) worker.pin = { tenant, path, view }
   }
 
   unpin(view: object): void {
@@ -123,7 +125,7 @@ export class ViewPool {
       for (const waiter of waiters) {
         const worker = this.#workerFor(waiter)
         if (worker === undefined || worker.job !== undefined) continue
-        worker.job = { tenant, sinceMs: performance.now() }
+        worker.job = { tenant, path: waiter.path, sinceMs: performance.now() }
         waiters.delete(waiter)
         this.#waiting.delete(tenant)
         if (waiters.size > 0) this.#waiting.set(tenant, waiters)
@@ -134,17 +136,19 @@ export class ViewPool {
     return false
   }
 
-  #workerFor({ tenant, view, home }: Claim): Worker | undefined {
+  #workerFor({ tenant, path, view, home }: Claim): Worker | undefined {
     const own = this.#workers.find(({ process }) => process === home)
     if (own?.pin?.view === view) return own
-    if (!this.#hasShare(tenant)) return undefined
+    if (!this.#hasShare(tenant, path)) return undefined
     if (own !== undefined && own.pin === undefined && busyMs(own) <= SLOW_MS) return own
     return this.#workers.find(({ isReady, job, pin }) => isReady && job === undefined && pin === undefined)
   }
 
-  #hasShare(tenant: string): boolean {
+  #hasShare(tenant: string, path: string): boolean {
     const jobs = this.#workers.flatMap(({ job, pin }) => job ?? pin ?? [])
-    return jobs.filter((job) => job.tenant === tenant).length < this.#init.processesMax - jobs.length
+    const own = jobs.filter((job) => job.tenant === tenant)
+    const [size, ofPart] = [this.#init.processesMax, own.filter((job) => job.path === path).length]
+    return hasShare({ part: path }, { size, free: size - jobs.length, ofApp: own.length, ofPart })
   }
 
   #start(): void {

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { Deadline, LruMap, Shares } from '@dbcluster/base'
+import { Deadline, type Holder, holderOf, LruMap, Shares } from '@dbcluster/base'
 import {
   DbClusterError,
   type InteractResult,
@@ -14,7 +14,7 @@ import { mayRetry } from '../failures.js'
 import { announcesCommit, Course, endedBy, type InteractOperation, inDoubt, notFound, onlyEnds } from './course.js'
 import { OpenTransaction, type OpenTransactionComponents } from './open-transaction.js'
 
-/** Transactions that are open on one node, and the bytes of their writes. One app gets half at most ({@link Shares}). */
+/** Transactions that are open on one node, and the bytes of their writes. An app gets half, and a database half of that ({@link Shares}). */
 const OPEN_MAX = 2_000
 const BYTES_MAX = 256 * 1024 * 1024
 /** A transaction without a request for this long is rolled back. */
@@ -74,7 +74,7 @@ export class Transactions {
     // A follower that has just started knows no leader, and tries requests itself. It must not answer for the leader.
     if (course === undefined) await execution.database.leaseForWrite('weak', execution.deadline)
     if (transaction === undefined)
-      return this.#run(this.#begin(execution, principal.app, foreignKeys), execution, operation, principal)
+      return this.#run(this.#begin(execution, holderOf(principal), foreignKeys), execution, operation, principal)
     if (course === undefined) throw notFound('unknown')
     const held = this.#take(execution, course, operation)
     if (held === undefined && this.#idle.has(transaction)) throw notFound('unknown')
@@ -139,12 +139,12 @@ export class Transactions {
     return course?.clusterId === clusterId ? course : undefined
   }
 
-  #begin(execution: Execution, app: string, foreignKeys: boolean): Held {
-    const leave = this.#places.take(app)
-    if (leave === undefined) throw overloaded(`${this.#places.of(app)} open transactions`)
+  #begin(execution: Execution, holder: Holder, foreignKeys: boolean): Held {
+    const leave = this.#places.take(holder)
+    if (leave === undefined) throw overloaded(this.#places.usedUp(holder), 'open transactions')
     const hold = (bytes: number): (() => void) => {
-      const free = this.#bytes.take(app, bytes)
-      if (free === undefined) throw overloaded(`${this.#bytes.of(app)} bytes in open transactions`)
+      const free = this.#bytes.take(holder, bytes)
+      if (free === undefined) throw overloaded(this.#bytes.usedUp(holder), 'bytes in open transactions')
       return free
     }
     const open = new OpenTransaction({ hold, ...this.#components }, execution, foreignKeys)
@@ -208,7 +208,7 @@ export class Transactions {
   }
 }
 
-const overloaded = (what: string): DbClusterError =>
-  new DbClusterError('OVERLOADED', `this app has ${what} on this node, which is its share`, {
+const overloaded = ({ of, held }: ReturnType<Shares['usedUp']>, what: string): DbClusterError =>
+  new DbClusterError('OVERLOADED', `this ${of} has ${held} ${what} on this node, which is its share`, {
     hint: 'commit or roll back what you have begun, and send it again in a moment',
   })
