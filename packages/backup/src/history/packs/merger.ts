@@ -8,7 +8,7 @@ import type { HistoryStore } from '../history-store.js'
 import { partAfter } from '../segment.js'
 import { historyFolderOf, type Timeline } from '../segment-name.js'
 import { Attempts } from '../write/attempts.js'
-import { noticeKeyOf, packKeyOf, type Series } from './pack-name.js'
+import { noticeKeyOf, noticesFolderOf, packKeyOf, type Series } from './pack-name.js'
 import type { PackStore } from './pack-store.js'
 import type { Packer } from './packer.js'
 import { Runs } from './runs.js'
@@ -119,7 +119,7 @@ export class Merger {
       }
       packs.keepOnly(packer.openFolder)
       // A purge writes its notice before it lists segments. So either it finds what this merge has written, or this finds the notice.
-      await this.#enforce(merged > 0 ? await packs.notices(network(), signal) : purges, merging)
+      await this.#enforce(merged > 0 ? (await packs.list(network(), signal, noticesFolderOf)).purges : purges, merging)
       const old = purges.filter(({ purgedAtMs }) => nowMs() - purgedAtMs > NOTICE_KEEP_MS)
       if (old.length > 0) await deleteAllIn(packs.store, old.map(noticeKeyOf), signal)
       return dropped

@@ -1,20 +1,11 @@
 import { LruMap } from '@dbcluster/base/portable'
 import { isDbClusterError } from '@dbcluster/protocol'
-import type { PurgeMark } from '../../catalog/purge-mark.js'
 import type { BackupStore } from '../../store/backup-store.js'
 import { Marks } from '../../store/marks.js'
 import { readBytes, writeBytes } from '../../store/small-entries.js'
 import { deflate } from '../segment.js'
 import { decodePack, type Pack } from './pack.js'
-import {
-  noticeKeyOf,
-  noticesFolderOf,
-  type PackListing,
-  packKeyOf,
-  packsFolderOf,
-  readPackListing,
-  type Series,
-} from './pack-name.js'
+import { noticeKeyOf, type PackListing, packKeyOf, packsFolderOf, readPackListing, type Series } from './pack-name.js'
 
 /** The cache holds the node's own series, so its merge reads nothing from the store. */
 const CACHE = { packs: 10_000, bytes: 64 * 1024 * 1024 } as const
@@ -38,17 +29,10 @@ export class PackStore {
     this.#marks = new Marks(store)
   }
 
-  list(network: string, signal: AbortSignal): Promise<PackListing> {
-    return this.#listIn(packsFolderOf(network), signal)
-  }
-
-  /** Lists only the notices of purges. */
-  async notices(network: string, signal: AbortSignal): Promise<readonly PurgeMark[]> {
-    return (await this.#listIn(noticesFolderOf(network), signal)).purges
-  }
-
-  async #listIn(folder: string, signal: AbortSignal): Promise<PackListing> {
-    const { series, purges } = readPackListing((await this.store.list(folder, signal)).map(({ key }) => key))
+  /** @param folderOf `noticesFolderOf` lists only the notices of purges */
+  async list(network: string, signal: AbortSignal, folderOf = packsFolderOf): Promise<PackListing> {
+    const entries = await this.store.list(folderOf(network), signal)
+    const { series, purges } = readPackListing(entries.map(({ key }) => key))
     return { series, purges: await this.#marks.genuine(purges, noticeKeyOf, signal) }
   }
 
