@@ -28,13 +28,11 @@ const libraries = () => {
   }
 }
 
-const fileOf = (name) => name.replaceAll(/\W/g, '-')
-
 const build = (names, folder) => {
   mkdirSync(MEMORY, { recursive: true })
   const draft = mkdtempSync(`${folder}-`)
   try {
-    const entryPoints = Object.fromEntries(Object.keys(names).map((name) => [fileOf(name), name]))
+    const entryPoints = Object.fromEntries(Object.keys(names).map((name) => [name, name]))
     createRequire(import.meta.url)('esbuild').buildSync({
       entryPoints,
       absWorkingDir: draft,
@@ -61,8 +59,9 @@ export const bundledLibraries = () => {
   const names = libraries()
   const hash = createHash('sha256')
     .update(readFileSync(join(ROOT, 'pnpm-lock.yaml')))
+    .update(readFileSync(new URL(import.meta.url)))
     .update(JSON.stringify(names))
   const folder = fileURLToPath(new URL(`libraries-${hash.digest('hex').slice(0, 12)}`, MEMORY))
   if (!existsSync(folder)) build(names, folder)
-  return Object.fromEntries(Object.keys(names).map((name) => [`^${name}$`, join(folder, `${fileOf(name)}.mjs`)]))
+  return { [`^(${Object.keys(names).join('|')})$`]: join(folder, '$1.mjs') }
 }
