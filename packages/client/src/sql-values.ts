@@ -1,10 +1,13 @@
 import { checkSqlValue, type SqlValue } from '@dbcluster/protocol/client'
 
-/** A value as callers may give it. Booleans become 1 and 0, and a `Float32Array` the BLOB of a vector. */
-export type SqlInput = SqlValue | boolean | ArrayBuffer | Float32Array
+/** A value as callers may give it. Booleans become 1 and 0. */
+export type SqlInput = SqlValue | boolean | ArrayBuffer
+
+/** An argument. A `Float32Array` becomes the BLOB of a vector. */
+export type SqlArgument = SqlInput | Float32Array
 
 /** Arguments: positional for `?` and `?NNN`, or by name, without the sigil, for `:n`, `@n` and `$n`. */
-export type SqlInputArgs = readonly SqlInput[] | Readonly<Record<string, SqlInput>>
+export type SqlInputArgs = readonly SqlArgument[] | Readonly<Record<string, SqlArgument>>
 
 /** Checks one value. @throws TypeError for `undefined` @throws DbClusterError `INVALID_VALUE` for NaN, dates, objects … */
 export const toSqlValue = (value: unknown, where: string): SqlValue => {

@@ -1,4 +1,4 @@
-import { type SqlInput, toSqlValue } from './sql-values.js'
+import { type SqlArgument, type SqlInput, toSqlValue } from './sql-values.js'
 import type { WireStatement } from './transport.js'
 
 /**
@@ -39,7 +39,7 @@ export class SqlFragment {
 }
 
 /** What `${…}` takes: a value, which is bound, or another fragment, which is put in with its values. */
-export type SqlInterpolation = SqlInput | SqlFragment
+export type SqlInterpolation = SqlArgument | SqlFragment
 
 const tag = (strings: TemplateStringsArray, ...values: readonly SqlInterpolation[]): SqlFragment => {
   if (!Array.isArray(strings) || !Array.isArray(strings.raw)) {
@@ -54,9 +54,9 @@ const tag = (strings: TemplateStringsArray, ...values: readonly SqlInterpolation
       text += value.sql
       args.push(...value.args)
     } else {
-      toSqlValue(value, `value ${at + 1}`)
+      const checked = toSqlValue(value, `value ${at + 1}`)
       text += '?'
-      args.push(value)
+      args.push(value instanceof Float32Array ? checked : value)
     }
     text += strings[at + 1] ?? ''
   })

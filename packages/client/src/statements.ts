@@ -1,6 +1,6 @@
 import { DbClusterError } from '@dbcluster/protocol/client'
 import { SqlFragment } from './sql.js'
-import { type SqlInput, type SqlInputArgs, toSqlValue } from './sql-values.js'
+import { type SqlArgument, type SqlInputArgs, toSqlValue } from './sql-values.js'
 import type { WireStatement } from './transport.js'
 
 /** A statement of a batch or transaction: text, text with arguments, or what the `sql` tag made. */
@@ -68,4 +68,4 @@ const toArgs = (args: SqlInputArgs, where: string): NonNullable<WireStatement['a
   )
 }
 
-const isList = (args: SqlInputArgs): args is readonly SqlInput[] => Array.isArray(args)
+const isList = (args: SqlInputArgs): args is readonly SqlArgument[] => Array.isArray(args)
