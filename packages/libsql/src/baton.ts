@@ -6,6 +6,8 @@ export interface StreamState {
   readonly transaction?: string | undefined
   /** The server has ended the transaction, and the next statement fails with this error. */
   readonly ended?: Pick<ErrorBody, 'code' | 'message' | 'hint'> | undefined
+  /** With `ended`: SQLite itself has rolled the transaction back. */
+  readonly bySqlite?: boolean | undefined
   /** Whether the transaction must not write. @default false */
   readonly readOnly?: boolean | undefined
   /** The savepoints of the transaction, if the first of them began it. */
@@ -44,7 +46,16 @@ export const readBaton = (baton: string | null | undefined): StreamState => {
       (past === undefined || (/^-?\d{1,19}$/.test(past[0]) && Number.isSafeInteger(past[1]))) &&
       stored?.every(([id, sql]) => Number.isInteger(id) && typeof sql === 'string') === true
     const switches = { readOnly: readOnly === true, foreignKeys: foreignKeys !== false }
-    if (isState) return { transaction, ended, savepoints, stored, past, ...switches }
+    if (isState)
+      return {
+        transaction,
+        ended,
+        savepoints,
+        stored,
+        past,
+        ...switches,
+        ...(given.bySqlite === true && { bySqlite: true }),
+      }
   } catch {}
   throw new DbClusterError('INVALID_REQUEST', 'the baton is not one that was given here', {
     hint: 'send the baton of the last response, or null for a new stream',

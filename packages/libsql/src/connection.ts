@@ -13,14 +13,22 @@ interface Open {
   readonly immediate: boolean
 }
 
-/** `ended`: the server has ended the transaction, but the client has not. The next statement fails with `error`. */
-type State = { readonly kind: 'autocommit' } | Open | { readonly kind: 'ended'; readonly error: DbClusterError }
+/** The server has ended the transaction, but the client has not. The next statement fails with `error`. */
+interface Ended {
+  readonly kind: 'ended'
+  readonly error: DbClusterError
+  /** SQLite itself has rolled it back, as after `OR ROLLBACK`. */
+  readonly bySqlite?: boolean | undefined
+}
+
+type State = { readonly kind: 'autocommit' } | Open | Ended
 
 const AUTOCOMMIT: State = { kind: 'autocommit' }
 
 /**
  * What a client takes for a connection to SQLite: statements run by themselves, or in the transaction that is open. Only the client's
- * COMMIT or ROLLBACK leads back to autocommit. So the rest of a transaction that the server has ended is never committed by itself.
+ * COMMIT or ROLLBACK, or {@link askAutocommit}, leads back to autocommit. So the rest of a transaction that the server has ended is
+ * never committed by itself.
  */
 export class Connection {
   readonly executor: Executor
@@ -29,17 +37,23 @@ export class Connection {
 
   /** @param state at the end of an earlier request */
   constructor(executor: Executor, state: ConnectionState = {}) {
-    const { transaction, ended, foreignKeys = true, readOnly = false, savepoints } = state
+    const { transaction, ended, bySqlite, foreignKeys = true, readOnly = false, savepoints } = state
     const past = state.past && { last_insert_rowid: BigInt(state.past[0]), changes: state.past[1] }
     this.executor = executor
     this.session = { foreignKeys, past, readOnly, savepoints }
-    if (ended !== undefined) this.#state = { kind: 'ended', error: fromErrorBody(ended) }
+    if (ended !== undefined) this.#state = { kind: 'ended', error: fromErrorBody(ended), bySqlite }
     else if (transaction !== undefined) this.#state = { kind: 'open', name: transaction, immediate: false }
   }
 
   /** Whether the client is outside of a transaction. */
   get autocommit(): boolean {
     return this.#state.kind === 'autocommit'
+  }
+
+  /** Answers a client that asks. If SQLite has rolled back, that client now knows it, and will send no ROLLBACK. */
+  askAutocommit(): boolean {
+    if (this.#state.kind === 'ended' && this.#state.bySqlite) this.#state = AUTOCOMMIT
+    return this.autocommit
   }
 
   begin(immediate: boolean): void {
@@ -76,7 +90,7 @@ export class Connection {
     const state = this.#state
     if (state.kind === 'autocommit') throw new DbClusterError('INTERNAL', 'no transaction is open')
     if (state.kind === 'ended') {
-      await this.abort(state.error)
+      if (!state.bySqlite) await this.abort(state.error)
       return [{ error: state.error }]
     }
     try {
@@ -103,7 +117,11 @@ export class Connection {
     if (state.kind === 'autocommit') return kept
     if (state.kind === 'open') return { transaction: state.name, readOnly, savepoints, ...kept }
     const { code, message, hint } = state.error
-    return { ended: { code, message, ...(hint !== undefined && { hint }) }, ...kept }
+    return {
+      ended: { code, message, ...(hint !== undefined && { hint }) },
+      ...(state.bySqlite && { bySqlite: true }),
+      ...kept,
+    }
   }
 
   /** Ends the transaction for the client. @throws DbClusterError `TRANSACTION_NOT_FOUND` if it was committed; `OUTCOME_UNKNOWN` if it may be */
@@ -132,7 +150,12 @@ export class Connection {
     const failure = outcomes.find(hasFailed)?.error
     if (transaction !== undefined) this.#state = { kind: 'open', name: transaction, immediate }
     else if (end === 'commit' && failure === undefined) this.#state = AUTOCOMMIT
-    else this.#state = { kind: 'ended', error: closedBy(failure) }
+    else
+      this.#state = {
+        kind: 'ended',
+        error: closedBy(failure),
+        bySqlite: outcomes.slice(0, statements.length).some(hasFailed),
+      }
     return outcomes
   }
 

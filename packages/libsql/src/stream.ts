@@ -99,7 +99,7 @@ export class SqlStream {
         this.#texts.delete(request.sql_id)
         return undefined
       case 'get_autocommit':
-        return { is_autocommit: this.#connection.autocommit }
+        return { is_autocommit: this.#connection.askAutocommit() }
       case 'close':
         await this.close()
         return undefined

@@ -202,3 +202,48 @@ test('an argument may have the name that the description gives to a number', () 
   const named_args = ['?3', '?1'].map((name) => ({ name, value: { type: 'text', value: name } as const }))
   expect(readArguments({ named_args })).toEqual(['?1', null, '?3'])
 })
+
+describe('after SQLite itself has rolled a transaction back', () => {
+  const ASK = { type: 'get_autocommit' }
+  /** Each request goes to a server that knows only the baton. @returns each answer to `ASK`, error code, or `ok` */
+  const answersTo = async (...given: readonly (string | object)[]) => {
+    const executor = new SqliteExecutor()
+    const answers: unknown[] = []
+    let baton: string | null = null
+    for (const one of ['CREATE TABLE t (a UNIQUE)', 'BEGIN', 'INSERT INTO t VALUES (1)', ...given]) {
+      const stream = new SqlStream({ executor, planner: createSqlPlanner() }, readBaton(baton))
+      const { requests } = readPipeline({ requests: [typeof one === 'string' ? execute(one) : one] })
+      const answer = (await answerPipeline(stream, requests)) as Answer & { readonly baton: string | null }
+      baton = answer.baton
+      answers.push(answer.results[0]?.error?.code ?? answer.results[0]?.response?.is_autocommit ?? 'ok')
+    }
+    return answers.slice(3)
+  }
+
+  test('get_autocommit says so, and the client that has asked goes on without ROLLBACK', async () => {
+    const answers = await answersTo(
+      'INSERT OR ROLLBACK INTO t VALUES (1)',
+      ASK,
+      'BEGIN',
+      'INSERT INTO t VALUES (1)',
+      ASK,
+    )
+    expect(answers).toEqual(['SQLITE_CONSTRAINT', true, 'ok', 'ok', false])
+  })
+
+  test('the statements of a client that has not asked fail', async () => {
+    const answers = await answersTo('INSERT OR ROLLBACK INTO t VALUES (1)', 'INSERT INTO t VALUES (2)', ASK)
+    expect(answers).toEqual(['SQLITE_CONSTRAINT', 'TRANSACTION_CLOSED', true])
+  })
+
+  test('but not after an ordinary failure', async () => {
+    expect(await answersTo('INSERT INTO t VALUES (1)', ASK)).toEqual(['SQLITE_CONSTRAINT', false])
+  })
+})
+
+test('get_autocommit is false after the server has ended a transaction, so that the client sends ROLLBACK', async () => {
+  const { executor, send } = open()
+  executor.interact = () => Promise.reject(new DbClusterError('SQLITE_BUSY', 'database is locked'))
+  const { results } = await send(execute('BEGIN'), execute('SELECT 1'), { type: 'get_autocommit' })
+  expect(results[2]?.response).toMatchObject({ is_autocommit: false })
+})
