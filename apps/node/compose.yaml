@@ -5,7 +5,8 @@
 # id, from its volume.
 x-node: &node
   image: dbcluster
-  build: .
+  # node1 builds it for all.
+  pull_policy: never
   init: true
   restart: unless-stopped
   stop_grace_period: 180s
@@ -23,6 +24,7 @@ x-joining-node: &joining-node
 services:
   node1:
     <<: *node
+    build: .
     environment: { DBCLUSTER_NODE__ADVERTISE_ADDRESS: node1 }
     volumes: ["node1:/var/lib/dbcluster"]
   node2:

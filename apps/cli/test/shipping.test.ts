@@ -1,0 +1,26 @@
+import { spawnSync } from 'node:child_process'
+import { readFileSync } from 'node:fs'
+import { expect, test } from '@jest/globals'
+import { parse } from 'yaml'
+
+const read = (path: string): string => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8')
+
+test('one service of compose.yaml builds the image, and none pulls that name from a registry', () => {
+  const services = Object.entries<Record<string, unknown>>(
+    parse(read('apps/node/compose.yaml'), { merge: true }).services,
+  )
+  expect(services.flatMap(([name, { build }]) => (build === undefined ? [] : name))).toEqual(['node1'])
+  expect(services.filter(([, { pull_policy }]) => pull_policy !== 'never')).toEqual([])
+})
+
+test.each([
+  ['0.5.0', true],
+  ['0.5.0-dev', false],
+])('the release workflow publishes %s: %s', (version, isPublished) => {
+  // The script finds no program, only these two functions.
+  const doubles = 'node() { :; }; changeset() { echo "changeset $1"; }; '
+  const script = doubles + JSON.parse(read('package.json')).scripts['release:publish']
+  const env = { PATH: '/nonexistent', npm_package_version: version }
+  const { status, stdout } = spawnSync('/bin/sh', ['-c', script], { env, encoding: 'utf8' })
+  expect([status, stdout.includes('changeset publish')]).toEqual([0, isPublished])
+})
