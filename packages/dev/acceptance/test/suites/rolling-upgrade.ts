@@ -55,7 +55,8 @@ export const testRollingUpgrade = ({ old, level, tooNew }: Upgrade): void => {
     const bootstrapPeers = cluster.nodes.flatMap((node) => node.multiaddrs)
     oldSdk = sdk.createClient({ bootstrapPeers, networkKey: cluster.networkKey, apiKey: cluster.key })
     // Without a constraint, a write that is applied twice shows.
-    await (await oldSdk.database('busy')).execute('CREATE TABLE rows (n)')
+    const create = async () => (await oldSdk.database('busy')).execute('CREATE TABLE IF NOT EXISTS rows (n)')
+    await eventually('the table exists', create)
     writers = await startWriters([oldSdk, cluster.httpClient()], 'busy', 1)
     for (const node of NODES) void keepReading(node)
   })
