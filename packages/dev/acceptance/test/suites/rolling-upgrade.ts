@@ -155,8 +155,8 @@ export const testRollingUpgrade = ({ old, level, tooNew }: Upgrade): void => {
       expect(new Set(rows).size).toBe(rows.length)
       expect(writers.acknowledged.filter((n) => !rows.includes(n))).toEqual([])
     }
-    // The history has gone on in packs, and has no gap.
-    expect(readdirSync(store)).toEqual(expect.arrayContaining(['history', 'packs']))
+    // The history has gone on in packs, and has no gap. From level 4 on, only a merge makes segments.
+    expect(readdirSync(store)).toEqual(expect.arrayContaining(level < 4 ? ['history', 'packs'] : ['packs']))
     expect(await client.backups.check('busy')).toMatchObject({ damaged: [], gaps: [] })
     const lines = [...cluster.nodes, cluster.gateway].flatMap(({ output }) => output.split('\n'))
     expect(lines.filter((line) => /Ignored an invalid|message was refused|Refused a node|banned/i.test(line))).toEqual(
