@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import type { InteractResult, Operation, RowsResult } from '@dbcluster/protocol'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { raiseVersion } from '../src/database/writes/data-version.js'
@@ -85,6 +86,26 @@ test('an open transaction does not commit after a write that counts no row, but 
   await world.result({ op: 'transaction', database, statements: view.map((sql) => ({ sql })) })
   const other: Operation = { op: 'execute', database, statement: { sql: 'UPDATE amounts SET amount = 0' } }
   expect(await writeAfter(other)).toBe('SQLITE_BUSY_SNAPSHOT')
+})
+
+test('an open transaction does not commit after a write whose caller has left before the response', async () => {
+  await world.result({ op: 'execute', database, statement: { sql: 'DROP VIEW IF EXISTS amounts' } })
+  const { transaction = '' } = await world.result<InteractResult>({ op: 'interact', database, statements: [READ] })
+  const { client } = rqlited.replica
+  const [{ execute }, cancel, response] = [client, new AbortController(), new AbortController()]
+  client.execute = async (...request) => {
+    client.execute = execute
+    const results = await execute(...request)
+    cancel.abort()
+    await once(response.signal, 'abort')
+    return results
+  }
+  await world.ask({ op: 'execute', database, statement: ADD }, { signal: cancel.signal })
+  const answer = await world.ask({ op: 'interact', database, transaction, statements: [ADD], end: 'commit' })
+  response.abort()
+  expect(answer.ok ? (answer.result as InteractResult).failure : answer.error).toMatchObject({
+    code: 'SQLITE_BUSY_SNAPSHOT',
+  })
 })
 
 test('no data version looks like an application id that a person has chosen', () => {

@@ -4,6 +4,8 @@ export class Changes {
   isUnsettled = false
   /** Counts the writes of this node that may have changed a row or the schema. */
   effects = 0
+  /** Writes that were sent, and have no response yet. Their callers may have left, and hold no lock then. */
+  openWrites = 0
   /** When a write last ended without an outcome, by `monotonicMs`. */
   unknownAtMs = Number.NEGATIVE_INFINITY
   readonly #listeners = new Set<() => void>()

@@ -229,6 +229,7 @@ export class LocalDatabase {
     const call = { transaction, returnsRows, proof, forward: viaFollower, signal: deadline.signal, timeoutMs }
     const sentAtMs = monotonicMs()
     let hasSucceeded = false
+    this.changes.openWrites += 1
     try {
       const results = await (writes !== undefined && this.#components.keepsHistory === true
         ? this.#notebook.send(statements, writes, (noted) => replica.client.execute(noted, call))
@@ -241,6 +242,7 @@ export class LocalDatabase {
       if (outcomeOf(error) === 'unknown') this.changes.unknownAtMs = monotonicMs()
       throw writeFailure(error, deadline, transaction)
     } finally {
+      this.changes.openWrites -= 1
       replica.appliedEntry(hasSucceeded && !viaFollower ? sentAtMs : undefined)
       this.leases.policy.onWritten(hasSucceeded)
       this.changes.isUnsettled ||= !hasSucceeded

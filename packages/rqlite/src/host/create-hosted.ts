@@ -57,6 +57,7 @@ export const createHosted = (spec: ReplicaSpec, init: HostedInit): Hosted => {
   const wrapClient = (plain: RqliteClient): RqliteClient => {
     const components: ProverComponents = {
       ...{ client: watch(writes.wrap(plain)), directory, origin: originOf(clusterId, recovery) },
+      asOneRequest: (work) => watched?.guard.run(() => work(plain), true) ?? work(plain),
       launch: () => process.state.launches,
       term: () => watched?.term ?? 0,
       mayAccept: (verdict) => rebuilds.mayAccept(hosted, verdict),

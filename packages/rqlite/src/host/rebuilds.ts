@@ -19,6 +19,11 @@ export interface RebuildsComponents {
   readonly end: (name: string) => Promise<void>
 }
 
+/** A follower that has waited this long for a claim is rebuilt. */
+const DOUBT_MAX_MS = 15_000
+/** A write that has failed with this much free space, or with the size of its database, has not failed for lack of space. */
+const AMPLE_BYTES = 256 * 1024 * 1024
+
 /** A replica that was stopped because it may lack a write, and has not been proved since. */
 interface Suspect {
   /** The entry for which it has given up the leader's role. */
@@ -32,6 +37,7 @@ interface Suspect {
 export class Rebuilds {
   readonly #components: RebuildsComponents
   readonly #budget = new RebuildBudget()
+  readonly #doubts = new WeakMap<Hosted, { readonly number: number | undefined; readonly sinceMs: number }>()
   readonly #suspects = new Map<string, Suspect>()
 
   constructor(components: RebuildsComponents) {
@@ -71,7 +77,7 @@ export class Rebuilds {
   /** Whether the file of a replica has all that it has applied. If its proof fails, it is rebuilt. Never rejects. */
   async prove(replica: Hosted): Promise<boolean> {
     const miss = await replica.proof.findMiss().catch(() => null)
-    if (miss) this.onUnproved(replica, miss)
+    if (miss && this.#isFinal(replica, miss)) this.onUnproved(replica, miss)
     if (miss !== undefined || replica.condemned.signal.aborted) return false
     if (!replica.end.signal.aborted && replica.process.state.phase === 'ready')
       this.#suspects.delete(replica.spec.database)
@@ -88,15 +94,30 @@ export class Rebuilds {
    * the write can take it. And the write must have failed again in a new process, on a disk with room for it.
    */
   async mayAccept(replica: Hosted, { doubts }: Verdict): Promise<boolean> {
-    const { dataDir, roomFloorBytes = FLOOR_BYTES } = this.#components
+    const { dataDir, logger, roomFloorBytes = FLOOR_BYTES } = this.#components
     if (this.#isEnding(replica) || this.#suspects.get(replica.spec.database)?.yieldedFor !== doubts[0]) return false
-    return (await freeBytes(dataDir)) >= 2 * roomFloorBytes + (await bytesOf(replica.file))
+    const needed_bytes = 2 * roomFloorBytes + Math.min(AMPLE_BYTES, await bytesOf(replica.file))
+    const free_bytes = await freeBytes(dataDir)
+    if (free_bytes >= needed_bytes) return true
+    const about = { database: replica.spec.database, data_dir: dataDir, free_bytes, needed_bytes }
+    logger.error('A write may have failed for lack of space: the replica serves when its disk has more', about)
+    return false
   }
 
   /** Drops what is known of a database that is no longer here. */
   forget(name: string): void {
     this.#budget.forget(name)
     this.#suspects.delete(name)
+  }
+
+  /** A doubt ends with the leader's claim, and the leader may take much longer for a write than this replica. */
+  #isFinal(replica: Hosted, { differs, doubts: [number] }: Verdict): boolean {
+    const known = this.#doubts.get(replica)
+    if (known === undefined || known.number !== number)
+      this.#doubts.set(replica, { number, sinceMs: performance.now() })
+    return (
+      differs || (known !== undefined && known.number === number && performance.now() - known.sinceMs >= DOUBT_MAX_MS)
+    )
   }
 
   #isEnding(replica: Hosted): boolean {

@@ -1,5 +1,6 @@
 import { DbClusterError, toDbClusterError } from '@dbcluster/protocol'
 import { outcomeOf } from '../client/request-error.js'
+import type { RqliteClient } from '../client/rqlite-client.js'
 import type { ExecuteOptions, RaftView, RqliteResult, RqliteStatement } from '../client/types.js'
 import { voidEntry } from './proof-table.js'
 import { PROOF_LIMIT_MS, type Proved, readVerdict } from './read-verdict.js'
@@ -12,11 +13,15 @@ export interface ProverComponents extends Proved {
   launch(): number
   /** The highest term that rqlited is known to have reported. */
   term(): number
+  /** Runs requests so that no handover or pause comes between them. @default they run on `client` */
+  asOneRequest?<T>(work: (client: RqliteClient) => Promise<T>): Promise<T>
   /** Whether a failure that no leader has seen may count as that of every replica. */
   mayAccept(verdict: Verdict): Promise<boolean>
   /** The replica leads, and its file cannot be proved. */
   onUnproved(verdict: Verdict): void
 }
+
+type Send = (series: Series, client: RqliteClient) => Promise<readonly RqliteResult[]>
 
 /** How long the prover waits for the outcome of a write whose caller has left. Without the outcome, a failure costs a rebuild. */
 const ABANDONED_LIMIT_MS = 60_000
@@ -70,14 +75,14 @@ export class Prover {
       let outcome = 'notSent'
       const onAbort = (): void =>
         reject(new DbClusterError('CANCELLED', 'execute: cancelled', { details: { outcome } }))
-      const send = (series: Series): Promise<readonly RqliteResult[]> => {
+      const send = (series: Series, client: RqliteClient): Promise<readonly RqliteResult[]> => {
         signal?.throwIfAborted()
         outcome = 'unknown'
-        return this.#send(series, statements, sent)
+        return series.send(client, statements, sent)
       }
       if (signal?.aborted === true) return onAbort()
       signal?.addEventListener('abort', onAbort)
-      void this.#withRoom(send)
+      void this.#write(send)
         .then(resolve, reject)
         .finally(() => signal?.removeEventListener('abort', onAbort))
     })
@@ -89,31 +94,40 @@ export class Prover {
     return isCurrent ? series : undefined
   }
 
-  async #withRoom<T>(send: (series: Series) => Promise<T>): Promise<T> {
+  async #write(send: Send): Promise<readonly RqliteResult[]> {
     for (;;) {
       const series = this.#current()
-      if (series !== undefined && series.room === undefined) return send(series)
-      await (series?.room ?? this.settle()).catch((cause: unknown) => Promise.reject(notSent(cause)))
+      const results = series && series.room === undefined ? await this.#writeIn(series, send) : undefined
+      if (results !== undefined) return results
+      await (this.#current()?.room ?? this.settle()).catch((cause: unknown) => Promise.reject(notSent(cause)))
     }
   }
 
-  async #send(
-    series: Series,
-    statements: readonly RqliteStatement[],
-    options: ExecuteOptions,
-  ): Promise<readonly RqliteResult[]> {
-    const results = await series.send(statements, options).catch(async (error: unknown) => {
+  /** @returns undefined if the series has ended or filled up before the write could be sent */
+  async #writeIn(series: Series, send: Send): Promise<readonly RqliteResult[] | undefined> {
+    let isInDoubt = false
+    // The write and its claim are one request, so the database neither sleeps nor changes its leader in between.
+    const results = await this.#asOneRequest(async (client) => {
+      if (series !== this.#current() || series.room !== undefined) return undefined
+      const sent = await send(series, client)
+      // A claim without a response leaves no doubt about this write.
+      isInDoubt = series.isInDoubt
+      if (series.owesClaim) await series.send(client, [], OWN).catch(() => undefined)
+      return sent
+    }).catch(async (error: unknown) => {
       const outcome = outcomeOf(error)
       if (outcome === 'notSent' || DEPOSED.has(toDbClusterError(error).code)) throw error
       const settled = this.#follows(series)
       if (outcome === 'notApplied' && !(await settled) && series.isInDoubt) throw besideFault()
       throw error
     })
-    // The request is still open, so the database neither sleeps nor changes its leader before the followers have the claim.
-    if (series.owesClaim) await series.send([], OWN).catch(() => undefined)
-    else if (series.isBroken && !(await this.#follows(series)) && series.isInDoubt && !results.some(isFault))
-      throw besideFault()
-    return results
+    if (results === undefined || !series.isBroken) return results
+    if ((await this.#follows(series)) || !isInDoubt || results.some(isFault)) return results
+    throw besideFault()
+  }
+
+  #asOneRequest<T>(work: (client: RqliteClient) => Promise<T>): Promise<T> {
+    return this.#components.asOneRequest?.(work) ?? work(this.#components.client)
   }
 
   /** Whether the next series begins where a broken one has ended, so that all its results hold. */
@@ -150,10 +164,10 @@ export class Prover {
     }
     if (!view.isLeader || view.term !== term) throw deposed()
     const number = Math.max(verdict.last + 1, own?.next ?? 0)
-    const series = new Series(client, { launch, term, origin, number, open: number, sum: verdict.sum })
+    const series = new Series({ launch, term, origin, number, open: number, sum: verdict.sum })
     const owesClaim = verdict.doubts.length > 0 || verdict.found.size < number - verdict.open
     try {
-      if (owesClaim) await series.send([], OWN)
+      if (owesClaim) await series.send(client, [], OWN)
     } finally {
       this.#series = series
     }

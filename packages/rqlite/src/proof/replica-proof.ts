@@ -77,14 +77,15 @@ export class ReplicaProof implements Proof {
    */
   async findMiss(): Promise<Verdict | undefined> {
     const { client, directory, launch } = this.#components
-    const [launched, untilMs] = [launch(), performance.now() + CLAIM_LIMIT_MS]
+    const launched = launch()
     const end = await LiveRaftLog.read(directory, (log) => log.indexAt(-1))
     const provedIndex = this.#proved.launch === launched ? this.#proved.index : 0
     if (provedIndex >= end) return undefined
-    let first: { readonly index: number; last?: number } | undefined
+    let first: { readonly index: number; readonly untilMs: number; last?: number } | undefined
     for (let isLate = false; ; await pause(POLL_MS)) {
       const view = await client.status({ timeoutMs: PROOF_LIMIT_MS })
-      first ??= { index: view.fsmIndex }
+      // The status has waited for a write that was running.
+      first ??= { index: view.fsmIndex, untilMs: performance.now() + CLAIM_LIMIT_MS }
       if (await this.#prover.hasSeenAll(view)) break
       const replica = { ...this.#components, client: view.isLeader ? client : this.#plain }
       const verdict = await readVerdict(replica, view, provedIndex)
@@ -92,7 +93,7 @@ export class ReplicaProof implements Proof {
       if (!verdict.differs && (verdict.doubts[0] ?? Number.POSITIVE_INFINITY) > first.last) break
       if (verdict.differs || isLate) return verdict
       if (view.isLeader) await this.settle().catch(() => undefined)
-      isLate = performance.now() >= untilMs
+      isLate = performance.now() >= first.untilMs
     }
     this.#proved = { launch: launched, index: first.index }
     return undefined

@@ -20,7 +20,6 @@ export class Series {
   isBroken = false
   /** That entry may have failed because of this machine, so the results of the others may be wrong. */
   isInDoubt = false
-  readonly #client: RqliteClient
   /** Of the next entry. */
   #claim: Claim
   /** The last entry that other replicas cannot prove without a later claim; 0 if there is none. */
@@ -30,10 +29,9 @@ export class Series {
   /** One for each entry without a response, in the order of their numbers. It resolves after all earlier ones. */
   readonly #ends: Promise<void>[] = []
 
-  constructor(client: RqliteClient, { launch, term, ...claim }: SeriesInit) {
+  constructor({ launch, term, ...claim }: SeriesInit) {
     this.launch = launch
     this.term = term
-    this.#client = client
     this.#claim = claim
   }
 
@@ -74,10 +72,14 @@ export class Series {
    * Sends statements with their proof, which goes before the last one.
    * @returns their results, once all earlier entries have ended: on a replica that has missed one of those, these may be wrong
    */
-  async send(statements: readonly RqliteStatement[], options: ExecuteOptions): Promise<readonly RqliteResult[]> {
+  async send(
+    client: RqliteClient,
+    statements: readonly RqliteStatement[],
+    options: ExecuteOptions,
+  ): Promise<readonly RqliteResult[]> {
     const [claim, at] = [this.#claim, Math.max(0, statements.length - 1)]
     this.#claim = { ...claim, number: claim.number + 1 }
-    const sent = this.#client.execute(statements.toSpliced(at, 0, recordEntry(claim, options.proof?.misses)), options)
+    const sent = client.execute(statements.toSpliced(at, 0, recordEntry(claim, options.proof?.misses)), options)
     const value = sent.then(
       (results) => this.#valueOf(claim.number, { results, proof: results[at], options }),
       (error: unknown) => this.#break(claim.number, outcomeOf(error) === 'unknown'),

@@ -131,7 +131,7 @@ test('a follower that misses a write during a snapshot goes back to the state be
     },
   })
   expect(await one.host.logs.takeImage(NAME, { to: `${file}.image` })).toBeUndefined()
-  await eventually('it has stopped', () => failures(one).length > 0)
+  await one.host.halt(NAME)
   await one.bring({ kind: 'restart' })
   expect(await ids(one)).toEqual([1, 2])
 })

@@ -132,6 +132,27 @@ test('a transaction for which a leader without descriptors cannot open a tempora
   await expectEverywhere(database, [1, 2])
 })
 
+test('a handover amid writes that fail everywhere rebuilds no replica', async () => {
+  const database = 'handover'
+  const leader = await make(database)
+  const other = (leader + 1) % 3
+  let failures = 0
+  let isWriting = true
+  const write = async (): Promise<void> => {
+    while (isWriting) await execute(other, database, small(1)).catch(() => (failures += 1))
+  }
+  const writing = write()
+  await eventually('writes fail', () => failures > 20)
+  await nodeAt(cluster, leader).kill('SIGTERM')
+  await eventually('another node leads', () => rowsAt(cluster, other, database, 'strong'))
+  isWriting = false
+  await writing
+  await nodeAt(cluster, leader).start()
+  await allActive(cluster, 0, database)
+  const lines = cluster.nodes.flatMap(({ output }) => output.split('\n'))
+  expect(lines.filter((line) => line.includes('may lack a write') && line.includes(database))).toEqual([])
+})
+
 test('an acknowledged write that both followers have missed outlives the machine of its leader', async () => {
   const database = 'outlives'
   await makeRowsSoon(cluster, database, [1])

@@ -73,12 +73,14 @@ export class ReplicaLeases {
 
   /**
    * A lease for reads at the level `none`. The file may be behind, but it must be a state that the database has had.
-   * @throws DbClusterError `DATABASE_UNAVAILABLE`, `TIMEOUT`
+   * @throws DbClusterError `DATABASE_UNAVAILABLE`, `NOT_LEADER`, `TIMEOUT`
    */
   async stale(replica: RunningReplica, deadline: Deadline): Promise<ReadLease> {
     const lease = await replica.staleLease(deadline)
     if (replica.hosted.proof?.isSettled === true && !replica.follows) return lease
     if (this.#versions.isPastState(replica, lease.file)) return lease
+    // A new leader sends the claim that ends the doubt.
+    if (!replica.follows) return replica.provenLease(deadline)
     throw new DbClusterError('DATABASE_UNAVAILABLE', `the replica of ${this.#name} on this node may lack a write`, {
       hint: 'it waits for the leader to confirm that the write has failed everywhere; the other replicas are tried meanwhile',
     })

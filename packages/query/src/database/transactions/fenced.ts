@@ -7,7 +7,7 @@ import { CHANGED_MARKER, checkVersion, DIFFERS_MARKER } from '../writes/data-ver
 import { plainly } from '../writes/exact-rows.js'
 import { explainFull, limitTogether } from '../writes/size-limit.js'
 import { runWithoutForeignKeys, tryWithoutForeignKeys } from '../writes/without-foreign-keys.js'
-import { type PlannedStatement, UNDO, writeUnits } from '../writes/write-units.js'
+import { type PlannedStatement, UNDO, writeError, writeUnits } from '../writes/write-units.js'
 
 /** After rqlited has given another result than a view, it runs the writes of new transactions for this long. So a retry succeeds. */
 const DISTRUST_MS = 60_000
@@ -62,7 +62,8 @@ export const runFenced = async (
     ? tryWithoutForeignKeys(execution, sent)
     : database.commit(commits ? sent : [...sent, UNDO], call))
   if (found === undefined) throw new DbClusterError('INTERNAL', 'rqlited left out all results')
-  if (found.error !== undefined) throw found.error.message.includes(CHANGED_MARKER) ? changed() : found.error
+  if (found.error !== undefined)
+    throw found.error.message.includes(CHANGED_MARKER) ? changed() : writeError(found.error)
   return { version: Number(found.rows[0]?.[0]), outcomes: collect(results.slice(0, statements.length)) }
 }
 

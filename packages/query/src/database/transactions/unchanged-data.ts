@@ -30,8 +30,8 @@ export class UnchangedData {
 
   /** Call it under the write lock, after the present version was read. @throws DbClusterError why the replica did not answer */
   async holds(execution: Execution): Promise<boolean> {
-    const { effects, unknownAtMs } = this.#database.changes
-    if (effects !== this.#effects || monotonicMs() - unknownAtMs < LATE_WRITE_MS) return false
+    const { effects, openWrites, unknownAtMs } = this.#database.changes
+    if (effects !== this.#effects || openWrites > 0 || monotonicMs() - unknownAtMs < LATE_WRITE_MS) return false
     // Within one term, all writes pass this node.
     const replica = this.#database.requireRunning()
     const { term } = await execution.deadline.wait(replica.presentRaft())
