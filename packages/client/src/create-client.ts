@@ -4,7 +4,7 @@ import { type Client, createClientOver } from './client.js'
 import { createHttpTransport } from './http/transport.js'
 import type { Urls } from './http/urls.js'
 import { createLazyTransport } from './lazy-transport.js'
-import { LIBP2P_OPTIONS, type Libp2pTransportInit } from './libp2p/init.js'
+import { LIBP2P_OPTIONS, type Libp2pTransportInit } from './peer-options.js'
 
 /**
  * An API key or a JWT. It belongs to one app, and the client sees the databases of that app. The type allows

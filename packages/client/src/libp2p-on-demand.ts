@@ -1,6 +1,6 @@
 import { DbClusterError } from '@dbcluster/protocol/client'
 import { createNodeTransport } from './libp2p/create.js'
-import type { Libp2pTransportInit } from './libp2p/init.js'
+import type { Libp2pTransportInit } from './peer-options.js'
 import type { Transport } from './transport.js'
 
 /**

@@ -1,10 +1,10 @@
 import * as network from '@dbcluster/network'
 import { checkOptions } from './check-options.js'
 import { createNodeTransport, type Libp2pTransport } from './libp2p/create.js'
-import { LIBP2P_OPTIONS, type Libp2pTransportInit } from './libp2p/init.js'
+import { LIBP2P_OPTIONS, type Libp2pTransportInit } from './peer-options.js'
 
 export type { Libp2pTransport } from './libp2p/create.js'
-export type { Libp2pTransportInit } from './libp2p/init.js'
+export type { Libp2pTransportInit } from './peer-options.js'
 export type { Transport, TransportAnswer, TransportCallOptions, TransportStatus } from './transport.js'
 
 /**

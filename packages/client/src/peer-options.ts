@@ -1,5 +1,5 @@
 import type { Logger } from '@dbcluster/protocol/client'
-import type { OptionNames } from '../check-options.js'
+import type { OptionNames } from './check-options.js'
 
 /** Settings of the libp2p transport. */
 export interface Libp2pTransportInit {

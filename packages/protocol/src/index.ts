@@ -202,7 +202,7 @@ export {
 export type { InviteResult, JoinRole, NetworkStatus, NodeStatus } from './network-status.js'
 export { nodeLabel } from './node-label.js'
 export { JoinRoleSchema } from './nodes-schema.js'
-export { commitInSteps, type OutcomeOperation, type OutcomeResult } from './open-transactions.js'
+export { commitInSteps } from './open-transactions.js'
 export {
   type DataOperation,
   hasNameWithDigit,
@@ -220,6 +220,7 @@ export {
   selects,
   timeLimitMs,
 } from './operations.js'
+export type { OutcomeOperation, OutcomeResult } from './outcome.js'
 export type { NetworkEvent, NodeReplicas, OverviewResult, Problem, ReplicaMap } from './overview.js'
 export { parseJsonExactly, tagLongIntegers } from './parse-json.js'
 export type { ReplicaMove } from './placement-records.js'

@@ -2,20 +2,6 @@ import type { InteractResult, Operation } from './client-protocol.js'
 import { toDbClusterError, toErrorBody } from './errors.js'
 import { isStatementRefusal } from './statement-refusal.js'
 
-/** Asks what has become of an open transaction. It changes nothing, and wakes no database. Needs level 5. */
-export interface OutcomeOperation {
-  readonly op: 'outcome'
-  readonly database: string
-  /** Any name that the transaction has had. */
-  readonly transaction: string
-}
-
-/** What has become of an open transaction. */
-export interface OutcomeResult {
-  /** `open`: no commit has arrived, but one may be on its way. `unknown`: only the data can show it. */
-  readonly outcome: 'open' | 'committed' | 'rolled_back' | 'unknown'
-}
-
 /**
  * Sends an operation. The last statements of an open transaction and its commit go as two requests. So only an empty commit can have an
  * unknown outcome, and a caller that repeats the commit cannot apply a part of the transaction (I11).

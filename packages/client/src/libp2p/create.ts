@@ -1,7 +1,7 @@
 import type { Logger } from '@dbcluster/protocol/client'
+import type { Libp2pTransportInit } from '../peer-options.js'
 import type { Transport } from '../transport.js'
 import type { NetworkPackage, Nodes } from './exchange.js'
-import type { Libp2pTransportInit } from './init.js'
 import { NodeTransport } from './transport.js'
 
 const CONNECT_TIMEOUT_MS = 10_000

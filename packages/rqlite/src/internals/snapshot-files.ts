@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs'
 import { open, readdir, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { replicaFiles } from '../process/replica-files.js'
+import { absent } from './absent.js'
 import { FULL_NEEDED, type RqliteFiles, rqliteFiles } from './data-directory.js'
 
 /** The write and read versions in a SQLite file's header (https://sqlite.org/fileformat2.html#file_format_version_numbers). */
@@ -22,8 +23,8 @@ export interface SnapshotName {
 
 /** The newest snapshot of a replica; undefined if it has none. */
 export const newestSnapshotName = async (directory: string): Promise<SnapshotName | undefined> => {
-  const names = await Promise.all(filesOf(directory).snapshots.map((path) => readdir(path).catch(() => [])))
-  return snapshotNamesAmong(names.flat())[0]
+  const names = await Promise.all(filesOf(directory).snapshots.map((path) => readdir(path).catch(absent)))
+  return snapshotNamesAmong(names.flatMap((some) => some ?? []))[0]
 }
 
 /** Those of these file names that name a snapshot, the newest first. */
@@ -61,7 +62,7 @@ export const requireStartFromSnapshot = async (directory: string): Promise<void>
  * another mode, and then cannot start any more. This also repairs such a replica.
  */
 const setToWalMode = async (folder: string): Promise<void> => {
-  const names = await readdir(folder).catch((): string[] => [])
+  const names = (await readdir(folder).catch(absent)) ?? []
   for (const name of names.filter((one) => one.endsWith('.db'))) {
     const file = await open(join(folder, name), 'r+')
     try {

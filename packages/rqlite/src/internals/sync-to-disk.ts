@@ -1,8 +1,8 @@
 import { readdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { syncPath } from '@dbcluster/base'
-import { absent } from '../process/absent.js'
 import { replicaFiles } from '../process/replica-files.js'
+import { absent } from './absent.js'
 import { rqliteFiles } from './data-directory.js'
 
 /**

@@ -1,8 +1,8 @@
 /** What the host records on disk about the snapshots of a replica. */
 import { existsSync, readFileSync } from 'node:fs'
 import { uptime } from 'node:os'
+import { absent } from '../internals/absent.js'
 import type { SnapshotPosition } from '../internals/snapshot-store.js'
-import { absent } from '../process/absent.js'
 import { readJsonFile, removeFile, replicaFiles, writeJsonFile } from '../process/replica-files.js'
 
 /** A synced state from which the log leads to the present one. */

@@ -1,8 +1,8 @@
 import type { BigIntStats } from 'node:fs'
 import { readdir, readFile, readlink, stat } from 'node:fs/promises'
 import { basename, dirname, join, resolve } from 'node:path'
-import { rqliteFiles } from '../internals/data-directory.js'
-import { absent } from './absent.js'
+import { absent } from '../internals/absent.js'
+import { raftLogFile } from '../internals/raft-log.js'
 
 /** What /proc tells about one process. */
 export interface ProcStat {
@@ -64,7 +64,7 @@ const seesSameFile = async (pid: number, path: string): Promise<boolean> => {
 /** An upgrade may have moved the executable, so its name decides. With another name, it must have the Raft log open. */
 const runsRqlited = async (pid: number, directory: string): Promise<boolean> => {
   if (basename((await readlink(`/proc/${pid}/exe`).catch(absent)) ?? '').includes('rqlited')) return true
-  const log = await statOf(rqliteFiles(directory).raftLog)
+  const log = await statOf(raftLogFile(dirname(directory)))
   const descriptors = (await readdir(`/proc/${pid}/fd`).catch(absent)) ?? []
   return (await Promise.all(descriptors.map((fd) => statOf(`/proc/${pid}/fd/${fd}`)))).some((open) => isSame(log, open))
 }

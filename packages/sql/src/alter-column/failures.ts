@@ -2,7 +2,6 @@ import { DbClusterError, type ErrorCode } from '@dbcluster/protocol'
 import { textOf } from '../determinism/marker.js'
 import type { SchemaRow } from '../determinism/schema-row.js'
 import { quoteString } from '../identifier.js'
-import type { Conversion } from './conversion.js'
 
 /*
  * The node only guesses the text of the table. So each refusal is a statement that fails behind the check of that guess, in the
@@ -75,7 +74,7 @@ export const refuseIf = (condition: string, [reason, detail]: Refusal): string =
   `${failure(reason, `hex(${quoteString(detail)})`)}WHERE ${condition}`
 
 /** A query that fails with the first value that a conversion would change. @param column as `table.column` */
-export const refuseLosses = ({ losses }: Conversion, column: string): string =>
+export const refuseLosses = ({ losses }: { readonly losses: string }, column: string): string =>
   `${failure('digits', `hex(${quoteString(`${column} = `)}||lost)`)}FROM(${losses})`
 
 /** A query that fails unless a table, its indexes and its triggers have exactly these rows. Its error has the real ones. */
