@@ -27,7 +27,9 @@ export interface EarlierRelease {
  * Installs and builds a release from the history of this repository. That takes a minute; later calls find it in the user's cache.
  * @throws Error when the clone lacks the commit, or the install or build fails
  */
-export const earlierRelease = async (commit: '01cdc4c' | 'f5d3292' | 'ef6d3d2d' | '7a77591d'): Promise<EarlierRelease> => {
+export const earlierRelease = async (
+  commit: '01cdc4c' | 'f5d3292' | 'ef6d3d2d' | '7a77591d',
+): Promise<EarlierRelease> => {
   const root = join(CACHE, commit)
   await mkdir(CACHE, { recursive: true })
   if (!existsSync(root)) await withLock(`${root}.lock`, () => build(commit, root))
