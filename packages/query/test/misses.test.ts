@@ -67,6 +67,18 @@ test('the proof of a batch differs for each set of writes that fail', async () =
   expect([digests[0], new Set(digests).size]).toEqual([0, digests.length])
 })
 
+test.each([
+  'SELECT name FROM (sqlite_master) AS x',
+  "SELECT x.name FROM (SELECT 1), (main.sqlite_master m JOIN (SELECT 2)) AS x WHERE x.type = 'table'",
+  "SELECT iif(count(*) = (SELECT count(*) * count(*) FROM sqlite_master), 't', '_dbcluster') FROM sqlite_master, sqlite_master",
+  'SELECT tbl FROM sqlite_stat1',
+])('%s does not find the table of the proof', async (sql) => {
+  await world.result(single('ANALYZE'))
+  const { rows } = await world.result<RowsResult>({ op: 'query', database, statement: { sql } })
+  expect(rows.flat()).toContain('t')
+  expect(String(rows)).not.toContain('_dbcluster')
+})
+
 test('the proof shows in no count, definition or list of tables', async () => {
   const { results } = await world.result<{ results: unknown }>(
     batch(
@@ -76,7 +88,7 @@ test('the proof shows in no count, definition or list of tables', async () => {
     ),
   )
   expect(results).toMatchObject([{ rowsAffected: 0 }, { rowsAffected: 2, lastInsertId: 901 }, { rows: [[2, 901]] }])
-  const statement = { sql: "SELECT sql FROM sqlite_schema WHERE name NOT IN ('s', 't', 'u')" }
+  const statement = { sql: "SELECT sql FROM sqlite_schema WHERE name NOT IN ('s', 't', 'u', 'sqlite_stat1')" }
   expect((await world.result<RowsResult>({ op: 'query', database, statement })).rows).toEqual([
     ['CREATE INDEX t_v ON t(v)'],
   ])

@@ -64,6 +64,9 @@ export const refuseForbiddenNames = (tree: Tree): void => {
         break
       case 'references':
         refuseForbiddenTable(tree, node.from + 1)
+        // The foreign key could make the node's own writes to that table fail.
+        if (/^_dbcluster/i.test(tree.unquoted(node.from + 1)))
+          throw reserved(tree.unquoted(node.from + 1), tree.span(node).start)
         break
       case 'moduleArguments':
         // A full-text table reads the table that `content=` names.
@@ -84,12 +87,14 @@ export const refuseForbiddenNames = (tree: Tree): void => {
 export const checkOwnName = (tree: Tree, node: Node | undefined): void => {
   if (node === undefined) return
   const name = tree.writtenName(node)
-  if (isReservedName(name)) {
-    const hint = 'names that begin with sqlite_, _rqlite or _dbcluster belong to the system; take another one'
-    throw refusal('SQL_FORBIDDEN', `${name.slice(0, 64)} is a reserved name`, hint, tree.span(node).start)
-  }
+  if (isReservedName(name)) throw reserved(name, tree.span(node).start)
   if (node.parent?.kind === 'alterTable') refuseForbiddenTable(tree, node.end - 1)
   checkSchema(tree, node)
+}
+
+const reserved = (name: string, offset: number): Error => {
+  const hint = 'names that begin with sqlite_, _rqlite or _dbcluster belong to the system; take another one'
+  return refusal('SQL_FORBIDDEN', `${name.slice(0, 64)} is a reserved name`, hint, offset)
 }
 
 const checkSchema = (tree: Tree, node: Node | undefined): void => {

@@ -4,10 +4,11 @@ import { quoteIdentifier } from './identifier.js'
 import { type PlanLimits, planStatement, type StatementPlan } from './plan.js'
 import { pragmaOf } from './pragma-syntax.js'
 import { SEAL_TABLE } from './seal.js'
-import { applyEdits, around, insertion } from './syntax/edits.js'
+import { applyEdits, around, type Edit, insertion } from './syntax/edits.js'
 import { child, operandsOf } from './syntax/node.js'
 import { parse } from './syntax/parse.js'
-import { tablesOf } from './syntax/queries.js'
+import { type TableUse, tablesOf } from './syntax/queries.js'
+import type { Tree } from './syntax/tree.js'
 
 /** The hidden table that holds the idempotency keys of a database. */
 export const KEYS_TABLE = '_dbcluster_keys'
@@ -15,13 +16,13 @@ export const KEYS_TABLE = '_dbcluster_keys'
 /** The tables that nodes make in a database. */
 export const HIDDEN_TABLES: readonly string[] = [APPLICATION_ID_TABLE, SEAL_TABLE, KEYS_TABLE, '_dbcluster_proof']
 
-const LISTS = /^(?:sqlite_(?:temp_)?(?:schema|master)|pragma_table_list)$/
+const LISTS = /^(?:sqlite_(?:temp_)?(?:schema|master)|sqlite_stat1|pragma_table_list)$/
 /** {@link HIDDEN_TABLES} and their indexes have this prefix, and so do the temporary tables of rqlited's connection. */
 const isShown = (name: string): string => `(${name} GLOB '_dbcluster_*') IS NOT 1`
 
 /** Whether a statement may list the tables of its database. */
 export const listsTables = ({ sql, kind, explain }: StatementPlan): boolean =>
-  kind !== 'ddl' && !explain && /sqlite_(?:temp_)?(?:schema|master)|table_list/i.test(sql)
+  kind !== 'ddl' && !explain && /sqlite_(?:temp_)?(?:schema|master)|sqlite_stat1|table_list/i.test(sql)
 
 /**
  * A statement that does not find the node's own tables, which migration tools would try to drop. Each query over
@@ -39,13 +40,32 @@ export const withoutHiddenTable = (
   }
   const tree = parse(plan.sql)
   const edits = tree.all('select', 'update').flatMap((core) => {
-    const lists = tablesOf(tree, core).filter(({ name, node }) => LISTS.test(name) && !tree.commonTableOf(node))
+    const tables = tablesOf(tree, core)
+    const lists = tables.filter(({ name, node }) => LISTS.test(name) && !tree.commonTableOf(node))
     const from = child(core, 'from')
-    if (lists.length === 0 || from === undefined) return []
-    const condition = lists.map(({ alias }) => isShown(`${quoteIdentifier(alias)}.name`)).join(' AND ')
+    if (from === undefined) return []
+    const isNamed = ({ alias, node }: TableUse): boolean =>
+      node.parent === from && tables.filter((other) => other.alias === alias).length === 1
+    const replaced = lists.filter((list) => !isNamed(list)).flatMap((list) => asSubquery(tree, list))
+    const condition = lists.filter(isNamed).map(showsRow).join(' AND ')
+    if (condition === '') return replaced
     const [where] = operandsOf(child(core, 'where'))
-    if (where === undefined) return [insertion(tree.span(from).end, ` WHERE ${condition} `)]
-    return around(tree.span(where), ` ${condition} AND(`, ')')
+    if (where === undefined) return [...replaced, insertion(tree.span(from).end, ` WHERE ${condition} `)]
+    return [...replaced, ...around(tree.span(where), ` ${condition} AND(`, ')')]
   })
   return edits.length === 0 ? plan : planStatement(applyEdits(plan.sql, edits), limits)
+}
+
+const showsRow = ({ name, alias }: Pick<TableUse, 'name' | 'alias'>): string =>
+  isShown(`${quoteIdentifier(alias)}.${name === 'sqlite_stat1' ? 'tbl' : 'name'}`)
+
+/** For a table that a condition cannot name: it stands in parentheses, or twice under one name. */
+const asSubquery = (tree: Tree, { name, node, text }: TableUse): readonly Edit[] => {
+  const { start } = tree.span(node)
+  const alias = child(node, 'alias') === undefined ? `AS ${quoteIdentifier(name)} ` : ''
+  return around(
+    { start, end: start + text().length },
+    '(SELECT * FROM ',
+    ` WHERE ${showsRow({ name, alias: name })})${alias}`,
+  )
 }

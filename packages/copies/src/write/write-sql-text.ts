@@ -56,10 +56,11 @@ const writeVirtualTables = (tables: readonly SchemaObject[], output: Pick<Output
 const writeOwnTable = (database: Database, { name }: SchemaObject, output: Pick<Output, 'write'>): void => {
   if (rowsOf(database, `SELECT 1 FROM ${quoteIdentifier(name)} LIMIT 1`).length === 0) return
   output.write(name === 'sqlite_sequence' ? 'DELETE FROM sqlite_sequence;\n' : 'ANALYZE sqlite_schema;\n')
-  writeRows(database, name, output)
+  writeRows(database, name, output, name === 'sqlite_stat1' ? "tbl NOT GLOB '_dbcluster_*'" : undefined)
 }
 
-const writeRows = (database: Database, name: string, output: Pick<Output, 'write'>): void => {
+/** @param isShown an SQL condition. @default all rows are written */
+const writeRows = (database: Database, name: string, output: Pick<Output, 'write'>, isShown?: string): void => {
   const shape = tableShape(database, name)
   if (shape === undefined) return
   const columns = shape.stored.map(quoteIdentifier)
@@ -68,7 +69,8 @@ const writeRows = (database: Database, name: string, output: Pick<Output, 'write
   const list = isPartial ? `(${[...rowid, ...columns].join(',')})` : ''
   const head = quoteText(`INSERT INTO ${quoteIdentifier(shape.name)}${list} VALUES(`)
   const values = [...rowid, ...columns.map(literalOf)].join(`||','||`)
-  for (const text of rowTexts(database, shape, `${head}||${values}||');'||char(10)`)) {
+  const line = `${head}||${values}||');'||char(10)`
+  for (const text of rowTexts(database, shape, isShown === undefined ? line : `iif(${isShown},${line},'')`)) {
     // An import would take a file with other bytes than UTF-8 for windows-1252.
     output.write(isUtf8(text) ? text : withBytesOfStrings(Buffer.from(text)))
   }

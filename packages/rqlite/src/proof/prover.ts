@@ -171,12 +171,20 @@ export class Prover {
     } finally {
       this.#series = series
     }
+    // Otherwise each caller would send claims without end.
+    if (series.isBroken) throw unrecorded()
   }
 }
 
 const unproved = (): DbClusterError =>
   new DbClusterError('DATABASE_UNAVAILABLE', 'the replica on this node may lack a write, and is being rebuilt', {
     hint: 'send the request again: another replica takes over',
+    details: { outcome: 'notSent' },
+  })
+
+const unrecorded = (): DbClusterError =>
+  new DbClusterError('DATABASE_UNAVAILABLE', 'the leader cannot write the proof of its writes', {
+    hint: 'check the disk of its node. If a foreign key refers to _dbcluster_proof, import an export of the database without it',
     details: { outcome: 'notSent' },
   })
 

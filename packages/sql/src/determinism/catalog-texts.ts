@@ -30,7 +30,9 @@ export const REWRITTEN_TEXTS_QUERY =
 
 /** Whether a statement may read the texts of definitions. */
 export const readsCatalog = ({ sql, verb }: StatementPlan): boolean =>
-  /sqlite_(?:schema|master)|table_(?:x?info|list)/i.test(sql) && verb !== 'CREATE VIEW' && verb !== 'CREATE TRIGGER'
+  /sqlite_(?:schema|master|stat1)|table_(?:x?info|list)/i.test(sql) &&
+  verb !== 'CREATE VIEW' &&
+  verb !== 'CREATE TRIGGER'
 
 /** Whether {@link withOriginalTexts} changes a statement. */
 export const usesCatalogTexts = (plan: StatementPlan): boolean => editsOf(plan, []).length > 0

@@ -378,6 +378,8 @@ export const CORPUS: Readonly<Record<Expected, readonly string[]>> = {
     "INSERT INTO 'sqlite_master' VALUES (1, 2, 3, 4, 5)",
     'DELETE FROM "SQLITE_SCHEMA"',
     'DELETE FROM sqlite_stat1',
+    'CREATE TABLE n(a REFERENCES _dbcluster_proof(number))',
+    'ALTER TABLE t ADD COLUMN z REFERENCES "_DBCLUSTER_keys"',
     'INSERT INTO _dbcluster_meta VALUES (1, 2)',
     'INSERT INTO "_DBCLUSTER_meta" VALUES (1, 2)',
     "REPLACE INTO main.'_dbcluster_meta' VALUES (1, 2)",

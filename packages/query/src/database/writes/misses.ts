@@ -42,9 +42,7 @@ export class Misses {
    * @param returnsRows rqlite then runs only the last statement of a text that begins with a read
    */
   marked(at: number, sql: string, returnsRows: boolean): string {
-    // The stored definition of an index would keep a needless line break.
-    const end = sql.includes('--', sql.lastIndexOf('\n') + 1) ? '\n;' : ';'
-    return `${returnsRows ? `${TEMPORARY.sql};` : ''}${sql}${end}${MARK}${this.#firstMark + at}`
+    return `${returnsRows ? `${TEMPORARY.sql};` : ''}${sql};${MARK}${this.#firstMark + at}`
   }
 
   /** What comes before a write that runs as a query. rqlite runs nothing behind such a write, so it counts as failed if it changes no row. */
