@@ -154,7 +154,10 @@ describe('adoption', () => {
     expect(fields?.[2]).toBe(String(pid))
     for (const fd of [1, 2]) expect(await readlink(`/proc/${pid}/fd/${fd}`)).toBe(join(spec.directory, 'rqlited.log'))
     const environment = await readFile(`/proc/${pid}/environ`, 'utf8')
-    expect(environment.split('\0').filter((entry) => entry !== '')).toEqual(['TZ=UTC'])
+    expect(environment.split('\0').filter((entry) => entry !== '')).toEqual([
+      'TZ=UTC',
+      `SQLITE_TMPDIR=${spec.directory}`,
+    ])
   })
 
   test('goes on with the process that an earlier run left behind, and stops and replaces it like its own', async () => {

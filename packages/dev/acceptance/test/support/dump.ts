@@ -5,10 +5,11 @@ import { appliedIndex, localRows, replicasOf } from './rqlite-view.js'
 /** Reads rows of one copy. */
 export type Read = (sql: string) => Promise<readonly (readonly unknown[])[]>
 
-const SCHEMA = 'SELECT type, name, tbl_name, sql FROM sqlite_schema ORDER BY 1, 2'
+/** A file has the table of the proof, and a node shows none. */
+const SCHEMA = "SELECT type, name, tbl_name, sql FROM sqlite_schema WHERE name <> '_dbcluster_proof' ORDER BY 1, 2"
 /** Every column that holds something, generated ones included, and the rowid where there is one. */
 const COLUMNS = `SELECT m.name, x.name FROM sqlite_schema AS m, pragma_table_xinfo(m.name) AS x
-  WHERE m.type = 'table' AND x.hidden <> 1 ORDER BY m.name, x.cid`
+  WHERE m.type = 'table' AND m.name <> '_dbcluster_proof' AND x.hidden <> 1 ORDER BY m.name, x.cid`
 const WITH_ROWID = "SELECT name FROM pragma_table_list WHERE schema = 'main' AND type = 'table' AND NOT wr"
 
 /** The whole database as text: every schema object, and every value in SQLite's own notation, or as `show` selects it. */
