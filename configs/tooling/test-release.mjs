@@ -28,6 +28,7 @@ const SEED_MAX = 2 ** 30
 /** The arguments of `pnpm run` for each part that is no test file. */
 const scriptsOf = (seed) => ({
   torture: ['torture', '--minutes', '20', '--seed', `${seed}`],
+  'torture-of-machines': ['torture', '--minutes', '20', '--seed', `${seed}`, '--faults', 'machine'],
   simulation: ['sim', '--seeds', '1000', '--from', `${seed}`],
   throughput: ['bench', 'throughput', '--quick'],
   installs: ['check:install'],
