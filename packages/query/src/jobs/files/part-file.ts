@@ -14,10 +14,11 @@ export interface FilePart {
  * not pass through the node's memory. Other results stay as they are.
  * @throws DbClusterError `TRANSFER_NOT_FOUND` when the transfer has ended meanwhile
  */
-export const withBytes = async (result: unknown): Promise<unknown> =>
-  typeof result === 'object' && result !== null && 'part' in result
-    ? { bytes: await bytesOf(result.part as FilePart) }
-    : result
+export const withBytes = async (result: unknown): Promise<unknown> => {
+  // The result of a live query has a text of this name.
+  const { part } = (result ?? {}) as { readonly part?: FilePart | string }
+  return typeof part === 'object' ? { bytes: await bytesOf(part) } : result
+}
 
 const bytesOf = async ({ path, at, length }: FilePart): Promise<Uint8Array> => {
   const file = await open(path).catch((cause: unknown) => {
