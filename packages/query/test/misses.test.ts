@@ -1,9 +1,11 @@
 import type { Operation, RowsResult } from '@dbcluster/protocol'
 import { planStatement } from '@dbcluster/sql'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { FileVersions } from '../src/database/leases/file-versions.js'
+import { RunningReplica } from '../src/database/leases/running-replica.js'
 import { writeUnits } from '../src/database/writes/write-units.js'
 import { startReplica, type TestReplica } from './support/rqlited.js'
-import { createWorld, recordOf, type World } from './support/world.js'
+import { createWorld, recordOf, testReader, type World } from './support/world.js'
 
 const database = 'users'
 let rqlited: TestReplica
@@ -77,6 +79,21 @@ test.each([
   const { rows } = await world.result<RowsResult>({ op: 'query', database, statement: { sql } })
   expect(rows.flat()).toContain('t')
   expect(String(rows)).not.toContain('_dbcluster')
+})
+
+test('the version for a grant and the verdict for a stale read come from the table of the proof', async () => {
+  await world.result(single(INSERT))
+  const replica = new RunningReplica('app_users', rqlited.replica)
+  const versions = () => new FileVersions(testReader())
+  const sum = Number(await own('SELECT sum(total) % 2147483647 FROM _dbcluster_proof'))
+  const last = Number(await own('PRAGMA application_id'))
+  expect(versions().of(replica, replica.followerFile())).toBe((last + sum) % 2 ** 31)
+  expect(versions().isPastState(replica, replica.followerFile())).toBe(true)
+  const change = (by: string) =>
+    rqlited.replica.client.execute([{ sql: `UPDATE _dbcluster_proof SET total = total ${by}` }])
+  await change('+ 1')
+  expect(versions().isPastState(replica, replica.followerFile())).toBe(false)
+  await change('- 1')
 })
 
 test('the proof shows in no count, definition or list of tables', async () => {

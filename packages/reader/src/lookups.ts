@@ -12,6 +12,8 @@ const LARGE_CACHES = 100
 const SMALL_CACHE_KIB = 128
 /** A reader process reads larger results, because copying them would block this process. */
 const LOOKUP_MAX_BYTES = 256 * 1024
+/** Of a table of the node that is read in this process. */
+const HIDDEN_ROWS_MAX = 1_000
 /** How long the transaction on a fixed file stays open. A snapshot of that replica waits for it. */
 const KEEP_MS = 500
 
@@ -96,7 +98,7 @@ export class Lookups {
   /** The rows of a query on a small table of the node, which holds only numbers; none if the table is missing. @throws ReadFailure */
   hiddenRows(file: DatabaseFile, sql: string): readonly (readonly number[])[] {
     try {
-      const limits = { rowsMax: Number.POSITIVE_INFINITY, bytesMax: LOOKUP_MAX_BYTES }
+      const limits = { rowsMax: HIDDEN_ROWS_MAX, bytesMax: LOOKUP_MAX_BYTES }
       return JSON.parse(this.#connection(file).read({ sql, params: [] }, limits).rows) as number[][]
     } catch (error) {
       if (error instanceof ReadFailure && error.message.startsWith('no such table')) return []
