@@ -29,12 +29,23 @@ test.each([
   ['/v1/database/transaction', { ...LIST, idempotency_key: 'a\udfff' }, undefined, 'surrogate'],
   ['/v1/database/batch', LIST, 'pay-7', 'takes no Idempotency-Key'],
   ['/v1/database/interact', { ...LIST, end: 'commit' }, 'pay-7', 'takes no Idempotency-Key'],
-  ['/db/users/v2/pipeline', { requests: [{ type: 'execute', stmt: { sql } }] }, 'pay-7', 'takes no Idempotency-Key'],
 ])('a key that would not protect the write is refused: %s %j %s', async (path, body, header, reason) => {
   expect(await send(path, body, header)).toEqual({ status: 400, text: expect.stringContaining(reason), sent: [] })
 })
 
-test('a read ignores the header', async () => {
-  const { sent } = await send('/v1/database/query', { database: 'users', sql: 'SELECT 1' }, 'pay-7')
+const pipeline = (sql: string) => ({ requests: [{ type: 'execute', stmt: { sql } }] })
+
+test('a write of a libSQL client fails with the header, and is not sent', async () => {
+  const { text, sent } = await send('/db/users/v2/pipeline', pipeline(sql), 'pay-7')
+  expect([text, sent]).toEqual([expect.stringMatching(/"type":"error".*takes no Idempotency-Key/), []])
+})
+
+test.each([
+  ['/v1/database/query', { database: 'users', sql: 'SELECT 1' }],
+  ['/v1/database/batch', { database: 'users', queries: ['SELECT 1', 'SELECT 2'] }],
+  ['/v1/database/interact', { database: 'users', queries: ['SELECT 1'] }],
+  ['/db/users/v2/pipeline', pipeline('SELECT 1')],
+])('reads ignore the header: %s', async (path, body) => {
+  const { sent } = await send(path, body, 'pay-7')
   expect(sent).toEqual([expect.not.objectContaining({ idempotencyKey: expect.anything() })])
 })

@@ -16,7 +16,7 @@ import type { CallComponents } from '../call-nodes.js'
 import { createBufferedGuard, type GuardComponents } from '../guards/guards.js'
 import type { GuardedRoute, PublicRoute, Route } from '../http/route.js'
 import { readBody } from '../request/body.js'
-import { refuseIdempotencyKey } from '../request/idempotency-key.js'
+import { refusingKeyedWrites } from '../request/idempotency-key.js'
 import { parseJson } from '../request/json.js'
 import { databaseOfHost } from './database-of-host.js'
 import { NodeExecutor } from './executor.js'
@@ -59,11 +59,10 @@ export const createLibsqlRoutes = (components: GuardComponents & CallComponents)
     handle: async (request, admission) => {
       const { headers, pathValues, requestId, onDisconnect } = request
       const text = await readBody(request, admission)
-      refuseIdempotencyKey(headers, 'the protocol of libSQL')
       const database = pathValues.database ?? databaseOfHost(headers.get('host'), config)
       const caller = { credential: admission.credential, requestId, onDisconnect, database }
-      const executor = new NodeExecutor(components, caller)
-      const body = await perform((baton) => new SqlStream({ executor, planner }, readBaton(baton)), readJson(text))
+      const stream = { executor: new NodeExecutor(components, caller), planner: refusingKeyedWrites(planner, headers) }
+      const body = await perform((baton) => new SqlStream(stream, readBaton(baton)), readJson(text))
       return { status: 200, headers: { 'content-type': 'application/json' }, body }
     },
   })

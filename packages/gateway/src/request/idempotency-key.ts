@@ -1,4 +1,5 @@
 import { DbClusterError, hasLoneSurrogate, LIMITS, type Operation } from '@dbcluster/protocol'
+import { isRead, planStatement, type SqlPlanner } from '@dbcluster/sql'
 import type { RequestHeaders } from '../http/request.js'
 
 const HEADER = 'idempotency-key'
@@ -8,11 +9,12 @@ const QUOTED = /^"((?:[^"\\]|\\["\\])*)"$/
 const PRINTABLE = /^[\x20-\x7e]+$/
 
 /**
- * Gives a write the key of the header `Idempotency-Key`. Operations that run no statements of the caller, and queries, ignore it.
+ * Gives a write the key of the header `Idempotency-Key`. Operations that run no write of the caller ignore it.
  * @throws DbClusterError `INVALID_REQUEST` for a key that would not protect the write
  */
 export const withIdempotencyKey = (operation: Operation, headers: RequestHeaders): Operation => {
-  if (operation.op === 'batch' || operation.op === 'interact') refuseIdempotencyKey(headers, operation.op)
+  const isUnprotected = (operation.op === 'batch' || operation.op === 'interact') && headers.get(HEADER) !== null
+  if (isUnprotected && !operation.statements.every(({ sql }) => onlyReads(sql))) throw takesNoKey(operation.op)
   if (operation.op !== 'execute' && operation.op !== 'transaction') return operation
   const { idempotencyKey: inBody } = operation
   // On the way to a node it would become U+FFFD, and so equal other keys.
@@ -32,14 +34,32 @@ export const withIdempotencyKey = (operation: Operation, headers: RequestHeaders
   return { idempotencyKey: key, ...operation }
 }
 
-/** A caller must not rely on a key that has no effect. @throws DbClusterError `INVALID_REQUEST` */
-export const refuseIdempotencyKey = (headers: RequestHeaders, what: string): void => {
-  if (headers.get(HEADER) === null) return
-  throw invalid(
-    `${what} takes no Idempotency-Key`,
+/** The planner for a request of libSQL. If the request has the header, it refuses each write. */
+export const refusingKeyedWrites = (planner: SqlPlanner, headers: RequestHeaders): SqlPlanner => {
+  if (headers.get(HEADER) === null) return planner
+  return {
+    plan: (sql) => {
+      const plan = planner.plan(sql)
+      if (isRead(plan)) return plan
+      throw takesNoKey('the protocol of libSQL')
+    },
+  }
+}
+
+const onlyReads = (sql: string): boolean => {
+  try {
+    return isRead(planStatement(sql))
+  } catch {
+    return false
+  }
+}
+
+/** A caller must not rely on a key that has no effect. */
+const takesNoKey = (what: string): DbClusterError =>
+  invalid(
+    `${what} takes no Idempotency-Key for a write`,
     'leave the header out, or send the statements to POST /v1/database/exec or /v1/database/transaction',
   )
-}
 
 const invalid = (message: string, hint: string): DbClusterError =>
   new DbClusterError('INVALID_REQUEST', message, { hint })
