@@ -254,18 +254,18 @@ describe('a replica that knows no leader', () => {
       .slice(1)
       .map(({ start }) => start)
 
-  test('though the others serve joins them anew, where it is, again and again until it sees one', () => {
+  test('though the others serve is left alone for a minute, and then joins them again until it sees one', () => {
     const cluster = start()
     raftOf(cluster).blind.add('NodeC')
-    cluster.pass(5_000)
+    cluster.pass(59_000)
     expect(starts(cluster)).toEqual([])
     cluster.pass(4_000)
     const addresses = expect.arrayContaining([expect.stringMatching(/^h:\d+$/)])
     expect(starts(cluster)).toEqual([{ kind: 'rejoin', addresses, voters: expect.any(Array) }])
-    cluster.pass(8_000)
+    cluster.pass(62_000)
     expect(starts(cluster)).toHaveLength(2)
     raftOf(cluster).blind.clear()
-    cluster.pass(60_000)
+    cluster.pass(120_000)
     expect(starts(cluster)).toHaveLength(2)
     expect(raftOf(cluster).history).toEqual([])
   })
@@ -285,7 +285,7 @@ describe('a replica that knows no leader', () => {
       from: 'NodeA',
       message: { type: 'METADATA_UPDATE', records: [{ ...record, placement: { epoch: 99, replicas } }] },
     })
-    cluster.pass(20_000)
+    cluster.pass(70_000)
     expect(removedAt(back)).toEqual([])
     expect(back.all('startReplica').map(({ start }) => start.kind)).toEqual(['restart'])
   })
@@ -309,7 +309,7 @@ describe('a replica that knows no leader', () => {
     const cluster = start()
     for (const peerId of ['NodeA', 'NodeB', 'NodeC']) raftOf(cluster).blind.add(peerId)
     cluster.drop('NodeA')
-    cluster.pass(60_000)
+    cluster.pass(120_000)
     expect(starts(cluster)).toEqual([])
   })
 })

@@ -14,8 +14,10 @@ import { isRecovering, NEVER } from './replica.js'
 const SEEK_MS = 1_000
 /** The same, if it knows where a majority is. Those replicas may be about to elect a leader, which a restart would delay. */
 const SEEK_WITH_MAJORITY_MS = 2_500
-/** A replica that knows no leader for this long while the others serve is always restarted, because they cannot find it. */
+/** A replica that knows no leader for this long while the others serve is restarted, because they may have its former address. */
 const STRANDED_MS = 6_000
+/** The same, if it has never had another address. Then its machine is probably overloaded, and a restart adds to the load. */
+const STRANDED_UNMOVED_MS = 60_000
 /** A replica that the majority does not need waits this long for the others to serve. They start faster without it. */
 const SPARE_WAITS_MS = 5_000
 /** Pauses after starts that failed. */
@@ -102,7 +104,8 @@ export const onLeaderless = (pass: ReconcileContext, voters: readonly RaftPeer[]
       pass.context.isLive(peerId) && hasReported(pass, peerId) && !moved.some(({ id }) => id === raftId),
   )
   const areElsewhere = moved.length > 0 && (reachable.length + 1 < pass.majority || runsMs >= SEEK_WITH_MAJORITY_MS)
-  const isStranded = replica.hasMoved || Math.min(runsMs, nowMs - sinceMs) >= STRANDED_MS
+  const strandedMs = pass.stateOf(pass.context.self.peerId)?.former === undefined ? STRANDED_UNMOVED_MS : STRANDED_MS
+  const isStranded = replica.hasMoved || Math.min(runsMs, nowMs - sinceMs) >= strandedMs
   if (runsMs < SEEK_MS || !(areElsewhere || (isStranded && pass.isServedWithout))) return
   pass.log('warn', 'A replica cannot reach the other replicas, and is started again')
   pass.become({ process: 'down', actAtMs: 0, hasMoved: true })
