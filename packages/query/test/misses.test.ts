@@ -96,6 +96,16 @@ test('the version for a grant and the verdict for a stale read come from the tab
   await change('- 1')
 })
 
+test('a file whose proof cannot be read serves no stale read', () => {
+  const replica = new RunningReplica('app_users', rqlited.replica)
+  const reader = testReader()
+  const hiddenRows = () => {
+    throw new Error('disk I/O error')
+  }
+  const versions = new FileVersions({ ...reader, applicationId: (file) => reader.applicationId(file), hiddenRows })
+  expect(versions.isPastState(replica, replica.followerFile())).toBe(false)
+})
+
 test('the proof shows in no count, definition or list of tables', async () => {
   const { results } = await world.result<{ results: unknown }>(
     batch(

@@ -29,16 +29,20 @@ export class FileVersions {
     }
   }
 
-  /** Whether the file is a state that its database has had. A file that cannot be read now counts as one: its read reports the cause. */
+  /**
+   * Whether the file is a state that its database has had. A file that cannot be opened now counts as one, because its read
+   * fails too and reports the cause. A file whose proof cannot be read does not.
+   */
   isPastState(replica: RunningReplica, file: DatabaseFile): boolean {
+    let version: number | undefined
     try {
-      const version = this.#reader.applicationId?.(file) ?? 0
+      version = this.#reader.applicationId?.(file) ?? 0
       if (this.#past?.run === file.run && this.#past.version === version) return true
       if (this.#proofOf(replica, file)?.isPastState === false) return false
       this.#past = { run: file.run, version }
       return true
     } catch {
-      return true
+      return version === undefined
     }
   }
 
