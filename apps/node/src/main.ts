@@ -41,7 +41,7 @@ const main = async (): Promise<void> => {
     copies: program('copies'),
     serve: program('serve'),
   }
-  // A node without its memory would be in the others' way; whoever keeps it running starts it anew.
+  // A node that cannot store its state would hinder the others. Its service manager restarts it.
   const onFatal = (error: DbClusterError): void => {
     logger.error('The node stops because of an error', { error: error.message })
     const stopped = starting.then((node) => node.stop()).catch(() => undefined)

@@ -21,7 +21,7 @@ export interface NodeInit {
     /** Serves the HTTP API. */
     readonly serve: string
   }
-  /** This node can do nothing more, and had better be started anew. */
+  /** This node can do nothing more, and should be restarted. */
   readonly onFatal: (error: DbClusterError) => void
   /** The machine was set back to an older copy of its disk. Stopped, and started again after `forgetMetadata`, this node is a new one. */
   readonly onDiskIsOld: () => void
