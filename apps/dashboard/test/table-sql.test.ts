@@ -1,10 +1,12 @@
 import type { SqlValue } from '@dbcluster/client'
 import { expect, test } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
+import { updateOfEdit } from '../src/pages/database/rows/cell-update.js'
 import { type Link, matchesIn, whereOfLink } from '../src/pages/database/rows/links.js'
 import {
   countRows,
   deleteRow,
+  idOfRow,
   insertRow,
   readTable,
   type Selection,
@@ -166,4 +168,15 @@ test('links follow foreign keys in both directions, with several columns and exa
   expect(whereOf({ x: null, y: 7 })).toBeUndefined()
   for (const bad of ['{', '7', '[["c","text",""]]', '[["a","number","x"]]'])
     expect(matchesIn(bad, ['a'])).toBeUndefined()
+})
+
+test('an edit in a cell changes a new row that has taken its rowid only after a warning', async () => {
+  const { file, table, page, run } = await open("CREATE TABLE t (v, owner); INSERT INTO t VALUES (1, 'Al')")
+  const sheet = { table, rows: page() }
+  const typed = { kind: 'text', text: 'mine' }
+  const edit = { sheet, id: idOfRow(table, sheet.rows[0]), column: table.columns[0], old: 1, typed }
+  file.exec("DELETE FROM t; INSERT INTO t VALUES (1, 'Bo')")
+  const live = { table, rows: page() }
+  expect(run(updateOfEdit(edit, live))).toBe(0)
+  expect(run(updateOfEdit({ ...edit, isWarned: true }, live))).toBe(1)
 })

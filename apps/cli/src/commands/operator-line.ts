@@ -44,12 +44,17 @@ const ask = async <O extends OperationName>(
   try {
     return (await transport.call<O>(operation, { credential, requestId: randomUUID(), timeoutMs: ANSWER_MS })).result
   } catch (error) {
-    if (!isDbClusterError(error) || error.code !== 'DATABASE_NOT_FOUND' || !('database' in operation)) throw error
-    const isSource = 'from' in operation && error.message.includes(JSON.stringify(operation.from))
-    const missing = isSource ? operation.from : operation.database
-    throw new DbClusterError('DATABASE_NOT_FOUND', `there is no database ${app}_${missing}`, {
-      hint: '`dbcluster db list` shows the names of all databases',
-      cause: error,
-    })
+    throw withFullName(error, operation, app)
   }
+}
+
+/** Gives a missing database the name that an operator uses. Other errors stay as they are. */
+export const withFullName = (error: unknown, operation: object, app: string | undefined): unknown => {
+  if (!isDbClusterError(error) || error.code !== 'DATABASE_NOT_FOUND' || !('database' in operation)) return error
+  const isSource = 'from' in operation && error.message.includes(JSON.stringify(operation.from))
+  const missing = isSource ? operation.from : operation.database
+  return new DbClusterError('DATABASE_NOT_FOUND', `there is no database ${app}_${missing}`, {
+    hint: '`dbcluster db list` shows the names of all databases',
+    cause: error,
+  })
 }

@@ -8,37 +8,9 @@ import { Select } from '../../../ui/fields.js'
 import { Failure } from '../../../ui/page.js'
 import { toast } from '../../../ui/toasts.js'
 import { openExisting } from '../open.js'
-import { fromTyped, type Typed, toShown, toTyped } from '../values.js'
-import {
-  idOfRow,
-  naturalKind,
-  type PageRow,
-  seenOnPage,
-  type TableColumn,
-  type TableInfo,
-  updateRow,
-} from './table-sql.js'
-
-/** A page of a table. */
-export interface Sheet {
-  readonly table: TableInfo
-  readonly rows: readonly PageRow[]
-}
-
-/** One cell that the user is changing. */
-interface Edit {
-  /** As it was when the edit began. Its rows keep their places until the edit ends. */
-  readonly sheet: Sheet
-  readonly id: string
-  readonly column: TableColumn
-  /** The value that the user means to replace. */
-  readonly old: SqlValue
-  readonly typed: Typed
-  /** The edit began with a typed character. */
-  readonly isReplacing: boolean
-  /** A save was refused, and the user was asked to check the row. */
-  readonly isWarned?: true
-}
+import { type Typed, toShown, toTyped } from '../values.js'
+import { type Edit, type Sheet, updateOfEdit, withPresentValues } from './cell-update.js'
+import { idOfRow, naturalKind, type PageRow, type TableColumn } from './table-sql.js'
 
 /** An edit in progress, and what can be done with it. */
 export interface CellEdit extends Edit {
@@ -73,14 +45,11 @@ export const useCellEdit = (of: DatabaseRef, live: Sheet, onSaved: () => void) =
   }
   if (edit === undefined) return { sheet, begin, edit }
 
-  const { id, column, old, typed } = edit
+  const { id, column } = edit
   const at = table.key.length + table.columns.indexOf(column)
   const present = presentRows?.get(id)?.[at]
   const write = async (): Promise<void> => {
-    // A new row that has taken the rowid looks like a changed one. So only the user can accept the present values.
-    const row = (edit.isWarned ? sheet : edit.sheet).rows.find((one) => idOfRow(table, one) === id) ?? []
-    const changes = new Map([[column.name, fromTyped(typed, column.name)]])
-    const { sql, args } = updateRow(table, seenOnPage(table, row.with(at, old)), changes)
+    const { sql, args } = updateOfEdit(edit, live)
     const { rowsAffected } = await (await openExisting(session, of)).execute(sql, args)
     onSaved()
     if (rowsAffected === 0) {
@@ -103,12 +72,6 @@ export const useCellEdit = (of: DatabaseRef, live: Sheet, onSaved: () => void) =
 
 const NOT_SAVED =
   'Nothing was changed. Somebody has changed, replaced or deleted this row since you began, or a trigger ignored the change.'
-
-const withPresentValues = ({ table, rows }: Sheet, live: Sheet): readonly [Sheet, ReadonlyMap<string, PageRow>] => {
-  const isSameTable = JSON.stringify(table) === JSON.stringify(live.table)
-  const present = new Map(isSameTable ? live.rows.map((row) => [idOfRow(table, row), row]) : [])
-  return [{ table, rows: rows.map((row) => present.get(idOfRow(table, row)) ?? row) }, present]
-}
 
 const withText = ({ kind }: Typed, column: TableColumn, text: string): Typed => ({
   kind: kind === 'null' ? naturalKind(column) : kind,
