@@ -4,12 +4,12 @@ import { describe, expect } from '@jest/globals'
 import axe from 'axe-core'
 import { type Browser, type BrowserContextOptions, chromium, type Locator, type Page } from 'playwright-core'
 
+/** The first one draws no window around each page, and so takes far less processor time. */
+const NAMES = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome']
+const FOLDERS = (process.env.PATH ?? '').split(delimiter)
 const executablePath =
   process.env.DBCLUSTER_CHROMIUM ??
-  (process.env.PATH ?? '')
-    .split(delimiter)
-    .flatMap((folder) => ['chromium', 'chromium-browser', 'google-chrome'].map((name) => join(folder, name)))
-    .find(existsSync)
+  NAMES.flatMap((name) => FOLDERS.map((folder) => join(folder, name))).find(existsSync)
 
 const { skip } = describe
 /** Where Chromium is not installed, its tests are reported as skipped. */

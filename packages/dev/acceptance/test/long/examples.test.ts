@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
@@ -77,7 +77,8 @@ test('hono, with a database for each customer', async () => {
 
 const launch = () =>
   chromium.launch({
-    executablePath: process.env.DBCLUSTER_CHROMIUM ?? '/usr/bin/chromium',
+    executablePath:
+      process.env.DBCLUSTER_CHROMIUM ?? ['/usr/bin/chromium-headless-shell'].find(existsSync) ?? '/usr/bin/chromium',
     args: ['--no-sandbox', '--disable-gpu'],
   })
 

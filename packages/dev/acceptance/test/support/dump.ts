@@ -10,7 +10,9 @@ const SCHEMA = "SELECT type, name, tbl_name, sql FROM sqlite_schema WHERE name <
 /** Every column that holds something, generated ones included, and the rowid where there is one. */
 const COLUMNS = `SELECT m.name, x.name FROM sqlite_schema AS m, pragma_table_xinfo(m.name) AS x
   WHERE m.type = 'table' AND m.name <> '_dbcluster_proof' AND x.hidden <> 1 ORDER BY m.name, x.cid`
-const WITH_ROWID = "SELECT name FROM pragma_table_list WHERE schema = 'main' AND type = 'table' AND NOT wr"
+/** The table of the proof takes a rowid of the schema. */
+const WITH_ROWID = `SELECT name FROM pragma_table_list
+  WHERE schema = 'main' AND type = 'table' AND NOT wr AND name NOT IN ('sqlite_schema', '_dbcluster_proof')`
 
 /** The whole database as text: every schema object, and every value in SQLite's own notation, or as `show` selects it. */
 export const dump = async (read: Read, show = (column: string): string => `quote(${column})`): Promise<string> => {
