@@ -178,7 +178,7 @@ describe('a client goes away', () => {
 })
 
 test('a node that stops during an upload hands its leaders over at once', async () => {
-  await contentOf('reference')
+  await cluster.ask(0, { op: 'wake', database: 'reference' })
   const node = nodeAt(cluster, await leaderOf(cluster, 0, 'reference'))
   const other = (node.index + 1) % cluster.nodes.length
   const leaving = new AbortController()

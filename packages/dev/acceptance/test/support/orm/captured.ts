@@ -24,9 +24,14 @@ export const readCaptured = (name: 'prisma' | 'drizzle-kit'): Captured =>
 /** What no two runs have in common: the time, and the version of SQLite. */
 const CHANGING = /^20\d\d-\d\d-\d\d[ T]\d\d:\d\d[:.\d]*(?:\+00:00)?$|^3\.\d+\.\d+$/
 
-const comparable = (rows: readonly (readonly unknown[])[]): readonly (readonly unknown[])[] =>
+/** The page of a table differs too, because the table of the proof takes one. */
+const comparable = (
+  columns: readonly string[],
+  rows: readonly (readonly unknown[])[],
+): readonly (readonly unknown[])[] =>
   rows.map((row) =>
-    row.map((value) => {
+    row.map((value, at) => {
+      if (columns[at] === 'rootpage') return typeof value
       if (value instanceof Uint8Array) return { $blob: Buffer.from(value).toString('base64') }
       return typeof value === 'string' ? value.replace(CHANGING, '…') : value
     }),
@@ -49,7 +54,7 @@ export const sayAgain = async (
   }
   const { columns, rows } = await execute(said.sql, (said.args ?? []).map(toArgument))
   return {
-    answered: [columns, comparable(rows)],
-    expected: [said.columns ?? [], comparable(said.rows ?? [])],
+    answered: [columns, comparable(columns, rows)],
+    expected: [said.columns ?? [], comparable(said.columns ?? [], said.rows ?? [])],
   }
 }
