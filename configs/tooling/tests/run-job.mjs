@@ -7,7 +7,19 @@ import { fileURLToPath } from 'node:url'
 import { ROOT } from '../bootstrap/paths.mjs'
 import { measureProcessorTime } from './processor-time.mjs'
 
-const JEST = ['--experimental-vm-modules', '--no-warnings', join(ROOT, 'node_modules', 'jest', 'bin', 'jest.js')]
+/**
+ * V8 optimizes a function after ten times the usual work. Otherwise its compiler takes a quarter of the processor time of a node
+ * that runs for a minute. The testkit passes this option on. Its name has changed after Node.js 20.
+ */
+const OPTIMIZE_LATER = process.versions.node.startsWith('20.')
+  ? '--interrupt-budget=1350000'
+  : '--invocation-count-for-turbofan=30000'
+const JEST = [
+  OPTIMIZE_LATER,
+  '--experimental-vm-modules',
+  '--no-warnings',
+  join(ROOT, 'node_modules', 'jest', 'bin', 'jest.js'),
+]
 const GROUP = fileURLToPath(new URL('./group.mjs', import.meta.url))
 const GROUP_ARGUMENTS = ['--forceExit', `--roots=${dirname(GROUP)}`, '--testMatch=**/group.mjs']
 

@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { channel } from 'node:diagnostics_channel'
 import { closeSync, openSync, readFileSync } from 'node:fs'
 import { appProgram } from '../repository.js'
+import { NODE_OPTIONS } from './node-options.js'
 
 const LAST_LINES = 15
 
@@ -77,7 +78,7 @@ export class AppProcess {
     this.#program = program
     const log = openSync(this.#init.logFile, 'a')
     try {
-      const words = [process.execPath, program ?? appProgram(this.#init.app), ...this.#init.args]
+      const words = [process.execPath, ...NODE_OPTIONS, program ?? appProgram(this.#init.app), ...this.#init.args]
       const [command = process.execPath, ...args] = [...(this.#init.launcher ?? []), ...words]
       const child = spawn(command, args, {
         cwd: this.#init.directory,
