@@ -19,13 +19,13 @@ const CORE = [
   'packages/backup/test/long/history-model.test.ts',
 ]
 
-/** The upgrade from the last release is in the core too. */
+/** The upgrade from the last release is in the core too. Those from earlier releases run before a release. */
 const UPGRADE = /\/test\/long\/upgrade-from-[\d.]+\.test\.ts$/
 
 /** These install from the registries of npm, Python, Go and Rust, so their result depends on more than the commit. */
 const REGISTRY = acceptance('long/examples', 'long/other-languages')
 
-export const TIERS = ['quick', 'medium', 'core', 'long', 'registry']
+export const TIERS = ['quick', 'medium', 'core', 'long', 'release']
 
 /**
  * `otherMinutes` is what a command spends outside the test files: install, build and checks.
@@ -47,10 +47,11 @@ export const withTiers = (files) => {
   const paths = files.map(({ path }) => path)
   const missing = [...QUICK_CLUSTER, ...CORE, ...REGISTRY].filter((path) => !paths.includes(path))
   if (missing.length > 0) throw new Error(`configs/tooling/tests/tiers.mjs names missing files: ${missing.join(', ')}`)
-  const upgrades = paths.filter((path) => UPGRADE.test(path))
-  const core = [...CORE, upgrades.sort(new Intl.Collator('en', { numeric: true }).compare).at(-1)]
+  const upgrades = paths.filter((path) => UPGRADE.test(path)).sort(new Intl.Collator('en', { numeric: true }).compare)
+  const core = [...CORE, ...upgrades.slice(-1)]
+  const release = [...REGISTRY, ...upgrades.slice(0, -1)]
   const tierOf = (file) => {
-    if (REGISTRY.includes(file.path)) return 'registry'
+    if (release.includes(file.path)) return 'release'
     if (core.includes(file.path)) return 'core'
     if (file.isLong) return 'long'
     return QUICK_CLUSTER.includes(file.path) || costOf(file).processor <= QUICK_MAX_SECONDS ? 'quick' : 'medium'

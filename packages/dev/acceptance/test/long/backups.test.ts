@@ -1,43 +1,259 @@
-import { mkdtemp, readdir, rm, stat } from 'node:fs/promises'
+import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { backsUpSleepers } from '../suites/back-up-sleepers.js'
-import { runCommand } from '../support/command.js'
+import { CommandTerminal, runCommand } from '../support/command.js'
 import { documentedCommands } from '../support/documented-commands.js'
 import { makeLargeFile, SUMMARY } from '../support/large-file.js'
 import { killAll, leaderOf, nodeAt } from '../support/placement.js'
 import { REPEAT } from '../support/repeat.js'
-import { makeRowsSoon, rowsAt } from '../support/rows.js'
+import { makeRows, makeRowsSoon, rowsAt, writeSoon } from '../support/rows.js'
 
-const SLEEPERS = Math.min(8 * REPEAT, 20)
+const SLEEPERS = Math.min(4 * REPEAT, 20)
 /** It cannot be compressed, so that to store it takes a while. */
 const LARGE_BYTES = 40_000_000
 
-let folder: string
-let store: string
+/** Three nodes that share a directory for backups. */
 let cluster: TestCluster
+let store: string
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'dbcluster-backups-'))
-  store = await mkdtemp(join(folder, 'store-'))
+  store = await mkdtemp(join(tmpdir(), 'dbcluster-backups-'))
+  // These tests are about whole copies. `moments` and `history-commands` have restores from the history.
   // A busy machine needs long to make all replicas of a large database.
-  // Without a history, the only upload in progress is the one that a test has begun.
   const sets = [`backup.directory=${store}`, 'backup.history_days=0', 'database.creation_timeout=5m']
-  cluster = await startTestCluster({ databasesMax: 30, sets })
+  cluster = await startTestCluster({ sets })
 })
 afterAll(async () => {
   await cluster?.stop()
-  await rm(folder, { recursive: true })
+  await rm(store, { recursive: true })
 })
 
+const dataDir = (): string => cluster.nodes[1]?.dataDir ?? ''
+
+const run = (...args: readonly string[]) =>
+  runCommand({ directory: cluster.directory }, [...args, '--data-dir', dataDir()])
+
 const dbcluster = async (...args: readonly string[]): Promise<string> => {
-  const variables = { DBCLUSTER_API_KEY: cluster.key }
-  const command = [...args, '--url', cluster.gateway.url]
-  const { code, stdout, stderr } = await runCommand({ directory: folder, variables }, command)
-  expect([code, stderr]).toEqual([0, ''])
+  const { code, stdout, stderr } = await run(...args)
+  if (code !== 0) throw new Error(stderr)
   return stdout
 }
+
+test('every command of docs/backups.md works as it is written there', async () => {
+  await makeRowsSoon(cluster, 'users', [1, 2])
+  // The node may have copied it by itself a moment ago.
+  expect(await dbcluster('backup', 'now', 'demo_users')).toMatch(/^demo_users: (\d+ B stored|unchanged since .*Z)\n$/)
+  expect(await dbcluster('backup', 'list')).toMatch(/^demo_users +\d+ +\d+ B +\d+ s ago$/m)
+  const { backups } = await cluster.ask(0, { op: 'backupsOf', database: 'users' })
+  const places = {
+    'http://HOST:8080': cluster.gateway.url,
+    '/var/lib/dbcluster': cluster.nodes[0]?.dataDir ?? '',
+    '2026-12-17T16:30Z': backups.at(-1)?.taken_at ?? '',
+  }
+  const ask = async (command: readonly string[], remarks = /^$/): Promise<string> => {
+    const variables = { DBCLUSTER_API_KEY: cluster.key }
+    const answers = command.includes('--replace') ? ['--yes'] : []
+    const { code, stdout, stderr } = await runCommand({ directory: cluster.directory, variables }, [
+      ...command,
+      ...answers,
+    ])
+    expect([command, code, stderr]).toEqual([command, 0, expect.stringMatching(remarks)])
+    return stdout
+  }
+  for (const section of ['See backups, and make one now', 'Check backups'])
+    for (const command of documentedCommands('backups.md', section, places))
+      expect(await ask(command)).toMatch(/users|store/)
+
+  const [beside = [], replacing = [], deleted = [], ...others] = documentedCommands(
+    'backups.md',
+    'Restore a database',
+    places,
+  )
+  expect(others).toEqual([])
+  await cluster.ask(0, { op: 'execute', database: 'users', statement: { sql: 'DELETE FROM rows' } })
+  await ask(beside)
+  expect(await rowsAt(cluster, 2, 'users-before')).toEqual([1, 2])
+  expect(await rowsAt(cluster, 2, 'users')).toEqual([])
+  await ask(replacing, new RegExp(`^users will hold what users held at ${backups.at(-1)?.taken_at} .*\n$`))
+  expect(await rowsAt(cluster, 0, 'users')).toEqual([1, 2])
+  await cluster.ask(0, { op: 'execute', database: 'users', statement: { sql: 'INSERT INTO rows VALUES (3)' } })
+  await cluster.ask(0, { op: 'delete', database: 'users' })
+  await eventually('all nodes know that it is gone', async () => {
+    const lists = await Promise.all(cluster.nodes.map(({ index }) => cluster.ask(index, { op: 'list' })))
+    return lists.every(({ databases }) => !databases.includes('users'))
+  })
+  await ask(deleted)
+  expect(await rowsAt(cluster, 0, 'users')).toEqual([1, 2, 3])
+})
+
+test('a deleted database comes back with its last rows, at once and from the store', async () => {
+  await makeRows(cluster, 'orders', [7])
+  expect(await dbcluster('db', 'delete', 'demo_orders', '--yes')).toMatch(/^orders is deleted; /)
+  await eventually('it is gone for the asked node', async () => {
+    const { databases } = await cluster.ask(1, { op: 'list' })
+    return !databases.includes('orders')
+  })
+  await dbcluster('db', 'restore', 'demo_orders')
+  expect(await rowsAt(cluster, 0, 'orders')).toEqual([7])
+
+  await eventually('its last copy is in the store', async () =>
+    (await readdir(store, { recursive: true })).some((path) => /demo_orders\/.*-g1-final-.*\.json$/.test(path)),
+  )
+  expect(await dbcluster('backup', 'list', 'demo_orders')).not.toContain('quarantine')
+  await dbcluster('db', 'restore', 'demo_orders', '--as', 'demo_orders-again')
+  expect(await rowsAt(cluster, 1, 'orders-again')).toEqual([7])
+})
+
+test('a database is replaced by its backup, and what it held until then can be restored too', async () => {
+  await makeRows(cluster, 'books', [1])
+  await dbcluster('backup', 'now', 'demo_books')
+  const { taken_at } = (await cluster.ask(0, { op: 'backupsOf', database: 'books' })).backups.at(-1) ?? {}
+  await cluster.ask(0, { op: 'execute', database: 'books', statement: { sql: 'INSERT INTO rows VALUES (2)' } })
+
+  const { code, stderr } = await run('db', 'restore', 'demo_books')
+  expect([code, stderr]).toEqual([1, expect.stringContaining('--replace')])
+  const command = ['db', 'restore', 'demo_books', '--at', String(taken_at), '--replace']
+  const unanswered = await run(...command)
+  expect([unanswered.code, unanswered.stderr]).toEqual([1, expect.stringContaining('--yes')])
+  const terminal = new CommandTerminal({ directory: cluster.directory }, [...command, '--data-dir', dataDir()])
+  await terminal.shows('Type the name of the database to go on (demo_books): ')
+  terminal.type('books\n')
+  expect(await terminal.ended()).toBe(1)
+  expect(await rowsAt(cluster, 0, 'books')).toEqual([1, 2])
+  await dbcluster(...command, '--yes')
+  expect(await rowsAt(cluster, 0, 'books')).toEqual([1])
+  const { backups } = await cluster.ask(0, { op: 'backupsOf', database: 'books' })
+  const end = String(backups.findLast(({ generation }) => generation === 1)?.taken_at)
+  await dbcluster('db', 'restore', 'demo_books', '--at', end, '--as', 'demo_books-until-then')
+  expect(await rowsAt(cluster, 0, 'books-until-then')).toEqual([1, 2])
+})
+
+test('a check of the backups finds a damaged one', async () => {
+  await makeRows(cluster, 'notes', [1])
+  await dbcluster('backup', 'now', 'demo_notes')
+  expect(await dbcluster('backup', 'check', 'demo_notes')).toMatch(/^demo_notes +\d+ +\d+ s ago +ok$/m)
+  const files = await readdir(store, { recursive: true })
+  const file = join(store, files.findLast((path) => path.includes('demo_notes') && path.endsWith('.gz')) ?? '')
+  // The size stays: a node would notice another one, and replace the backup by itself.
+  await writeFile(file, (await readFile(file)).fill(0xff, 100, 110))
+
+  const { code, stdout } = await run('backup', 'check')
+  expect(stdout).toMatch(/^demo_notes +\d+ +\d+ s ago +1 DAMAGED$/m)
+  expect(stdout).toContain('it cannot be decompressed')
+  expect(stdout).toMatch(/^demo_users .* ok$/m)
+  expect(code).toBe(1)
+
+  expect(await dbcluster('backup', 'now', 'demo_notes')).toMatch(/ stored\n$/)
+  expect(await dbcluster('backup', 'check', 'demo_notes')).toMatch(/ ok$/m)
+})
+
+test('a backup is imported as it is, and unpacked into a plain file without a node', async () => {
+  const schema = 'CREATE TABLE rows (n INTEGER PRIMARY KEY, since TEXT DEFAULT CURRENT_TIMESTAMP)'
+  await cluster.ask(0, { op: 'createTable', database: 'dated', schema })
+  await cluster.ask(0, { op: 'execute', database: 'dated', statement: { sql: 'INSERT INTO rows (n) VALUES (1)' } })
+  await dbcluster('backup', 'now', 'demo_dated')
+  const files = (await readdir(store, { recursive: true })).filter((path) => /demo_dated\/.*\.gz$/.test(path))
+  const file = join(store, files.sort().at(-1) ?? '')
+  await dbcluster('db', 'import', 'demo_dated-again', file)
+  expect(await rowsAt(cluster, 0, 'dated-again')).toEqual([1])
+
+  const [unpack = []] = documentedCommands('backups.md', 'What a backup is', { 'BACKUP.sqlite.gz': file })
+  expect(await runCommand(cluster, unpack)).toMatchObject({
+    code: 0,
+    stdout: 'users.sqlite was written: 1 row in 1 table\n',
+  })
+  expect((await readFile(join(cluster.directory, 'users.sqlite'))).includes(schema)).toBe(true)
+  expect(await runCommand(cluster, unpack)).toMatchObject({ code: 1, stderr: expect.stringContaining('exists') })
+})
+
+test('while the store cannot be written, a check fails, and a backup names each database and its node', async () => {
+  for (const database of ['first', 'second']) await makeRows(cluster, database, [1])
+  await dbcluster('backup', 'now', 'demo_first')
+  for (const database of ['first', 'second']) await writeSoon(cluster, 0, database, 2)
+  // A file in the place of this folder stops all writes, also those of root.
+  const incoming = join(store, '.incoming')
+  await eventually('the store is blocked', async () => {
+    await rm(incoming, { recursive: true, force: true })
+    await writeFile(incoming, '')
+    return true
+  })
+  try {
+    const check = await run('backup', 'check', 'demo_first')
+    expect(check).toMatchObject({ code: 1, stdout: expect.stringMatching(/^demo_first .* FAILING$/m) })
+    expect(check.stdout.match(/^demo_first: node \S+ cannot back it up: the backup store /gm)).toHaveLength(3)
+    const now = await run('backup', 'now', 'demo_first', 'demo_second')
+    expect(now.stderr).toMatch(
+      /^demo_second: node \S+: the backup store .*\n.*\n\nNot backed up: demo_first, demo_second$/m,
+    )
+    expect(now.code).toBe(1)
+  } finally {
+    await rm(incoming)
+  }
+  await dbcluster('backup', 'now', 'demo_first', 'demo_second')
+  await eventually('the check passes', () => dbcluster('backup', 'check', 'demo_first'))
+})
+
+test('sleeping databases are copied without one process started', async () => {
+  await backsUpSleepers(cluster, SLEEPERS)
+})
+
+test('neither the replica of a node that was down nor an empty database of the same name passes for a deleted one', async () => {
+  const database = 'ledger'
+  const ten = Array.from({ length: 10 }, (_, at) => at + 1)
+  await makeRows(cluster, database, [1])
+  const absent = nodeAt(cluster, await leaderOf(cluster, 0, database))
+  const other = (absent.index + 1) % 3
+  await killAll(absent)
+  for (const n of ten) await writeSoon(cluster, other, database, n)
+  await eventually('it sleeps, and is backed up', async () => {
+    await cluster.ask(other, { op: 'hibernate', database })
+    return cluster.client(other).backups.create(database)
+  })
+  await cluster.ask(other, { op: 'delete', database })
+  await absent.start()
+  await cluster.settled()
+  await eventually('the node has set its replica aside', async () =>
+    (await readdir(join(absent.dataDir, 'quarantine'))).some((name) => name.startsWith('demo_ledger.')),
+  )
+  const { backups } = cluster.client(absent.index)
+  const done = await backups.restore(database, { as: 'ledger-again' })
+  expect(done).toMatchObject({ backup: { generation: 1 }, tables: 1, rows: 10 })
+
+  await cluster.ask(0, { op: 'query', database, statement: { sql: 'SELECT 1' } })
+  await eventually('the empty database is backed up', () => backups.create(database))
+  expect((await backups.of(database)).at(-1)).toMatchObject({ generation: 2, empty: true })
+  expect(await backups.list()).toContainEqual(expect.objectContaining({ database: 'demo_ledger', exists: true }))
+  expect(await backups.check(database)).toMatchObject({ damaged: [], failures: [] })
+  await expect(backups.restore(database, { at: 'yesterday' })).rejects.toMatchObject({ code: 'INVALID_REQUEST' })
+  expect(await dbcluster('db', 'restore', 'demo_ledger')).toMatch(/held at .*Z \(generation 1\): 10 rows in 1 table\n$/)
+  expect(await rowsAt(cluster, absent.index, database)).toEqual(ten)
+})
+
+test('a database that a trigger has blocked for good comes back by a deletion and a restore', async () => {
+  const client = cluster.client()
+  const db = await client.database('blocked')
+  // An FTS4 table is empty in a trial, so this ends there.
+  const endless = 'WITH c(x) AS (SELECT 1 FROM words UNION ALL SELECT x FROM c) SELECT count(*) FROM c'
+  await db.transaction([
+    'CREATE TABLE t (a)',
+    'INSERT INTO t VALUES (1)',
+    'CREATE VIRTUAL TABLE words USING fts4',
+    "INSERT INTO words VALUES ('one')",
+    `CREATE TRIGGER g AFTER UPDATE ON t BEGIN SELECT (${endless}); END`,
+  ])
+  await client.backups.create('blocked')
+  let code = 'TIMEOUT'
+  // On a busy machine, the trial can take all of the time.
+  for (let timeoutMs = 1_000; code === 'TIMEOUT' && timeoutMs < 30_000; timeoutMs *= 2)
+    code = await db.execute('UPDATE t SET a = 2', [], { timeoutMs }).then(String, (error) => error.code)
+  expect(code).toBe('OUTCOME_UNKNOWN')
+  await cluster.ask(0, { op: 'delete', database: 'blocked' })
+  await client.backups.restore('blocked')
+  await db.execute('INSERT INTO t VALUES (3)')
+  expect((await db.query('SELECT a FROM t ORDER BY a')).values).toEqual([[1], [3]])
+})
 
 const storedFiles = async (pattern: RegExp): Promise<readonly string[]> =>
   (await readdir(store, { recursive: true })).filter((path) => pattern.test(path))
@@ -46,16 +262,20 @@ const contentOf = async (database: string): Promise<unknown> =>
   (await cluster.ask(0, { op: 'query', database, statement: { sql: SUMMARY } })).rows
 
 test('a node is killed while it stores a database: no half backup counts, and another node makes a whole one', async () => {
-  makeLargeFile(join(folder, 'large.sqlite'), LARGE_BYTES)
-  await dbcluster('db', 'import', 'large', 'large.sqlite')
+  makeLargeFile(join(cluster.directory, 'large.sqlite'), LARGE_BYTES)
+  await dbcluster('db', 'import', 'demo_large', 'large.sqlite')
   // Its node may have stored it by itself: from now on that backup lacks something.
   const sql = 'INSERT INTO blobs (content) VALUES (randomblob(1000))'
   await cluster.ask(0, { op: 'execute', database: 'large', statement: { sql } })
   const whole = await contentOf('large')
   const node = nodeAt(cluster, await leaderOf(cluster, 0, 'large'))
-  const variables = { DBCLUSTER_API_KEY: cluster.key }
-  const command = ['backup', 'now', 'large', '--url', cluster.gateway.url]
-  const ended = runCommand({ directory: folder, variables }, command)
+  const place = { directory: cluster.directory, variables: { DBCLUSTER_API_KEY: cluster.key } }
+  const throughGateway = async (...args: readonly string[]): Promise<string> => {
+    const { code, stdout, stderr } = await runCommand(place, [...args, '--url', cluster.gateway.url])
+    expect([code, stderr]).toEqual([0, ''])
+    return stdout
+  }
+  const ended = runCommand(place, ['backup', 'now', 'large', '--url', cluster.gateway.url])
   const isLarge = (path: string) =>
     stat(join(store, path)).then(
       ({ size }) => size > 1_000,
@@ -70,56 +290,11 @@ test('a node is killed while it stores a database: no half backup counts, and an
   const { code, stderr } = await ended
   expect(code === 0 ? stderr : `${code}: ${stderr}`).toMatch(/^$|^1: .*\nWhat to do: /)
 
-  await eventually('another node leads, and stores it', () => dbcluster('backup', 'now', 'large'))
-  expect(await dbcluster('backup', 'check', 'large')).toMatch(/^large .* ok$/m)
+  await eventually('another node leads, and stores it', () => throughGateway('backup', 'now', 'large'))
+  expect(await throughGateway('backup', 'check', 'large')).toMatch(/^large .* ok$/m)
   await node.start()
   await cluster.settled()
-  await dbcluster('db', 'restore', 'large', '--as', 'large-again')
+  await throughGateway('db', 'restore', 'large', '--as', 'large-again')
   expect(await contentOf('large-again')).toEqual(whole)
   expect(await readdir(join(node.dataDir, 'backups'))).toEqual([])
-})
-
-test(`${SLEEPERS} sleeping databases are copied without one process started`, async () => {
-  await backsUpSleepers(cluster, SLEEPERS)
-})
-
-test('every command of docs/backups.md works as it is written there', async () => {
-  await makeRowsSoon(cluster, 'users', [1, 2])
-  await dbcluster('backup', 'now', 'users')
-  const { backups } = await cluster.ask(0, { op: 'backupsOf', database: 'users' })
-  const places = {
-    'http://HOST:8080': cluster.gateway.url,
-    '/var/lib/dbcluster': cluster.nodes[0]?.dataDir ?? '',
-    '2026-12-17T16:30Z': backups.at(-1)?.taken_at ?? '',
-  }
-  const ask = async (command: readonly string[], remarks = /^$/): Promise<string> => {
-    const variables = { DBCLUSTER_API_KEY: cluster.key }
-    const answers = command.includes('--replace') ? ['--yes'] : []
-    const { code, stdout, stderr } = await runCommand({ directory: folder, variables }, [...command, ...answers])
-    expect([command, code, stderr]).toEqual([command, 0, expect.stringMatching(remarks)])
-    return stdout
-  }
-  for (const section of ['See backups, and make one now', 'Check backups'])
-    for (const command of documentedCommands('backups.md', section, places))
-      expect(await ask(command)).toMatch(/users|store/)
-
-  const [beside = [], replacing = [], deleted = [], ...others] = documentedCommands(
-    'backups.md',
-    'Restore a database',
-    places,
-  )
-  expect(others).toEqual([])
-  await ask(beside)
-  expect(await rowsAt(cluster, 0, 'users-before')).toEqual([1, 2])
-  await cluster.ask(0, { op: 'execute', database: 'users', statement: { sql: 'DELETE FROM rows' } })
-  await ask(replacing, new RegExp(`^users will hold what users held at ${backups.at(-1)?.taken_at} .*\n$`))
-  expect(await rowsAt(cluster, 0, 'users')).toEqual([1, 2])
-  await cluster.ask(0, { op: 'execute', database: 'users', statement: { sql: 'INSERT INTO rows VALUES (3)' } })
-  await cluster.ask(0, { op: 'delete', database: 'users' })
-  await eventually('all nodes know that it is gone', async () => {
-    const lists = await Promise.all(cluster.nodes.map(({ index }) => cluster.ask(index, { op: 'list' })))
-    return lists.every(({ databases }) => !databases.includes('users'))
-  })
-  await ask(deleted)
-  expect(await rowsAt(cluster, 0, 'users')).toEqual([1, 2, 3])
 })

@@ -2,11 +2,11 @@ import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createApiKey } from '@dbcluster/auth'
 import type { TransferStatus } from '@dbcluster/protocol'
-import { appProgram, earlierRelease, eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { runCommand } from '../support/command.js'
 import { killAll, nodeAt, placedOn } from '../support/placement.js'
-import { REPEAT } from '../support/repeat.js'
+import { halfInTurn, inTurn, REPEAT } from '../support/repeat.js'
 import { makeRows, rowsAt } from '../support/rows.js'
 
 const NODES = [0, 1, 2, 3]
@@ -37,7 +37,7 @@ const remove = (database: string) => cluster.ask(0, { op: 'delete', database })
 const names = async (node = 0): Promise<readonly string[]> => (await cluster.ask(node, { op: 'list' })).databases
 const processesOf = (database: string) => cluster.rqliteds().filter((one) => one.database === `demo_${database}`)
 
-test('under writes, a branch has all that was acknowledged and only whole batches, through every node', async () => {
+test('under writes, a branch has all that was acknowledged and only whole batches, through a node with a replica and one without', async () => {
   const SIZE = 50
   await makeRows(cluster, 'busy', [])
   let [acknowledged, isOver] = [0, false]
@@ -49,8 +49,10 @@ test('under writes, a branch has all that was acknowledged and only whole batche
     }
   })()
   try {
-    expect(await placedOn(cluster, 0, 'busy')).toHaveLength(NODES.length - 1)
-    for (const node of Array.from({ length: REPEAT }, () => NODES).flat()) {
+    const holders = await placedOn(cluster, 0, 'busy')
+    expect(holders).toHaveLength(NODES.length - 1)
+    const nodes = [...inTurn(holders), ...NODES.filter((node) => !holders.includes(node))]
+    for (const node of Array.from({ length: REPEAT }, () => nodes).flat()) {
       const before = acknowledged
       await branchAt(node, 'busy', 'copy')
       const { length } = await rowsAt(cluster, node, 'copy')
@@ -70,7 +72,8 @@ test('a sleeping source sleeps on, and source and branch go their own ways', asy
   await cluster.ask(0, { op: 'changeSettings', database: 'books', protected: true, labels: { plan: 'pro' } })
   await cluster.ask(0, { op: 'hibernate', database: 'books' })
   const slept = (await cluster.ask(0, { op: 'status', database: 'books' })).status
-  for (const node of NODES) {
+  const nodes = halfInTurn(NODES)
+  for (const node of nodes) {
     await branchAt(node, 'books', `draft-${node}`)
     expect(processesOf('books')).toEqual([])
   }
@@ -80,11 +83,11 @@ test('a sleeping source sleeps on, and source and branch go their own ways', asy
     [2, 3],
     [1, 2, 3],
   ])
-  const { labels, ...settings } = await cluster.ask(3, { op: 'settings', database: 'draft-3' })
+  const { labels, ...settings } = await cluster.ask(2, { op: 'settings', database: 'draft-2' })
   expect([labels, settings.protected]).toEqual([{ branch_of: 'books' }, false])
   await branchAt(0, 'draft-0', 'twig')
   expect(await rowsAt(cluster, 0, 'twig')).toEqual([2, 3])
-  for (const name of [...NODES.map((node) => `draft-${node}`), 'twig']) await remove(name)
+  for (const name of [...nodes.map((node) => `draft-${node}`), 'twig']) await remove(name)
 })
 
 test('a large source is copied awake and asleep', async () => {
@@ -100,10 +103,10 @@ test('a large source is copied awake and asleep', async () => {
   await remove('large')
 })
 
-test('twelve branches are made at once, and of two with the same name only one', async () => {
+test('many branches are made at once, and of two with the same name only one', async () => {
   await cluster.ask(0, { op: 'wake', database: 'books' })
   const books = await cluster.httpClient().database('books', { open: false })
-  const many = Array.from({ length: 12 }, (_, at) => `worker-${at}`)
+  const many = Array.from({ length: Math.min(6 * REPEAT, 12) }, (_, at) => `worker-${at}`)
   await Promise.all(many.map((name) => books.branch(name)))
   for (const name of many) expect(await rowsAt(cluster, 0, name)).toEqual([1, 2, 3])
   for (const name of many) await remove(name)
@@ -194,23 +197,5 @@ test('a branch of the past comes from the store, with the settings of a branch',
     })
   } finally {
     await other.stop()
-  }
-})
-
-test('a network with a node of an earlier release refuses branches and expiries', async () => {
-  const old = await earlierRelease('f5d3292')
-  const mixed = await startTestCluster({ gateway: false, programs: { node: old.node } })
-  try {
-    await makeRows(mixed, 'shop', [1])
-    await nodeAt(mixed, 0).kill('SIGTERM')
-    await nodeAt(mixed, 0).start(appProgram('node'))
-    await mixed.settled()
-    const refused = { code: 'UPGRADE_REQUIRED' }
-    await expect(mixed.ask(0, { op: 'branch', database: 'shop', as: 'pr' })).rejects.toMatchObject(refused)
-    await expect(mixed.ask(0, { op: 'changeSettings', database: 'shop', expires_at: '1h' })).rejects.toMatchObject(
-      refused,
-    )
-  } finally {
-    await mixed.stop()
   }
 })

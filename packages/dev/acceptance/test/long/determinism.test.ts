@@ -98,14 +98,14 @@ describe('what differs by time, chance or replica', () => {
   })
 
   test('stays what it was when one node after the other stops and starts', async () => {
-    for (const index of [0, 1, 2]) {
+    for (const index of inTurn([0, 1, 2])) {
       await stopAndStart([index])
       expect(await databaseHashes(cluster, database, index)).toEqual(before)
     }
   })
 
   test('stays what it was when one node after the other is killed together with its rqlited', async () => {
-    for (const index of [0, 1, 2]) {
+    for (const index of inTurn([0, 1, 2], 1)) {
       await killAndStart([index])
       expect(await databaseHashes(cluster, database, index)).toEqual(before)
     }

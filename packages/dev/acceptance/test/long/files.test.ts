@@ -16,7 +16,9 @@ let client: Client
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'dbcluster-files-'))
   await mkdir(join(folder, 'store'))
-  cluster = await startTestCluster({ databasesMax: 12, sets: [`backup.directory=${join(folder, 'store')}`] })
+  // `transfers` brings files to three replicas.
+  const sets = [`backup.directory=${join(folder, 'store')}`, 'database.replication_factor=1']
+  cluster = await startTestCluster({ nodes: 1, databasesMax: 12, sets })
   client = cluster.client()
 })
 afterAll(async () => {

@@ -11,11 +11,10 @@ import { makeRowsSoon, rowsAt } from '../support/rows.js'
 
 let cluster: TestCluster
 let store: string
-const start = () => startTestCluster({ sets: [`backup.directory=${store}`] })
 
 beforeAll(async () => {
   store = await mkdtemp(join(tmpdir(), 'dbcluster-history-'))
-  cluster = await start()
+  cluster = await startTestCluster({ sets: [`backup.directory=${store}`] })
 })
 afterAll(async () => {
   await cluster?.stop()
@@ -23,7 +22,7 @@ afterAll(async () => {
 })
 
 const WAYS = {
-  operator: () => ['--data-dir', cluster.nodes[1]?.dataDir ?? '', '--app', 'demo'],
+  operator: () => ['--data-dir', cluster.nodes.at(-1)?.dataDir ?? '', '--app', 'demo'],
   key: () => ['--url', cluster.gateway.url],
 }
 const place = () => ({ directory: cluster.directory, variables: { DBCLUSTER_API_KEY: cluster.key } })
@@ -239,6 +238,8 @@ test('a restore right after a deletion has the last write', async () => {
 })
 
 test('backup restore-all --at brings a lost network back to a time, also a database called purge', async () => {
+  const start = () =>
+    startTestCluster({ nodes: 1, sets: [`backup.directory=${store}`, 'database.replication_factor=1'] })
   await cluster.stop()
   await rm(store, { recursive: true })
   store = await mkdtemp(join(tmpdir(), 'dbcluster-history-'))

@@ -156,6 +156,11 @@ test('after the second node, the network still has the first level, and both nod
   expect(await nodeList(0)).toContain('The network stays at level 1 until you upgrade')
   expect([NODES.some(hasLevelFile), markOf(0, 'made-2')]).toEqual([false, undefined])
   await expect(execute(0, '1st', 'CREATE TABLE rows (n)')).rejects.toMatchObject({ code: 'UPGRADE_REQUIRED' })
+  for (const operation of [
+    { op: 'branch', database: 'busy', as: 'pr' },
+    { op: 'changeSettings', database: 'busy', expires_at: '1h' },
+  ] as const)
+    await expect(cluster.ask(0, operation)).rejects.toMatchObject({ code: 'UPGRADE_REQUIRED' })
   const list = (node: number, ...args: string[]) =>
     runCommand(cluster, ['db', 'list', '--data-dir', nodeAt(cluster, node).dataDir, ...args])
   for (const node of [0, 2]) expect((await list(node)).stdout).toMatch(/^demo_made-2 +hibernating/m)
