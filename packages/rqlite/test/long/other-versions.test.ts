@@ -42,15 +42,15 @@ test('a read after a wake has each write, although rqlited would keep its file',
 
 test('a tested binary is admitted without a check', async () => {
   expect(await admitRqlited({ binary: await binaryUnderTest(), dataDir: directory, openFile, logger })).toEqual([])
-  expect(await readdir(directory)).toEqual([])
+  expect(await readdir(directory)).toEqual(['rqlited-hash.json'])
 })
 
-test('a binary that fails a check is refused with the name of that check, and nothing is remembered', async () => {
+test('a binary that fails a check is refused with the name of that check, and only its hash is remembered', async () => {
   const binary = await imitate(directory, { version: 'v9.0.0', replace: [['"Voter"', '"VOTING"']] })
   await expect(admitRqlited({ binary, dataDir: directory, openFile, logger })).rejects.toMatchObject({
     code: 'RQLITED_REFUSED',
     details: { check: 'status' },
     hint: expect.stringContaining('dbcluster doctor'),
   })
-  expect(await readdir(directory)).toEqual(['rqlited'])
+  expect(await readdir(directory)).toEqual(['rqlited', 'rqlited-hash.json'])
 })

@@ -178,7 +178,7 @@ test('a query over many lists its failures, and neither wakes nor creates a data
     expect(await databases.list({ match: ['tenant-*'], status: 'hibernating' })).toEqual(['tenant-b'])
   }
   await expect(dbcluster('db', 'query', '--match', 'demo_tenant-*', 'SELECT n FROM rows')).rejects.toThrow(
-    /^tenant-a: .*no such table: rows.*\n1 of 2 databases failed/,
+    /^Left out .*: tenant-a-before\ntenant-a: .*no such table: rows.*\n1 of 2 databases failed/,
   )
 })
 
