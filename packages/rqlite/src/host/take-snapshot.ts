@@ -5,7 +5,7 @@ import type { RqliteCapabilities } from '../binary/capabilities.js'
 import type { RqliteClient } from '../client/rqlite-client.js'
 import { newestSnapshotName, requireWholeSnapshot } from '../internals/snapshot-files.js'
 import { syncSnapshots } from '../internals/sync-to-disk.js'
-import { markAsDamaged } from '../power/snapshot-records.js'
+import { markAsUnproved } from '../power/snapshot-records.js'
 import { withSync } from '../power/unsynced-snapshot.js'
 import { prepareWayBack, trailingEntriesFor, WHOLE_LOG } from '../power/way-back.js'
 import { bytesOf, replicaFiles } from '../process/replica-files.js'
@@ -57,7 +57,7 @@ export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
     await request(isWhole ? WHOLE_LOG : await trailingEntriesFor(directory, wayBack, wanted), isWhole)
     // The snapshot also has the entries that have arrived since the proof.
     if ((await prove?.()) !== false) return
-    await markAsDamaged(directory, wayBack)
+    await markAsUnproved(directory, wayBack)
     throw new Error('it may lack a write')
   })
   await rm(snapshotOpen, { force: true })

@@ -6,7 +6,15 @@ import { LiveRaftLog } from '../internals/live-raft-log.js'
 import type { SnapshotName } from '../internals/snapshot-files.js'
 import { replaceSnapshots, storedSnapshot } from '../internals/snapshot-store.js'
 import { copyPath, dropCopy } from './snapshot-copy.js'
-import { isOfThisBoot, markAsDamaged, readMark, readSynced, removeMark, writeSynced } from './snapshot-records.js'
+import {
+  isOfThisBoot,
+  markAsDamaged,
+  readMark,
+  readSynced,
+  removeMark,
+  writeMark,
+  writeSynced,
+} from './snapshot-records.js'
 import { syncStopped } from './unsynced-snapshot.js'
 
 /**
@@ -30,6 +38,10 @@ export const settleSnapshot = async (directory: string, logger: Logger): Promise
   const mark = await readMark(directory)
   if (mark === undefined || (await syncStopped(directory)) || (await goBack(directory, logger))) return
   if (!isOfThisBoot(mark)) throw refusal(directory)
+  if (!mark.isUnproved) return
+  // A full disk takes the way back and stops the proof, on all replicas at once. The proof after the start judges this snapshot.
+  await writeMark(directory, undefined)
+  await syncStopped(directory)
 }
 
 const refusal = (directory: string): DbClusterError =>

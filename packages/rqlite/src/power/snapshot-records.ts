@@ -19,6 +19,8 @@ export interface UnsyncedMark {
   readonly boot?: string
   /** Absent if the disk had no room for one, and in the marks of releases before 0.4.0. */
   readonly wayBack?: WayBack | undefined
+  /** rqlited has finished the snapshot, but its file may lack a write. */
+  readonly isUnproved?: true
 }
 
 /** The newest snapshot that is known to be on the disk. */
@@ -41,6 +43,10 @@ export const readMark = async (directory: string): Promise<UnsyncedMark | undefi
 /** Writes the mark. That also syncs the names in the replica's directory, among them that of the way back. */
 export const writeMark = (directory: string, wayBack: WayBack | undefined): Promise<void> =>
   writeJsonFile(replicaFiles(directory).snapshotUnsynced, { boot: bootId(), wayBack })
+
+/** Records that the next start is to go back, if it still can. */
+export const markAsUnproved = (directory: string, wayBack: WayBack): Promise<void> =>
+  writeJsonFile(replicaFiles(directory).snapshotUnsynced, { boot: bootId(), wayBack, isUnproved: true })
 
 /** Records that the snapshot is given up, so that each later start goes back. */
 export const markAsDamaged = (directory: string, wayBack: WayBack): Promise<void> =>

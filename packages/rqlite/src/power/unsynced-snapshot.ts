@@ -65,12 +65,12 @@ export const syncReceived = async (directory: string): Promise<void> => {
 
 /**
  * Syncs what a process of this boot has left, and drops the way back.
- * @returns false if the process ended in the middle of a snapshot. The mark and the way back stay then
+ * @returns false if the process ended in the middle of a snapshot, or after one that is not proved. The mark and the way back stay then
  */
 export const syncStopped = async (directory: string): Promise<boolean> => {
   const mark = await readMark(directory)
   if (mark !== undefined) {
-    if (!isOfThisBoot(mark) || (await isSnapshotHalfDone(directory))) return false
+    if (!isOfThisBoot(mark) || mark.isUnproved || (await isSnapshotHalfDone(directory))) return false
     await syncSnapshots(directory)
     await removeMark(directory)
   }

@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process'
+import { readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
 import type { HostedReplica, RqliteResult } from '../../src/index.js'
@@ -134,6 +135,28 @@ test('a follower that misses a write during a snapshot goes back to the state be
   await one.host.halt(NAME)
   await one.bring({ kind: 'restart' })
   expect(await ids(one)).toEqual([1, 2])
+})
+
+test('a replica that loses its way back and its proof during a snapshot starts with that snapshot', async () => {
+  const [one] = followers
+  const { client, proof, file } = replica(one)
+  const directory = join(one.dataDir, NAME)
+  await applied(one)
+  await one.host.logs.takeImage(NAME, { to: `${file}.first` })
+  await write('INSERT INTO t VALUES (2, 0)')
+  await applied(one)
+  const snapshot = client.snapshot
+  Object.assign(client, {
+    snapshot: async (options: object) => {
+      await snapshot(options)
+      for (const name of readdirSync(directory)) if (name.startsWith('way-back.')) rmSync(join(directory, name))
+      Object.assign(proof, { findMiss: () => Promise.reject(new Error('the disk is full')) })
+    },
+  })
+  expect(await one.host.logs.takeImage(NAME, { to: `${file}.second` })).toBeUndefined()
+  await one.host.halt(NAME)
+  await one.bring({ kind: 'restart' })
+  expect([await ids(one), await copy(one)]).toEqual([[1, 2], 'copied'])
 })
 
 test('an acknowledged write outlives its leader, although both followers have missed it', async () => {
