@@ -10,7 +10,7 @@ export interface JobRecord {
   /** The entry for the audit log, which gets its outcome in the end. */
   readonly audit: Omit<AuditEntry, 'outcome' | 'code'>
   readonly intent?: Intent
-  /** Whose share of the app's places it counts for, while it runs. */
+  /** Whose share of the app's places it counts for, while it runs or offers its file. */
   readonly part?: Holder['part']
 }
 

@@ -207,8 +207,8 @@ export class JobRunner {
   }
 
   async #end(job: Job, outcome: Pick<JobInfo, 'state'> & Partial<JobInfo>): Promise<void> {
-    const { audit } = job.record
-    await this.#update(job, { audit, info: { ...job.info, ...outcome, ended_at: this.#now() } })
+    const { audit, part } = job.record
+    await this.#update(job, { audit, part, info: { ...job.info, ...outcome, ended_at: this.#now() } })
     const code = outcome.error?.code
     this.#init.audit.record({ ...audit, outcome: outcomeOf(code), code })
   }
