@@ -5,6 +5,7 @@ import { loadNodeConfig, loadSharedSettings } from '@dbcluster/config'
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
 import { chooseDataDir } from '../src/commands/choose-data-dir.js'
 import { askBackups } from '../src/setup/ask-backups.js'
+import { Machine } from '../src/setup/machine.js'
 import { machineSettings, renderConfig } from '../src/setup/render-config.js'
 import { dropIn, requireVisible } from '../src/setup/service.js'
 import { Target } from '../src/setup/target.js'
@@ -145,4 +146,14 @@ test('a directory that the units hide is refused', () => {
   for (const hidden of ['/home', '/root', '/run/user/0/db', '/tmp', '/var/tmp/db'])
     expect(() => requireVisible(hidden, '--data-dir')).toThrow(expect.objectContaining({ code: 'CONFIG_INVALID' }))
   for (const visible of ['/var/lib/dbcluster', '/homes/db', '/srv/tmp']) requireVisible(visible, '--data-dir')
+})
+
+test('a backup directory that the units hide is refused before a service gets any file', async () => {
+  const target = targetOf()
+  writeFileSync(target.configFile, 'backup:\n  directory: /home/backups\n')
+  const service = { handOver: jest.fn(async () => ({})) }
+  await expect(new Machine(target, {}, {}, service).check()).rejects.toMatchObject({
+    message: expect.stringContaining('a service would not see /home/backups'),
+  })
+  expect(service.handOver).not.toHaveBeenCalled()
 })

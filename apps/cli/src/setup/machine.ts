@@ -22,11 +22,16 @@ export class Machine {
   readonly #service: Service | string
 
   /** @throws DbClusterError `CONFIG_INVALID` if a service could not run */
-  constructor(target: Target, options: SetupOptions, programs: SetupPlace['programs']) {
+  constructor(
+    target: Target,
+    options: SetupOptions,
+    programs: SetupPlace['programs'],
+    service = findService(target, options, programs.command),
+  ) {
     this.#target = target
     this.#options = options
     this.#programs = programs
-    this.#service = findService(target, options, programs.command)
+    this.#service = service
   }
 
   /** Call it before any file is written. */
