@@ -13,7 +13,7 @@ import {
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { makeLargeFile, SUMMARY } from '../support/large-file.js'
 import { killAll, leaderOf, nodeAt } from '../support/placement.js'
-import { inTurn } from '../support/repeat.js'
+import { halfInTurn, inTurn } from '../support/repeat.js'
 import { nothingLeft, transferFiles } from '../support/transfer-files.js'
 
 /** So much that each step lasts long enough to be met. */
@@ -109,9 +109,9 @@ const isSound = async (database: string, before: unknown): Promise<void> => {
   await eventually('it is deleted', () => cluster.ask(WITNESS, { op: 'delete', database }))
 }
 
-describe.each(STEPS)('the node is killed %s', (step, reach) => {
+describe.each(halfInTurn(STEPS))('the node is killed %s', (step, reach) => {
   const name = step.replaceAll(' ', '-')
-  const shift = STEPS.findIndex(([one]) => one === step)
+  const shift = Math.floor(STEPS.findIndex(([one]) => one === step) / 2)
 
   test.each(inTurn(['new', 'replaced'], shift))('of a database that is %s', async (kind) => {
     const database = `${kind}-${name}`

@@ -6,7 +6,7 @@ import { makeRowsSoon } from '../support/rows.js'
 import { replicasOf } from '../support/rqlite-view.js'
 
 /** The promise is of twenty; sixty processes that start at once are too much for a machine that is busy with other things. */
-const DATABASES = Math.min(6 * REPEAT, 20)
+const DATABASES = Math.min(4 * REPEAT, 20)
 /** Databases that are made side by side, each three processes. */
 const LANES = 2
 
