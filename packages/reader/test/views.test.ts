@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
-import { afterAll, afterEach, beforeEach, describe, expect, test } from '@jest/globals'
+import { afterAll, afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals'
 import { FileReader, type PrivateView, type ViewStep } from '../src/index.js'
 import { readerProgram } from './support/reader-program.js'
 import { WrittenFile } from './support/written-file.js'
@@ -139,15 +139,27 @@ test('a process that gets no processor outlasts the time limit of its job', asyn
   await late
 })
 
-test('a job is not blamed for processes that the system kills', async () => {
-  // The history is read just before the job goes to a process.
-  const history = (): readonly ViewStep[] => {
-    signalProcesses('SIGKILL')
-    return []
-  }
-  const view = views.open({ path: written.file.path, foreignKeys: true, spillDirectory: spills(), history })
-  await expect(run(view, [SUM])).rejects.toMatchObject({ reason: 'unavailable' })
-})
+test.each([
+  ['SIGKILL', true, 'unavailable'],
+  ['SIGABRT', false, 'unavailable'],
+  ['SIGABRT', true, 'memory'],
+] as const)(
+  'processes end with %s, and the system has memory: %s. The reason is %s',
+  async (signal, hasMemory, reason) => {
+    const allocate = Buffer.allocUnsafeSlow
+    using _ = jest.spyOn(Buffer, 'allocUnsafeSlow').mockImplementation((bytes) => {
+      if (!hasMemory && bytes > 2 ** 20) throw new RangeError('Array buffer allocation failed')
+      return allocate(bytes)
+    })
+    // The history is read just before the job goes to a process.
+    const history = (): readonly ViewStep[] => {
+      signalProcesses(signal)
+      return []
+    }
+    const view = views.open({ path: written.file.path, foreignKeys: true, spillDirectory: spills(), history })
+    await expect(run(view, [SUM])).rejects.toMatchObject({ reason })
+  },
+)
 
 test('the slow jobs of one tenant leave a process to another one, whose view moves there', async () => {
   const view = open(['INSERT INTO t VALUES (10)'], 'b')

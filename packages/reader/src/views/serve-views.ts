@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream'
 import { Channel, LruMap, streamPort, type Watched } from '@dbcluster/base'
-import { OVERRUN_EXIT_CODE } from '../process/exit-cause.js'
+import { OVERRUN_EXIT_CODE, systemHasMemory } from '../process/exit-cause.js'
 import { ViewConnection } from './engine/view-connection.js'
 import { ViewEngine } from './engine/view-engine.js'
 import { WasmSqlite } from './engine/wasm-sqlite.js'
@@ -44,6 +44,7 @@ export const serveViews = async (stream: Duplex, watched: Watched): Promise<void
     } catch (error) {
       // Any other error has left SQLite in the middle of a call.
       if (!(error instanceof ViewFailure)) return process.exit(isOfSystem(error) ? 1 : OVERRUN_EXIT_CODE)
+      if (error.reason === 'memory' && !systemHasMemory()) return process.exit(1)
       view?.close()
       pages?.close()
       return { type: 'failure', reason: error.reason, message: error.message, step: error.step }
