@@ -63,8 +63,11 @@ const isExpected = ({ invocation: { f } }: Operation, code: string): boolean =>
 /** Nothing happened that must not, whatever goes wrong: every node starts, every database recovers, every error is a known error. */
 export const checkProblems = (operations: readonly Operation[], events: readonly HistoryEvent[]): Verdict => {
   const findings = new Findings()
+  // A node without descriptors cannot open the files of the store.
+  const hasStoreFailed = events.some((event) => event.type === 'fault' && event.fault.startsWith('no-descriptors'))
   for (const event of events) if (event.type === 'problem') findings.add(event.what)
   for (const operation of operations) {
+    if (hasStoreFailed && operation.error === 'BACKUP_STORE_FAILED') continue
     if (operation.error !== undefined && !isExpected(operation, operation.error)) findings.add(describe(operation))
     const unexpected = stepResults(operation).find((code) => !isExpected(operation, code))
     if (unexpected !== undefined) findings.add(`${unexpected} for a statement of ${describe(operation)}`)
