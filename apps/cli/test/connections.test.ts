@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { DbClusterError } from '@dbcluster/protocol'
@@ -31,7 +32,7 @@ test.each([
     response.setHeader('content-type', 'application/json').end('{"databases":[]}')
   }).listen(0, '127.0.0.1')
   await once(server, 'listening')
-  const url = `http://127.0.0.1:${server.address().port}`
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   await withNetwork({ ...place(), dataDir: undefined, url, app }, (ask) => ask({ op: 'list' })).finally(() =>
     server.close(),
   )

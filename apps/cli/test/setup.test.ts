@@ -150,10 +150,13 @@ test('a directory that the units hide is refused', () => {
 
 test('a backup directory that the units hide is refused before a service gets any file', async () => {
   const target = targetOf()
-  writeFileSync(target.configFile, 'backup:\n  directory: /home/backups\n')
+  writeFileSync(target.configFile, 'backup:\n  directory: /var/tmp/backups\n')
+  const options = { set: [], service: true, doctor: false }
   const service = { handOver: jest.fn(async () => ({})) }
-  await expect(new Machine(target, {}, {}, service).check()).rejects.toMatchObject({
-    message: expect.stringContaining('a service would not see /home/backups'),
-  })
+  await expect(new Machine(target, options, { command: '', node: '' }, service as never).check()).rejects.toMatchObject(
+    {
+      message: expect.stringContaining('a service would not see /var/tmp/backups'),
+    },
+  )
   expect(service.handOver).not.toHaveBeenCalled()
 })

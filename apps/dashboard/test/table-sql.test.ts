@@ -1,7 +1,7 @@
 import type { SqlValue } from '@dbcluster/client'
 import { expect, test } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
-import { updateOfEdit } from '../src/pages/database/rows/cell-update.js'
+import { type Edit, updateOfEdit } from '../src/pages/database/rows/cell-update.js'
 import { type Link, matchesIn, whereOfLink } from '../src/pages/database/rows/links.js'
 import {
   countRows,
@@ -173,8 +173,8 @@ test('links follow foreign keys in both directions, with several columns and exa
 test('an edit in a cell changes a new row that has taken its rowid only after a warning', async () => {
   const { file, table, page, run } = await open("CREATE TABLE t (v, owner); INSERT INTO t VALUES (1, 'Al')")
   const sheet = { table, rows: page() }
-  const typed = { kind: 'text', text: 'mine' }
-  const edit = { sheet, id: idOfRow(table, sheet.rows[0]), column: table.columns[0], old: 1, typed }
+  const [id, column] = [idOfRow(table, sheet.rows[0] ?? []), table.columns[0]]
+  const edit = { sheet, id, column, old: 1, typed: { kind: 'text', text: 'mine' }, isReplacing: false } as Edit
   file.exec("DELETE FROM t; INSERT INTO t VALUES (1, 'Bo')")
   const live = { table, rows: page() }
   expect(run(updateOfEdit(edit, live))).toBe(0)

@@ -5,6 +5,6 @@ test.each([['gone'], [['gone']]])('a query over many reports the name %j that no
   const fetch = async () => Response.json({ databases: [] })
   const { databases } = createClient({ url: 'http://127.0.0.1:1', apiKey: 'key', fetch })
   const results: unknown[] = []
-  for await (const result of databases.query({ match }, 'SELECT 1')) results.push(result)
+  for await (const result of databases.query({ match } as never, 'SELECT 1')) results.push(result)
   expect(results).toMatchObject([{ database: 'gone', error: { code: 'DATABASE_NOT_FOUND' } }])
 })

@@ -395,14 +395,9 @@ test('a deletion that outlasts its request has an unknown outcome', async () => 
 })
 
 test('exports that wait to be read count for the share of their database', async () => {
-  const { step, ask } = startNode('export')
+  const { step, run } = startNode('export', { principal: { scope: 'read', databases: ['shop'] } })
   step.resolve()
-  const caller = { hops: 1, principal: { scope: 'read', databases: ['shop'] } }
-  const begin = async (): Promise<string> => {
-    let response = await ask({ op: 'export', database: 'shop', format: 'sql' }, caller)
-    while (response.ok && response.result.phase !== 'ready')
-      response = await ask({ op: 'transfer', transfer: response.result.transfer }, caller)
-    return response.ok ? 'ready' : response.error.code
-  }
-  expect([await begin(), await begin(), await begin()]).toEqual(['ready', 'ready', 'CONCURRENCY_LIMITED'])
+  const begin = () => run({ op: 'export', database: 'shop', format: 'sql' })
+  expect([await begin(), await begin()]).toMatchObject([{ phase: 'ready' }, { phase: 'ready' }])
+  await expect(begin()).rejects.toMatchObject({ code: 'CONCURRENCY_LIMITED' })
 })

@@ -98,11 +98,10 @@ test('the version for a grant and the verdict for a stale read come from the tab
 
 test('a file whose proof cannot be read serves no stale read', () => {
   const replica = new RunningReplica('app_users', rqlited.replica)
-  const reader = testReader()
   const hiddenRows = () => {
     throw new Error('disk I/O error')
   }
-  const versions = new FileVersions({ ...reader, applicationId: (file) => reader.applicationId(file), hiddenRows })
+  const versions = new FileVersions({ applicationId: () => 1, hiddenRows } as never)
   expect(versions.isPastState(replica, replica.followerFile())).toBe(false)
 })
 

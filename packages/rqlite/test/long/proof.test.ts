@@ -150,7 +150,7 @@ test('a replica that loses its way back and its proof during a snapshot starts w
     snapshot: async (options: object) => {
       await snapshot(options)
       for (const name of readdirSync(directory)) if (name.startsWith('way-back.')) rmSync(join(directory, name))
-      Object.assign(proof, { findMiss: () => Promise.reject(new Error('the disk is full')) })
+      Object.assign(proof ?? {}, { findMiss: () => Promise.reject(new Error('the disk is full')) })
     },
   })
   expect(await one.host.logs.takeImage(NAME, { to: `${file}.second` })).toBeUndefined()
