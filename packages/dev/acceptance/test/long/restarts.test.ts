@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { eventually, processesBelow, signalProcess, startTestCluster, type TestCluster } from '@dbcluster/testkit'
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals'
 import { leaderOf, nodeAt } from '../support/placement.js'
 import { makeRows, rowsAt, writeSoon } from '../support/rows.js'
 import { replicasOf } from '../support/rqlite-view.js'
@@ -16,9 +16,11 @@ beforeAll(async () => {
 afterAll(() => cluster?.stop())
 
 const startAll = async (): Promise<void> => {
-  await Promise.all(cluster.nodes.map((node) => node.start()))
+  await Promise.all(cluster.nodes.filter(({ running }) => !running).map((node) => node.start()))
   await cluster.settled()
 }
+// After a failure, the next test would wait for a stopped node until its time limit.
+afterEach(startAll)
 
 /** Writes to every database at once, through all nodes and the gateway. */
 const writers = (): Promise<readonly Writers[]> => {
@@ -68,8 +70,9 @@ describe('everything ends and starts again', () => {
   test('SIGTERM of the node that leads a database: others take over at once, while it still answers a slow query', async () => {
     const leader = await leaderOf(cluster, 0, 'first')
     const other = (leader + 1) % cluster.nodes.length
+    // It lasts until its reader is stopped, and ends within its time limit on a busy machine.
     const sql =
-      'WITH RECURSIVE c(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM c WHERE n < 20000000) SELECT count(*) FROM c'
+      'WITH RECURSIVE c(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM c WHERE n < 5000000) SELECT count(*) FROM c'
     const about = { op: 'query', database: 'second', statement: { sql }, consistency: 'none' } as const
     let isAnswered = false
     const slow = cluster.ask(leader, about).finally(() => {
@@ -91,7 +94,7 @@ describe('everything ends and starts again', () => {
     await writeSoon(cluster, other, 'first', 1)
     expect(isAnswered).toBe(false)
     for (const reader of readers) signalProcess(reader, 'SIGCONT')
-    expect((await slow).rows).toEqual([[20_000_000]])
+    expect((await slow).rows).toEqual([[5_000_000]])
     await stopped
     await nodeAt(cluster, leader).start()
     await cluster.settled()
