@@ -65,7 +65,7 @@ export const syncReceived = async (directory: string): Promise<void> => {
 
 /**
  * Syncs what a process of this boot has left, and drops the way back.
- * @returns false if the process ended in the middle of a snapshot, or after one that is not proved. The mark and the way back stay then
+ * @returns false if the last snapshot is unfinished or not proved. The replica then keeps its mark and its way back
  */
 export const syncStopped = async (directory: string): Promise<boolean> => {
   const mark = await readMark(directory)
