@@ -1,6 +1,7 @@
 import type { Static, TSchema } from '@sinclair/typebox'
-import { Ajv2020, type ErrorObject, type FuncKeywordDefinition, type ValidateFunction } from 'ajv/dist/2020.js'
+import type { ErrorObject, ValidateFunction } from 'ajv/dist/2020.js'
 import { decode, type EncodeOptions, encode, Token, Tokenizer, Type } from 'cborg'
+import { compileSchema } from './compile-schema.js'
 import { DbClusterError } from './errors.js'
 import { asReal, isWholeReal } from './values.js'
 
@@ -61,62 +62,11 @@ const describe = (error: ErrorObject): string => {
   return `${at} ${error.message ?? 'is invalid'}${extra}`
 }
 
-/** Compiling a large schema is slow, so all checkers of one schema share the result. */
-const COMPILED = new WeakMap<TSchema, ValidateFunction>()
-
-/** Ajv's optimizing pass takes much of the time of a compilation, and V8 does the same work anyway. */
-const AJV_OPTIONS = {
-  strict: false,
-  meta: false,
-  validateSchema: false,
-  discriminator: true,
-  code: { optimize: false },
-}
-
-/**
- * Takes the place of Ajv's `discriminator`, with the same messages. Ajv would compile all branches at once, which takes half a second
- * for the operations. This compiles each branch at its first use.
- */
-const LAZY_DISCRIMINATOR: FuncKeywordDefinition = {
-  keyword: 'discriminator',
-  type: 'object',
-  compile: ({ propertyName: tag }: { readonly propertyName: string }, { oneOf }) => {
-    const branches = new Map((oneOf as TSchema[]).map((branch) => [branch.properties[tag].const as unknown, branch]))
-    if (branches.has(undefined) || branches.size < oneOf.length)
-      throw new TypeError(`each branch needs its own constant as "${tag}"`)
-    const validate: ReturnType<NonNullable<FuncKeywordDefinition['compile']>> = (value, place) => {
-      const branch = branches.get(value[tag])
-      const ofBranch = branch === undefined ? undefined : compile(branch)
-      if (ofBranch?.(value)) return true
-      const message =
-        typeof value[tag] === 'string' ? `value of tag "${tag}" must be in oneOf` : `tag "${tag}" must be string`
-      const errors = ofBranch?.errors ?? [{ keyword: 'discriminator', instancePath: '', message }]
-      validate.errors = errors.map((error) => ({
-        ...error,
-        instancePath: `${place?.instancePath}${error.instancePath}`,
-      }))
-      return false
-    }
-    return validate
-  },
-}
-
-const compile = (schema: TSchema): ValidateFunction => {
-  const known = COMPILED.get(schema)
-  if (known !== undefined) return known
-  const compiled = new Ajv2020(AJV_OPTIONS)
-    .removeKeyword('discriminator')
-    .addKeyword(LAZY_DISCRIMINATOR)
-    .compile(schema)
-  COMPILED.set(schema, compiled)
-  return compiled
-}
-
 /** Compiles a schema, at its first use. */
 export const createChecker = <S extends TSchema>(schema: S): Checker<Static<S>> => {
   let compiled: ValidateFunction | undefined
   const validate = (value: unknown): boolean => {
-    compiled ??= compile(schema)
+    compiled ??= compileSchema(schema)
     return compiled(value) as boolean
   }
   return {
