@@ -103,6 +103,22 @@ const onlyPool = {
   },
 }
 
+/** string-width builds Unicode tables when it loads, which takes a seventh of a command's start. Most commands never call it. */
+const lateStringWidth = {
+  name: 'late-string-width',
+  setup(build) {
+    build.onResolve({ filter: /^string-width$/, namespace: 'file' }, ({ path, resolveDir }) => ({
+      path,
+      namespace: 'late',
+      pluginData: resolveDir,
+    }))
+    build.onLoad({ filter: /./, namespace: 'late' }, ({ pluginData: resolveDir }) => ({
+      resolveDir,
+      contents: "let widthOf; export default (...given) => (widthOf ??= require('string-width').default)(...given)",
+    }))
+  },
+}
+
 /**
  * An entry point that a person or a process manager starts: a bundle with everything in it but `external`, made from
  * the sources of the workspace. It starts in half the time, runs wherever it is copied to, and needs nothing to be built
@@ -118,7 +134,7 @@ export const application = (entry = ['src/main.ts'], { external = [], esbuildPlu
     // esbuild does it by itself; tsup's second pass over megabytes only takes time.
     treeshake: false,
     banner: { js: REQUIRE },
-    esbuildPlugins: [onlyVersion, onlyPool, ...esbuildPlugins],
+    esbuildPlugins: [onlyVersion, onlyPool, lateStringWidth, ...esbuildPlugins],
     esbuildOptions(options) {
       options.conditions = ['@dbcluster/source']
     },

@@ -3,8 +3,6 @@ import stringWidth from 'string-width'
 /** Stands for what was cut off. */
 const CUT = '…'
 
-const SEGMENTER = new Intl.Segmenter()
-
 /** How many cells of a terminal a text takes. */
 export const widthOf = (text: string): number => (/^[\x20-\x7e]*$/.test(text) ? text.length : stringWidth(text))
 
@@ -13,7 +11,7 @@ export const cutTo = (text: string, width: number): string => {
   if (widthOf(text) <= width) return text
   let kept = ''
   let used = 1
-  for (const { segment } of SEGMENTER.segment(text)) {
+  for (const { segment } of new Intl.Segmenter().segment(text)) {
     used += stringWidth(segment)
     if (used > width) break
     kept += segment
