@@ -10,7 +10,7 @@ import { freeBytes } from '@dbcluster/base'
 import type { ReplicaAssignment } from '@dbcluster/protocol'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import { lookAgainMs } from '../process/look-again.js'
-import { raftTls } from '../security/raft-tls.js'
+import { raftClientTls, raftTls } from '../security/raft-tls.js'
 import { noRoom } from './room-watch.js'
 
 /** How soon a replica is tried again that does not listen yet. */
@@ -194,6 +194,6 @@ const offer = async (
 
 const requestTo = (spec: ReplicaSpec, { host, raftPort: port }: ReplicaAssignment, bytes: number): ClientRequest =>
   httpsRequest({
-    ...{ host, port, method: 'PUT', agent: false, ...raftTls(spec) },
+    ...{ host, port, method: 'PUT', agent: false, ...raftClientTls(spec) },
     headers: { 'content-length': bytes, expect: '100-continue' },
   })

@@ -40,23 +40,29 @@ export interface ReplicaFiles {
   readonly previousLog: string
 }
 
-export const replicaFiles = (directory: string): ReplicaFiles => ({
-  data: join(directory, DATA),
-  process: join(directory, 'process.json'),
-  member: join(directory, 'member.json'),
-  stopped: join(directory, 'stopped.json'),
-  removed: join(directory, 'removed.json'),
-  launch: join(directory, 'launch.json'),
-  history: join(directory, 'history.json'),
-  recover: join(directory, 'recover.json'),
-  snapshotOpen: join(directory, 'snapshot.open'),
-  snapshotUnsynced: join(directory, 'snapshot.unsynced'),
-  snapshotSynced: join(directory, 'snapshot.synced'),
-  database: rqliteFiles(join(directory, DATA)).database,
-  wal: rqliteFiles(join(directory, DATA)).wal,
-  log: join(directory, 'rqlited.log'),
-  previousLog: join(directory, 'rqlited.log.1'),
-})
+export const replicaFiles = (directory: string): ReplicaFiles => {
+  const data = join(directory, DATA)
+  // Polls call this often, and each `join` would normalize the whole path again.
+  const folder = data.slice(0, -DATA.length)
+  const { database, wal } = rqliteFiles(data)
+  return {
+    data,
+    process: `${folder}process.json`,
+    member: `${folder}member.json`,
+    stopped: `${folder}stopped.json`,
+    removed: `${folder}removed.json`,
+    launch: `${folder}launch.json`,
+    history: `${folder}history.json`,
+    recover: `${folder}recover.json`,
+    snapshotOpen: `${folder}snapshot.open`,
+    snapshotUnsynced: `${folder}snapshot.unsynced`,
+    snapshotSynced: `${folder}snapshot.synced`,
+    database,
+    wal,
+    log: `${folder}rqlited.log`,
+    previousLog: `${folder}rqlited.log.1`,
+  }
+}
 
 /** Makes the replica's directories, closed to others; those that were open are closed. */
 export const makeReplicaDirectories = async (files: ReplicaFiles): Promise<void> => {
